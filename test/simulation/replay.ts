@@ -110,6 +110,7 @@ export function replay(blocks: readonly DurableBlock[], reads: readonly RequestR
       refusalCode: entry.kind === EntryKind.noop ? entry.refusalCode : 0,
       ...(authenticated !== undefined && { authenticated }),
       requestId,
+      firstUncheckedZxid: entry.firstUncheckedZxid ?? 0,
       caller: entry.caller,
     });
     if (authenticated !== undefined) noteIdentities(entry.sessionId);

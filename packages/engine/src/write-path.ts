@@ -13,6 +13,7 @@ import { ApplyLoop } from './log/apply-loop';
 import type { BlockTimes } from './log/block-times';
 import type { ApplyEvents } from './log/apply-loop';
 import { skipBefore } from './log/index-skip';
+import { withoutLateWrites } from './log/late-writes';
 import { LogClock } from './log/log-clock';
 import { Proposer } from './log/proposer';
 import type { GroupVerdict } from './log/proposer';
@@ -104,6 +105,10 @@ export class WritePath implements LogEvents, ApplyEvents {
         undurableBlocks: () => this.consensus.raft.undurableBlocks,
         unappliedBytes: () => this.apply.heldBytes,
         hasUncommitted: () => this.consensus.raft.commitIndex < this.consensus.raft.lastIndex,
+        screen: (groups, count, timeMs) => {
+          const { distances, lastIndex } = this.consensus.raft;
+          return withoutLateWrites(groups, this.tree, distances.entriesBetween(this.tree.appliedZxid, lastIndex), count, timeMs);
+        },
         appliedNumber: (origin, epoch) => this.tree.lastOriginNumber(origin, epoch),
         propose: (count, body, origins) => {
           this.consensus.busy.onStep(body.length);

@@ -46,7 +46,11 @@ export const Feature = {
   history: 4,
   /** The leader announces its durable index, so that a follower can commit its clients' writes a round trip earlier. */
   earlyCommit: 4,
+  /** The state records the newest evicted request ID, and a write whose ID may have been evicted is refused. */
+  forgottenRequestIds: 5,
+  /** Every leader logs the silent sessions before it confirms a session, so a term without such an entry has confirmed none. */
+  silentSessions: 5,
 } as const;
 
 /** The highest feature level that this version supports. Levels 0 and 1 both mean the first release. */
-export const FEATURE_LEVEL_NEWEST = 4;
+export const FEATURE_LEVEL_NEWEST = 5;

@@ -1,4 +1,4 @@
-import { EntryKind, ErrorCode, OperationField, REQUEST_ID_REUSED } from '@grove/wire';
+import { EntryKind, ErrorCode, OperationField, REQUEST_ID_FORGOTTEN, REQUEST_ID_REUSED } from '@grove/wire';
 import { Feature } from './feature-level';
 import { ImportExecutor } from './imports/import-executor';
 import { ImportView } from './imports/import-view';
@@ -42,6 +42,7 @@ import type {
   ReadCaller,
   ReadOutcome,
   ReapableZnode,
+  RequestIdView,
   SessionChange,
   SessionView,
   SnapshotCursor,
@@ -144,6 +145,10 @@ export class Tree implements TreeApi {
     return this.state.clusterId;
   }
 
+  get requestIds(): RequestIdView {
+    return this.state.requestIds;
+  }
+
   get purgeZxid(): number {
     return this.state.purgeZxid;
   }
@@ -193,6 +198,18 @@ export class Tree implements TreeApi {
       this.state.quotas.flushStats();
     }
     this.state.checkpoint();
+  }
+
+  findRetry(entry: EntryView, outcome: Outcome): boolean {
+    const { requestIds, appliedZxid } = this.state;
+    if (!requestIds.find(entry.requestId)) return false;
+    if (requestIds.foundIs(this.hashOperation(entry))) {
+      outcome.repeated = true;
+      outcome.code = requestIds.foundCode;
+      outcome.answer = requestIds.foundBytes;
+      this.hideIfUnreadable(appliedZxid, entry, outcome);
+    } else this.reject(appliedZxid, ErrorCode.BADARGUMENTS, outcome, REQUEST_ID_REUSED);
+    return true;
   }
 
   setClockOffset(offsetMs: number): void {
@@ -422,16 +439,7 @@ export class Tree implements TreeApi {
         } else {
           this.applyWrite(zxid, entry, outcome);
         }
-        if (outcome.repeated && outcome.code === ErrorCode.OK && this.callers.readsHidden(entry)) {
-          // The policy no longer lets the caller see the stored response of this retried write. Return OUTCOMEUNKNOWN, because NOAUTH would
-          // wrongly imply that the write was not applied.
-          this.reject(
-            zxid,
-            ErrorCode.OUTCOMEUNKNOWN,
-            outcome,
-            'the write was applied, but its response contains data that the caller may no longer read',
-          );
-        }
+        if (outcome.repeated) this.hideIfUnreadable(zxid, entry, outcome);
         return;
       case EntryKind.sessionOpen:
         outcome.code = this.sessionEntries.open(zxid, entry);
@@ -471,27 +479,40 @@ export class Tree implements TreeApi {
    */
   private applyOnce(zxid: number, entry: EntryView, outcome: Outcome): void {
     const { requestIds } = this.state;
-    const { requestId, buffer } = entry;
+    const { requestId, firstUncheckedZxid = 0 } = entry;
     if (requestId.length !== REQUEST_ID_BYTES) {
       this.reject(zxid, ErrorCode.BADARGUMENTS, outcome, `a request ID must be ${REQUEST_ID_BYTES} bytes long`);
       return;
     }
-    const hash = this.operationHash;
-    requestIds.hashOperation(entry.sessionId, entry.caller, buffer, entry.operationStart, entry.operationEnd, hash);
-    if (!requestIds.find(requestId)) {
-      this.applyWrite(zxid, entry, outcome);
-      // Store the response under the request ID, unless the write's sequence number showed it to be a duplicate. A duplicate's response is
-      // stored in the session and is not in the encoder.
-      if (!outcome.repeated) {
-        requestIds.append(this.state.timeMs - this.clockOffsetMs, requestId, hash, outcome.code, this.encoder.words, outcome.answer.length);
-      }
-    } else if (requestIds.foundIs(hash)) {
-      outcome.repeated = true;
-      outcome.code = requestIds.foundCode;
-      outcome.answer = requestIds.foundBytes;
-    } else {
-      this.reject(zxid, ErrorCode.BADARGUMENTS, outcome, REQUEST_ID_REUSED);
-    }
+    if (this.findRetry(entry, outcome)) return;
+    // Another copy of the write may have been applied and evicted while this copy was delayed. The refusal is stored like any response,
+    // because a retry of the caller would be just as unsafe.
+    if (firstUncheckedZxid !== 0 && firstUncheckedZxid <= requestIds.replicatedForgottenZxid) {
+      this.reject(zxid, ErrorCode.OUTCOMEUNKNOWN, outcome, REQUEST_ID_FORGOTTEN);
+    } else this.applyWrite(zxid, entry, outcome);
+    // The response to a duplicate of a session's write is stored in the session and is not in the encoder.
+    if (outcome.repeated) return;
+    const timeMs = this.state.timeMs - this.clockOffsetMs;
+    requestIds.append(timeMs, requestId, this.hashOperation(entry), outcome.code, this.encoder.words, outcome.answer.length);
+  }
+
+  private hashOperation({ sessionId, caller, buffer, operationStart, operationEnd }: EntryView): OperationHash {
+    this.state.requestIds.hashOperation(sessionId, caller, buffer, operationStart, operationEnd, this.operationHash);
+    return this.operationHash;
+  }
+
+  /**
+   * Withholds the stored response of a retried write if the policy no longer lets the caller see it. The code is OUTCOMEUNKNOWN, because
+   * NOAUTH would wrongly imply that the write was not applied.
+   */
+  private hideIfUnreadable(zxid: number, entry: EntryView, outcome: Outcome): void {
+    if (outcome.code !== ErrorCode.OK || !this.callers.readsHidden(entry)) return;
+    this.reject(
+      zxid,
+      ErrorCode.OUTCOMEUNKNOWN,
+      outcome,
+      'the write was applied, but its response contains data that the caller may no longer read',
+    );
   }
 
   private applyWrite(zxid: number, entry: EntryView, outcome: Outcome): void {

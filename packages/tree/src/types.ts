@@ -318,6 +318,12 @@ export interface TreeApi {
    * history.
    */
   shrinkCaches(limits: CacheLimits): void;
+  readonly requestIds: RequestIdView;
+  /**
+   * Sets `outcome` to the result that applying the entry would have, if the entry's request ID is retained. Returns false otherwise. Does
+   * not change the state.
+   */
+  findRetry(entry: EntryView, outcome: Outcome): boolean;
   /** The zxid of the last purge entry, or 0 if there was none. */
   readonly purgeZxid: number;
   /** Drops the change history and the cached values up to the last purge. Snapshots omit those changes even before this call. */
@@ -511,4 +517,22 @@ export interface WatchTableApi<W> {
   ): boolean;
   /** Discards the undelivered events of the current change. */
   cancelDelivery(): void;
+}
+
+/** The retained request IDs. IDs are evicted in the order in which they were recorded. */
+export interface RequestIdView {
+  /** No ID that was recorded after this zxid has been evicted. */
+  readonly forgottenZxid: number;
+  /**
+   * True from the first eviction at feature level 5. The tree then refuses a write whose ID may have been evicted. Until then,
+   * `forgottenZxid` is a local upper bound, and the leader must keep such writes out of the log.
+   */
+  readonly isForgottenZxidReplicated: boolean;
+  /** Returns the zxid at which an ID was recorded, or null if the ID is not retained. */
+  zxidOf(id: Uint8Array): number | null;
+  /**
+   * Returns true if an ID recorded at or after `fromZxid` may be evicted once `addedRecords` more IDs are recorded and log time reaches
+   * `timeMs`. Assumes that the added responses take less than half of the size limit.
+   */
+  mayForget(fromZxid: number, addedRecords: number, timeMs: number): boolean;
 }

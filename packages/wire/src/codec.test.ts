@@ -422,7 +422,13 @@ describe('block bodies', () => {
       const bound = builder.byteLength;
       const encoded = builder.take(group + 1, 17, 100);
       expect(bound).toBeGreaterThanOrEqual(encoded.length);
-      expect(wire.readGroupHeader(encoded)).toEqual({ originReplica: group + 1, originEpoch: 17, firstNumber: 100, count });
+      expect(wire.readGroupHeader(encoded)).toEqual({
+        originReplica: group + 1,
+        originEpoch: 17,
+        firstNumber: 100,
+        count,
+        firstUncheckedZxid: 0,
+      });
       groups.push(encoded);
     }
     return { groups, entries: JSON.parse(JSON.stringify(entries)) as Seen['entries'] };

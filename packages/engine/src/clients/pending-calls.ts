@@ -7,19 +7,22 @@ export const CALL_TIMEOUT_MS = 15_000;
 
 export type Fail = (code: number, message: string, retryAfterMs?: number) => void;
 
+export type Applied = (zxid: number, outcome: Outcome) => void;
+
 /** The parts of a call that go into its log entry. */
-interface Submission {
+export interface Submission {
   readonly kind: number;
   readonly sessionId: number;
   readonly operation: Uint8Array;
   readonly requestId?: Uint8Array;
+  readonly firstUncheckedZxid?: number;
   readonly caller?: readonly string[];
 }
 
 /** An in-flight call. Exactly one of `applied` and `failed` is called, once. */
 interface Pending {
   readonly deadlineMs: number;
-  readonly applied: (zxid: number, outcome: Outcome) => void;
+  readonly applied: Applied;
   readonly failed: Fail;
   /**
    * Resubmits the call if its outcome is unknown. Null if the call has no request ID, because only calls with a request ID are idempotent.
@@ -43,20 +46,25 @@ export class PendingCalls implements EntryOwner {
 
   constructor(private readonly host: { readonly forwarder: Forwarder; nowMs(): number }) {}
 
-  submit(submission: Submission, applied: (zxid: number, outcome: Outcome) => void, failed: Fail, deadlineMs?: number): void {
-    const deadline = deadlineMs ?? this.host.nowMs() + CALL_TIMEOUT_MS;
-    const mayRepeat = (submission.requestId?.length ?? 0) > 0;
-    const retry = (): void => {
-      this.submit(submission, applied, failed, deadline);
+  submit(submission: Submission, applied: Applied, failed: Fail, deadlineMs?: number, retry: (() => void) | null = null): void {
+    const id = this.add(applied, failed, deadlineMs, retry);
+    const { kind, sessionId, operation, requestId = NO_BYTES, firstUncheckedZxid = 0, caller = NO_IDENTITIES } = submission;
+    const entry = {
+      kind,
+      sessionId,
+      generation: 0,
+      sequence: 0,
+      acknowledgedSequence: 0,
+      refusalCode: 0,
+      requestId,
+      firstUncheckedZxid,
+      caller,
     };
-    const id = this.add(applied, failed, deadline, mayRepeat ? retry : null);
-    const { kind, sessionId, operation, requestId = NO_BYTES, caller = NO_IDENTITIES } = submission;
-    const entry = { kind, sessionId, generation: 0, sequence: 0, acknowledgedSequence: 0, refusalCode: 0, requestId, caller };
     this.host.forwarder.add(this, id, entry, operation, 0, operation.length);
   }
 
   /** Logs an entry that has no session, in a group of its own. If the call fails, the entry is withdrawn. */
-  submitAlone(kind: number, payload: Uint8Array, applied: (zxid: number, outcome: Outcome) => void, failed: Fail): void {
+  submitAlone(kind: number, payload: Uint8Array, applied: Applied, failed: Fail): void {
     const { forwarder } = this.host;
     const id = this.add(applied, (code, message) => {
       forwarder.withdrawEntry(number);
@@ -77,12 +85,7 @@ export class PendingCalls implements EntryOwner {
     else call.failed(ErrorCode.OUTCOMEUNKNOWN, 'the replica installed a snapshot; the write may or may not have been applied');
   }
 
-  add(
-    applied: (zxid: number, outcome: Outcome) => void,
-    failed: Fail,
-    deadlineMs = this.host.nowMs() + CALL_TIMEOUT_MS,
-    retry: (() => void) | null = null,
-  ): number {
+  add(applied: Applied, failed: Fail, deadlineMs = this.host.nowMs() + CALL_TIMEOUT_MS, retry: (() => void) | null = null): number {
     const id = this.nextId;
     this.nextId += 1;
     this.pending.set(id, { call: { deadlineMs, applied, failed, retry } });

@@ -1,6 +1,6 @@
 import { ErrorCode, answerToUnaryResponse, decodeUnaryResponse, encodeOperation } from '@grove/wire';
 import type { Operation } from '@grove/wire';
-import { TestClient, TestCluster } from '../testing/test-cluster';
+import { TestClient, TestCluster, create } from '../testing/test-cluster';
 
 function cluster(): TestCluster {
   const testCluster = new TestCluster(3);
@@ -24,8 +24,9 @@ function call(testCluster: TestCluster, replica: number, operation: Operation, r
   const responses: Called[] = [];
   const options = { sessionId: 0, sessionSecret: new Uint8Array(0), linearizable: false, minZxid: 0, requestId };
   testCluster.replica(replica).engine?.call({ ...options, operation: encodeOperation(operation) }, (bytes) => {
-    const response = answerToUnaryResponse('create', bytes);
-    const result = response?.code === 0 ? decodeUnaryResponse('create', response.response)?.result : undefined;
+    const kind = operation.type === 'setData' ? 'setData' : 'create';
+    const response = answerToUnaryResponse(kind, bytes);
+    const result = response?.code === 0 ? decodeUnaryResponse(kind, response.response)?.result : undefined;
     responses.push({ code: response?.code ?? NaN, zxid: response?.zxid ?? NaN, path: result?.type === 'create' ? result.path : '' });
   });
   return responses;
@@ -61,4 +62,79 @@ test('S45 applies a write with a request ID once, even if it is retried on anoth
   const root = new TestClient(testCluster).open(first).do({ type: 'getChildren', path: '/', watch: false }).result;
   expect(root?.type === 'getChildren' && [...root.children].sort()).toEqual(['n-0000000000', 'n-0000000001', 'zookeeper']);
   testCluster.assertHealthy();
+});
+
+describe.each([4, 5])('P8 at feature level %i', (featureLevel) => {
+  const set = (value: number): Operation => ({ type: 'setData', path: '/k', data: Uint8Array.of(value), version: -1 });
+
+  function started(): { testCluster: TestCluster; leader: number; follower: number } {
+    const testCluster = new TestCluster(3, { featureLevel });
+    testCluster.start();
+    testCluster.untilReady();
+    const leader = leaderOf(testCluster);
+    write(testCluster, leader, create('/k'), new Uint8Array(0));
+    testCluster.clock.run(100);
+    return { testCluster, leader, follower: (leader % 3) + 1 };
+  }
+
+  function write(testCluster: TestCluster, replica: number, operation: Operation, requestId: Uint8Array): number | undefined {
+    const responses = call(testCluster, replica, operation, requestId);
+    testCluster.clock.until(() => responses.length === 1, 20_000);
+    return responses[0]?.code;
+  }
+
+  function valueAfterRecovery(testCluster: TestCluster): number | undefined {
+    testCluster.clock.run(5_000);
+    testCluster.untilConverged();
+    testCluster.assertHealthy();
+    const { result } = new TestClient(testCluster).open(1).do({ type: 'getData', path: '/k', watch: false });
+    return result?.type === 'getData' ? result.data[0] : undefined;
+  }
+
+  test.each([
+    ['the leader keeps running', false],
+    ['the other replicas restart', true],
+  ])('a write that waited at a partitioned follower beyond the retention of its ID is refused if %s', (_name, restarts) => {
+    const { testCluster, leader, follower } = started();
+    const others = [1, 2, 3].filter((replica) => replica !== follower);
+    for (const other of others) testCluster.partition(follower, other);
+    call(testCluster, follower, set(1), id);
+    testCluster.clock.run(2_000);
+    expect(write(testCluster, leader, set(1), id)).toBe(0);
+    expect(write(testCluster, leader, set(2), new Uint8Array(0))).toBe(0);
+    testCluster.clock.run(370_000);
+    for (const other of restarts ? others : []) {
+      testCluster.replica(other).crash();
+      testCluster.replica(other).start();
+    }
+    testCluster.heal();
+    expect(valueAfterRecovery(testCluster)).toBe(2);
+  });
+
+  test('a write that a paused replica reads only after it has caught up is not forwarded', () => {
+    const { testCluster, leader, follower } = started();
+    testCluster.replica(follower).pause();
+    expect(write(testCluster, leader, set(1), id)).toBe(0);
+    expect(write(testCluster, leader, set(2), new Uint8Array(0))).toBe(0);
+    testCluster.clock.run(370_000);
+    testCluster.replica(follower).resume();
+    testCluster.clock.run(100);
+    testCluster.untilConverged();
+    expect(write(testCluster, follower, set(1), id)).toBe(ErrorCode.CONNECTIONLOSS);
+    expect(valueAfterRecovery(testCluster)).toBe(2);
+    expect(write(testCluster, follower, set(3), new Uint8Array(16).fill(3))).toBe(0);
+  });
+
+  test('a delayed write is applied if only older IDs were evicted meanwhile', () => {
+    const { testCluster, leader, follower } = started();
+    expect(write(testCluster, leader, set(1), id)).toBe(0);
+    testCluster.clock.run(298_000);
+    testCluster.hold('append', follower);
+    const delayed = call(testCluster, follower, set(3), new Uint8Array(16).fill(3));
+    testCluster.clock.run(3_000);
+    expect(write(testCluster, leader, set(2), new Uint8Array(0))).toBe(0);
+    testCluster.release();
+    expect(valueAfterRecovery(testCluster)).toBe(3);
+    expect(delayed.map(({ code }) => code)).toEqual([0]);
+  });
 });

@@ -1,5 +1,5 @@
 import type { ReadCaller, TreeApi } from '@grove/tree';
-import { ErrorCode, OperationField, answerToUnaryResponse, encodeOperation, encodeUtf8 } from '@grove/wire';
+import { ErrorCode, OperationField, OperationField, answerToUnaryResponse, encodeOperation, encodeUtf8 } from '@grove/wire';
 import type { Operation } from '@grove/wire';
 import { Admission } from '../admission/admission';
 import { CallerIdentities } from '../authentication/caller';
@@ -14,6 +14,7 @@ import type { UnaryCall } from '../api';
 import type { Clock } from '../ports';
 import type { ReadBarrier } from '../reads/read-barrier';
 import { READ_WORK_PER_TURN, ReadBudget } from '../reads/read-budget';
+import { emptyAnswer } from './empty-answer';
 import { SessionReports } from './session-reports';
 import { UnaryCalls, type UnaryServices } from './unary-calls';
 import { UnarySessions } from './unary-sessions';
@@ -36,6 +37,7 @@ function setUp(sessions: { sessionSecretMatches?: () => boolean; session?: () =>
   const tree = {
     appliedZxid: 50,
     sessionCount: 0,
+    requestIds: { forgottenZxid: 0, zxidOf: () => null },
     callers: { policy: null, principalOf: () => ({ isAdmitted: true, expiresAtMs: Infinity }) },
     sessionSecretMatches: () => true,
     session: () => ({}),
@@ -132,7 +134,7 @@ test('S45 resubmits a write with an unknown outcome if it has a request ID and i
   calls.pending.onApplied(submitted[2]?.requestId ?? 0, 60, {
     disposition: 'applied',
     code: 0,
-    answer: new Uint8Array(0),
+    answer: emptyAnswer(60, OperationField.delete),
     repeated: false,
   });
   expect(answers).toHaveLength(2);

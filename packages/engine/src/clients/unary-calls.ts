@@ -19,8 +19,9 @@ import { readWork } from '../reads/read-budget';
 import type { ReadBudget } from '../reads/read-budget';
 import { DelayedCalls } from './delayed-calls';
 import { emptyAnswer } from './empty-answer';
+import { IdempotentWrites } from './idempotent-writes';
 import { CALL_TIMEOUT_MS, NOT_LOGGED, PendingCalls } from './pending-calls';
-import type { Fail } from './pending-calls';
+import type { Applied, Fail } from './pending-calls';
 import type { SessionReports } from './session-reports';
 
 export interface UnaryServices {
@@ -96,10 +97,12 @@ export class UnaryCalls {
   private readonly readOutcome: ReadOutcome = { code: 0, answer: new Uint8Array(0), rows: 0, watch: null };
 
   private readonly delayed: DelayedCalls;
+  private readonly idempotent: IdempotentWrites;
 
   constructor(private readonly host: UnaryServices) {
     this.pending = new PendingCalls(host);
     this.delayed = new DelayedCalls(host);
+    this.idempotent = new IdempotentWrites(host, this.pending);
   }
 
   call(call: UnaryCall, done: (answer: AnswerBytes) => void): void {
@@ -124,19 +127,20 @@ export class UnaryCalls {
     const fail: Fail = (code, message, retryAfterMs = 0) => {
       done(failedAnswer(this.host.tree().appliedZxid, code, message, retryAfterMs));
     };
-    const { length } = call.requestId ?? NO_BYTES;
-    if (length !== 0 && length !== REQUEST_ID_BYTES) {
+    const { requestId = NO_BYTES } = call;
+    if (requestId.length !== 0 && requestId.length !== REQUEST_ID_BYTES) {
       fail(ErrorCode.BADARGUMENTS, `a request ID must be ${REQUEST_ID_BYTES} bytes long`);
       return;
     }
+    const sinceZxid = requestId.length === 0 ? 0 : this.idempotent.onArrival(requestId);
     this.resolveCaller(call, fail, ({ identities }) => {
       const share = this.host.fairness.shareOf(identities);
       const writes = isWrite(field);
       // A call does not overtake waiting calls, except that a read need not wait for the write window.
       const mayStart = share.waitingCalls === 0 || (!writes && share.rate === Infinity);
-      if (mayStart && share.tryStart(writes)) this.dispatch(call, field, identities, share, done, fail);
+      if (mayStart && share.tryStart(writes)) this.dispatch(call, field, sinceZxid, identities, share, done, fail);
       else {
-        const start = (): void => this.dispatch(call, field, identities, share, done, fail);
+        const start = (): void => this.dispatch(call, field, sinceZxid, identities, share, done, fail);
         this.delayed.add({
           share,
           isWrite: writes,
@@ -195,6 +199,7 @@ export class UnaryCalls {
   private dispatch(
     call: UnaryCall,
     field: number,
+    sinceZxid: number,
     identities: readonly string[],
     share: IdentityShare,
     done: (answer: AnswerBytes) => void,
@@ -213,7 +218,7 @@ export class UnaryCalls {
         share.removeInFlight(slots);
         fail(code, message, retryAfterMs);
       };
-      this.write(call, field, identities, onAnswer, onFailure);
+      this.write(call, field, sinceZxid, identities, onAnswer, onFailure);
       return;
     }
     if (readFields.has(field)) {
@@ -254,6 +259,7 @@ export class UnaryCalls {
   private write(
     call: UnaryCall,
     field: number,
+    sinceZxid: number,
     identities: readonly string[],
     done: (answer: AnswerBytes) => void,
     fail: Fail,
@@ -263,7 +269,7 @@ export class UnaryCalls {
     const refusal = host.admission.refusal(field, call.operation, 0, call.operation.length, 0);
     if (refusal === ErrorCode.UNIMPLEMENTED && !isCaughtUp) {
       // A replica that has just started or is lagging may not have applied the cluster's feature level yet.
-      this.whenFresh(LINEARIZABLE, fail, () => this.write(call, field, identities, done, fail, true));
+      this.whenFresh(LINEARIZABLE, fail, () => this.write(call, field, sinceZxid, identities, done, fail, true));
       return;
     }
     if (refusal !== 0) {
@@ -271,20 +277,19 @@ export class UnaryCalls {
       return;
     }
     host.countWrite();
-    this.pending.submit(
-      {
-        kind: EntryKind.command,
-        sessionId: call.sessionId,
-        operation: field === OperationField.setQuota ? withoutUnsetLimits(call.operation) : call.operation,
-        requestId: call.requestId ?? NO_BYTES,
-        caller: identities,
-      },
-      (_zxid, outcome) => {
-        host.countAnswer();
-        done(pooledCopy(outcome.answer));
-      },
-      fail,
-    );
+    const submission = {
+      kind: EntryKind.command,
+      sessionId: call.sessionId,
+      operation: field === OperationField.setQuota ? withoutUnsetLimits(call.operation) : call.operation,
+      requestId: call.requestId ?? NO_BYTES,
+      caller: identities,
+    };
+    const applied: Applied = (_zxid, outcome) => {
+      host.countAnswer();
+      done(pooledCopy(outcome.answer));
+    };
+    if (submission.requestId.length === 0) this.pending.submit(submission, applied, fail);
+    else this.idempotent.submit(submission, sinceZxid, applied, fail);
   }
 
   /** Runs `then` in this tick if the read budget allows, otherwise in a later tick. */
@@ -386,6 +391,7 @@ export class UnaryCalls {
 
   /** Fails calls that have timed out. Called periodically. */
   sweep(nowMs: number): void {
+    this.idempotent.poll(nowMs);
     this.delayed.sweep(nowMs);
     const isCutOff = this.catchingUp.size > 0 && this.host.isCutOff();
     for (const [id, read] of this.catchingUp) {

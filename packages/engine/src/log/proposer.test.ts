@@ -34,6 +34,7 @@ function createProposer(blockBytesMax = 1_000_000, waitingBytesMax = 1_000_000):
       hasUncommitted: () => state.uncommitted || (state.undurable > 0 && !state.diskHangs),
       unappliedBytes: () => state.unapplied,
       appliedNumber: () => state.appliedNumber,
+      screen: (groups) => groups,
       propose: (count) => {
         blocks.push(count);
         state.undurable += 1;

@@ -14,6 +14,8 @@ export interface ProposalTarget {
   hasUncommitted(): boolean;
   /** `origins` are the replicas that forwarded the entries. */
   propose(count: number, body: Uint8Array, origins: readonly ReplicaId[]): void;
+  /** Returns the groups to log in place of `groups`, in a block of `count` entries with the log time `timeMs`. */
+  screen(groups: readonly Uint8Array[], count: number, timeMs: number): readonly Uint8Array[];
   /** Returns the number of the last applied entry that the given replica forwarded in this epoch. */
   appliedNumber(origin: ReplicaId, epoch: number): number;
 }
@@ -164,7 +166,7 @@ export class Proposer {
       const taken = this.waiting.splice(0, groups).map((group) => group.bytes);
       this.waitingBytes -= bytes;
       const { timeMs, clockOffsetMs } = this.clock.next();
-      const body = encodeBlockBody(timeMs, taken, clockOffsetMs);
+      const body = encodeBlockBody(timeMs, this.target.screen(taken, count, timeMs), clockOffsetMs);
       this.lastBlockEntries = count;
       this.target.propose(count, body, origins);
       this.onProposed(count, body.length);

@@ -15,21 +15,23 @@ import { readUtf8 } from '../memory/utf8';
  *   ignoring the access policy.
  * - `clockOffset`: the header has the cluster ID and the zxid of the last purge after the number of sessions, and ends with the clock
  *   offsets and the progress of an import.
+ * - `forgottenRequestIds`: the header ends with the zxid of the last evicted request ID.
  */
-export const SnapshotFormat = { first: 3, absentData: 4, accessPolicy: 5, clockOffset: 6 } as const;
+export const SnapshotFormat = { first: 3, absentData: 4, accessPolicy: 5, clockOffset: 6, forgottenRequestIds: 7 } as const;
 
 /** Flag in a znode's kind byte that marks null data, from format `absentData` on. */
 export const NO_DATA_FLAG = 0x80;
 
 /** Returns the snapshot format to write at a feature level. */
 export function snapshotFormatAt(featureLevel: number): number {
+  if (featureLevel >= Feature.forgottenRequestIds) return SnapshotFormat.forgottenRequestIds;
   if (featureLevel >= Feature.clockOffset) return SnapshotFormat.clockOffset;
   if (featureLevel >= Feature.accessPolicy) return SnapshotFormat.accessPolicy;
   return featureLevel >= Feature.absentData ? SnapshotFormat.absentData : SnapshotFormat.first;
 }
 
 export function isKnownFormat(format: number): boolean {
-  return format >= SnapshotFormat.first && format <= SnapshotFormat.clockOffset;
+  return format >= SnapshotFormat.first && format <= SnapshotFormat.forgottenRequestIds;
 }
 
 /**
@@ -39,7 +41,7 @@ export function isKnownFormat(format: number): boolean {
 export class UnsupportedSnapshotFormatError extends Error {
   constructor(readonly format: number) {
     super(
-      `the snapshot has format ${format}, but this version of Grove reads only formats ${SnapshotFormat.first} to ${SnapshotFormat.clockOffset}`,
+      `the snapshot has format ${format}, but this version of Grove reads only formats ${SnapshotFormat.first} to ${SnapshotFormat.forgottenRequestIds}`,
     );
   }
 }

@@ -26,7 +26,7 @@ export function recomputeDigest(state: TreeState): string {
   state.origins.hashInto(hasher);
   state.hashClusterIdInto(hasher);
   state.imports.hashInto(hasher);
-  state.hashPurgeInto(hasher);
+  state.hashZxidsInto(hasher);
   hasher.finish();
   return digestText(sum.low + hasher.low, sum.high + hasher.high);
 }

@@ -28,6 +28,7 @@ interface Header {
   readonly znodes: number;
   readonly sessions: number;
   readonly historyEnd: number;
+  readonly forgottenZxid: number;
 }
 
 /**
@@ -177,6 +178,7 @@ export class StateLoader {
     this.reapable.forEach((row) => state.store.reapable.link(row));
     this.unsortedParents.forEach((parent) => sortSiblings(state.store.columns, parent));
     state.sessions.sort();
+    state.requestIds.restoreForgotten(header.forgottenZxid, zxid);
     state.appliedZxid = zxid;
     expectEqual('digest', digest, state.digest());
     return state;
@@ -204,7 +206,8 @@ export class StateLoader {
     }
     if (format >= SnapshotFormat.clockOffset) state.store.reapable.clockOffsets.read(reader);
     if (format >= SnapshotFormat.clockOffset) state.imports.read(reader);
-    return { zxid, znodes, sessions, historyEnd };
+    const forgottenZxid = format >= SnapshotFormat.forgottenRequestIds ? reader.varint() : 0;
+    return { zxid, znodes, sessions, historyEnd, forgottenZxid };
   }
 
   private addHistory(reader: RecordReader): void {

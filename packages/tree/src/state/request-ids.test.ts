@@ -105,7 +105,7 @@ describe('request IDs', () => {
 
   it('are limited by count and size, evicting the oldest first', () => {
     const sum = new DigestSum();
-    const ids = new RequestIds(sum, new ItemHasher());
+    const ids = new RequestIds(sum, new ItemHasher(), () => false);
     const hash = { low: 1, high: 2 };
     const response = new Int32Array(1);
     for (let n = 0; n < REQUEST_IDS_MAX + 2000; n += 1) ids.append(0, idOf(n), hash, 0, response, 4);

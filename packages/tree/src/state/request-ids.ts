@@ -1,4 +1,6 @@
+import { ByteReader } from '@grove/wire';
 import { invalidReference } from '../memory/invalid-reference';
+import type { RequestIdView } from '../types';
 import { ItemSeed, type DigestSum, type ItemHasher } from './digest';
 import { authenticatedNames } from './identity';
 
@@ -52,13 +54,21 @@ export class RequestIdSegment {
   answer(index: number): Uint8Array {
     return new Uint8Array(this.words.buffer, (this.starts[index] ?? 0) * 4, this.lengths[index] ?? 0);
   }
+
+  /** Returns the zxid of the write, which is the first field of its response. */
+  zxid(index: number): number {
+    const reader = new ByteReader(this.answer(index));
+    return reader.next() ? reader.unsigned() : 0;
+  }
 }
 
-export class RequestIds {
+export class RequestIds implements RequestIdView {
   /** Position of the oldest retained record. The retained records are at positions [oldestPosition, nextPosition). */
   oldestPosition = 0;
   nextPosition = 0;
   heldBytes = 0;
+  forgottenZxid = 0;
+  isForgottenZxidReplicated = false;
   /** Error code stored in the record that the last successful `find` located. */
   foundCode = 0;
   private foundSegment: RequestIdSegment | null = null;
@@ -69,7 +79,44 @@ export class RequestIds {
   constructor(
     private readonly sum: DigestSum,
     private readonly hasher: ItemHasher,
+    /** Returns true if the feature level makes evictions part of the replicated state. */
+    private readonly replicatesEvictions: () => boolean,
   ) {}
+
+  /** The part of `forgottenZxid` that is equal on all replicas, and may therefore decide the outcome of an entry. */
+  get replicatedForgottenZxid(): number {
+    return this.isForgottenZxidReplicated ? this.forgottenZxid : 0;
+  }
+
+  /** Called after the records of the snapshot at `snapshotZxid` are loaded, with the snapshot's `replicatedForgottenZxid`. */
+  restoreForgotten(replicatedZxid: number, snapshotZxid: number): void {
+    this.isForgottenZxidReplicated = replicatedZxid !== 0;
+    if (replicatedZxid !== 0) this.forgottenZxid = replicatedZxid;
+    else this.forgottenZxid = this.count === 0 ? snapshotZxid : this.zxidAt(this.oldestPosition) - 1;
+  }
+
+  zxidOf(id: Uint8Array): number | null {
+    const position = this.count === 0 ? undefined : this.positions.get(keyOf(id));
+    return position === undefined ? null : this.zxidAt(position);
+  }
+
+  mayForget(fromZxid: number, addedRecords: number, timeMs: number): boolean {
+    if (this.forgottenZxid >= fromZxid) return true;
+    let position = this.oldestPosition;
+    for (let end = this.nextPosition; position < end;) {
+      const middle = Math.floor((position + end) / 2);
+      if (this.zxidAt(middle) < fromZxid) position = middle + 1;
+      else end = middle;
+    }
+    const records = this.nextPosition - position;
+    if (records + addedRecords > REQUEST_IDS_MAX) return true;
+    if (records === 0) return false;
+    const first = this.segmentOf(position);
+    const index = position - first.firstPosition;
+    let bytes = records * RECORD_BYTES - (first.starts[index] ?? 0) * 4;
+    for (const { usedWords } of this.segments.slice(this.segments.lastIndexOf(first))) bytes += usedWords * 4;
+    return bytes > REQUEST_ID_BYTES_MAX / 2 || (first.timesMs[index] ?? 0) + REQUEST_ID_KEPT_MS <= timeMs;
+  }
 
   get count(): number {
     return this.nextPosition - this.oldestPosition;
@@ -188,6 +235,8 @@ export class RequestIds {
     const segment = this.segmentOf(this.oldestPosition);
     const index = this.oldestPosition - segment.firstPosition;
     this.positions.delete(keyOf(segment.id(index)));
+    this.forgottenZxid = segment.zxid(index);
+    this.isForgottenZxidReplicated = this.replicatesEvictions();
     this.sum.subtract(segment.itemLow[index] ?? 0, segment.itemHigh[index] ?? 0);
     this.heldBytes -= RECORD_BYTES + (((segment.lengths[index] ?? 0) + 3) & ~3);
     this.oldestPosition += 1;
@@ -195,6 +244,11 @@ export class RequestIds {
       this.segments.shift();
     }
     this.foundSegment = null;
+  }
+
+  private zxidAt(position: number): number {
+    const segment = this.segmentOf(position);
+    return segment.zxid(position - segment.firstPosition);
   }
 
   private segmentWithSpace(words: number): RequestIdSegment {

@@ -1,3 +1,4 @@
+import { Feature } from '../feature-level';
 import { PathScan } from '../memory/path-scan';
 import { utf8Bytes } from '../memory/utf8';
 import { Field, RowKind } from '../memory/znode-columns';
@@ -39,7 +40,7 @@ export class TreeState {
   readonly sessions = new SessionTable(this.sum, this.hasher);
   readonly store = new ZnodeStore(this.sessions, this.sum, this.hasher);
   readonly origins = new OriginTable();
-  readonly requestIds = new RequestIds(this.sum, this.hasher);
+  readonly requestIds = new RequestIds(this.sum, this.hasher, () => this.featureLevel >= Feature.forgottenRequestIds);
   readonly quotas = new QuotaTable(this.store);
   readonly imports = new ImportProgress();
   readonly history: ChangeHistory;
@@ -85,7 +86,7 @@ export class TreeState {
     this.origins.hashInto(hasher);
     this.hashClusterIdInto(hasher);
     this.imports.hashInto(hasher);
-    this.hashPurgeInto(hasher);
+    this.hashZxidsInto(hasher);
     hasher.finish();
     return digestText(this.sum.low + hasher.low, this.sum.high + hasher.high);
   }
@@ -95,9 +96,10 @@ export class TreeState {
     for (let at = 0; at < this.clusterId.length; at += 1) hasher.word(this.clusterId.charCodeAt(at));
   }
 
-  /** Adds nothing if there was no purge, so that the digest below feature level 4 equals that of earlier versions. */
-  hashPurgeInto(hasher: ItemHasher): void {
+  /** Adds the zxids of the last purge and the last evicted request ID, unless that would change the digest of a lower feature level. */
+  hashZxidsInto(hasher: ItemHasher): void {
     if (this.purgeZxid !== 0) hasher.number(this.purgeZxid);
+    if (this.featureLevel >= Feature.forgottenRequestIds) hasher.number(this.requestIds.replicatedForgottenZxid);
   }
 
   /** Returns the position of the first change record after the last purge. Older records name znodes that may have been deleted. */

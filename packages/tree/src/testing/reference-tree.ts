@@ -3,6 +3,7 @@ import type { CreateOperation, MultiPart, MultiPartResult, NodeKind, Operation, 
 import type { DeleteOperation, GetSubtreeOperation, PutOperation, ReadPartSuccess, SubtreeNode } from '@grove/wire';
 import { Feature } from '../feature-level';
 import { utf8Bytes } from '../memory/utf8';
+import { REQUEST_IDS_MAX, REQUEST_ID_KEPT_MS } from '../state/request-ids';
 import { ANONYMOUS, OPEN_ACL, READ_ONLY_ACL, RIGHT, expandAcl, grants, identityOf, withoutHash } from './reference-access';
 import type { ReferenceAcl, ReferenceCaller } from './reference-access';
 
@@ -97,6 +98,8 @@ export interface ReferenceWrite {
   readonly authenticated?: readonly string[];
   /** The request ID as a string, or empty if there is none. */
   readonly requestId?: string;
+  /** See `EntryView.firstUncheckedZxid`. */
+  readonly firstUncheckedZxid?: number;
   readonly caller?: readonly string[];
 }
 
@@ -107,7 +110,6 @@ interface RequestIdResponse {
 }
 
 const UNUSED_CONTAINER_MS = 600_000;
-const REQUEST_ID_KEPT_MS = 5 * 60_000;
 const IDENTITIES_MAX = 64;
 const CONFIG = '/zookeeper/config';
 const QUOTAS = '/zookeeper/quota';
@@ -128,6 +130,7 @@ export class ReferenceTree {
   /** Counts of rare events, for coverage checks. */
   readonly counts = { reaped: 0, subtreesDeleted: 0, refusedByRights: 0, refusedByQuota: 0, repeatedRequestIds: 0 };
   private readonly requestIds = new Map<string, RequestIdResponse>();
+  private forgottenZxid = 0;
   private births = 0;
   private zxid = 0;
   /** Offset that is added to the time in a log entry to get the timestamp that clients see. */
@@ -212,9 +215,20 @@ export class ReferenceTree {
       this.counts.repeatedRequestIds += 1;
       return known.asked === requestKey ? known.answer : this.refuse(ErrorCode.BADARGUMENTS);
     }
-    const response = this.withStatsUpdated(this.writeOf(write, session));
+    const { firstUncheckedZxid = 0 } = write;
+    const isLate = firstUncheckedZxid !== 0 && firstUncheckedZxid <= this.forgottenZxid;
+    const response = isLate ? this.refuse(ErrorCode.OUTCOMEUNKNOWN) : this.withStatsUpdated(this.writeOf(write, session));
     if (response !== null) this.requestIds.set(requestId, { timeMs: this.timeMs, asked: requestKey, answer: response });
+    this.evictRequestIds();
     return response;
+  }
+
+  private evictRequestIds(): void {
+    for (const [id, { timeMs, answer }] of this.requestIds) {
+      if (this.requestIds.size <= REQUEST_IDS_MAX && timeMs + REQUEST_ID_KEPT_MS > this.timeMs) return;
+      this.requestIds.delete(id);
+      if (this.featureLevel >= Feature.forgottenRequestIds) this.forgottenZxid = answer.zxid;
+    }
   }
 
   private writeOf(write: ReferenceWrite, session: ReferenceSession | undefined): ReferenceAnswer | null {
@@ -389,10 +403,7 @@ export class ReferenceTree {
     // Timestamps never decrease, regardless of a new leader's clock.
     if (timeMs <= this.timeMs) return;
     this.timeMs = timeMs;
-    for (const [id, { timeMs: keptSinceMs }] of this.requestIds) {
-      if (keptSinceMs + REQUEST_ID_KEPT_MS > timeMs) break;
-      this.requestIds.delete(id);
-    }
+    this.evictRequestIds();
   }
 
   private refuse(code: number): ReferenceAnswer {

@@ -86,6 +86,9 @@ export namespace grove {
 
         /** EntryGroup entries */
         entries?: grove.peer.v1.IEntry[] | null;
+
+        /** EntryGroup firstUncheckedZxid */
+        firstUncheckedZxid?: number | Long | null;
       }
 
       /** Represents an EntryGroup. */
@@ -110,6 +113,9 @@ export namespace grove {
 
         /** EntryGroup entries. */
         public entries: grove.peer.v1.IEntry[];
+
+        /** EntryGroup firstUncheckedZxid. */
+        public firstUncheckedZxid: number | Long;
 
         /**
          * Encodes the specified EntryGroup message. Does not implicitly {@link grove.peer.v1.EntryGroup.verify|verify} messages.

@@ -127,6 +127,7 @@ $root.grove = (function () {
         EntryGroup.prototype.firstNumber = $util.Long ? $util.Long.fromBits(0, 0, false) : 0;
         EntryGroup.prototype.count = 0;
         EntryGroup.prototype.entries = $util.emptyArray;
+        EntryGroup.prototype.firstUncheckedZxid = $util.Long ? $util.Long.fromBits(0, 0, false) : 0;
 
         EntryGroup.encode = function encode(message, writer, q) {
           if (!writer) writer = $Writer.create();
@@ -142,6 +143,8 @@ $root.grove = (function () {
           if (message.entries != null && message.entries.length)
             for (var i = 0; i < message.entries.length; ++i)
               $root.grove.peer.v1.Entry.encode(message.entries[i], writer.uint32(42).fork(), q + 1).ldelim();
+          if (message.firstUncheckedZxid != null && Object.hasOwnProperty.call(message, 'firstUncheckedZxid'))
+            writer.uint32(48).int64(message.firstUncheckedZxid);
           return writer;
         };
 
@@ -181,6 +184,10 @@ $root.grove = (function () {
               case 5: {
                 if (!(message.entries && message.entries.length)) message.entries = [];
                 message.entries.push($root.grove.peer.v1.Entry.decode(reader, reader.uint32(), undefined, long + 1));
+                break;
+              }
+              case 6: {
+                message.firstUncheckedZxid = reader.int64();
                 break;
               }
               default:

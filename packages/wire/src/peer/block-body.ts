@@ -1,6 +1,6 @@
 import { ByteReader } from '../encoding/byte-reader';
 import { ByteWriter, varintLength } from '../encoding/byte-writer';
-import { EntryKind, readHeader, type EntryView, type Origin } from './log-entry';
+import { EntryKind, emptyHeader, readHeader, type EntryView, type Origin } from './log-entry';
 
 const NO_BYTES = new Uint8Array(0);
 const NO_IDENTITIES: readonly string[] = [];
@@ -33,7 +33,7 @@ export class BlockBodyReader {
   readonly entry: EntryView;
   private readonly reader: ByteReader;
   private readonly inner: ByteReader;
-  private readonly header = { originReplica: 0, originEpoch: 0, firstNumber: 0, count: 0 };
+  private readonly header = emptyHeader();
   private leftInGroup = 0;
   private isAtEnd = false;
 
@@ -49,6 +49,7 @@ export class BlockBodyReader {
       acknowledgedSequence: 0,
       refusalCode: 0,
       requestId: NO_BYTES,
+      firstUncheckedZxid: 0,
       caller: NO_IDENTITIES,
       quotaWarnsOnly: false,
       buffer: body,
@@ -115,6 +116,7 @@ export class BlockBodyReader {
         origin.replica = header.originReplica;
         origin.epoch = header.originEpoch;
         origin.number = header.firstNumber - 1;
+        this.entry.firstUncheckedZxid = header.firstUncheckedZxid;
         this.leftInGroup = header.count;
         return true;
       }

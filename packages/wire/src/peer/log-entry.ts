@@ -23,8 +23,8 @@ const NO_IDENTITIES: readonly string[] = [];
 
 /** The encoded size of a true boolean field: tag and value. */
 const BOOLEAN_FIELD_BYTES = 2;
-/** The maximum encoded size of fields 1 to 4 of an EntryGroup. */
-const GROUP_HEADER_MAX = 2 + 9 + 9 + 6;
+/** The maximum encoded size of the header fields of an EntryGroup. */
+const GROUP_HEADER_MAX = 2 + 9 + 9 + 6 + 9;
 
 /** The metadata fields that a log entry stores along with its operation. */
 export interface EntryFields {
@@ -36,6 +36,8 @@ export interface EntryFields {
   refusalCode: number;
   /** The 16-byte idempotency key, if any. */
   requestId?: Uint8Array;
+  /** `requestId` was not in the state before this zxid. A group stores the lowest value of its entries. */
+  firstUncheckedZxid?: number;
   /** The identities of the client that made the unary call, as `scheme:id`. */
   caller?: readonly string[];
   /** If true, exceeding a hard quota only produces a warning. */
@@ -64,6 +66,8 @@ export interface EntryView {
   refusalCode: number;
   /** The idempotency key of a unary write: 16 bytes, or empty. */
   requestId: Uint8Array;
+  /** `requestId` was not in the state before this zxid. Absent or 0 if the origin did not check. */
+  firstUncheckedZxid?: number;
   /**
    * The identities (`scheme:id`) of the client that made the unary call. If the call has a session, the session's identities also apply.
    */
@@ -82,6 +86,7 @@ export interface GroupHeader {
   readonly originEpoch: number;
   readonly firstNumber: number;
   readonly count: number;
+  readonly firstUncheckedZxid: number;
 }
 
 /** Builds an EntryGroup. The bytes returned by `take` are stored unchanged on every replica. */
@@ -90,6 +95,7 @@ export class EntryGroupBuilder {
   private readonly header = new ByteWriter(64);
   private readonly identities = new ByteWriter(64);
   private entryCount = 0;
+  private firstUncheckedZxid = 0;
 
   get count(): number {
     return this.entryCount;
@@ -116,7 +122,11 @@ export class EntryGroupBuilder {
     if (operationLength > 0) length += 1 + varintLength(operationLength) + operationLength;
     const requestId = entry.requestId ?? NO_REQUEST_ID;
     const caller = entry.caller ?? NO_IDENTITIES;
-    if (requestId.length > 0) length += 1 + varintLength(requestId.length) + requestId.length;
+    if (requestId.length > 0) {
+      length += 1 + varintLength(requestId.length) + requestId.length;
+      const { firstUncheckedZxid: zxid = 0 } = entry;
+      if (zxid !== 0 && (this.firstUncheckedZxid === 0 || zxid < this.firstUncheckedZxid)) this.firstUncheckedZxid = zxid;
+    }
     const identities = this.identities;
     identities.reset();
     for (const identity of caller) identities.presentStringField(10, identity);
@@ -146,28 +156,30 @@ export class EntryGroupBuilder {
     header.integerField(2, originEpoch);
     header.integerField(3, firstNumber);
     header.integerField(4, this.entryCount);
+    header.integerField(6, this.firstUncheckedZxid);
     const group = new Uint8Array(header.byteLength + this.entries.byteLength);
     group.set(header.view());
     group.set(this.entries.view(), header.byteLength);
     this.entries.reset();
     this.entryCount = 0;
+    this.firstUncheckedZxid = 0;
     return group;
   }
 }
 
-interface MutableHeader {
-  originReplica: number;
-  originEpoch: number;
-  firstNumber: number;
-  count: number;
+type MutableHeader = { -readonly [Field in keyof GroupHeader]: number };
+
+export function emptyHeader(): MutableHeader {
+  return { originReplica: 0, originEpoch: 0, firstNumber: 0, count: 0, firstUncheckedZxid: 0 };
 }
 
-/** Reads the header of an EntryGroup (fields 1 to 4) and stops before the first entry. */
+/** Reads the header of an EntryGroup and stops before the first entry. */
 export function readHeader(reader: ByteReader, header: MutableHeader): boolean {
   header.originReplica = 0;
   header.originEpoch = 0;
   header.firstNumber = 0;
   header.count = 0;
+  header.firstUncheckedZxid = 0;
   while (reader.next()) {
     if (reader.key === ((5 << 3) | 2)) {
       reader.position = reader.keyStart;
@@ -185,6 +197,9 @@ export function readHeader(reader: ByteReader, header: MutableHeader): boolean {
         break;
       case (4 << 3) | 0:
         header.count = reader.int32();
+        break;
+      case (6 << 3) | 0:
+        header.firstUncheckedZxid = reader.unsigned();
         break;
       default:
         reader.skip();
@@ -206,14 +221,14 @@ export function readHeader(reader: ByteReader, header: MutableHeader): boolean {
  * range. Entry numbers start at 1.
  */
 export function readGroupHeader(bytes: Uint8Array): GroupHeader | null {
-  const header = { originReplica: 0, originEpoch: 0, firstNumber: 0, count: 0 };
+  const header = emptyHeader();
   return readHeader(new ByteReader(bytes), header) ? header : null;
 }
 
 /** Returns a reader for the operation of an EntryGroup's first entry, or null if that entry is not of this kind, which must not be 0. */
 export function firstOperationOf(group: Uint8Array, kind: number): ByteReader | null {
   const reader = new ByteReader(group);
-  if (!readHeader(reader, { originReplica: 0, originEpoch: 0, firstNumber: 0, count: 0 }) || !reader.next()) return null;
+  if (!readHeader(reader, emptyHeader()) || !reader.next()) return null;
   reader.enter();
   // `EntryGroupBuilder` writes the kind first.
   if (!reader.next() || reader.key !== 1 << 3 || reader.int32() !== kind) return null;
@@ -231,13 +246,14 @@ export function firstOperationOf(group: Uint8Array, kind: number): ByteReader | 
  */
 export function withOriginEpoch(group: Uint8Array, originEpoch: number): Uint8Array {
   const reader = new ByteReader(group);
-  const header = { originReplica: 0, originEpoch: 0, firstNumber: 0, count: 0 };
+  const header = emptyHeader();
   if (!readHeader(reader, header)) throw new Error('cannot change the origin epoch: the entry group is malformed');
   const writer = new ByteWriter(64);
   writer.integerField(1, header.originReplica);
   writer.integerField(2, originEpoch);
   writer.integerField(3, header.firstNumber);
   writer.integerField(4, header.count);
+  writer.integerField(6, header.firstUncheckedZxid);
   const entries = group.subarray(reader.position);
   const copy = new Uint8Array(writer.byteLength + entries.length);
   copy.set(writer.view());

@@ -1,0 +1,97 @@
+import type { Outcome, TreeApi } from '@grove/tree';
+import { ErrorCode, REQUEST_ID_FORGOTTEN } from '@grove/wire';
+import { RETRY_AFTER_MS } from '../reads/freshness';
+import type { ReadBarrier } from '../reads/read-barrier';
+import { CALL_TIMEOUT_MS } from './pending-calls';
+import type { Applied, Fail, PendingCalls, Submission } from './pending-calls';
+
+/** If the periodic tasks did not run for this long, requests may have waited in the sockets for longer than their IDs are retained. */
+const PAUSE_MS = 2_000;
+/** Time that the replica takes to read those requests after the pause. */
+const BACKLOG_MS = 1_000;
+
+const FELL_BEHIND = 'the replica fell too far behind to recognize a retry, and did not forward the write; retry on another replica';
+
+export interface IdempotentWritesDeps {
+  readonly barrier: ReadBarrier;
+  tree(): TreeApi;
+  nowMs(): number;
+  isFresh(): boolean;
+}
+
+type Write = Required<Omit<Submission, 'firstUncheckedZxid'>>;
+
+/**
+ * Submits unary writes that have a request ID. From the moment that a write arrives, it carries the first zxid at which another copy of it
+ * may have been applied. It takes effect only if every ID since that zxid is still retained, so it is applied at most once, however long
+ * it is delayed (P8).
+ */
+export class IdempotentWrites {
+  private polledMs: number;
+  private backlogUntilMs = -Infinity;
+  /** The tree's `forgottenZxid` before the last pause. */
+  private forgottenBeforePause = 0;
+
+  constructor(
+    private readonly deps: IdempotentWritesDeps,
+    private readonly pending: PendingCalls,
+  ) {
+    this.polledMs = deps.nowMs();
+  }
+
+  /** Called periodically. */
+  poll(nowMs: number): void {
+    if (nowMs - this.polledMs > PAUSE_MS) this.backlogUntilMs = nowMs + BACKLOG_MS;
+    this.polledMs = nowMs;
+    if (nowMs >= this.backlogUntilMs) this.forgottenBeforePause = this.deps.tree().requestIds.forgottenZxid;
+  }
+
+  /** Returns the first zxid at which a copy of a write that arrives now may have been applied. */
+  onArrival(requestId: Uint8Array): number {
+    const nowMs = this.deps.nowMs();
+    if (nowMs - this.polledMs > PAUSE_MS || nowMs < this.backlogUntilMs) return this.forgottenBeforePause + 1;
+    const { requestIds, appliedZxid } = this.deps.tree();
+    return requestIds.zxidOf(requestId) ?? appliedZxid + 1;
+  }
+
+  /** `sinceZxid` is the result of `onArrival`. */
+  submit(write: Write, sinceZxid: number, applied: Applied, fail: Fail): void {
+    const { deps, pending } = this;
+    const deadlineMs = deps.nowMs() + CALL_TIMEOUT_MS;
+    const attempt = (fromZxid: number, wasForwarded: boolean): void => {
+      const tree = deps.tree();
+      const outcome = storedOutcome(tree, write);
+      if (outcome !== null) applied(tree.appliedZxid, outcome);
+      else if (tree.requestIds.forgottenZxid < fromZxid) forward(tree.appliedZxid + 1);
+      else if (wasForwarded) fail(ErrorCode.OUTCOMEUNKNOWN, REQUEST_ID_FORGOTTEN);
+      else fail(ErrorCode.CONNECTIONLOSS, FELL_BEHIND, RETRY_AFTER_MS);
+    };
+    const forward = (firstUncheckedZxid: number): void => {
+      const retry = (): void => attempt(firstUncheckedZxid, true);
+      // The response is empty if the leader replaced the write with a no-op (`late-writes.ts`).
+      const onApplied: Applied = (zxid, outcome) => (outcome.answer.length === 0 ? retry() : applied(zxid, outcome));
+      pending.submit({ ...write, firstUncheckedZxid }, onApplied, fail, deadlineMs, retry);
+    };
+    if (deps.isFresh()) {
+      attempt(sinceZxid, false);
+      return;
+    }
+    // A write from a replica that is far behind would be refused for good. Catch up first, so that the caller can retry instead.
+    const id = pending.add(() => undefined, fail, deadlineMs);
+    deps.barrier.linearizable({
+      onBarrier: () => {
+        if (pending.settle(id) !== null) attempt(sinceZxid, false);
+      },
+      isGone: () => !pending.has(id),
+    });
+  }
+}
+
+/** Returns the outcome of a retry, or null if the write's request ID is not retained. */
+function storedOutcome(tree: TreeApi, write: Write): Outcome | null {
+  if (tree.requestIds.zxidOf(write.requestId) === null) return null;
+  const { operation: buffer } = write;
+  const entry = { ...write, generation: 0, sequence: 0, acknowledgedSequence: 0, refusalCode: 0 };
+  const outcome: Outcome = { disposition: 'applied', code: 0, answer: buffer, repeated: false };
+  return tree.findRetry({ ...entry, buffer, operationStart: 0, operationEnd: buffer.length }, outcome) ? outcome : null;
+}
