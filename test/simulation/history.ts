@@ -37,6 +37,8 @@ export interface RequestRecord {
   answer: ObservedResponse | null;
   /** Responses to later attempts with the same request ID. */
   readonly repeats: ObservedResponse[];
+  /** For a write with a request ID: where each attempt arrived, and the highest zxid that any replica had applied by then. */
+  readonly arrivals: { readonly replica: number; readonly zxid: number }[];
   /** True if the session ended or the caller gave up before a response arrived. The outcome is then unknown. */
   abandoned: boolean;
 }
@@ -149,7 +151,7 @@ export function textOrNone(data: Uint8Array, noData: boolean | undefined): strin
 }
 
 export function textOf(bytes: Uint8Array): string {
-  return String.fromCharCode(...bytes);
+  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('latin1');
 }
 
 export function bytesOf(text: string): Uint8Array {

@@ -1,6 +1,10 @@
+import { defaultEngineOptions } from '@grove/engine';
 import { SeededRandom } from '@grove/test-kit';
+import { FEATURE_LEVEL_NEWEST } from '@grove/tree';
 import type { DiskPlan } from './environment/simulated-disk';
 import type { NetworkPlan } from './environment/simulated-network';
+import { PRODUCTION_RETENTION, type Retention } from './retention';
+import { defaultTimeouts, type Timeouts } from './settings';
 
 /** Deliberate bugs, used to verify that the simulation detects them. */
 export const PLANTED_FAULTS = [
@@ -53,11 +57,14 @@ export const FAULTS = [
   'restartGracefully',
   'pauseShort',
   'pauseLong',
+  'pauseRepeatedly',
+  'transferLeadership',
   'isolate',
   'blockOneWay',
   'bridge',
   'resetConnection',
   'blackHole',
+  'holdMessages',
   'diskHang',
   'diskSlow',
   'diskError',
@@ -92,8 +99,37 @@ export interface ReplicaClockPlan {
   readonly wallOffsetMs: number;
 }
 
+export interface FaultMix {
+  /** Mean time between faults. */
+  readonly faultEveryMs: number;
+  /** Relative frequency of each kind of fault. 0 disables it. */
+  readonly weights: Readonly<Record<Fault, number>>;
+}
+
+export interface LeaderChurnPlan {
+  readonly cause: 'transfer' | 'stall' | 'crash';
+  readonly everyMs: number;
+}
+
+/** The period in which a majority of the replicas is healthy, and must make progress although faults continue. */
+export interface LivenessPlan {
+  /** The faults of the other replicas, or null if all replicas are healthy. */
+  readonly minorityFaults: FaultMix | null;
+  readonly churn: LeaderChurnPlan | null;
+  /** The timeout of the session that must expire. */
+  readonly sessionTimeoutMs: number;
+}
+
+export interface UpgradePlan {
+  /** The feature levels that the old and the new version support. */
+  readonly from: number;
+  readonly to: number;
+  /** Mean interval between restarts that switch a replica between the two versions. */
+  readonly everyMs: number;
+}
+
 /** The parameters that a seed fixes before the run starts. All later choices come from random streams derived from the same seed. */
-export interface SimulationPlan {
+export interface SimulationPlan extends FaultMix {
   readonly seed: number;
   readonly replicas: number;
   readonly clients: number;
@@ -103,19 +139,19 @@ export interface SimulationPlan {
   readonly watchers: number;
   /** Whether the limits on queues, backlogs and the watch history are small enough to be reached. */
   readonly smallBounds: boolean;
-  /** Faults are injected until this time. After that, all faults are healed and the cluster must converge. */
+  /** Faults hit all replicas until this time. After that, they are healed and the cluster must recover. */
   readonly faultsEndMs: number;
-  /** Mean time between faults. */
-  readonly faultEveryMs: number;
-  /** Relative frequency of each kind of fault. 0 disables it. */
-  readonly weights: Readonly<Record<Fault, number>>;
+  /** Probability that a fault is immediately followed by another. */
+  readonly overlapChance: number;
+  /** Probability that a fault lasts for up to 20 s instead of a few seconds. */
+  readonly longFaultChance: number;
+  readonly liveness: LivenessPlan | null;
   /** Number of spare replicas that are not initial members and can be added later. */
   readonly latecomers: number;
-  /**
-   * Interval between restarts that switch a replica between the old and the new version, until the feature level is raised. Null if all
-   * replicas start at the new version.
-   */
-  readonly upgradeEveryMs: number | null;
+  /** The feature level at the end of the run. */
+  readonly featureLevel: number;
+  /** Null if all replicas run the same version throughout. */
+  readonly upgrade: UpgradePlan | null;
   /** Interval between membership requests from a second operator, or null to disable them. */
   readonly adminActionEveryMs: number | null;
   /** Probability that a replica crashes and restarts right after voting, which tests that its vote is durable. */
@@ -134,8 +170,14 @@ export interface SimulationPlan {
   readonly blockBytesMax: number;
   readonly thinkMs: number;
   readonly pipelineMax: number;
-  readonly heartbeatIntervalMs: number;
-  readonly sessionTimeoutMs: number;
+  readonly timeouts: Timeouts;
+  /** The session timeout of each session client, followed by that of each unary caller. */
+  readonly sessionTimeoutsMs: readonly number[];
+  readonly preferredLeaders: readonly number[];
+  readonly retention: Retention;
+  readonly historyMaxBytes: number;
+  /** Number of writes of up to a megabyte. */
+  readonly largeWrites: number;
   /** Probability that a client allows reads from a replica that has no leader. */
   readonly readOnlyChance: number;
   /** Whether one replica's in-memory state is corrupted after the faults end, to test divergence detection. */
@@ -155,6 +197,9 @@ export const SIMULATED_MS_MIN = 30_000;
 const MEMBERSHIP_CHANGES_CHANCE = 0.2;
 const MEMORY_CORRUPTED_CHANCE = 0.1;
 const UPGRADES_CHANCE = 0.25;
+/** The lowest feature level at which a run may end, because the workload needs its features. */
+const FINAL_LEVEL_MIN = 4;
+const LIVENESS_CHANCE = 0.5;
 const HISTORY_CHANCE = 0.75;
 const PURGES_CHANCE = 0.25;
 
@@ -169,11 +214,14 @@ const WEIGHTS: Readonly<Record<Fault, number>> = {
   restartGracefully: 1,
   pauseShort: 2,
   pauseLong: 1,
-  isolate: 2,
+  pauseRepeatedly: 2.5,
+  transferLeadership: 1.5,
+  isolate: 4,
   blockOneWay: 2,
   bridge: 0.7,
   resetConnection: 3,
   blackHole: 1,
+  holdMessages: 2,
   diskHang: 1,
   diskSlow: 0.7,
   diskError: 0.7,
@@ -200,9 +248,26 @@ const WEIGHTS: Readonly<Record<Fault, number>> = {
   membersSwapped: 6,
 };
 const OF_THE_MEMBERS: readonly Fault[] = ['memberDemoted', 'memberRemoved', 'memberAdded', 'memberMoved', 'membersSwapped', 'strayStarted'];
-/** The weights of the faults in these two sets are drawn from their own random streams rather than from the plan's main stream. */
-const MEMBERSHIP_FAULTS: ReadonlySet<Fault> = new Set<Fault>(['memberAdded', 'memberMoved', 'strayStarted']);
-const JOURNAL_FAULTS: ReadonlySet<Fault> = new Set<Fault>(['corruptJournal', 'loseJournal']);
+/** The faults that affect only one replica and its links. */
+const OF_ONE_REPLICA: readonly Fault[] = [
+  'crash',
+  'crashInTurn',
+  'restartGracefully',
+  'pauseShort',
+  'pauseLong',
+  'pauseRepeatedly',
+  'isolate',
+  'blockOneWay',
+  'resetConnection',
+  'blackHole',
+  'holdMessages',
+  'diskHang',
+  'diskSlow',
+  'diskError',
+  'diskFull',
+  'corruptLog',
+  'wipe',
+];
 
 const WRONG_CLOCK_CHANCE = 0.4;
 /** Probability that a seed runs without a journal (write-ahead log), as Grove does on platforms other than Linux. */
@@ -213,30 +278,16 @@ const JOURNAL_PAGES = [8, 64] as const;
 export function planOf(seed: number, planted: PlantedFault | null = null): SimulationPlan {
   const random = new SeededRandom(seed, 1);
   const weights: Record<Fault, number> = { ...WEIGHTS };
-  // The loop below uses these random streams to disable some faults for each seed, because one fault can mask a bug that another would
-  // expose.
-  const membershipRandom = new SeededRandom(seed, 3);
-  const journalRandom = new SeededRandom(seed, 5);
-  const ofVersions = new SeededRandom(seed, 6);
-  const hasJournal = !journalRandom.chance(NO_JOURNAL_CHANCE) || planted?.startsWith('journal') === true;
-  const journalPages = Math.floor(journalRandom.between(...JOURNAL_PAGES));
-  const ofCopies = new SeededRandom(seed, 6);
-  for (const fault of FAULTS) {
-    if (fault === 'membersSwapped') continue;
-    if (fault === 'folderCopied') {
-      if (ofCopies.chance(0.3)) weights[fault] = 0;
-      continue;
-    }
-    const from = MEMBERSHIP_FAULTS.has(fault) ? membershipRandom : JOURNAL_FAULTS.has(fault) ? journalRandom : random;
-    if (from.chance(0.3)) weights[fault] = 0;
-    else weights[fault] *= from.between(0.5, 2);
-  }
+  const hasJournal = !random.chance(NO_JOURNAL_CHANCE) || planted?.startsWith('journal') === true;
+  const journalPages = Math.floor(random.between(...JOURNAL_PAGES));
+  // Each seed disables some faults, because one fault can mask a bug that another would expose.
+  for (const fault of FAULTS) weights[fault] *= random.chance(0.3) ? 0 : random.between(0.5, 2);
   weights.crashInTurn = Math.max(weights.crashInTurn, 1);
   // Force membership changes for this deliberate bug. It is detectable only when several voters change at once, which happens in few
   // ordinary seeds.
   const needsJointChanges = planted === 'joint-majority-forgotten';
   const changesMembers = random.chance(MEMBERSHIP_CHANGES_CHANCE) || needsJointChanges;
-  if (needsJointChanges) weights.membersSwapped *= 10;
+  if (needsJointChanges) weights.membersSwapped = 10 * WEIGHTS.membersSwapped;
   if (!changesMembers) for (const fault of OF_THE_MEMBERS) weights[fault] = 0;
   const replicas = random.chance(1 / 8) ? 5 : 3;
   const quick = random.chance(0.5);
@@ -244,12 +295,12 @@ export function planOf(seed: number, planted: PlantedFault | null = null): Simul
   const clients = 3 + random.below(4);
   const pipelineMax = 1 + random.below(8);
   const callers = 1 + random.below(2);
-  const ofClocks = new SeededRandom(seed, 8);
-  const wrongClock = ofClocks.chance(WRONG_CLOCK_CHANCE) && !changesMembers ? 1 + ofClocks.below(replicas) : null;
-  // Only the planted faults that concern the history or purges run with them, so that the others are found at known seeds.
-  const ofHistory = new SeededRandom(seed, 10);
-  const recordsHistory = planted === null ? ofHistory.chance(HISTORY_CHANCE) : planted === 'history-not-synced';
-  const hasPurges = planted === null ? ofHistory.chance(PURGES_CHANCE) : planted === 'purge-keeps-snapshots';
+  const wrongClock = random.chance(WRONG_CLOCK_CHANCE) && !changesMembers ? 1 + random.below(replicas) : null;
+  const recordsHistory = random.chance(HISTORY_CHANCE) || planted === 'history-not-synced';
+  const hasPurges = random.chance(PURGES_CHANCE) || planted === 'purge-keeps-snapshots';
+  const liveness = random.chance(LIVENESS_CHANCE) ? drawLiveness(random.fork()) : null;
+  const featureLevel = random.chance(0.2) ? FINAL_LEVEL_MIN : FEATURE_LEVEL_NEWEST;
+  const sessionTimeoutMs = random.chance(0.5) ? 6_000 : 4_000;
   return {
     seed,
     replicas,
@@ -258,12 +309,16 @@ export function planOf(seed: number, planted: PlantedFault | null = null): Simul
     callMs: callers * random.between(200, 400),
     watchers: 1 + random.below(2),
     smallBounds: random.chance(0.2),
-    faultsEndMs: 27_000,
+    faultsEndMs: liveness === null ? 27_000 : 17_000,
+    overlapChance: random.pick([0, 0.3, 0.5]),
+    longFaultChance: random.pick([0, 0.05, 0.2]),
+    liveness,
     faultEveryMs: random.between(500, 2_500),
     weights,
-    latecomers: needsJointChanges ? 2 : changesMembers ? 1 + membershipRandom.below(2) : 0,
-    upgradeEveryMs: ofVersions.chance(UPGRADES_CHANCE) && !changesMembers ? ofVersions.between(300, 2_500) : null,
-    adminActionEveryMs: changesMembers ? membershipRandom.between(300, 2_000) : null,
+    latecomers: needsJointChanges ? 2 : changesMembers ? 1 + random.below(2) : 0,
+    featureLevel,
+    upgrade: random.chance(UPGRADES_CHANCE) && !changesMembers ? drawUpgrade(random, featureLevel) : null,
+    adminActionEveryMs: changesMembers ? random.between(300, 2_000) : null,
     crashAfterVoteChance: random.chance(0.5) ? 0.3 : 0,
     downMsMax: random.chance(0.4) ? 8_000 : 2_000,
     network: {
@@ -297,12 +352,36 @@ export function planOf(seed: number, planted: PlantedFault | null = null): Simul
     blockBytesMax: random.chance(0.3) ? 500 : 64 * 1024,
     thinkMs: (clients * (1 + pipelineMax) * 500) / random.between(...REQUESTS_PER_SECOND),
     pipelineMax,
-    heartbeatIntervalMs: random.pick([50, 50, 80, 100]),
-    sessionTimeoutMs: random.chance(0.7) ? 6_000 : 4_000,
+    timeouts: defaultTimeouts(random.pick([50, 50, 80, 100])),
+    sessionTimeoutsMs: Array.from({ length: clients + callers }, () => sessionTimeoutMs),
+    preferredLeaders: seed % 4 === 1 ? [2, 3] : [],
+    retention: PRODUCTION_RETENTION,
+    historyMaxBytes: defaultEngineOptions.historyMaxBytes,
+    largeWrites: 0,
     readOnlyChance: random.chance(0.6) ? 0.6 : 0,
     corruptsMemory: random.chance(MEMORY_CORRUPTED_CHANCE),
     recordsHistory,
-    purgeEveryMs: hasPurges ? ofHistory.between(1_000, 8_000) : null,
+    purgeEveryMs: hasPurges ? random.between(1_000, 8_000) : null,
     planted,
+  };
+}
+
+/** Draws a pair of adjacent feature levels, or occasionally a pair that skips levels. */
+function drawUpgrade(random: SeededRandom, finalLevel: number): UpgradePlan {
+  const from = 1 + random.below(finalLevel - 1);
+  return { from, to: random.chance(0.8) ? from + 1 : finalLevel, everyMs: random.between(300, 2_000) };
+}
+
+function drawLiveness(random: SeededRandom): LivenessPlan {
+  // A few kinds of fault, repeated often, make a replica flap in the same way again and again.
+  const kinds = Array.from({ length: 1 + random.below(4) }, () => random.pick(OF_ONE_REPLICA));
+  const weights = { ...WEIGHTS };
+  for (const fault of FAULTS) weights[fault] = kinds.includes(fault) ? 1 : 0;
+  const cause = random.pick([null, null, null, null, 'transfer', 'transfer', 'stall', 'crash'] as const);
+  return {
+    // Stalls and crashes of each leader in turn leave no room for other faults, because a majority must be up at any time.
+    minorityFaults: cause === 'stall' || cause === 'crash' ? null : { weights, faultEveryMs: random.between(200, 2_500) },
+    churn: cause === null ? null : { cause, everyMs: random.between(200, 2_000) },
+    sessionTimeoutMs: random.pick([1_000, 4_000, 4_000, 6_000]),
   };
 }

@@ -3,6 +3,7 @@ import { ReferenceTree } from '@grove/tree/dist/testing/reference-tree';
 import type { ReferenceAnswer, ReferenceChange, ReferenceListing } from '@grove/tree/dist/testing/reference-tree';
 import {
   EntryKind,
+  ErrorCode,
   decodeFeatureLevelRaised,
   decodeOperation,
   decodeSessionAttached,
@@ -26,6 +27,15 @@ export interface SessionEnd {
   readonly expired: boolean;
 }
 
+/** One execution of a write that has a request ID. */
+export interface Execution {
+  readonly zxid: number;
+  /** The replica that forwarded the write. */
+  readonly origin: number;
+  /** The zxid at which the request ID was forgotten, or Infinity if it is still retained. */
+  forgottenZxid: number;
+}
+
 /** The expected results, computed by replaying the committed log against the reference tree. */
 export interface ReplayResult {
   readonly tree: ReferenceTree;
@@ -36,6 +46,8 @@ export interface ReplayResult {
    * expired between attempts.
    */
   readonly identified: ReadonlyMap<string, ReadonlyMap<number, ReferenceAnswer>>;
+  /** The executions of each request ID, in order. */
+  readonly executions: ReadonlyMap<string, readonly Execution[]>;
   /** Expected response to each write with neither a sequence number nor a request ID, keyed by zxid. */
   readonly plain: ReadonlyMap<number, { readonly answer: ReferenceAnswer; readonly sessionId: number; readonly operation: string }>;
   readonly changes: readonly ReferenceChange[];
@@ -63,6 +75,10 @@ export function replay(blocks: readonly DurableBlock[], reads: readonly RequestR
   const origins = new Map<number, { epoch: number; number: number }>();
   const numbered = new Map<string, ReferenceAnswer>();
   const identified = new Map<string, Map<number, ReferenceAnswer>>();
+  const executions = new Map<string, Execution[]>();
+  /** The latest execution of each retained request ID, oldest first. */
+  const retained = new Map<string, Execution>();
+  const { requestIds } = tree as unknown as { readonly requestIds: ReadonlyMap<string, unknown> };
   const plain = new Map<number, { answer: ReferenceAnswer; sessionId: number; operation: string }>();
   const sessionEnds = new Map<number, SessionEnd>();
   const identities = new Map<number, readonly string[]>();
@@ -92,7 +108,22 @@ export function replay(blocks: readonly DurableBlock[], reads: readonly RequestR
     if (!tree.sessions.has(id) && secretHashes.delete(id)) sessionEnds.set(id, { zxid, expired });
   };
 
-  const write = (entry: Entry): void => {
+  const noteExecution = (requestId: string, origin: number): void => {
+    const execution = { zxid, origin, forgottenZxid: Infinity };
+    executions.set(requestId, [...(executions.get(requestId) ?? []), execution]);
+    retained.delete(requestId);
+    retained.set(requestId, execution);
+  };
+
+  const noteForgotten = (): void => {
+    for (const [requestId, execution] of retained) {
+      if (requestIds.has(requestId)) return;
+      execution.forgottenZxid = zxid;
+      retained.delete(requestId);
+    }
+  };
+
+  const write = (entry: Entry, origin: number): void => {
     const bytes = entry.buffer.subarray(entry.operationStart, entry.operationEnd);
     const authenticated =
       entry.kind === EntryKind.sessionAuth
@@ -117,6 +148,7 @@ export function replay(blocks: readonly DurableBlock[], reads: readonly RequestR
     noteEnd(entry.sessionId, false);
     if (response === null) return;
     if (requestId !== '') {
+      if (response.zxid === zxid && response.code !== ErrorCode.OUTCOMEUNKNOWN) noteExecution(requestId, origin);
       const known = identified.get(requestId);
       if (known === undefined) identified.set(requestId, new Map([[response.zxid, response]]));
       else known.set(response.zxid, response);
@@ -130,7 +162,7 @@ export function replay(blocks: readonly DurableBlock[], reads: readonly RequestR
 
   const secretOrEnd = (id: number): boolean => secretHashes.has(id) || sessionEnds.get(id)?.zxid === zxid;
 
-  const apply = (entry: Entry): void => {
+  const apply = (entry: Entry, origin: number): void => {
     const { buffer, operationStart: start, operationEnd: end } = entry;
     switch (entry.kind) {
       case EntryKind.sessionOpen: {
@@ -166,7 +198,7 @@ export function replay(blocks: readonly DurableBlock[], reads: readonly RequestR
       case EntryKind.noop:
       case EntryKind.command:
       case EntryKind.sessionAuth:
-        write(entry);
+        write(entry, origin);
         return;
       default:
         tree.expire(zxid, stampMs, [], []);
@@ -184,7 +216,8 @@ export function replay(blocks: readonly DurableBlock[], reads: readonly RequestR
       zxid++;
       // Skip duplicate and out-of-order entries entirely. A skipped entry does not even advance the tree's time to the timestamp of its log
       // block.
-      if (isNext(origins, origin)) apply(entry);
+      if (isNext(origins, origin)) apply(entry, origin.replica);
+      noteForgotten();
       readUpTo(zxid);
     },
   };
@@ -202,6 +235,7 @@ export function replay(blocks: readonly DurableBlock[], reads: readonly RequestR
     tree,
     numbered,
     identified,
+    executions,
     plain,
     changes: tree.changes,
     sessionEnds,

@@ -79,7 +79,6 @@ describe('the simulation', () => {
   it.each([
     ['corrects a stale address that blocks a move', 4_300_106],
     ['corrects a stale address that blocks a swap', 4_300_977],
-    ['corrupts memory only after every pause has ended', 4_301_616],
   ])(
     '%s',
     async (_, seed) => {

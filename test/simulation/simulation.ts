@@ -1,8 +1,14 @@
 import type { EngineOptions, EngineStatus } from '@grove/engine';
 import { shortenCheckpoints } from './checkpoints';
+import { ClusterStatus } from './cluster-status';
 import { DurableLog, type LogListener } from './environment/durable-log';
 import { engineOptionsOf } from './environment/engine-options';
 import { EventQueue } from './environment/event-queue';
+import type { FaultContext } from './faults/fault-context';
+import { churnLeaders } from './faults/leader-churn';
+import { Liveness } from './invariants/liveness';
+import { withRetention } from './retention';
+import { withDrawnSettings } from './settings';
 import { FaultSchedule } from './faults/fault-schedule';
 import { History } from './history';
 import { checkAcknowledgedWrites } from './invariants/acknowledged-writes';
@@ -37,7 +43,7 @@ import { internalsOf } from './environment/engine-internals';
 import { JournalOverlay } from './environment/journal-overlay';
 import { MembershipRequests } from './faults/membership-requests';
 import { MembershipChanges } from './faults/membership-changes';
-import { ENTRIES_MIN, SIMULATED_MS_MIN, planOf, type SimulationPlan } from './plan';
+import { ENTRIES_MIN, SIMULATED_MS_MIN, planOf, type LivenessPlan, type SimulationPlan } from './plan';
 import { engineFactory } from './planted/planted-faults';
 import { PeerMessages } from './environment/peer-messages';
 import { SeededRandom } from '@grove/test-kit';
@@ -58,7 +64,8 @@ import { Purges } from './faults/purges';
 import { Strays } from './faults/strays';
 import { Trace } from './trace';
 import { Upgrades } from './faults/upgrades';
-import { Clients, type ClientListener } from './clients/clients';
+import type { ClientListener } from './clients/client-listener';
+import { Clients } from './clients/clients';
 import type { Violation } from './violation';
 import { stepClock } from './faults/wrong-clock';
 
@@ -69,6 +76,14 @@ const RECOVERY_MS_MAX = 15_000;
 const DRAIN_MS_MAX = 15_000;
 const WORKLOAD_MS_MAX = 90_000;
 const CONVERGENCE_MS_MAX = 10_000;
+/** The time limits above and below grow by this many election timeouts. */
+const ELECTIONS_PER_LIMIT = 10;
+/** The liveness period lasts at least this long, and until the dead session has expired. */
+const LIVENESS_MS_MIN = 10_000;
+const LIVENESS_MS_MAX = 120_000;
+/** A wall clock with a larger offset counts as wrong. */
+const CLOCK_OFFSET_MS_MAX = 50;
+const FINAL_READS_MAX = 100;
 const STEP_MS = 100;
 /**
  * Time limit for a cloned replica to exit instead of running alongside its original. Peers repeat their identity check of a clone every
@@ -83,7 +98,8 @@ const DIVERGENCE_MS_MAX = 15_000;
 
 /** Runs one seed, from an empty cluster to the final checks. The same seed always produces the same sequence of events. */
 export function runSeed(seed: number, options: SeedOptions = {}): SeedResult {
-  return new Simulation(planOf(seed, options.planted ?? null), options.trace === true).run();
+  const plan = withDrawnSettings(planOf(seed, options.planted ?? null));
+  return withRetention(plan.retention, () => new Simulation(plan, options.trace === true).run());
 }
 
 class Simulation implements LogListener, ReplicaListener, ClientListener {
@@ -103,6 +119,7 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
   private readonly copies: ClonedReplicas;
   private readonly histories = new Map<number, SimulatedHistory>();
   private readonly purges: Purges;
+  private readonly faultContext: FaultContext;
   private readonly faults: FaultSchedule;
   private violation: Violation | null = null;
   private truncations = 0;
@@ -121,13 +138,16 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
     this.report,
     () => this.queue.nowMs,
     (term) => this.electionSafety.leaderOf(term),
-    (sessionId) => this.users.clients.some((client) => client.trustedSession === sessionId),
+    (sessionId) => this.users.isTrusted(sessionId),
   );
-  private readonly clusterTime = new ClusterTime(this.report, () => WALL_START_MS + this.queue.nowMs);
-  private readonly committed = new CommittedLog(this.report, (block) => {
-    this.sessionExpiry.onCommitted(block);
-    if (this.plan.wrongClock !== null) this.clusterTime.onCommitted(block);
+  private readonly clusterTime: ClusterTime | null;
+  private readonly committed = new CommittedLog(this.report, (block, id) => {
+    const replica = this.replicas[id - 1];
+    const tree = replica === undefined ? undefined : internalsOf(replica)?.live?.tree();
+    this.sessionExpiry.onCommitted(block, (sessionId) => tree?.session(sessionId) !== undefined);
+    this.clusterTime?.onCommitted(block);
   });
+  private readonly cluster = new ClusterStatus(this.replicas, this.logs, () => this.committed.lastIndex);
   private readonly leaderCompleteness = new LeaderCompleteness(this.report, this.committed);
   private readonly commitRule = new CommitRule(this.report);
   private readonly earlyCommitRule = new EarlyCommitRule(this.report);
@@ -146,6 +166,10 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
     shortenCheckpoints();
     const random = new SeededRandom(plan.seed);
     this.trace = new Trace(traced, () => this.queue.nowMs);
+    const hasClockOffsets = plan.clocks.some(({ wallOffsetMs }) => Math.abs(wallOffsetMs) > CLOCK_OFFSET_MS_MAX);
+    this.clusterTime = hasClockOffsets
+      ? null
+      : new ClusterTime(this.report, () => WALL_START_MS + this.queue.nowMs, plan.wrongClock === null);
     const peerMessages = new PeerMessages({
       onVoteGranted: (voter, term, candidate) => {
         this.electionSafety.onVoteGranted(`replica ${voter} (volume ${this.volumes.get(voter) ?? 0})`, term, candidate);
@@ -196,13 +220,8 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
       allReplicas.push(created);
       return created;
     };
-    this.upgrades = new Upgrades(
-      plan.upgradeEveryMs,
-      this.queue,
-      new SeededRandom(plan.seed, 7),
-      this.replicas,
-      this.trace,
-      (replica, untilMs) => this.sessionExpiry.onDisturbed(replica, untilMs),
+    this.upgrades = new Upgrades(plan, this.queue, new SeededRandom(plan.seed, 7), this.replicas, this.trace, (replica, untilMs) =>
+      this.sessionExpiry.onDisturbed(replica, untilMs),
     );
     for (const { id } of members) this.replicas.push(replicaOf(id, random, engineOptionsOf(plan, id, members)));
     this.bounds = new MemoryBounds(this.report, engineOptionsOf(plan, 1, members));
@@ -239,21 +258,23 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
       this.trace,
     );
     this.purges = new Purges(this.queue, new SeededRandom(plan.seed, 13), this.replicas, this.histories, this.report, this.trace);
-    this.faults = new FaultSchedule(
+    this.faultContext = {
       plan,
-      this.queue,
-      random.fork(),
+      queue: this.queue,
+      random: random.fork(),
       network,
-      this.replicas,
-      this.users.clients,
-      this.membership,
-      this.strays,
-      this.copies,
-      this.trace,
-      (replica) => this.hasRecovered(replica),
-      (replica) => this.journals.get(replica)?.mark ?? null,
-      (replicas, untilMs) => replicas.forEach((replica) => this.sessionExpiry.onDisturbed(replica, untilMs)),
-    );
+      replicas: this.replicas,
+      users: this.users,
+      trace: this.trace,
+      disturbed: (replicas, untilMs) => replicas.forEach((replica) => this.sessionExpiry.onDisturbed(replica, untilMs)),
+    };
+    this.faults = new FaultSchedule(this.faultContext, {
+      cluster: this.cluster,
+      membership: this.membership,
+      strays: this.strays,
+      copies: this.copies,
+      journalMark: (replica) => this.journals.get(replica)?.mark ?? null,
+    });
   }
 
   run(): SeedResult {
@@ -261,20 +282,18 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
     this.upgrades.begin(BOOTSTRAP_MS);
     for (const replica of this.replicas) replica.start();
     this.users.start();
-    this.faults.start(BOOTSTRAP_MS);
+    this.faults.start(this.plan, this.replicas, BOOTSTRAP_MS, this.plan.faultsEndMs);
+    if (this.plan.adminActionEveryMs !== null) {
+      this.membership.sendConcurrentRequests(BOOTSTRAP_MS, this.plan.adminActionEveryMs, this.plan.faultsEndMs);
+      this.membership.watchAddresses();
+    }
     if (this.plan.purgeEveryMs !== null) this.purges.start(this.plan.purgeEveryMs, this.plan.faultsEndMs);
     const wrong = this.replicas.find(({ id }) => id === this.plan.wrongClock);
     if (wrong !== undefined) stepClock(wrong, this.queue, new SeededRandom(this.plan.seed, 9), this.plan.faultsEndMs, this.trace);
     this.advance(this.plan.faultsEndMs);
-    this.faults.stop();
     this.upgrades.finish();
-    this.trace.add('world', 'fault injection ends');
-    this.await(
-      'liveness',
-      RECOVERY_MS_MAX,
-      () => this.recovered(),
-      () => `the cluster is still unavailable ${RECOVERY_MS_MAX} ms after the faults ended: ${this.describeReplicas()}`,
-    );
+    this.endFaults();
+    if (this.plan.liveness !== null) this.checkLiveness(this.plan.liveness, random);
     this.await(
       'copies',
       COPIES_END_MS_MAX,
@@ -294,13 +313,13 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
       'liveness',
       DRAIN_MS_MAX,
       () => users.every((user) => user.finished),
-      () => `requests without a response: ${users.map((user) => `${user.name} ${user.unanswered}`).join(', ')}; ${this.describeReplicas()}`,
+      () => `requests without a response: ${users.map((user) => `${user.name} ${user.unanswered}`).join(', ')}; ${this.cluster.describe()}`,
     );
     this.await(
       'convergence',
       CONVERGENCE_MS_MAX,
-      () => this.converged(),
-      () => `the replicas did not converge: ${this.describeReplicas()}`,
+      () => this.cluster.hasConverged(),
+      () => `the replicas did not converge: ${this.cluster.describe()}`,
     );
     const lastZxid = this.committed.lastIndex;
     this.await(
@@ -335,16 +354,59 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
     return this.result();
   }
 
-  /** Silently corrupts one replica's in-memory state and checks that the cluster detects it and recovers. */
-  private corruptMemory(random: SeededRandom): void {
-    const { divergence } = this;
-    // A pause can outlast fault injection, and a paused replica still reports that it is ready.
+  /** Heals all faults, and waits until the cluster is available. */
+  private endFaults(): void {
+    this.trace.add('world', 'fault injection ends');
+    this.advance(this.faults.stop());
     this.await(
       'liveness',
       RECOVERY_MS_MAX,
-      () => this.replicas.every(({ id, process }) => this.hasRecovered(id) && (process?.pausedUntilMs ?? 0) <= this.queue.nowMs),
-      () => `a replica has not caught up: ${this.describeReplicas()}`,
+      () => this.recovered() && this.replicas.every(({ id }) => this.cluster.isIntact(id)),
+      () => `the cluster has not recovered after the faults ended: ${this.cluster.describe()}`,
     );
+  }
+
+  /** Keeps a majority of the replicas healthy while faults continue, and checks that writes commit and a dead session expires. */
+  private checkLiveness({ minorityFaults, churn, sessionTimeoutMs }: LivenessPlan, random: SeededRandom): void {
+    if (this.violation !== null) return;
+    const { queue, replicas, cluster, plan } = this;
+    const minority = new Set<SimulatedReplica>();
+    // The leader and a preferred leader are the replicas that can do the most harm.
+    const suspects = [cluster.leader(), replicas[(plan.preferredLeaders[0] ?? 0) - 1] ?? null];
+    while (minorityFaults !== null && minority.size < Math.floor((replicas.length - 1) / 2))
+      minority.add((random.chance(0.8) ? random.pick(suspects) : null) ?? random.pick(replicas));
+    const healthy = replicas.filter((replica) => !minority.has(replica));
+    this.trace.add('world', `liveness period begins; r${healthy.map(({ id }) => id).join(', r')} are healthy`);
+    const liveness = new Liveness(
+      {
+        queue,
+        random,
+        timeouts: plan.timeouts,
+        replicas,
+        healthy,
+        report: this.report,
+        hasExpired: (sessionId) => this.sessionExpiry.hasExpired(sessionId),
+        describe: () => cluster.describe(),
+      },
+      sessionTimeoutMs,
+    );
+    if (minorityFaults !== null) this.faults.start(minorityFaults, [...minority], 0, Infinity);
+    const stopChurn = churn === null ? null : churnLeaders(this.faultContext, churn, cluster, this.faults);
+    this.advance(queue.nowMs + LIVENESS_MS_MIN);
+    this.await(
+      'expiry liveness',
+      LIVENESS_MS_MAX,
+      () => liveness.hasSessionExpired,
+      () => `no session could be opened: ${cluster.describe()}`,
+    );
+    liveness.stop();
+    stopChurn?.();
+    this.endFaults();
+  }
+
+  /** Silently corrupts one replica's in-memory state and checks that the cluster detects it and recovers. */
+  private corruptMemory(random: SeededRandom): void {
+    const { divergence } = this;
     const replica = random.pick(this.replicas);
     if (this.violation !== null || replica.process === null) return;
     if (this.trace.enabled) this.trace.add(`r${replica.id}`, 'in-memory state corrupted');
@@ -357,13 +419,13 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
       'P11',
       DIVERGENCE_MS_MAX,
       () => divergence.isResolved || isOverwritten(),
-      () => `replica ${replica.id} has diverged but is still serving: ${this.describeReplicas()}`,
+      () => `replica ${replica.id} has diverged but is still serving: ${this.cluster.describe()}`,
     );
     this.await(
       'liveness',
       RECOVERY_MS_MAX,
       () => this.recovered(),
-      () => `the diverged replica has not recovered after ${RECOVERY_MS_MAX} ms: ${this.describeReplicas()}`,
+      () => `the diverged replica has not recovered after ${RECOVERY_MS_MAX} ms: ${this.cluster.describe()}`,
     );
   }
 
@@ -420,8 +482,8 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
     if (this.trace.enabled) this.trace.add(`r${replica.id}`, `fatal: ${text}`);
     const hasDiverged = replica.process !== null && replica.process === this.divergence.process;
     if (this.upgrades.isRefusal(reason, error)) return;
-    if (!replica.disk.writeFailed && !replica.disk.damaged && !hasDiverged)
-      this.report('fatal', `replica ${replica.id} exited with a fatal error although its disk had not failed: ${text}`);
+    if (!(replica.disk.writeFailed && error?.message.includes('(simulated)') === true) && !hasDiverged)
+      this.report('fatal', `replica ${replica.id} exited with a fatal error although no disk write had failed: ${text}`);
   }
 
   onThrown(replica: SimulatedReplica, error: unknown): void {
@@ -462,6 +524,10 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
     this.answerAfterCommit.onAnswer({ id: replica.id, appliedIndex: process.appliedIndex, commitIndex: status.commitIndex }, zxid);
   }
 
+  committedZxid(): number {
+    return this.committed.lastIndex;
+  }
+
   onSessionActivity(replica: SimulatedReplica, sessionId: number): void {
     this.sessionExpiry.onSessionContact(replica.id, sessionId);
   }
@@ -479,7 +545,7 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
   }
 
   private await(invariant: string, withinMs: number, reached: () => boolean, message: () => string): void {
-    const deadlineMs = this.queue.nowMs + withinMs;
+    const deadlineMs = this.queue.nowMs + withinMs + ELECTIONS_PER_LIMIT * this.plan.timeouts.electionTimeoutMsMax;
     while (this.violation === null && !reached()) {
       if (this.queue.nowMs >= deadlineMs) {
         this.report(invariant, message());
@@ -490,66 +556,13 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
   }
 
   private recovered(): boolean {
-    const statuses = this.statuses();
-    const leaders = statuses.filter((status) => status.role === 'leader');
-    return (
-      !this.membership.isBusy &&
-      this.upgrades.isRaised &&
-      statuses.length === this.replicas.length &&
-      statuses.every(({ config }) => this.areAllVoters(config)) &&
-      leaders.length === 1 &&
-      statuses.every((status) => status.ready && status.leader === leaders[0]?.replica)
-    );
-  }
-
-  private converged(): boolean {
-    const statuses = this.statuses();
-    const [first] = statuses;
-    return (
-      first !== undefined &&
-      statuses.length === this.replicas.length &&
-      statuses.every(
-        (status) =>
-          status.appliedIndex === first.appliedIndex && status.commitIndex === first.commitIndex && status.digest === first.digest,
-      )
-    );
-  }
-
-  private statuses(): EngineStatus[] {
-    return this.replicas.flatMap((replica) => replica.status ?? []);
-  }
-
-  private hasRecovered(replica: number): boolean {
-    const found = this.replicas[replica - 1];
-    const status = found?.status ?? null;
-    if (found === undefined || status === null || !status.ready || status.appliedIndex < this.committed.lastIndex - 50) return false;
-    // A ready replica has not necessarily recovered, because it cannot vote until its log is durably repaired. Until then, losing another
-    // replica's data directory would be more than the cluster is designed to tolerate.
-    const inside = internalsOf(found);
-    return inside?.live?.consensus.raft.damaged === false && inside.recovered?.log.damaged === false && this.areAllVoters(status.config);
-  }
-
-  private areAllVoters({ members, joint }: EngineStatus['config']): boolean {
-    return (
-      joint === undefined && members.length === this.replicas.length && members.every(({ voter, replaced }) => voter && replaced !== true)
-    );
+    return !this.membership.isBusy && this.upgrades.isRaised && this.cluster.isAvailable();
   }
 
   private quorum(): number {
     // The quorum is based on the smallest voter set seen in the run, so the result is a lower bound on the number of durable copies of a
     // committed entry.
     return Math.floor(Math.min(this.plan.replicas, this.membership.votersMin) / 2) + 1 - (this.faults.recovering === null ? 0 : 1);
-  }
-
-  private describeReplicas(): string {
-    return this.replicas
-      .map((replica) => {
-        const status = replica.status;
-        if (status === null) return `r${replica.id} down`;
-        const { role, term, leader, commitIndex, appliedIndex, ready, digest } = status;
-        return `r${replica.id} ${role} term ${term} leader ${leader} log ${this.logs.get(replica.id)?.lastIndex ?? 0} commit ${commitIndex} applied ${appliedIndex} ${digest}${ready ? '' : ' not ready'}`;
-      })
-      .join('; ');
   }
 
   /**
@@ -570,7 +583,12 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
     const [replica] = this.replicas;
     const engine = replica?.process?.engine;
     if (engine === null || engine === undefined) return null;
-    return readFinalState(engine, (ms) => this.advance(this.queue.nowMs + ms));
+    // Read again if the log has grown meanwhile, for example because a znode was reaped.
+    for (let attempt = 1; ; attempt++) {
+      const state = readFinalState(engine, (ms) => this.advance(this.queue.nowMs + ms));
+      if (state.zxid === this.committed.lastIndex || attempt === FINAL_READS_MAX) return state;
+      this.advance(this.queue.nowMs + STEP_MS / 4);
+    }
   }
 
   private checkHistory(finalState: FinalState): void {

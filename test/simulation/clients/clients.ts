@@ -6,6 +6,7 @@ import type { EventQueue } from '../environment/event-queue';
 import type { History } from '../history';
 import type { SimulationPlan } from '../plan';
 import type { SeededRandom } from '@grove/test-kit';
+import type { ClientListener } from './client-listener';
 import { SimulatedClient } from './simulated-client';
 import type { ReplicaProcess, SimulatedReplica } from '../environment/simulated-replica';
 import { StreamWatcher } from './stream-watcher';
@@ -13,15 +14,6 @@ import type { Trace } from '../trace';
 import { UnaryCaller } from './unary-caller';
 import type { Report } from '../violation';
 import { Workload } from './workload';
-
-/** Observes the traffic between clients and replicas. */
-export interface ClientListener {
-  /** Called when a replica sends a message that exposes the state at this zxid. */
-  onStateExposed(replica: SimulatedReplica, process: ReplicaProcess, zxid: number): void;
-  /** Called when a replica receives a request or ping from the session. */
-  onSessionActivity(replica: SimulatedReplica, sessionId: number): void;
-  onBacklog(replica: SimulatedReplica, backlogBytes: number, frameBytes: number): void;
-}
 
 const STREAM_FILTERS: readonly (readonly WatchEventType[])[] = [['created', 'deleted'], ['dataChanged'], ['deleted', 'childrenChanged']];
 
@@ -57,18 +49,16 @@ export class Clients {
       listener.onStateExposed(replica, process, zxid);
     for (let number = 1; number <= plan.clients; number++) {
       const linkRandom = random.fork();
-      const workload = new Workload(random.fork(), `c${number}`, plan.planted === null);
+      const workload = new Workload(random.fork(), `c${number}`, true, number === 1 ? plan.largeWrites : 0);
+      const clientPlan = { ...plan, sessionTimeoutMs: plan.sessionTimeoutsMs[number - 1] ?? 0 };
       const connect = (replica: SimulatedReplica, client: SimulatedClient, events: ConnectionEvents): ClientLink =>
         this.connect(replica, client, linkRandom, events);
-      this.clients.push(new SimulatedClient(number, queue, random.fork(), plan, workload, history, replicas, connect, report, trace));
+      this.clients.push(new SimulatedClient(number, queue, random.fork(), clientPlan, workload, history, replicas, connect, report, trace));
     }
     for (let number = 1; number <= plan.callers; number++) {
-      const callerPlan = { callMs: plan.callMs, delayMsMax, sessionTimeoutMs: plan.sessionTimeoutMs };
-      const workload = new Workload(random.fork(), `u${number}`, plan.planted === null);
-      const onSessionActivity = (replica: SimulatedReplica, sessionId: number): void => listener.onSessionActivity(replica, sessionId);
-      this.callers.push(
-        new UnaryCaller(number, queue, random.fork(), callerPlan, workload, history, replicas, onResponse, onSessionActivity, trace),
-      );
+      const callerPlan = { callMs: plan.callMs, delayMsMax, sessionTimeoutMs: plan.sessionTimeoutsMs[plan.clients + number - 1] ?? 0 };
+      const workload = new Workload(random.fork(), `u${number}`, true);
+      this.callers.push(new UnaryCaller(number, queue, random.fork(), callerPlan, workload, history, replicas, listener, trace));
     }
     for (let number = 1; number <= plan.watchers; number++) {
       const own = random.fork();
@@ -89,6 +79,11 @@ export class Clients {
 
   start(): void {
     for (const user of [...this.clients, ...this.callers, ...this.watchers]) user.start();
+  }
+
+  /** Whether a client may currently rely on this session, for example to hold a lock. */
+  isTrusted(sessionId: number): boolean {
+    return [...this.clients, ...this.callers].some(({ trustedSession }) => trustedSession === sessionId);
   }
 
   /** Closes the connections to a replica process that has exited, as its kernel would. */

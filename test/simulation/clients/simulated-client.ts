@@ -3,6 +3,7 @@ import type { Answer, ConnectionEvents, SessionPorts } from '@grove/client/dist/
 import { ErrorCode, encodeOperation, isWrite } from '@grove/wire';
 import type { Operation, SessionStarted } from '@grove/wire';
 import type { ClientLink } from '../environment/client-link';
+import { ClientRoutes } from '../environment/client-routes';
 import { Phase, isSimulatedEvent, type EventOwner, type EventQueue } from '../environment/event-queue';
 import { bytesOf, valuesOf, type History, type RequestRecord, type SessionRecord } from '../history';
 import { checkReadOnlyResponse } from '../invariants/read-only';
@@ -48,6 +49,7 @@ interface ClientSession {
 export class SimulatedClient implements EventOwner {
   readonly alive = true;
   pausedUntilMs = 0;
+  readonly routes = new ClientRoutes();
   private clientSession: ClientSession;
   private link: ClientLink | null = null;
   private finishing = false;
@@ -86,6 +88,11 @@ export class SimulatedClient implements EventOwner {
     return this.clientSession.core.id;
   }
 
+  /** The replica that the client last connected to, or 0. */
+  get replicaId(): number {
+    return this.link?.replica.id ?? 0;
+  }
+
   get unanswered(): number {
     return this.clientSession.unanswered;
   }
@@ -93,7 +100,7 @@ export class SimulatedClient implements EventOwner {
   /** ID of the session that the application may currently rely on, for example to hold a lock, or 0 if there is no such session. */
   get trustedSession(): number {
     const { state } = this.clientSession.core;
-    if (this.pausedUntilMs > this.queue.nowMs || this.clientSession.left) return 0;
+    if (this.clientSession.left) return 0;
     return state === 'CONNECTED' || state === 'CONNECTING' ? this.clientSession.core.id : 0;
   }
 
@@ -337,6 +344,7 @@ export class SimulatedClient implements EventOwner {
       previousPage,
       answer: null,
       repeats: [],
+      arrivals: [],
       abandoned: false,
     };
     this.history.requests.push(record);

@@ -2,6 +2,8 @@ import type { SessionCredentials, UnaryCall } from '@grove/engine';
 import { ErrorCode, encodeOperation, isWrite } from '@grove/wire';
 import type { Operation } from '@grove/wire';
 import { decodeAnswer } from './unary-response';
+import type { ClientListener } from './client-listener';
+import { ClientRoutes } from '../environment/client-routes';
 import { Phase, type EventQueue } from '../environment/event-queue';
 import { bytesOf, textOf, type History, type RequestRecord } from '../history';
 import { nextPageOf } from './page-chain';
@@ -28,6 +30,8 @@ export interface CallerPlan {
 
 interface Session extends SessionCredentials {
   readonly timeoutMs: number;
+  /** The time until which the caller may rely on the session: two thirds of the timeout after the last confirmation. */
+  trustedUntilMs: number;
 }
 
 /**
@@ -36,6 +40,9 @@ interface Session extends SessionCredentials {
  */
 export class UnaryCaller {
   readonly name: string;
+  readonly routes = new ClientRoutes();
+  /** The replica that the caller last called, or 0. */
+  replicaId = 0;
   private readonly address: string;
   private session: Session | null = null;
   private finishing = false;
@@ -49,9 +56,7 @@ export class UnaryCaller {
     private readonly workload: Workload,
     private readonly history: History,
     private readonly replicas: readonly SimulatedReplica[],
-    /** Called when a replica sends a response. */
-    private readonly onResponse: (replica: SimulatedReplica, process: ReplicaProcess, zxid: number) => void,
-    private readonly onSessionActivity: (replica: SimulatedReplica, sessionId: number) => void,
+    private readonly listener: ClientListener,
     private readonly trace: Trace,
   ) {
     this.name = `u${number}`;
@@ -60,6 +65,11 @@ export class UnaryCaller {
 
   get unanswered(): number {
     return this.open;
+  }
+
+  /** ID of the session that the caller may currently rely on, or 0 if there is no such session. */
+  get trustedSession(): number {
+    return this.session !== null && this.queue.nowMs < this.session.trustedUntilMs ? this.session.sessionId : 0;
   }
 
   get finished(): boolean {
@@ -95,11 +105,12 @@ export class UnaryCaller {
   private close(session: Session): void {
     const { sessionId } = session;
     this.send(this.workload.ephemeral(), session);
-    this.reach(this.random.pick(this.replicas), sessionId, (process) => {
+    const replica = this.pickReplica();
+    this.reach(replica, sessionId, (process) => {
       process.engine?.closeSession(session, (result) => {
         process.effect();
         const outcome = result.ok ? { code: 0, zxid: result.value.zxid } : { code: result.code, zxid: 0 };
-        this.queue.after(this.delayMs(), null, Phase.io, () => {
+        this.queue.after(this.delayMs(replica), null, Phase.io, () => {
           this.history.closes.push({ client: this.name, sessionId, ...outcome });
           if (!result.ok) return;
           if (!this.finishing) this.send(this.workload.ephemeral(), session);
@@ -130,6 +141,7 @@ export class UnaryCaller {
       previousPage,
       answer: null,
       repeats: [],
+      arrivals: [],
       abandoned: false,
     };
     const call: UnaryCall = {
@@ -161,7 +173,7 @@ export class UnaryCaller {
   /** Sends one attempt of a call. If `extra` is true, the attempt runs concurrently with another attempt and is not retried if it fails. */
   private attempt(record: RequestRecord, call: UnaryCall, extra = false): void {
     const { queue, random } = this;
-    const replica = random.pick(this.replicas);
+    const replica = this.pickReplica();
     let settled = false;
     const settle = (code: number, done: () => void): void => {
       if (settled) return;
@@ -171,11 +183,12 @@ export class UnaryCaller {
     };
     queue.after(ATTEMPT_MS_MAX, null, Phase.io, () => settle(ErrorCode.CONNECTIONLOSS, () => undefined));
     this.reach(replica, record.sessionId, (process) => {
+      if (record.requestId !== '') record.arrivals.push({ replica: replica.id, zxid: this.listener.committedZxid() });
       process.engine?.call(call, (bytes) => {
         process.effect();
         const response = decodeAnswer(bytes);
-        if (!UNDECIDED.includes(response.code)) this.onResponse(replica, process, response.zxid);
-        queue.after(this.delayMs(), null, Phase.io, () => {
+        if (!UNDECIDED.includes(response.code)) this.listener.onStateExposed(replica, process, response.zxid);
+        queue.after(this.delayMs(replica), null, Phase.io, () => {
           if (random.chance(0.03)) return;
           settle(UNDECIDED.includes(response.code) ? response.code : 0, () => this.recordResponse(record, replica, response));
         });
@@ -234,7 +247,8 @@ export class UnaryCaller {
   }
 
   private openSession(): void {
-    const replica = this.random.pick(this.replicas);
+    const replica = this.pickReplica();
+    const sentMs = this.queue.nowMs;
     let settled = false;
     const again = (): void => {
       if (settled) return;
@@ -247,8 +261,8 @@ export class UnaryCaller {
         this.plan.sessionTimeoutMs,
         (result) => {
           process.effect();
-          if (result.ok) this.onResponse(replica, process, result.value.zxid);
-          this.queue.after(this.delayMs(), null, Phase.io, () => {
+          if (result.ok) this.listener.onStateExposed(replica, process, result.value.zxid);
+          this.queue.after(this.delayMs(replica), null, Phase.io, () => {
             // Ignore a response that arrives after the caller has given up. The session that the call opened is orphaned and will expire.
             if (settled) return;
             if (!result.ok) {
@@ -257,7 +271,7 @@ export class UnaryCaller {
             }
             settled = true;
             const { sessionId, sessionSecret, timeoutMs } = result.value;
-            this.session = { sessionId, sessionSecret, timeoutMs };
+            this.session = { sessionId, sessionSecret, timeoutMs, trustedUntilMs: sentMs + (2 * timeoutMs) / 3 };
             this.history.sessionsOpened++;
           });
         },
@@ -271,12 +285,16 @@ export class UnaryCaller {
       this.keepAlive();
       const { session } = this;
       if (session === null) return;
-      const replica = this.random.pick(this.replicas);
+      const replica = this.pickReplica();
+      const sentMs = this.queue.nowMs;
       this.reach(replica, session.sessionId, (process) => {
         process.engine?.keepAlive(session, (result) => {
           process.effect();
-          this.queue.after(this.delayMs(), null, Phase.io, () => {
-            if (!result.ok && result.code === ErrorCode.SESSIONEXPIRED) this.lost(session.sessionId);
+          this.queue.after(this.delayMs(replica), null, Phase.io, () => {
+            if (result.ok) {
+              const confirmedMs = sentMs - result.value.confirmedMsAgo;
+              session.trustedUntilMs = Math.max(session.trustedUntilMs, confirmedMs + (2 * session.timeoutMs) / 3);
+            } else if (result.code === ErrorCode.SESSIONEXPIRED) this.lost(session.sessionId);
           });
         });
       });
@@ -286,14 +304,24 @@ export class UnaryCaller {
   private reach(replica: SimulatedReplica, sessionId: number, action: (process: ReplicaProcess) => void): void {
     const { process } = replica;
     if (process === null || this.random.chance(0.02)) return;
-    this.queue.after(this.delayMs(), process, Phase.io, () => {
+    this.queue.after(this.delayMs(replica), process, Phase.io, () => {
       if (process.engine === null) return;
-      if (sessionId !== 0) this.onSessionActivity(replica, sessionId);
+      if (sessionId !== 0) this.listener.onSessionActivity(replica, sessionId);
       action(process);
     });
   }
 
-  private delayMs(): number {
-    return this.random.between(0.05, this.plan.delayMsMax);
+  /** Picks a random replica, usually one that no partition separates from the caller. */
+  private pickReplica(): SimulatedReplica {
+    const { random, replicas } = this;
+    const reachable = replicas.filter(({ id }) => this.routes.blockedUntilMs(id) <= this.queue.nowMs);
+    const replica = random.pick(reachable.length > 0 && random.chance(0.8) ? reachable : replicas);
+    this.replicaId = replica.id;
+    return replica;
+  }
+
+  /** Returns how long a message to or from this replica takes. A partition holds the message until it heals. */
+  private delayMs({ id }: SimulatedReplica): number {
+    return Math.max(0, this.routes.blockedUntilMs(id) - this.queue.nowMs) + this.random.between(0.05, this.plan.delayMsMax);
   }
 }

@@ -14,6 +14,8 @@ export const PERSISTENT_WATCH_ROOT = '/k';
  */
 const ROOTS = ['/w', '/q', '/e', '/k', '/a'] as const;
 
+const LARGE_DATA_BYTES = 70_000;
+
 export const USERS = ['anna', 'bert', 'cleo'] as const;
 /** For each user, the Base64-encoded SHA-1 hash of `user:secret`. See `digestIdentity` in the client package. */
 const HASHES: Readonly<Record<string, string>> = {
@@ -44,11 +46,9 @@ export class Workload {
   constructor(
     private readonly random: SeededRandom,
     private readonly client: string,
-    /**
-     * Whether to include put and getSubtree. They change the random sequence, so they are off where a seed must reproduce a known run: in
-     * the compatibility tests and with a planted fault.
-     */
+    /** Whether to include put and getSubtree. They change the random sequence, so they are off in the compatibility tests. */
     private readonly usesPutAndSubtree = false,
+    private largeWritesLeft = 0,
   ) {}
 
   /** Returns the setup operations that every client sends first. All clients try to create the root znodes, and only one succeeds. */
@@ -63,6 +63,7 @@ export class Workload {
 
   next(): Operation {
     const { random } = this;
+    if (this.largeWritesLeft > 0 && random.chance(0.02)) return this.largeWrite();
     if (random.chance(0.28)) return random.chance(0.5) ? this.underQuota() : this.private();
     const at = random.next();
     if (this.usesPutAndSubtree && at < 0.04) return this.put(this.wPath());
@@ -229,6 +230,17 @@ export class Workload {
     if (at < 0.77) return [user(0, random.pick(USERS)), world(31)];
     if (at < 0.8) return [{ rights: random.pick([0, 32, 1]), identity: { scheme: random.pick(['world', 'nobody']), id: 'anyone' } }];
     return [world(31)];
+  }
+
+  /** Returns a multi of up to a megabyte, which exceeds the size of a forwarded group, a log block and an append message. */
+  private largeWrite(): Operation {
+    const { random } = this;
+    this.largeWritesLeft--;
+    const part = (): MultiPart => {
+      const data = bytesOf(`${this.client}-${this.written++}`.padEnd(LARGE_DATA_BYTES, '.'));
+      return { type: 'setData', path: `/w/n${random.below(3)}`, data, version: null };
+    };
+    return { type: 'multi', parts: Array.from({ length: 1 + random.below(14) }, part) };
   }
 
   private parts(): MultiPart[] {

@@ -1,5 +1,6 @@
 import type { ClientConnection, ConnectionEvents } from '@grove/client/dist/session';
 import type { Caller, ClientSink, SessionStream } from '@grove/engine';
+import type { ClientRoutes } from './client-routes';
 import { Phase, type EventOwner, type EventQueue } from './event-queue';
 import type { SeededRandom } from '@grove/test-kit';
 import type { ReplicaProcess, SimulatedReplica } from './simulated-replica';
@@ -27,7 +28,7 @@ export class ClientLink implements ClientConnection {
   constructor(
     private readonly queue: EventQueue,
     private readonly random: SeededRandom,
-    private readonly client: EventOwner,
+    private readonly client: EventOwner & { readonly routes: ClientRoutes },
     readonly replica: SimulatedReplica,
     private readonly delayMsMax: number,
     caller: Caller,
@@ -99,12 +100,12 @@ export class ClientLink implements ClientConnection {
 
   private toServer(action: () => void, evenIfClosed = false): void {
     if (this.process === null || (this.closed && !evenIfClosed)) return;
-    this.lastToServerMs = Math.max(this.lastToServerMs, this.toServerHeldUntilMs, this.queue.nowMs + this.delayMs());
+    this.lastToServerMs = Math.max(this.lastToServerMs, this.toServerHeldUntilMs, this.arrivalMs());
     this.queue.at(this.lastToServerMs, this.process, Phase.io, action);
   }
 
   private toClient(action: () => void): void {
-    this.lastToClientMs = Math.max(this.lastToClientMs, this.toClientHeldUntilMs, this.queue.nowMs + this.delayMs());
+    this.lastToClientMs = Math.max(this.lastToClientMs, this.toClientHeldUntilMs, this.arrivalMs());
     this.queue.at(this.lastToClientMs, this.client, Phase.io, action);
   }
 
@@ -126,6 +127,10 @@ export class ClientLink implements ClientConnection {
         this.toClient(() => this.closeAtClient('closed by the replica'));
       },
     };
+  }
+
+  private arrivalMs(): number {
+    return Math.max(this.queue.nowMs, this.client.routes.blockedUntilMs(this.replica.id)) + this.delayMs();
   }
 
   private delayMs(): number {

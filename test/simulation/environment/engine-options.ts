@@ -1,6 +1,7 @@
 import { defaultEngineOptions, type EngineOptions } from '@grove/engine';
 import { SUPERUSER } from '../invariants/final-state';
 import type { SimulationPlan } from '../plan';
+import { SESSION_TIMEOUT_MS_MIN } from '../settings';
 
 /** Interval between scans for expired container and TTL znodes. It is short enough that some of these znodes are deleted during a run. */
 const REAP_INTERVAL_MS = 1_500;
@@ -20,13 +21,14 @@ const SMALL_BOUNDS = {
 export function engineOptionsOf(plan: SimulationPlan, id: number, members: EngineOptions['initialMembers']): EngineOptions {
   return {
     ...defaultEngineOptions,
+    ...plan.timeouts,
+    historyMaxBytes: plan.historyMaxBytes,
     ...(plan.smallBounds && SMALL_BOUNDS),
     replica: id,
-    preferredLeaders: plan.seed % 4 === 1 ? [2, 3] : [],
+    preferredLeaders: plan.preferredLeaders,
     superuserX509: SUPERUSER.slice(5),
     initialMembers: members,
-    heartbeatIntervalMs: plan.heartbeatIntervalMs,
-    sessionTimeoutMsMin: 1_000,
+    sessionTimeoutMsMin: SESSION_TIMEOUT_MS_MIN,
     reapIntervalMs: REAP_INTERVAL_MS,
     snapshotEveryEntries: plan.snapshotEveryEntries,
     logKeepEntries: plan.logKeepEntries,

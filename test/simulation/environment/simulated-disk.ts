@@ -66,7 +66,7 @@ export class SimulatedDisk {
   slowUntilMs = 0;
   /** If true, the next read returns the value of a different key. */
   misdirectNextRead = false;
-  /** Whether the disk has stored or returned corrupted data. If it has, the replica is allowed to exit with a fatal error. */
+  /** Whether the disk has stored or returned corrupted data. */
   damaged = false;
 
   constructor(

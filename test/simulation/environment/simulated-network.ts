@@ -43,7 +43,7 @@ const IDENTIFY_MS = 1_000;
 const REFUSED_MS = 100;
 const UNCOUNTED_MS = 1_000;
 
-const CHANNELS: readonly PeerChannel[] = ['control', 'append', 'snapshot'];
+export const CHANNELS: readonly PeerChannel[] = ['control', 'append', 'snapshot'];
 
 interface MessageInFlight {
   readonly bytes: Uint8Array;
@@ -174,6 +174,15 @@ export class SimulatedNetwork {
     }
     this.unblock(a, b, true);
     this.unblock(b, a, true);
+  }
+
+  /** Delays what `from` sends to `to` on this channel until `untilMs`. Keepalives do not detect the delay. */
+  delay(from: number, to: number, channel: PeerChannel, untilMs: number): void {
+    for (const connection of this.connections.values()) {
+      const isAffected = connection.from.id === from && connection.to === to && connection.channel === channel;
+      if (isAffected && connection.from.isOnSeparateMachine !== true)
+        connection.lastArrivalMs = Math.max(connection.lastArrivalMs, untilMs);
+    }
   }
 
   isBlocked(from: number, to: number): boolean {

@@ -10,6 +10,10 @@ import { Recipes, Sessions } from '@grove/recipes';
  */
 export class SimulatedProcess {
   renewed = 0;
+  /** The replica that the process last connected to or called, or 0. */
+  replicaId = 0;
+  /** The partitions that separate the process from some replicas, with the deliveries that each holds back. */
+  private readonly partitions = new Set<{ readonly replicas: readonly number[]; readonly held: (() => void)[] }>();
   /** Deliveries held back while the process is partitioned from all replicas, or null if the process is not partitioned. */
   private cutOff: (() => void)[] | null = null;
   private paused: { readonly timers: (() => void)[]; readonly frames: (() => void)[] } | null = null;
@@ -58,12 +62,24 @@ export class SimulatedProcess {
     for (const arrive of held) arrive();
   }
 
+  /** Holds back all messages to and from these replicas. Returns a function that heals the partition. */
+  separateFrom(replicas: readonly number[]): () => void {
+    const partition = { replicas, held: new Array<() => void>() };
+    this.partitions.add(partition);
+    return () => {
+      this.partitions.delete(partition);
+      for (const deliver of partition.held) deliver();
+    };
+  }
+
   /** Delivers a message between this process and a replica, in either direction. */
-  overNetwork(arrive: () => void): void {
-    this.run.cluster.clock.after(0.2, () => {
-      if (this.cutOff === null) arrive();
-      else this.cutOff.push(arrive);
-    });
+  overNetwork(replica: number, arrive: () => void): void {
+    const deliver = (): void => {
+      const held = this.cutOff ?? [...this.partitions].find(({ replicas }) => replicas.includes(replica))?.held;
+      if (held === undefined) arrive();
+      else held.push(deliver);
+    };
+    this.run.cluster.clock.after(0.2, deliver);
   }
 
   whenAwake(kind: 'timers' | 'frames', fire: () => void): void {
@@ -141,11 +157,12 @@ export class ProcessHost {
 
   connect(process: SimulatedProcess, replica: TestReplica, events: ConnectionEvents): ClientConnection {
     let isOpen = true;
+    process.replicaId = replica.id;
     const link = {
       replica,
       // Closes the connection. The client sees the close after the frames that are already in flight.
       drop: () =>
-        process.overNetwork(() =>
+        process.overNetwork(replica.id, () =>
           process.whenAwake('frames', () => {
             if (!isOpen) return;
             isOpen = false;
@@ -159,7 +176,7 @@ export class ProcessHost {
     const stream = engine?.openStream(
       {
         send: (frame) =>
-          process.overNetwork(() =>
+          process.overNetwork(replica.id, () =>
             process.whenAwake('frames', () => {
               if (isOpen) events.onFrame(frame);
             }),
@@ -171,7 +188,7 @@ export class ProcessHost {
     );
     if (stream === undefined) link.drop();
     const toReplica = (fire: () => void): void =>
-      process.overNetwork(() => {
+      process.overNetwork(replica.id, () => {
         if (replica.generation === life) replica.whenAwake('messages', fire);
       });
     return {

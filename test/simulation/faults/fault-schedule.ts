@@ -1,89 +1,56 @@
-import type { EventQueue } from '../environment/event-queue';
 import type { JournalMark } from '@grove/storage';
+import type { ClusterStatus } from '../cluster-status';
 import { Phase } from '../environment/event-queue';
-import { FAULTS, type Fault, type SimulationPlan } from '../plan';
-import type { MembershipChanges } from './membership-changes';
-import type { SeededRandom } from '@grove/test-kit';
-import type { SimulatedClient } from '../clients/simulated-client';
-import type { SimulatedNetwork } from '../environment/simulated-network';
 import type { SimulatedReplica } from '../environment/simulated-replica';
+import { FAULTS, type Fault, type FaultMix } from '../plan';
 import type { ClonedReplicas } from './cloned-replicas';
+import { drawDurationMs, type FaultContext } from './fault-context';
+import type { MembershipChanges } from './membership-changes';
+import { NetworkFaults } from './network-faults';
+import { Stalls } from './stalls';
 import type { Strays } from './strays';
-import type { Trace } from '../trace';
-
-const CHANNELS = ['control', 'append', 'snapshot'] as const;
 
 /** The lower bound of a key range that covers the entire log store, so that the value of any key can be corrupted. */
 const ANY_KEY = '';
 const PAST_ANY_KEY = '\uffff';
 
+export interface FaultScheduleDeps {
+  readonly cluster: ClusterStatus;
+  readonly membership: MembershipChanges;
+  readonly strays: Strays;
+  readonly copies: ClonedReplicas;
+  /** Returns the durable record of how much of a replica's journal (write-ahead log) has been merged into its log store. */
+  journalMark(replica: number): JournalMark | null;
+}
+
+/** A period during which faults are injected. */
+interface FaultPeriod extends FaultMix {
+  /** The replicas that faults may hit. */
+  readonly targets: readonly SimulatedReplica[];
+}
+
 /**
- * Injects faults at random times until it is stopped, and then heals them. It stays within Grove's fault model: after one replica's data
- * directory is wiped or corrupted, no other data directory is damaged until that replica has recovered.
+ * Injects faults at random times until it is stopped, and then heals them. Faults overlap freely, with one exception: after a data directory
+ * is wiped or corrupted, or the voters change, neither happens again until all replicas have been intact voters.
  */
 export class FaultSchedule {
-  readonly counts: Record<Fault, number> = {
-    crash: 0,
-    crashInTurn: 0,
-    crashLeader: 0,
-    crashAll: 0,
-    restartGracefully: 0,
-    pauseShort: 0,
-    pauseLong: 0,
-    isolate: 0,
-    blockOneWay: 0,
-    bridge: 0,
-    resetConnection: 0,
-    blackHole: 0,
-    diskHang: 0,
-    diskSlow: 0,
-    diskError: 0,
-    diskFull: 0,
-    corruptLog: 0,
-    corruptSnapshot: 0,
-    corruptWitness: 0,
-    corruptJournal: 0,
-    loseJournal: 0,
-    tornBlock: 0,
-    misdirectedRead: 0,
-    wipe: 0,
-    clientCut: 0,
-    clientSilent: 0,
-    clientBlackHole: 0,
-    clientLeaves: 0,
-    clientCloses: 0,
-    memberDemoted: 0,
-    memberRemoved: 0,
-    memberAdded: 0,
-    memberMoved: 0,
-    strayStarted: 0,
-    folderCopied: 0,
-    membersSwapped: 0,
-  };
+  readonly counts = Object.fromEntries(FAULTS.map((fault) => [fault, 0])) as Record<Fault, number>;
   /** The replica whose data directory was wiped or corrupted and that has not yet recovered. */
   recovering: number | null = null;
+  private readonly stalls: Stalls;
+  private readonly network: NetworkFaults;
   private readonly restartImmediately = new Set<SimulatedReplica>();
-  private readonly heals = new Set<() => void>();
-  private stopped = false;
+  private period: FaultPeriod | null = null;
+  /** Whether every replica is a voter whose data directory is intact. Such a replica may still be down, partitioned or far behind. */
+  private areAllIntact = false;
 
   constructor(
-    private readonly plan: SimulationPlan,
-    private readonly queue: EventQueue,
-    private readonly random: SeededRandom,
-    private readonly network: SimulatedNetwork,
-    private readonly replicas: readonly SimulatedReplica[],
-    private readonly clients: readonly SimulatedClient[],
-    private readonly membership: MembershipChanges,
-    private readonly strays: Strays,
-    private readonly copies: ClonedReplicas,
-    private readonly trace: Trace,
-    /** Whether a replica that lost its data is a voter again and has all committed entries. */
-    private readonly hasRecovered: (replica: number) => boolean,
-    /** Returns the durable record of how much of a replica's journal (write-ahead log) has been merged into its log store. */
-    private readonly journalMark: (replica: number) => JournalMark | null,
-    /** Reports that these replicas are impaired until `untilMs`. */
-    private readonly disturbed: (replicas: readonly number[], untilMs: number) => void,
-  ) {}
+    private readonly context: FaultContext,
+    private readonly deps: FaultScheduleDeps,
+  ) {
+    this.network = new NetworkFaults(context);
+    this.stalls = new Stalls(context);
+  }
 
   /** Number of faults that corrupted stored data or returned wrong data from a read. */
   get damages(): number {
@@ -91,271 +58,236 @@ export class FaultSchedule {
     return corruptLog + corruptSnapshot + corruptWitness + corruptJournal + loseJournal + tornBlock + misdirectedRead;
   }
 
-  start(firstAfterMs: number): void {
-    this.later(firstAfterMs + this.random.exponential(this.plan.faultEveryMs));
-    if (this.plan.adminActionEveryMs === null) return;
-    this.scheduleConcurrentRequest(firstAfterMs, this.plan.adminActionEveryMs);
-    this.membership.watchAddresses();
+  /** Injects faults into `targets` after `firstAfterMs`. The caller must call `stop` by `endMs`. */
+  start(mix: FaultMix, targets: readonly SimulatedReplica[], firstAfterMs: number, endMs: number): void {
+    const { queue, random } = this.context;
+    const period = { ...mix, targets };
+    this.period = period;
+    this.network.endMs = endMs;
+    this.stalls.endMs = endMs;
+    const strikeAfter = (delayMs: number): void => {
+      queue.after(delayMs + random.exponential(period.faultEveryMs), null, Phase.io, () => {
+        if (this.period !== period) return;
+        this.strike(period, this.drawTarget(period));
+        strikeAfter(0);
+      });
+    };
+    strikeAfter(firstAfterMs);
   }
 
-  private scheduleConcurrentRequest(delayMs: number, everyMs: number): void {
-    this.queue.after(delayMs, null, Phase.io, () => {
-      if (this.stopped) return;
-      this.membership.sendConcurrentRequest();
-      this.scheduleConcurrentRequest(this.random.exponential(everyMs), everyMs);
-    });
-  }
-
-  /**
-   * Stops injecting faults, heals partitions and restarts stopped replicas. A process that is paused stays paused for the planned duration.
-   */
-  stop(): void {
-    this.stopped = true;
-    for (const heal of [...this.heals]) heal();
-    this.heals.clear();
-    for (const replica of this.replicas) {
+  /** Stops injecting faults, heals partitions and restarts stopped replicas. Returns the time at which pauses and delays end. */
+  stop(): number {
+    this.period = null;
+    this.network.healAll();
+    this.stalls.endMs = this.context.queue.nowMs;
+    for (const replica of this.context.replicas) {
       replica.disk.hangsUntilMs = 0;
       replica.disk.fullUntilMs = 0;
       replica.disk.slowUntilMs = 0;
       replica.disk.failNextWrite = false;
-      const { process } = replica;
-      if (process !== null) {
-        process.endsAfterEffects = null;
-      } else {
-        replica.start();
-      }
+      if (replica.process === null) replica.start();
+      else replica.process.endsAfterEffects = null;
     }
+    return Math.max(this.network.lastEndMs, ...this.context.replicas.map(({ process }) => process?.pausedUntilMs ?? 0));
   }
 
   /** Called after a replica has voted. A crash at this point tests whether the vote is durable. */
   onVoted(replica: SimulatedReplica): void {
+    const { random, plan } = this.context;
     const { process } = replica;
-    if (this.stopped || process === null || !this.random.chance(this.plan.crashAfterVoteChance)) return;
-    process.endsAfterEffects = this.random.below(4);
+    if (!this.isTarget(replica) || process === null || !random.chance(plan.crashAfterVoteChance)) return;
+    process.endsAfterEffects = random.below(4);
     this.restartImmediately.add(replica);
   }
 
   /** Called after a replica's process has exited for any reason. Schedules a restart. */
   onEnded(replica: SimulatedReplica): void {
+    const { random, plan, queue } = this.context;
     const downMs =
-      this.stopped || this.restartImmediately.delete(replica)
-        ? this.random.between(5, 50)
-        : this.random.chance(0.5)
-          ? this.random.between(20, 300)
-          : this.random.between(100, this.plan.downMsMax);
-    this.queue.after(downMs, null, Phase.io, () => replica.start());
+      this.restartImmediately.delete(replica) || !this.isTarget(replica)
+        ? random.between(5, 50)
+        : random.chance(0.5)
+          ? random.between(20, 300)
+          : drawDurationMs(this.context, 100, plan.downMsMax);
+    queue.after(downMs, null, Phase.io, () => replica.start());
   }
 
-  private later(delayMs: number): void {
-    this.queue.after(delayMs, null, Phase.io, () => {
-      if (this.stopped) return;
-      this.strike();
-      this.later(this.random.exponential(this.plan.faultEveryMs));
+  private isTarget(replica: SimulatedReplica): boolean {
+    return this.period?.targets.includes(replica) === true;
+  }
+
+  /** Injects a fault, and sometimes follows it at once with more, usually at the same replica. */
+  private strike(period: FaultPeriod, replica: SimulatedReplica): void {
+    const { random, queue, plan } = this.context;
+    this.noteRecovery();
+    const fault = this.drawFault(period);
+    if (fault !== null && this.carryOut(fault, replica, period)) this.counts[fault]++;
+    if (!random.chance(plan.overlapChance)) return;
+    queue.after(random.exponential(50), null, Phase.io, () => {
+      if (this.period === period) this.strike(period, random.chance(0.7) ? replica : this.drawTarget(period));
     });
   }
 
-  private strike(): void {
-    const fault = this.choose();
-    if (fault === null) return;
-    if (this.carryOut(fault)) this.counts[fault]++;
+  /** Favours the leader, because most bugs involve it. */
+  private drawTarget({ targets }: FaultPeriod): SimulatedReplica {
+    const { random } = this.context;
+    const leader = random.chance(0.35) ? this.deps.cluster.leader() : null;
+    return leader !== null && targets.includes(leader) ? leader : random.pick(targets);
   }
 
-  private choose(): Fault | null {
-    let sum = 0;
-    for (const fault of FAULTS) sum += this.plan.weights[fault];
-    let at = this.random.next() * sum;
-    for (const fault of FAULTS) {
-      at -= this.plan.weights[fault];
-      if (at < 0) return fault;
-    }
-    return null;
+  private drawFault({ weights }: FaultPeriod): Fault | null {
+    let at = this.context.random.next() * FAULTS.reduce((sum, fault) => sum + weights[fault], 0);
+    return FAULTS.find((fault) => (at -= weights[fault]) < 0) ?? null;
   }
 
-  private carryOut(fault: Fault): boolean {
-    const { random, queue } = this;
-    const replica = random.pick(this.replicas);
+  /** Returns false if the fault cannot be injected now. */
+  private carryOut(fault: Fault, replica: SimulatedReplica, { targets }: FaultPeriod): boolean {
+    const { context, network, stalls } = this;
+    const { random, replicas, users } = context;
+    const { membership, cluster } = this.deps;
+    const { disk, process } = replica;
     switch (fault) {
       case 'crash':
-        return this.crash(replica, random.chance(0.5));
-      case 'crashInTurn': {
-        if (replica.process === null) return false;
-        replica.process.endsAfterEffects = random.below(40);
-        this.note(replica, `will crash after ${replica.process.endsAfterEffects} more effects`);
-        return true;
-      }
-      case 'crashLeader': {
-        const leader = this.leader();
-        return leader !== null && this.crash(leader, random.chance(0.5));
-      }
+        return crash(replica, random.chance(0.5));
+      case 'crashInTurn':
+        if (process === null) return false;
+        process.endsAfterEffects = random.below(40);
+        this.note(replica, `will crash after ${process.endsAfterEffects} more effects`);
+        break;
+      case 'crashLeader':
+        return crash(cluster.leader(), random.chance(0.5));
       case 'crashAll':
-        for (const each of this.replicas) this.crash(each, true);
-        return true;
+        for (const each of replicas) crash(each, true);
+        break;
       case 'restartGracefully':
-        if (replica.process === null || replica.process.engine === null) return false;
+        if (process === null || process.engine === null) return false;
         this.note(replica, 'graceful shutdown requested');
         replica.stopGracefully(() => {});
-        return true;
+        break;
+      case 'transferLeadership':
+        return this.transferLeadership(replica);
       case 'pauseShort':
-        return this.pause(this.preferLeader(replica), random.chance(0.5) ? 200 : random.between(20, 280));
+        stalls.once(replica, random.chance(0.5) ? 200 : random.between(20, 280));
+        break;
       case 'pauseLong':
-        return this.pause(this.preferLeader(replica), random.chance(0.5) ? 2_000 : random.between(500, 3_000));
+        stalls.once(replica, drawDurationMs(context, 500, 3_000));
+        break;
+      case 'pauseRepeatedly':
+        stalls.repeatedly(replica);
+        break;
       case 'isolate':
-        return this.block(this.pairsOf(this.preferLeader(replica).id), `r${replica.id} is isolated`);
-      case 'blockOneWay': {
-        const other = random.pick(this.replicas);
-        if (other === replica) return false;
-        return this.block([[replica.id, other.id]], `traffic from r${replica.id} to r${other.id} is blocked`);
-      }
-      case 'bridge': {
-        // Partition the cluster so that `replica` acts as a bridge: the other replicas can reach it, but cannot reach each other.
-        const pairs: [number, number][] = [];
-        for (const a of this.replicas) {
-          for (const b of this.replicas) {
-            if (a !== b && a !== replica && b !== replica) pairs.push([a.id, b.id]);
-          }
-        }
-        return this.block(pairs, `r${replica.id} is a bridge`);
-      }
-      case 'resetConnection': {
-        const other = random.pick(this.replicas);
-        if (other === replica) return false;
-        const channel = random.pick(CHANNELS);
-        this.note(replica, `${channel} connections to r${other.id} are reset`);
-        this.disturbed([replica.id, other.id], queue.nowMs);
-        this.network.resetBetween(replica.id, other.id, channel);
-        return true;
-      }
-      case 'blackHole': {
-        const other = random.pick(this.replicas);
-        return other !== replica && this.swallow(replica, random.chance(0.5) ? [other] : this.replicas);
-      }
-      case 'diskHang': {
-        const target = this.preferLeader(replica);
-        const durationMs = random.chance(0.3) ? random.between(2_000, 6_000) : random.between(100, 1_500);
-        target.disk.hangsUntilMs = queue.nowMs + durationMs;
-        this.disturbed([target.id], queue.nowMs + durationMs);
-        this.note(target, `disk hangs for ${durationMs.toFixed(0)} ms`);
-        return true;
-      }
+        network.partition([...new Set(replicas.length >= 5 ? [replica, random.pick(targets)] : [replica])]);
+        break;
+      case 'blockOneWay':
+      case 'bridge':
+      case 'resetConnection':
+      case 'blackHole':
+      case 'holdMessages':
+        network[fault](replica);
+        break;
+      case 'diskHang':
+        disk.hangsUntilMs = this.impairDisk(replica, 'hangs', 100, random.chance(0.3) ? 6_000 : 1_500);
+        break;
+      case 'diskFull':
+        disk.fullUntilMs = this.impairDisk(replica, 'is full', 200, 4_000);
+        break;
+      case 'diskSlow':
+        disk.slowUntilMs = this.impairDisk(replica, 'is slow', 500, 5_000);
+        break;
       case 'diskError':
-        if (replica.process === null) return false;
+        if (process === null) return false;
         this.note(replica, 'next disk write will fail');
-        replica.disk.failNextWrite = true;
-        return true;
-      case 'diskFull': {
-        const durationMs = random.between(200, 4_000);
-        this.note(replica, `disk is full for ${durationMs.toFixed(0)} ms`);
-        replica.disk.fullUntilMs = queue.nowMs + durationMs;
-        this.disturbed([replica.id], queue.nowMs + durationMs);
-        return true;
-      }
-      case 'diskSlow': {
-        const target = this.preferLeader(replica);
-        const durationMs = random.between(500, 5_000);
-        this.note(target, `disk is slow for ${durationMs.toFixed(0)} ms`);
-        target.disk.slowUntilMs = queue.nowMs + durationMs;
-        this.disturbed([target.id], queue.nowMs + durationMs);
-        return true;
-      }
+        disk.failNextWrite = true;
+        break;
       case 'corruptLog':
-        return this.loseVolume(replica, () => replica.disk.log.corrupt(ANY_KEY, PAST_ANY_KEY));
+        return this.loseVolume(replica, () => disk.log.corrupt(ANY_KEY, PAST_ANY_KEY));
       case 'corruptSnapshot':
-        return this.loseVolume(replica, () => replica.disk.snapshots.corrupt(ANY_KEY, PAST_ANY_KEY));
+        return this.loseVolume(replica, () => disk.snapshots.corrupt(ANY_KEY, PAST_ANY_KEY));
       case 'corruptWitness':
-        return this.loseVolume(replica, () => replica.disk.witness.corrupt(ANY_KEY, PAST_ANY_KEY));
+        return this.loseVolume(replica, () => disk.witness.corrupt(ANY_KEY, PAST_ANY_KEY));
       case 'corruptJournal':
-        return (
-          replica.disk.journal !== null &&
-          this.loseVolume(replica, () => replica.disk.journal?.corrupt(this.journalMark(replica.id)) === true)
-        );
+        return disk.journal !== null && this.loseVolume(replica, () => disk.journal?.corrupt(this.deps.journalMark(replica.id)) === true);
       case 'loseJournal':
-        return replica.disk.journal !== null && this.loseVolume(replica, () => replica.disk.journal?.lose() === true);
+        return disk.journal !== null && this.loseVolume(replica, () => disk.journal?.lose() === true);
       case 'tornBlock':
-        return this.loseVolume(replica, () => replica.disk.log.tear());
+        return this.loseVolume(replica, () => disk.log.tear());
       case 'misdirectedRead':
-        return this.loseVolume(replica, () => (replica.disk.misdirectNextRead = true));
+        return this.loseVolume(replica, () => (disk.misdirectNextRead = true));
       case 'wipe':
         return this.loseVolume(replica, () => {
-          replica.disk.wipe();
+          disk.wipe();
           return true;
         });
       case 'clientCut':
-        random.pick(this.clients).cutConnection();
-        return true;
+        random.pick(users.clients).cutConnection();
+        break;
       case 'clientSilent':
-        random.pick(this.clients).pause(random.between(1_000, 9_000));
-        return true;
+        random.pick(users.clients).pause(random.between(1_000, 9_000));
+        break;
       case 'clientBlackHole': {
         const variant = random.below(3);
-        random.pick(this.clients).blackHole(variant !== 0, variant !== 1, random.between(500, 8_000));
-        return true;
+        random.pick(users.clients).blackHole(variant !== 0, variant !== 1, random.between(500, 8_000));
+        break;
       }
       case 'clientLeaves':
-        random.pick(this.clients).leave();
-        return true;
-      case 'clientCloses': {
-        const client = random.pick(this.clients);
-        if (random.chance(0.4)) client.closeSession(random.chance(0.7));
-        else {
-          client.closeElsewhere(replica);
-          if (random.chance(0.5)) client.closeElsewhere(random.pick(this.replicas));
-          if (random.chance(0.3)) client.closeSession(true);
-        }
-        return true;
-      }
+        random.pick(users.clients).leave();
+        break;
+      case 'clientCloses':
+        this.closeSession(replica);
+        break;
       case 'memberDemoted':
-        return this.allIntact() && this.membership.demote(replica);
+        return this.changeVoters(() => membership.demote(replica));
       case 'memberRemoved':
-        return this.allIntact() && this.membership.remove(replica, random.between(300, 6_000), random.chance(0.4));
+        return this.changeVoters(() => membership.remove(replica, random.between(300, 6_000), random.chance(0.4)));
       case 'memberAdded':
-        return this.allIntact() && this.membership.grow();
+        return this.changeVoters(() => membership.grow());
       case 'memberMoved':
-        return this.allIntact() && this.membership.move(replica);
+        return this.changeVoters(() => membership.move(replica));
       case 'membersSwapped':
-        return this.allIntact() && this.membership.swap(replica);
+        return this.changeVoters(() => membership.swap(replica));
       case 'strayStarted':
-        return this.strays.start(replica);
+        return this.deps.strays.start(replica);
       case 'folderCopied':
-        return this.copies.start(replica);
+        return this.deps.copies.start(replica);
     }
-  }
-
-  /** Returns the leader half of the time, because most bugs involve the leader. Otherwise returns `replica`. */
-  private preferLeader(replica: SimulatedReplica): SimulatedReplica {
-    return this.random.chance(0.5) ? (this.leader() ?? replica) : replica;
-  }
-
-  private leader(): SimulatedReplica | null {
-    let leader: SimulatedReplica | null = null;
-    let term = -1;
-    for (const replica of this.replicas) {
-      const status = replica.status;
-      if (status !== null && status.role === 'leader' && status.term > term) {
-        leader = replica;
-        term = status.term;
-      }
-    }
-    return leader;
-  }
-
-  private crash(replica: SimulatedReplica, powerLoss: boolean): boolean {
-    if (replica.process === null) return false;
-    replica.crash(powerLoss ? 'power loss' : 'crash', powerLoss);
     return true;
   }
 
-  private pause(replica: SimulatedReplica, durationMs: number): boolean {
-    if (replica.process === null) return false;
-    this.note(replica, `paused for ${durationMs.toFixed(0)} ms`);
-    replica.pause(durationMs);
-    this.disturbed([replica.id], this.queue.nowMs + durationMs);
+  /** Asks the leader to hand over to `successor`, as an operator would. */
+  transferLeadership(successor: SimulatedReplica): boolean {
+    const leader = this.deps.cluster.leader();
+    if (leader === null) return false;
+    const { process } = leader;
+    const to = successor === leader ? null : successor.id;
+    this.note(leader, `is asked to transfer leadership to ${to ?? 'any voter'}`);
+    this.context.queue.after(0, process, Phase.io, () => process?.engine?.transferLeadership(to, () => {}));
     return true;
+  }
+
+  /** Returns the time at which the impairment ends. */
+  private impairDisk(replica: SimulatedReplica, description: string, minMs: number, maxMs: number): number {
+    const durationMs = drawDurationMs(this.context, minMs, maxMs);
+    const untilMs = this.context.queue.nowMs + durationMs;
+    this.note(replica, `disk ${description} for ${durationMs.toFixed(0)} ms`);
+    this.context.disturbed([replica.id], untilMs);
+    return untilMs;
+  }
+
+  private closeSession(replica: SimulatedReplica): void {
+    const { random, users, replicas } = this.context;
+    const client = random.pick(users.clients);
+    if (random.chance(0.4)) {
+      client.closeSession(random.chance(0.7));
+      return;
+    }
+    client.closeElsewhere(replica);
+    if (random.chance(0.5)) client.closeElsewhere(random.pick(replicas));
+    if (random.chance(0.3)) client.closeSession(true);
   }
 
   private loseVolume(replica: SimulatedReplica, harm: () => boolean): boolean {
-    // Inject data loss only if all replicas are intact and no membership change is in progress, so that a majority remains intact
-    // afterwards.
-    if (!this.allIntact() || this.membership.isBusy) return false;
+    if (!this.areAllIntact) return false;
+    this.areAllIntact = false;
     this.recovering = replica.id;
     replica.crash('crash before data loss', true);
     const harmed = harm();
@@ -363,54 +295,26 @@ export class FaultSchedule {
     return harmed;
   }
 
-  private allIntact(): boolean {
-    if (this.recovering !== null && this.hasRecovered(this.recovering)) this.recovering = null;
-    if (this.recovering !== null || this.replicas.some((each) => each.process === null)) return false;
-    return this.replicas.every((each) => this.hasRecovered(each.id));
-  }
-
-  private pairsOf(id: number): [number, number][] {
-    const pairs: [number, number][] = [];
-    for (const other of this.replicas) {
-      if (other.id !== id) pairs.push([id, other.id], [other.id, id]);
-    }
-    return pairs;
-  }
-
-  private block(pairs: readonly (readonly [number, number])[], description: string): boolean {
-    const durationMs = this.random.chance(0.3) ? this.random.between(2_000, 7_000) : this.random.between(50, 2_000);
-    if (this.trace.enabled)
-      this.trace.add('network', `${description} for ${durationMs.toFixed(0)} ms (${pairs.map(([a, b]) => `${a}>${b}`).join(' ')})`);
-    this.disturbed(pairs.flat(), this.queue.nowMs + durationMs);
-    for (const [from, to] of pairs) this.network.block(from, to);
-    const heal = (): void => {
-      if (!this.heals.delete(heal)) return;
-      for (const [from, to] of pairs) this.network.unblock(from, to);
-    };
-    this.heals.add(heal);
-    this.queue.after(durationMs, null, Phase.io, heal);
+  private changeVoters(change: () => boolean): boolean {
+    if (!this.areAllIntact || !change()) return false;
+    this.areAllIntact = false;
     return true;
   }
 
-  private swallow(replica: SimulatedReplica, others: readonly SimulatedReplica[]): boolean {
-    const far = others.filter((other) => other !== replica);
-    const durationMs = this.random.between(300, 6_000);
-    this.note(
-      replica,
-      `traffic to and from ${far.map(({ id }) => `r${id}`).join(', ')} is silently dropped for ${durationMs.toFixed(0)} ms`,
-    );
-    this.disturbed([replica.id, ...far.map(({ id }) => id)], this.queue.nowMs + durationMs);
-    for (const { id } of far) this.network.swallow(replica.id, id);
-    const heal = (): void => {
-      if (!this.heals.delete(heal)) return;
-      for (const { id } of far) this.network.endSwallow(replica.id, id);
-    };
-    this.heals.add(heal);
-    this.queue.after(durationMs, null, Phase.io, heal);
-    return true;
+  private noteRecovery(): void {
+    const { cluster, membership } = this.deps;
+    if (this.recovering !== null && cluster.isIntact(this.recovering)) this.recovering = null;
+    this.areAllIntact ||= !membership.isBusy && this.context.replicas.every(({ id }) => cluster.isIntact(id));
   }
 
   private note(replica: SimulatedReplica, message: string): void {
-    if (this.trace.enabled) this.trace.add(`r${replica.id}`, message);
+    const { trace } = this.context;
+    if (trace.enabled) trace.add(`r${replica.id}`, message);
   }
+}
+
+function crash(replica: SimulatedReplica | null, powerLoss: boolean): boolean {
+  if (replica === null || replica.process === null) return false;
+  replica.crash(powerLoss ? 'power loss' : 'crash', powerLoss);
+  return true;
 }

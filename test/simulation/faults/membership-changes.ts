@@ -185,11 +185,20 @@ export class MembershipChanges {
     return true;
   }
 
+  /** Lets the second operator send a request every `everyMs` on average, until `untilMs`. */
+  sendConcurrentRequests(firstAfterMs: number, everyMs: number, untilMs: number): void {
+    this.queue.after(firstAfterMs, null, Phase.io, () => {
+      if (this.queue.nowMs >= untilMs) return;
+      this.sendConcurrentRequest();
+      this.sendConcurrentRequests(this.random.exponential(everyMs), everyMs, untilMs);
+    });
+  }
+
   /**
    * Simulates a second, concurrent operator, which asks a random replica to change a member's client address or to list the members. That
    * replica may be running either the previous or the current version of Grove.
    */
-  sendConcurrentRequest(): boolean {
+  private sendConcurrentRequest(): boolean {
     const { random, seen } = this;
     const recipient = random.pick(this.replicas);
     const isQuestion = seen === null || random.chance(0.3);

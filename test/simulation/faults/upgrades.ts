@@ -1,24 +1,23 @@
-import { FEATURE_LEVEL_NEWEST } from '@grove/tree';
 import { Phase, type EventQueue } from '../environment/event-queue';
 import { AS_SUPERUSER } from './membership-requests';
 import type { SeededRandom } from '@grove/test-kit';
 import type { SimulatedReplica } from '../environment/simulated-replica';
+import type { SimulationPlan, UpgradePlan } from '../plan';
 import type { Trace } from '../trace';
 
-/** The highest feature level that the previous version supports. */
-const PREVIOUS_FEATURE_LEVEL = 1;
 const RETRY_MS = 700;
 
 /**
  * Simulates a rolling upgrade. Replicas are upgraded and downgraded until an operator raises the feature level. After that, the previous
  * version is still occasionally started by mistake, and must then either refuse to open the data directory or stop applying entries.
+ * When the faults end, the cluster is upgraded to the seed's final feature level.
  */
 export class Upgrades {
   /** Number of times that a replica was restarted with a different version. */
   changes = 0;
   /** Number of times that the previous version refused to start because the feature level had been raised. */
   refused = 0;
-  isRaised = false;
+  private raisedLevel = 0;
   private isRaiseRequested = false;
   private stopped = false;
   private readonly supported = new Map<number, number>();
@@ -26,9 +25,8 @@ export class Upgrades {
   /** The highest feature level that each replica's running process supports. */
   private readonly running = new Map<number, number>();
 
-  /** @param everyMs Mean interval between version changes, or null if the cluster runs one version throughout. */
   constructor(
-    private readonly everyMs: number | null,
+    private readonly plan: Pick<SimulationPlan, 'upgrade' | 'featureLevel'>,
     private readonly queue: EventQueue,
     private readonly random: SeededRandom,
     private readonly replicas: readonly SimulatedReplica[],
@@ -36,33 +34,38 @@ export class Upgrades {
     private readonly disturbed: (replica: number, untilMs: number) => void,
   ) {}
 
+  /** Whether the cluster has reached the final feature level. */
+  get isRaised(): boolean {
+    return this.plan.upgrade === null || this.raisedLevel === this.plan.featureLevel;
+  }
+
   /** Returns the highest feature level that the replica will support after its next start. */
   levelAtStart(replica: number): number {
-    const level = this.mistaken.delete(replica) ? PREVIOUS_FEATURE_LEVEL : (this.supported.get(replica) ?? FEATURE_LEVEL_NEWEST);
+    const { upgrade, featureLevel } = this.plan;
+    const level = (this.mistaken.delete(replica) ? upgrade?.from : this.supported.get(replica)) ?? featureLevel;
     this.running.set(replica, level);
     return level;
   }
 
   /** Starts the upgrade scenario, with all replicas on the previous version. */
   begin(firstAfterMs: number): void {
-    if (this.everyMs === null) {
-      this.isRaised = true;
-      return;
-    }
-    for (const { id } of this.replicas) this.supported.set(id, PREVIOUS_FEATURE_LEVEL);
-    this.later(firstAfterMs);
+    const { upgrade } = this.plan;
+    if (upgrade === null) return;
+    for (const { id } of this.replicas) this.supported.set(id, upgrade.from);
+    this.later(upgrade, firstAfterMs);
   }
 
   /** Upgrades all replicas and raises the feature level. */
   finish(): void {
+    const { upgrade, featureLevel } = this.plan;
     this.stopped = true;
-    if (this.everyMs === null) return;
+    if (upgrade === null) return;
     this.mistaken.clear();
     for (const replica of this.replicas) {
-      this.bring(replica, FEATURE_LEVEL_NEWEST);
-      if (this.running.get(replica.id) === PREVIOUS_FEATURE_LEVEL) this.restart(replica);
+      this.bring(replica, featureLevel);
+      if (this.running.get(replica.id) !== featureLevel) this.restart(replica);
     }
-    this.raise();
+    this.raise(featureLevel);
   }
 
   /** Whether a fatal error is the previous version's expected refusal to open an upgraded data directory. */
@@ -72,15 +75,15 @@ export class Upgrades {
     return isExpectedRefusal;
   }
 
-  private later(delayMs: number): void {
+  private later(upgrade: UpgradePlan, delayMs: number): void {
     this.queue.after(delayMs, null, Phase.io, () => {
       if (this.stopped) return;
-      this.step();
-      this.later(this.random.exponential(this.everyMs ?? 0));
+      this.step(upgrade);
+      this.later(upgrade, this.random.exponential(upgrade.everyMs));
     });
   }
 
-  private step(): void {
+  private step({ from, to }: UpgradePlan): void {
     const { random } = this;
     const replica = random.pick(this.replicas);
     if (this.isRaiseRequested) {
@@ -95,9 +98,9 @@ export class Upgrades {
       });
       return;
     }
-    const areAllNew = this.replicas.every(({ id }) => this.supported.get(id) !== PREVIOUS_FEATURE_LEVEL);
-    if (areAllNew && random.chance(0.5)) this.raise();
-    else this.bring(replica, random.chance(0.75) ? FEATURE_LEVEL_NEWEST : PREVIOUS_FEATURE_LEVEL);
+    const areAllNew = this.replicas.every(({ id }) => this.supported.get(id) === to);
+    if (areAllNew && random.chance(0.5)) this.raise(to);
+    else this.bring(replica, random.chance(0.75) ? to : from);
   }
 
   private bring(replica: SimulatedReplica, level: number): void {
@@ -114,20 +117,16 @@ export class Upgrades {
     replica.crash('stopped to change its version', false);
   }
 
-  private raise(): void {
+  private raise(featureLevel: number): void {
     this.isRaiseRequested = true;
-    if (this.isRaised) return;
+    if (this.raisedLevel >= featureLevel) return;
     const { process } = this.random.pick(this.replicas);
     this.queue.after(0, process, Phase.io, () => {
-      process?.engine?.changeMembers(
-        AS_SUPERUSER,
-        { version: null, joining: [], leaving: [], members: null, featureLevel: FEATURE_LEVEL_NEWEST },
-        (result) => {
-          if (this.trace.enabled) this.trace.add('operator', `raise the feature level: ${result.ok ? 'raised' : result.message}`);
-          if (result.ok) this.isRaised = true;
-        },
-      );
+      process?.engine?.changeMembers(AS_SUPERUSER, { version: null, joining: [], leaving: [], members: null, featureLevel }, (result) => {
+        if (this.trace.enabled) this.trace.add('operator', `raise the feature level: ${result.ok ? 'raised' : result.message}`);
+        if (result.ok) this.raisedLevel = Math.max(this.raisedLevel, featureLevel);
+      });
     });
-    this.queue.after(RETRY_MS, null, Phase.io, () => this.raise());
+    this.queue.after(RETRY_MS, null, Phase.io, () => this.raise(featureLevel));
   }
 }

@@ -15,7 +15,7 @@ export class CommittedLog {
   constructor(
     private readonly report: Report,
     /** Called the first time that any replica applies a block. */
-    private readonly onCommitted: (block: DurableBlock) => void = () => {},
+    private readonly onCommitted: (block: DurableBlock, replica: number) => void = () => {},
   ) {}
 
   get lastIndex(): number {
@@ -100,6 +100,6 @@ export class CommittedLog {
     this.blocks.push(block);
     this.appliedInTerm.push(term);
     this.byFirstIndex.set(block.firstIndex, block);
-    this.onCommitted(block);
+    this.onCommitted(block, replica);
   }
 }

@@ -2,16 +2,39 @@ import { NO_DATA } from '@grove/tree/dist/testing/reference-tree';
 import type { History } from '../history';
 import type { ReplayResult } from '../replay';
 import type { Report } from '../violation';
+import { describe } from './acknowledged-writes';
+
+/** Checks that a write that is retried with the same sequence number or request ID takes effect once (P8). */
+export function checkExactlyOnce(history: History, replayed: ReplayResult, report: Report): void {
+  checkRequestIds(history, replayed, report);
+  checkEvents(history, replayed, report);
+}
 
 /**
- * Checks that a write that is retried with the same sequence number or request ID takes effect once (P8). Written data is unique, so a
- * duplicate appears as two changes to one path with the same data.
- *
- * A duplicate is allowed if the request ID expired between the attempts. This can happen after all replicas were down: the time recorded in
- * the log may then jump from one leader's wall clock to another's by more than the retention period of request IDs.
+ * A write with a request ID may be executed again only for an attempt that reached its replica after the ID had been forgotten. No replica
+ * can distinguish such an attempt from a new write. An attempt that arrived earlier must have no effect, however long it then waits.
  */
-export function checkExactlyOnce(history: History, { identified }: Pick<ReplayResult, 'identified'>, report: Report): void {
-  const wasForgotten = (before: number, zxid: number): boolean =>
+function checkRequestIds(history: History, { executions }: ReplayResult, report: Report): void {
+  for (const request of history.requests) {
+    const [first, ...later] = executions.get(request.requestId) ?? [];
+    let previous = first;
+    for (const execution of later) {
+      const forgottenZxid = previous?.forgottenZxid ?? Infinity;
+      if (!request.arrivals.some(({ replica, zxid }) => replica === execution.origin && zxid >= forgottenZxid && zxid < execution.zxid)) {
+        report(
+          'exactly once',
+          `the write of ${request.client} (${describe(request)}), sent at ${request.sentMs} ms, was executed at zxid ${previous?.zxid} and again at zxid ${execution.zxid}, although it reached replica ${execution.origin} before its ID was forgotten at zxid ${forgottenZxid}`,
+        );
+        return;
+      }
+      previous = execution;
+    }
+  }
+}
+
+/** Written data is unique, so a duplicate appears to a watcher as two changes to one path with the same data. */
+function checkEvents(history: History, { identified }: ReplayResult, report: Report): void {
+  const isCheckedByRequestId = (before: number, zxid: number): boolean =>
     [...identified.values()].some((responses) => responses.has(before) && responses.has(zxid));
   const zxidByWrite = new Map<string, number>();
   for (const watcher of history.watchers) {
@@ -22,7 +45,7 @@ export function checkExactlyOnce(history: History, { identified }: Pick<ReplayRe
         if (data === null || data === undefined || data === '' || data === NO_DATA || eventType === 'deleted') continue;
         const key = `${path} ${data}`;
         const before = zxidByWrite.get(key);
-        if (before !== undefined && before !== zxid && !wasForgotten(before, zxid)) {
+        if (before !== undefined && before !== zxid && !isCheckedByRequestId(before, zxid)) {
           report('exactly once', `${path} was set to ${data.slice(0, 40)} at zxid ${before} and again at zxid ${zxid}`);
           return;
         }

@@ -59,7 +59,10 @@ export function readFinalState(engine: EngineApi, wait: (ms: number) => void): F
  */
 export function checkFinalState(found: FinalState, replayed: ReplayResult, report: Report): void {
   const { tree } = replayed;
-  if (found.zxid !== replayed.lastZxid) return;
+  if (found.zxid !== replayed.lastZxid) {
+    report('final state', `the state was read at zxid ${found.zxid}, but the log ends at zxid ${replayed.lastZxid}`);
+    return;
+  }
   if (found.sessions !== tree.sessions.size) {
     report('final state', `there are ${found.sessions} sessions; the reference tree has ${tree.sessions.size}`);
     return;

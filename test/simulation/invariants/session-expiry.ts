@@ -1,4 +1,4 @@
-import { EntryKind, decodeSessionAttached, decodeSessionOpened, decodeSessionsExpired, visitBlockBody } from '@grove/wire';
+import { EntryKind, decodeSessionOpened, decodeSessionsExpired, visitBlockBody } from '@grove/wire';
 import { bodyOfBlock, type DurableBlock } from '../environment/durable-log';
 import type { Report } from '../violation';
 
@@ -20,16 +20,11 @@ const SETTLE_MS = 1_000;
  */
 export class SessionExpiry {
   private readonly timeouts = new Map<number, number>();
-  /**
-   * The current generation of each session, which increases on every attach. If a session reattaches after the leader has decided to expire
-   * it, the session survives.
-   */
-  private readonly generations = new Map<number, number>();
+  private readonly expiredIds = new Set<number>();
   /** Recent activity times, by session and then by replica. */
   private readonly activity = new Map<number, Map<number, number[]>>();
   private readonly disturbedUntilMs = new Map<number, number>();
   private readonly electedAtMs = new Map<number, number>();
-  expired = 0;
 
   constructor(
     private readonly report: Report,
@@ -38,6 +33,14 @@ export class SessionExpiry {
     /** Whether the client currently considers the session valid. */
     private readonly isTrusted: (sessionId: number) => boolean,
   ) {}
+
+  get expired(): number {
+    return this.expiredIds.size;
+  }
+
+  hasExpired(sessionId: number): boolean {
+    return this.expiredIds.has(sessionId);
+  }
 
   onSessionContact(replica: number, sessionId: number): void {
     if (sessionId === 0) return;
@@ -60,7 +63,8 @@ export class SessionExpiry {
     this.electedAtMs.set(term, this.nowMs());
   }
 
-  onCommitted(block: DurableBlock): void {
+  /** `exists` consults a state that includes the block. An expiry has no effect if the session was attached again before it. */
+  onCommitted(block: DurableBlock, exists: (sessionId: number) => boolean): void {
     if (block.type !== 'entries') return;
     let zxid = block.firstIndex - 1;
     visitBlockBody(bodyOfBlock(block), block.lastIndex - zxid, {
@@ -69,22 +73,16 @@ export class SessionExpiry {
         zxid++;
         if (kind === EntryKind.sessionOpen) {
           this.timeouts.set(zxid, decodeSessionOpened(buffer, operationStart, operationEnd)?.timeoutMs ?? 0);
-          this.generations.set(zxid, 1);
-        } else if (kind === EntryKind.sessionAttach) {
-          const id = decodeSessionAttached(buffer, operationStart, operationEnd)?.sessionId ?? 0;
-          this.generations.set(id, (this.generations.get(id) ?? 0) + 1);
         } else if (kind === EntryKind.sessionExpire) {
           const expired = decodeSessionsExpired(buffer, operationStart, operationEnd);
-          for (const [n, id] of (expired?.sessionIds ?? []).entries()) {
-            if (this.generations.get(id) === expired?.generations[n]) this.onExpired(id, block.term);
-          }
+          for (const id of expired?.sessionIds ?? []) if (!exists(id) && !this.expiredIds.has(id)) this.onExpired(id, block.term);
         }
       },
     });
   }
 
   private onExpired(sessionId: number, term: number): void {
-    this.expired++;
+    this.expiredIds.add(sessionId);
     const timeoutMs = this.timeouts.get(sessionId) ?? Infinity;
     const leader = this.leaderOf(term);
     const nowMs = this.nowMs();

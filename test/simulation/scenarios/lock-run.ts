@@ -6,10 +6,12 @@ import { GroveError } from '@grove/client';
 import { ErrorCode, type HoldRequest, type HoldResponse, type MembershipChange } from '@grove/wire';
 import { LOCK_TIMEOUT_MS, type LockEnvironment } from '../../locks/lock-environment';
 import { LockWorkload, type LockCounts } from '../../locks/lock-workload';
+import { LockFaults } from './lock-faults';
 import { ProcessHost, SimulatedProcess } from '../environment/simulated-process';
 
 const REPLICAS = 3;
 const FAULTS_MS = 10_000;
+const USERS = ['ann', 'bob', 'cy'];
 const CALL_TIMEOUT_MS = 1_800;
 const STEP_TIMEOUT_MS = 60_000;
 const PASSWORD_HASH = `$scrypt$ln=10,r=8,p=1$${'A'.repeat(22)}$${'A'.repeat(43)}`;
@@ -26,19 +28,26 @@ export interface LockRunResult extends LockCounts {
   readonly violations: readonly string[];
 }
 
-/** Runs the lock workload in virtual time while replicas are killed, paused, partitioned, removed and added. */
+/** Runs the lock workload in virtual time while replicas are killed, paused, partitioned, removed and added, often at once. */
 export class LockRun {
   private readonly cluster: TestCluster;
   private readonly host: ProcessHost;
   private readonly holdings = new WeakMap<EngineApi, RecipeService>();
-  /** The simulated process that runs the clients of the Hold RPC and the operator. */
+  /** The simulated process that runs the operator and the workload's timers. */
   private readonly main: SimulatedProcess;
+  private readonly recipeProcesses: readonly SimulatedProcess[];
+  /** The process of each user that calls Hold. */
+  private readonly holdProcesses: ReadonlyMap<string, SimulatedProcess>;
+  private readonly faults: LockFaults;
   private membershipChanges = 0;
 
   constructor(seed: number) {
     this.cluster = new TestCluster(REPLICAS, { superuserX509: ROOT, sessionTimeoutMsMin: LOCK_TIMEOUT_MS }, seed);
     this.host = new ProcessHost(this.cluster);
     this.main = new SimulatedProcess(this.host, 'operator', 40_000, { identities: [`x509:${ROOT}`] });
+    this.recipeProcesses = [1, 2].map((at) => new SimulatedProcess(this.host, `p${at}`, LOCK_TIMEOUT_MS));
+    this.holdProcesses = new Map(USERS.map((name) => [name, new SimulatedProcess(this.host, name, LOCK_TIMEOUT_MS)]));
+    this.faults = new LockFaults(this.cluster, this.host, [...this.recipeProcesses, ...this.holdProcesses.values()]);
   }
 
   async run(): Promise<LockRunResult> {
@@ -48,34 +57,39 @@ export class LockRun {
     cluster.untilReady();
     const workload = new LockWorkload(await this.finish(this.environment()));
     await this.finish(workload.start());
-    for (const endMs = cluster.clock.nowMs + FAULTS_MS; cluster.clock.nowMs < endMs;) await this.injectFault();
+    const endMs = cluster.clock.nowMs + FAULTS_MS;
+    this.faults.start(FAULTS_MS);
+    await this.host.advance((cluster.random() * FAULTS_MS) / 2);
+    if (cluster.random() < 0.6) await this.replaceMember(this.anyReplica().id);
+    await this.advanceUntil('the end of the faults', () => cluster.clock.nowMs > endMs);
     await this.finish(workload.awaitProgress(30_000));
     await this.finish(workload.stop());
     return { ...workload.counts, membershipChanges: this.membershipChanges, violations: workload.monitor.violations };
   }
 
   private async environment(): Promise<LockEnvironment> {
-    const { cluster, host, main } = this;
+    const { cluster, main } = this;
     return {
       nowMs: () => cluster.clock.nowMs,
       sleep: (ms) => new Promise((resolve) => void main.after(ms, resolve)),
       random: () => cluster.random(),
       hold: (replica, request) => this.hold(cluster.replica(replica + 1), request),
       replicaCount: REPLICAS,
-      recipeClients: await Promise.all([1, 2].map((at) => new SimulatedProcess(host, `p${at}`, LOCK_TIMEOUT_MS).start())),
+      recipeClients: await Promise.all(this.recipeProcesses.map((process) => process.start())),
       operator: await main.start(),
       terminateSession: async (sessionId) => {
-        const result = await this.call<{ readonly ok: boolean }>(this.anyReplica(), (engine, done) =>
+        const result = await this.call<{ readonly ok: boolean }>(main, this.anyReplica(), (engine, done) =>
           engine.terminateSession(sessionId, done),
         );
         if (result?.ok !== true) throw new GroveError(ErrorCode.OUTCOMEUNKNOWN, '', 'the session may still exist');
       },
-      users: ['ann', 'bob', 'cy'].map((name, at) => ({ name, id: String(at).repeat(16), password: PASSWORD_HASH })),
+      users: USERS.map((name, at) => ({ name, id: String(at).repeat(16), password: PASSWORD_HASH })),
     };
   }
 
   private hold(replica: TestReplica, request: HoldRequest): Promise<HoldResponse | null> {
-    return this.call<HoldResponse | null>(replica, (engine, done) => {
+    const [user = ''] = new TextDecoder().decode(request.credentials[0]?.credential).split(':');
+    return this.call<HoldResponse | null>(this.holdProcesses.get(user) ?? this.main, replica, (engine, done) => {
       const holding = this.holdings.get(engine) ?? new RecipeService({ engine, clock: this.clockOf(replica) });
       this.holdings.set(engine, holding);
       holding.hold(request, { credentials: request.credentials }, (result) => done(result.ok ? result.value : null));
@@ -83,14 +97,20 @@ export class LockRun {
   }
 
   /** Makes a unary call over the simulated network. Resolves to null if no response arrives in time. */
-  private call<T>(replica: TestReplica, serve: (engine: EngineApi, done: (response: T) => void) => void): Promise<T | null> {
-    const { main } = this;
+  private call<T>(
+    caller: SimulatedProcess,
+    replica: TestReplica,
+    serve: (engine: EngineApi, done: (response: T) => void) => void,
+  ): Promise<T | null> {
+    caller.replicaId = replica.id;
     const { engine, generation: life } = replica;
     return new Promise((resolve) => {
-      main.after(engine === null ? 1 : CALL_TIMEOUT_MS, () => resolve(null));
-      main.overNetwork(() => {
+      caller.after(engine === null ? 1 : CALL_TIMEOUT_MS, () => resolve(null));
+      caller.overNetwork(replica.id, () => {
         if (engine === null || replica.generation !== life) return;
-        replica.whenAwake('messages', () => serve(engine, (response) => void main.after(0.2, () => resolve(response))));
+        replica.whenAwake('messages', () =>
+          serve(engine, (response) => caller.overNetwork(replica.id, () => caller.whenAwake('frames', () => resolve(response)))),
+        );
       });
     });
   }
@@ -112,35 +132,20 @@ export class LockRun {
     };
   }
 
-  private async injectFault(): Promise<void> {
-    const { cluster, host } = this;
-    const replica = this.anyReplica();
-    const last = (): Promise<void> => host.advance(200 + cluster.random() * 2_500);
-    const kind = Math.floor(cluster.random() * 4);
-    if (kind === 0) {
-      host.kill(replica);
-      await last();
-      replica.start();
-    } else if (kind === 1) {
-      replica.pause();
-      await last();
-      replica.resume();
-    } else if (kind === 2) {
-      for (const { id } of cluster.replicas) if (id !== replica.id) cluster.partition(replica.id, id);
-      await last();
-      cluster.heal();
-    } else await this.replaceMember(replica, last);
-    await host.advance(500 + cluster.random() * 1_500);
-  }
-
   /** Removes a member, leaves it running for a while, and adds it again with an empty disk. */
-  private async replaceMember(replica: TestReplica, last: () => Promise<void>): Promise<void> {
+  private async replaceMember(id: number): Promise<void> {
     const { cluster, host } = this;
-    const { id } = replica;
+    const { reserved } = this.faults;
+    const replica = cluster.replica(id);
     const other = cluster.replica((id % REPLICAS) + 1);
+    // The operator needs a running replica to send its requests to. Partitions still hit all replicas.
+    for (const each of [id, other.id]) {
+      await this.advanceUntil(`replica ${each} to run`, () => !reserved.has(each));
+      reserved.add(each);
+    }
     const member = (): { readonly voter: boolean } | undefined => other.engine?.status().config.members.find((each) => each.id === id);
     await this.changeMembers(other, { leaving: [id] }, () => member() === undefined);
-    await last();
+    await host.advance(200 + cluster.random() * 2_500);
     host.kill(replica);
     const replacement = cluster.replaced(replica);
     replacement.access = { verifier };
@@ -148,6 +153,7 @@ export class LockRun {
     replacement.start();
     await this.changeMembers(other, { joining: [address(id)] }, () => member() !== undefined);
     await this.advanceUntil(`replica ${id} votes again`, () => member()?.voter === true);
+    for (const each of [id, other.id]) reserved.delete(each);
   }
 
   /**

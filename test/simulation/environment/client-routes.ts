@@ -1,0 +1,13 @@
+/** The network paths between one client and the replicas. A partition blocks a path in both directions. */
+export class ClientRoutes {
+  private readonly blocked = new Map<number, number>();
+
+  block(replica: number, untilMs: number): void {
+    this.blocked.set(replica, Math.max(untilMs, this.blockedUntilMs(replica)));
+  }
+
+  /** Returns the time before which nothing that is sent to or from this replica arrives. */
+  blockedUntilMs(replica: number): number {
+    return this.blocked.get(replica) ?? 0;
+  }
+}

@@ -1,0 +1,71 @@
+import { defaultEngineOptions, type EngineOptions } from '@grove/engine';
+import { SeededRandom } from '@grove/test-kit';
+import type { SimulationPlan } from './plan';
+import { PRODUCTION_RETENTION } from './retention';
+
+export type Timeouts = Pick<
+  EngineOptions,
+  'heartbeatIntervalMs' | 'electionTimeoutMsMin' | 'electionTimeoutMsMax' | 'quickElectionDelayMsMax' | 'persistStallMs'
+>;
+
+/** The lowest values that the replica's settings accept. */
+const HEARTBEAT_INTERVAL_MS_MIN = 5;
+const ELECTION_TIMEOUT_MS_MIN = 20;
+const PERSIST_STALL_MS_MIN = 50;
+export const SESSION_TIMEOUT_MS_MIN = 100;
+
+const SESSION_TIMEOUTS_MS = [SESSION_TIMEOUT_MS_MIN, 400, 1_000, 1_000, 2_000, 2_000, 10_000];
+
+export function defaultTimeouts(heartbeatIntervalMs: number): Timeouts {
+  const { electionTimeoutMsMin, electionTimeoutMsMax, quickElectionDelayMsMax, persistStallMs } = defaultEngineOptions;
+  return { heartbeatIntervalMs, electionTimeoutMsMin, electionTimeoutMsMax, quickElectionDelayMsMax, persistStallMs };
+}
+
+/** Replaces a plan's default timeouts, retention limits and leader preference with values that its seed draws. */
+export function withDrawnSettings(plan: SimulationPlan): SimulationPlan {
+  const random = new SeededRandom(plan.seed, 20);
+  const ids = Array.from({ length: plan.replicas }, (_, at) => at + 1);
+  const first = random.pick(ids);
+  const preferred = random.chance(0.5) ? [first] : [first, random.pick(ids.filter((id) => id !== first))];
+  const hasOwnSessionTimeouts = random.chance(0.4);
+  return {
+    ...plan,
+    ...drawTimeouts(plan, random.fork()),
+    sessionTimeoutsMs: plan.sessionTimeoutsMs.map((usualMs) =>
+      hasOwnSessionTimeouts && random.chance(0.5) ? random.pick(SESSION_TIMEOUTS_MS) : usualMs,
+    ),
+    preferredLeaders: random.chance(0.3) ? preferred : [],
+    retention: {
+      requestIdsMax: random.chance(0.3) ? 1 + random.below(16) : PRODUCTION_RETENTION.requestIdsMax,
+      requestIdKeptMs: random.chance(0.3) ? 500 + random.below(4_000) : PRODUCTION_RETENTION.requestIdKeptMs,
+    },
+    historyMaxBytes: random.chance(0.15) ? 1_000 + random.below(4_000) : plan.historyMaxBytes,
+    // A response that exceeds the small limit on a client's backlog could never be delivered.
+    largeWrites: random.chance(0.1) && !plan.smallBounds ? 1 + random.below(2) : 0,
+  };
+}
+
+function drawTimeouts(plan: SimulationPlan, random: SeededRandom): Pick<SimulationPlan, 'timeouts' | 'network' | 'disk'> {
+  const at = random.next();
+  if (at < 0.7) return plan;
+  const electionTimeoutMsMin =
+    at < 0.73 ? ELECTION_TIMEOUT_MS_MIN : Math.round(at < 0.85 ? random.between(90, 300) : random.between(600, 4_000));
+  const heartbeatIntervalMsMax = Math.floor(electionTimeoutMsMin / 3);
+  const timeouts = {
+    heartbeatIntervalMs: random.chance(0.7)
+      ? heartbeatIntervalMsMax
+      : Math.max(HEARTBEAT_INTERVAL_MS_MIN, Math.floor(heartbeatIntervalMsMax * random.between(0.5, 1))),
+    electionTimeoutMsMin,
+    electionTimeoutMsMax: Math.ceil(electionTimeoutMsMin * random.between(1.2, 2)),
+    quickElectionDelayMsMax: random.pick([1, 20, 20, electionTimeoutMsMin]),
+    persistStallMs: random.pick([Math.max(PERSIST_STALL_MS_MIN, electionTimeoutMsMin), 2 * electionTimeoutMsMin + PERSIST_STALL_MS_MIN]),
+  };
+  // Raft makes progress only if messages and syncs take much less than an election timeout, so latencies shrink with the timeout.
+  const scale = Math.min(1, electionTimeoutMsMin / defaultEngineOptions.electionTimeoutMsMin);
+  const { network, disk } = plan;
+  return {
+    timeouts,
+    network: { ...network, delayMsMax: Math.max(0.5, network.delayMsMax * scale), lateMs: network.lateMs * scale },
+    disk: { ...disk, syncMs: Math.max(0.3, disk.syncMs * scale), slowMs: disk.slowMs * scale },
+  };
+}
