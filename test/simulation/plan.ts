@@ -45,6 +45,8 @@ export const PLANTED_FAULTS = [
   'early-commit-during-change',
   'early-commit-while-damaged',
   'early-commit-across-terms',
+  'late-write-applied',
+  'late-write-logged',
 ] as const;
 export type PlantedFault = (typeof PLANTED_FAULTS)[number];
 

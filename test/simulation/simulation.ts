@@ -5,13 +5,12 @@ import { DurableLog, type LogListener } from './environment/durable-log';
 import { engineOptionsOf } from './environment/engine-options';
 import { EventQueue } from './environment/event-queue';
 import type { FaultContext } from './faults/fault-context';
-import { churnLeaders } from './faults/leader-churn';
-import { Liveness } from './invariants/liveness';
+import { LivenessPeriod } from './liveness-period';
 import { withRetention } from './retention';
 import { withDrawnSettings } from './settings';
 import { FaultSchedule } from './faults/fault-schedule';
 import { History } from './history';
-import { checkAcknowledgedWrites } from './invariants/acknowledged-writes';
+import { checkClientHistory } from './invariants/client-history';
 import { AnswerAfterCommit } from './invariants/answer-after-commit';
 import { ClusterId } from './invariants/cluster-id';
 import { ClusterTime } from './invariants/cluster-time';
@@ -19,8 +18,6 @@ import { CommitRule } from './invariants/commit-rule';
 import { CommittedLog } from './invariants/committed-log';
 import { EarlyCommitRule } from './invariants/early-commit-rule';
 import { ElectionSafety } from './invariants/election-safety';
-import { checkEphemerals } from './invariants/ephemerals';
-import { checkExactlyOnce } from './invariants/exactly-once';
 import { checkFinalState, readFinalState, type FinalState } from './invariants/final-state';
 import { LeaderCompleteness } from './invariants/leader-completeness';
 import { checkLogGrowth } from './invariants/log-growth';
@@ -28,17 +25,11 @@ import { LogMatching } from './invariants/log-matching';
 import { checkMembershipAnswers } from './invariants/membership-answers';
 import { MembershipRules } from './invariants/membership-rules';
 import { MemoryBounds } from './invariants/memory-bounds';
-import { checkReads } from './invariants/reads';
 import { RecordedHistory } from './invariants/recorded-history';
-import { checkSessionClose } from './invariants/session-close';
-import { checkSessionOrder, checkUnaryOrder } from './invariants/session-order';
 import { SessionExpiry } from './invariants/session-expiry';
 import { SilentDivergence } from './invariants/silent-divergence';
 import { StateDigests } from './invariants/state-digests';
 import { checkStrayVolumes } from './invariants/stray-volumes';
-import { checkWatchEvents } from './invariants/watch-events';
-import { checkWatchRequests } from './invariants/watch-requests';
-import { checkWatchStreams } from './invariants/watch-streams';
 import { internalsOf } from './environment/engine-internals';
 import { JournalOverlay } from './environment/journal-overlay';
 import { MembershipRequests } from './faults/membership-requests';
@@ -76,10 +67,8 @@ const RECOVERY_MS_MAX = 15_000;
 const DRAIN_MS_MAX = 15_000;
 const WORKLOAD_MS_MAX = 90_000;
 const CONVERGENCE_MS_MAX = 10_000;
-/** The time limits above and below grow by this many election timeouts. */
+/** Every time limit in this file grows by this many election timeouts. */
 const ELECTIONS_PER_LIMIT = 10;
-/** The liveness period lasts at least this long, and until the dead session has expired. */
-const LIVENESS_MS_MIN = 10_000;
 const LIVENESS_MS_MAX = 120_000;
 /** A wall clock with a larger offset counts as wrong. */
 const CLOCK_OFFSET_MS_MAX = 50;
@@ -293,7 +282,7 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
     this.advance(this.plan.faultsEndMs);
     this.upgrades.finish();
     this.endFaults();
-    if (this.plan.liveness !== null) this.checkLiveness(this.plan.liveness, random);
+    if (this.plan.liveness !== null) this.checkLiveness(this.plan.liveness);
     this.await(
       'copies',
       COPIES_END_MS_MAX,
@@ -366,41 +355,17 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
     );
   }
 
-  /** Keeps a majority of the replicas healthy while faults continue, and checks that writes commit and a dead session expires. */
-  private checkLiveness({ minorityFaults, churn, sessionTimeoutMs }: LivenessPlan, random: SeededRandom): void {
+  private checkLiveness(plan: LivenessPlan): void {
     if (this.violation !== null) return;
-    const { queue, replicas, cluster, plan } = this;
-    const minority = new Set<SimulatedReplica>();
-    // The leader and a preferred leader are the replicas that can do the most harm.
-    const suspects = [cluster.leader(), replicas[(plan.preferredLeaders[0] ?? 0) - 1] ?? null];
-    while (minorityFaults !== null && minority.size < Math.floor((replicas.length - 1) / 2))
-      minority.add((random.chance(0.8) ? random.pick(suspects) : null) ?? random.pick(replicas));
-    const healthy = replicas.filter((replica) => !minority.has(replica));
-    this.trace.add('world', `liveness period begins; r${healthy.map(({ id }) => id).join(', r')} are healthy`);
-    const liveness = new Liveness(
-      {
-        queue,
-        random,
-        timeouts: plan.timeouts,
-        replicas,
-        healthy,
-        report: this.report,
-        hasExpired: (sessionId) => this.sessionExpiry.hasExpired(sessionId),
-        describe: () => cluster.describe(),
-      },
-      sessionTimeoutMs,
-    );
-    if (minorityFaults !== null) this.faults.start(minorityFaults, [...minority], 0, Infinity);
-    const stopChurn = churn === null ? null : churnLeaders(this.faultContext, churn, cluster, this.faults);
-    this.advance(queue.nowMs + LIVENESS_MS_MIN);
+    const { faultContext: context, cluster, faults, report } = this;
+    const period = new LivenessPeriod(plan, { context, cluster, faults, report, hasExpired: (id) => this.sessionExpiry.hasExpired(id) });
     this.await(
-      'expiry liveness',
+      'liveness',
       LIVENESS_MS_MAX,
-      () => liveness.hasSessionExpired,
+      () => period.isOver,
       () => `no session could be opened: ${cluster.describe()}`,
     );
-    liveness.stop();
-    stopChurn?.();
+    period.stop();
     this.endFaults();
   }
 
@@ -595,16 +560,7 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
     const reads = this.history.requests.filter((request) => !request.isWrite);
     const replayed = replay(this.committed.blocks, reads);
     this.replayedCounts = replayed.tree.counts;
-    checkAcknowledgedWrites(this.history, replayed, this.report);
-    checkReads(this.history, replayed, this.report);
-    checkSessionOrder(this.history, replayed, this.report);
-    checkUnaryOrder(this.history, this.report);
-    checkExactlyOnce(this.history, replayed, this.report);
-    checkSessionClose(this.history, replayed, this.report);
-    checkEphemerals(this.history, replayed, this.report);
-    checkWatchEvents(this.history, replayed, this.report);
-    checkWatchRequests(this.history, this.report);
-    checkWatchStreams(this.history, replayed, this.report);
+    checkClientHistory(this.history, replayed, this.report);
     checkMembershipAnswers(this.membershipRequests.all, this.committed.blocks, this.plan.replicas, this.report);
     checkStrayVolumes(this.strays.volumes, this.committed.blocks, this.report);
     this.recordedHistory.check(this.committed.blocks, replayed);

@@ -13,6 +13,8 @@ import type { Trace } from '../trace';
 import { USERS, digestOf, type Workload } from './workload';
 
 const ATTEMPT_MS_MAX = 3_000;
+/** A replica that was paused for longer than this treats the requests in its sockets as delayed. The margin is for clock drift. */
+const DETECTED_PAUSE_MS = 2_100;
 const REQUEST_ID_BYTES = 16;
 /** Error codes for an attempt that had an unknown outcome or no effect. A call that has a request ID can be retried after these errors. */
 const UNDECIDED: readonly number[] = [
@@ -182,8 +184,8 @@ export class UnaryCaller {
       else if (!extra) this.failed(record, call, code);
     };
     queue.after(ATTEMPT_MS_MAX, null, Phase.io, () => settle(ErrorCode.CONNECTIONLOSS, () => undefined));
-    this.reach(replica, record.sessionId, (process) => {
-      if (record.requestId !== '') record.arrivals.push({ replica: replica.id, zxid: this.listener.committedZxid() });
+    this.reach(replica, record.sessionId, (process, arrivalZxid) => {
+      if (record.requestId !== '') record.arrivals.push({ replica: replica.id, zxid: arrivalZxid });
       process.engine?.call(call, (bytes) => {
         process.effect();
         const response = decodeAnswer(bytes);
@@ -301,13 +303,20 @@ export class UnaryCaller {
     });
   }
 
-  private reach(replica: SimulatedReplica, sessionId: number, action: (process: ReplicaProcess) => void): void {
+  /** Delivers a request. `arrivalZxid` is the committed zxid when the replica read it, or when it began to wait out a long pause. */
+  private reach(replica: SimulatedReplica, sessionId: number, action: (process: ReplicaProcess, arrivalZxid: number) => void): void {
+    const { queue, listener } = this;
     const { process } = replica;
     if (process === null || this.random.chance(0.02)) return;
-    this.queue.after(this.delayMs(replica), process, Phase.io, () => {
+    const delayMs = this.delayMs(replica);
+    let zxidBeforePause: number | null = null;
+    queue.after(delayMs, null, Phase.io, () => {
+      if (process.pausedUntilMs - queue.nowMs > DETECTED_PAUSE_MS) zxidBeforePause = listener.committedZxid();
+    });
+    queue.after(delayMs, process, Phase.io, () => {
       if (process.engine === null) return;
       if (sessionId !== 0) this.listener.onSessionActivity(replica, sessionId);
-      action(process);
+      action(process, zxidBeforePause ?? listener.committedZxid());
     });
   }
 

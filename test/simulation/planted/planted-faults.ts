@@ -24,6 +24,7 @@ import {
   commitEarlyWithAnyone,
   readBelowAnnounced,
 } from './planted-early-commit-faults';
+import { applyLateWrites, logLateWrites } from './planted-overlap-faults';
 import { wrapJournalEarly, ignoreJournal } from './planted-journal-faults';
 import { changeMembersEarly, forgetJointMajority, raftModuleExporting } from './planted-membership-faults';
 import {
@@ -84,6 +85,8 @@ const PLANTS: Readonly<Partial<Record<PlantedFault, () => void>>> = {
   'early-commit-during-change': commitEarlyDuringChange,
   'early-commit-while-damaged': commitEarlyWhileDamaged,
   'early-commit-across-terms': commitEarlyAcrossTerms,
+  'late-write-applied': applyLateWrites,
+  'late-write-logged': logLateWrites,
 };
 
 export function engineFactory(fault: PlantedFault | null): EngineFactory {
