@@ -52,6 +52,8 @@ export interface LeaderState {
    * before the check.
    */
   quorumCheckFromMs: number;
+  /** When a local pause last postponed the quorum check. */
+  postponedAtMs: number;
   transfer: { readonly to: ReplicaId; readonly deadlineMs: number; sent: boolean } | null;
 }
 

@@ -1,4 +1,5 @@
 import type { Core } from './core';
+import { postponeQuorumCheck } from './lease';
 import { onFollowerReset } from './replication';
 import type { ReplicaId } from './types';
 
@@ -35,14 +36,16 @@ export function detectLocalPause(core: Core, dueMs: number, lastStepMs: number):
   const late = core.nowMs - dueMs > heartbeatIntervalMs;
   if (late) core.persists.discountPause(dueMs, core.nowMs);
   // Suspend timeouts at most once per election timeout, so that a replica whose ticks are always late still detects failures.
-  if (late && core.nowMs - core.timeoutsSuspendedUntilMs > electionTimeoutMsMax) {
+  const suspends = late && core.nowMs - core.timeoutsSuspendedUntilMs > electionTimeoutMsMax;
+  if (suspends) {
     core.timeoutsSuspendedUntilMs = core.nowMs + heartbeatIntervalMs;
     // Postpone the election as well, unless it is a fast election. A fast election follows a connection reset, which is direct evidence
     // that the leader has failed.
     if (!core.fastElection) core.electionDeadlineMs = Math.max(core.electionDeadlineMs, core.timeoutsSuspendedUntilMs);
   }
-  if (core.leading !== null && core.nowMs - lastStepMs > electionTimeoutMsMax) {
-    core.leading.quorumCheckFromMs = core.nowMs + electionTimeoutMsMin;
+  if (core.leading === null) return;
+  if (core.nowMs - lastStepMs > electionTimeoutMsMax) {
+    postponeQuorumCheck(core, core.leading, electionTimeoutMsMin);
     core.leading.heartbeatDueMs = core.nowMs;
-  }
+  } else if (suspends) postponeQuorumCheck(core, core.leading, heartbeatIntervalMs);
 }

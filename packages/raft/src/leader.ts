@@ -24,6 +24,7 @@ export function becomeLeader(core: Core): void {
     round: 0,
     heartbeatDueMs: core.nowMs,
     quorumCheckFromMs: core.nowMs + core.options.electionTimeoutMsMax,
+    postponedAtMs: -Infinity,
     transfer: null,
   };
   syncPeers(core, core.leading);

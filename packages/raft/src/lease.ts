@@ -1,4 +1,4 @@
-import type { Core } from './core';
+import type { Core, LeaderState } from './core';
 import type { ReplicaId } from './types';
 
 /**
@@ -22,6 +22,16 @@ export function holdsLease(core: Core): boolean {
 export function isActiveSince(core: Core, voter: ReplicaId, sinceMs: number): boolean {
   if (voter === core.options.id) return core.isVoter;
   return (core.leading?.peers.get(voter)?.lastContactMs ?? -Infinity) > sinceMs;
+}
+
+/**
+ * Gives the peers time to respond after a local pause. Has no effect unless a quorum has responded since the previous postponement, because
+ * an isolated leader that keeps pausing would otherwise never step down.
+ */
+export function postponeQuorumCheck(core: Core, leading: LeaderState, delayMs: number): void {
+  if (!core.isQuorum((voter) => isActiveSince(core, voter, leading.postponedAtMs))) return;
+  leading.postponedAtMs = core.nowMs;
+  leading.quorumCheckFromMs = Math.max(leading.quorumCheckFromMs, core.nowMs + delayMs);
 }
 
 /**

@@ -351,10 +351,8 @@ export class Raft {
       if (core.canCampaign && core.nowMs >= core.electionDeadlineMs) campaign(core, false);
       return;
     }
-    if (core.nowMs >= core.timeoutsSuspendedUntilMs) {
-      checkDisk(core);
-      checkQuorum(core);
-    }
+    if (core.nowMs >= core.timeoutsSuspendedUntilMs) checkDisk(core);
+    checkQuorum(core);
     if (core.leading !== null && core.nowMs >= core.leading.heartbeatDueMs) beginRound(core, core.leading);
   }
 
