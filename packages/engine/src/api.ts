@@ -2,6 +2,7 @@ import type { ClusterConfig, ReplicaId } from '@grove/raft';
 import type {
   ImportBatch,
   ImportPhase,
+  Affiliation,
   Lineage,
   Membership,
   MembershipChange,
@@ -108,6 +109,11 @@ export interface SessionStream {
    * be called after `receive` if the sink can send immediately.
    */
   answerIfAlone?(): void;
+  /**
+   * Returns true if the leader has not confirmed the session within `ageMs`. In that case, `onConfirmed` is called once, after the next
+   * confirmation or when the session ends.
+   */
+  awaitsConfirmation?(ageMs: number, onConfirmed: () => void): boolean;
   /** Signals that the connection has closed. */
   disconnected(): void;
 }
@@ -379,6 +385,8 @@ export interface EngineApi extends PeerEvents {
   readonly volumeAge: DataDirProgress | null;
   /** The cluster that the data directory belongs to, or null until the replica has joined a cluster. */
   readonly lineage: Lineage | null;
+  /** Undefined until the replica belongs to a cluster. */
+  readonly affiliation: Affiliation | undefined;
   /** True if the replica has found an existing cluster and is waiting to join it. The replica then does not bootstrap a new cluster. */
   readonly hasFoundCluster: boolean;
   /** The initial members that must still start before this replica bootstraps a new cluster. Empty in every other state. */

@@ -84,8 +84,6 @@ export class ClientServices implements ConnectionHost, UnaryServices {
   readonly frames = new OutgoingFrames();
   readonly traffic = new TrafficCounts();
   readonly shares: TrafficSampler;
-  /** The commit index when this replica became ready to lead. */
-  readyIndex = 0;
   /** True once a graceful shutdown has begun. */
   isRetiring = false;
   private readonly commitInterest: CommitInterest;
@@ -183,7 +181,8 @@ export class ClientServices implements ConnectionHost, UnaryServices {
       sendReport: (report) => {
         this.sendReport(report);
       },
-      isUpToDate: () => rest.apply().appliedIndex >= this.readyIndex,
+      barrier,
+      firstRound: 1 + Math.floor(ports.random.next() * 2 ** 40),
       countExpired: (count) => {
         host.observe.sessionsExpired(count);
       },
@@ -257,6 +256,7 @@ export class ClientServices implements ConnectionHost, UnaryServices {
     // audit records.
     this.logins.record('snapshotInstalled', { sessionId: 0, identities: [] }, ErrorCode.OK);
     this.values.onReplaced();
+    this.sessions.ledger.clear();
     this.sessionCounts.recount();
   }
 
@@ -273,7 +273,7 @@ export class ClientServices implements ConnectionHost, UnaryServices {
       return;
     }
     this.ports.host.log('info', 'the import from ZooKeeper has finished', { zxid, znodes, sessions });
-    this.sessions.onImportFinished();
+    this.sessions.leadership?.onImportFinished();
     this.rest.onImportFinished();
   }
 

@@ -1,7 +1,7 @@
 import { votersOf } from '@grove/raft';
 import type { Block, ClusterConfig, ReplicaId } from '@grove/raft';
 import { ByteWriter, ErrorCode, SessionResponseBuilder, Shortage } from '@grove/wire';
-import type { ImportBatch, ImportPhase, Lineage, Membership, MembershipChange } from '@grove/wire';
+import type { Affiliation, ImportBatch, ImportPhase, Lineage, Membership, MembershipChange } from '@grove/wire';
 import { BackupFeed } from './backup-feed';
 import { REMOVED } from './client-eviction';
 import { admitHistoryCall } from './clients/history-calls';
@@ -9,7 +9,7 @@ import { SessionConnection } from './clients/session-connection';
 import { Bootstrap } from './consensus/bootstrap';
 import { OwnStatusMonitor } from './consensus/own-status-monitor';
 import { decodeControlMessage } from './consensus/peer-codec';
-import { statusByLineage } from './consensus/lineage';
+import { statusByAffiliation, statusByLineage } from './consensus/lineage';
 import { PeerProcesses } from './consensus/peer-processes';
 import { RollbackDetector } from './consensus/rollback-detector';
 import { Diagnosis } from './diagnosis';
@@ -72,6 +72,9 @@ export class Engine implements EngineApi {
    * cluster.
    */
   private readonly foreignIncarnations = new Set<string>();
+  /** The processes that connected before this replica belonged to a cluster, by incarnation. */
+  private readonly earlyDialers = new Map<string, PeerIdentity>();
+  private firstConfig: ClusterConfig | null = null;
   private readonly importListeners = new Set<() => void>();
   private recovered: Recovered | null = null;
   private bootstrap: Bootstrap | null = null;
@@ -178,6 +181,11 @@ export class Engine implements EngineApi {
     // Release the log blocks that were read at startup. The components that need them have their own references by now.
     (recovered.blocks as Block[]).length = 0;
     this.schedulePace(pace);
+    this.firstConfig = config;
+    const hasForeignPeers = [...this.earlyDialers.values()].filter((dialer) => this.rejectIfForeign(dialer) !== null).length > 0;
+    this.earlyDialers.clear();
+    // Another cluster has accepted this process while it had no cluster. Introduce it again.
+    if (hasForeignPeers) this.live.reconnectPeers();
   }
 
   private schedulePace(pace: SnapshotPace): void {
@@ -205,15 +213,32 @@ export class Engine implements EngineApi {
     return this.live === null ? null : (this.recovered?.log.lineage ?? null);
   }
 
+  get affiliation(): Affiliation | undefined {
+    const { live, firstConfig } = this;
+    if (live === null) return undefined;
+    const members = [...(firstConfig?.members ?? []), ...live.consensus.raft.config.members];
+    const incarnations = new Set([this.incarnation, ...members.map(({ incarnation }) => incarnation)]);
+    incarnations.delete('');
+    return { clusterUuid: live.tree().clusterId, incarnations: [...incarnations] };
+  }
+
   onPeerHello(from: ReplicaId, dialer: PeerIdentity, done: (status: PeerStatus) => void): void {
-    const lineageStatus = statusByLineage(this.lineage, dialer);
-    if (lineageStatus === null) {
-      if (dialer.lineage !== null) this.live?.membership.onKnownClusterPeer(from);
-      this.processes.verify(from, dialer, done);
+    if (this.live === null) this.earlyDialers.set(dialer.incarnation, dialer);
+    const rejection = this.rejectIfForeign(dialer);
+    if (rejection !== null) {
+      done(rejection);
       return;
     }
-    this.foreignIncarnations.add(dialer.incarnation);
-    done(lineageStatus);
+    if (dialer.lineage !== null) this.live?.membership.onKnownClusterPeer(from);
+    this.processes.verify(from, dialer, done);
+  }
+
+  /** Drops all further messages of a process that belongs to another cluster, and returns its status. Returns null for other processes. */
+  private rejectIfForeign(dialer: PeerIdentity): PeerStatus | null {
+    const status = statusByLineage(this.lineage, dialer) ?? statusByAffiliation(this.affiliation, dialer);
+    if (status !== null) this.foreignIncarnations.add(dialer.incarnation);
+    else if (dialer.affiliation !== undefined) this.foreignIncarnations.delete(dialer.incarnation);
+    return status;
   }
 
   onPeerMessage(from: ReplicaId, channel: PeerChannel, bytes: Uint8Array, incarnation = '', process = ''): void {
@@ -287,6 +312,11 @@ export class Engine implements EngineApi {
       },
       answerIfAlone: () => {
         connection.answerIfAlone();
+      },
+      awaitsConfirmation: (ageMs, onConfirmed) => {
+        if (!connection.isLive || connection.confirmedMsAgo() <= ageMs) return false;
+        live.clients.reports.whenConfirmed(connection.sessionId, onConfirmed);
+        return true;
       },
       drained: () => {
         connection.drained();

@@ -106,7 +106,11 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
     this.recorder = this.createRecorder(options, snapshots);
     this.purge = this.createPurge(snapshots);
     this.eviction = this.createEviction();
-    this.preference = new LeaderPreference(leaderPriorityOf(options.replica, options.preferredLeaders), this.consensus.raft);
+    this.preference = new LeaderPreference(
+      leaderPriorityOf(options.replica, options.preferredLeaders),
+      options.electionTimeoutMsMin,
+      this.consensus.raft,
+    );
     this.inbox = this.createPeerInbox(options);
     this.periodicTasks = this.createPeriodicTasks(options);
     this.start();
@@ -462,6 +466,11 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
     if (!this.stopped) this.consensus.step({ type: 'peerReset', peer });
   }
 
+  reconnectPeers(): void {
+    this.ports.transport.setPeers([]);
+    this.connectPeers();
+  }
+
   private connectPeers(): void {
     const { raft } = this.consensus;
     this.addresses.onVersionReached(versionOf(this.tree()));
@@ -488,8 +497,7 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
     // Set the feature level of a new cluster. This must happen before any client write can enter the log.
     if (isLeader && !wasLeader) this.levels.beginNewCluster();
     if (isLeader && ready && !this.leader.isReadyLeader) {
-      clients.readyIndex = this.consensus.raft.commitIndex;
-      clients.sessions.beginLeading();
+      clients.sessions.beginLeading(this.consensus.raft.commitIndex);
       this.periodicTasks.beginLeading();
     }
     if (!isLeader) {

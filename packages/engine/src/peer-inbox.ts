@@ -141,7 +141,7 @@ export class PeerInbox {
     if (decoded === null) this.malformed(from, 'control', 'the message is not a valid ControlRequest');
     else if (decoded.kind === 'raft') {
       if (this.isFromWrongIncarnation(from, decoded.message, incarnation)) return;
-      if (decoded.wallMs !== undefined) this.host.clocks.record(from, decoded.wallMs);
+      if (decoded.wallMs !== undefined) this.host.clocks.record(from, decoded.message, decoded.wallMs);
       this.host.digests.onReport(from, decoded.digests);
       this.deliver(from, decoded.message);
     } else this.onControl(from, decoded.message, incarnation);
@@ -201,25 +201,15 @@ export class PeerInbox {
         if (!this.host.isReadyLeader() || !this.isMember(from, incarnation)) return;
         this.host.levels.recordReport(from, message.featureLevel);
         this.host.preference.onReport(from, message.leaderPriority ?? 0, this.host.nowMs());
-        const refusedSessionIds = this.host.sessions.takeReport(from, message.sessionIds);
-        if (refusedSessionIds === null) return;
         this.host.consensus.notices.onReport(from, message.commitsUnhurried);
         if (message.valuesWanted) this.host.values.activate();
         this.host.shortage.recordReport(from, message.shortage);
-        const valuesWanted = this.host.values.isActive;
         const { round } = message;
-        this.host.transport.send(
-          from,
-          'control',
-          encodeControl({
-            type: 'sessionReportReply',
-            term: raft.term,
-            round,
-            refusedSessionIds,
-            valuesWanted,
-            ...this.host.shortage.decide(),
-          }),
-        );
+        this.host.sessions.leadership?.takeReport(from, message.sessionIds, (refusedSessionIds) => {
+          const { values, shortage, transport } = this.host;
+          const reply = { term: raft.term, round, refusedSessionIds, valuesWanted: values.isActive, ...shortage.decide() };
+          transport.send(from, 'control', encodeControl({ type: 'sessionReportReply', ...reply }));
+        });
         return;
       }
       case 'sessionReportReply':

@@ -138,7 +138,7 @@ export class PeriodicTasks {
     // Skip session expiry after the event loop was blocked, because reports of active sessions may still be waiting to be read. If the
     // timer is always late, expire sessions occasionally anyway.
     this.lateRounds = late ? this.lateRounds + 1 : 0;
-    if (this.lateRounds % LATE_ROUNDS_MAX === 0) clients.sessions.expire();
+    clients.sessions.leadership?.poll(this.lateRounds % LATE_ROUNDS_MAX === 0);
     if (clients.tree().imports.phase !== 'importing') this.reaper.poll();
     this.quotas.poll(nowMs);
     this.transferIfDiskLow(nowMs);

@@ -1,7 +1,7 @@
 import type { LogPosition, ReplicaId } from '@grove/raft';
 import type { JournalFile, KeyValueStore, TailMarkerFile } from '@grove/storage';
 import type { Auditor, ChangeColumns } from '@grove/tree';
-import type { Lineage } from '@grove/wire';
+import type { Affiliation, Lineage } from '@grove/wire';
 import type { MissedEventsPort } from './api';
 
 /** An opaque handle returned by `Clock.setTimer`. */
@@ -56,6 +56,8 @@ export interface PeerIdentity {
    * recovered or restored.
    */
   readonly lineage?: Lineage | null;
+  /** Undefined if the directory has not joined a cluster yet, or if the process runs an older version. */
+  readonly affiliation?: Affiliation | undefined;
 }
 
 /**

@@ -1,7 +1,7 @@
 import { votersOf } from '@grove/raft';
-import type { Block, ClusterConfig, ReplicaId, SnapshotMeta } from '@grove/raft';
+import type { Block, ClusterConfig, Message, ReplicaId, SnapshotMeta } from '@grove/raft';
 import { Feature } from '@grove/tree';
-import type { Origin, Outcome, TreeApi } from '@grove/tree';
+import type { EntryView, Origin, Outcome, TreeApi } from '@grove/tree';
 import { encodeAppend } from '@grove/wire';
 import type { ClientServices } from './client-services';
 import type { KnownLeader } from './clients/known-leader';
@@ -90,6 +90,7 @@ export class WritePath implements LogEvents, ApplyEvents {
     this.voterClocks = new VoterClocks(options.replica, clock, () => this.voterIds());
     this.logClock = new LogClock({
       nowMs: () => clock.nowMs(),
+      wallMs: () => clock.wallMs(),
       evidence: (nowMs) => this.voterClocks.evidence(nowMs),
       tree: () => this.tree,
       stampIntervalMs: options.reapIntervalMs,
@@ -197,6 +198,10 @@ export class WritePath implements LogEvents, ApplyEvents {
     for (const { lastIndex } of blocks) this.times.onAppended(lastIndex, nowMs);
   }
 
+  onClockRequested(request: Message): void {
+    this.voterClocks.onRequest(request);
+  }
+
   onPersisted(): void {
     this.times.onPersisted(this.consensus.raft.undurableBlocks, this.clients.nowMs());
     this.proposer.pump();
@@ -257,6 +262,14 @@ export class WritePath implements LogEvents, ApplyEvents {
     this.checkEpoch();
     if (origin.epoch !== this.forwarder.epoch) return;
     if (this.forwarder.onOwnEntry(origin.number, outcome.disposition, zxid, outcome, this.clients.nowMs())) this.resendLater();
+  }
+
+  onClockEntry(entry: EntryView): void {
+    this.clients.sessions.ledger.onEntry(entry);
+  }
+
+  onNewTerm(): void {
+    this.clients.sessions.ledger.onNewTerm(this.tree.featureLevel);
   }
 
   onConfigBlock(): void {

@@ -21,6 +21,7 @@ export type { EntryFields, EntryKindNumber, EntryView, GroupHeader, Origin } fro
 export { decodeFeatureLevelRaised, decodeSessionAttached, decodeSessionOpened, decodeSessionsExpired } from './peer/log-payload';
 export { encodeFeatureLevelRaised, encodeSessionAttached, encodeSessionOpened, encodeSessionsExpired } from './peer/log-payload';
 export { decodeSessionAuthenticated, decodeZnodesReaped, encodeSessionAuthenticated, encodeZnodesReaped } from './peer/log-payload';
+export { decodeSilentSessions, encodeSilentSessions } from './peer/log-payload';
 export type {
   FeatureLevelRaised,
   ReapedZnode,
@@ -28,6 +29,7 @@ export type {
   SessionAuthenticated,
   SessionOpened,
   SessionsExpired,
+  SilentSessions,
 } from './peer/log-payload';
 export * from './maintenance/membership';
 export * from './client/operation';

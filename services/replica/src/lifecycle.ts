@@ -457,7 +457,8 @@ export class Replica {
     const { engine, processId: process } = this;
     const volume = { incarnation: engine?.incarnation ?? '', volumeAge: engine?.volumeAge ?? null };
     const lineage = engine?.lineage ?? null;
-    return { replica, cluster, featureLevel, process, ...volume, ...(lineage === null ? { joins: true } : { lineage }) };
+    const affiliation = engine?.affiliation !== undefined && { affiliation: engine.affiliation };
+    return { replica, cluster, featureLevel, process, ...volume, ...affiliation, ...(lineage === null ? { joins: true } : { lineage }) };
   }
 
   /** Returns the reason why the replica is not ready, or null if it is ready. */

@@ -1,10 +1,8 @@
 import { SessionExpiry } from './session-expiry';
 
 function expiryOf(...sessions: readonly (readonly [number, number])[]): SessionExpiry {
-  const expiry = new SessionExpiry();
-  expiry.begin(0, (visit) => {
-    for (const [id, timeoutMs] of sessions) visit(id, timeoutMs);
-  });
+  const expiry = new SessionExpiry(0);
+  for (const [id, timeoutMs] of sessions) expiry.add(id, timeoutMs, 0, 0);
   return expiry;
 }
 

@@ -15,33 +15,21 @@ const BUCKET_MS = 100;
 /**
  * Tracks session deadlines on the leader in time buckets, like ZooKeeper's expiry queue. `touch` only updates the deadline; a session moves
  * to a new bucket when its old one comes due.
- *
- * After an election every session gets a full timeout, because the new leader does not know the previous deadlines.
  */
 export class SessionExpiry {
   private readonly leases = new Map<number, Lease>();
   private readonly buckets = new Map<number, Set<number>>();
   private readonly lastReportMs = new Map<ReplicaId, number>();
-  private nextBucket = 0;
+  private nextBucket: number;
 
-  /** Called when this replica becomes leader. Gives every session a full timeout. */
-  begin(nowMs: number, sessions: (visit: (id: number, timeoutMs: number) => void) => void): void {
-    this.end();
+  constructor(nowMs: number) {
     this.nextBucket = Math.floor(nowMs / BUCKET_MS);
-    sessions((id, timeoutMs) => {
-      this.add(id, timeoutMs, 0, nowMs);
-    });
   }
 
-  end(): void {
-    this.leases.clear();
-    this.buckets.clear();
-    this.lastReportMs.clear();
-  }
-
-  add(id: number, timeoutMs: number, host: ReplicaId, nowMs: number): void {
-    const deadlineMs = nowMs + timeoutMs;
-    const bucket = Math.floor(deadlineMs / BUCKET_MS) + 1;
+  /** Tracks a session that was last active at `activeMs`. */
+  add(id: number, timeoutMs: number, host: ReplicaId, activeMs: number): void {
+    const deadlineMs = activeMs + timeoutMs;
+    const bucket = Math.max(Math.floor(deadlineMs / BUCKET_MS) + 1, this.nextBucket);
     this.leases.set(id, { timeoutMs, deadlineMs, host, bucket });
     this.bucketOf(bucket).add(id);
   }

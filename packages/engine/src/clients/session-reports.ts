@@ -4,7 +4,8 @@ const ROUNDS_KEPT = 64;
 interface Report {
   readonly round: number;
   readonly sentAtMs: number;
-  readonly sessionIds: readonly number[];
+  /** For each session, the time of the first report that carried its latest activity. */
+  readonly sessions: ReadonlyMap<number, number>;
 }
 
 /**
@@ -13,13 +14,17 @@ interface Report {
  */
 export class SessionReports {
   private active = new Set<number>();
+  /** The sessions of reports that were lost or refused; see `Report.sessions`. */
+  private unconfirmed = new Map<number, number>();
   private readonly unanswered: Report[] = [];
   private readonly confirmedAtMs = new Map<number, number>();
   private readonly waiters = new Map<number, (() => void)[]>();
-  private nextRound = 1;
 
-  /** `isSession` returns true if the session exists in the applied state. */
-  constructor(private readonly isSession: (sessionId: number) => boolean) {}
+  /** `timeoutOf` returns a session's timeout, or undefined if the session is not in the applied state. */
+  constructor(
+    private readonly timeoutOf: (sessionId: number) => number | undefined,
+    private nextRound = 1,
+  ) {}
 
   /** Records activity from a session. */
   recordActivity(sessionId: number): void {
@@ -34,6 +39,7 @@ export class SessionReports {
 
   forget(sessionId: number): void {
     this.active.delete(sessionId);
+    this.unconfirmed.delete(sessionId);
     this.confirmedAtMs.delete(sessionId);
     this.wake(sessionId);
   }
@@ -48,7 +54,7 @@ export class SessionReports {
    * one report interval.
    */
   silentMs(sessionId: number, nowMs: number): number | null {
-    if (this.active.has(sessionId)) return 0;
+    if (this.active.has(sessionId) || this.unconfirmed.has(sessionId)) return 0;
     const at = this.confirmedAtMs.get(sessionId);
     return at === undefined ? null : Math.max(0, nowMs - at);
   }
@@ -62,18 +68,22 @@ export class SessionReports {
 
   /** Builds the next report. An empty report is still sent, to show that this replica is alive. */
   take(nowMs: number): { round: number; sessionIds: readonly number[] } {
-    const sessionIds = [...this.active];
+    const sessions = this.unconfirmed;
+    // Activity that is older than the timeout no longer renews a session. Otherwise lost replies would keep a dead session alive.
+    for (const [id, atMs] of sessions) if (nowMs - atMs > (this.timeoutOf(id) ?? -1)) sessions.delete(id);
+    for (const id of this.active) sessions.set(id, nowMs);
     this.active = new Set();
+    this.unconfirmed = new Map();
     const round = this.nextRound;
     this.nextRound += 1;
-    this.unanswered.push({ round, sentAtMs: nowMs, sessionIds });
+    this.unanswered.push({ round, sentAtMs: nowMs, sessions });
     while (this.unanswered.length > ROUNDS_KEPT) this.requeue(this.unanswered.shift());
-    return { round, sessionIds };
+    return { round, sessionIds: [...sessions.keys()] };
   }
 
   /**
-   * Handles the leader's reply to a report. `refusedIds` are sessions that the leader has ended or is expiring, although they may still
-   * exist in this replica's state.
+   * Handles the leader's reply to a report. `refusedIds` are sessions that the leader cannot confirm yet, has ended or is expiring. They are
+   * reported again for as long as they exist in this replica's state.
    */
   onConfirmed(round: number, refusedIds: readonly number[]): void {
     const refused = new Set(refusedIds);
@@ -85,12 +95,11 @@ export class SessionReports {
         this.requeue(report);
         continue;
       }
-      for (const id of report.sessionIds) {
+      for (const [id, atMs] of report.sessions) {
         // Do not recreate state for a session that has ended meanwhile.
-        if (this.isSession(id)) {
+        if (this.timeoutOf(id) !== undefined) {
           if (refused.has(id)) {
-            // The leader refused to confirm the session. Include it in the next report too, because it may have been reattached.
-            this.active.add(id);
+            this.reportAgain(id, atMs);
             continue;
           }
           this.confirm(id, report.sentAtMs);
@@ -105,9 +114,13 @@ export class SessionReports {
     for (const report of this.unanswered.splice(0)) this.requeue(report);
   }
 
-  /** Moves the sessions of a lost report into the next one. Activity may be reported late but is never dropped. */
+  /** Moves the sessions of a lost report into the next one. */
   private requeue(report: Report | undefined): void {
-    for (const id of report?.sessionIds ?? []) this.active.add(id);
+    for (const [id, atMs] of report?.sessions ?? []) this.reportAgain(id, atMs);
+  }
+
+  private reportAgain(sessionId: number, atMs: number): void {
+    this.unconfirmed.set(sessionId, Math.max(atMs, this.unconfirmed.get(sessionId) ?? atMs));
   }
 
   private wake(sessionId: number): void {

@@ -53,7 +53,7 @@ function setUp(sessions: { sessionSecretMatches?: () => boolean; session?: () =>
     forwarder,
     barrier: { linearizable: () => undefined } as unknown as ReadBarrier,
     readTurn,
-    reports: new SessionReports(() => true),
+    reports: new SessionReports(() => 10_000),
     admission: new Admission(
       defaultEngineOptions,
       forwarder,

@@ -17,6 +17,8 @@ export interface LogEvents {
   onPersisted(): void;
   /** Called when blocks up to `index` are committed and may be applied. */
   onCommit(index: number): void;
+  /** Called before a vote request or a heartbeat is sent. The reply reports the peer's clock. */
+  onClockRequested(request: Message): void;
   /** Requests a call to `sendCommitNotices` at the end of this tick. */
   onCommitNotices(): void;
   /** Returns true if no local client has a write in flight and no write is waiting to be proposed. */
@@ -261,6 +263,7 @@ export class Consensus {
       this.spares.take(to, message);
       return;
     }
+    if (message.type === 'heartbeat' || message.type === 'vote') this.blocks.onClockRequested(message);
     const beats = message.type === 'heartbeat' || message.type === 'heartbeatReply';
     if (beats) this.busy.onSent(to, message);
     const wallMs = message.type === 'heartbeatReply' || message.type === 'voteReply' ? Math.floor(this.clock.wallMs()) : 0;

@@ -98,3 +98,15 @@ test('leadership skips the second choice if the first becomes stable just after 
   expect(cluster.leader?.id).toBe(best);
   expect(cluster.replica(first).logLines.join('\n')).toContain(`preferred replica {"to":${best}}`);
 });
+
+test.each([15_000, 45_000])('a preferred voter that stalls every %i ms causes only a few elections', (periodMs) => {
+  const { cluster, best } = preferring((followers) => followers.slice(0, 1));
+  for (let elapsedMs = 0; elapsedMs < 300_000; elapsedMs += periodMs) {
+    cluster.clock.run(periodMs - 600);
+    cluster.replica(best).pause();
+    cluster.clock.run(600);
+    cluster.replica(best).resume();
+  }
+  // Each of the two other voters tries once per wait that is shorter than the period. A try takes two elections.
+  expect(cluster.leader?.engine?.status().term).toBeLessThanOrEqual(periodMs === 15_000 ? 5 : 13);
+});

@@ -1,11 +1,15 @@
 import type { Raft, ReplicaId } from '@grove/raft';
 
 /** A preferred voter must have been healthy for this long, so that a replica that keeps restarting causes no elections. */
-const STABLE_MS = 10_000;
-/** The wait doubles after each transfer that fails, up to this limit, because each attempt briefly stalls writes. */
-const STABLE_MS_MAX = 320_000;
-/** Members report ten times per second. A longer gap than this restarts the wait. */
-const SILENT_MS = 1_000;
+export const STABLE_MS = 10_000;
+/**
+ * The wait for a voter doubles after each transfer to it, up to this limit, because the voter may fail to take over or may soon lose
+ * leadership again. The wait is reset after twice this time without a transfer.
+ */
+export const STABLE_MS_MAX = 320_000;
+/** Members report ten times per second. A gap that would cost a leader its term restarts the wait, within these bounds. */
+const SILENT_MS_MIN = 300;
+const SILENT_MS_MAX = 1_000;
 /** A voter is caught up if its log reaches the commit index of this long ago. */
 const CATCH_UP_MS = 500;
 /** A stable voter waits for a more preferred voter that will be stable within this time, which saves a second transfer. */
@@ -34,18 +38,23 @@ interface Candidate {
  */
 export class LeaderPreference {
   private readonly candidates = new Map<ReplicaId, Candidate>();
-  private stableMs = STABLE_MS;
+  /** The last transfer to each voter, and the wait before the next one. It is kept across terms. */
+  private readonly backoffs = new Map<ReplicaId, { readonly atMs: number; readonly stableMs: number }>();
+  private readonly silentMs: number;
 
   constructor(
     private readonly ownPriority: number,
+    electionTimeoutMs: number,
     private readonly raft: Pick<Raft, 'config' | 'configIndex' | 'commitIndex' | 'matchIndexOf'>,
-  ) {}
+  ) {
+    this.silentMs = Math.min(SILENT_MS_MAX, Math.max(SILENT_MS_MIN, electionTimeoutMs));
+  }
 
   onReport(from: ReplicaId, priority: number, nowMs: number): void {
     const known = this.candidates.get(from);
     const { commitIndex } = this.raft;
     if (priority === 0) this.candidates.delete(from);
-    else if (known?.priority !== priority || nowMs - known.reportedMs > SILENT_MS) {
+    else if (known?.priority !== priority || nowMs - known.reportedMs > this.silentMs) {
       this.candidates.set(from, { priority, healthySinceMs: nowMs, reportedMs: nowMs, target: commitIndex, targetDueMs: nowMs });
     } else {
       known.reportedMs = nowMs;
@@ -59,18 +68,27 @@ export class LeaderPreference {
   /** Returns the voter to which leadership should be transferred now, or null. */
   takeSuccessor(nowMs: number): ReplicaId | null {
     const best = this.rankedVoters().find(
-      ([, { priority, healthySinceMs, reportedMs }]) =>
-        priority > this.ownPriority && nowMs - reportedMs <= SILENT_MS && nowMs - healthySinceMs >= this.stableMs - LEAD_MS,
+      ([id, { priority, healthySinceMs, reportedMs }]) =>
+        priority > this.ownPriority &&
+        nowMs - reportedMs <= this.silentMs &&
+        nowMs - healthySinceMs >= this.stableMsOf(id, nowMs) - LEAD_MS,
     );
-    if (best === undefined || nowMs - best[1].healthySinceMs < this.stableMs) return null;
+    if (best === undefined) return null;
+    const [id, { healthySinceMs }] = best;
+    const stableMs = this.stableMsOf(id, nowMs);
+    if (nowMs - healthySinceMs < stableMs) return null;
     this.candidates.clear();
-    this.stableMs = Math.min(2 * this.stableMs, STABLE_MS_MAX);
-    return best[0];
+    this.backoffs.set(id, { atMs: nowMs, stableMs: Math.min(2 * stableMs, STABLE_MS_MAX) });
+    return id;
+  }
+
+  private stableMsOf(id: ReplicaId, nowMs: number): number {
+    const backoff = this.backoffs.get(id);
+    return backoff === undefined || nowMs - backoff.atMs > 2 * STABLE_MS_MAX ? STABLE_MS : backoff.stableMs;
   }
 
   endLeading(): void {
     this.candidates.clear();
-    this.stableMs = STABLE_MS;
   }
 
   /** Returns the most preferred voter that can take over from a leader that shuts down, or null. */

@@ -1,5 +1,5 @@
 import { BOOTSTRAP_LINEAGE } from '@grove/wire';
-import type { Lineage } from '@grove/wire';
+import type { Affiliation, Lineage } from '@grove/wire';
 import type { PeerIdentity, PeerStatus } from '../ports';
 
 /**
@@ -12,4 +12,15 @@ import type { PeerIdentity, PeerStatus } from '../ports';
 export function statusByLineage(own: Lineage | null, { lineage = BOOTSTRAP_LINEAGE }: PeerIdentity): PeerStatus | null {
   if (own === null || lineage === null || own.clusterId === lineage.clusterId) return null;
   return own.earlierClusterIds.includes(lineage.clusterId) ? 'superseded' : 'foreign';
+}
+
+/**
+ * Returns 'foreign' if a peer belongs to a cluster that was bootstrapped separately, and otherwise null. Cluster IDs decide if both
+ * replicas have one. If not, two replicas of the same cluster know at least one common data directory: of any two members, the one that
+ * joined later started with a configuration that contains the other.
+ */
+export function statusByAffiliation(own: Affiliation | undefined, { affiliation: other }: PeerIdentity): PeerStatus | null {
+  if (own === undefined || other === undefined) return null;
+  if (own.clusterUuid !== '' && other.clusterUuid !== '') return own.clusterUuid === other.clusterUuid ? null : 'foreign';
+  return own.incarnations.some((incarnation) => other.incarnations.includes(incarnation)) ? null : 'foreign';
 }

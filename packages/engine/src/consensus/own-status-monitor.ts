@@ -24,7 +24,7 @@ const warnings: { readonly [Status in PeerStatus]?: string } = {
   superseded:
     'a peer was started from recovered data, although this cluster still has a quorum; stop that peer and restart it with an empty data directory',
   foreign:
-    'a different cluster with the same name is running at the registered address of a replica; check the peer addresses of both clusters',
+    'a peer belongs to a different cluster with the same name, so the two replicas ignore each other; check the peer addresses of both clusters, and the data directories of both replicas',
 };
 
 /**

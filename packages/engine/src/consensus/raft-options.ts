@@ -7,8 +7,9 @@ export function raftOptions(options: EngineOptions, incarnation: string): RaftOp
     incarnation,
     heartbeatIntervalMs: options.heartbeatIntervalMs,
     electionTimeoutMsMin: options.electionTimeoutMsMin,
-    electionTimeoutMsMax: options.electionTimeoutMsMax,
-    quickElectionDelayMsMax: options.quickElectionDelayMsMax,
+    // The settings allow empty ranges, but Raft needs some randomness to break ties.
+    electionTimeoutMsMax: Math.max(options.electionTimeoutMsMax, options.electionTimeoutMsMin + 1),
+    quickElectionDelayMsMax: Math.max(options.quickElectionDelayMsMax, 1),
     persistStallMs: options.persistStallMs,
     appendWindowBytes: options.appendWindowBytes,
     appendMessageBytesMax: options.appendMessageBytesMax,

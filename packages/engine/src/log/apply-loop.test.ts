@@ -9,6 +9,8 @@ const clock: Clock = { nowMs: () => 0, wallMs: () => 0, setTimer: () => null, cl
 const silent = {
   beforeEntry: () => true,
   onEntry: () => undefined,
+  onClockEntry: () => undefined,
+  onNewTerm: () => undefined,
   onConfigBlock: () => undefined,
   onConfigApplied: () => undefined,
   onLevelApplied: () => undefined,

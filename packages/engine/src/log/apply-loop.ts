@@ -2,7 +2,7 @@ import { votersOf } from '@grove/raft';
 import type { Block, ClusterConfig, LogPosition } from '@grove/raft';
 import { bodyOf } from '@grove/storage';
 import type { EntryView, Origin, Outcome, TreeApi } from '@grove/tree';
-import { BlockBodyReader, clusterIdText, encodeUtf8 } from '@grove/wire';
+import { BlockBodyReader, EntryKind, clusterIdText, encodeUtf8 } from '@grove/wire';
 import type { Clock } from '../ports';
 
 /** Callbacks from the apply loop. */
@@ -11,6 +11,10 @@ export interface ApplyEvents {
   beforeEntry(origin: Origin): boolean;
   /** Called after each entry is applied, to send its watch events and then its response (P6). */
   onEntry(zxid: number, origin: Origin, outcome: Outcome): void;
+  /** Called before `onEntry` for a clock entry that took effect. `entry` is valid only during the call. */
+  onClockEntry(entry: EntryView): void;
+  /** Called after the no-op entry that begins a term is applied. */
+  onNewTerm(): void;
   /** Called after a log block that changes the cluster configuration is applied. */
   onConfigBlock(): void;
   /** Called with the configuration that takes effect at this index and term. Later snapshots must include it. */
@@ -222,6 +226,7 @@ export class ApplyLoop {
       case 'noop':
       case 'skip':
         this.tree.applyNoop(block.lastIndex);
+        if (block.type === 'noop') this.events.onNewTerm();
         break;
       case 'level':
         this.tree.applyLevel(block.firstIndex, block.level ?? 0, block.clusterId === undefined ? '' : clusterIdText(block.clusterId));
@@ -256,6 +261,7 @@ export class ApplyLoop {
       this.doneInBlock += 1;
       this.observer?.beforeEntry(zxid, entry);
       this.tree.apply(zxid, stamp, origin, entry, this.outcome);
+      if (entry.kind === EntryKind.clock && this.outcome.disposition === 'applied') this.events.onClockEntry(entry);
       this.events.onEntry(zxid, origin, this.outcome);
       if (this.clock.nowMs() - this.turnStartMs > TURN_BUDGET_MS) this.isSpent = true;
     }

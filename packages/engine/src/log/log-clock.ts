@@ -30,6 +30,7 @@ export interface BlockStamp {
 export interface LogClockDeps {
   /** Returns the monotonic time. */
   nowMs(): number;
+  wallMs(): number;
   evidence(nowMs: number): ClockEvidence;
   tree(): Pick<TreeApi, 'appliedZxid' | 'featureLevel' | 'lastTimeMs' | 'clockOffsetMs'>;
   /** A running cluster writes a timestamped block at least this often. */
@@ -48,6 +49,8 @@ export class LogClock {
    */
   private referenceMs = 0;
   private referenceAtMs = 0;
+  /** False if the reference time is only a lower bound, because its block may have been applied long after it was stamped. */
+  private isReferenceCurrent = false;
   private leadingSinceMs = 0;
   private inheritedIndex = 0;
   /** True once this leader has timestamped a block in its term. The following fields are valid only then. */
@@ -71,8 +74,13 @@ export class LogClock {
   /** Records a timestamp from the current term's leader, which shows that the cluster was running at that time. */
   observe(timeMs: number): void {
     if (this.isStamping) return;
+    const nowMs = this.deps.nowMs();
+    const isCurrent = Math.abs(timeMs + this.deps.tree().clockOffsetMs - this.deps.wallMs()) <= CLOCK_TOLERANCE_MS / 2;
+    // A block that is applied late must not set the reference time back.
+    if (!isCurrent && this.referenceMs !== 0 && timeMs <= this.referenceMs + (nowMs - this.referenceAtMs)) return;
+    this.isReferenceCurrent ||= isCurrent;
     this.referenceMs = timeMs;
-    this.referenceAtMs = this.deps.nowMs();
+    this.referenceAtMs = nowMs;
   }
 
   /**
@@ -104,6 +112,7 @@ export class LogClock {
     // Keep fractional milliseconds in the reference time. Otherwise blocks less than a millisecond apart would never advance the time.
     this.referenceMs = Math.max(exactMs, this.lastMs, 1);
     this.referenceAtMs = nowMs;
+    this.isReferenceCurrent = true;
     this.lastMs = Math.floor(this.referenceMs);
     if (this.offsetMs === before) return { timeMs: this.lastMs, clockOffsetMs: null };
     this.deps.onCorrected(this.offsetMs - before);
@@ -143,6 +152,8 @@ export class LogClock {
   private advance(evidence: ClockEvidence, canCorrect: boolean, nowMs: number): number {
     const expectedMs = this.expectedMs(nowMs);
     const errorMs = this.targetMs(evidence, expectedMs + this.offsetMs) - this.offsetMs - expectedMs;
+    // The last block of an idle cluster can be up to a stamp interval old. That age is elapsed time, not a step of the clocks.
+    if (!this.isReferenceCurrent && errorMs > 0 && errorMs <= this.plausibleMs) return expectedMs + errorMs;
     if (canCorrect && evidence.type !== 'unverified' && Math.abs(errorMs) > thresholdMs(evidence)) {
       this.offsetMs += Math.round(errorMs);
       return expectedMs;
@@ -164,8 +175,13 @@ export class LogClock {
   private targetMs(evidence: ClockEvidence, expectedMs: number): number {
     if (evidence.type === 'disputed') return clamp(expectedMs, evidence);
     if (evidence.type === 'confirmed') return evidence.wallMs;
-    const isPlausible = Math.abs(evidence.wallMs - expectedMs) <= 2 * this.deps.stampIntervalMs + SLEW_SLACK_MS;
+    const isPlausible = Math.abs(evidence.wallMs - expectedMs) <= this.plausibleMs;
     return isPlausible ? evidence.wallMs : expectedMs;
+  }
+
+  /** The greatest age that the last timestamp of a running cluster can plausibly have. */
+  private get plausibleMs(): number {
+    return 2 * this.deps.stampIntervalMs + SLEW_SLACK_MS;
   }
 }
 

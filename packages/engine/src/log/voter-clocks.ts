@@ -1,4 +1,4 @@
-import type { ReplicaId } from '@grove/raft';
+import type { Message, ReplicaId } from '@grove/raft';
 import type { Clock } from '../ports';
 
 /** Maximum difference between clocks that are considered to agree. */
@@ -8,6 +8,10 @@ export const CLOCK_TOLERANCE_MS = 2_000;
  * down.
  */
 const READING_MS_MAX = 3_000;
+/** A reading is ignored if its request was sent longer ago than this, because a delay makes a correct clock look slow. */
+const ROUND_TRIP_MS_MAX = 1_500;
+/** Minimum interval between the requests whose send times are recorded. */
+const REQUEST_SPACING_MS = 250;
 
 /** The current time according to the voters' wall clocks. */
 export type ClockEvidence =
@@ -27,6 +31,8 @@ export type ClockEvidence =
 /** The wall clocks of the voters, as reported in replies to votes and heartbeats. */
 export class VoterClocks {
   private readonly readings = new Map<ReplicaId, { wallMs: number; receivedMs: number }>();
+  /** Recent requests for readings, oldest first. A vote request counts as round 0 of its term. */
+  private requests: { readonly term: number; readonly round: number; readonly sentMs: number }[] = [];
 
   constructor(
     private readonly replica: ReplicaId,
@@ -34,8 +40,25 @@ export class VoterClocks {
     private readonly voters: () => readonly ReplicaId[],
   ) {}
 
-  record(peer: ReplicaId, wallMs: number): void {
-    this.readings.set(peer, { wallMs, receivedMs: this.clock.nowMs() });
+  /** Called before a vote request or a heartbeat is sent. */
+  onRequest(request: Message): void {
+    const round = roundOf(request);
+    if (round === null) return;
+    const { term } = request;
+    const sentMs = this.clock.nowMs();
+    const last = this.requests.at(-1);
+    if (last?.term === term && (round <= last.round || sentMs - last.sentMs < REQUEST_SPACING_MS)) return;
+    this.requests = [...this.requests.filter((each) => sentMs - each.sentMs <= ROUND_TRIP_MS_MAX), { term, round, sentMs }];
+  }
+
+  record(peer: ReplicaId, reply: Message, wallMs: number): void {
+    const round = roundOf(reply);
+    const receivedMs = this.clock.nowMs();
+    if (round === null) return;
+    const isRecent = this.requests.some(
+      (each) => each.term === reply.term && each.round <= round && receivedMs - each.sentMs <= ROUND_TRIP_MS_MAX,
+    );
+    if (isRecent) this.readings.set(peer, { wallMs, receivedMs });
   }
 
   evidence(nowMs: number): ClockEvidence {
@@ -65,4 +88,10 @@ export class VoterClocks {
     if (reading === undefined || nowMs - reading.receivedMs > READING_MS_MAX) return null;
     return reading.wallMs + (nowMs - reading.receivedMs);
   }
+}
+
+/** Returns null for a pre-vote, which can be repeated within a term, and for a commit notice, which gets no reply. */
+function roundOf(message: Message): number | null {
+  if (message.type === 'vote' || message.type === 'voteReply') return message.preVote ? null : 0;
+  return (message.type === 'heartbeat' || message.type === 'heartbeatReply') && message.round !== 0 ? message.round : null;
 }

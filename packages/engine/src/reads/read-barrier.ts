@@ -4,6 +4,8 @@ export interface BarrierWaiter {
   onBarrier(zxid: number): void;
   /** Returns true if the reader has disconnected or given up, so the waiter can be dropped. */
   isGone?(): boolean;
+  /** If true, `linearizable` notifies the waiter as soon as a quorum has confirmed the leader, without waiting for the state. */
+  readonly needsNoState?: boolean;
 }
 
 interface Waiting {
@@ -68,7 +70,10 @@ export class ReadBarrier {
       for (const waiter of waiters) this.queued.push(waiter);
       return;
     }
-    for (const waiter of waiters) this.atLeast(index, waiter);
+    for (const waiter of waiters) {
+      if (waiter.needsNoState === true) waiter.onBarrier(index);
+      else this.atLeast(index, waiter);
+    }
   }
 
   /** Schedules a new read index request for the readers whose request failed. */

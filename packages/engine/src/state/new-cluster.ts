@@ -61,6 +61,8 @@ export function firstZxid(newestKnown: number, newestMs: number, wallMs: number,
 export const noopEvents: ApplyEvents = {
   beforeEntry: () => true,
   onEntry: () => undefined,
+  onClockEntry: () => undefined,
+  onNewTerm: () => undefined,
   onConfigBlock: () => undefined,
   onConfigApplied: () => undefined,
   onLevelApplied: () => undefined,

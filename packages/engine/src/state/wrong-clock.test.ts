@@ -1,5 +1,6 @@
 import { decodeControl, encodeControl, encodeOperation, decodeUnaryAnswer } from '@grove/wire';
 import { ROOT, requestChange, awaitSuccess } from '../testing/member-commands';
+import { VoterClocks } from '../log/voter-clocks';
 import { TestClient, TestCluster, create } from '../testing/test-cluster';
 import type { TestReplica } from '../testing/test-cluster';
 
@@ -171,4 +172,44 @@ test('cluster time that ran ahead at level 3 is reported, and recovers after the
   awaitSuccess(it.cluster, requestChange(it.leader, { featureLevel: 4 }));
   it.expectTtlsWork();
   expect([it.exists('/hour'), it.timestampErrorMinutes(), it.leader.engine?.status().clusterTimeOffsetMs]).toEqual([true, 0, 0]);
+});
+
+describe('with exact clocks', () => {
+  function writeAndListCorrections(cluster: TestCluster): string[] {
+    cluster.clock.until(() => cluster.leader !== undefined);
+    expect(new TestClient(cluster).open(cluster.leader?.id ?? 0).do(create('/after')).code).toBe(0);
+    return cluster.replicas.flatMap(({ logLines }) => logLines).filter((line) => line.includes('adjusted cluster time'));
+  }
+
+  test('a leader that applied the last block 40 s late logs no correction', () => {
+    const cluster = new TestCluster(3);
+    cluster.start();
+    cluster.untilReady();
+    const leader = cluster.leader?.id ?? 0;
+    const followers = cluster.replicas.filter(({ id }) => id !== leader);
+    new TestClient(cluster).open(leader, 40_000).do(create('/before'));
+    cluster.clock.run(39_000);
+    for (const follower of followers) {
+      follower.crash();
+      follower.start();
+      cluster.untilReady();
+    }
+    cluster.replica(leader).crash();
+    expect(writeAndListCorrections(cluster)).toEqual([]);
+  });
+
+  test('a reply that was delayed for 40 s is not a clock reading', () => {
+    let nowMs = 0;
+    const clocks = new VoterClocks(1, { nowMs: () => nowMs, wallMs: () => nowMs }, () => [1, 2, 3]);
+    const replyTo = (round: number, wallMs: number): void => {
+      for (const peer of [2, 3]) clocks.record(peer, { type: 'heartbeatReply', term: 1, round }, wallMs);
+    };
+    clocks.onRequest({ type: 'heartbeat', term: 1, round: 1, commitIndex: 0 });
+    nowMs = 40_000;
+    clocks.onRequest({ type: 'heartbeat', term: 1, round: 2, commitIndex: 0 });
+    replyTo(1, 0);
+    expect(clocks.evidence(nowMs).type).toBe('unverified');
+    replyTo(2, nowMs);
+    expect(clocks.evidence(nowMs).type).toBe('confirmed');
+  });
 });

@@ -502,6 +502,66 @@ export namespace grove {
         public static decode(reader: $protobuf.Reader | Uint8Array, length?: number): grove.peer.v1.SessionsExpired;
       }
 
+      /** Properties of a SilentSessions. */
+      interface ISilentSessions {
+        /** SilentSessions isComplete */
+        isComplete?: boolean | null;
+
+        /** SilentSessions sessionIds */
+        sessionIds?: (number | Long)[] | null;
+
+        /** SilentSessions generations */
+        generations?: (number | Long)[] | null;
+
+        /** SilentSessions silentMs */
+        silentMs?: (number | Long)[] | null;
+
+        /** SilentSessions activeSessionIds */
+        activeSessionIds?: (number | Long)[] | null;
+      }
+
+      /** Represents a SilentSessions. */
+      class SilentSessions implements ISilentSessions {
+        /**
+         * Constructs a new SilentSessions.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: grove.peer.v1.ISilentSessions);
+
+        /** SilentSessions isComplete. */
+        public isComplete: boolean;
+
+        /** SilentSessions sessionIds. */
+        public sessionIds: (number | Long)[];
+
+        /** SilentSessions generations. */
+        public generations: (number | Long)[];
+
+        /** SilentSessions silentMs. */
+        public silentMs: (number | Long)[];
+
+        /** SilentSessions activeSessionIds. */
+        public activeSessionIds: (number | Long)[];
+
+        /**
+         * Encodes the specified SilentSessions message. Does not implicitly {@link grove.peer.v1.SilentSessions.verify|verify} messages.
+         * @param message SilentSessions message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        public static encode(message: grove.peer.v1.ISilentSessions, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a SilentSessions message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns SilentSessions
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        public static decode(reader: $protobuf.Reader | Uint8Array, length?: number): grove.peer.v1.SilentSessions;
+      }
+
       /** Properties of a FeatureLevelRaised. */
       interface IFeatureLevelRaised {
         /** FeatureLevelRaised level */
@@ -566,6 +626,12 @@ export namespace grove {
 
         /** PeerHello joins */
         joins?: boolean | null;
+
+        /** PeerHello clusterUuid */
+        clusterUuid?: string | null;
+
+        /** PeerHello memberIncarnations */
+        memberIncarnations?: string[] | null;
       }
 
       /** Represents a PeerHello. */
@@ -602,6 +668,12 @@ export namespace grove {
 
         /** PeerHello joins. */
         public joins: boolean;
+
+        /** PeerHello clusterUuid. */
+        public clusterUuid: string;
+
+        /** PeerHello memberIncarnations. */
+        public memberIncarnations: string[];
 
         /**
          * Encodes the specified PeerHello message. Does not implicitly {@link grove.peer.v1.PeerHello.verify|verify} messages.

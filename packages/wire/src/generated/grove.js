@@ -756,6 +756,135 @@ $root.grove = (function () {
         return SessionsExpired;
       })();
 
+      v1.SilentSessions = (function () {
+        function SilentSessions(properties) {
+          this.sessionIds = [];
+          this.generations = [];
+          this.silentMs = [];
+          this.activeSessionIds = [];
+          if (properties)
+            for (var keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+              if (properties[keys[i]] != null && keys[i] !== '__proto__') this[keys[i]] = properties[keys[i]];
+        }
+
+        SilentSessions.prototype.isComplete = false;
+        SilentSessions.prototype.sessionIds = $util.emptyArray;
+        SilentSessions.prototype.generations = $util.emptyArray;
+        SilentSessions.prototype.silentMs = $util.emptyArray;
+        SilentSessions.prototype.activeSessionIds = $util.emptyArray;
+
+        SilentSessions.encode = function encode(message, writer, q) {
+          if (!writer) writer = $Writer.create();
+          if (q === undefined) q = 0;
+          if (q > $util.recursionLimit) throw Error('max depth exceeded');
+          if (message.isComplete != null && Object.hasOwnProperty.call(message, 'isComplete')) writer.uint32(8).bool(message.isComplete);
+          if (message.sessionIds != null && message.sessionIds.length) {
+            writer.uint32(18).fork();
+            for (var i = 0; i < message.sessionIds.length; ++i) writer.int64(message.sessionIds[i]);
+            writer.ldelim();
+          }
+          if (message.generations != null && message.generations.length) {
+            writer.uint32(26).fork();
+            for (var i = 0; i < message.generations.length; ++i) writer.int64(message.generations[i]);
+            writer.ldelim();
+          }
+          if (message.silentMs != null && message.silentMs.length) {
+            writer.uint32(34).fork();
+            for (var i = 0; i < message.silentMs.length; ++i) writer.int64(message.silentMs[i]);
+            writer.ldelim();
+          }
+          if (message.activeSessionIds != null && message.activeSessionIds.length) {
+            writer.uint32(42).fork();
+            for (var i = 0; i < message.activeSessionIds.length; ++i) writer.int64(message.activeSessionIds[i]);
+            writer.ldelim();
+          }
+          return writer;
+        };
+
+        SilentSessions.decode = function decode(reader, length, error, long) {
+          if (!(reader instanceof $Reader)) reader = $Reader.create(reader);
+          if (long === undefined) long = 0;
+          if (long > $Reader.recursionLimit) throw Error('maximum nesting depth exceeded');
+          var end, message;
+          if (length === undefined) end = reader.len;
+          else {
+            end = reader.pos + length;
+            if (end > reader.len) throw RangeError('index out of range');
+            length = reader.len;
+            reader.len = end;
+          }
+          message = new $root.grove.peer.v1.SilentSessions();
+          while (reader.pos < end) {
+            var tag = reader.uint32();
+            if (tag === error) break;
+            switch (tag >>> 3) {
+              case 1: {
+                message.isComplete = reader.bool();
+                break;
+              }
+              case 2: {
+                if (!(message.sessionIds && message.sessionIds.length)) message.sessionIds = [];
+                if ((tag & 7) === 2) {
+                  var end2 = reader.uint32() + reader.pos;
+                  if (end2 > reader.len) throw RangeError('index out of range');
+                  reader.len = end2;
+                  while (reader.pos < end2) message.sessionIds.push(reader.int64());
+                  if (reader.pos !== end2) throw RangeError('index out of range');
+                  reader.len = end;
+                } else message.sessionIds.push(reader.int64());
+                break;
+              }
+              case 3: {
+                if (!(message.generations && message.generations.length)) message.generations = [];
+                if ((tag & 7) === 2) {
+                  var end2 = reader.uint32() + reader.pos;
+                  if (end2 > reader.len) throw RangeError('index out of range');
+                  reader.len = end2;
+                  while (reader.pos < end2) message.generations.push(reader.int64());
+                  if (reader.pos !== end2) throw RangeError('index out of range');
+                  reader.len = end;
+                } else message.generations.push(reader.int64());
+                break;
+              }
+              case 4: {
+                if (!(message.silentMs && message.silentMs.length)) message.silentMs = [];
+                if ((tag & 7) === 2) {
+                  var end2 = reader.uint32() + reader.pos;
+                  if (end2 > reader.len) throw RangeError('index out of range');
+                  reader.len = end2;
+                  while (reader.pos < end2) message.silentMs.push(reader.int64());
+                  if (reader.pos !== end2) throw RangeError('index out of range');
+                  reader.len = end;
+                } else message.silentMs.push(reader.int64());
+                break;
+              }
+              case 5: {
+                if (!(message.activeSessionIds && message.activeSessionIds.length)) message.activeSessionIds = [];
+                if ((tag & 7) === 2) {
+                  var end2 = reader.uint32() + reader.pos;
+                  if (end2 > reader.len) throw RangeError('index out of range');
+                  reader.len = end2;
+                  while (reader.pos < end2) message.activeSessionIds.push(reader.int64());
+                  if (reader.pos !== end2) throw RangeError('index out of range');
+                  reader.len = end;
+                } else message.activeSessionIds.push(reader.int64());
+                break;
+              }
+              default:
+                reader.skipType(tag & 7, long);
+                break;
+            }
+          }
+          if (length !== undefined) {
+            if (reader.pos !== end) throw RangeError('index out of range');
+            reader.len = length;
+          }
+          return message;
+        };
+
+        return SilentSessions;
+      })();
+
       v1.FeatureLevelRaised = (function () {
         function FeatureLevelRaised(properties) {
           if (properties)
@@ -812,6 +941,7 @@ $root.grove = (function () {
       v1.PeerHello = (function () {
         function PeerHello(properties) {
           this.earlierClusterIds = [];
+          this.memberIncarnations = [];
           if (properties)
             for (var keys = Object.keys(properties), i = 0; i < keys.length; ++i)
               if (properties[keys[i]] != null && keys[i] !== '__proto__') this[keys[i]] = properties[keys[i]];
@@ -826,6 +956,8 @@ $root.grove = (function () {
         PeerHello.prototype.clusterId = '';
         PeerHello.prototype.earlierClusterIds = $util.emptyArray;
         PeerHello.prototype.joins = false;
+        PeerHello.prototype.clusterUuid = '';
+        PeerHello.prototype.memberIncarnations = $util.emptyArray;
 
         PeerHello.encode = function encode(message, writer, q) {
           if (!writer) writer = $Writer.create();
@@ -844,6 +976,10 @@ $root.grove = (function () {
           if (message.earlierClusterIds != null && message.earlierClusterIds.length)
             for (var i = 0; i < message.earlierClusterIds.length; ++i) writer.uint32(66).string(message.earlierClusterIds[i]);
           if (message.joins != null && Object.hasOwnProperty.call(message, 'joins')) writer.uint32(72).bool(message.joins);
+          if (message.clusterUuid != null && Object.hasOwnProperty.call(message, 'clusterUuid'))
+            writer.uint32(82).string(message.clusterUuid);
+          if (message.memberIncarnations != null && message.memberIncarnations.length)
+            for (var i = 0; i < message.memberIncarnations.length; ++i) writer.uint32(90).string(message.memberIncarnations[i]);
           return writer;
         };
 
@@ -899,6 +1035,15 @@ $root.grove = (function () {
               }
               case 9: {
                 message.joins = reader.bool();
+                break;
+              }
+              case 10: {
+                message.clusterUuid = reader.string();
+                break;
+              }
+              case 11: {
+                if (!(message.memberIncarnations && message.memberIncarnations.length)) message.memberIncarnations = [];
+                message.memberIncarnations.push(reader.string());
                 break;
               }
               default:

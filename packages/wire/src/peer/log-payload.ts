@@ -201,6 +201,38 @@ export function decodeSessionsExpired(buffer: Uint8Array, start = 0, end: number
   return reader.failed || generations.length !== sessionIds.length ? null : { sessionIds, generations };
 }
 
+export interface SilentSessions {
+  readonly isComplete: boolean;
+  readonly sessionIds: readonly number[];
+  readonly generations: readonly number[];
+  readonly silentMs: readonly number[];
+  readonly activeSessionIds: readonly number[];
+}
+
+export function encodeSilentSessions(payload: SilentSessions): Uint8Array {
+  const writer = new ByteWriter(16 + payload.sessionIds.length * 10);
+  writer.booleanField(1, payload.isComplete);
+  writePackedIntegers(writer, 2, payload.sessionIds);
+  writePackedIntegers(writer, 3, payload.generations);
+  writePackedIntegers(writer, 4, payload.silentMs);
+  writePackedIntegers(writer, 5, payload.activeSessionIds);
+  return writer.take();
+}
+
+/** Returns null if the input is malformed. */
+export function decodeSilentSessions(buffer: Uint8Array, start = 0, end: number = buffer.length): SilentSessions | null {
+  const reader = new ByteReader(buffer, start, end);
+  const lists: [number[], number[], number[], number[]] = [[], [], [], []];
+  let isComplete = false;
+  while (reader.next()) {
+    if (reader.key === 1 << 3) isComplete = reader.boolean();
+    else if (!lists.some((list, at) => readRepeatedInteger(reader, 2 + at, list))) reader.skip();
+  }
+  const [sessionIds, generations, silentMs, activeSessionIds] = lists;
+  if (reader.failed || generations.length !== sessionIds.length || silentMs.length !== sessionIds.length) return null;
+  return { isComplete, sessionIds, generations, silentMs, activeSessionIds };
+}
+
 export interface FeatureLevelRaised {
   readonly level: number;
 }

@@ -45,6 +45,8 @@ export function writeHello(writer: ByteWriter, hello: PeerHello): void {
   }
   writeLineage(writer, 7, hello.lineage ?? BOOTSTRAP_LINEAGE);
   writer.booleanField(9, hello.joins ?? false);
+  writer.stringField(10, hello.affiliation?.clusterUuid ?? '');
+  for (const incarnation of hello.affiliation?.incarnations ?? []) writer.presentStringField(11, incarnation);
 }
 
 /** Writes the cluster's current ID as field number `field`, and its earlier IDs as field number `field + 1`. */
@@ -63,6 +65,8 @@ export function readHello(reader: ByteReader): PeerHello {
   let clusterId = '';
   const earlierClusterIds: string[] = [];
   let joins = false;
+  let clusterUuid = '';
+  const incarnations: string[] = [];
   while (reader.next()) {
     if (reader.key === ((1 << 3) | 0)) replica = reader.int32();
     else if (reader.key === ((2 << 3) | 2)) cluster = reader.string();
@@ -73,13 +77,16 @@ export function readHello(reader: ByteReader): PeerHello {
     else if (reader.key === ((7 << 3) | 2)) clusterId = reader.string();
     else if (reader.key === ((8 << 3) | 2)) earlierClusterIds.push(reader.string());
     else if (reader.key === 9 << 3) joins = reader.boolean();
+    else if (reader.key === ((10 << 3) | 2)) clusterUuid = reader.string();
+    else if (reader.key === ((11 << 3) | 2)) incarnations.push(reader.string());
     else reader.skip();
   }
   if (!isReplica(replica)) reader.fail();
   const suffix = `#${clusterId}`;
   if (clusterId !== '' && cluster.endsWith(suffix)) cluster = cluster.slice(0, -suffix.length);
   const lineage = { clusterId, earlierClusterIds };
-  return { type: 'hello', replica, cluster, incarnation, featureLevel, process, volumeAge, lineage, joins };
+  const affiliation = incarnations.length > 0 && { affiliation: { clusterUuid, incarnations } };
+  return { type: 'hello', replica, cluster, incarnation, featureLevel, process, volumeAge, lineage, joins, ...affiliation };
 }
 
 function readVolumeAge(outer: ByteReader): VolumeAge {

@@ -27,6 +27,16 @@ export interface PeerHello {
   readonly lineage?: Lineage;
   /** True if the sender's data directory does not belong to a cluster yet. */
   readonly joins?: boolean;
+  /** Absent if the sender has no cluster yet or runs an older version. */
+  readonly affiliation?: Affiliation;
+}
+
+/** What tells a replica's cluster from another cluster with the same name and addresses. */
+export interface Affiliation {
+  /** The cluster ID that clients see; empty if the replica has not applied one. */
+  readonly clusterUuid: string;
+  /** The IDs of the data directories in the replica's first and latest configurations. Never empty. */
+  readonly incarnations: readonly string[];
 }
 
 /**

@@ -64,8 +64,8 @@ export function connectionOptions(settings: PeerSettings, messageBytesMax: numbe
  */
 export type PeerHello = Omit<WireHello, 'type'>;
 
-export function identityOf({ incarnation, process = '', volumeAge = null, lineage, joins = false }: PeerHello): PeerIdentity {
-  return { incarnation, process, volumeAge, ...(joins ? { lineage: null } : lineage !== undefined && { lineage }) };
+export function identityOf({ incarnation, process = '', volumeAge = null, lineage, affiliation, joins = false }: PeerHello): PeerIdentity {
+  return { incarnation, process, volumeAge, affiliation, ...(joins ? { lineage: null } : lineage !== undefined && { lineage }) };
 }
 
 export function encodeHello(hello: PeerHello): Uint8Array {

@@ -33,6 +33,7 @@ export interface PeerMessage {
 export class FakeStream implements SessionStream {
   readonly frames: Buffer[] = [];
   isDisconnected = false;
+  awaitsConfirmation: NonNullable<SessionStream['awaitsConfirmation']> = () => false;
 
   constructor(
     readonly sink: ClientSink,

@@ -587,3 +587,22 @@ test('hard quotas reject writes if enforced, and otherwise only warn', async () 
   await serve('--zookeeper-enforce-quota');
   expect(await tryDelete()).toEqual([false, ErrorCode.QUOTAEXCEEDED]);
 });
+
+test("P12 holds all output while the leader's last confirmation is older than a third of the session timeout", async () => {
+  const { client, stream } = await connectWithSession();
+  const asked: number[] = [];
+  let confirm = (): void => undefined;
+  stream.awaitsConfirmation = (ageMs, onConfirmed) => {
+    confirm = onConfirmed;
+    return asked.push(ageMs) === 1;
+  };
+  const sentBefore = client.socket.bytesRead;
+  sendFromEngine(stream, (builder) => builder.pong(1, 50, 3_001));
+  // A round trip on another connection gives the packet time to arrive.
+  await connectWithSession();
+  expect([asked, client.socket.bytesRead]).toEqual([[STARTED.timeoutMs / 3], sentBefore]);
+  const received = new Promise((resolve) => client.socket.once('data', resolve));
+  confirm();
+  await received;
+  expect(client.socket.bytesRead).toBeGreaterThan(sentBefore);
+});

@@ -104,6 +104,7 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
   /** True if received packets are still waiting to be processed. */
   private isBehind = false;
   /** True if processing is scheduled to resume in a later event loop iteration. */
+  private awaitsConfirmation = false;
   private willReadOn = false;
   /** True if the current packet was delayed by backpressure and must be processed again. */
   private isHeld = false;
@@ -393,7 +394,7 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
 
   end(): void {
     if (this.phase === 'ended') return;
-    this.flush();
+    this.writeOutput();
     this.phase = 'ended';
     this.stream = null;
     this.clearTimer();
@@ -550,7 +551,31 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
     this.end();
   }
 
+  /**
+   * Sends the output, unless the leader's last confirmation is older than a third of the session timeout. A ZooKeeper client relies on its
+   * session for two thirds of the timeout after any packet, and that period must end before the session can expire (P12).
+   */
   private flush(): void {
+    if (this.writer.position === 0 || this.awaitsConfirmation) return;
+    this.awaitsConfirmation = this.stream?.awaitsConfirmation?.(this.timeoutMs / 3, this.onConfirmed) ?? false;
+    if (!this.awaitsConfirmation) this.writeOutput();
+    // Flow control may keep the client's pings from being read. Its pending requests show that it is alive.
+    else if (this.isBehind && this.backlog.bytes === 0) setImmediate(() => this.stream?.receive(pingFrame(0)));
+  }
+
+  private readonly onConfirmed = (): void => {
+    // The engine is on the call stack and must not be re-entered.
+    setImmediate(
+      inActiveScope(() => {
+        this.awaitsConfirmation = false;
+        this.flush();
+        this.stream?.drained?.();
+        this.updateFlowControl();
+      }),
+    );
+  };
+
+  private writeOutput(): void {
     if (this.writer.position === 0 || this.phase === 'ended') return;
     this.statistics.all.bytesSent += this.writer.position;
     this.backlog.write(this.writer.take());

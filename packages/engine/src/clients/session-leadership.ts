@@ -1,0 +1,167 @@
+import type { ReplicaId } from '@grove/raft';
+import type { SessionView, TreeApi } from '@grove/tree';
+import { EntryKind, encodeSessionsExpired } from '@grove/wire';
+import type { EntryOwner, Forwarder } from '../log/forwarder';
+import type { ReadBarrier } from '../reads/read-barrier';
+import { SessionExpiry } from './session-expiry';
+import type { SilenceLedger } from './silence-ledger';
+import { SilenceReporter } from './silence-reporter';
+
+/**
+ * Maximum numbers of sessions and of ephemeral znodes that one session-expiry log entry may remove. The limits are needed because an entry
+ * is applied without yielding to the event loop. The last session added to an entry may cause the entry to exceed the limit on ephemeral
+ * znodes.
+ */
+const EXPIRED_PER_ENTRY = 100;
+const EPHEMERALS_PER_ENTRY = 2_000;
+
+/** Placeholder owner for log entries that the leader creates itself. No client is waiting for their outcome. */
+const NO_OWNER: EntryOwner = {
+  onApplied: () => undefined,
+  onOutcomeUnknown: () => undefined,
+};
+
+export interface SessionLeadershipDeps {
+  readonly forwarder: Forwarder;
+  readonly barrier: ReadBarrier;
+  tree(): TreeApi;
+  nowMs(): number;
+  countExpired(count: number): void;
+}
+
+/** Confirms and expires sessions during one term of this replica as leader. */
+export class SessionLeadership {
+  private readonly expiry: SessionExpiry;
+  /** Null until every entry committed before this term is applied. Only then does the leader know which sessions have ended. */
+  private silence: SilenceReporter | null = null;
+  /** All reports that were sent to this leader before this time have been read, as far as it can tell. */
+  private readUpToMs: number;
+  private waitingReplies = 0;
+  private hasEnded = false;
+
+  constructor(
+    private readonly deps: SessionLeadershipDeps,
+    private readonly ledger: SilenceLedger,
+    private readonly readyIndex: number,
+  ) {
+    this.readUpToMs = deps.nowMs();
+    this.expiry = new SessionExpiry(this.readUpToMs);
+  }
+
+  end(): void {
+    this.hasEnded = true;
+  }
+
+  /**
+   * Gives an opened or attached session a full timeout. An expiry entry that is already in the log has no effect, because it refers to the
+   * session's previous generation.
+   */
+  onStarted(sessionId: number, origin: ReplicaId): void {
+    const session = this.deps.tree().session(sessionId);
+    if (this.silence === null || session === undefined || !this.canExpire(session)) return;
+    this.silence.remove(sessionId);
+    this.expiry.remove(sessionId);
+    this.expiry.add(sessionId, session.timeoutMs, origin, this.deps.nowMs());
+  }
+
+  onEnded(sessionId: number): void {
+    this.silence?.remove(sessionId);
+    this.expiry.remove(sessionId);
+  }
+
+  /** Gives every imported session its full timeout, because its client could not connect before. */
+  onImportFinished(): void {
+    this.deps.tree().forEachSession(({ id, zookeeperId }) => {
+      if (zookeeperId !== null) this.onStarted(id, 0);
+    });
+  }
+
+  /**
+   * Records the sessions that a replica reports as active, and calls `reply` with those that are not confirmed. The replica dates a
+   * confirmation to its report, so `reply` waits until a quorum has answered a heartbeat round that began after the report arrived. Any
+   * later leader is then elected after that date, and cannot expire the session sooner than one timeout after it.
+   */
+  takeReport(from: ReplicaId, sessionIds: readonly number[], reply: (refusedIds: readonly number[]) => void): void {
+    const silence = this.beginIfUpToDate();
+    if (silence === null) return;
+    const nowMs = this.deps.nowMs();
+    this.expiry.onReport(from, nowMs);
+    const refusedIds = sessionIds.filter((id) => !this.expiry.touch(id, from, nowMs) || !silence.onActive(id));
+    // A reply that confirms nothing needs no quorum, but must not overtake an earlier reply.
+    if (refusedIds.length === sessionIds.length && this.waitingReplies === 0) reply(refusedIds);
+    else this.afterQuorumRound(() => reply(refusedIds));
+  }
+
+  private afterQuorumRound(then: () => void): void {
+    this.waitingReplies += 1;
+    this.deps.barrier.linearizable({
+      needsNoState: true,
+      onBarrier: () => {
+        this.waitingReplies -= 1;
+        if (!this.hasEnded) then();
+      },
+      isGone: () => this.hasEnded,
+    });
+  }
+
+  /** Called periodically. If `hasReadReports` is false, the event loop was blocked and reports may still wait in the sockets. */
+  poll(hasReadReports: boolean): void {
+    const silence = this.beginIfUpToDate();
+    if (silence === null) return;
+    if (hasReadReports) {
+      this.readUpToMs = this.deps.nowMs();
+      this.expire();
+    }
+    silence.poll(this.readUpToMs);
+  }
+
+  /** Gives every session its timeout, less the time for which earlier leaders found it silent. */
+  private beginIfUpToDate(): SilenceReporter | null {
+    const tree = this.deps.tree();
+    if (this.silence !== null || tree.appliedZxid < this.readyIndex) return this.silence;
+    const silence = new SilenceReporter(this.deps, this.ledger);
+    const nowMs = this.deps.nowMs();
+    this.readUpToMs = nowMs;
+    tree.forEachSession((session) => {
+      if (!this.canExpire(session)) return;
+      const listed = this.ledger.sessions.get(session.id);
+      const sinceMs = nowMs - (listed?.generation === session.generation ? listed.silentMs : 0);
+      this.expiry.add(session.id, session.timeoutMs, 0, sinceMs);
+      // A session's ID is the zxid at which it was opened.
+      if (session.id <= this.readyIndex) silence.inherit(session.id, sinceMs);
+    });
+    this.silence = silence;
+    return silence;
+  }
+
+  /** Returns false for an imported session while the import is in progress. ZooKeeper decides when such a session ends. */
+  private canExpire({ zookeeperId }: SessionView): boolean {
+    return zookeeperId === null || this.deps.tree().imports.phase !== 'importing';
+  }
+
+  /** Proposes expiry entries for the sessions that have timed out. */
+  private expire(): void {
+    const due = this.expiry.due(this.readUpToMs);
+    if (due.length === 0) return;
+    this.deps.countExpired(due.length);
+    const tree = this.deps.tree();
+    let sessionIds: number[] = [];
+    let ephemerals = 0;
+    for (const id of due) {
+      sessionIds.push(id);
+      ephemerals += tree.session(id)?.ephemeralCount ?? 0;
+      if (sessionIds.length < EXPIRED_PER_ENTRY && ephemerals < EPHEMERALS_PER_ENTRY) continue;
+      this.endExpired(sessionIds);
+      sessionIds = [];
+      ephemerals = 0;
+    }
+    if (sessionIds.length > 0) this.endExpired(sessionIds);
+  }
+
+  private endExpired(sessionIds: readonly number[]): void {
+    const tree = this.deps.tree();
+    const payload = encodeSessionsExpired({ sessionIds, generations: sessionIds.map((id) => tree.session(id)?.generation ?? 0) });
+    const entry = { kind: EntryKind.sessionExpire, sessionId: 0, generation: 0, sequence: 0, acknowledgedSequence: 0, refusalCode: 0 };
+    this.deps.forwarder.addWithdrawable(NO_OWNER, 0, entry, payload);
+  }
+}

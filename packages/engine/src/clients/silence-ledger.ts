@@ -1,0 +1,47 @@
+import { Feature } from '@grove/tree';
+import { decodeSilentSessions } from '@grove/wire';
+import type { EntryView } from '@grove/wire';
+
+/** The leader had not confirmed a session for `silentMs`. The record is void if the session's generation has changed since. */
+interface Silence {
+  readonly generation: number;
+  readonly silentMs: number;
+}
+
+/**
+ * Follows the SilentSessions entries of the applied log, on every replica. No leader has confirmed a session since it was listed here, so
+ * the next leader may deduct the session's silence from its timeout.
+ *
+ * The ledger is not part of the replicated state. It is empty after a snapshot is loaded, which only delays an expiry.
+ */
+export class SilenceLedger {
+  readonly sessions = new Map<number, Silence>();
+  /** True if the log has a complete list in the term of the last applied entry. */
+  private hasListInTerm = false;
+
+  /** Called for each applied clock entry. */
+  onEntry({ buffer, operationStart, operationEnd }: EntryView): void {
+    if (operationEnd === operationStart) return;
+    const payload = decodeSilentSessions(buffer, operationStart, operationEnd);
+    if (payload === null || payload.isComplete) this.sessions.clear();
+    if (payload === null) return;
+    this.hasListInTerm ||= payload.isComplete;
+    for (const id of payload.activeSessionIds) this.sessions.delete(id);
+    for (const [at, id] of payload.sessionIds.entries()) {
+      this.sessions.set(id, { generation: payload.generations[at] ?? 0, silentMs: payload.silentMs[at] ?? 0 });
+    }
+  }
+
+  /** Called when the no-op entry that begins a term is applied. */
+  onNewTerm(featureLevel: number): void {
+    // The previous leader may run an earlier version, which confirms sessions without logging anything.
+    if (!this.hasListInTerm && featureLevel < Feature.silentSessions) this.sessions.clear();
+    this.hasListInTerm = false;
+  }
+
+  /** Called if a snapshot replaces the state, because it may skip entries that renew sessions. */
+  clear(): void {
+    this.sessions.clear();
+    this.hasListInTerm = false;
+  }
+}

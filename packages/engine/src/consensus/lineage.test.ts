@@ -1,0 +1,36 @@
+import { TestCluster } from '../testing/test-cluster';
+import type { TestReplica } from '../testing/test-cluster';
+import type { PeerStatus } from '../ports';
+
+function started(featureLevel: number, seed: number): TestCluster {
+  const cluster = new TestCluster(3, { featureLevel }, seed);
+  cluster.start();
+  cluster.untilReady();
+  return cluster;
+}
+
+/** Returns the status that `server` assigns to `dialer` without looking up its address, or null if it needs the lookup. */
+function statusAt(server: TestReplica, { id, engine }: TestReplica): PeerStatus | null {
+  let status: PeerStatus | null = null;
+  const identity = { incarnation: engine?.incarnation ?? '', process: 'process', volumeAge: null, affiliation: engine?.affiliation };
+  server.engine?.onPeerHello(id, identity, (decided) => (status = decided));
+  return status;
+}
+
+test.each([1, 3, 4, 5])('a replica of another cluster with the same members is rejected at feature level %i', (featureLevel) => {
+  const own = started(featureLevel, 1);
+  const other = started(featureLevel, 2);
+  expect(statusAt(own.replica(1), other.replica(2))).toBe('foreign');
+  expect(statusAt(own.replica(1), own.replica(2))).toBeNull();
+});
+
+test('a replica that has just restarted and has not applied its cluster ID rejects another cluster too', () => {
+  const own = started(5, 1);
+  const replica = own.replica(1);
+  replica.crash();
+  replica.start();
+  own.clock.until(() => replica.engine?.affiliation !== undefined);
+  expect(replica.engine?.affiliation?.clusterUuid).toBe('');
+  expect(statusAt(replica, started(5, 2).replica(2))).toBe('foreign');
+  expect(statusAt(replica, own.replica(2))).toBeNull();
+});
