@@ -597,7 +597,7 @@ test("P12 holds all output while the leader's last confirmation is older than a 
     return asked.push(ageMs) === 1;
   };
   const sentBefore = client.socket.bytesRead;
-  sendFromEngine(stream, (builder) => builder.pong(1, 50, 3_001));
+  sendFromEngine(stream, (builder) => builder.event(1, '/a', 50));
   // A round trip on another connection gives the packet time to arrive.
   await connectWithSession();
   expect([asked, client.socket.bytesRead]).toEqual([[STARTED.timeoutMs / 3], sentBefore]);
