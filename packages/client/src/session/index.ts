@@ -5,7 +5,7 @@ export type { SessionPorts } from './session-core';
 export type { SessionState, StateListener } from './session-state';
 export { PendingRequest } from './pending-requests';
 export type { Answer, RequestCallback } from './pending-requests';
-export type { ResponseHandler } from './delivery-order';
+export type { AnswerTaker, ResponseHandler } from './delivery-order';
 export type { PersistentListener, SessionWatchEvent, WatchListener } from './watch-registry';
 export type { ClientClock, ClientConnection, ClientRandom, ClientTransport, ConnectionEvents, TimerHandle } from './ports';
 export { ClusterMismatchError } from './cluster-mismatch-error';

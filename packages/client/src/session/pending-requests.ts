@@ -112,6 +112,11 @@ export abstract class PendingRequest implements OperationSlice {
     readonly responseHandler: ResponseHandler,
   ) {}
 
+  /** @deprecated Use {@link PendingRequest.responseHandler}. */
+  get taker(): ResponseHandler {
+    return this.responseHandler;
+  }
+
   get byteLength(): number {
     return this.end - this.start;
   }
