@@ -18,7 +18,11 @@ export interface Release {
 export const RELEASES = [
   { commit: '8de901c', featureLevel: 1, hasRecipes: false },
   { commit: '1326590', featureLevel: 3, hasRecipes: true },
+  { commit: 'a8e2c236', featureLevel: 4, hasRecipes: true },
 ] as const satisfies readonly Release[];
+
+/** The releases that have a history, continuous backups, a Helm chart, and clients for Python and Go. */
+export const RELEASES_FROM_LEVEL_4 = RELEASES.filter(({ featureLevel }) => featureLevel >= 4);
 
 export type ReleasedCommit = (typeof RELEASES)[number]['commit'];
 
@@ -36,6 +40,9 @@ export const ReleasedFile = {
   replica: 'services/replica/dist/replica.js',
   /** The replica's `readConfiguration` function. */
   configuration: 'configuration.js',
+  chart: 'deploy/helm/grove',
+  /** The directory that contains `packages/python` and `packages/go`. */
+  root: '.',
 } as const;
 
 /** Returns the path of a test fixture that was recorded with the release `commit`. */
@@ -45,7 +52,7 @@ export function recordedFile(commit: string, name: string): string {
 
 /**
  * Returns the path of a released program, unpacking its archive if that has not been done yet. The archive is unpacked inside the
- * repository so that the program can load the RocksDB binding, the only library that is not bundled.
+ * repository so that the program can load the libraries that are not bundled, such as the RocksDB binding.
  */
 export function releasedProgram(commit: string, file: (typeof ReleasedFile)[keyof typeof ReleasedFile]): string {
   const packed = readFileSync(recordedFile(commit, 'programs.br'));

@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { grove } from '../../cluster/grove-command';
 import { recover } from '../../cluster/recover-command';
+import { RELEASES } from '../release';
 import { Login } from './access-policy';
 import { BACKUP_FILE } from './recorded-state';
 import { listAll, persistentContents, type Listing } from './listing';
@@ -18,9 +19,9 @@ function restorable({ znodes }: Listing, root: string): unknown {
     .map(([path, { data, noData, acl, stat }]) => ({ path, data, noData, acl, kind: stat['kind'], ttlMs: stat['ttlMs'] }));
 }
 
-describe('a backup written by release 1326590', () => {
+describe.each(RELEASES.filter(({ featureLevel }) => featureLevel >= 3))('a backup written by release $commit', ({ commit }) => {
   test('can be inspected, and its subtrees restored into a new cluster', async () => {
-    const { cluster, state } = await openRecording('1326590', 'backup.br', 1);
+    const { cluster, state } = await openRecording(commit, 'backup.br', 1);
     const file = join(cluster.directory, BACKUP_FILE);
     await start(cluster);
     const run = (...args: readonly string[]): ReturnType<typeof grove> => grove(cluster.endpoints(), ...AS_SUPERUSER, ...args);
@@ -37,7 +38,7 @@ describe('a backup written by release 1326590', () => {
   }, 120_000);
 
   test('recovers a cluster with its znodes, quotas and access policy', async () => {
-    const { cluster, state } = await openRecording('1326590', 'backup.br', 1);
+    const { cluster, state } = await openRecording(commit, 'backup.br', 1);
     expect(await recover(cluster, 1, '--from', join(cluster.directory, BACKUP_FILE))).toMatchObject({ code: 0 });
     await start(cluster);
     const recovered = await listAll(await connectAs(cluster, SUPERUSER_AUTH));

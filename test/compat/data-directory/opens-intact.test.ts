@@ -22,7 +22,7 @@ test.each(RELEASES.flatMap(({ commit }) => [[commit, 'alone.br', 1] as const, [c
   'data stored by release %s opens intact and accepts writes: %s',
   async (commit, pack, replicas) => {
     let reaperIntervalMs = DAY_MS;
-    const { cluster, state } = await openRecording(commit, pack, replicas, () => reaperIntervalMs);
+    const { cluster, state } = await openRecording(commit, pack, replicas, () => ({ GROVE_REAP_INTERVAL_MS: String(reaperIntervalMs) }));
     await start(cluster);
 
     // Since startup, the replicas have applied only the empty entries that new leaders append, so the state checksum (`digest`) must still

@@ -3,12 +3,12 @@ import { connectRecipes, WaitTimeoutError } from '@grove/recipes';
 import { FEATURE_LEVEL_NEWEST } from '@grove/tree';
 import type { GroveCluster } from '../../cluster/grove-cluster';
 import { hold } from '../hold-call';
+import { RELEASES } from '../release';
 import { Login } from './access-policy';
 import type { RecordedHold } from './recorded-state';
 import { listAll } from './listing';
-import { connectAs, openRecording, start, SUPERUSER_AUTH } from './recorded-cluster';
+import { connectAs, openRecording, RAISE, start, SUPERUSER_AUTH } from './recorded-cluster';
 
-const RAISE = { version: null, joining: [], leaving: [], members: null, featureLevel: -1 };
 const NOAUTH = { name: 'NOAUTH' };
 
 async function expectPolicyEnforced(cluster: GroveCluster): Promise<void> {
@@ -55,31 +55,35 @@ async function expectRecipesContinue(cluster: GroveCluster): Promise<void> {
   }
 }
 
-test('the policy, locks and recipe data of 1326590 keep working, before and after the feature level is raised', async () => {
-  const { cluster, state } = await openRecording('1326590', 'three.br', 3);
-  const { holds = [] } = state;
-  await start(cluster);
-  expect((await listMembers(cluster.endpoints(), { auth: [SUPERUSER_AUTH] })).featureLevel).toBe(3);
-  await expectPolicyEnforced(cluster);
-  await expectHoldsRenewed(cluster, holds);
-  await expectRecipesContinue(cluster);
+test.each(RELEASES.filter(({ hasRecipes }) => hasRecipes))(
+  'the policy, locks and recipe data of $commit keep working, before and after the feature level is raised',
+  async ({ commit, featureLevel: recordedLevel }) => {
+    const { cluster, state } = await openRecording(commit, 'three.br', 3);
+    const { holds = [] } = state;
+    await start(cluster);
+    expect((await listMembers(cluster.endpoints(), { auth: [SUPERUSER_AUTH] })).featureLevel).toBe(recordedLevel);
+    await expectPolicyEnforced(cluster);
+    await expectHoldsRenewed(cluster, holds);
+    await expectRecipesContinue(cluster);
 
-  const admin = await connectAs(cluster, SUPERUSER_AUTH);
-  const { featureLevel } = await changeMembers(cluster.endpoints(), RAISE, { auth: [SUPERUSER_AUTH] });
-  expect(featureLevel).toBe(FEATURE_LEVEL_NEWEST);
-  const listing = await listAll(admin);
-  await admin.close();
-  await cluster.killAll();
-  await start(cluster);
-  expect(await listAll(await connectAs(cluster, SUPERUSER_AUTH))).toEqual(listing);
-  await expectPolicyEnforced(cluster);
-  await expectHoldsRenewed(cluster, holds);
+    const admin = await connectAs(cluster, SUPERUSER_AUTH);
+    const { featureLevel } = await changeMembers(cluster.endpoints(), RAISE, { auth: [SUPERUSER_AUTH] });
+    expect(featureLevel).toBe(FEATURE_LEVEL_NEWEST);
+    const listing = await listAll(admin);
+    await admin.close();
+    await cluster.killAll();
+    await start(cluster);
+    expect(await listAll(await connectAs(cluster, SUPERUSER_AUTH))).toEqual(listing);
+    await expectPolicyEnforced(cluster);
+    await expectHoldsRenewed(cluster, holds);
 
-  const [holder, waiter] = holds.filter(({ request }) => request.path === '/recipes/hold');
-  if (holder === undefined || waiter === undefined) throw new Error('the recording has no holder and waiter at /recipes/hold');
-  const released = await hold(cluster.endpoint(1), { ...holder.request, token: holder.token, release: true });
-  expect(released.state).toBe('HOLD_STATE_LOST');
-  const admitted = await hold(cluster.endpoint(1), { ...waiter.request, token: waiter.token, waitMs: 10_000 });
-  expect(admitted).toMatchObject({ state: 'HOLD_STATE_HELD', token: waiter.token });
-  await cluster.waitSameDigest();
-}, 180_000);
+    const [holder, waiter] = holds.filter(({ request }) => request.path === '/recipes/hold');
+    if (holder === undefined || waiter === undefined) throw new Error('the recording has no holder and waiter at /recipes/hold');
+    const released = await hold(cluster.endpoint(1), { ...holder.request, token: holder.token, release: true });
+    expect(released.state).toBe('HOLD_STATE_LOST');
+    const admitted = await hold(cluster.endpoint(1), { ...waiter.request, token: waiter.token, waitMs: 10_000 });
+    expect(admitted).toMatchObject({ state: 'HOLD_STATE_HELD', token: waiter.token });
+    await cluster.waitSameDigest();
+  },
+  180_000,
+);

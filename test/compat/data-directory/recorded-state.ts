@@ -2,12 +2,16 @@ import type { GroveClient } from '@grove/client';
 import type * as ClientPackage from '@grove/client';
 import type { HoldRequest, HoldResponse } from '../hold-call';
 import type { Listing } from './listing';
+import type { RecordedHistory } from './recorded-history';
 
 /** The superuser credential of every replica that writes or opens a recorded data directory. */
 export const SUPERUSER = { user: 'admin', password: 'secret' } as const;
 
 /** The name of the backup file within `backup.br`. */
 export const BACKUP_FILE = 'recorded.backup';
+
+/** The directory of the continuous backup within `continuous.br`. */
+export const CONTINUOUS_DIRECTORY = 'continuous';
 
 /** The state that the released version reported before it was killed. */
 export interface RecordedState {
@@ -24,6 +28,12 @@ export interface RecordedState {
   readonly sessionCount?: number;
   /** The `Hold` calls that were never released. Absent if the release has no recipes. */
   readonly holds?: readonly RecordedHold[];
+  /** Absent below feature level 4. */
+  readonly clusterId?: string;
+  /** Absent below feature level 4. */
+  readonly history?: RecordedHistory;
+  /** The state at `history.moments.earlier`. Absent below feature level 4. */
+  readonly earlierListing?: Listing;
   /** A saved watch cursor (base64), and the changes under `/watched` that were made after the cursor's position. */
   readonly watched: { readonly cursor: string; readonly changes: readonly WatchedChange[] };
 }

@@ -5,7 +5,8 @@ import type { ReleasedCommit } from '../release';
  * (default 0).
  *
  * Placeholders in arguments: `FILE`, `LIST`, `DIR`, `OUT`, `BACKUP` and `ARCHIVE` are temporary files, `ZOOKEEPER` is the cluster's
- * ZooKeeper endpoint, `SERVING` is the replica's client endpoint, and `PEER` and `CLIENT` are unused addresses.
+ * ZooKeeper endpoint, `SERVING` is the replica's client endpoint, and `PEER` and `CLIENT` are unused addresses. `SYNCED` is the zxid that
+ * the most recent `sync` printed.
  */
 export interface Step {
   readonly args: readonly string[];
@@ -168,7 +169,51 @@ const addedIn1326590: readonly Step[] = [
   step('get /b/c'),
 ];
 
+const addedInA8e2c236: readonly Step[] = [
+  step('put /p/q first'),
+  step('put /p/file -f FILE -a world:anyone:cdrwa'),
+  step('create -t 1h /p/ttl x'),
+  step('count /p'),
+  step('ephemerals /p'),
+  step('tree /p'),
+  step('tree -L 1 --data /p'),
+  step('ls -l /p'),
+  step('acl get -s /p/q'),
+  step('acl set -r /p world:anyone:cdrwa'),
+  step('quota set /p -N 100'),
+  step('quota remove /p'),
+  step('cp /p/q /p/copy'),
+  step('cp /p/q /p/copy', fails),
+  step('cp -r -f -p /p /copies/p'),
+  step('mv /copies/p /moved'),
+  step('rm /moved', fails),
+  step('rm -r -f /moved /none'),
+  step('sync'),
+  step('put /p/q second'),
+  step('put /p/newer x'),
+  step('rm /p/copy -v 0'),
+  step('get /p/q --at SYNCED', { plain: true }),
+  step('stat /p/copy --at SYNCED'),
+  step('ls /p --at SYNCED'),
+  step('tree -d /p --at SYNCED'),
+  step('acl get /p/copy --at SYNCED'),
+  step('log /p/q -n 2'),
+  step('log -r /p --since SYNCED --no-diff'),
+  step('diff /p --from SYNCED'),
+  step('restore /p --at SYNCED --missing-only --dry-run'),
+  step('restore /p --at SYNCED -y', fails),
+  step('restore /p --at SYNCED --overwrite --delete-newer --yes'),
+  step('tree --data /p'),
+  asSuperuser('history purge --yes'),
+  step('get /p/q --at SYNCED', fails),
+  asSuperuser('session close 999999', fails),
+  step('--cluster-id 00000000-0000-4000-8000-000000000000 get /p', fails),
+  step('snapshot verify BACKUP'),
+  step('version'),
+];
+
 export const stepsOf: Readonly<Record<ReleasedCommit, readonly Step[]>> = {
   '8de901c': firstSteps,
   '1326590': [...firstSteps, ...addedIn1326590],
+  a8e2c236: [...firstSteps, ...addedIn1326590, ...addedInA8e2c236],
 };

@@ -3,10 +3,14 @@ import * as recipesNow from '@grove/recipes';
 import { withCluster } from '../../cluster/with-cluster';
 import { everyCall as everyCallOf1326590 } from '../1326590/every-call';
 import { everyCall as everyCallOf8de901c } from '../8de901c/every-call';
+import { everyCall as everyCallOfA8e2c236 } from '../a8e2c236/every-call';
 import { RELEASES, releasedLibrary, type Library, type ReleasedCommit } from '../release';
 
 const SUPERUSER = { user: 'admin', password: 'secret' };
-const PROGRAMS = { '8de901c': everyCallOf8de901c, '1326590': everyCallOf1326590 } satisfies Record<ReleasedCommit, unknown>;
+const PROGRAMS = { '8de901c': everyCallOf8de901c, '1326590': everyCallOf1326590, a8e2c236: everyCallOfA8e2c236 } satisfies Record<
+  ReleasedCommit,
+  unknown
+>;
 
 describe.each(RELEASES)('a program written for the client of release $commit', ({ commit }) => {
   it.each([

@@ -19,7 +19,8 @@ interface Ran {
 }
 
 /** Fields whose values differ between runs, so only their presence and type are compared. */
-const VOLATILE = /zxid$|^[cm]time|session|digest|term|cursor|index$|leader|pid$|epoch|incarnation|^znodes$|^connections$|^watches$/i;
+const VOLATILE =
+  /zxid$|^[cm]time|session|digest|term|cursor|index$|leader|pid$|epoch|incarnation|^znodes$|^connections$|^watches$|^timeMs$/i;
 /**
  * More fields that are compared by type only: times, fencing tokens, sizes of backup files, the feature level of a new cluster, and message
  * texts.
@@ -75,8 +76,9 @@ async function runAll(steps: readonly Step[], command: Command, program: string,
     const files = newFiles();
     const [zooKeeper = ''] = cluster.zooKeeperEndpoints();
     const addresses = { ZOOKEEPER: zooKeeper, SERVING: cluster.endpoint(1), PEER: cluster.peerAddress(2), CLIENT: cluster.endpoint(2) };
+    let synced = '';
     const filled = (arg: string): string =>
-      files[arg] ?? Object.entries(addresses).reduce((text, [name, address]) => text.replace(name, address), arg);
+      files[arg] ?? Object.entries({ ...addresses, SYNCED: synced }).reduce((text, [name, address]) => text.replace(name, address), arg);
     for (const step of steps) {
       let ended = false;
       const running = runStep(command, { ...step, args: step.args.map(filled) }, cluster.endpoint(1)).finally(() => (ended = true));
@@ -85,6 +87,7 @@ async function runAll(steps: readonly Step[], command: Command, program: string,
         await pause(50);
       }
       const { code, out } = await running;
+      if (step.args[0] === 'sync') synced = /\d+/.exec(out)?.[0] ?? '';
       ran.push({ code, out: Object.entries(files).reduce((text, [name, path]) => text.replaceAll(path, name), out) });
     }
     rmSync(files['FOLDER'] ?? '', { recursive: true });
@@ -99,7 +102,7 @@ function parseOutput({ args, meanwhile }: Step, { out }: Ran): unknown {
     VOLATILE.test(key) ||
     UNPINNED.test(key) ||
     (key === 'version' && typeof value === 'string') ||
-    (key === 'bytes' && args.includes('save')) ||
+    (key === 'bytes' && (args.includes('save') || args.includes('verify'))) ||
     (typeof value === 'number' && (meanwhile !== undefined || args.includes('member')));
   const steady = (key: string, value: unknown): unknown => {
     if (Array.isArray(value)) return value.map((item) => steady(key, item));
@@ -107,7 +110,11 @@ function parseOutput({ args, meanwhile }: Step, { out }: Ran): unknown {
       return Object.fromEntries(Object.entries(value).map(([name, item]) => [name, steady(name, item)]));
     }
     if (isNondeterministic(key, value)) return typeof value;
-    return typeof value === 'string' ? value.replace(/127\.0\.0\.1:\d{5}/g, 'HOST').replace(/\d{8}T\d{6}Z-\d+/, 'TIME-ZXID') : value;
+    if (typeof value !== 'string') return value;
+    return value
+      .replace(/127\.0\.0\.1:\d{5}/g, 'HOST')
+      .replace(/\d{8}T\d{6}Z-\d+/, 'TIME-ZXID')
+      .replace(/[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}/, 'UUID');
   };
   const parse = (text: string): unknown => steady('', JSON.parse(text));
   try {
@@ -119,6 +126,17 @@ function parseOutput({ args, meanwhile }: Step, { out }: Ran): unknown {
       return out;
     }
   }
+}
+
+/** Returns what a script observes of each step, by the step's number and command line. */
+function observed(steps: readonly Step[], ran: readonly Ran[]): object {
+  return Object.fromEntries(
+    steps.map((step, n) => {
+      const result = ran[n];
+      if (result === undefined) throw new Error('a step is missing');
+      return [`${n}: ${step.args.join(' ')}`, { code: result.code, out: parseOutput(step, result) }];
+    }),
+  );
 }
 
 test.each(RELEASES)(
@@ -138,17 +156,8 @@ test.each(RELEASES)(
       const now = needsOwnLevel
         ? await runAll(steps, command, releasedProgram(commit, ReleasedFile.replica), REPLICA_PROGRAM)
         : await runAll(steps, command, REPLICA_PROGRAM);
-      for (const [n, step] of steps.entries()) {
-        const [expected, seen] = [then[n], now[n]];
-        if (expected === undefined || seen === undefined) throw new Error('a step is missing');
-        const line = step.args.join(' ');
-        // Use a partial match, because additional output fields are not a breaking change.
-        expect({ line, code: seen.code, out: parseOutput(step, seen) }).toMatchObject({
-          line,
-          code: expected.code,
-          out: parseOutput(step, expected),
-        });
-      }
+      // Use a partial match, because additional output fields are not a breaking change.
+      expect(observed(steps, now)).toMatchObject(observed(steps, then));
     }
   },
   240_000,

@@ -11,7 +11,7 @@ const REQUIRED = { replica: '1', members: '1=127.0.0.1:7420,2=127.0.0.1:7421', '
  * comparison.
  */
 const RELAXABLE_LIMITS = { 'multi-max-parts': '10000', 'session-watches-max': '100000', 'zookeeper-buffer-max-bytes': '1048575' } as const;
-const SETTING_COUNTS: Readonly<Record<ReleasedCommit, number>> = { '8de901c': 65, '1326590': 84 };
+const SETTING_COUNTS: Readonly<Record<ReleasedCommit, number>> = { '8de901c': 65, '1326590': 84, a8e2c236: 114 };
 /** Values for settings that must be given together or that have constraints. */
 const VALUES: Readonly<Record<string, string>> = {
   ...REQUIRED,
@@ -30,6 +30,16 @@ const VALUES: Readonly<Record<string, string>> = {
   'token-groups-claim': 'roles',
   'audit-log': 'stdout',
   'browser-origins': 'https://page.example',
+  'zookeeper-buffer-max-bytes': '1048576',
+  'zookeeper-tls-port': '2281',
+  'preferred-leaders': '2,1',
+  'kerberos-principal': 'zookeeper/host@EXAMPLE.COM',
+  'kerberos-auth-to-local': 'RULE:[1:$1] DEFAULT',
+  'kerberos-superusers': 'admin,operator',
+  'backup-url': 's3://backups/grove',
+  'backup-s3-endpoint': 'http://127.0.0.1:9000',
+  'backup-s3-region': 'eu-west-1',
+  'backup-recipients': `age1${'q'.repeat(58)}`,
 };
 const TOGETHER: readonly (readonly string[])[] = [
   ['client-tls-cert', 'client-tls-key'],
@@ -38,6 +48,25 @@ const TOGETHER: readonly (readonly string[])[] = [
   ['join', 'members'],
   ['token-issuer', 'token-keys'],
 ];
+const KERBEROS = ['zookeeper', 'kerberos-keytab'];
+/** Maps a setting to the settings that it requires, directly or indirectly. */
+const REQUIRES: Readonly<Record<string, readonly string[]>> = {
+  'client-allow-plaintext': ['client-tls-cert', 'client-tls-key'],
+  'peer-allow-plaintext': ['peer-tls-cert', 'peer-tls-key', 'peer-tls-ca'],
+  'zookeeper-admin-port': ['zookeeper'],
+  'zookeeper-await-migration': ['zookeeper', 'superuser-digest'],
+  'zookeeper-allow-plaintext': ['zookeeper', 'client-tls-cert', 'client-tls-key'],
+  'zookeeper-tls-port': ['zookeeper', 'client-tls-cert', 'client-tls-key'],
+  'kerberos-keytab': KERBEROS,
+  'kerberos-principal': KERBEROS,
+  'kerberos-auth-to-local': KERBEROS,
+  'kerberos-remove-host': KERBEROS,
+  'kerberos-remove-realm': KERBEROS,
+  'kerberos-superusers': KERBEROS,
+  'backup-s3-endpoint': ['backup-url'],
+  'backup-s3-region': ['backup-url'],
+  'backup-recipients': ['backup-url'],
+};
 const alone = ({ flag }: Setting): boolean => !TOGETHER.slice(1).flat().includes(flag);
 
 // eslint-disable-next-line @typescript-eslint/no-require-imports -- the replica's test kits are not compiled
@@ -45,10 +74,12 @@ const { TestAuthority, writeTempFiles } = require('../../../services/replica/src
 const authority = new TestAuthority('CN=authority');
 const { cert, key } = authority.issue('CN=replica');
 const keys = Buffer.from(JSON.stringify({ keys: [createPublicKey(key).export({ format: 'jwk' })] }));
-const files = writeTempFiles({ cert, key, ca: authority.cert, keys });
+/** The header of a keytab, followed by padding. */
+const keytab = Buffer.from([5, 2, 0, 0, 0, 0, 0, 0]);
+const files = writeTempFiles({ cert, key, ca: authority.cert, keys, keytab });
 afterAll(() => files.remove());
 
-type FileName = 'cert' | 'key' | 'ca' | 'keys';
+type FileName = 'cert' | 'key' | 'ca' | 'keys' | 'keytab';
 
 interface Certificates {
   readonly TestAuthority: new (subject: string) => { readonly cert: Buffer; issue(subject: string): Record<'cert' | 'key', Buffer> };
@@ -63,6 +94,7 @@ interface Setting {
 
 function fileOf(flag: string): string | undefined {
   if (flag === 'token-keys') return files.file('keys');
+  if (flag === 'kerberos-keytab') return files.file('keytab');
   const name = (['cert', 'key', 'ca'] as const).find((each) => flag.endsWith(`-tls-${each}`));
   return name && files.file(name);
 }
@@ -91,7 +123,7 @@ describe.each(RELEASES)('replica settings of release $commit', ({ commit }) => {
     .map(([flag, value]) => ({ flag, value }))
     .filter(({ flag }) => settings.some((setting) => setting.flag === flag));
   const groups = [
-    ...settings.filter(alone).map((setting) => [setting]),
+    ...settings.filter(alone).map(({ flag: own }) => settings.filter(({ flag }) => flag === own || REQUIRES[own]?.includes(flag))),
     ...TOGETHER.map((flags) => settings.filter(({ flag }) => flags.includes(flag))),
   ].filter((group) => group.length > 0);
 

@@ -1,11 +1,21 @@
-import { readFileSync } from 'node:fs';
+import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type * as CommandPackage from '@grove/cli';
 import type * as ClientPackage from '@grove/client';
 import { GroveCluster } from '../../cluster/grove-cluster';
+import { newDataDirectory } from '../../cluster/repository';
+import { untilBackedUp } from '../../integration/backup/backup-age';
 import { Login, writeAccessPolicy } from '../data-directory/access-policy';
 import { populate } from '../data-directory/populate';
-import { BACKUP_FILE, describeSession, nextChanges, SUPERUSER, type RecordedState } from '../data-directory/recorded-state';
+import { changePast, purgeSecret, queryHistory, writePast } from '../data-directory/recorded-history';
+import {
+  BACKUP_FILE,
+  CONTINUOUS_DIRECTORY,
+  describeSession,
+  nextChanges,
+  SUPERUSER,
+  type RecordedState,
+} from '../data-directory/recorded-state';
 import { listAll } from '../data-directory/listing';
 import { writeHolds, writeRecipeData } from '../data-directory/recipe-data';
 import { readDirectory, type Files } from '../pack';
@@ -45,13 +55,14 @@ async function saveBackup(commit: string, cluster: GroveCluster): Promise<Uint8A
 /**
  * Starts replicas of the released version, writes with the released client, reads back the full state, and kills the replicas.
  *
- * @returns The resulting data directories, and a backup of the same state. Both include `state.json`, a `RecordedState`.
+ * @returns The resulting data directories, and a backup and a continuous backup of the same state. Each includes `state.json`, a `RecordedState`.
  */
 export async function recordDataDirectories(
   commit: string,
   replicas: number,
-): Promise<{ readonly folders: Files; readonly backup: Files }> {
+): Promise<{ readonly folders: Files; readonly backup: Files; readonly continuousBackup: Files }> {
   const library = releasedLibrary(commit);
+  const backupDirectory = newDataDirectory('recorded-backup');
   const cluster = await GroveCluster.start({
     name: `kept-${commit}`,
     replicas,
@@ -63,6 +74,8 @@ export async function recordDataDirectories(
       'snapshot-every-entries': SNAPSHOT_EVERY,
       'snapshot-every-bytes': SNAPSHOT_EVERY_BYTES,
       'log-keep-entries': 20,
+      'backup-url': backupDirectory,
+      'backup-interval-ms': 100,
     },
   });
   try {
@@ -71,11 +84,17 @@ export async function recordDataDirectories(
     const clients = [await open(), await open(), await open()] as const;
     const [admin] = clients;
     await admin.addAuth('digest', `${SUPERUSER.user}:${SUPERUSER.password}`);
+    await purgeSecret(admin);
+    await untilBackedUp(cluster);
     await populate(library, endpoints, clients);
     await writeRecipeData(await library.connectRecipes({ endpoints, sessionTimeoutMs: DAY_MS }));
     await writeAccessPolicy(library, admin);
     const alice = await library.connect({ endpoints, sessionTimeoutMs: DAY_MS, auth: [Login.alice] });
     await alice.create('/billing/alice', 'logged in by password', { ephemeral: true });
+    await writePast(admin);
+    const earlierListing = await listAll(admin);
+    const earlier = admin.lastZxid;
+    await untilBackedUp(cluster);
     // RocksDB flushes to SST files when it opens. Restart so that the recording contains both SST files and a write-ahead log.
     await cluster.killAll();
     cluster.startAll();
@@ -94,12 +113,16 @@ export async function recordDataDirectories(
       else await admin.create(`/watched/${n}/child`, new Uint8Array(0));
     }
     const changes = await nextChanges(stream, CHANGES);
+    await changePast(admin);
     const holds = await writeHolds(cluster.endpoint(1), DAY_MS);
     const backup = await saveBackup(commit, cluster);
 
     const sessions = [];
     for (const client of [...clients, alice]) sessions.push(await describeSession(client));
     const listing = await listAll(admin);
+    const moments = { earlier, later: admin.lastZxid };
+    const answers = await queryHistory(admin, moments);
+    await untilBackedUp(cluster);
     await cluster.waitSameDigest();
     const { appliedIndex, digest, sessions: sessionCount } = await cluster.status(1);
     const peerAddresses = cluster.ids.map((id) => cluster.peerAddress(id));
@@ -111,18 +134,24 @@ export async function recordDataDirectories(
       sessions,
       sessionCount,
       holds,
+      clusterId: admin.clusterId ?? '',
+      history: { moments, answers },
+      earlierListing,
       watched: { cursor, changes },
     };
     await cluster.killAll();
     const dataFiles = cluster.ids.flatMap((id) =>
       [...readDirectory(cluster.dataDirectory(id))].map(([path, bytes]) => [`replica-${id}/${path}`, bytes] as const),
     );
+    const backupFiles = [...readDirectory(backupDirectory)].map(([path, bytes]) => [`${CONTINUOUS_DIRECTORY}/${path}`, bytes] as const);
     const stateFile = ['state.json', Buffer.from(JSON.stringify(state))] as const;
     return {
       folders: new Map<string, Uint8Array>([stateFile, ...dataFiles]),
       backup: new Map<string, Uint8Array>([stateFile, [BACKUP_FILE, backup]]),
+      continuousBackup: new Map<string, Uint8Array>([stateFile, ...backupFiles]),
     };
   } finally {
     await cluster.close();
+    rmSync(backupDirectory, { recursive: true });
   }
 }

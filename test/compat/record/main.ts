@@ -1,7 +1,9 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
-import { dirname } from 'node:path';
+import { dirname, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
+import { LANGUAGES, listApi } from '../languages';
 import { pack } from '../pack';
+import { TypeScriptApi } from '../public-api/typescript-api';
 import { recordedFile } from '../release';
 import { recordDataDirectories } from './data-directory';
 import { bundlePrograms } from './programs';
@@ -9,7 +11,7 @@ import { bundlePrograms } from './programs';
 const USAGE =
   'Usage: node .config/scripts/run-built.mjs test/dist/compat/record/main.js COMMIT --checkout DIR   (DIR: an installed and built checkout of COMMIT)';
 
-/** Records the programs and data directories of a release. */
+/** Records the API, programs and data directories of a release. */
 async function recordRelease(commit: string, checkout: string): Promise<void> {
   const write = (name: string, bytes: Uint8Array): void => {
     const file = recordedFile(commit, name);
@@ -17,11 +19,16 @@ async function recordRelease(commit: string, checkout: string): Promise<void> {
     writeFileSync(file, bytes);
     console.log(`${file}: ${bytes.length} bytes`);
   };
+  const writeApi = (language: string, members: readonly string[]): void =>
+    write(`api-${language}.txt`, Buffer.from(`${members.join('\n')}\n`));
+  writeApi('typescript', new TypeScriptApi(checkout).list());
+  for (const language of LANGUAGES) writeApi(language.name, await listApi(language, checkout));
   write('programs.br', pack(await bundlePrograms(checkout)));
   write('alone.br', pack((await recordDataDirectories(commit, 1)).folders));
-  const { folders, backup } = await recordDataDirectories(commit, 3);
+  const { folders, backup, continuousBackup } = await recordDataDirectories(commit, 3);
   write('three.br', pack(folders));
   write('backup.br', pack(backup));
+  write('continuous.br', pack(continuousBackup));
 }
 
 const { positionals, values } = parseArgs({ allowPositionals: true, options: { checkout: { type: 'string' } } });
@@ -31,5 +38,5 @@ if (commit === undefined || values.checkout === undefined) {
   process.exitCode = 2;
 } else {
   // Exit explicitly, because clients keep trying to reconnect to the killed replicas.
-  void recordRelease(commit, values.checkout).then(() => process.exit());
+  void recordRelease(commit, resolve(values.checkout)).then(() => process.exit());
 }

@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { build } from 'esbuild';
 import { mkdtempSync, readFileSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -13,13 +14,22 @@ function filesOfReplica(checkout: string): readonly string[] {
   return ['package.json', 'check-native.cjs', ...scripts].map((name) => `${replica}/${name}`);
 }
 
-/** The replica loads these worker threads from its own directory. */
-const WORKERS = ['reflection-worker', 'json-worker'];
+/** Returns the files that are recorded as they are: the Helm chart, and the Python and Go clients without their tests and tools. */
+function sourceFiles(checkout: string): readonly string[] {
+  const included = [ReleasedFile.chart, 'packages/python/src', 'packages/go'];
+  const excluded = ['*_test.go', '*.md', '*.pyi', 'packages/go/tools', 'packages/go/examples'].map((pattern) => `:!${pattern}`);
+  return execFileSync('git', ['ls-files', '--', ...included, ...excluded], { cwd: checkout, encoding: 'utf8' })
+    .trimEnd()
+    .split('\n');
+}
+
+/** The replica loads these worker threads and child processes from its own directory. */
+const WORKERS = ['reflection-worker', 'json-worker', 'backup-program'];
 
 /** Bundles each program of an installed checkout into one unminified file. Returns the bundles and the files that they need. */
 export async function bundlePrograms(checkout: string): Promise<Files> {
   const packages = readdirSync(join(checkout, 'packages'));
-  const source = (name: string): string => join(checkout, 'packages', name, 'src', 'index.ts');
+  const source = (name: string): string => join(checkout, 'packages', name, 'src');
   const directory = mkdtempSync(join(tmpdir(), 'grove-programs-'));
   const bundle = async (file: string, contents: string): Promise<void> => {
     await build({
@@ -28,8 +38,14 @@ export async function bundlePrograms(checkout: string): Promise<Files> {
       bundle: true,
       platform: 'node',
       target: 'node20',
-      alias: Object.fromEntries(packages.map((name) => [`@grove/${name}`, source(name)])),
-      external: ['rocksdb'],
+      alias: Object.fromEntries(
+        packages.flatMap((name) => [
+          [`@grove/${name}`, join(source(name), 'index.ts')],
+          [`@grove/${name}/dist`, source(name)],
+        ]),
+      ),
+      // The AWS SDK and age are large, and the tests use neither S3 nor encryption.
+      external: ['rocksdb', '@aws-sdk/*', 'age-encryption'],
       logLevel: 'warning',
     });
   };
@@ -41,9 +57,12 @@ export async function bundlePrograms(checkout: string): Promise<Files> {
     await bundle(ReleasedFile.configuration, "export { readConfiguration } from './services/replica/src/configuration/configuration';");
     for (const name of WORKERS) await bundle(`services/replica/dist/${name}.js`, `import './services/replica/src/${name}';`);
     const protocol = [...readDirectory(join(checkout, 'proto'))].filter(([path]) => /\.(proto|binpb)$/.test(path));
+    const { version } = JSON.parse(readFileSync(join(checkout, 'package.json'), 'utf8')) as { readonly version: string };
     return new Map([
       ...readDirectory(directory),
-      ...filesOfReplica(checkout).map((path) => [path, readFileSync(join(checkout, path))] as const),
+      // The programs read their version from this file.
+      ['package.json', Buffer.from(JSON.stringify({ version }))],
+      ...[...filesOfReplica(checkout), ...sourceFiles(checkout)].map((path) => [path, readFileSync(join(checkout, path))] as const),
       ...protocol.map(([path, bytes]) => [`proto/${path}`, bytes] as const),
     ]);
   } finally {

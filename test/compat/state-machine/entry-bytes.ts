@@ -21,17 +21,21 @@ export interface LoggedOrigin {
   readonly replica: number;
   readonly epoch: number;
   readonly number: number;
+  /** Takes effect from feature level 5. */
+  readonly firstUncheckedZxid?: number;
 }
 
 /** Encodes the body of a block (a batch of log entries) that contains a single entry. */
-export function encodeBlock(timeMs: number, origin: LoggedOrigin, entry: LoggedEntry): Uint8Array {
+export function encodeBlock(timeMs: number, origin: LoggedOrigin, entry: LoggedEntry, clockOffsetMs: number | null = null): Uint8Array {
   const writer = new ByteWriter(256);
+  if (clockOffsetMs !== null) writer.presentIntegerField(3, clockOffsetMs);
   writer.integerField(1, timeMs);
   const group = writer.beginMessage(2);
   writer.integerField(1, origin.replica);
   writer.integerField(2, origin.epoch);
   writer.integerField(3, origin.number);
   writer.integerField(4, 1);
+  writer.integerField(6, origin.firstUncheckedZxid ?? 0);
   const message = writer.beginMessage(5);
   writer.integerField(1, entry.kind);
   writer.integerField(2, entry.sessionId ?? 0);

@@ -17,14 +17,17 @@ import type { SeededRandom } from '@grove/test-kit';
 import { Workload, USERS, digestOf } from '../../simulation/clients/workload';
 import { randomLogin, randomPolicyWrite } from './access-entries';
 import { encodeWithNoData, type LoggedEntry, type LoggedOrigin } from './entry-bytes';
+import { randomImport } from './import-entries';
 
-/** Entry kinds that do not exist yet, to simulate entries from a future version. */
-const UNKNOWN_KINDS = [EntryKind.reap + 1, EntryKind.reap + 2, 100];
+/** Entry kinds that are unknown below feature level 4, and one that no version knows. */
+const LATER_KINDS = [EntryKind.import, EntryKind.purge, 100];
 const ADDRESSES = ['ip:10.0.0.1', 'ip:10.0.0.9', 'ip:fe80::1'];
 const NO_PERMISSIONS: Acl = { rights: 0, identity: { scheme: 'world', id: 'anyone' } };
 
 export interface RandomEntry {
   readonly timeMs: number;
+  /** The clock correction that the entry's block carries, if any. */
+  readonly clockOffsetMs: number | null;
   readonly origin: LoggedOrigin;
   readonly entry: LoggedEntry;
 }
@@ -35,7 +38,7 @@ export interface RandomEntry {
  */
 export class RandomEntries {
   private readonly workload: Workload;
-  private readonly preparation: Operation[];
+  private readonly preparation: LoggedEntry[];
   private readonly origins = [1, 2, 3].map((replica) => ({ replica, epoch: 1000, number: 0 }));
   private readonly sequences = new Map<number, number>();
   private readonly requests: LoggedEntry[] = [];
@@ -47,8 +50,13 @@ export class RandomEntries {
     private readonly random: SeededRandom,
     private readonly featureLevel: number,
   ) {
-    this.workload = new Workload(random.fork(), 'c');
-    this.preparation = this.workload.preparation();
+    this.workload = new Workload(random.fork(), 'c', featureLevel >= Feature.put);
+    this.preparation = this.workload.preparation().map((operation) => ({ kind: EntryKind.command, operation: encodeOperation(operation) }));
+    if (featureLevel >= Feature.zookeeperImport && random.chance(0.3)) this.preparation.unshift(this.raise(), ...randomImport(random));
+  }
+
+  private raise(): LoggedEntry {
+    return { kind: EntryKind.feature, operation: encodeFeatureLevelRaised({ level: this.featureLevel }) };
   }
 
   private get hasPolicies(): boolean {
@@ -69,7 +77,9 @@ export class RandomEntries {
     const timeMs = this.timeMs - (random.chance(0.05) ? 10_000 : 0);
     const entry = this.entry(tree);
     if (entry.kind === EntryKind.sessionOpen) this.sessions.push(tree.appliedZxid + 1);
-    return { timeMs, origin: this.origin(), entry };
+    const clockOffsetMs = this.featureLevel >= Feature.clockOffset && random.chance(0.01) ? random.below(120_000) - 60_000 : null;
+    const firstUncheckedZxid = entry.requestId === undefined ? 0 : random.below(tree.appliedZxid + 2);
+    return { timeMs, clockOffsetMs, origin: { ...this.origin(), firstUncheckedZxid }, entry };
   }
 
   /**
@@ -94,10 +104,8 @@ export class RandomEntries {
   private entry(tree: TreeApi): LoggedEntry {
     const { random } = this;
     const first = this.preparation.shift();
-    if (first !== undefined) return { kind: EntryKind.command, operation: encodeOperation(first) };
-    if (tree.featureLevel < this.featureLevel && random.chance(0.03)) {
-      return { kind: EntryKind.feature, operation: encodeFeatureLevelRaised({ level: this.featureLevel }) };
-    }
+    if (first !== undefined) return first;
+    if (tree.featureLevel < this.featureLevel && random.chance(0.03)) return this.raise();
     if (this.hasPolicies && random.chance(0.02)) return randomPolicyWrite(random);
     const at = random.next();
     if (at < 0.05 || this.sessions.length === 0) return this.sessionOpen();
@@ -106,7 +114,7 @@ export class RandomEntries {
     if (at < 0.12) return { kind: EntryKind.reap, operation: encodeZnodesReaped(tree.reapable(this.timeMs, 3)) };
     if (at < 0.125) return { kind: EntryKind.feature, operation: encodeFeatureLevelRaised({ level: random.below(this.featureLevel + 1) }) };
     if (at < 0.13) return { kind: EntryKind.clock, operation: new Uint8Array(0) };
-    if (at < 0.14) return { kind: random.pick(UNKNOWN_KINDS), operation: random.bytes(random.below(20)) };
+    if (at < 0.14) return { kind: random.pick(LATER_KINDS), operation: random.bytes(random.below(20)) };
     if (at < 0.17 && this.requests.length > 0) return random.pick(this.requests);
     return random.chance(0.4) ? this.unaryWrite() : this.sessionWrite(tree);
   }
@@ -184,6 +192,9 @@ export class RandomEntries {
   /** Encodes an operation, sometimes with fields of a later feature level and sometimes corrupted. */
   private operation(operation: Operation): Uint8Array {
     const { random } = this;
+    if (operation.type === 'delete' && this.featureLevel >= Feature.expectedMzxid && random.chance(0.2)) {
+      return encodeOperation({ ...operation, expectedMzxid: 1 + random.below(50) });
+    }
     const at = random.next();
     if (at < 0.15) return encodeWithNoData(random.chance(0.5) ? withEmptyData(operation) : operation);
     if (at < 0.25) return encodeOperation(withEmptyAclEntry(operation));

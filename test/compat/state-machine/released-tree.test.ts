@@ -18,6 +18,8 @@ const STEPS = 400;
 /** Tree limits, set low enough that the workload reaches them. */
 const OPTIONS: TreeOptions = { maxDataBytes: 1500, maxMultiParts: 3, historyMaxBytes: 20_000 };
 
+const CLUSTER_ID = '01234567-89ab-4def-8123-456789abcdef';
+
 const now: Version = { tree: treeNow, wire: wireNow };
 
 /** One replica's tree. */
@@ -34,6 +36,7 @@ class Replica {
     const { tree, outcome } = this;
     let timeMs = 0;
     this.version.wire.visitBlockBody(new Uint8Array(body), 1, {
+      onClockOffset: (offsetMs) => tree.setClockOffset(offsetMs),
       onTime: (blockTimeMs) => {
         timeMs = blockTimeMs;
       },
@@ -46,7 +49,7 @@ class Replica {
       repeated,
       answer: Buffer.from(outcome.answer).toString('latin1'),
       digest: tree.digest(),
-      // The releases do not notify the engine of logins. The notification is neither stored nor sent.
+      // Releases before 0.2.0 do not notify the engine of logins. The notification is neither stored nor sent.
       sessions: tree.takeSessionChanges().filter(({ type }) => type !== 'authenticated'),
     };
   }
@@ -103,6 +106,7 @@ describe.each(RELEASES)('the state machines of release $commit and of the curren
   const kindsSeen = new Set<number>();
   const levelsSeen = new Set<number>();
   let policiesSeen = 0;
+  let importsSeen = 0;
   const levels = [...Array(highest + 1).keys()];
 
   describe.each(levels)('at feature level %i', (featureLevel) => {
@@ -117,13 +121,18 @@ describe.each(RELEASES)('the state machines of release $commit and of the curren
         let cursors: readonly [SnapshotCursor, SnapshotCursor] | null = null;
         for (let step = 0; step < STEPS; step++) {
           const chosen = entries.next(today.tree);
-          const body = encodeBlock(chosen.timeMs, chosen.origin, chosen.entry);
+          const body = encodeBlock(chosen.timeMs, chosen.origin, chosen.entry, chosen.clockOffsetMs);
           const [expected, seen] = [released.apply(body), today.apply(body)];
           expectSame(expected, seen, { seed, step, entry: describeEntry(chosen) });
           codesSeen.add((expected as Outcome).code);
           kindsSeen.add(chosen.entry.kind);
           levelsSeen.add(today.tree.featureLevel);
           if (today.tree.callers.policy !== null) policiesSeen++;
+
+          if (featureLevel >= treeNow.Feature.clusterId && today.tree.featureLevel === featureLevel && random.chance(0.01)) {
+            // A cluster takes its ID from the log block that raises the level, which is not an entry.
+            for (const { tree } of [released, today]) tree.applyLevel(tree.appliedZxid + 1, featureLevel, CLUSTER_ID);
+          }
 
           if (cursors === null) {
             if (random.chance(0.2)) expectSame(textOf(released.snapshot()), textOf(today.snapshot()), { seed, step });
@@ -140,6 +149,7 @@ describe.each(RELEASES)('the state machines of release $commit and of the curren
             today.load(stored[0]);
           }
         }
+        if (today.tree.imports.phase === 'finished') importsSeen++;
         expect(today.history()).toEqual(released.history());
         expect(today.tree.featureLevel).toBeLessThanOrEqual(featureLevel);
       },
@@ -177,6 +187,7 @@ describe.each(RELEASES)('the state machines of release $commit and of the curren
       expect.arrayContaining([-1005, -1003, -127, -125, -118, -114, -112, -111, -110, -103, -102, -101, -8, -6, -5, 0]),
     );
     expect([...levelsSeen].sort()).toEqual(levels);
+    expect(importsSeen > 0).toBe(highest >= treeNow.Feature.zookeeperImport);
     expect(policiesSeen > 0).toBe(highest >= treeNow.Feature.accessPolicy);
   });
 });

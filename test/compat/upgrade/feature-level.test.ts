@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { changeMembers, connect, GroveError, listMembers, serverInfo } from '@grove/client';
-import { FEATURE_LEVEL_NEWEST } from '@grove/tree';
+import { Feature, FEATURE_LEVEL_NEWEST } from '@grove/tree';
 import { REPLICA_PROGRAM } from '../../cluster/replica-program';
 import { until } from '../../cluster/until';
 import { withCluster } from '../../cluster/with-cluster';
@@ -37,11 +37,12 @@ test.each(RELEASES)(
       else expect(await tooEarly).toMatchObject({ featureLevel });
       for (const id of [2, 3]) await newest(id);
       expect((await listMembers(endpoints)).featureLevel).toBe(levelBefore);
-      expect([client.clusterId, await clusterIds()]).toEqual([null, [undefined]]);
+      expect(client.clusterId !== null).toBe(levelBefore >= Feature.clusterId);
+      expect(await clusterIds()).toEqual([client.clusterId ?? undefined]);
       expect(await changeMembers(endpoints, RAISE, asSuperuser)).toMatchObject({ featureLevel: FEATURE_LEVEL_NEWEST });
       await client.create('/none', new Uint8Array(0));
       const { digest } = await cluster.waitSameDigest();
-      // The client learns the new cluster ID without reconnecting.
+      // The client learns a new cluster ID without reconnecting.
       expect(await clusterIds()).toEqual([client.clusterId]);
 
       await cluster.stopReplica(3);

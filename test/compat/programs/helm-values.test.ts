@@ -1,0 +1,70 @@
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { parse, parseAllDocuments } from 'yaml';
+import { newDataDirectory } from '../../cluster/repository';
+import { chartDirectory, hasHelm, objectsFrom } from '../../deploy/chart';
+import { recordedFile, ReleasedFile, releasedProgram, RELEASES_FROM_LEVEL_4 } from '../release';
+
+/** The parts of a StatefulSet that Kubernetes refuses to change. */
+const IMMUTABLE = ['selector', 'serviceName', 'podManagementPolicy', 'volumeClaimTemplates'];
+/** Fields with generated passwords or with text for people. */
+const UNPINNED = /^(credential|digest|summary|description)$/;
+
+/** Returns the name that identifies an item of a list, such as an object, a variable or an alert. */
+function nameOf(item: unknown): string | undefined {
+  const {
+    kind = '',
+    metadata,
+    name,
+    alert,
+  } = (item ?? {}) as { kind?: string; metadata?: { name: string }; name?: string; alert?: string };
+  const own = metadata?.name ?? name ?? alert;
+  return own === undefined ? undefined : `${kind}/${own}`;
+}
+
+/** Prepares rendered objects for a partial match: lists of named items become maps, so that a later chart may add items. */
+function comparable(value: unknown, version: string): unknown {
+  if (typeof value === 'string') return value.replace(`:${version}`, ':VERSION');
+  if (typeof value !== 'object' || value === null) return value;
+  if (!Array.isArray(value)) {
+    return Object.fromEntries(
+      Object.entries(value).map(([key, item]) => {
+        if (IMMUTABLE.includes(key)) return [key, JSON.stringify(item)];
+        return [key, UNPINNED.test(key) ? typeof item : comparable(item, version)];
+      }),
+    );
+  }
+  const names = value.map(nameOf);
+  const items = value.map((item) => comparable(item, version));
+  const isNamed = !names.includes(undefined) && new Set(names).size === names.length;
+  return isNamed ? Object.fromEntries(names.map((name, n) => [name, items[n]])) : items;
+}
+
+function render(chart: string, valuesFile: string): object {
+  const { appVersion } = parse(readFileSync(join(chart, 'Chart.yaml'), 'utf8')) as { readonly appVersion: string };
+  return comparable(objectsFrom('helm', ['template', 'grove', chart, '--namespace', 'prod', '--values', valuesFile]), appVersion) as object;
+}
+
+(hasHelm ? describe : describe.skip).each(RELEASES_FROM_LEVEL_4)(
+  `Helm values written for release $commit${hasHelm ? '' : ' (helm is not installed)'}`,
+  ({ commit }) => {
+    const documents = parseAllDocuments(readFileSync(recordedFile(commit, 'helm-values.yaml'), 'utf8'));
+
+    test.each(documents.map((document, n) => [n + 1, String(document)] as const))(
+      'render everything that the released chart rendered: installation %i',
+      (_, values) => {
+        const directory = newDataDirectory('helm-values');
+        const file = join(directory, 'values.yaml');
+        try {
+          writeFileSync(file, values);
+          const released = render(releasedProgram(commit, ReleasedFile.chart), file);
+          expect(Object.keys(released)).toContainEqual(expect.stringMatching(/^StatefulSet\//));
+          expect(render(chartDirectory, file)).toMatchObject(released);
+        } finally {
+          rmSync(directory, { recursive: true });
+        }
+      },
+      60_000,
+    );
+  },
+);
