@@ -1,6 +1,6 @@
 # syntax=docker/dockerfile:1
 #
-# docker build --file deploy/Dockerfile --tag grove:0.2.0 .
+# docker build --file deploy/Dockerfile --tag grove:0.3.0 .
 
 # Extract the files that `npm ci` reads, so that its layer stays cached until a dependency changes.
 FROM node:24-bookworm-slim AS manifests

@@ -51,7 +51,7 @@ spec:
               type: RuntimeDefault
           containers:
             - name: save
-              image: grove:0.2.0
+              image: grove:0.3.0
               imagePullPolicy: IfNotPresent
               securityContext:
                 allowPrivilegeEscalation: false

@@ -58,7 +58,7 @@ spec:
                     app.kubernetes.io/instance: grove
       containers:
         - name: replica
-          image: grove:0.2.0
+          image: grove:0.3.0
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false
