@@ -466,7 +466,7 @@ export class ReferenceTree {
       if (!this.isWithinQuota([path], data.length - znode.data.length)) return this.refuse(ErrorCode.QUOTAEXCEEDED);
       const mzxidFault = this.mzxidFault(path, expectedMzxid);
       if (mzxidFault !== 0) return this.refuse(mzxidFault);
-      this.setData(path, znode, String.fromCharCode(...data));
+      this.setData(path, znode, latin1Of(data));
     }
     return { zxid: this.zxid, code: 0, result: { type: 'put', stat: this.statOf(path), created } };
   }
@@ -721,7 +721,7 @@ export class ReferenceTree {
         if (!this.allows(path, RIGHT.write)) return failed(ErrorCode.NOAUTH);
         if (!this.isWithinQuota([path], part.data.length - znode.data.length)) return failed(ErrorCode.QUOTAEXCEEDED);
         if (!isVersion(part.version, znode)) return failed(ErrorCode.BADVERSION);
-        this.setData(path, znode, String.fromCharCode(...part.data), this.wantsNoData(part));
+        this.setData(path, znode, latin1Of(part.data), this.wantsNoData(part));
         return { code: 0, result: { type: 'setData', stat: this.statOf(path) } };
       }
       case 'check':
@@ -809,7 +809,7 @@ export class ReferenceTree {
     if (missing.some(isLimits) || (quotaPath !== null && !this.mayBeQuota(quotaPath))) return failed(ErrorCode.BADARGUMENTS);
     for (const above of missing) this.make(above, 'persistent', 0, '', 0, acl);
     const owner = part.kind === 'ephemeral' ? sessionId : 0;
-    this.make(path, part.kind, ttlMs, String.fromCharCode(...part.data), owner, acl, this.wantsNoData(part));
+    this.make(path, part.kind, ttlMs, latin1Of(part.data), owner, acl, this.wantsNoData(part));
     return { code: 0, result: { type: 'create', path, stat: this.statOf(path) } };
   }
 
@@ -896,8 +896,15 @@ function unique(identities: readonly string[]): string[] {
   return [...new Set(identities)];
 }
 
+/** Converts in pieces, because the number of arguments to a call is limited. */
+function latin1Of(bytes: Uint8Array): string {
+  let text = '';
+  for (let at = 0; at < bytes.length; at += 8192) text += String.fromCharCode(...bytes.subarray(at, at + 8192));
+  return text;
+}
+
 function bytesAsText(_key: string, value: unknown): unknown {
-  return value instanceof Uint8Array ? String.fromCharCode(...value) : value;
+  return value instanceof Uint8Array ? latin1Of(value) : value;
 }
 
 /** Given the path of a quota's limits or stats znode, returns the path to which the quota applies. Returns null for any other znode. */
