@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { forgetSynced, losePower, shimFiles } from '../cluster/power-loss';
 import { SeededRandom } from '@grove/test-kit';
+import { bytesOf, padded, textOf } from './checker/text';
 import { buildClockShim, clockFile, moveClock } from './clock-shim';
 import { flip } from './nemeses/corrupted';
 import { handledFullDisk } from './nemeses/full-disk';
@@ -87,6 +88,14 @@ test('each recorder numbers its clients from 1', () => {
     [1, 2],
   ]);
   for (const recorder of recorders) recorder.close();
+});
+
+test('a large value is recorded as a short text, which changes if any byte does', () => {
+  const text = padded('7-1', 100_000);
+  const bytes = bytesOf(text);
+  expect([bytes.length, textOf(bytes)]).toEqual([100_000, text]);
+  bytes[99_000] = 0;
+  expect(textOf(bytes)).not.toBe(text);
 });
 
 const shim = buildClockShim();

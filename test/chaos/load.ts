@@ -1,11 +1,14 @@
 import { pause } from '../cluster/until';
 import type { SeededRandom } from '@grove/test-kit';
+import type { Zone } from './client-zones';
 import { RecordedClient, type WorkloadClient } from './recorded-client';
 import type { Recorder } from './recorder';
+import type { RetryWindow } from './retry-window';
 import { UnaryCaller } from './unary-caller';
 import type { Workload } from './workload';
 
-const SESSION_TIMEOUT_MS = 6_000;
+/** Probability that a session runs in a replica's zone. The other clients can always reach every replica. */
+const ZONE_PROBABILITY = 0.7;
 /** Number of workload steps that each client runs concurrently. */
 const LANES = 2;
 /** Probabilities per step that the client closes its session, and that it abandons the session without closing it. */
@@ -15,6 +18,9 @@ const DRAIN_MS = 90_000;
 
 export interface LoadOptions {
   readonly endpoints: readonly string[];
+  readonly zones: readonly Zone[];
+  readonly sessionTimeoutMs: number;
+  readonly retryWindow: RetryWindow;
   readonly recorder: Recorder;
   readonly random: SeededRandom;
   readonly workloads: readonly Workload[];
@@ -85,14 +91,16 @@ export class Load {
   }
 
   private newUser({ by }: Workload, random: SeededRandom): WorkloadClient {
-    const { endpoints, recorder } = this.options;
+    const { recorder, sessionTimeoutMs, retryWindow } = this.options;
     if (by === 'unary' || by === 'unarySession') {
-      return new UnaryCaller(endpoints, by === 'unary' ? null : SESSION_TIMEOUT_MS, recorder, random.fork());
+      return new UnaryCaller(this.options.endpoints, by === 'unary' ? null : sessionTimeoutMs, retryWindow, recorder, random.fork());
     }
-    if (by !== 'readOnly') return new RecordedClient(endpoints, SESSION_TIMEOUT_MS, recorder);
+    const zone = random.chance(ZONE_PROBABILITY) ? random.pick(this.options.zones) : null;
+    const { endpoints } = zone ?? this.options;
+    if (by !== 'readOnly') return new RecordedClient(endpoints, sessionTimeoutMs, recorder, { shuffleEndpoints: zone === null }, zone);
     // Give the client a single endpoint, so that it stays in read-only mode. With several endpoints, the client would switch to a replica
     // that has a leader.
-    return new RecordedClient([random.pick(endpoints)], SESSION_TIMEOUT_MS, recorder, { allowReadOnly: true });
+    return new RecordedClient([random.pick(endpoints)], sessionTimeoutMs, recorder, { allowReadOnly: true }, zone);
   }
 
   private async leave(client: WorkloadClient, isOver: boolean): Promise<void> {

@@ -8,7 +8,9 @@ import { pause } from '../cluster/until';
 import { LOCK_TIMEOUT_MS, type LockEnvironment } from '../locks/lock-environment';
 import { LockWorkload } from '../locks/lock-workload';
 import type { SeededRandom } from '@grove/test-kit';
+import type { Zone } from './client-zones';
 
+const USERS = ['ann', 'bob', 'cy'];
 const HOLD = '/grove.v1.RecipeService/Hold';
 const CALL_TIMEOUT_MS = 1_800;
 const PROGRESS_MS = 60_000;
@@ -23,27 +25,33 @@ export interface LockLoadResult {
 /** Runs the lock workload against real replicas for as long as `injectFaults` runs. `injectFaults` should stop at the first violation. */
 export async function runLockLoad(
   endpoints: readonly string[],
+  zones: readonly Zone[],
   random: SeededRandom,
   injectFaults: (violated: AbortSignal) => Promise<void>,
 ): Promise<LockLoadResult> {
   const { auth } = superuser;
-  const channels = endpoints.map((endpoint) => openChannel(endpoint, undefined));
+  // Each client runs in a replica's zone.
+  const channels = USERS.map((_, at) => zones[at % zones.length]?.endpoints.map((endpoint) => openChannel(endpoint, undefined)) ?? []);
   const environment: LockEnvironment = {
     nowMs: () => performance.now(),
     sleep: pause,
     random: () => random.next(),
     hold: async (replica, request) => {
-      const channel = channels[replica];
+      const channel = channels[USERS.findIndex((user) => request.id.startsWith(user))]?.[replica];
       if (channel === undefined) throw new RangeError(`no replica at index ${replica}`);
       return unaryCall(channel, `replica ${replica + 1}`, HOLD, encodeHoldRequest(request), decodeHoldResponse, CALL_TIMEOUT_MS).catch(
         () => null,
       );
     },
     replicaCount: endpoints.length,
-    recipeClients: await Promise.all([1, 2].map(() => connectRecipes({ endpoints, sessionTimeoutMs: LOCK_TIMEOUT_MS }))),
+    recipeClients: await Promise.all(
+      zones
+        .slice(-3)
+        .map((zone) => connectRecipes({ endpoints: zone.endpoints, shuffleEndpoints: false, sessionTimeoutMs: LOCK_TIMEOUT_MS })),
+    ),
     operator: await connectRecipes({ endpoints, auth, sessionTimeoutMs: 40_000 }),
     terminateSession: (sessionId) => terminateSession(random.pick(endpoints), sessionId, { auth }),
-    users: await Promise.all(['ann', 'bob', 'cy'].map((name) => newUser(name, name))),
+    users: await Promise.all(USERS.map((name) => newUser(name, name))),
   };
   const workload = new LockWorkload(environment);
   try {
@@ -54,7 +62,7 @@ export async function runLockLoad(
     const stopped = workload.stop();
     await Promise.all([...environment.recipeClients, environment.operator].map((recipes) => recipes.close()));
     await stopped;
-    for (const channel of channels) channel.close();
+    for (const channel of channels.flat()) channel.close();
   }
   const { holdTurns, recipeTurns, evictions, revocations } = workload.counts;
   return {

@@ -5,12 +5,13 @@ import { History } from './checker/history';
 import { runIsolated } from './isolation';
 import { NEMESES } from './nemeses';
 import { repeatCommand, runRound, type RoundOptions, type RoundResult } from './round';
+import { describeSettings, drawSettings } from './settings';
 import { WORKLOADS } from './workloads';
 
 const HELP = `npm run chaos -- [options]
 
-Runs real replicas under concurrent client load while injecting faults. Records everything that the clients observe
-and checks the history (see checker/DESIGN.md). Each round uses a new cluster and the next seed.
+Runs real replicas under concurrent client load while injecting overlapping faults. Records everything that the clients observe
+and checks the history (see checker/DESIGN.md). Each round uses a new cluster and the next seed, from which it draws its settings.
 
   --minutes M     total duration of fault injection, in minutes (default 5)
   --round S       duration of one round, in seconds (default 60)
@@ -101,10 +102,12 @@ class Summary {
   private readonly faults = new Map<string, { times: number; ms: number }>();
   private readonly missing = new Map<string, string>();
   private sums = { rounds: 0, operations: 0, events: 0, sessions: 0, readOnly: 0, unknown: 0 };
+  private livenessProbes = 0;
   violations = 0;
 
   add(result: RoundResult): void {
     this.violations += result.violations.length;
+    this.livenessProbes += result.livenessProbes;
     const { rounds, operations, events, sessions, readOnly, unknown } = this.sums;
     this.sums = {
       rounds: rounds + 1,
@@ -127,7 +130,7 @@ class Summary {
     for (const [name, why] of this.missing) console.log(`skipped: ${name}: ${why}`);
     const { rounds, operations, events, sessions, readOnly, unknown } = this.sums;
     console.log(
-      `${rounds} histories, ${events} watch events, ${sessions} clients (${readOnly} temporarily read-only), ${unknown} writes with unknown outcome`,
+      `${rounds} histories, ${this.livenessProbes} liveness probes, ${events} watch events, ${sessions} clients (${readOnly} temporarily read-only), ${unknown} writes with unknown outcome`,
     );
     console.log(`${minutes.toFixed(1)} minutes, ${operations} operations, ${this.violations} violations`);
   }
@@ -151,16 +154,21 @@ async function run(options: Options): Promise<number> {
   let doneSeconds = 0;
   for (let round = 0; doneSeconds < options.minutes * 60 && !stopping.signal.aborted; round++) {
     const seconds = Math.min(options.roundSeconds, options.minutes * 60 - doneSeconds);
+    const seed = options.seed + round;
+    const replicas = options.replicas[round % options.replicas.length] ?? 3;
     const roundOptions: RoundOptions = {
       ...options,
-      seed: options.seed + round,
-      replicas: options.replicas[round % options.replicas.length] ?? 3,
+      seed,
+      replicas,
+      settings: drawSettings(seed, replicas),
       seconds,
       locks: options.lockRoundEvery > 0 && (round + 1) % options.lockRoundEvery === 0,
       log: (text) => console.log(text),
       stopped: stopping.signal,
     };
-    console.log(`seed ${roundOptions.seed}: ${roundOptions.replicas} replicas, ${Math.round(seconds)} s`);
+    console.log(
+      `seed ${roundOptions.seed}: ${roundOptions.replicas} replicas, ${Math.round(seconds)} s\n  ${describeSettings(roundOptions.settings)}`,
+    );
     const startMs = performance.now();
     const result = await runRound(roundOptions);
     summary.add(result);

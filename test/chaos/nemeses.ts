@@ -4,19 +4,24 @@ import { failedDisk } from './nemeses/failed-disk';
 import { corrupted } from './nemeses/corrupted';
 import { fullDisk } from './nemeses/full-disk';
 import { hungDisk } from './nemeses/hung-disk';
+import { isolatedClients } from './nemeses/isolated-clients';
 import { kill } from './nemeses/kill';
 import { membership } from './nemeses/membership';
 import { partition } from './nemeses/partition';
-import { pause } from './nemeses/pause';
+import { pause, stall } from './nemeses/pause';
 import { powerLoss } from './nemeses/power-loss';
+import { raisedLevel } from './nemeses/raised-level';
 import { slowNetwork } from './nemeses/slow-network';
+import { transfers } from './nemeses/transfers';
 import { wiped } from './nemeses/wiped';
 import type { Nemesis } from './nemesis';
 
 export const NEMESES: readonly Nemesis[] = [
   kill,
   pause,
+  stall,
   partition,
+  isolatedClients,
   slowNetwork,
   fullDisk,
   clockJump,
@@ -27,4 +32,6 @@ export const NEMESES: readonly Nemesis[] = [
   wiped,
   corrupted,
   membership,
+  transfers,
+  raisedLevel,
 ];

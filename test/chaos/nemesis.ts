@@ -1,38 +1,46 @@
-import type { GroveCluster } from '../cluster/grove-cluster';
-import { FatalProbeError, until } from '../cluster/until';
 import type { SeededRandom } from '@grove/test-kit';
+import type { GroveCluster } from '../cluster/grove-cluster';
+import { until } from '../cluster/until';
+import type { ClientZones } from './client-zones';
+import type { Network } from './network';
+import type { Supervisor } from './supervisor';
 
-const REPAIRED_MS = 60_000;
-const STARTS_MAX = 5;
+/** Time limit for any step of recovery. It includes the time for which overlapping faults can still last. */
+export const RECOVERY_MS = 120_000;
 
-/** Injects faults into the network between replicas. */
-export interface Network {
-  /** Blocks all traffic from `from` to `to`. */
-  cut(from: number, to: number): void;
-  /**
-   * Limits a replica's outgoing traffic to `kilobits` per second. Packets queued for longer than `latencyMs` are dropped, if the
-   * implementation can drop packets.
-   */
-  slow(id: number, kilobits: number, latencyMs: number): void;
-  /** Removes all partitions and bandwidth limits. */
-  heal(): void;
-}
-
-/** The environment that a nemesis (fault injector) acts on. */
-export interface NemesisContext {
+/** The parts of a round that faults act on. */
+export interface World {
   readonly cluster: GroveCluster;
-  readonly random: SeededRandom;
+  readonly supervisor: Supervisor;
   readonly network: Network;
+  readonly zones: ClientZones;
   /** Whether the shim that tracks and fails fsync calls is preloaded. */
   readonly hasShim: boolean;
   readonly hasClock: boolean;
   /** The replica whose data directory is on a small dedicated file system, or null if none could be mounted. */
   readonly smallDisk: number | null;
   /**
-   * Replicas whose files were corrupted. Such a replica may exit when it detects the corruption. The harness then restarts it, as a process
-   * supervisor would.
+   * Replicas that have lost data and may not have recovered it. A corrupted replica stays in this set until it is wiped, because it may
+   * detect the corruption at any later time.
    */
   readonly damaged: Set<number>;
+}
+
+/** The environment of a nemesis (fault injector) in one episode of overlapping faults. */
+export interface NemesisContext extends World {
+  readonly random: SeededRandom;
+  /** The largest minority, on which the episode's faults concentrate. Its first replica is often the leader. */
+  readonly targets: readonly number[];
+  /** If true, faults must leave all other replicas healthy and connected to each other. */
+  readonly sparesMajority: boolean;
+  /** Replicas whose disk already has a fault in this episode. A disk has one fault at a time, so that its outcome can be checked. */
+  readonly faultyDisks: Set<number>;
+}
+
+export interface Fault {
+  readonly what: string;
+  /** Reverts the fault, and waits for its expected outcome if it has one. Other faults may still be active. */
+  readonly heal: () => Promise<void> | void;
 }
 
 /** An injector for one kind of fault. */
@@ -42,72 +50,68 @@ export interface Nemesis {
   readonly description: string;
   /** Maximum duration of the fault. Set this only if the fault needs longer than the default of a few seconds. */
   readonly longestMs?: number;
+  /** The probability that the fault joins an episode even if it is not its turn. Default: 0. */
+  readonly joins?: number;
   /** Returns the reason why this fault is unavailable, or null if it is available. */
-  unavailableReason(world: NemesisContext): string | null;
-  /**
-   * Injects the fault. Returns a description of the fault and a `heal` function, which reverts the fault and leaves all replicas running.
-   */
-  inject(world: NemesisContext): Promise<{ readonly what: string; readonly heal: () => Promise<void> }>;
+  unavailableReason(world: World): string | null;
+  /** Injects the fault. Returns null if no replica is eligible in this episode. */
+  inject(world: NemesisContext): Promise<Fault | null> | Fault | null;
 }
 
-/** Returns the replica IDs in random order. */
-export function shuffled({ cluster, random }: NemesisContext): number[] {
-  const ids = [...cluster.ids];
-  for (let left = ids.length - 1; left > 0; left--) {
-    const other = random.below(left + 1);
-    const [a, b] = [ids[left] ?? 0, ids[other] ?? 0];
-    ids[left] = b;
-    ids[other] = a;
-  }
+export function shuffled<T>(items: readonly T[], random: SeededRandom): T[] {
+  return items
+    .map((item) => ({ item, at: random.next() }))
+    .sort((a, b) => a.at - b.at)
+    .map(({ item }) => item);
+}
+
+/** Returns the replicas that a fault may hit, in order of preference. Usually the episode's targets come first. */
+export function candidates({ cluster, random, targets, sparesMajority }: NemesisContext): readonly number[] {
+  if (sparesMajority) return targets;
+  return [...new Set([...(random.chance(0.6) ? targets : []), ...shuffled(cluster.ids, random)])];
+}
+
+/** Picks a minority of the replicas. The minorities of overlapping faults can add up to a majority, unless the episode spares it. */
+export function minority(world: NemesisContext): number[] {
+  return candidates(world).slice(0, 1 + world.random.below(world.targets.length));
+}
+
+/** Picks a minority of the replicas for a disk fault. The result may be empty. */
+export function claimDisks(world: NemesisContext): number[] {
+  const ids = minority(world).filter((id) => !world.faultyDisks.has(id));
+  for (const id of ids) world.faultyDisks.add(id);
   return ids;
 }
 
-/** Picks a random minority of the replicas. Half of the time, the leader is deliberately included as the first element of the result. */
-export async function minority(world: NemesisContext): Promise<number[]> {
-  const { cluster, random } = world;
-  const most = Math.floor((cluster.ids.length - 1) / 2);
-  const ids = shuffled(world);
-  const leader = random.chance(0.5) ? (await cluster.statuses().catch(() => [])).find(({ role }) => role === 'leader')?.replica : undefined;
-  const first = leader === undefined ? ids : [leader, ...ids.filter((id) => id !== leader)];
-  return first.slice(0, 1 + random.below(most));
-}
-
-/** Picks a random replica other than the leader. */
-export async function follower(world: NemesisContext): Promise<number> {
-  const leader = await world.cluster.leader();
-  return shuffled(world).find((id) => id !== leader) ?? leader;
+/** Picks a replica that may lose its data, such that a majority keeps all of theirs. Returns null if there is none. */
+export function claimData(world: NemesisContext): number | null {
+  const { damaged, faultyDisks, targets } = world;
+  const id = candidates(world).find((each) => !faultyDisks.has(each) && (damaged.has(each) || damaged.size < targets.length));
+  if (id === undefined) return null;
+  faultyDisks.add(id);
+  damaged.add(id);
+  return id;
 }
 
 /** Waits until the replica is ready and is a voter again. */
-export async function waitVoting(world: NemesisContext, id: number): Promise<void> {
-  const { cluster } = world;
-  await until(`replica ${id} is a voter again; log: ${cluster.logFile(id)}`, REPAIRED_MS, async () => {
-    startDamaged(world);
-    if (!cluster.isRunning(id)) throw new FatalProbeError(`replica ${id} has exited; log: ${cluster.logFile(id)}`);
+export async function waitVoting({ cluster }: World, id: number): Promise<void> {
+  await until(`replica ${id} is ready and a voter; log: ${cluster.logFile(id)}`, RECOVERY_MS, async () => {
     const { ready, members } = await cluster.status(id);
     return ready && members.some((member) => member.id === id && member.voter);
   });
 }
 
-/** Waits until all replicas are ready. A replica that exits because of corruption is restarted a limited number of times. */
-export async function waitReady(world: NemesisContext, timeoutMs: number): Promise<void> {
-  const { cluster, damaged } = world;
-  for (let left = STARTS_MAX; ; left -= 1) {
-    startDamaged(world);
-    try {
-      await cluster.waitReady(cluster.ids, timeoutMs);
-      return;
-    } catch (error) {
-      if (left === 0 || [...damaged].every((id) => cluster.isRunning(id))) throw error;
-    }
-  }
-}
-
-function startDamaged({ cluster, damaged }: NemesisContext): void {
-  for (const id of damaged) if (!cluster.isRunning(id)) cluster.startReplica(id);
-}
-
-/** Starts all replicas that are not running. */
-export function restartStopped({ cluster }: NemesisContext): void {
-  for (const id of cluster.ids) if (!cluster.isRunning(id)) cluster.startReplica(id);
+/** Runs `step` repeatedly. Returns a function that ends the repetition and waits for the current step. */
+export function repeat(step: () => Promise<void>): () => Promise<void> {
+  let isOver = false;
+  const loop = async (): Promise<void> => {
+    while (!isOver) await step();
+  };
+  const done = loop();
+  // The returned function reports a failure.
+  done.catch(() => undefined);
+  return () => {
+    isOver = true;
+    return done;
+  };
 }

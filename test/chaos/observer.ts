@@ -1,4 +1,5 @@
 import { watchStream, type WatchEvent, type WatchStream } from '@grove/client';
+import { pause } from '../cluster/until';
 import { textOf } from './checker/text';
 import type { Recorder } from './recorder';
 import { USERS } from './users';
@@ -36,11 +37,14 @@ export class Observer {
   async stop(): Promise<void> {
     await this.stream.return();
     await this.done;
+    await pause(0);
   }
 
   private async follow(): Promise<void> {
     try {
-      for await (const event of this.stream) this.onEvent(event);
+      // Record from a timer. If this process stalls, the clients' overdue timers then run first, and suspend their sessions before an expiry
+      // is recorded.
+      for await (const event of this.stream) setTimeout(() => this.onEvent(event), 0);
     } catch (error) {
       this.failure = error instanceof Error ? error.message : String(error);
     }

@@ -2,6 +2,7 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { repositoryRoot } from '../cluster/repository';
 import { runRound } from './round';
+import { DEFAULT_SETTINGS } from './settings';
 import { WORKLOADS } from './workloads';
 
 const SECONDS = 2;
@@ -18,6 +19,7 @@ test('the checker detects faults planted in real replicas', async () => {
   const result = await runRound({
     seed: 1,
     replicas: 3,
+    settings: DEFAULT_SETTINGS,
     seconds: SECONDS,
     nemeses: [],
     workloads: WORKLOADS.filter(({ name }) => ['register', 'set', 'watch'].includes(name)),
@@ -38,6 +40,7 @@ test('a lock round detects a renewal that ignores a deleted lock node', async ()
   const result = await runRound({
     seed: 1,
     replicas: 3,
+    settings: DEFAULT_SETTINGS,
     // This is only an upper limit. The round ends at the first violation, usually after a few seconds.
     seconds: 120,
     nemeses: [],

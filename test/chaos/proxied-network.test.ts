@@ -21,12 +21,7 @@ class Pair {
     await new Promise<void>((resolve) => echo.listen(0, '127.0.0.1', resolve));
     const { port } = echo.address() as AddressInfo;
     const network = new ProxiedNetwork();
-    await network.start(
-      new Map([
-        [1, { host: '127.0.0.1', port: 1 }],
-        [2, { host: '127.0.0.1', port }],
-      ]),
-    );
+    await network.start({ ids: [1, 2], peerAddress: (id) => `127.0.0.1:${id === 2 ? port : 1}` });
     const routes = JSON.parse(network.environment(1)['GROVE_TEST_ROUTES'] ?? '{}') as Record<string, number>;
     return new Pair(network, echo, routes[`127.0.0.1:${port}`] ?? 0);
   }
@@ -73,27 +68,42 @@ test.each([
   pair.dial();
   pair.send('a');
   await pair.receives('a');
-  pair.network.cut(from, to);
+  const heal = pair.network.cut([[from, to]]);
   pair.send('b');
   await pause(50);
   expect(pair.received).toBe('a');
   expect(pair.isClosed).toBe(false);
-  pair.network.heal();
+  heal();
+  await pair.receives('ab');
+});
+
+test('a link that is cut twice stays cut until both cuts are healed', async () => {
+  const pair = await newPair();
+  pair.dial();
+  pair.send('a');
+  await pair.receives('a');
+  const healFirst = pair.network.cut([[1, 2]]);
+  const healSecond = pair.network.cut([[1, 2]]);
+  pair.send('b');
+  healFirst();
+  await pause(50);
+  expect(pair.received).toBe('a');
+  healSecond();
   await pair.receives('ab');
 });
 
 test('no connection is established while one direction is cut', async () => {
   const pair = await newPair();
-  expect(() => pair.network.cut(2, 1)).toThrow('no replica has connected through the proxies');
+  expect(() => pair.network.cut([[2, 1]])).toThrow('no replica has connected through the proxies');
   pair.dial();
   pair.send('a');
   await pair.receives('a');
-  pair.network.cut(2, 1);
+  const heal = pair.network.cut([[2, 1]]);
   pair.dial();
   pair.send('b');
   await pause(50);
   expect(pair.received).toBe('a');
-  pair.network.heal();
+  heal();
   await pair.receives('ab');
 });
 

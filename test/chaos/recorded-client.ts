@@ -3,6 +3,7 @@ import type { Answer as WireAnswer, ClientTransport, SessionOptions, SessionWatc
 import { encodeOperation } from '@grove/wire';
 import { isWrite, type Operation, type OperationOf, type Outcome } from './checker/history';
 import { asBytes, asText, textOf } from './checker/text';
+import type { Zone } from './client-zones';
 import type { Recorder } from './recorder';
 
 export interface RecordedResponse {
@@ -57,6 +58,7 @@ export class RecordedClient implements WorkloadClient {
     sessionTimeoutMs: number,
     private readonly recorder: Recorder,
     options: Partial<SessionOptions> = {},
+    zone: Zone | null = null,
   ) {
     this.number = recorder.newClient();
     const grpc = new GrpcTransport(undefined);
@@ -67,8 +69,11 @@ export class RecordedClient implements WorkloadClient {
         return grpc.connect(endpoint, events);
       },
     };
-    const ports = { clock: nodeClock, random: nodeRandom, transport };
+    const ports = { clock: zone?.clock ?? nodeClock, random: nodeRandom, transport };
     this.core = new SessionCore({ ...defaultSessionOptions, ...options, endpoints, sessionTimeoutMs }, ports);
+    const onPause = (isPaused: boolean): void => recorder.add({ type: 'pause', client: this.number, isPaused });
+    zone?.pauseListeners.add(onPause);
+    if (zone?.isPaused === true) onPause(true);
     this.whenOpen = new Promise((resolve) => {
       this.core.onState((state) => {
         if (!this.isOpen && this.core.id !== 0) {
@@ -82,6 +87,7 @@ export class RecordedClient implements WorkloadClient {
           });
         }
         recorder.add({ type: 'state', client: this.number, state, endpoint: this.core.endpoint });
+        if (this.hasEnded) zone?.pauseListeners.delete(onPause);
         if (this.isOpen || this.hasEnded || state === 'CONNECTED_READ_ONLY') resolve();
       });
     });

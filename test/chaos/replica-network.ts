@@ -1,7 +1,8 @@
 import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
 import { unregisterProcess, registerProcess } from '../cluster/reaper';
 import { until } from '../cluster/until';
-import type { Network } from './nemesis';
+import { Holds } from './holds';
+import { keyOf, type Link, type Network } from './network';
 
 /** The IP address of all clients. */
 export const CLIENTS_ADDRESS = '10.213.8.254';
@@ -26,6 +27,11 @@ function run(command: string, ...args: readonly string[]): void {
  * unused MAC address, so they are dropped without a reset or an error. A cut can affect one direction or both.
  */
 export class ReplicaNetwork implements Network {
+  private readonly cuts = new Holds<string>((key, isCut) => {
+    const [from = 0, to = 0] = key.split('>').map(Number);
+    this.neighbour(from, to, isCut ? UNUSED_MAC : macAddress(to));
+  });
+
   private constructor(private readonly holders: ReadonlyMap<number, ChildProcess>) {}
 
   static async make(ids: readonly number[]): Promise<ReplicaNetwork> {
@@ -51,7 +57,7 @@ export class ReplicaNetwork implements Network {
       network.inside(id, 'ip', 'address', 'add', `${address(id)}/24`, 'dev', 'eth0');
       network.inside(id, 'ip', 'link', 'set', 'eth0', 'up');
     }
-    network.heal();
+    for (const from of ids) for (const to of ids) if (from !== to) network.neighbour(from, to, macAddress(to));
     return network;
   }
 
@@ -60,34 +66,14 @@ export class ReplicaNetwork implements Network {
     launcher: ['nsenter', '--target', this.pid(id), '--net', '--'],
   });
 
-  cut(from: number, to: number): void {
-    this.neighbour(from, to, UNUSED_MAC);
+  cut(links: readonly Link[]): () => void {
+    return this.cuts.acquire(links.map(keyOf));
   }
 
-  heal(): void {
-    for (const from of this.holders.keys()) {
-      for (const to of this.holders.keys()) if (from !== to) this.neighbour(from, to, macAddress(to));
-      spawnSync('nsenter', ['--target', this.pid(from), '--net', '--', 'tc', 'qdisc', 'del', 'dev', 'eth0', 'root'], { stdio: 'ignore' });
-    }
-  }
-
-  slow(id: number, kilobits: number, latencyMs: number): void {
-    this.inside(
-      id,
-      'tc',
-      'qdisc',
-      'replace',
-      'dev',
-      'eth0',
-      'root',
-      'tbf',
-      'rate',
-      `${kilobits}kbit`,
-      'burst',
-      '4kb',
-      'latency',
-      `${latencyMs}ms`,
-    );
+  slow(id: number, kilobits: number, latencyMs: number): () => void {
+    const limit = ['tbf', 'rate', `${kilobits}kbit`, 'burst', '4kb', 'latency', `${latencyMs}ms`];
+    this.inside(id, 'tc', 'qdisc', 'add', 'dev', 'eth0', 'root', ...limit);
+    return () => this.inside(id, 'tc', 'qdisc', 'del', 'dev', 'eth0', 'root');
   }
 
   async close(): Promise<void> {

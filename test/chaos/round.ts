@@ -3,41 +3,42 @@ import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { check } from './checker/check';
 import { History, isWrite } from './checker/history';
+import { startAtLevel } from '../cluster/feature-level';
 import { GroveCluster } from '../cluster/grove-cluster';
 import { REPLICA_MODULES } from '../cluster/replica-program';
 import { buildShim, shimEnvironment, shimFiles } from '../cluster/power-loss';
-import { newDataDirectory } from '../cluster/repository';
+import { newDataDirectory, repositoryRoot } from '../cluster/repository';
 import { superuser } from '../cluster/superuser';
-import { pause, until } from '../cluster/until';
+import { until } from '../cluster/until';
 import { SeededRandom } from '@grove/test-kit';
+import { ClientZones } from './client-zones';
 import { buildClockShim, clockFile, moveClock } from './clock-shim';
+import { FaultPlan } from './fault-plan';
 import { isolationMissing } from './isolation';
 import { Load } from './load';
 import { runLockLoad } from './lock-load';
-import { waitReady, type Nemesis, type NemesisContext } from './nemesis';
+import type { Nemesis, World } from './nemesis';
 import { Observer } from './observer';
 import { RecordedClient } from './recorded-client';
 import { Recorder } from './recorder';
 import { PEER_ROUTE, ProxiedNetwork } from './proxied-network';
 import { CLIENTS_ADDRESS, ReplicaNetwork } from './replica-network';
+import { RetryWindow } from './retry-window';
+import type { Settings } from './settings';
+import { Supervisor } from './supervisor';
 import { plain, type Workload } from './workload';
 import { DISK_RESERVE_BYTES } from './nemeses/full-disk';
 import { READ_AT_THE_END } from './workloads';
+import { large } from './workloads/large';
 
 const READY_MS = 120_000;
-const STAYS_MS = 4_000;
 const SETTLE_MS = 60_000;
 const SMALL_DISK = '192m';
-/**
- * Replica flags with small limits, so that a short run includes snapshots, log segment rollovers, snapshot transfers and log truncation.
- * The change history that serves watches is not reduced, because it must cover the entire run.
- */
+const SHORT_RETENTION = join(repositoryRoot, 'test', 'chaos', 'short-retention.cjs');
+/** Flags of all rounds. The change history that serves watches is not reduced, because the observer must receive every change. */
 const FLAGS = {
   ...superuser.flags,
   'disk-reserve-bytes': DISK_RESERVE_BYTES,
-  'snapshot-every-entries': 1_500,
-  'snapshot-every-bytes': 512 * 1024,
-  'log-keep-entries': 300,
   'reap-interval-ms': 500,
   'session-timeout-min-ms': 1_000,
 } as const;
@@ -45,6 +46,7 @@ const FLAGS = {
 export interface RoundOptions {
   readonly seed: number;
   readonly replicas: number;
+  readonly settings: Settings;
   readonly seconds: number;
   readonly nemeses: readonly Nemesis[];
   readonly workloads: readonly Workload[];
@@ -71,6 +73,7 @@ export interface RoundResult {
   /** Number of clients that were temporarily served by a replica without a leader. */
   readonly readOnly: number;
   readonly unknown: number;
+  readonly livenessProbes: number;
   readonly violations: readonly string[];
   /** For each nemesis, how often it ran and its total duration in milliseconds, including recovery. */
   readonly faults: ReadonlyMap<string, { readonly times: number; readonly ms: number }>;
@@ -83,7 +86,9 @@ export async function runRound(options: RoundOptions): Promise<RoundResult> {
   const directory = newDataDirectory(`chaos-${options.seed}`);
   const random = new SeededRandom(options.seed);
   const recorder = new Recorder(join(directory, 'history.jsonl'));
-  const { replicas, seed } = options;
+  const { replicas, seed, settings } = options;
+  const workloads = options.workloads.filter((workload) => workload !== large || settings.hasLargeWrites || options.workloads.length === 1);
+  const retryWindow = new RetryWindow(settings.requestIdKeptMs);
   const address = isolationMissing() === null ? CLIENTS_ADDRESS : '127.0.0.1';
   recorder.add({ type: 'run', seed, replicas, text: options.nemeses.map(({ name }) => name).join(','), address });
   const ids = Array.from({ length: replicas }, (_, n) => n + 1);
@@ -94,14 +99,22 @@ export async function runRound(options: RoundOptions): Promise<RoundResult> {
     name: 'chaos',
     directory,
     replicas,
-    flags: { ...FLAGS, 'client-workers': options.seed % 3 === 0 && options.preloadsOf === undefined ? 1 : 0 },
+    flags: {
+      ...FLAGS,
+      'heartbeat-interval-ms': settings.heartbeatMs,
+      'election-timeout-min-ms': settings.electionMsMin,
+      'election-timeout-max-ms': settings.electionMsMax,
+      ...settings.flags,
+    },
+    env: { GROVE_TEST_REQUEST_ID_KEPT_MS: String(settings.requestIdKeptMs) },
     ...(network instanceof ReplicaNetwork && { hostOf: network.hostOf }),
-    ...(options.preloadsOf !== undefined && { program: REPLICA_MODULES }),
+    ...((options.preloadsOf !== undefined || retryWindow.isShortened) && { program: REPLICA_MODULES }),
     nodeArgsOf: (id) =>
-      [...(network instanceof ProxiedNetwork ? [PEER_ROUTE] : []), ...(options.preloadsOf?.(id) ?? [])].flatMap((each) => [
-        '--require',
-        each,
-      ]),
+      [
+        ...(network instanceof ProxiedNetwork ? [PEER_ROUTE] : []),
+        ...(retryWindow.isShortened ? [SHORT_RETENTION] : []),
+        ...(options.preloadsOf?.(id) ?? []),
+      ].flatMap((each) => ['--require', each]),
     envOf: (dataDir, id) => ({
       ...(network instanceof ProxiedNetwork && network.environment(id)),
       ...(shim !== null && shimEnvironment(shim, shimFiles(dataDir))),
@@ -112,50 +125,66 @@ export async function runRound(options: RoundOptions): Promise<RoundResult> {
     }),
   });
   if (network instanceof ProxiedNetwork) {
-    options.log(
-      '  network namespaces are unavailable: partitions and slow links use a proxy between replicas; client traffic is unaffected',
-    );
-    await network.start(peersOf(cluster));
+    options.log('  network namespaces are unavailable: partitions and slow links use a proxy between replicas');
+    await network.start(cluster);
   }
   const smallDisk = mountSmallDisk(cluster);
   for (const id of cluster.ids) if (clock !== null) moveClock(cluster.dataDirectory(id), 0);
-  const world: NemesisContext = {
-    cluster,
-    random,
-    network,
-    hasShim: shim !== null,
-    hasClock: clock !== null,
-    smallDisk,
-    damaged: new Set(),
-  };
+  const zones = await ClientZones.start(cluster);
   const violations: string[] = [];
-  const faults = new Map<string, { times: number; ms: number }>();
+  const report = (violation: string): void => void violations.push(violation);
   const missing = new Map<string, string>();
+  let supervisor: Supervisor | null = null;
+  let plan: FaultPlan | null = null;
   let load: Load | null = null;
   let observer: Observer | null = null;
   let aborted = false;
   let lockOperations = 0;
   try {
-    cluster.startAll();
-    await cluster.waitReady(cluster.ids, READY_MS);
-    const injectFaults = async (violated = options.stopped): Promise<void> => {
-      await injectFaultsInSequence(world, { ...options, stopped: AbortSignal.any([options.stopped, violated]) }, recorder, faults, missing);
-      await waitReady(world, READY_MS);
+    await startAtLevel(cluster, settings.featureLevel, READY_MS);
+    supervisor = new Supervisor(cluster, report);
+    const world: World = {
+      cluster,
+      supervisor,
+      network,
+      zones,
+      hasShim: shim !== null,
+      hasClock: clock !== null,
+      smallDisk,
+      damaged: new Set(),
     };
+    const nemeses = options.nemeses.filter((nemesis) => {
+      const why = nemesis.unavailableReason(world);
+      if (why !== null) missing.set(nemesis.name, why);
+      return why === null;
+    });
+    const faults = new FaultPlan({ world, nemeses, settings, random: random.fork(), recorder, retryWindow, log: options.log, report });
+    plan = faults;
+    const injectFaults = (violated = options.stopped): Promise<void> =>
+      faults.run(options.seconds, AbortSignal.any([options.stopped, violated]));
     if (options.locks === true) {
-      const result = await runLockLoad(cluster.endpoints(), random.fork(), injectFaults);
+      const result = await runLockLoad(cluster.endpoints(), zones.all, random.fork(), injectFaults);
       options.log(`  locks: ${result.summary}`);
       violations.push(...result.violations);
       lockOperations = result.operations;
     } else {
       observer = await Observer.start(cluster.endpoints(), recorder);
-      await setUp(cluster, recorder, options.workloads);
-      load = new Load({ endpoints: cluster.endpoints(), recorder, random: random.fork(), ...options });
+      await setUp(cluster, recorder, workloads);
+      load = new Load({
+        endpoints: cluster.endpoints(),
+        zones: zones.all,
+        recorder,
+        random: random.fork(),
+        retryWindow,
+        ...options,
+        workloads,
+        sessionTimeoutMs: settings.sessionTimeoutMs,
+      });
       await injectFaults();
       await load.stop();
       for (const client of load.stuck)
         violations.push(`unknown outcomes: client ${client} was still waiting for responses after all faults were healed`);
-      await readAll(cluster, recorder, observer, options.workloads);
+      await readAll(cluster, recorder, observer, workloads);
       await observer.stop();
       if (observer.failure !== null) violations.push(`changes: the observer's watch stream failed: ${observer.failure}`);
     }
@@ -166,10 +195,11 @@ export async function runRound(options: RoundOptions): Promise<RoundResult> {
     load?.abandon();
     await observer?.stop();
   }
-  for (const id of cluster.ids) if (cluster.isRunning(id)) cluster.resume(id);
+  supervisor?.close();
   await cluster.close({ keepData: false });
   recorder.close();
   if (smallDisk !== null) spawnSync('umount', ['--lazy', cluster.dataDirectory(smallDisk)]);
+  await zones.close();
   await network.close();
   const history = new History(recorder.lines);
   // Do not check an aborted run: its history is incomplete, which the rules would mistake for data loss. The round has already failed, and
@@ -186,20 +216,12 @@ export async function runRound(options: RoundOptions): Promise<RoundResult> {
     unknown: history.calls.filter(
       (call) => isWrite(call.operation) && call.operation.type !== 'close' && (call.answer === null || call.answer.zxid === 0),
     ).length,
+    livenessProbes: plan?.livenessProbes ?? 0,
     violations,
-    faults,
+    faults: plan?.faults ?? new Map(),
     missing,
     directory,
   };
-}
-
-function peersOf(cluster: GroveCluster): Map<number, { readonly host: string; readonly port: number }> {
-  return new Map(
-    cluster.ids.map((id) => {
-      const [host = '', port = ''] = cluster.peerAddress(id).split(':');
-      return [id, { host, port: Number(port) }];
-    }),
-  );
 }
 
 /**
@@ -222,55 +244,6 @@ async function setUp(cluster: GroveCluster, recorder: Recorder, workloads: reado
     await more?.(client);
   }
   await client.close();
-}
-
-async function injectFaultsInSequence(
-  world: NemesisContext,
-  options: RoundOptions,
-  recorder: Recorder,
-  faults: Map<string, { times: number; ms: number }>,
-  missing: Map<string, string>,
-): Promise<void> {
-  const { random } = world;
-  const { log, stopped } = options;
-  const possible = options.nemeses.filter((nemesis) => {
-    const why = nemesis.unavailableReason(world);
-    if (why !== null) missing.set(nemesis.name, why);
-    return why === null;
-  });
-  const endMs = performance.now() + options.seconds * 1000;
-  const wait = async (ms: number): Promise<void> => {
-    const until_ = Math.min(performance.now() + ms, endMs);
-    while (performance.now() < until_ && !stopped.aborted) await pause(50);
-  };
-  let turn: Nemesis[] = [];
-  await wait(1_000);
-  while (performance.now() < endMs && !stopped.aborted) {
-    if (turn.length === 0) turn = inRandomOrder(possible, random);
-    const nemesis = turn.pop();
-    if (nemesis === undefined) {
-      await wait(options.seconds * 1000);
-      return;
-    }
-    const startMs = performance.now();
-    const { what, heal } = await nemesis.inject(world);
-    recorder.note(what);
-    log(`  ${what}`);
-    await wait(random.between(500, nemesis.longestMs ?? STAYS_MS));
-    await heal();
-    recorder.note(`healed: ${what}`);
-    await waitReady(world, READY_MS);
-    const sum = faults.get(nemesis.name) ?? { times: 0, ms: 0 };
-    faults.set(nemesis.name, { times: sum.times + 1, ms: sum.ms + performance.now() - startMs });
-    await wait(random.between(200, 1_500));
-  }
-}
-
-function inRandomOrder(nemeses: readonly Nemesis[], random: SeededRandom): Nemesis[] {
-  return nemeses
-    .map((nemesis) => ({ nemesis, at: random.next() }))
-    .sort((a, b) => a.at - b.at)
-    .map(({ nemesis }) => nemesis);
 }
 
 /** Reads the final state linearizably at every replica, then waits until the observer (a watch on the whole tree) has caught up. */

@@ -12,8 +12,8 @@ import type { Operation, Outcome } from './checker/history';
 import { asBytes, asText, bytesOf, textOf } from './checker/text';
 import type { RecordedResponse, UnaryOptions, WorkloadClient } from './recorded-client';
 import type { Recorder } from './recorder';
+import type { RetryWindow } from './retry-window';
 
-const ATTEMPT_MS = 3_000;
 const REQUEST_ID_BYTES = 16;
 const PAUSE_MS = 100;
 /**
@@ -32,7 +32,7 @@ type UnaryOperation = Extract<Operation, { readonly type: UnaryKind }>;
 
 /**
  * A client that sends each call separately to a random replica, optionally within a session. Reads, and writes with a request ID, are
- * retried until a replica returns a definite result. Other writes are not retried, so their outcome may remain unknown.
+ * retried until a replica returns a definite result or the retry window closes. Other writes are not retried, so their outcome may remain unknown.
  */
 export class UnaryCaller implements WorkloadClient {
   readonly number: number;
@@ -49,6 +49,7 @@ export class UnaryCaller implements WorkloadClient {
   constructor(
     endpoints: readonly string[],
     private readonly sessionTimeoutMs: number | null,
+    private readonly retryWindow: RetryWindow,
     private readonly recorder: Recorder,
     private readonly random: SeededRandom,
   ) {
@@ -90,9 +91,11 @@ export class UnaryCaller implements WorkloadClient {
   async call(operation: Operation, options: UnaryOptions = {}): Promise<RecordedResponse> {
     if (!isUnary(operation)) throw new Error(`${operation.type} is not a unary operation`);
     const requestId = isWrite(operation.type) && options.once === true ? textOf(randomBytes(REQUEST_ID_BYTES)) : null;
-    const response = await this.callWith(operation, options, requestId);
-    if (requestId !== null && response !== NEVER && !this.isOver && this.random.chance(RETRY_PROBABILITY))
-      await this.callWith(operation, options, requestId);
+    const firstSentMs = performance.now();
+    const mayRetry = (): boolean => (requestId === null ? !isWrite(operation.type) : this.retryWindow.allows(firstSentMs));
+    const response = await this.callWith(operation, options, requestId, mayRetry);
+    if (requestId !== null && response !== NEVER && !this.isOver && mayRetry() && this.random.chance(RETRY_PROBABILITY))
+      await this.callWith(operation, options, requestId, mayRetry);
     return response;
   }
 
@@ -133,7 +136,12 @@ export class UnaryCaller implements WorkloadClient {
       .catch(() => undefined);
   }
 
-  private async callWith(operation: UnaryOperation, options: UnaryOptions, requestId: string | null): Promise<RecordedResponse> {
+  private async callWith(
+    operation: UnaryOperation,
+    options: UnaryOptions,
+    requestId: string | null,
+    mayRetry: () => boolean,
+  ): Promise<RecordedResponse> {
     const { recorder, random, number: client } = this;
     const { linearizable = false, minZxid = 0, as } = options;
     const id = this.nextId++;
@@ -162,9 +170,10 @@ export class UnaryCaller implements WorkloadClient {
     const mayRepeat = requestId !== null || !isWrite(operation.type);
     let attempts = 0;
     const retryUntilResponse = async (): Promise<RecordedResponse | null> => {
-      for (; !this.isOver; await pause(PAUSE_MS)) {
+      for (let isFirst = true; !this.isOver; isFirst = false, await pause(PAUSE_MS)) {
+        if (mayRepeat && !isFirst && !mayRetry()) return null;
         attempts++;
-        const response = await send(random.pick(this.channels), operation.type, request);
+        const response = await send(random.pick(this.channels), operation.type, request, this.retryWindow.attemptMs);
         if (REFUSED.includes(response.code)) continue;
         if (!UNDECIDED.includes(response.code)) return response;
         if (!mayRepeat) return null;
@@ -191,9 +200,9 @@ function isUnary(operation: Operation): operation is UnaryOperation {
   return unaryKinds.some((kind) => kind === operation.type);
 }
 
-function send(channel: Client, kind: UnaryKind, request: Buffer): Promise<RecordedResponse> {
+function send(channel: Client, kind: UnaryKind, request: Buffer, timeoutMs: number): Promise<RecordedResponse> {
   const method = `/grove.v1.CoordinationService/${kind.charAt(0).toUpperCase()}${kind.slice(1)}`;
-  const deadline = Date.now() + ATTEMPT_MS;
+  const deadline = Date.now() + timeoutMs;
   return new Promise((resolve) => {
     channel.makeUnaryRequest<Buffer, Buffer>(method, identity, identity, request, new Metadata(), { deadline }, (error, response) => {
       if (error !== null) {

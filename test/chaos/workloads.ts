@@ -4,6 +4,7 @@ import { counter } from './workloads/counter';
 import { group } from './workloads/group';
 import { held } from './workloads/held';
 import { ids } from './workloads/ids';
+import { large } from './workloads/large';
 import { lock } from './workloads/lock';
 import { pages } from './workloads/pages';
 import { queue } from './workloads/queue';
@@ -32,6 +33,7 @@ export const WORKLOADS: readonly Workload[] = [
   readOnly,
   unary,
   unarySession,
+  large,
 ];
 
 /**
@@ -53,4 +55,5 @@ export const READ_AT_THE_END = [
   '/held',
   '/read-only',
   '/unary',
+  '/large',
 ];

@@ -123,6 +123,27 @@ describe('session expiry and close', () => {
     if (isClosed) script.state(1, 'CLOSED');
     expect(script.broken).toEqual(broken);
   });
+
+  test.each([
+    ['is suspended', ['SUSPENDED', 'dialling'], []],
+    ['is paused', ['pause'], []],
+    ['is connected', [], ['ephemerals']],
+    ['has left the suspended state', ['SUSPENDED', 'CONNECTED'], ['ephemerals']],
+    ['has resumed without being suspended', ['pause', 'resume'], ['ephemerals']],
+  ] as const)('a session expires while its client %s', (_, steps, broken) => {
+    const script = twoWithEphemerals().state(1, 'CONNECTED');
+    for (const step of steps) {
+      if (step === 'pause' || step === 'resume') script.lines.push({ type: 'pause', client: 1, isPaused: step === 'pause' });
+      else script.state(1, step);
+    }
+    script.lines.push({ type: 'change', zxid: 12, event: 'deleted', path: '/a', data: null, atMs: 60_000 });
+    expect(script.broken).toEqual(broken);
+  });
+
+  test('an unknown outcome is a violation if the session goes on, even if the session ends later', () => {
+    const script = new Script().withRoot().done(1, set('/r', 'a'), 0, {}, ErrorCode.OUTCOMEUNKNOWN);
+    expect(script.done(1, read('/r'), 10).state(1, 'CLOSED').broken).toEqual(['unknown outcomes']);
+  });
 });
 
 describe('changes received by the observer', () => {

@@ -86,6 +86,8 @@ export type Line =
   | { readonly type: 'lost'; readonly client: number; readonly watch: number }
   /** The session state as seen by the client, and the replica it is connected to. */
   | { readonly type: 'state'; readonly client: number; readonly state: string; readonly endpoint: string | null }
+  /** The client's process was paused, or has resumed and run its overdue timers. */
+  | { readonly type: 'pause'; readonly client: number; readonly isPaused: boolean }
   /** A znode change received by the observer. The observer is a sessionless Watch stream on the whole tree. */
   | {
       readonly type: 'change';
@@ -134,6 +136,7 @@ export interface ClientHistory {
   readonly events: LineOf<'event'>[];
   readonly lost: LineOf<'lost'>[];
   readonly states: LineOf<'state'>[];
+  readonly pauses: LineOf<'pause'>[];
 }
 
 /** A parsed history, indexed for the checker's rules. */
@@ -192,6 +195,9 @@ export class History {
         case 'state':
           this.client(line.client).states.push({ ...line, position });
           break;
+        case 'pause':
+          this.client(line.client).pauses.push({ ...line, position });
+          break;
         case 'change':
           this.changes.push({ ...line, position });
           break;
@@ -217,7 +223,7 @@ export class History {
   private client(number: number): ClientHistory {
     let client = this.clients.get(number);
     if (client === undefined) {
-      client = { client: number, session: 0, timeoutMs: 0, calls: [], events: [], lost: [], states: [] };
+      client = { client: number, session: 0, timeoutMs: 0, calls: [], events: [], lost: [], states: [], pauses: [] };
       this.clients.set(number, client);
     }
     return client;

@@ -12,11 +12,25 @@ export type Text<T> = T extends Uint8Array
 /** Names of the operation fields that hold bytes. For `credential`, the bytes are nested one level down, in `credential.credential`. */
 const BYTE_FIELDS: ReadonlySet<string> = new Set(['data', 'pageToken', 'credential']);
 
+const PADDED = /^(.*) padded to (\d+) bytes$/;
+/** Longer byte strings are never recorded in full. */
+const TEXT_BYTES_MAX = 16 * 1024;
+
+/** Returns a short text that stands for `length` bytes: `text` and a space, repeated. `text` must not contain a space. */
+export function padded(text: string, length: number): string {
+  return `${text} padded to ${length} bytes`;
+}
+
 export function textOf(bytes: Uint8Array): string {
-  return String.fromCharCode(...bytes);
+  if (bytes.length <= TEXT_BYTES_MAX) return String.fromCharCode(...bytes);
+  const [start = ''] = textOf(bytes.subarray(0, 100)).split(' ');
+  const text = padded(start, bytes.length);
+  return Buffer.compare(bytesOf(text), bytes) === 0 ? text : `corrupted: ${text}`;
 }
 
 export function bytesOf(text: string): Uint8Array {
+  const [, start, length] = PADDED.exec(text) ?? [];
+  if (start !== undefined) return Buffer.alloc(Number(length), `${start} `, 'latin1');
   return Uint8Array.from(text, (unit) => unit.charCodeAt(0));
 }
 

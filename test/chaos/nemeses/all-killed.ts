@@ -1,17 +1,9 @@
-import { restartStopped, type Nemesis } from '../nemesis';
+import type { Nemesis } from '../nemesis';
 
 export const allKilled: Nemesis = {
   name: 'all',
   description: 'kill all replicas at once with SIGKILL',
   unavailableReason: () => null,
-  async inject(world) {
-    await world.cluster.killAll();
-    return {
-      what: 'killed all replicas',
-      heal: () => {
-        restartStopped(world);
-        return Promise.resolve();
-      },
-    };
-  },
+  inject: async ({ cluster, supervisor, sparesMajority }) =>
+    sparesMajority ? null : { what: 'killed all replicas', heal: await supervisor.kill(cluster.ids) },
 };

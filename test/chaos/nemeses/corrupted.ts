@@ -1,7 +1,7 @@
 import { closeSync, openSync, readdirSync, readFileSync, readSync, statSync, writeSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import type { SeededRandom } from '@grove/test-kit';
-import { follower, waitVoting, type Nemesis } from '../nemesis';
+import { claimData, waitVoting, type Nemesis } from '../nemesis';
 
 /** Matches the files that a replica reads back. Excludes RocksDB's info log, options and lock files. */
 const IS_DATA = /\.sst$|\.log$|^MANIFEST|^CURRENT$|^witness|^journal$/;
@@ -41,18 +41,20 @@ export function flip(dataDir: string, random: SeededRandom): string {
 
 export const corrupted: Nemesis = {
   name: 'corrupted',
-  description: "corrupt one byte of a stopped follower's files; it must detect the corruption and repair itself from its peers",
+  description: 'kill a replica and corrupt one byte of its files; it must detect the corruption and repair itself from its peers',
   unavailableReason: ({ cluster }) => (cluster.ids.length < 3 ? 'requires at least three replicas, so that an intact copy remains' : null),
   async inject(world) {
-    const { cluster, random } = world;
-    const id = await follower(world);
-    await cluster.kill(id);
+    const { cluster, supervisor, random } = world;
+    const id = claimData(world);
+    if (id === null) return null;
+    const restart = await supervisor.kill([id]);
     const where = flip(cluster.dataDirectory(id), random);
-    world.damaged.add(id);
+    // The allowance is never withdrawn, because the replica may read the corrupted byte at any later time.
+    supervisor.allowExit([id]);
     return {
       what: `corrupted ${where} on replica ${id}`,
       heal: async () => {
-        cluster.startReplica(id);
+        restart();
         await waitVoting(world, id);
       },
     };

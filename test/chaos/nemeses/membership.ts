@@ -2,29 +2,31 @@ import { GroveError, changeMembers, listMembers } from '@grove/client';
 import type { MembershipChange } from '@grove/wire';
 import { superuser } from '../../cluster/superuser';
 import { until } from '../../cluster/until';
-import { shuffled, waitVoting, type Nemesis, type NemesisContext } from '../nemesis';
+import { RECOVERY_MS, claimData, waitVoting, type Nemesis, type NemesisContext } from '../nemesis';
 import { wipeDataDirectory } from './wiped';
-
-const CHANGE_MS = 60_000;
 
 export const membership: Nemesis = {
   name: 'membership',
   description: 'remove a replica, possibly the leader, and add it again with an empty data directory',
   unavailableReason: ({ cluster }) => (cluster.ids.length < 3 ? 'requires at least three replicas' : null),
   async inject(world) {
-    const { cluster } = world;
-    const [id = 1] = shuffled(world);
+    const { cluster, supervisor } = world;
+    const id = claimData(world);
+    if (id === null) return null;
+    const forbidExit = supervisor.allowExit([id]);
     await changeMember(world, id, false, { leaving: [id] });
     return {
       what: `replica ${id} was removed from the cluster`,
       heal: async () => {
-        if (cluster.isRunning(id)) await cluster.kill(id);
+        const restart = await supervisor.kill([id]);
+        forbidExit();
         wipeDataDirectory(world, id);
         await changeMember(world, id, true, {
           joining: [{ replica: id, peerAddress: cluster.peerAddress(id), clientAddress: cluster.endpoint(id) }],
         });
-        cluster.startReplica(id);
+        restart();
         await waitVoting(world, id);
+        world.damaged.delete(id);
       },
     };
   },
@@ -36,7 +38,7 @@ export const membership: Nemesis = {
  */
 async function changeMember({ cluster }: NemesisContext, id: number, isMember: boolean, change: Partial<MembershipChange>): Promise<void> {
   const endpoints = cluster.endpoints(cluster.ids.filter((each) => each !== id));
-  await until(`replica ${id} is ${isMember ? 'added' : 'removed'}`, CHANGE_MS, async () => {
+  await until(`replica ${id} is ${isMember ? 'added' : 'removed'}`, RECOVERY_MS, async () => {
     try {
       const { members, version } = await listMembers(endpoints);
       if (members.some(({ replica }) => replica === id) === isMember) return true;

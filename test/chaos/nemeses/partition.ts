@@ -1,43 +1,44 @@
-import { shuffled, type Nemesis } from '../nemesis';
+import type { SeededRandom } from '@grove/test-kit';
+import { minority, type Nemesis } from '../nemesis';
+import { linksBetween, type Link } from '../network';
 
-type Cut = readonly [from: number, to: number];
+type Shape = (few: readonly number[], rest: readonly number[], random: SeededRandom) => Link[];
 
-function both(left: readonly number[], right: readonly number[]): Cut[] {
-  return left.flatMap((a) =>
-    right.flatMap((b): Cut[] => [
-      [a, b],
-      [b, a],
-    ]),
-  );
-}
+/** Partition topologies that leave the majority (`rest`) connected. Each returns the directed links to cut. */
+const ofMinority: Readonly<Record<string, Shape>> = {
+  isolated: (few, rest) => linksBetween(few, rest),
+  'cannot receive': (few, rest) => linksBetween(few, rest).filter(([, to]) => few.includes(to)),
+  'cannot send': (few, rest) => linksBetween(few, rest).filter(([from]) => few.includes(from)),
+  'partly connected': (few, rest, random) => linksBetween(few, rest).filter(() => random.chance(0.5)),
+};
 
-/** Partition topologies. Each returns the directed links to cut. */
-const shapes: Readonly<Record<string, (ids: readonly number[]) => Cut[]>> = {
-  halves: (ids) => both(ids.slice(0, Math.floor(ids.length / 2)), ids.slice(Math.floor(ids.length / 2))),
-  'one isolated': ([one = 0, ...others]) => both([one], others),
-  /** Two groups that are connected only through one replica. */
-  bridge: ([, ...others]) => both(others.slice(0, Math.floor(others.length / 2)), others.slice(Math.floor(others.length / 2))),
-  'one cannot receive': ([one = 0, ...others]) => others.map((other) => [other, one]),
-  'one cannot send': ([one = 0, ...others]) => others.map((other) => [one, other]),
-  'all isolated': (ids) => ids.flatMap((a) => ids.filter((b) => b !== a).map((b): Cut => [a, b])),
+const shapes: Readonly<Record<string, Shape>> = {
+  ...ofMinority,
+  /** Two groups that are connected only through `few`. */
+  bridge: (_, rest) => linksBetween(rest.slice(0, rest.length >> 1), rest.slice(rest.length >> 1)),
+  'all isolated': (few, rest) => [...few, ...rest].flatMap((id, at, ids) => linksBetween([id], ids.slice(0, at))),
 };
 
 export const partition: Nemesis = {
   name: 'partition',
-  description: `drop packets between replicas (${Object.keys(shapes).join(', ')}); clients can still reach every replica`,
-  // Allow the partition to last long enough for read-only sessions to connect to a replica that has no leader.
-  longestMs: 10_000,
+  description: `drop packets between replicas (${Object.keys(shapes).join(', ')}), usually confining clients to their replica's side`,
+  // Long enough to outlast sessions and shortened request ID retention.
+  longestMs: 14_000,
+  joins: 0.4,
   unavailableReason: () => null,
   inject(world) {
-    const name = world.random.pick(Object.keys(shapes));
-    const ids = shuffled(world);
-    for (const [from, to] of shapes[name]?.(ids) ?? []) world.network.cut(from, to);
-    return Promise.resolve({
-      what: `partition: ${name} (${ids.join(', ')})`,
+    const { cluster, random, network, zones, sparesMajority } = world;
+    const name = random.chance(0.3) ? 'isolated' : random.pick(Object.keys(sparesMajority ? ofMinority : shapes));
+    const few = minority(world);
+    const rest = cluster.ids.filter((id) => !few.includes(id));
+    const links = shapes[name]?.(few, rest, random) ?? [];
+    const confines = random.chance(0.7);
+    const heals = [network.cut(links), zones.confine(confines ? links : [])];
+    return {
+      what: `partition: ${name} (${few.join(', ')} | ${rest.join(', ')})${confines ? ' with confined clients' : ''}`,
       heal: () => {
-        world.network.heal();
-        return Promise.resolve();
+        for (const heal of heals) heal();
       },
-    });
+    };
   },
 };

@@ -1,4 +1,5 @@
 import { type ClientHistory, type History } from '../history';
+import { spansOfReliance } from '../reliance';
 import type { Report } from '../report';
 
 /** Each lock is an ephemeral znode directly under this path. */
@@ -11,12 +12,10 @@ interface Hold {
   readonly to: number;
 }
 
-const STOPS: ReadonlySet<string> = new Set(['SUSPENDED', 'CONNECTED_READ_ONLY', 'EXPIRED', 'CLOSED', 'AUTH_FAILED']);
-
 /**
  * Rule "locks": no two clients believe that they hold the same lock at the same time. A client holds a lock from the moment it receives the
- * response to its create. It stops holding the lock when it sends the delete, or when the client library reports that the session may have
- * expired.
+ * response to its create. It stops holding the lock when it sends the delete. It does not hold the lock while it is paused, or while the client
+ * library reports that the session may have expired.
  */
 export function checkLocks(history: History, report: Report): void {
   const holds = [...history.clients.values()].flatMap(holdsOf).sort((a, b) => a.from - b.from);
@@ -33,14 +32,17 @@ export function checkLocks(history: History, report: Report): void {
   }
 }
 
-function holdsOf({ client, calls, states }: ClientHistory): Hold[] {
+function holdsOf(history: ClientHistory): Hold[] {
+  const { client, calls } = history;
+  const spans = spansOfReliance(history);
   return calls.flatMap((call) => {
     const { operation, answer } = call;
     if (operation.type !== 'create' || operation.kind !== 'ephemeral' || !operation.path.startsWith(LOCKS) || answer?.code !== 0) return [];
     const { path } = operation;
     const released = calls.find((later) => later.position > answer.position && releases(later.operation, path));
-    const doubted = states.find(({ position, state }) => position > answer.position && STOPS.has(state));
-    return [{ client, path, from: answer.position, to: Math.min(released?.position ?? Infinity, doubted?.position ?? Infinity) }];
+    return spans
+      .map(({ from, to }) => ({ client, path, from: Math.max(from, answer.position), to: Math.min(to, released?.position ?? Infinity) }))
+      .filter(({ from, to }) => from < to);
   });
 }
 

@@ -15,7 +15,7 @@ function violationsOf(note: string, timesMs: readonly number[]): number {
 test.each([
   ['a minority', 'clocks jumped: 1 by -60 min', [9, 5], 1],
   ['a majority', 'clocks jumped: 1 by -60 min, 3 by -1 min', [9, 5], 0],
-  ['a majority, with a second step', 'clocks jumped: 1 by -60 min, 3 by -1 min', [9, 5, 2], 1],
+  ['a majority, with more steps than clocks', 'clocks jumped: 1 by -60 min, 3 by -1 min', [9, 5, 2, 1], 1],
 ])('timestamps that step back after a clock jump of %s', (_name, note, timesMs, expected) => {
   expect(violationsOf(note, timesMs)).toBe(expected);
 });

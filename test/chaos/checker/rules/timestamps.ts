@@ -3,12 +3,14 @@ import type { Report } from '../report';
 
 /**
  * Returns how many times timestamps are allowed to go backwards. From feature level 4, cluster time follows the clocks of a majority of the
- * replicas. It can therefore go backwards after those clocks jump, and again after they are corrected. A clock jump on only a minority of
+ * replicas. It can therefore go backwards after those clocks jump, and again after they are corrected. The leader may learn of the
+ * clocks one at a time, so each clock can cause one step. A clock jump on only a minority of
  * the replicas must not have this effect.
  */
 function allowedSteps({ lines }: History): number {
   const replicas = lines.find((line) => line.type === 'run')?.replicas ?? 1;
-  return lines.filter((line) => line.type === 'note' && 2 * (line.text.match(/\d+ by -?\d+ min/g)?.length ?? 0) > replicas).length;
+  const jumps = lines.map((line) => (line.type === 'note' ? (line.text.match(/\d+ by -?\d+ min/g)?.length ?? 0) : 0));
+  return jumps.filter((clocks) => 2 * clocks > replicas).reduce((sum, clocks) => sum + clocks, 0);
 }
 
 /**

@@ -8,6 +8,10 @@ import type { Report } from '../report';
  */
 export function checkUnknownOutcomes(history: History, report: Report): void {
   for (const { calls, states } of history.clients.values()) {
+    // A later response proves that the session was still alive.
+    const lost = calls.find(({ answer, unary }) => unary !== true && answer?.code === ErrorCode.OUTCOMEUNKNOWN);
+    if (lost !== undefined && calls.some(({ position, answer }) => position > lost.position && answer?.code === ErrorCode.OK))
+      report('unknown outcomes', `${describe(lost)}: outcome unknown although a later call succeeded`);
     // Check the session state rather than looking for a close call, because a client that was stopped deliberately is CLOSED without having
     // sent a close.
     const hasEnded = states.some(({ state }) => state === 'EXPIRED' || state === 'CLOSED' || state === 'AUTH_FAILED');

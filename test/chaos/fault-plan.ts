@@ -1,0 +1,135 @@
+import type { SeededRandom } from '@grove/test-kit';
+import { pause } from '../cluster/until';
+import { probeLiveness } from './liveness';
+import { clockJump } from './nemeses/clock-jump';
+import { shuffled, waitVoting, type Fault, type Nemesis, type NemesisContext, type World } from './nemesis';
+import type { Recorder } from './recorder';
+import type { RetryWindow } from './retry-window';
+import type { Settings } from './settings';
+
+const STAYS_MS = 5_000;
+const STAGGER_MS = 2_000;
+/** How many nemeses take their turn in one episode. */
+const EPISODE_SIZES = [1, 2, 2, 3, 3, 4];
+const SPARE_MAJORITY_PROBABILITY = 0.4;
+const TARGET_LEADER_PROBABILITY = 0.7;
+
+export interface FaultPlanDeps {
+  readonly world: World;
+  readonly nemeses: readonly Nemesis[];
+  readonly settings: Settings;
+  readonly random: SeededRandom;
+  readonly recorder: Recorder;
+  readonly retryWindow: RetryWindow;
+  readonly log: (text: string) => void;
+  readonly report: (violation: string) => void;
+}
+
+/**
+ * Injects faults in episodes. The faults of an episode overlap, and start and end independently. The cluster must recover completely after
+ * each episode. An episode that spares a majority keeps its faults active until that majority has passed the liveness probe.
+ */
+export class FaultPlan {
+  /** For each nemesis, how often it ran and its total duration in milliseconds, including recovery. */
+  readonly faults = new Map<string, { times: number; ms: number }>();
+  livenessProbes = 0;
+  /** The nemeses that have not had their turn yet. */
+  private turn: Nemesis[] = [];
+  private isOver = (): boolean => true;
+
+  constructor(private readonly deps: FaultPlanDeps) {}
+
+  async run(seconds: number, stopped: AbortSignal): Promise<void> {
+    const { nemeses, random } = this.deps;
+    const endMs = performance.now() + seconds * 1000;
+    this.isOver = () => stopped.aborted || performance.now() >= endMs;
+    await this.wait(nemeses.length === 0 ? Infinity : 1_000);
+    while (!this.isOver()) {
+      await this.runEpisode(this.drawNemeses());
+      await this.wait(random.between(500, 1_500));
+    }
+  }
+
+  private drawNemeses(): Nemesis[] {
+    const { nemeses, random } = this.deps;
+    if (this.turn.length === 0) this.turn = shuffled(nemeses, random);
+    return [...new Set([...this.turn.splice(0, random.pick(EPISODE_SIZES)), ...nemeses.filter(({ joins = 0 }) => random.chance(joins))])];
+  }
+
+  private async runEpisode(nemeses: readonly Nemesis[]): Promise<void> {
+    const { world, random, retryWindow, log } = this.deps;
+    const { cluster } = world;
+    const targets = await this.drawTargets();
+    const sparesMajority = random.chance(SPARE_MAJORITY_PROBABILITY) && targets.length > 0;
+    const healthy = cluster.ids.filter((id) => !targets.includes(id));
+    log(sparesMajority ? `  episode that spares replicas ${healthy.join(', ')}` : '  episode');
+    const mayLogTimeJump = nemeses.includes(clockJump) && (nemeses.length > 1 || retryWindow.isShortened);
+    const resumeRetries = mayLogTimeJump ? retryWindow.suspend() : null;
+    const episode = { ...world, targets, sparesMajority, faultyDisks: new Set<number>() };
+    const hasStopped = healthy.map((id) => world.supervisor.watchStop(id));
+    const started = nemeses.map((nemesis) => {
+      const context = { ...episode, random: random.fork() };
+      return { nemesis, context, injected: this.inject(nemesis, context) };
+    });
+    const probed = sparesMajority
+      ? Promise.allSettled(started.map(({ injected }) => injected)).then(() => this.probe(healthy, hasStopped))
+      : null;
+    // Wait for all nemeses even if one fails, so that none is left running.
+    const outcomes = await Promise.allSettled([
+      probed,
+      ...started.map(async ({ nemesis, context, injected }) => {
+        const fault = await injected;
+        if (fault !== null) await this.keepAndHeal(nemesis, fault, context.random, probed);
+      }),
+    ]);
+    for (const outcome of outcomes) if (outcome.status === 'rejected') throw outcome.reason;
+    for (const id of cluster.ids) await waitVoting(world, id);
+    resumeRetries?.();
+  }
+
+  private async drawTargets(): Promise<number[]> {
+    const { world, random } = this.deps;
+    const { ids } = world.cluster;
+    const order = shuffled(ids, random);
+    const statuses = random.chance(TARGET_LEADER_PROBABILITY) ? await world.cluster.statuses() : [];
+    const leaders = statuses.filter(({ role }) => role === 'leader').map(({ replica }) => replica);
+    return [...new Set([...leaders, ...order])].slice(0, Math.floor((ids.length - 1) / 2));
+  }
+
+  private async inject(nemesis: Nemesis, context: NemesisContext): Promise<Fault | null> {
+    const { random } = context;
+    if (random.chance(0.5)) await this.wait(random.between(0, STAGGER_MS));
+    const fault = await nemesis.inject(context);
+    if (fault !== null) {
+      this.deps.recorder.note(fault.what);
+      this.deps.log(`    ${fault.what}`);
+    }
+    return fault;
+  }
+
+  private async keepAndHeal(nemesis: Nemesis, fault: Fault, random: SeededRandom, probed: Promise<void> | null): Promise<void> {
+    const startMs = performance.now();
+    await Promise.allSettled([this.wait(random.between(500, nemesis.longestMs ?? STAYS_MS)), probed]);
+    await fault.heal();
+    this.deps.recorder.note(`healed: ${fault.what}`);
+    const sum = this.faults.get(nemesis.name) ?? { times: 0, ms: 0 };
+    this.faults.set(nemesis.name, { times: sum.times + 1, ms: sum.ms + performance.now() - startMs });
+  }
+
+  private async probe(healthy: readonly number[], hasStopped: readonly (() => boolean)[]): Promise<void> {
+    const { world, recorder, settings, report } = this.deps;
+    if (this.isOver()) return;
+    const violation = await probeLiveness(world.cluster.endpoints(healthy), recorder, settings);
+    // A replica that was corrupted in an earlier episode can exit at any time. The majority was then not healthy.
+    if (hasStopped.some((check) => check())) return;
+    this.livenessProbes += 1;
+    if (violation === null) return;
+    recorder.note(`liveness: ${violation}`);
+    report(`liveness: ${violation}, although replicas ${healthy.join(', ')} were healthy and connected`);
+  }
+
+  /** Waits for `ms`, or until the round is over. */
+  private async wait(ms: number): Promise<void> {
+    for (const endMs = performance.now() + ms; performance.now() < endMs && !this.isOver();) await pause(25);
+  }
+}

@@ -1,0 +1,74 @@
+import { SeededRandom } from '@grove/test-kit';
+import { REQUEST_ID_KEPT_MS } from '@grove/tree';
+import type { FeatureLevel } from '../cluster/feature-level';
+
+/** The settings of one round. */
+export interface Settings {
+  readonly featureLevel: FeatureLevel;
+  readonly heartbeatMs: number;
+  readonly electionMsMin: number;
+  readonly electionMsMax: number;
+  /** The session timeout of the workload clients. */
+  readonly sessionTimeoutMs: number;
+  readonly requestIdKeptMs: number;
+  readonly hasLargeWrites: boolean;
+  /** Further replica flags. */
+  readonly flags: Readonly<Record<string, string | number>>;
+}
+
+export const DEFAULT_SETTINGS: Settings = {
+  featureLevel: 'newest',
+  heartbeatMs: 50,
+  electionMsMin: 300,
+  electionMsMax: 450,
+  sessionTimeoutMs: 6_000,
+  requestIdKeptMs: REQUEST_ID_KEPT_MS,
+  hasLargeWrites: false,
+  flags: {},
+};
+
+/** Besides the defaults: the longest heartbeat interval allowed, no randomness, and election timeouts longer than a session timeout. */
+const ELECTIONS = [
+  {},
+  {},
+  { heartbeatMs: 50, electionMsMin: 150, electionMsMax: 250 },
+  { heartbeatMs: 200, electionMsMin: 600, electionMsMax: 600 },
+  { heartbeatMs: 100, electionMsMin: 1_500, electionMsMax: 2_500 },
+] as const;
+const SHORT_RETENTION_MS = 6_000;
+const SETTINGS_STREAM = 1;
+
+/** Draws a round's settings. The limits are small, so that a round includes snapshots, snapshot transfers and log truncation. */
+export function drawSettings(seed: number, replicas: number): Settings {
+  const random = new SeededRandom(seed, SETTINGS_STREAM);
+  const isRetentionShort = random.chance(0.4);
+  return {
+    ...DEFAULT_SETTINGS,
+    ...random.pick(ELECTIONS),
+    featureLevel: random.chance(0.3) ? 4 : 'newest',
+    sessionTimeoutMs: random.pick([1_000, 2_000, 4_000, 6_000]),
+    requestIdKeptMs: isRetentionShort ? SHORT_RETENTION_MS : REQUEST_ID_KEPT_MS,
+    hasLargeWrites: random.chance(0.3),
+    flags: {
+      'snapshot-every-entries': random.pick([300, 1_500]),
+      'snapshot-every-bytes': 512 * 1024,
+      'snapshots-kept': random.pick([1, 3]),
+      'log-keep-entries': random.pick([0, 300, 20_000]),
+      'append-window-bytes': random.pick([65_536, 16 * 1024 * 1024]),
+      'append-message-max-bytes': 65_536,
+      'block-max-bytes': random.pick([4_096, 1024 * 1024]),
+      'quick-election-delay-max-ms': random.pick([0, 20]),
+      'persist-stall-ms': random.pick([200, 400, 2_000]),
+      // A long timeout keeps a connection open across a partition, so that its old messages arrive afterwards.
+      'peer-keepalive-timeout-ms': random.pick([1_000, 5_000, 60_000]),
+      'client-workers': !isRetentionShort && random.chance(0.4) ? 1 : 0,
+      ...(random.chance(0.4) && { 'preferred-leaders': 1 + random.below(replicas) }),
+    },
+  };
+}
+
+export function describeSettings({ flags, ...others }: Settings): string {
+  return Object.entries({ ...others, ...flags })
+    .map(([name, value]) => `${name}=${String(value)}`)
+    .join(' ');
+}
