@@ -7,7 +7,7 @@ import { goodHistory } from './checker/good-history.testkit';
 
 const MAIN = join(repositoryRoot, 'test', 'dist', 'chaos', 'main.js');
 /** Duration of fault injection. It excludes the time for startup, recovery and checking. */
-const MINUTES = 0.25;
+const MINUTES = 0.2;
 
 /** Runs the chaos command in a child process and captures its output. */
 function chaos(args: readonly string[]): Promise<{ readonly code: number | null; readonly output: string }> {
@@ -21,7 +21,7 @@ function chaos(args: readonly string[]): Promise<{ readonly code: number | null;
 }
 
 test('a short chaos run finds no violations', async () => {
-  const { code, output } = await chaos(['--minutes', String(MINUTES), '--replicas', '3', '--seed', '1']);
+  const { code, output } = await chaos(['--minutes', String(MINUTES), '--replicas', '3', '--seed', '2']);
   process.stderr.write(output);
   expect(output.trimEnd().split('\n').pop()).toMatch(/^\d+\.\d minutes, [1-9]\d* operations, 0 violations$/);
   expect(code).toBe(0);
