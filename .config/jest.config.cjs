@@ -36,9 +36,16 @@ const shared = {
 };
 
 /** Directories of test/ that need no replica process. */
-const withoutCluster = ['simulation', 'repository', 'conformance', 'chaos/checker', 'bench', 'fuzz', 'compat/state-machine'].map(
-  (directory) => `<rootDir>/test/${directory}`,
-);
+const withoutCluster = [
+  'simulation',
+  'exploration',
+  'repository',
+  'conformance',
+  'chaos/checker',
+  'bench',
+  'fuzz',
+  'compat/state-machine',
+].map((directory) => `<rootDir>/test/${directory}`);
 const seeds = '<rootDir>/test/simulation/simulation.test.ts';
 const kubernetes = '<rootDir>/test/kubernetes/';
 /** Tests that assert on latency or use every core. */

@@ -5,5 +5,5 @@ module.exports = [
   'packages/tree/src/operations/access[.]',
   'packages/engine/src/(clients/overload|log/log-repair|state/divergence)[.]',
   'services/replica/src/(disk/(large-log-damage|stores)|grpc/client-server|process/(background-threads|trace-export))[.]',
-  'test/(compat/state-machine|conformance|fuzz|simulation|bench/guard)',
+  'test/(compat/state-machine|conformance|exploration|fuzz|simulation|bench/guard)',
 ];

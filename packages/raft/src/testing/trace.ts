@@ -61,7 +61,7 @@ function effectText(effect: Effect): string {
   }
 }
 
-function messageText(message: Message): string {
+export function messageText(message: Message): string {
   const term = `term ${message.term}`;
   switch (message.type) {
     case 'vote':
@@ -101,6 +101,6 @@ function blocksText(blocks: readonly Block[]): string {
   return blocks.map((block) => ` [${block.firstIndex}..${block.lastIndex} ${block.type} of ${block.term}]`).join('');
 }
 
-function configText(config: ClusterConfig): string {
+export function configText(config: ClusterConfig): string {
   return config.members.map((member) => `${member.id}${member.voter ? '' : ' (learner)'}`).join(', ');
 }
