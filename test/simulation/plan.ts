@@ -3,7 +3,7 @@ import { SeededRandom } from '@grove/test-kit';
 import { FEATURE_LEVEL_NEWEST } from '@grove/tree';
 import type { DiskPlan } from './environment/simulated-disk';
 import type { NetworkPlan } from './environment/simulated-network';
-import { PRODUCTION_RETENTION, type Retention } from './retention';
+import { PRODUCTION_LIMITS, type FixedLimits } from './fixed-limits';
 import { defaultTimeouts, type Timeouts } from './settings';
 
 /** Deliberate bugs, used to verify that the simulation detects them. */
@@ -47,6 +47,11 @@ export const PLANTED_FAULTS = [
   'early-commit-across-terms',
   'late-write-applied',
   'late-write-logged',
+  'confirmed-without-quorum',
+  'silent-session-confirmed',
+  'timeout-restarted',
+  'backoff-forgotten',
+  'late-timestamp-trusted',
 ] as const;
 export type PlantedFault = (typeof PLANTED_FAULTS)[number];
 
@@ -99,6 +104,15 @@ export interface ReplicaClockPlan {
   readonly rate: number;
   /** Constant offset of the replica's wall clock. */
   readonly wallOffsetMs: number;
+}
+
+export interface Lull {
+  readonly fromMs: number;
+  readonly untilMs: number;
+}
+
+export function isInLull(lull: Lull | null, nowMs: number): boolean {
+  return lull !== null && nowMs >= lull.fromMs && nowMs < lull.untilMs;
 }
 
 export interface FaultMix {
@@ -176,10 +190,12 @@ export interface SimulationPlan extends FaultMix {
   /** The session timeout of each session client, followed by that of each unary caller. */
   readonly sessionTimeoutsMs: readonly number[];
   readonly preferredLeaders: readonly number[];
-  readonly retention: Retention;
+  readonly limits: FixedLimits;
   readonly historyMaxBytes: number;
   /** Number of writes of up to a megabyte. */
   readonly largeWrites: number;
+  /** A period in which the clients send no requests, or null if there is none. */
+  readonly lull: Lull | null;
   /** Probability that a client allows reads from a replica that has no leader. */
   readonly readOnlyChance: number;
   /** Whether one replica's in-memory state is corrupted after the faults end, to test divergence detection. */
@@ -271,6 +287,26 @@ const OF_ONE_REPLICA: readonly Fault[] = [
   'wipe',
 ];
 
+/** These planted faults show only in a scenario that few seeds draw. Their runs always include it, which keeps the tests short. */
+const PLANTED_IN_MEMBERSHIP: readonly PlantedFault[] = [
+  'removed-origin-forgotten',
+  'membership-told-early',
+  'membership-changed-early',
+  'joint-majority-forgotten',
+  'stray-taken-in',
+  'early-commit-during-change',
+];
+/** For the same reason, runs with these planted faults inject the listed faults more often. */
+const EXPOSING_FAULTS: Readonly<Partial<Record<PlantedFault, readonly Fault[]>>> = {
+  'vote-forgotten': ['crashLeader', 'crashAll'],
+  'removed-origin-forgotten': ['memberRemoved'],
+  'joint-majority-forgotten': ['membersSwapped'],
+  'stray-taken-in': ['strayStarted'],
+  'early-commit-during-change': ['memberDemoted'],
+  'early-commit-while-damaged': ['corruptLog', 'corruptWitness'],
+  'journal-not-replayed': ['crashAll'],
+};
+
 const WRONG_CLOCK_CHANCE = 0.4;
 /** Probability that a seed runs without a journal (write-ahead log), as Grove does on platforms other than Linux. */
 const NO_JOURNAL_CHANCE = 0.1;
@@ -285,11 +321,9 @@ export function planOf(seed: number, planted: PlantedFault | null = null): Simul
   // Each seed disables some faults, because one fault can mask a bug that another would expose.
   for (const fault of FAULTS) weights[fault] *= random.chance(0.3) ? 0 : random.between(0.5, 2);
   weights.crashInTurn = Math.max(weights.crashInTurn, 1);
-  // Force membership changes for this deliberate bug. It is detectable only when several voters change at once, which happens in few
-  // ordinary seeds.
   const needsJointChanges = planted === 'joint-majority-forgotten';
-  const changesMembers = random.chance(MEMBERSHIP_CHANGES_CHANCE) || needsJointChanges;
-  if (needsJointChanges) weights.membersSwapped = 10 * WEIGHTS.membersSwapped;
+  const changesMembers = random.chance(MEMBERSHIP_CHANGES_CHANCE) || (planted !== null && PLANTED_IN_MEMBERSHIP.includes(planted));
+  for (const fault of (planted === null ? undefined : EXPOSING_FAULTS[planted]) ?? []) weights[fault] = 8 * WEIGHTS[fault];
   if (!changesMembers) for (const fault of OF_THE_MEMBERS) weights[fault] = 0;
   const replicas = random.chance(1 / 8) ? 5 : 3;
   const quick = random.chance(0.5);
@@ -321,7 +355,7 @@ export function planOf(seed: number, planted: PlantedFault | null = null): Simul
     featureLevel,
     upgrade: random.chance(UPGRADES_CHANCE) && !changesMembers ? drawUpgrade(random, featureLevel) : null,
     adminActionEveryMs: changesMembers ? random.between(300, 2_000) : null,
-    crashAfterVoteChance: random.chance(0.5) ? 0.3 : 0,
+    crashAfterVoteChance: random.chance(0.5) || planted === 'vote-forgotten' ? 0.3 : 0,
     downMsMax: random.chance(0.4) ? 8_000 : 2_000,
     network: {
       delayMsMin: 0.1,
@@ -357,9 +391,10 @@ export function planOf(seed: number, planted: PlantedFault | null = null): Simul
     timeouts: defaultTimeouts(random.pick([50, 50, 80, 100])),
     sessionTimeoutsMs: Array.from({ length: clients + callers }, () => sessionTimeoutMs),
     preferredLeaders: seed % 4 === 1 ? [2, 3] : [],
-    retention: PRODUCTION_RETENTION,
+    limits: PRODUCTION_LIMITS,
     historyMaxBytes: defaultEngineOptions.historyMaxBytes,
     largeWrites: 0,
+    lull: null,
     readOnlyChance: random.chance(0.6) ? 0.6 : 0,
     corruptsMemory: random.chance(MEMORY_CORRUPTED_CHANCE),
     recordsHistory,
@@ -383,7 +418,7 @@ function drawLiveness(random: SeededRandom): LivenessPlan {
   return {
     // Stalls and crashes of each leader in turn leave no room for other faults, because a majority must be up at any time.
     minorityFaults: cause === 'stall' || cause === 'crash' ? null : { weights, faultEveryMs: random.between(200, 2_500) },
-    churn: cause === null ? null : { cause, everyMs: random.between(200, 2_000) },
+    churn: cause === null ? null : { cause, everyMs: random.between(600, 2_000) },
     sessionTimeoutMs: random.pick([1_000, 4_000, 4_000, 6_000]),
   };
 }

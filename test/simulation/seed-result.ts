@@ -54,6 +54,8 @@ export interface SeedResult {
   readonly changesRecorded: number;
   readonly historyGaps: number;
   readonly purges: number;
+  readonly preferredTransfers: number;
+  readonly livenessPeriods: number;
   readonly trace: readonly string[];
 }
 

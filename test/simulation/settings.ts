@@ -1,7 +1,7 @@
 import { defaultEngineOptions, type EngineOptions } from '@grove/engine';
 import { SeededRandom } from '@grove/test-kit';
 import type { SimulationPlan } from './plan';
-import { PRODUCTION_RETENTION } from './retention';
+import { PRODUCTION_LIMITS } from './fixed-limits';
 
 export type Timeouts = Pick<
   EngineOptions,
@@ -14,7 +14,7 @@ const ELECTION_TIMEOUT_MS_MIN = 20;
 const PERSIST_STALL_MS_MIN = 50;
 export const SESSION_TIMEOUT_MS_MIN = 100;
 
-const SESSION_TIMEOUTS_MS = [SESSION_TIMEOUT_MS_MIN, 400, 1_000, 1_000, 2_000, 2_000, 10_000];
+const SESSION_TIMEOUTS_MS = [400, 1_000, 1_000, 2_000, 2_000, 3_000, 3_000, 10_000];
 
 export function defaultTimeouts(heartbeatIntervalMs: number): Timeouts {
   const { electionTimeoutMsMin, electionTimeoutMsMax, quickElectionDelayMsMax, persistStallMs } = defaultEngineOptions;
@@ -27,18 +27,25 @@ export function withDrawnSettings(plan: SimulationPlan): SimulationPlan {
   const ids = Array.from({ length: plan.replicas }, (_, at) => at + 1);
   const first = random.pick(ids);
   const preferred = random.chance(0.5) ? [first] : [first, random.pick(ids.filter((id) => id !== first))];
-  const hasOwnSessionTimeouts = random.chance(0.4);
+  const lullFromMs = random.between(3_000, 10_000);
+  const hasOwnSessionTimeouts = random.chance(0.6);
   return {
     ...plan,
     ...drawTimeouts(plan, random.fork()),
-    sessionTimeoutsMs: plan.sessionTimeoutsMs.map((usualMs) =>
-      hasOwnSessionTimeouts && random.chance(0.5) ? random.pick(SESSION_TIMEOUTS_MS) : usualMs,
+    sessionTimeoutsMs: plan.sessionTimeoutsMs.map((usualMs, at) =>
+      at === 0 && random.chance(0.03)
+        ? SESSION_TIMEOUT_MS_MIN
+        : hasOwnSessionTimeouts && random.chance(0.5)
+          ? random.pick(SESSION_TIMEOUTS_MS)
+          : usualMs,
     ),
     preferredLeaders: random.chance(0.3) ? preferred : [],
-    retention: {
-      requestIdsMax: random.chance(0.3) ? 1 + random.below(16) : PRODUCTION_RETENTION.requestIdsMax,
-      requestIdKeptMs: random.chance(0.3) ? 500 + random.below(4_000) : PRODUCTION_RETENTION.requestIdKeptMs,
+    limits: {
+      requestIdsMax: random.chance(0.3) ? 1 + random.below(16) : PRODUCTION_LIMITS.requestIdsMax,
+      requestIdKeptMs: random.chance(0.3) ? 500 + random.below(4_000) : PRODUCTION_LIMITS.requestIdKeptMs,
+      preferenceWaitMs: random.chance(0.7) ? 500 + random.below(1_500) : PRODUCTION_LIMITS.preferenceWaitMs,
     },
+    lull: random.chance(0.3) ? { fromMs: lullFromMs, untilMs: lullFromMs + random.between(5_000, 15_000) } : null,
     historyMaxBytes: random.chance(0.15) ? 1_000 + random.below(4_000) : plan.historyMaxBytes,
     // A response that exceeds the small limit on a client's backlog could never be delivered.
     largeWrites: random.chance(0.1) && !plan.smallBounds ? 1 + random.below(2) : 0,
@@ -56,8 +63,8 @@ function drawTimeouts(plan: SimulationPlan, random: SeededRandom): Pick<Simulati
       ? heartbeatIntervalMsMax
       : Math.max(HEARTBEAT_INTERVAL_MS_MIN, Math.floor(heartbeatIntervalMsMax * random.between(0.5, 1))),
     electionTimeoutMsMin,
-    electionTimeoutMsMax: Math.ceil(electionTimeoutMsMin * random.between(1.2, 2)),
-    quickElectionDelayMsMax: random.pick([1, 20, 20, electionTimeoutMsMin]),
+    electionTimeoutMsMax: random.chance(0.15) ? electionTimeoutMsMin : Math.ceil(electionTimeoutMsMin * random.between(1.2, 2)),
+    quickElectionDelayMsMax: random.pick([0, 20, 20, electionTimeoutMsMin]),
     persistStallMs: random.pick([Math.max(PERSIST_STALL_MS_MIN, electionTimeoutMsMin), 2 * electionTimeoutMsMin + PERSIST_STALL_MS_MIN]),
   };
   // Raft makes progress only if messages and syncs take much less than an election timeout, so latencies shrink with the timeout.

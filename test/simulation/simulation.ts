@@ -6,7 +6,7 @@ import { engineOptionsOf } from './environment/engine-options';
 import { EventQueue } from './environment/event-queue';
 import type { FaultContext } from './faults/fault-context';
 import { LivenessPeriod } from './liveness-period';
-import { withRetention } from './retention';
+import { withLimits } from './fixed-limits';
 import { withDrawnSettings } from './settings';
 import { FaultSchedule } from './faults/fault-schedule';
 import { History } from './history';
@@ -25,6 +25,7 @@ import { LogMatching } from './invariants/log-matching';
 import { checkMembershipAnswers } from './invariants/membership-answers';
 import { MembershipRules } from './invariants/membership-rules';
 import { MemoryBounds } from './invariants/memory-bounds';
+import { PreferenceBackoff } from './invariants/preference-backoff';
 import { RecordedHistory } from './invariants/recorded-history';
 import { SessionExpiry } from './invariants/session-expiry';
 import { SilentDivergence } from './invariants/silent-divergence';
@@ -88,7 +89,7 @@ const DIVERGENCE_MS_MAX = 15_000;
 /** Runs one seed, from an empty cluster to the final checks. The same seed always produces the same sequence of events. */
 export function runSeed(seed: number, options: SeedOptions = {}): SeedResult {
   const plan = withDrawnSettings(planOf(seed, options.planted ?? null));
-  return withRetention(plan.retention, () => new Simulation(plan, options.trace === true).run());
+  return withLimits(plan.limits, () => new Simulation(plan, options.trace === true).run());
 }
 
 class Simulation implements LogListener, ReplicaListener, ClientListener {
@@ -147,6 +148,7 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
   private readonly answerAfterCommit = new AnswerAfterCommit(this.report, this.logs, () => this.quorum());
   private readonly recordedHistory = new RecordedHistory(this.report, (id) => this.replicas[id - 1]);
   private readonly bounds: MemoryBounds;
+  private readonly preference: PreferenceBackoff;
 
   constructor(
     private readonly plan: SimulationPlan,
@@ -155,6 +157,7 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
     shortenCheckpoints();
     const random = new SeededRandom(plan.seed);
     this.trace = new Trace(traced, () => this.queue.nowMs);
+    this.preference = new PreferenceBackoff(this.report, plan.limits.preferenceWaitMs);
     const hasClockOffsets = plan.clocks.some(({ wallOffsetMs }) => Math.abs(wallOffsetMs) > CLOCK_OFFSET_MS_MAX);
     this.clusterTime = hasClockOffsets
       ? null
@@ -363,7 +366,7 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
       'liveness',
       LIVENESS_MS_MAX,
       () => period.isOver,
-      () => `no session could be opened: ${cluster.describe()}`,
+      () => `the dead session has not expired: ${cluster.describe()}`,
     );
     period.stop();
     this.endFaults();
@@ -457,6 +460,7 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
 
   onLog(replica: SimulatedReplica, level: string, message: string, fields: string): void {
     if (this.trace.enabled) this.trace.add(`r${replica.id}`, `${level}: ${message} ${fields}`);
+    if (replica.process !== null) this.preference.onLog(replica.process, message, fields, this.queue.nowMs);
     // After a deliberate corruption, both the diverged replica and its peers are expected to log errors.
     if (level !== 'error' || this.divergence.process !== null) return;
     // A snapshot error is a violation unless a disk fault has corrupted data.
@@ -616,6 +620,8 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
       changesRecorded: this.recordedHistory.changes,
       historyGaps: this.recordedHistory.gaps,
       purges: this.purges.confirmed,
+      preferredTransfers: this.preference.transfers,
+      livenessPeriods: this.plan.liveness === null ? 0 : 1,
       trace: this.trace.lines,
     };
   }

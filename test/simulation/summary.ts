@@ -36,6 +36,8 @@ const REQUIRED = [
   'changesRecorded',
   'historyGaps',
   'purges',
+  'preferredTransfers',
+  'livenessPeriods',
 ] as const;
 
 const COUNTED = [
@@ -86,6 +88,8 @@ const COUNTED = [
   'changesRecorded',
   'historyGaps',
   'purges',
+  'preferredTransfers',
+  'livenessPeriods',
   'events',
 ] as const;
 
@@ -137,6 +141,8 @@ const NAMES: Readonly<Record<(typeof COUNTED)[number], string>> = {
   changesRecorded: 'changes recorded in a history',
   historyGaps: 'history gaps after a snapshot install',
   purges: 'confirmed purges',
+  preferredTransfers: 'transfers to a preferred leader',
+  livenessPeriods: 'periods with a healthy majority and continuing faults',
   events: 'simulated events',
 };
 

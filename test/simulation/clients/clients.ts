@@ -56,7 +56,12 @@ export class Clients {
       this.clients.push(new SimulatedClient(number, queue, random.fork(), clientPlan, workload, history, replicas, connect, report, trace));
     }
     for (let number = 1; number <= plan.callers; number++) {
-      const callerPlan = { callMs: plan.callMs, delayMsMax, sessionTimeoutMs: plan.sessionTimeoutsMs[plan.clients + number - 1] ?? 0 };
+      const callerPlan = {
+        callMs: plan.callMs,
+        lull: plan.lull,
+        delayMsMax,
+        sessionTimeoutMs: plan.sessionTimeoutsMs[plan.clients + number - 1] ?? 0,
+      };
       const workload = new Workload(random.fork(), `u${number}`, true);
       this.callers.push(new UnaryCaller(number, queue, random.fork(), callerPlan, workload, history, replicas, listener, trace));
     }

@@ -7,6 +7,7 @@ import { ClientRoutes } from '../environment/client-routes';
 import { Phase, isSimulatedEvent, type EventOwner, type EventQueue } from '../environment/event-queue';
 import { bytesOf, valuesOf, type History, type RequestRecord, type SessionRecord } from '../history';
 import { checkReadOnlyResponse } from '../invariants/read-only';
+import { isInLull, type Lull } from '../plan';
 import { nextPageOf } from './page-chain';
 import type { SeededRandom } from '@grove/test-kit';
 import { SessionWatches } from './session-watches';
@@ -20,6 +21,7 @@ export interface ClientPlan {
   readonly pipelineMax: number;
   readonly sessionTimeoutMs: number;
   readonly readOnlyChance: number;
+  readonly lull: Lull | null;
 }
 
 export type Connect = (replica: SimulatedReplica, client: SimulatedClient, events: ConnectionEvents) => ClientLink;
@@ -53,6 +55,8 @@ export class SimulatedClient implements EventOwner {
   private clientSession: ClientSession;
   private link: ClientLink | null = null;
   private finishing = false;
+  /** A session with a very short timeout is connected only briefly, because it is confirmed too rarely. */
+  private wasConnectedWhileFinishing = false;
   readonly name: string;
   readonly address: string;
   private readonly allowsReadOnly: boolean;
@@ -81,7 +85,7 @@ export class SimulatedClient implements EventOwner {
 
   /** Whether the client has stopped sending and has received all responses. */
   get finished(): boolean {
-    return this.finishing && this.clientSession.unanswered === 0 && this.clientSession.core.state === 'CONNECTED';
+    return this.finishing && this.clientSession.unanswered === 0 && this.wasConnectedWhileFinishing;
   }
 
   get sessionId(): number {
@@ -112,6 +116,7 @@ export class SimulatedClient implements EventOwner {
   /** Stops sending new requests. The client keeps running until all responses have arrived. */
   finish(): void {
     this.finishing = true;
+    this.wasConnectedWhileFinishing = this.clientSession.core.state === 'CONNECTED';
   }
 
   cutConnection(): void {
@@ -221,6 +226,7 @@ export class SimulatedClient implements EventOwner {
       left: false,
     };
     core.onState((state) => {
+      this.wasConnectedWhileFinishing ||= this.finishing && state === 'CONNECTED';
       if (this.trace.enabled) this.trace.add(this.name, `session ${core.id} is ${state}`);
       if (this.clientSession !== clientSession || (state !== 'EXPIRED' && state !== 'CLOSED' && state !== 'AUTH_FAILED')) return;
       if (clientSession.left) return;
@@ -312,7 +318,8 @@ export class SimulatedClient implements EventOwner {
     this.queue.after(this.random.exponential(this.plan.thinkMs), this, Phase.io, () => {
       if (this.finishing) return;
       const { clientSession } = this;
-      if (clientSession.record !== null && !clientSession.left && clientSession.unanswered < REQUESTS_WAITING_MAX) {
+      const isIdle = clientSession.left || isInLull(this.plan.lull, this.queue.nowMs);
+      if (clientSession.record !== null && !isIdle && clientSession.unanswered < REQUESTS_WAITING_MAX) {
         const count = 1 + this.random.below(this.plan.pipelineMax);
         for (let n = 0; n < count; n++) this.sendRequest(clientSession, this.workload.next());
       }

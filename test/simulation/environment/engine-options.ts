@@ -29,7 +29,8 @@ export function engineOptionsOf(plan: SimulationPlan, id: number, members: Engin
     superuserX509: SUPERUSER.slice(5),
     initialMembers: members,
     sessionTimeoutMsMin: SESSION_TIMEOUT_MS_MIN,
-    reapIntervalMs: REAP_INTERVAL_MS,
+    // The reaper's entries would keep the log from being idle during a lull.
+    reapIntervalMs: plan.lull === null ? REAP_INTERVAL_MS : defaultEngineOptions.reapIntervalMs,
     snapshotEveryEntries: plan.snapshotEveryEntries,
     logKeepEntries: plan.logKeepEntries,
     appendWindowBytes: plan.appendWindowBytes,

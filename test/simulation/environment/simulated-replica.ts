@@ -62,7 +62,9 @@ export class ReplicaProcess implements NetworkProcess {
 
   get identity(): PeerIdentity {
     const lineage = this.engine?.lineage ?? null;
-    return { incarnation: this.incarnation, process: this.name, volumeAge: this.engine?.volumeAge ?? null, lineage };
+    const affiliation = this.engine?.affiliation;
+    const volumeAge = this.engine?.volumeAge ?? null;
+    return { incarnation: this.incarnation, process: this.name, volumeAge, lineage, ...(affiliation !== undefined && { affiliation }) };
   }
 
   get isOnSeparateMachine(): boolean {

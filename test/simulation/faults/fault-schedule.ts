@@ -173,11 +173,14 @@ export class FaultSchedule {
         stalls.once(replica, drawDurationMs(context, 500, 3_000));
         break;
       case 'pauseRepeatedly':
-        stalls.repeatedly(replica);
+        stalls.repeatedly(replica, drawDurationMs(context, 2_000, 10_000));
         break;
-      case 'isolate':
-        network.partition([...new Set(replicas.length >= 5 ? [replica, random.pick(targets)] : [replica])]);
+      case 'isolate': {
+        const durationMs = network.partition([...new Set(replicas.length >= 5 ? [replica, random.pick(targets)] : [replica])]);
+        // An overloaded machine stalls and loses its connections at the same time.
+        if (random.chance(0.4)) stalls.repeatedly(replica, durationMs);
         break;
+      }
       case 'blockOneWay':
       case 'bridge':
       case 'resetConnection':

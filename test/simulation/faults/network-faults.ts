@@ -19,8 +19,8 @@ export class NetworkFaults {
     for (const heal of [...this.heals]) heal();
   }
 
-  /** Separates `side` from the other replicas. The partition often confines clients to one side or the other as well. */
-  partition(side: readonly SimulatedReplica[]): void {
+  /** Separates `side` from the other replicas. The partition often confines clients to one side or the other. Returns its duration. */
+  partition(side: readonly SimulatedReplica[]): number {
     const { replicas, random, users, queue, trace } = this.context;
     const inside = side.map(({ id }) => id);
     const outside = replicas.map(({ id }) => id).filter((id) => !inside.includes(id));
@@ -31,13 +31,14 @@ export class NetworkFaults {
       ]),
     );
     const durationMs = this.block(links, `r${inside.join(', r')} isolated`);
-    if (random.chance(0.3)) return;
+    const confinedShare = random.pick([0, 0.5, 1, 1]);
     for (const user of [...users.clients, ...users.callers]) {
-      if (random.chance(0.3)) continue;
+      if (!random.chance(confinedShare)) continue;
       const isInside = inside.includes(user.replicaId);
       for (const id of isInside ? outside : inside) user.routes.block(id, queue.nowMs + durationMs);
       if (trace.enabled) trace.add(user.name, `can reach only r${(isInside ? inside : outside).join(', r')}`);
     }
+    return durationMs;
   }
 
   /** Blocks one direction between a replica and either one of its peers or all of them. */
@@ -82,7 +83,7 @@ export class NetworkFaults {
 
   private block(links: readonly Link[], description: string): number {
     const { random, network } = this.context;
-    const durationMs = random.chance(0.3) ? this.begin(links, description, 2_000, 7_000) : this.begin(links, description, 50, 2_000);
+    const durationMs = random.chance(0.45) ? this.begin(links, description, 2_000, 9_000) : this.begin(links, description, 50, 2_000);
     for (const [from, to] of links) network.block(from, to);
     this.healAfter(durationMs, () => links.forEach(([from, to]) => network.unblock(from, to)));
     return durationMs;

@@ -1,6 +1,6 @@
 import { Phase } from '../environment/event-queue';
 import type { SimulatedReplica } from '../environment/simulated-replica';
-import { drawDurationMs, type FaultContext } from './fault-context';
+import type { FaultContext } from './fault-context';
 
 /** Pauses replicas once or repeatedly. A replica's clients sometimes pause with it, as if they shared its machine. */
 export class Stalls {
@@ -14,12 +14,12 @@ export class Stalls {
   }
 
   /** Repeats a pause of about an election timeout, either in a burst with hardly any time to run in between, or periodically. */
-  repeatedly(replica: SimulatedReplica): void {
+  repeatedly(replica: SimulatedReplica, durationMs: number): void {
     const { random, queue, plan } = this.context;
     const { electionTimeoutMsMin, electionTimeoutMsMax } = plan.timeouts;
-    const pauseMs = random.between(0.5 * electionTimeoutMsMin, 2 * electionTimeoutMsMax);
-    const gapMs = random.between(1, random.chance(0.6) ? electionTimeoutMsMin : 3_000);
-    const untilMs = queue.nowMs + drawDurationMs(this.context, 2_000, 10_000);
+    const pauseMs = random.between(0.8 * electionTimeoutMsMin, 2 * electionTimeoutMsMax);
+    const gapMs = random.between(1, random.chance(0.7) ? electionTimeoutMsMin : 3_000);
+    const untilMs = queue.nowMs + durationMs;
     const withClients = random.chance(0.3);
     const pause = (): void => {
       if (queue.nowMs >= Math.min(untilMs, this.endMs)) return;

@@ -21,13 +21,13 @@ const PROBE_WRITE = {
 };
 
 /** Returns the longest time for which a healthy majority may commit none of its clients' writes. */
-export function writeBoundMs({ electionTimeoutMsMax, persistStallMs }: Timeouts): number {
+function writeBoundMs({ electionTimeoutMsMax, persistStallMs }: Timeouts): number {
   return 6 * electionTimeoutMsMax + persistStallMs + 2_000;
 }
 
-/** Returns the longest time for which a session may outlive its last request. */
-export function expiryBoundMs(timeouts: Timeouts, sessionTimeoutMs: number): number {
-  return 3 * sessionTimeoutMs + writeBoundMs(timeouts);
+/** Returns the longest time under a working leader for which a session may outlive its last request. */
+function expiryBoundMs(sessionTimeoutMs: number): number {
+  return 4 * sessionTimeoutMs + 1_000;
 }
 
 export interface LivenessDeps {
@@ -50,7 +50,8 @@ export class Liveness {
   private isStopped = false;
   private lastCommitMs: number;
   private isOpening = false;
-  private session: { readonly id: number; lastRequestMs: number } | null = null;
+  /** `deadMs` is the time since the session's last request during which writes were committed promptly. */
+  private session: { readonly id: number; deadMs: number } | null = null;
 
   constructor(
     private readonly deps: LivenessDeps,
@@ -71,11 +72,14 @@ export class Liveness {
   private probe(round: number): void {
     if (this.isStopped) return;
     const { queue, healthy } = this.deps;
+    const sentMs = queue.nowMs;
     this.checkBounds();
     const process = healthy[round % healthy.length]?.process ?? null;
     queue.after(0, process, Phase.io, () => {
       process?.engine?.call(PROBE_WRITE, (bytes) => {
-        if (decodeAnswer(bytes).code === ErrorCode.NONODE) this.lastCommitMs = queue.nowMs;
+        if (decodeAnswer(bytes).code !== ErrorCode.NONODE) return;
+        this.lastCommitMs = queue.nowMs;
+        if (this.session !== null && queue.nowMs - sentMs < PROBE_EVERY_MS) this.session.deadMs += PROBE_EVERY_MS;
       });
       if (this.session !== null || (this.isOpening && round % 8 !== 0)) return;
       this.isOpening = true;
@@ -87,11 +91,11 @@ export class Liveness {
   private onOpened(credentials: SessionCredentials): void {
     if (this.session !== null) return;
     const { queue, random, replicas } = this.deps;
-    const session = { id: credentials.sessionId, lastRequestMs: queue.nowMs };
+    const session = { id: credentials.sessionId, deadMs: 0 };
     this.session = session;
     const { process } = random.pick(replicas);
     queue.after(random.between(0, this.sessionTimeoutMs / 3), process, Phase.io, () => {
-      session.lastRequestMs = queue.nowMs;
+      session.deadMs = 0;
       process?.engine?.keepAlive(credentials, () => {});
     });
   }
@@ -102,8 +106,8 @@ export class Liveness {
     const describe = (): string => `although r${deps.healthy.map(({ id }) => id).join(', r')} are healthy: ${deps.describe()}`;
     if (queue.nowMs - this.lastCommitMs > writeBoundMs(timeouts))
       report('write liveness', `no write has been committed for ${writeBoundMs(timeouts)} ms, ${describe()}`);
-    const boundMs = expiryBoundMs(timeouts, sessionTimeoutMs);
-    if (session !== null && !this.hasSessionExpired && queue.nowMs - session.lastRequestMs > boundMs)
+    const boundMs = expiryBoundMs(sessionTimeoutMs);
+    if (session !== null && !this.hasSessionExpired && session.deadMs > boundMs)
       report('expiry liveness', `session ${session.id} (timeout ${sessionTimeoutMs} ms) has been dead for ${boundMs} ms, ${describe()}`);
   }
 }

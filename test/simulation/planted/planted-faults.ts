@@ -24,7 +24,15 @@ import {
   commitEarlyWithAnyone,
   readBelowAnnounced,
 } from './planted-early-commit-faults';
-import { applyLateWrites, logLateWrites } from './planted-overlap-faults';
+import {
+  applyLateWrites,
+  confirmSilentSessions,
+  confirmWithoutQuorum,
+  forgetBackoff,
+  logLateWrites,
+  restartTimeouts,
+  trustLateTimestamps,
+} from './planted-overlap-faults';
 import { wrapJournalEarly, ignoreJournal } from './planted-journal-faults';
 import { changeMembersEarly, forgetJointMajority, raftModuleExporting } from './planted-membership-faults';
 import {
@@ -87,6 +95,11 @@ const PLANTS: Readonly<Partial<Record<PlantedFault, () => void>>> = {
   'early-commit-across-terms': commitEarlyAcrossTerms,
   'late-write-applied': applyLateWrites,
   'late-write-logged': logLateWrites,
+  'confirmed-without-quorum': confirmWithoutQuorum,
+  'silent-session-confirmed': confirmSilentSessions,
+  'timeout-restarted': restartTimeouts,
+  'backoff-forgotten': forgetBackoff,
+  'late-timestamp-trusted': trustLateTimestamps,
 };
 
 export function engineFactory(fault: PlantedFault | null): EngineFactory {

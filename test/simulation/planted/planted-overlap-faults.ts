@@ -1,6 +1,12 @@
 import { createRequire } from 'node:module';
 import { IdempotentWrites } from '@grove/engine/dist/clients/idempotent-writes';
 import type { PendingCalls } from '@grove/engine/dist/clients/pending-calls';
+import { SessionLeadership } from '@grove/engine/dist/clients/session-leadership';
+import { SilenceLedger } from '@grove/engine/dist/clients/silence-ledger';
+import { SilenceReporter } from '@grove/engine/dist/clients/silence-reporter';
+import { LeaderPreference } from '@grove/engine/dist/consensus/leader-preference';
+import { LogClock } from '@grove/engine/dist/log/log-clock';
+import { raftModuleExporting } from './planted-membership-faults';
 
 /** This file patches in deliberate bugs that show only if faults overlap, repeat or outlast a retention period. */
 
@@ -17,4 +23,51 @@ export function applyLateWrites(): void {
 export function logLateWrites(): void {
   const lateWrites = load('@grove/engine/dist/log/late-writes') as { withoutLateWrites(groups: unknown): unknown };
   lateWrites.withoutLateWrites = (groups) => groups;
+}
+
+/** Deliberate bug: the leader confirms sessions without evidence of a quorum, and every pause postpones its step-down. */
+export function confirmWithoutQuorum(): void {
+  (SessionLeadership.prototype as unknown as { afterQuorumRound(then: () => void): void }).afterQuorumRound = (then) => then();
+  const lease = raftModuleExporting('lease.js', 'postponeQuorumCheck');
+  lease.postponeQuorumCheck = (core: { readonly nowMs: number }, leading: { quorumCheckFromMs: number }, delayMs: number): void => {
+    leading.quorumCheckFromMs = Math.max(leading.quorumCheckFromMs, core.nowMs + delayMs);
+  };
+}
+
+/** Deliberate bug: the leader confirms a session that the log still lists as silent, so the next leader expires it early. */
+export function confirmSilentSessions(): void {
+  SilenceReporter.prototype.onActive = () => true;
+}
+
+/** Deliberate bug: every new leader grants every session a full timeout. */
+export function restartTimeouts(): void {
+  SilenceLedger.prototype.onEntry = () => {};
+}
+
+/** Deliberate bug: the backoff of transfers to a preferred voter ends with the term. */
+export function forgetBackoff(): void {
+  const { endLeading } = LeaderPreference.prototype;
+  LeaderPreference.prototype.endLeading = function (): void {
+    endLeading.call(this);
+    (this as unknown as { readonly backoffs: Map<number, unknown> }).backoffs.clear();
+  };
+}
+
+interface LogClockInternals {
+  readonly deps: { nowMs(): number };
+  readonly isStamping: boolean;
+  referenceMs: number;
+  referenceAtMs: number;
+  isReferenceCurrent: boolean;
+  observe(timeMs: number): void;
+}
+
+/** Deliberate bug: a replica takes a block's timestamp for the current time, however late it applies the block. */
+export function trustLateTimestamps(): void {
+  (LogClock.prototype as unknown as LogClockInternals).observe = function (timeMs): void {
+    if (this.isStamping) return;
+    this.referenceMs = timeMs;
+    this.referenceAtMs = this.deps.nowMs();
+    this.isReferenceCurrent = true;
+  };
 }
