@@ -1,6 +1,8 @@
 import { votersOf } from '@grove/raft';
 import type { ClusterConfig, ReplicaId, Role, SnapshotMeta } from '@grove/raft';
+import type { Provenance } from '@grove/storage';
 import type { TreeApi } from '@grove/tree';
+import type { DigestSamples } from '@grove/wire';
 import { ClientEviction, REMOVED } from './client-eviction';
 import { ClientServices } from './client-services';
 import { KnownLeader } from './clients/known-leader';
@@ -22,11 +24,11 @@ import { PeriodicTasks } from './periodic-tasks';
 import type { EngineOptions } from './options';
 import type { EnginePorts, PeerChannel } from './ports';
 import { ReadBarrier } from './reads/read-barrier';
-import { DigestGuard } from './state/digest-guard';
-import { Divergence } from './state/divergence';
+import { StateIntegrity } from './state-integrity';
 import { LocalPurge } from './state/local-purge';
 import { SavedSnapshots } from './saved-snapshots';
 import { SnapshotSchedule } from './state/snapshot-schedule';
+import { SnapshotTransfers } from './state/snapshot-transfers';
 import type { Snapshots } from './state/snapshots';
 import type { Recovered } from './state/startup';
 import { FlushScheduler } from './flush-scheduler';
@@ -55,8 +57,8 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
   private readonly inbox: PeerInbox;
   readonly preference: LeaderPreference;
   private readonly addresses: PeerAddresses;
-  private readonly digests: DigestGuard;
-  private readonly divergence: Divergence;
+  private readonly integrity: StateIntegrity;
+  private readonly transfers: SnapshotTransfers;
   readonly snapshots: SnapshotSchedule;
   private readonly recorder: HistoryRecorder | null;
   private stopped = false;
@@ -74,7 +76,7 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
     private readonly ports: EnginePorts,
     private readonly recovered: Recovered,
     config: ClusterConfig,
-    snapshots: Snapshots,
+    private readonly stored: Snapshots,
     private readonly rollbackDetector: RollbackDetector,
     /** Called after the state reaches the end of an import from ZooKeeper. */
     private readonly onImportFinished: () => void,
@@ -84,6 +86,7 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
     bootstrapLevel = 0,
   ) {
     const { clock } = ports;
+    const snapshots = stored;
     this.replica = options.replica;
     this.committedConfig = recovered.snapshot?.meta.config ?? config;
     this.addresses = new PeerAddresses(options.replica, options.initialMembers);
@@ -97,11 +100,11 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
     this.writes = new WritePath(options, ports, recovered, config, bootstrapLevel > 0, this.clients, this.leader, this.turn, times, this);
     this.consensus = this.writes.consensus;
     this.latestConfig = this.consensus.raft.config;
-    this.divergence = this.createDivergence(snapshots);
-    this.digests = this.createDigestGuard();
+    this.integrity = this.createIntegrity(snapshots);
     this.levels = this.createFeatureLevels(options, bootstrapLevel);
     this.membership = this.createMembership(options, bootstrapLevel, admittedVersion);
     this.snapshots = this.createSnapshotSchedule(options, snapshots);
+    this.transfers = this.createTransfers(snapshots);
     this.savedSnapshots = this.createSavedSnapshots(options, snapshots);
     this.recorder = this.createRecorder(options, snapshots);
     this.purge = this.createPurge(snapshots);
@@ -162,51 +165,43 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
     });
   }
 
-  private createDivergence(snapshots: Snapshots): Divergence {
-    const { clock, host } = this.ports;
-    return new Divergence(
-      {
-        replica: this.replica,
-        leader: () => this.leader.id,
-        hasOtherVoters: () => this.voters().some((voter) => voter !== this.replica),
-        step: this.step,
-        endClients: (message) => {
-          this.clients.sessions.discardAllOutput();
-          this.clients.endAll(message);
-          this.savedSnapshots.endAll(message);
-          this.clients.unary.failAll();
-          this.membership.failAll();
-        },
+  private createIntegrity(snapshots: Snapshots): StateIntegrity {
+    const integrity = new StateIntegrity(this.ports, snapshots, {
+      replica: this.replica,
+      tree: () => this.tree(),
+      leader: () => this.leader.id,
+      voters: () => this.voters(),
+      schedule: () => this.snapshots,
+      step: this.step,
+      endClients: (message) => {
+        this.clients.sessions.discardAllOutput();
+        this.clients.endAll(message);
+        this.savedSnapshots.endAll(message);
+        this.clients.unary.failAll();
+        this.membership.failAll();
       },
-      {
-        stop: () => {
-          snapshots.stop();
-        },
-        discardAfter: (zxid, done) => {
-          const discard = (): void => {
-            snapshots.discardAfter(zxid, done);
-          };
-          if (this.recorder === null) discard();
-          else this.recorder.discard(discard);
-        },
+      discardHistory: (done) => {
+        if (this.recorder === null) done();
+        else this.recorder.discard(done);
       },
-      clock,
-      host,
-    );
+    });
+    integrity.onStateLoaded();
+    this.writes.apply.onBlockEnd = (): void => integrity.guard.onBlockEnd();
+    return integrity;
   }
 
-  private createDigestGuard(): DigestGuard {
-    const { host } = this.ports;
-    return new DigestGuard(this.replica, {
-      tree: () => this.tree(),
-      voters: () => this.voters(),
-      differs: (peer, zxid, mine, theirs) => {
-        host.log('error', 'state digest mismatch: replicas applied the same log but have different states', { peer, zxid, mine, theirs });
-        host.observe.digestDiffered();
-      },
-      outvoted: (zxid, mine, theirs, lastMatchingZxid) => {
-        this.divergence.begin(zxid, mine, theirs, lastMatchingZxid);
-      },
+  private createTransfers(snapshots: Snapshots): SnapshotTransfers {
+    const { clock, host } = this.ports;
+    const { witnesses } = this.integrity.guard;
+    return new SnapshotTransfers({
+      replica: this.replica,
+      snapshots,
+      schedule: this.snapshots,
+      witnesses,
+      clock,
+      host,
+      appliedIndex: () => this.appliedIndex,
+      step: this.step,
     });
   }
 
@@ -246,7 +241,8 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
       config: () => this.committedConfig,
       step: this.step,
       shortage: () => (this.clients.disk.isReached ? { freeBytes: this.clients.disk.freeBytes ?? 0 } : null),
-      isDisputed: () => this.digests.isDisputed,
+      isDisputed: () => this.integrity.guard.isDisputed,
+      hasOlderVoter: () => this.integrity.sampler.hasOlderVoter,
       setApplyPaused: (paused) => {
         this.writes.apply.setPaused(paused);
       },
@@ -268,6 +264,7 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
       host,
       tree: () => this.tree(),
       leaderlessMs: () => this.leader.leaderlessMs(clock.nowMs()),
+      unconfirmedMs: () => this.integrity.confirmation.waitingMs,
     });
   }
 
@@ -289,7 +286,7 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
       diskReserveBytes: options.diskReserveBytes,
       tree: () => this.tree(),
       snapshotBytes: () => this.clients.memory.liveBytes,
-      isDisputed: () => this.digests.isDisputed,
+      isDisputed: () => this.integrity.guard.isDisputed,
     });
     snapshots.beforeCompletion = (proceed): void => {
       recorder.sync(proceed);
@@ -331,6 +328,7 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
       eviction: this.eviction,
       rollbackDetector: this.rollbackDetector,
       recorder: this.recorder,
+      integrity: this.integrity,
       preference: this.preference,
       checkPeers: (nowMs) => {
         if (this.addresses.hasExpiredGrace(nowMs)) this.connectPeers();
@@ -399,7 +397,8 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
       clocks: this.writes.voterClocks,
       sessions: this.clients.sessions,
       shortage: this.clients.shortage,
-      digests: this.digests,
+      integrity: this.integrity,
+      transfers: this.transfers,
       membership: this.membership,
       values: this.clients.values,
       levels: this.levels,
@@ -509,7 +508,7 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
     if (leaderChanged) {
       this.membership.onLeaderChanged();
       this.leader.lastContactMs = nowMs;
-      this.digests.forget();
+      this.integrity.sampler.onLeaderChanged();
       this.connectPeers();
     }
     this.leader.evaluate(nowMs, clients.sessions);
@@ -572,20 +571,21 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
 
   onStoreChunk(from: ReplicaId, meta: SnapshotMeta, chunk: number, chunks: number, data: Uint8Array): void {
     this.eviction.onSnapshotChunk(this.ports.clock.nowMs());
-    this.snapshots.storeChunk(from, meta, chunk, chunks, data);
+    this.transfers.storeChunk(from, meta, chunk, chunks, data);
   }
 
   onLoadChunk(peer: ReplicaId, lastIndex: number, chunk: number): void {
-    this.snapshots.loadChunk(peer, lastIndex, chunk);
+    this.transfers.loadChunk(peer, lastIndex, chunk);
   }
 
-  onInstallSnapshot(_from: ReplicaId, meta: SnapshotMeta): void {
-    this.snapshots.install(meta);
+  onInstallSnapshot(from: ReplicaId, meta: SnapshotMeta): void {
+    this.transfers.install(from, meta);
   }
 
   private replaceState(tree: TreeApi, meta: SnapshotMeta): void {
     this.committedConfig = meta.config;
     this.writes.replaceState(tree, meta);
+    this.integrity.onStateLoaded();
     this.recorder?.onStateReplaced();
     this.eviction.onSnapshotInstalled();
     this.membership.onSnapshot();
@@ -594,14 +594,22 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
   }
 
   digestReport(): DigestReport {
-    return this.digests.report();
+    return this.integrity.sampler.report();
+  }
+
+  digestSamples(): DigestSamples {
+    return this.integrity.sampler.samples();
+  }
+
+  provenanceOf(snapshotIndex: number): Provenance {
+    return this.stored.provenanceOf(snapshotIndex);
   }
 
   // Status.
 
   /** True if the state is known to have diverged. A diverged replica serves no clients. */
   get isDiverged(): boolean {
-    return this.divergence.isDiverged;
+    return this.integrity.divergence.isDiverged;
   }
 
   /** True if the replica has a leader, has caught up with it, and is not being rebuilt. */

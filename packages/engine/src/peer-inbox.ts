@@ -1,4 +1,5 @@
 import type { Message, ReplicaId } from '@grove/raft';
+import { UNCONFIRMED } from '@grove/storage';
 import { encodeAppend, encodeControl } from '@grove/wire';
 import type { ControlMessage } from '@grove/wire';
 import type { ClusterPressure } from './admission/cluster-pressure';
@@ -13,7 +14,8 @@ import type { VoterClocks } from './log/voter-clocks';
 import type { FeatureLevels } from './membership/feature-levels';
 import type { MembershipService } from './membership/membership-service';
 import type { Host, PeerChannel, PeerTransport } from './ports';
-import type { DigestGuard } from './state/digest-guard';
+import type { StateIntegrity } from './state-integrity';
+import type { SnapshotTransfers } from './state/snapshot-transfers';
 
 export interface PeerInboxDeps {
   readonly consensus: Consensus;
@@ -22,7 +24,8 @@ export interface PeerInboxDeps {
   readonly clocks: VoterClocks;
   readonly sessions: SessionManager;
   readonly shortage: ClusterPressure;
-  readonly digests: DigestGuard;
+  readonly integrity: StateIntegrity;
+  readonly transfers: SnapshotTransfers;
   readonly membership: MembershipService;
   readonly values: ValueInterest;
   readonly levels: FeatureLevels;
@@ -77,8 +80,9 @@ export class PeerInbox {
         const message = decodeSnapshotMessage(bytes);
         if (message === null) this.malformed(from, channel, 'the message is not a valid SnapshotRequest');
         // Reject the first chunk if the whole snapshot does not fit. A partial snapshot would only waste space.
-        else if (this.host.shortage.intake.accepts(bytes.length, chunksLeft(message) * bytes.length, 0, 0))
-          this.toConsensus(from, message, incarnation);
+        else if (this.host.shortage.intake.accepts(bytes.length, chunksLeft(message) * bytes.length, 0, 0)) {
+          if (this.host.transfers.admit(from, message, message.provenance ?? UNCONFIRMED)) this.toConsensus(from, message, incarnation);
+        }
       }
     }
   }
@@ -142,7 +146,8 @@ export class PeerInbox {
     else if (decoded.kind === 'raft') {
       if (this.isFromWrongIncarnation(from, decoded.message, incarnation)) return;
       if (decoded.wallMs !== undefined) this.host.clocks.record(from, decoded.message, decoded.wallMs);
-      this.host.digests.onReport(from, decoded.digests);
+      const { type } = decoded.message;
+      if (type === 'heartbeat' || type === 'heartbeatReply') this.host.integrity.onReport(from, decoded.digests);
       this.deliver(from, decoded.message);
     } else this.onControl(from, decoded.message, incarnation);
   }

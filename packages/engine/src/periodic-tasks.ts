@@ -9,6 +9,7 @@ import { promotion } from './membership/configuration-rules';
 import type { MembershipService } from './membership/membership-service';
 import type { EngineOptions } from './options';
 import type { EnginePorts } from './ports';
+import type { StateIntegrity } from './state-integrity';
 import { QuotaWarnings } from './state/quota-warnings';
 import { Reaper } from './state/reaper';
 import type { Recovered } from './state/startup';
@@ -31,6 +32,7 @@ export interface PeriodicTasksDeps {
   readonly eviction: ClientEviction;
   readonly rollbackDetector: RollbackDetector;
   readonly recorder: HistoryRecorder | null;
+  readonly integrity: StateIntegrity;
   readonly preference: LeaderPreference;
   /** Disconnects removed peers whose grace period has ended. */
   checkPeers(nowMs: number): void;
@@ -120,6 +122,7 @@ export class PeriodicTasks {
     this.deps.checkPeers(nowMs);
     this.deps.recorder?.poll(nowMs);
     clients.disk.poll(nowMs);
+    this.deps.integrity.poll(nowMs);
     clients.tree().compact();
     clients.memory.poll();
     clients.shortage.poll();

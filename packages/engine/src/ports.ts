@@ -331,5 +331,10 @@ export interface EnginePorts {
   readonly missedEvents?: MissedEventsPort;
   /** If absent, no history is kept on disk. */
   readonly history?: HistoryStore;
+  /**
+   * Asks the host to keep a copy of the stores and to move the history away before the next start, because the state has diverged. If
+   * absent, the history is deleted instead.
+   */
+  readonly setAside?: (reason: string) => void;
   readonly host: Host;
 }

@@ -25,6 +25,9 @@ const POLL_INTERVAL_MS = 10;
 const SILENCE_MS_MAX = 60_000;
 /** After this long without a leader, callers get an error that directs them to another replica. A normal election takes less time. */
 const LEADERLESS_MS = 2_000;
+/** The call fails once this replica has waited this long for a majority to confirm a snapshot. */
+const UNCONFIRMED_MS_MAX = 10_000;
+const UNCONFIRMED = "no majority of voters has confirmed this replica's state; check the replicas' logs for a state digest mismatch";
 
 const SUPERUSER_REQUIRED =
   'only a superuser can save a snapshot, because it contains all data regardless of ACLs: authenticate as a superuser ' +
@@ -41,6 +44,8 @@ export interface SavedSnapshotsDeps {
   tree(): TreeApi;
   /** Returns how long this replica has been without a leader, or 0 if it has one. */
   leaderlessMs(): number;
+  /** Returns how long this replica has been waiting for a majority to confirm a snapshot. */
+  unconfirmedMs(): number;
 }
 
 /**
@@ -120,9 +125,18 @@ class SnapshotStream {
         return;
       }
       this.clearTimer();
+      this.awaitConfirmation();
       this.stopWaiting = replica.schedule.want(replica.tree().appliedZxid, (stored) => {
+        this.clearTimer();
         this.send(stored);
       });
+    });
+  }
+
+  private awaitConfirmation(): void {
+    this.timer = this.replica.clock.setTimer(UNCONFIRMED_MS_MAX / 2, () => {
+      if (this.replica.unconfirmedMs() < UNCONFIRMED_MS_MAX) this.awaitConfirmation();
+      else this.end(ErrorCode.CONNECTIONLOSS, UNCONFIRMED, RETRY_AFTER_MS);
     });
   }
 

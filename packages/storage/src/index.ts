@@ -21,6 +21,7 @@ export { JournaledStore, type JournaledStoreOptions } from './journaled-store';
 export { MemoryJournalFile } from './testing/memory-journal-file';
 export { LogStore, type LogStoreOptions, type OpenedLog } from './log-store';
 export { openChunk, sealChunk, type OpenedChunk, type SnapshotInfo } from './snapshot-codec';
+export { CONFIRMED, UNCONFIRMED, type Provenance } from './snapshot-provenance';
 export { SnapshotStore, type PartialSnapshot, type SnapshotStoreOptions } from './snapshot-store';
 export { SnapshotWriter } from './snapshot-writer';
 export { SegmentedStore } from './segmented-store';

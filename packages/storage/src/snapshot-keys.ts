@@ -5,6 +5,7 @@
  * - `c` + name + chunk number: a chunk.
  * - `g` + name: garbage marker. Set before the first chunk is written, and again before the metadata is deleted.
  * - `r` + name: an incoming transfer in progress.
+ * - `v` + name: the provenance. Written and deleted together with the metadata, and rewritten if it changes.
  */
 export type SnapshotSource = 'own' | 'received';
 
@@ -18,6 +19,7 @@ const META = 0x6d;
 const CHUNK = 0x63;
 const GARBAGE = 0x67;
 const TRANSFER = 0x72;
+const PROVENANCE = 0x76;
 
 function key(prefix: number, name: SnapshotName, extraBytes: number): Uint8Array {
   const bytes = new Uint8Array(1 + NAME_BYTES + extraBytes);
@@ -39,6 +41,10 @@ export function garbageKey(name: SnapshotName): Uint8Array {
 
 export function transferKey(name: SnapshotName): Uint8Array {
   return key(TRANSFER, name, 0);
+}
+
+export function provenanceKey(name: SnapshotName): Uint8Array {
+  return key(PROVENANCE, name, 0);
 }
 
 export function chunkKey(name: SnapshotName, chunk: number): Uint8Array {
@@ -68,3 +74,5 @@ export const GARBAGE_START = Uint8Array.of(GARBAGE);
 export const GARBAGE_END = Uint8Array.of(GARBAGE + 1);
 export const TRANSFERS_START = Uint8Array.of(TRANSFER);
 export const TRANSFERS_END = Uint8Array.of(TRANSFER + 1);
+export const PROVENANCES_START = Uint8Array.of(PROVENANCE);
+export const PROVENANCES_END = Uint8Array.of(PROVENANCE + 1);

@@ -12,11 +12,15 @@ import {
   METAS_END,
   METAS_START,
   nameOf,
+  provenanceKey,
+  PROVENANCES_END,
+  PROVENANCES_START,
   transferKey,
   TRANSFERS_END,
   TRANSFERS_START,
   type SnapshotName,
 } from './snapshot-keys';
+import { decodeProvenance, provenanceOp, UNCONFIRMED, type Provenance } from './snapshot-provenance';
 import { SnapshotWriter } from './snapshot-writer';
 
 export interface SnapshotStoreOptions {
@@ -37,6 +41,7 @@ export interface PartialSnapshot {
 interface StoredSnapshot {
   readonly name: SnapshotName;
   readonly info: SnapshotInfo;
+  provenance: Provenance;
   /** True if this process has verified every chunk. */
   verified: boolean;
   /** Number of active readers. A snapshot with readers is not pruned. */
@@ -112,7 +117,7 @@ export class SnapshotStore {
       name,
       meta,
       digest,
-      (finishedName, info, done) => this.add(storedSnapshot(finishedName, info, true), done),
+      (info, provenance, done) => this.add(storedSnapshot(name, info, true, provenance), done),
       (abortedName, done) => this.removeChunks(abortedName, done),
     );
   }
@@ -164,7 +169,7 @@ export class SnapshotStore {
   }
 
   /** Completes an incoming transfer and makes the snapshot durable. If chunks are missing, `done` receives null as `info`. */
-  finishReceive(lastIndex: number, done: (error: Error | null, info: SnapshotInfo | null) => void): void {
+  finishReceive(lastIndex: number, done: (error: Error | null, info: SnapshotInfo | null) => void, provenance = UNCONFIRMED): void {
     const complete = this.snapshots.find((snapshot) => snapshot.info.meta.index === lastIndex);
     const transfer = this.transfer;
     if (complete !== undefined) return this.dropTransfer((error) => done(error, complete.info));
@@ -173,13 +178,26 @@ export class SnapshotStore {
     const info: SnapshotInfo = { meta: transfer.meta, digest: transfer.digest, chunks: transfer.chunks, bytes: transfer.bytes };
     const ops: KeyValueOp[] = [
       { type: 'put', key: metaKey(transfer.name), value: encodeSnapshotInfo(info) },
+      provenanceOp(transfer.name, provenance, info.digest),
       { type: 'delete', key: transferKey(transfer.name) },
     ];
     this.kv.batch(ops, true, (error) => {
       if (error !== null) return done(error, null);
       this.transfer = null;
-      this.add(storedSnapshot(transfer.name, info, true), (addError) => done(addError, info));
+      this.add(storedSnapshot(transfer.name, info, true, provenance), (addError) => done(addError, info));
     });
+  }
+
+  provenanceOf(lastIndex: number): Provenance {
+    return this.snapshots.find((candidate) => candidate.info.meta.index === lastIndex)?.provenance ?? UNCONFIRMED;
+  }
+
+  /** Changes the provenance of a snapshot. `provenanceOf` returns it immediately, and it is durable when `done` runs. */
+  setProvenance(lastIndex: number, provenance: Provenance, done: Done): void {
+    const snapshot = this.snapshots.find((candidate) => candidate.info.meta.index === lastIndex);
+    if (snapshot === undefined) return this.defer(done);
+    snapshot.provenance = provenance;
+    this.kv.batch([provenanceOp(snapshot.name, provenance, snapshot.info.digest)], true, done);
   }
 
   /** Deletes a snapshot that failed verification. */
@@ -233,15 +251,28 @@ export class SnapshotStore {
       for (const row of metas) {
         const name = nameOf(row.key);
         const info = decodeSnapshotInfo(row.value);
-        if (name !== null && info !== null && info.meta.index === name.lastIndex) this.snapshots.push(storedSnapshot(name, info, false));
+        if (name !== null && info !== null && info.meta.index === name.lastIndex)
+          this.snapshots.push(storedSnapshot(name, info, false, UNCONFIRMED));
         else if (name !== null) broken.push(name);
       }
       this.snapshots.sort((a, b) => b.info.meta.index - a.info.meta.index);
       this.kv.scan({ gte: GARBAGE_START, lt: GARBAGE_END, limit: NAMES_MAX }, (error, rows) => {
         if (error !== null) return done(error);
         const garbage = rows.flatMap((row) => nameOf(row.key) ?? []);
-        this.removeEach([...broken, ...garbage], done);
+        this.readProvenances((readError) => (readError === null ? this.removeEach([...broken, ...garbage], done) : done(readError)));
       });
+    });
+  }
+
+  private readProvenances(done: Done): void {
+    this.kv.scan({ gte: PROVENANCES_START, lt: PROVENANCES_END, limit: NAMES_MAX }, (error, rows) => {
+      if (error !== null) return done(error);
+      for (const row of rows) {
+        const name = nameOf(row.key);
+        const snapshot = this.snapshots.find((stored) => stored.name.lastIndex === name?.lastIndex && stored.name.source === name.source);
+        if (snapshot !== undefined) snapshot.provenance = decodeProvenance(row.value, snapshot.info.digest);
+      }
+      done(null);
     });
   }
 
@@ -266,6 +297,7 @@ export class SnapshotStore {
       ...alsoFirst,
       { type: 'put', key: garbageKey(name), value: new Uint8Array(0) },
       { type: 'delete', key: metaKey(name) },
+      { type: 'delete', key: provenanceKey(name) },
     ];
     this.kv.batch(ops, true, (error) => {
       if (error !== null) return done(error);
@@ -382,8 +414,8 @@ export class SnapshotStore {
   }
 }
 
-function storedSnapshot(name: SnapshotName, info: SnapshotInfo, verified: boolean): StoredSnapshot {
-  return { name, info, verified, readers: 0 };
+function storedSnapshot(name: SnapshotName, info: SnapshotInfo, verified: boolean, provenance: Provenance): StoredSnapshot {
+  return { name, info, provenance, verified, readers: 0 };
 }
 
 function samePosition(a: SnapshotMeta, b: SnapshotMeta): boolean {

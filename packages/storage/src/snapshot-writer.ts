@@ -2,6 +2,7 @@ import type { SnapshotMeta } from '@grove/raft';
 import type { KeyValueStore } from './ports';
 import { ChunkSealer, encodeSnapshotInfo, type SnapshotInfo } from './snapshot-codec';
 import { chunkKey, garbageKey, metaKey, type SnapshotName } from './snapshot-keys';
+import { provenanceOp, UNCONFIRMED, type Provenance } from './snapshot-provenance';
 
 /**
  * Target chunk size, in bytes. The chunk buffer has `LAST_PIECE_BYTES` of extra space, so that the last data added to a chunk can exceed
@@ -27,7 +28,7 @@ export class SnapshotWriter {
     private readonly name: SnapshotName,
     private readonly meta: SnapshotMeta,
     private readonly digest: string,
-    private readonly finished: (name: SnapshotName, info: SnapshotInfo, done: (error: Error | null) => void) => void,
+    private readonly finished: (info: SnapshotInfo, provenance: Provenance, done: (error: Error | null) => void) => void,
     private readonly aborted: (name: SnapshotName, done: (error: Error | null) => void) => void,
   ) {
     this.sealer = new ChunkSealer(name.lastIndex, digest, CHUNK_BYTES + LAST_PIECE_BYTES);
@@ -70,18 +71,19 @@ export class SnapshotWriter {
   }
 
   /** Commits the snapshot. `done` runs once it is durable; older snapshots are pruned afterwards. */
-  finish(done: (error: Error | null, info: SnapshotInfo | null) => void): void {
+  finish(done: (error: Error | null, info: SnapshotInfo | null) => void, provenance = UNCONFIRMED): void {
     if (this.state === 'ended') throw new Error('the snapshot is already finished or aborted');
     if (this.chunks === 0) throw new Error('cannot finish a snapshot that has no chunks');
     this.state = 'ended';
     const info: SnapshotInfo = { meta: this.meta, digest: this.digest, chunks: this.chunks, bytes: this.bytes };
     const ops = [
       { type: 'put', key: metaKey(this.name), value: encodeSnapshotInfo(info) } as const,
+      provenanceOp(this.name, provenance, this.digest),
       { type: 'delete', key: garbageKey(this.name) } as const,
     ];
     this.kv.batch(ops, true, (error) => {
       if (error !== null) done(error, null);
-      else this.finished(this.name, info, (finishError) => done(finishError, finishError === null ? info : null));
+      else this.finished(info, provenance, (finishError) => done(finishError, finishError === null ? info : null));
     });
   }
 

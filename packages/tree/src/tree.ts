@@ -24,6 +24,7 @@ import { ValueRecorder } from './operations/value-recorder';
 import { ZnodeReaper } from './operations/znode-reaper';
 import { SnapshotWriter } from './snapshot/snapshot-writer';
 import { recomputeDigest } from './snapshot/state-audit';
+import { StateVerifier } from './snapshot/state-verifier';
 import { Compaction } from './state/compaction';
 import { estimateMemory } from './state/memory-usage';
 import { REQUEST_ID_BYTES, type OperationHash } from './state/request-ids';
@@ -86,6 +87,7 @@ export class Tree implements TreeApi {
   private readonly reaper: ZnodeReaper;
   private readonly importEntries: ImportExecutor;
   private readonly compaction: Compaction;
+  private readonly verifier: StateVerifier;
   /** True if the current write's response is stored until its session acknowledges it. */
   private storesResponse = false;
   private readonly operationHash: OperationHash = { low: 0, high: 0 };
@@ -119,6 +121,7 @@ export class Tree implements TreeApi {
       this.audit,
     );
     this.compaction = new Compaction(state.store);
+    this.verifier = new StateVerifier(state);
     this.reaper = new ZnodeReaper(state, this.decoder, this.commands);
     this.imports = new ImportView(state, this.access.policyZnode);
     this.importEntries = new ImportExecutor(state, this.sessionEntries, this.access.policyZnode);
@@ -304,6 +307,10 @@ export class Tree implements TreeApi {
 
   compact(): void {
     this.compaction.step();
+  }
+
+  verify(bytes: number): boolean {
+    return this.verifier.step(bytes);
   }
 
   shrinkCaches(limits: CacheLimits): void {

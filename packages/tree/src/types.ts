@@ -330,6 +330,11 @@ export interface TreeApi {
   dropPurgedChanges(): void;
   /** Does a bounded amount of memory defragmentation. Call it several times per second. */
   compact(): void;
+  /**
+   * Verifies the next part of the state in memory, with about as much work as hashing `bytes` bytes. Returns true if that completes a pass
+   * over the whole state. Throws if the state is corrupted.
+   */
+  verify(bytes: number): boolean;
   /** Returns the data size of a znode in bytes, or 0 if it does not exist. */
   dataLength(path: string): number;
   /** Returns true if the path is valid by ZooKeeper's rules. */
@@ -454,7 +459,10 @@ export interface ChangeReader {
 export interface SnapshotCursor {
   readonly zxid: number;
   readonly digest: string;
-  /** Returns the next chunk as a new buffer of about `maxBytes`, or null at the end. The work per call is bounded. */
+  /**
+   * Returns the next chunk as a new buffer of about `maxBytes`, or null at the end. The work per call is bounded. Throws if the state is
+   * corrupted.
+   */
   next(maxBytes: number): Uint8Array | null;
   /** Current size of the copy-on-write buffers. */
   readonly copiedAsideBytes: number;

@@ -16,6 +16,7 @@ export { pathOfOperation } from './client/operation-path';
 export * from './maintenance/traffic';
 export * from './client/error-code';
 export * from './peer/block-body';
+export type { DigestSamples } from './peer/digest-samples';
 export { EntryGroupBuilder, EntryKind, firstOperationOf, withOriginEpoch, readGroupHeader } from './peer/log-entry';
 export type { EntryFields, EntryKindNumber, EntryView, GroupHeader, Origin } from './peer/log-entry';
 export { decodeFeatureLevelRaised, decodeSessionAttached, decodeSessionOpened, decodeSessionsExpired } from './peer/log-payload';

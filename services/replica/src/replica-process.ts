@@ -55,7 +55,11 @@ export function runReplica(deps: Omit<ReplicaDeps, 'exit'>): void {
     configuration.dataDir,
     (error) => fail('fatal: disk failure', error),
     configuration.engine.snapshotEveryBytes,
-    { onSetAside: (event) => logger.log('error', 'moved a corrupted store aside and replaced it with an empty store', event) },
+    {
+      onSetAside: (event) => logger.log('error', 'moved a corrupted store aside and replaced it with an empty store', event),
+      onDivergedCopy: (directory) =>
+        logger.log('warn', 'set the data of the diverged state aside; delete it once it is not needed', { directory }),
+    },
   );
   // Attach an empty handler so that Node.js does not report an unhandled rejection. `replica.start` awaits this promise later and handles
   // the error.

@@ -1,7 +1,8 @@
 import { Raft } from '@grove/raft';
 import type { Block, ClusterConfig, Effect, Input, Message, RaftOptions, RaftStart, ReplicaId, Role, SnapshotMeta } from '@grove/raft';
 import { blockCodec } from '@grove/storage';
-import type { LogStore } from '@grove/storage';
+import type { LogStore, Provenance } from '@grove/storage';
+import type { DigestSamples } from '@grove/wire';
 import type { Clock, Host, PeerTransport, TimerHandle } from '../ports';
 import { BusyHeartbeats } from './busy-heartbeats';
 import { CommitNotices, isCommitNotice } from './commit-notices';
@@ -35,6 +36,9 @@ export interface ConsensusEvents {
   onInstallSnapshot(from: ReplicaId, meta: SnapshotMeta): void;
   /** Returns the state digests (checksums used to detect divergence) to piggyback on the next heartbeat. */
   digestReport(): DigestReport;
+  /** Returns the part of `digestReport` that can be computed in the middle of other work. */
+  digestSamples(): DigestSamples;
+  provenanceOf(snapshotIndex: number): Provenance;
 }
 
 type Append = Extract<Message, { type: 'append' }>;
@@ -86,7 +90,8 @@ export class Consensus {
       options.heartbeatIntervalMs,
       () => clock.nowMs(),
       (to, beat) => {
-        if (!this.stopped) transport.send(to, 'control', encodeRaftMessage(beat, undefined, Math.floor(clock.wallMs())).bytes);
+        const digests = { newest: null, agreed: null, samples: events.digestSamples() };
+        if (!this.stopped) transport.send(to, 'control', encodeRaftMessage(beat, digests, Math.floor(clock.wallMs())).bytes);
       },
     );
     this.spares = new SpareFollowers(
@@ -267,7 +272,8 @@ export class Consensus {
     const beats = message.type === 'heartbeat' || message.type === 'heartbeatReply';
     if (beats) this.busy.onSent(to, message);
     const wallMs = message.type === 'heartbeatReply' || message.type === 'voteReply' ? Math.floor(this.clock.wallMs()) : 0;
-    const { channel, bytes } = encodeRaftMessage(message, beats ? this.events.digestReport() : undefined, wallMs);
+    const provenance = message.type === 'snapshotChunk' ? this.events.provenanceOf(message.meta.index) : undefined;
+    const { channel, bytes } = encodeRaftMessage(message, beats ? this.events.digestReport() : undefined, wallMs, provenance);
     this.transport.send(to, channel, bytes);
   }
 

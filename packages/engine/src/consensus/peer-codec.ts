@@ -1,7 +1,8 @@
 import type { Block, LogPosition, Message } from '@grove/raft';
-import { blockCodec, decodeConfig, openBlock } from '@grove/storage';
+import { CONFIRMED, UNCONFIRMED, blockCodec, decodeConfig, openBlock } from '@grove/storage';
+import type { Provenance } from '@grove/storage';
 import { decodeAppend, decodeControl, decodeSnapshot, encodeAppend, encodeControl, encodeSnapshot } from '@grove/wire';
-import type { AppendMessage, ControlMessage, SnapshotMessage } from '@grove/wire';
+import type { AppendMessage, ControlMessage, DigestSamples, SnapshotMessage } from '@grove/wire';
 import type { PeerChannel } from '../ports';
 
 /** The digest (checksum) of the replicated state at a zxid. */
@@ -22,12 +23,19 @@ export interface EncodedPeerMessage {
 export interface DigestReport {
   readonly newest: DigestCheckpoint | null;
   readonly agreed: DigestCheckpoint | null;
+  /** Absent if the sender runs a version that compares only checkpoints. */
+  readonly samples?: DigestSamples | undefined;
 }
 
 const NO_DIGESTS: DigestReport = { newest: null, agreed: null };
 
 /** Encodes a Raft message. Heartbeats carry state checksums (P11). Replies to votes and heartbeats carry the sender's wall-clock time. */
-export function encodeRaftMessage(message: Message, { newest, agreed }: DigestReport = NO_DIGESTS, wallMs = 0): EncodedPeerMessage {
+export function encodeRaftMessage(
+  message: Message,
+  { newest, agreed, samples }: DigestReport = NO_DIGESTS,
+  wallMs = 0,
+  provenance = UNCONFIRMED,
+): EncodedPeerMessage {
   const digestZxid = newest?.zxid ?? 0;
   const digest = newest?.digest ?? '';
   switch (message.type) {
@@ -53,12 +61,13 @@ export function encodeRaftMessage(message: Message, { newest, agreed }: DigestRe
           digest,
           agreedZxid: agreed?.zxid ?? 0,
           agreedDigest: agreed?.digest ?? '',
+          samples,
         }),
       };
     case 'heartbeatReply':
       return {
         channel: 'control',
-        bytes: encodeControl({ type: 'heartbeatReply', term: message.term, round: message.round, digestZxid, digest, wallMs }),
+        bytes: encodeControl({ type: 'heartbeatReply', term: message.term, round: message.round, digestZxid, digest, wallMs, samples }),
       };
     case 'append':
       return {
@@ -89,6 +98,8 @@ export function encodeRaftMessage(message: Message, { newest, agreed }: DigestRe
           chunk: message.chunk,
           chunks: message.chunks,
           data: message.data,
+          confirmed: provenance.status === 'confirmed',
+          source: provenance.source,
         }),
       };
     case 'snapshotChunkReply':
@@ -131,13 +142,14 @@ export function decodeControlMessage(bytes: Uint8Array): DecodedControl | null {
         digests: {
           newest: checkpointOf(message.digestZxid, message.digest),
           agreed: checkpointOf(message.agreedZxid, message.agreedDigest),
+          samples: message.samples,
         },
       };
     case 'heartbeatReply':
       return {
         kind: 'raft',
         message: { type: 'heartbeatReply', term: message.term, round: message.round },
-        digests: { newest: checkpointOf(message.digestZxid, message.digest), agreed: null },
+        digests: { newest: checkpointOf(message.digestZxid, message.digest), agreed: null, samples: message.samples },
         wallMs: message.wallMs,
       };
     default:
@@ -182,7 +194,7 @@ export function decodeAppendMessage(bytes: Uint8Array, levelMax: number): Decode
   return { kind: 'raft', message: { type: 'append', term, prev: first, commitIndex, announcedIndex, blocks } };
 }
 
-export function decodeSnapshotMessage(bytes: Uint8Array): Message | null {
+export function decodeSnapshotMessage(bytes: Uint8Array): (Message & { readonly provenance?: Provenance }) | null {
   const message: SnapshotMessage | null = decodeSnapshot(bytes);
   if (message === null) return null;
   if (message.type === 'chunk') {
@@ -195,6 +207,7 @@ export function decodeSnapshotMessage(bytes: Uint8Array): Message | null {
       chunk: message.chunk,
       chunks: message.chunks,
       data: message.data,
+      provenance: message.confirmed === true ? CONFIRMED : { status: 'unconfirmed', source: message.source ?? 0 },
     };
   }
   if (message.type !== 'chunkReply') return null;

@@ -73,12 +73,18 @@ export class BaseCopier {
     const cursor = tree.beginSnapshot();
     const chunks: Uint8Array[] = [];
     let bytes = 0;
-    for (let slice = cursor.next(SLICE_BYTES); slice !== null; slice = cursor.next(SLICE_BYTES)) {
-      bytes += slice.length;
-      if (bytes > SMALL_STATE_BYTES) break;
-      chunks.push(sealChunk(zxid, chunks.length, cursor.digest, slice));
+    try {
+      for (let slice = cursor.next(SLICE_BYTES); slice !== null; slice = cursor.next(SLICE_BYTES)) {
+        bytes += slice.length;
+        if (bytes > SMALL_STATE_BYTES) break;
+        chunks.push(sealChunk(zxid, chunks.length, cursor.digest, slice));
+      }
+    } catch {
+      // The state is corrupted. The stored snapshot that is taken instead fails in the same way, and reports it.
+      return false;
+    } finally {
+      cursor.release();
     }
-    cursor.release();
     if (bytes > SMALL_STATE_BYTES) return false;
     const sink = store.beginBase({ zxid, chain, timeMs: tree.lastTimeMs, chunks: chunks.length, bytes });
     for (const chunk of chunks) sink?.add(chunk);

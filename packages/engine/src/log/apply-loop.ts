@@ -87,6 +87,8 @@ export class ApplyLoop {
   /** Bytes of the blocks that are appended but not applied. */
   heldBytes = 0;
   observer: ApplyObserver | null = null;
+  /** Called after each block, while the state corresponds exactly to its end. */
+  onBlockEnd = (): void => undefined;
 
   private readonly outcome: Outcome = { disposition: 'applied', code: 0, answer: new Uint8Array(0), repeated: false };
 
@@ -244,6 +246,7 @@ export class ApplyLoop {
     this.position = { index: block.lastIndex, term: block.term, chain: block.chain };
     this.appliedBytes += block.bytes.length;
     this.heldBytes -= block.bytes.length;
+    this.onBlockEnd();
     this.observer?.onBlockApplied(block);
     return true;
   }

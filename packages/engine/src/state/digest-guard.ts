@@ -1,114 +1,175 @@
 import type { ReplicaId } from '@grove/raft';
 import type { TreeApi } from '@grove/tree';
 import type { DigestCheckpoint, DigestReport } from '../consensus/peer-codec';
+import { BlockDigests } from './block-digests';
+import { Witnesses } from './witnesses';
 
-/** Number of checkpoints (state checksums at a zxid) kept per peer. The tree keeps the same number of local checkpoints. */
-const CHECKPOINTS_MAX = 64;
+/** Number of digests kept per peer. */
+const VOTES_MAX = 128;
+/** A mismatch with one peer is reported at most once in this many zxids. */
+const REPORT_DISTANCE = 1024;
 
 export interface DigestGuardDeps {
   tree(): TreeApi;
   /** Returns the voters of the latest configuration, which may not include this replica. */
   voters(): readonly ReplicaId[];
-  /** Called once per peer and zxid if the peer's state checksum differs from this replica's. It is not yet known which replica is wrong. */
+  /** Called if a peer's state digest differs from this replica's. It is not yet known which replica is wrong. */
   differs(peer: ReplicaId, zxid: number, mine: string, theirs: string): void;
   /**
-   * Called if a majority of voters agrees on a state checksum that differs from this replica's. `lastMatchingZxid` is the last zxid at
-   * which this replica's checksum matched, or 0.
+   * Called if a majority of voters agrees on a state digest that differs from this replica's. `lastMatchingZxid` is the last zxid at which
+   * this replica's digest matched, or 0.
    */
   outvoted(zxid: number, mine: string, theirs: string, lastMatchingZxid: number): void;
 }
 
 /**
  * Compares the replicas' state digests (checksums) at equal zxids (P11). A mismatch means that two replicas applied the same log with
- * different results, because of a bug or memory corruption.
+ * different results, because of a bug or memory corruption. A replica whose digest differs from that of a majority has diverged, even if it
+ * is the leader. Without a majority, a mismatch is only reported.
  *
- * The leader collects every replica's checkpoints (a zxid and its digest), and announces in its heartbeats the newest digest that a
- * majority of voters shares. Any replica with a different digest has diverged, even if it is the leader. Without a majority, a mismatch is
- * only reported.
+ * All versions compare checkpoints, which the tree records at fixed zxids: the leader collects them, and announces in its heartbeats the
+ * newest one that a majority shares. `DigestSampler` adds comparisons at other zxids.
  */
 export class DigestGuard {
-  /** The state checksums that each peer has reported, oldest first. */
-  private readonly peerCheckpoints = new Map<ReplicaId, DigestCheckpoint[]>();
+  readonly witnesses = new Witnesses();
+  /** The newest digest of this replica that a majority has confirmed. */
+  matched: DigestCheckpoint | null = null;
+  private blocks = new BlockDigests();
+  /** The digests that each peer has reported, oldest first. */
+  private readonly votes = new Map<ReplicaId, DigestCheckpoint[]>();
   private readonly reportedZxids = new Map<ReplicaId, number>();
+  /** The newest checkpoint that a majority shares. */
   private agreed: DigestCheckpoint | null = null;
-  private lastMatchingZxid = 0;
-  /** The newest zxid at which this replica's state checksum differed from a peer's. */
-  private differedZxid = 0;
-  /** The zxid of this replica's newest state checksum at the time of the last comparison. */
+  /** The newest zxid at which this replica's digest differed from a peer's. */
+  private differedZxid = -1;
+  /** The zxid of this replica's newest checkpoint at the time of the last comparison. */
   private comparedZxid = 0;
+  /** The zxid of the snapshot that the state was loaded from. Earlier checkpoints came with it, and are not this process's own results. */
+  private loadedZxid = 0;
 
   constructor(
-    private readonly replica: ReplicaId,
+    readonly replica: ReplicaId,
     private readonly host: DigestGuardDeps,
   ) {}
 
-  /** True if a peer's state checksum differed from this replica's, and no majority has confirmed this replica's state since then. */
+  /** True if a peer's digest differed from this replica's, and no majority has confirmed this replica's state since then. */
   get isDisputed(): boolean {
-    return this.differedZxid > this.lastMatchingZxid;
+    return this.differedZxid > (this.matched?.zxid ?? -1);
+  }
+
+  /** The replica whose unconfirmed state this replica has copied, or 0. */
+  get source(): ReplicaId {
+    return this.witnesses.sourceOf(this.replica);
+  }
+
+  get newestBlockEnd(): number {
+    return this.blocks.newestZxid;
+  }
+
+  /** Must be called at startup and after a snapshot is installed, with the source of an unconfirmed snapshot or 0. */
+  onStateLoaded(source: ReplicaId): void {
+    this.loadedZxid = this.host.tree().appliedZxid;
+    this.differedZxid = -1;
+    this.witnesses.setSource(this.replica, source);
+    this.blocks = new BlockDigests();
+    this.onBlockEnd();
+  }
+
+  onBlockEnd(): void {
+    const tree = this.host.tree();
+    this.blocks.record(tree.appliedZxid, tree.digest());
+  }
+
+  /** Recomputes the newest digest, so that corruption shows even if no entry is applied. */
+  refresh(): void {
+    if (this.host.tree().appliedZxid === this.blocks.newestZxid) this.onBlockEnd();
   }
 
   /**
-   * Returns the state checksums to send with the next heartbeat. Also compares any peer checksums that could not be compared earlier
-   * because this replica had not yet reached their zxid.
+   * Returns the checkpoints to send with the next heartbeat. Also compares any peer checkpoints that could not be compared earlier because
+   * this replica had not yet reached their zxid.
    */
   report(): DigestReport {
-    const checkpoints = this.host.tree().checkpoints();
-    const newest = checkpoints[checkpoints.length - 1] ?? null;
+    const last = this.host.tree().checkpoints().at(-1);
+    const newest = last !== undefined && last.zxid >= this.loadedZxid ? last : null;
     if (newest !== null && newest.zxid > this.comparedZxid) {
       this.comparedZxid = newest.zxid;
       if (this.agreed !== null) this.compare(this.agreed);
-      for (const peerCheckpoints of this.peerCheckpoints.values()) for (const checkpoint of peerCheckpoints) this.count(checkpoint);
+      for (const checkpoint of this.host.tree().checkpoints()) this.count(checkpoint);
     }
     return { newest, agreed: this.agreed };
   }
 
-  /** Discards the collected checkpoints after a leader change. */
+  /** Discards the collected digests after a leader change. */
   forget(): void {
-    this.peerCheckpoints.clear();
+    this.votes.clear();
     this.agreed = null;
     this.comparedZxid = 0;
   }
 
   onReport(peer: ReplicaId, { newest, agreed }: DigestReport): void {
     if (agreed !== null) this.compare(agreed);
-    if (newest === null) return;
-    const known = this.peerCheckpoints.get(peer) ?? [];
-    if (known.some(({ zxid, digest }) => zxid === newest.zxid && digest === newest.digest)) return;
-    known.push(newest);
-    if (known.length > CHECKPOINTS_MAX) known.shift();
-    this.peerCheckpoints.set(peer, known);
-    const mine = this.digestAt(newest.zxid);
-    if (mine !== undefined && mine !== newest.digest && (this.reportedZxids.get(peer) ?? 0) < newest.zxid) {
-      this.reportedZxids.set(peer, newest.zxid);
-      this.differedZxid = Math.max(this.differedZxid, newest.zxid);
-      this.host.differs(peer, newest.zxid, mine, newest.digest);
-    }
+    if (newest === null || !this.addVote(peer, newest)) return;
+    this.noteMismatch(peer, newest);
     this.count(newest);
   }
 
-  /** Records a state checksum as agreed if a majority of voters has that checksum at this zxid. */
-  private count({ zxid, digest }: DigestCheckpoint): void {
-    if (zxid <= (this.agreed?.zxid ?? 0)) return;
-    const voters = this.host.voters();
-    const has = (voter: ReplicaId): boolean =>
-      voter === this.replica
-        ? this.digestAt(zxid) === digest
-        : (this.peerCheckpoints.get(voter) ?? []).some((known) => known.zxid === zxid && known.digest === digest);
-    if (2 * voters.filter(has).length <= voters.length) return;
-    this.agreed = { zxid, digest };
-    this.compare(this.agreed);
+  /** Records a peer's digest. Returns false if it was already known. */
+  addVote(peer: ReplicaId, vote: DigestCheckpoint): boolean {
+    if (this.hasVoted(peer, vote)) return false;
+    const votes = this.votes.get(peer) ?? [];
+    votes.push(vote);
+    if (votes.length > VOTES_MAX) votes.shift();
+    this.votes.set(peer, votes);
+    return true;
   }
 
-  private compare({ zxid, digest }: DigestCheckpoint): void {
+  noteMismatch(peer: ReplicaId, { zxid, digest }: DigestCheckpoint): void {
     const mine = this.digestAt(zxid);
-    if (mine === digest) this.lastMatchingZxid = Math.max(this.lastMatchingZxid, zxid);
-    else if (mine !== undefined) this.host.outvoted(zxid, mine, digest, this.lastMatchingZxid);
+    if (mine === undefined || mine === digest) return;
+    this.differedZxid = Math.max(this.differedZxid, zxid);
+    if (zxid < (this.reportedZxids.get(peer) ?? -Infinity) + REPORT_DISTANCE) return;
+    this.reportedZxids.set(peer, zxid);
+    this.host.differs(peer, zxid, mine, digest);
   }
 
-  private digestAt(zxid: number): string | undefined {
-    return this.host
-      .tree()
-      .checkpoints()
-      .find((checkpoint) => checkpoint.zxid === zxid)?.digest;
+  hasMajority(vote: DigestCheckpoint): boolean {
+    const voters = this.host.voters();
+    const agreeing = voters.filter((voter) =>
+      voter === this.replica ? this.digestAt(vote.zxid) === vote.digest : this.hasVoted(voter, vote),
+    );
+    if (!this.witnesses.isMajority(agreeing, voters)) return false;
+    for (const voter of agreeing) this.witnesses.setSource(voter, 0);
+    return true;
+  }
+
+  /** Compares this replica's digest with one that a majority shares. */
+  compare(agreed: DigestCheckpoint): void {
+    const mine = this.digestAt(agreed.zxid);
+    if (mine === undefined) return;
+    if (mine !== agreed.digest) {
+      this.host.outvoted(agreed.zxid, mine, agreed.digest, this.matched?.zxid ?? 0);
+    } else if (agreed.zxid > (this.matched?.zxid ?? -1)) {
+      this.matched = agreed;
+      this.witnesses.setSource(this.replica, 0);
+    }
+  }
+
+  /** Returns this replica's digest at a recent checkpoint or block end. */
+  digestAt(zxid: number): string | undefined {
+    if (zxid < this.loadedZxid) return undefined;
+    const checkpoints = this.host.tree().checkpoints();
+    return this.blocks.at(zxid) ?? checkpoints.find((checkpoint) => checkpoint.zxid === zxid)?.digest;
+  }
+
+  private hasVoted(peer: ReplicaId, { zxid, digest }: DigestCheckpoint): boolean {
+    return this.votes.get(peer)?.some((vote) => vote.zxid === zxid && vote.digest === digest) === true;
+  }
+
+  /** Records a checkpoint as agreed if a majority has it. */
+  private count(checkpoint: DigestCheckpoint): void {
+    if (checkpoint.zxid <= (this.agreed?.zxid ?? 0) || !this.hasMajority(checkpoint)) return;
+    this.agreed = checkpoint;
+    this.compare(checkpoint);
   }
 }

@@ -1,5 +1,5 @@
 import type { Input, ReplicaId } from '@grove/raft';
-import type { Clock, Host } from '../ports';
+import type { EnginePorts } from '../ports';
 import type { Snapshots } from './snapshots';
 
 /** Maximum time that a diverged leader waits for a leadership transfer. */
@@ -13,62 +13,69 @@ export interface DivergenceDeps {
   hasOtherVoters(): boolean;
   step(input: Input): void;
   endClients(message: string): void;
+  /** Deletes the history on disk, which may describe the wrong state. */
+  discardHistory(done: () => void): void;
 }
 
 /**
- * Handles a diverged state (P11). The replica stops serving, transfers leadership, deletes the snapshots that may be affected, and exits,
- * because nothing in its memory can be trusted.
+ * Handles a state that is known to be wrong (P11). The replica stops serving, transfers leadership and exits, because nothing in its memory
+ * can be trusted. It deletes nothing: the host sets a copy of the data directory aside before the next start.
  *
- * After the restart, the replica rebuilds its state from the last snapshot before the divergence and the log after that snapshot, so it can
- * vote immediately. If the log does not reach back to such a snapshot, the replica gets its state from the leader and does not vote until
- * then.
+ * After the restart, the replica rebuilds its state from its last confirmed snapshot and the log after that snapshot, so it can vote
+ * immediately. If the log does not reach back to such a snapshot, the replica gets its state from the leader and does not vote until then.
  */
 export class Divergence {
-  private startedAtMs: number | null = null;
+  isDiverged = false;
 
   constructor(
-    private readonly host: DivergenceDeps,
-    private readonly snapshots: Pick<Snapshots, 'discardAfter' | 'stop'>,
-    private readonly clock: Clock,
-    private readonly process: Host,
+    private readonly deps: DivergenceDeps,
+    private readonly snapshots: Pick<Snapshots, 'distrustAfter' | 'stop'>,
+    private readonly ports: Pick<EnginePorts, 'clock' | 'host' | 'setAside'>,
   ) {}
 
-  get isDiverged(): boolean {
-    return this.startedAtMs !== null;
-  }
-
-  begin(zxid: number, mine: string, theirs: string, lastMatchingZxid: number): void {
-    if (this.startedAtMs !== null) return;
-    this.startedAtMs = this.clock.nowMs();
-    this.process.log(
+  onOutvoted(zxid: number, mine: string, theirs: string, lastMatchingZxid: number): void {
+    if (this.isDiverged) return;
+    this.ports.host.log(
       'error',
       'state has diverged from the majority of replicas; this replica will stop serving clients and rebuild its state',
-      {
-        zxid,
-        mine,
-        theirs,
-        soundZxid: lastMatchingZxid,
-      },
+      { zxid, mine, theirs, soundZxid: lastMatchingZxid },
     );
-    this.host.endClients('this replica is rebuilding its state: connect to another replica');
-    if (this.host.leader() === this.host.replica && this.host.hasOtherVoters()) this.host.step({ type: 'transferLeadership', to: null });
-    this.whenHandedOver(this.startedAtMs + HANDOVER_MS_MAX, () => {
-      this.snapshots.stop();
-      this.snapshots.discardAfter(lastMatchingZxid, (error) => {
-        this.process.fatal(
-          `state diverged from the majority at zxid ${zxid} (digest ${mine}, expected ${theirs}); restart this replica to rebuild its state from a snapshot at or before zxid ${lastMatchingZxid}`,
-          error,
-        );
+    this.exit(`state diverged from the majority at zxid ${zxid} (digest ${mine}, expected ${theirs})`, lastMatchingZxid);
+  }
+
+  /** Handles a state that has failed verification. Stored snapshots are unaffected, because each was verified when it was written. */
+  onCorrupted(cause: unknown): void {
+    if (this.isDiverged) return;
+    const reason = cause instanceof Error ? cause.message : String(cause);
+    this.ports.host.log('error', 'state is corrupted in memory; this replica will stop serving clients and rebuild its state', { reason });
+    this.exit(`state is corrupted in memory (${reason})`, Infinity);
+  }
+
+  private exit(reason: string, soundZxid: number): void {
+    const { deps, ports } = this;
+    this.isDiverged = true;
+    ports.setAside?.(reason);
+    this.snapshots.stop();
+    deps.endClients('this replica is rebuilding its state: connect to another replica');
+    if (deps.leader() === deps.replica && deps.hasOtherVoters()) deps.step({ type: 'transferLeadership', to: null });
+    const distrust = (): void => {
+      this.snapshots.distrustAfter(soundZxid, (error) => {
+        ports.host.fatal(`${reason}; restart this replica to rebuild its state`, error);
       });
+    };
+    this.whenHandedOver(ports.clock.nowMs() + (deps.hasOtherVoters() ? HANDOVER_MS_MAX : 0), () => {
+      if (ports.setAside === undefined) deps.discardHistory(distrust);
+      else distrust();
     });
   }
 
   private whenHandedOver(deadlineMs: number, then: () => void): void {
-    if (this.host.leader() !== this.host.replica || this.clock.nowMs() >= deadlineMs) {
+    const { clock } = this.ports;
+    if (this.deps.leader() !== this.deps.replica || clock.nowMs() >= deadlineMs) {
       then();
       return;
     }
-    this.clock.setTimer(POLL_INTERVAL_MS, () => {
+    clock.setTimer(POLL_INTERVAL_MS, () => {
       this.whenHandedOver(deadlineMs, then);
     });
   }

@@ -15,8 +15,8 @@ const NO_SPACE = 'free some disk space';
 
 export interface LocalPurgeDeps {
   readonly log: LogStore;
-  readonly snapshots: Pick<Snapshots, 'newest' | 'eraseBefore'>;
-  readonly schedule: Pick<SnapshotSchedule, 'want' | 'obstacle' | 'isInstalling' | 'compactTo'>;
+  readonly snapshots: Pick<Snapshots, 'eraseBefore'>;
+  readonly schedule: Pick<SnapshotSchedule, 'want' | 'usable' | 'obstacle' | 'isInstalling' | 'compactTo'>;
   readonly clock: Clock;
   readonly host: Host;
   tree(): TreeApi;
@@ -121,7 +121,7 @@ export class LocalPurge {
     const index = log.blockEndAtOrBefore(this.cutIndex).index;
     if (deps.isDiverged()) done('the state has diverged');
     else if (schedule.isInstalling || deps.tree().appliedZxid < index) again();
-    else if ((deps.snapshots.newest?.meta.index ?? 0) >= index) schedule.compactTo(index, () => done(null));
+    else if ((schedule.usable?.meta.index ?? 0) >= index) schedule.compactTo(index, () => done(null));
     else if (schedule.obstacle !== null) done(schedule.obstacle);
     else schedule.want(index, again);
   }

@@ -60,6 +60,7 @@ class Scheduled {
         shortage: () => this.shortage,
         step: () => undefined,
         isDisputed: () => false,
+        hasOlderVoter: () => false,
         setApplyPaused: () => undefined,
         replaceState: () => undefined,
       },

@@ -1,5 +1,5 @@
-import type { ClusterConfig, Input, LogDistances, LogPosition, ReplicaId, SnapshotMeta } from '@grove/raft';
-import type { LogStore, SnapshotInfo } from '@grove/storage';
+import type { ClusterConfig, Input, LogDistances, LogPosition, SnapshotMeta } from '@grove/raft';
+import type { LogStore, Provenance, SnapshotInfo } from '@grove/storage';
 import type { TreeApi } from '@grove/tree';
 import type { EngineOptions } from '../options';
 import type { Clock, Host, TimerHandle } from '../ports';
@@ -34,11 +34,8 @@ const PRESSURE_GAIN = 2;
  */
 const PRESSURE_INTERVAL_MS = 30_000;
 
-/**
- * While a state checksum mismatch is unresolved, snapshots are postponed until the log has grown by this multiple of the amount that
- * normally triggers a snapshot.
- */
-const DISPUTED_DISTANCE_FACTOR = 16;
+/** A snapshot waits for its confirmation until the log has grown by this multiple of the amount that normally triggers a snapshot. */
+const UNCONFIRMED_DISTANCE_FACTOR = 16;
 
 const MIB = 1024 * 1024;
 
@@ -54,6 +51,8 @@ export interface SnapshotEvents {
   shortage(): { readonly freeBytes: number } | null;
   /** Returns true if this replica's state checksum differs from a peer's and no majority has decided yet which one is correct. */
   isDisputed(): boolean;
+  /** Returns true if a voter runs a version that cannot confirm a snapshot at an arbitrary zxid. */
+  hasOlderVoter(): boolean;
   step(input: Input): void;
   setApplyPaused(paused: boolean): void;
   /** Makes an installed snapshot the current state. */
@@ -80,6 +79,9 @@ export class SnapshotSchedule {
   private neededAfter = Infinity;
   /** The index of the last snapshot after which the log was compacted. */
   private previousIndex = 0;
+  /** The index and the applied bytes of the last snapshot that shortened the log, or of the state that was loaded. */
+  private compacted: { readonly index: number; readonly bytes: number };
+  private replacementIndex = 0;
   private readonly log: LogStore;
   private readonly requests = new Set<SnapshotRequest>();
 
@@ -93,6 +95,7 @@ export class SnapshotSchedule {
   ) {
     this.log = recovered.log;
     this.lastIndex = recovered.position.index;
+    this.compacted = { index: this.lastIndex, bytes: 0 };
     this.lastMs = clock.nowMs();
     this.timer = this.scheduleSpaceCheck();
     this.noteLevelOf(recovered.tree);
@@ -122,7 +125,7 @@ export class SnapshotSchedule {
   }
 
   /**
-   * Calls `onStored` with a stored snapshot at or after `index`, taking a new snapshot as soon as possible if needed. Concurrent callers
+   * Calls `onStored` with a confirmed snapshot at or after `index`, taking a new snapshot as soon as possible if needed. Concurrent callers
    * share that snapshot. Returns a function that cancels the request.
    */
   want(index: number, onStored: (stored: SnapshotInfo) => void): () => void {
@@ -139,14 +142,51 @@ export class SnapshotSchedule {
     this.neededAfter = index;
   }
 
-  private serveRequests(): void {
-    // Do not serve requests while a snapshot is being installed, because the snapshot being installed has not been verified yet.
-    if (this.installing || this.requests.size === 0 || this.snapshots.isStopped) return;
+  /**
+   * Takes a snapshot at or after `index` for a peer that cannot use the current one. It may remain unconfirmed, because that peer may be
+   * needed for a majority.
+   */
+  replace(index: number): void {
+    this.replacementIndex = index;
+    this.serveRequests();
+  }
+
+  /** True if the snapshot in progress is needed even without a confirmation. */
+  get isUrgent(): boolean {
+    return this.mustCompact || this.isReplacementDue || (this.requests.size > 0 && this.acceptsUnconfirmed);
+  }
+
+  private get mustCompact(): boolean {
+    return this.isDiskLow || this.hasGrown(this.compacted.index, this.compacted.bytes, UNCONFIRMED_DISTANCE_FACTOR);
+  }
+
+  /** The newest snapshot, if it may be backed up or replace the log. */
+  get usable(): SnapshotInfo | null {
     const { newest } = this.snapshots;
+    if (newest === null) return null;
+    return this.snapshots.provenanceOf(newest.meta.index).status === 'confirmed' || this.acceptsUnconfirmed ? newest : null;
+  }
+
+  /** Older versions confirm only checkpoints, which an idle cluster may not reach for hours. */
+  private get acceptsUnconfirmed(): boolean {
+    return this.events.hasOlderVoter() && !this.events.isDisputed();
+  }
+
+  private get isReplacementDue(): boolean {
+    return this.replacementIndex > (this.snapshots.newest?.meta.index ?? 0) && this.replacementIndex <= this.events.position().index;
+  }
+
+  serveRequests(): void {
+    // Do not serve requests while a snapshot is being installed, because the snapshot being installed has not been verified yet.
+    if (this.installing || this.snapshots.isStopped || (this.requests.size === 0 && !this.isReplacementDue)) return;
+    const { usable } = this;
     for (const request of [...this.requests]) {
-      if (newest !== null && newest.meta.index >= request.index && this.requests.delete(request)) request.onStored(newest);
+      if (usable !== null && usable.meta.index >= request.index && this.requests.delete(request)) request.onStored(usable);
     }
-    if (this.requests.size > 0 && !this.snapshots.isTaking && this.events.isAtBlockEnd()) this.take();
+    if (this.snapshots.isTaking || !this.events.isAtBlockEnd()) return;
+    const newestIndex = this.snapshots.newest?.meta.index ?? -1;
+    const hasRoom = this.options.snapshotEveryEntries !== Infinity;
+    if ((hasRoom && this.isReplacementDue) || [...this.requests].some(({ index }) => index > newestIndex)) this.take();
   }
 
   /** Called after log entries are applied, with the time that applying them took. */
@@ -158,17 +198,18 @@ export class SnapshotSchedule {
   }
 
   private isDue(): boolean {
-    const { options, events } = this;
-    // Postpone snapshots while a state checksum mismatch is unresolved. A lagging replica could receive a new snapshot instead of replaying
-    // the log. It would then copy this replica's state and confirm its checksum, which may be wrong.
-    const isDisputed = events.isDisputed();
-    const factor = isDisputed ? DISPUTED_DISTANCE_FACTOR : 1;
-    if (events.distances().entriesBetween(this.lastIndex, events.position().index) >= factor * options.snapshotEveryEntries) return true;
-    if (events.appliedBytes() - this.lastBytes >= factor * options.snapshotEveryBytes) return true;
-    if (isDisputed) return false;
+    const { options } = this;
+    if (this.hasGrown(this.lastIndex, this.lastBytes, 1)) return true;
     // `snapshotEveryEntries` is Infinity while there is no disk space for a snapshot.
     if (options.snapshotEveryEntries === Infinity || this.applyMs * START_SLOWNESS < REPLAY_MS) return false;
     return this.isAffordable(INTERVAL_MS_MIN);
+  }
+
+  /** Returns true if the log since a snapshot is at least `factor` times the amount that triggers the next one. */
+  private hasGrown(index: number, bytes: number, factor: number): boolean {
+    const { options, events } = this;
+    if (events.distances().entriesBetween(index, events.position().index) >= factor * options.snapshotEveryEntries) return true;
+    return events.appliedBytes() - bytes >= factor * options.snapshotEveryBytes;
   }
 
   private isAffordable(intervalMsMin: number): boolean {
@@ -224,6 +265,12 @@ export class SnapshotSchedule {
   /** Compacts the log after a snapshot, retaining a tail for followers that lag slightly. */
   private afterTaken(stored: SnapshotInfo): void {
     if (this.installing) return;
+    // Without a confirmation, keep the log while there is space, so that the state can still be rebuilt from the previous snapshot.
+    if (this.usable === null && !this.mustCompact) {
+      this.compact(stored, 0, () => undefined);
+      return;
+    }
+    this.compacted = { index: this.lastIndex, bytes: this.lastBytes };
     const neededAfter = this.isDiskLow ? Infinity : Math.max(this.neededAfter, this.previousIndex);
     this.previousIndex = stored.meta.index;
     const keptAfter = Math.min(neededAfter, this.events.distances().indexBefore(stored.meta.index, this.options.logKeepEntries));
@@ -250,35 +297,23 @@ export class SnapshotSchedule {
     });
   }
 
-  loadChunk(peer: ReplicaId, lastIndex: number, chunk: number): void {
-    this.snapshots.readChunk(lastIndex, chunk, (error, data) => {
-      if (error !== null) this.host.fatal('failed to read a snapshot', error);
-      else this.events.step({ type: 'chunkLoaded', peer, lastIndex, chunk, data });
-    });
-  }
-
-  storeChunk(from: ReplicaId, meta: SnapshotMeta, chunk: number, chunks: number, data: Uint8Array): void {
-    this.snapshots.storeChunk(meta, chunk, chunks, data, (error, ok) => {
-      if (error !== null) this.host.fatal('failed to write a snapshot', error);
-      else this.events.step({ type: 'chunkStored', from, lastIndex: meta.index, chunk, ok });
-    });
-  }
-
   /**
    * Installs a fully received snapshot: verifies it by loading it, resets the log to its index, and then replaces the state. A crash
    * between these steps is safe, because startup finds a verified snapshot and resets the log to it if necessary.
    */
-  install(meta: SnapshotMeta): void {
+  install(meta: SnapshotMeta, provenance: Provenance, onRejected: () => void): void {
     this.installing = true;
+    this.snapshots.cancel();
     this.events.setApplyPaused(true);
     const failed = (reason: string): void => {
       this.host.log('error', `rejected the leader's snapshot at index ${meta.index}: ${reason}`);
+      onRejected();
       this.snapshots.discard(meta.index, (error) => {
         if (error !== null) this.host.fatal('failed to delete a snapshot', error);
         else this.finish(meta, false);
       });
     };
-    this.snapshots.finishReceive(meta.index, (error, stored) => {
+    this.snapshots.finishReceive(meta.index, provenance, (error, stored) => {
       if (error !== null) {
         this.host.fatal('failed to finalize a received snapshot', error);
         return;
@@ -311,6 +346,7 @@ export class SnapshotSchedule {
         }
         this.lastIndex = meta.index;
         this.lastBytes = this.events.appliedBytes();
+        this.compacted = { index: this.lastIndex, bytes: this.lastBytes };
         this.applyMs = 0;
         this.noteLevelOf(tree);
         this.events.replaceState(tree, meta);

@@ -59,7 +59,7 @@ test('discards the snapshots of a diverged state at any stage of writing, withou
     while (ran < turns && queue.runOne()) ran += 1;
     const before = taken;
     snapshots.stop();
-    snapshots.discardAfter(-1, (error) => {
+    snapshots.distrustAfter(-1, (error) => {
       ended(error);
       discarded = true;
     });
@@ -68,7 +68,12 @@ test('discards the snapshots of a diverged state at any stage of writing, withou
     queue.runAll();
     expect({ turns, discarded, taken }).toEqual({ turns, discarded: true, taken: before });
     kv.crash('all');
-    expect({ turns, found: opened(kv, queue).found() }).toEqual({ turns, found: null });
+    const restarted = opened(kv, queue);
+    // Until the next start, a completed snapshot is only marked.
+    if (before > 0) expect(restarted.found()).toBe(0);
+    restarted.snapshots.discardOutvoted(ended);
+    queue.runAll();
+    expect({ turns, found: restarted.found() }).toEqual({ turns, found: null });
     completed += before;
     if (ran < turns) break;
   }

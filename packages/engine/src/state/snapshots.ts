@@ -1,8 +1,9 @@
 import type { ClusterConfig, LogPosition, SnapshotMeta } from '@grove/raft';
-import { SnapshotStore, openChunk } from '@grove/storage';
-import type { Attempted, KeyValueStore, SnapshotInfo } from '@grove/storage';
+import { CONFIRMED, SnapshotStore, UNCONFIRMED, openChunk } from '@grove/storage';
+import type { Attempted, KeyValueStore, Provenance, SnapshotInfo } from '@grove/storage';
 import { UnsupportedSnapshotFormatError, SnapshotLoader, checkSnapshotFormat } from '@grove/tree';
 import type { TreeApi, TreeOptions } from '@grove/tree';
+import type { DigestCheckpoint } from '../consensus/peer-codec';
 import type { Clock, Host } from '../ports';
 
 export interface LoadedSnapshot {
@@ -17,15 +18,25 @@ export interface SnapshotDefect {
   readonly reason: string;
 }
 
+/** Decides when a snapshot that is being taken may be completed. */
+export interface SnapshotApproval {
+  onBegun(state: DigestCheckpoint): void;
+  /** Called after all chunks are written. The snapshot does not exist until `complete` is called. */
+  onWritten(complete: (provenance: Provenance) => void): void;
+  onEnded(): void;
+}
+
+const APPROVE_AT_ONCE: SnapshotApproval = {
+  onBegun: () => undefined,
+  onWritten: (complete) => complete(UNCONFIRMED),
+  onEnded: () => undefined,
+};
+
+type Done = (error: Error | null) => void;
+
 function corrupted(reason: string): SnapshotDefect {
   return { kind: 'corrupted', reason };
 }
-
-/**
- * Delay before rejecting a snapshot from the leader. The leader resends a rejected snapshot immediately, so an immediate rejection would
- * cause a busy loop.
- */
-const REFUSAL_DELAY_MS = 1000;
 
 /**
  * Amount of snapshot data that is built per tick. Building this amount takes about 0.5 ms. Building a whole chunk at once would lengthen
@@ -58,6 +69,13 @@ export class Snapshots {
   beforeCompletion = (proceed: () => void): void => {
     proceed();
   };
+  approval = APPROVE_AT_ONCE;
+  /** Called if the state fails verification while a snapshot is written. The snapshot is aborted. */
+  onCorrupted = (cause: unknown): void => {
+    this.host.fatal('the state is corrupted in memory', cause instanceof Error ? cause : null);
+  };
+  /** Aborts the snapshot in progress. */
+  private cancelTaking = (): void => undefined;
 
   constructor(
     private readonly kv: KeyValueStore,
@@ -94,6 +112,12 @@ export class Snapshots {
 
   stop(): void {
     this.stopped = true;
+    this.cancel();
+  }
+
+  /** Aborts the snapshot in progress, unless it is already being completed. */
+  cancel(): void {
+    this.cancelTaking();
   }
 
   /** True after `stop` was called, when no more snapshots are taken. */
@@ -120,7 +144,7 @@ export class Snapshots {
   discardAll(done: (error: Error | null) => void): void {
     this.open((error) => {
       if (error !== null) done(error);
-      else this.discardAfter(-1, done);
+      else this.discardEach(this.indexesAfter(-1), done);
     });
   }
 
@@ -129,30 +153,51 @@ export class Snapshots {
     this.opened().eraseBefore(zxid, done);
   }
 
-  /** Deletes all snapshots after `zxid`, including one that is being written. */
-  discardAfter(zxid: number, done: (error: Error | null) => void): void {
+  provenanceOf(lastIndex: number): Provenance {
+    return this.opened().provenanceOf(lastIndex);
+  }
+
+  /** Records that a majority has confirmed a stored snapshot. */
+  confirm(lastIndex: number, done: () => void): void {
+    this.opened().setProvenance(lastIndex, CONFIRMED, (error) => {
+      if (this.stopped) return;
+      if (error !== null) this.host.fatal('the snapshot store failed', error);
+      else done();
+    });
+  }
+
+  /**
+   * Marks the unconfirmed snapshots after `zxid` as outvoted, once the one in progress has ended. Confirmed ones become unconfirmed, so a
+   * replica that diverges again from the same snapshot stops using it.
+   */
+  distrustAfter(zxid: number, done: Done): void {
     if (this.taking) {
-      this.onTaken.push(() => {
-        this.discardAfter(zxid, done);
-      });
+      this.onTaken.push(() => this.distrustAfter(zxid, done));
       return;
     }
-    const names = this.opened()
-      .list()
-      .map((info) => info.meta.index)
-      .filter((index) => index > zxid);
-    const next = (): void => {
-      const name = names.shift();
-      if (name === undefined) {
-        done(null);
-        return;
-      }
-      this.opened().discard(name, (error) => {
-        if (error !== null) done(error);
-        else next();
-      });
+    const distrust = (index: number, next: Done): void => {
+      const { status, source } = this.provenanceOf(index);
+      this.opened().setProvenance(index, { status: status === 'confirmed' ? 'unconfirmed' : 'outvoted', source }, next);
     };
-    next();
+    inSequence(this.indexesAfter(zxid), distrust, done);
+  }
+
+  /** Deletes the outvoted snapshots. By the time of the next start, the host has set them aside. */
+  discardOutvoted(done: Done): void {
+    this.discardEach(
+      this.indexesAfter(-1).filter((index) => this.provenanceOf(index).status === 'outvoted'),
+      done,
+    );
+  }
+
+  private indexesAfter(zxid: number): number[] {
+    return this.opened()
+      .list()
+      .flatMap(({ meta }) => (meta.index > zxid ? [meta.index] : []));
+  }
+
+  private discardEach(indexes: readonly number[], done: Done): void {
+    inSequence(indexes, (index, next) => this.discard(index, next), done);
   }
 
   /**
@@ -176,11 +221,15 @@ export class Snapshots {
     const cursor = tree.beginSnapshot();
     const writer = store.begin(meta, cursor.digest);
     let bytes = 0;
+    let durationMs = 0;
+    let isCancelled = false;
     const end = (error: Error | null, stored: SnapshotInfo | null): void => {
       this.taking = false;
+      this.cancelTaking = (): void => undefined;
+      this.approval.onEnded();
       cursor.release();
-      if (stored !== null) this.host.observe.snapshot(this.clock.nowMs() - startMs, bytes);
-      // While shutting down, pass null instead of the snapshot, because it may be about to be deleted.
+      if (stored !== null) this.host.observe.snapshot(durationMs, bytes);
+      // While shutting down, pass null instead of the snapshot, so that the log is not compacted to it.
       done(error, this.stopped ? null : stored);
       for (const next of this.onTaken.splice(0)) next();
     };
@@ -190,6 +239,8 @@ export class Snapshots {
       return;
     }
     const abort = (): void => {
+      this.cancelTaking = (): void => undefined;
+      this.approval.onEnded();
       writer.abort(() => {
         end(null, null);
       });
@@ -197,32 +248,49 @@ export class Snapshots {
     const write = (): void => {
       writer.write((error) => {
         if (error !== null) end(error, null);
-        else if (this.stopped) abort();
+        else if (isCancelled) abort();
         else this.clock.defer(next);
       });
     };
     const finish = (): void => {
-      if (this.stopped) abort();
-      else writer.finish(end);
-    };
-    const next = (): void => {
-      if (this.stopped) {
+      if (isCancelled) {
         abort();
         return;
       }
-      let isAtEnd = false;
-      for (let slices = 0; slices < SLICES_PER_TURN && !isAtEnd && !writer.isChunkFull; slices += 1) {
-        const slice = cursor.next(SLICE_BYTES);
-        isAtEnd = slice === null;
-        if (slice === null) break;
-        bytes += slice.length;
-        writer.add(slice);
+      durationMs = this.clock.nowMs() - startMs;
+      this.cancelTaking = abort;
+      this.approval.onWritten((provenance) => {
+        this.cancelTaking = (): void => undefined;
+        writer.finish(end, provenance);
+      });
+    };
+    /** Adds slices to the current chunk. Returns true at the end of the state. */
+    const addSlices = (): boolean => {
+      try {
+        for (let slices = 0; slices < SLICES_PER_TURN && !writer.isChunkFull; slices += 1) {
+          const slice = cursor.next(SLICE_BYTES);
+          if (slice === null) return true;
+          bytes += slice.length;
+          writer.add(slice);
+        }
+      } catch (cause) {
+        isCancelled = true;
+        this.onCorrupted(cause);
       }
-      if (isAtEnd ? writer.isChunkBegun : writer.isChunkFull) write();
+      return false;
+    };
+    const next = (): void => {
+      const isAtEnd = !isCancelled && addSlices();
+      if (isCancelled) abort();
+      else if (isAtEnd ? writer.isChunkBegun : writer.isChunkFull) write();
       else if (isAtEnd) this.beforeCompletion(finish);
       // Write a little per tick so that other work is not delayed.
       else this.clock.defer(next);
     };
+    this.cancelTaking = (): void => {
+      isCancelled = true;
+    };
+    this.approval.onBegun({ zxid: position.index, digest: cursor.digest });
     next();
   }
 
@@ -358,35 +426,53 @@ export class Snapshots {
   }
 
   /**
-   * Stores a chunk from the leader. A snapshot in another format is rejected at its first chunk: if it were stored completely, a crash
-   * before loading it would leave a replica that cannot start.
+   * Returns false for the first chunk of a snapshot in another format. If that snapshot were stored completely, a crash before loading it
+   * would leave a replica that cannot start.
    */
-  storeChunk(meta: SnapshotMeta, chunk: number, chunks: number, data: Uint8Array, done: (error: Error | null, ok: boolean) => void): void {
-    const opened = chunk === 0 ? openChunk(data, meta.index, 0) : null;
-    const other = opened?.ok === true ? checkSnapshotFormat(opened.payload) : null;
-    if (other === null) {
-      this.opened().storeChunk(meta, chunk, chunks, data, done);
-      return;
-    }
-    if (this.refused?.index !== meta.index || this.refused.chain !== meta.chain) {
+  canRead(meta: SnapshotMeta, firstChunk: Uint8Array): boolean {
+    const opened = openChunk(firstChunk, meta.index, 0);
+    const other = opened.ok ? checkSnapshotFormat(opened.payload) : null;
+    if (other !== null && (this.refused?.index !== meta.index || this.refused.chain !== meta.chain)) {
       this.refused = meta;
       this.host.log(
         'error',
         `rejected the leader's snapshot at index ${meta.index}: ${other.message}. All replicas must use the same snapshot format; run the leader's version on this replica`,
       );
     }
-    this.clock.setTimer(REFUSAL_DELAY_MS, () => {
-      if (!this.stopped) done(null, false);
-    });
+    return other === null;
+  }
+
+  storeChunk(meta: SnapshotMeta, chunk: number, chunks: number, data: Uint8Array, done: (error: Error | null, ok: boolean) => void): void {
+    this.opened().storeChunk(meta, chunk, chunks, data, done);
   }
 
   /** Finalizes a transfer after all of its chunks are stored. */
-  finishReceive(lastIndex: number, done: (error: Error | null, stored: SnapshotInfo | null) => void): void {
-    this.opened().finishReceive(lastIndex, done);
+  finishReceive(lastIndex: number, provenance: Provenance, done: (error: Error | null, stored: SnapshotInfo | null) => void): void {
+    this.opened().finishReceive(lastIndex, done, provenance);
+  }
+
+  /** Reads all chunks of a snapshot, and deletes it unless they are intact. */
+  discardIfCorrupted(lastIndex: number, done: (error: Error | null, isIntact: boolean) => void): void {
+    const store = this.opened();
+    const info = store.list().find(({ meta }) => meta.index === lastIndex);
+    store.verify(lastIndex, (error, isIntact) => {
+      if (error !== null || isIntact || this.stopped || info === undefined || !store.list().includes(info)) {
+        done(error, isIntact);
+        return;
+      }
+      this.host.log('error', `the snapshot at index ${lastIndex} is corrupted; deleting it`);
+      store.discard(lastIndex, (discardError) => done(discardError, false));
+    });
   }
 
   /** Deletes a snapshot that failed verification. */
   discard(lastIndex: number, done: (error: Error | null) => void): void {
     this.opened().discard(lastIndex, done);
   }
+}
+
+/** Runs an asynchronous step for each snapshot index in turn, until one fails. */
+function inSequence([first, ...rest]: readonly number[], step: (index: number, next: Done) => void, done: Done): void {
+  if (first === undefined) done(null);
+  else step(first, (error) => (error === null ? inSequence(rest, step, done) : done(error)));
 }

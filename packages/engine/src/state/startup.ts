@@ -222,6 +222,11 @@ class DataDirOpener {
       }
       this.ports.host.log('warn', `the log is damaged (${opened.damage}); this replica will not vote until it is repaired from its peers`);
     }
+    if (this.mode === 'offline') this.loadSnapshot(opened, config);
+    else this.snapshots.discardOutvoted((error) => (error === null ? this.loadSnapshot(opened, config) : this.fail(error)));
+  }
+
+  private loadSnapshot(opened: FormattedLog, config: ClusterConfig): void {
     this.snapshots.loadNewest(treeOptions(this.options), (error, loaded) => {
       if (error !== null) this.fail(error);
       else if (loaded !== null && loaded.meta.index >= opened.logStart.index) this.startFromSnapshot(opened, config, loaded);

@@ -8,6 +8,7 @@ import type { Session, SessionSaver } from '../state/session-table';
 import type { TreeState } from '../state/tree-state';
 import type { RowSaver } from '../state/znode-store';
 import type { SnapshotCursor } from '../types';
+import { CorruptedStateError, ItemVerifier } from './item-verifier';
 import { RowWriter } from './row-writer';
 import { RecordType, snapshotFormatAt } from './snapshot-format';
 
@@ -26,11 +27,15 @@ const ASIDE_BYTES = 64 * 1024;
  * A cursor visits all sessions, then all znodes. An unvisited item is copied once before it is changed or deleted (copy-on-write). Items
  * created after the snapshot began are marked and skipped. History segments are immutable and are simply retained. The header, the last
  * write applied from each replica, and the checksum checkpoints are small and are encoded immediately.
+ *
+ * Every item is verified as it is written, and the hashes of all items must add up to the digest. Otherwise `next` throws, and the
+ * snapshot never gets its end record.
  */
 export class SnapshotWriter implements SnapshotCursor, RowSaver, SessionSaver {
   readonly zxid: number;
   readonly digest: string;
 
+  private readonly verifier: ItemVerifier;
   private readonly header: Uint8Array;
   private readonly history: HistoryTail;
   private historyPosition: number;
@@ -67,6 +72,9 @@ export class SnapshotWriter implements SnapshotCursor, RowSaver, SessionSaver {
   ) {
     this.zxid = state.appliedZxid;
     this.digest = state.digest();
+    this.verifier = new ItemVerifier(state.store);
+    // The verifier adds each written item, so a complete snapshot brings its sum back to zero.
+    this.verifier.sum.subtract(state.sum.low, state.sum.high);
     const tail = state.history.tail(SNAPSHOT_HISTORY_BYTES);
     const start = Math.max(tail.start, state.positionAfterPurge);
     this.history = { ...tail, start, firstZxid: Math.max(tail.firstZxid, state.purgeZxid + 1) };
@@ -89,6 +97,7 @@ export class SnapshotWriter implements SnapshotCursor, RowSaver, SessionSaver {
     if (this.phase === 'done') {
       return null;
     }
+    this.verifier.throwIfCorrupted();
     if (this.phase === 'header') {
       this.phase = 'acls';
       return this.header;
@@ -134,7 +143,7 @@ export class SnapshotWriter implements SnapshotCursor, RowSaver, SessionSaver {
     const { columns } = this.state.store;
     if (columns.get(row, Field.snapshotMark) !== this.number) {
       columns.set(row, Field.snapshotMark, this.number);
-      this.aside.row(this.state.store, row);
+      this.writeRow(this.aside, row);
       this.sealAside();
     }
   }
@@ -148,6 +157,7 @@ export class SnapshotWriter implements SnapshotCursor, RowSaver, SessionSaver {
       return;
     }
     session.snapshotMark = this.number;
+    this.verifier.session(session);
     writeSession(this.aside, session);
     this.sealAside();
   }
@@ -183,6 +193,7 @@ export class SnapshotWriter implements SnapshotCursor, RowSaver, SessionSaver {
     while (this.aclCursor < this.aclLimit && out.length < maxBytes) {
       const acl = this.aclCursor;
       if (acls.has(acl)) {
+        this.verifier.acl(acl);
         out.byte(RecordType.acl);
         out.varint(acl);
         acls.bytes(acl, (bytes, start, end) => out.blob(bytes, start, end));
@@ -233,6 +244,7 @@ export class SnapshotWriter implements SnapshotCursor, RowSaver, SessionSaver {
         this.requestIdSegment += 1;
         continue;
       }
+      this.verifier.requestId(segment, index);
       out.byte(RecordType.requestId);
       out.varint(segment.timesMs[index] ?? 0);
       out.raw(segment.id(index), REQUEST_ID_BYTES);
@@ -258,6 +270,7 @@ export class SnapshotWriter implements SnapshotCursor, RowSaver, SessionSaver {
       }
       if (next.value.id <= this.zxid && next.value.snapshotMark !== this.number) {
         next.value.snapshotMark = this.number;
+        this.verifier.session(next.value);
         writeSession(this.out, next.value);
       }
     }
@@ -268,10 +281,15 @@ export class SnapshotWriter implements SnapshotCursor, RowSaver, SessionSaver {
     while (this.rowCursor < this.rowLimit && this.out.length < maxBytes) {
       const row = this.rowCursor;
       if (columns.get(row, Field.kind) !== RowKind.free && columns.get(row, Field.snapshotMark) !== this.number) {
-        this.out.row(this.state.store, row);
+        this.writeRow(this.out, row);
       }
       this.rowCursor += 1;
     }
+  }
+
+  private writeRow(out: RowWriter, row: number): void {
+    this.verifier.row(row);
+    if (this.verifier.defect === null) out.row(this.state.store, row);
   }
 
   /**
@@ -279,6 +297,9 @@ export class SnapshotWriter implements SnapshotCursor, RowSaver, SessionSaver {
    * earlier calls to `next` returned all the full buffers, and no buffer can be added during this call.
    */
   private writeEnd(): void {
+    const { verifier } = this;
+    verifier.throwIfCorrupted();
+    if (verifier.sum.low !== 0 || verifier.sum.high !== 0) throw new CorruptedStateError('the items do not add up to the digest');
     this.out.raw(this.aside.bytes, this.aside.length);
     this.out.byte(RecordType.end);
     this.finish();

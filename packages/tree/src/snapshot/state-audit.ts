@@ -117,6 +117,9 @@ function auditZnodes(state: TreeState, sum: DigestSum, hasher: ItemHasher): numb
 function auditSessions(state: TreeState, sum: DigestSum, hasher: ItemHasher): void {
   const { columns } = state.store;
   for (const session of state.sessions.values()) {
+    if (!session.areCredentialsIntact(hasher)) {
+      throw new Error(`the credentials of session ${session.id} do not match their hashes`);
+    }
     session.hashInto(hasher);
     sum.add(hasher.low, hasher.high);
     const { answers } = session;

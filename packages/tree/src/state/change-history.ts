@@ -293,7 +293,7 @@ export class ChangeHistory implements HistoryApi {
     }
   }
 
-  private segmentOf(position: number): HistorySegment {
+  segmentOf(position: number): HistorySegment {
     let low = 0;
     let high = this.segments.length - 1;
     while (low < high) {

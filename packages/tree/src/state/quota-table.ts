@@ -241,7 +241,7 @@ export class QuotaTable implements RowObserver {
       const entry = znode === null ? undefined : this.byPath.get(znode.path);
       if (znode?.what === 'limits') {
         found += 1;
-        if (JSON.stringify(entry?.limits) !== JSON.stringify(this.limitsIn(row))) {
+        if (!this.hasLimitsOf(row)) {
           throw new Error(`the quota limits of ${znode.path} do not match its limits znode`);
         }
       } else if (entry !== undefined && !this.store.holdsData(row, utf8Bytes(this.statsTextOf(entry)))) {
@@ -251,6 +251,12 @@ export class QuotaTable implements RowObserver {
     if (found !== this.byPath.size) {
       throw new Error(`found ${found} limits znodes, but ${this.byPath.size} quotas`);
     }
+  }
+
+  /** Returns false if the znode is a limits znode whose limits differ from those in this table. */
+  hasLimitsOf(row: number): boolean {
+    const znode = this.quotaZnodeIn(row);
+    return znode?.what !== 'limits' || JSON.stringify(this.byPath.get(znode.path)?.limits) === JSON.stringify(this.limitsIn(row));
   }
 
   private quotaZnodeChanged({ what, path }: QuotaZnode, row: number, exists: boolean): void {

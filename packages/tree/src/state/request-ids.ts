@@ -283,7 +283,7 @@ export class RequestIds implements RequestIdView {
   }
 }
 
-function hashRecord(hasher: ItemHasher, segment: RequestIdSegment, index: number): void {
+export function hashRecord(hasher: ItemHasher, segment: RequestIdSegment, index: number): void {
   hasher.begin(ItemSeed.requestId);
   hasher.words(segment.idWords, index * ID_WORDS, (index + 1) * ID_WORDS);
   hasher.number(segment.timesMs[index] ?? 0);

@@ -56,11 +56,7 @@ export class Session implements SessionView {
     this.answers = new StoredAnswers(storedAnswers);
     this.zookeeperId = zookeeperIdIn(secretHash);
     this.secret = String.fromCharCode(...secretHash);
-    hasher.begin(ItemSeed.secret);
-    for (const byte of secretHash) {
-      hasher.word(byte);
-    }
-    hasher.finish();
+    this.hashSecret(hasher);
     this.secretLow = hasher.low;
     this.secretHigh = hasher.high;
     this.setIdentities(NO_IDENTITIES, NO_IDENTITIES, hasher);
@@ -94,8 +90,28 @@ export class Session implements SessionView {
     this.connectionIdentities = connection;
     this.addedIdentities = added.length === 0 ? NO_IDENTITIES : added;
     this.identities = added.length === 0 ? connection : [...new Set([...connection, ...added])];
+    this.hashIdentities(hasher);
+    this.identitiesLow = hasher.low;
+    this.identitiesHigh = hasher.high;
+  }
+
+  /** Returns false if the secret or the identities do not match their cached hashes. */
+  areCredentialsIntact(hasher: ItemHasher): boolean {
+    this.hashSecret(hasher);
+    if (hasher.low !== this.secretLow || hasher.high !== this.secretHigh) return false;
+    this.hashIdentities(hasher);
+    return hasher.low === this.identitiesLow && hasher.high === this.identitiesHigh;
+  }
+
+  private hashSecret(hasher: ItemHasher): void {
+    hasher.begin(ItemSeed.secret);
+    for (let at = 0; at < this.secret.length; at += 1) hasher.word(this.secret.charCodeAt(at));
+    hasher.finish();
+  }
+
+  private hashIdentities(hasher: ItemHasher): void {
     hasher.begin(ItemSeed.identities);
-    for (const list of [connection, added]) {
+    for (const list of [this.connectionIdentities, this.addedIdentities]) {
       hasher.word(list.length);
       for (const identity of list) {
         hasher.word(identity.length);
@@ -105,8 +121,6 @@ export class Session implements SessionView {
       }
     }
     hasher.finish();
-    this.identitiesLow = hasher.low;
-    this.identitiesHigh = hasher.high;
   }
 
   hashInto(hasher: ItemHasher): void {

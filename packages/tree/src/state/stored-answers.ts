@@ -21,12 +21,13 @@ export function hashAnswer(
   code: number,
   source: Int32Array,
   byteLength: number,
+  start = 0,
 ): void {
   hasher.begin(ItemSeed.answer);
   hasher.number(sessionId);
   hasher.number(sequence);
   hasher.word(code);
-  hasher.bytes(source, 0, byteLength);
+  hasher.bytes(source, start, byteLength);
   hasher.finish();
 }
 
@@ -145,6 +146,22 @@ export class StoredAnswers {
 
   get foundCode(): number {
     return this.words[this.foundAt + 1] ?? 0;
+  }
+
+  /** Rehashes every response and adds the hash to `sum`. Returns false if a response does not match its stored hash. */
+  verify(sessionId: number, hasher: ItemHasher, sum: DigestSum): boolean {
+    const { words } = this;
+    let at = this.head;
+    for (let n = 0; n < this.count; n += 1) {
+      const byteLength = words[at] ?? 0;
+      const end = at + HEADER_WORDS + ((byteLength + 3) >>> 2);
+      if (end > this.tail) return false;
+      hashAnswer(hasher, sessionId, this.firstSequence + n, words[at + 1] ?? 0, words, byteLength, at + HEADER_WORDS);
+      if (hasher.low !== words[at + 2] || hasher.high !== words[at + 3]) return false;
+      sum.add(hasher.low, hasher.high);
+      at = end;
+    }
+    return at === this.tail;
   }
 
   private reserve(needed: number): void {

@@ -956,6 +956,9 @@ export namespace grove {
 
         /** Heartbeat agreedDigest */
         agreedDigest?: string | null;
+
+        /** Heartbeat samples */
+        samples?: grove.peer.v1.IDigestSamples | null;
       }
 
       /** Represents a Heartbeat. */
@@ -987,6 +990,9 @@ export namespace grove {
         /** Heartbeat agreedDigest. */
         public agreedDigest: string;
 
+        /** Heartbeat samples. */
+        public samples?: grove.peer.v1.IDigestSamples | null;
+
         /**
          * Encodes the specified Heartbeat message. Does not implicitly {@link grove.peer.v1.Heartbeat.verify|verify} messages.
          * @param message Heartbeat message or plain object to encode
@@ -1006,6 +1012,78 @@ export namespace grove {
         public static decode(reader: $protobuf.Reader | Uint8Array, length?: number): grove.peer.v1.Heartbeat;
       }
 
+      /** Properties of a DigestSamples. */
+      interface IDigestSamples {
+        /** DigestSamples zxid */
+        zxid?: number | Long | null;
+
+        /** DigestSamples digest */
+        digest?: string | null;
+
+        /** DigestSamples agreedZxid */
+        agreedZxid?: number | Long | null;
+
+        /** DigestSamples agreedDigest */
+        agreedDigest?: string | null;
+
+        /** DigestSamples hasOlderVoter */
+        hasOlderVoter?: boolean | null;
+
+        /** DigestSamples wantedZxid */
+        wantedZxid?: number | Long | null;
+
+        /** DigestSamples source */
+        source?: number | null;
+      }
+
+      /** Represents a DigestSamples. */
+      class DigestSamples implements IDigestSamples {
+        /**
+         * Constructs a new DigestSamples.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: grove.peer.v1.IDigestSamples);
+
+        /** DigestSamples zxid. */
+        public zxid: number | Long;
+
+        /** DigestSamples digest. */
+        public digest: string;
+
+        /** DigestSamples agreedZxid. */
+        public agreedZxid: number | Long;
+
+        /** DigestSamples agreedDigest. */
+        public agreedDigest: string;
+
+        /** DigestSamples hasOlderVoter. */
+        public hasOlderVoter: boolean;
+
+        /** DigestSamples wantedZxid. */
+        public wantedZxid: number | Long;
+
+        /** DigestSamples source. */
+        public source: number;
+
+        /**
+         * Encodes the specified DigestSamples message. Does not implicitly {@link grove.peer.v1.DigestSamples.verify|verify} messages.
+         * @param message DigestSamples message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        public static encode(message: grove.peer.v1.IDigestSamples, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a DigestSamples message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns DigestSamples
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        public static decode(reader: $protobuf.Reader | Uint8Array, length?: number): grove.peer.v1.DigestSamples;
+      }
+
       /** Properties of a HeartbeatReply. */
       interface IHeartbeatReply {
         /** HeartbeatReply term */
@@ -1022,6 +1100,9 @@ export namespace grove {
 
         /** HeartbeatReply wallMs */
         wallMs?: number | Long | null;
+
+        /** HeartbeatReply samples */
+        samples?: grove.peer.v1.IDigestSamples | null;
       }
 
       /** Represents a HeartbeatReply. */
@@ -1046,6 +1127,9 @@ export namespace grove {
 
         /** HeartbeatReply wallMs. */
         public wallMs: number | Long;
+
+        /** HeartbeatReply samples. */
+        public samples?: grove.peer.v1.IDigestSamples | null;
 
         /**
          * Encodes the specified HeartbeatReply message. Does not implicitly {@link grove.peer.v1.HeartbeatReply.verify|verify} messages.
@@ -2162,6 +2246,12 @@ export namespace grove {
 
         /** SnapshotChunk data */
         data?: Uint8Array | null;
+
+        /** SnapshotChunk confirmed */
+        confirmed?: boolean | null;
+
+        /** SnapshotChunk source */
+        source?: number | null;
       }
 
       /** Represents a SnapshotChunk. */
@@ -2195,6 +2285,12 @@ export namespace grove {
 
         /** SnapshotChunk data. */
         public data: Uint8Array;
+
+        /** SnapshotChunk confirmed. */
+        public confirmed: boolean;
+
+        /** SnapshotChunk source. */
+        public source: number;
 
         /**
          * Encodes the specified SnapshotChunk message. Does not implicitly {@link grove.peer.v1.SnapshotChunk.verify|verify} messages.

@@ -1403,6 +1403,7 @@ $root.grove = (function () {
         Heartbeat.prototype.digest = '';
         Heartbeat.prototype.agreedZxid = $util.Long ? $util.Long.fromBits(0, 0, false) : 0;
         Heartbeat.prototype.agreedDigest = '';
+        Heartbeat.prototype.samples = null;
 
         Heartbeat.encode = function encode(message, writer, q) {
           if (!writer) writer = $Writer.create();
@@ -1417,6 +1418,8 @@ $root.grove = (function () {
           if (message.agreedZxid != null && Object.hasOwnProperty.call(message, 'agreedZxid')) writer.uint32(48).int64(message.agreedZxid);
           if (message.agreedDigest != null && Object.hasOwnProperty.call(message, 'agreedDigest'))
             writer.uint32(58).string(message.agreedDigest);
+          if (message.samples != null && Object.hasOwnProperty.call(message, 'samples'))
+            $root.grove.peer.v1.DigestSamples.encode(message.samples, writer.uint32(66).fork(), q + 1).ldelim();
           return writer;
         };
 
@@ -1465,6 +1468,10 @@ $root.grove = (function () {
                 message.agreedDigest = reader.string();
                 break;
               }
+              case 8: {
+                message.samples = $root.grove.peer.v1.DigestSamples.decode(reader, reader.uint32(), undefined, long + 1);
+                break;
+              }
               default:
                 reader.skipType(tag & 7, long);
                 break;
@@ -1480,6 +1487,97 @@ $root.grove = (function () {
         return Heartbeat;
       })();
 
+      v1.DigestSamples = (function () {
+        function DigestSamples(properties) {
+          if (properties)
+            for (var keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+              if (properties[keys[i]] != null && keys[i] !== '__proto__') this[keys[i]] = properties[keys[i]];
+        }
+
+        DigestSamples.prototype.zxid = $util.Long ? $util.Long.fromBits(0, 0, false) : 0;
+        DigestSamples.prototype.digest = '';
+        DigestSamples.prototype.agreedZxid = $util.Long ? $util.Long.fromBits(0, 0, false) : 0;
+        DigestSamples.prototype.agreedDigest = '';
+        DigestSamples.prototype.hasOlderVoter = false;
+        DigestSamples.prototype.wantedZxid = $util.Long ? $util.Long.fromBits(0, 0, false) : 0;
+        DigestSamples.prototype.source = 0;
+
+        DigestSamples.encode = function encode(message, writer, q) {
+          if (!writer) writer = $Writer.create();
+          if (q === undefined) q = 0;
+          if (q > $util.recursionLimit) throw Error('max depth exceeded');
+          if (message.zxid != null && Object.hasOwnProperty.call(message, 'zxid')) writer.uint32(8).int64(message.zxid);
+          if (message.digest != null && Object.hasOwnProperty.call(message, 'digest')) writer.uint32(18).string(message.digest);
+          if (message.agreedZxid != null && Object.hasOwnProperty.call(message, 'agreedZxid')) writer.uint32(24).int64(message.agreedZxid);
+          if (message.agreedDigest != null && Object.hasOwnProperty.call(message, 'agreedDigest'))
+            writer.uint32(34).string(message.agreedDigest);
+          if (message.hasOlderVoter != null && Object.hasOwnProperty.call(message, 'hasOlderVoter'))
+            writer.uint32(40).bool(message.hasOlderVoter);
+          if (message.wantedZxid != null && Object.hasOwnProperty.call(message, 'wantedZxid')) writer.uint32(48).int64(message.wantedZxid);
+          if (message.source != null && Object.hasOwnProperty.call(message, 'source')) writer.uint32(56).int32(message.source);
+          return writer;
+        };
+
+        DigestSamples.decode = function decode(reader, length, error, long) {
+          if (!(reader instanceof $Reader)) reader = $Reader.create(reader);
+          if (long === undefined) long = 0;
+          if (long > $Reader.recursionLimit) throw Error('maximum nesting depth exceeded');
+          var end, message;
+          if (length === undefined) end = reader.len;
+          else {
+            end = reader.pos + length;
+            if (end > reader.len) throw RangeError('index out of range');
+            length = reader.len;
+            reader.len = end;
+          }
+          message = new $root.grove.peer.v1.DigestSamples();
+          while (reader.pos < end) {
+            var tag = reader.uint32();
+            if (tag === error) break;
+            switch (tag >>> 3) {
+              case 1: {
+                message.zxid = reader.int64();
+                break;
+              }
+              case 2: {
+                message.digest = reader.string();
+                break;
+              }
+              case 3: {
+                message.agreedZxid = reader.int64();
+                break;
+              }
+              case 4: {
+                message.agreedDigest = reader.string();
+                break;
+              }
+              case 5: {
+                message.hasOlderVoter = reader.bool();
+                break;
+              }
+              case 6: {
+                message.wantedZxid = reader.int64();
+                break;
+              }
+              case 7: {
+                message.source = reader.int32();
+                break;
+              }
+              default:
+                reader.skipType(tag & 7, long);
+                break;
+            }
+          }
+          if (length !== undefined) {
+            if (reader.pos !== end) throw RangeError('index out of range');
+            reader.len = length;
+          }
+          return message;
+        };
+
+        return DigestSamples;
+      })();
+
       v1.HeartbeatReply = (function () {
         function HeartbeatReply(properties) {
           if (properties)
@@ -1492,6 +1590,7 @@ $root.grove = (function () {
         HeartbeatReply.prototype.digestZxid = $util.Long ? $util.Long.fromBits(0, 0, false) : 0;
         HeartbeatReply.prototype.digest = '';
         HeartbeatReply.prototype.wallMs = $util.Long ? $util.Long.fromBits(0, 0, false) : 0;
+        HeartbeatReply.prototype.samples = null;
 
         HeartbeatReply.encode = function encode(message, writer, q) {
           if (!writer) writer = $Writer.create();
@@ -1502,6 +1601,8 @@ $root.grove = (function () {
           if (message.digestZxid != null && Object.hasOwnProperty.call(message, 'digestZxid')) writer.uint32(24).int64(message.digestZxid);
           if (message.digest != null && Object.hasOwnProperty.call(message, 'digest')) writer.uint32(34).string(message.digest);
           if (message.wallMs != null && Object.hasOwnProperty.call(message, 'wallMs')) writer.uint32(40).int64(message.wallMs);
+          if (message.samples != null && Object.hasOwnProperty.call(message, 'samples'))
+            $root.grove.peer.v1.DigestSamples.encode(message.samples, writer.uint32(50).fork(), q + 1).ldelim();
           return writer;
         };
 
@@ -1540,6 +1641,10 @@ $root.grove = (function () {
               }
               case 5: {
                 message.wallMs = reader.int64();
+                break;
+              }
+              case 6: {
+                message.samples = $root.grove.peer.v1.DigestSamples.decode(reader, reader.uint32(), undefined, long + 1);
                 break;
               }
               default:
@@ -3044,6 +3149,8 @@ $root.grove = (function () {
         SnapshotChunk.prototype.chunk = 0;
         SnapshotChunk.prototype.chunks = 0;
         SnapshotChunk.prototype.data = $util.newBuffer([]);
+        SnapshotChunk.prototype.confirmed = false;
+        SnapshotChunk.prototype.source = 0;
 
         SnapshotChunk.encode = function encode(message, writer, q) {
           if (!writer) writer = $Writer.create();
@@ -3057,6 +3164,8 @@ $root.grove = (function () {
           if (message.chunk != null && Object.hasOwnProperty.call(message, 'chunk')) writer.uint32(48).int32(message.chunk);
           if (message.chunks != null && Object.hasOwnProperty.call(message, 'chunks')) writer.uint32(56).int32(message.chunks);
           if (message.data != null && Object.hasOwnProperty.call(message, 'data')) writer.uint32(66).bytes(message.data);
+          if (message.confirmed != null && Object.hasOwnProperty.call(message, 'confirmed')) writer.uint32(72).bool(message.confirmed);
+          if (message.source != null && Object.hasOwnProperty.call(message, 'source')) writer.uint32(80).int32(message.source);
           return writer;
         };
 
@@ -3107,6 +3216,14 @@ $root.grove = (function () {
               }
               case 8: {
                 message.data = reader.bytes();
+                break;
+              }
+              case 9: {
+                message.confirmed = reader.bool();
+                break;
+              }
+              case 10: {
+                message.source = reader.int32();
                 break;
               }
               default:

@@ -181,6 +181,8 @@ export function encodeSnapshot(message: SnapshotMessage): Uint8Array {
       head.bytesField(5, message.config);
       head.integerField(6, message.chunk);
       head.integerField(7, message.chunks);
+      head.booleanField(9, message.confirmed === true);
+      head.integerField(10, message.source ?? 0);
       return wrap(2, fieldLength(message.data), (writer) => {
         writer.presentBytesField(8, message.data);
       });
@@ -202,6 +204,8 @@ function readChunk(reader: ByteReader): MessageOf<SnapshotMessage, 'chunk'> {
   let chunk = 0;
   let chunks = 0;
   let data = config;
+  let confirmed = false;
+  let source = 0;
   while (reader.next()) {
     if (reader.key === ((1 << 3) | 0)) term = reader.unsigned();
     else if (reader.key === ((2 << 3) | 0)) lastIndex = reader.unsigned();
@@ -211,10 +215,24 @@ function readChunk(reader: ByteReader): MessageOf<SnapshotMessage, 'chunk'> {
     else if (reader.key === ((6 << 3) | 0)) chunk = reader.int32();
     else if (reader.key === ((7 << 3) | 0)) chunks = reader.int32();
     else if (reader.key === ((8 << 3) | 2)) data = reader.bytes();
+    else if (reader.key === ((9 << 3) | 0)) confirmed = reader.boolean();
+    else if (reader.key === ((10 << 3) | 0)) source = reader.int32();
     else reader.skip();
   }
   if (chunk < 0 || chunk >= chunks) reader.fail();
-  return { type: 'chunk', term, lastIndex, lastTerm, lastChain, config, chunk, chunks, data };
+  return {
+    type: 'chunk',
+    term,
+    lastIndex,
+    lastTerm,
+    lastChain,
+    config,
+    chunk,
+    chunks,
+    data,
+    ...(confirmed && { confirmed }),
+    ...(source > 0 && { source }),
+  };
 }
 
 function readChunkReply(reader: ByteReader): MessageOf<SnapshotMessage, 'chunkReply'> {

@@ -1,5 +1,7 @@
 import { ByteReader } from '../encoding/byte-reader';
 import { ByteWriter } from '../encoding/byte-writer';
+import { readDigestSamples, writeDigestSamples } from './digest-samples';
+import type { DigestSamples } from './digest-samples';
 import { readRepeatedInteger, writePackedIntegers } from './log-payload';
 import { BOOTSTRAP_LINEAGE } from './peer-message';
 import type { ControlMessage, Lineage, MessageOf, PeerHello, VolumeAge } from './peer-message';
@@ -134,6 +136,7 @@ export function encodeControl(message: ControlMessage): Uint8Array {
       writer.stringField(5, message.digest);
       writer.integerField(6, message.agreedZxid);
       writer.stringField(7, message.agreedDigest);
+      writeDigestSamples(writer, 8, message.samples);
       break;
     case 'heartbeatReply':
       writer.integerField(1, message.term);
@@ -141,6 +144,7 @@ export function encodeControl(message: ControlMessage): Uint8Array {
       writer.integerField(3, message.digestZxid);
       writer.stringField(4, message.digest);
       writer.integerField(5, message.wallMs ?? 0);
+      writeDigestSamples(writer, 6, message.samples);
       break;
     case 'readIndex':
       writer.integerField(1, message.term);
@@ -256,6 +260,7 @@ function readHeartbeat(reader: ByteReader): MessageOf<ControlMessage, 'heartbeat
   let digest = '';
   let agreedZxid = 0;
   let agreedDigest = '';
+  let samples: DigestSamples | undefined;
   while (reader.next()) {
     if (reader.key === ((1 << 3) | 0)) term = reader.unsigned();
     else if (reader.key === ((2 << 3) | 0)) commitIndex = reader.unsigned();
@@ -264,9 +269,10 @@ function readHeartbeat(reader: ByteReader): MessageOf<ControlMessage, 'heartbeat
     else if (reader.key === ((5 << 3) | 2)) digest = reader.string();
     else if (reader.key === ((6 << 3) | 0)) agreedZxid = reader.unsigned();
     else if (reader.key === ((7 << 3) | 2)) agreedDigest = reader.string();
+    else if (reader.key === ((8 << 3) | 2)) samples = readDigestSamples(reader);
     else reader.skip();
   }
-  return { type: 'heartbeat', term, commitIndex, round, digestZxid, digest, agreedZxid, agreedDigest };
+  return { type: 'heartbeat', term, commitIndex, round, digestZxid, digest, agreedZxid, agreedDigest, samples };
 }
 
 function readHeartbeatReply(reader: ByteReader): MessageOf<ControlMessage, 'heartbeatReply'> {
@@ -275,16 +281,18 @@ function readHeartbeatReply(reader: ByteReader): MessageOf<ControlMessage, 'hear
   let digestZxid = 0;
   let digest = '';
   let wallMs = 0;
+  let samples: DigestSamples | undefined;
   while (reader.next()) {
     if (reader.key === ((1 << 3) | 0)) term = reader.unsigned();
     else if (reader.key === ((2 << 3) | 0)) round = reader.unsigned();
     else if (reader.key === ((3 << 3) | 0)) digestZxid = reader.unsigned();
     else if (reader.key === ((4 << 3) | 2)) digest = reader.string();
     else if (reader.key === ((5 << 3) | 0)) wallMs = reader.integer();
+    else if (reader.key === ((6 << 3) | 2)) samples = readDigestSamples(reader);
     else reader.skip();
   }
-  if (wallMs === 0) return { type: 'heartbeatReply', term, round, digestZxid, digest };
-  return { type: 'heartbeatReply', term, round, digestZxid, digest, wallMs };
+  if (wallMs === 0) return { type: 'heartbeatReply', term, round, digestZxid, digest, samples };
+  return { type: 'heartbeatReply', term, round, digestZxid, digest, wallMs, samples };
 }
 
 /** Reads a message of up to three unsigned integer fields. */

@@ -1,3 +1,5 @@
+import type { DigestSamples } from './digest-samples';
+
 /**
  * The types of peer messages. See proto/grove/peer/v1/peer.proto for the meaning and unit of each field. Byte fields of decoded messages
  * are views of the received bytes.
@@ -77,6 +79,7 @@ export type ControlMessage =
       readonly digest: string;
       readonly agreedZxid: number;
       readonly agreedDigest: string;
+      readonly samples?: DigestSamples | undefined;
     }
   | {
       readonly type: 'heartbeatReply';
@@ -85,6 +88,7 @@ export type ControlMessage =
       readonly digestZxid: number;
       readonly digest: string;
       readonly wallMs?: number;
+      readonly samples?: DigestSamples | undefined;
     }
   | { readonly type: 'readIndex'; readonly term: number; readonly token: number }
   | { readonly type: 'readIndexReply'; readonly term: number; readonly token: number; readonly index: number }
@@ -206,6 +210,8 @@ export type SnapshotMessage =
       readonly chunk: number;
       readonly chunks: number;
       readonly data: Uint8Array;
+      readonly confirmed?: boolean;
+      readonly source?: number;
     }
   | {
       readonly type: 'chunkReply';

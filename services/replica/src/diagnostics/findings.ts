@@ -108,8 +108,8 @@ function* serving({ status, readiness }: HealthInputs): Iterable<ReplicaFinding>
     yield {
       severity: 'problem',
       name: 'state-differs',
-      problem: "this replica's state differs from the majority's; it serves no clients until it is rebuilt",
-      remedy: "restart the replica so that its state is rebuilt from the other replicas; keep its logs, and test the machine's memory",
+      problem: "this replica's state is corrupted or differs from the majority's; it serves no clients until it is rebuilt",
+      remedy: "restart the replica so that its state is rebuilt; keep its logs, and test the machine's memory",
     };
     return;
   }

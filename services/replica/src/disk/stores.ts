@@ -5,6 +5,7 @@ import { SegmentedStore, type JournalFile, type KeyValueStore, type TailMarkerFi
 import { Feature } from '@grove/tree';
 import { ensureNativeBinding } from '../native-binding';
 import { probeForCrash } from './crash-probe';
+import { markDiverged, setDivergedDataAside } from './diverged-data';
 import { JOURNAL_IS_SUPPORTED, JOURNAL_PAGES, openJournalFile, type FileJournal } from './journal-file';
 import { OpeningMarker } from './opening-marker';
 import { RetainedSegment } from './retained-segment';
@@ -33,6 +34,8 @@ export interface Stores {
    * for corruption.
    */
   readonly markStarted?: () => void;
+  /** Makes the next startup set a copy of the data aside. */
+  readonly setAside?: (reason: string) => void;
 }
 
 export interface OpenOptions {
@@ -43,6 +46,8 @@ export interface OpenOptions {
    * a crash set this option.
    */
   readonly alwaysProbe?: boolean;
+  /** Called after the data of a diverged replica has been set aside. */
+  readonly onDivergedCopy?: (directory: string) => void;
 }
 
 /**
@@ -60,6 +65,8 @@ export async function openStores(
   if (obstacle !== null) throw new Error(obstacle);
   // Restrict access, because znodes may contain secrets.
   mkdirSync(dataDir, { recursive: true, mode: 0o700 });
+  const divergedCopy = setDivergedDataAside(dataDir);
+  if (divergedCopy !== null) options.onDivergedCopy?.(divergedCopy);
   const logMarker = new OpeningMarker(join(dataDir, 'log'));
   const snapshotsMarker = new OpeningMarker(join(dataDir, 'snapshots'));
   logMarker.set();
@@ -81,7 +88,8 @@ export async function openStores(
     JOURNAL_IS_SUPPORTED ? openJournal(dataDir) : null,
   ]);
   retainedLog.resume();
-  return { witness, log, snapshots, retainedLog, markStarted, ...(journal === null ? {} : { journal }) };
+  const setAside = (reason: string): void => markDiverged(dataDir, reason);
+  return { witness, log, snapshots, retainedLog, markStarted, setAside, ...(journal === null ? {} : { journal }) };
 }
 
 function openTailMarker(dataDir: string): Promise<FileTailMarker> {

@@ -1,0 +1,234 @@
+import { Field } from '@grove/tree/dist/memory/znode-columns';
+import type { TreeState } from '@grove/tree/dist/state/tree-state';
+import { ErrorCode, decodeControl, decodeSnapshot, encodeControl, encodeSnapshot, encodeUtf8 } from '@grove/wire';
+import type { EngineOptions } from './options';
+import type { PeerChannel } from './ports';
+import type { Snapshots } from './state/snapshots';
+import { TestClient, TestCluster, create } from './testing/test-cluster';
+import type { TestReplica } from './testing/test-cluster';
+
+const EVERY = 20;
+const CHUNK_KEY = 0x63;
+
+/** Three replicas with frequent snapshots. `/k` exists, and writes go through `second`. */
+class Three {
+  readonly cluster: TestCluster;
+  readonly leader: TestReplica;
+  readonly second: TestReplica;
+  readonly third: TestReplica;
+  private readonly client: TestClient;
+
+  constructor(overrides: Partial<EngineOptions> = {}) {
+    const cluster = new TestCluster(3, { snapshotEveryEntries: EVERY, logKeepEntries: 1, superuserX509: 'CN=root', ...overrides });
+    cluster.start();
+    cluster.untilReady();
+    const { leader } = cluster;
+    const [second, third] = cluster.replicas.filter((replica) => replica !== leader);
+    if (leader === undefined || second === undefined || third === undefined) throw new Error('no leader');
+    [this.cluster, this.leader, this.second, this.third] = [cluster, leader, second, third];
+    this.client = new TestClient(cluster).open(second.id, 40_000);
+    expect(this.client.do(create('/k', 'right')).code).toBe(0);
+    cluster.clock.run(1_000);
+  }
+
+  write(count: number, pauseMs = 10): void {
+    for (let n = 0; n < count; n += 1) {
+      expect(this.client.do(create('/n-', '', 'persistent', true)).code).toBe(0);
+      this.cluster.clock.run(pauseMs);
+    }
+  }
+
+  /** Passes every peer message through `change`. */
+  rewrite(change: (from: number, channel: PeerChannel, bytes: Uint8Array) => Uint8Array): void {
+    const send = this.cluster.send.bind(this.cluster);
+    this.cluster.send = (from, to, channel, bytes) => send(from, to, channel, change(from, channel, bytes));
+  }
+
+  /** Restarts the replica after it has exited, and checks that all replicas then have the original value. */
+  expectRepaired(wrong: TestReplica, reason: string): void {
+    const { cluster } = this;
+    cluster.clock.until(() => cluster.replicas.some(({ fatal }) => fatal.length > 0));
+    expect(wrong.fatal[0]).toContain(reason);
+    wrong.crash();
+    wrong.fatal.length = 0;
+    wrong.start();
+    cluster.untilReady();
+    cluster.untilConverged();
+    cluster.assertHealthy();
+    for (const { id } of cluster.replicas) {
+      const { result } = new TestClient(cluster).open(id).do({ type: 'getData', path: '/k', watch: false });
+      expect(result).toMatchObject({ data: encodeUtf8('right') });
+    }
+  }
+}
+
+function inside(replica: TestReplica): { snapshots: Snapshots; live: { tree(): { state: TreeState } } } {
+  return replica.engine as unknown as ReturnType<typeof inside>;
+}
+
+function flipValue(replica: TestReplica): void {
+  const { store } = inside(replica).live.tree().state;
+  const reference = store.columns.get(store.rowOf(encodeUtf8('/k')), Field.dataRef);
+  store.arena.bytesOf(reference)[store.arena.offsetOf(reference)] = 0;
+}
+
+/** Changes `/k` together with its checksums, so that only other replicas can tell. */
+function diverge(replica: TestReplica): void {
+  const { store } = inside(replica).live.tree().state;
+  store.rewriteData(store.rowOf(encodeUtf8('/k')), encodeUtf8('wrong'), false);
+}
+
+const newestIndex = (replica: TestReplica): number => inside(replica).snapshots.newest?.meta.index ?? 0;
+const linesWith = (replica: TestReplica, text: string): string[] => replica.logLines.filter((line) => line.includes(text));
+
+function save(cluster: TestCluster, replica: TestReplica): number {
+  const call = {
+    sessionId: 0,
+    sessionSecret: new Uint8Array(0),
+    linearizable: false,
+    minZxid: 0,
+    caller: { identities: ['x509:CN=root'] },
+  };
+  const codes: number[] = [];
+  replica.engine?.saveSnapshot(call, { send: () => undefined, backlogBytes: () => 0, end: (code) => void codes.push(code) });
+  cluster.clock.until(() => codes.length > 0, 20_000);
+  return codes[0] ?? -1;
+}
+
+test.each([
+  ['a flipped bit in a value', flipValue, 'state is corrupted in memory'],
+  ['a state that differs from the majority', diverge, 'state diverged from the majority'],
+])('P11: the leader of an idle cluster finds %s within a second', (_, corrupt, reason) => {
+  const three = new Three();
+  corrupt(three.leader);
+  three.cluster.clock.run(1_000);
+  expect(three.leader.engine?.status().diverged).toBe(true);
+  three.expectRepaired(three.leader, reason);
+  expect(linesWith(three.leader, 'will not vote')).toEqual([]);
+});
+
+test('P11: a corrupted value does not reach a backup', () => {
+  const { cluster, leader } = new Three();
+  flipValue(leader);
+  expect(save(cluster, leader)).toBe(ErrorCode.CONNECTIONLOSS);
+  expect(newestIndex(leader)).toBe(0);
+});
+
+test('P11: a lagging replica gets the last confirmed snapshot of a diverged leader, and then outvotes it', () => {
+  const three = new Three();
+  three.third.crash();
+  three.write(2 * EVERY);
+  three.cluster.clock.run(500);
+  const confirmed = newestIndex(three.leader);
+  expect(confirmed).toBeGreaterThan(0);
+  three.write(1, 0);
+  diverge(three.leader);
+  three.write(1, 0);
+  three.write(4 * EVERY);
+  expect(save(three.cluster, three.leader)).toBe(ErrorCode.CONNECTIONLOSS);
+  expect(newestIndex(three.leader)).toBe(confirmed);
+  three.third.start();
+  three.expectRepaired(three.leader, 'state diverged from the majority');
+  expect(linesWith(three.third, 'installed a snapshot')).toHaveLength(1);
+});
+
+test('P11: the sender and the recipient of an unconfirmed snapshot count as one witness, even after a restart', () => {
+  const three = new Three();
+  const { cluster, leader, third } = three;
+  third.crash();
+  three.write(1, 0);
+  diverge(leader);
+  three.write(1, 0);
+  three.write(18 * EVERY);
+  expect(linesWith(leader, 'no majority has confirmed')).not.toEqual([]);
+  for (let start = 0; start < 2; start += 1) {
+    third.crash();
+    third.start();
+    three.write(EVERY, 100);
+    expect(third.engine?.status().digest).toBe(leader.engine?.status().digest);
+    cluster.assertHealthy();
+  }
+});
+
+test('a lagging replica catches up while the third one is down, and the two then confirm snapshots', () => {
+  const three = new Three();
+  const { cluster, leader, second, third } = three;
+  third.crash();
+  three.write(3 * EVERY);
+  second.crash();
+  third.start();
+  cluster.untilReady();
+  expect([save(cluster, leader), save(cluster, third)]).toEqual([ErrorCode.OK, ErrorCode.OK]);
+  expect(linesWith(leader, 'no majority has confirmed')).toEqual([]);
+});
+
+test.each([
+  ['has applied entries since', 2],
+  ['is at the same zxid', 0],
+])('a leader that %s replaces a snapshot that is corrupted on disk, without a quorum', (_, writes) => {
+  const three = new Three({ snapshotsKept: 1 });
+  const { cluster, leader, second, third } = three;
+  third.crash();
+  three.write(2 * EVERY);
+  expect(save(cluster, leader)).toBe(ErrorCode.OK);
+  three.write(writes);
+  cluster.clock.run(100);
+  const chunks = leader.snapshots.dump().filter(({ key }) => key[0] === CHUNK_KEY);
+  leader.snapshots.batch(
+    chunks.map(({ key, value }) => ({ type: 'put', key, value: value.map((byte) => byte ^ 1) })),
+    true,
+    () => undefined,
+  );
+  second.crash();
+  third.start();
+  cluster.untilReady();
+  cluster.untilConverged();
+  expect(linesWith(third, 'failed verification').length).toBeLessThan(5);
+});
+
+test('backs off while a replica keeps rejecting snapshots', () => {
+  const three = new Three();
+  three.third.crash();
+  three.write(3 * EVERY);
+  let isSpoiled = true;
+  three.rewrite((_, channel, bytes) => {
+    const message = channel === 'snapshot' && isSpoiled ? decodeSnapshot(bytes) : null;
+    return message?.type === 'chunk' ? encodeSnapshot({ ...message, data: message.data.subarray(1) }) : bytes;
+  });
+  three.third.start();
+  three.cluster.clock.run(3_000);
+  expect([2, 3]).toContain(linesWith(three.third, 'failed verification').length);
+  isSpoiled = false;
+  three.cluster.untilReady();
+});
+
+test('an idle replica saves a backup although its peers compare only checkpoints', () => {
+  const three = new Three();
+  three.rewrite((_, channel, bytes) => {
+    const message = channel === 'control' ? decodeControl(bytes) : null;
+    return message?.type === 'heartbeat' || message?.type === 'heartbeatReply' ? encodeControl({ ...message, samples: undefined }) : bytes;
+  });
+  three.write(1);
+  expect([save(three.cluster, three.leader), save(three.cluster, three.second)]).toEqual([ErrorCode.OK, ErrorCode.OK]);
+});
+
+test('P11: an outvoted replica asks its host to set the data aside, and deletes no snapshot before it exits', () => {
+  const three = new Three();
+  const { cluster, third } = three;
+  const reasons: string[] = [];
+  const newProcess = third.newProcess.bind(third);
+  third.newProcess = () => ({ ...newProcess(), setAside: (reason) => void reasons.push(reason) });
+  three.write(2 * EVERY);
+  cluster.clock.run(500);
+  third.crash();
+  third.start();
+  cluster.clock.until(() => inside(third).live !== null);
+  const chunks = (): unknown => third.snapshots.dump().filter(({ key }) => key[0] === CHUNK_KEY);
+  const before = chunks();
+  diverge(third);
+  cluster.clock.until(() => third.fatal.length > 0);
+  expect(reasons).toEqual([expect.stringContaining('state diverged from the majority')]);
+  expect(chunks()).toEqual(before);
+  three.expectRepaired(third, 'state diverged from the majority');
+  expect(linesWith(third, 'will not vote')).toEqual([]);
+});

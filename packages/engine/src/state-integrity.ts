@@ -1,0 +1,80 @@
+import type { ReplicaId } from '@grove/raft';
+import type { TreeApi } from '@grove/tree';
+import type { DigestReport } from './consensus/peer-codec';
+import type { EnginePorts } from './ports';
+import { DigestGuard } from './state/digest-guard';
+import { DigestSampler } from './state/digest-sampler';
+import { Divergence } from './state/divergence';
+import type { DivergenceDeps } from './state/divergence';
+import { MemoryScrubber } from './state/memory-scrubber';
+import { SnapshotConfirmation } from './state/snapshot-confirmation';
+import type { SnapshotSchedule } from './state/snapshot-schedule';
+import type { Snapshots } from './state/snapshots';
+
+export interface StateIntegrityDeps extends Omit<DivergenceDeps, 'hasOtherVoters'> {
+  tree(): TreeApi;
+  voters(): readonly ReplicaId[];
+  schedule(): SnapshotSchedule;
+}
+
+/** Wires together the components that keep a wrong state from being served, stored or copied (P11). */
+export class StateIntegrity {
+  readonly guard: DigestGuard;
+  readonly sampler: DigestSampler;
+  readonly confirmation: SnapshotConfirmation;
+  readonly divergence: Divergence;
+  private readonly scrubber: MemoryScrubber;
+
+  constructor(
+    ports: EnginePorts,
+    private readonly snapshots: Snapshots,
+    private readonly deps: StateIntegrityDeps,
+  ) {
+    const { clock, host } = ports;
+    const nowMs = (): number => clock.nowMs();
+    const hasOtherVoters = (): boolean => deps.voters().some((voter) => voter !== deps.replica);
+    const divergence = new Divergence({ ...deps, hasOtherVoters }, snapshots, ports);
+    this.divergence = divergence;
+    this.guard = new DigestGuard(deps.replica, {
+      ...deps,
+      differs: (peer, zxid, mine, theirs) => {
+        host.log('error', 'state digest mismatch: replicas applied the same log but have different states', { peer, zxid, mine, theirs });
+        host.observe.digestDiffered();
+      },
+      outvoted: (zxid, mine, theirs, lastMatchingZxid) => divergence.onOutvoted(zxid, mine, theirs, lastMatchingZxid),
+    });
+    this.sampler = new DigestSampler(this.guard, { ...deps, nowMs });
+    this.confirmation = new SnapshotConfirmation({
+      guard: this.guard,
+      sampler: this.sampler,
+      snapshots,
+      isUrgent: () => deps.schedule().isUrgent,
+      onConfirmed: () => deps.schedule().serveRequests(),
+      onUnconfirmed: (zxid, source) => {
+        host.log('warn', 'storing a snapshot that no majority has confirmed, because it cannot wait any longer', { zxid, source });
+      },
+      nowMs,
+    });
+    snapshots.approval = this.confirmation;
+    snapshots.onCorrupted = (cause): void => divergence.onCorrupted(cause);
+    this.scrubber = new MemoryScrubber(() => deps.tree(), snapshots.onCorrupted);
+  }
+
+  /** Must be called at startup and after a snapshot is installed. */
+  onStateLoaded(): void {
+    this.guard.onStateLoaded(this.snapshots.provenanceOf(this.deps.tree().appliedZxid).source);
+  }
+
+  /** Handles the digests in a heartbeat or in its reply. */
+  onReport(peer: ReplicaId, report: DigestReport): void {
+    this.sampler.onReport(peer, report);
+    this.confirmation.check();
+  }
+
+  poll(nowMs: number): void {
+    if (this.divergence.isDiverged) return;
+    this.scrubber.poll(nowMs);
+    this.sampler.poll();
+    this.confirmation.poll();
+  }
+}

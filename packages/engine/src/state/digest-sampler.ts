@@ -1,0 +1,162 @@
+import type { ReplicaId } from '@grove/raft';
+import type { DigestSamples } from '@grove/wire';
+import type { DigestCheckpoint, DigestReport } from '../consensus/peer-codec';
+import type { DigestGuard } from './digest-guard';
+
+/** The leader samples its newest state this often. It also waits this long for a majority before it moves on to another zxid. */
+const SAMPLE_INTERVAL_MS = 500;
+
+export interface DigestSamplerDeps {
+  leader(): ReplicaId | null;
+  voters(): readonly ReplicaId[];
+  nowMs(): number;
+}
+
+/**
+ * Compares digests between checkpoints, which an idle cluster takes hours to reach. The leader's heartbeats name one zxid at a time: its
+ * newest, or that of a snapshot that waits for confirmation. The followers reply with their digests at that zxid, and the leader announces
+ * the digest of a majority.
+ */
+export class DigestSampler {
+  /** The digest that a majority last shared at a sampled zxid. */
+  agreed: DigestCheckpoint | null = null;
+  /** The zxid of this replica's snapshot that waits for confirmation, or 0. */
+  wantedZxid = 0;
+  /** The zxid being sampled, and the last sampled zxid that this replica has reached. */
+  private askedZxid = -1;
+  private answeredZxid = -1;
+  private askedMs = -Infinity;
+  private newestAskedMs = -Infinity;
+  /** On the leader, the zxids to sample next. */
+  private readonly queue = new Set<number>();
+  /** The peers that compare only checkpoints. */
+  private readonly olderPeers = new Set<ReplicaId>();
+  private leaderHasOlderVoter = false;
+
+  constructor(
+    private readonly guard: DigestGuard,
+    private readonly deps: DigestSamplerDeps,
+  ) {}
+
+  /** True if a voter compares only checkpoints, so that there may be no majority for a sample. */
+  get hasOlderVoter(): boolean {
+    if (this.leaderHasOlderVoter && !this.isLeader) return true;
+    return this.olderPeers.size > 0 && this.deps.voters().some((voter) => this.olderPeers.has(voter));
+  }
+
+  private get isLeader(): boolean {
+    return this.deps.leader() === this.guard.replica;
+  }
+
+  /** Returns the samples to send with a heartbeat or its reply. It has no side effects. */
+  samples(): DigestSamples {
+    const agreed = this.isLeader ? this.agreed : null;
+    return {
+      zxid: Math.max(0, this.answeredZxid),
+      digest: this.guard.digestAt(this.answeredZxid) ?? '',
+      agreedZxid: agreed?.zxid ?? 0,
+      agreedDigest: agreed?.digest ?? '',
+      hasOlderVoter: this.isLeader && this.hasOlderVoter,
+      wantedZxid: this.wantedZxid,
+      source: this.guard.source,
+    };
+  }
+
+  report(): DigestReport {
+    const { newest, agreed } = this.guard.report();
+    // An older leader would count a copy as a witness of its own.
+    const abstains = this.guard.source !== 0 && this.olderPeers.has(this.deps.leader() ?? 0);
+    return { newest: abstains ? null : newest, agreed, samples: this.samples() };
+  }
+
+  /** Handles the digests in a heartbeat or in its reply. */
+  onReport(peer: ReplicaId, report: DigestReport): void {
+    const { guard } = this;
+    const { samples } = report;
+    if (samples === undefined) {
+      this.olderPeers.add(peer);
+    } else {
+      this.olderPeers.delete(peer);
+      guard.witnesses.setSource(peer, samples.source);
+      this.onSamples(peer, samples);
+    }
+    guard.onReport(peer, report);
+  }
+
+  onLeaderChanged(): void {
+    this.guard.forget();
+    this.queue.clear();
+    this.agreed = null;
+    this.askedZxid = -1;
+    this.askedMs = -Infinity;
+    this.newestAskedMs = -Infinity;
+  }
+
+  /** Must be called several times per second, and after `wantedZxid` is set. */
+  poll(): void {
+    this.guard.refresh();
+    if (this.isLeader) this.ask();
+    this.answer();
+    if (this.agreed !== null) this.guard.compare(this.agreed);
+  }
+
+  private onSamples(peer: ReplicaId, { zxid, digest, agreedZxid, agreedDigest, hasOlderVoter, wantedZxid }: DigestSamples): void {
+    if (peer === this.deps.leader()) {
+      this.leaderHasOlderVoter = hasOlderVoter;
+      if (digest !== '') this.askedZxid = zxid;
+      if (agreedDigest !== '') this.agree({ zxid: agreedZxid, digest: agreedDigest });
+      if (this.askedZxid !== this.answeredZxid) this.answer();
+    }
+    if (digest !== '') {
+      const vote = { zxid, digest };
+      const isNew = this.guard.addVote(peer, vote);
+      this.guard.noteMismatch(peer, vote);
+      if (isNew) this.count(vote);
+    }
+    if (wantedZxid === 0 || !this.isLeader) return;
+    this.enqueue(wantedZxid);
+    this.ask();
+  }
+
+  private enqueue(zxid: number): void {
+    if (zxid !== 0 && zxid !== this.askedZxid && this.guard.digestAt(zxid) !== undefined) this.queue.add(zxid);
+  }
+
+  /** Moves on to the next zxid, once the current one is decided or overdue. Waiting snapshots delay the newest state only briefly. */
+  private ask(): void {
+    const nowMs = this.deps.nowMs();
+    this.enqueue(this.wantedZxid);
+    if (this.agreed?.zxid !== this.askedZxid && nowMs - this.askedMs < SAMPLE_INTERVAL_MS) return;
+    const [queued] = this.queue;
+    if (nowMs - this.newestAskedMs >= SAMPLE_INTERVAL_MS * (queued === undefined ? 1 : 4)) {
+      this.askedZxid = this.guard.newestBlockEnd;
+      this.newestAskedMs = nowMs;
+    } else if (queued !== undefined) {
+      this.askedZxid = queued;
+    } else {
+      return;
+    }
+    this.queue.delete(this.askedZxid);
+    this.askedMs = nowMs;
+    this.answer();
+  }
+
+  private answer(): void {
+    const zxid = this.askedZxid;
+    const digest = this.guard.digestAt(zxid);
+    if (digest === undefined) return;
+    this.answeredZxid = zxid;
+    if (this.agreed?.zxid !== zxid) this.count({ zxid, digest });
+  }
+
+  /** A late vote for an earlier sample does not replace the announcement of a later one. */
+  private count(vote: DigestCheckpoint): void {
+    const isCurrent = vote.zxid === this.askedZxid || vote.zxid > (this.agreed?.zxid ?? -1);
+    if (isCurrent && this.guard.hasMajority(vote)) this.agree(vote);
+  }
+
+  private agree(agreed: DigestCheckpoint): void {
+    this.agreed = agreed;
+    this.guard.compare(agreed);
+  }
+}

@@ -1,0 +1,30 @@
+import type { TreeApi } from '@grove/tree';
+
+/** The work per poll, in bytes of hashing. */
+const STEP_BYTES = 256 * 1024;
+/** A small state is verified once per this interval. */
+const PASS_INTERVAL_MS = 1_000;
+
+/** Verifies the state in memory in the background, a bounded part at a time (P11). */
+export class MemoryScrubber {
+  private dueMs = 0;
+  private passStartMs: number | null = null;
+
+  constructor(
+    private readonly tree: () => TreeApi,
+    private readonly onCorrupted: (cause: unknown) => void,
+  ) {}
+
+  poll(nowMs: number): void {
+    if (nowMs < this.dueMs) return;
+    this.passStartMs ??= nowMs;
+    try {
+      if (!this.tree().verify(STEP_BYTES)) return;
+      this.dueMs = this.passStartMs + PASS_INTERVAL_MS;
+      this.passStartMs = null;
+    } catch (cause) {
+      // Following a corrupted reference can throw any error.
+      this.onCorrupted(cause);
+    }
+  }
+}

@@ -1,0 +1,110 @@
+import type { ReplicaId } from '@grove/raft';
+import { CONFIRMED } from '@grove/storage';
+import type { Provenance } from '@grove/storage';
+import type { DigestCheckpoint } from '../consensus/peer-codec';
+import type { DigestGuard } from './digest-guard';
+import type { DigestSampler } from './digest-sampler';
+import type { SnapshotApproval, Snapshots } from './snapshots';
+
+/**
+ * A majority at a later zxid also confirms a snapshot, because peers may no longer have a digest at the snapshot's own zxid. That
+ * comparison would miss a wrong item that has been overwritten since, so the exact one first gets this much time.
+ */
+const EXACT_WAIT_MS = 1_000;
+/** A snapshot that is urgently needed waits this long for its confirmation. */
+const URGENT_WAIT_MS = 2_000;
+
+export interface SnapshotConfirmationDeps {
+  readonly guard: DigestGuard;
+  readonly sampler: DigestSampler;
+  readonly snapshots: Pick<Snapshots, 'newest' | 'provenanceOf' | 'confirm'>;
+  /** Returns true if a snapshot is needed even if it stays unconfirmed. */
+  isUrgent(): boolean;
+  /** Called after a stored snapshot has been confirmed. */
+  onConfirmed(): void;
+  onUnconfirmed(zxid: number, source: ReplicaId): void;
+  nowMs(): number;
+}
+
+interface Pending extends DigestCheckpoint {
+  readonly sinceMs: number;
+  isConfirmed: boolean;
+  /** When a majority first confirmed a later state. */
+  laterMatchMs: number;
+  /** Completes the snapshot. Null until it is written. */
+  complete: ((provenance: Provenance) => void) | null;
+}
+
+/**
+ * Delays the completion of a snapshot until a majority has confirmed its digest (P11). An incomplete snapshot is not sent, backed up or
+ * loaded at startup, and the log is not compacted to it. A diverged state therefore ends with the process that computed it.
+ */
+export class SnapshotConfirmation implements SnapshotApproval {
+  private pending: Pending | null = null;
+  /** When the oldest snapshot that is still unconfirmed was written. */
+  private waitingSinceMs = Infinity;
+
+  constructor(private readonly deps: SnapshotConfirmationDeps) {}
+
+  /** How long this replica has been waiting for a majority to confirm a snapshot. */
+  get waitingMs(): number {
+    return Math.max(0, this.deps.nowMs() - this.waitingSinceMs);
+  }
+
+  onBegun({ zxid, digest }: DigestCheckpoint): void {
+    const { sampler } = this.deps;
+    this.pending = { zxid, digest, sinceMs: this.deps.nowMs(), isConfirmed: false, laterMatchMs: Infinity, complete: null };
+    sampler.wantedZxid = zxid;
+    sampler.poll();
+    this.check();
+  }
+
+  onWritten(complete: (provenance: Provenance) => void): void {
+    if (this.pending === null) return;
+    this.pending.complete = complete;
+    this.waitingSinceMs = Math.min(this.waitingSinceMs, this.deps.nowMs());
+    this.check();
+  }
+
+  onEnded(): void {
+    this.pending = null;
+    this.deps.sampler.wantedZxid = 0;
+  }
+
+  /** Completes the pending snapshot if it is confirmed or can wait no longer. Must be called after every report from a peer. */
+  check(): void {
+    const { pending, deps } = this;
+    if (pending === null) return;
+    const waitedMs = deps.nowMs() - pending.sinceMs;
+    pending.isConfirmed ||= this.isConfirmed(pending);
+    if (pending.isConfirmed) deps.sampler.wantedZxid = 0;
+    if (pending.complete === null) return;
+    if (!pending.isConfirmed && (waitedMs < URGENT_WAIT_MS || pending.laterMatchMs < Infinity || !deps.isUrgent())) return;
+    this.onEnded();
+    if (pending.isConfirmed) this.waitingSinceMs = Infinity;
+    else deps.onUnconfirmed(pending.zxid, deps.guard.source);
+    pending.complete(pending.isConfirmed ? CONFIRMED : { status: 'unconfirmed', source: deps.guard.source });
+  }
+
+  /** Must be called several times per second. The state derives from the newest stored snapshot, so confirming the state confirms both. */
+  poll(): void {
+    const { guard, snapshots } = this.deps;
+    this.check();
+    const index = snapshots.newest?.meta.index ?? null;
+    if (index !== null && snapshots.provenanceOf(index).status === 'unconfirmed') {
+      if (index <= (guard.matched?.zxid ?? -1)) snapshots.confirm(index, () => this.deps.onConfirmed());
+      else this.waitingSinceMs = Math.min(this.waitingSinceMs, this.deps.nowMs());
+    } else if ((this.pending?.complete ?? null) === null) {
+      this.waitingSinceMs = Infinity;
+    }
+  }
+
+  private isConfirmed(pending: Pending): boolean {
+    const { guard, sampler } = this.deps;
+    const { zxid, digest } = pending;
+    if ([guard.matched, sampler.agreed].some((agreed) => agreed?.zxid === zxid && agreed.digest === digest)) return true;
+    if ((guard.matched?.zxid ?? 0) <= zxid) return false;
+    pending.laterMatchMs = Math.min(pending.laterMatchMs, this.deps.nowMs());
+    return this.deps.nowMs() - pending.laterMatchMs >= EXACT_WAIT_MS;
+  }
+}

@@ -1,0 +1,27 @@
+import type { ReplicaId } from '@grove/raft';
+
+/**
+ * Decides whether the voters that share a digest are a majority. A replica that installed an unconfirmed snapshot only repeats the digest
+ * of that snapshot's source, so the two count as one witness until a majority has confirmed the copy.
+ */
+export class Witnesses {
+  private readonly sources = new Map<ReplicaId, ReplicaId>();
+
+  /** Returns the replica whose unconfirmed state `replica` has copied, or 0. */
+  sourceOf(replica: ReplicaId): ReplicaId {
+    return this.sources.get(replica) ?? 0;
+  }
+
+  setSource(replica: ReplicaId, source: ReplicaId): void {
+    this.sources.set(replica, source === replica ? 0 : source);
+  }
+
+  /** Returns true if `agreeing` is a majority of the voters, and also a majority of the witnesses among the voters. */
+  isMajority(agreeing: readonly ReplicaId[], voters: readonly ReplicaId[]): boolean {
+    return 2 * agreeing.length > voters.length && 2 * this.count(agreeing) > this.count(voters);
+  }
+
+  private count(replicas: readonly ReplicaId[]): number {
+    return new Set(replicas.map((replica) => this.sourceOf(replica) || replica)).size;
+  }
+}
