@@ -52,6 +52,12 @@ export const PLANTED_FAULTS = [
   'timeout-restarted',
   'backoff-forgotten',
   'late-timestamp-trusted',
+  'state-not-verified',
+  'snapshot-not-verified',
+  'rejected-snapshot-resent',
+  'snapshot-not-confirmed',
+  'copy-is-a-witness',
+  'outvoted-data-deleted',
 ] as const;
 export type PlantedFault = (typeof PLANTED_FAULTS)[number];
 
@@ -198,7 +204,7 @@ export interface SimulationPlan extends FaultMix {
   readonly lull: Lull | null;
   /** Probability that a client allows reads from a replica that has no leader. */
   readonly readOnlyChance: number;
-  /** Whether one replica's in-memory state is corrupted after the faults end, to test divergence detection. */
+  /** Whether the replicas' in-memory state is corrupted while the other faults are injected. */
   readonly corruptsMemory: boolean;
   /** Whether the replicas record their history. */
   readonly recordsHistory: boolean;
@@ -213,7 +219,7 @@ export const SIMULATED_MS_MIN = 30_000;
 
 /** Probability that a seed includes membership changes. It is kept low, because data loss faults are disabled while a member is removed. */
 const MEMBERSHIP_CHANGES_CHANCE = 0.2;
-const MEMORY_CORRUPTED_CHANCE = 0.1;
+const MEMORY_CORRUPTED_CHANCE = 0.3;
 const UPGRADES_CHANCE = 0.25;
 /** The lowest feature level at which a run may end, because the workload needs its features. */
 const FINAL_LEVEL_MIN = 4;

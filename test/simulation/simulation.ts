@@ -53,6 +53,7 @@ import {
 } from './environment/simulated-replica';
 import { ClonedReplicas } from './faults/cloned-replicas';
 import { Purges } from './faults/purges';
+import { StateCorruption } from './faults/state-corruption';
 import { Strays } from './faults/strays';
 import { Trace } from './trace';
 import { Upgrades } from './faults/upgrades';
@@ -80,10 +81,7 @@ const STEP_MS = 100;
  * second.
  */
 const COPIES_END_MS_MAX = 5_000;
-/**
- * Time limit for detecting a diverged replica. It is long enough for two state checksum checkpoints to be recorded and for the peers to
- * report their checksums.
- */
+/** Time limit, after the faults end, for a majority to form and to outvote a replica whose state is wrong. */
 const DIVERGENCE_MS_MAX = 15_000;
 
 /** Runs one seed, from an empty cluster to the final checks. The same seed always produces the same sequence of events. */
@@ -119,6 +117,7 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
   private readonly volumes = new Map<number, number>();
 
   private readonly report = (invariant: string, message: string): void => {
+    if (this.divergence.excuses(invariant)) return;
     this.violation ??= { invariant, message, atMs: this.queue.nowMs };
     this.trace.add('VIOLATED', `${invariant}: ${message}`);
   };
@@ -144,7 +143,8 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
   private readonly membershipRules = new MembershipRules(this.report, this.logs);
   private readonly digests = new StateDigests(this.report);
   private readonly clusterId = new ClusterId(this.report);
-  private readonly divergence = new SilentDivergence(this.report, () => this.queue.nowMs);
+  private readonly divergence = new SilentDivergence(this.report, () => this.queue.nowMs, this.digests);
+  private readonly corruption: StateCorruption;
   private readonly answerAfterCommit = new AnswerAfterCommit(this.report, this.logs, () => this.quorum());
   private readonly recordedHistory = new RecordedHistory(this.report, (id) => this.replicas[id - 1]);
   private readonly bounds: MemoryBounds;
@@ -203,10 +203,11 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
         featureLevel: this.upgrades.levelAtStart(id),
         initialMembers: options.initialMembers.map((member) => ({ ...member, peerAddress: allReplicas[member.id - 1]?.peerAddress ?? '' })),
       });
-      if (plan.recordsHistory) this.histories.set(id, new SimulatedHistory(id, this.recordedHistory));
+      if (plan.recordsHistory) this.histories.set(id, new SimulatedHistory(id, this.divergence.skipCorrupted(this.recordedHistory)));
       const makeEngine: EngineFactory = (engineOptions, ports) => {
         const history = this.histories.get(id)?.reopen(ports.clock);
-        return engineFactory(plan.planted)(engineOptions, history === undefined ? ports : { ...ports, history });
+        const create = engineFactory(plan.planted);
+        return this.divergence.watch(id, history === undefined ? ports : { ...ports, history }, (all) => create(engineOptions, all));
       };
       const created = new SimulatedReplica(id, disk, this.queue, network, random.fork(), clock, optionsNow, makeEngine, this);
       allReplicas.push(created);
@@ -260,6 +261,7 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
       trace: this.trace,
       disturbed: (replicas, untilMs) => replicas.forEach((replica) => this.sessionExpiry.onDisturbed(replica, untilMs)),
     };
+    this.corruption = new StateCorruption({ ...this.faultContext, random: new SeededRandom(plan.seed, 21) }, this.cluster, this.divergence);
     this.faults = new FaultSchedule(this.faultContext, {
       cluster: this.cluster,
       membership: this.membership,
@@ -270,7 +272,6 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
   }
 
   run(): SeedResult {
-    const random = new SeededRandom(this.plan.seed, 2);
     this.upgrades.begin(BOOTSTRAP_MS);
     for (const replica of this.replicas) replica.start();
     this.users.start();
@@ -279,12 +280,14 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
       this.membership.sendConcurrentRequests(BOOTSTRAP_MS, this.plan.adminActionEveryMs, this.plan.faultsEndMs);
       this.membership.watchAddresses();
     }
+    if (this.plan.corruptsMemory) this.corruption.start(BOOTSTRAP_MS, this.plan.faultsEndMs);
     if (this.plan.purgeEveryMs !== null) this.purges.start(this.plan.purgeEveryMs, this.plan.faultsEndMs);
     const wrong = this.replicas.find(({ id }) => id === this.plan.wrongClock);
     if (wrong !== undefined) stepClock(wrong, this.queue, new SeededRandom(this.plan.seed, 9), this.plan.faultsEndMs, this.trace);
     this.advance(this.plan.faultsEndMs);
     this.upgrades.finish();
     this.endFaults();
+    if (this.divergence.hasStoredWrongState) return this.result();
     if (this.plan.liveness !== null) this.checkLiveness(this.plan.liveness);
     this.await(
       'copies',
@@ -292,7 +295,6 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
       () => this.copies.lingering === null,
       () => `the cloned replica ${this.copies.lingering ?? ''} is still running alongside its original`,
     );
-    if (this.plan.corruptsMemory) this.corruptMemory(random);
     this.await(
       'liveness',
       WORKLOAD_MS_MAX,
@@ -351,6 +353,12 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
     this.trace.add('world', 'fault injection ends');
     this.advance(this.faults.stop());
     this.await(
+      'divergence',
+      DIVERGENCE_MS_MAX,
+      () => this.divergence.isResolved,
+      () => `a replica has diverged but is still serving: ${this.cluster.describe()}`,
+    );
+    this.await(
       'liveness',
       RECOVERY_MS_MAX,
       () => this.recovered() && this.replicas.every(({ id }) => this.cluster.isIntact(id)),
@@ -372,31 +380,6 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
     this.endFaults();
   }
 
-  /** Silently corrupts one replica's in-memory state and checks that the cluster detects it and recovers. */
-  private corruptMemory(random: SeededRandom): void {
-    const { divergence } = this;
-    const replica = random.pick(this.replicas);
-    if (this.violation !== null || replica.process === null) return;
-    if (this.trace.enabled) this.trace.add(`r${replica.id}`, 'in-memory state corrupted');
-    divergence.corrupt(replica.process);
-    // If the cluster is raised to the false feature level, the raise overwrites the corruption and leaves nothing to detect.
-    const isOverwritten = (): boolean =>
-      this.replicas.every(({ process }) => (process?.engine?.status().featureLevel ?? 0) >= divergence.corruptedLevel);
-    this.sessionExpiry.onDisturbed(replica.id, this.queue.nowMs + DIVERGENCE_MS_MAX);
-    this.await(
-      'P11',
-      DIVERGENCE_MS_MAX,
-      () => divergence.isResolved || isOverwritten(),
-      () => `replica ${replica.id} has diverged but is still serving: ${this.cluster.describe()}`,
-    );
-    this.await(
-      'liveness',
-      RECOVERY_MS_MAX,
-      () => this.recovered(),
-      () => `the diverged replica has not recovered after ${RECOVERY_MS_MAX} ms: ${this.cluster.describe()}`,
-    );
-  }
-
   // ─── Replica events ───
 
   onStarted(replica: SimulatedReplica): void {
@@ -413,6 +396,7 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
     this.crashes++;
     if (this.trace.enabled) this.trace.add(`r${replica.id}`, `exited: ${reason}`);
     this.sessionExpiry.onDisturbed(replica.id, this.queue.nowMs);
+    this.divergence.onEnded(replica.id);
     this.users.onReplicaEnded();
     this.faults.onEnded(replica);
   }
@@ -440,31 +424,30 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
     if (status.role === 'leader' && raft?.role === 'leader') this.membershipRules.onLeader(replica.id, raft);
     const engine = replica.process?.engine;
     if (engine !== null && engine !== undefined) this.bounds.onTurn(replica.id, engine);
+    if (this.divergence.isWrong(replica.id)) return;
     this.clusterId.onState(replica.id, status.featureLevel, status.clusterId);
-    if (status.digestZxid > 0 && replica.process !== this.divergence.process)
-      this.digests.onApplied(replica.id, status.digestZxid, status.digest);
+    if (status.digestZxid > 0) this.digests.onApplied(replica.id, status.digestZxid, status.digest);
   }
 
   onFatal(replica: SimulatedReplica, reason: string, error: Error | null): void {
     const text = `${reason}${error === null ? '' : `: ${error.stack ?? error.message}`}`;
     if (this.trace.enabled) this.trace.add(`r${replica.id}`, `fatal: ${text}`);
-    const hasDiverged = replica.process !== null && replica.process === this.divergence.process;
-    if (this.upgrades.isRefusal(reason, error)) return;
-    if (!(replica.disk.writeFailed && error?.message.includes('(simulated)') === true) && !hasDiverged)
+    if (this.divergence.onFailed(replica.id, reason) || this.upgrades.isRefusal(reason, error)) return;
+    if (!(replica.disk.writeFailed && error?.message.includes('(simulated)') === true))
       this.report('fatal', `replica ${replica.id} exited with a fatal error although no disk write had failed: ${text}`);
   }
 
   onThrown(replica: SimulatedReplica, error: unknown): void {
+    if (this.divergence.onFailed(replica.id, String(error))) return;
     this.report('exception', `replica ${replica.id}: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}`);
   }
 
   onLog(replica: SimulatedReplica, level: string, message: string, fields: string): void {
     if (this.trace.enabled) this.trace.add(`r${replica.id}`, `${level}: ${message} ${fields}`);
     if (replica.process !== null) this.preference.onLog(replica.process, message, fields, this.queue.nowMs);
-    // After a deliberate corruption, both the diverged replica and its peers are expected to log errors.
-    if (level !== 'error' || this.divergence.process !== null) return;
+    if (this.divergence.onLog(replica.id, message) || level !== 'error') return;
     // A snapshot error is a violation unless a disk fault has corrupted data.
-    const isUnexpected = message.includes('snapshot') && this.faults.damages === 0;
+    const isUnexpected = message.includes('snapshot') && this.faults.damages === 0 && !this.corruption.hasSpoiledChunk;
     if (isUnexpected || message.includes('state digest mismatch')) this.report('errors', `replica ${replica.id}: ${message} ${fields}`);
   }
 
@@ -481,7 +464,7 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
   // ─── Client events ───
 
   onStateExposed(replica: SimulatedReplica, process: ReplicaProcess, zxid: number): void {
-    this.divergence.onStateExposed(process);
+    this.divergence.onStateExposed(replica.id);
     // Return early if the cached values show that the zxid is applied and durable. This is the usual case, and it avoids the expensive
     // `status()` call.
     if (zxid <= process.appliedIndex && this.answerAfterCommit.isKnownDurable(zxid)) return;
@@ -614,7 +597,7 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
       copiesEnded: this.copies.endedThemselves,
       membershipDone: this.membershipRequests.done,
       membershipRefused: this.membershipRequests.refused,
-      divergencesNoticed: this.divergence.hasExited ? 1 : 0,
+      divergencesNoticed: this.divergence.detected,
       versionsChanged: this.upgrades.changes,
       versionsRefused: this.upgrades.refused,
       changesRecorded: this.recordedHistory.changes,

@@ -1,56 +1,192 @@
-import type { EngineApi } from '@grove/engine';
-import type { ReplicaProcess } from '../environment/simulated-replica';
+import type { EngineApi, EnginePorts } from '@grove/engine';
+import type { Tree } from '@grove/tree';
+import type { HistoryListener } from '../environment/simulated-history';
 import type { Report } from '../violation';
+import { withholdOutput } from './silent-divergence-clients';
+import type { StateDigests } from './state-digests';
 
-/** Gives access to a field of the replicated state that is invisible to clients but is included in the state digest (checksum). */
-interface EngineState {
-  readonly live: { tree(): { readonly state: { featureLevel: number } } } | null;
+const POLL_MS = 100;
+/** A replica must find bytes that do not match their checksums within this much of its own running time, without help from its peers. */
+const DETECTION_MS_MAX = 4_000;
+const REJECTIONS_PER_SECOND_MAX = 8;
+/** The invariants that do not depend on the state machine, and so still hold once a wrong state has been stored. */
+const ALWAYS_CHECKED = new Set([
+  'P11',
+  'election safety',
+  'log matching',
+  'leader completeness',
+  'state machine safety',
+  'commit rule',
+  'early commit',
+]);
+
+/** The parts of a process that the checker and the corruption faults use. */
+export interface WatchedProcess {
+  readonly id: number;
+  readonly engine: EngineApi;
+  readonly ports: EnginePorts;
+  /** The tree that was corrupted, until it is known to be correct again. */
+  wrongTree: Tree | null;
+  wasCorrupted: boolean;
+  isAlive: boolean;
+  isSetAside: boolean;
+  rejectionsMs: number[];
+}
+
+/** Returns the state of a process that is neither starting nor stopping. */
+export function treeOf(engine: EngineApi): Tree | null {
+  const { live } = engine as unknown as { live: { stopped: boolean; tree(): Tree } | null };
+  return live === null || live.stopped ? null : live.tree();
 }
 
 /**
- * Checks that silent divergence is detected (P11), by corrupting one field of one replica's in-memory state while no other fault is active.
- * Replicas compare their state digests (checksums) at regular checkpoints, and the other replicas must detect the divergence within the
- * next few checkpoints. The diverged replica must then stop serving and exit, so that it can be rebuilt.
+ * Checks P11 while the replicas' memory is corrupted. A replica must detect a wrong state, stop serving, set its data aside and exit, and no
+ * correct replica may be outvoted. `StateDigests` checks that a wrong state reaches no other process, through a snapshot or a restart.
+ *
+ * P11 has two limits. The results of a replica are not checked between a corruption and its detection. And a replica that cannot wait for a
+ * majority any longer stores an unconfirmed snapshot: if that state is wrong, the cluster may need an operator.
  */
 export class SilentDivergence {
-  /**
-   * The process whose state was corrupted. This property stays set after the process exits, because the process's messages may still be in
-   * flight.
-   */
-  process: ReplicaProcess | null = null;
-  /** The false feature level that was written into the corrupted state. */
-  corruptedLevel = Infinity;
-  private isTreeReplaced = (): boolean => false;
+  /** Number of processes that exited because they found their state to be wrong. */
+  detected = 0;
+  hasCorrupted = false;
+  /** The replicas that have stored a wrong, unconfirmed snapshot, and those that have installed any snapshot since. */
+  private readonly mayHoldWrongSnapshot = new Set<number>();
+  private readonly processes = new Map<number, WatchedProcess>();
 
   constructor(
     private readonly report: Report,
     private readonly nowMs: () => number,
+    private readonly digests: StateDigests,
   ) {}
 
-  corrupt(process: ReplicaProcess): void {
-    const live = process.engine === null ? null : (process.engine as EngineApi & Partial<EngineState>).live;
-    if (live === null || live === undefined)
-      throw new Error('cannot corrupt the state: the engine has no private field `live`; update this invariant');
-    const tree = live.tree();
-    tree.state.featureLevel += 1;
-    this.corruptedLevel = tree.state.featureLevel;
-    this.isTreeReplaced = () => live.tree() !== tree;
-    this.process = process;
+  /** Creates and observes the engine of a new process. */
+  watch(id: number, ports: EnginePorts, create: (ports: EnginePorts) => EngineApi): EngineApi {
+    const setAside = (reason: string): void => {
+      process.isSetAside = true;
+      ports.history?.discard(reason);
+    };
+    const engine = create({ ...ports, setAside });
+    const process: WatchedProcess = {
+      id,
+      engine,
+      ports,
+      wrongTree: null,
+      wasCorrupted: false,
+      isAlive: true,
+      isSetAside: false,
+      rejectionsMs: [],
+    };
+    this.processes.set(id, process);
+    withholdOutput(engine, ports.clock, () => this.isWrong(id) && !engine.status().diverged);
+    return engine;
   }
 
-  /** Whether the corrupted process has exited. */
-  get hasExited(): boolean {
-    return this.process !== null && !this.process.alive;
+  processOf(id: number): WatchedProcess | undefined {
+    return this.processes.get(id);
   }
 
-  /** Whether the corrupted state is gone, because the process exited or replaced its tree with a snapshot from the leader. */
+  onEnded(id: number): void {
+    const process = this.processes.get(id);
+    if (process !== undefined) process.isAlive = false;
+  }
+
+  /** Whether the replica's state is, or may be, wrong. */
+  isWrong(id: number): boolean {
+    const process = this.processes.get(id);
+    return process?.isAlive === true && holdsWrongTree(process);
+  }
+
+  /** Withholds the changes that a process with a wrong state records, because they are among its results. */
+  skipCorrupted(listener: HistoryListener): HistoryListener {
+    return {
+      onBatch: (id, ...batch) => (this.isWrong(id) ? undefined : listener.onBatch(id, ...batch)),
+      onBase: (...base) => listener.onBase(...base),
+      onGap: (...gap) => listener.onGap(...gap),
+    };
+  }
+
+  /** Whether every corrupted state is gone: its process has exited, or it was replaced or overwritten. */
   get isResolved(): boolean {
-    return this.hasExited || this.isTreeReplaced();
+    return [...this.processes.keys()].every((id) => !this.isWrong(id));
+  }
+
+  get hasStoredWrongState(): boolean {
+    return this.mayHoldWrongSnapshot.size > 0;
+  }
+
+  /** Whether an invariant no longer applies, because a wrong state had to be stored. */
+  excuses(invariant: string): boolean {
+    return this.hasStoredWrongState && !ALWAYS_CHECKED.has(invariant);
+  }
+
+  /** Follows a corrupted tree, on the clock of its process, until it is gone or equals that of a correct replica. */
+  onCorrupted(process: WatchedProcess, tree: Tree, onStillWrong: () => void): void {
+    const { id, engine, ports } = process;
+    this.hasCorrupted = true;
+    process.wasCorrupted = true;
+    process.wrongTree = tree;
+    const intactStates: { readonly zxid: number; readonly digest: string }[] = [];
+    let undetectedMs = 0;
+    const poll = (): void => {
+      if (process.wrongTree !== tree || !this.isWrong(id)) return;
+      onStillWrong();
+      ports.clock.setTimer(POLL_MS, poll);
+      if (treeOf(engine) === null || engine.status().diverged) return;
+      const isIntact = matchesItsChecksums(tree);
+      undetectedMs = isIntact ? 0 : undetectedMs + POLL_MS;
+      if (undetectedMs > DETECTION_MS_MAX) this.report('P11', `replica ${id} has not noticed that its memory is corrupted`);
+      if (!isIntact) return;
+      intactStates.push({ zxid: tree.appliedZxid, digest: tree.digest() });
+      if (intactStates.some(({ zxid, digest }) => this.digests.at(zxid) === digest)) process.wrongTree = null;
+    };
+    poll();
+  }
+
+  /** Called when a process exits with a fatal error or an exception. Returns true if a corruption explains it. */
+  onFailed(id: number, reason: string): boolean {
+    const process = this.processes.get(id);
+    const isOutvoted = reason.startsWith('state diverged');
+    if (!isOutvoted && !reason.startsWith('state is corrupted')) return process !== undefined && holdsWrongTree(process);
+    this.detected++;
+    if (process?.isSetAside !== true) this.report('P11', `replica ${id} did not set its data aside: ${reason}`);
+    else if (!process.wasCorrupted && !this.mayHoldWrongSnapshot.has(id)) this.report('P11', `replica ${id} was correct, but: ${reason}`);
+    return true;
+  }
+
+  /** Called for every log line. Returns true if a corruption explains an error. */
+  onLog(id: number, message: string): boolean {
+    const isStored = message.startsWith('storing a snapshot that no majority') && this.isWrong(id);
+    if (isStored || (this.hasStoredWrongState && message.startsWith('installed a snapshot'))) this.mayHoldWrongSnapshot.add(id);
+    if (message.endsWith('failed verification')) this.onRejected(id);
+    return this.hasCorrupted && message.startsWith('state digest mismatch');
   }
 
   /** Called when a process sends a message that exposes its state. */
-  onStateExposed(process: ReplicaProcess): void {
-    if (process !== this.process || process.engine?.status().diverged !== true) return;
-    this.report('P11', `replica ${process.id} served a client at ${this.nowMs()} ms although it knew that its state had diverged`);
+  onStateExposed(id: number): void {
+    const process = this.processes.get(id);
+    if (process?.wasCorrupted !== true || !process.engine.status().diverged) return;
+    this.report('P11', `replica ${id} served a client at ${this.nowMs()} ms although it knew that its state had diverged`);
+  }
+
+  private onRejected(id: number): void {
+    const process = this.processes.get(id);
+    if (process === undefined) return;
+    process.rejectionsMs = [...process.rejectionsMs.filter((atMs) => atMs > this.nowMs() - 1_000), this.nowMs()];
+    const { length } = process.rejectionsMs;
+    if (length > REJECTIONS_PER_SECOND_MAX) this.report('P11', `replica ${id} rejected a snapshot ${length} times within a second`);
+  }
+}
+
+function holdsWrongTree({ engine, wrongTree }: WatchedProcess): boolean {
+  return wrongTree !== null && wrongTree === (treeOf(engine) ?? wrongTree);
+}
+
+/** Uses the tree's full audit, which shares no traversal with the background verification. */
+function matchesItsChecksums(tree: Tree): boolean {
+  try {
+    return tree.recomputeDigest() === tree.digest();
+  } catch {
+    return false;
   }
 }

@@ -6,6 +6,11 @@ export class StateDigests {
 
   constructor(private readonly report: Report) {}
 
+  /** Returns the digest that a correct replica had at this zxid, if one was observed there. */
+  at(zxid: number): string | undefined {
+    return this.digests.get(zxid)?.digest;
+  }
+
   onApplied(replica: number, zxid: number, digest: string): void {
     const known = this.digests.get(zxid);
     if (known === undefined) this.digests.set(zxid, { digest, replica });

@@ -33,6 +33,14 @@ import {
   restartTimeouts,
   trustLateTimestamps,
 } from './planted-overlap-faults';
+import {
+  countCopiesAsWitnesses,
+  keepNoOutvotedData,
+  resendRejectedSnapshots,
+  skipBackgroundVerification,
+  skipSnapshotConfirmation,
+  skipSnapshotVerification,
+} from './planted-divergence-faults';
 import { wrapJournalEarly, ignoreJournal } from './planted-journal-faults';
 import { changeMembersEarly, forgetJointMajority, raftModuleExporting } from './planted-membership-faults';
 import {
@@ -100,6 +108,12 @@ const PLANTS: Readonly<Partial<Record<PlantedFault, () => void>>> = {
   'timeout-restarted': restartTimeouts,
   'backoff-forgotten': forgetBackoff,
   'late-timestamp-trusted': trustLateTimestamps,
+  'state-not-verified': skipBackgroundVerification,
+  'snapshot-not-verified': skipSnapshotVerification,
+  'rejected-snapshot-resent': resendRejectedSnapshots,
+  'snapshot-not-confirmed': skipSnapshotConfirmation,
+  'copy-is-a-witness': countCopiesAsWitnesses,
+  'outvoted-data-deleted': keepNoOutvotedData,
 };
 
 export function engineFactory(fault: PlantedFault | null): EngineFactory {

@@ -1,4 +1,5 @@
 import { emptyAnswer } from '@grove/engine/dist/clients/empty-answer';
+import { Divergence } from '@grove/engine/dist/state/divergence';
 import { DigestGuard } from '@grove/engine/dist/state/digest-guard';
 import { LiveReplica } from '@grove/engine/dist/live-replica';
 import { ChangeRequests } from '@grove/engine/dist/membership/change-requests';
@@ -81,7 +82,8 @@ export function leaveEphemerals(): void {
 
 /** Deliberate bug: a replica ignores the state digests (checksums) that its peers report. */
 export function ignoreDigests(): void {
-  DigestGuard.prototype.onReport = (): void => {};
+  DigestGuard.prototype.noteMismatch = (): void => {};
+  Divergence.prototype.onOutvoted = (): void => {};
 }
 
 interface ReplicaInternals {

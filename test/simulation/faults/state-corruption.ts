@@ -1,0 +1,173 @@
+import type { SeededRandom } from '@grove/test-kit';
+import { Field, HASHED_START, NumberField, RowKind } from '@grove/tree/dist/memory/znode-columns';
+import type { TreeState } from '@grove/tree/dist/state/tree-state';
+import type { ClusterStatus } from '../cluster-status';
+import { Phase } from '../environment/event-queue';
+import { keyOf } from '../environment/simulated-disk';
+import type { SimulatedReplica } from '../environment/simulated-replica';
+import { treeOf, type SilentDivergence, type WatchedProcess } from '../invariants/silent-divergence';
+import { drawDurationMs, type FaultContext } from './fault-context';
+
+const EVERY_MS = 3_000;
+/** The first byte of the key of a snapshot chunk. */
+const CHUNK_KEY = 0x63;
+
+/** Corrupts one part of a state. Returns false if the state has no such part. */
+type Corruption = (state: TreeState, random: SeededRandom) => boolean;
+
+function pickFrom<T>(items: readonly T[], random: SeededRandom, change: (item: T) => void): boolean {
+  if (items.length > 0) change(random.pick(items));
+  return items.length > 0;
+}
+
+function flipBit(bytes: Uint8Array, start: number, length: number, random: SeededRandom): void {
+  const at = start + random.below(length);
+  bytes[at] = (bytes[at] ?? 0) ^ (1 << random.below(8));
+}
+
+function ofRow(change: (state: TreeState, row: number, random: SeededRandom) => void, field: number = Field.pathLength): Corruption {
+  return (state, random) => {
+    const { columns } = state.store;
+    const rows = Array.from({ length: columns.rowLimit - 1 }, (_, at) => at + 1);
+    const used = rows.filter((row) => columns.get(row, Field.kind) !== RowKind.free && columns.get(row, field) !== 0);
+    return pickFrom(used, random, (row) => change(state, row, random));
+  };
+}
+
+function ofBytes(referenceField: number, lengthField: number): Corruption {
+  return ofRow(({ store: { arena, columns } }, row, random) => {
+    const reference = columns.get(row, referenceField) >>> 0;
+    flipBit(arena.bytesOf(reference), arena.offsetOf(reference), columns.get(row, lengthField), random);
+  }, lengthField);
+}
+
+function flipField({ store: { columns } }: TreeState, row: number, random: SeededRandom): void {
+  const field = random.chance(0.2) ? random.pick([Field.acl, Field.itemLow, Field.descendants]) : HASHED_START + random.below(12);
+  columns.set(row, field, columns.get(row, field) ^ (1 << random.below(4)));
+}
+
+export const CORRUPTIONS: Readonly<Record<string, Corruption>> = {
+  value: ofBytes(Field.dataRef, Field.dataLength),
+  path: ofBytes(Field.pathRef, Field.pathLength),
+  'znode field': ofRow(flipField),
+  'znode zxid, time or owner': ofRow(({ store: { columns } }, row, random) => {
+    const field = random.pick(Object.values(NumberField));
+    columns.setNumber(row, field, columns.getNumber(row, field) + 2 ** random.below(20));
+  }),
+  // The next write to the znode would hash the wrong field like this, after which only other replicas can tell.
+  'version, rehashed': ofRow(({ store }, row) => {
+    store.beginChange(row);
+    store.columns.set(row, Field.version, store.columns.get(row, Field.version) ^ 64);
+    store.endChange(row);
+  }),
+  'child link': ofRow(({ store }, row) => store.columns.set(row, Field.nextSibling, 0), Field.nextSibling),
+  ACL: ofRow(({ store }, row, random) => {
+    store.acls.bytes(store.columns.get(row, Field.acl), (bytes, start, end) => flipBit(bytes, start, end - start, random));
+  }, Field.acl),
+  session: ({ sessions }, random) =>
+    pickFrom([...sessions.values()], random, (session) => {
+      session[random.pick(['generation', 'lastSequence'] as const)] += 1;
+    }),
+  'session identity': ({ sessions }, random) =>
+    pickFrom([...sessions.values()], random, (session) => {
+      session.connectionIdentities = [...session.connectionIdentities, 'ip:10.9.9.9'];
+    }),
+  'stored response': ({ sessions }, random) =>
+    pickFrom(
+      [...sessions.values()].filter(({ answers }) => answers.find(answers.firstSequence) && answers.foundBytes.length > 0),
+      random,
+      ({ answers: { foundBytes } }) => flipBit(foundBytes, 0, foundBytes.length, random),
+    ),
+  'request ID': ({ requestIds }, random) =>
+    pickFrom(requestIds.heldSegments(), random, (segment) => {
+      const bytes = random.pick([segment.id(segment.count - 1), segment.answer(segment.count - 1)]);
+      flipBit(bytes, 0, bytes.length, random);
+    }),
+  quota: ({ quotas }, random) =>
+    pickFrom(quotas.sorted(), random, (quota) => {
+      quota.limits = { ...quota.limits, countHard: quota.limits.countHard + 2 };
+    }),
+  'digest sum': ({ sum }) => {
+    sum.low ^= 1;
+    return true;
+  },
+  'feature level': (state) => {
+    state.featureLevel += 1;
+    return true;
+  },
+  'origin position': ({ origins }, random) => {
+    const positions: [number, number, number][] = [];
+    origins.forEach((...position) => positions.push(position));
+    return pickFrom(positions, random, ([replica, epoch, number]) => origins.restore(replica, epoch, number + 1));
+  },
+};
+
+/**
+ * Corrupts the memory of replicas at random times, whatever other faults are active. Only a minority of the replicas has a wrong state at
+ * a time, as P11 assumes.
+ */
+export class StateCorruption {
+  /** Whether a replica has read a corrupted snapshot chunk. */
+  hasSpoiledChunk = false;
+
+  constructor(
+    private readonly context: FaultContext,
+    private readonly cluster: ClusterStatus,
+    private readonly divergence: SilentDivergence,
+  ) {}
+
+  start(afterMs: number, endMs: number): void {
+    const { queue, random } = this.context;
+    queue.after(afterMs + random.exponential(EVERY_MS), null, Phase.io, () => {
+      if (queue.nowMs >= endMs) return;
+      const replica = (random.chance(0.5) ? this.cluster.leader() : null) ?? random.pick(this.context.replicas);
+      queue.after(0, replica.process, Phase.io, () => {
+        if (queue.nowMs < endMs) this.strike(replica, endMs);
+      });
+      this.start(0, endMs);
+    });
+  }
+
+  private strike(replica: SimulatedReplica, endMs: number): void {
+    const { context, divergence } = this;
+    const { queue, random, replicas, trace } = context;
+    const process = divergence.processOf(replica.id);
+    const tree = process === undefined ? null : treeOf(process.engine);
+    const wrong = replicas.filter(({ id }) => divergence.isWrong(id));
+    if (process === undefined || tree === null || wrong.includes(replica) || divergence.hasStoredWrongState) return;
+    if (2 * (wrong.length + 1) >= replicas.length) return;
+    const [part, corrupt] = random.pick(Object.entries(CORRUPTIONS));
+    if (random.chance(0.2)) this.spoilNextChunk(process);
+    else if (corrupt((tree as unknown as { state: TreeState }).state, random)) {
+      trace.add(`r${replica.id}`, `in-memory state corrupted: ${part}`);
+      divergence.onCorrupted(process, tree, () => context.disturbed([replica.id], queue.nowMs + 1_000));
+    }
+    // A replica that is absent cannot break the tie, and later needs a snapshot.
+    const absent = random.pick(replicas.filter((other) => other !== replica));
+    if (!random.chance(0.4)) return;
+    const pauseMs = Math.min(drawDurationMs(context, 500, 12_000), endMs - queue.nowMs);
+    trace.add(`r${absent.id}`, `paused for ${pauseMs.toFixed(0)} ms`);
+    context.disturbed([absent.id], queue.nowMs + pauseMs);
+    absent.pause(pauseMs);
+  }
+
+  /** Corrupts the cached copy of the next snapshot chunk that the process reads as the leader. Every later read returns that copy. */
+  private spoilNextChunk({ id, engine, ports: { snapshots } }: WatchedProcess): void {
+    const [get, batch] = [snapshots.get.bind(snapshots), snapshots.batch.bind(snapshots)];
+    let spoiled: string | null = null;
+    snapshots.batch = (ops, sync, done) => {
+      if (ops.some(({ key }) => keyOf(key) === spoiled)) spoiled = '';
+      batch(ops, sync, done);
+    };
+    snapshots.get = (key, done) => {
+      if (spoiled === null && key[0] === CHUNK_KEY && engine.status().role === 'leader') {
+        spoiled = keyOf(key);
+        this.hasSpoiledChunk = true;
+        this.context.trace.add(`r${id}`, 'cached snapshot chunk corrupted');
+      }
+      get(key, (error, value) =>
+        done(error, keyOf(key) === spoiled ? (value?.map((byte, at) => (at === 0 ? byte ^ 1 : byte)) ?? null) : value),
+      );
+    };
+  }
+}

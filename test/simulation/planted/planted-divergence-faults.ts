@@ -1,0 +1,48 @@
+import { Divergence } from '@grove/engine/dist/state/divergence';
+import { MemoryScrubber } from '@grove/engine/dist/state/memory-scrubber';
+import { SnapshotConfirmation } from '@grove/engine/dist/state/snapshot-confirmation';
+import { RejectionBackoff, SnapshotTransfers } from '@grove/engine/dist/state/snapshot-transfers';
+import { Witnesses } from '@grove/engine/dist/state/witnesses';
+import { CONFIRMED } from '@grove/storage';
+import { SnapshotWriter } from '@grove/tree/dist/snapshot/snapshot-writer';
+
+/** This file removes the defences against a corrupted state (P11) one at a time, to verify that the simulation notices. */
+
+const nothing = (): void => {};
+
+export function skipBackgroundVerification(): void {
+  MemoryScrubber.prototype.poll = nothing;
+}
+
+export function skipSnapshotVerification(): void {
+  const { next } = SnapshotWriter.prototype;
+  const sum = { low: 0, high: 0 };
+  const verifier = { sum, defect: null, row: nothing, acl: nothing, session: nothing, requestId: nothing, throwIfCorrupted: nothing };
+  SnapshotWriter.prototype.next = function (maxBytes): Uint8Array | null {
+    return next.call(Object.assign(this, { verifier }), maxBytes);
+  };
+}
+
+/** Deliberate bug: a rejected snapshot is sent again at once, unchanged. */
+export function resendRejectedSnapshots(): void {
+  RejectionBackoff.prototype.isPaused = () => false;
+  Object.assign(SnapshotTransfers.prototype, { suspect: nothing });
+}
+
+/** Deliberate bug: a snapshot is sent, and the log is compacted to it, before a majority has confirmed it. */
+export function skipSnapshotConfirmation(): void {
+  SnapshotConfirmation.prototype.onWritten = (complete) => complete(CONFIRMED);
+}
+
+/** Deliberate bug: the recipient of an unconfirmed snapshot counts as an independent witness. */
+export function countCopiesAsWitnesses(): void {
+  Witnesses.prototype.setSource = nothing;
+}
+
+export function keepNoOutvotedData(): void {
+  const { onOutvoted } = Divergence.prototype;
+  Divergence.prototype.onOutvoted = function (...details): void {
+    const { ports } = this as unknown as { ports: object };
+    onOutvoted.apply(Object.assign(this, { ports: { ...ports, setAside: undefined } }), details);
+  };
+}
