@@ -170,8 +170,8 @@ export class GroveCluster {
     for (const id of this.ids) if (this.isInitialMember(id)) this.startReplica(id);
   }
 
-  /** Starts one replica, optionally with a different program. Use `waitReady` to wait until it serves requests. */
-  startReplica(id: number, program = this.options.program ?? REPLICA_PROGRAM): void {
+  /** Starts one replica, optionally with a different program or different extra flags. Use `waitReady` to wait until it serves requests. */
+  startReplica(id: number, program = this.options.program ?? REPLICA_PROGRAM, extraFlags = this.options.flags): void {
     if (this.isRunning(id)) throw new Error(`replica ${id} is already running`);
     const why = whyNotRunnable();
     if (why !== null) throw new Error(why);
@@ -184,7 +184,7 @@ export class GroveCluster {
       ...(this.options.nodeArgs ?? []),
       ...(this.options.nodeArgsOf?.(id) ?? []),
       program,
-      ...this.flags(member),
+      ...this.flags(member, extraFlags),
     ];
     member.process = new ServerProcess({
       name: `replica ${id}`,
@@ -325,7 +325,7 @@ export class GroveCluster {
     return readFileSync(this.logFile(id), 'utf8');
   }
 
-  private flags({ id, clientPort, peerPort, httpPort, zooKeeperPort }: Member): string[] {
+  private flags({ id, clientPort, peerPort, httpPort, zooKeeperPort }: Member, extraFlags = this.options.flags): string[] {
     const known = this.members.filter((member) => this.isInitialMember(member.id) || member.id === id);
     const members = known.map((member) => `${member.id}=${this.peerAddress(member.id)}/${this.endpoint(member.id)}`);
     const flags = {
@@ -336,7 +336,7 @@ export class GroveCluster {
       'http-port': httpPort,
       members: members.join(','),
       ...(this.peerHost !== undefined && { 'listen-host': this.host(id).address }),
-      ...this.options.flags,
+      ...extraFlags,
     };
     const alone = known.length === 1 ? ['--form'] : [];
     const served = this.options.zooKeeper === true ? ['--zookeeper', '--zookeeper-port', String(zooKeeperPort)] : [];

@@ -24,9 +24,9 @@ export async function withPartitionableCluster<T>(
   try {
     await network.start(cluster);
     await startAtLevel(cluster, level);
-    expect((await listMembers(cluster.endpoints())).featureLevel).toBe(level === 'newest' ? FEATURE_LEVEL_NEWEST : level);
     const others = (id: number): number[] => cluster.ids.filter((each) => each !== id);
     const result = await body(cluster, (id) => network.cut(linksBetween([id], others(id))));
+    expect((await listMembers(cluster.endpoints())).featureLevel).toBe(level === 'newest' ? FEATURE_LEVEL_NEWEST : level);
     keepData = false;
     return result;
   } finally {
