@@ -46,7 +46,7 @@ function flipField({ store: { columns } }: TreeState, row: number, random: Seede
   columns.set(row, field, columns.get(row, field) ^ (1 << random.below(4)));
 }
 
-export const CORRUPTIONS: Readonly<Record<string, Corruption>> = {
+const CORRUPTIONS: Readonly<Record<string, Corruption>> = {
   value: ofBytes(Field.dataRef, Field.dataLength),
   path: ofBytes(Field.pathRef, Field.pathLength),
   'znode field': ofRow(flipField),
@@ -102,6 +102,13 @@ export const CORRUPTIONS: Readonly<Record<string, Corruption>> = {
   },
 };
 
+/** Makes a process give up waiting for a majority after one distance between snapshots. The real 16 would outlast most runs. */
+function shortenUnconfirmedLog({ engine }: WatchedProcess): void {
+  const { live } = engine as unknown as { live: { snapshots: { hasGrown(index: number, bytes: number, factor: number): boolean } } };
+  const hasGrown = live.snapshots.hasGrown.bind(live.snapshots);
+  live.snapshots.hasGrown = (index, bytes) => hasGrown(index, bytes, 1);
+}
+
 /**
  * Corrupts the memory of replicas at random times, whatever other faults are active. Only a minority of the replicas has a wrong state at
  * a time, as P11 assumes.
@@ -136,15 +143,17 @@ export class StateCorruption {
     const wrong = replicas.filter(({ id }) => divergence.isWrong(id));
     if (process === undefined || tree === null || wrong.includes(replica) || divergence.hasStoredWrongState) return;
     if (2 * (wrong.length + 1) >= replicas.length) return;
-    const [part, corrupt] = random.pick(Object.entries(CORRUPTIONS));
-    if (random.chance(0.2)) this.spoilNextChunk(process);
-    else if (corrupt((tree as unknown as { state: TreeState }).state, random)) {
+    // Favour the states that a replica cannot find by itself, because they last long enough to meet other faults.
+    const part = random.pick(random.chance(0.4) ? ['version, rehashed', 'feature level'] : Object.keys(CORRUPTIONS));
+    if (random.chance(0.3)) this.spoilNextChunk(process);
+    if (CORRUPTIONS[part]?.((tree as unknown as { state: TreeState }).state, random) === true) {
+      if (random.chance(0.4)) shortenUnconfirmedLog(process);
       trace.add(`r${replica.id}`, `in-memory state corrupted: ${part}`);
       divergence.onCorrupted(process, tree, () => context.disturbed([replica.id], queue.nowMs + 1_000));
     }
     // A replica that is absent cannot break the tie, and later needs a snapshot.
     const absent = random.pick(replicas.filter((other) => other !== replica));
-    if (!random.chance(0.4)) return;
+    if (!random.chance(0.5)) return;
     const pauseMs = Math.min(drawDurationMs(context, 500, 12_000), endMs - queue.nowMs);
     trace.add(`r${absent.id}`, `paused for ${pauseMs.toFixed(0)} ms`);
     context.disturbed([absent.id], queue.nowMs + pauseMs);
