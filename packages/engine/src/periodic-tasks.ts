@@ -1,6 +1,8 @@
+import { Shortage } from '@grove/wire';
 import type { ClientEviction } from './client-eviction';
 import type { ClientServices } from './client-services';
 import type { KnownLeader } from './clients/known-leader';
+import { CommitWatchdog } from './consensus/commit-watchdog';
 import type { LeaderPreference } from './consensus/leader-preference';
 import type { RollbackDetector } from './consensus/rollback-detector';
 import type { HistoryRecorder } from './history/history-recorder';
@@ -44,6 +46,7 @@ export class PeriodicTasks {
   private readonly timer: PeriodicTimer;
   private readonly reaper: Reaper;
   private readonly quotas: QuotaWarnings;
+  private readonly watchdog: CommitWatchdog;
   private lateRounds = 0;
   private handoverDueMs = 0;
   private damaged: boolean;
@@ -61,6 +64,7 @@ export class PeriodicTasks {
     const { clients } = deps;
     this.damaged = recovered.damaged;
     this.preferredLeaders = options.preferredLeaders;
+    this.watchdog = new CommitWatchdog(deps.writes.consensus.raft, options.replica, options.electionTimeoutMsMax);
     this.reaper = new Reaper({
       forwarder: clients.forwarder,
       intervalMs: options.reapIntervalMs,
@@ -131,6 +135,7 @@ export class PeriodicTasks {
     if (!late) {
       leader.evaluate(nowMs, clients.sessions);
       this.deps.eviction.check(nowMs);
+      this.transferIfCommitsStall(nowMs);
     }
     writes.proposer.pump();
   }
@@ -158,6 +163,17 @@ export class PeriodicTasks {
     if (to === null) return;
     this.handoverDueMs = nowMs + HANDOVER_EVERY_MS;
     this.deps.writes.consensus.step({ type: 'transferLeadership', to });
+  }
+
+  private transferIfCommitsStall(nowMs: number): void {
+    const { clients, writes } = this.deps;
+    // If disks are full, the followers refuse appends, and another leader would not help.
+    if (!this.watchdog.isOverdue(nowMs, writes.apply.heldBytes) || (clients.shortage.refused & Shortage.disk) !== 0) return;
+    this.ports.host.log(
+      'warn',
+      'the log is not being committed, so another voter is asked to lead; check the network and the disks of the replicas',
+    );
+    writes.consensus.step({ type: 'requestSuccessor' });
   }
 
   private transferIfPreferred(nowMs: number): void {

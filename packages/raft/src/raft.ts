@@ -14,7 +14,7 @@ import { retransmitIfDue, onAppendReply, onBlocksLoaded, releaseBlocks, replicat
 import type { LogDistances } from './skipped-ranges';
 import { onChunkStored, onSnapshotChunk, onSnapshotInstalled } from './snapshot-receive';
 import { onChunkLoaded, onSnapshotChunkReply } from './snapshot-send';
-import { checkDisk, driveTransfer, handOver, transferLeadership } from './transfer';
+import { checkDisk, driveTransfer, handOver, requestSuccessor, transferLeadership } from './transfer';
 import type {
   BlockSealer,
   ClusterConfig,
@@ -228,6 +228,9 @@ export class Raft {
         return;
       case 'transferLeadership':
         transferLeadership(core, input.to);
+        return;
+      case 'requestSuccessor':
+        requestSuccessor(core);
         return;
       case 'proposeConfig':
         proposeConfig(core, input.config);

@@ -32,12 +32,19 @@ export function driveTransfer(core: Core, leading: LeaderState): void {
   core.send(transfer.to, { type: 'timeoutNow', term: core.term });
 }
 
-/** Asks the most up-to-date follower, if there is one, to start an election, and then steps down. */
-export function handOver(core: Core, why: string): void {
+/** Asks the most up-to-date follower, if there is one, to start an election. Returns that follower. */
+export function requestSuccessor(core: Core): ReplicaId | null {
   const { leading } = core;
-  if (leading === null) return;
+  if (leading === null) return null;
   const target = mostCaughtUp(core, leading, core.nowMs - core.options.electionTimeoutMsMin);
   if (target !== null) core.send(target, { type: 'timeoutNow', term: core.term });
+  return target;
+}
+
+/** Requests a successor, and then steps down. */
+export function handOver(core: Core, why: string): void {
+  if (core.leading === null) return;
+  const target = requestSuccessor(core);
   core.stepDown(target === null ? why : `${why}; transferring leadership to replica ${target}`);
 }
 

@@ -200,6 +200,8 @@ export type Input =
   /** Requests an index that covers all acknowledged writes. The result is a `readReady` effect with the same token. */
   | { readonly type: 'readIndex'; readonly token: number }
   | { readonly type: 'transferLeadership'; readonly to: ReplicaId | null }
+  /** Asks the most up-to-date follower to campaign without catching up first. The leader keeps leading until that election begins. */
+  | { readonly type: 'requestSuccessor' }
   /** Proposes a new configuration. Leader only, one change at a time. Use `stepTowards` if more than one voter changes. */
   | { readonly type: 'proposeConfig'; readonly config: ClusterConfig }
   /**

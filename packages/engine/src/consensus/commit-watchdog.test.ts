@@ -1,0 +1,36 @@
+import { TestClient, TestCluster, create } from '../testing/test-cluster';
+
+function started(): { cluster: TestCluster; leader: number; client: TestClient } {
+  const cluster = new TestCluster(3, { sessionTimeoutMsMax: 400_000 });
+  cluster.start();
+  cluster.untilReady();
+  const leader = cluster.leader?.id ?? 0;
+  const client = new TestClient(cluster).open((leader % 3) + 1, 400_000);
+  expect(client.do(create('/before')).code).toBe(0);
+  return { cluster, leader, client };
+}
+
+test('P10 a leader whose heartbeats arrive but whose appends do not is replaced after 5 s', () => {
+  const { cluster, leader, client } = started();
+  cluster.hold('append', leader);
+  const startMs = cluster.clock.nowMs;
+  expect(client.do(create('/after')).code).toBe(0);
+  expect(cluster.clock.nowMs - startMs).toBeGreaterThan(5_000);
+  expect(cluster.clock.nowMs - startMs).toBeLessThan(5_500);
+  expect(cluster.leader?.id).not.toBe(leader);
+});
+
+test('if every link is slow, the leaders wait longer until a write is committed', () => {
+  const { cluster, client } = started();
+  const send = cluster.send.bind(cluster);
+  cluster.send = (from, to, channel, bytes) => {
+    if (channel === 'append') cluster.clock.after(4_000, () => send(from, to, channel, bytes));
+    else send(from, to, channel, bytes);
+  };
+  const id = client.add(create('/after'));
+  client.flush();
+  cluster.clock.until(() => client.answers.some((answer) => answer.id === id), 120_000);
+  expect(client.answerTo(id).code).toBe(0);
+  expect(cluster.leader?.engine?.status().term).toBeGreaterThan(1);
+  cluster.assertHealthy();
+});
