@@ -9,6 +9,8 @@ import { recordedFile, ReleasedFile, releasedProgram, RELEASES_FROM_LEVEL_4 } fr
 const IMMUTABLE = ['selector', 'serviceName', 'podManagementPolicy', 'volumeClaimTemplates'];
 /** Fields with generated passwords or with text for people. */
 const UNPINNED = /^(credential|digest|summary|description)$/;
+/** The name of a Job ends with a hash of its pod, which includes the image's version. */
+const POD_HASH = /(?<=-backup-volume)-[\da-f]{6}$/;
 
 /** Returns the name that identifies an item of a list, such as an object, a variable or an alert. */
 function nameOf(item: unknown): string | undefined {
@@ -19,12 +21,12 @@ function nameOf(item: unknown): string | undefined {
     alert,
   } = (item ?? {}) as { kind?: string; metadata?: { name: string }; name?: string; alert?: string };
   const own = metadata?.name ?? name ?? alert;
-  return own === undefined ? undefined : `${kind}/${own}`;
+  return own === undefined ? undefined : `${kind}/${own.replace(POD_HASH, '')}`;
 }
 
 /** Prepares rendered objects for a partial match: lists of named items become maps, so that a later chart may add items. */
 function comparable(value: unknown, version: string): unknown {
-  if (typeof value === 'string') return value.replace(`:${version}`, ':VERSION');
+  if (typeof value === 'string') return value.replace(`:${version}`, ':VERSION').replace(POD_HASH, '');
   if (typeof value !== 'object' || value === null) return value;
   if (!Array.isArray(value)) {
     return Object.fromEntries(

@@ -22,10 +22,10 @@ interface Ran {
 const VOLATILE =
   /zxid$|^[cm]time|session|digest|term|cursor|index$|leader|pid$|epoch|incarnation|^znodes$|^connections$|^watches$|^timeMs$/i;
 /**
- * More fields that are compared by type only: times, fencing tokens, sizes of backup files, the feature level of a new cluster, and message
- * texts.
+ * More fields that are compared by type only: times, fencing tokens, sizes of backup files, the feature level of a new cluster, the CLI's
+ * version, and message texts.
  */
-const UNPINNED = /^(since|time|saved|seconds|token|fileBytes|featureLevel|message)$/;
+const UNPINNED = /^(since|time|saved|seconds|token|fileBytes|featureLevel|client|message)$/;
 
 /** Creates the temporary files for one run of all steps. */
 function newFiles(): Readonly<Record<string, string>> {
