@@ -24,7 +24,7 @@ test('if every link is slow, the leaders wait longer until a write is committed'
   const { cluster, client } = started();
   const send = cluster.send.bind(cluster);
   cluster.send = (from, to, channel, bytes) => {
-    if (channel === 'append') cluster.clock.after(4_000, () => send(from, to, channel, bytes));
+    if (channel === 'append') cluster.clock.after(6_000, () => send(from, to, channel, bytes));
     else send(from, to, channel, bytes);
   };
   const id = client.add(create('/after'));
