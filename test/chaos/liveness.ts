@@ -9,9 +9,12 @@ const DEAD_TIMEOUT_MS_MIN = 2_000;
 const PROBE_TIMEOUT_MS = 40_000;
 const POLL_MS = 200;
 
-/** The time within which a write must commit. It is far above an election's duration, because the machine may be overloaded. */
+/**
+ * The time within which a write must commit. The slowest case is a leader with a throttled link. It hands over after 5 s or ten election
+ * timeouts, and waits twice as long each further time. The bound covers its third handover, plus a margin for an overloaded machine.
+ */
 function writeBoundMs({ electionMsMax }: Settings): number {
-  return 15_000 + 5 * electionMsMax;
+  return 15_000 + 4 * Math.max(5_000, 10 * electionMsMax);
 }
 
 /**

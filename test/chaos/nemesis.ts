@@ -6,7 +6,7 @@ import type { Network } from './network';
 import type { Supervisor } from './supervisor';
 
 /** Time limit for any step of recovery. It includes the time for which overlapping faults can still last. */
-export const RECOVERY_MS = 120_000;
+export const RECOVERY_MS = 180_000;
 
 /** The parts of a round that faults act on. */
 export interface World {

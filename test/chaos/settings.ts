@@ -59,6 +59,7 @@ export function drawSettings(seed: number, replicas: number): Settings {
       'block-max-bytes': random.pick([4_096, 1024 * 1024]),
       'quick-election-delay-max-ms': random.pick([0, 20]),
       'persist-stall-ms': random.pick([200, 400, 2_000]),
+      'peer-keepalive-ms': 500,
       // A long timeout keeps a connection open across a partition, so that its old messages arrive afterwards.
       'peer-keepalive-timeout-ms': random.pick([1_000, 5_000, 60_000]),
       'client-workers': !isRetentionShort && random.chance(0.4) ? 1 : 0,
