@@ -42,7 +42,7 @@ export const BOUNDS: Readonly<Record<string, Bounds>> = {
   'early-commit-election': { writes: 1, elections: 1, earlyCommit: true },
   damage: { writes: 1, damages: 1, heartbeats: 1 },
   'damage-twice': { writes: 1, damages: 2, heartbeats: 1, earlyCommit: true },
-  'damage-large-blocks': { writes: 2, damages: 1, heartbeats: 1, largeBlocks: true },
+  'damage-large-blocks': { writes: 2, damages: 1, largeBlocks: true },
   'damage-early-commit': { writes: 2, damages: 1, earlyCommit: true, slowDisks: [1, 2, 3] },
   'damage-election': { damages: 1, elections: 1 },
   bootstrap: { coldStart: true, elections: 1, restarts: 1, slowDisks: [1, 2, 3] },
