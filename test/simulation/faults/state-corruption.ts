@@ -146,7 +146,7 @@ export class StateCorruption {
     // Favour the states that a replica cannot find by itself, because they last long enough to meet other faults.
     const part = random.pick(random.chance(0.4) ? ['version, rehashed', 'feature level'] : Object.keys(CORRUPTIONS));
     if (random.chance(0.3)) this.spoilNextChunk(process);
-    if (CORRUPTIONS[part]?.((tree as unknown as { state: TreeState }).state, random) === true) {
+    else if (CORRUPTIONS[part]?.((tree as unknown as { state: TreeState }).state, random) === true) {
       if (random.chance(0.4)) shortenUnconfirmedLog(process);
       trace.add(`r${replica.id}`, `in-memory state corrupted: ${part}`);
       divergence.onCorrupted(process, tree, () => context.disturbed([replica.id], queue.nowMs + 1_000));

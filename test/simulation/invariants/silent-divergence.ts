@@ -126,7 +126,7 @@ export class SilentDivergence {
     this.hasCorrupted = true;
     process.wasCorrupted = true;
     process.wrongTree = tree;
-    const intactStates: { readonly zxid: number; readonly digest: string }[] = [];
+    const states: { readonly zxid: number; readonly digest: string; readonly isIntact: boolean }[] = [];
     let undetectedMs = 0;
     const poll = (): void => {
       if (process.wrongTree !== tree || !this.isWrong(id)) return;
@@ -134,11 +134,12 @@ export class SilentDivergence {
       ports.clock.setTimer(POLL_MS, poll);
       if (treeOf(engine) === null || engine.status().diverged) return;
       const isIntact = matchesItsChecksums(tree);
-      undetectedMs = isIntact ? 0 : undetectedMs + POLL_MS;
+      states.push({ zxid: tree.appliedZxid, digest: tree.digest(), isIntact });
+      // Once the corruption shows in the digest, it may be left to the peers.
+      const differs = states.some(({ zxid, digest }) => (this.digests.at(zxid) ?? digest) !== digest);
+      undetectedMs = isIntact || differs ? 0 : undetectedMs + POLL_MS;
       if (undetectedMs > DETECTION_MS_MAX) this.report('P11', `replica ${id} has not noticed that its memory is corrupted`);
-      if (!isIntact) return;
-      intactStates.push({ zxid: tree.appliedZxid, digest: tree.digest() });
-      if (intactStates.some(({ zxid, digest }) => this.digests.at(zxid) === digest)) process.wrongTree = null;
+      if (isIntact && states.some((state) => state.isIntact && this.digests.at(state.zxid) === state.digest)) process.wrongTree = null;
     };
     poll();
   }

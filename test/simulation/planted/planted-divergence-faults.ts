@@ -16,8 +16,8 @@ export function skipBackgroundVerification(): void {
 
 export function skipSnapshotVerification(): void {
   const { next } = SnapshotWriter.prototype;
-  const sum = { low: 0, high: 0 };
-  const verifier = { sum, defect: null, row: nothing, acl: nothing, session: nothing, requestId: nothing, throwIfCorrupted: nothing };
+  const checks = ['row', 'acl', 'session', 'requestId', 'throwIfCorrupted', 'throwUnlessComplete'];
+  const verifier = { defect: null, ...Object.fromEntries(checks.map((check) => [check, nothing])) };
   SnapshotWriter.prototype.next = function (maxBytes): Uint8Array | null {
     return next.call(Object.assign(this, { verifier }), maxBytes);
   };

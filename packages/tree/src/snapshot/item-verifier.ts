@@ -13,15 +13,21 @@ export class CorruptedStateError extends Error {}
  * The digest is built from the cached hashes, so it does not reveal a later change to the bytes.
  */
 export class ItemVerifier {
-  /** The sum of the hashes of the verified items. */
-  readonly sum = new DigestSum();
   /** Describes the first corrupted item, or is null. It contains no path or data, because it is logged. */
   defect: string | null = null;
   /** The result of scanning the path of the last verified znode. */
   readonly scan = new PathScan();
+  /** The sum of the hashes of the verified items, minus the expected sum. */
+  private readonly sum = new DigestSum();
   private readonly hasher = new ItemHasher();
 
   constructor(private readonly store: ZnodeStore) {}
+
+  /** Begins a visit to all items, whose hashes must add up to `sum`. */
+  expectSum({ low, high }: DigestSum): void {
+    this.sum.low = -low | 0;
+    this.sum.high = -high | 0;
+  }
 
   row(row: number): void {
     const { hasher, scan } = this;
@@ -82,6 +88,12 @@ export class ItemVerifier {
 
   throwIfCorrupted(): void {
     if (this.defect !== null) throw new CorruptedStateError(this.defect);
+  }
+
+  /** Must be called after all items have been verified. */
+  throwUnlessComplete(): void {
+    if (this.sum.low !== 0 || this.sum.high !== 0) this.defect ??= 'the sum of the items does not match the digest';
+    this.throwIfCorrupted();
   }
 
   private addIfEqual(low: number | undefined, high: number | undefined): boolean {

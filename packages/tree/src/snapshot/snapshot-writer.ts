@@ -8,7 +8,7 @@ import type { Session, SessionSaver } from '../state/session-table';
 import type { TreeState } from '../state/tree-state';
 import type { RowSaver } from '../state/znode-store';
 import type { SnapshotCursor } from '../types';
-import { CorruptedStateError, ItemVerifier } from './item-verifier';
+import { ItemVerifier } from './item-verifier';
 import { RowWriter } from './row-writer';
 import { RecordType, snapshotFormatAt } from './snapshot-format';
 
@@ -73,8 +73,7 @@ export class SnapshotWriter implements SnapshotCursor, RowSaver, SessionSaver {
     this.zxid = state.appliedZxid;
     this.digest = state.digest();
     this.verifier = new ItemVerifier(state.store);
-    // The verifier adds each written item, so a complete snapshot brings its sum back to zero.
-    this.verifier.sum.subtract(state.sum.low, state.sum.high);
+    this.verifier.expectSum(state.sum);
     const tail = state.history.tail(SNAPSHOT_HISTORY_BYTES);
     const start = Math.max(tail.start, state.positionAfterPurge);
     this.history = { ...tail, start, firstZxid: Math.max(tail.firstZxid, state.purgeZxid + 1) };
@@ -297,9 +296,7 @@ export class SnapshotWriter implements SnapshotCursor, RowSaver, SessionSaver {
    * earlier calls to `next` returned all the full buffers, and no buffer can be added during this call.
    */
   private writeEnd(): void {
-    const { verifier } = this;
-    verifier.throwIfCorrupted();
-    if (verifier.sum.low !== 0 || verifier.sum.high !== 0) throw new CorruptedStateError('the items do not add up to the digest');
+    this.verifier.throwUnlessComplete();
     this.out.raw(this.aside.bytes, this.aside.length);
     this.out.byte(RecordType.end);
     this.finish();

@@ -55,6 +55,7 @@ const STORED: readonly Case[] = [
       flip(answers?.find(2) === true ? answers.foundBytes : undefined);
     },
   ],
+  ['the sum of the hashes', ({ state }) => state.sum.add(1, 0)],
   ['a request ID', ({ state }) => flip(state.requestIds.heldSegments()[0]?.id(0))],
 ];
 

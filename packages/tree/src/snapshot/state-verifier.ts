@@ -13,7 +13,7 @@ type Pass = Generator<void, void>;
 
 /**
  * Verifies the state in memory in small steps, between log entries: every item against its cached hash, and the links, indexes and
- * counters that the digest omits. Items may change between two steps, so no step relies on an earlier one.
+ * counters that the digest omits. Items may change between two steps, so their sum is checked only if no entry was applied.
  */
 export class StateVerifier {
   private readonly items: ItemVerifier;
@@ -40,7 +40,9 @@ export class StateVerifier {
 
   private *verifyAll(): Pass {
     const { items } = this;
-    const { store, sessions } = this.state;
+    const { store, sessions, sum, appliedZxid } = this.state;
+    sessions.updateDigest();
+    items.expectSum(sum);
     for (let acl = 1; acl < store.acls.limit; acl += 1) {
       const exists = store.acls.has(acl);
       if (exists) items.acl(acl);
@@ -55,6 +57,7 @@ export class StateVerifier {
     }
     yield* this.verifyRequestIds();
     yield* this.verifyRows();
+    if (this.state.appliedZxid === appliedZxid) items.throwUnlessComplete();
     yield* this.verifyHistory();
   }
 
