@@ -172,6 +172,7 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
       leader: () => this.leader.id,
       voters: () => this.voters(),
       schedule: () => this.snapshots,
+      requestRound: (done) => this.barrier.linearizable({ onBarrier: done }),
       step: this.step,
       endClients: (message) => {
         this.clients.sessions.discardAllOutput();

@@ -15,6 +15,7 @@ export interface StateIntegrityDeps extends Omit<DivergenceDeps, 'hasOtherVoters
   tree(): TreeApi;
   voters(): readonly ReplicaId[];
   schedule(): SnapshotSchedule;
+  requestRound(done: () => void): void;
 }
 
 /** Wires together the components that keep a wrong state from being served, stored or copied (P11). */
@@ -49,6 +50,7 @@ export class StateIntegrity {
       sampler: this.sampler,
       snapshots,
       isUrgent: () => deps.schedule().isUrgent,
+      requestRound: (done) => deps.requestRound(done),
       onConfirmed: () => deps.schedule().serveRequests(),
       onUnconfirmed: (zxid, source) => {
         host.log('warn', 'storing a snapshot that no majority has confirmed, because it cannot wait any longer', { zxid, source });

@@ -131,7 +131,7 @@ export class SilentDivergence {
     const poll = (): void => {
       if (process.wrongTree !== tree || !this.isWrong(id)) return;
       onStillWrong();
-      ports.clock.setTimer(POLL_MS, poll);
+      const timer = ports.clock.setTimer(POLL_MS, poll);
       if (treeOf(engine) === null || engine.status().diverged) return;
       const isIntact = matchesItsChecksums(tree);
       states.push({ zxid: tree.appliedZxid, digest: tree.digest(), isIntact });
@@ -139,7 +139,9 @@ export class SilentDivergence {
       const differs = states.some(({ zxid, digest }) => (this.digests.at(zxid) ?? digest) !== digest);
       undetectedMs = isIntact || differs ? 0 : undetectedMs + POLL_MS;
       if (undetectedMs > DETECTION_MS_MAX) this.report('P11', `replica ${id} has not noticed that its memory is corrupted`);
-      if (isIntact && states.some((state) => state.isIntact && this.digests.at(state.zxid) === state.digest)) process.wrongTree = null;
+      if (!isIntact || !states.some((state) => state.isIntact && this.digests.at(state.zxid) === state.digest)) return;
+      process.wrongTree = null;
+      ports.clock.clearTimer(timer);
     };
     poll();
   }

@@ -13,6 +13,8 @@ import type { SnapshotApproval, Snapshots } from './snapshots';
 const EXACT_WAIT_MS = 1_000;
 /** A snapshot that is urgently needed waits this long for its confirmation. */
 const URGENT_WAIT_MS = 2_000;
+/** Heartbeat rounds for a confirmation: to report the zxid to the leader, to collect the digests, and to announce the result. */
+const ROUNDS = 3;
 
 export interface SnapshotConfirmationDeps {
   readonly guard: DigestGuard;
@@ -23,6 +25,8 @@ export interface SnapshotConfirmationDeps {
   /** Called after a stored snapshot has been confirmed. */
   onConfirmed(): void;
   onUnconfirmed(zxid: number, source: ReplicaId): void;
+  /** Makes the leader send a round of heartbeats now, and calls `done` after a quorum has replied. */
+  requestRound(done: () => void): void;
   nowMs(): number;
 }
 
@@ -53,10 +57,16 @@ export class SnapshotConfirmation implements SnapshotApproval {
 
   onBegun({ zxid, digest }: DigestCheckpoint): void {
     const { sampler } = this.deps;
-    this.pending = { zxid, digest, sinceMs: this.deps.nowMs(), isConfirmed: false, laterMatchMs: Infinity, complete: null };
+    const pending: Pending = { zxid, digest, sinceMs: this.deps.nowMs(), isConfirmed: false, laterMatchMs: Infinity, complete: null };
+    this.pending = pending;
     sampler.wantedZxid = zxid;
     sampler.poll();
     this.check();
+    this.hasten(pending, ROUNDS);
+  }
+
+  private hasten(pending: Pending, rounds: number): void {
+    if (rounds > 0 && pending === this.pending && !pending.isConfirmed) this.deps.requestRound(() => this.hasten(pending, rounds - 1));
   }
 
   onWritten(complete: (provenance: Provenance) => void): void {

@@ -103,6 +103,11 @@ function auditZnodes(state: TreeState, sum: DigestSum, hasher: ItemHasher): numb
       hasher.word(acls.recomputeHash(acl));
     }
     hasher.finish();
+    record[Field.itemLow] = hasher.low;
+    record[Field.itemHigh] = hasher.high;
+    if (record.some((word, field) => word !== columns.get(row, field))) {
+      throw new Error(`the cached hashes or the child count of ${path} are inconsistent`);
+    }
     sum.add(hasher.low, hasher.high);
   }
   for (let acl = 1; acl < acls.limit; acl += 1) {
