@@ -145,8 +145,9 @@ export class StateCorruption {
     if (2 * (wrong.length + 1) >= replicas.length) return;
     // Favour the states that a replica cannot find by itself, because they last long enough to meet other faults.
     const part = random.pick(random.chance(0.4) ? ['version, rehashed', 'feature level'] : Object.keys(CORRUPTIONS));
-    if (random.chance(0.3)) this.spoilNextChunk(process);
-    else if (CORRUPTIONS[part]?.((tree as unknown as { state: TreeState }).state, random) === true) {
+    if (random.chance(0.3)) {
+      for (const each of replicas.flatMap(({ id }) => divergence.processOf(id) ?? [])) this.spoilNextChunk(each);
+    } else if (CORRUPTIONS[part]?.((tree as unknown as { state: TreeState }).state, random) === true) {
       if (random.chance(0.4)) shortenUnconfirmedLog(process);
       trace.add(`r${replica.id}`, `in-memory state corrupted: ${part}`);
       divergence.onCorrupted(process, tree, () => context.disturbed([replica.id], queue.nowMs + 1_000));

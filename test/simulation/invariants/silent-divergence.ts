@@ -1,5 +1,5 @@
 import type { EngineApi, EnginePorts } from '@grove/engine';
-import type { Tree } from '@grove/tree';
+import { SnapshotLoader, type Tree, type TreeOptions } from '@grove/tree';
 import type { HistoryListener } from '../environment/simulated-history';
 import type { Report } from '../violation';
 import { withholdOutput } from './silent-divergence-clients';
@@ -124,6 +124,7 @@ export class SilentDivergence {
   onCorrupted(process: WatchedProcess, tree: Tree, onStillWrong: () => void): void {
     const { id, engine, ports } = process;
     this.hasCorrupted = true;
+    if (!process.wasCorrupted) this.checkSnapshotsOf(id, tree);
     process.wasCorrupted = true;
     process.wrongTree = tree;
     const states: { readonly zxid: number; readonly digest: string; readonly isIntact: boolean }[] = [];
@@ -172,6 +173,25 @@ export class SilentDivergence {
     this.report('P11', `replica ${id} served a client at ${this.nowMs()} ms although it knew that its state had diverged`);
   }
 
+  /** A majority would confirm a snapshot that has the correct digest, so the writer must not finish one that cannot be loaded. */
+  private checkSnapshotsOf(id: number, tree: Tree): void {
+    const begin = tree.beginSnapshot.bind(tree);
+    tree.beginSnapshot = () => {
+      const cursor = begin();
+      const { zxid, digest } = cursor;
+      const next = cursor.next.bind(cursor);
+      const chunks: Uint8Array[] = [];
+      cursor.next = (maxBytes) => {
+        const chunk = next(maxBytes);
+        if (chunk !== null) chunks.push(chunk);
+        else if (this.digests.at(zxid) === digest && !canBeLoaded(tree, chunks, zxid, digest))
+          this.report('P11', `replica ${id} wrote a snapshot of its corrupted state at zxid ${zxid}`);
+        return chunk;
+      };
+      return cursor;
+    };
+  }
+
   private onRejected(id: number): void {
     const process = this.processes.get(id);
     if (process === undefined) return;
@@ -183,6 +203,17 @@ export class SilentDivergence {
 
 function holdsWrongTree({ engine, wrongTree }: WatchedProcess): boolean {
   return wrongTree !== null && wrongTree === (treeOf(engine) ?? wrongTree);
+}
+
+function canBeLoaded(tree: Tree, chunks: readonly Uint8Array[], zxid: number, digest: string): boolean {
+  const loader = new SnapshotLoader((tree as unknown as { options: TreeOptions }).options);
+  try {
+    for (const chunk of chunks) loader.add(chunk);
+    loader.finish(zxid, digest);
+    return true;
+  } catch {
+    return false;
+  }
 }
 
 /** Uses the tree's full audit, which shares no traversal with the background verification. */
