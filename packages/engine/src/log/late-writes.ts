@@ -1,7 +1,6 @@
 import { REQUEST_ID_KEPT_MS } from '@grove/tree';
 import type { TreeApi } from '@grove/tree';
 import { EntryGroupBuilder, EntryKind, ErrorCode, encodeBlockBody, readGroupHeader, visitBlockBody } from '@grove/wire';
-import type { GroupHeader } from '@grove/wire';
 
 const REFUSED = {
   kind: EntryKind.noop,
@@ -28,22 +27,28 @@ export function withoutLateWrites(
   const { requestIds } = tree;
   if (requestIds.isForgottenZxidReplicated) return groups;
   const mayEvictUnapplied = unapplied > 0 && tree.lastTimeMs - tree.clockOffsetMs + REQUEST_ID_KEPT_MS <= timeMs;
-  return groups.map((group) => {
-    const header = readGroupHeader(group);
-    if (header === null || header.firstUncheckedZxid === 0) return group;
-    const isLate = mayEvictUnapplied || requestIds.mayForget(header.firstUncheckedZxid, unapplied + count, timeMs);
-    return isLate ? refuseIdempotentWrites(group, header) : group;
+  const mayForget = (fromZxid: number, added: number): boolean =>
+    mayEvictUnapplied || requestIds.mayForget(fromZxid, unapplied + added, timeMs);
+  const headers = groups.map(readGroupHeader);
+  if (!headers.some((header) => header !== null && header.firstUncheckedZxid !== 0 && mayForget(header.firstUncheckedZxid, count)))
+    return groups;
+  // Only the writes that stay in the block record an ID. Counting the others too would refuse the same writes again and again.
+  let kept = 0;
+  return groups.map((group, at) => {
+    const header = headers[at] ?? null;
+    if (header === null) return group;
+    const builder = new EntryGroupBuilder();
+    visitBlockBody(encodeBlockBody(0, [group]), header.count, {
+      onTime: () => undefined,
+      onEntry: (_origin, entry) => {
+        const hasId = entry.requestId.length > 0;
+        if (hasId && header.firstUncheckedZxid !== 0 && mayForget(header.firstUncheckedZxid, kept)) builder.add(REFUSED, group, 0, 0);
+        else {
+          if (hasId) kept += 1;
+          builder.add(entry, entry.buffer, entry.operationStart, entry.operationEnd);
+        }
+      },
+    });
+    return builder.take(header.originReplica, header.originEpoch, header.firstNumber);
   });
-}
-
-function refuseIdempotentWrites(group: Uint8Array, { originReplica, originEpoch, firstNumber, count }: GroupHeader): Uint8Array {
-  const builder = new EntryGroupBuilder();
-  visitBlockBody(encodeBlockBody(0, [group]), count, {
-    onTime: () => undefined,
-    onEntry: (_origin, entry) => {
-      if (entry.requestId.length > 0) builder.add(REFUSED, group, 0, 0);
-      else builder.add(entry, entry.buffer, entry.operationStart, entry.operationEnd);
-    },
-  });
-  return builder.take(originReplica, originEpoch, firstNumber);
 }
