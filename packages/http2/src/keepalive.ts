@@ -12,9 +12,9 @@ export class Keepalive {
     private readonly lost: () => void,
   ) {
     this.interval = setInterval(() => {
-      if (this.pongTimer !== null) return;
+      // Keep pinging while an ACK is outstanding. A peer whose own ping waits behind its data needs to receive something.
       this.ping();
-      this.waitForPong();
+      if (this.pongTimer === null) this.waitForPong();
     }, everyMs);
     this.interval.unref();
   }

@@ -1,0 +1,16 @@
+import { Keepalive } from './keepalive';
+
+test('keeps pinging while the ACK waits behind incoming data, so that the sender receives something', () => {
+  jest.useFakeTimers();
+  const [ping, lost] = [jest.fn(), jest.fn()];
+  const keepalive = new Keepalive(1_000, 2_000, ping, lost);
+  for (let second = 0; second < 10; second += 1) {
+    jest.advanceTimersByTime(1_000);
+    keepalive.hasReceived = true;
+  }
+  expect([ping.mock.calls.length, lost.mock.calls.length]).toEqual([10, 0]);
+  jest.advanceTimersByTime(4_000);
+  expect(lost).toHaveBeenCalledTimes(1);
+  keepalive.stop();
+  jest.useRealTimers();
+});
