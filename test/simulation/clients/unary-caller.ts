@@ -1,5 +1,5 @@
 import type { SessionCredentials, UnaryCall } from '@grove/engine';
-import { ErrorCode, encodeOperation, isWrite } from '@grove/wire';
+import { ErrorCode, REQUEST_ID_FORGOTTEN, encodeOperation, isWrite } from '@grove/wire';
 import type { Operation } from '@grove/wire';
 import { decodeAnswer } from './unary-response';
 import type { ClientListener } from './client-listener';
@@ -194,6 +194,8 @@ export class UnaryCaller {
         if (!UNDECIDED.includes(response.code)) this.listener.onStateExposed(replica, process, response.zxid);
         queue.after(this.delayMs(replica), null, Phase.io, () => {
           if (random.chance(0.03)) return;
+          // This refusal is stored under the request ID, so a retry would only return it again.
+          if (response.message === REQUEST_ID_FORGOTTEN) this.giveUp(record);
           settle(UNDECIDED.includes(response.code) ? response.code : 0, () => this.recordResponse(record, replica, response));
         });
       });
@@ -239,6 +241,11 @@ export class UnaryCaller {
       this.queue.after(this.random.between(20, 300), null, Phase.io, () => this.attempt(record, call));
       return;
     }
+    this.giveUp(record);
+  }
+
+  private giveUp(record: RequestRecord): void {
+    if (record.answer !== null || record.abandoned) return;
     record.abandoned = true;
     this.open--;
   }

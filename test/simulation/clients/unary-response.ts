@@ -1,16 +1,23 @@
 import { SessionResponseBuilder, decodeResult, operationTypeOf, visitSessionResponse } from '@grove/wire';
 import type { OperationResult } from '@grove/wire';
 
+interface UnaryResponse {
+  readonly zxid: number;
+  readonly code: number;
+  readonly message: string;
+  readonly result: OperationResult | null;
+}
+
 /** Decodes the engine's response to a unary call, which is a grove.v1.Answer without the `id` field. */
-export function decodeAnswer(bytes: Uint8Array): { readonly zxid: number; readonly code: number; readonly result: OperationResult | null } {
+export function decodeAnswer(bytes: Uint8Array): UnaryResponse {
   const builder = new SessionResponseBuilder();
   builder.answer(1, bytes);
-  let decoded: { zxid: number; code: number; result: OperationResult | null } | null = null;
+  let decoded: UnaryResponse | null = null;
   const nothing = (): void => {};
   const read = visitSessionResponse(builder.take(), {
-    onAnswer: (frame, { zxid, code, resultField, resultStart, resultEnd }) => {
+    onAnswer: (frame, { zxid, code, message, resultField, resultStart, resultEnd }) => {
       const type = operationTypeOf(resultField);
-      decoded = { zxid, code, result: type === undefined ? null : decodeResult(type, frame, resultStart, resultEnd) };
+      decoded = { zxid, code, message, result: type === undefined ? null : decodeResult(type, frame, resultStart, resultEnd) };
     },
     onStarted: nothing,
     onEvent: nothing,

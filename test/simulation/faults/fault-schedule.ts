@@ -129,9 +129,9 @@ export class FaultSchedule {
   }
 
   /** Favours the leader, because most bugs involve it. */
-  private drawTarget({ targets }: FaultPeriod): SimulatedReplica {
+  private drawTarget({ targets }: FaultPeriod, leaderChance = 0.35): SimulatedReplica {
     const { random } = this.context;
-    const leader = random.chance(0.35) ? this.deps.cluster.leader() : null;
+    const leader = random.chance(leaderChance) ? this.deps.cluster.leader() : null;
     return leader !== null && targets.includes(leader) ? leader : random.pick(targets);
   }
 
@@ -141,7 +141,7 @@ export class FaultSchedule {
   }
 
   /** Returns false if the fault cannot be injected now. */
-  private carryOut(fault: Fault, replica: SimulatedReplica, { targets }: FaultPeriod): boolean {
+  private carryOut(fault: Fault, replica: SimulatedReplica, period: FaultPeriod): boolean {
     const { context, network, stalls } = this;
     const { random, replicas, users } = context;
     const { membership, cluster } = this.deps;
@@ -175,12 +175,10 @@ export class FaultSchedule {
       case 'pauseRepeatedly':
         stalls.repeatedly(replica, drawDurationMs(context, 2_000, 10_000));
         break;
-      case 'isolate': {
-        const durationMs = network.partition([...new Set(replicas.length >= 5 ? [replica, random.pick(targets)] : [replica])]);
-        // An overloaded machine stalls and loses its connections at the same time.
-        if (random.chance(0.4)) stalls.repeatedly(replica, durationMs);
+      case 'isolate':
+        if (random.chance(0.5)) this.overload(this.drawTarget(period, 0.8));
+        else network.partition([...new Set(replicas.length >= 5 ? [replica, random.pick(period.targets)] : [replica])]);
         break;
-      }
       case 'blockOneWay':
       case 'bridge':
       case 'resetConnection':
@@ -254,6 +252,11 @@ export class FaultSchedule {
         return this.deps.copies.start(replica);
     }
     return true;
+  }
+
+  /** An overloaded machine keeps stalling and loses its connections at the same time, for longer than most session timeouts. */
+  private overload(replica: SimulatedReplica): void {
+    this.stalls.repeatedly(replica, this.network.partition([replica], 3_000));
   }
 
   /** Asks the leader to hand over to `successor`, as an operator would. */

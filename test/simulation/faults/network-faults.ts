@@ -20,7 +20,7 @@ export class NetworkFaults {
   }
 
   /** Separates `side` from the other replicas. The partition often confines clients to one side or the other. Returns its duration. */
-  partition(side: readonly SimulatedReplica[]): number {
+  partition(side: readonly SimulatedReplica[], durationMsMin?: number): number {
     const { replicas, random, users, queue, trace } = this.context;
     const inside = side.map(({ id }) => id);
     const outside = replicas.map(({ id }) => id).filter((id) => !inside.includes(id));
@@ -30,7 +30,7 @@ export class NetworkFaults {
         [b, a],
       ]),
     );
-    const durationMs = this.block(links, `r${inside.join(', r')} isolated`);
+    const durationMs = this.block(links, `r${inside.join(', r')} isolated`, durationMsMin);
     const confinedShare = random.pick([0, 0.5, 1, 1]);
     for (const user of [...users.clients, ...users.callers]) {
       if (!random.chance(confinedShare)) continue;
@@ -81,9 +81,9 @@ export class NetworkFaults {
     for (const [from, to] of links) network.delay(from, to, channel, queue.nowMs + durationMs);
   }
 
-  private block(links: readonly Link[], description: string): number {
-    const { random, network } = this.context;
-    const durationMs = random.chance(0.45) ? this.begin(links, description, 2_000, 9_000) : this.begin(links, description, 50, 2_000);
+  private block(links: readonly Link[], description: string, minMs = this.context.random.chance(0.35) ? 2_000 : 50): number {
+    const { network } = this.context;
+    const durationMs = this.begin(links, description, minMs, 2_000 + 2.5 * minMs);
     for (const [from, to] of links) network.block(from, to);
     this.healAfter(durationMs, () => links.forEach(([from, to]) => network.unblock(from, to)));
     return durationMs;
