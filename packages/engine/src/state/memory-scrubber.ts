@@ -2,12 +2,15 @@ import type { TreeApi } from '@grove/tree';
 
 /** The work per poll, in bytes of hashing. */
 const STEP_BYTES = 256 * 1024;
+/** If this many entries were applied since the last poll, a step does an eighth of the work. Frequent snapshots then verify the items. */
+const BUSY_ENTRIES = 1_000;
 /** A small state is verified once per this interval. */
 const PASS_INTERVAL_MS = 1_000;
 
 /** Verifies the state in memory in the background, a bounded part at a time (P11). */
 export class MemoryScrubber {
   private dueMs = 0;
+  private lastZxid = 0;
   private passStartMs: number | null = null;
 
   constructor(
@@ -16,10 +19,13 @@ export class MemoryScrubber {
   ) {}
 
   poll(nowMs: number): void {
+    const tree = this.tree();
+    const isBusy = tree.appliedZxid - this.lastZxid >= BUSY_ENTRIES;
+    this.lastZxid = tree.appliedZxid;
     if (nowMs < this.dueMs) return;
     this.passStartMs ??= nowMs;
     try {
-      if (!this.tree().verify(STEP_BYTES)) return;
+      if (!tree.verify(isBusy ? STEP_BYTES / 8 : STEP_BYTES)) return;
       this.dueMs = this.passStartMs + PASS_INTERVAL_MS;
       this.passStartMs = null;
     } catch (cause) {

@@ -81,7 +81,7 @@ test('discards the snapshots of a diverged state at any stage of writing, withou
   expect(completed).toBeGreaterThan(0);
 });
 
-test('writes two slices of a snapshot per event loop iteration, so a chunk takes several iterations', () => {
+test('writes one slice of a snapshot per event loop iteration, so a chunk takes several iterations', () => {
   const SLICES = 10;
   const queue = new CallbackQueue();
   const kv = new MemoryKeyValueStore({ schedule: queue.schedule, random: () => 0.5 });
@@ -104,7 +104,7 @@ test('writes two slices of a snapshot per event loop iteration, so a chunk takes
     chunks = stored?.chunks ?? 0;
   });
   for (let before = SLICES; ; before = left) {
-    expect(before - left).toBeLessThanOrEqual(2);
+    expect(before - left).toBeLessThanOrEqual(1);
     if (!queue.runOne()) break;
   }
   expect(left).toBe(0);

@@ -39,11 +39,10 @@ function corrupted(reason: string): SnapshotDefect {
 }
 
 /**
- * Amount of snapshot data that is built per tick. Building this amount takes about 0.5 ms. Building a whole chunk at once would lengthen
+ * Amount of snapshot data that is built per tick. Building and verifying it takes about 0.5 ms. Building a whole chunk at once would lengthen
  * ticks, and the operating system preempts long ticks when all cores are busy (see services/replica/DESIGN.md). Larger slices would also
  * need a fresh allocation from the operating system each time.
  */
-const SLICES_PER_TURN = 2;
 const SLICE_BYTES = 64 * 1024;
 
 /** Loading a snapshot yields to the event loop after this long. The clock is checked after every `LOADED_BYTES` bytes. */
@@ -264,15 +263,13 @@ export class Snapshots {
         writer.finish(end, provenance);
       });
     };
-    /** Adds slices to the current chunk. Returns true at the end of the state. */
-    const addSlices = (): boolean => {
+    /** Adds a slice to the current chunk. Returns true at the end of the state. */
+    const addSlice = (): boolean => {
       try {
-        for (let slices = 0; slices < SLICES_PER_TURN && !writer.isChunkFull; slices += 1) {
-          const slice = cursor.next(SLICE_BYTES);
-          if (slice === null) return true;
-          bytes += slice.length;
-          writer.add(slice);
-        }
+        const slice = cursor.next(SLICE_BYTES);
+        if (slice === null) return true;
+        bytes += slice.length;
+        writer.add(slice);
       } catch (cause) {
         isCancelled = true;
         this.onCorrupted(cause);
@@ -280,7 +277,7 @@ export class Snapshots {
       return false;
     };
     const next = (): void => {
-      const isAtEnd = !isCancelled && addSlices();
+      const isAtEnd = !isCancelled && addSlice();
       if (isCancelled) abort();
       else if (isAtEnd ? writer.isChunkBegun : writer.isChunkFull) write();
       else if (isAtEnd) this.beforeCompletion(finish);
