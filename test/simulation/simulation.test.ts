@@ -35,6 +35,9 @@ const FROM: Readonly<Partial<Record<PlantedFault, number>>> = {
   'early-commit-without-quorum': 6,
   'early-commit-during-change': 51,
   'early-commit-while-damaged': 16,
+  'late-write-applied': 13,
+  'timeout-restarted': 3,
+  'backoff-forgotten': 3,
 };
 const built = join(__dirname, '..', 'dist', 'simulation');
 const workerFile = join(built, 'worker.js');

@@ -74,7 +74,8 @@ const ELECTIONS_PER_LIMIT = 10;
 const LIVENESS_MS_MAX = 120_000;
 /** A wall clock with a larger offset counts as wrong. */
 const CLOCK_OFFSET_MS_MAX = 50;
-const FINAL_READS_MAX = 100;
+const FINAL_READS_MAX = 50;
+const FINAL_READ_EVERY_MS = 40;
 const STEP_MS = 100;
 /**
  * Time limit for a cloned replica to exit instead of running alongside its original. Peers repeat their identity check of a clone every
@@ -351,7 +352,8 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
   /** Heals all faults, and waits until the cluster is available. */
   private endFaults(): void {
     this.trace.add('world', 'fault injection ends');
-    this.advance(this.faults.stop());
+    // Stay on a whole tick, or events that are due at once would be rounded up into the future.
+    this.advance(Math.ceil(this.faults.stop()));
     this.await(
       'divergence',
       DIVERGENCE_MS_MAX,
@@ -539,7 +541,7 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
     for (let attempt = 1; ; attempt++) {
       const state = readFinalState(engine, (ms) => this.advance(this.queue.nowMs + ms));
       if (state.zxid === this.committed.lastIndex || attempt === FINAL_READS_MAX) return state;
-      this.advance(this.queue.nowMs + STEP_MS / 4);
+      this.advance(this.queue.nowMs + FINAL_READ_EVERY_MS);
     }
   }
 

@@ -9,7 +9,8 @@ import { sameValue, show } from './same-value';
 /** The state read from a replica at the end of a run. */
 export interface FinalState {
   readonly znodes: ReadonlyMap<string, OperationResult | null>;
-  readonly zxid: number;
+  /** The zxid of all reads, or null if they differ or a read was not answered at once. */
+  readonly zxid: number | null;
   readonly sessions: number;
 }
 
@@ -19,9 +20,10 @@ export const SUPERUSER = 'x509:CN=simulation';
 /** Reads a replica's entire tree as the superuser. */
 export function readFinalState(engine: EngineApi, wait: (ms: number) => void): FinalState {
   const znodes = new Map<string, OperationResult | null>();
-  let zxid = 0;
+  const zxids = new Set<number | null>();
   const execute = (operation: Operation): OperationResult | null => {
     let result: OperationResult | null = null;
+    let zxid: number | null = null;
     engine.call(
       {
         operation: encodeOperation(operation),
@@ -39,6 +41,7 @@ export function readFinalState(engine: EngineApi, wait: (ms: number) => void): F
     );
     // A read beyond the caller's window is answered at the end of the tick.
     wait(0);
+    zxids.add(zxid);
     return result;
   };
   wait(0);
@@ -50,6 +53,7 @@ export function readFinalState(engine: EngineApi, wait: (ms: number) => void): F
   };
   // Visit only the workload's subtrees. The cluster configuration znode is not written by clients.
   for (const root of ['/w', '/q', '/e', '/k', '/a']) visit(root);
+  const [zxid = null] = zxids.size === 1 ? zxids : [];
   return { znodes, zxid, sessions: engine.status().sessions };
 }
 
