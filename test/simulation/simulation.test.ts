@@ -36,6 +36,7 @@ const FROM: Readonly<Partial<Record<PlantedFault, number>>> = {
   'early-commit-during-change': 51,
   'early-commit-while-damaged': 16,
   'late-write-applied': 13,
+  'confirmed-without-quorum': 70,
   'timeout-restarted': 3,
   'backoff-forgotten': 3,
 };
