@@ -79,7 +79,7 @@ export class ReplicaNetwork implements Network {
   async close(): Promise<void> {
     for (const holder of this.holders.values()) {
       await new Promise((resolve) => {
-        if (holder.exitCode !== null) {
+        if (holder.exitCode !== null || holder.signalCode !== null) {
           resolve(null);
           return;
         }
