@@ -207,3 +207,14 @@ describe('an idle Watch stream', () => {
     expect(readOnly.ended).toBeNull();
   });
 });
+
+test('a leader serves local reads with the shortest election timeout', () => {
+  const cluster = new TestCluster(3, { heartbeatIntervalMs: 5, electionTimeoutMsMin: 20, electionTimeoutMsMax: 20 });
+  cluster.start();
+  cluster.untilReady();
+  const readiness = Array.from({ length: 20 }, () => {
+    cluster.clock.run(7);
+    return cluster.replicas.every(({ engine }) => engine?.status().ready);
+  });
+  expect(readiness).not.toContain(false);
+});

@@ -8,6 +8,8 @@ export const FRESH_WAIT_MS = 2_000;
 export const NOT_FRESH = 'this replica has not caught up with the cluster; retry on another replica';
 /** Retry delay suggested when this replica is behind or has no leader. */
 export const RETRY_AFTER_MS = 1_000;
+/** A leader calls `touch` only every 50 ms, so a shorter gap is no silence, however short the election timeout is. */
+const SILENCE_MS_MIN = 150;
 
 /**
  * Decides whether reads without a minimum zxid may be served from local state. The state may be arbitrarily stale after a start, a
@@ -29,7 +31,7 @@ export class Freshness {
 
   /** Records contact with the leader. If this replica is the leader, it calls this method periodically. */
   touch(nowMs: number): void {
-    const wasSilent = nowMs - this.touchedMs > this.silenceMsMax;
+    const wasSilent = this.isSilent(nowMs);
     this.touchedMs = nowMs;
     if (!wasSilent) return;
     this.silences += 1;
@@ -42,7 +44,11 @@ export class Freshness {
   }
 
   isFresh(nowMs: number): boolean {
-    return this.verifiedSilences === this.silences && nowMs - this.touchedMs <= this.silenceMsMax;
+    return this.verifiedSilences === this.silences && !this.isSilent(nowMs);
+  }
+
+  private isSilent(nowMs: number): boolean {
+    return nowMs - this.touchedMs > Math.max(this.silenceMsMax, SILENCE_MS_MIN);
   }
 
   private verify(): void {
