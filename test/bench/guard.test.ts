@@ -56,12 +56,14 @@ function world(at: ReplicaRole, watchers = 0) {
 /** Counts the work done for one write on an otherwise idle cluster. */
 function singleWrite(at: ReplicaRole): OperationCounts {
   const { cluster, client, settle } = world(at);
-  return least(() =>
-    cluster.count(() => {
+  return least(() => {
+    // A write that closely follows another one goes only to a quorum.
+    cluster.clock.run(10);
+    return cluster.count(() => {
       client.do(SET);
       settle();
-    }),
-  );
+    });
+  });
 }
 
 /** Counts the work done for one write while a watch on another znode requests values. */
@@ -93,6 +95,8 @@ function consecutiveWrites(watched: boolean): OperationCounts {
       for (let n = 0; n < PIPELINED; n++) client.do(SET);
     });
     settle();
+    // Start every round on an idle cluster, whether or not a heartbeat has ended this round early.
+    cluster.clock.run(10);
     return counts;
   });
 }
@@ -204,8 +208,9 @@ describe('cost of a 1 KiB write on three replicas', () => {
     const unwatched = consecutiveWrites(false);
     const watched = consecutiveWrites(true);
     expect([unwatched.messages, watched.messages]).toEqual([2 * PIPELINED + 4, 4 * PIPELINED]);
-    // The follower that completes the quorum is notified of the commit immediately. The other follower learns of it from the next append.
-    expect([unwatched.controlMessages, watched.controlMessages]).toEqual([0, PIPELINED]);
+    // The follower that completes the quorum is notified of the commit immediately. The other follower learns of it from the next append,
+    // except for the first write, which it has acknowledged too.
+    expect([unwatched.controlMessages, watched.controlMessages]).toEqual([1, PIPELINED]);
   });
 
   test('many writes in one frame on the leader: one block and one fsync per replica', () => {

@@ -4,6 +4,7 @@ import { encodeAppend, encodeControl } from '@grove/wire';
 import type { ControlMessage } from '@grove/wire';
 import type { ClusterPressure } from './admission/cluster-pressure';
 import type { SessionManager } from './clients/session-lifecycle';
+import { isCommitNotice } from './consensus/commit-notices';
 import type { Consensus } from './consensus/consensus';
 import type { LeaderPreference } from './consensus/leader-preference';
 import { decodeAppendMessage, decodeControlMessage, decodeSnapshotMessage } from './consensus/peer-codec';
@@ -147,7 +148,8 @@ export class PeerInbox {
       if (this.isFromWrongIncarnation(from, decoded.message, incarnation)) return;
       if (decoded.wallMs !== undefined) this.host.clocks.record(from, decoded.message, decoded.wallMs);
       const { type } = decoded.message;
-      if (type === 'heartbeat' || type === 'heartbeatReply') this.host.integrity.onReport(from, decoded.digests);
+      if (type === 'heartbeatReply' || (type === 'heartbeat' && !isCommitNotice(decoded.message)))
+        this.host.integrity.onReport(from, decoded.digests);
       this.deliver(from, decoded.message);
     } else this.onControl(from, decoded.message, incarnation);
   }

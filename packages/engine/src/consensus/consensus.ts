@@ -269,7 +269,8 @@ export class Consensus {
       return;
     }
     if (message.type === 'heartbeat' || message.type === 'vote') this.blocks.onClockRequested(message);
-    const beats = message.type === 'heartbeat' || message.type === 'heartbeatReply';
+    // A commit notice is sent for every write, so it carries no digests.
+    const beats = message.type === 'heartbeatReply' || (message.type === 'heartbeat' && message.round !== 0);
     if (beats) this.busy.onSent(to, message);
     const wallMs = message.type === 'heartbeatReply' || message.type === 'voteReply' ? Math.floor(this.clock.wallMs()) : 0;
     const provenance = message.type === 'snapshotChunk' ? this.events.provenanceOf(message.meta.index) : undefined;
