@@ -1,7 +1,5 @@
 import type { Outcome, TreeApi } from '@grove/tree';
 import { ErrorCode, REQUEST_ID_FORGOTTEN } from '@grove/wire';
-import { RETRY_AFTER_MS } from '../reads/freshness';
-import type { ReadBarrier } from '../reads/read-barrier';
 import { CALL_TIMEOUT_MS } from './pending-calls';
 import type { Applied, Fail, PendingCalls, Submission } from './pending-calls';
 
@@ -10,13 +8,9 @@ const PAUSE_MS = 2_000;
 /** Time that the replica takes to read those requests after the pause. */
 const BACKLOG_MS = 1_000;
 
-const FELL_BEHIND = 'the replica fell too far behind to recognize a retry, and did not forward the write; retry on another replica';
-
 export interface IdempotentWritesDeps {
-  readonly barrier: ReadBarrier;
   tree(): TreeApi;
   nowMs(): number;
-  isFresh(): boolean;
 }
 
 type Write = Required<Omit<Submission, 'firstUncheckedZxid'>>;
@@ -58,32 +52,22 @@ export class IdempotentWrites {
   submit(write: Write, sinceZxid: number, applied: Applied, fail: Fail): void {
     const { deps, pending } = this;
     const deadlineMs = deps.nowMs() + CALL_TIMEOUT_MS;
-    const attempt = (fromZxid: number, wasForwarded: boolean): void => {
+    const attempt = (fromZxid: number): void => {
       const tree = deps.tree();
       const outcome = storedOutcome(tree, write);
       if (outcome !== null) applied(tree.appliedZxid, outcome);
       else if (tree.requestIds.forgottenZxid < fromZxid) forward(tree.appliedZxid + 1);
-      else if (wasForwarded) fail(ErrorCode.OUTCOMEUNKNOWN, REQUEST_ID_FORGOTTEN);
-      else fail(ErrorCode.CONNECTIONLOSS, FELL_BEHIND, RETRY_AFTER_MS);
+      // Let the tree refuse the write if it can. It stores the refusal, which protects against the caller's next retry too.
+      else if (tree.requestIds.isForgottenZxidReplicated) forward(fromZxid);
+      else fail(ErrorCode.OUTCOMEUNKNOWN, REQUEST_ID_FORGOTTEN);
     };
     const forward = (firstUncheckedZxid: number): void => {
-      const retry = (): void => attempt(firstUncheckedZxid, true);
+      const retry = (): void => attempt(firstUncheckedZxid);
       // The response is empty if the leader replaced the write with a no-op (`late-writes.ts`).
       const onApplied: Applied = (zxid, outcome) => (outcome.answer.length === 0 ? retry() : applied(zxid, outcome));
       pending.submit({ ...write, firstUncheckedZxid }, onApplied, fail, deadlineMs, retry);
     };
-    if (deps.isFresh()) {
-      attempt(sinceZxid, false);
-      return;
-    }
-    // A write from a replica that is far behind would be refused for good. Catch up first, so that the caller can retry instead.
-    const id = pending.add(() => undefined, fail, deadlineMs);
-    deps.barrier.linearizable({
-      onBarrier: () => {
-        if (pending.settle(id) !== null) attempt(sinceZxid, false);
-      },
-      isGone: () => !pending.has(id),
-    });
+    attempt(sinceZxid);
   }
 }
 

@@ -111,7 +111,7 @@ describe.each([4, 5])('P8 at feature level %i', (featureLevel) => {
     expect(valueAfterRecovery(testCluster)).toBe(2);
   });
 
-  test('a write that a paused replica reads only after it has caught up is not forwarded', () => {
+  test('a write that a paused replica reads only after it has caught up is refused', () => {
     const { testCluster, leader, follower } = started();
     testCluster.replica(follower).pause();
     expect(write(testCluster, leader, set(1), id)).toBe(0);
@@ -120,7 +120,8 @@ describe.each([4, 5])('P8 at feature level %i', (featureLevel) => {
     testCluster.replica(follower).resume();
     testCluster.clock.run(100);
     testCluster.untilConverged();
-    expect(write(testCluster, follower, set(1), id)).toBe(ErrorCode.CONNECTIONLOSS);
+    expect(write(testCluster, follower, set(1), id)).toBe(ErrorCode.OUTCOMEUNKNOWN);
+    if (featureLevel >= 5) expect(write(testCluster, leader, set(1), id)).toBe(ErrorCode.OUTCOMEUNKNOWN);
     expect(valueAfterRecovery(testCluster)).toBe(2);
     expect(write(testCluster, follower, set(3), new Uint8Array(16).fill(3))).toBe(0);
   });

@@ -123,4 +123,4 @@ export const REQUEST_ID_REUSED = 'the request id was used for another operation'
 
 /** The message of the OUTCOMEUNKNOWN error for a write whose request ID may have been evicted. It is stored too, and must not change. */
 export const REQUEST_ID_FORGOTTEN =
-  'the write was delayed beyond the retention of request IDs; read the znode to see whether another attempt was applied';
+  'the write was delayed beyond the retention of request IDs; do not retry it, because another attempt may have been applied';

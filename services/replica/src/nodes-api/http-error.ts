@@ -1,4 +1,4 @@
-import { decodeStatusDetails, REQUEST_ID_REUSED, type ErrorName } from '@grove/wire';
+import { decodeStatusDetails, REQUEST_ID_FORGOTTEN, REQUEST_ID_REUSED, type ErrorName } from '@grove/wire';
 import type { CallFailure } from '../grpc/grpc-call';
 import { connectError } from '../json/connect-error';
 
@@ -70,7 +70,7 @@ export function httpErrorOf(failure: CallFailure): HttpError {
   const { reason, zxid, retryAfterMs } = details;
   if (reason === 'BADARGUMENTS' && failure.details.endsWith(REQUEST_ID_REUSED))
     return refusal(422, reason, 'the Idempotency-Key was already used for a different request; use a new key');
-  const hint = hints.get(reason);
+  const hint = failure.details.endsWith(REQUEST_ID_FORGOTTEN) ? undefined : hints.get(reason);
   const message = hint === undefined ? failure.details : `${failure.details} (${hint})`;
   return new HttpError(statuses.get(reason) ?? httpStatus, reason, message, zxid, retryAfterMs);
 }
