@@ -4,7 +4,7 @@ import type { HoldRunStats } from './hold-run';
 
 const SEEDS = 10;
 /** The first seed to run. It is chosen so that the range includes a seed in which a lock holder is paused for longer than its timeout. */
-const FROM = 1;
+const FROM = 40;
 
 /** Runs the simulation in a separate process, which is several times faster than running it in Jest's sandbox. */
 function run(from: number, count: number, validityFactor: number) {
