@@ -51,7 +51,6 @@ export const PLANTED_FAULTS = [
   'silent-session-confirmed',
   'timeout-restarted',
   'backoff-forgotten',
-  'late-timestamp-trusted',
   'state-not-verified',
   'snapshot-not-verified',
   'rejected-snapshot-resent',

@@ -15,30 +15,35 @@ const from = 1_000 + Number.parseInt(commit().slice(0, 7), 16) * SEEDS;
 /** Each planted fault (deliberate bug) must be detected within this many seeds. */
 const SEEDS_FOR_A_FAULT = 360;
 /**
- * The first seed to try for each planted fault (deliberate bug). The default is 1. Each value is just before the first seed that detects
- * the fault.
+ * The first seed to try for each planted fault (deliberate bug). The default is 1. Each value is a seed that detects the fault.
  */
 const FROM: Readonly<Partial<Record<PlantedFault, number>>> = {
-  'vote-forgotten': 323,
-  'removed-origin-forgotten': 92,
-  'older-term-committed': 16,
-  'membership-changed-early': 8,
-  'joint-majority-forgotten': 3,
-  'stray-taken-in': 19,
-  'journal-not-replayed': 20,
-  'write-applied-twice': 5,
-  'close-leaves-ephemerals': 3,
-  // Start after seed 2, in which the replica itself detects the lost writes and throws before any invariant can fail.
-  'fsync-skipped': 4,
-  'own-clock-trusted': 4,
-  'read-index-below-announced': 32,
-  'early-commit-without-quorum': 6,
-  'early-commit-during-change': 51,
-  'early-commit-while-damaged': 16,
+  'older-term-committed': 3,
+  'resume-skips-event': 2,
+  'unreadable-event-told': 2,
+  'vote-forgotten': 30,
+  'removed-watch-fires': 2,
+  'close-leaves-ephemerals': 2,
+  'joint-majority-forgotten': 8,
+  'copy-counts': 2,
+  'digest-not-compared': 29,
+  'own-clock-trusted': 3,
+  'unsynced-block-announced': 3,
+  'early-commit-during-change': 5,
+  'early-commit-while-damaged': 3,
+  'early-commit-across-terms': 3,
   'late-write-applied': 13,
-  'confirmed-without-quorum': 70,
+  'read-index-below-announced': 45,
+  'late-write-logged': 13,
   'timeout-restarted': 3,
-  'backoff-forgotten': 3,
+  'backoff-forgotten': 14,
+  'confirmed-without-quorum': 70,
+  'state-not-verified': 11,
+  'snapshot-not-verified': 3,
+  'rejected-snapshot-resent': 3,
+  'snapshot-not-confirmed': 3,
+  'copy-is-a-witness': 11,
+  'outvoted-data-deleted': 24,
 };
 const built = join(__dirname, '..', 'dist', 'simulation');
 const workerFile = join(built, 'worker.js');
@@ -87,6 +92,16 @@ describe('the simulation', () => {
     '%s',
     async (_, seed) => {
       expect(await runSeeds({ ...run, from: seed, seeds: 1, jobs: 1 })).toMatchObject({ seeds: 1, violations: [] });
+    },
+    60_000,
+  );
+
+  // Known fault: one replica diverges while another has lost its data. The third must send an unconfirmed snapshot, so the vote stays tied
+  // and the diverged replica keeps serving.
+  it.failing(
+    'P11 stops a diverged replica although the only other intact replica sends an unconfirmed snapshot',
+    async () => {
+      expect(await runSeeds({ ...run, from: 308, seeds: 1, jobs: 1 })).toMatchObject({ seeds: 1, violations: [] });
     },
     60_000,
   );

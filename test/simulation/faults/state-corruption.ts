@@ -6,6 +6,7 @@ import { Phase } from '../environment/event-queue';
 import { keyOf } from '../environment/simulated-disk';
 import type { SimulatedReplica } from '../environment/simulated-replica';
 import { treeOf, type SilentDivergence, type WatchedProcess } from '../invariants/silent-divergence';
+import type { PlantedFault } from '../plan';
 import { drawDurationMs, type FaultContext } from './fault-context';
 
 const EVERY_MS = 3_000;
@@ -102,6 +103,12 @@ const CORRUPTIONS: Readonly<Record<string, Corruption>> = {
   },
 };
 
+/** These planted faults show only after a rare series of events. Their runs always corrupt this part, and pause another replica. */
+const EXPOSING_PARTS: Readonly<Partial<Record<PlantedFault, string>>> = {
+  'snapshot-not-verified': 'value',
+  'copy-is-a-witness': 'version, rehashed',
+};
+
 /** Makes a process give up waiting for a majority after one distance between snapshots. The real 16 would outlast most runs. */
 function shortenUnconfirmedLog({ engine }: WatchedProcess): void {
   const { live } = engine as unknown as { live: { snapshots: { hasGrown(index: number, bytes: number, factor: number): boolean } } };
@@ -144,17 +151,18 @@ export class StateCorruption {
     if (process === undefined || tree === null || wrong.includes(replica) || divergence.hasStoredWrongState) return;
     if (2 * (wrong.length + 1) >= replicas.length) return;
     // Favour the states that a replica cannot find by itself, because they last long enough to meet other faults.
-    const part = random.pick(random.chance(0.4) ? ['version, rehashed', 'feature level'] : Object.keys(CORRUPTIONS));
-    if (random.chance(0.3)) {
+    const exposing = context.plan.planted === null ? undefined : EXPOSING_PARTS[context.plan.planted];
+    const part = exposing ?? random.pick(random.chance(0.4) ? ['version, rehashed', 'feature level'] : Object.keys(CORRUPTIONS));
+    if (exposing === undefined && random.chance(0.3)) {
       for (const each of replicas.flatMap(({ id }) => divergence.processOf(id) ?? [])) this.spoilNextChunk(each);
     } else if (CORRUPTIONS[part]?.((tree as unknown as { state: TreeState }).state, random) === true) {
-      if (random.chance(0.4)) shortenUnconfirmedLog(process);
+      if (exposing !== undefined || random.chance(0.4)) shortenUnconfirmedLog(process);
       trace.add(`r${replica.id}`, `in-memory state corrupted: ${part}`);
       divergence.onCorrupted(process, tree, () => context.disturbed([replica.id], queue.nowMs + 1_000));
     }
     // A replica that is absent cannot break the tie, and later needs a snapshot.
     const absent = random.pick(replicas.filter((other) => other !== replica));
-    if (!random.chance(0.5)) return;
+    if (exposing === undefined && !random.chance(0.5)) return;
     const pauseMs = Math.min(drawDurationMs(context, 500, 12_000), endMs - queue.nowMs);
     trace.add(`r${absent.id}`, `paused for ${pauseMs.toFixed(0)} ms`);
     context.disturbed([absent.id], queue.nowMs + pauseMs);

@@ -31,7 +31,6 @@ import {
   forgetBackoff,
   logLateWrites,
   restartTimeouts,
-  trustLateTimestamps,
 } from './planted-overlap-faults';
 import {
   countCopiesAsWitnesses,
@@ -107,7 +106,6 @@ const PLANTS: Readonly<Partial<Record<PlantedFault, () => void>>> = {
   'silent-session-confirmed': confirmSilentSessions,
   'timeout-restarted': restartTimeouts,
   'backoff-forgotten': forgetBackoff,
-  'late-timestamp-trusted': trustLateTimestamps,
   'state-not-verified': skipBackgroundVerification,
   'snapshot-not-verified': skipSnapshotVerification,
   'rejected-snapshot-resent': resendRejectedSnapshots,

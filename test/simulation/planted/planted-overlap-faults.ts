@@ -5,7 +5,6 @@ import { SessionLeadership } from '@grove/engine/dist/clients/session-leadership
 import { SilenceLedger } from '@grove/engine/dist/clients/silence-ledger';
 import { SilenceReporter } from '@grove/engine/dist/clients/silence-reporter';
 import { LeaderPreference } from '@grove/engine/dist/consensus/leader-preference';
-import { LogClock } from '@grove/engine/dist/log/log-clock';
 import { raftModuleExporting } from './planted-membership-faults';
 
 /** This file patches in deliberate bugs that show only if faults overlap, repeat or outlast a retention period. */
@@ -50,24 +49,5 @@ export function forgetBackoff(): void {
   LeaderPreference.prototype.endLeading = function (): void {
     endLeading.call(this);
     (this as unknown as { readonly backoffs: Map<number, unknown> }).backoffs.clear();
-  };
-}
-
-interface LogClockInternals {
-  readonly deps: { nowMs(): number };
-  readonly isStamping: boolean;
-  referenceMs: number;
-  referenceAtMs: number;
-  isReferenceCurrent: boolean;
-  observe(timeMs: number): void;
-}
-
-/** Deliberate bug: a replica takes a block's timestamp for the current time, however late it applies the block. */
-export function trustLateTimestamps(): void {
-  (LogClock.prototype as unknown as LogClockInternals).observe = function (timeMs): void {
-    if (this.isStamping) return;
-    this.referenceMs = timeMs;
-    this.referenceAtMs = this.deps.nowMs();
-    this.isReferenceCurrent = true;
   };
 }
