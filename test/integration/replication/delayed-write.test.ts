@@ -52,7 +52,8 @@ test.each(FEATURE_LEVELS)(
 
           heal();
           // A replica's writes are applied in the order in which it forwards them, so the delayed write cannot take effect after this one.
-          await write(minority, 'Create', withNewId({ path: '/healed' }));
+          // It has no request ID, because the replica is still too far behind to tell a new ID from a forgotten one.
+          await write(minority, 'Create', { path: '/healed-', sequential: true });
           const { data, stat } = await minority.getData('/k');
           expect([data.toString(), stat.version]).toEqual(['v2', 2]);
           // The delayed attempt may return the original result or an unknown outcome, but must not claim that the write failed.
