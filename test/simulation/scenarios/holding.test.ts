@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import type { HoldRunStats } from './hold-run';
 
 const SEEDS = 10;
-/** The first seed to run. It is chosen so that the range includes a seed in which a lock holder is paused for longer than its timeout. */
-const FROM = 40;
+/** A seed in which a lock holder is paused for longer than its timeout, which is rare. */
+const LOSING_SEED = 47;
 
 /** Runs the simulation in a separate process, which is several times faster than running it in Jest's sandbox. */
 function run(from: number, count: number, validityFactor: number) {
@@ -13,13 +13,14 @@ function run(from: number, count: number, validityFactor: number) {
 }
 
 test('Hold provides mutual exclusion and increasing fencing tokens, and leaves no state behind', () => {
-  const { status, stdout, stderr } = run(FROM, SEEDS, 1);
-  expect({ status, stderr }).toEqual({ status: 0, stderr: '' });
-  const seen = stdout
-    .trimEnd()
-    .split('\n')
-    .map((line) => JSON.parse(line) as HoldRunStats);
-  expect(seen).toHaveLength(SEEDS);
+  const seen = [run(1, SEEDS, 1), run(LOSING_SEED, 1, 1)].flatMap(({ status, stdout, stderr }) => {
+    expect({ status, stderr }).toEqual({ status: 0, stderr: '' });
+    return stdout
+      .trimEnd()
+      .split('\n')
+      .map((line) => JSON.parse(line) as HoldRunStats);
+  });
+  expect(seen).toHaveLength(SEEDS + 1);
   expect(new Set(seen.map(({ kind }) => kind)).size).toBe(3);
   expect(seen.every(({ turns, steps }) => turns > 30 && steps > 300)).toBe(true);
   expect(seen.reduce((sum, { lost }) => sum + lost, 0)).toBeGreaterThan(0);
