@@ -123,8 +123,8 @@ const (
 	// state, and start a new watch from that state. For a history call, try the other replicas, as Grove's clients do,
 	// and then choose a later moment or use a backup.
 	ErrorCode_ERROR_CODE_COMPACTED ErrorCode = -1001
-	// The write may or may not have been applied. Resend it with the same `request_id`, or read the znode to check
-	// whether the write was applied.
+	// The write may or may not have been applied. Resend it with the same `request_id`, unless the message says not to.
+	// A read can show that the write was applied, but not that a unary write will never be.
 	ErrorCode_ERROR_CODE_OUTCOMEUNKNOWN ErrorCode = -1002
 	// There is a gap between this write's sequence number and that of the session's previous write. Resend every write
 	// after the last one that received a response.

@@ -1,5 +1,5 @@
 import type { ReadCaller, TreeApi } from '@grove/tree';
-import { ErrorCode, OperationField, OperationField, answerToUnaryResponse, encodeOperation, encodeUtf8 } from '@grove/wire';
+import { ErrorCode, OperationField, answerToUnaryResponse, encodeOperation, encodeUtf8 } from '@grove/wire';
 import type { Operation } from '@grove/wire';
 import { Admission } from '../admission/admission';
 import { CallerIdentities } from '../authentication/caller';

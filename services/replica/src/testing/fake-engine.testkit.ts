@@ -58,6 +58,7 @@ export class FakeEngine implements EngineApi {
   readonly incarnation = 'fake';
   readonly volumeAge = null;
   readonly lineage = null;
+  readonly affiliation = undefined;
   peerStatusOf: (from: number, dialler: PeerIdentity) => PeerStatus = () => 'counts';
   readonly streams: FakeStream[] = [];
   readonly watches: { readonly call: WatchCall; readonly sink: WatchSink; cancelled: boolean }[] = [];
