@@ -82,3 +82,25 @@ test("a restarted replica becomes ready only after applying up to the leader's c
   expect(znodes).toBe(cluster.replica(leader).engine?.status().znodes);
   cluster.assertHealthy();
 });
+
+test('a replica that crashed while it reinitialized its data directory deletes the old snapshots at its next start', () => {
+  const cluster = compacted(3);
+  const replica = cluster.replica(1);
+  const old = replica.snapshots.dump();
+  for (const each of cluster.replicas) each.crash();
+  replica.log.dropRange(new Uint8Array(0), Uint8Array.of(0xff));
+  replica.witness.lose();
+  replica.start();
+  cluster.clock.run(100);
+  replica.crash();
+  replica.snapshots.batch(
+    old.map(({ key, value }) => ({ type: 'put', key, value })),
+    true,
+    () => undefined,
+  );
+  cluster.clock.run(10);
+  expect(replica.snapshots.dump()).not.toEqual([]);
+  replica.start();
+  cluster.clock.run(100);
+  expect(replica.snapshots.dump()).toEqual([]);
+});

@@ -195,7 +195,7 @@ class DataDirOpener {
     if (config !== null) this.loadState(opened, config);
     else if (log.logEnd.index > 0 || opened.damage !== null) this.onConfigLost(opened);
     else if (this.mode === 'offline') this.fail(new Error(EMPTY_DATA_DIR));
-    else this.done(null, this.emptyState(log, opened.incarnation, opened.boots, !opened.replaced));
+    else this.startEmpty(this.emptyState(log, opened.incarnation, opened.boots, !opened.replaced));
   }
 
   /**
@@ -283,25 +283,20 @@ class DataDirOpener {
     const message =
       'the log is damaged (its store was lost or moved away as corrupted); this replica will not vote until it is repaired from its peers';
     this.ports.host.log('warn', message, { term: hardState.term, votedFor: hardState.votedFor ?? 0 });
-    this.snapshots.discardAll((error) => {
-      if (error !== null) this.fail(error);
-      else this.done(null, { ...this.emptyState(store, incarnation, boots, false), damaged: true });
-    });
+    this.startEmpty({ ...this.emptyState(store, incarnation, boots, false), damaged: true });
   }
 
   private format(log: LogStore, mayBootstrap: boolean): void {
     const incarnation = newIncarnation(this.ports);
     log.format(incarnation, this.options.clusterName, (error) => {
-      if (error !== null) {
-        this.fail(error);
-        return;
-      }
-      // Delete any existing snapshots, because they date from before the data directory was reinitialized.
-      this.snapshots.discardAll((discardError) => {
-        if (discardError !== null) this.fail(discardError);
-        else this.done(null, this.emptyState(log, incarnation, 1, mayBootstrap));
-      });
+      if (error !== null) this.fail(error);
+      else this.startEmpty(this.emptyState(log, incarnation, 1, mayBootstrap));
     });
+  }
+
+  /** Deletes all snapshots, which date from before the log was reinitialized. Every such start does so, because a crash can interrupt it. */
+  private startEmpty(state: Recovered): void {
+    this.snapshots.discardAll((error) => (error === null ? this.done(null, state) : this.fail(error)));
   }
 
   private emptyState(log: LogStore, incarnation: string, boots: number, mayBootstrap: boolean): Recovered {
