@@ -65,6 +65,9 @@ function segmentNumbers(log: string): number[] {
   return readdirSync(log).flatMap((name) => NAME.exec(name)?.slice(1).map(Number) ?? []);
 }
 
+/** A running replica can delete a file after it is listed. RocksDB does so only after it has moved the file's data to another file. */
 function holdsData(directory: string): boolean {
-  return readdirSync(directory).some((name) => /\.(log|sst)$/.test(name) && statSync(join(directory, name)).size > 0);
+  return readdirSync(directory).some(
+    (name) => /\.(log|sst)$/.test(name) && statSync(join(directory, name), { throwIfNoEntry: false })?.size !== 0,
+  );
 }
