@@ -83,20 +83,11 @@ describe('the simulation', () => {
   it.each([
     ['corrects a stale address that blocks a move', 4_300_106],
     ['corrects a stale address that blocks a swap', 4_300_977],
+    ['P11 stops a diverged replica although the only other intact replica sends an unconfirmed snapshot', 308],
   ])(
     '%s',
     async (_, seed) => {
       expect(await runSeeds({ ...run, from: seed, seeds: 1, jobs: 1 })).toMatchObject({ seeds: 1, violations: [] });
-    },
-    60_000,
-  );
-
-  // Known fault: one replica diverges while another has lost its data. The third must send an unconfirmed snapshot, so the vote stays tied
-  // and the diverged replica keeps serving.
-  it.failing(
-    'P11 stops a diverged replica although the only other intact replica sends an unconfirmed snapshot',
-    async () => {
-      expect(await runSeeds({ ...run, from: 308, seeds: 1, jobs: 1 })).toMatchObject({ seeds: 1, violations: [] });
     },
     60_000,
   );

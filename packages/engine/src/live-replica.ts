@@ -30,6 +30,7 @@ import { SavedSnapshots } from './saved-snapshots';
 import { SnapshotSchedule } from './state/snapshot-schedule';
 import { SnapshotTransfers } from './state/snapshot-transfers';
 import type { Snapshots } from './state/snapshots';
+import { treeOptions } from './state/startup';
 import type { Recovered } from './state/startup';
 import { FlushScheduler } from './flush-scheduler';
 import { WritePath } from './write-path';
@@ -100,7 +101,7 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
     this.writes = new WritePath(options, ports, recovered, config, bootstrapLevel > 0, this.clients, this.leader, this.turn, times, this);
     this.consensus = this.writes.consensus;
     this.latestConfig = this.consensus.raft.config;
-    this.integrity = this.createIntegrity(snapshots);
+    this.integrity = this.createIntegrity(options, snapshots);
     this.levels = this.createFeatureLevels(options, bootstrapLevel);
     this.membership = this.createMembership(options, bootstrapLevel, admittedVersion);
     this.snapshots = this.createSnapshotSchedule(options, snapshots);
@@ -165,9 +166,11 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
     });
   }
 
-  private createIntegrity(snapshots: Snapshots): StateIntegrity {
+  private createIntegrity(options: EngineOptions, snapshots: Snapshots): StateIntegrity {
     const integrity = new StateIntegrity(this.ports, snapshots, {
       replica: this.replica,
+      log: this.recovered.log,
+      treeOptions: treeOptions(options),
       tree: () => this.tree(),
       leader: () => this.leader.id,
       voters: () => this.voters(),

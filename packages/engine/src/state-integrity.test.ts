@@ -38,6 +38,11 @@ class Three {
     }
   }
 
+  /** Writes the original value of `/k` again. Returns the zxid. */
+  overwrite(): number {
+    return this.client.do({ type: 'setData', path: '/k', data: encodeUtf8('right'), version: -1 }).zxid;
+  }
+
   /** Passes every peer message through `change`. */
   rewrite(change: (from: number, channel: PeerChannel, bytes: Uint8Array) => Uint8Array): void {
     const send = this.cluster.send.bind(this.cluster);
@@ -125,11 +130,33 @@ test('P11: a lagging replica gets the last confirmed snapshot of a diverged lead
   diverge(three.leader);
   three.write(1, 0);
   three.write(4 * EVERY);
-  expect(save(three.cluster, three.leader)).toBe(ErrorCode.CONNECTIONLOSS);
   expect(newestIndex(three.leader)).toBe(confirmed);
   three.third.start();
   three.expectRepaired(three.leader, 'state diverged from the majority');
   expect(linesWith(three.third, 'installed a snapshot')).toHaveLength(1);
+});
+
+test('P11: during a tie, the diverged leader saves no backup, and finds from its log that it is wrong', () => {
+  const three = new Three();
+  three.third.crash();
+  three.write(1, 0);
+  diverge(three.leader);
+  expect(save(three.cluster, three.leader)).toBe(ErrorCode.CONNECTIONLOSS);
+  expect(newestIndex(three.leader)).toBe(0);
+  three.third.start();
+  three.expectRepaired(three.leader, 'state diverged from the log');
+});
+
+test('P11: a wrong snapshot is not confirmed after the wrong value has been overwritten', () => {
+  const three = new Three();
+  three.third.crash();
+  three.write(1, 0);
+  diverge(three.leader);
+  three.write(EVERY);
+  const zxid = three.overwrite();
+  three.cluster.clock.until(() => newestIndex(three.leader) > 0);
+  expect(newestIndex(three.leader)).toBeGreaterThanOrEqual(zxid);
+  three.cluster.assertHealthy();
 });
 
 test('P11: the sender and the recipient of an unconfirmed snapshot count as one witness, even after a restart', () => {
@@ -139,7 +166,8 @@ test('P11: the sender and the recipient of an unconfirmed snapshot count as one 
   three.write(1, 0);
   diverge(leader);
   three.write(1, 0);
-  three.write(18 * EVERY);
+  three.write(18 * EVERY, 0);
+  cluster.clock.run(2_500);
   expect(linesWith(leader, 'no majority has confirmed')).not.toEqual([]);
   for (let start = 0; start < 2; start += 1) {
     third.crash();

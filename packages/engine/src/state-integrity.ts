@@ -10,8 +10,10 @@ import { MemoryScrubber } from './state/memory-scrubber';
 import { SnapshotConfirmation } from './state/snapshot-confirmation';
 import type { SnapshotSchedule } from './state/snapshot-schedule';
 import type { Snapshots } from './state/snapshots';
+import { StateAudit } from './state/state-audit';
+import type { StateAuditDeps } from './state/state-audit';
 
-export interface StateIntegrityDeps extends Omit<DivergenceDeps, 'hasOtherVoters'> {
+export interface StateIntegrityDeps extends Omit<DivergenceDeps, 'hasOtherVoters'>, Pick<StateAuditDeps, 'log' | 'treeOptions'> {
   tree(): TreeApi;
   voters(): readonly ReplicaId[];
   schedule(): SnapshotSchedule;
@@ -25,6 +27,7 @@ export class StateIntegrity {
   readonly confirmation: SnapshotConfirmation;
   readonly divergence: Divergence;
   private readonly scrubber: MemoryScrubber;
+  private readonly audit: StateAudit;
 
   constructor(
     ports: EnginePorts,
@@ -51,6 +54,10 @@ export class StateIntegrity {
       snapshots,
       isUrgent: () => deps.schedule().isUrgent,
       requestRound: (done) => deps.requestRound(done),
+      retakeAfter: (zxid) => {
+        snapshots.cancel();
+        deps.schedule().want(zxid + 1, () => undefined);
+      },
       onConfirmed: () => deps.schedule().serveRequests(),
       onUnconfirmed: (zxid, source) => {
         host.log('warn', 'storing a snapshot that no majority has confirmed, because it cannot wait any longer', { zxid, source });
@@ -60,6 +67,7 @@ export class StateIntegrity {
     snapshots.approval = this.confirmation;
     snapshots.onCorrupted = (cause): void => divergence.onCorrupted(cause);
     this.scrubber = new MemoryScrubber(() => deps.tree(), snapshots.onCorrupted);
+    this.audit = new StateAudit({ ...deps, guard: this.guard, snapshots, host, onWrong: (...found) => divergence.onAuditFailed(...found) });
   }
 
   /** Must be called at startup and after a snapshot is installed. */
@@ -78,5 +86,6 @@ export class StateIntegrity {
     this.scrubber.poll(nowMs);
     this.sampler.poll();
     this.confirmation.poll();
+    this.audit.poll(nowMs);
   }
 }

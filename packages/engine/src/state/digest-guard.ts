@@ -54,7 +54,11 @@ export class DigestGuard {
 
   /** True if a peer's digest differed from this replica's, and no majority has confirmed this replica's state since then. */
   get isDisputed(): boolean {
-    return this.differedZxid > (this.matched?.zxid ?? -1);
+    return this.hasDifferedAfter(this.matched?.zxid ?? -1);
+  }
+
+  hasDifferedAfter(zxid: number): boolean {
+    return this.differedZxid > zxid;
   }
 
   /** The replica whose unconfirmed state this replica has copied, or 0. */

@@ -156,12 +156,20 @@ test('P11: a diverged leader transfers leadership before it exits, and is rebuil
   testCluster.assertHealthy();
 });
 
-test('P11: a mismatch between two replicas is reported, but both keep running', () => {
-  const testCluster = cluster(2);
-  const wrong = testCluster.replicas.find((replica) => replica !== testCluster.leader);
-  if (wrong === undefined) throw new Error('no follower');
-  const writer = new TestClient(testCluster).open(leaderOf(testCluster).id);
+test.each([
+  ['follower', 'its whole log', {}],
+  ['leader', 'its whole log', {}],
+  ['follower', 'a confirmed snapshot', { snapshotEveryEntries: 500, logKeepEntries: 0 }],
+  ['leader', 'a confirmed snapshot', { snapshotEveryEntries: 500, logKeepEntries: 0 }],
+])('P11: a tie between two replicas is reported, and the wrong %s exits after replaying from %s', (role, _, overrides) => {
+  const testCluster = cluster(2, overrides);
+  const wrong = testCluster.replicas.find((replica) => (replica === testCluster.leader) === (role === 'leader'));
+  const correct = testCluster.replicas.find((replica) => replica !== wrong);
+  if (wrong === undefined || correct === undefined) throw new Error('no replica');
+  const writer = new TestClient(testCluster).open(correct.id);
   testCluster.clock.until(() => writer.sessionId > 0);
+  write(writer, '/before-');
+  testCluster.clock.run(1_000);
   corrupt(wrong);
   write(writer, '/n-');
   testCluster.clock.run(1_000);
@@ -170,6 +178,12 @@ test('P11: a mismatch between two replicas is reported, but both keep running', 
   expect(logText).toContain('state digest mismatch');
   expect(testCluster.replicas.some(({ digestsDiffered }) => digestsDiffered > 0)).toBe(true);
   expect(testCluster.replicas.every(({ engine }) => engine?.status().ready)).toBe(true);
+  testCluster.clock.until(() => wrong.fatal.length > 0);
+  expect(wrong.fatal[0]).toContain('diverged from the log');
+  startAnew(wrong);
+  testCluster.untilReady();
+  testCluster.untilConverged();
+  testCluster.assertHealthy();
 });
 
 test('P11: a leader whose digest differs from that of the only other running replica sends no snapshot to the third replica', () => {

@@ -43,6 +43,18 @@ export class Divergence {
     this.exit(`state diverged from the majority at zxid ${zxid} (digest ${mine}, expected ${theirs})`, lastMatchingZxid);
   }
 
+  /** Handles a state that differs from the result of replaying the log after the confirmed snapshot at `soundZxid`. */
+  onAuditFailed(zxid: number, mine: string, rebuilt: string, soundZxid: number): void {
+    if (this.isDiverged) return;
+    this.ports.host.log('error', 'state has diverged from the log; this replica will stop serving clients and rebuild its state', {
+      zxid,
+      mine,
+      rebuilt,
+      soundZxid,
+    });
+    this.exit(`state diverged from the log at zxid ${zxid} (digest ${mine}, expected ${rebuilt})`, soundZxid);
+  }
+
   /** Handles a state that has failed verification. Stored snapshots are unaffected, because each was verified when it was written. */
   onCorrupted(cause: unknown): void {
     if (this.isDiverged) return;

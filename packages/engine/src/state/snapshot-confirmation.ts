@@ -7,8 +7,8 @@ import type { DigestSampler } from './digest-sampler';
 import type { SnapshotApproval, Snapshots } from './snapshots';
 
 /**
- * A majority at a later zxid also confirms a snapshot, because peers may no longer have a digest at the snapshot's own zxid. That
- * comparison would miss a wrong item that has been overwritten since, so the exact one first gets this much time.
+ * Once a majority has confirmed a later state, the comparison at the snapshot's own zxid gets this much more time. The peers may no longer
+ * have a digest at that zxid.
  */
 const EXACT_WAIT_MS = 1_000;
 /** A snapshot that is urgently needed waits this long for its confirmation. */
@@ -22,6 +22,8 @@ export interface SnapshotConfirmationDeps {
   readonly snapshots: Pick<Snapshots, 'newest' | 'provenanceOf' | 'confirm'>;
   /** Returns true if a snapshot is needed even if it stays unconfirmed. */
   isUrgent(): boolean;
+  /** Aborts the snapshot in progress, which is at `zxid`, and takes a later one. */
+  retakeAfter(zxid: number): void;
   /** Called after a stored snapshot has been confirmed. */
   onConfirmed(): void;
   onUnconfirmed(zxid: number, source: ReplicaId): void;
@@ -32,6 +34,8 @@ export interface SnapshotConfirmationDeps {
 
 interface Pending extends DigestCheckpoint {
   readonly sinceMs: number;
+  /** The last zxid that a majority had confirmed when the snapshot began. */
+  readonly soundZxid: number;
   isConfirmed: boolean;
   /** When a majority first confirmed a later state. */
   laterMatchMs: number;
@@ -47,6 +51,7 @@ export class SnapshotConfirmation implements SnapshotApproval {
   private pending: Pending | null = null;
   /** When the oldest snapshot that is still unconfirmed was written. */
   private waitingSinceMs = Infinity;
+  private isRetake = false;
 
   constructor(private readonly deps: SnapshotConfirmationDeps) {}
 
@@ -56,8 +61,17 @@ export class SnapshotConfirmation implements SnapshotApproval {
   }
 
   onBegun({ zxid, digest }: DigestCheckpoint): void {
-    const { sampler } = this.deps;
-    const pending: Pending = { zxid, digest, sinceMs: this.deps.nowMs(), isConfirmed: false, laterMatchMs: Infinity, complete: null };
+    const { guard, sampler } = this.deps;
+    const soundZxid = guard.matched?.zxid ?? -1;
+    const pending: Pending = {
+      zxid,
+      digest,
+      sinceMs: this.deps.nowMs(),
+      soundZxid,
+      isConfirmed: false,
+      laterMatchMs: Infinity,
+      complete: null,
+    };
     this.pending = pending;
     sampler.wantedZxid = zxid;
     sampler.poll();
@@ -87,10 +101,17 @@ export class SnapshotConfirmation implements SnapshotApproval {
     if (pending === null) return;
     const waitedMs = deps.nowMs() - pending.sinceMs;
     pending.isConfirmed ||= this.isConfirmed(pending);
+    if (!pending.isConfirmed && this.isOvertaken(pending)) {
+      this.isRetake = true;
+      this.onEnded();
+      deps.retakeAfter(pending.zxid);
+      return;
+    }
     if (pending.isConfirmed) deps.sampler.wantedZxid = 0;
     if (pending.complete === null) return;
     if (!pending.isConfirmed && (waitedMs < URGENT_WAIT_MS || pending.laterMatchMs < Infinity || !deps.isUrgent())) return;
     this.onEnded();
+    this.isRetake = false;
     if (pending.isConfirmed) this.waitingSinceMs = Infinity;
     else deps.onUnconfirmed(pending.zxid, deps.guard.source);
     pending.complete(pending.isConfirmed ? CONFIRMED : { status: 'unconfirmed', source: deps.guard.source });
@@ -109,11 +130,19 @@ export class SnapshotConfirmation implements SnapshotApproval {
     }
   }
 
+  /**
+   * A match at a later zxid misses a wrong item that has been overwritten since. It therefore counts only if no peer has disagreed, and
+   * only as a last resort: with an older voter, or for a replica that lags too far for an exact comparison twice in a row.
+   */
   private isConfirmed(pending: Pending): boolean {
     const { guard, sampler } = this.deps;
     const { zxid, digest } = pending;
     if ([guard.matched, sampler.agreed].some((agreed) => agreed?.zxid === zxid && agreed.digest === digest)) return true;
-    if ((guard.matched?.zxid ?? 0) <= zxid) return false;
+    return (this.isRetake || sampler.hasOlderVoter) && !guard.hasDifferedAfter(pending.soundZxid) && this.isOvertaken(pending);
+  }
+
+  private isOvertaken(pending: Pending): boolean {
+    if ((this.deps.guard.matched?.zxid ?? 0) <= pending.zxid) return false;
     pending.laterMatchMs = Math.min(pending.laterMatchMs, this.deps.nowMs());
     return this.deps.nowMs() - pending.laterMatchMs >= EXACT_WAIT_MS;
   }

@@ -129,6 +129,11 @@ export class Snapshots {
     return this.opened().newest;
   }
 
+  get newestConfirmed(): SnapshotInfo | null {
+    const stored = this.opened().list();
+    return stored.find(({ meta }) => this.provenanceOf(meta.index).status === 'confirmed') ?? null;
+  }
+
   /** Sets the number of snapshots to retain. */
   keep(count: number): void {
     this.opened().keep(count);
