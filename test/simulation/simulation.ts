@@ -77,6 +77,8 @@ const CLOCK_OFFSET_MS_MAX = 50;
 const FINAL_READS_MAX = 50;
 const FINAL_READ_EVERY_MS = 40;
 const STEP_MS = 100;
+/** Out of phase with the replicas' periodic work, which may begin a heartbeat round at every multiple of `STEP_MS`. */
+const IDLE_STEP_MS = 37;
 /**
  * Time limit for a cloned replica to exit instead of running alongside its original. Peers repeat their identity check of a clone every
  * second.
@@ -327,8 +329,9 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
     this.await(
       'bounded memory',
       DRAIN_MS_MAX,
-      () => this.isIdle(),
-      () => 'a replica still holds state for completed requests',
+      () => this.leftovers().length === 0,
+      () => this.leftovers().join('; '),
+      IDLE_STEP_MS,
     );
     this.await(
       'purge',
@@ -498,14 +501,14 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
     if (this.violation === null) this.queue.nowMs = Math.max(this.queue.nowMs, untilMs);
   }
 
-  private await(invariant: string, withinMs: number, reached: () => boolean, message: () => string): void {
+  private await(invariant: string, withinMs: number, reached: () => boolean, message: () => string, stepMs = STEP_MS): void {
     const deadlineMs = this.queue.nowMs + withinMs + ELECTIONS_PER_LIMIT * this.plan.timeouts.electionTimeoutMsMax;
     while (this.violation === null && !reached()) {
       if (this.queue.nowMs >= deadlineMs) {
         this.report(invariant, message());
         return;
       }
-      this.advance(this.queue.nowMs + STEP_MS);
+      this.advance(this.queue.nowMs + stepMs);
     }
   }
 
@@ -520,17 +523,17 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
   }
 
   /**
-   * Returns true if no replica has pending state. Callers must poll this method, because a replica releases the state of a forwarded write
+   * Describes the replicas' pending state. Callers must poll this method, because a replica releases the state of a forwarded write
    * slightly after it has sent the response.
    */
-  private isIdle(): boolean {
-    let found = false;
-    const bounds = new MemoryBounds(() => (found = true), engineOptionsOf(this.plan, 1, []));
+  private leftovers(): string[] {
+    const found: string[] = [];
+    const bounds = new MemoryBounds((_, message) => found.push(message), engineOptionsOf(this.plan, 1, []));
     for (const replica of this.replicas) {
       const engine = replica.process?.engine;
       if (engine !== null && engine !== undefined) bounds.onIdle(replica.id, engine, this.logs.get(replica.id));
     }
-    return !found;
+    return found;
   }
 
   private readFinalState(): FinalState | null {

@@ -57,6 +57,8 @@ export class SimulatedDisk {
   readonly journal: SimulatedJournal | null;
   /** The disk hangs until this time: no operation completes earlier. */
   hangsUntilMs = 0;
+  /** The time at which the last operation that has met a hang completes. */
+  delayedUntilMs = 0;
   /** If true, the next write fails: its callback gets an error and its data is not stored. Later writes succeed. */
   failNextWrite = false;
   writeFailed = false;
@@ -91,6 +93,7 @@ export class SimulatedDisk {
     this.writeFailed = false;
     this.misdirectNextRead = false;
     this.hangsUntilMs = 0;
+    this.delayedUntilMs = 0;
     for (const store of [this.log, this.snapshots, this.witness]) store.crash(powerLoss);
     this.journal?.crash(powerLoss);
   }
@@ -121,8 +124,9 @@ export class SimulatedDisk {
   finishAt(atMs: number, isStillNeeded: () => boolean, finish: () => void): void {
     this.queue.at(atMs, null, Phase.io, () => {
       if (!isStillNeeded()) return;
-      if (this.hangsUntilMs > this.queue.nowMs) this.finishAt(this.hangsUntilMs, isStillNeeded, finish);
-      else finish();
+      if (this.hangsUntilMs <= this.queue.nowMs) return finish();
+      this.delayedUntilMs = Math.max(this.delayedUntilMs, this.hangsUntilMs);
+      this.finishAt(this.hangsUntilMs, isStillNeeded, finish);
     });
   }
 }

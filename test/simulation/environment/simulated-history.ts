@@ -5,6 +5,8 @@ const SYNC_MS = 2;
 
 /** Receives everything that a replica's engine passes to its history. */
 export interface HistoryListener {
+  /** Called when an empty history begins to record. */
+  onBegin?(replica: number): void;
   /** `end` is the last zxid that the history has before the batch. */
   onBatch(replica: number, end: number, changes: RecordedChanges): void;
   onBase(replica: number, offer: BaseOffer): void;
@@ -57,7 +59,8 @@ export class SimulatedHistory implements HistoryStore {
     const { end } = this;
     if (end !== null && position.index < end) return false;
     if (end !== position.index) {
-      if (end !== null) this.listener.onGap(this.replica, end, position);
+      if (end === null) this.listener.onBegin?.(this.replica);
+      else this.listener.onGap(this.replica, end, position);
       this.end = this.durableEnd = position.index;
       this.isBaseDue = true;
     }

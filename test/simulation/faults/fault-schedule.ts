@@ -88,7 +88,8 @@ export class FaultSchedule {
       if (replica.process === null) replica.start();
       else replica.process.endsAfterEffects = null;
     }
-    return Math.max(this.network.lastEndMs, ...this.context.replicas.map(({ process }) => process?.pausedUntilMs ?? 0));
+    const endsMs = this.context.replicas.flatMap(({ process, disk }) => [process?.pausedUntilMs ?? 0, disk.delayedUntilMs]);
+    return Math.max(this.network.lastEndMs, ...endsMs);
   }
 
   /** Called after a replica has voted. A crash at this point tests whether the vote is durable. */

@@ -28,6 +28,8 @@ export interface WatchedProcess {
   /** The tree that was corrupted, until it is known to be correct again. */
   wrongTree: Tree | null;
   wasCorrupted: boolean;
+  /** Whether the state was wrong when the last snapshot began. The wrong item may have been overwritten since. */
+  isTakingWrongSnapshot: boolean;
   isAlive: boolean;
   isSetAside: boolean;
   rejectionsMs: number[];
@@ -53,6 +55,7 @@ export class SilentDivergence {
   /** The replicas that have stored a wrong, unconfirmed snapshot, and those that have installed any snapshot since. */
   private readonly mayHoldWrongSnapshot = new Set<number>();
   private readonly processes = new Map<number, WatchedProcess>();
+  private readonly corruptedTrees = new WeakSet<Tree>();
 
   constructor(
     private readonly report: Report,
@@ -73,6 +76,7 @@ export class SilentDivergence {
       ports,
       wrongTree: null,
       wasCorrupted: false,
+      isTakingWrongSnapshot: false,
       isAlive: true,
       isSetAside: false,
       rejectionsMs: [],
@@ -97,12 +101,20 @@ export class SilentDivergence {
     return process?.isAlive === true && holdsWrongTree(process);
   }
 
-  /** Withholds the changes that a process with a wrong state records, because they are among its results. */
+  /**
+   * Withholds the changes that a process with a wrong state records, because they are among its results. A wrong feature level can also
+   * begin a history too early, which then has a gap until the level is really raised.
+   */
   skipCorrupted(listener: HistoryListener): HistoryListener {
+    let beganWrong = false;
     return {
+      onBegin: (id) => (beganWrong = this.isWrong(id)),
       onBatch: (id, ...batch) => (this.isWrong(id) ? undefined : listener.onBatch(id, ...batch)),
       onBase: (...base) => listener.onBase(...base),
-      onGap: (...gap) => listener.onGap(...gap),
+      onGap: (...gap) => {
+        if (!beganWrong) listener.onGap(...gap);
+        beganWrong = false;
+      },
     };
   }
 
@@ -124,7 +136,8 @@ export class SilentDivergence {
   onCorrupted(process: WatchedProcess, tree: Tree, onStillWrong: () => void): void {
     const { id, engine, ports } = process;
     this.hasCorrupted = true;
-    if (!process.wasCorrupted) this.checkSnapshotsOf(id, tree);
+    if (!this.corruptedTrees.has(tree)) this.checkSnapshotsOf(process, tree);
+    this.corruptedTrees.add(tree);
     process.wasCorrupted = true;
     process.wrongTree = tree;
     const states: { readonly zxid: number; readonly digest: string; readonly isIntact: boolean }[] = [];
@@ -160,7 +173,7 @@ export class SilentDivergence {
 
   /** Called for every log line. Returns true if a corruption explains an error. */
   onLog(id: number, message: string): boolean {
-    const isStored = message.startsWith('storing a snapshot that no majority') && this.isWrong(id);
+    const isStored = message.startsWith('storing a snapshot that no majority') && this.processes.get(id)?.isTakingWrongSnapshot === true;
     if (isStored || (this.hasStoredWrongState && message.startsWith('installed a snapshot'))) this.mayHoldWrongSnapshot.add(id);
     if (message.endsWith('failed verification')) this.onRejected(id);
     return this.hasCorrupted && message.startsWith('state digest mismatch');
@@ -174,9 +187,11 @@ export class SilentDivergence {
   }
 
   /** A majority would confirm a snapshot that has the correct digest, so the writer must not finish one that cannot be loaded. */
-  private checkSnapshotsOf(id: number, tree: Tree): void {
+  private checkSnapshotsOf(process: WatchedProcess, tree: Tree): void {
+    const { id } = process;
     const begin = tree.beginSnapshot.bind(tree);
     tree.beginSnapshot = () => {
+      process.isTakingWrongSnapshot = this.isWrong(id);
       const cursor = begin();
       const { zxid, digest } = cursor;
       const next = cursor.next.bind(cursor);
