@@ -8,12 +8,15 @@ const { join } = require('node:path');
 
 const root = join(__dirname, '..', '..', '..');
 const { Tree } = require(join(root, 'packages', 'tree', 'dist', 'index.js'));
-const { apply } = Tree.prototype;
 
-Tree.prototype.apply = function (...args) {
-  const before = this.digest();
-  apply.apply(this, args);
-  writeSync(2, `digests ${before} ${this.digest()}\n`);
-};
+// A new leader's no-op is the only entry that is certain to be applied before the replica is ready.
+for (const name of ['apply', 'applyNoop']) {
+  const original = Tree.prototype[name];
+  Tree.prototype[name] = function (...args) {
+    const before = this.digest();
+    original.apply(this, args);
+    writeSync(2, `digests ${before} ${this.digest()}\n`);
+  };
+}
 
 require(join(root, 'services', 'replica', 'dist', 'main.js'));
