@@ -60,8 +60,8 @@ const PAUSE_MS_MIN = 20;
 const PAUSE_MS_MAX = 1_000;
 
 /**
- * Performs one write exactly once using unary calls, without opening a session. It retries across the endpoints with the same request ID
- * until the outcome is known or `timeoutMs` (default: 30,000) elapses.
+ * Performs one write using unary calls, without opening a session. It retries across the endpoints with the same request ID until the
+ * outcome is known or `timeoutMs` (default: 30,000) elapses. The write takes effect at most once while the cluster retains that ID.
  * @throws {@link GroveError} The write's own error, WRONGCLUSTER, or OUTCOMEUNKNOWN after a timeout if an attempt may have been applied.
  */
 export async function writeOnce(
