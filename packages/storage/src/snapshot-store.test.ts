@@ -141,6 +141,17 @@ test('S14 corrupted snapshots do not displace the last valid ones', () => {
   expect(indexes(open(machine))).toEqual([30, 10]);
 });
 
+test('S14 pruning keeps the newest snapshot although it cannot be read', () => {
+  const machine = makeMachine();
+  const store = open(machine);
+  for (const index of [10, 20]) take(machine, store, index);
+  machine.kv.flipByte(chunkKey({ lastIndex: 20, source: 'own' }, 1), 15);
+  const again = open(machine);
+  again.keep(1);
+  machine.queue.runAll();
+  expect(indexes(again)).toEqual([20, 10]);
+});
+
 test('S23 detects corruption in any byte of a chunk or of the metadata', () => {
   const machine = makeMachine();
   take(machine, open(machine), 10, 1);

@@ -371,7 +371,8 @@ export class SnapshotStore {
 
   /**
    * Deletes all snapshots except the newest `kept` valid ones. A snapshot counts as valid only after it has been fully verified, so a
-   * corrupted snapshot never displaces a valid one.
+   * corrupted snapshot never displaces a valid one. The newest snapshot always stays, because the log may not reach back to an older one,
+   * and a failed read may succeed after a restart.
    */
   private prune(): void {
     this.pruneAgain = this.pruning;
@@ -396,6 +397,7 @@ export class SnapshotStore {
       // The list of snapshots may have changed during verification, so restart pruning from the beginning. No snapshot is verified twice,
       // because the results are cached.
       if (isValid || !this.snapshots.includes(snapshot)) return this.pruneFrom(0, 0, done);
+      if (snapshot === this.snapshots[0]) return this.pruneFrom(1, 0, done);
       this.removeSnapshot(snapshot, (removeError) => (removeError === null ? this.pruneFrom(0, 0, done) : done(removeError)));
     });
   }
