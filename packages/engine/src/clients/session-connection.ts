@@ -551,6 +551,10 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
 
   /** Sends the buffered output without checking the backlog limit. */
   sendBuffered(): void {
+    if (this.phase === 'ended') {
+      this.discardOutput();
+      return;
+    }
     this.isSending = true;
     this.backlog.onSending(this.builder.byteLength);
     this.sink.send(this.builder.take());
