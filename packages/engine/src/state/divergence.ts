@@ -43,7 +43,7 @@ export class Divergence {
     this.exit(`state diverged from the majority at zxid ${zxid} (digest ${mine}, expected ${theirs})`, lastMatchingZxid);
   }
 
-  /** Handles a state that differs from the result of replaying the log after the confirmed snapshot at `soundZxid`. */
+  /** Handles a state that differs from the result of replaying the log after the snapshot at `soundZxid`. */
   onAuditFailed(zxid: number, mine: string, rebuilt: string, soundZxid: number): void {
     if (this.isDiverged) return;
     this.ports.host.log('error', 'state has diverged from the log; this replica will stop serving clients and rebuild its state', {

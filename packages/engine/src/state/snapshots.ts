@@ -129,9 +129,13 @@ export class Snapshots {
     return this.opened().newest;
   }
 
-  get newestConfirmed(): SnapshotInfo | null {
-    const stored = this.opened().list();
-    return stored.find(({ meta }) => this.provenanceOf(meta.index).status === 'confirmed') ?? null;
+  /** Returns the snapshot that is most likely to predate a divergence: the newest confirmed one, or else the oldest that the log follows. */
+  soundestFrom(logStartIndex: number): SnapshotInfo | null {
+    const usable = this.opened()
+      .list()
+      .filter(({ meta }) => meta.index >= logStartIndex);
+    const confirmed = usable.find(({ meta }) => this.provenanceOf(meta.index).status === 'confirmed');
+    return confirmed ?? (logStartIndex === 0 ? undefined : usable.at(-1)) ?? null;
   }
 
   /** Sets the number of snapshots to retain. */

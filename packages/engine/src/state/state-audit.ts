@@ -17,7 +17,7 @@ const REPLAY_BYTES = 64 * 1024;
 
 export interface StateAuditDeps {
   readonly guard: Pick<DigestGuard, 'isDisputed' | 'newestBlockEnd' | 'digestAt'>;
-  readonly snapshots: Pick<Snapshots, 'newestConfirmed' | 'pin' | 'load' | 'isStopped'>;
+  readonly snapshots: Pick<Snapshots, 'soundestFrom' | 'pin' | 'load' | 'isStopped'>;
   readonly log: Pick<LogStore, 'logStart' | 'loadBlocks'>;
   readonly treeOptions: TreeOptions;
   readonly host: Pick<Host, 'log'>;
@@ -26,8 +26,8 @@ export interface StateAuditDeps {
 }
 
 /**
- * Breaks a tie between digests (P11). If no majority decides a mismatch, each replica computes its state a second time, from its last
- * confirmed snapshot and its log, while it keeps serving. A replica that gets another result has diverged.
+ * Breaks a tie between digests (P11). If no majority decides a mismatch, each replica computes its state a second time, from a
+ * snapshot and its log, while it keeps serving. A replica that gets another result has diverged.
  */
 export class StateAudit {
   /** The time of the next audit, or null if there is no mismatch. */
@@ -56,7 +56,7 @@ export class StateAudit {
     const { guard, snapshots, log, treeOptions } = this.deps;
     const zxid = guard.newestBlockEnd;
     const digest = guard.digestAt(zxid);
-    const base = snapshots.newestConfirmed;
+    const base = snapshots.soundestFrom(log.logStart.index);
     const start = base?.meta ?? LOG_ORIGIN;
     if (digest === undefined || start.index < log.logStart.index || start.index > zxid) return;
     const replay = (tree: TreeApi): void => {
@@ -89,7 +89,9 @@ export class StateAudit {
         else this.replay(replay, state, soundZxid);
       });
     } else if (replay.tree.digest() === state.digest) {
-      this.end('no majority has decided a digest mismatch; replaying the log confirmed the state of this replica', { zxid: state.zxid });
+      this.end('no majority has decided a digest mismatch; replaying the log found no fault in the state of this replica', {
+        zxid: state.zxid,
+      });
     } else {
       deps.onWrong(state.zxid, state.digest, replay.tree.digest(), soundZxid);
     }

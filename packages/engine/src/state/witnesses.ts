@@ -16,9 +16,13 @@ export class Witnesses {
     this.sources.set(replica, source === replica ? 0 : source);
   }
 
-  /** Returns true if `agreeing` is a majority of the voters, and also a majority of the witnesses among the voters. */
+  /**
+   * Returns true if `agreeing` is a majority of the voters, and has more witnesses than the other voters. Copies of one state can be on
+   * both sides, because any of them may have diverged since.
+   */
   isMajority(agreeing: readonly ReplicaId[], voters: readonly ReplicaId[]): boolean {
-    return 2 * agreeing.length > voters.length && 2 * this.count(agreeing) > this.count(voters);
+    const others = voters.filter((voter) => !agreeing.includes(voter));
+    return agreeing.length > others.length && this.count(agreeing) > this.count(others);
   }
 
   private count(replicas: readonly ReplicaId[]): number {

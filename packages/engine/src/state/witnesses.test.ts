@@ -1,0 +1,14 @@
+import { Witnesses } from './witnesses';
+
+test.each([
+  ['two independent replicas', {}, [1, 2], true],
+  ['a replica and its copy', { 2: 1 }, [1, 2], false],
+  ['a copy and an independent replica', { 2: 1 }, [2, 3], true],
+  ['a replica and one of its two copies', { 2: 1, 3: 1 }, [1, 2], false],
+  ['two copies without their source', { 2: 1, 3: 1 }, [2, 3], false],
+  ['a replica and both of its copies', { 2: 1, 3: 1 }, [1, 2, 3], true],
+])('P11: whether %s are a majority of three', (_, sources, agreeing, expected) => {
+  const witnesses = new Witnesses();
+  for (const [replica, source] of Object.entries<number>(sources)) witnesses.setSource(Number(replica), source);
+  expect(witnesses.isMajority(agreeing, [1, 2, 3])).toBe(expected);
+});
