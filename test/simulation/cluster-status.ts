@@ -61,7 +61,8 @@ export class ClusterStatus {
     // A ready replica has not necessarily recovered, because it cannot vote until its log is durably repaired.
     const inside = internalsOf(replica);
     const raft = inside?.live?.consensus.raft;
-    return raft?.damaged === false && inside?.recovered?.log.damaged === false && this.areAllVoters(status.config);
+    if (raft?.damaged !== false || inside?.recovered?.log.damaged !== false) return false;
+    return this.areAllVoters(status.config) && this.areAllVoters(raft.config);
   }
 
   describe(): string {

@@ -78,7 +78,7 @@ export function replay(blocks: readonly DurableBlock[], reads: readonly RequestR
   const executions = new Map<string, Execution[]>();
   /** The latest execution of each retained request ID, oldest first. */
   const retained = new Map<string, Execution>();
-  const { requestIds } = tree as unknown as { readonly requestIds: ReadonlyMap<string, unknown> };
+  const { requestIds } = tree as unknown as { readonly requestIds: ReadonlyMap<string, { readonly answer: ReferenceAnswer }> };
   const plain = new Map<number, { answer: ReferenceAnswer; sessionId: number; operation: string }>();
   const sessionEnds = new Map<number, SessionEnd>();
   const identities = new Map<number, readonly string[]>();
@@ -117,7 +117,8 @@ export function replay(blocks: readonly DurableBlock[], reads: readonly RequestR
 
   const noteForgotten = (): void => {
     for (const [requestId, execution] of retained) {
-      if (requestIds.has(requestId)) return;
+      // One entry can forget an ID and store it again, with a refusal.
+      if (requestIds.get(requestId)?.answer.zxid === execution.zxid) return;
       execution.forgottenZxid = zxid;
       retained.delete(requestId);
     }

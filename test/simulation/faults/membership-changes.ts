@@ -20,6 +20,8 @@ const EARLY_CHANGE_INTERVAL_MS = 0.5;
 const UNSETTLED_MS = 1_500;
 /** Maximum time that a request can remain in flight after the replica that received it has crashed. */
 const LATE_MS = 2_000;
+/** Time without a leader after which the operator takes back a move that the cluster has not registered. */
+const MOVE_BACK_MS = 5_000;
 
 /** A membership task of the simulated operator. It is complete when the replica is a member at its target address. */
 interface OperatorTask {
@@ -31,7 +33,7 @@ interface OperatorTask {
   /** The replica's target peer address. */
   readonly address: string;
   /** Whether the replica moves to the new address before that address is updated in the cluster membership. */
-  readonly movesFirst: boolean;
+  movesFirst: boolean;
 }
 
 /** The smallest number of voters with which the cluster tolerates the loss of one voter. */
@@ -64,6 +66,9 @@ export class MembershipChanges {
   private requestInFlightUntilMs = -Infinity;
   /** The last membership returned to the second operator (see `sendConcurrentRequest`). */
   private seen: Membership | null = null;
+  /** The highest term in which a leader was seen, and the last time at which one was. */
+  private leaderTerm = -1;
+  private leaderSeenMs = 0;
 
   constructor(
     private readonly queue: EventQueue,
@@ -270,16 +275,27 @@ export class MembershipChanges {
       }
       if (inForce === undefined && committed === undefined) this.goOn(undertaking);
       else if (isIdle && inForce !== undefined && inForce.peerAddress !== address) this.join(undertaking);
+    } else if (queue.nowMs - this.leaderSeenMs >= MOVE_BACK_MS) {
+      this.moveBack(undertaking);
     }
     queue.after(POLL_INTERVAL_MS, null, Phase.io, () => this.pollTask());
   }
 
   /** Moves the replica to its new address, keeping its data directory. */
-  private moveReplica({ replica, address }: OperatorTask): void {
+  private moveReplica({ replica, address }: Pick<OperatorTask, 'replica' | 'address'>): void {
     if (replica.peerAddress === address) return;
     if (this.trace.enabled) this.trace.add(`r${replica.id}`, `moves to ${address}`);
     replica.peerAddress = address;
     replica.crash('stopped to change its address', false);
+  }
+
+  /** Runs the replica at its registered address again, as its warning advises. Without a leader, no address can be changed. */
+  private moveBack(task: OperatorTask): void {
+    const { replica } = task;
+    const address = replica.status?.config.members.find(({ id }) => id === replica.id)?.peerAddress;
+    if (!task.movesFirst || address === undefined || address === replica.peerAddress) return;
+    task.movesFirst = false;
+    this.moveReplica({ replica, address });
   }
 
   private goOn(task: OperatorTask): void {
@@ -348,7 +364,7 @@ export class MembershipChanges {
 
   private leading(): SimulatedReplica | null {
     let found: SimulatedReplica | null = null;
-    let term = -1;
+    let term = this.leaderTerm;
     for (const replica of this.replicas) {
       const { status } = replica;
       if (status === null || status.term < term) continue;
@@ -357,6 +373,9 @@ export class MembershipChanges {
       if (status.role === 'leader') found = replica;
       term = status.term;
     }
+    if (found === null) return null;
+    this.leaderTerm = term;
+    this.leaderSeenMs = this.queue.nowMs;
     return found;
   }
 }

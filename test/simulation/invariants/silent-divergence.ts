@@ -54,6 +54,8 @@ export class SilentDivergence {
   hasCorrupted = false;
   /** The replicas that have stored a wrong, unconfirmed snapshot, and those that have installed any snapshot since. */
   private readonly mayHoldWrongSnapshot = new Set<number>();
+  /** The replicas that were outvoted. They distrust their unconfirmed snapshots, even a correct one. */
+  private readonly outvoted = new Set<number>();
   private readonly processes = new Map<number, WatchedProcess>();
   private readonly corruptedTrees = new WeakSet<Tree>();
 
@@ -166,6 +168,7 @@ export class SilentDivergence {
     const isOutvoted = reason.startsWith('state diverged');
     if (!isOutvoted && !reason.startsWith('state is corrupted')) return process !== undefined && holdsWrongTree(process);
     this.detected++;
+    if (isOutvoted) this.outvoted.add(id);
     if (process?.isSetAside !== true) this.report('P11', `replica ${id} did not set its data aside: ${reason}`);
     else if (!process.wasCorrupted && !this.mayHoldWrongSnapshot.has(id)) this.report('P11', `replica ${id} was correct, but: ${reason}`);
     return true;
@@ -176,6 +179,7 @@ export class SilentDivergence {
     const isStored = message.startsWith('storing a snapshot that no majority') && this.processes.get(id)?.isTakingWrongSnapshot === true;
     if (isStored || (this.hasStoredWrongState && message.startsWith('installed a snapshot'))) this.mayHoldWrongSnapshot.add(id);
     if (message.endsWith('failed verification')) this.onRejected(id);
+    if (message.includes('no intact snapshot reaches')) return this.outvoted.has(id);
     return this.hasCorrupted && message.startsWith('state digest mismatch');
   }
 
