@@ -60,7 +60,7 @@ export async function pinCluster(context: Context): Promise<Context> {
   const list = (pinned === undefined ? found : foreign).map(({ text }) => text).join(', ');
   throw new CliError(
     pinned === undefined
-      ? `WRONGCLUSTER: the endpoints belong to different clusters: ${list}. List the replicas of one cluster in --endpoints (GROVE_ENDPOINTS)`
+      ? `WRONGCLUSTER: the endpoints belong to different clusters: ${list}. List the replicas of one cluster in --endpoints (GROVE_ENDPOINTS), or check whether a replica was started with another cluster's data directory`
       : `WRONGCLUSTER: ${list}, not to ${pinned}. Correct --endpoints (GROVE_ENDPOINTS) or --cluster-id (GROVE_CLUSTER_ID)`,
   );
 }

@@ -258,7 +258,12 @@ export const settingGroups = {
     ),
   },
   'Sessions and client limits': {
-    'session-timeout-min-ms': number(engine.sessionTimeoutMsMin, 100, day, 'Minimum session timeout, in milliseconds.'),
+    'session-timeout-min-ms': number(
+      engine.sessionTimeoutMsMin,
+      100,
+      day,
+      'Minimum session timeout, in milliseconds. Sessions shorter than 400 ms are often suspended, even in a healthy cluster.',
+    ),
     'session-timeout-max-ms': number(engine.sessionTimeoutMsMax, 100, day, 'Maximum session timeout, in milliseconds.'),
     'session-timeout-default-ms': number(
       engine.sessionTimeoutMsDefault,
