@@ -111,7 +111,7 @@ export interface SessionStream {
   answerIfAlone?(): void;
   /**
    * Returns true if the leader has not confirmed the session within `ageMs`. In that case, `onConfirmed` is called once, after the next
-   * confirmation or when the session ends.
+   * confirmation or when the session ends. It is not called if the stream is already ending.
    */
   awaitsConfirmation?(ageMs: number, onConfirmed: () => void): boolean;
   /** Signals that the connection has closed. */

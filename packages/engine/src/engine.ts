@@ -314,8 +314,8 @@ export class Engine implements EngineApi {
         connection.answerIfAlone();
       },
       awaitsConfirmation: (ageMs, onConfirmed) => {
-        if (!connection.isLive || connection.confirmedMsAgo() <= ageMs) return false;
-        live.clients.reports.whenConfirmed(connection.sessionId, onConfirmed);
+        if (!(connection.isLive || connection.wasCutOff) || connection.confirmedMsAgo() <= ageMs) return false;
+        if (connection.isLive) live.clients.reports.whenConfirmed(connection.sessionId, onConfirmed);
         return true;
       },
       drained: () => {

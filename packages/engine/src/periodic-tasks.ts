@@ -132,8 +132,9 @@ export class PeriodicTasks {
     clients.shortage.poll();
     if (clients.watchStreams.size > 0) this.deps.wantFlush();
     if (leader.isReadyLeader) this.runLeaderTasks(nowMs, late);
+    // In a late round, the leader's messages may still be unread. A replica that keeps stalling must still act once it has no leader.
+    if (!late || leader.id === null) leader.evaluate(nowMs, clients.sessions);
     if (!late) {
-      leader.evaluate(nowMs, clients.sessions);
       this.deps.eviction.check(nowMs);
       this.transferIfCommitsStall(nowMs);
     }

@@ -62,6 +62,8 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
   generation = 0;
   timeoutMs = 0;
   dirty = false;
+  /** True if the stream was ended with an error while its session was live. */
+  wasCutOff = false;
   private phase: 'new' | 'starting' | 'live' | 'readOnly' | 'ended' = 'new';
   private readonly builder = new SessionResponseBuilder();
   readonly queue: RequestQueue;
@@ -580,6 +582,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
   /** Ends the stream with a reason. This does not close the session. */
   end(code: number, message: string): void {
     if (this.phase === 'ended') return;
+    this.wasCutOff = this.isLive && code !== 0;
     this.phase = 'ended';
     this.builder.ended(code, message);
     this.sink.send(this.builder.take());

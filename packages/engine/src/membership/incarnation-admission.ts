@@ -88,7 +88,7 @@ export class IncarnationAdmission {
     const why = isReachable
       ? 'a process with an empty data directory is using the ID of a running member and was not admitted; stop that process'
       : peerAddress === member.peerAddress
-        ? 'a process with an empty data directory was not admitted: it is unreachable at the registered address of its member ID, or its version is too old'
+        ? 'a process with an empty data directory has not been admitted yet: it has stopped, is unreachable at the registered address of its member ID, or its version is too old'
         : 'a member with an empty data directory is connecting from an address other than its registered one; run grove member move to admit it';
     this.host.log('warn', why, { replica, incarnation, asksFrom: peerAddress, membersHaveItAt: member.peerAddress });
   }

@@ -606,3 +606,20 @@ test("P12 holds all output while the leader's last confirmation is older than a 
   await received;
   expect(client.socket.bytesRead).toBeGreaterThan(sentBefore);
 });
+
+test.each([
+  ['discards held output when the replica ends the stream', ErrorCode.CONNECTIONLOSS, false],
+  ['sends held output when the client has closed its session', 0, true],
+])('P12 %s', async (_, code, isSent) => {
+  const { client, stream } = await connectWithSession();
+  let isHeld = true;
+  stream.awaitsConfirmation = () => isHeld;
+  const sentBefore = client.socket.bytesRead;
+  const closed = new Promise((resolve) => client.socket.once('close', resolve));
+  sendFromEngine(stream, (builder) => builder.event(1, '/a', 50));
+  isHeld = false;
+  sendFromEngine(stream, (builder) => builder.ended(code, ''));
+  stream.sink.end();
+  await closed;
+  expect(client.socket.bytesRead > sentBefore).toBe(isSent);
+});

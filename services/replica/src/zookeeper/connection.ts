@@ -103,8 +103,9 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
   private isPaused = false;
   /** True if received packets are still waiting to be processed. */
   private isBehind = false;
-  /** True if processing is scheduled to resume in a later event loop iteration. */
+  /** True while the output is held until the leader confirms the session. */
   private awaitsConfirmation = false;
+  /** True if processing is scheduled to resume in a later event loop iteration. */
   private willReadOn = false;
   /** True if the current packet was delayed by backpressure and must be processed again. */
   private isHeld = false;
@@ -394,7 +395,8 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
 
   end(): void {
     if (this.phase === 'ended') return;
-    this.writeOutput();
+    // Output that waits for a confirmation is never sent, because the session may have expired.
+    this.flush();
     this.phase = 'ended';
     this.stream = null;
     this.clearTimer();
@@ -493,6 +495,8 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
   }
 
   onEnded(code: number): void {
+    // A client that has closed its session no longer relies on it.
+    if (code === 0) this.awaitsConfirmation = false;
     if (this.phase === 'starting' && isSessionGone(code)) writeSessionExpired(this.writer, this.knowsReadOnly);
     // The session's credentials have expired, so send an AUTHFAILED auth reply. Clients accept such a reply at any time, and then report
     // AUTH_FAILED instead of reconnecting forever.
@@ -547,6 +551,7 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
 
   /** Detaches from the engine, and closes the connection after the pending output has been sent. */
   private disconnect(): void {
+    this.flush();
     this.detach();
     this.end();
   }
