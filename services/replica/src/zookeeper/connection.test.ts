@@ -608,9 +608,10 @@ test("P12 holds all output while the leader's last confirmation is older than a 
 });
 
 test.each([
-  ['discards held output when the replica ends the stream', ErrorCode.CONNECTIONLOSS, false],
-  ['sends held output when the client has closed its session', 0, true],
-])('P12 %s', async (_, code, isSent) => {
+  ['discards held output when the replica ends the stream', ErrorCode.CONNECTIONLOSS, 0],
+  ['replaces held output with the failure when credentials expire', ErrorCode.AUTHFAILED, 20],
+  ['sends held output when the client has closed its session', 0, 34],
+])('P12 %s', async (_, code, bytes) => {
   const { client, stream } = await connectWithSession();
   let isHeld = true;
   stream.awaitsConfirmation = () => isHeld;
@@ -621,5 +622,5 @@ test.each([
   sendFromEngine(stream, (builder) => builder.ended(code, ''));
   stream.sink.end();
   await closed;
-  expect(client.socket.bytesRead > sentBefore).toBe(isSent);
+  expect(client.socket.bytesRead - sentBefore).toBe(bytes);
 });

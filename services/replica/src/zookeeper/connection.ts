@@ -395,8 +395,13 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
 
   end(): void {
     if (this.phase === 'ended') return;
-    // Output that waits for a confirmation is never sent, because the session may have expired.
+    // Output that waits for a confirmation is never sent, because the session may have expired. AUTHFAILED renews no session.
     this.flush();
+    if (this.awaitsConfirmation && this.wasRefused) {
+      this.writer.take();
+      writeBareReply(this.writer, Xid.auth, 0, ErrorCode.AUTHFAILED);
+      this.writeOutput();
+    }
     this.phase = 'ended';
     this.stream = null;
     this.clearTimer();
@@ -473,10 +478,7 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
       this.disconnectDeferred();
       return;
     }
-    if (response.code === ErrorCode.AUTHFAILED) {
-      this.wasRefused = true;
-      this.statistics.all.refused('auth_failed');
-    }
+    if (response.code === ErrorCode.AUTHFAILED) this.onRefused();
     if (type === OpCode.auth) writeBareReply(this.writer, xid, 0, response.code);
     else if (type === OpCode.sasl) this.writeSaslReply(xid, response.code, this.admission.takeSaslReply());
     else if (!this.replies.reply(xid, type, response, note, this.host.knowsClientBuffer)) {
@@ -501,6 +503,7 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
     // The session's credentials have expired, so send an AUTHFAILED auth reply. Clients accept such a reply at any time, and then report
     // AUTH_FAILED instead of reconnecting forever.
     else if (code === ErrorCode.AUTHFAILED && !this.wasRefused) writeBareReply(this.writer, Xid.auth, 0, code);
+    this.wasRefused ||= code === ErrorCode.AUTHFAILED;
   }
 
   /** Sends the locally generated replies at the head of the queue. */
@@ -518,7 +521,7 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
       const isLast = pending.headSource() === ReplySource.hereAtLast;
       const error = pending.headError();
       pending.pop();
-      if (error === ErrorCode.AUTHFAILED) this.statistics.all.refused('auth_failed');
+      if (error === ErrorCode.AUTHFAILED) this.onRefused();
       if (type === OpCode.sasl) this.writeSaslReply(xid, error, this.admission.sasl?.challenge ?? null);
       else writeBareReply(writer, xid, type === OpCode.auth ? 0 : this.lastZxid, zooKeeperErrorOf(error));
       if (isLast) {
@@ -526,6 +529,11 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
         return;
       }
     }
+  }
+
+  private onRefused(): void {
+    this.wasRefused = true;
+    this.statistics.all.refused('auth_failed');
   }
 
   private writeSaslReply(xid: number, error: number, token: Uint8Array | null): void {
