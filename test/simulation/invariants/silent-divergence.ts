@@ -28,6 +28,8 @@ export interface WatchedProcess {
   /** The tree that was corrupted, until it is known to be correct again. */
   wrongTree: Tree | null;
   wasCorrupted: boolean;
+  /** The zxid by which a corrupted item had been overwritten or deleted. */
+  correctSinceZxid: number;
   /** Whether the state was wrong when the last snapshot began. The wrong item may have been overwritten since. */
   isTakingWrongSnapshot: boolean;
   isAlive: boolean;
@@ -78,6 +80,7 @@ export class SilentDivergence {
       ports,
       wrongTree: null,
       wasCorrupted: false,
+      correctSinceZxid: 0,
       isTakingWrongSnapshot: false,
       isAlive: true,
       isSetAside: false,
@@ -111,7 +114,9 @@ export class SilentDivergence {
     let beganWrong = false;
     return {
       onBegin: (id) => (beganWrong = this.isWrong(id)),
-      onBatch: (id, ...batch) => (this.isWrong(id) ? undefined : listener.onBatch(id, ...batch)),
+      onBatch: (id, end, changes) => {
+        if (!this.isWrong(id) && changes.after >= (this.processes.get(id)?.correctSinceZxid ?? 0)) listener.onBatch(id, end, changes);
+      },
       onBase: (...base) => listener.onBase(...base),
       onGap: (...gap) => {
         if (!beganWrong) listener.onGap(...gap);
@@ -157,6 +162,7 @@ export class SilentDivergence {
       if (undetectedMs > DETECTION_MS_MAX) this.report('P11', `replica ${id} has not noticed that its memory is corrupted`);
       if (!isIntact || !states.some((state) => state.isIntact && this.digests.at(state.zxid) === state.digest)) return;
       process.wrongTree = null;
+      process.correctSinceZxid = tree.appliedZxid;
       ports.clock.clearTimer(timer);
     };
     poll();
