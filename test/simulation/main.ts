@@ -1,6 +1,8 @@
 import { availableParallelism } from 'node:os';
+import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { PLANTED_FAULTS, type PlantedFault } from './plan';
+import { pinSeeds } from './planted/pinned-seeds';
 import { plant } from './planted/planted-faults';
 import { runSeeds } from './runner';
 import { runSeed } from './simulation';
@@ -16,6 +18,7 @@ deterministic: the same seed always produces the same run.
   --minutes M   do not start new seeds after M minutes
   --jobs J      number of worker processes (default: one per core)
   --plant FAULT inject a deliberate bug: ${PLANTED_FAULTS.join(', ')}
+  --pin         find the first seed that detects each planted fault, or the one of --plant, and record it for the tests
   --stop        stop at the first violation
   --trace       print every event of seed S
   --help        show this help
@@ -34,6 +37,7 @@ interface Options {
   readonly minutes: number;
   readonly jobs: number;
   readonly planted: PlantedFault | null;
+  readonly pin: boolean;
   readonly stop: boolean;
   readonly trace: boolean;
   readonly help: boolean;
@@ -48,6 +52,7 @@ function parse(args: readonly string[]): Options {
       minutes: { type: 'string' },
       jobs: { type: 'string' },
       plant: { type: 'string' },
+      pin: { type: 'boolean' },
       stop: { type: 'boolean' },
       trace: { type: 'boolean' },
       help: { type: 'boolean' },
@@ -63,6 +68,7 @@ function parse(args: readonly string[]): Options {
     minutes,
     jobs: integer('jobs', values.jobs, availableParallelism(), 1),
     planted,
+    pin: values.pin === true,
     stop: values.stop === true,
     trace: values.trace === true,
     help: values.help === true,
@@ -99,6 +105,10 @@ async function main(): Promise<number> {
     return 0;
   }
   if (options.trace) return traceSeed(options);
+  if (options.pin) {
+    const faults = options.planted === null ? PLANTED_FAULTS : [options.planted];
+    return (await pinSeeds(join(__dirname, '..', '..', 'simulation'), faults, options.jobs)) ? 0 : 1;
+  }
   const startedAt = performance.now();
   let lastProgressAt = startedAt;
   const summary = await runSeeds({

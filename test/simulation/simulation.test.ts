@@ -1,7 +1,8 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { PLANTED_FAULTS, type PlantedFault } from './plan';
+import { PLANTED_FAULTS } from './plan';
+import { readPinnedSeeds, SEEDS_FOR_A_FAULT } from './planted/pinned-seeds';
 import { runSeeds } from './runner';
 import { describeViolation } from './summary';
 
@@ -12,39 +13,7 @@ import { describeViolation } from './summary';
  */
 const SEEDS = 60;
 const from = 1;
-/** Each planted fault (deliberate bug) must be detected within this many seeds. */
-const SEEDS_FOR_A_FAULT = 360;
-/**
- * The first seed to try for each planted fault (deliberate bug). The default is 1. Each value is a seed that detects the fault.
- */
-const FROM: Readonly<Partial<Record<PlantedFault, number>>> = {
-  'older-term-committed': 3,
-  'resume-skips-event': 2,
-  'unreadable-event-told': 2,
-  'vote-forgotten': 30,
-  'removed-watch-fires': 2,
-  'close-leaves-ephemerals': 2,
-  'joint-majority-forgotten': 8,
-  'copy-counts': 2,
-  'digest-not-compared': 29,
-  'own-clock-trusted': 3,
-  'unsynced-block-announced': 3,
-  'early-commit-during-change': 5,
-  'early-commit-while-damaged': 3,
-  'early-commit-across-terms': 3,
-  'late-write-applied': 13,
-  'read-index-below-announced': 45,
-  'late-write-logged': 13,
-  'timeout-restarted': 3,
-  'backoff-forgotten': 14,
-  'confirmed-without-quorum': 70,
-  'state-not-verified': 11,
-  'snapshot-not-verified': 3,
-  'rejected-snapshot-resent': 3,
-  'snapshot-not-confirmed': 3,
-  'copy-is-a-witness': 11,
-  'outvoted-data-deleted': 24,
-};
+const pinned = readPinnedSeeds(__dirname);
 const built = join(__dirname, '..', 'dist', 'simulation');
 const workerFile = join(built, 'worker.js');
 
@@ -67,7 +36,7 @@ describe('the simulation', () => {
     async (planted) => {
       const summary = await runSeeds({
         ...run,
-        from: FROM[planted] ?? 1,
+        from: pinned[planted] ?? 1,
         seeds: SEEDS_FOR_A_FAULT,
         jobs: 1,
         planted,

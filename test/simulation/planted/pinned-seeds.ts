@@ -1,0 +1,36 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { PLANTED_FAULTS, type PlantedFault } from '../plan';
+import { runSeeds } from '../runner';
+
+/** Each planted fault must be detected within this many seeds. */
+export const SEEDS_FOR_A_FAULT = 360;
+
+/** The first seed that detects each planted fault. Tests start there. */
+type PinnedSeeds = Partial<Record<PlantedFault, number>>;
+
+const fileIn = (sourceDirectory: string): string => join(sourceDirectory, 'planted', 'pinned-seeds.json');
+
+export function readPinnedSeeds(sourceDirectory: string): PinnedSeeds {
+  return JSON.parse(readFileSync(fileIn(sourceDirectory), 'utf8')) as PinnedSeeds;
+}
+
+/** Searches from seed 1 for each of `faults`, and updates the file. Returns false if a fault was not detected by an invariant. */
+export async function pinSeeds(sourceDirectory: string, faults: readonly PlantedFault[], jobs: number): Promise<boolean> {
+  const pinned = readPinnedSeeds(sourceDirectory);
+  const waiting = [...faults];
+  let areAllFound = true;
+  const work = async (): Promise<void> => {
+    for (let planted = waiting.shift(); planted !== undefined; planted = waiting.shift()) {
+      const run = { from: 1, seeds: SEEDS_FOR_A_FAULT, minutes: Infinity, jobs: 1, planted, stopAtFirstViolation: true };
+      const [violation] = (await runSeeds(run)).violations;
+      const found = violation === undefined ? `not detected in ${run.seeds} seeds` : `seed ${violation.seed} (${violation.invariant})`;
+      console.log(`${planted}: ${found}`);
+      if (violation === undefined || violation.invariant === 'exception') areAllFound = false;
+      else pinned[planted] = violation.seed;
+    }
+  };
+  await Promise.all(Array.from({ length: jobs }, work));
+  writeFileSync(fileIn(sourceDirectory), `${JSON.stringify(pinned, [...PLANTED_FAULTS], 2)}\n`);
+  return areAllFound;
+}
