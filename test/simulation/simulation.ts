@@ -450,6 +450,8 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
   onLog(replica: SimulatedReplica, level: string, message: string, fields: string): void {
     if (this.trace.enabled) this.trace.add(`r${replica.id}`, `${level}: ${message} ${fields}`);
     if (replica.process !== null) this.preference.onLog(replica.process, message, fields, this.queue.nowMs);
+    // A leader proposes nothing during a transfer, so an expiry that it had already decided is committed late.
+    if (message.endsWith('accepting proposals again')) this.sessionExpiry.onDisturbed(replica.id, this.queue.nowMs);
     if (this.divergence.onLog(replica.id, message) || level !== 'error') return;
     // A snapshot error is a violation unless a disk fault has corrupted data.
     const isUnexpected = message.includes('snapshot') && this.faults.damages === 0 && !this.corruption.hasSpoiledChunk;
