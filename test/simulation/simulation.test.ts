@@ -54,6 +54,7 @@ describe('the simulation', () => {
     ['corrects a stale address that blocks a swap', 4_300_977],
     ['P11 stops a diverged replica although the only other intact replica sends an unconfirmed snapshot', 308],
     ['P11 sends nothing on a stream that has ended because the state diverged', 7_001_219],
+    ['P11 keeps a diverged copy and its own copy from outvoting their source', 9_000_689],
   ])(
     '%s',
     async (_, seed) => {

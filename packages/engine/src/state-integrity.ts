@@ -60,6 +60,7 @@ export class StateIntegrity {
       },
       onConfirmed: () => deps.schedule().serveRequests(),
       onUnconfirmed: (zxid, source) => {
+        this.guard.onUnconfirmedSnapshot(zxid);
         host.log('warn', 'storing a snapshot that no majority has confirmed, because it cannot wait any longer', { zxid, source });
       },
       nowMs,

@@ -46,6 +46,8 @@ export class DigestGuard {
   private comparedZxid = 0;
   /** The zxid of the snapshot that the state was loaded from. Earlier checkpoints came with it, and are not this process's own results. */
   private loadedZxid = 0;
+  /** The zxid of the newest unconfirmed snapshot that this process has stored. Its recipients name the same source as this replica. */
+  private unconfirmedZxid = 0;
 
   constructor(
     readonly replica: ReplicaId,
@@ -77,6 +79,10 @@ export class DigestGuard {
     this.witnesses.setSource(this.replica, source);
     this.blocks = new BlockDigests();
     this.onBlockEnd();
+  }
+
+  onUnconfirmedSnapshot(zxid: number): void {
+    this.unconfirmedZxid = zxid;
   }
 
   onBlockEnd(): void {
@@ -143,7 +149,7 @@ export class DigestGuard {
       voter === this.replica ? this.digestAt(vote.zxid) === vote.digest : this.hasVoted(voter, vote),
     );
     if (!this.witnesses.isMajority(agreeing, voters)) return false;
-    for (const voter of agreeing) this.witnesses.setSource(voter, 0);
+    for (const voter of agreeing) this.clearSource(voter, vote.zxid);
     return true;
   }
 
@@ -155,7 +161,7 @@ export class DigestGuard {
       this.host.outvoted(agreed.zxid, mine, agreed.digest, this.matched?.zxid ?? 0);
     } else if (agreed.zxid > (this.matched?.zxid ?? -1)) {
       this.matched = agreed;
-      this.witnesses.setSource(this.replica, 0);
+      this.clearSource(this.replica, agreed.zxid);
     }
   }
 
@@ -164,6 +170,11 @@ export class DigestGuard {
     if (zxid < this.loadedZxid) return undefined;
     const checkpoints = this.host.tree().checkpoints();
     return this.blocks.at(zxid) ?? checkpoints.find((checkpoint) => checkpoint.zxid === zxid)?.digest;
+  }
+
+  /** A confirmation makes a copy a witness of its own, unless it has passed on a later state under the name of its source. */
+  private clearSource(replica: ReplicaId, confirmedZxid: number): void {
+    if (replica !== this.replica || confirmedZxid >= this.unconfirmedZxid) this.witnesses.setSource(replica, 0);
   }
 
   private hasVoted(peer: ReplicaId, { zxid, digest }: DigestCheckpoint): boolean {
