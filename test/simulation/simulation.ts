@@ -437,7 +437,7 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
   onFatal(replica: SimulatedReplica, reason: string, error: Error | null): void {
     const text = `${reason}${error === null ? '' : `: ${error.stack ?? error.message}`}`;
     if (this.trace.enabled) this.trace.add(`r${replica.id}`, `fatal: ${text}`);
-    if (this.divergence.onFailed(replica.id, reason) || this.upgrades.isRefusal(reason, error)) return;
+    if (this.divergence.onFailed(replica.id, reason, error) || this.upgrades.isRefusal(reason, error)) return;
     if (!(replica.disk.writeFailed && error?.message.includes('(simulated)') === true))
       this.report('fatal', `replica ${replica.id} exited with a fatal error although no disk write had failed: ${text}`);
   }

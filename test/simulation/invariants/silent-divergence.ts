@@ -120,7 +120,7 @@ export class SilentDivergence {
       onBase: (...base) => listener.onBase(...base),
       onGap: (...gap) => {
         if (!beganWrong) listener.onGap(...gap);
-        beganWrong = false;
+        beganWrong = this.isWrong(gap[0]);
       },
     };
   }
@@ -169,9 +169,11 @@ export class SilentDivergence {
   }
 
   /** Called when a process exits with a fatal error or an exception. Returns true if a corruption explains it. */
-  onFailed(id: number, reason: string): boolean {
+  onFailed(id: number, reason: string, error: Error | null = null): boolean {
     const process = this.processes.get(id);
     const isOutvoted = reason.startsWith('state diverged');
+    // A wrong origin position skips an entry. The forwarder notices that at the next entry, which also corrects the position.
+    if (process?.wasCorrupted === true && error?.message.startsWith('forwarded entry') === true) return true;
     if (!isOutvoted && !reason.startsWith('state is corrupted')) return process !== undefined && holdsWrongTree(process);
     this.detected++;
     if (isOutvoted) this.outvoted.add(id);
