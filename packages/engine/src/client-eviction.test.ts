@@ -61,6 +61,23 @@ test('a partitioned replica disconnects a client early enough for it to keep its
   expectLockKept(client, other);
 });
 
+test.each(['leader', 'follower'] as const)(
+  'P12 a partitioned %s that keeps stalling disconnects a client before its session expires',
+  (role) => {
+    const { testCluster, ...roles } = cluster();
+    const isolated = roles[role];
+    const client = lockHolder(testCluster, isolated);
+    for (const { id } of [roles.leader, roles.follower, roles.other]) if (id !== isolated.id) testCluster.partition(isolated.id, id);
+    for (let elapsedMs = 0; elapsedMs < 0.8 * TIMEOUT_MS; elapsedMs += 270) {
+      isolated.pause();
+      testCluster.clock.run(250);
+      isolated.resume();
+      testCluster.clock.run(20);
+    }
+    expect(client.ended?.code).toBe(ErrorCode.CONNECTIONLOSS);
+  },
+);
+
 test('an election disconnects no session', () => {
   const { testCluster, leader, follower } = cluster();
   const client = lockHolder(testCluster, follower);
