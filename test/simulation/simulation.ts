@@ -114,6 +114,8 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
   private readonly faults: FaultSchedule;
   private violation: Violation | null = null;
   private truncations = 0;
+  /** The terms of leaders whose feature level was corrupted. They may leave late writes to replicas that do not refuse them. */
+  private readonly wrongLevelTerms = new Set<number>();
   private replayedCounts = { reaped: 0, subtreesDeleted: 0, refusedByRights: 0, refusedByQuota: 0, repeatedRequestIds: 0 };
   private snapshotInstalls = 0;
   private crashes = 0;
@@ -360,7 +362,10 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
     this.await(
       'divergence',
       DIVERGENCE_MS_MAX,
-      () => this.divergence.isResolved,
+      () => {
+        this.corruption.restartUndecided();
+        return this.divergence.isResolved;
+      },
       () => `a replica has diverged but is still serving: ${this.cluster.describe()}`,
     );
     this.await(
@@ -429,6 +434,7 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
     if (status.role === 'leader' && raft?.role === 'leader') this.membershipRules.onLeader(replica.id, raft);
     const engine = replica.process?.engine;
     if (engine !== null && engine !== undefined) this.bounds.onTurn(replica.id, engine);
+    if (status.role === 'leader' && this.divergence.processOf(replica.id)?.hasWrongLevel === true) this.wrongLevelTerms.add(status.term);
     if (this.divergence.isWrong(replica.id)) return;
     this.clusterId.onState(replica.id, status.featureLevel, status.clusterId);
     if (status.digestZxid > 0) this.digests.onApplied(replica.id, status.digestZxid, status.digest);
@@ -554,7 +560,9 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
     const reads = this.history.requests.filter((request) => !request.isWrite);
     const replayed = replay(this.committed.blocks, reads);
     this.replayedCounts = replayed.tree.counts;
-    checkClientHistory(this.history, replayed, this.report);
+    const unguarded = this.committed.blocks.filter(({ term }) => this.wrongLevelTerms.has(term));
+    const isUnguarded = (zxid: number): boolean => unguarded.some(({ firstIndex, lastIndex }) => firstIndex <= zxid && zxid <= lastIndex);
+    checkClientHistory(this.history, replayed, this.report, isUnguarded);
     checkMembershipAnswers(this.membershipRequests.all, this.committed.blocks, this.plan.replicas, this.report);
     checkStrayVolumes(this.strays.volumes, this.committed.blocks, this.report);
     this.recordedHistory.check(this.committed.blocks, replayed);

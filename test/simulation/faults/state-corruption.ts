@@ -142,6 +142,14 @@ export class StateCorruption {
     });
   }
 
+  /** Restarts the replicas that stay in a tie because they cannot read their snapshot, as the manual tells an operator to do. */
+  restartUndecided(): void {
+    for (const replica of this.context.replicas) {
+      if (this.divergence.isWrong(replica.id) && this.divergence.processOf(replica.id)?.hasFailedAudit === true)
+        replica.crash('restarted to break a tie', false);
+    }
+  }
+
   private strike(replica: SimulatedReplica, endMs: number): void {
     const { context, divergence } = this;
     const { queue, random, replicas, trace } = context;
@@ -157,6 +165,7 @@ export class StateCorruption {
       for (const each of replicas.flatMap(({ id }) => divergence.processOf(id) ?? [])) this.spoilNextChunk(each);
     } else if (CORRUPTIONS[part]?.((tree as unknown as { state: TreeState }).state, random) === true) {
       if (exposing !== undefined || random.chance(0.4)) shortenUnconfirmedLog(process);
+      process.hasWrongLevel ||= part === 'feature level';
       trace.add(`r${replica.id}`, `in-memory state corrupted: ${part}`);
       divergence.onCorrupted(process, tree, () => context.disturbed([replica.id], queue.nowMs + 1_000));
     }
