@@ -32,7 +32,10 @@ export class SessionAuth {
 
   private send({ scheme, credential }: AuthOptions, options = noOptions, onAuthenticated: () => void = () => undefined): Promise<void> {
     return this.sender.call(() => ({ type: 'addAuth', credential: { scheme, credential: credentialBytes(credential) } }), '', options, {
-      of: onAuthenticated,
+      of: () => {
+        this.core.readOnlyLogins.onAccepted({ scheme, credential: credentialBytes(credential) }, this.core.state === 'CONNECTED_READ_ONLY');
+        onAuthenticated();
+      },
     });
   }
 

@@ -37,12 +37,15 @@ describe('a replica without a quorum', () => {
       const fresh = await connect({ ...options, allowReadOnly: true });
       expect(fresh.state).toBe('CONNECTED_READ_ONLY');
       expect(Buffer.from((await fresh.getData('/kept')).data).toString()).toBe('before');
+      for (const each of [client, fresh]) await each.addAuth('digest', 'ann:secret');
 
       for (const id of others) cluster.startReplica(id);
       await cluster.waitReady();
       for (const each of [client, strict, fresh])
         await until('the client is fully connected again', 15_000, () => each.state === 'CONNECTED');
       expect(client.sessionId).toBe(sessionId);
+      // A login in read-only mode is not lost with its connection.
+      for (const each of [client, fresh]) expect(JSON.stringify(await each.whoAmI())).toContain('ann');
       await client.setData('/kept', Buffer.from('after'));
       await fresh.create('/from-fresh', Buffer.alloc(0), { ephemeral: true });
       expect((await strict.exists('/mine', { consistency: 'linearizable' }))?.ownerSessionId).toBe(sessionId);

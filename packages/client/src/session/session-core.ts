@@ -17,6 +17,7 @@ import { ForeignStreak } from './foreign-streak';
 import { LEVEL_4_REQUIRED } from './grove-error';
 import { Answer, CallbackRequest, PendingRequests } from './pending-requests';
 import type { PendingRequest, RequestCallback } from './pending-requests';
+import { ReadOnlyLogins } from './read-only-logins';
 import type { ClientClock, ClientConnection, ClientRandom, ClientTransport, ConnectionEvents, TimerHandle } from './ports';
 import { DeliveryOrder } from './delivery-order';
 import type { ResponseHandler } from './delivery-order';
@@ -95,6 +96,7 @@ export class SessionCore implements SessionResponseVisitor {
    * attach request.
    */
   private unansweredAttaches = 0;
+  readonly readOnlyLogins = new ReadOnlyLogins();
   private readonly position = new WatchPosition();
   private lastSequence = 0;
   private acknowledgedSequence = 0;
@@ -469,6 +471,8 @@ export class SessionCore implements SessionResponseVisitor {
       this.watches.startReplay();
       this.pending.pushFirst(setWatches.map((request, index) => this.newSetWatches(request, index === setWatches.length - 1)));
     }
+    const logins = this.readOnlyLogins.requests(started.readOnly);
+    if (logins.length > 0) this.pending.pushFirst(logins);
     this.updateState();
     if (this.pending.size > 0) this.scheduleFlush();
     this.scheduleTick();

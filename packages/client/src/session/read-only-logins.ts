@@ -1,0 +1,31 @@
+import { encodeOperation } from '@grove/wire';
+import { CallbackRequest, type PendingRequest, type RequestCallback } from './pending-requests';
+
+interface Credential {
+  readonly scheme: string;
+  readonly credential: Uint8Array;
+}
+
+/**
+ * The credentials that only a replica without a leader has accepted. They apply to that connection alone, so each later connection begins
+ * with them, until the cluster has added them to the session.
+ */
+export class ReadOnlyLogins {
+  private readonly credentials = new Set<Credential>();
+
+  onAccepted(credential: Credential, isReadOnly: boolean): void {
+    // A token replaces the previous one, which may have expired.
+    if (credential.scheme === 'bearer') for (const old of this.credentials) if (old.scheme === 'bearer') this.credentials.delete(old);
+    if (isReadOnly) this.credentials.add(credential);
+  }
+
+  /** The requests have no sequence numbers, because they precede writes that already have theirs. A repeated login changes nothing. */
+  requests(isReadOnly: boolean): PendingRequest[] {
+    return [...this.credentials].map((credential) => {
+      const callback: RequestCallback = ({ code }) => {
+        if (code === 0 && !isReadOnly) this.credentials.delete(credential);
+      };
+      return new CallbackRequest('addAuth', false, 0, 0, 'callback', encodeOperation({ type: 'addAuth', credential }), callback, true);
+    });
+  }
+}
