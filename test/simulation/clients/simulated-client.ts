@@ -378,6 +378,11 @@ export class SimulatedClient implements EventOwner {
       this.report('exactly once', `${this.name}: a ${operation.type} in session ${record.sessionId} returned code ${code}`);
       return;
     }
+    // A replica without a leader adds an identity to the connection only, without a log entry.
+    if (clientSession.isReadOnly && operation.type === 'addAuth' && code === 0) {
+      record.abandoned = true;
+      return;
+    }
     const problem = checkReadOnlyResponse(clientSession.isReadOnly, record, code);
     if (problem !== null) this.report('read-only', `${this.name}: ${problem}`);
     if (code === ErrorCode.NOTREADONLY) {
