@@ -63,6 +63,15 @@ describe('the simulation', () => {
     60_000,
   );
 
+  // Known violation: a leader that cannot replicate is replaced after 5 s, which exceeds the bound for election timeouts below about 400 ms.
+  it.failing(
+    'P10 commits writes within the bound although the appends of the leader are held',
+    async () => {
+      expect(await runSeeds({ ...run, from: 9_201_038, seeds: 1, jobs: 1 })).toMatchObject({ seeds: 1, violations: [] });
+    },
+    60_000,
+  );
+
   it('produces an identical trace for the same seed', () => {
     const trace = (): string => {
       const { status, stdout } = spawnSync(process.execPath, [join(built, 'main.js'), '--trace', '--from', '7'], {

@@ -324,7 +324,8 @@ export class UnaryCaller {
     });
     queue.after(delayMs, process, Phase.io, () => {
       if (process.engine === null) return;
-      if (sessionId !== 0) this.listener.onSessionActivity(replica, sessionId);
+      // A replica without a leader cannot report the activity, and fails the call.
+      if (sessionId !== 0 && process.engine.status().leader !== 0) this.listener.onSessionActivity(replica, sessionId);
       action(process, zxidBeforePause ?? listener.committedZxid());
     });
   }
