@@ -78,6 +78,24 @@ test.each(['leader', 'follower'] as const)(
   },
 );
 
+test('P12 the last frame of a partitioned replica counts as unconfirmed', () => {
+  const { testCluster, leader, follower, other } = cluster();
+  const client = new TestClient(testCluster);
+  let isHeld: boolean | undefined;
+  const send = (frame: Uint8Array): void => {
+    client.see(frame);
+    isHeld = stream?.awaitsConfirmation?.(TIMEOUT_MS / 3, () => undefined);
+  };
+  const stream = follower.engine?.openStream({ send, backlogBytes: () => 0, end: () => undefined });
+  if (stream === undefined) throw new Error('the follower is down');
+  client.openOver(stream, TIMEOUT_MS);
+  testCluster.clock.run(200);
+  expect(isHeld).toBe(false);
+  for (const { id } of [leader, other]) testCluster.partition(follower.id, id);
+  testCluster.clock.run(TIMEOUT_MS / 2);
+  expect([client.ended?.code, isHeld]).toEqual([ErrorCode.CONNECTIONLOSS, true]);
+});
+
 test('an election disconnects no session', () => {
   const { testCluster, leader, follower } = cluster();
   const client = lockHolder(testCluster, follower);

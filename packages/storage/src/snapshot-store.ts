@@ -394,8 +394,8 @@ export class SnapshotStore {
     if (snapshot.verified) return this.pruneFrom(position + 1, valid + 1, done);
     this.verifyFrom(snapshot, 0, (error, isValid) => {
       if (error !== null) return done(error);
-      // The list of snapshots may have changed during verification, so restart pruning from the beginning. No snapshot is verified twice,
-      // because the results are cached.
+      // The list of snapshots may have changed during verification, so restart pruning from the beginning. A valid snapshot is verified only once,
+      // because the result is cached.
       if (isValid || !this.snapshots.includes(snapshot)) return this.pruneFrom(0, 0, done);
       if (snapshot === this.snapshots[0]) return this.pruneFrom(1, 0, done);
       this.removeSnapshot(snapshot, (removeError) => (removeError === null ? this.pruneFrom(0, 0, done) : done(removeError)));
