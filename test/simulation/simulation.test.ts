@@ -63,11 +63,16 @@ describe('the simulation', () => {
     60_000,
   );
 
-  // Known violation: a leader that cannot replicate is replaced after 5 s, which exceeds the bound for election timeouts below about 400 ms.
-  it.failing(
-    'P10 commits writes within the bound although the appends of the leader are held',
-    async () => {
-      expect(await runSeeds({ ...run, from: 9_201_038, seeds: 1, jobs: 1 })).toMatchObject({ seeds: 1, violations: [] });
+  // DESIGN.md describes these known violations.
+  it.failing.each([
+    ['P10 commits writes within the bound although the appends of the leader are held', 9_201_038],
+    ['P11 breaks a tie although the diverged replica cannot read its snapshot', 9_100_249],
+    ['P11 does not let copies of one wrong snapshot outvote a removed, correct replica', 9_100_214],
+    ['P11 does not count the digest of a replica that has since exited as diverged', 9_101_584],
+  ])(
+    '%s',
+    async (_, seed) => {
+      expect(await runSeeds({ ...run, from: seed, seeds: 1, jobs: 1 })).toMatchObject({ seeds: 1, violations: [] });
     },
     60_000,
   );

@@ -362,10 +362,7 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
     this.await(
       'divergence',
       DIVERGENCE_MS_MAX,
-      () => {
-        this.corruption.restartUndecided();
-        return this.divergence.isResolved;
-      },
+      () => this.divergence.isResolved,
       () => `a replica has diverged but is still serving: ${this.cluster.describe()}`,
     );
     this.await(

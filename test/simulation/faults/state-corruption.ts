@@ -123,8 +123,6 @@ function shortenUnconfirmedLog({ engine }: WatchedProcess): void {
 export class StateCorruption {
   /** Whether a replica has read a corrupted snapshot chunk. */
   hasSpoiledChunk = false;
-  /** For each part, the highest zxid that a state with that corruption has reached. */
-  private readonly wrongUpToZxid = new Map<string, number>();
 
   constructor(
     private readonly context: FaultContext,
@@ -144,14 +142,6 @@ export class StateCorruption {
     });
   }
 
-  /** Restarts the replicas that stay in a tie because they cannot read their snapshot, as the manual tells an operator to do. */
-  restartUndecided(): void {
-    for (const replica of this.context.replicas) {
-      if (this.divergence.isWrong(replica.id) && this.divergence.processOf(replica.id)?.hasFailedAudit === true)
-        replica.crash('restarted to break a tie', false);
-    }
-  }
-
   private strike(replica: SimulatedReplica, endMs: number): void {
     const { context, divergence } = this;
     const { queue, random, replicas, trace } = context;
@@ -165,17 +155,11 @@ export class StateCorruption {
     const part = exposing ?? random.pick(random.chance(0.4) ? ['version, rehashed', 'feature level'] : Object.keys(CORRUPTIONS));
     if (exposing === undefined && random.chance(0.3)) {
       for (const each of replicas.flatMap(({ id }) => divergence.processOf(id) ?? [])) this.spoilNextChunk(each);
-    } else if (tree.appliedZxid <= (this.wrongUpToZxid.get(part) ?? -1)) {
-      // The same corruption of two replicas, one after the other, could give a wrong digest a majority at this zxid.
-      return;
     } else if (CORRUPTIONS[part]?.((tree as unknown as { state: TreeState }).state, random) === true) {
       if (exposing !== undefined || random.chance(0.4)) shortenUnconfirmedLog(process);
       process.hasWrongLevel ||= part === 'feature level';
       trace.add(`r${replica.id}`, `in-memory state corrupted: ${part}`);
-      divergence.onCorrupted(process, tree, () => {
-        this.wrongUpToZxid.set(part, tree.appliedZxid);
-        context.disturbed([replica.id], queue.nowMs + 1_000);
-      });
+      divergence.onCorrupted(process, tree, () => context.disturbed([replica.id], queue.nowMs + 1_000));
     }
     // A replica that is absent cannot break the tie, and later needs a snapshot.
     const absent = random.pick(replicas.filter((other) => other !== replica));

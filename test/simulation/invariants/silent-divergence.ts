@@ -33,8 +33,6 @@ export interface WatchedProcess {
   /** Whether the state was wrong when the last snapshot began. The wrong item may have been overwritten since. */
   isTakingWrongSnapshot: boolean;
   hasWrongLevel: boolean;
-  /** Whether it could not read the snapshot that it needs to break a tie. */
-  hasFailedAudit: boolean;
   isAlive: boolean;
   isSetAside: boolean;
   rejectionsMs: number[];
@@ -86,7 +84,6 @@ export class SilentDivergence {
       correctSinceZxid: 0,
       isTakingWrongSnapshot: false,
       hasWrongLevel: false,
-      hasFailedAudit: false,
       isAlive: true,
       isSetAside: false,
       rejectionsMs: [],
@@ -183,20 +180,13 @@ export class SilentDivergence {
     this.detected++;
     if (isOutvoted) this.outvoted.add(id);
     if (process?.isSetAside !== true) this.report('P11', `replica ${id} did not set its data aside: ${reason}`);
-    else if (!this.mayBeOutvoted(process)) this.report('P11', `replica ${id} was correct, but: ${reason}`);
+    else if (!process.wasCorrupted && !this.mayHoldWrongSnapshot.has(id)) this.report('P11', `replica ${id} was correct, but: ${reason}`);
     return true;
-  }
-
-  /** A correct replica can be outvoted only after it has left the voters, and all of them have copied a wrong state. */
-  private mayBeOutvoted({ id, engine, wasCorrupted }: WatchedProcess): boolean {
-    if (wasCorrupted || this.mayHoldWrongSnapshot.has(id)) return true;
-    return engine.status().config.members.every((member) => !member.voter || this.mayHoldWrongSnapshot.has(member.id));
   }
 
   /** Called for every log line. Returns true if a corruption explains an error. */
   onLog(id: number, message: string): boolean {
     const process = this.processes.get(id);
-    if (process !== undefined && message.startsWith('could not read the snapshot to check')) process.hasFailedAudit = true;
     const isStored = message.startsWith('storing a snapshot that no majority') && process?.isTakingWrongSnapshot === true;
     if (isStored || (this.hasStoredWrongState && message.startsWith('installed a snapshot'))) this.mayHoldWrongSnapshot.add(id);
     if (message.endsWith('failed verification')) this.onRejected(id);
