@@ -59,7 +59,8 @@ test('S34 a session connected to the leader is not confirmed while its expiry en
   cluster.send = (from, to, channel, bytes) => {
     if (!isCut || channel !== 'append') send(from, to, channel, bytes);
   };
-  for (let passedMs = 0; passedMs < 1.5 * TIMEOUT_MS; passedMs += 100) {
+  // The checks must end before the leader is replaced for not committing the entry.
+  for (let passedMs = 0; passedMs < TIMEOUT_MS + 1_000; passedMs += 100) {
     neighbour.ping();
     cluster.clock.run(100);
   }

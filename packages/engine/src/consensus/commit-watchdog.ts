@@ -1,8 +1,8 @@
 import type { Raft } from '@grove/raft';
 
 /** A leader must commit its log within this time, or within this many election timeouts if that is longer. */
-const WAIT_MS_MIN = 5_000;
-const WAIT_ELECTION_TIMEOUTS = 10;
+const WAIT_MS_MIN = 1_000;
+const WAIT_ELECTION_TIMEOUTS = 4;
 /** The wait is extended by the time that a link of 4 MiB/s needs for the log. */
 const SLOW_LINK_BYTES_PER_MS = 4 * 1024;
 /** Each alarm doubles the wait, because every link may be slow. The wait is reset after this long without an alarm. */
