@@ -743,3 +743,29 @@ test('a rejected credential closes the client with AUTH_FAILED', () => {
   expect(answers).toEqual([`a:${ErrorCode.OUTCOMEUNKNOWN}@0`, `b:${ErrorCode.AUTHFAILED}@0`]);
   expect(transport.connections).toHaveLength(1);
 });
+
+describe('a login that was made in read-only mode', () => {
+  const token = (byte: number) => ({ scheme: 'bearer', credential: Uint8Array.of(byte) });
+
+  test('is repeated while it is throttled, until the cluster accepts it', () => {
+    const { transport, clock, core, connect } = setUp();
+    core.readOnlyLogins.onAccepted(token(1), true);
+    connect();
+    const { last } = transport;
+    for (const code of [ErrorCode.THROTTLEDOP, ErrorCode.OK]) {
+      last.answer(last.requests.at(-1), 11, undefined, code).flush();
+      clock.advance(500);
+      clock.runDeferred();
+      expect(last.requests).toHaveLength(2);
+    }
+    expect(core.readOnlyLogins.requests(false)).toEqual([]);
+  });
+
+  test('is replaced by a later bearer token', () => {
+    const { transport, core, connect } = setUp();
+    core.readOnlyLogins.onAccepted(token(1), true);
+    core.readOnlyLogins.onAccepted(token(2), true);
+    connect();
+    expect(transport.last.requests).toMatchObject([{ operation: { credential: token(2) } }]);
+  });
+});

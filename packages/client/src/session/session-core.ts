@@ -638,6 +638,10 @@ export class SessionCore implements SessionResponseVisitor {
       this.onLost(`${attempt.endpoint}: the replica has no leader`);
       return;
     }
+    if (this.readOnlyLogins.wasThrottled && !this.closeRequested) {
+      for (const login of this.readOnlyLogins.requests(attempt.isReadOnly)) this.pending.push(login);
+      this.scheduleFlush();
+    }
     const { silenceMs } = this;
     if (attempt.pingSentAtMs !== null) {
       // The ping or its response may be queued behind a large frame.
