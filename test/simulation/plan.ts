@@ -55,6 +55,7 @@ export const PLANTED_FAULTS = [
   'snapshot-not-verified',
   'rejected-snapshot-resent',
   'snapshot-not-confirmed',
+  'snapshot-not-audited',
   'copy-is-a-witness',
   'outvoted-data-deleted',
 ] as const;

@@ -55,16 +55,6 @@ describe('the simulation', () => {
     ['P11 stops a diverged replica although the only other intact replica sends an unconfirmed snapshot', 308],
     ['P11 sends nothing on a stream that has ended because the state diverged', 7_001_219],
     ['P11 keeps a diverged copy and its own copy from outvoting their source', 9_000_689],
-  ])(
-    '%s',
-    async (_, seed) => {
-      expect(await runSeeds({ ...run, from: seed, seeds: 1, jobs: 1 })).toMatchObject({ seeds: 1, violations: [] });
-    },
-    60_000,
-  );
-
-  // DESIGN.md describes these known violations.
-  it.failing.each([
     ['P10 commits writes within the bound although the appends of the leader are held', 9_201_038],
     ['P11 breaks a tie although the diverged replica cannot read its snapshot', 9_100_249],
     ['P11 does not let copies of one wrong snapshot outvote a removed, correct replica', 9_100_214],

@@ -466,6 +466,7 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
   }
 
   onPeerReset(peer: ReplicaId): void {
+    this.integrity.guard.forgetPeer(peer);
     if (!this.stopped) this.consensus.step({ type: 'peerReset', peer });
   }
 

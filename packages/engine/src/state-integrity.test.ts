@@ -3,7 +3,9 @@ import type { TreeState } from '@grove/tree/dist/state/tree-state';
 import { ErrorCode, decodeControl, decodeSnapshot, encodeControl, encodeSnapshot, encodeUtf8 } from '@grove/wire';
 import type { EngineOptions } from './options';
 import type { PeerChannel } from './ports';
+import type { StateIntegrity } from './state-integrity';
 import type { Snapshots } from './state/snapshots';
+import { StateAudit } from './state/state-audit';
 import { TestClient, TestCluster, create } from './testing/test-cluster';
 import type { TestReplica } from './testing/test-cluster';
 
@@ -67,7 +69,7 @@ class Three {
   }
 }
 
-function inside(replica: TestReplica): { snapshots: Snapshots; live: { tree(): { state: TreeState } } } {
+function inside(replica: TestReplica): { snapshots: Snapshots; live: { integrity: StateIntegrity; tree(): { state: TreeState } } } {
   return replica.engine as unknown as ReturnType<typeof inside>;
 }
 
@@ -82,6 +84,19 @@ function diverge(replica: TestReplica): void {
   const { store } = inside(replica).live.tree().state;
   store.rewriteData(store.rowOf(encodeUtf8('/k')), encodeUtf8('wrong'), false);
 }
+
+/** Corrupts every snapshot that is now on the replica's disk. */
+function damageSnapshots({ snapshots }: TestReplica): void {
+  const chunks = snapshots.dump().filter(({ key }) => key[0] === CHUNK_KEY);
+  expect(chunks).not.toEqual([]);
+  snapshots.batch(
+    chunks.map(({ key, value }) => ({ type: 'put', key, value: value.map((byte) => byte ^ 1) })),
+    true,
+    () => undefined,
+  );
+}
+
+afterEach(() => jest.restoreAllMocks());
 
 const newestIndex = (replica: TestReplica): number => inside(replica).snapshots.newest?.meta.index ?? 0;
 const linesWith = (replica: TestReplica, text: string): string[] => replica.logLines.filter((line) => line.includes(text));
@@ -159,7 +174,59 @@ test('P11: a wrong snapshot is not confirmed after the wrong value has been over
   three.cluster.assertHealthy();
 });
 
+test('P11: a snapshot that cannot wait for a majority is stored only if the log leads to the same state', () => {
+  const three = new Three();
+  const { cluster, leader, second, third } = three;
+  third.crash();
+  three.write(1, 0);
+  diverge(leader);
+  three.write(18 * EVERY, 0);
+  cluster.clock.run(2_500);
+  expect(newestIndex(leader)).toBe(0);
+  expect(linesWith(second, 'no majority has confirmed')).not.toEqual([]);
+  third.start();
+  three.expectRepaired(leader, 'state diverged from the log');
+});
+
+test.each([
+  ['diverged', 'leader', 'state cannot be verified'],
+  ['correct', 'second', 'state diverged from the log'],
+] as const)('P11: only the diverged replica stops if the %s one cannot read its snapshot during a tie', (_, damaged, reason) => {
+  const three = new Three();
+  const { cluster, leader, second, third } = three;
+  three.write(2 * EVERY);
+  cluster.clock.run(500);
+  third.crash();
+  damageSnapshots(three[damaged]);
+  three.write(1, 0);
+  diverge(leader);
+  cluster.clock.until(() => leader.fatal.length > 0, 11_000);
+  leader.crash();
+  cluster.clock.run(20_000);
+  expect(linesWith(three[damaged], 'could not read the snapshot')).not.toEqual([]);
+  expect(second.fatal).toEqual([]);
+  third.start();
+  three.expectRepaired(leader, reason);
+});
+
+test('P11: the digest of a replica that has exited does not confirm the same fault in another replica', () => {
+  const three = new Three();
+  const { cluster, leader, second, third } = three;
+  third.crash();
+  three.write(1, 20);
+  diverge(second);
+  cluster.clock.until(() => second.fatal.length > 0);
+  second.crash();
+  diverge(leader);
+  cluster.clock.run(200);
+  const { integrity } = inside(leader).live;
+  expect(integrity.guard.hasMajority({ zxid: integrity.guard.newestBlockEnd, digest: leader.engine?.status().digest ?? '' })).toBe(false);
+  expect(integrity.guard.isDisputed).toBe(true);
+});
+
 test('P11: the sender and the recipient of an unconfirmed snapshot count as one witness, even after a restart', () => {
+  // A bug in the leader would repeat the fault during the replay.
+  jest.spyOn(StateAudit.prototype, 'begin').mockImplementation((request) => request.done('correct', 0));
   const three = new Three();
   const { cluster, leader, third } = three;
   third.crash();
@@ -201,12 +268,7 @@ test.each([
   expect(save(cluster, leader)).toBe(ErrorCode.OK);
   three.write(writes);
   cluster.clock.run(100);
-  const chunks = leader.snapshots.dump().filter(({ key }) => key[0] === CHUNK_KEY);
-  leader.snapshots.batch(
-    chunks.map(({ key, value }) => ({ type: 'put', key, value: value.map((byte) => byte ^ 1) })),
-    true,
-    () => undefined,
-  );
+  damageSnapshots(leader);
   second.crash();
   third.start();
   cluster.untilReady();

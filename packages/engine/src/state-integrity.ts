@@ -12,6 +12,7 @@ import type { SnapshotSchedule } from './state/snapshot-schedule';
 import type { Snapshots } from './state/snapshots';
 import { StateAudit } from './state/state-audit';
 import type { StateAuditDeps } from './state/state-audit';
+import { TieBreaker } from './state/tie-breaker';
 
 export interface StateIntegrityDeps extends Omit<DivergenceDeps, 'hasOtherVoters'>, Pick<StateAuditDeps, 'log' | 'treeOptions'> {
   tree(): TreeApi;
@@ -27,7 +28,7 @@ export class StateIntegrity {
   readonly confirmation: SnapshotConfirmation;
   readonly divergence: Divergence;
   private readonly scrubber: MemoryScrubber;
-  private readonly audit: StateAudit;
+  private readonly tieBreaker: TieBreaker;
 
   constructor(
     ports: EnginePorts,
@@ -48,7 +49,11 @@ export class StateIntegrity {
       outvoted: (zxid, mine, theirs, lastMatchingZxid) => divergence.onOutvoted(zxid, mine, theirs, lastMatchingZxid),
     });
     this.sampler = new DigestSampler(this.guard, { ...deps, nowMs });
+    const audit = new StateAudit({ ...deps, snapshots, host, onWrong: (...found) => divergence.onAuditFailed(...found) });
+    this.tieBreaker = new TieBreaker({ guard: this.guard, audit, host, nowMs, onUnverifiable: (zxid) => divergence.onUnverifiable(zxid) });
     this.confirmation = new SnapshotConfirmation({
+      audit,
+      tieBreaker: this.tieBreaker,
       guard: this.guard,
       sampler: this.sampler,
       snapshots,
@@ -68,7 +73,6 @@ export class StateIntegrity {
     snapshots.approval = this.confirmation;
     snapshots.onCorrupted = (cause): void => divergence.onCorrupted(cause);
     this.scrubber = new MemoryScrubber(() => deps.tree(), snapshots.onCorrupted);
-    this.audit = new StateAudit({ ...deps, guard: this.guard, snapshots, host, onWrong: (...found) => divergence.onAuditFailed(...found) });
   }
 
   /** Must be called at startup and after a snapshot is installed. */
@@ -87,6 +91,6 @@ export class StateIntegrity {
     this.scrubber.poll(nowMs);
     this.sampler.poll();
     this.confirmation.poll();
-    this.audit.poll(nowMs);
+    this.tieBreaker.poll();
   }
 }

@@ -1,4 +1,5 @@
-import type { SeededRandom } from '@grove/test-kit';
+import type { StateAudit } from '@grove/engine/dist/state/state-audit';
+import { SeededRandom } from '@grove/test-kit';
 import { Field, HASHED_START, NumberField, RowKind } from '@grove/tree/dist/memory/znode-columns';
 import type { TreeState } from '@grove/tree/dist/state/tree-state';
 import type { ClusterStatus } from '../cluster-status';
@@ -116,6 +117,13 @@ function shortenUnconfirmedLog({ engine }: WatchedProcess): void {
   live.snapshots.hasGrown = (index, bytes) => hasGrown(index, bytes, 1);
 }
 
+/** Makes every audit of a process pass, as it would if a bug in that replica repeated the fault during the replay. */
+function repeatFaultInAudits(process: WatchedProcess): void {
+  const { live } = process.engine as unknown as { live: { integrity: { confirmation: { deps: { audit: StateAudit } } } } };
+  live.integrity.confirmation.deps.audit.begin = (request) => request.done('correct', 0);
+  process.cannotAudit = true;
+}
+
 /**
  * Corrupts the memory of replicas at random times, whatever other faults are active. Only a minority of the replicas has a wrong state at
  * a time, as P11 assumes.
@@ -123,12 +131,15 @@ function shortenUnconfirmedLog({ engine }: WatchedProcess): void {
 export class StateCorruption {
   /** Whether a replica has read a corrupted snapshot chunk. */
   hasSpoiledChunk = false;
+  private readonly chunkRandom: SeededRandom;
 
   constructor(
     private readonly context: FaultContext,
     private readonly cluster: ClusterStatus,
     private readonly divergence: SilentDivergence,
-  ) {}
+  ) {
+    this.chunkRandom = new SeededRandom(context.plan.seed, 31);
+  }
 
   start(afterMs: number, endMs: number): void {
     const { queue, random } = this.context;
@@ -154,9 +165,12 @@ export class StateCorruption {
     const exposing = context.plan.planted === null ? undefined : EXPOSING_PARTS[context.plan.planted];
     const part = exposing ?? random.pick(random.chance(0.4) ? ['version, rehashed', 'feature level'] : Object.keys(CORRUPTIONS));
     if (exposing === undefined && random.chance(0.3)) {
-      for (const each of replicas.flatMap(({ id }) => divergence.processOf(id) ?? [])) this.spoilNextChunk(each);
+      for (const each of replicas.flatMap(({ id }) => divergence.processOf(id) ?? []))
+        this.spoilNextChunk(each, () => each.engine.status().role === 'leader');
     } else if (CORRUPTIONS[part]?.((tree as unknown as { state: TreeState }).state, random) === true) {
       if (exposing !== undefined || random.chance(0.4)) shortenUnconfirmedLog(process);
+      if (context.plan.planted === 'copy-is-a-witness') repeatFaultInAudits(process);
+      else if (this.chunkRandom.chance(0.2)) this.spoilNextChunk(process, () => true);
       process.hasWrongLevel ||= part === 'feature level';
       trace.add(`r${replica.id}`, `in-memory state corrupted: ${part}`);
       divergence.onCorrupted(process, tree, () => context.disturbed([replica.id], queue.nowMs + 1_000));
@@ -170,8 +184,9 @@ export class StateCorruption {
     absent.pause(pauseMs);
   }
 
-  /** Corrupts the cached copy of the next snapshot chunk that the process reads as the leader. Every later read returns that copy. */
-  private spoilNextChunk({ id, engine, ports: { snapshots } }: WatchedProcess): void {
+  /** Corrupts the cached copy of the next snapshot chunk that the process reads while `isDue`. Every later read returns that copy. */
+  private spoilNextChunk(process: WatchedProcess, isDue: () => boolean): void {
+    const { snapshots } = process.ports;
     const [get, batch] = [snapshots.get.bind(snapshots), snapshots.batch.bind(snapshots)];
     let spoiled: string | null = null;
     snapshots.batch = (ops, sync, done) => {
@@ -179,10 +194,11 @@ export class StateCorruption {
       batch(ops, sync, done);
     };
     snapshots.get = (key, done) => {
-      if (spoiled === null && key[0] === CHUNK_KEY && engine.status().role === 'leader') {
+      if (spoiled === null && key[0] === CHUNK_KEY && isDue()) {
         spoiled = keyOf(key);
         this.hasSpoiledChunk = true;
-        this.context.trace.add(`r${id}`, 'cached snapshot chunk corrupted');
+        process.cannotAudit = true;
+        this.context.trace.add(`r${process.id}`, 'cached snapshot chunk corrupted');
       }
       get(key, (error, value) =>
         done(error, keyOf(key) === spoiled ? (value?.map((byte, at) => (at === 0 ? byte ^ 1 : byte)) ?? null) : value),

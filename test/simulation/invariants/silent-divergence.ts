@@ -33,6 +33,8 @@ export interface WatchedProcess {
   /** Whether the state was wrong when the last snapshot began. The wrong item may have been overwritten since. */
   isTakingWrongSnapshot: boolean;
   hasWrongLevel: boolean;
+  /** Whether an injected fault keeps the process from finding a wrong state by replaying its log. */
+  cannotAudit: boolean;
   isAlive: boolean;
   isSetAside: boolean;
   rejectionsMs: number[];
@@ -48,8 +50,8 @@ export function treeOf(engine: EngineApi): Tree | null {
  * Checks P11 while the replicas' memory is corrupted. A replica must detect a wrong state, stop serving, set its data aside and exit, and no
  * correct replica may be outvoted. `StateDigests` checks that a wrong state reaches no other process, through a snapshot or a restart.
  *
- * P11 has two limits. The results of a replica are not checked between a corruption and its detection. And a replica that cannot wait for a
- * majority any longer stores an unconfirmed snapshot: if that state is wrong, the cluster may need an operator.
+ * P11 has two limits. The results of a replica are not checked between a corruption and its detection. And a replica that can neither wait for
+ * a majority nor audit its state stores an unconfirmed snapshot: if that state is wrong, the cluster may need an operator.
  */
 export class SilentDivergence {
   /** Number of processes that exited because they found their state to be wrong. */
@@ -84,6 +86,7 @@ export class SilentDivergence {
       correctSinceZxid: 0,
       isTakingWrongSnapshot: false,
       hasWrongLevel: false,
+      cannotAudit: false,
       isAlive: true,
       isSetAside: false,
       rejectionsMs: [],
@@ -173,21 +176,24 @@ export class SilentDivergence {
   /** Called when a process exits with a fatal error or an exception. Returns true if a corruption explains it. */
   onFailed(id: number, reason: string, error: Error | null = null): boolean {
     const process = this.processes.get(id);
-    const isOutvoted = reason.startsWith('state diverged');
+    const isUnverifiable = reason.startsWith('state cannot be verified');
+    const isOutvoted = isUnverifiable || reason.startsWith('state diverged');
     // A wrong origin position skips an entry. The forwarder notices that at the next entry, which also corrects the position.
     if (process?.wasCorrupted === true && error?.message.startsWith('forwarded entry') === true) return true;
     if (!isOutvoted && !reason.startsWith('state is corrupted')) return process !== undefined && holdsWrongTree(process);
     this.detected++;
     if (isOutvoted) this.outvoted.add(id);
     if (process?.isSetAside !== true) this.report('P11', `replica ${id} did not set its data aside: ${reason}`);
-    else if (!process.wasCorrupted && !this.mayHoldWrongSnapshot.has(id)) this.report('P11', `replica ${id} was correct, but: ${reason}`);
+    else if (isUnverifiable ? !process.cannotAudit : !process.wasCorrupted && !this.mayHoldWrongSnapshot.has(id))
+      this.report('P11', `replica ${id} was correct, but: ${reason}`);
     return true;
   }
 
   /** Called for every log line. Returns true if a corruption explains an error. */
   onLog(id: number, message: string): boolean {
     const process = this.processes.get(id);
-    const isStored = message.startsWith('storing a snapshot that no majority') && process?.isTakingWrongSnapshot === true;
+    const isStored =
+      message.startsWith('storing a snapshot that no majority') && process?.isTakingWrongSnapshot === true && process.cannotAudit;
     if (isStored || (this.hasStoredWrongState && message.startsWith('installed a snapshot'))) this.mayHoldWrongSnapshot.add(id);
     if (message.endsWith('failed verification')) this.onRejected(id);
     if (message.includes('no intact snapshot reaches')) return this.outvoted.has(id);

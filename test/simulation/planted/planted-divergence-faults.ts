@@ -34,6 +34,11 @@ export function skipSnapshotConfirmation(): void {
   SnapshotConfirmation.prototype.onWritten = (complete) => complete(CONFIRMED);
 }
 
+/** Deliberate bug: a snapshot that cannot wait for a majority is stored without an audit. */
+export function skipSnapshotAudit(): void {
+  Object.assign(SnapshotConfirmation.prototype, { passesAudit: () => true });
+}
+
 /** Deliberate bug: the recipient of an unconfirmed snapshot counts as an independent witness. */
 export function countCopiesAsWitnesses(): void {
   Witnesses.prototype.setSource = nothing;

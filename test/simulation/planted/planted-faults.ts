@@ -37,6 +37,7 @@ import {
   keepNoOutvotedData,
   resendRejectedSnapshots,
   skipBackgroundVerification,
+  skipSnapshotAudit,
   skipSnapshotConfirmation,
   skipSnapshotVerification,
 } from './planted-divergence-faults';
@@ -110,6 +111,7 @@ const PLANTS: Readonly<Partial<Record<PlantedFault, () => void>>> = {
   'snapshot-not-verified': skipSnapshotVerification,
   'rejected-snapshot-resent': resendRejectedSnapshots,
   'snapshot-not-confirmed': skipSnapshotConfirmation,
+  'snapshot-not-audited': skipSnapshotAudit,
   'copy-is-a-witness': countCopiesAsWitnesses,
   'outvoted-data-deleted': keepNoOutvotedData,
 };

@@ -34,6 +34,8 @@ export class DigestGuard {
   readonly witnesses = new Witnesses();
   /** The newest digest of this replica that a majority has confirmed. */
   matched: DigestCheckpoint | null = null;
+  /** The number of reports that differed from this replica's digest. It grows with every heartbeat while a peer disagrees. */
+  mismatches = 0;
   private blocks = new BlockDigests();
   /** The digests that each peer has reported, oldest first. */
   private readonly votes = new Map<ReplicaId, DigestCheckpoint[]>();
@@ -92,7 +94,12 @@ export class DigestGuard {
 
   /** Recomputes the newest digest, so that corruption shows even if no entry is applied. */
   refresh(): void {
-    if (this.host.tree().appliedZxid === this.blocks.newestZxid) this.onBlockEnd();
+    const zxid = this.blocks.newestZxid;
+    if (this.host.tree().appliedZxid !== zxid) return;
+    const recorded = this.blocks.at(zxid);
+    this.onBlockEnd();
+    // An earlier vote that matches the changed digest came from a peer that was wrong, and may have exited since.
+    if (this.blocks.at(zxid) !== recorded) this.votes.clear();
   }
 
   /**
@@ -117,6 +124,11 @@ export class DigestGuard {
     this.comparedZxid = 0;
   }
 
+  /** Discards the digests of a peer whose process may have exited, and its state with it. A running peer repeats its newest digests. */
+  forgetPeer(peer: ReplicaId): void {
+    this.votes.delete(peer);
+  }
+
   onReport(peer: ReplicaId, { newest, agreed }: DigestReport): void {
     if (agreed !== null) this.compare(agreed);
     if (newest === null || !this.addVote(peer, newest)) return;
@@ -124,10 +136,10 @@ export class DigestGuard {
     this.count(newest);
   }
 
-  /** Records a peer's digest. Returns false if it was already known. */
+  /** Records a peer's digest, which replaces its earlier one at that zxid. Returns false if it was already known. */
   addVote(peer: ReplicaId, vote: DigestCheckpoint): boolean {
     if (this.hasVoted(peer, vote)) return false;
-    const votes = this.votes.get(peer) ?? [];
+    const votes = this.votes.get(peer)?.filter(({ zxid }) => zxid !== vote.zxid) ?? [];
     votes.push(vote);
     if (votes.length > VOTES_MAX) votes.shift();
     this.votes.set(peer, votes);
@@ -137,6 +149,7 @@ export class DigestGuard {
   noteMismatch(peer: ReplicaId, { zxid, digest }: DigestCheckpoint): void {
     const mine = this.digestAt(zxid);
     if (mine === undefined || mine === digest) return;
+    this.mismatches += 1;
     this.differedZxid = Math.max(this.differedZxid, zxid);
     if (zxid < (this.reportedZxids.get(peer) ?? -Infinity) + REPORT_DISTANCE) return;
     this.reportedZxids.set(peer, zxid);

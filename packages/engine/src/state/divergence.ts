@@ -18,7 +18,7 @@ export interface DivergenceDeps {
 }
 
 /**
- * Handles a state that is known to be wrong (P11). The replica stops serving, transfers leadership and exits, because nothing in its memory
+ * Handles a state that is wrong or cannot be trusted (P11). The replica stops serving, transfers leadership and exits, because nothing in its memory
  * can be trusted. It deletes nothing: the host sets a copy of the data directory aside before the next start.
  *
  * After the restart, the replica rebuilds its state from its last confirmed snapshot and the log after that snapshot, so it can vote
@@ -53,6 +53,13 @@ export class Divergence {
       soundZxid,
     });
     this.exit(`state diverged from the log at zxid ${zxid} (digest ${mine}, expected ${rebuilt})`, soundZxid);
+  }
+
+  /** Handles a disputed state that cannot be audited, because the snapshot at `soundZxid` or the log after it is damaged. */
+  onUnverifiable(soundZxid: number): void {
+    if (this.isDiverged) return;
+    this.ports.host.log('error', 'state cannot be verified; this replica will stop serving clients and rebuild its state', { soundZxid });
+    this.exit("state cannot be verified (it differs from a peer's, and this replica's snapshot or log is unreadable)", soundZxid);
   }
 
   /** Handles a state that has failed verification. Stored snapshots are unaffected, because each was verified when it was written. */

@@ -5,13 +5,15 @@ import type { DigestCheckpoint } from '../consensus/peer-codec';
 import type { DigestGuard } from './digest-guard';
 import type { DigestSampler } from './digest-sampler';
 import type { SnapshotApproval, Snapshots } from './snapshots';
+import type { AuditResult, StateAudit } from './state-audit';
+import type { TieBreaker } from './tie-breaker';
 
 /**
  * Once a majority has confirmed a later state, the comparison at the snapshot's own zxid gets this much more time. The peers may no longer
  * have a digest at that zxid.
  */
 const EXACT_WAIT_MS = 1_000;
-/** A snapshot that is urgently needed waits this long for its confirmation. */
+/** A snapshot that is urgently needed waits this long for its confirmation, and between attempts to audit it. */
 const URGENT_WAIT_MS = 2_000;
 /** Heartbeat rounds for a confirmation: to report the zxid to the leader, to collect the digests, and to announce the result. */
 const ROUNDS = 3;
@@ -19,6 +21,8 @@ const ROUNDS = 3;
 export interface SnapshotConfirmationDeps {
   readonly guard: DigestGuard;
   readonly sampler: DigestSampler;
+  readonly audit: StateAudit;
+  readonly tieBreaker: Pick<TieBreaker, 'isDeciding'>;
   readonly snapshots: Pick<Snapshots, 'newest' | 'provenanceOf' | 'confirm'>;
   /** Returns true if a snapshot is needed even if it stays unconfirmed. */
   isUrgent(): boolean;
@@ -33,7 +37,9 @@ export interface SnapshotConfirmationDeps {
 }
 
 interface Pending extends DigestCheckpoint {
-  readonly sinceMs: number;
+  /** The earliest time for an audit, and the result of the last one. */
+  auditMs: number;
+  audited: AuditResult | 'running' | null;
   /** The last zxid that a majority had confirmed when the snapshot began. */
   readonly soundZxid: number;
   isConfirmed: boolean;
@@ -55,9 +61,9 @@ export class SnapshotConfirmation implements SnapshotApproval {
 
   constructor(private readonly deps: SnapshotConfirmationDeps) {}
 
-  /** How long this replica has been waiting for a majority to confirm a snapshot. */
+  /** How long this replica has been waiting for a majority to confirm a snapshot. An audit ends the wait, however long it takes. */
   get waitingMs(): number {
-    return Math.max(0, this.deps.nowMs() - this.waitingSinceMs);
+    return this.pending?.audited === 'running' ? 0 : Math.max(0, this.deps.nowMs() - this.waitingSinceMs);
   }
 
   onBegun({ zxid, digest }: DigestCheckpoint): void {
@@ -66,7 +72,8 @@ export class SnapshotConfirmation implements SnapshotApproval {
     const pending: Pending = {
       zxid,
       digest,
-      sinceMs: this.deps.nowMs(),
+      auditMs: this.deps.nowMs() + URGENT_WAIT_MS,
+      audited: null,
       soundZxid,
       isConfirmed: false,
       laterMatchMs: Infinity,
@@ -99,7 +106,6 @@ export class SnapshotConfirmation implements SnapshotApproval {
   check(): void {
     const { pending, deps } = this;
     if (pending === null) return;
-    const waitedMs = deps.nowMs() - pending.sinceMs;
     pending.isConfirmed ||= this.isConfirmed(pending);
     if (!pending.isConfirmed && this.isOvertaken(pending)) {
       this.isRetake = true;
@@ -109,7 +115,7 @@ export class SnapshotConfirmation implements SnapshotApproval {
     }
     if (pending.isConfirmed) deps.sampler.wantedZxid = 0;
     if (pending.complete === null) return;
-    if (!pending.isConfirmed && (waitedMs < URGENT_WAIT_MS || pending.laterMatchMs < Infinity || !deps.isUrgent())) return;
+    if (!pending.isConfirmed && (pending.laterMatchMs < Infinity || !deps.isUrgent() || !this.passesAudit(pending))) return;
     this.onEnded();
     this.isRetake = false;
     if (pending.isConfirmed) this.waitingSinceMs = Infinity;
@@ -128,6 +134,29 @@ export class SnapshotConfirmation implements SnapshotApproval {
     } else if ((this.pending?.complete ?? null) === null) {
       this.waitingSinceMs = Infinity;
     }
+  }
+
+  /**
+   * Returns true if a snapshot may be stored without a confirmation, and otherwise starts its audit when that is due. If the previous
+   * snapshot is unreadable, the state in memory may be the only copy, so it is stored unless a peer still disputes it.
+   */
+  private passesAudit(pending: Pending): boolean {
+    const { deps } = this;
+    if (pending.audited === 'correct') return true;
+    if (pending.audited === 'unreadable') return !deps.tieBreaker.isDeciding;
+    if (deps.audit.isRunning || deps.nowMs() < pending.auditMs) return false;
+    pending.audited = 'running';
+    deps.audit.begin({
+      zxid: pending.zxid,
+      digest: pending.digest,
+      isNeeded: () => pending === this.pending,
+      done: (result) => {
+        pending.audited = result;
+        if (result === 'correct') this.waitingSinceMs = deps.nowMs();
+        pending.auditMs = deps.nowMs() + URGENT_WAIT_MS;
+      },
+    });
+    return false;
   }
 
   /**
