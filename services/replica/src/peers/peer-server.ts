@@ -58,7 +58,7 @@ export class PeerServer {
   private readonly acceptor: ConnectionAcceptor;
   private readonly options: ConnectionOptions;
   /**
-   * The newest stream for each combination of peer, process and channel. Messages on older streams are ignored. A second process with the
+   * The newest stream for each combination of peer, process and channel. An older stream is closed. A second process with the
    * same replica ID replaces existing streams only after the engine has recognized that process as the member.
    */
   private readonly current = new Map<string, PeerStream>();
@@ -161,6 +161,8 @@ export class PeerServer {
     if (status === 'counts') {
       for (const other of this.streamsOf(stream.peer)) if (other.process !== stream.process) other.dismiss();
     }
+    // The hello of an abandoned dial can arrive after that of the live stream, so the dialer must learn that its stream was replaced.
+    this.current.get(stream.key)?.dismiss();
     stream.accept(status, this.self().process ?? '');
     this.current.set(stream.key, stream);
   }

@@ -330,15 +330,19 @@ describe('peers', () => {
     );
   });
 
-  test("a peer's newer stream replaces its older one", async () => {
-    const { b, port } = await connected();
-    const restarted = shell(1);
-    restarted.transport.setPeers([{ id: 2, address: `127.0.0.1:${port}` }]);
-    await restarted.engine.until(() => restarted.engine.connected.length === 3);
-    open[0]?.close();
-    restarted.transport.send(2, 'control', Uint8Array.of(5));
+  test.each(peerChannels)('a peer reconnects after the late hello of an abandoned dial has replaced its %s stream', async (channel) => {
+    const { a, b, port } = await connected();
+    const abandoned = new Client(`127.0.0.1:${port}`, credentials.createInsecure());
+    open.push(abandoned);
+    const same = (bytes: Buffer): Buffer => bytes;
+    const stream = abandoned.makeBidiStreamRequest(pathOfChannel[channel], same, same).resume();
+    const ended = new Promise((resolve) => stream.on('status', resolve));
+    stream.write(Buffer.from(encodeHello({ replica: 1, cluster: 'grove', incarnation: 'i1', featureLevel: 1, process: '' })));
+    await a.engine.until(() => a.engine.connected.length === 4);
+    expect(await ended).toMatchObject({ code: status.OK });
+    a.transport.send(2, channel, Uint8Array.of(5));
     await b.engine.until(() => b.engine.peerMessages.length === 1);
-    // Closing the old streams must not be reported as a peer failure.
+    // Closing a replaced stream must not be reported as a peer failure.
     expect(b.engine.resets).toEqual([]);
   });
 
