@@ -1,4 +1,4 @@
-import { ErrorCode, encodeOperation } from '@grove/wire';
+import { encodeOperation } from '@grove/wire';
 import { CallbackRequest, type PendingRequest, type RequestCallback } from './pending-requests';
 
 interface Credential {
@@ -12,8 +12,8 @@ interface Credential {
  */
 export class ReadOnlyLogins {
   private readonly credentials = new Set<Credential>();
-  /** True if the replica was too busy for one of the last `requests`, which must then be repeated. */
-  wasThrottled = false;
+  /** The logins that the current connection has not accepted yet. */
+  private readonly outstanding = new Set<PendingRequest>();
 
   onAccepted(credential: Credential, isReadOnly: boolean): void {
     // A token replaces the previous one, which may have expired.
@@ -21,15 +21,35 @@ export class ReadOnlyLogins {
     if (isReadOnly) this.credentials.add(credential);
   }
 
-  /** The requests have no sequence numbers, because they precede writes that already have theirs. A repeated login changes nothing. */
-  requests(isReadOnly: boolean): PendingRequest[] {
-    this.wasThrottled = false;
-    return [...this.credentials].map((credential) => {
-      const callback: RequestCallback = ({ code }) => {
-        if (code === 0 && !isReadOnly) this.credentials.delete(credential);
-        if (code === ErrorCode.THROTTLEDOP) this.wasThrottled = true;
+  get areAccepted(): boolean {
+    return this.outstanding.size === 0;
+  }
+
+  /** Returns true if a request must wait for the logins, so that it never runs without their identities. */
+  holds(request: PendingRequest): boolean {
+    return this.outstanding.size > 0 && !this.outstanding.has(request);
+  }
+
+  clear(): void {
+    this.credentials.clear();
+  }
+
+  /**
+   * Returns the first requests of a new connection. They have no sequence numbers, because they precede writes that already have theirs. A
+   * repeated login changes nothing.
+   */
+  begin(isReadOnly: boolean, onResponse: RequestCallback): PendingRequest[] {
+    this.outstanding.clear();
+    for (const credential of this.credentials) {
+      const callback: RequestCallback = (response) => {
+        if (response.code === 0) this.outstanding.delete(request);
+        if (response.code === 0 && !isReadOnly) this.credentials.delete(credential);
+        onResponse(response);
       };
-      return new CallbackRequest('addAuth', false, 0, 0, 'callback', encodeOperation({ type: 'addAuth', credential }), callback, true);
-    });
+      const operation = encodeOperation({ type: 'addAuth', credential });
+      const request = new CallbackRequest('addAuth', false, 0, 0, 'callback', operation, callback, true);
+      this.outstanding.add(request);
+    }
+    return [...this.outstanding];
   }
 }

@@ -747,18 +747,39 @@ test('a rejected credential closes the client with AUTH_FAILED', () => {
 describe('a login that was made in read-only mode', () => {
   const token = (byte: number) => ({ scheme: 'bearer', credential: Uint8Array.of(byte) });
 
-  test('is repeated while it is throttled, until the cluster accepts it', () => {
-    const { transport, clock, core, connect } = setUp();
+  function throttled() {
+    const context = setUp({ endpoints: ['a:1'] });
+    const { transport, core, connect } = context;
     core.readOnlyLogins.onAccepted(token(1), true);
     connect();
-    const { last } = transport;
-    for (const code of [ErrorCode.THROTTLEDOP, ErrorCode.OK]) {
-      last.answer(last.requests.at(-1), 11, undefined, code).flush();
-      clock.advance(500);
-      clock.runDeferred();
-      expect(last.requests).toHaveLength(2);
-    }
-    expect(core.readOnlyLogins.requests(false)).toEqual([]);
+    const refuse = (): void => void transport.last.answer(transport.last.requests[0], 11, undefined, ErrorCode.THROTTLEDOP).flush();
+    const sent = (): unknown[] => transport.last.requests.map(({ operation }) => operation.type);
+    return { ...context, refuse, sent };
+  }
+
+  test('holds all other requests while it is throttled, and is repeated on a new connection', () => {
+    const { transport, clock, connect, submit, refuse, sent } = throttled();
+    submit(set('/a'), 'a');
+    clock.runDeferred();
+    expect(sent()).toEqual(['addAuth']);
+    const first = transport.last;
+    refuse();
+    clock.advance(500);
+    connect();
+    expect(transport.last).not.toBe(first);
+    expect(sent()).toEqual(['addAuth']);
+    transport.last.answer(transport.last.requests[0], 12).flush();
+    clock.runDeferred();
+    expect(sent()).toEqual(['addAuth', 'setData']);
+  });
+
+  test('does not keep the session from being closed', () => {
+    const { clock, core, connect, refuse, sent } = throttled();
+    core.close(() => undefined);
+    refuse();
+    clock.advance(500);
+    connect();
+    expect(sent()).toEqual(['close']);
   });
 
   test('is replaced by a later bearer token', () => {

@@ -273,7 +273,7 @@ export class SessionCore implements SessionResponseVisitor {
     if (isOutdated) this.updateState(nowMs);
     for (;;) {
       const request = pending.peekUnsent();
-      if (request === undefined || pending.inFlight >= options.maxInFlight) break;
+      if (request === undefined || pending.inFlight >= options.maxInFlight || this.readOnlyLogins.holds(request)) break;
       const isTooLarge = request.byteLength > attempt.operationBytesMax;
       const isUnsupported = request.needsLevel4 && !this.hasLevel4;
       if (isUnsupported || (isTooLarge && request.sequence === 0)) {
@@ -463,7 +463,8 @@ export class SessionCore implements SessionResponseVisitor {
     }
     this.confirmation.timeoutMs = started.timeoutMs;
     if (!started.readOnly) this.confirmation.confirm(attempt.startedAtMs, 0);
-    this.rotation.succeeded();
+    // Closing the session needs no identity.
+    if (this.closeRequested && this.pending.peekUnsent()?.type === 'close') this.readOnlyLogins.clear();
     const setWatches = this.watches.setWatches(this.position.watchedZxid, this.position.cursor);
     this.position.isReplaying = setWatches.length > 0;
     this.position.observe(started.zxid);
@@ -471,11 +472,19 @@ export class SessionCore implements SessionResponseVisitor {
       this.watches.startReplay();
       this.pending.pushFirst(setWatches.map((request, index) => this.newSetWatches(request, index === setWatches.length - 1)));
     }
-    const logins = this.readOnlyLogins.requests(started.readOnly);
+    const logins = this.readOnlyLogins.begin(started.readOnly, ({ code }) => this.onLoginRepeated(attempt, code));
     if (logins.length > 0) this.pending.pushFirst(logins);
+    else this.rotation.succeeded();
     this.updateState();
     if (this.pending.size > 0) this.scheduleFlush();
     this.scheduleTick();
+  }
+
+  /** A connection is usable only with all of the session's identities. After AUTHFAILED, the replica ends the stream. */
+  private onLoginRepeated(attempt: ConnectionAttempt, code: number): void {
+    if (this.attempt !== attempt) return;
+    if (this.readOnlyLogins.areAccepted) this.rotation.succeeded();
+    else if (code !== 0 && code !== ErrorCode.AUTHFAILED) this.onLost(`${attempt.endpoint} refused a login with ${errorName(code)}`);
   }
 
   private newSetWatches(request: SetWatchesOperation, isLast: boolean): PendingRequest {
@@ -637,10 +646,6 @@ export class SessionCore implements SessionResponseVisitor {
       // Drop this connection and try another replica, which may have a leader.
       this.onLost(`${attempt.endpoint}: the replica has no leader`);
       return;
-    }
-    if (this.readOnlyLogins.wasThrottled && !this.closeRequested) {
-      for (const login of this.readOnlyLogins.requests(attempt.isReadOnly)) this.pending.push(login);
-      this.scheduleFlush();
     }
     const { silenceMs } = this;
     if (attempt.pingSentAtMs !== null) {
