@@ -3,9 +3,9 @@ import type { Raft } from '@grove/raft';
 /** A leader must commit its log within this time, or within this many election timeouts if that is longer. */
 const WAIT_MS_MIN = 1_000;
 const WAIT_ELECTION_TIMEOUTS = 4;
-/** The wait is extended by the time that a link of 4 MiB/s needs for the log. */
-const SLOW_LINK_BYTES_PER_MS = 4 * 1024;
-/** Each alarm doubles the wait, because every link may be slow. The wait is reset after this long without an alarm. */
+/** The wait is extended by the time that a link of 1 MiB/s needs for the log. */
+const SLOW_LINK_BYTES_PER_MS = 1024;
+/** Each alarm doubles the wait and quadruples its extension, because every link may be slow. Both are reset after this long without one. */
 const BACKOFF_KEPT_MS = 600_000;
 
 /**
@@ -31,7 +31,7 @@ export class CommitWatchdog {
     const { raft, target } = this;
     if (raft.role !== 'leader') return false;
     const factor = nowMs < this.backoff.untilMs ? this.backoff.factor : 1;
-    const waitMs = factor * (this.waitMs + logBytes / SLOW_LINK_BYTES_PER_MS);
+    const waitMs = factor * (this.waitMs + (factor * logBytes) / SLOW_LINK_BYTES_PER_MS);
     if (target?.term !== raft.term || target.index <= raft.commitIndex) {
       this.target = { term: raft.term, index: raft.lastIndex, dueMs: nowMs + waitMs };
       return false;
