@@ -13,6 +13,7 @@ class SlowLinkCluster extends TestCluster {
   readonly copies = new Map<string, number>();
   /** The number of large messages to lose from now on. */
   losses = 0;
+  bytesPerMs = 5 * 1024;
   private readonly freeAtMs = new Map<string, number>();
 
   override send(from: number, to: number, channel: PeerChannel, bytes: Uint8Array, sender?: TestReplica): void {
@@ -21,7 +22,7 @@ class SlowLinkCluster extends TestCluster {
       this.copies.set(link, (this.copies.get(link) ?? 0) + 1);
       if (this.losses-- > 0) return;
     }
-    const arrivalMs = Math.max(this.clock.nowMs, this.freeAtMs.get(link) ?? 0) + bytes.length / (5 * 1024);
+    const arrivalMs = Math.max(this.clock.nowMs, this.freeAtMs.get(link) ?? 0) + bytes.length / this.bytesPerMs;
     this.freeAtMs.set(link, arrivalMs);
     this.clock.after(arrivalMs - this.clock.nowMs, () => super.send(from, to, channel, bytes, sender));
   }
@@ -67,9 +68,9 @@ describe('10 MiB znodes on slow links', () => {
     cluster.clock.until(() => writers.every(({ answers }) => answers.length === 1), 15_000);
     expect(writers.map(({ answers }) => answers[0]?.code)).toEqual([0, 0, 0, 0]);
     expect([near, far].map((to) => cluster.copies.get(`${leader}-${to} append`))).toEqual([4, 4]);
-    // A forwarded write is resent after a long wait behind the others, but only once.
+    // A forwarded write is resent only if it fills the window, which leaves no room for a smaller probe.
     expect(cluster.copies.get(`${near}-${leader} append`)).toBeLessThanOrEqual(4);
-    expect(cluster.copies.get(`${far}-${leader} append`)).toBeLessThanOrEqual(2);
+    expect(cluster.copies.get(`${far}-${leader} append`)).toBe(1);
     cluster.untilConverged();
     expect(termsOf(cluster)).toEqual(terms);
   });
@@ -101,6 +102,21 @@ describe('10 MiB znodes on slow links', () => {
     expect(reader.do({ type: 'setData', path: '/b', data: data.subarray(0, MIB), version: null }).code).toBe(ErrorCode.DATATOOLARGE);
     cluster.assertHealthy();
   });
+});
+
+test.each([
+  [100_000, 'near', 2_500],
+  [1_000_000, 'near', 90_000],
+  [1_000_000, 'leader', 90_000],
+] as const)('a write of %d bytes at the %s replica commits although every link carries only 100 kB/s', (bytes, at, withinMs) => {
+  const { cluster, ...replicas } = slowCluster({ sessionTimeoutMsMax: 400_000 });
+  const writer = new TestClient(cluster).open(replicas[at], 400_000);
+  expect(writer.do(create('/before')).code).toBe(0);
+  cluster.bytesPerMs = 100;
+  const id = writer.add(create('/large', 'x'.repeat(bytes)));
+  writer.flush();
+  cluster.clock.until(() => writer.answers.some((answer) => answer.id === id), withinMs);
+  expect(writer.answerTo(id).code).toBe(0);
 });
 
 test('a leader sends heartbeats between the slow steps of one event loop iteration', () => {

@@ -108,7 +108,7 @@ export class PeriodicTasks {
       clients.sessions.report(leader.id);
       this.recovered.log.noteCommitted(writes.apply.appliedIndex);
     }
-    clients.forwarder.checkStalled(nowMs);
+    clients.forwarder.checkStalled(nowMs, leader.id !== null && writes.consensus.raft.role !== 'leader');
     this.settleRepair();
     // Record whether this replica is the only voter. Skip this if the log is damaged, because its configuration may be outdated.
     if (!this.damaged) this.recovered.log.noteSoleVoter(writes.consensus.raft.isSoleVoter);

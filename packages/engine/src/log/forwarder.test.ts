@@ -86,9 +86,9 @@ test('resends after a period without progress', () => {
   const { forwarder, add } = createForwarder(sent, []);
   add(10);
   forwarder.flush(0);
-  forwarder.checkStalled(400);
+  forwarder.checkStalled(400, true);
   expect(sent.length).toBe(1);
-  forwarder.checkStalled(1000);
+  forwarder.checkStalled(1000, true);
   expect(sent.length).toBe(2);
 });
 
@@ -208,4 +208,19 @@ test('repeated reports of the same gap cause one resend', () => {
     [2, 1],
     [3, 1],
   ]);
+});
+
+test.each([
+  ['probes a remote leader with one no-op instead of resending a large group', true, [1, 2, 2, 1, 2]],
+  ['resends a large group to a local leader, which reports no gaps', false, [1, 1, 1, 1]],
+])('%s', (_, isLeaderRemote, expected) => {
+  const sent: Uint8Array[] = [];
+  const { forwarder } = createForwarder(sent, []);
+  forwarder.add({ onApplied: jest.fn(), onOutcomeUnknown: jest.fn() }, 1, entry, new Uint8Array(100_000), 0, 100_000);
+  for (const nowMs of [0, 500, 1_000]) {
+    forwarder.checkStalled(nowMs, isLeaderRemote);
+    forwarder.flush(nowMs);
+  }
+  forwarder.resendFrom(1, 1_100);
+  expect(sent.map((group) => readGroupHeader(group)?.firstNumber)).toEqual(expected);
 });

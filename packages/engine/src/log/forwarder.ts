@@ -47,6 +47,7 @@ const GROUP_BYTES_MAX = 256 * 1024;
 const NO_EPOCH = 0;
 
 const NO_BYTES = new Uint8Array(0);
+const NO_OWNER: EntryOwner = { onApplied: () => undefined, onOutcomeUnknown: () => undefined };
 const NOOP_ENTRY = { kind: EntryKind.noop, sessionId: 0, generation: 0, sequence: 0, acknowledgedSequence: 0, refusalCode: 0 };
 
 /**
@@ -55,13 +56,15 @@ const NOOP_ENTRY = { kind: EntryKind.noop, sessionId: 0, generation: 0, sequence
  */
 const RESEND_AFTER_MS = 500;
 
+/** At most this much is resent on a mere suspicion of loss. More data may still be on its way, and copies would fill a slow link. */
+const PROBE_BYTES_MAX = 8 * 1024;
+
 /**
- * A group of more than this size holds a large value, and extends `RESEND_AFTER_MS` by the time that a link of 4 MiB/s needs for it. Each
- * resend without progress doubles the extension, up to `EXTENSION_FACTOR_MAX` times. Otherwise copies of the group would fill a slow link.
+ * If a larger group must serve as the probe, `RESEND_AFTER_MS` is extended by the time that a link of 4 MiB/s needs for it. Each such probe
+ * without progress doubles the extension, up to `EXTENSION_FACTOR_MAX` times.
  */
-const LARGE_GROUP_BYTES = 2 * GROUP_BYTES_MAX;
 const SLOW_LINK_BYTES_PER_MS = 4 * 1024;
-const EXTENSION_FACTOR_MAX = 8;
+const EXTENSION_FACTOR_MAX = 64;
 
 /**
  * Forwards the writes of this replica's clients to the leader, in groups of entries.
@@ -89,7 +92,7 @@ export class Forwarder {
   /** The groups in `sent` from `sentHead` up to `inFlightEnd` were sent to the current leader. `inFlightBytes` is their total size. */
   private inFlightEnd = 0;
   private inFlightBytes = 0;
-  /** The entry number from which the leader last requested a resend, or 0 after a full resend. */
+  /** The entry number from which the leader last requested a resend, or 0 after a full resend or a probe. */
   private resentFrom = 0;
   private lastProgressMs = 0;
   private extensionFactor = 1;
@@ -294,19 +297,27 @@ export class Forwarder {
     this.sendWithinWindow();
   }
 
-  /** Resends unapplied groups if there has been no progress for too long, to recover from lost messages. Called periodically. */
-  checkStalled(nowMs: number): void {
+  /** Recovers from lost messages if there has been no progress for too long. Called periodically. */
+  checkStalled(nowMs: number, isLeaderRemote: boolean): void {
     const overdueMs = nowMs - this.lastProgressMs - RESEND_AFTER_MS;
     if (!this.isSending || overdueMs < 0) return;
-    let largeBytes = 0;
-    for (let at = this.sentHead; at < this.inFlightEnd; at += 1) {
-      const bytes = this.sent[at]?.bytes.length ?? 0;
-      if (bytes > LARGE_GROUP_BYTES) largeBytes += bytes;
+    const last = this.sent[this.inFlightEnd - 1]?.bytes;
+    if (!isLeaderRemote || last === undefined || this.inFlightBytes <= PROBE_BYTES_MAX) this.resend(nowMs);
+    else this.probe(last, nowMs, overdueMs);
+  }
+
+  /** Sends the last group in flight again, or a no-op after it. The leader reports a gap if an earlier group was lost. */
+  private probe(last: Uint8Array, nowMs: number, overdueMs: number): void {
+    const isLarge = last.length > PROBE_BYTES_MAX;
+    const sendsNoop = isLarge && this.pendingBytes < WINDOW_BYTES_MAX;
+    if (isLarge && !sendsNoop) {
+      if (overdueMs < (this.extensionFactor * last.length) / SLOW_LINK_BYTES_PER_MS) return;
+      this.extensionFactor = Math.min(EXTENSION_FACTOR_MAX, 2 * this.extensionFactor);
     }
-    if (overdueMs < (this.extensionFactor * largeBytes) / SLOW_LINK_BYTES_PER_MS) return;
-    const factor = Math.min(EXTENSION_FACTOR_MAX, 2 * this.extensionFactor);
-    this.resend(nowMs);
-    this.extensionFactor = factor;
+    this.resentFrom = 0;
+    this.lastProgressMs = nowMs;
+    if (sendsNoop) this.add(NO_OWNER, 0, NOOP_ENTRY, NO_BYTES, 0, 0);
+    else this.sendGroup(last);
   }
 
   /** Called before an entry from this replica is applied. Returns false if the entry's owner needs the entry to be postponed. */
