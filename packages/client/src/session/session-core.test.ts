@@ -758,7 +758,7 @@ describe('a login that was made in read-only mode', () => {
   }
 
   test('holds all other requests while it is throttled, and is repeated on a new connection', () => {
-    const { transport, clock, connect, submit, refuse, sent } = throttled();
+    const { transport, clock, connect, states, submit, refuse, sent } = throttled();
     submit(set('/a'), 'a');
     clock.runDeferred();
     expect(sent()).toEqual(['addAuth']);
@@ -771,6 +771,7 @@ describe('a login that was made in read-only mode', () => {
     transport.last.answer(transport.last.requests[0], 12).flush();
     clock.runDeferred();
     expect(sent()).toEqual(['addAuth', 'setData']);
+    expect(states).toEqual(['CONNECTED']);
   });
 
   test('does not keep the session from being closed', () => {

@@ -485,6 +485,7 @@ export class SessionCore implements SessionResponseVisitor {
     if (this.attempt !== attempt) return;
     if (this.readOnlyLogins.areAccepted) this.rotation.succeeded();
     else if (code !== 0 && code !== ErrorCode.AUTHFAILED) this.onLost(`${attempt.endpoint} refused a login with ${errorName(code)}`);
+    this.updateState();
   }
 
   private newSetWatches(request: SetWatchesOperation, isLast: boolean): PendingRequest {
@@ -675,7 +676,7 @@ export class SessionCore implements SessionResponseVisitor {
     if (this.end !== null) return;
     if (this.attempt?.isStarted === true && this.attempt.isReadOnly) this.setState('CONNECTED_READ_ONLY');
     else if (this.confirmation.isSuspended(nowMs)) this.setState('SUSPENDED');
-    else this.setState(this.attempt?.isStarted === true ? 'CONNECTED' : 'CONNECTING');
+    else this.setState(this.attempt?.isStarted === true && this.readOnlyLogins.areAccepted ? 'CONNECTED' : 'CONNECTING');
   }
 
   private setState(state: SessionState): void {
