@@ -208,7 +208,7 @@ export function replay(blocks: readonly DurableBlock[], reads: readonly RequestR
 
   const visitor: BlockBodyVisitor = {
     onClockOffset: (offsetMs) => {
-      tree.clockOffsetMs = offsetMs;
+      if (tree.featureLevel >= Feature.clockOffset) tree.clockOffsetMs = offsetMs;
     },
     onTime: (blockStampMs) => {
       stampMs = blockStampMs;
