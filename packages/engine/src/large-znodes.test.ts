@@ -117,6 +117,10 @@ test.each([
   writer.flush();
   cluster.clock.until(() => writer.answers.some((answer) => answer.id === id), withinMs);
   expect(writer.answerTo(id).code).toBe(0);
+  // No further copy of the write may delay the next one.
+  const answeredMs = cluster.clock.nowMs;
+  expect(writer.do(create('/after')).code).toBe(0);
+  expect(cluster.clock.nowMs - answeredMs).toBeLessThan(100);
 });
 
 test('a leader sends heartbeats between the slow steps of one event loop iteration', () => {

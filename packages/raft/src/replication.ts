@@ -176,6 +176,9 @@ export function onFollowerReset(core: Core, peer: ReplicaId): void {
   progress.progressMs = core.nowMs;
 }
 
+/** Overdue blocks of more than this size are resent only after the follower has reported them missing. */
+const RESENT_BYTES_MAX = 8 * 1024;
+
 /** Retransmits overdue messages after a heartbeat reply has shown that the follower is reachable. */
 export function retransmitIfDue(core: Core, id: ReplicaId): void {
   const progress = core.leading?.peers.get(id);
@@ -184,7 +187,8 @@ export function retransmitIfDue(core: Core, id: ReplicaId): void {
     if (core.nowMs - progress.probeSentMs >= core.options.heartbeatIntervalMs) progress.probeSentMs = -Infinity;
   } else if (progress.state === 'replicate') {
     if (!progress.hasInFlight || !progress.shouldRetransmit(core.nowMs)) return;
-    const sentEnd = progress.inFlightBytes > core.options.appendMessageBytesMax ? core.log.positionAt(progress.next - 1) : null;
+    const isLarge = progress.inFlightBytes > Math.min(RESENT_BYTES_MAX, core.options.appendMessageBytesMax);
+    const sentEnd = isLarge ? core.log.positionAt(progress.next - 1) : null;
     if (sentEnd === null) {
       progress.probeFrom(progress.match + 1);
       progress.emptyProbe = true;
