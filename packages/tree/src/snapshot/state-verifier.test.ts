@@ -64,6 +64,13 @@ const DERIVED: readonly Case[] = [
   ['a parent link', ({ state, row }) => state.store.columns.set(row, Field.parent, 2)],
   ['a list of ephemeral znodes', clear(Field.previousEphemeral)],
   ['the path index', ({ state, row }) => state.store.index.remove(row)],
+  [
+    'a request ID that has been evicted since',
+    ({ state }) => {
+      flip(state.requestIds.heldSegments()[0]?.id(0));
+      state.requestIds.prune(Infinity);
+    },
+  ],
   ['a count of descendants', ({ state }) => state.store.columns.set(1, Field.descendants, 99)],
   ['a quota', ({ state }) => Object.assign(state.quotas.get('/a')?.limits ?? {}, { countHard: 11 })],
   ['the change history', ({ state }) => flip(state.history.segmentOf(0).paths, 1)],

@@ -63,6 +63,7 @@ export class StateVerifier {
 
   private *verifyRequestIds(): Pass {
     const { requestIds } = this.state;
+    if (requestIds.hasStaleKeys) throw new CorruptedStateError('the index of request IDs is inconsistent');
     const end = requestIds.nextPosition;
     for (const segment of requestIds.heldSegments()) {
       for (let index = 0; index < segment.count && segment.firstPosition + index < end; index += 1) {

@@ -122,6 +122,11 @@ export class RequestIds implements RequestIdView {
     return this.nextPosition - this.oldestPosition;
   }
 
+  /** True if the index has a key without a record, which the eviction of a corrupted ID leaves behind. */
+  get hasStaleKeys(): boolean {
+    return this.positions.size > this.count;
+  }
+
   /**
    * Hashes the operation in buffer[start, end), the session ID and the caller's authenticated names into `out`. The names are included
    * because a response may contain data that other callers must not see. The caller's IP address is excluded because it may differ when a
