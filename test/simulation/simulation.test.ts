@@ -60,6 +60,7 @@ describe('the simulation', () => {
     ['P11 does not let copies of one wrong snapshot outvote a removed, correct replica', 9_100_214],
     ['P11 does not count the digest of a replica that has since exited as diverged', 9_101_584],
     ['P11 notices a corrupted request ID that is evicted before it is verified', 9_340_769],
+    ['P5 keeps an unreadable snapshot that a corrupted state cannot replace', 9_340_823],
     ['ignores a clock correction that a corrupted leader logs below feature level 4', 9_320_608],
   ])(
     '%s',

@@ -198,6 +198,7 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
     const { clock, host } = this.ports;
     const { witnesses } = this.integrity.guard;
     return new SnapshotTransfers({
+      tree: () => this.tree(),
       replica: this.replica,
       snapshots,
       schedule: this.snapshots,

@@ -207,6 +207,8 @@ test('a corrupted snapshot fails the call, and the next call gets a new snapshot
   testCluster.clock.until(() => second.outcome !== null);
   expect(second.outcome).toMatchObject({ code: ErrorCode.CONNECTIONLOSS, message: expect.stringContaining('checksum') as string });
   expect(second.end).toBeNull();
+  testCluster.clock.run(100);
+  expect(replica.snapshots.dump().find(({ key }) => key[0] === CHUNK_ROWS)).toBeDefined();
   const third = new Saver(replica);
   testCluster.clock.until(() => third.outcome !== null);
   third.load();

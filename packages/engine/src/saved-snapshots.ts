@@ -186,17 +186,18 @@ class SnapshotStream {
     });
   }
 
-  /**
-   * Deletes a corrupted snapshot. Nothing is lost, because the snapshot could not be used for recovery either. The next call uses a
-   * different snapshot.
-   */
+  /** Deletes a corrupted snapshot. A restart needs one too, so the replacement does not wait for the next call. */
   private refuseDamaged(stored: SnapshotInfo, reason: string): void {
-    const { snapshots, host } = this.replica;
+    const { schedule, snapshots, host } = this.replica;
     const { index } = stored.meta;
     host.log('error', `the snapshot at index ${index} is corrupted (${reason}); deleting it`);
     snapshots.discard(index, (error) => {
-      if (error !== null) host.fatal('failed to delete a snapshot', error);
-      else this.end(ErrorCode.CONNECTIONLOSS, `the snapshot on disk was corrupted (${reason}); retry`, RETRY_AFTER_MS);
+      if (error !== null) {
+        host.fatal('failed to delete a snapshot', error);
+        return;
+      }
+      schedule.want(index, () => undefined);
+      this.end(ErrorCode.CONNECTIONLOSS, `the snapshot on disk was corrupted (${reason}); retry`, RETRY_AFTER_MS);
     });
   }
 

@@ -276,6 +276,22 @@ test.each([
   expect(linesWith(third, 'failed verification').length).toBeLessThan(5);
 });
 
+test('a snapshot that is written again at the same zxid keeps its confirmation', () => {
+  const three = new Three({ snapshotsKept: 1 });
+  const { cluster, leader, second, third } = three;
+  third.crash();
+  three.write(2 * EVERY);
+  expect(save(cluster, leader)).toBe(ErrorCode.OK);
+  for (const replica of [leader, second]) replica.crash();
+  leader.start();
+  cluster.clock.run(500);
+  damageSnapshots(leader);
+  third.start();
+  cluster.untilReady();
+  expect(linesWith(leader, 'deleting it')).toHaveLength(1);
+  expect(linesWith(leader, 'no majority has confirmed')).toEqual([]);
+});
+
 test('backs off while a replica keeps rejecting snapshots', () => {
   const three = new Three();
   three.third.crash();

@@ -1,6 +1,7 @@
 import type { Input, Message, ReplicaId, SnapshotMeta } from '@grove/raft';
 import { UNCONFIRMED } from '@grove/storage';
 import type { Provenance } from '@grove/storage';
+import type { TreeApi } from '@grove/tree';
 import type { Clock, Host } from '../ports';
 import type { SnapshotSchedule } from './snapshot-schedule';
 import type { Snapshots } from './snapshots';
@@ -39,6 +40,7 @@ export interface SnapshotTransfersDeps {
   readonly clock: Clock;
   readonly host: Host;
   appliedIndex(): number;
+  tree(): TreeApi;
   step(input: Input): void;
 }
 
@@ -128,10 +130,10 @@ export class SnapshotTransfers {
       schedule.replace(index + 1);
       return;
     }
-    snapshots.discardIfCorrupted(index, (error, isIntact) => {
+    snapshots.discardIfCorrupted(index, this.deps.tree(), (error, isKept) => {
       if (snapshots.isStopped) return;
       if (error !== null) host.fatal('failed to verify a snapshot', error);
-      else schedule.replace(isIntact ? index + 1 : index);
+      else schedule.replace(isKept ? index + 1 : index);
     });
   }
 }

@@ -62,6 +62,8 @@ export class Snapshots {
   private stopped = false;
   /** The last snapshot from the leader that was rejected because of its format. It is remembered so that the error is logged only once. */
   private refused: SnapshotMeta | null = null;
+  /** The last snapshot that was deleted in order to be written again. */
+  private rewriting: (DigestCheckpoint & { readonly provenance: Provenance }) | null = null;
   /** Callbacks to run when the snapshot in progress completes, is aborted or fails. */
   private readonly onTaken: (() => void)[] = [];
   /** Delays the completion of a snapshot, after which a restart no longer replays the entries before it. */
@@ -267,10 +269,14 @@ export class Snapshots {
       }
       durationMs = this.clock.nowMs() - startMs;
       this.cancelTaking = abort;
-      this.approval.onWritten((provenance) => {
+      const complete = (provenance: Provenance): void => {
         this.cancelTaking = (): void => undefined;
         writer.finish(end, provenance);
-      });
+      };
+      // A restart may need the deleted snapshot, so an identical one does not wait for a second approval.
+      const { rewriting } = this;
+      if (rewriting?.zxid === position.index && rewriting.digest === cursor.digest) complete(rewriting.provenance);
+      else this.approval.onWritten(complete);
     };
     /** Adds a slice to the current chunk. Returns true at the end of the state. */
     const addSlice = (): boolean => {
@@ -457,8 +463,11 @@ export class Snapshots {
     this.opened().finishReceive(lastIndex, done, provenance);
   }
 
-  /** Reads all chunks of a snapshot, and deletes it unless they are intact. */
-  discardIfCorrupted(lastIndex: number, done: (error: Error | null, isIntact: boolean) => void): void {
+  /**
+   * Reads all chunks of a snapshot. The fault of a bad read may be in a cache, so the snapshot is deleted only to make way for an identical
+   * one, which `tree` must be able to provide.
+   */
+  discardIfCorrupted(lastIndex: number, tree: TreeApi, done: (error: Error | null, isKept: boolean) => void): void {
     const store = this.opened();
     const info = store.list().find(({ meta }) => meta.index === lastIndex);
     store.verify(lastIndex, (error, isIntact) => {
@@ -466,6 +475,12 @@ export class Snapshots {
         done(error, isIntact);
         return;
       }
+      if (tree.appliedZxid !== lastIndex || tree.digest() !== info.digest) {
+        if (tree.appliedZxid === lastIndex) this.onCorrupted(`the digest differs from that of the snapshot at zxid ${lastIndex}`);
+        done(null, true);
+        return;
+      }
+      this.rewriting = { zxid: lastIndex, digest: info.digest, provenance: this.provenanceOf(lastIndex) };
       this.host.log('error', `the snapshot at index ${lastIndex} is corrupted; deleting it`);
       store.discard(lastIndex, (discardError) => done(discardError, false));
     });
