@@ -19,7 +19,8 @@ export class Stalls {
     const { electionTimeoutMsMin, electionTimeoutMsMax } = plan.timeouts;
     const pauseMs = random.between(0.8 * electionTimeoutMsMin, 2 * electionTimeoutMsMax);
     const gapMs = random.between(1, random.chance(0.7) ? electionTimeoutMsMin : 3_000);
-    const untilMs = queue.nowMs + durationMs;
+    // The next period moves `endMs`, and must not revive this series at a replica that it counts as healthy.
+    const untilMs = Math.min(queue.nowMs + durationMs, this.endMs);
     const withClients = random.chance(0.3);
     const pause = (): void => {
       if (queue.nowMs >= Math.min(untilMs, this.endMs)) return;
