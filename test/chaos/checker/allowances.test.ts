@@ -270,3 +270,22 @@ test('the spontaneous deletion of a znode without a TTL is a violation', () => {
   const script = new Script().open(1, 1).done(1, { type: 'create', path: '/r', data: '', ...plain }, 10);
   expect(script.change(10, 'created', '/r').change(11, 'deleted', '/r').broken).toEqual(['changes']);
 });
+
+test.each([
+  ['b', []],
+  ['a', ['reads']],
+])('an unanswered multi is identified by all of its parts, and a read then returns %s', (data, broken) => {
+  const script = new Script().withRoot().open(2, 2).open(3, 3);
+  const take = (by: string): Operation => ({
+    type: 'multi',
+    parts: [
+      { type: 'delete', path: '/r', version: null },
+      { type: 'create', path: '/taken', data: by, ...plain },
+    ],
+  });
+  script.call(2, take('a'));
+  script.call(3, take('b'));
+  script.state(2, 'EXPIRED').state(3, 'EXPIRED');
+  script.change(20, 'deleted', '/r').change(20, 'created', '/taken', 'b').done(1, read('/taken'), 20, { data });
+  expect(script.broken).toEqual(broken);
+});

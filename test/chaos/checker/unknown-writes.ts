@@ -53,7 +53,9 @@ function hasEffect({ operation }: Call, observed: readonly ObservedChange[]): bo
     case 'multi': {
       const effective = operation.parts.filter(({ type }) => type === 'create' || type === 'setData' || type === 'delete');
       const [first] = effective;
-      return first !== undefined && effective.length <= observed.length && partHasEffect(first, observed[0]);
+      if (first === undefined || effective.length > observed.length || !partHasEffect(first, observed[0])) return false;
+      // A delete has no unique data, so the first part alone may also match another client's multi.
+      return effective.every((part) => observed.some((change) => partHasEffect(part, change)));
     }
     // A quota is stored as a znode that contains only the limits, so identical quotas set by different clients are indistinguishable.
     case 'setQuota':
