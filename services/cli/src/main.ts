@@ -1,12 +1,12 @@
 import { closeSync } from 'node:fs';
 import { isatty } from 'node:tty';
 import { run } from './program';
-import { exitOnOutputError, outputFlushed } from './output/standard-output';
+import { onOutputError, outputFlushed } from './output/standard-output';
 import { processTerminal } from './output/terminal';
 
 /** Entry point of the `grove` command. */
 export function main(): void {
-  process.stdout.on('error', exitOnOutputError);
+  process.stdout.on('error', onOutputError);
   // Ignore errors on stderr. Otherwise a failed write would kill `grove lock`, and its job would keep running without the lock.
   process.stderr.on('error', () => undefined);
   closeHungUpTerminalAtExit();

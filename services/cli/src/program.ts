@@ -205,7 +205,10 @@ function addStartCommand(program: Command, { terminal, setExitCode }: Invocation
     // Accept any option here. This subcommand has the same options as `npm start`, and `startAtTerminal` parses them.
     .allowUnknownOption()
     .allowExcessArguments()
-    .action(async () => setExitCode(await startAtTerminal(start.args, { command: 'grove start', directory: process.cwd() }, terminal)));
+    .action(async () => {
+      terminal.hangUpOnClosedPipe?.();
+      setExitCode(await startAtTerminal(start.args, { command: 'grove start', directory: process.cwd() }, terminal));
+    });
   start.helpInformation = () => startUsage('grove start');
 }
 

@@ -1,4 +1,5 @@
 import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
+import { once } from 'node:events';
 import { existsSync, rmSync } from 'node:fs';
 import { connect, createServer, type Server } from 'node:net';
 import { join } from 'node:path';
@@ -183,27 +184,43 @@ describe('npm start', () => {
 });
 
 describe('grove start', () => {
-  test('works outside the repository and stores its data in the working directory', async () => {
-    const directory = newDataDirectory('grove-start');
+  let directory: string;
+  let basePort: number;
+  let child: ChildProcess;
+  let output: string;
+
+  beforeEach(async () => {
+    directory = newDataDirectory('grove-start');
     const [first] = await freePorts(40);
-    const basePort = (first ?? 0) - 10;
+    basePort = (first ?? 0) - 10;
     const command = join(repositoryRoot, 'services', 'cli', 'bin', 'grove.cjs');
     const args = ['start', '--replicas', '1', '--no-zookeeper', '--no-console', '--base-port', String(basePort)];
-    const child = spawn(process.execPath, [command, ...args], { cwd: directory, stdio: ['ignore', 'pipe', 'inherit'] });
-    try {
-      let output = '';
-      child.stdout.on('data', (piece: Buffer) => (output += piece.toString()));
-      await until('the next steps are printed', 30_000, () => output.includes('grove create /hello world'));
-      expect(output).toContain(`endpoints 127.0.0.1:${basePort + 11}\n`);
-      expect(existsSync(join(directory, '.grove', 'replica-1'))).toBe(true);
-      child.kill('SIGINT');
-      await until('the process exits', 20_000, () => child.exitCode !== null);
-      expect([child.exitCode, output.split('\n').at(-2)]).toEqual([0, 'stopped']);
-    } finally {
-      child.kill('SIGKILL');
-      rmSync(directory, { recursive: true, force: true });
-    }
-  }, 60_000);
+    child = spawn(process.execPath, [command, ...args], { cwd: directory, stdio: ['ignore', 'pipe', 'inherit'] });
+    output = '';
+    child.stdout?.on('data', (piece: Buffer) => (output += piece.toString()));
+    await until('the next steps are printed', 30_000, () => output.includes('grove create /hello world'));
+  }, 40_000);
+
+  afterEach(() => {
+    child.kill('SIGKILL');
+    rmSync(directory, { recursive: true, force: true });
+  });
+
+  test('works outside the repository and stores its data in the working directory', async () => {
+    expect(output).toContain(`endpoints 127.0.0.1:${basePort + 11}\n`);
+    expect(existsSync(join(directory, '.grove', 'replica-1'))).toBe(true);
+    child.kill('SIGINT');
+    await once(child, 'close');
+    expect([child.exitCode, output.split('\n').at(-2)]).toEqual([0, 'stopped']);
+  }, 20_000);
+
+  test('exits only after its replicas, even if nobody reads its output', async () => {
+    const { pid } = (await (await fetch(`http://127.0.0.1:${basePort + 31}/status`)).json()) as { pid: number };
+    child.stdout?.destroy();
+    child.kill('SIGTERM');
+    expect(await once(child, 'exit')).toEqual([0, null]);
+    expect(() => process.kill(pid, 0)).toThrow('ESRCH');
+  }, 20_000);
 });
 
 describe('immediate exit of a replica', () => {

@@ -7,6 +7,7 @@ import { fstatSync, writeFileSync } from 'node:fs';
  * listing is piped to `head`.
  */
 let closedPipeLoss: string | null = null;
+let hangsUp = false;
 let lastWrite: Promise<void> = Promise.resolve();
 let isFile: boolean | undefined;
 
@@ -15,7 +16,16 @@ export function failOnClosedPipe(loss: string): void {
   closedPipeLoss = loss;
 }
 
-export function exitOnOutputError(error: NodeJS.ErrnoException): never {
+/** Treats a closed stdout pipe like a closed terminal (SIGHUP) from now on, instead of exiting at once. */
+export function hangUpOnClosedPipe(): void {
+  hangsUp = true;
+}
+
+export function onOutputError(error: NodeJS.ErrnoException): void {
+  if (hangsUp && error.code === 'EPIPE') {
+    process.emit('SIGHUP', 'SIGHUP');
+    return;
+  }
   if (error.code === 'EPIPE' && closedPipeLoss === null) process.exit();
   process.stderr.write(`grove: cannot write to standard output: ${error.message}${closedPipeLoss === null ? '' : `; ${closedPipeLoss}`}\n`);
   process.exit(1);
@@ -25,7 +35,12 @@ export function writeOutput(data: string | Uint8Array): void {
   if (data.length === 0) return;
   isFile ??= fstatSync(1).isFile();
   if (!isFile) {
-    lastWrite = new Promise((resolve) => process.stdout.write(data, (error) => (error ? exitOnOutputError(error) : resolve())));
+    lastWrite = new Promise((resolve) =>
+      process.stdout.write(data, (error) => {
+        if (error) onOutputError(error);
+        resolve();
+      }),
+    );
     return;
   }
   try {
@@ -33,7 +48,7 @@ export function writeOutput(data: string | Uint8Array): void {
     // instead of reporting an error.
     writeFileSync(1, data);
   } catch (error) {
-    exitOnOutputError(error as NodeJS.ErrnoException);
+    onOutputError(error as NodeJS.ErrnoException);
   }
 }
 

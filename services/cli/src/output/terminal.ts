@@ -2,7 +2,7 @@ import { fstatSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { isatty } from 'node:tty';
 import { truncateToWidth } from './text-width';
-import { failOnClosedPipe, outputFlushed, writeOutput } from './standard-output';
+import { failOnClosedPipe, hangUpOnClosedPipe, outputFlushed, writeOutput } from './standard-output';
 
 /** The I/O of a command: the process's standard streams, or fakes in tests. */
 export interface Terminal {
@@ -14,6 +14,8 @@ export interface Terminal {
   readonly outRequired?: (bytes: Uint8Array) => Promise<void>;
   /** Treats a closed stdout pipe as a failure from now on. `loss` is appended to the message of any output error. */
   readonly requireOutput?: (loss: string) => void;
+  /** Delivers a closed stdout pipe as SIGHUP from now on, for a command that must stop its child processes before it exits. */
+  readonly hangUpOnClosedPipe?: () => void;
   /** Writes one line to stderr. */
   note(line: string): void;
   /** Shows a status line on stderr, replacing the previous one. Does nothing unless stderr is a TTY. */
@@ -47,6 +49,7 @@ export function processTerminal(): Terminal {
       writeOutput(text);
     },
     requireOutput: failOnClosedPipe,
+    hangUpOnClosedPipe,
     outRequired: (bytes) => {
       failOnClosedPipe('the output is incomplete');
       writeOutput(bytes);
