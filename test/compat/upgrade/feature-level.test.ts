@@ -4,6 +4,7 @@ import { Feature, FEATURE_LEVEL_NEWEST } from '@grove/tree';
 import { REPLICA_PROGRAM } from '../../cluster/replica-program';
 import { until } from '../../cluster/until';
 import { withCluster } from '../../cluster/with-cluster';
+import { listAll } from '../data-directory/listing';
 import { RELEASES, ReleasedFile, releasedProgram } from '../release';
 
 const SUPERUSER = { scheme: 'digest', credential: 'super:secret' };
@@ -41,7 +42,8 @@ test.each(RELEASES)(
       expect(await clusterIds()).toEqual([client.clusterId ?? undefined]);
       expect(await changeMembers(endpoints, RAISE, asSuperuser)).toMatchObject({ featureLevel: FEATURE_LEVEL_NEWEST });
       await client.create('/none', new Uint8Array(0));
-      const { digest } = await cluster.waitSameDigest();
+      await cluster.waitSameDigest();
+      const listing = await listAll(client);
       // The client learns a new cluster ID without reconnecting.
       expect(await clusterIds()).toEqual([client.clusterId]);
 
@@ -53,8 +55,12 @@ test.each(RELEASES)(
         expect(cluster.readLog(3)).toMatch(new RegExp(`(format version|feature level) ${FEATURE_LEVEL_NEWEST}, which this \\w+ does not`));
       } else await cluster.waitReady([3]);
       await newest(3);
-      expect((await cluster.waitSameDigest()).digest).toBe(digest);
       await client.close();
+      // The digest cannot be compared with an earlier one, because an election or a moved session changes it.
+      await cluster.waitSameDigest();
+      const reader = await connect({ endpoints: [cluster.endpoint(3)] });
+      expect(await listAll(reader)).toEqual(listing);
+      await reader.close();
     });
   },
   240_000,

@@ -61,8 +61,8 @@ test(
           );
           const names = ['item', 'leader', 'lock', 'once', 'permit', 'writer'];
           expect(Object.keys(takenMs).sort()).toEqual(names);
-          const late = names.filter((name) => (lost.lastHeldMs?.[name] ?? Infinity) >= (takenMs[name] ?? 0));
-          expect({ round, late }).toEqual({ round, late: [] });
+          const overlaps = names.map((name) => ({ name, ms: (lost.lastHeldMs?.[name] ?? Infinity) - (takenMs[name] ?? 0) }));
+          expect(overlaps.filter(({ ms }) => ms >= 0)).toEqual([]);
         }
       } finally {
         holder.signal('SIGKILL');

@@ -23,9 +23,12 @@ async function main(): Promise<void> {
   const grove = await connectRecipes({ endpoints: endpoints.split(','), sessionTimeoutMs: Number(sessionTimeoutMs) });
   for (let round = 0; ; round++) {
     const signals = new Map<string, AbortSignal>();
+    const lastHeldMs: Record<string, number> = {};
     const keep =
       (name: string) =>
       ({ signal }: { readonly signal: AbortSignal }): Promise<void> => {
+        // The process can be suspended before the loop below has checked this resource.
+        lastHeldMs[name] = nowMs();
         signals.set(name, signal);
         return new Promise((resolve) => waitFor(signal, resolve));
       };
@@ -43,7 +46,6 @@ async function main(): Promise<void> {
     const ends = Promise.allSettled(all);
     while (signals.size < all.length) await sleep(1);
     print({ round, lastHeldMs: null });
-    const lastHeldMs: Record<string, number> = {};
     const held = new Map(signals);
     while (held.size > 0) {
       for (const endMs = nowMs() + 30; nowMs() < endMs;) {
