@@ -1,0 +1,16 @@
+name: Set up
+description: Installs the languages and test tools in a node:20-bookworm container.
+runs:
+  using: composite
+  steps:
+    - uses: actions/setup-go@v6
+      with:
+        go-version-file: packages/go/go.mod
+        cache-dependency-path: "**/go.sum"
+    - uses: mamba-org/setup-micromamba@v2
+      with:
+        init-shell: none
+    - shell: bash
+      run: |
+        git config --global --add safe.directory "$PWD"
+        .ci/install-tools

@@ -1,0 +1,66 @@
+# Tests that are too slow for every commit, and fresh seeds, which can find a fault that is older than the commit.
+name: Scheduled
+on:
+  schedule:
+    - cron: "17 2 * * *"
+  workflow_dispatch:
+permissions:
+  contents: read
+jobs:
+  test:
+    name: ${{ matrix.command }}
+    strategy:
+      fail-fast: false
+      matrix:
+        command:
+          - npm run test:long -- --no-skips
+          - npm run simulate -- --seeds 3000 --from "$GROVE_TEST_SEED"
+          - npm run explore
+          - npm run chaos -- --minutes 45
+          - npm run fuzz -- --minutes 20
+          # The property tests in these two tiers read GROVE_TEST_SEED.
+          - npm run test -- --no-skips
+          - npm run test:extended -- --no-skips
+    runs-on: ubuntu-24.04
+    timeout-minutes: 180
+    container:
+      image: node:20-bookworm
+      options: --privileged --init
+    env:
+      GROVE_BROWSER_REQUIRED: "1"
+      GROVE_TEST_SEED: ${{ github.run_number }}0000
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0
+          persist-credentials: false
+      - uses: ./.github/actions/setup
+      - name: Install the emulator for the arm64 archive
+        if: contains(matrix.command, 'test:long')
+        run: apt-get install -qq -y --no-install-recommends qemu-user-static libc6-arm64-cross libstdc++6-arm64-cross
+      - run: ${{ matrix.command }}
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: results-${{ strategy.job-index }}
+          include-hidden-files: true
+          if-no-files-found: ignore
+          path: |
+            .grove/**/*.log
+            .grove/**/history.jsonl
+            .grove/**/violations.txt
+
+  # GitHub's runners lack cgroups v1. Set the repository variable KUBERNETES_RUNNER to the label of a runner that meets the requirements
+  # in test/kubernetes/cluster/README.md. Without it, this job fails and names what is missing.
+  kubernetes:
+    runs-on: ${{ vars.KUBERNETES_RUNNER || 'ubuntu-24.04' }}
+    timeout-minutes: 180
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0
+          persist-credentials: false
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 20
+      - run: npm run test:kubernetes -- --no-skips
