@@ -1,17 +1,13 @@
-/**
- * Jest projects. `unit` needs no replica process. `simulation` runs seeds in worker processes on all cores. `cluster` starts real replicas.
- * `load` asserts on timing, so it runs alone. `long` is run by `npm run test:long`, and `kubernetes` by
- * `npm run test:kubernetes`, which starts its cluster. Imports of packages resolve to their sources.
- */
+/** Assigns every test file to one jest project. jest/tiers.cjs groups the projects into tiers. Packages resolve to their sources. */
 const { join } = require('node:path');
 
 const rootDir = join(__dirname, '..');
 const shared = {
   rootDir,
-  testEnvironment: 'node',
-  // Every access to a global in jest's sandbox goes through a slow interceptor. To avoid that cost, the globals listed here are injected as
-  // module variables. Typed arrays must stay global, because test/bench/guard.test.ts replaces them to count allocations.
-  sandboxInjectedGlobals: ['Math', 'Number', 'String', 'Array', 'Object', 'Map', 'Set', 'JSON', 'BigInt'],
+  testEnvironment: '<rootDir>/.config/jest/environment.cjs',
+  testEnvironmentOptions: { globalsCleanup: 'off' },
+  // Print the duration of every file.
+  slowTestThreshold: 0,
   modulePathIgnorePatterns: ['<rootDir>/dist/', '<rootDir>/.*/dist/', '<rootDir>/.grove/'],
   moduleNameMapper: {
     '^@grove/(replica|cli)/dist/(.*)$': '<rootDir>/services/$1/src/$2',
@@ -23,16 +19,7 @@ const shared = {
   },
   // jose is published only as ES modules.
   transformIgnorePatterns: ['/node_modules/(?!jose/)'],
-  transform: {
-    '\\.ts$|/node_modules/jose/.+\\.js$': [
-      '@swc/jest',
-      {
-        jsc: { target: 'es2022', parser: { syntax: 'typescript' }, transform: { useDefineForClassFields: false } },
-        module: { type: 'commonjs' },
-        sourceMaps: 'inline',
-      },
-    ],
-  },
+  transform: { '\\.ts$|/node_modules/jose/.+\\.js$': '<rootDir>/.config/jest/transformer.cjs' },
 };
 
 /** Directories of test/ that need no replica process. */
@@ -47,6 +34,15 @@ const withoutCluster = [
   'compat/state-machine',
 ].map((directory) => `<rootDir>/test/${directory}`);
 const seeds = '<rootDir>/test/simulation/simulation.test.ts';
+const planted = '<rootDir>/test/simulation/planted/planted-faults.test.ts';
+const testFile = (name) => `<rootDir>/test/${name}.test.ts`;
+/** Together, these use each feature once on real replicas. They need only Node.js. */
+const smoke = [
+  'smoke/smoke',
+  'integration/packaging/npm-start',
+  'integration/server/import-state',
+  'integration/server/tls-transition',
+].map(testFile);
 const kubernetes = '<rootDir>/test/kubernetes/';
 /** Tests that assert on latency or use every core. */
 const underLoad = [
@@ -56,7 +52,7 @@ const underLoad = [
   'integration/recipes/client-calls',
   'chaos/chaos',
   'clients/conformance/faults',
-].map((file) => `<rootDir>/test/${file}.test.ts`);
+].map(testFile);
 
 /**
  * Long-running tests. They build other programs, repeat a scenario to collect statistics, or are longer versions of other tests. See
@@ -64,6 +60,7 @@ const underLoad = [
  */
 const long = [
   'archive/archives',
+  'browser/tree-100000',
   'clients/conformance/zookeeper-locks',
   'clients/grpc/grpc',
   'clients/java',
@@ -80,13 +77,15 @@ const long = [
   'integration/zookeeper/zookeeper-counters',
   'migration/versions',
   'migration/switch',
-].map((file) => `<rootDir>/test/${file}.test.ts`);
+].map(testFile);
 
-/** Files that contain both long and ordinary tests. They also run in the `cluster` project, where their `longTest` cases are skipped. */
-const partlyLong = ['<rootDir>/test/browser/tree.test.ts'];
+/** Disables V8's optimizing compiler for replicas that run for only seconds, too briefly for it to pay off. */
+const shortLived = { ...shared, globals: { replicaNodeArgs: ['--no-opt'] } };
 
 module.exports = {
   rootDir,
+  maxConcurrency: 2,
+  testSequencer: '<rootDir>/.config/jest/slowest-first-sequencer.cjs',
   projects: [
     {
       ...shared,
@@ -97,20 +96,19 @@ module.exports = {
         '<rootDir>/services/*/src/**/*.test.ts',
         ...withoutCluster.map((directory) => `${directory}/**/*.test.ts`),
       ],
-      testPathIgnorePatterns: ['/node_modules/', seeds],
+      testPathIgnorePatterns: ['/node_modules/', seeds, planted],
     },
     { ...shared, displayName: 'simulation', testMatch: [seeds] },
+    { ...shortLived, displayName: 'smoke', testMatch: smoke },
+    { ...shared, displayName: 'planted', testMatch: [planted] },
     {
-      ...shared,
+      ...shortLived,
       displayName: 'cluster',
-      // Disable V8's optimizing compiler: the replicas in these tests run for only seconds, too briefly for it to pay off. The `load` and
-      // `long` projects and chaos runs leave it enabled.
-      globals: { replicaNodeArgs: ['--no-opt'] },
       testMatch: ['<rootDir>/test/**/*.test.ts'],
-      testPathIgnorePatterns: ['/node_modules/', ...withoutCluster, ...underLoad, ...long, kubernetes],
+      testPathIgnorePatterns: ['/node_modules/', ...withoutCluster, ...smoke, ...underLoad, ...long, kubernetes],
     },
     { ...shared, displayName: 'load', testMatch: underLoad },
-    { ...shared, displayName: 'long', globals: { isLongRun: true }, testMatch: [...long, ...partlyLong] },
+    { ...shared, displayName: 'long', testMatch: long },
     { ...shared, displayName: 'kubernetes', testMatch: [`${kubernetes}**/*.test.ts`] },
   ],
 };

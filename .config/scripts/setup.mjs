@@ -44,7 +44,7 @@ export async function ensureNative() {
 
 /** Incrementally compiles these projects and their dependencies. */
 export async function ensureCompiled(...projects) {
-  const compiler = join(repositoryRoot, 'node_modules', 'typescript', 'bin', 'tsc');
+  const compiler = join(repositoryRoot, 'node_modules', 'typescript-native', 'bin', 'tsc');
   await run(process.execPath, [compiler, '-b', ...projects.map((project) => join(repositoryRoot, project))]);
 }
 

@@ -11,9 +11,9 @@ export const protoBaseline = '.config/proto-baseline.binpb';
 /** The exit code of a check that was skipped because a tool is not installed. */
 export const toolMissingExitCode = 77;
 
-/** Returns the command line that runs a script with the current Node binary. */
+/** Returns the command line that runs a script with the current Node binary. A large young generation speeds up parsers. */
 export function node(...args) {
-  return [process.execPath, ...args];
+  return [process.execPath, '--max-semi-space-size=64', ...args];
 }
 
 /** The path of a tool's script inside an installed package. */

@@ -3,11 +3,10 @@
  * does not change any tracked file.
  *
  * The checks of Python and Go code are skipped if the language is not installed. `--no-skips` counts that as a failure.
- * `--summary FILE` writes `{ passed, failed }` to FILE, for .ci/run.
  */
 import { spawn } from 'node:child_process';
-import { writeFileSync } from 'node:fs';
 import { ensureInstalled, ensureNodeVersion, repositoryRoot, SetupError } from './setup.mjs';
+import { finish } from './test/summary.mjs';
 import { bufArguments, node, protoBaseline, tool, toolMissingExitCode } from './tools.mjs';
 
 const checks = [
@@ -25,13 +24,15 @@ const checks = [
       '.',
     ),
   },
-  { name: 'build (tsc -b)', command: node(tool('typescript', 'bin/tsc'), '-b') },
-  { name: 'type check of sources and tests (tsc)', command: node(tool('typescript', 'bin/tsc'), '-p', '.config/tsconfig.everything.json') },
-  { name: 'type check of the console page (tsc)', command: node(tool('typescript', 'bin/tsc'), '-p', 'packages/console/page') },
+  { name: 'build (tsc -b)', command: node(tool('typescript-native', 'bin/tsc'), '-b') },
+  {
+    name: 'type check of sources and tests (tsc)',
+    command: node(tool('typescript-native', 'bin/tsc'), '-p', '.config/tsconfig.everything.json'),
+  },
+  { name: 'type check of the console page (tsc)', command: node(tool('typescript-native', 'bin/tsc'), '-p', 'packages/console/page') },
   {
     name: 'lint (eslint)',
-    // This check runs in parallel with the other checks, because it takes longer than all of them together.
-    inParallel: true,
+    isSlow: true,
     command: node(tool('eslint', 'bin/eslint.js'), '--config', '.config/eslint.config.mjs', '--max-warnings', '0', '.'),
   },
   {
@@ -52,7 +53,7 @@ const checks = [
   { name: 'no install scripts (package-lock.json)', command: node('.config/scripts/lock-file.mjs', '--check') },
   { name: 'table of scenarios is current', command: node('.config/scripts/scenario-table.mjs', '--check') },
   { name: 'Python (ruff, mypy, stubs are current)', command: node('.config/scripts/languages/main.mjs', 'python') },
-  { name: 'Go (gofmt, go vet, staticcheck, stubs are current)', command: node('.config/scripts/languages/main.mjs', 'go') },
+  { name: 'Go (gofmt, go vet, staticcheck, stubs are current)', isSlow: true, command: node('.config/scripts/languages/main.mjs', 'go') },
 ];
 
 /** Resolves with `ok`, `skipped` or `FAILED`. */
@@ -72,27 +73,25 @@ async function main() {
   ensureNodeVersion();
   await ensureInstalled();
   const results = [];
-  const runInTurn = async (some) => {
-    for (const { name, command } of some) {
+  const runInTurn = async (queue) => {
+    while (queue.length > 0) {
+      const { name, command } = queue.shift();
       console.log(`── ${name}`);
       const startedAt = performance.now();
       const outcome = await run(command);
-      results.push({ outcome, line: `${outcome.padEnd(7)}  ${name}, ${((performance.now() - startedAt) / 1000).toFixed(1)} s` });
+      results.push({ name, outcome, line: `${outcome.padEnd(7)}  ${name}, ${((performance.now() - startedAt) / 1000).toFixed(1)} s` });
       console.log(results.at(-1).line);
     }
   };
+  // The other checks need the build.
   const [format, build, ...afterBuild] = checks;
-  await Promise.all([runInTurn([format]), runInTurn([build])]);
-  await Promise.all([
-    runInTurn(afterBuild.filter((check) => check.inParallel)),
-    runInTurn(afterBuild.filter((check) => !check.inParallel)),
-  ]);
-  const [passed, failed] = ['ok', 'FAILED'].map((outcome) => results.filter((result) => result.outcome === outcome).length);
+  await runInTurn([build]);
+  const waiting = [...afterBuild.filter((check) => check.isSlow), format, ...afterBuild.filter((check) => !check.isSlow)];
+  await Promise.all([runInTurn(waiting), runInTurn(waiting)]);
+  const namesWith = (outcome) => results.filter((result) => result.outcome === outcome).map(({ name }) => name);
   console.log(`\n${results.map((result) => result.line).join('\n')}`);
-  if (failed > 0) console.log('\n`npm run fix` fixes formatting, some lint errors and generated files.');
-  const summaryAt = process.argv.indexOf('--summary');
-  if (summaryAt > 0) writeFileSync(process.argv[summaryAt + 1], JSON.stringify({ passed, failed }));
-  process.exitCode = failed === 0 ? 0 : 1;
+  if (namesWith('FAILED').length > 0) console.log('\n`npm run fix` fixes formatting, some lint errors and generated files.');
+  finish({ passed: namesWith('ok').length, failures: namesWith('FAILED') });
 }
 
 try {

@@ -14,11 +14,10 @@ import { aclCases } from './tree-cases/acl-cases';
 import { browsingCases } from './tree-cases/browsing-cases';
 import { editorCases } from './tree-cases/editor-cases';
 import { transferCases } from './tree-cases/transfer-cases';
-import type { TreeFixture } from './tree-cases/tree-fixture';
+import { createChildren, openConsolePage, openPath, type TreeFixture } from './tree-cases/tree-fixture';
 
 const cli = join(repositoryRoot, 'services', 'cli', 'bin', 'grove.cjs');
 const minutes = 60_000;
-const longTest = 'isLongRun' in globalThis ? test : test.skip;
 
 describeInBrowser('the console in a browser', () => {
   let cluster: GroveCluster;
@@ -28,7 +27,6 @@ describeInBrowser('the console in a browser', () => {
   /** A client that changes the tree independently of the console. It is connected to a replica that is never stopped. */
   let other: UnaryClient;
   let client: GroveClient;
-  /** Uncaught exceptions and violations of the Content Security Policy in the current page. */
   let faults: string[];
 
   beforeAll(async () => {
@@ -46,17 +44,7 @@ describeInBrowser('the console in a browser', () => {
     await cluster.close();
   }, minutes);
 
-  beforeEach(async () => {
-    page = await browser.newPage();
-    page.setDefaultTimeout(20_000);
-    page.on('dialog', () => {
-      throw new Error('the page has run what it was to show');
-    });
-    faults = [];
-    page.on('pageerror', ({ message }) => faults.push(message));
-    page.on('console', (message) => message.text().includes('Content Security Policy') && faults.push(message.text()));
-    await page.goto(grove.url);
-  });
+  beforeEach(async () => ({ page, faults } = await openConsolePage(browser, grove.url)));
   afterEach(async () => {
     await page.close();
     expect(faults).toEqual([]);
@@ -65,15 +53,7 @@ describeInBrowser('the console in a browser', () => {
   const line = (name: string) => page.getByRole('treeitem').filter({ has: page.getByText(name, { exact: true }) });
   const value = () => page.getByRole('region', { name: 'Value' });
   const editor = () => page.getByRole('textbox', { name: 'Data' });
-  const open = (path: string) => page.evaluate(`location.hash = ${JSON.stringify(`#/tree${path}`)}`);
-
-  const createChildren = async (parent: string, count: number): Promise<void> => {
-    await other.create(parent);
-    for (let first = 0; first < count; first += 1_000) {
-      const names = Array.from({ length: 1_000 }, (_, index) => `n${String(first + index).padStart(6, '0')}`);
-      await other.call('Multi', { parts: names.map((name) => ({ create: { path: `${parent}/${name}` } })) });
-    }
-  };
+  const open = (path: string) => openPath(page, path);
 
   test(
     'expands the tree with the keyboard and shows changes by other clients live',
@@ -235,29 +215,11 @@ describeInBrowser('the console in a browser', () => {
     minutes,
   );
 
-  longTest(
-    'expands 100,000 children and renders only the visible rows (npm run test:long)',
-    async () => {
-      await createChildren('/many', 100_000);
-      await line('many').waitFor();
-      await line('many').locator('.twist').click();
-      await line('n000000').waitFor();
-      await page.getByRole('tree').focus();
-      await page.keyboard.press('End');
-      await until('the last line', 20_000, async () => {
-        await page.keyboard.press('End');
-        return (await page.getByRole('treeitem').last().textContent())?.includes('zookeeper');
-      });
-      expect(await page.getByRole('treeitem').count()).toBeLessThan(100);
-    },
-    2 * minutes,
-  );
-
   test(
     'deletes a subtree in several writes if it is too large for one',
     async () => {
       await other.create('/large');
-      for (const name of ['one', 'two']) await createChildren(`/large/${name}`, 6_000);
+      for (const name of ['one', 'two']) await createChildren(other, `/large/${name}`, 6_000);
       await open('/large');
       await page.getByRole('button', { name: 'Delete' }).click();
       await page.getByRole('button', { name: 'Delete 12,003 znodes' }).click();
@@ -277,7 +239,7 @@ describeInBrowser('the console in a browser', () => {
     },
     grove: (...args) => promisify(execFile)(process.execPath, [cli, '--endpoints', cluster.endpoint(3), ...superuser.args, ...args]),
     open,
-    createChildren,
+    createChildren: (parent, count) => createChildren(other, parent, count),
   };
   for (const cases of [editorCases, browsingCases, aclCases, transferCases]) cases(fixture);
 

@@ -9,6 +9,7 @@ import { FatalProbeError, until } from './until';
 const START_MS = 30_000;
 const STOP_MS = 20_000;
 const STATUS_MS = 2_000;
+const STABLE_LEADER_FLAGS = { 'election-timeout-min-ms': 1_500, 'election-timeout-max-ms': 2_000 };
 /** Extra Node.js arguments for replicas. The jest configuration sets them for tests with short-lived replicas. */
 const NODE_ARGS = (globalThis as { replicaNodeArgs?: readonly string[] }).replicaNodeArgs ?? [];
 
@@ -65,6 +66,8 @@ export interface GroveClusterOptions {
   readonly routePeers?: (ports: readonly number[]) => Promise<string>;
   /** Whether every replica also serves the ZooKeeper protocol, on a separate port. */
   readonly zooKeeper?: boolean;
+  /** Set this if the test does not need a hung leader to be replaced quickly. A busy machine then causes no election. */
+  readonly stableLeader?: boolean;
   /** An existing directory to use. It is not removed when the cluster closes. */
   readonly directory?: string;
 }
@@ -336,6 +339,7 @@ export class GroveCluster {
       'http-port': httpPort,
       members: members.join(','),
       ...(this.peerHost !== undefined && { 'listen-host': this.host(id).address }),
+      ...(this.options.stableLeader === true && STABLE_LEADER_FLAGS),
       ...extraFlags,
     };
     const alone = known.length === 1 ? ['--form'] : [];

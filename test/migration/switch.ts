@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { RunningTarget } from '../bench/targets/target';
 import { zookeeper } from '../bench/targets/zookeeper';
 import { GroveCluster } from '../cluster/grove-cluster';
-import { grove } from '../cluster/grove-command';
+import { groveProcess } from '../cluster/grove-command';
 import { freePorts } from '../cluster/ports';
 import { newDataDirectory } from '../cluster/repository';
 import { superuser } from '../cluster/superuser';
@@ -94,7 +94,7 @@ export async function switchUnderLoad(classPaths: ClassPaths, znodes: number, lo
 async function checkedSettings(servers: readonly string[]): Promise<Environment> {
   // The check needs no cluster.
   const [unusedPort] = await freePorts(1);
-  const { code, out, err } = await grove([`127.0.0.1:${unusedPort}`], '--json', 'migrate', 'check', ...servers);
+  const { code, out, err } = await groveProcess([`127.0.0.1:${unusedPort}`], '--json', 'migrate', 'check', ...servers);
   assert.equal(code, 0, `grove migrate check failed:\n${out}${err}`);
   // The only placeholder is the superuser.
   const settings = (JSON.parse(out) as { readonly settings: readonly Setting[] }).settings.filter((each) => each.placeholder !== true);
@@ -142,7 +142,7 @@ async function switchAndCheck(stage: Stage): Promise<number> {
   const endMs = Number(curator['longestGapEndMs']) - switchedMs;
   log(`pause: ${curator['longestGapMs']} ms, ending ${Math.abs(endMs)} ms ${endMs < 0 ? 'before' : 'after'} the import finished`);
 
-  const verified = await grove(cluster.endpoints(), ...superuser.args, 'migrate', 'verify', ...servers);
+  const verified = await groveProcess(cluster.endpoints(), ...superuser.args, 'migrate', 'verify', ...servers);
   assert.equal(verified.code, 0, `grove migrate verify failed:\n${verified.out}${verified.err}`);
   log(`ok: grove migrate verify: ${verified.out.trim()}`);
   await sendToAll(applications, 'exercise');

@@ -1,11 +1,10 @@
 const { unexpectedSkips } = jest.requireActual<{ unexpectedSkips: (skipped: readonly string[]) => string[] }>(
-  '../../.config/expected-skips.cjs',
+  '../../.config/jest/expected-skips.cjs',
 );
 
 test.each([
   ['test/integration/cli/shell.test.ts: completion in other shells fish', true],
   ['test/deploy/prometheus.test.ts: the alerts fire when they should (needs promtool)', true],
-  ['test/browser/tree.test.ts: a hundred thousand children open (npm run test:long)', false],
   ['services/replica/src/process/v8-settings.test.ts: on Node.js 20, functions are optimized after far fewer calls', false],
 ])('skipping "%s" fails CI: %s', (skipped, fails) => {
   expect(unexpectedSkips([skipped])).toEqual(fails ? [skipped] : []);

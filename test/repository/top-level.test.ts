@@ -18,7 +18,7 @@ const agreed = [
   'test',
   'tsconfig.json',
 ];
-const agreedDotfiles = ['.ci', '.config', '.dockerignore', '.editorconfig', '.gitignore', '.npmrc'];
+const agreedDotfiles = ['.ci', '.config', '.dockerignore', '.editorconfig', '.gitattributes', '.github', '.gitignore', '.npmrc'];
 
 function trackedFiles(): readonly string[] {
   return execFileSync('git', ['ls-files', '--cached', '--others', '--exclude-standard'], { cwd: root, encoding: 'utf8' })

@@ -18,6 +18,15 @@ export interface RunOptions {
   readonly onOutcome?: (outcome: SeedOutcome, summary: Summary) => void;
 }
 
+/**
+ * Most objects live for only milliseconds, so the young generation is large. Optimized code is kept from one seed to the next, and no core is
+ * free for V8's background threads. Versions after Node.js 20 have no interrupt budget.
+ */
+const WORKER_NODE_ARGS = [
+  ...['--max-semi-space-size=64', '--retain-maps-for-n-gc=1000', '--no-flush-bytecode', '--single-threaded-gc'],
+  ...(process.versions.node.startsWith('20.') ? ['--interrupt-budget=600000'] : []),
+];
+
 /** Runs seeds in worker processes, one seed at a time per worker, and aggregates the results. */
 export function runSeeds(options: RunOptions): Promise<Summary> {
   const summary = new Summary();
@@ -42,8 +51,7 @@ export function runSeeds(options: RunOptions): Promise<Summary> {
       let task = first;
       const worker = fork(options.workerFile ?? join(__dirname, 'worker.js'), {
         stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
-        // Enlarge V8's young generation. Most objects live for only milliseconds, so this saves about 10% of the run time.
-        execArgv: ['--max-semi-space-size=32'],
+        execArgv: WORKER_NODE_ARGS,
       });
       workers.push(worker);
       worker.on('message', (outcome: SeedOutcome) => {

@@ -1,8 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { PLANTED_FAULTS } from './plan';
-import { readPinnedSeeds, SEEDS_FOR_A_FAULT } from './planted/pinned-seeds';
 import { runSeeds } from './runner';
 import { describeViolation } from './summary';
 
@@ -13,14 +11,14 @@ import { describeViolation } from './summary';
  */
 const SEEDS = 60;
 const from = 1;
-const pinned = readPinnedSeeds(__dirname);
 const built = join(__dirname, '..', 'dist', 'simulation');
 const workerFile = join(built, 'worker.js');
 
 const run = { from, seeds: SEEDS, minutes: Infinity, jobs: 2, planted: null, stopAtFirstViolation: false, workerFile };
 
 beforeAll(() => {
-  if (!existsSync(workerFile)) throw new Error('the simulation is not built: run `npx tsc -b test`, or `npm test`, which does');
+  if (!existsSync(workerFile))
+    throw new Error('the simulation is not built: run `node .config/scripts/setup.mjs`, or `npm test`, which does');
 });
 
 describe('the simulation', () => {
@@ -31,25 +29,7 @@ describe('the simulation', () => {
     expect(summary.seeds).toBe(SEEDS);
   }, 600_000);
 
-  it.concurrent.each(PLANTED_FAULTS)(
-    `finds a planted fault within ${SEEDS_FOR_A_FAULT} seeds: %s`,
-    async (planted) => {
-      const summary = await runSeeds({
-        ...run,
-        from: pinned[planted] ?? 1,
-        seeds: SEEDS_FOR_A_FAULT,
-        jobs: 1,
-        planted,
-        stopAtFirstViolation: true,
-      });
-      expect(summary.violations).not.toEqual([]);
-      // The fault must be detected by an invariant, not by an exception.
-      expect(summary.violations.map(({ invariant }) => invariant)).not.toContain('exception');
-    },
-    600_000,
-  );
-
-  it.each([
+  it.concurrent.each([
     ['corrects a stale address that blocks a move', 4_300_106],
     ['corrects a stale address that blocks a swap', 4_300_977],
     ['P11 stops a diverged replica although the only other intact replica sends an unconfirmed snapshot', 308],

@@ -1,9 +1,9 @@
 import { until } from '../../cluster/until';
 import { button, caseTimeoutMs, markup, type TreeFixture } from './tree-fixture';
 
-const longTest = 'isLongRun' in globalThis ? test : test.skip;
+type Browsing = Pick<TreeFixture, 'page' | 'client' | 'open'>;
 
-export function browsingCases(fixture: TreeFixture): void {
+function childrenTable(fixture: Browsing) {
   const table = () => fixture.page.locator('table[aria-label=Children]');
   const names = () => table().locator('td:first-child').allTextContents();
   const expectFirst = (name: string) => until(`${name} to be first`, 50_000, async () => (await names())[0] === name);
@@ -12,6 +12,26 @@ export function browsingCases(fixture: TreeFixture): void {
     await fixture.page.getByRole('tab', { name: 'Children' }).click();
     await table().waitFor({ timeout: 50_000 });
   };
+  return { table, names, expectFirst, openChildren };
+}
+
+/** Pages, sorts and filters the znodes that `createChildren` has created. */
+export async function expectPaging(fixture: Browsing, parent: string, count: number): Promise<void> {
+  const { page, client } = fixture;
+  const { table, names, expectFirst, openChildren } = childrenTable(fixture);
+  await client.setData(`${parent}/n001234`, Buffer.from('largest'));
+  await openChildren(parent);
+  expect(await names()).toHaveLength(100);
+  await button(page, 'Last page').click();
+  await expectFirst(`n${String(count - 100).padStart(6, '0')}`);
+  await button(table(), 'Size').click();
+  await expectFirst('n001234');
+  await page.getByLabel('Filter children by name').fill('N002999');
+  await expectFirst('n002999');
+}
+
+export function browsingCases(fixture: TreeFixture): void {
+  const { table, names, expectFirst, openChildren } = childrenTable(fixture);
 
   test(
     'selects tabs with the keyboard, also for a znode that does not exist',
@@ -60,22 +80,14 @@ export function browsingCases(fixture: TreeFixture): void {
     caseTimeoutMs,
   );
 
-  const pagesThrough = (count: number) => async (): Promise<void> => {
-    const { page, client } = fixture;
-    const parent = `/paged-${count}`;
-    await fixture.createChildren(parent, count);
-    await client.setData(`${parent}/n001234`, Buffer.from('largest'));
-    await openChildren(parent);
-    expect(await names()).toHaveLength(100);
-    await button(page, 'Last page').click();
-    await expectFirst(`n${String(count - 100).padStart(6, '0')}`);
-    await button(table(), 'Size').click();
-    await expectFirst('n001234');
-    await page.getByLabel('Filter children by name').fill('N002999');
-    await expectFirst('n002999');
-  };
-  test('pages, sorts and filters 3,000 children', pagesThrough(3_000), caseTimeoutMs);
-  longTest('pages, sorts and filters 100,000 children (npm run test:long)', pagesThrough(100_000), 4 * caseTimeoutMs);
+  test(
+    'pages, sorts and filters 3,000 children',
+    async () => {
+      await fixture.createChildren('/paged-3000', 3_000);
+      await expectPaging(fixture, '/paged-3000', 3_000);
+    },
+    caseTimeoutMs,
+  );
 
   test(
     'a link scrolls the tree to its znode, also while the tree is loading',

@@ -1,5 +1,6 @@
 import type { GroveClient } from '@grove/client';
-import type { Locator, Page } from 'playwright-core';
+import type { Browser, Locator, Page } from 'playwright-core';
+import type { UnaryClient } from '../../cluster/unary-client';
 
 /** What tree.test.ts shares with the groups of cases in this directory. The values are available only while a test runs. */
 export interface TreeFixture {
@@ -26,4 +27,30 @@ export function button(within: Page | Locator, name: string): Locator {
 export async function dataOf(client: GroveClient, path: string): Promise<Buffer> {
   await client.sync();
   return Buffer.from((await client.getData(path)).data);
+}
+
+/** Opens the console. `faults` collects the page's uncaught exceptions and violations of the Content Security Policy. */
+export async function openConsolePage(browser: Browser, url: string): Promise<{ page: Page; faults: string[] }> {
+  const page = await browser.newPage();
+  page.setDefaultTimeout(20_000);
+  page.on('dialog', () => {
+    throw new Error('the page has run what it was to show');
+  });
+  const faults: string[] = [];
+  page.on('pageerror', ({ message }) => faults.push(message));
+  page.on('console', (message) => message.text().includes('Content Security Policy') && faults.push(message.text()));
+  await page.goto(url);
+  return { page, faults };
+}
+
+export function openPath(page: Page, path: string): Promise<unknown> {
+  return page.evaluate(`location.hash = ${JSON.stringify(`#/tree${path}`)}`);
+}
+
+export async function createChildren(writer: UnaryClient, parent: string, count: number): Promise<void> {
+  await writer.create(parent);
+  for (let first = 0; first < count; first += 1_000) {
+    const names = Array.from({ length: 1_000 }, (_, index) => `n${String(first + index).padStart(6, '0')}`);
+    await writer.call('Multi', { parts: names.map((name) => ({ create: { path: `${parent}/${name}` } })) });
+  }
 }

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { changeMembers } from '@grove/client';
-import { grove } from '../../cluster/grove-command';
+import { groveProcess } from '../../cluster/grove-command';
 import { recover } from '../../cluster/recover-command';
 import { untilBackedUp } from '../../integration/backup/backup-age';
 import { writeDirectory } from '../pack';
@@ -40,7 +40,7 @@ describe.each(RELEASES_FROM_LEVEL_4)('a continuous backup written by release $co
     await cluster.killAll();
 
     const url = join(cluster.directory, CONTINUOUS_DIRECTORY);
-    const run = (...args: readonly string[]): ReturnType<typeof grove> => grove(cluster.endpoints(), ...args);
+    const run = (...args: readonly string[]): ReturnType<typeof groveProcess> => groveProcess(cluster.endpoints(), ...args);
     const verified = await run('backup', 'verify', url, '--json');
     expect(verified.code).toBe(0);
     expect(JSON.parse(verified.out)).toMatchObject({ timelines: [{ faults: [] }] });

@@ -3,7 +3,7 @@ import { readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { connect } from '@grove/client';
 import { GroveCluster } from '../../cluster/grove-cluster';
-import { grove } from '../../cluster/grove-command';
+import { groveProcess } from '../../cluster/grove-command';
 import { recover } from '../../cluster/recover-command';
 import { newDataDirectory, repositoryRoot } from '../../cluster/repository';
 import { until } from '../../cluster/until';
@@ -58,7 +58,7 @@ describe('encrypted continuous backup to a directory', () => {
     await untilBackedUp(cluster);
 
     const file = join(directory, 'moment.backup');
-    const exported = await grove(
+    const exported = await groveProcess(
       cluster.endpoints(),
       'backup',
       'export',
@@ -70,8 +70,8 @@ describe('encrypted continuous backup to a directory', () => {
       identityFile,
     );
     expect(exported).toMatchObject({ code: 0, err: '' });
-    expect(await grove(cluster.endpoints(), 'snapshot', 'restore', file, '/app')).toMatchObject({ code: 0 });
-    expect((await grove(cluster.endpoints(), 'ls', '/app')).out.trim().split(/\s+/)).toHaveLength(20);
+    expect(await groveProcess(cluster.endpoints(), 'snapshot', 'restore', file, '/app')).toMatchObject({ code: 0 });
+    expect((await groveProcess(cluster.endpoints(), 'ls', '/app')).out.trim().split(/\s+/)).toHaveLength(20);
     await client.close();
   });
 
@@ -90,7 +90,7 @@ describe('encrypted continuous backup to a directory', () => {
     lastZxid = (await client.create('/last', Buffer.from('x'))).stat.czxid;
     await client.close();
     expect(await cluster.stopReplica(1)).toMatchObject({ code: 0 });
-    const { out } = await grove(cluster.endpoints(), 'backup', 'list', url);
+    const { out } = await groveProcess(cluster.endpoints(), 'backup', 'list', url);
     expect(Number(/zxid \d+ to (\d+)/.exec(out)?.[1])).toBeGreaterThanOrEqual(lastZxid);
   });
 
@@ -100,7 +100,7 @@ describe('encrypted continuous backup to a directory', () => {
     expect(await recover(cluster, 1, '--from', url)).toMatchObject({ code: 1, output: expect.stringContaining('--identity') as string });
     const other = join(directory, 'other.txt');
     writeFileSync(other, newKey().identity);
-    const verified = await grove(cluster.endpoints(), 'backup', 'verify', url, '--identity', other);
+    const verified = await groveProcess(cluster.endpoints(), 'backup', 'verify', url, '--identity', other);
     expect(verified).toMatchObject({ code: 1, out: expect.stringContaining('none of the given identities decrypts') as string });
     expect(verified.out.match(/^error/gm)).toHaveLength(1);
     const recovered = await recover(cluster, 1, '--from', url, '--identity', other);
@@ -120,7 +120,7 @@ describe('encrypted continuous backup to a directory', () => {
 
   test('the recovered cluster has a timeline of its own', async () => {
     await untilBackedUp(cluster);
-    const { out } = await grove(cluster.endpoints(), 'backup', 'list', url, '--json');
+    const { out } = await groveProcess(cluster.endpoints(), 'backup', 'list', url, '--json');
     expect(JSON.parse(out)).toMatchObject({ timelines: [{ faults: [] }, { faults: [] }] });
   });
 

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { connect } from '@grove/client';
 import { startReplica } from '@grove/local-cluster';
-import { grove } from '../../cluster/grove-command';
+import { groveProcess } from '../../cluster/grove-command';
 import { repositoryRoot } from '../../cluster/repository';
 import { groveCommand, keys, runInTerminal } from '../../cluster/terminal-command';
 import type { TerminalCommand } from '../../cluster/terminal-command';
@@ -28,7 +28,7 @@ test('the shell runs lines in order, keeps a history file that only its user can
     const history = join(home, '.grove_history');
     expect(readFileSync(history, 'utf8')).toBe(`create /app 'two words'\nget /none\nget /app\n`);
     expect(statSync(history).mode & 0o777).toBe(0o600);
-    expect(await grove(replica.endpoints, 'complete', '--', 'get', '/ap')).toEqual({ code: 0, out: '/app\n', err: '' });
+    expect(await groveProcess(replica.endpoints, 'complete', '--', 'get', '/ap')).toEqual({ code: 0, out: '/app\n', err: '' });
   } finally {
     await replica.stop();
     rmSync(home, { recursive: true, force: true });
@@ -55,7 +55,7 @@ test('the interactive shell handles history across restarts, completion, Ctrl-C,
     // Ctrl-C discards the line even if the cursor is in the middle of it.
     await first.type(keys.left + keys.ctrlC, /grove:\/> $/);
     await first.type(`watch -r /${keys.enter}`, 'watching; press Ctrl-C to stop');
-    expect((await grove(replica.endpoints, 'create', '/seen')).code).toBe(0);
+    expect((await groveProcess(replica.endpoints, 'create', '/seen')).code).toBe(0);
     await first.type('', /\d\d:\d\d:\d\d\.\d{3}.*created.*\/seen/);
     await first.type(keys.ctrlC, /grove:\/> $/);
     await first.type(keys.ctrlD, '\n');
@@ -82,7 +82,7 @@ describe('with a shared replica', () => {
   let replica: Awaited<ReturnType<typeof startReplica>>;
   beforeAll(async () => {
     replica = await startReplica();
-    for (const path of ['/two words', '/a:b', '/a:b/c=d']) await grove(replica.endpoints, 'create', path);
+    for (const path of ['/two words', '/a:b', '/a:b/c=d']) await groveProcess(replica.endpoints, 'create', path);
   }, 60_000);
   afterAll(() => replica.stop());
 
@@ -140,7 +140,7 @@ describe('with a shared replica', () => {
         await shell.type(`create -e mine${keys.enter}`, /mine\r\n[^]*child> $/);
         await shell.type(keys.ctrlC, /child> $/);
         const owner = (await client.exists(path))?.ownerSessionId;
-        expect(await grove(replica.endpoints, 'session', 'close', String(owner))).toMatchObject({ code: 0 });
+        expect(await groveProcess(replica.endpoints, 'session', 'close', String(owner))).toMatchObject({ code: 0 });
         await shell.type('', /ephemeral znodes are lost[^]*child> $/);
         await shell.type(`create -e mine${keys.enter}`, /\/mine\r\n[^]*child> $/);
         expect(await client.exists(path)).not.toBeNull();
@@ -168,7 +168,7 @@ describe('with a shared replica', () => {
     // Bash treats a colon as a word separator, so the completion contains only the text after the colon.
     ['grove get /a:b/', 'b/c=d'],
   ])('completion in bash: %s', (line, found) => {
-    const script = `grove() { ${groveCommand} "$@"; }; eval "$(grove completion bash)"; COMP_LINE=$LINE; COMP_POINT=\${#LINE}; _grove grove; printf '%s\\n' "\${COMPREPLY[@]}"`;
+    const script = `groveProcess() { ${groveCommand} "$@"; }; eval "$(grove completion bash)"; COMP_LINE=$LINE; COMP_POINT=\${#LINE}; _grove grove; printf '%s\\n' "\${COMPREPLY[@]}"`;
     expect(runInShell('bash', `LINE=${JSON.stringify(line)}; ${script}`)).toBe(`${found}\n`);
   });
 

@@ -6,7 +6,7 @@ import { connect, status } from '@grove/client';
 import type { ConnectRequest, ConnectResponse } from '@grove/zookeeper-wire';
 import { TestConnection } from '@grove/zookeeper-wire/dist/testing/test-connection';
 import { GroveCluster } from '../../cluster/grove-cluster';
-import { grove, type CommandResult } from '../../cluster/grove-command';
+import { groveProcess, type CommandResult } from '../../cluster/grove-command';
 import { freePorts } from '../../cluster/ports';
 import { newDataDirectory, repositoryRoot } from '../../cluster/repository';
 import { superuser } from '../../cluster/superuser';
@@ -54,7 +54,7 @@ suite(`grove migrate with a real ZooKeeper${'missing' in found ? ` (${found.miss
   }
 
   const migrate = (target: GroveCluster, ...args: string[]): Promise<CommandResult> =>
-    grove(target.endpoints(), ...superuser.args, 'migrate', ...args);
+    groveProcess(target.endpoints(), ...superuser.args, 'migrate', ...args);
   const convert = (target: GroveCluster, ...args: string[]): Promise<CommandResult> =>
     migrate(target, 'run', '--offline', '--watch-restart', '0', ...args);
   const failure = (message: RegExp): unknown => expect.objectContaining({ code: 1, err: expect.stringMatching(message) as string });
@@ -138,7 +138,7 @@ suite(`grove migrate with a real ZooKeeper${'missing' in found ? ` (${found.miss
         failure(/protocol is not enabled.*--zookeeper-await-migration/),
       );
       expect(await convert(spare, config)).toEqual(failure(/ZooKeeper is still running: .* accepts connections.* still authoritative/));
-      expect(await grove(spare.endpoints(), 'migrate', 'run', config)).toEqual(failure(/requires the superuser/));
+      expect(await groveProcess(spare.endpoints(), 'migrate', 'run', config)).toEqual(failure(/requires the superuser/));
 
       const minority = copyFiles('minority');
       writeFileSync(join(minority, 'myid'), '1');
@@ -185,7 +185,7 @@ suite(`grove migrate with a real ZooKeeper${'missing' in found ? ` (${found.miss
       await first.event('ready');
       const second = await migrate(cluster, 'run', config, '--switch-when-ready', '--stop-command', 'true', '--stop-timeout', '200ms');
       expect(second).toEqual(failure(/not confirmed as stopped.*accepts connections.*Start ZooKeeper/));
-      expect(await grove(cluster.endpoints(), 'put', '/early', 'x')).toEqual(failure(/NOTREADONLY.*see grove migrate run\n/));
+      expect(await groveProcess(cluster.endpoints(), 'put', '/early', 'x')).toEqual(failure(/NOTREADONLY.*see grove migrate run\n/));
       expect(await first.event('failed')).toMatchObject({ authoritative: 'unknown' });
       expect([await first.exited, (await status(cluster.endpoint(1))).importPhase]).toEqual([1, 'importing']);
     },
@@ -209,7 +209,7 @@ suite(`grove migrate with a real ZooKeeper${'missing' in found ? ` (${found.miss
       await until(
         'the cluster has the last znode',
         WAIT_MS,
-        async () => (await grove(cluster.endpoints(), 'exists', '/app/last')).code === 0,
+        async () => (await groveProcess(cluster.endpoints(), 'exists', '/app/last')).code === 0,
       );
       expect((await status(cluster.endpoint(1))).importPhase).toBe('importing');
       run.child.stdin.end('switch\n');

@@ -600,7 +600,9 @@ export class TestClient {
 }
 
 export function create(path: string, data = '', kind: 'persistent' | 'ephemeral' = 'persistent', sequential = false): Operation {
-  return { type: 'create', path, data: Uint8Array.from(data, (char) => char.charCodeAt(0)), kind, sequential };
+  const bytes = new Uint8Array(data.length);
+  for (let index = 0; index < data.length; index++) bytes[index] = data.charCodeAt(index);
+  return { type: 'create', path, data: bytes, kind, sequential };
 }
 
 function resultOf(frame: Uint8Array, answer: AnswerView): OperationResult | null {

@@ -1,15 +1,14 @@
 /**
- * Runs the unit tests and one cluster test on the oldest and newest supported Node versions, skipping the version that is running this
+ * Runs the unit tests and the smoke tests on the oldest and newest supported Node versions, skipping the version that is running this
  * script. The Node binaries are installed from npm into node_modules/.cache.
  *
- * `--no-skips` makes it a failure if a version cannot be installed. The flag is also passed to test.mjs.
- * `--summary FILE` writes `{ passed, failed, failures }` to FILE, for .ci/run.
+ * `--no-skips` makes it a failure if a version cannot be installed. The flag is also passed to main.mjs.
  */
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { ensureInstalled, oldestNode, repositoryRoot } from './setup.mjs';
+import { ensureInstalled, oldestNode, repositoryRoot } from '../setup.mjs';
+import { finish, summaryOf } from './summary.mjs';
 
 const newestNode = '26.10.0';
 
@@ -29,32 +28,20 @@ function fetchNode(version) {
 const noSkips = process.argv.includes('--no-skips') ? ['--no-skips'] : [];
 
 await ensureInstalled();
-const tempDir = mkdtempSync(join(tmpdir(), 'grove-nodes-'));
-const sum = { passed: 0, failed: 0, failures: [] };
+const sum = { passed: 0, failures: [] };
 for (const version of [oldestNode(), newestNode]) {
   if (version.split('.')[0] === process.versions.node.split('.')[0]) continue;
   console.log(`── Node ${version}`);
   const program = fetchNode(version);
   if (program === null) {
     console.log(`Skipped: Node ${version} could not be installed from npm for this platform.`);
-    if (noSkips.length > 0) {
-      sum.failed += 1;
-      sum.failures.push(`Node ${version} could not be installed from npm`);
-    }
+    if (noSkips.length > 0) sum.failures.push(`Node ${version} could not be installed from npm`);
     continue;
   }
-  const summary = join(tempDir, `${version}.json`);
-  spawnSync(program, [join('.config', 'scripts', 'test.mjs'), '--sample', ...noSkips, '--summary', summary], {
-    cwd: repositoryRoot,
-    stdio: 'inherit',
-  });
-  const { passed, failed, failures = [] } = existsSync(summary) ? JSON.parse(readFileSync(summary, 'utf8')) : { passed: 0, failed: 1 };
-  sum.passed += passed;
-  sum.failed += failed;
-  sum.failures.push(...failures.map((failure) => `${failure} (Node ${version})`));
+  for (const project of ['unit', 'smoke']) {
+    const { passed, failures } = summaryOf(program, ['.config/scripts/test/main.mjs', 'basic', '--project', project, ...noSkips]);
+    sum.passed += passed;
+    sum.failures.push(...failures.map((failure) => `Node ${version}: ${failure}`));
+  }
 }
-rmSync(tempDir, { recursive: true });
-const summaryAt = process.argv.indexOf('--summary');
-if (summaryAt > 0) writeFileSync(process.argv[summaryAt + 1], JSON.stringify(sum));
-else console.log(`${sum.passed} passed, ${sum.failed} failed`);
-process.exitCode = sum.failed === 0 ? 0 : 1;
+finish(sum);

@@ -3,8 +3,6 @@
  * any other skipped test counts as a failure.
  */
 const expectedSkips = [
-  // Long tests are skipped here and run by `npm run test:long` instead.
-  /\(npm run test:long\)$/,
   // This test runs only on Node.js 20.
   /v8-settings\.test\.ts: on Node\.js 20, /,
 ];

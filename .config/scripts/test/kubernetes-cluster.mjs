@@ -1,7 +1,7 @@
 /** Starts and stops the cluster of `npm run test:kubernetes`, with the scripts in test/kubernetes/cluster. */
 import { spawn } from 'node:child_process';
 import { join } from 'node:path';
-import { repositoryRoot, SetupError } from './setup.mjs';
+import { repositoryRoot, SetupError } from '../setup.mjs';
 
 const interruptSignals = ['SIGINT', 'SIGTERM', 'SIGHUP'];
 

@@ -2,17 +2,16 @@
  * `npm run test:quick`: runs the unit tests that directly or indirectly import a changed file. It uses the uncommitted changes or, if there
  * are none, the last commit. Files can also be named: `npm run test:quick -- packages/raft/src/vote.ts`. No build is needed.
  *
- * Slow tests (thorough-tests.cjs) and tests that start replicas are omitted; `npm test` runs them.
+ * Slow tests (jest/durations.json) and tests that start replicas are omitted.
  */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { createRequire } from 'node:module';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
-import { ensureInstalled, ensureNodeVersion, repositoryRoot, SetupError } from './setup.mjs';
-import { tool } from './tools.mjs';
+import { ensureInstalled, ensureNodeVersion, repositoryRoot, SetupError } from '../setup.mjs';
+import { slowFiles } from './durations.mjs';
+import { jestArguments } from './jest-run.mjs';
 
-const thorough = createRequire(import.meta.url)('../thorough-tests.cjs');
 const source = /[.](ts|cjs|js|proto)$/;
 
 function git(...args) {
@@ -38,16 +37,16 @@ try {
 const named = process.argv.slice(2);
 const files = named.length > 0 ? named : changedFiles();
 if (files.length === 0) {
-  console.log('No changed file is covered by a unit test. `npm test` runs everything.');
+  console.log('No changed file is covered by a unit test. `npm test` runs all unit tests.');
   process.exit(0);
 }
 console.log(`Running the fast unit tests affected by ${files.length > 5 ? `${files.length} changed files` : files.join(', ')}:`);
 const { status } = spawnSync(
   process.execPath,
   [
-    tool('jest', 'bin/jest.js'),
-    ...['--config', '.config/jest.config.cjs', '--selectProjects', 'unit', '--maxWorkers', String(availableParallelism())],
-    ...['--passWithNoTests', '--testPathIgnorePatterns', '/node_modules/', ...thorough, '--findRelatedTests', ...files],
+    ...jestArguments,
+    ...['--selectProjects', 'unit', '--maxWorkers', String(availableParallelism())],
+    ...['--testPathIgnorePatterns', '/node_modules/', ...slowFiles(), '--findRelatedTests', ...files],
   ],
   { cwd: repositoryRoot, stdio: 'inherit' },
 );

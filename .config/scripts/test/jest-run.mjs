@@ -1,0 +1,101 @@
+/** Runs one jest project and interprets its results. */
+import { spawn } from 'node:child_process';
+import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, relative } from 'node:path';
+import { stripVTControlCharacters } from 'node:util';
+import { repositoryRoot } from '../setup.mjs';
+import { tool } from '../tools.mjs';
+
+/** @typedef {import('./summary.mjs').Summary & { skipped: string[], durations: import('./durations.mjs').Durations }} ProjectResult */
+
+/** How long jest may take to exit after writing its results. */
+const exitGraceMs = 30_000;
+
+/**
+ * The Node.js arguments that start jest. Its workers inherit the V8 options: a large young generation, because tests allocate many
+ * short-lived objects, and bytecode that survives from one test file to the next.
+ */
+export const jestArguments = [
+  ...['--max-semi-space-size=64', '--no-flush-bytecode', '--single-threaded-gc'],
+  // Optimized code is discarded with each file's sandbox, so optimize only very hot functions. Later versions do not have this option.
+  ...(process.versions.node.startsWith('20.') ? ['--interrupt-budget=500000'] : []),
+  ...[tool('jest', 'bin/jest.js'), '--config', '.config/jest.config.cjs', '--passWithNoTests'],
+];
+
+/**
+ * @param {string} project
+ * @param {string[]} args
+ * @param {AbortSignal} [signal]
+ * @returns {Promise<ProjectResult>}
+ */
+export async function runProject(project, args, signal) {
+  const directory = mkdtempSync(join(tmpdir(), 'grove-test-'));
+  process.once('exit', () => rmSync(directory, { recursive: true, force: true }));
+  const resultFile = join(directory, 'results.json');
+  const hung = await runJest(['--selectProjects', project, '--json', '--outputFile', resultFile, ...args], resultFile, signal);
+
+  /** @type {ProjectResult} */
+  const result = { passed: 0, failures: [], skipped: [], durations: {} };
+  if (!existsSync(resultFile)) return { ...result, failures: [`${project}: jest exited without results`] };
+  if (hung) result.failures.push(`${project}: jest did not exit, because a test left a handle open`);
+  for (const { name, status, message, assertionResults, startTime, endTime } of JSON.parse(readFileSync(resultFile, 'utf8')).testResults) {
+    const file = relative(repositoryRoot, name);
+    result.durations[file] = Math.round((endTime - startTime) / 100) / 10;
+    for (const test of assertionResults) {
+      if (test.status === 'passed') result.passed += 1;
+      else if (test.status === 'failed') result.failures.push(describeFailure(file, test.fullName, test.failureMessages[0] ?? ''));
+      else result.skipped.push(`${file}: ${test.fullName}`);
+    }
+    if (status === 'failed' && assertionResults.every((test) => test.status !== 'failed'))
+      result.failures.push(describeFailure(file, 'failed outside its tests', message));
+  }
+  return result;
+}
+
+/**
+ * @param {string[]} args
+ * @param {string} resultFile
+ * @param {AbortSignal} [signal]
+ * @returns {Promise<boolean>} True if jest hung and was killed.
+ */
+function runJest(args, resultFile, signal) {
+  return new Promise((resolve) => {
+    const child = spawn(process.execPath, [...jestArguments, ...args], {
+      cwd: repositoryRoot,
+      stdio: ['ignore', 'ignore', 'inherit'],
+      signal,
+    });
+    let hung = false;
+    let writtenAt = Infinity;
+    const watch = setInterval(() => {
+      if (existsSync(resultFile)) writtenAt = Math.min(writtenAt, performance.now());
+      if (performance.now() - writtenAt < exitGraceMs) return;
+      hung = true;
+      child.kill('SIGKILL');
+    }, 500);
+    const finish = () => {
+      clearInterval(watch);
+      resolve(hung);
+    };
+    child.once('error', (error) => {
+      if (error.name !== 'AbortError') console.error(error.message);
+      finish();
+    });
+    child.once('exit', finish);
+  });
+}
+
+/**
+ * Returns `FILE:LINE: TEST (CAUSE)` on one line, because the end of a log is often all that is read.
+ * @param {string} file
+ * @param {string} test
+ * @param {string} failureMessage
+ * @returns {string}
+ */
+function describeFailure(file, test, failureMessage) {
+  const message = stripVTControlCharacters(failureMessage);
+  const line = /^:\d+/.exec(message.split(file)[1] ?? '')?.[0] ?? '';
+  const [cause] = message.replace(/^Error: expect\(.*\n/, '').split(/\n\s+at /);
+  return `${file}${line}: ${test} (${cause.replace(/\s+/g, ' ').trim().slice(0, 300)})`;
+}

@@ -1,0 +1,113 @@
+/** Runs one tier of tests (jest/tiers.cjs): `node main.mjs TIER [OPTION…] [PATTERN…]`. The last line is `N passed, M failed`. */
+import { spawnSync } from 'node:child_process';
+import { join } from 'node:path';
+import { parseArgs } from 'node:util';
+import { unexpectedSkips } from '../../jest/expected-skips.cjs';
+import { tiers } from '../../jest/tiers.cjs';
+import { ensureAll, ensureInstalled, ensureNodeVersion, repositoryRoot, SetupError } from '../setup.mjs';
+import { reportDurations } from './durations.mjs';
+import { jestArguments, runProject } from './jest-run.mjs';
+import { withKubernetes } from './kubernetes-cluster.mjs';
+import { finish } from './summary.mjs';
+
+const [tierName, ...args] = process.argv.slice(2);
+const tier = tiers[tierName];
+const usage = `Usage: npm run ${tier.script} -- [OPTION...] [PATTERN...]
+
+  PATTERN             run only the files whose path matches; \`npm test\` then searches the extended tier too
+  -t NAME             run only the tests whose name matches
+  --project NAME      run only this project: ${Object.keys(tier.workers).join(', ')}
+  --shard N/COUNT     run one of COUNT equal shares of the files
+  --no-skips          count a test that is skipped for lack of a tool as a failure
+  --record-durations  update .config/jest/durations.json
+  --keep              test:kubernetes only: reuse a running cluster and its images, and leave it running`;
+
+const kubernetesArguments = [
+  ...['--reporters', 'default', '--reporters', join(repositoryRoot, '.config', 'jest', 'progress-reporter.cjs')],
+  ...['--testSequencer', join(repositoryRoot, '.config', 'jest', 'name-order-sequencer.cjs'), '--testTimeout', String(15 * 60_000)],
+];
+
+function readOptions() {
+  const [flag, text] = [{ type: 'boolean', default: false }, { type: 'string' }];
+  const options = {
+    ...{ testNamePattern: { ...text, short: 't' }, project: text, shard: text, summary: text },
+    ...{ 'no-skips': flag, 'record-durations': flag, keep: flag, help: { ...flag, short: 'h' } },
+  };
+  try {
+    const { values, positionals } = parseArgs({ args, options, allowPositionals: true });
+    if (values.project !== undefined && !Object.hasOwn(tier.workers, values.project))
+      throw new Error(`Unknown project '${values.project}'`);
+    return { ...values, patterns: positionals };
+  } catch (error) {
+    console.error(`${error.message.split('. ')[0]}\n${usage}`);
+    process.exit(2);
+  }
+}
+
+/**
+ * @param {string} project
+ * @param {string[]} patterns
+ * @returns {boolean}
+ */
+function hasMatch(project, patterns) {
+  const listing = [...jestArguments, '--selectProjects', project, '--listTests', '--json', '--testPathPatterns', ...patterns];
+  return spawnSync(process.execPath, listing, { cwd: repositoryRoot, encoding: 'utf8' }).stdout.trim() !== '[]';
+}
+
+/**
+ * @param {ReturnType<typeof readOptions>} options
+ * @returns {Promise<import('./jest-run.mjs').ProjectResult[]>}
+ */
+async function runProjects({ project: only, patterns, testNamePattern, shard, keep }) {
+  const workers = { ...tier.workers, ...(tier === tiers.basic && patterns.length > 0 && tiers.extended.workers) };
+  const filters = [
+    ...(testNamePattern === undefined ? [] : [`--testNamePattern=${testNamePattern}`]),
+    ...(shard === undefined ? [] : [`--shard=${shard}`]),
+    ...patterns.map((pattern) => `--testPathPatterns=${pattern}`),
+  ];
+  const results = [];
+  for (const project of only === undefined ? Object.keys(workers) : [only]) {
+    if (patterns.length > 0 && !hasMatch(project, patterns)) continue;
+    console.error(`── ${project}`);
+    const startedAt = performance.now();
+    const ofProject = [`--maxWorkers=${workers[project]}`, ...filters];
+    results.push(
+      tier === tiers.kubernetes
+        ? await withKubernetes({ keep }, (signal) => runProject(project, [...kubernetesArguments, ...ofProject], signal))
+        : await runProject(project, ofProject),
+    );
+    console.error(`── ${project}: ${((performance.now() - startedAt) / 1000).toFixed(0)} s\n`);
+  }
+  return results;
+}
+
+/** @param {ReturnType<typeof readOptions>} options */
+async function main(options) {
+  ensureNodeVersion();
+  // The tests on a kept cluster run Grove from its images, which are not rebuilt either.
+  await (tier === tiers.kubernetes && options.keep ? ensureInstalled() : ensureAll());
+  const results = await runProjects(options);
+  const passed = results.reduce((sum, result) => sum + result.passed, 0);
+  const failures = results.flatMap((result) => result.failures);
+
+  // Jest reports the tests that `-t` excludes as skipped.
+  const selection = new RegExp(options.testNamePattern ?? '', 'i');
+  const skipped = results.flatMap((result) => result.skipped).filter((test) => selection.test(test.slice(test.indexOf(': ') + 2)));
+  if (options.testNamePattern === undefined)
+    reportDurations(Object.assign({}, ...results.map(({ durations }) => durations)), options['record-durations']);
+  if (skipped.length > 0) console.log(`Skipped (the test name or an earlier line names the missing tool):\n  ${skipped.join('\n  ')}`);
+  if (options['no-skips'])
+    failures.push(...unexpectedSkips(skipped).map((test) => `${test}: skipped; install the tool that it needs (docs/contributing.md)`));
+  if (passed + failures.length === 0) failures.push('no test ran; check the pattern, and the tier of the file (docs/contributing.md)');
+  if (tier === tiers.basic && args.length === 0) console.log('This was the basic tier. `npm run test:all` runs everything that CI runs.');
+  finish({ passed, failures });
+}
+
+try {
+  const options = readOptions();
+  if (options.help) console.log(usage);
+  else await main(options);
+} catch (error) {
+  if (!(error instanceof SetupError)) throw error;
+  finish({ passed: 0, failures: [error.message] });
+}

@@ -1,0 +1,39 @@
+/** The result of a test script. A script that runs others collects their results through `--summary FILE`. */
+import { spawnSync } from 'node:child_process';
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { repositoryRoot } from '../setup.mjs';
+
+/** @typedef {{ passed: number, failures: string[] }} Summary */
+
+/**
+ * Prints the failures and sets the exit code. The totals go to the file that `--summary` names, or else to the last line of the output.
+ * @param {Summary} summary
+ */
+export function finish({ passed, failures }) {
+  for (const failure of failures) console.log(`Failed: ${failure}`);
+  const flagIndex = process.argv.indexOf('--summary');
+  if (flagIndex < 0) console.log(`${passed} passed, ${failures.length} failed`);
+  else writeFileSync(process.argv[flagIndex + 1], JSON.stringify({ passed, failures }));
+  process.exitCode = failures.length === 0 ? 0 : 1;
+}
+
+/**
+ * Runs a script that calls `finish`. A script that exits without a summary counts as one failure.
+ * @param {string} program
+ * @param {string[]} args
+ * @returns {Summary}
+ */
+export function summaryOf(program, args) {
+  const directory = mkdtempSync(join(tmpdir(), 'grove-summary-'));
+  const file = join(directory, 'summary.json');
+  try {
+    const shell = process.platform === 'win32' && program === 'npm';
+    spawnSync(program, [...args, '--summary', file], { cwd: repositoryRoot, stdio: 'inherit', shell });
+    if (existsSync(file)) return JSON.parse(readFileSync(file, 'utf8'));
+    return { passed: 0, failures: [`\`${[program, ...args].join(' ')}\` exited without results`] };
+  } finally {
+    rmSync(directory, { recursive: true });
+  }
+}
