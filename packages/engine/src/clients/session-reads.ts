@@ -2,7 +2,7 @@ import { ErrorCode, OperationField } from '@grove/wire';
 import type { RequestView, SessionResponseBuilder } from '@grove/wire';
 import { BLOCKING_WORK_PER_TURN, BlockingReadAllowance } from '../reads/read-budget';
 import type { WaitingReader } from '../reads/read-budget';
-import type { AlreadyReplayed } from '../watches/watch-rearm';
+import type { AlreadyReplayed } from '../watches/missed-changes';
 import type { ClientBacklog } from './client-backlog';
 import type { ReadingConnection } from './connection-roles';
 import { emptyAnswer } from './empty-answer';

@@ -6,7 +6,7 @@ import type { WaitingReader } from '../reads/read-budget';
 import { DiskReplay, eventsField, firstMissedZxid, isInMemory, isOnDisk } from '../watches/disk-replay';
 import type { ReplayClient } from '../watches/disk-replay';
 import { isPersistent, positionOf } from '../watches/watch-rearm';
-import type { AlreadyReplayed } from '../watches/watch-rearm';
+import type { AlreadyReplayed } from '../watches/missed-changes';
 import { decodeSetWatches } from '../watches/watch-requests';
 import type { SetWatches, WatchToSet } from '../watches/watch-requests';
 import type { ClientBacklog } from './client-backlog';

@@ -5,7 +5,8 @@ import type { ReadBudget } from '../reads/read-budget';
 import { isVisible } from '../watches/event-visibility';
 import type { WatchBudget } from '../watches/watch-budget';
 import { rearm } from '../watches/watch-rearm';
-import type { AlreadyReplayed, Emit } from '../watches/watch-rearm';
+import type { Emit } from '../watches/change-events';
+import type { AlreadyReplayed } from '../watches/missed-changes';
 import { decodeAddWatch, decodeSetWatches, decodeWatcher } from '../watches/watch-requests';
 
 const WATCH_OPERATIONS: readonly number[] = [

@@ -1,7 +1,8 @@
 import { Tree, WatchTable } from '@grove/tree';
 import type { Outcome, WatchKind } from '@grove/tree';
 import { encodeOperation, ErrorCode, decodeCursor, encodeCursor } from '@grove/wire';
-import { isAtOrBelow, parentOf, rearm, replay } from './watch-rearm';
+import { isAtOrBelow, parentOf, replay } from './change-events';
+import { rearm } from './watch-rearm';
 
 test.each([
   ['/a', '/a', true],

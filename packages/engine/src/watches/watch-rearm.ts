@@ -1,66 +1,14 @@
-import { EventType, Visibility, WatchTable } from '@grove/tree';
-import type { ChangeRecord, EventTypeNumber, ReadCaller, TreeApi, WatchTableApi } from '@grove/tree';
-import { ErrorCode, POLICY_PATH, WHOLE_ZXID, decodeCursor } from '@grove/wire';
-import type { EncodedEventDetails } from '@grove/wire';
+import type { ReadCaller, TreeApi, WatchTableApi } from '@grove/tree';
+import { ErrorCode, WHOLE_ZXID, decodeCursor } from '@grove/wire';
 import type { ChangePosition } from '../api';
-import { readWork } from '../reads/read-budget';
-import type { ReadBudget } from '../reads/read-budget';
+import type { Emit } from './change-events';
 import { isInMemory } from './disk-replay';
-import { detailsBytes } from './event-details';
-import { mayReceive, isVisible, visibleDetails, withoutValues } from './event-visibility';
+import { emptyMissed, replayMissed } from './missed-changes';
+import type { AlreadyReplayed } from './missed-changes';
+import { OneShotWatches } from './one-shot-watches';
+import { EVENT_WORK, WATCH_WORK } from './replay-limits';
+import type { ReplayBudget } from './replay-limits';
 import type { SetWatches, WatchToSet } from './watch-requests';
-
-export type Emit = (type: EventTypeNumber, path: string, zxid: number, details?: EncodedEventDetails) => void;
-
-/**
- * Limits the total size of the znode values in the events that one setWatches request replays. Beyond the limit, events are still sent but
- * their values are marked absent.
- */
-export class Replay {
-  private valueBytes = 0;
-
-  constructor(
-    private readonly maxValueBytes: number,
-    private readonly sink: Emit,
-  ) {}
-
-  readonly emit: Emit = (type, path, zxid, details) => {
-    this.valueBytes += detailsBytes(details);
-    if (details === undefined || this.valueBytes <= this.maxValueBytes) this.sink(type, path, zxid, details);
-    else this.sink(type, path, zxid, withoutValues(details));
-  };
-}
-
-/** The costs, in units of the read budget, of examining a history record, restoring a watch and sending an event. */
-const RECORD_WORK = 0.25;
-const WATCH_WORK = 0.5;
-const EVENT_WORK = 1;
-
-/** The changes that a client missed while it was disconnected, for the paths of its one-shot watches. */
-interface MissedChanges {
-  /** The first change to each path. */
-  readonly first: Map<string, ChangeRecord>;
-  /** The last change to each path, and the last change to its children. */
-  readonly last: Map<string, ChangeRecord>;
-  readonly lastBelow: Map<string, ChangeRecord>;
-  /**
-   * Paths for which a change was already replayed for a persistent watch. `replayedOwn` is for changes to the znode itself, and
-   * `replayedBelow` is for changes to its children.
-   */
-  readonly replayedOwn: Set<string>;
-  readonly replayedBelow: Set<string>;
-  /** True if the access policy or the ACL of a watched znode changed. */
-  accessChanged: boolean;
-}
-
-/** The result of a replay from disk that preceded a setWatches request. */
-export interface AlreadyReplayed {
-  /** The persistent watches have received the events up to this position. */
-  readonly position: ChangePosition;
-  /** As `replayedOwn` and `replayedBelow` in `MissedChanges`. */
-  readonly own: ReadonlySet<string>;
-  readonly below: ReadonlySet<string>;
-}
 
 /** Returns the position from which the request resumes, or null if its cursor is invalid. */
 export function positionOf(request: SetWatches): ChangePosition | null {
@@ -96,11 +44,10 @@ export function* rearm<W>(
   watcher: W,
   emit: Emit,
   reader: ReadCaller,
-  turn: Pick<ReadBudget, 'isSpent' | 'spend'>,
+  turn: ReplayBudget,
   onAccessChanged?: () => void,
   replayed?: AlreadyReplayed,
 ): Generator<undefined, number, undefined> {
-  const since = request.relativeZxid;
   const { history } = tree;
   const cursor = positionOf(request);
   if (cursor === null || (request.cursor !== undefined && cursor.zxid > tree.appliedZxid)) return ErrorCode.BADARGUMENTS;
@@ -119,147 +66,18 @@ export function* rearm<W>(
     if (turn.isSpent) yield;
   }
 
-  const fired: { readonly type: EventTypeNumber; readonly path: string; readonly zxid: number }[] = [];
-  const firedKeys = new Set<string>();
-  /** Queues the event for a one-shot watch. `acl` is the ACL at the time of the change, or undefined if it is unknown. */
-  const fire = (type: EventTypeNumber, path: string, zxid: number, acl: number | undefined): void => {
-    const key = `${type} ${path}`;
-    if (firedKeys.has(key) || (acl !== undefined && !tree.mayRead(acl, reader))) return;
-    firedKeys.add(key);
-    fired.push({ type, path, zxid });
-  };
-  for (const { kind, path } of request.paths) {
-    if (kind === 'persistent' || kind === 'persistentRecursive') continue;
+  const oneShot = new OneShotWatches(request, tree, reader, missed, complete, replayed);
+  for (const watch of request.paths) {
+    if (isPersistent(watch)) continue;
     turn.spend(WATCH_WORK);
     if (turn.isSpent) yield;
-    const visibility = tree.callers.visibilityOf(path, reader);
-    if (visibility === Visibility.none) {
-      table.add(kind, path, watcher);
-      continue;
-    }
-    let stat = tree.lookup(path);
-    if (stat !== null && visibility !== Visibility.whole) {
-      // The zxids in the Stat also reflect changes that the reader is not allowed to see, so derive the zxids from the visible changes in
-      // the change history instead. If the history is incomplete, fire the watch so that the client reads the znode again.
-      const pzxid = complete ? (missed.lastBelow.get(path)?.zxid ?? stat.czxid) : tree.appliedZxid;
-      stat = { ...stat, pzxid, mzxid: visibility === Visibility.name ? stat.czxid : stat.mzxid };
-    }
-    const last = missed.last.get(path);
-    if (kind === 'child') {
-      if (missed.replayedBelow.has(path) || replayed?.below.has(path) === true) continue;
-      if (stat === null) fire(EventType.deleted, path, last?.zxid ?? tree.appliedZxid, last?.acl);
-      else if (stat.pzxid > since) fire(EventType.childrenChanged, path, stat.pzxid, missed.lastBelow.get(path)?.parentAcl ?? stat.acl);
-      else table.add(kind, path, watcher);
-      continue;
-    }
-    if (missed.replayedOwn.has(path) || replayed?.own.has(path) === true) continue;
-    const first = missed.first.get(path);
-    if (kind === 'exists' && request.asZooKeeper) {
-      if (stat === null) table.add(kind, path, watcher);
-      else fire(EventType.created, path, stat.czxid, stat.acl);
-    } else if (kind === 'exists' && first !== undefined) fire(eventOf(first), path, first.zxid, first.acl);
-    else if (stat === null && kind === 'data') fire(EventType.deleted, path, last?.zxid ?? tree.appliedZxid, last?.acl);
-    else if (stat !== null && kind === 'exists' && stat.czxid > since) fire(EventType.created, path, stat.czxid, stat.acl);
-    else if (stat !== null && (stat.czxid > since || stat.mzxid > since))
-      fire(EventType.dataChanged, path, stat.mzxid, last?.acl ?? stat.acl);
-    else table.add(kind, path, watcher);
+    if (!oneShot.fireIfChanged(watch)) table.add(watch.kind, watch.path, watcher);
   }
-  fired.sort((a, b) => a.zxid - b.zxid);
-  for (const { type, path, zxid } of fired) {
+  for (const { type, path, zxid } of oneShot.events()) {
     emit(type, path, zxid);
     turn.spend(EVENT_WORK);
     if (turn.isSpent) yield;
   }
   if (missed.accessChanged || !complete) onAccessChanged?.();
   return 0;
-}
-
-function emptyMissed(): MissedChanges {
-  return {
-    first: new Map(),
-    last: new Map(),
-    lastBelow: new Map(),
-    replayedOwn: new Set(),
-    replayedBelow: new Set(),
-    accessChanged: false,
-  };
-}
-
-/**
- * Replays missed events for persistent watches as they would have been delivered live. Using a temporary watch table produces one event per
- * change even if several watches match, and requires only one pass over the history.
- */
-function* replayMissed(
-  request: SetWatches,
-  from: number,
-  tree: TreeApi,
-  emit: Emit,
-  reader: ReadCaller,
-  turn: Pick<ReadBudget, 'isSpent' | 'spend'>,
-): Generator<undefined, MissedChanges, undefined> {
-  const missed = emptyMissed();
-  const { history } = tree;
-  const own = new Set<string>();
-  const below = new Set<string>();
-  const persistent = new WatchTable<null>();
-  for (const { kind, path, options } of request.paths) {
-    if (kind === 'persistent' || kind === 'persistentRecursive') persistent.add(kind, path, null, options);
-    else if (kind === 'child') below.add(path);
-    if (kind === 'data' || kind === 'exists' || kind === 'child') own.add(path);
-    turn.spend(WATCH_WORK);
-    if (turn.isSpent) yield;
-  }
-  if (own.size + persistent.size === 0) return missed;
-  for (let at = from; at < history.nextPosition; at += 1) {
-    turn.spend(RECORD_WORK);
-    if (turn.isSpent) yield;
-    const change = history.at(at);
-    if (change.kind === 'sequenceAdvanced') continue;
-    if (change.path === POLICY_PATH) missed.accessChanged = true;
-    if (!isVisible(tree, reader, change.path, change.kind === 'dataChanged')) continue;
-    const { path, zxid } = change;
-    if (change.kind === 'aclChanged') {
-      missed.accessChanged ||= own.has(path) || [...persistent.watchersOf(path)].length > 0;
-      continue;
-    }
-    if (own.has(path)) {
-      if (!missed.first.has(path)) missed.first.set(path, change);
-      missed.last.set(path, change);
-    }
-    if (below.size > 0 && change.kind !== 'dataChanged' && below.has(parentOf(path))) missed.lastBelow.set(parentOf(path), change);
-    persistent.onChange(change, (_watcher, type, eventPath, wanted) => {
-      if (!mayReceive(tree, reader, change, type)) return;
-      const details = visibleDetails(tree, reader, at, change, type, wanted);
-      emit(type, eventPath, zxid, details);
-      turn.spend(EVENT_WORK + readWork(0, detailsBytes(details)));
-      if (type !== EventType.childrenChanged && own.has(eventPath)) missed.replayedOwn.add(eventPath);
-      if ((type === EventType.childrenChanged || type === EventType.deleted) && below.has(eventPath)) missed.replayedBelow.add(eventPath);
-    });
-  }
-  return missed;
-}
-
-/** Emits the events that one persistent watch receives for a past change, following ZooKeeper's rules. */
-export function replay(kind: string, watched: string, change: ChangeRecord, emit: Emit): void {
-  if (change.kind === 'aclChanged' || change.kind === 'sequenceAdvanced') return;
-  if (kind === 'persistentRecursive') {
-    if (isAtOrBelow(change.path, watched)) emit(eventOf(change), change.path, change.zxid);
-    return;
-  }
-  if (kind !== 'persistent') return;
-  if (change.path === watched) emit(eventOf(change), change.path, change.zxid);
-  if (change.kind !== 'dataChanged' && parentOf(change.path) === watched) emit(EventType.childrenChanged, watched, change.zxid);
-}
-
-export function eventOf(change: ChangeRecord): EventTypeNumber {
-  return change.kind === 'created' ? EventType.created : change.kind === 'deleted' ? EventType.deleted : EventType.dataChanged;
-}
-
-export function isAtOrBelow(path: string, root: string): boolean {
-  return root === '/' || path === root || (path.length > root.length && path.charCodeAt(root.length) === 47 && path.startsWith(root));
-}
-
-export function parentOf(path: string): string {
-  const at = path.lastIndexOf('/');
-  return at <= 0 ? '/' : path.slice(0, at);
 }

@@ -12,7 +12,7 @@ import type { ReplayClient } from './disk-replay';
 import { mayReceive, isVisible, visibleDetails } from './event-visibility';
 import { StreamBacklog } from './stream-backlog';
 import type { WatchBudget } from './watch-budget';
-import { replay } from './watch-rearm';
+import { replay } from './change-events';
 
 export interface WatchServices {
   readonly barrier: ReadBarrier;

@@ -1,5 +1,5 @@
 import { mayReceive, visibleDetails } from '@grove/engine/dist/watches/event-visibility';
-import { replay } from '@grove/engine/dist/watches/watch-rearm';
+import { replay } from '@grove/engine/dist/watches/change-events';
 import { SeededRandom } from '@grove/test-kit';
 import { RequestedValues, WatchTable, type ChangeRecord, type EventTypeNumber } from '@grove/tree';
 import { TreeDriver } from '@grove/tree/dist/testing/tree-driver';

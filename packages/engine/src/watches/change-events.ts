@@ -1,0 +1,30 @@
+import { EventType } from '@grove/tree';
+import type { ChangeRecord, EventTypeNumber } from '@grove/tree';
+import type { EncodedEventDetails } from '@grove/wire';
+
+export type Emit = (type: EventTypeNumber, path: string, zxid: number, details?: EncodedEventDetails) => void;
+
+/** Emits the events that one persistent watch receives for a past change, following ZooKeeper's rules. */
+export function replay(kind: string, watched: string, change: ChangeRecord, emit: Emit): void {
+  if (change.kind === 'aclChanged' || change.kind === 'sequenceAdvanced') return;
+  if (kind === 'persistentRecursive') {
+    if (isAtOrBelow(change.path, watched)) emit(eventOf(change), change.path, change.zxid);
+    return;
+  }
+  if (kind !== 'persistent') return;
+  if (change.path === watched) emit(eventOf(change), change.path, change.zxid);
+  if (change.kind !== 'dataChanged' && parentOf(change.path) === watched) emit(EventType.childrenChanged, watched, change.zxid);
+}
+
+export function eventOf(change: ChangeRecord): EventTypeNumber {
+  return change.kind === 'created' ? EventType.created : change.kind === 'deleted' ? EventType.deleted : EventType.dataChanged;
+}
+
+export function isAtOrBelow(path: string, root: string): boolean {
+  return root === '/' || path === root || (path.length > root.length && path.charCodeAt(root.length) === 47 && path.startsWith(root));
+}
+
+export function parentOf(path: string): string {
+  const at = path.lastIndexOf('/');
+  return at <= 0 ? '/' : path.slice(0, at);
+}
