@@ -1,17 +1,17 @@
 import type { Input, Raft, ReplicaId } from '@grove/raft';
 import type { TreeApi, WatchTableApi } from '@grove/tree';
-import { ErrorCode, encodeControl } from '@grove/wire';
+import { ErrorCode } from '@grove/wire';
 import type { ImportPhase } from '@grove/wire';
 import { sha256 } from '@noble/hashes/sha2';
 import { Admission } from './admission/admission';
-import type { MissedEventsPort } from './api';
-import { CallerIdentities } from './authentication/caller';
-import { ClusterPressure } from './admission/cluster-pressure';
-import { DiskReserve } from './admission/disk-reserve';
-import { Authenticator } from './authentication/authenticator';
-import { MemoryLimit } from './admission/memory-limit';
+import type { ClusterPressure } from './admission/cluster-pressure';
 import { RequestMemory } from './admission/request-memory';
-import { TrafficSampler } from './traffic/traffic-sampler';
+import { createResourceMonitors } from './admission/resource-monitors';
+import type { ResourceMonitors } from './admission/resource-monitors';
+import { SessionAdmission } from './admission/session-admission';
+import type { MissedEventsPort } from './api';
+import { Authenticator } from './authentication/authenticator';
+import { CallerIdentities } from './authentication/caller';
 import type { BufferedConnection, SessionWatcher } from './clients/connection-roles';
 import { SILENT_ELECTION_TIMEOUTS, type KnownLeader } from './clients/known-leader';
 import type { ConnectionHost, SessionConnection } from './clients/session-connection';
@@ -21,29 +21,27 @@ import { StateImport } from './clients/state-import';
 import { UnaryCalls } from './clients/unary-calls';
 import type { UnaryServices } from './clients/unary-calls';
 import { UnarySessions } from './clients/unary-sessions';
-import { leaderPriorityOf } from './consensus/leader-preference';
-import { CommitInterest } from './delivery/commit-interest';
-import { EventDispatch } from './delivery/event-dispatch';
+import type { EventDispatch } from './delivery/event-dispatch';
 import { OutgoingFrames } from './delivery/outgoing-frames';
-import { ValueInterest } from './delivery/value-interest';
-import { FairScheduler, rateLimitMessage } from './fairness/fair-scheduler';
-import type { IdentityShare } from './fairness/identity-share';
+import { WatchDelivery } from './delivery/watch-delivery';
+import { FairScheduler } from './fairness/fair-scheduler';
 import { SessionCounts } from './fairness/session-counts';
+import type { FlushScheduler } from './flush-scheduler';
 import type { ApplyLoop } from './log/apply-loop';
 import type { Forwarder } from './log/forwarder';
 import type { SlowRequests } from './log/slow-requests';
 import type { EngineOptions } from './options';
-import type { EnginePorts, Host, TimerHandle } from './ports';
+import type { EnginePorts } from './ports';
 import { Freshness } from './reads/freshness';
 import type { ReadBarrier } from './reads/read-barrier';
 import { ReadBudget } from './reads/read-budget';
+import { ReportSender } from './report-sender';
 import { TrafficCounts } from './traffic/traffic-counts';
-import type { FlushScheduler } from './flush-scheduler';
-import { WatchBudget } from './watches/watch-budget';
-import { WatchStreams } from './watches/watch-streams';
+import { TrafficSampler } from './traffic/traffic-sampler';
+import type { WatchBudget } from './watches/watch-budget';
+import type { WatchStreams } from './watches/watch-streams';
 
 const SECRET_BYTES = 16;
-const REFUSAL_LOG_INTERVAL_MS = 60_000;
 const IMPORTED_WITHOUT_EVENTS = 'an import from ZooKeeper has changed the tree without watch events: read it again, then start a new watch';
 
 /** Lazy access to the parts of the replica that are constructed after `ClientServices`. */
@@ -56,23 +54,27 @@ export interface ServingReplica {
   onImportFinished(): void;
 }
 
-/** Wires together the client-facing components of a replica: authentication, admission, sessions, reads, watches and outgoing frames. */
+/**
+ * Wires together the client-facing components of a replica: authentication, admission, sessions, reads, watches and outgoing frames. A
+ * component that the hot path uses is a direct field, even if `resources`, `delivery` or `sessions` owns it.
+ */
 export class ClientServices implements ConnectionHost, UnaryServices {
   readonly replica: ReplicaId;
   readonly limits: EngineOptions;
   private readonly callers: CallerIdentities;
   readonly logins: Authenticator;
-  readonly disk: DiskReserve;
-  readonly memory: MemoryLimit;
+  readonly resources: ResourceMonitors;
   readonly shortage: ClusterPressure;
   readonly admission: Admission;
+  readonly sessionAdmission: SessionAdmission;
   readonly fairness: FairScheduler;
   readonly sessionCounts: SessionCounts;
   readonly freshness: Freshness;
   readonly readTurn: ReadBudget;
   readonly sessions: SessionManager;
   readonly reports: SessionReports;
-  readonly values: ValueInterest;
+  readonly reporter: ReportSender;
+  readonly delivery: WatchDelivery;
   readonly events: EventDispatch;
   readonly unary: UnaryCalls;
   readonly unarySessions: UnarySessions;
@@ -84,12 +86,7 @@ export class ClientServices implements ConnectionHost, UnaryServices {
   readonly frames = new OutgoingFrames();
   readonly traffic = new TrafficCounts();
   readonly shares: TrafficSampler;
-  /** True once a graceful shutdown has begun. */
-  isRetiring = false;
-  private readonly commitInterest: CommitInterest;
-  private readonly startingTimer: TimerHandle;
   private importPhase: ImportPhase;
-  private refusalLoggedMs = -Infinity;
 
   constructor(
     options: EngineOptions,
@@ -102,7 +99,6 @@ export class ClientServices implements ConnectionHost, UnaryServices {
     private readonly turn: FlushScheduler,
     private readonly rest: ServingReplica,
   ) {
-    const { clock, host } = ports;
     const { wantFlush } = turn;
     this.replica = options.replica;
     this.shares = new TrafficSampler(this.nowMsOfClock);
@@ -115,47 +111,9 @@ export class ClientServices implements ConnectionHost, UnaryServices {
       catchUp: (then) => this.unary.catchUp(then),
     });
     currentTree.audit.auditor = ports.audit ?? null;
-    const log: Host['log'] = (level, message, fields) => {
-      host.log(level, message, fields);
-    };
-    this.memory = new MemoryLimit({
-      maxBytes: options.memoryMaxBytes,
-      memory: () => this.currentTree.memory(),
-      shrinkCaches: (limits) => {
-        // Do not shrink the change history while event delivery or a setWatches request is in progress, because each of them holds a
-        // position in the history.
-        const isInUse = this.events.isPending || this.watchBudget.hasReservations;
-        this.currentTree.shrinkCaches(isInUse ? { ...limits, historyBytes: Infinity, historyAclBytes: Infinity } : limits);
-      },
-      log,
-    });
-    this.watchBudget = new WatchBudget(options, {
-      usedBytes: () => this.watches.bytes + this.watchStreams.bytes,
-      nowMs: this.nowMsOfClock,
-      log,
-    });
     this.requestMemory = new RequestMemory(options.maxBacklogBytes);
-    this.disk = new DiskReserve({
-      space: ports.diskSpace,
-      reserveBytes: options.diskReserveBytes,
-      snapshotBytes: () => this.memory.liveBytes,
-      log,
-    });
-    this.shortage = new ClusterPressure({
-      replica: options.replica,
-      memory: this.memory,
-      disk: this.disk,
-      config: () => rest.raft().config,
-      nowMs: () => clock.nowMs(),
-      log,
-      onStopped: () => {
-        this.endAll('the disk of this replica is full: connect to another replica');
-        this.unary.failAll();
-      },
-      catchUp: (done) => {
-        barrier.linearizable({ onBarrier: done });
-      },
-    });
+    this.resources = this.createResourceMonitors();
+    this.shortage = this.resources.pressure;
     this.admission = new Admission(
       options,
       forwarder,
@@ -164,83 +122,72 @@ export class ClientServices implements ConnectionHost, UnaryServices {
       (path) => this.currentTree.lookup(path) !== null,
       () => this.currentTree.featureLevel,
     );
-    this.fairness = new FairScheduler(options, clock, wantFlush, (identity, outcome) => {
+    this.fairness = new FairScheduler(options, ports.clock, wantFlush, (identity, outcome) => {
       this.shares.countLimited(identity, outcome);
       this.traffic.limited[outcome] += 1;
       wantFlush();
     });
     this.sessionCounts = new SessionCounts(options, () => this.currentTree);
     this.sessionCounts.recount();
+    this.sessionAdmission = new SessionAdmission(this.admission, this.fairness, this.sessionCounts, ports);
     this.freshness = new Freshness(barrier, SILENT_ELECTION_TIMEOUTS * options.electionTimeoutMsMax);
     this.readTurn = new ReadBudget(wantFlush);
-    this.sessions = new SessionManager({
-      replica: options.replica,
-      forwarder,
+    this.sessions = this.createSessionManager();
+    this.reports = this.sessions.reports;
+    this.unary = new UnaryCalls(this);
+    this.unarySessions = new UnarySessions(this, this.unary);
+    this.stateImport = new StateImport(this);
+    this.importPhase = currentTree.imports.phase;
+    this.delivery = this.createWatchDelivery();
+    this.events = this.delivery.events;
+    this.watchStreams = this.delivery.streams;
+    this.watchBudget = this.delivery.budget;
+    this.reporter = new ReportSender(options, ports.transport, leader, this.sessions, this.resources, this.delivery, rest);
+  }
+
+  private createResourceMonitors(): ResourceMonitors {
+    return createResourceMonitors(this.limits, this.ports, {
       tree: () => this.currentTree,
-      nowMs: () => clock.nowMs(),
-      sendReport: (report) => {
-        this.sendReport(report);
-      },
-      barrier,
-      firstRound: 1 + Math.floor(ports.random.next() * 2 ** 40),
-      countExpired: (count) => {
-        host.observe.sessionsExpired(count);
+      config: () => this.rest.raft().config,
+      barrier: this.barrier,
+      // Event delivery and a setWatches request each hold a position in the history while they are in progress.
+      isHistoryInUse: () => this.events.isPending || this.watchBudget.hasReservations,
+      onDiskFull: () => {
+        this.endAll('the disk of this replica is full: connect to another replica');
+        this.unary.failAll();
       },
     });
-    this.reports = this.sessions.reports;
-    this.values = new ValueInterest(
-      () => this.currentTree,
-      () => {
-        this.announceValueInterest();
-      },
-    );
-    this.commitInterest = new CommitInterest(
-      () => this.events.watches.size + this.watchStreams.size,
-      () => {
-        this.sessions.report(leader.id);
-      },
-    );
-    const watchDeps = {
+  }
+
+  private createSessionManager(): SessionManager {
+    const { clock, host, random } = this.ports;
+    return new SessionManager({
+      replica: this.replica,
+      forwarder: this.forwarder,
       tree: () => this.currentTree,
-      countEvents: (count: number) => {
-        host.observe.watchEvents(count);
-      },
-      valuesWanted: () => {
-        this.values.activate();
-      },
-      onWatchAdded: () => {
-        this.commitInterest.onWatch();
-      },
-    };
-    this.events = new EventDispatch({
-      ...watchDeps,
       nowMs: () => clock.nowMs(),
+      sendReport: (report) => this.reporter.sendReport(report),
+      barrier: this.barrier,
+      firstRound: 1 + Math.floor(random.next() * 2 ** 40),
+      countExpired: (count) => host.observe.sessionsExpired(count),
+    });
+  }
+
+  private createWatchDelivery(): WatchDelivery {
+    return new WatchDelivery(this.limits, this.ports, {
+      tree: () => this.currentTree,
+      barrier: this.barrier,
+      logins: this.logins,
+      fairness: this.fairness,
+      isFresh: () => this.isFresh(),
+      wantFlush: this.turn.wantFlush,
+      announceValueInterest: () => this.reporter.announceValueInterest(),
+      announceCommitInterest: () => this.sessions.report(this.leader.id),
       onHistoryLost: () => {
         this.sessions.endAll(
           'watch events were lost because the change history was compacted: reattach the session and set its watches again',
         );
       },
-    });
-    this.unary = new UnaryCalls(this);
-    this.unarySessions = new UnarySessions(this, this.unary);
-    this.stateImport = new StateImport(this);
-    this.importPhase = currentTree.imports.phase;
-    this.watchStreams = new WatchStreams({
-      ...watchDeps,
-      budget: this.watchBudget,
-      rateRefusal: (identities) => this.fairness.rateRefusal(identities),
-      missedEvents: ports.missedEvents,
-      maxBacklogBytes: options.maxBacklogBytes,
-      barrier,
-      isFresh: () => this.isFresh(),
-      logins: this.logins,
-      hashSecret: sha256,
-      nowMs: this.nowMsOfClock,
-      wantFlush,
-    });
-    this.values.begin();
-    this.startingTimer = clock.setTimer(options.sessionTimeoutMsMax, () => {
-      this.values.onStarted();
     });
   }
 
@@ -255,7 +202,7 @@ export class ClientServices implements ConnectionHost, UnaryServices {
     // Record the snapshot in the audit log to explain a gap in that log: in-flight writes that the snapshot already includes produce no
     // audit records.
     this.logins.record('snapshotInstalled', { sessionId: 0, identities: [] }, ErrorCode.OK);
-    this.values.onReplaced();
+    this.delivery.values.onReplaced();
     this.sessions.ledger.clear();
     this.sessionCounts.recount();
   }
@@ -289,29 +236,6 @@ export class ClientServices implements ConnectionHost, UnaryServices {
     const { sessionTimeoutMsMin, sessionTimeoutMsMax, sessionTimeoutMsDefault } = this.limits;
     const timeoutMs = requestedMs > 0 ? requestedMs : sessionTimeoutMsDefault;
     return Math.min(sessionTimeoutMsMax, Math.max(sessionTimeoutMsMin, timeoutMs));
-  }
-
-  openRefusal(identities: readonly string[]): string | null {
-    const overload = this.admission.startRefusal('open');
-    if (overload !== null) return overload;
-    const share = this.fairness.shareOf(identities);
-    const refusal = this.sessionCounts.refusalOf(share.name) ?? (share.tryCharge() ? null : rateLimitMessage(share));
-    if (refusal !== null) this.onSessionRefused(share, refusal);
-    return refusal;
-  }
-
-  loginRefusal(sessionId: number, identities: readonly string[]): string | null {
-    const refusal = this.sessionCounts.loginRefusalOf(sessionId, identities);
-    if (refusal !== null) this.onSessionRefused(this.fairness.shareOf(identities), refusal);
-    return refusal;
-  }
-
-  /** Logs at most one refusal per minute. The log is the only place where the user of a ZooKeeper client can find the reason. */
-  private onSessionRefused(share: IdentityShare, reason: string): void {
-    share.count('rejected');
-    if (this.nowMs() - this.refusalLoggedMs < REFUSAL_LOG_INTERVAL_MS) return;
-    this.refusalLoggedMs = this.nowMs();
-    this.ports.host.log('warn', 'rejected a new session', { identity: share.name, reason });
   }
 
   newSecret(): Uint8Array {
@@ -408,51 +332,8 @@ export class ClientServices implements ConnectionHost, UnaryServices {
   }
 
   stop(): void {
-    this.ports.clock.clearTimer(this.startingTimer);
+    this.delivery.stop();
     this.fairness.stop();
     this.unary.failAll();
-  }
-
-  // Methods that send reports to other replicas.
-
-  private sendReport(report: { readonly round: number; readonly sessionIds: readonly number[] }): void {
-    const { leader, limits } = this;
-    if (leader.id === null) return;
-    const { term, canVote, diskWaitingMs } = this.rest.raft();
-    const isHealthy = canVote && diskWaitingMs < limits.persistStallMs && !this.disk.isReached && !this.rest.isDiverged();
-    const mayLead = isHealthy && !this.isRetiring;
-    const valuesWanted = this.values.isActive;
-    const areCommitsDelayable = this.commitInterest.takeIsDelayable();
-    const { featureLevel } = limits;
-    const message = encodeControl({
-      type: 'sessionReport',
-      term,
-      ...report,
-      valuesWanted,
-      commitsUnhurried: areCommitsDelayable,
-      featureLevel,
-      shortage: this.shortage.own,
-      leaderPriority: mayLead ? leaderPriorityOf(this.replica, limits.preferredLeaders) : 0,
-    });
-    this.ports.transport.send(leader.id, 'control', message);
-  }
-
-  private announceValueInterest(): void {
-    if (!this.leader.isReadyLeader) {
-      this.sessions.report(this.leader.id);
-      return;
-    }
-    // The leader announces that a watch needs znode values by sending an unsolicited reply to a session report. Round 0 matches no actual
-    // report, so this reply confirms no sessions.
-    const { term, config } = this.rest.raft();
-    const bytes = encodeControl({
-      type: 'sessionReportReply',
-      term,
-      round: 0,
-      refusedSessionIds: [],
-      valuesWanted: true,
-      ...this.shortage.decide(),
-    });
-    for (const { id, voter } of config.members) if (voter && id !== this.replica) this.ports.transport.send(id, 'control', bytes);
   }
 }

@@ -168,8 +168,8 @@ export class Engine implements EngineApi {
     const pace = new SnapshotPace(this.options, {
       log: recovered.log,
       entriesBetween: (from, to) => this.live?.consensus.raft.distances.entriesBetween(from, to) ?? 0,
-      disk: () => this.live?.clients.disk ?? null,
-      dataBytes: () => this.live?.clients.memory.liveBytes ?? 0,
+      disk: () => this.live?.clients.resources.disk ?? null,
+      dataBytes: () => this.live?.clients.resources.memory.liveBytes ?? 0,
       isTaking: () => this.snapshots.isTaking,
       reclaim: () => {
         this.ports.log.reclaim?.();
@@ -546,7 +546,7 @@ export class Engine implements EngineApi {
     }
     const { raft } = live.consensus;
     const tree = live.tree();
-    const { disk, memory, shortage } = live.clients;
+    const { disk, memory, pressure: shortage } = live.clients.resources;
     return {
       replica: this.options.replica,
       role: raft.role,
@@ -616,7 +616,7 @@ export class Engine implements EngineApi {
       done();
       return;
     }
-    live.clients.isRetiring = true;
+    live.clients.reporter.isRetiring = true;
     const finish = (): void => {
       live.clients.endAll(SHUTTING_DOWN);
       live.savedSnapshots.endAll(SHUTTING_DOWN);

@@ -245,7 +245,7 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
       appliedBytes: () => this.writes.apply.appliedBytes,
       config: () => this.committedConfig,
       step: this.step,
-      shortage: () => (this.clients.disk.isReached ? { freeBytes: this.clients.disk.freeBytes ?? 0 } : null),
+      shortage: () => (this.clients.resources.disk.isReached ? { freeBytes: this.clients.resources.disk.freeBytes ?? 0 } : null),
       isDisputed: () => this.integrity.guard.isDisputed,
       hasOlderVoter: () => this.integrity.sampler.hasOlderVoter,
       setApplyPaused: (paused) => {
@@ -290,13 +290,13 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
       diskSpace,
       diskReserveBytes: options.diskReserveBytes,
       tree: () => this.tree(),
-      snapshotBytes: () => this.clients.memory.liveBytes,
+      snapshotBytes: () => this.clients.resources.memory.liveBytes,
       isDisputed: () => this.integrity.guard.isDisputed,
     });
     snapshots.beforeCompletion = (proceed): void => {
       recorder.sync(proceed);
     };
-    this.clients.disk.reclaimableBytes = (): number => store.reclaimableBytes;
+    this.clients.resources.disk.reclaimableBytes = (): number => store.reclaimableBytes;
     return recorder;
   }
 
@@ -405,7 +405,7 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
       integrity: this.integrity,
       transfers: this.transfers,
       membership: this.membership,
-      values: this.clients.values,
+      values: this.clients.delivery.values,
       levels: this.levels,
       preference: this.preference,
       levelSupported: options.featureLevel,

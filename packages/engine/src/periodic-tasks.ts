@@ -125,10 +125,10 @@ export class PeriodicTasks {
     membership.poll();
     this.deps.checkPeers(nowMs);
     this.deps.recorder?.poll(nowMs);
-    clients.disk.poll(nowMs);
+    clients.resources.disk.poll(nowMs);
     this.deps.integrity.poll(nowMs);
     clients.tree().compact();
-    clients.memory.poll();
+    clients.resources.memory.poll();
     clients.shortage.poll();
     if (clients.watchStreams.size > 0) this.deps.wantFlush();
     if (leader.isReadyLeader) this.runLeaderTasks(nowMs, late);

@@ -40,7 +40,10 @@ export class AddAuthRequests {
     if (this.rejectedId !== null) return;
     const request = { ...view };
     const onChecked = (checked: CallerResult): void => {
-      const overLimit = checked.ok && this.connection.isLive ? this.host.loginRefusal(this.connection.sessionId, checked.identities) : null;
+      const overLimit =
+        checked.ok && this.connection.isLive
+          ? this.host.sessionAdmission.loginRefusal(this.connection.sessionId, checked.identities)
+          : null;
       const result: CallerResult = overLimit === null ? checked : { ok: false, code: ErrorCode.THROTTLEDOP, message: overLimit };
       if (!result.ok && result.code === ErrorCode.AUTHFAILED) {
         this.rejectedId = request.id;

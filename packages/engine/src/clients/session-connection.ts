@@ -263,7 +263,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
     }
     this.phase = 'starting';
     this.logIn(allowReadOnly, (identities) => {
-      const refusal = this.host.openRefusal(identities);
+      const refusal = this.host.sessionAdmission.openRefusal(identities);
       if (refusal === null) this.start.open(timeoutMs, identities);
       else this.end(ErrorCode.THROTTLEDOP, refusal);
     });

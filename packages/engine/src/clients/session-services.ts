@@ -3,6 +3,7 @@ import type { Admission } from '../admission/admission';
 import type { MissedEventsPort } from '../api';
 import type { Authenticator } from '../authentication/authenticator';
 import type { RequestMemory } from '../admission/request-memory';
+import type { SessionAdmission } from '../admission/session-admission';
 import type { FairScheduler } from '../fairness/fair-scheduler';
 import type { SessionCounts } from '../fairness/session-counts';
 import type { TrafficSampler } from '../traffic/traffic-sampler';
@@ -25,6 +26,7 @@ export interface SessionServices {
     readonly maxWatchesPerSession: number;
   };
   readonly admission: Admission;
+  readonly sessionAdmission: SessionAdmission;
   readonly fairness: FairScheduler;
   readonly sessionCounts: SessionCounts;
   readonly forwarder: Forwarder;
@@ -42,10 +44,6 @@ export interface SessionServices {
   nowMs(): number;
   /** Returns the session timeout granted for a requested timeout. */
   negotiateTimeoutMs(requestedMs: number): number;
-  /** Returns the reason why a caller with these identities cannot open a session now, or null if it can. */
-  openRefusal(identities: readonly string[]): string | null;
-  /** Returns the reason why the session cannot log in with these identities now, or null if it can. */
-  loginRefusal(sessionId: number, identities: readonly string[]): string | null;
   /** Generates a session secret. */
   newSecret(): Uint8Array;
   hashSecret(secret: Uint8Array): Uint8Array;

@@ -70,7 +70,7 @@ function setUp(sessions: { sessionSecretMatches?: () => boolean; session?: () =>
       () => undefined,
     ),
     sessionCounts: new SessionCounts(defaultEngineOptions, () => tree),
-    openRefusal: () => null,
+    sessionAdmission: { openRefusal: () => null },
     logins: new Authenticator(
       new CallerIdentities(defaultEngineOptions),
       { clock: {} as Clock },

@@ -7,6 +7,7 @@ import type { Admission } from '../admission/admission';
 import type { Authenticator } from '../authentication/authenticator';
 import { withoutUnsetLimits } from '../admission/quota-limits';
 import type { RequestMemory } from '../admission/request-memory';
+import type { SessionAdmission } from '../admission/session-admission';
 import type { FairScheduler } from '../fairness/fair-scheduler';
 import { slotsOf } from '../fairness/identity-share';
 import type { IdentityShare } from '../fairness/identity-share';
@@ -33,7 +34,7 @@ export interface UnaryServices {
   readonly requestMemory: RequestMemory;
   readonly fairness: FairScheduler;
   readonly sessionCounts: SessionCounts;
-  openRefusal(identities: readonly string[]): string | null;
+  readonly sessionAdmission: Pick<SessionAdmission, 'openRefusal'>;
   tree(): TreeApi;
   nowMs(): number;
   negotiateTimeoutMs(requestedMs: number): number;

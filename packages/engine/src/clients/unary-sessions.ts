@@ -52,7 +52,7 @@ export class UnarySessions {
 
   private open(requestedTimeoutMs: number, done: Opened, identities: readonly string[], secret: Uint8Array): void {
     const { admission } = this.host;
-    const message = this.host.openRefusal(identities);
+    const message = this.host.sessionAdmission.openRefusal(identities);
     if (message !== null) {
       done({ ok: false, code: ErrorCode.THROTTLEDOP, message, retryAfterMs: admission.retryAfterMs() });
       return;
