@@ -168,6 +168,8 @@ const COMPACT_AT = 1024;
  * each response belongs to the request at the head of the queue.
  */
 export class PendingRequests {
+  /** The highest sequence number of a write whose response has arrived. */
+  acknowledgedSequence = 0;
   /** The requests. Slots before `head` are cleared so that completed requests can be garbage collected before the array is compacted. */
   private list: (PendingRequest | undefined)[] = [];
   private head = 0;

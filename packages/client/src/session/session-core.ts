@@ -1,40 +1,30 @@
-import { ErrorCode, SessionRequestBuilder, closeOperation, clusterIdOf, encodeOperation, errorName } from '@grove/wire';
-import type {
-  AnswerView,
-  EventDetails,
-  OperationType,
-  SessionResponseVisitor,
-  SessionStarted,
-  SetWatchesOperation,
-  WatchEventType,
-} from '@grove/wire';
+import { ErrorCode, closeOperation, clusterIdOf, errorName } from '@grove/wire';
+import type { AnswerView, EventDetails, OperationType, SessionResponseVisitor, SessionStarted, WatchEventType } from '@grove/wire';
+import { detachEvent } from './buffer-views';
 import { ClusterMismatchError, describeMismatch, pinnedCluster } from './cluster-mismatch-error';
 import type { ExpectedCluster, ReportedCluster } from './cluster-mismatch-error';
 import { ConnectionAttempt } from './connection-attempt';
+import { ConnectionMonitor } from './connection-monitor';
 import { withEventAccessors } from './data-accessors';
-import { EndpointRotation } from './endpoint-rotation';
-import { ForeignStreak } from './foreign-streak';
-import { LEVEL_4_REQUIRED } from './grove-error';
-import { Answer, CallbackRequest, PendingRequests } from './pending-requests';
-import type { PendingRequest, RequestCallback } from './pending-requests';
-import { ReadOnlyLogins } from './read-only-logins';
-import type { ClientClock, ClientConnection, ClientRandom, ClientTransport, ConnectionEvents, TimerHandle } from './ports';
 import { DeliveryOrder } from './delivery-order';
 import type { ResponseHandler } from './delivery-order';
+import { EndpointRotation } from './endpoint-rotation';
+import { ForeignStreak } from './foreign-streak';
+import { guard, throwLater } from './listener-errors';
+import { Answer, CallbackRequest, PendingRequests } from './pending-requests';
+import type { PendingRequest, RequestCallback } from './pending-requests';
+import type { ClientClock, ClientConnection, ClientRandom, ClientTransport, ConnectionEvents, TimerHandle } from './ports';
+import { ReadOnlyLogins } from './read-only-logins';
+import { operationBytesMax } from './request-size';
+import { RequestWriter } from './request-writer';
+import type { SessionOptions } from './session-options';
 import { Confirmation } from './session-state';
 import type { SessionState, StateListener } from './session-state';
-import { PLACEHOLDER_WRITE, describeTooLarge, operationBytesMax } from './request-size';
-import type { SessionOptions } from './session-options';
-import { detachEvent } from './buffer-views';
+import { StateNotifier } from './state-notifier';
 import { WatchPosition } from './watch-position';
 import { WatchRegistry } from './watch-registry';
+import { beginWatchReplay } from './watch-replay';
 
-/** Target size of a frame. A single large request may make a frame exceed this size, up to the server's limit. */
-const FRAME_BYTES_SOFT_MAX = 1024 * 1024;
-/** The minimum interval between pings while a write is waiting for the leader to confirm that the session is alive. */
-const CONFIRMATION_PING_INTERVAL_MS = 50;
-/** A tick that is later than this means that the process was paused or its event loop was blocked. */
-const LATE_TICK_MS = 250;
 const CLOSED_MESSAGE = 'the client was closed';
 
 /**
@@ -48,7 +38,7 @@ export interface SessionPorts {
 }
 
 /**
- * The I/O-free logic of a session: batching, sequence numbers, failover, watches and state. It guarantees that:
+ * The I/O-free logic of a session: it connects, fails over and handles responses and events. It guarantees that:
  *
  * - Requests are sent and completed in submission order, batched per event loop iteration (P2).
  * - After a lost connection, outstanding requests are resent in the same order. Writes keep their sequence numbers, so each write takes
@@ -69,20 +59,16 @@ export class SessionCore implements SessionResponseVisitor {
    */
   hasLevel4 = false;
   private readonly pending = new PendingRequests();
-  private readonly builder = new SessionRequestBuilder();
   private readonly response = new Answer();
   private readonly confirmation = new Confirmation();
   private readonly rotation: EndpointRotation;
   private readonly foreignStreak: ForeignStreak;
   private readonly order: DeliveryOrder;
-  private readonly listeners = new Set<StateListener>();
-  /** Queue of state changes to report to listeners. The first element is the one currently being reported. */
-  private readonly changes: { readonly state: SessionState; readonly previous: SessionState }[] = [];
-  private currentState: SessionState = 'CONNECTING';
+  private readonly notifier: StateNotifier;
+  private readonly writer: RequestWriter;
+  private readonly monitor: ConnectionMonitor;
   private attempt: ConnectionAttempt | null = null;
   private retryTimer: TimerHandle | null = null;
-  private tickTimer: TimerHandle | null = null;
-  private tickDueMs = 0;
   private flushScheduled = false;
   private sessionId = 0;
   private secret: Uint8Array = new Uint8Array(0);
@@ -98,10 +84,6 @@ export class SessionCore implements SessionResponseVisitor {
   private unansweredAttaches = 0;
   readonly readOnlyLogins = new ReadOnlyLogins();
   private readonly position = new WatchPosition();
-  private lastSequence = 0;
-  private acknowledgedSequence = 0;
-  private acknowledgedSent = 0;
-  private nextId = 1;
   private unusableSinceMs: number;
   private lastFailure = '';
   private expectedCluster: ExpectedCluster | null;
@@ -123,19 +105,35 @@ export class SessionCore implements SessionResponseVisitor {
     this.foreignStreak = new ForeignStreak(options.endpoints.length);
     this.expectedCluster = pinnedCluster(options.clusterId);
     this.order = new DeliveryOrder(ports.clock);
+    this.notifier = new StateNotifier(ports.clock);
+    this.writer = new RequestWriter(options, this.pending, this.readOnlyLogins, {
+      hasLevel4: () => this.hasLevel4,
+      fail: (request, code, message) => this.fail(request, code, message),
+    });
+    this.monitor = new ConnectionMonitor(options, ports.clock, {
+      confirmation: this.confirmation,
+      pending: this.pending,
+      watches: this.watches,
+      writer: this.writer,
+      attempt: () => this.attempt,
+      updateState: () => this.updateState(),
+      scheduleFlush: () => this.scheduleFlush(),
+      giveUpIfOverdue: (nowMs) => this.giveUpIfOverdue(nowMs),
+      onLost: (reason) => this.onLost(reason),
+    });
     this.unusableSinceMs = ports.clock.nowMs();
   }
 
   start(): void {
     this.unusableSinceMs = this.ports.clock.nowMs();
     this.dial();
-    this.scheduleTick();
+    this.monitor.scheduleTick();
   }
 
   /** The current state, recomputed from the clock because timers fire late after a process pause. Notifies listeners if it has changed. */
   get state(): SessionState {
     this.updateState();
-    return this.currentState;
+    return this.notifier.state;
   }
 
   /** The highest zxid received in any response or event. */
@@ -186,8 +184,7 @@ export class SessionCore implements SessionResponseVisitor {
   }
 
   onState(listener: StateListener): () => void {
-    this.listeners.add(listener);
-    return () => this.listeners.delete(listener);
+    return this.notifier.subscribe(listener);
   }
 
   /**
@@ -259,59 +256,18 @@ export class SessionCore implements SessionResponseVisitor {
 
   private readonly flushNow = (): void => {
     this.flushScheduled = false;
-    this.flush();
-  };
-
-  private flush(): void {
     const attempt = this.attempt;
     if (attempt?.isStarted !== true) return;
-    const { builder, pending, options } = this;
     const nowMs = this.ports.clock.nowMs();
     // Delay writes if the session may have expired, for example after a process pause. The caller may have lost its locks, and the replica
     // may still accept the writes because it does not know about the expiry yet.
     const isOutdated = !attempt.isReadOnly && this.confirmation.mayHaveExpired(nowMs);
     if (isOutdated) this.updateState(nowMs);
-    for (;;) {
-      const request = pending.peekUnsent();
-      if (request === undefined || pending.inFlight >= options.maxInFlight || this.readOnlyLogins.holds(request)) break;
-      const isTooLarge = request.byteLength > attempt.operationBytesMax;
-      const isUnsupported = request.needsLevel4 && !this.hasLevel4;
-      if (isUnsupported || (isTooLarge && request.sequence === 0)) {
-        // Never send an unsupported request: an older replica would ignore its condition, or reject it without consuming its sequence number.
-        if (pending.inFlight > 0) break;
-        pending.markSent(request);
-        pending.pop();
-        if (isUnsupported) this.deliver(request, this.response.showFailure(ErrorCode.UNIMPLEMENTED, LEVEL_4_REQUIRED));
-        else this.failAsTooLarge(request, attempt);
-        continue;
-      }
-      if (isOutdated && request.isWrite && request.type !== 'close') {
-        if (attempt.pingSentAtMs === null && nowMs - attempt.lastPingAtMs >= CONFIRMATION_PING_INTERVAL_MS) this.ping(attempt, nowMs);
-        break;
-      }
-      // A write that already has a sequence number may have been applied, so it must not be resent to a replica without a leader. Stop
-      // here, so that the requests after it also wait and stay in order (P2).
-      if (attempt.isReadOnly && request.sequence !== 0) break;
-      if (pending.inFlight > 0 && pending.inFlightBytes + request.byteLength > options.maxInFlightBytes) break;
-      if (builder.byteLength > 0 && builder.byteLength + request.byteLength > FRAME_BYTES_SOFT_MAX) attempt.connection.send(builder.take());
-      if (this.acknowledgedSent < this.acknowledgedSequence) {
-        builder.acknowledged(this.acknowledgedSequence);
-        this.acknowledgedSent = this.acknowledgedSequence;
-      }
-      request.id = this.nextId++;
-      // Assign a sequence number to a new write, unless the replica is read-only. A read-only replica rejects the write, so the write must
-      // not consume a sequence number.
-      if (request.isWrite && request.sequence === 0 && !attempt.isReadOnly) request.sequence = ++this.lastSequence;
-      pending.markSent(request);
-      if (isTooLarge) builder.request(request.id, request.sequence, request.consistency, request.minZxid, PLACEHOLDER_WRITE);
-      else builder.request(request.id, request.sequence, request.consistency, request.minZxid, request.buffer, request.start, request.end);
-    }
-    if (builder.byteLength > 0) attempt.connection.send(builder.take());
-  }
+    this.writer.flush(attempt, nowMs, isOutdated);
+  };
 
-  private failAsTooLarge(request: PendingRequest, attempt: ConnectionAttempt): void {
-    const message = describeTooLarge(request.byteLength, attempt.operationBytesMax);
-    this.deliver(request, this.response.showFailure(ErrorCode.DATATOOLARGE, message));
+  private fail(request: PendingRequest, code: number, message: string): void {
+    this.deliver(request, this.response.showFailure(code, message));
   }
 
   // Methods that open and close connections.
@@ -339,9 +295,7 @@ export class SessionCore implements SessionResponseVisitor {
     };
     const connection: ClientConnection = this.ports.transport.connect(endpoint, events, expected?.clusterId);
     this.attempt = new ConnectionAttempt(endpoint, connection, nowMs);
-    if (this.sessionId === 0) this.builder.open(this.options.sessionTimeoutMs, this.options.allowReadOnly);
-    else this.builder.attach(this.sessionId, this.secret, this.position.lastZxid, this.options.allowReadOnly);
-    connection.send(this.builder.take());
+    this.writer.startSession(connection, this.sessionId, this.secret, this.position.lastZxid);
   }
 
   /**
@@ -368,9 +322,7 @@ export class SessionCore implements SessionResponseVisitor {
     this.attempt = null;
     if (this.sessionId !== 0 && !isForeign && (!attempt.isStarted || attempt.isReadOnly)) this.unansweredAttaches++;
     attempt.connection.close();
-    this.builder.take();
-    this.pending.rewind();
-    this.acknowledgedSent = 0;
+    this.writer.rewind();
     if (this.end !== null) return;
     const nowMs = this.ports.clock.nowMs();
     if (attempt.hasServed) this.unusableSinceMs = nowMs;
@@ -465,19 +417,14 @@ export class SessionCore implements SessionResponseVisitor {
     if (!started.readOnly) this.confirmation.confirm(attempt.startedAtMs, 0);
     // Closing the session needs no identity.
     if (this.closeRequested && this.pending.peekUnsent()?.type === 'close') this.readOnlyLogins.clear();
-    const setWatches = this.watches.setWatches(this.position.watchedZxid, this.position.cursor);
-    this.position.isReplaying = setWatches.length > 0;
-    this.position.observe(started.zxid);
-    if (this.position.isReplaying) {
-      this.watches.startReplay();
-      this.pending.pushFirst(setWatches.map((request, index) => this.newSetWatches(request, index === setWatches.length - 1)));
-    }
+    const setWatches = beginWatchReplay(this.watches, this.position, started.zxid, this.ports.clock);
+    if (setWatches.length > 0) this.pending.pushFirst(setWatches);
     const logins = this.readOnlyLogins.begin(started.readOnly, ({ code }) => this.onLoginRepeated(attempt, code));
     if (logins.length > 0) this.pending.pushFirst(logins);
     else this.rotation.succeeded();
     this.updateState();
     if (this.pending.size > 0) this.scheduleFlush();
-    this.scheduleTick();
+    this.monitor.scheduleTick();
   }
 
   /** A connection is usable only with all of the session's identities. After AUTHFAILED, the replica ends the stream. */
@@ -486,20 +433,6 @@ export class SessionCore implements SessionResponseVisitor {
     if (this.readOnlyLogins.areAccepted) this.rotation.succeeded();
     else if (code !== 0 && code !== ErrorCode.AUTHFAILED) this.onLost(`${attempt.endpoint} refused a login with ${errorName(code)}`);
     this.updateState();
-  }
-
-  private newSetWatches(request: SetWatchesOperation, isLast: boolean): PendingRequest {
-    const callback: RequestCallback = (response) => {
-      this.watches.answered(request, response.zxid);
-      if (isLast) {
-        this.watches.endReplay();
-        this.position.endReplay();
-      }
-      if (response.code === 0) return;
-      const code = response.code;
-      for (const listener of this.watches.lose(request)) this.guard(() => listener.onLost(code));
-    };
-    return new CallbackRequest('setWatches', false, 0, 0, 'callback', encodeOperation(request), callback, true);
   }
 
   onAnswer(frame: Uint8Array, view: AnswerView): void {
@@ -523,9 +456,10 @@ export class SessionCore implements SessionResponseVisitor {
     this.pending.pop();
     if (!request.isInternal) attempt.hasServed = true;
     this.position.observe(view.zxid);
-    if (request.sequence > this.acknowledgedSequence) this.acknowledgedSequence = request.sequence;
+    if (request.sequence > this.pending.acknowledgedSequence) this.pending.acknowledgedSequence = request.sequence;
     if (request.responseHandler !== 'callback') this.order.markDelivered(view.zxid, request.responseHandler === 'promise');
-    if (view.code === ErrorCode.BADARGUMENTS && request.byteLength > attempt.operationBytesMax) this.failAsTooLarge(request, attempt);
+    if (view.code === ErrorCode.BADARGUMENTS && request.byteLength > attempt.operationBytesMax)
+      this.writer.failAsTooLarge(request, attempt);
     else this.deliver(request, this.response.show(frame, view));
   }
 
@@ -538,7 +472,7 @@ export class SessionCore implements SessionResponseVisitor {
     if (details !== undefined) detachEvent(event);
     this.order.markDelivered(zxid, false);
     const delivered = withEventAccessors(event);
-    for (const listener of listeners) this.guard(() => listener(delivered));
+    for (const listener of listeners) guard(this.ports.clock, () => listener(delivered));
   }
 
   onPong(id: number, zxid: number, confirmedMsAgo: number): void {
@@ -559,7 +493,7 @@ export class SessionCore implements SessionResponseVisitor {
   }
 
   reportAccessChange(): void {
-    for (const listener of [...this.accessListeners]) this.guard(listener);
+    for (const listener of [...this.accessListeners]) guard(this.ports.clock, listener);
   }
 
   onEnded(code: number, message: string): void {
@@ -598,100 +532,13 @@ export class SessionCore implements SessionResponseVisitor {
     this.onLost(`${attempt.endpoint}: ${reason}`);
   }
 
-  // Methods that run the periodic timer for pings and timeouts.
-
-  private get silenceMs(): number {
-    return Math.min(this.options.silenceMsMax, this.confirmation.timeoutMs / 3);
-  }
-
-  /** After a late tick, waits a full interval, so that the connection can send and receive before it is checked again. */
-  private scheduleTick(wasLate = false): void {
-    if (this.end !== null) return;
-    const { attempt, ports } = this;
-    if (this.tickTimer !== null) ports.clock.clearTimer(this.tickTimer);
-    const nowMs = ports.clock.nowMs();
-    const timeoutMs = this.confirmation.timeoutMs > 0 ? this.confirmation.timeoutMs : 4_000;
-    let delayMs = Math.min(500, Math.max(50, timeoutMs / 12));
-    if (!wasLate && attempt?.isStarted === true && !this.watches.isEmpty) {
-      // Do not round a watcher's deadlines up to the next regular tick, which would add up to two intervals to its failover.
-      const dueMs = attempt.pingSentAtMs === null ? attempt.watchProbeAtMs(this.silenceMs) : attempt.silentAtMs(this.silenceMs);
-      delayMs = Math.min(delayMs, Math.max(10, Math.ceil(dueMs - nowMs) + 1));
-    }
-    this.tickDueMs = nowMs + delayMs;
-    this.tickTimer = ports.clock.setTimer(delayMs, () => {
-      this.tickTimer = null;
-      const isLate = ports.clock.nowMs() - this.tickDueMs > LATE_TICK_MS;
-      this.tick(isLate);
-      this.scheduleTick(isLate);
-    });
-  }
-
-  /** If the tick is late, data from the replica may be waiting unread, so the connection timeouts are left to the next tick. */
-  private tick(isLate: boolean): void {
-    const nowMs = this.ports.clock.nowMs();
-    this.updateState();
-    const attempt = this.attempt;
-    if (attempt === null || !attempt.isStarted) {
-      if (this.giveUpIfOverdue(nowMs)) return;
-      if (attempt !== null && !isLate && nowMs - attempt.startedAtMs >= this.options.attemptTimeoutMs) {
-        this.onLost(`${attempt.endpoint}: could not open a session within ${this.options.attemptTimeoutMs} ms`);
-      }
-      return;
-    }
-    const timeoutMs = this.confirmation.timeoutMs;
-    if (
-      attempt.isReadOnly &&
-      this.pending.inFlight === 0 &&
-      nowMs - attempt.startedAtMs >= Math.max(this.options.attemptTimeoutMs, timeoutMs / 3)
-    ) {
-      // Drop this connection and try another replica, which may have a leader.
-      this.onLost(`${attempt.endpoint}: the replica has no leader`);
-      return;
-    }
-    const { silenceMs } = this;
-    if (attempt.pingSentAtMs !== null) {
-      // The ping or its response may be queued behind a large frame.
-      if (attempt.connection.takeProgress?.() === true) attempt.lastFrameAtMs = nowMs;
-      if (!isLate && nowMs >= attempt.silentAtMs(silenceMs))
-        this.onLost(`${attempt.endpoint}: no response for ${Math.round(silenceMs)} ms`);
-      return;
-    }
-    const isProbeDue = !this.watches.isEmpty && nowMs >= attempt.watchProbeAtMs(silenceMs);
-    if (isProbeDue || attempt.needsPing(nowMs, timeoutMs, silenceMs, this.pending.inFlight > 0)) this.ping(attempt, nowMs);
-    else if (this.pending.peekUnsent() !== undefined) this.scheduleFlush();
-  }
-
-  private ping(attempt: ConnectionAttempt, nowMs: number): void {
-    if (this.acknowledgedSent < this.acknowledgedSequence) {
-      this.builder.acknowledged(this.acknowledgedSequence);
-      this.acknowledgedSent = this.acknowledgedSequence;
-    }
-    this.builder.ping(attempt.startPing(nowMs));
-    attempt.connection.send(this.builder.take());
-  }
-
   // Methods that update the session state.
 
   private updateState(nowMs = this.ports.clock.nowMs()): void {
     if (this.end !== null) return;
-    if (this.attempt?.isStarted === true && this.attempt.isReadOnly) this.setState('CONNECTED_READ_ONLY');
-    else if (this.confirmation.isSuspended(nowMs)) this.setState('SUSPENDED');
-    else this.setState(this.attempt?.isStarted === true && this.readOnlyLogins.areAccepted ? 'CONNECTED' : 'CONNECTING');
-  }
-
-  private setState(state: SessionState): void {
-    const previous = this.currentState;
-    if (state === previous) return;
-    this.currentState = state;
-    this.changes.push({ state, previous });
-    // If this is a re-entrant call from a listener, return. The outer call's loop reports this state change after the change that it is
-    // currently reporting.
-    if (this.changes.length > 1) return;
-    for (let change = this.changes[0]; change !== undefined; change = this.changes[0]) {
-      const { state: next, previous: last } = change;
-      for (const listener of [...this.listeners]) this.guard(() => listener(next, last));
-      this.changes.shift();
-    }
+    if (this.attempt?.isStarted === true && this.attempt.isReadOnly) this.notifier.setState('CONNECTED_READ_ONLY');
+    else if (this.confirmation.isSuspended(nowMs)) this.notifier.setState('SUSPENDED');
+    else this.notifier.setState(this.attempt?.isStarted === true && this.readOnlyLogins.areAccepted ? 'CONNECTED' : 'CONNECTING');
   }
 
   /** Enters a terminal state and fails all outstanding requests. */
@@ -699,19 +546,18 @@ export class SessionCore implements SessionResponseVisitor {
     if (this.end !== null) return;
     this.end = { code, message };
     if (this.retryTimer !== null) this.ports.clock.clearTimer(this.retryTimer);
-    if (this.tickTimer !== null) this.ports.clock.clearTimer(this.tickTimer);
     this.retryTimer = null;
-    this.tickTimer = null;
+    this.monitor.stop();
     const attempt = this.attempt;
     this.attempt = null;
     attempt?.connection.close();
     this.watches.clear();
     this.accessListeners.clear();
-    this.setState(state);
+    this.notifier.setState(state);
     for (const request of this.pending.drain()) {
       if (request.isInternal) continue;
       const isUnknown = request.sequence !== 0 && request.type !== 'close';
-      this.deliver(request, this.response.showFailure(isUnknown ? ErrorCode.OUTCOMEUNKNOWN : code, message));
+      this.fail(request, isUnknown ? ErrorCode.OUTCOMEUNKNOWN : code, message);
     }
   }
 
@@ -719,22 +565,7 @@ export class SessionCore implements SessionResponseVisitor {
     try {
       request.answered(response);
     } catch (error) {
-      this.throwLater(error);
+      throwLater(this.ports.clock, error);
     }
-  }
-
-  private guard(run: () => void): void {
-    try {
-      run();
-    } catch (error) {
-      this.throwLater(error);
-    }
-  }
-
-  /** Rethrows a listener's exception asynchronously, so that the rest of the frame is still processed. */
-  private throwLater(error: unknown): void {
-    this.ports.clock.defer(() => {
-      throw error;
-    });
   }
 }
