@@ -1,45 +1,35 @@
 import { randomBytes } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
-import type { EngineApi, EngineOptions, EnginePorts, Host, PeerEvents, SlowRequest } from '@grove/engine';
+import type { EngineApi, EngineOptions, EnginePorts, Host, SlowRequest } from '@grove/engine';
 import { createMetrics, declareCertificateExpiry, declareHistoryUsage, type Logger, type Metrics } from '@grove/telemetry';
 import { AuditWriter } from './access/audit-writer';
 import { PasswordVerifier } from './access/passwords';
 import { TokenVerifier } from './access/tokens';
-import { BackupSupervisor } from './backup/backup-supervisor';
 import { backupProgramPath } from './backup-program-path';
+import { BackupSupervisor } from './backup/backup-supervisor';
+import { ClientFrontEnds } from './client-front-ends';
 import type { Configuration } from './configuration/configuration';
-import { settingGroups } from './configuration/settings';
 import { usableHost } from './configuration/listen-host';
-import { AddressLimit } from './connections/address-limit';
-import { PlaintextConnections } from './connections/plaintext-connections';
-import { diagnosticsMethods } from './diagnostics/diagnostics-methods';
-import { DiagnosticsCollector } from './diagnostics/diagnostics-collector';
-import { relayMethods } from './diagnostics/relay-methods';
-import type { OpenOptions, Stores } from './disk/stores';
 import { diskSpace } from './disk/disk-space';
-import { withFatalExceptions, withScopedCallbacks } from './engine-boundary';
+import type { OpenOptions, Stores } from './disk/stores';
+import { withFatalExceptions } from './engine-boundary';
 import { engineObserver } from './engine-observer';
-import { clientPort as inProcessClientPort } from './grpc/client-port';
-import { ClientServer } from './grpc/client-server';
 import { HistoryService } from './history/history-service';
 import { HistoryRecording } from './history/recording';
-import { ConnectFrontEnd, queueBytesMax } from './json/connect-front-end';
-import { withNodesApi } from './nodes-api/nodes-front-end';
-import { readNamespace } from './kubernetes/api-request';
-import { ClientAddresses } from './kubernetes/client-address';
 import { KerberosThread } from './kerberos-thread';
 import { openKerberos } from './kerberos/kerberos-service';
+import { readNamespace } from './kubernetes/api-request';
+import { ClientAddresses } from './kubernetes/client-address';
 import { MembershipReconciler } from './kubernetes/membership-reconciler';
 import { PodResolver } from './kubernetes/pod-resolver';
 import { PodVolume } from './kubernetes/pod-volume';
 import type { Availability } from './peers/availability';
 import { identify } from './peers/identify';
+import { PeerNetwork } from './peers/peer-network';
 import type { PeerHello } from './peers/peer-protocol';
-import { PeerServer } from './peers/peer-server';
-import { GrpcPeerTransport } from './peers/peer-transport';
 import { CertificateManager } from './process/certificates';
-import { exposuresOf, type Exposure } from './process/exposure';
 import { SystemClock } from './process/clock';
+import { exposuresOf, type Exposure } from './process/exposure';
 import { onContainedFault } from './process/fault-scope';
 import { HttpEndpoints } from './process/http';
 import { platformWarning } from './process/platform-limits';
@@ -48,13 +38,10 @@ import { checkLine, readinessChecks, type ReadinessCheck } from './process/readi
 import { slowRequestFields } from './process/slow-request-fields';
 import { gauges, statusReport } from './process/status-report';
 import { TraceExporter } from './process/trace-export';
-import { recipeMethods } from './recipes/recipe-methods';
 import { QuorumGuard } from './shutdown/quorum-guard';
 import { ShutdownDeadline } from './shutdown/shutdown-deadline';
 import { version } from './version';
-import { WorkerPool } from './workers/worker-pool';
 import { commandReply } from './zookeeper/admin-http';
-import { ZooKeeperFrontEnd } from './zookeeper/front-end';
 
 /** The dependencies of a Replica, injectable for tests. */
 export interface ReplicaDeps {
@@ -114,20 +101,16 @@ export class Replica {
   private readonly configuration: Configuration;
   private readonly http: HttpEndpoints;
   private engine: EngineApi | null = null;
-  private transport: GrpcPeerTransport | null = null;
-  private peerServer: PeerServer | null = null;
-  private clientServer: ClientServer | null = null;
-  private connectFrontEnd: ConnectFrontEnd | null = null;
+  private peers: PeerNetwork | null = null;
+  private frontEnds: ClientFrontEnds | null = null;
   private tokens: TokenVerifier | null = null;
   private audit: AuditWriter | null = null;
   private history: HistoryRecording | null = null;
   /** Null if continuous backup is disabled. */
   private backup: BackupSupervisor | null = null;
   private historyService: HistoryService | null = null;
-  private diagnostics: DiagnosticsCollector | null = null;
   /** Exports traces to the OpenTelemetry collector. Null if tracing is disabled. */
   private readonly traces: TraceExporter | null;
-  private zooKeeper: ZooKeeperFrontEnd | null = null;
   /** Keeps the cluster membership in line with the Kubernetes StatefulSet. Null if membership is not managed by a StatefulSet. */
   private readonly reconciler: MembershipReconciler | null;
   /** Null until the replica is running. */
@@ -167,17 +150,13 @@ export class Replica {
       limitation: () => this.engine?.status().limitation ?? null,
       readinessLines: () => [...this.readinessChecks().map(checkLine), ...this.certificates.lines()],
       status: () => (this.engine === null || this.stage === 'starting' ? null : statusReport(this.engine)),
-      ...(configuration.zooKeeper.isOn && { commands: (path) => commandReply(path, this.zooKeeper?.commands ?? null) }),
+      ...(configuration.zooKeeper.isOn && { commands: (path) => commandReply(path, this.frontEnds?.zooKeeper?.commands ?? null) }),
     });
   }
 
   async start(): Promise<BoundPorts> {
-    const { configuration, logger } = this;
-    const { clusterName: cluster } = configuration.engine;
-    const { memoryMaxBytes } = configuration.engine;
-    logger.log('info', 'starting', { version, pid: process.pid, cluster, dataDir: configuration.dataDir, memoryMaxBytes });
-    const limit = platformWarning(process.platform);
-    if (limit !== null) logger.log('warn', limit);
+    const { configuration, clock, metrics, logger } = this;
+    this.logStarting();
     onContainedFault(({ message: reason, stack }, suppressed) =>
       logger.log('error', 'closed a connection or call after an internal error', { reason, stack: stack ?? '', suppressed }),
     );
@@ -186,7 +165,7 @@ export class Replica {
     const httpPort = await this.http.listen(listenHost, configuration.httpPort);
 
     const kerberos = configuration.kerberos === null ? null : await openKerberos(configuration.kerberos, new KerberosThread(), logger);
-    this.backup = await BackupSupervisor.start(configuration.backup, backupProgramPath, this.metrics.backup, logger);
+    this.backup = await BackupSupervisor.start(configuration.backup, backupProgramPath, metrics.backup, logger);
     const options = (await this.reconciler?.bootstrapOptions(configuration.engine)) ?? configuration.engine;
     const stores = await this.deps.openStores(configuration.dataDir, (error) => this.fatal('disk failure', error));
     const history = await HistoryRecording.open(configuration, stores.retainedLog, logger);
@@ -196,37 +175,20 @@ export class Replica {
     const access = await this.openAccess();
     // The transport and the engine depend on each other. Creating the transport first is safe, because it opens no connections until the
     // engine requests them.
-    const events: PeerEvents = {
-      onPeerHello: (from, dialler, onVerified) => this.engine?.onPeerHello(from, dialler, onVerified),
-      onPeerMessage: (from, channel, bytes, incarnation, sender) => this.engine?.onPeerMessage(from, channel, bytes, incarnation, sender),
-      onPeerConnected: (peer, channel, peerStatus) => this.engine?.onPeerConnected(peer, channel, peerStatus),
-      onPeerReset: (peer, of) => {
-        logger.log('debug', 'peer connection lost', { peer });
-        this.engine?.onPeerReset(peer, of);
-      },
-    };
-    // The limit on peer messages must fit the largest log block (a batch of entries) with its framing, and the largest snapshot record. It
-    // follows from the maximum of --frame-max-bytes, not from this replica's value, because other replicas may accept larger writes.
-    const messageBytesMax = settingGroups['Sessions and client limits']['frame-max-bytes'].max + 16 * 1024 * 1024;
     const random = new SystemRandom();
-    const transport = new GrpcPeerTransport(
-      events,
-      () => this.hello(),
-      configuration.peer,
-      messageBytesMax,
-      this.clock,
+    const peers = new PeerNetwork(configuration.peer, {
+      clock,
       random,
-      this.metrics,
-      (peer) => this.peerServer?.peerReached(peer),
-      (peer, address, reason) =>
-        logger.log('error', "cannot connect to a peer: the peer's certificate failed verification", { peer, address, reason }),
-      (peer, address, reason) => logger.log('warn', 'connected to a peer in plaintext, because TLS failed', { peer, address, reason }),
-    );
-    this.transport = transport;
-    const unguarded = this.deps.createEngine(options, {
-      clock: this.clock,
+      metrics,
+      logger,
+      hello: () => this.hello(),
+      availability: () => this.quorumGuard?.availability ?? 'unready',
+    });
+    this.peers = peers;
+    const engine = await this.startEngine(options, peers, {
+      clock,
       random,
-      transport,
+      transport: peers.transport,
       ...stores,
       ...access,
       history: history.store,
@@ -234,82 +196,52 @@ export class Replica {
       diskSpace: diskSpace(configuration.dataDir),
       host: this.host(),
     });
-    const engine = withFatalExceptions(unguarded, (error) => this.fatal('uncaught exception', error));
-    const frontEndEngine = withScopedCallbacks(engine);
-    this.engine = engine;
-    await new Promise<void>((resolve, reject) => {
-      unguarded.start((error) => (error === null ? resolve() : reject(error)));
-    });
     stores.markStarted?.();
     this.backup?.attach(engine.backupFeed);
 
-    const self = (): PeerHello & { availability: Availability } => ({
-      ...this.hello(),
-      availability: this.quorumGuard?.availability ?? 'unready',
-    });
-    const peerDialled = (peer: number): void => transport.peerDialled(peer);
-    this.peerServer = new PeerServer(events, self, configuration.peer, messageBytesMax, logger, this.metrics, peerDialled);
-    const peerPort = await this.peerServer.listen(listenHost, configuration.peerPort);
-    const plaintextClients = new PlaintextConnections('client', this.metrics, logger);
-    const port =
-      configuration.client.workers === 0
-        ? inProcessClientPort(configuration, plaintextClients, new AddressLimit(configuration.client.addressConnectionsMax, logger))
-        : new WorkerPool(configuration, logger, (error) => this.fatal('cannot serve clients', error), plaintextClients);
-    this.clientServer = new ClientServer(frontEndEngine, configuration, this.clock, this.metrics, port, logger);
-    this.clientServer.add(
-      'grove.v1.RecipeService',
-      recipeMethods(engine, configuration.client.streamsMax, this.clock, this.metrics, logger),
-    );
-    this.clientServer.add('grove.v1.HistoryService', historyService.methods(frontEndEngine, this.clock, this.metrics));
-    this.diagnostics = new DiagnosticsCollector(
+    const { server: peerServer, port: peerPort } = await peers.listen(listenHost, configuration.peerPort);
+    const frontEnds = new ClientFrontEnds(configuration, options, {
       engine,
-      this.configuration,
-      this.metrics,
-      () => this.certificates.ends(),
-      () => this.zooKeeper?.unboundPorts ?? [],
-    );
-    this.clientServer.add(
-      'grove.v1.DiagnosticsService',
-      diagnosticsMethods(engine.diagnosis, this.diagnostics, options.maxFrameBytes, this.clock, this.metrics),
-    );
-    this.clientServer.add(
-      'grove.v1.DiagnosticsService',
-      relayMethods(
-        frontEndEngine,
-        this.configuration,
-        this.diagnostics,
-        historyService.infoHandler(frontEndEngine),
-        this.peerServer,
-        this.clock,
-        this.metrics,
-      ),
-    );
-    this.connectFrontEnd = new ConnectFrontEnd(
-      configuration.client.browserOrigins,
-      (reason) => logger.log('warn', 'the JSON conversion thread exited unexpectedly', { reason }),
-      queueBytesMax(options.maxDataBytes),
-    );
-    this.clientServer.serveNonGrpc(
-      withNodesApi(configuration.client.browserOrigins, configuration.engine.maxDataBytes, this.connectFrontEnd.take),
-    );
-    this.clientServer.hold();
-    this.heldSinceMs = this.clock.nowMs();
-    const clientPort = await this.clientServer.listen(listenHost, configuration.clientPort);
-    let zooKeeperPort: number | null = null;
-    if (configuration.zooKeeper.isOn) {
-      const { zooKeeperConnectionsRefusedTotal } = this.metrics;
-      this.zooKeeper = new ZooKeeperFrontEnd(
-        frontEndEngine,
-        configuration,
-        clientPort,
-        logger,
-        (reason) => zooKeeperConnectionsRefusedTotal.add(reason),
-        new PlaintextConnections('zookeeper', this.metrics, logger),
-        kerberos,
-      );
-      zooKeeperPort = await this.zooKeeper.start(listenHost);
-    }
+      historyService,
+      peerServer,
+      certificates: this.certificates,
+      clock,
+      metrics,
+      logger,
+      onFailure: (error) => this.fatal('cannot serve clients', error),
+    });
+    this.frontEnds = frontEnds;
+    frontEnds.grpc.hold();
+    this.heldSinceMs = clock.nowMs();
+    const clientPort = await frontEnds.grpc.listen(listenHost, configuration.clientPort);
+    const zooKeeperPort = configuration.zooKeeper.isOn ? await frontEnds.startZooKeeper(listenHost, clientPort, kerberos) : null;
 
+    const ports = { clientPort, peerPort, httpPort, zooKeeperPort };
+    this.beginRunning(engine, listenHost, ports);
+    return ports;
+  }
+
+  private logStarting(): void {
+    const { configuration, logger } = this;
+    const { clusterName: cluster, memoryMaxBytes } = configuration.engine;
+    logger.log('info', 'starting', { version, pid: process.pid, cluster, dataDir: configuration.dataDir, memoryMaxBytes });
+    const limit = platformWarning(process.platform);
+    if (limit !== null) logger.log('warn', limit);
+  }
+
+  private async startEngine(options: EngineOptions, peers: PeerNetwork, ports: EnginePorts): Promise<EngineApi> {
+    const unguarded = this.deps.createEngine(options, ports);
+    const engine = withFatalExceptions(unguarded, (error) => this.fatal('uncaught exception', error));
+    this.engine = engine;
+    peers.attach(engine);
+    await new Promise<void>((resolve, reject) => {
+      unguarded.start((error) => (error === null ? resolve() : reject(error)));
+    });
+    return engine;
+  }
+
+  private beginRunning(engine: EngineApi, listenHost: string, ports: BoundPorts): void {
+    const { configuration, logger } = this;
     this.stage = 'running';
     this.quorumGuard = this.createQuorumGuard(engine);
     this.reconciler?.start(engine);
@@ -318,13 +250,12 @@ export class Replica {
     const tls = {
       clientTls: configuration.client.tls !== null,
       peerTls: configuration.peer.tls !== null,
-      zooKeeperTlsPort: this.zooKeeper?.tlsPort ?? null,
+      zooKeeperTlsPort: this.frontEnds?.zooKeeper?.tlsPort ?? null,
     };
     const zooKeeperAdminPort = configuration.zooKeeper.adminPort;
-    logger.log('info', 'listening', { host: listenHost, clientPort, peerPort, httpPort, zooKeeperPort, zooKeeperAdminPort, ...tls });
+    logger.log('info', 'listening', { host: listenHost, ...ports, zooKeeperAdminPort, ...tls });
     // The access policy is known only after the replica has caught up.
     this.logExposures(false);
-    return { clientPort, peerPort, httpPort, zooKeeperPort };
   }
 
   /** Performs a graceful shutdown. Resolves after everything is closed. Calls `onTimeout` if the shutdown exceeds its time limit. */
@@ -338,16 +269,16 @@ export class Replica {
     this.stage = 'stopping';
     this.logger.log('info', 'stopping');
     if (this.readinessTimer !== null) clearInterval(this.readinessTimer);
-    this.clientServer?.setServing(false);
-    this.clientServer?.disableKeepAlive();
+    this.frontEnds?.grpc.setServing(false);
+    this.frontEnds?.grpc.disableKeepAlive();
     // Give load balancers time to notice that this replica is not ready.
     if (this.served) await pause(shutdownPauseMs);
     await waitUntilSpare();
-    this.diagnostics?.stop();
+    this.frontEnds?.diagnostics.stop();
     this.traces?.stop();
     // Stop accepting ZooKeeper connections now, because ZooKeeper clients use no health check that would steer them away from this replica.
-    this.zooKeeper?.stopListening();
-    const drained = this.clientServer?.drain(Math.min(drainMsMax, (shutdownTimeoutMs - shutdownPauseMs) / 2));
+    this.frontEnds?.zooKeeper?.stopListening();
+    const drained = this.frontEnds?.grpc.drain(Math.min(drainMsMax, (shutdownTimeoutMs - shutdownPauseMs) / 2));
     const { engine } = this;
     if (engine !== null) {
       await new Promise<void>((resolve) => engine.retire(resolve));
@@ -359,13 +290,12 @@ export class Replica {
       await this.backup?.stop(deadline.endMs - closeMs - this.clock.nowMs());
       await new Promise<void>((resolve) => engine.stop(resolve));
     }
-    await Promise.all([this.clientServer?.close(callGraceMs), this.zooKeeper?.close(callGraceMs)]);
+    await Promise.all([this.frontEnds?.grpc.close(callGraceMs), this.frontEnds?.zooKeeper?.close(callGraceMs)]);
     this.certificates.stop();
     this.tokens?.stop();
     await Promise.all([this.audit?.close(), this.history?.close()]);
-    this.connectFrontEnd?.close();
-    this.transport?.close();
-    this.peerServer?.close();
+    this.frontEnds?.connect.close();
+    this.peers?.close();
     this.http.close();
     this.metrics.stop();
     this.stage = 'stopped';
@@ -477,13 +407,13 @@ export class Replica {
   }
 
   private updateReadiness(): void {
-    this.zooKeeper?.poll();
+    this.frontEnds?.zooKeeper?.poll();
     const reason = this.whyNotReady();
     const serving = reason === null;
     if (this.heldSinceMs !== null) this.releaseHeldConnections(serving, this.clock.nowMs() - this.heldSinceMs);
     if (serving === this.served) return;
     this.served = serving;
-    this.clientServer?.setServing(serving);
+    this.frontEnds?.grpc.setServing(serving);
     if (serving) this.deps.onReady?.();
     this.logger.log(serving ? 'info' : 'warn', serving ? 'ready' : 'not ready', reason === null ? {} : { reason });
     if (serving) this.logExposures(this.engine?.diagnosis.allowsAnonymousWrites() ?? false);
@@ -506,7 +436,7 @@ export class Replica {
     const isAlone = this.engine?.status().leader === 0;
     if (!isServing && heldMs < (isAlone ? openWithoutLeaderMs : openMs)) return;
     this.heldSinceMs = null;
-    this.clientServer?.open();
+    this.frontEnds?.grpc.open();
     this.pollReadinessEvery(readinessEveryMs);
   }
 }

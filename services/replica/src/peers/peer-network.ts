@@ -1,0 +1,78 @@
+import type { PeerEvents } from '@grove/engine';
+import type { Logger, Metrics } from '@grove/telemetry';
+import type { Configuration } from '../configuration/configuration';
+import { settingGroups } from '../configuration/settings';
+import type { SystemClock } from '../process/clock';
+import type { SystemRandom } from '../process/random';
+import type { Availability } from './availability';
+import type { PeerHello } from './peer-protocol';
+import { PeerServer } from './peer-server';
+import { GrpcPeerTransport } from './peer-transport';
+
+// The limit on peer messages must fit the largest log block (a batch of entries) with its framing, and the largest snapshot record. It
+// follows from the maximum of --frame-max-bytes, not from this replica's value, because other replicas may accept larger writes.
+const messageBytesMax = settingGroups['Sessions and client limits']['frame-max-bytes'].max + 16 * 1024 * 1024;
+
+export interface PeerNetworkDeps {
+  readonly clock: SystemClock;
+  readonly random: SystemRandom;
+  readonly metrics: Metrics;
+  readonly logger: Logger;
+  readonly hello: () => PeerHello;
+  readonly availability: () => Availability;
+}
+
+/** Connects the engine to the other replicas: the transport dials them, and the server accepts their streams. */
+export class PeerNetwork {
+  readonly transport: GrpcPeerTransport;
+  private readonly events: PeerEvents;
+  private engine: PeerEvents | null = null;
+  private server: PeerServer | null = null;
+
+  constructor(
+    private readonly settings: Configuration['peer'],
+    private readonly deps: PeerNetworkDeps,
+  ) {
+    const { clock, random, metrics, logger } = deps;
+    this.events = {
+      onPeerHello: (from, dialler, onVerified) => this.engine?.onPeerHello(from, dialler, onVerified),
+      onPeerMessage: (from, channel, bytes, incarnation, sender) => this.engine?.onPeerMessage(from, channel, bytes, incarnation, sender),
+      onPeerConnected: (peer, channel, peerStatus) => this.engine?.onPeerConnected(peer, channel, peerStatus),
+      onPeerReset: (peer, of) => {
+        logger.log('debug', 'peer connection lost', { peer });
+        this.engine?.onPeerReset(peer, of);
+      },
+    };
+    this.transport = new GrpcPeerTransport(
+      this.events,
+      deps.hello,
+      settings,
+      messageBytesMax,
+      clock,
+      random,
+      metrics,
+      (peer) => this.server?.peerReached(peer),
+      (peer, address, reason) =>
+        logger.log('error', "cannot connect to a peer: the peer's certificate failed verification", { peer, address, reason }),
+      (peer, address, reason) => logger.log('warn', 'connected to a peer in plaintext, because TLS failed', { peer, address, reason }),
+    );
+  }
+
+  /** Sets the receiver of peer events. Must be called before the engine starts. */
+  attach(engine: PeerEvents): void {
+    this.engine = engine;
+  }
+
+  async listen(host: string, port: number): Promise<{ server: PeerServer; port: number }> {
+    const { hello, availability, logger, metrics } = this.deps;
+    const self = (): PeerHello & { availability: Availability } => ({ ...hello(), availability: availability() });
+    const peerDialled = (peer: number): void => this.transport.peerDialled(peer);
+    this.server = new PeerServer(this.events, self, this.settings, messageBytesMax, logger, metrics, peerDialled);
+    return { server: this.server, port: await this.server.listen(host, port) };
+  }
+
+  close(): void {
+    this.transport.close();
+    this.server?.close();
+  }
+}
