@@ -52,4 +52,26 @@ exports.layouts = [
     // These modules locate files relative to their own path, so they must be at the same directory depth as the bundle that contains them.
     shared: ['version', 'native-binding', 'reflection-thread', 'json-thread', 'kerberos-thread'],
   },
+  {
+    source: 'services/cli',
+    order: [
+      'errors',
+      'output',
+      'input',
+      'files',
+      'client',
+      'diagnostics',
+      'locks',
+      'zookeeper',
+      'mirror',
+      'backup',
+      'copy',
+      'history',
+      'migrate',
+      'shell',
+      'actions',
+      'commands',
+    ],
+    shared: ['version'],
+  },
 ];

@@ -50,6 +50,12 @@ const importFaults: readonly (readonly [fault: string, rule: string, from: strin
     "import '../grpc/faultless';",
   ],
   [
+    'a directory of the CLI that imports one above it',
+    'order-of-services/cli/output',
+    'services/cli/src/output/upwards.ts',
+    "import '../actions/faultless';",
+  ],
+  [
     'a folder that imports what puts the folders together',
     'order-of-packages/engine/clients',
     'packages/engine/src/clients/upwards.ts',
@@ -78,6 +84,7 @@ const faultless: Readonly<Record<string, string>> = {
   'packages/tree/src/snapshot/faultless.ts': 'export const a = 1;',
   'services/replica/src/version.ts': 'export const a = 1;',
   'services/replica/src/grpc/faultless.ts': "import '../version';",
+  'services/cli/src/actions/faultless.ts': 'export const a = 1;',
   'packages/engine/src/ports.ts': 'export const a = 1;',
   'packages/engine/src/log/faultless.ts': "import '../ports';",
   'packages/engine/src/clients/faultless.ts': "import '../log/faultless'; import '../ports';",
