@@ -8,6 +8,7 @@ import { spawn } from 'node:child_process';
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { ensureGenerated } from '../../packages/wire/generator/ensure-generated.cjs';
 
 export const repositoryRoot = dirname(dirname(dirname(fileURLToPath(import.meta.url))));
 
@@ -27,10 +28,18 @@ export function ensureNodeVersion() {
   }
 }
 
-/** Runs `npm ci` if the installed packages differ from package-lock.json. */
+/** Runs `npm ci` if the installed packages differ from package-lock.json, then generates the sources that are not committed. */
 export async function ensureInstalled() {
   const reason = whyInstallIsNeeded();
-  if (reason === null) return;
+  if (reason !== null) await install(reason);
+  try {
+    ensureGenerated();
+  } catch (error) {
+    throw new SetupError(`Could not generate code from proto/: ${error.message}`, { cause: error });
+  }
+}
+
+async function install(reason) {
   report(`installing packages (${reason})`);
   // Skip install scripts, because no package needs one; `ensureNative` checks the native binding separately. Development packages are
   // required even with NODE_ENV=production.

@@ -1,4 +1,4 @@
-import { roots } from 'protobufjs/minimal';
+import { messageCodec } from '../../packages/wire/src/client/message-codec';
 import { TestCluster, type TestReplica } from '../../packages/engine/src/testing/test-cluster';
 
 /**
@@ -161,38 +161,15 @@ function countCopies({ prototype, BYTES_PER_ELEMENT: width }: Bytes | typeof Int
   };
 }
 
-interface GeneratedType {
-  encode: (...args: unknown[]) => unknown;
-  decode: (...args: unknown[]) => unknown;
-}
-
 function countGenericMessages(counts: OperationCounts): () => void {
-  const undo: (() => void)[] = [];
-  for (const type of generatedTypes(roots['grove-wire'])) {
-    const { encode, decode } = type;
-    type.encode = (...args) => {
-      counts.genericMessages += 1;
-      return encode.apply(type, args);
-    };
-    type.decode = (...args) => {
-      counts.genericMessages += 1;
-      return decode.apply(type, args);
-    };
-    undo.push(() => Object.assign(type, { encode, decode }));
-  }
-  if (undo.length === 0) throw new Error('found no generated protobuf message types to instrument');
-  return () => {
-    for (const one of undo) one();
+  const { encode, decode } = messageCodec;
+  messageCodec.encode = (name, message) => {
+    counts.genericMessages += 1;
+    return encode(name, message);
   };
-}
-
-function generatedTypes(namespace: unknown): GeneratedType[] {
-  if ((typeof namespace !== 'object' && typeof namespace !== 'function') || namespace === null) return [];
-  const own = isGeneratedType(namespace) ? [namespace] : [];
-  // Message types may contain nested types. Enum members are plain numbers and are skipped.
-  return [...own, ...Object.values(namespace).flatMap(generatedTypes)];
-}
-
-function isGeneratedType(value: object): value is GeneratedType {
-  return 'encode' in value && 'decode' in value && typeof value.encode === 'function' && typeof value.decode === 'function';
+  messageCodec.decode = (name, bytes) => {
+    counts.genericMessages += 1;
+    return decode(name, bytes);
+  };
+  return () => Object.assign(messageCodec, { encode, decode });
 }

@@ -41,3 +41,7 @@ test('a membership round-trips with its flags and dry-run result', () => {
   expect(decodeMembership(bytes)).toEqual(membership);
   expect(decodeMembership(ChangeMembersResponse.encode(ChangeMembersResponse.decode(bytes)).finish())).toEqual(membership);
 });
+
+test.each(['version', 'joining', 'leaving'])('a membership change without %s is not encoded', (field) => {
+  expect(() => encodeMembershipChange({ ...change, [field]: undefined }, null)).toThrow(field);
+});

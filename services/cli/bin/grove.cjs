@@ -9,6 +9,6 @@ const program = programs.find((file) => existsSync(file));
 if (program !== undefined) {
   require(program).main();
 } else {
-  console.error('grove: not built yet. Run `npm start` once, or `npx tsc -b` in the repository.');
+  console.error('grove: not built yet. Run `npm start` once, or `node .config/scripts/setup.mjs` in the repository.');
   process.exitCode = 1;
 }

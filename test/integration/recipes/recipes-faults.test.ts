@@ -57,7 +57,7 @@ const faults: Readonly<Record<string, (cluster: GroveCluster, workers: readonly 
 test(
   `every recipe keeps its guarantees over ${ROUNDS} rounds of crashes and pauses`,
   async () => {
-    if (!existsSync(workerFile)) throw new Error('the worker is not built: run `npx tsc -b test`, or `npm test`, which does');
+    if (!existsSync(workerFile)) throw new Error('the worker is not built: run `node .config/scripts/setup.mjs`');
     await withCluster({ name: 'recipes', flags: { 'session-timeout-min-ms': 200 } }, async (cluster) => {
       const endpoints = cluster.endpoints();
       const grove = await connectRecipes({ endpoints });

@@ -1,7 +1,6 @@
 import type { Credential } from './acl';
-import { ByteReader } from '../encoding/byte-reader';
-import { ByteWriter } from '../encoding/byte-writer';
-import { readCallOptions, writeCallOptions } from './unary';
+import { messageCodec } from './message-codec';
+import type { CallOptions } from './unary';
 
 /** Codecs for proto/grove/v1/recipe.proto. */
 
@@ -28,9 +27,6 @@ export interface HoldRequest {
   readonly release: boolean;
   readonly credentials: readonly Credential[];
 }
-
-/** The protobuf enum value of each state of a lock request. */
-const HoldStateNumber = { queued: 1, held: 2, lost: 3 } as const;
 
 export type HoldResponse =
   /**
@@ -66,185 +62,56 @@ export interface HoldersList {
   readonly zxid: number;
 }
 
-const CALL_FIELD = 15;
 const NO_BYTES = new Uint8Array(0);
 
 export function encodeHoldRequest(request: HoldRequest): Uint8Array {
-  const writer = new ByteWriter(256);
-  writer.stringField(1, request.path);
-  writer.stringField(2, request.id);
-  writer.integerField(3, request.kind === null ? 0 : HoldKindNumber[request.kind]);
-  writer.integerField(4, request.permits);
-  writer.integerField(5, request.timeoutMs);
-  if (request.data !== null) writer.presentBytesField(6, request.data);
-  writer.integerField(7, request.token);
-  writer.integerField(8, request.waitMs);
-  writer.booleanField(9, request.release);
-  writeCredentials(writer, request.credentials, 0);
-  return writer.take();
+  const kind = request.kind === null ? 0 : HoldKindNumber[request.kind];
+  return messageCodec.encode('HoldRequest', { ...request, kind, call: callOf(request.credentials, 0) });
 }
 
 /** Returns null if the input is malformed. */
 export function decodeHoldRequest(bytes: Uint8Array): HoldRequest | null {
-  let path = '';
-  let id = '';
-  let kind = 0;
-  let permits = 0;
-  let timeoutMs = 0;
-  let data: Uint8Array | null = null;
-  let token = 0;
-  let waitMs = 0;
-  let release = false;
-  let credentials: readonly Credential[] = [];
-  const reader = new ByteReader(bytes);
-  while (reader.next()) {
-    if (reader.key === ((1 << 3) | 2)) path = reader.string();
-    else if (reader.key === ((2 << 3) | 2)) id = reader.string();
-    else if (reader.key === 3 << 3) kind = reader.int32();
-    else if (reader.key === 4 << 3) permits = reader.int32();
-    else if (reader.key === 5 << 3) timeoutMs = reader.int32();
-    else if (reader.key === ((6 << 3) | 2)) data = reader.bytes();
-    else if (reader.key === 7 << 3) token = reader.unsigned();
-    else if (reader.key === 8 << 3) waitMs = reader.int32();
-    else if (reader.key === 9 << 3) release = reader.boolean();
-    else if (reader.key === ((CALL_FIELD << 3) | 2)) ({ credentials } = readCall(reader));
-    else reader.skip();
-  }
-  if (reader.failed) return null;
-  return { path, id, kind: holdKinds[kind] ?? null, permits, timeoutMs, data, token, waitMs, release, credentials };
+  const message = messageCodec.decode('HoldRequest', bytes);
+  if (message === null) return null;
+  const { call, ...request } = message;
+  return { ...request, kind: holdKinds[request.kind] ?? null, credentials: call.credentials };
 }
 
 export function encodeHoldResponse(response: HoldResponse): Uint8Array {
-  const writer = new ByteWriter(256);
-  writer.integerField(1, HoldStateNumber[response.state]);
-  if (response.state === 'lost') {
-    writer.stringField(6, response.reason);
-    return writer.take();
-  }
-  writer.integerField(2, response.token);
-  if (response.state === 'held') writer.integerField(3, response.validMs);
-  else {
-    writer.integerField(4, response.ahead);
-    writer.bytesField(5, response.holder);
-  }
-  writer.stringField(7, response.znode);
-  return writer.take();
+  return messageCodec.encode('HoldResponse', response);
 }
 
 /** Returns null if the input is malformed or the state is unknown. */
 export function decodeHoldResponse(bytes: Uint8Array): HoldResponse | null {
-  let state = 0;
-  let token = 0;
-  let validMs = 0;
-  let ahead = 0;
-  let holder: Uint8Array = NO_BYTES;
-  let reason = '';
-  let znode = '';
-  const reader = new ByteReader(bytes);
-  while (reader.next()) {
-    if (reader.key === 1 << 3) state = reader.int32();
-    else if (reader.key === 2 << 3) token = reader.unsigned();
-    else if (reader.key === 3 << 3) validMs = reader.int32();
-    else if (reader.key === 4 << 3) ahead = reader.int32();
-    else if (reader.key === ((5 << 3) | 2)) holder = reader.bytes();
-    else if (reader.key === ((6 << 3) | 2)) reason = reader.string();
-    else if (reader.key === ((7 << 3) | 2)) znode = reader.string();
-    else reader.skip();
-  }
-  if (reader.failed) return null;
-  if (state === HoldStateNumber.queued) return { state: 'queued', token, ahead, holder, znode };
-  if (state === HoldStateNumber.held) return { state: 'held', token, validMs, znode };
-  return state === HoldStateNumber.lost ? { state: 'lost', reason } : null;
+  const message = messageCodec.decode('HoldResponse', bytes);
+  if (message === null) return null;
+  const { state, token, validMs, ahead, holder, reason, znode } = message;
+  if (state === 'queued') return { state, token, ahead, holder, znode };
+  return state === 'held' ? { state, token, validMs, znode } : { state, reason };
 }
 
 export function encodeFollowHoldersRequest(request: FollowHoldersRequest): Uint8Array {
-  const writer = new ByteWriter(128);
-  writer.stringField(1, request.path);
-  writer.integerField(2, request.limit);
-  writer.integerField(3, request.heartbeatIntervalMs ?? 0);
-  writeCredentials(writer, request.credentials, request.minZxid);
-  return writer.take();
+  return messageCodec.encode('FollowHoldersRequest', { ...request, call: callOf(request.credentials, request.minZxid) });
 }
 
 /** Returns null if the input is malformed. */
 export function decodeFollowHoldersRequest(bytes: Uint8Array): FollowHoldersRequest | null {
-  let path = '';
-  let limit = 0;
-  let heartbeatIntervalMs = 0;
-  let minZxid = 0;
-  let credentials: readonly Credential[] = [];
-  const reader = new ByteReader(bytes);
-  while (reader.next()) {
-    if (reader.key === ((1 << 3) | 2)) path = reader.string();
-    else if (reader.key === 2 << 3) limit = reader.int32();
-    else if (reader.key === 3 << 3) heartbeatIntervalMs = reader.int32();
-    else if (reader.key === ((CALL_FIELD << 3) | 2)) ({ credentials, minZxid } = readCall(reader));
-    else reader.skip();
-  }
-  return reader.failed ? null : { path, limit, ...(heartbeatIntervalMs !== 0 && { heartbeatIntervalMs }), minZxid, credentials };
+  const message = messageCodec.decode('FollowHoldersRequest', bytes);
+  if (message === null) return null;
+  const { call, ...request } = message;
+  return { ...request, minZxid: call.minZxid, credentials: call.credentials };
 }
 
-export function encodeHoldersList({ holders, count, zxid }: HoldersList): Uint8Array {
-  const writer = new ByteWriter(1024);
-  for (const holder of holders) {
-    const begin = writer.beginMessage(1);
-    writer.stringField(1, holder.znode);
-    writer.integerField(2, holder.token);
-    writer.booleanField(3, holder.holds);
-    writer.bytesField(4, holder.data);
-    writer.integerField(5, holder.sinceMs);
-    writer.integerField(6, holder.sessionId);
-    writer.endMessage(begin);
-  }
-  writer.integerField(2, count);
-  writer.integerField(3, zxid);
-  return writer.take();
+export function encodeHoldersList(list: HoldersList): Uint8Array {
+  return messageCodec.encode('FollowHoldersResponse', list);
 }
 
 /** Returns null if the input is malformed. */
 export function decodeHoldersList(bytes: Uint8Array): HoldersList | null {
-  const holders: Holder[] = [];
-  let count = 0;
-  let zxid = 0;
-  const reader = new ByteReader(bytes);
-  while (reader.next()) {
-    if (reader.key === ((1 << 3) | 2)) holders.push(readHolder(reader));
-    else if (reader.key === 2 << 3) count = reader.int32();
-    else if (reader.key === 3 << 3) zxid = reader.unsigned();
-    else reader.skip();
-  }
-  return reader.failed ? null : { holders, count, zxid };
+  return messageCodec.decode('FollowHoldersResponse', bytes);
 }
 
-function readHolder(reader: ByteReader): Holder {
-  let znode = '';
-  let token = 0;
-  let holds = false;
-  let data: Uint8Array = NO_BYTES;
-  let sinceMs = 0;
-  let sessionId = 0;
-  const outer = reader.enter();
-  while (reader.next()) {
-    if (reader.key === ((1 << 3) | 2)) znode = reader.string();
-    else if (reader.key === 2 << 3) token = reader.unsigned();
-    else if (reader.key === 3 << 3) holds = reader.boolean();
-    else if (reader.key === ((4 << 3) | 2)) data = reader.bytes();
-    else if (reader.key === 5 << 3) sinceMs = reader.unsigned();
-    else if (reader.key === 6 << 3) sessionId = reader.unsigned();
-    else reader.skip();
-  }
-  reader.leave(outer);
-  return { znode, token, holds, data, sinceMs, sessionId };
-}
-
-function readCall(reader: ByteReader): ReturnType<typeof readCallOptions> {
-  const outer = reader.enter();
-  const call = readCallOptions(reader);
-  reader.leave(outer);
-  return call;
-}
-
-function writeCredentials(writer: ByteWriter, credentials: readonly Credential[], minZxid: number): void {
-  if (credentials.length === 0 && minZxid === 0) return;
-  writeCallOptions(writer, CALL_FIELD, { sessionId: 0, sessionSecret: NO_BYTES, linearizable: false, minZxid, credentials });
+function callOf(credentials: readonly Credential[], minZxid: number): CallOptions | null {
+  if (credentials.length === 0 && minZxid === 0) return null;
+  return { sessionId: 0, sessionSecret: NO_BYTES, linearizable: false, minZxid, credentials };
 }

@@ -1,5 +1,4 @@
-import { ByteReader } from '../encoding/byte-reader';
-import { ByteWriter } from '../encoding/byte-writer';
+import { messageCodec } from '../client/message-codec';
 
 /** Codecs for ListTraffic of proto/grove/v1/diagnostics.proto. */
 
@@ -45,89 +44,11 @@ export interface Traffic {
   readonly identities?: readonly IdentityUsage[];
 }
 
-const TrafficField = { periodMs: 1, clients: 2, paths: 3, total: 4, identities: 5 } as const;
-const UsageField = { name: 1, sessions: 2, delayed: 3, rejected: 4 } as const;
-const ShareField = { name: 1, reads: 2, writes: 3, requestBytes: 4, error: 5, sessionIds: 6 } as const;
-const INTEGER = 0;
-const BYTES = 2;
-
-function key(field: number, wireType: number): number {
-  return (field << 3) | wireType;
-}
-
-export function encodeTraffic({ periodMs, clients, paths, total, identities = [] }: Traffic): Uint8Array {
-  const writer = new ByteWriter(4_096);
-  writer.integerField(TrafficField.periodMs, periodMs);
-  for (const share of clients) writeShare(writer, TrafficField.clients, share);
-  for (const share of paths) writeShare(writer, TrafficField.paths, share);
-  writeShare(writer, TrafficField.total, total);
-  for (const usage of identities) {
-    const begin = writer.beginMessage(TrafficField.identities);
-    writer.stringField(UsageField.name, usage.name);
-    writer.integerField(UsageField.sessions, usage.sessions);
-    writer.integerField(UsageField.delayed, usage.delayed);
-    writer.integerField(UsageField.rejected, usage.rejected);
-    writer.endMessage(begin);
-  }
-  return writer.take();
-}
-
-function writeShare(writer: ByteWriter, field: number, share: TrafficShare): void {
-  const begin = writer.beginMessage(field);
-  writer.stringField(ShareField.name, share.name);
-  writer.integerField(ShareField.reads, share.reads);
-  writer.integerField(ShareField.writes, share.writes);
-  writer.integerField(ShareField.requestBytes, share.requestBytes);
-  writer.integerField(ShareField.error, share.error);
-  for (const id of share.sessionIds) writer.presentIntegerField(ShareField.sessionIds, id);
-  writer.endMessage(begin);
+export function encodeTraffic(traffic: Traffic): Uint8Array {
+  return messageCodec.encode('ListTrafficResponse', traffic);
 }
 
 /** Returns null if the input is malformed. */
 export function decodeTraffic(bytes: Uint8Array): Traffic | null {
-  let periodMs = 0;
-  const clients: TrafficShare[] = [];
-  const paths: TrafficShare[] = [];
-  const identities: IdentityUsage[] = [];
-  let total: TrafficShare = { name: '', reads: 0, writes: 0, requestBytes: 0, error: 0, sessionIds: [] };
-  const reader = new ByteReader(bytes);
-  while (reader.next()) {
-    if (reader.key === key(TrafficField.periodMs, INTEGER)) periodMs = reader.unsigned();
-    else if (reader.key === key(TrafficField.clients, BYTES)) clients.push(readShare(reader));
-    else if (reader.key === key(TrafficField.paths, BYTES)) paths.push(readShare(reader));
-    else if (reader.key === key(TrafficField.total, BYTES)) total = readShare(reader);
-    else if (reader.key === key(TrafficField.identities, BYTES)) identities.push(readUsage(reader));
-    else reader.skip();
-  }
-  return reader.failed ? null : { periodMs, clients, paths, total, ...(identities.length > 0 && { identities }) };
-}
-
-function readUsage(reader: ByteReader): IdentityUsage {
-  const usage = { name: '', sessions: 0, delayed: 0, rejected: 0 };
-  const outer = reader.enter();
-  while (reader.next()) {
-    if (reader.key === key(UsageField.name, BYTES)) usage.name = reader.string();
-    else if (reader.key === key(UsageField.sessions, INTEGER)) usage.sessions = reader.unsigned();
-    else if (reader.key === key(UsageField.delayed, INTEGER)) usage.delayed = reader.unsigned();
-    else if (reader.key === key(UsageField.rejected, INTEGER)) usage.rejected = reader.unsigned();
-    else reader.skip();
-  }
-  reader.leave(outer);
-  return usage;
-}
-
-function readShare(reader: ByteReader): TrafficShare {
-  const share = { name: '', reads: 0, writes: 0, requestBytes: 0, error: 0, sessionIds: [] as number[] };
-  const outer = reader.enter();
-  while (reader.next()) {
-    if (reader.key === key(ShareField.name, BYTES)) share.name = reader.string();
-    else if (reader.key === key(ShareField.reads, INTEGER)) share.reads = reader.unsigned();
-    else if (reader.key === key(ShareField.writes, INTEGER)) share.writes = reader.unsigned();
-    else if (reader.key === key(ShareField.requestBytes, INTEGER)) share.requestBytes = reader.unsigned();
-    else if (reader.key === key(ShareField.error, INTEGER)) share.error = reader.unsigned();
-    else if (reader.key === key(ShareField.sessionIds, INTEGER)) share.sessionIds.push(reader.unsigned());
-    else reader.skip();
-  }
-  reader.leave(outer);
-  return share;
+  return messageCodec.decode('ListTrafficResponse', bytes);
 }
