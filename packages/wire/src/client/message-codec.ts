@@ -143,23 +143,28 @@ function writeFields(writer: ByteWriter, fields: readonly BoundField[], message:
 }
 
 function readFields(reader: ByteReader, fields: readonly BoundField[]): object {
-  /** Indexed by field number. */
-  const values = new Array<unknown>(fields.length + 1);
+  /** By field number: the elements of a list, or the position of a single field's last occurrence. Only that occurrence is decoded. */
+  const values = new Array<unknown[] | number | undefined>(fields.length + 1);
   while (reader.next()) {
     const field = findField(fields, reader.key >>> 3);
     if (field?.shape === 'list' || field?.shape === 'map') readElements(reader, field, (values[field.number] ??= []) as unknown[]);
     else if (field?.codec.wireType === reader.key % 8) {
       for (const number of field.oneof) values[number] = undefined;
-      values[field.number] = field.codec.read(reader);
+      values[field.number] = reader.position;
+      reader.skip();
     } else reader.skip();
   }
   const message: Record<string, unknown> = {};
   for (const field of fields) {
-    const value = values[field.number] ?? defaultOf(field);
+    if (reader.failed) break;
+    const found = values[field.number];
+    if (typeof found === 'number') reader.position = found;
+    const value = (typeof found === 'number' ? field.codec.read(reader) : found) ?? defaultOf(field);
     if (value === undefined || (Array.isArray(value) && value.includes(undefined))) reader.fail();
     if (field.omit === 'always' || (field.omit === 'ifZero' && isZero(value))) continue;
     message[field.name] = field.shape === 'map' ? Object.fromEntries(value as [string, unknown][]) : value;
   }
+  reader.position = reader.end;
   return message;
 }
 
