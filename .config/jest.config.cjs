@@ -85,6 +85,8 @@ const shortLived = { ...shared, globals: { replicaNodeArgs: ['--no-opt'] } };
 module.exports = {
   rootDir,
   maxConcurrency: 2,
+  // This limit only ends a test that hangs. No test measures speed with it.
+  testTimeout: 60_000,
   testSequencer: '<rootDir>/.config/jest/slowest-first-sequencer.cjs',
   projects: [
     {

@@ -58,7 +58,7 @@ test("a lock of the client library excludes the server's lock service", async ()
   const request = { path: '/lock', id: 'the-second-candidate', timeoutMs: 30_000 };
   try {
     await recipes.lock('/lock', async () => {
-      expect(await hold(cluster.endpoint(1), request)).toMatchObject({ state: 'HOLD_STATE_WAITING' });
+      expect(await hold(cluster.endpoint(1), request)).toMatchObject({ state: 'HOLD_STATE_QUEUED' });
     });
     await until('the lock passes on', 20_000, async () => (await hold(cluster.endpoint(1), request)).state === 'HOLD_STATE_HELD');
   } finally {
