@@ -2,12 +2,14 @@ import { spawn } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { testSeed } from '@grove/test-kit';
 import { repositoryRoot } from '../cluster/repository';
 import { goodHistory } from './checker/good-history.testkit';
 
 const MAIN = join(repositoryRoot, 'test', 'dist', 'chaos', 'main.js');
 /** Duration of fault injection. It excludes the time for startup, recovery and checking. */
 const MINUTES = 0.2;
+const SEED = testSeed(2);
 
 /** Runs the chaos command in a child process and captures its output. */
 function chaos(args: readonly string[]): Promise<{ readonly code: number | null; readonly output: string }> {
@@ -20,8 +22,8 @@ function chaos(args: readonly string[]): Promise<{ readonly code: number | null;
   });
 }
 
-test('a short chaos run finds no violations', async () => {
-  const { code, output } = await chaos(['--minutes', String(MINUTES), '--replicas', '3', '--seed', '2']);
+test(`a short chaos run finds no violations (seed ${SEED})`, async () => {
+  const { code, output } = await chaos(['--minutes', String(MINUTES), '--replicas', '3', '--seed', String(SEED)]);
   process.stderr.write(output);
   expect(output.trimEnd().split('\n').pop()).toMatch(/^\d+\.\d minutes, [1-9]\d* operations, 0 violations$/);
   expect(code).toBe(0);

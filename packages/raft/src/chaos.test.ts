@@ -1,7 +1,8 @@
+import { testSeed } from '@grove/test-kit';
 import { Chaos, type ChaosResult, type ChaosSettings } from './testing/chaos';
 
 const seeds = Number(process.env['GROVE_RAFT_SEEDS'] ?? 120);
-const firstSeed = Number(process.env['GROVE_RAFT_SEED_FROM'] ?? 1);
+const firstSeed = testSeed();
 
 function settings(seed: number): ChaosSettings {
   return { seed, voters: seed % 3 === 0 ? 5 : 3, durationMs: 2500 };
@@ -20,7 +21,7 @@ function findViolation(injected: Partial<ChaosSettings>): string | null {
 }
 
 describe('a cluster under seeded random faults', () => {
-  it('violates no Raft guarantee and recovers after the faults end', () => {
+  it(`violates no Raft guarantee and recovers after the faults end (seeds from ${firstSeed})`, () => {
     const total: Record<string, number> = {};
     for (let seed = firstSeed; seed < firstSeed + seeds; seed++) {
       const result: ChaosResult = new Chaos(settings(seed)).run();

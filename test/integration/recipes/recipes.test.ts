@@ -3,6 +3,7 @@ import { Client, credentials } from '@grpc/grpc-js';
 import { ErrorCode, GroveError } from '@grove/client';
 import { startReplica, type LocalCluster } from '@grove/local-cluster';
 import { HoldLostError, WaitTimeoutError, connectRecipes, type Recipes } from '@grove/recipes';
+import { seededRandom, testSeed } from '@grove/test-kit';
 import { decodeHoldResponse, encodeHoldRequest, type HoldKind, type HoldRequest, type HoldResponse } from '@grove/wire';
 import { until } from '../../cluster/until';
 
@@ -114,6 +115,8 @@ test('a release wakes one waiter, not all', async () => {
   const hold = await one.lock('/locks/herd');
   const waiting = Array.from({ length: 20 }, () => other.lock('/locks/herd'));
   await until('all waiters are queued', 5_000, async () => (await one.client.getChildren('/locks/herd')).children.length === 21);
+  // After this round trip, the waiters have received the responses to their creates, and list the queue.
+  await other.client.sync();
   await sleep(100);
   const list = jest.spyOn(other.client, 'getChildrenPages');
   await hold.release();
@@ -195,13 +198,15 @@ test('readers share the lock, a writer is exclusive, and later readers wait behi
   expect(await late).toBe(true);
 });
 
-test('a semaphore admits as many holders as it has permits, in any release order', async () => {
+test(`a semaphore admits as many holders as it has permits, in any release order (seed ${testSeed()})`, async () => {
+  const random = seededRandom(testSeed());
   let inside = 0;
   let most = 0;
   const work = async (): Promise<void> => {
     inside += 1;
     most = Math.max(most, inside);
-    await sleep(1 + Math.random() * 20);
+    await until('all permits have been in use', 30_000, () => most >= 3);
+    await sleep(1 + random() * 20);
     inside -= 1;
   };
   await Promise.all(Array.from({ length: 30 }, (_, n) => (n % 2 === 0 ? one : other).semaphore('/permits', 3, work)));
@@ -255,23 +260,26 @@ test('a barrier blocks all waiters until it is removed', async () => {
   await Promise.all(waiting);
 });
 
-test('a double barrier admits only complete groups, and releases a group when all its members are done', async () => {
+test(`a double barrier admits only complete groups, and releases a group when all its members are done (seed ${testSeed()})`, async () => {
+  const random = seededRandom(testSeed());
   let running = 0;
-  let most = 0;
   let finished = 0;
   const member = async (recipes: Recipes): Promise<number> => {
     await recipes.doubleBarrier('/rounds', 3, async () => {
       running += 1;
-      await sleep(Math.random() * 30);
-      most = Math.max(most, running);
+      await until('the first group runs concurrently', 30_000, () => running >= 3);
+      await sleep(random() * 30);
       finished += 1;
     });
     return finished;
   };
   await expect(one.doubleBarrier('/rounds', 3, () => undefined, { timeoutMs: 20 })).rejects.toThrow(WaitTimeoutError);
   const ends = await Promise.all([one, other, one].map(member));
-  expect([most, ends]).toEqual([3, [3, 3, 3]]);
-  await Promise.all([one, other, one, one, other, one].map(member));
+  expect(ends).toEqual([3, 3, 3]);
+  const incomplete = [one, other].map(member);
+  await sleep(50);
+  expect(running).toBe(3);
+  await Promise.all([...incomplete, ...[one, one, other, one].map(member)]);
   expect(finished).toBe(9);
 });
 

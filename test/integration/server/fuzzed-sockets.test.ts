@@ -1,3 +1,4 @@
+import { testSeed } from '@grove/test-kit';
 import { withCluster } from '../../cluster/with-cluster';
 import { describeSocketFinding, SOCKET_FLAGS, SocketFuzz } from '../../fuzz/socket-fuzz';
 
@@ -6,12 +7,13 @@ import { describeSocketFinding, SOCKET_FLAGS, SocketFuzz } from '../../fuzz/sock
  * seeds.
  */
 const SEEDS = 2;
+const FIRST_SEED = testSeed();
 const INPUTS_EACH = 16;
 
-test('a replica rejects malformed input on every port and malformed command lines, leaks nothing and keeps serving', async () => {
+test(`a replica rejects malformed input on every port and malformed command lines, leaks nothing and keeps serving (seeds from ${FIRST_SEED})`, async () => {
   await withCluster({ name: 'fuzzed-sockets', flags: SOCKET_FLAGS }, async (cluster) => {
     const fuzz = await SocketFuzz.make(cluster, await cluster.follower());
-    for (let seed = 1; seed <= SEEDS; seed++) {
+    for (let seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
       const finding = await fuzz.seed(seed, INPUTS_EACH);
       expect(finding === null ? null : describeSocketFinding(finding)).toBeNull();
     }
