@@ -23,7 +23,7 @@ function issue(name: string, subject: string): void {
 }
 
 withOpenssl.each(Object.entries(spellings))(
-  "--superuser-x509, policy rules, roles and ACLs match a subject in %s's spelling",
+  "--superuser-x509, policy rules, roles and ACLs match a subject in %s's spelling (needs openssl)",
   async (_name, spell) => {
     for (const name of ['ca', 'server']) issue(name, `/CN=${name}`);
     for (const name of ['root', 'ann', 'bob']) issue(name, `/CN=${name}/emailAddress=a@b`);

@@ -9,6 +9,8 @@ import { outputOf, pythonWith } from './python-environment';
 const PACKAGE = join(repositoryRoot, 'packages', 'python');
 const { version } = JSON.parse(readFileSync(join(repositoryRoot, 'package.json'), 'utf8')) as { version: string };
 
+/** Without openssl, pytest skips some tests. */
+const hasOpenssl = spawnSync('openssl', ['version']).status === 0;
 const found = pythonWith(join(PACKAGE, 'requirements-dev.txt'));
 const python = 'python' in found ? found.python : '';
 if ('missing' in found) process.stderr.write(`left out: the Python package; ${found.missing}\n`);
@@ -51,8 +53,10 @@ if ('missing' in found) process.stderr.write(`left out: the Python package; ${fo
       PYTHONPATH: installed,
       GROVE_COMMAND: join(repositoryRoot, 'services', 'cli', 'bin', 'grove.cjs'),
     });
-    expect(output).toMatch(/\d+ passed/);
+    expect(output).toMatch(hasOpenssl ? /\d+ passed(?!.* skipped)/ : /\d+ passed/);
   }, 300_000);
+
+  if (!hasOpenssl) test.skip('passes its TLS and token tests (needs openssl)', () => undefined);
 
   (spawnSync('git', ['--version']).status === 0 ? test : test.skip)(
     'installs from a git URL (needs git)',

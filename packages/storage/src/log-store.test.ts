@@ -409,6 +409,7 @@ describe('data loss detection', () => {
   });
 
   test('S23 losing any row is reported or harmless', () => {
+    expect.hasAssertions();
     for (const row of filled().machine.kv.dump()) {
       const { machine, blocks } = filled();
       const past = new Uint8Array(row.key.length + 1);

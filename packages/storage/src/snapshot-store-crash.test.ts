@@ -214,6 +214,7 @@ test('power loss at any callback of crash recovery keeps intact snapshots and ex
 test('S14 S23 corrupting any byte or length of any row never yields a snapshot with different contents', () => {
   const { machine: intact } = runFor(Infinity, TAKEN);
   const rows = intact.kv.dump();
+  expect(rows.length).toBeGreaterThan(1);
   for (const row of rows) {
     for (let offset = 0; offset < row.value.length; offset++) {
       const flipped = row.value.slice();
@@ -232,6 +233,7 @@ test('S14 S23 corrupting any byte or length of any row never yields a snapshot w
 test('S23 swapping any two rows never yields a different state', () => {
   const { machine: intact } = runFor(Infinity, TAKEN);
   const rows = intact.kv.dump();
+  expect(rows.length).toBeGreaterThan(1);
   for (const one of rows) {
     for (const other of rows) {
       if (one === other) continue;

@@ -5,8 +5,7 @@ describe('official gRPC clients and h2spec', () => {
   for (const { name, prepare } of grpcClients.filter(({ quick }) => quick)) {
     const found = prepare();
     if ('missing' in found) {
-      process.stderr.write(`left out: ${name}; ${found.missing}\n`);
-      test.skip(name, () => undefined);
+      test.skip(`${name} (${found.missing})`, () => undefined);
       continue;
     }
     test(name, async () => expect((await found.run([]))[0]).toMatch(/^ok /), 180_000);

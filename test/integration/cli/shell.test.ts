@@ -173,7 +173,7 @@ describe('with a shared replica', () => {
   });
 
   const hasFish = spawnSync('fish', ['--version']).status === 0;
-  (hasFish ? test : test.skip)('completion in fish', () => {
+  (hasFish ? test : test.skip)('completion in fish (needs fish)', () => {
     const script = `function grove; ${groveCommand} $argv; end; grove completion fish | source`;
     expect(runInShell('fish', `${script}; complete -C 'grove get /t'; complete -C 'grove mem'`)).toBe('/two words\nmember\n');
   });

@@ -84,7 +84,7 @@ async function read(directory: string): Promise<Found> {
   return { keys, unsynced, slot: Number(readFileSync(join(directory, 'slots')).subarray(0, 8).toString()), pages: readPages(directory) };
 }
 
-onThisMachine('the fsync shim', () => {
+onThisMachine('the fsync shim (needs Linux and a C compiler)', () => {
   test('acknowledged synced writes survive a kill and a power loss', async () => {
     const directory = join(root, 'synced');
     const output = await run(directory, 300);

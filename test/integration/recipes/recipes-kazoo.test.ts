@@ -44,7 +44,7 @@ function documentedPatterns(kind: string): unknown {
   return JSON.parse(`[${patterns}]`);
 }
 
-describeWithKazoo('compatibility with kazoo', () => {
+describeWithKazoo('compatibility with kazoo (needs Python and kazoo)', () => {
   let replica: LocalCluster;
   let grove: Recipes;
   let kazoo: ReturnType<typeof startKazoo>;

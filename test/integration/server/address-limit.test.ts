@@ -8,7 +8,7 @@ import { withCluster } from '../../cluster/with-cluster';
 const onLinux = process.platform === 'linux' ? test : test.skip;
 
 onLinux.each([0, 2])(
-  'an address at its connection limit does not lock out other addresses, with %i workers',
+  'an address at its connection limit does not lock out other addresses, with %i workers (needs Linux)',
   async (workers) => {
     const flags = { 'client-workers': workers, 'client-address-connections-max': 5 };
     await withCluster({ name: 'address-limit', replicas: 1, flags }, async (cluster) => {

@@ -17,7 +17,7 @@ const allEnd = (pids: readonly number[], ms = 5_000) =>
   until('the workers exit', ms, () => pids.every((pid) => (processUsage(pid)?.residentBytes ?? 0) === 0));
 
 onLinux(
-  'a session outlives killed workers, and no worker outlives its replica',
+  'a session outlives killed workers, and no worker outlives its replica (needs Linux)',
   async () => {
     await withCluster({ name: 'client-workers', replicas: 1, flags: { 'client-workers': 2 } }, async (cluster) => {
       const client = await connect({ endpoints: cluster.endpoints() });
@@ -57,7 +57,7 @@ const readsByJson = async (cluster: GroveCluster, id: number): Promise<boolean> 
 };
 
 onLinux(
-  'a hung worker is replaced, and the worker of a hung replica disconnects its clients',
+  'a hung worker is replaced, and the worker of a hung replica disconnects its clients (needs Linux)',
   async () => {
     await withCluster({ name: 'silent-workers', flags: { 'client-workers': 1 } }, async (cluster) => {
       const [hung, deserted, sound] = [childrenOf(cluster.pid(1)), childrenOf(cluster.pid(2)), childrenOf(cluster.pid(3))];
@@ -76,7 +76,7 @@ onLinux(
 );
 
 onLinux(
-  'the connection limit applies across all workers, and the replica exits if a worker cannot be replaced',
+  'the connection limit applies across all workers, and the replica exits if a worker cannot be replaced (needs Linux)',
   async () => {
     const directory = newDataDirectory('worker-preload');
     const preload = join(directory, 'preload.js');

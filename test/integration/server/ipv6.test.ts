@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { createServer } from 'node:net';
+import { networkInterfaces } from 'node:os';
 import { join } from 'node:path';
 import { connect } from '@grove/client';
 import { repositoryRoot } from '../../cluster/repository';
@@ -9,17 +9,10 @@ import { withCluster } from '../../cluster/with-cluster';
 const LOOPBACK = { address: '[::1]', launcher: [] };
 const GROVE = join(repositoryRoot, 'services', 'cli', 'bin', 'grove.cjs');
 
-let hasIpv6 = false;
-beforeAll(async () => {
-  hasIpv6 = await new Promise<boolean>((resolve) => {
-    const server = createServer().once('error', () => resolve(false));
-    server.listen(0, '::1', () => server.close(() => resolve(true)));
-  });
-  if (!hasIpv6) process.stderr.write('skipping the IPv6 tests: this machine has no ::1\n');
-});
+const hasIpv6 = Object.values(networkInterfaces()).some((addresses) => addresses?.some(({ address }) => address === '::1'));
+const it = hasIpv6 ? test : test.skip;
 
-test('an IPv6-only cluster replicates, serves the client library and the CLI, and survives the loss of its leader', async () => {
-  if (!hasIpv6) return;
+it('an IPv6-only cluster replicates, serves the client library and the CLI, and survives the loss of its leader (needs the IPv6 address ::1)', async () => {
   await withCluster({ name: 'ipv6', hostOf: () => LOOPBACK, zooKeeper: true }, async (cluster) => {
     const client = await connect({ endpoints: cluster.endpoints() });
     cluster.closed.addEventListener('abort', () => void client.close());
@@ -39,8 +32,7 @@ test('an IPv6-only cluster replicates, serves the client library and the CLI, an
   });
 }, 60_000);
 
-test('a dual-stack listener accepts IPv4 clients on the same port, and ACLs match their IPv4 address', async () => {
-  if (!hasIpv6) return;
+it('a dual-stack listener accepts IPv4 clients on the same port, and ACLs match their IPv4 address (needs the IPv6 address ::1)', async () => {
   await withCluster({ name: 'dual-stack', replicas: 1, hostOf: () => LOOPBACK, flags: { 'listen-host': '::' } }, async (cluster) => {
     const byIpv6 = new UnaryClient(cluster.endpoint(1));
     const byIpv4 = new UnaryClient(cluster.endpoint(1).replace('[::1]', '127.0.0.1'));

@@ -19,7 +19,7 @@ function silentConnections(address: string): Socket[] {
 }
 
 onLinux.each([0, 1])(
-  'a replica with %i workers keeps writing while clients open more connections than its open-file limit',
+  'a replica with %i workers keeps writing while clients open more connections than its open-file limit (needs Linux)',
   async (workers) => {
     const flags = { 'client-workers': workers, 'snapshot-every-entries': 100 };
     const options = { name: 'open-files', replicas: 1, zooKeeper: true, flags, hostOf: () => ({ address: '127.0.0.1', launcher }) };

@@ -46,7 +46,7 @@ async function expectExitAndRecovery(cluster: GroveCluster, id: number, load: Wr
 const library = buildShim();
 const onThisMachine = library === null ? describe.skip : describe;
 
-onThisMachine('RocksDB table write failures', () => {
+onThisMachine('RocksDB table write failures (needs Linux and a C compiler)', () => {
   test.each(['leader', 'follower'] as const)(
     'S63 if a RocksDB flush fails on the %s, that replica logs the cause and exits, the others keep serving, and no write is missing after its restart',
     async (role) => {

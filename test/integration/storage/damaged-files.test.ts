@@ -193,7 +193,7 @@ const JOURNAL_DAMAGES: readonly (readonly [string, (file: string, otherJournal: 
 /** Reported instead of a case's own message if the tail marker, which is updated in the background, already covers a lost entry. */
 const SHORT_LOG = /the log ends at index \d+, but the tail marker file shows that index \d+ was synced/;
 
-onThisMachine('journal corruption while the newest writes are only in the journal', () => {
+onThisMachine('journal corruption while the newest writes are only in the journal (needs Linux and a C compiler)', () => {
   const journalOf = (cluster: GroveCluster, id: number): string => join(cluster.dataDirectory(id), 'journal');
 
   const withPreloadedCluster = (name: string, body: (cluster: GroveCluster) => Promise<void>): Promise<void> =>

@@ -28,7 +28,7 @@ const onThisMachine = library === null ? describe.skip : describe;
  * Killing a process leaves the page cache intact, so it does not test fsync. These tests therefore also truncate each file to its length at
  * the last sync.
  */
-onThisMachine('power loss of all replicas at once', () => {
+onThisMachine('power loss of all replicas at once (needs Linux and a C compiler)', () => {
   test(`every acknowledged write survives (${ROUNDS} rounds on the same data)`, async () => {
     await withPreloadedCluster(
       'power-loss',
@@ -89,7 +89,7 @@ onThisMachine('power loss of all replicas at once', () => {
   }, 60_000);
 });
 
-onThisMachine('disk failure', () => {
+onThisMachine('disk failure (needs Linux and a C compiler)', () => {
   test('S54 a replica exits on the first failed sync, the others keep serving, and no write is missing after its restart', async () => {
     await withPreloadedCluster('failed-sync', async (cluster) => {
       const client = new UnaryClient(cluster.endpoint(1));

@@ -10,7 +10,7 @@ const found = fetchedZooKeeper();
 const where = 'classPath' in found ? test : test.skip;
 
 where(
-  "a queue exported to a real ZooKeeper continues with the source's next sequence number",
+  "a queue exported to a real ZooKeeper continues with the source's next sequence number (needs Java and Maven)",
   async () => {
     if (!('classPath' in found)) return;
     await withCluster({ name: 'zookeeper-counters', replicas: 1 }, async (cluster) => {

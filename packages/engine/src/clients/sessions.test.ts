@@ -101,7 +101,7 @@ describe('overload', () => {
     testCluster.clock.run(100);
     expect(testCluster.replica(1).engine?.status().sessions).toBe(50);
     expect(clients.map(({ ended }) => ended?.code)).toEqual(clients.map((_, n) => (n < 50 ? undefined : ErrorCode.THROTTLEDOP)));
-    expect(results.every(({ ok, code }) => !ok && code === ErrorCode.THROTTLEDOP)).toBe(true);
+    expect(results).toMatchObject(Array<object>(10).fill({ ok: false, code: ErrorCode.THROTTLEDOP }));
     // Open requests that their clients abandoned do not count towards the session limit.
     clients[0]?.do({ type: 'close' });
     for (let n = 0; n < 20; n += 1) new TestClient(testCluster).open(1).disconnect();

@@ -22,7 +22,7 @@ withOpenssl.each([
   ['no subject', '/', 'root', []],
   ['an intermediate CA alone', '/CN=a', 'intermediate', ['x509:CN=a']],
   ['an e-mail address', '/CN=a/emailAddress=a@b', 'root', ['x509:emailAddress=a@b,CN=a', 'x509:1.2.840.113549.1.9.1=#1603614062,CN=a']],
-])('identifies a client with %s', async (_name, subject, issuer, subjects) => {
+])('identifies a client with %s (needs openssl)', async (_name, subject, issuer, subjects) => {
   issue('root', '/CN=root', null);
   issue('intermediate', '/CN=intermediate', 'root');
   issue('client', subject, issuer);

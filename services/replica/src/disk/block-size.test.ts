@@ -9,7 +9,7 @@ const NFS = 0x6969;
 const MIB = 2 ** 20;
 const withStat = process.platform === 'linux' && spawnSync('stat', ['-f', '.']).status === 0 ? test : test.skip;
 
-withStat('asks stat(1) if Node reports only a large I/O size', () => {
+withStat('asks stat(1) if Node reports only a large I/O size (needs Linux and stat)', () => {
   // `blockBytes` must ignore the fake `bsize` and return the fragment size that stat(1) reports. On a local file system, the fragment size
   // equals the real `bsize`, so that is the expected value.
   expect(blockBytes(tmpdir(), { type: NFS, bsize: 4 * MIB })).toBe(statfsSync(tmpdir()).bsize);

@@ -173,7 +173,7 @@ test('a write that makes no progress is an error', async () => {
   expect(calls.mock.calls.length).toBeLessThanOrEqual(2);
 });
 
-(JOURNAL_IS_SUPPORTED ? describe : describe.skip)('direct writes', () => {
+(JOURNAL_IS_SUPPORTED ? describe : describe.skip)('direct writes (needs Linux)', () => {
   const invalid = (): Error => Object.assign(new Error('EINVAL: invalid argument'), { code: 'EINVAL' });
   const pages = filled(2 * JOURNAL_PAGE_BYTES);
 

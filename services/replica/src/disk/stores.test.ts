@@ -189,7 +189,7 @@ describe('S23 a RocksDB with a missing file', () => {
 
 const onJournal = JOURNAL_IS_SUPPORTED ? describe : describe.skip;
 
-onJournal('the journal beside them', () => {
+onJournal('the journal beside them (needs Linux)', () => {
   const sealed = (from: OpenedLog & { kind: 'formed' | 'empty' }, chain: Block[], n: number): Promise<void> => {
     const last = chain[chain.length - 1];
     chain.push(blockCodec.seal(last === undefined ? LOG_ORIGIN : endOf(last), 1, 'entries', 1, new Uint8Array(300).fill(n)));
