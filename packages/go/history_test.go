@@ -115,7 +115,12 @@ func TestHistoryWriteOutcomes(t *testing.T) {
 			t.Run(method+" "+name, func(t *testing.T) {
 				history := &scriptedHistory{}
 				client := (&scripted{history: history}).connect(t, grove.Config{RetryTimeout: 500 * time.Millisecond})
-				ctx, cancel := context.WithTimeout(t.Context(), 1500*time.Millisecond)
+				// Only a hang may end at the deadline.
+				timeout := time.Minute
+				if test.event == "hang" {
+					timeout = 1500 * time.Millisecond
+				}
+				ctx, cancel := context.WithTimeout(t.Context(), timeout)
 				defer cancel()
 				history.onWrite = func(call context.Context) error {
 					switch test.event {

@@ -140,13 +140,14 @@ describeInBrowser("a page that calls a replica's client port", () => {
 
   /** Returns a script that embeds the active content from `base` in every way, and lists the ways that had an effect. */
   const embedding = (base: string): string => `(async () => {
+    const isControl = ${String(base === foreign)};
     const effects = [];
     addEventListener('message', ({ data }) => effects.push(data));
     const add = (tag, attributes) => new Promise((resolve) => {
       const element = Object.assign(document.createElement(tag), attributes);
       element.onload = element.onerror = () => resolve(element);
       // A frame whose response becomes a download fires no event.
-      if (tag === 'iframe') setTimeout(resolve, 1000);
+      if (tag === 'iframe' && !isControl) setTimeout(resolve, 1000);
       document.body.append(element);
     });
     const [image] = await Promise.all([
@@ -155,7 +156,8 @@ describeInBrowser("a page that calls a replica's client port", () => {
       add('link', { rel: 'stylesheet', href: '${base}/a.css' }),
       add('iframe', { src: '${base}/a.html' }),
     ]);
-    await new Promise((resolve) => setTimeout(resolve, 100));
+    do await new Promise((resolve) => setTimeout(resolve, 100));
+    while (isControl && !(effects.includes('frame') && effects.includes('script')));
     if (image.naturalWidth === 7) effects.push('image');
     if (getComputedStyle(document.body).color === 'rgb(1, 2, 3)') effects.push('style');
     for (const name of ['a.js', 'missing']) await fetch('${base}/' + name, { mode: 'no-cors' }).then(() => effects.push('probe'), () => {});

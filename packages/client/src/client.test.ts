@@ -1,6 +1,9 @@
+import { eventLoopTime } from '@grove/test-kit';
 import { ErrorCode, GroveError, MultiError, connect, serverInfo, status, watchStream } from './index';
 import type { GroveClient, WatchEvent } from './index';
 import { FakeServer } from './testing/fake-server';
+
+jest.useFakeTimers(eventLoopTime);
 
 const text = (value: string): Uint8Array => Buffer.from(value);
 let server: FakeServer;

@@ -1,8 +1,11 @@
 import { Metadata, Server, ServerCredentials, status } from '@grpc/grpc-js';
 import type { ServerUnaryCall, StatusObject, sendUnaryData } from '@grpc/grpc-js';
+import { eventLoopTime } from '@grove/test-kit';
 import { ErrorCode, encodeAnswer, answerToUnaryResponse, encodeStatusDetails, splitUnary } from '@grove/wire';
 import { asBuffer, identity } from './grpc-channel';
 import { writeOnce } from './unary-write';
+
+jest.useFakeTimers(eventLoopTime);
 
 type Handler = (done: sendUnaryData<Buffer>) => void;
 

@@ -1,8 +1,11 @@
 import { createServer, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { eventLoopTime } from '@grove/test-kit';
 import { HistoryProxy } from './history-proxy';
 import { ReplicaConnections } from './replica-connection';
 import { FakeReplica, json } from './replicas.testkit';
+
+jest.useFakeTimers(eventLoopTime);
 
 const timeouts = { infoMs: 5_000, probeIntervalMs: 10, probeMs: 500 };
 const cleanups: (() => unknown)[] = [];

@@ -1,6 +1,7 @@
 import { connect as connectHttp2, createServer as createHttp2Server, type Http2Server, type ServerHttp2Stream } from 'node:http2';
 import { connect, createServer, type AddressInfo, type Server, type Socket } from 'node:net';
 import { Duplex } from 'node:stream';
+import { startCpuTimer } from '@grove/test-kit';
 import type { ByteCall, CallEvents } from './call';
 import { Connection, type ConnectionOptions } from './connection';
 import { flag, FRAME_HEAD_BYTES, frameType, numberFrame, PREFACE, setting, smallFrame } from './frame';
@@ -633,11 +634,11 @@ describe('handcrafted frames', () => {
     const changes = smallFrame(frameType.settings, 0, 0, Buffer.concat(Array<Buffer>(10_000).fill(change)));
     client.socket.write(Buffer.concat([PREFACE, ...calls]));
     await until(() => echo.open.length === 5_000);
-    const startMs = performance.now();
+    const cpuMs = startCpuTimer();
     client.socket.write(changes);
     const acknowledged = smallFrame(frameType.settings, flag.ack, 0, Buffer.alloc(0));
     await until(() => client.received().includes(acknowledged));
-    expect(performance.now() - startMs).toBeLessThan(1_000);
+    expect(cpuMs()).toBeLessThan(1_000);
   });
 
   test('closes a connection that floods stream resets but tolerates a moderate number', async () => {

@@ -1,6 +1,8 @@
+import { manualTime } from '@grove/test-kit';
 import { ReadScheduler, type Reader } from './read-scheduler';
 
 test('a busy reader yields to the others, which run in arrival order', async () => {
+  jest.useFakeTimers(manualTime);
   const turns = new ReadScheduler();
   const read: string[] = [];
   const reader = (name: string, parts: number): Reader => {
@@ -8,8 +10,7 @@ test('a busy reader yields to the others, which run in arrival order', async () 
     const self = {
       resumeReading: () => {
         for (; left > 0 && !turns.isOver; left -= 1) {
-          const endMs = performance.now() + 4;
-          while (performance.now() < endMs);
+          jest.advanceTimersByTime(4);
           read.push(name);
         }
         if (left > 0) turns.later(self);
@@ -19,7 +20,7 @@ test('a busy reader yields to the others, which run in arrival order', async () 
   };
   expect(turns.isFree).toBe(true);
   turns.read(reader('a', 10));
-  expect(read.length).toBeLessThanOrEqual(3);
+  expect(read).toHaveLength(3);
   expect(turns.isFree).toBe(false);
   turns.later(reader('b', 1));
   while (read.length < 11) await new Promise(setImmediate);

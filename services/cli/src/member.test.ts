@@ -1,5 +1,8 @@
 import { ErrorCode } from '@grove/client';
+import { eventLoopTime } from '@grove/test-kit';
 import { newCliFixture, type CliFixture, type RunResult, type RunOptions } from './run-grove.testkit';
+
+jest.useFakeTimers(eventLoopTime);
 
 let fixture: CliFixture;
 const grove = (...args: string[]): Promise<RunResult> => fixture.run(['--auth', 'digest:super:secret', 'member', ...args]);

@@ -1,8 +1,11 @@
 import { mkdirSync, readFileSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { eventLoopTime } from '@grove/test-kit';
 import type { FakeServer } from '../../../packages/client/src/testing/fake-server';
 import { newCliFixture, ok } from './run-grove.testkit';
 import type { CliFixture, RunResult, RunOptions } from './run-grove.testkit';
+
+jest.useFakeTimers(eventLoopTime);
 
 let fixture: CliFixture;
 let server: FakeServer;
@@ -105,11 +108,9 @@ describe('subcommands', () => {
   test('watch prints events and exits cleanly on Ctrl-C', async () => {
     let interrupt = (): void => {};
     const interrupted = new Promise<void>((resolve) => (interrupt = resolve));
-    const watching = grove(['watch', '-r', '/w'], { interrupted });
+    const watching = grove(['watch', '-r', '/w'], { interrupted, onOutput: interrupt });
     while (server.watchStreams.size === 0) await new Promise((resolve) => setTimeout(resolve, 5));
     server.sendWatchResponse([{ type: 'dataChanged', path: '/w/x', zxid: 30, cursor: Uint8Array.of(1) }], 30, Uint8Array.of(1));
-    await new Promise((resolve) => setTimeout(resolve, 100));
-    interrupt();
     expect(await watching).toEqual(ok('30  data changed  /w/x\n'));
   });
 
@@ -130,8 +131,10 @@ describe('subcommands', () => {
   test('create --ephemeral keeps the znode until Ctrl-C', async () => {
     let interrupt = (): void => {};
     const interrupted = new Promise<void>((resolve) => (interrupt = resolve));
-    const holding = grove(['create', '-e', '/e'], { interrupted });
-    while (!server.znodes.has('/e')) await new Promise((resolve) => setTimeout(resolve, 5));
+    let hasPrinted = false;
+    const isHeld = (): boolean => hasPrinted && server.znodes.has('/e');
+    const holding = grove(['create', '-e', '/e'], { interrupted, onOutput: () => (hasPrinted = true) });
+    while (!isHeld()) await new Promise((resolve) => setTimeout(resolve, 5));
     interrupt();
     expect(await holding).toMatchObject({ code: 0, out: '/e\n' });
   });

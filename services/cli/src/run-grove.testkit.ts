@@ -20,6 +20,8 @@ export interface RunOptions {
   readonly endpoints?: string;
   readonly environment?: Readonly<Record<string, string>>;
   readonly interrupted?: Promise<void>;
+  /** Called after each write to standard output. */
+  readonly onOutput?: () => void;
   /** Simulates an interactive terminal, with or without colors. */
   readonly person?: 'colors' | 'plain';
   /** Answers a question, as a user at a terminal would. */
@@ -51,7 +53,10 @@ export async function newCliFixture(): Promise<CliFixture> {
       let out = '';
       let err = '';
       const terminal: Terminal = {
-        out: (text) => (out += typeof text === 'string' ? text : Buffer.from(text).toString('utf8')),
+        out: (text) => {
+          out += typeof text === 'string' ? text : Buffer.from(text).toString('utf8');
+          options.onOutput?.();
+        },
         note: (line) => (err += `${line}\n`),
         progress: () => {},
         isInteractive: options.person !== undefined,

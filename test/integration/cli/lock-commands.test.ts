@@ -86,12 +86,14 @@ test('a failed lock attempt names the holder, and Ctrl-C releases the lock to th
     ]);
     expect((await grove(cluster, 'holders', '/locks/a').ended).out).toMatch(/^STATE.*\nholds {2}first .*\nwaits {2}second .*\n$/);
 
-    const startMs = performance.now();
     holder.process.kill('SIGINT');
     expect((await holder.ended).code).toBe(130);
+    // The holder releases the lock before it exits, instead of leaving that to its session's expiry.
+    expect(await grove(cluster, 'holders', '/locks/a').ended).toMatchObject({
+      code: 0,
+      out: expect.not.stringContaining('first') as string,
+    });
     expect((await next.ended).code).toBe(0);
-    // The lock must pass to the next waiter well before the holder's session would time out (10 s).
-    expect(performance.now() - startMs).toBeLessThan(7_000);
     expect((await grove(cluster, 'holders', '/locks/a').ended).out).toBe('no holders or waiters\n');
   });
 }, 90_000);

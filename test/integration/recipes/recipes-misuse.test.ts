@@ -46,7 +46,7 @@ test('queue directories are persistent', async () => {
 
 test('cache.until rejects after close', async () => {
   const cache = await grove.cache('/c');
-  const waiting = cache.until(() => false, { timeoutMs: 500 }).catch(String);
+  const waiting = cache.until(() => false).catch(String);
   await cache.close();
   expect(await waiting).toContain('the cache was closed');
 });

@@ -25,6 +25,8 @@ test('a write delayed by a suspended majority is logged with a latency breakdown
     const followers = cluster.ids.filter((id) => id !== leader);
     for (const id of followers) cluster.pause(id);
     const write = client.create('/slow', '');
+    // Start the delay only after the leader has been scheduled and has read its sockets.
+    await cluster.status(leader);
     await sleep(300);
     for (const id of followers) cluster.resume(id);
     await write;

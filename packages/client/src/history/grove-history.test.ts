@@ -1,3 +1,4 @@
+import { eventLoopTime } from '@grove/test-kit';
 import { ErrorCode } from '@grove/wire';
 import type { ListChangesRequest, ListChangesResponse, RestoreStep } from '@grove/wire';
 import { pause } from '../abort-listeners';
@@ -7,6 +8,8 @@ import { fakeChange, fakePastZnode, fakePoint, fakeRange } from '../testing/fake
 import type { FakeHistory, FakeReply } from '../testing/fake-history';
 import { FakeServer } from '../testing/fake-server';
 import type { ChangeList } from './history-results';
+
+jest.useFakeTimers(eventLoopTime);
 
 const NOW = 9;
 let servers: [FakeServer, FakeServer];
@@ -182,14 +185,20 @@ test('leaves a frozen replica, but neither a slow query nor a slow consumer', as
   one.restore = () => [progress, progress];
   one.diff = () => [ErrorCode.COMPACTED];
   two.diff = () => ['stall'];
-  const signal = AbortSignal.timeout(5_500);
+  const caller = new AbortController();
+  const { signal } = caller;
+  const abortAfter = async (ms: number): Promise<void> => {
+    for (const endMs = Date.now() + ms; Date.now() < endMs; await new Promise(setImmediate)) jest.advanceTimersByTime(5);
+    caller.abort(new DOMException('timed out', 'TimeoutError'));
+  };
   await Promise.all([
+    abortAfter(5_500),
     expect(client.history.purge()).resolves.toEqual({ zxid: 4 }),
     client.history.restore('/a', 1, { onProgress: () => pause(5_000, undefined) }),
     expect(client.history.diff('/a', 1, { signal })).rejects.toMatchObject({ name: 'TimeoutError' }),
   ]);
   expect(two.calls.map(({ method }) => method).sort()).toEqual(['Diff', 'PurgeHistory']);
-}, 20_000);
+});
 
 test('compares descendants by default, and refuses to decode an unreadable znode', async () => {
   const difference = { path: '/a', before: fakePastZnode('/a', '', { stat: null }), after: null, dataDiffers: false, aclDiffers: false };

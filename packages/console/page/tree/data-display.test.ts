@@ -1,3 +1,4 @@
+import { startCpuTimer } from '@grove/test-kit';
 import { fromBase64, fromHex, gzip, isGzip, toBase64, toHex, type Bytes } from './bytes';
 import { bytesOf, draftOf } from './editing/draft';
 import { formatJson } from './format-json';
@@ -37,9 +38,9 @@ test('formats large and deeply nested JSON quickly', () => {
   const wide = JSON.stringify(Array.from({ length: 40_000 }, (_, index) => ({ name: `n${index}`, of: [] })));
   const deep = '['.repeat(5_000) + ']'.repeat(5_000);
   expect(wide.length).toBeGreaterThan(1_000_000);
-  const startedAt = performance.now();
+  const cpuMs = startCpuTimer();
   const texts = [wide, deep].map(formatJson);
-  expect(performance.now() - startedAt).toBeLessThan(1_000);
+  expect(cpuMs()).toBeLessThan(1_000);
   expect(texts.map((text) => text?.replace(/\s/g, ''))).toEqual([wide, deep]);
 });
 

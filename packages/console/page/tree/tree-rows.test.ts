@@ -1,3 +1,4 @@
+import { startCpuTimer } from '@grove/test-kit';
 import { TreeRows } from './tree-rows';
 
 function treeOf(lists: Readonly<Record<string, readonly string[]>>): TreeRows {
@@ -67,8 +68,8 @@ test('reloading the children of a znode keeps expanded children expanded if they
 test('quickly computes one screen of rows among 100,000 children', () => {
   const names = Array.from({ length: 100_000 }, (_, index) => `n${String(index).padStart(6, '0')}`);
   const tree = treeOf({ '/': names });
-  const startedAt = performance.now();
+  const cpuMs = startCpuTimer();
   for (let first = 0; first < 100_000; first += 1_000) expect(tree.slice(first, 40)).toHaveLength(40);
-  expect(performance.now() - startedAt).toBeLessThan(1_000);
+  expect(cpuMs()).toBeLessThan(1_000);
   expect(tree.indexOf('/n050000')).toBe(50_001);
 });

@@ -1,4 +1,4 @@
-import { SeededRandom } from '@grove/test-kit';
+import { SeededRandom, startCpuTimer } from '@grove/test-kit';
 import { QuotaPaths } from './quota-paths';
 import { isWithin } from './quota-znodes';
 
@@ -28,10 +28,10 @@ test('hasAboveOrBelow agrees with a linear search of all paths', () => {
 test('the cost of a lookup depends on the path length, not on the number of quotas', () => {
   const paths = new QuotaPaths();
   for (let n = 0; n < 10_000; n += 1) paths.add(`/services/${n}/data`);
-  const before = process.cpuUsage();
+  const cpuMs = startCpuTimer();
   let found = 0;
   for (let n = 0; n < 50_000; n += 1) found += paths.hasAboveOrBelow(`/services/${n}`) ? 1 : 0;
   expect(found).toBe(10_000);
   // This CPU time limit catches a linear search per lookup, which would take about 10 s.
-  expect(process.cpuUsage(before).user / 1000).toBeLessThan(2_000);
+  expect(cpuMs()).toBeLessThan(2_000);
 });

@@ -1,4 +1,4 @@
-import { SeededRandom } from '@grove/test-kit';
+import { SeededRandom, startCpuTimer } from '@grove/test-kit';
 import { ErrorCode } from '@grove/wire';
 import type { CreateOperation, MultiPart, Operation, Quota } from '@grove/wire';
 import { utf8Bytes } from '../memory/utf8';
@@ -116,10 +116,10 @@ describe('quota znodes', () => {
   it('are treated as ordinary znodes if their path exceeds 4,096 bytes, and such paths are checked quickly', () => {
     const driver = populatedTree();
     const long = `/zookeeper/quota/${'x'.repeat(300_000)}${'/zookeeper_stats'.repeat(99)}/y`;
-    const startMs = performance.now();
+    const cpuMs = startCpuTimer();
     expect(driver.write(withParents(long)).code).toBe(0);
     // This time limit catches code that decodes the entire path once per component, which would take seconds.
-    expect(performance.now() - startMs).toBeLessThan(1_000);
+    expect(cpuMs()).toBeLessThan(1_000);
     const name = 'n'.repeat(4096);
     driver.write(create(`/${name}`));
     expect(driver.write({ type: 'setQuota', path: `/${name}`, quota: { ...NONE, countHard: 5 } }).code).toBe(ErrorCode.BADARGUMENTS);

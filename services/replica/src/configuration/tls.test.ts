@@ -8,6 +8,7 @@ import { SystemClock } from '../process/clock';
 import { SystemRandom } from '../process/random';
 import { writeTempFiles, TestAuthority } from '../testing/certificates.testkit';
 import { FakeEngine } from '../testing/fake-engine.testkit';
+import { HoldingClock } from '../testing/holding-clock.testkit';
 import { SilentLogger } from '../testing/silent-logger.testkit';
 import { readConfiguration, type Configuration } from './configuration';
 import type { Tls } from './tls';
@@ -175,7 +176,7 @@ describe('peer TLS', () => {
     const metrics = createMetrics(() => null);
     const settings = { redialMsMax: 100, keepaliveMs: 5_000, keepaliveTimeoutMs: 5_000, backlogBytesMax: 8 * 1024 * 1024, tls };
     const hello = { replica: id, cluster: 'grove', incarnation: '', featureLevel: 1 };
-    const transport = new GrpcPeerTransport(engine, () => hello, settings, 1_000_000, new SystemClock(), new SystemRandom(), metrics);
+    const transport = new GrpcPeerTransport(engine, () => hello, settings, 1_000_000, new HoldingClock(), new SystemRandom(), metrics);
     const server = new PeerServer(
       engine,
       () => hello,

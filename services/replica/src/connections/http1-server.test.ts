@@ -13,7 +13,7 @@ describe('HTTP/1.1 server', () => {
   beforeEach(async () => {
     taken.length = 0;
     http1 = new Http1Server(options, times);
-    listener = createServer((socket) =>
+    const take = (socket: Socket): void =>
       http1.take(socket, (call, headers) => {
         taken.push(headers.get(':path') ?? '');
         call.takeBody();
@@ -28,6 +28,13 @@ describe('HTTP/1.1 server', () => {
           onEnd: () => undefined,
           onLost: () => taken.push('lost'),
         };
+      });
+    // The server's timeouts start in `take`. Wait for the request first, so that they cannot expire before it has been read.
+    listener = createServer((socket) =>
+      socket.once('data', (bytes: Buffer) => {
+        socket.pause().unshift(bytes);
+        take(socket);
+        socket.resume();
       }),
     );
     await new Promise<void>((resolve) => listener.listen(0, '127.0.0.1', resolve));

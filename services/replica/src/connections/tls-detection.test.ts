@@ -11,18 +11,21 @@ const observed: string[] = [];
 let acceptor: ConnectionAcceptor;
 let port: number;
 
-/** The server responds to the first bytes with those bytes and the caller's identities. */
-beforeAll(async () => {
-  const tls = { ...listenerOptions(authority.issue('CN=server', authority.cert), 'required'), handshakeTimeout: 1_000 };
+/** Starts a server that responds to the first bytes with those bytes and the caller's identities. */
+async function listen(handshakeTimeout: number): Promise<void> {
+  const tls = { ...listenerOptions(authority.issue('CN=server', authority.cert), 'required'), handshakeTimeout };
   const plaintextObserver = { opened: (address: string) => void observed.push(address), closed: () => undefined };
   acceptor = new ConnectionAcceptor({ connectionsMax: 10, tls, allowsPlaintext: true, plaintextObserver }, (socket) => {
     socket.once('data', (bytes: Buffer) => socket.end([bytes.toString(), ...callerOf(socket).identities].join(' ')));
   });
   port = await acceptor.listen('127.0.0.1', 0);
-});
+}
 
+const close = (): Promise<void> => new Promise((resolve) => acceptor.close(resolve));
+
+beforeEach(() => listen(3_600_000));
 beforeEach(() => void observed.splice(0));
-afterAll(() => new Promise<void>((resolve) => acceptor.close(resolve)));
+afterEach(close);
 
 function responseOf(socket: Socket): Promise<string> {
   let response = '';
@@ -47,6 +50,8 @@ describe('a port that accepts plaintext and TLS', () => {
   });
 
   test('closes a connection that sends nothing, and does not count it as plaintext', async () => {
+    await close();
+    await listen(100);
     await once(connect(port, '127.0.0.1').resume(), 'close');
     expect(observed).toEqual([]);
   });

@@ -1,9 +1,12 @@
 import { connect, constants, type ClientHttp2Session, type IncomingHttpHeaders } from 'node:http2';
 import { deflateSync, gzipSync } from 'node:zlib';
 import { Client, credentials } from '@grpc/grpc-js';
+import { eventLoopTime } from '@grove/test-kit';
 import { GrpcStatus } from '@grove/wire';
 import { singleRequest, type Call } from './grpc-call';
 import { GrpcServer } from './grpc-server';
+
+jest.useFakeTimers(eventLoopTime);
 
 const MESSAGE_BYTES_MAX = 100_000;
 

@@ -1,9 +1,9 @@
 import { createMetrics } from '@grove/telemetry';
 import type { Tls } from '../configuration/tls';
-import { SystemClock } from '../process/clock';
 import { SystemRandom } from '../process/random';
 import { TestAuthority } from '../testing/certificates.testkit';
 import { FakeEngine } from '../testing/fake-engine.testkit';
+import { HoldingClock } from '../testing/holding-clock.testkit';
 import { SilentLogger } from '../testing/silent-logger.testkit';
 import { PeerServer } from './peer-server';
 import { GrpcPeerTransport } from './peer-transport';
@@ -32,7 +32,7 @@ test('an expired peer certificate is reported once, and the peer connects after 
     () => helloOf(1),
     { ...settings, tls: authority.issue('CN=one') },
     1_000_000,
-    new SystemClock(),
+    new HoldingClock(),
     new SystemRandom(),
     metrics,
     () => undefined,

@@ -14,10 +14,11 @@ import {
   type ServerDuplexStream,
   type ServiceError,
 } from '@grpc/grpc-js';
+import { manualTime } from '@grove/test-kit';
 import type { PeerSettings } from '../configuration/configuration';
-import { SystemClock } from '../process/clock';
 import { SystemRandom } from '../process/random';
 import { FakeEngine } from '../testing/fake-engine.testkit';
+import { HoldingClock } from '../testing/holding-clock.testkit';
 import { SilentLogger } from '../testing/silent-logger.testkit';
 import { encodeHello, pathOfChannel, peerChannels } from './peer-protocol';
 import { PeerServer } from './peer-server';
@@ -25,7 +26,8 @@ import { GrpcPeerTransport } from './peer-transport';
 
 const settings: PeerSettings = {
   redialMsMax: 200,
-  keepaliveMs: 5_000,
+  // No test may depend on a keepalive to detect a failure.
+  keepaliveMs: 3_600_000,
   keepaliveTimeoutMs: 5_000,
   backlogBytesMax: 8 * 1024 * 1024,
   tls: null,
@@ -34,6 +36,7 @@ const messageBytesMax = 16 * 1024 * 1024;
 
 /** The peer transport and peer server of one replica. */
 class Shell {
+  readonly clock = new HoldingClock();
   readonly engine = new FakeEngine();
   readonly logger = new SilentLogger();
   readonly metrics: Metrics = createMetrics(() => null);
@@ -55,7 +58,7 @@ class Shell {
       () => hello,
       peer,
       messageBytesMax,
-      new SystemClock(),
+      this.clock,
       new SystemRandom(),
       metrics,
       (reached) => this.server.peerReached(reached),
@@ -81,6 +84,7 @@ describe('peers', () => {
 
   afterEach(() => {
     for (const each of open.splice(0)) each.close();
+    jest.useRealTimers();
   });
 
   async function connected(): Promise<{ a: Shell; b: Shell; port: number }> {
@@ -175,6 +179,8 @@ describe('peers', () => {
     });
 
     test('an unreachable peer is recognized as soon as it becomes reachable', async () => {
+      // Stop the server's timer that rechecks an unrecognized peer.
+      jest.useFakeTimers(manualTime);
       const b = judging(2, 'b');
       const a = judging(1, 'a');
       const port = await freePort();
@@ -182,11 +188,10 @@ describe('peers', () => {
       await speaksTo(a, b);
       await a.engine.until(() => a.engine.connected.length === 1);
       expect(standings(a)).toEqual(['unreached']);
-      const startMs = performance.now();
       await a.server.listen('127.0.0.1', port);
       b.transport.redial(1);
       await a.engine.until(() => a.engine.connected.length === 4);
-      expect([standings(a).slice(1), performance.now() - startMs < 500]).toEqual([['counts', 'counts', 'counts'], true]);
+      expect(standings(a).slice(1)).toEqual(['counts', 'counts', 'counts']);
     });
 
     test('a new process at the address replaces the old one, which is no longer dialed', async () => {
@@ -235,32 +240,30 @@ describe('peers', () => {
     expect(b.engine.peerMessages.filter(({ channel }) => channel === 'snapshot').length).toBeLessThan(7);
   });
 
-  test('a dead peer is detected in both directions within 100 ms and is redialed', async () => {
+  test('a dead peer is detected in both directions without waiting for a timer, and is redialed', async () => {
     const { a, b, port } = await connected();
     b.transport.setPeers([{ id: 1, address: `127.0.0.1:${await a.server.listen('127.0.0.1', 0)}` }]);
     await b.engine.until(() => b.engine.connected.length === 3);
-    const killedAt = performance.now();
+    a.clock.holdFromMs = 0;
     b.close();
-    await a.engine.until(() => a.engine.resets.length >= 1);
-    expect(performance.now() - killedAt).toBeLessThan(100);
-    // Three outgoing and three incoming streams break. Refused redials are also reported as resets.
+    // Three outgoing and three incoming streams break.
+    await a.engine.until(() => a.engine.resets.length >= 6);
+    a.clock.holdFromMs = settings.redialMsMax + 1;
+    // Refused redials are also reported as resets.
     await a.engine.until(() => a.engine.resets.length >= 8);
     a.engine.connected.length = 0;
     const again = shell(2);
     await again.server.listen('127.0.0.1', port);
-    const backAt = performance.now();
     await a.engine.until(() => a.engine.connected.length === 3);
-    expect(performance.now() - backAt).toBeLessThan(1_000);
   });
 
   test('a refused connection is reported immediately, and its messages are dropped', async () => {
     const a = shell(1);
     const port = await freePort();
-    const startMs = performance.now();
+    a.clock.holdFromMs = 1;
     a.transport.setPeers([{ id: 3, address: `127.0.0.1:${port}` }]);
     a.transport.send(3, 'control', Uint8Array.of(1));
     await a.engine.until(() => a.engine.resets.length >= 1);
-    expect(performance.now() - startMs).toBeLessThan(200);
     expect(await a.metrics.registry.metrics()).toContain('grove_peer_messages_dropped_total{channel="control"} 1\n');
   });
 
@@ -271,11 +274,10 @@ describe('peers', () => {
     a.transport.setPeers([{ id: 2, address: `127.0.0.1:${port}` }]);
     // Wait until the backoff has reached its maximum.
     await a.engine.until(() => a.engine.resets.length >= 7);
+    a.clock.holdFromMs = 0;
     await b.server.listen('127.0.0.1', port);
-    const startMs = performance.now();
     a.transport.redial(2);
     await a.engine.until(() => a.engine.connected.length === 3);
-    expect(performance.now() - startMs).toBeLessThan(90);
   });
 
   test('only the control stream of a dead peer is redialed, even if another stream broke first', async () => {
@@ -299,19 +301,22 @@ describe('peers', () => {
     const port = await freePort();
     a.transport.setPeers([{ id: 2, address: `127.0.0.1:${port}` }]);
     await a.engine.until(() => a.engine.resets.length >= 8);
-    const startMs = performance.now();
+    a.clock.holdFromMs = 0;
     await b.server.listen('127.0.0.1', port);
     b.transport.setPeers([{ id: 1, address: `127.0.0.1:${await a.server.listen('127.0.0.1', 0)}` }]);
     await a.engine.until(() => a.engine.connected.length === 3);
-    // The reconnect must not have waited for the backoff, which was at least 30 seconds.
-    expect(performance.now() - startMs).toBeLessThan(10_000);
   });
 
   test('an unresolvable hostname causes a reset, not a crash', async () => {
+    const lookup = jest.spyOn(jest.requireActual<typeof nodeDns>('node:dns'), 'lookup');
+    open.push({ close: () => lookup.mockRestore() });
+    const fail = (name: string, _options: object, done: (error: Error) => void): unknown =>
+      setImmediate(done, new Error(`getaddrinfo ENOTFOUND ${name}`));
+    lookup.mockImplementation(fail as unknown as typeof nodeDns.lookup);
     const a = shell(1);
     a.transport.setPeers([{ id: 2, address: 'no-such-host.invalid:7420' }]);
     await a.engine.until(() => a.engine.resets.length >= 2);
-  }, 20_000);
+  });
 
   test('peers with another cluster name or the same replica ID are rejected', async () => {
     const b = shell(2);

@@ -2,9 +2,9 @@ import { createServer, type AddressInfo } from 'node:net';
 import { createMetrics } from '@grove/telemetry';
 import type { PeerSettings } from '../configuration/configuration';
 import type { Tls } from '../configuration/tls';
-import { SystemClock } from '../process/clock';
 import { SystemRandom } from '../process/random';
 import { TestAuthority } from '../testing/certificates.testkit';
+import { HoldingClock } from '../testing/holding-clock.testkit';
 import { SilentLogger } from '../testing/silent-logger.testkit';
 import { identify } from './identify';
 import type { PeerHello } from './peer-protocol';
@@ -15,7 +15,7 @@ import { callRelay } from './relay-call';
 const authority = new TestAuthority('CN=Replicas');
 const trusted = authority.issue('CN=replica', authority.cert);
 const untrusted = new TestAuthority('CN=Other').issue('CN=replica', authority.cert);
-const clock = new SystemClock();
+const clock = new HoldingClock();
 const metrics = createMetrics(() => null);
 const helloOf = (replica: number): PeerHello => ({ replica, cluster: 'grove', incarnation: `own-${replica}`, featureLevel: 1 });
 
@@ -89,13 +89,17 @@ test.each<[string, PeerSettings, PeerSettings, 'tls' | 'plaintext' | 'unreachabl
 
 test('a peer that is slow to respond causes no fallback', async () => {
   let connections = 0;
+  // The call times out only after the peer has accepted the connection.
+  const held = new HoldingClock();
+  held.holdFromMs = 0;
   const server = createServer((socket) => {
     connections += 1;
+    held.holdFromMs = Infinity;
     socket.resume().on('error', () => undefined);
   });
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
-  expect(await new Promise((resolve) => callRelay(address, Buffer.from('?'), 200, both, clock, resolve))).toMatchObject({
+  expect(await new Promise((resolve) => callRelay(address, Buffer.from('?'), 200, both, held, resolve))).toMatchObject({
     kind: 'timeout',
   });
   await new Promise((resolve) => server.close(resolve));

@@ -1,8 +1,7 @@
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { getPriority, tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { openRocksDb, type RocksDbStore } from '../disk/rocksdb-store';
-import { BackgroundThreads } from './background-threads';
 
 const TASKS = '/proc/self/task';
 const directory = mkdtempSync(join(tmpdir(), 'grove-threads-'));
@@ -10,36 +9,39 @@ afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 const onLinux = existsSync(TASKS) ? test : test.skip;
 
-/** Returns the nice value of each thread, keyed by name. */
-function niceOfThreads(): Map<string, number> {
-  return new Map(readdirSync(TASKS).map((task) => [readFileSync(`${TASKS}/${task}/comm`, 'utf8').trim(), getPriority(Number(task))]));
-}
+/**
+ * Prints the nice values of the main thread and of all threads by name. It runs in its own process, because RocksDB's threads are shared
+ * by the whole process: at a low priority, they would starve in later test files on a busy machine.
+ */
+const script = `
+  const { randomBytes } = require('node:crypto');
+  const { readdirSync, readFileSync } = require('node:fs');
+  const { getPriority } = require('node:os');
+  const { promisify } = require('node:util');
+  const { openRocksDb } = require('./dist/disk/rocksdb-store');
+  const { BackgroundThreads } = require('./dist/process/background-threads');
 
-onLinux('RocksDB flushes behind the event loop, which stays as it was, and compacts behind both', async () => {
-  const store = await new Promise<RocksDbStore>((resolve, reject) => {
-    openRocksDb(join(directory, 'store'), 'snapshots', reject, (error, opened) =>
-      opened === null ? reject(error ?? new Error()) : resolve(opened),
-    );
-  });
+  promisify(openRocksDb)(process.argv[1], 'snapshots', require('node:assert').ifError).then(async (store) => {
+    const threads = new BackgroundThreads();
+    threads.poll();
+    // Fill five write buffers with incompressible data, to trigger flushes and a compaction.
+    const value = randomBytes(1024 * 1024);
+    for (let n = 0; n < 100; n += 1) await promisify(store.batch).call(store, [{ type: 'put', key: Uint8Array.of(n), value }], false);
+    await promisify(store.close).call(store);
+    threads.poll();
+    const nameOf = (task) => readFileSync('${TASKS}/' + task + '/comm', 'utf8').trim();
+    console.log(JSON.stringify([getPriority(), readdirSync('${TASKS}').map((task) => [nameOf(task), getPriority(Number(task))])]));
+  });`;
+
+onLinux('RocksDB flushes behind the event loop, which stays as it was, and compacts behind both (needs Linux)', () => {
   const mine = getPriority();
-  const threads = new BackgroundThreads();
-  threads.poll();
-  // Fill five write buffers with incompressible data, to trigger flushes and a compaction.
-  let state = 1;
-  const value = new Uint32Array(256 * 1024).map(() => (state = (Math.imul(state, 1664525) + 1013904223) >>> 0));
-  for (let n = 0; n < 100; n += 1) {
-    const key = Uint8Array.of(n);
-    await new Promise<void>((resolve, reject) => {
-      store.batch([{ type: 'put', key, value: new Uint8Array(value.buffer) }], false, (error) =>
-        error === null ? resolve() : reject(error),
-      );
-    });
-  }
-  await new Promise<void>((resolve, reject) => {
-    store.close((error) => (error === null ? resolve() : reject(error)));
+  const output = execFileSync(process.execPath, ['-e', script, join(directory, 'store')], {
+    cwd: join(__dirname, '..', '..'),
+    encoding: 'utf8',
+    timeout: 120_000,
   });
-  threads.poll();
-  const nice = niceOfThreads();
+  const [eventLoop, threads] = JSON.parse(output) as [number, [string, number][]];
+  const nice = new Map(threads);
   expect([...nice.keys()].filter((name) => name.startsWith('rocksdb:')).sort()).toEqual(
     expect.arrayContaining([expect.stringMatching(/^rocksdb:high/), expect.stringMatching(/^rocksdb:low/)]),
   );
@@ -47,5 +49,5 @@ onLinux('RocksDB flushes behind the event loop, which stays as it was, and compa
   for (const [name, value] of nice) {
     if (name.startsWith('rocksdb:')) expect(value).toBeGreaterThanOrEqual(Math.max(mine, name.startsWith('rocksdb:low') ? 10 : 5));
   }
-  expect(getPriority()).toBe(mine);
+  expect(eventLoop).toBe(mine);
 });

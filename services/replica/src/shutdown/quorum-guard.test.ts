@@ -1,8 +1,12 @@
-import { setTimeout as pause } from 'node:timers/promises';
+import { eventLoopTime } from '@grove/test-kit';
 import { FakeEngine } from '../testing/fake-engine.testkit';
 import { SilentLogger } from '../testing/silent-logger.testkit';
 import { QuorumGuard } from './quorum-guard';
 import { ShutdownDeadline } from './shutdown-deadline';
+
+jest.useFakeTimers(eventLoopTime);
+
+const pause = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
 
 /** Returns the guards of three voters that probe each other. Replicas in `down` do not respond. */
 function createCluster(waitMs: number): { guardOf: (replica: number) => QuorumGuard; down: Set<number>; logger: SilentLogger } {
