@@ -1,4 +1,4 @@
-import { OperationField, type OperationType } from '@grove/wire';
+import { OperationField, isWrite as takesSequenceNumber, type OperationType } from '@grove/wire';
 import { extensionCases } from './extension-cases';
 import { codes, type Code } from './codes';
 import { samples, streamOnly, writes } from './samples';
@@ -206,6 +206,10 @@ function isAccountedFor([operation, code, way]: (typeof pairs)[number]): boolean
 test('every combination of operation, error code and call type has a test case or a reason why it cannot occur', () => {
   expect(pairs.length).toBeGreaterThan(0);
   expect(pairs.filter((pair) => !isAccountedFor(pair))).toEqual([]);
+});
+
+test('only writes take a sequence number', () => {
+  expect(operations.filter(takesSequenceNumber)).toEqual(operations.filter(isWrite));
 });
 
 test('covers every operation of the protocol', () => {

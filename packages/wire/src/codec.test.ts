@@ -79,23 +79,6 @@ test('an unusual Stat decodes as in the generated code, and a truncated one is r
   }
 });
 
-test('only writes take a sequence number', () => {
-  const writes = (Object.keys(wire.OperationField) as OperationType[]).filter(wire.isWrite);
-  expect(writes).toEqual([
-    'create',
-    'delete',
-    'setData',
-    'multi',
-    'close',
-    'setAcl',
-    'setQuota',
-    'removeQuota',
-    'addAuth',
-    'put',
-    'advanceSequence',
-  ]);
-});
-
 test('unknown kinds, watcher types and parts are rejected, except that a Stat reports an unknown kind', () => {
   /** Builds a message with one nested field. */
   const nested = (field: number, write: (writer: wire.ByteWriter) => void): Uint8Array => {

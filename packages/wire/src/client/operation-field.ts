@@ -1,29 +1,24 @@
+import { operationSpecs } from './operation-table';
+import type { OperationTable, OperationType } from './operation-table';
+
+export * from './operation-table';
+
 /** The field numbers of Request.operation and Answer.result. */
-export const OperationField = {
-  create: 16,
-  delete: 17,
-  setData: 18,
-  multi: 19,
-  close: 20,
-  setAcl: 21,
-  setQuota: 22,
-  removeQuota: 23,
-  addAuth: 24,
-  put: 25,
-  advanceSequence: 26,
-  exists: 32,
-  getData: 33,
-  getChildren: 34,
-  sync: 35,
-  addWatch: 36,
-  removeWatches: 37,
-  setWatches: 38,
-  getAcl: 39,
-  getAllChildrenNumber: 40,
-  getEphemerals: 41,
-  multiRead: 42,
-  checkWatches: 43,
-  whoAmI: 44,
-  listQuotas: 45,
-  getSubtree: 46,
-} as const;
+export const OperationField = Object.fromEntries(operationSpecs.map(({ type, field }) => [type, field])) as {
+  readonly [Type in OperationType]: OperationTable[Type]['field'];
+};
+
+/** Returns an array with one value per operation, indexed by field number, for lookups on the hot path. */
+export function byOperationField<Value>(
+  valueOf: (spec: (typeof operationSpecs)[number]) => Value | undefined,
+  fallback: Value,
+): readonly Value[] {
+  const values = Array.from({ length: 64 }, () => fallback);
+  for (const spec of operationSpecs) values[spec.field] = valueOf(spec) ?? fallback;
+  return values;
+}
+
+/** Returns the name of an operation's unary RPC. */
+export function rpcNameOf(type: OperationType): string {
+  return type.charAt(0).toUpperCase() + type.slice(1);
+}

@@ -1,23 +1,21 @@
 import { ByteReader } from '../encoding/byte-reader';
-import { OperationField } from './operation-field';
+import { OperationField, byOperationField } from './operation-field';
 import { pathOfPart } from './unary';
 
 const PATH = (1 << 3) | 2;
 
 /** Operations whose first field is not a path. The first field of addAuth is a secret and must not be exposed. */
-const withoutPath: ReadonlySet<number> = new Set([
-  OperationField.close,
-  OperationField.addAuth,
-  OperationField.setWatches,
-  OperationField.whoAmI,
-]);
+const withoutPath = byOperationField(
+  ({ type, request }) => (request === undefined ? type === 'setWatches' : (request['path'] ?? request['prefix'])?.[0] !== 1),
+  false,
+);
 
 /**
  * Returns the path that an encoded operation refers to, or the first path of a multi. Returns an empty string if the operation has no path.
  * The operation is encoded in buffer[start, end), which includes its tag.
  */
 export function pathOfOperation(field: number, buffer: Uint8Array, start: number, end: number): string {
-  if (withoutPath.has(field)) return '';
+  if (withoutPath[field] === true) return '';
   const reader = new ByteReader(buffer, start, end);
   reader.next();
   reader.enter();

@@ -1,12 +1,12 @@
-import type { Acl, Credential } from './acl';
-import { readAcl, readCredential } from './acl';
-import { OperationField } from './operation-field';
+import type { Acl } from './acl';
+import { readAcl } from './acl';
 import { ByteReader } from '../encoding/byte-reader';
 import type { CreateOperation, DeleteOperation, GetChildrenOperation, MultiPart, Operation, ReadPart } from './operation';
-import type { GetSubtreeOperation, PutOperation, SetAclOperation, SetDataOperation } from './operation';
-import type { Quota } from './quota';
-import { readQuota } from './quota';
+import type { OperationType, SetDataOperation } from './operation';
+import { operationTable } from './operation-table';
+import { operationTypeOf } from './result';
 import { NodeKindNumber, nodeKindOf } from './stat';
+import { readFields } from './table-codec';
 import { readAddWatch, readSetWatches, readWatcher } from './watch-operations';
 
 /**
@@ -86,30 +86,6 @@ function readDelete(reader: ByteReader): DeleteOperation {
     path,
     version: version === -1 ? null : version,
     ...(subtree && { subtree }),
-    ...(expectedMzxid !== null && { expectedMzxid }),
-  };
-}
-
-function readPut(reader: ByteReader): PutOperation {
-  let path = '';
-  let data = reader.buffer.subarray(0, 0);
-  const acl: Acl[] = [];
-  let parents = false;
-  let expectedMzxid: number | null = null;
-  while (reader.next()) {
-    if (reader.key === ((1 << 3) | 2)) path = reader.string();
-    else if (reader.key === ((2 << 3) | 2)) data = reader.bytes();
-    else if (reader.key === ((3 << 3) | 2)) acl.push(readAcl(reader));
-    else if (reader.key === 4 << 3) parents = reader.boolean();
-    else if (reader.key === 5 << 3) expectedMzxid = reader.integer();
-    else reader.skip();
-  }
-  return {
-    type: 'put',
-    path,
-    data,
-    ...(acl.length > 0 && { acl }),
-    ...(parents && { parents }),
     ...(expectedMzxid !== null && { expectedMzxid }),
   };
 }
@@ -216,136 +192,32 @@ function readGetChildren(reader: ByteReader): GetChildrenOperation {
   };
 }
 
-function readGetSubtree(reader: ByteReader): GetSubtreeOperation {
-  let path = '';
-  let pageSize = 0;
-  let pageToken = reader.buffer.subarray(0, 0);
-  let withoutData = false;
-  let maxDepth = 0;
-  while (reader.next()) {
-    if (reader.key === ((1 << 3) | 2)) path = reader.string();
-    else if (reader.key === 2 << 3) pageSize = reader.int32();
-    else if (reader.key === ((3 << 3) | 2)) pageToken = reader.bytes();
-    else if (reader.key === 4 << 3) withoutData = reader.boolean();
-    else if (reader.key === 5 << 3) maxDepth = reader.int32();
-    else reader.skip();
-  }
-  return {
-    type: 'getSubtree',
-    path,
-    ...(pageSize !== 0 && { pageSize }),
-    ...(pageToken.length > 0 && { pageToken }),
-    ...(withoutData && { withoutData }),
-    ...(maxDepth !== 0 && { maxDepth }),
-  };
-}
-
-function readSetAcl(reader: ByteReader): SetAclOperation {
-  let path = '';
-  const acl: Acl[] = [];
-  let aversion: number | null = null;
-  while (reader.next()) {
-    if (reader.key === ((1 << 3) | 2)) path = reader.string();
-    else if (reader.key === ((2 << 3) | 2)) acl.push(readAcl(reader));
-    else if (reader.key === 3 << 3) aversion = reader.int32();
-    else reader.skip();
-  }
-  return { type: 'setAcl', path, acl, aversion: aversion === -1 ? null : aversion };
-}
-
-function readAdvanceSequence(reader: ByteReader): Operation {
-  let path = '';
-  let next = 0;
-  while (reader.next()) {
-    if (reader.key === ((1 << 3) | 2)) path = reader.string();
-    else if (reader.key === 2 << 3) next = reader.int32();
-    else reader.skip();
-  }
-  return { type: 'advanceSequence', path, next };
-}
-
-function readSetQuota(reader: ByteReader): Operation {
-  let path = '';
-  let quota: Quota = { countHard: 0, countSoft: 0, bytesHard: 0, bytesSoft: 0 };
-  while (reader.next()) {
-    if (reader.key === ((1 << 3) | 2)) path = reader.string();
-    else if (reader.key === ((2 << 3) | 2)) quota = readQuota(reader);
-    else reader.skip();
-  }
-  return { type: 'setQuota', path, quota };
-}
-
-function readAddAuth(reader: ByteReader): Operation {
-  let credential: Credential = { scheme: '', credential: reader.buffer.subarray(0, 0) };
-  while (reader.next()) {
-    if (reader.key === ((1 << 3) | 2)) credential = readCredential(reader);
-    else reader.skip();
-  }
-  return { type: 'addAuth', credential };
-}
-
-function readNothing(reader: ByteReader): void {
-  while (reader.next()) reader.skip();
-}
-
-function readBody(field: number, reader: ByteReader): Operation | null {
-  switch (field) {
-    case OperationField.create:
+function readBody(type: OperationType, reader: ByteReader): Operation {
+  switch (type) {
+    case 'create':
       return readCreate(reader);
-    case OperationField.delete:
+    case 'delete':
       return readDelete(reader);
-    case OperationField.setData:
+    case 'setData':
       return readSetData(reader);
-    case OperationField.put:
-      return readPut(reader);
-    case OperationField.multi:
-      return { type: 'multi', parts: readParts(reader, multiPartReaders) };
-    case OperationField.close:
-      readNothing(reader);
-      return { type: 'close' };
-    case OperationField.setAcl:
-      return readSetAcl(reader);
-    case OperationField.advanceSequence:
-      return readAdvanceSequence(reader);
-    case OperationField.setQuota:
-      return readSetQuota(reader);
-    case OperationField.removeQuota:
-      return { type: 'removeQuota', path: readPath(reader) };
-    case OperationField.addAuth:
-      return readAddAuth(reader);
-    case OperationField.exists:
-      return { type: 'exists', ...readPathAndWatch(reader) };
-    case OperationField.getData:
-      return { type: 'getData', ...readPathAndWatch(reader) };
-    case OperationField.getChildren:
+    case 'multi':
+      return { type, parts: readParts(reader, multiPartReaders) };
+    case 'exists':
+    case 'getData':
+      return { type, ...readPathAndWatch(reader) };
+    case 'getChildren':
       return readGetChildren(reader);
-    case OperationField.getSubtree:
-      return readGetSubtree(reader);
-    case OperationField.sync:
-      return { type: 'sync', path: readPath(reader) };
-    case OperationField.addWatch:
+    case 'multiRead':
+      return { type, parts: readParts(reader, multiReadPartReaders) };
+    case 'addWatch':
       return readAddWatch(reader);
-    case OperationField.removeWatches:
-      return { type: 'removeWatches', ...readWatcher(reader) };
-    case OperationField.setWatches:
+    case 'removeWatches':
+    case 'checkWatches':
+      return { type, ...readWatcher(reader) };
+    case 'setWatches':
       return readSetWatches(reader);
-    case OperationField.getAcl:
-      return { type: 'getAcl', path: readPath(reader) };
-    case OperationField.getAllChildrenNumber:
-      return { type: 'getAllChildrenNumber', path: readPath(reader) };
-    case OperationField.getEphemerals:
-      return { type: 'getEphemerals', prefix: readPath(reader) };
-    case OperationField.multiRead:
-      return { type: 'multiRead', parts: readParts(reader, multiReadPartReaders) };
-    case OperationField.checkWatches:
-      return { type: 'checkWatches', ...readWatcher(reader) };
-    case OperationField.whoAmI:
-      readNothing(reader);
-      return { type: 'whoAmI' };
-    case OperationField.listQuotas:
-      return { type: 'listQuotas', path: readPath(reader) };
     default:
-      return null;
+      return readFields(reader, operationTable[type].request, type) as Operation;
   }
 }
 
@@ -356,9 +228,10 @@ function readBody(field: number, reader: ByteReader): Operation | null {
 export function decodeOperation(buffer: Uint8Array, start = 0, end: number = buffer.length): Operation | null {
   const reader = new ByteReader(buffer, start, end);
   if (!reader.next() || (reader.key & 7) !== 2) return null;
-  const field = reader.key >>> 3;
+  const type = operationTypeOf(reader.key >>> 3);
+  if (type === undefined) return null;
   const outer = reader.enter();
-  const operation = readBody(field, reader);
+  const operation = readBody(type, reader);
   reader.leave(outer);
   return reader.failed || reader.position !== end ? null : operation;
 }

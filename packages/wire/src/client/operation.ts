@@ -1,11 +1,13 @@
-import type { Acl, Credential } from './acl';
-import { writeAcl, writeCredential } from './acl';
+import type { Acl } from './acl';
+import { writeAcl } from './acl';
 import { OperationField } from './operation-field';
 import { ByteWriter } from '../encoding/byte-writer';
-import type { Quota } from './quota';
-import { writeQuota } from './quota';
+import { operationTable } from './operation-table';
+import type { OperationTable, OperationType } from './operation-table';
 import { NodeKindNumber } from './stat';
 import type { NodeKind } from './stat';
+import { writeFields } from './table-codec';
+import type { Message } from './table-codec';
 import { writeWatchOperation } from './watch-operations';
 import type { WatchOperation } from './watch-operations';
 
@@ -122,32 +124,24 @@ export interface SetAclOperation {
   readonly aversion: number | null;
 }
 
-export type Operation =
+type DeclaredOperation =
   | CreateOperation
   | DeleteOperation
   | SetDataOperation
   | PutOperation
   | { readonly type: 'multi'; readonly parts: readonly MultiPart[] }
-  | { readonly type: 'close' }
   | SetAclOperation
-  | { readonly type: 'advanceSequence'; readonly path: string; readonly next: number }
-  | { readonly type: 'setQuota'; readonly path: string; readonly quota: Quota }
-  | { readonly type: 'removeQuota'; readonly path: string }
-  | { readonly type: 'addAuth'; readonly credential: Credential }
-  | { readonly type: 'exists'; readonly path: string; readonly watch: boolean }
-  | { readonly type: 'getData'; readonly path: string; readonly watch: boolean }
   | GetChildrenOperation
   | GetSubtreeOperation
-  | { readonly type: 'sync'; readonly path: string }
-  | { readonly type: 'getAcl'; readonly path: string }
-  | { readonly type: 'getAllChildrenNumber'; readonly path: string }
-  | { readonly type: 'getEphemerals'; readonly prefix: string }
   | { readonly type: 'multiRead'; readonly parts: readonly ReadPart[] }
-  | { readonly type: 'whoAmI' }
-  | { readonly type: 'listQuotas'; readonly path: string }
   | WatchOperation;
 
-export type OperationType = Operation['type'];
+/** The operations whose TypeScript type is derived from the operation table. */
+type DerivedType = Exclude<OperationType, DeclaredOperation['type']>;
+
+export type Operation = DeclaredOperation | { [Type in DerivedType]: Message<Type, OperationTable[Type]['request']> }[DerivedType];
+
+export type { OperationType };
 
 /** The lowest protobuf field number of a read operation. Operations with a lower field number are writes. */
 export const FIRST_READ_FIELD = 32;
@@ -261,13 +255,6 @@ function writeBody(writer: ByteWriter, operation: Exclude<Operation, { readonly 
       writer.booleanField(5, operation.withData ?? false);
       writer.booleanField(6, operation.withStat ?? false);
       break;
-    case 'getSubtree':
-      writer.stringField(1, operation.path);
-      writer.integerField(2, operation.pageSize ?? 0);
-      if (operation.pageToken !== undefined) writer.bytesField(3, operation.pageToken);
-      writer.booleanField(4, operation.withoutData ?? false);
-      writer.integerField(5, operation.maxDepth ?? 0);
-      break;
     case 'put':
       writer.stringField(1, operation.path);
       writer.bytesField(2, operation.data);
@@ -275,37 +262,14 @@ function writeBody(writer: ByteWriter, operation: Exclude<Operation, { readonly 
       writer.booleanField(4, operation.parents ?? false);
       if (operation.expectedMzxid !== undefined) writer.presentIntegerField(5, operation.expectedMzxid);
       break;
-    case 'setAcl':
-      writer.stringField(1, operation.path);
-      for (const acl of operation.acl) writeAcl(writer, 2, acl);
-      if (operation.aversion !== null) writer.presentIntegerField(3, operation.aversion);
-      break;
-    case 'advanceSequence':
-      writer.stringField(1, operation.path);
-      if (operation.next !== 0) writer.presentIntegerField(2, operation.next);
-      break;
-    case 'setQuota':
-      writer.stringField(1, operation.path);
-      writeQuota(writer, 2, operation.quota);
-      break;
-    case 'addAuth':
-      writeCredential(writer, 1, operation.credential);
-      break;
-    case 'getEphemerals':
-      writer.stringField(1, operation.prefix);
-      break;
-    case 'sync':
-    case 'removeQuota':
-    case 'getAcl':
-    case 'getAllChildrenNumber':
-    case 'listQuotas':
-      writer.stringField(1, operation.path);
-      break;
-    case 'close':
-    case 'whoAmI':
+    case 'addWatch':
+    case 'removeWatches':
+    case 'checkWatches':
+    case 'setWatches':
+      writeWatchOperation(writer, operation);
       break;
     default:
-      writeWatchOperation(writer, operation);
+      writeFields(writer, operationTable[operation.type].request, operation);
   }
 }
 

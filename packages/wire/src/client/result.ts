@@ -1,13 +1,12 @@
-import type { Acl, Identity } from './acl';
-import { readAcl, readIdentity, writeAcl, writeIdentity } from './acl';
-import { OperationField } from './operation-field';
+import { OperationField, byOperationField } from './operation-field';
 import { ByteReader } from '../encoding/byte-reader';
 import { ByteWriter } from '../encoding/byte-writer';
-import type { OperationType } from './operation';
-import type { QuotaUse } from './quota';
-import { readQuotaUse, writeQuotaUse } from './quota';
-import { readStat, writeStat } from './stat';
+import { operationTable } from './operation-table';
+import type { OperationTable, OperationType, OperationsWith } from './operation-table';
+import { writeStat } from './stat';
 import type { Stat } from './stat';
+import { emptyStat, readFields, readStatField, writeFields } from './table-codec';
+import type { Message } from './table-codec';
 
 /** Operation result types and their encoding as fields of an Answer. */
 
@@ -88,45 +87,24 @@ export interface MultiReadPartResult {
   readonly result: ReadPartSuccess | null;
 }
 
-/** Operations whose result has no fields. */
-export type EmptyResultType =
-  'close' | 'setQuota' | 'removeQuota' | 'addAuth' | 'sync' | 'addWatch' | 'removeWatches' | 'setWatches' | 'checkWatches';
+/** The operations whose result type is derived from the operation table. */
+type DerivedType = OperationsWith<{ result: object }>;
 
 export type OperationResult =
   | MultiPartSuccess
   | { readonly type: 'put'; readonly stat: Stat; readonly created: boolean }
   | GetSubtreeResult
   | { readonly type: 'multi'; readonly results: readonly MultiPartResult[] }
-  | { readonly type: 'setAcl'; readonly stat: Stat }
-  | { readonly type: 'advanceSequence'; readonly stat: Stat }
-  | { readonly type: 'getAcl'; readonly acl: readonly Acl[]; readonly stat: Stat }
-  | { readonly type: 'getAllChildrenNumber'; readonly count: number }
-  | { readonly type: 'getEphemerals'; readonly paths: readonly string[] }
   | { readonly type: 'multiRead'; readonly results: readonly MultiReadPartResult[] }
-  | { readonly type: 'whoAmI'; readonly identities: readonly Identity[] }
-  | { readonly type: 'listQuotas'; readonly quotas: readonly QuotaUse[] }
-  | { readonly [Type in EmptyResultType]: { readonly type: Type } }[EmptyResultType];
+  | { [Type in DerivedType]: Message<Type, OperationTable[Type]['result']> }[DerivedType];
 
 export type ResultOf<Type extends OperationType> = Extract<OperationResult, { readonly type: Type }>;
 
-const typeByField: readonly (OperationType | undefined)[] = Array.from({ length: 64 }, (_, field) =>
-  (Object.keys(OperationField) as OperationType[]).find((type) => OperationField[type] === field),
-);
+const typeByField = byOperationField<OperationType | undefined>(({ type }) => type, undefined);
 
 /** Returns the operation type for a field number of Request.operation or Answer.result. */
 export function operationTypeOf(field: number): OperationType | undefined {
   return typeByField[field];
-}
-
-function emptyStat(reader: ByteReader): Stat {
-  return readStat(new ByteReader(reader.buffer, 0, 0));
-}
-
-function readNested(reader: ByteReader): Stat {
-  const outer = reader.enter();
-  const stat = readStat(reader);
-  reader.leave(outer);
-  return stat;
 }
 
 function readCreateResult(reader: ByteReader): ResultOf<'create'> {
@@ -134,7 +112,7 @@ function readCreateResult(reader: ByteReader): ResultOf<'create'> {
   let stat: Stat | null = null;
   while (reader.next()) {
     if (reader.key === ((1 << 3) | 2)) path = reader.string();
-    else if (reader.key === ((2 << 3) | 2)) stat = readNested(reader);
+    else if (reader.key === ((2 << 3) | 2)) stat = readStatField(reader);
     else reader.skip();
   }
   return { type: 'create', path, stat: stat ?? emptyStat(reader) };
@@ -143,7 +121,7 @@ function readCreateResult(reader: ByteReader): ResultOf<'create'> {
 function readStatResult(reader: ByteReader): Stat {
   let stat: Stat | null = null;
   while (reader.next()) {
-    if (reader.key === ((1 << 3) | 2)) stat = readNested(reader);
+    if (reader.key === ((1 << 3) | 2)) stat = readStatField(reader);
     else reader.skip();
   }
   return stat ?? emptyStat(reader);
@@ -165,7 +143,7 @@ function readDataResult(reader: ByteReader): ResultOf<'getData'> {
   let noData = false;
   while (reader.next()) {
     if (reader.key === ((1 << 3) | 2)) data = reader.bytes();
-    else if (reader.key === ((2 << 3) | 2)) stat = readNested(reader);
+    else if (reader.key === ((2 << 3) | 2)) stat = readStatField(reader);
     else if (reader.key === 3 << 3) noData = reader.boolean();
     else reader.skip();
   }
@@ -182,7 +160,7 @@ function readChild(reader: ByteReader): Child {
   const outer = reader.enter();
   while (reader.next()) {
     if (reader.key === ((1 << 3) | 2)) name = reader.string();
-    else if (reader.key === ((2 << 3) | 2)) stat = readNested(reader);
+    else if (reader.key === ((2 << 3) | 2)) stat = readStatField(reader);
     else if (reader.key === ((3 << 3) | 2)) data = reader.bytes();
     else if (reader.key === 4 << 3) noData = reader.boolean();
     else reader.skip();
@@ -198,7 +176,7 @@ function readChildrenResult(reader: ByteReader): GetChildrenResult {
   let nextPageToken = reader.buffer.subarray(0, 0);
   while (reader.next()) {
     if (reader.key === ((1 << 3) | 2)) children.push(reader.string());
-    else if (reader.key === ((2 << 3) | 2)) stat = readNested(reader);
+    else if (reader.key === ((2 << 3) | 2)) stat = readStatField(reader);
     else if (reader.key === ((3 << 3) | 2)) entries.push(readChild(reader));
     else if (reader.key === ((4 << 3) | 2)) nextPageToken = reader.bytes();
     else reader.skip();
@@ -216,7 +194,7 @@ function readPutResult(reader: ByteReader): ResultOf<'put'> {
   let stat: Stat | null = null;
   let created = false;
   while (reader.next()) {
-    if (reader.key === ((1 << 3) | 2)) stat = readNested(reader);
+    if (reader.key === ((1 << 3) | 2)) stat = readStatField(reader);
     else if (reader.key === 2 << 3) created = reader.boolean();
     else reader.skip();
   }
@@ -233,7 +211,7 @@ function readSubtreeNode(reader: ByteReader): SubtreeNode {
   while (reader.next()) {
     if (reader.key === ((1 << 3) | 2)) path = reader.string();
     else if (reader.key === ((2 << 3) | 2)) data = reader.bytes();
-    else if (reader.key === ((3 << 3) | 2)) stat = readNested(reader);
+    else if (reader.key === ((3 << 3) | 2)) stat = readStatField(reader);
     else if (reader.key === 4 << 3) noData = reader.boolean();
     else if (reader.key === 5 << 3) unreadable = reader.boolean();
     else reader.skip();
@@ -253,17 +231,6 @@ function readSubtreeResult(reader: ByteReader): GetSubtreeResult {
     else reader.skip();
   }
   return { type: 'getSubtree', nodes, ...(nextPageToken.length > 0 && { nextPageToken }), cursor };
-}
-
-function readAclResult(reader: ByteReader): ResultOf<'getAcl'> {
-  const acl: Acl[] = [];
-  let stat: Stat | null = null;
-  while (reader.next()) {
-    if (reader.key === ((1 << 3) | 2)) acl.push(readAcl(reader));
-    else if (reader.key === ((2 << 3) | 2)) stat = readNested(reader);
-    else reader.skip();
-  }
-  return { type: 'getAcl', acl, stat: stat ?? emptyStat(reader) };
 }
 
 /** The operation type of each result in a multi, indexed by its MultiPartResult field number minus 2. */
@@ -304,15 +271,6 @@ function readList<Element>(reader: ByteReader, read: (reader: ByteReader) => Ele
   return list;
 }
 
-function readCount(reader: ByteReader): number {
-  let count = 0;
-  while (reader.next()) {
-    if (reader.key === 1 << 3) count = reader.integer();
-    else reader.skip();
-  }
-  return count;
-}
-
 /** Reads an operation's result message, up to the end of the reader's input. Skips the `zxid` field of unary responses. */
 export function readResult(type: OperationType, reader: ByteReader): OperationResult {
   switch (type) {
@@ -321,8 +279,6 @@ export function readResult(type: OperationType, reader: ByteReader): OperationRe
     case 'delete':
       return readDeleteResult(reader);
     case 'setData':
-    case 'advanceSequence':
-    case 'setAcl':
     case 'exists':
       return { type, stat: readStatResult(reader) };
     case 'getData':
@@ -337,27 +293,8 @@ export function readResult(type: OperationType, reader: ByteReader): OperationRe
       return { type, results: readList(reader, (inner) => readPartResult(inner, multiPartTypes)) };
     case 'multiRead':
       return { type, results: readList(reader, (inner) => readPartResult(inner, multiReadPartTypes)) };
-    case 'getAcl':
-      return readAclResult(reader);
-    case 'getAllChildrenNumber':
-      return { type, count: readCount(reader) };
-    case 'getEphemerals':
-      return { type, paths: readList(reader, (inner) => inner.string()) };
-    case 'whoAmI':
-      return { type, identities: readList(reader, readIdentity) };
-    case 'listQuotas':
-      return { type, quotas: readList(reader, readQuotaUse) };
-    case 'close':
-    case 'setQuota':
-    case 'removeQuota':
-    case 'addAuth':
-    case 'sync':
-    case 'addWatch':
-    case 'removeWatches':
-    case 'setWatches':
-    case 'checkWatches':
-      while (reader.next()) reader.skip();
-      return { type };
+    default:
+      return readFields(reader, operationTable[type].result, type) as OperationResult;
   }
 }
 
@@ -385,8 +322,6 @@ export function writeResult(writer: ByteWriter, field: number, result: Operation
       writer.integerField(1, result.deleted ?? 0);
       break;
     case 'setData':
-    case 'advanceSequence':
-    case 'setAcl':
     case 'exists':
       writeStat(writer, 1, result.stat);
       break;
@@ -416,23 +351,8 @@ export function writeResult(writer: ByteWriter, field: number, result: Operation
     case 'multiRead':
       for (const part of result.results) writePartResult(writer, part, multiReadPartTypes);
       break;
-    case 'getAcl':
-      for (const acl of result.acl) writeAcl(writer, 1, acl);
-      writeStat(writer, 2, result.stat);
-      break;
-    case 'getAllChildrenNumber':
-      writer.integerField(1, result.count);
-      break;
-    case 'getEphemerals':
-      for (const path of result.paths) writer.presentStringField(1, path);
-      break;
-    case 'whoAmI':
-      for (const identity of result.identities) writeIdentity(writer, 1, identity);
-      break;
-    case 'listQuotas':
-      for (const use of result.quotas) writeQuotaUse(writer, 1, use);
-      break;
     default:
+      writeFields(writer, operationTable[result.type].result, result);
   }
   writer.endMessage(begin);
 }

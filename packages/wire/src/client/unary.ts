@@ -6,6 +6,8 @@ import { ByteWriter } from '../encoding/byte-writer';
 import { pooledCopy } from '../encoding/pooled-copy';
 import { encodeOperation } from './operation';
 import type { Operation, OperationType } from './operation';
+import { operationSpecs } from './operation-table';
+import type { OperationsWith } from './operation-table';
 import { newAnswerView, readAnswer, readResult } from './result';
 import type { OperationResult } from './result';
 
@@ -14,31 +16,10 @@ import type { OperationResult } from './result';
  * the response.
  */
 
-/** The operations that are also unary RPCs. The RPC's name is the capitalized operation name. */
-export const unaryKinds = [
-  'create',
-  'delete',
-  'exists',
-  'getData',
-  'setData',
-  'getChildren',
-  'multi',
-  'sync',
-  'setAcl',
-  'getAcl',
-  'getAllChildrenNumber',
-  'getEphemerals',
-  'multiRead',
-  'whoAmI',
-  'setQuota',
-  'removeQuota',
-  'listQuotas',
-  'put',
-  'getSubtree',
-  'advanceSequence',
-] as const satisfies readonly OperationType[];
+/** The operations that are also unary RPCs. */
+export type UnaryKind = Exclude<OperationType, OperationsWith<{ streamOnly: true }>>;
 
-export type UnaryKind = (typeof unaryKinds)[number];
+export const unaryKinds = operationSpecs.filter(({ streamOnly }) => streamOnly !== true).map(({ type }) => type) as readonly UnaryKind[];
 
 /** The field number of CallOptions in every unary request, and of the zxid in every unary response. */
 const CALL_FIELD = 15;

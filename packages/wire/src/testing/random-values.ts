@@ -1,4 +1,6 @@
 import { seededRandom } from '@grove/test-kit';
+import { operationSpecs } from '../client/operation-table';
+import type { FieldType, FieldValue, Fields } from '../client/table-codec';
 import type { Acl, Identity, Operation, OperationResult, ReadPart, ReadPartSuccess, Stat, AddWatchOperation, WatcherType } from '../index';
 
 const kinds = ['persistent', 'ephemeral', 'container', 'ttl'] as const;
@@ -76,7 +78,31 @@ export function randomValues(seed: number) {
     ...some({ withData: true }),
     ...some({ withPreviousData: true }),
   });
-  const operations = (): Operation[] => [
+  const fieldValues: { [Type in FieldType]: () => FieldValue<Type> } = {
+    string: path,
+    bytes,
+    bool: boolean,
+    int32,
+    int64: id,
+    'optional int64': limit,
+    version,
+    Stat: stat,
+    Quota: quota,
+    Credential: () => ({ scheme: pick(['digest', ''], ''), credential: bytes() }),
+    'repeated string': () => [path(), '', path()],
+    'repeated Acl': () => [acl(), acl()].slice(below(3)),
+    'repeated Identity': () => [identity(), identity()],
+    'repeated QuotaUse': () => [{ path: path(), quota: quota(), count: limit(), bytes: id() }],
+  };
+  /** Adds an example of each operation that has none, with the required fields that the operation table lists. */
+  const completed = <Example extends { type: string }>(examples: Example[], message: 'request' | 'result'): Example[] =>
+    operationSpecs.map(({ type, [message]: fields }) => {
+      const example = examples.find((candidate) => candidate.type === type);
+      if (example !== undefined) return example;
+      const required = Object.entries(fields as Fields).filter(([, [, , presence]]) => presence === undefined);
+      return { type, ...Object.fromEntries(required.map(([name, [, kind]]) => [name, fieldValues[kind]()])) } as Example;
+    });
+  const operationExamples = (): Operation[] => [
     create(),
     remove(),
     { type: 'setData', path: path(), data: bytes(), version: version(), ...noData() },
@@ -91,12 +117,6 @@ export function randomValues(seed: number) {
         ...reads(),
       ],
     },
-    { type: 'close' },
-    { type: 'setAcl', path: path(), acl: [acl(), acl()].slice(below(3)), aversion: version() },
-    { type: 'setQuota', path: path(), quota: quota() },
-    { type: 'removeQuota', path: path() },
-    { type: 'advanceSequence', path: path(), next: version() ?? -1 },
-    { type: 'addAuth', credential: { scheme: pick(['digest', ''], ''), credential: bytes() } },
     {
       type: 'put',
       path: path(),
@@ -116,7 +136,6 @@ export function randomValues(seed: number) {
       ...some({ withData: true }),
       ...some({ withStat: true }),
     },
-    { type: 'sync', path: path() },
     addWatch(),
     { type: 'removeWatches', path: path(), ...watcher() },
     {
@@ -131,13 +150,8 @@ export function randomValues(seed: number) {
       ...some({ persistentWatches: [addWatch(), addWatch()] }),
       ...some({ asZooKeeper: true }),
     },
-    { type: 'getAcl', path: path() },
-    { type: 'getAllChildrenNumber', path: path() },
-    { type: 'getEphemerals', prefix: path() },
     { type: 'multiRead', parts: reads() },
     { type: 'checkWatches', path: path(), ...watcher() },
-    { type: 'whoAmI' },
-    { type: 'listQuotas', path: path() },
     {
       type: 'getSubtree',
       path: path(),
@@ -158,7 +172,7 @@ export function randomValues(seed: number) {
       ...some({ nextPageToken: filled() }),
     },
   ];
-  const results = (): OperationResult[] => [
+  const resultExamples = (): OperationResult[] => [
     { type: 'create', path: path(), stat: stat() },
     { type: 'delete', ...some({ deleted: 1 + below(100_000) }) },
     { type: 'setData', stat: stat() },
@@ -173,25 +187,9 @@ export function randomValues(seed: number) {
         ...readResults().map((result) => ({ code: 0, result })),
       ],
     },
-    { type: 'close' },
-    { type: 'setAcl', stat: stat() },
-    { type: 'advanceSequence', stat: stat() },
-    { type: 'setQuota' },
-    { type: 'removeQuota' },
-    { type: 'addAuth' },
     { type: 'put', stat: stat(), created: boolean() },
     ...readResults(),
-    { type: 'sync' },
-    { type: 'addWatch' },
-    { type: 'removeWatches' },
-    { type: 'setWatches' },
-    { type: 'getAcl', acl: [acl(), acl()], stat: stat() },
-    { type: 'getAllChildrenNumber', count: id() },
-    { type: 'getEphemerals', paths: [path(), '', path()] },
     { type: 'multiRead', results: [{ code: -101, result: null }, ...readResults().map((result) => ({ code: 0, result }))] },
-    { type: 'checkWatches' },
-    { type: 'whoAmI', identities: [identity(), identity()] },
-    { type: 'listQuotas', quotas: [{ path: path(), quota: quota(), count: limit(), bytes: id() }] },
     {
       type: 'getSubtree',
       nodes: [
@@ -202,5 +200,7 @@ export function randomValues(seed: number) {
       cursor: filled(),
     },
   ];
+  const operations = (): Operation[] => completed(operationExamples(), 'request');
+  const results = (): OperationResult[] => completed(resultExamples(), 'result');
   return { id, int32, bytes, path, below, boolean, operations, results, random };
 }
