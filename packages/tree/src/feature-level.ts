@@ -1,3 +1,5 @@
+import { byOperationField, operationTable } from '@grove/wire';
+
 /**
  * Maps each feature that changes how log entries are applied or stored to the feature level that enables it. Below that level, a replica
  * behaves exactly like earlier versions, even if an entry requests the feature. Check `state.featureLevel >= Feature.X` only where an entry
@@ -31,7 +33,7 @@ export const Feature = {
   /** The cluster has a random ID, which the log block that raises the level carries. */
   clusterId: 4,
   /** The put operation creates or updates a znode. */
-  put: 4,
+  put: operationTable.put.featureLevel,
   /** A delete may require that the znode has a given mzxid. */
   expectedMzxid: 4,
   /** ZooKeeper's znodes and sessions can be imported, and the log can skip indexes so that zxids continue above ZooKeeper's. */
@@ -39,7 +41,7 @@ export const Feature = {
   /** Enables Kerberos logins, and the `kerberos` scheme in ACLs and in the access policy. */
   kerberos: 4,
   /** The advanceSequence operation raises a znode's sequence counter. */
-  advanceSequence: 4,
+  advanceSequence: operationTable.advanceSequence.featureLevel,
   /** A purge entry makes every replica erase deleted data. The state records the zxid of the last purge. */
   purge: 4,
   /** Replicas keep a history on disk. */
@@ -51,6 +53,9 @@ export const Feature = {
   /** Every leader logs the silent sessions before it confirms a session, so a term without such an entry has confirmed none. */
   silentSessions: 5,
 } as const;
+
+/** The feature level that each operation requires, or 0, indexed by field number. */
+export const OPERATION_LEVELS = byOperationField(({ featureLevel }) => featureLevel, 0);
 
 /** The highest feature level that this version supports. Levels 0 and 1 both mean the first release. */
 export const FEATURE_LEVEL_NEWEST = 5;

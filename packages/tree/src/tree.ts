@@ -1,5 +1,5 @@
 import { EntryKind, ErrorCode, OperationField, REQUEST_ID_FORGOTTEN, REQUEST_ID_REUSED } from '@grove/wire';
-import { Feature } from './feature-level';
+import { Feature, OPERATION_LEVELS } from './feature-level';
 import { ImportExecutor } from './imports/import-executor';
 import { ImportView } from './imports/import-view';
 import { writeUtf8 } from './memory/utf8';
@@ -624,6 +624,7 @@ export class Tree implements TreeApi {
         commands.reason = IMPORT_UNFINISHED;
       }
     }
+    if (code === ErrorCode.OK && this.state.featureLevel < (OPERATION_LEVELS[operation.field] ?? 0)) code = ErrorCode.UNIMPLEMENTED;
     if (code === ErrorCode.OK) {
       switch (operation.field) {
         case OperationField.multi:
@@ -648,10 +649,7 @@ export class Tree implements TreeApi {
           code = this.accessOperations.setAcl(entry.buffer, operation);
           break;
         case OperationField.advanceSequence:
-          code =
-            this.state.featureLevel >= Feature.advanceSequence
-              ? advanceSequence(this.state.store, this.access, commands, entry.buffer, operation)
-              : ErrorCode.UNIMPLEMENTED;
+          code = advanceSequence(this.state.store, this.access, commands, entry.buffer, operation);
           break;
         default:
           code = isRead(operation.field) ? ErrorCode.UNIMPLEMENTED : commands.execute(entry.buffer, operation, session);

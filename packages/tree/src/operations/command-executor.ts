@@ -128,7 +128,7 @@ export class CommandExecutor implements CreationContext, DeletionContext {
       case OperationField.delete:
         return this.deletion.delete(buffer, operation);
       case OperationField.put:
-        return this.featureLevel >= Feature.put ? this.put(buffer, operation, session) : ErrorCode.UNIMPLEMENTED;
+        return this.put(buffer, operation, session);
       case CHECK_FIELD:
         return this.check(buffer, operation);
       case CHECK_NOT_EXISTS_FIELD:

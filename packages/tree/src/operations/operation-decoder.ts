@@ -1,6 +1,6 @@
 import { ErrorCode, OperationField } from '@grove/wire';
-import { Operation } from './operation';
-import { MULTI_PARTS, MULTI_READ_PARTS, SHAPES, Slot, type PartShape, type Shape } from './operation-shapes';
+import { Operation, Slot } from './operation';
+import { MULTI_PARTS, MULTI_READ_PARTS, SHAPES, type PartShape, type Shape } from './operation-shapes';
 
 /**
  * Decodes the `operation` oneof of grove.v1.Request (proto/grove/v1/coordination.proto) from the bytes that the client encoded, which
@@ -216,7 +216,7 @@ export class OperationDecoder {
       case Slot.watch:
         operation.watch = truth;
         return;
-      case Slot.ttl:
+      case Slot.ttlMs:
         operation.ttlMs = this.high >= 0x80000000 ? -1 : this.high * 0x100000000 + this.low;
         return;
       case Slot.parents:

@@ -8,6 +8,33 @@ export function isRead(field: number): boolean {
   return field >= OperationField.exists;
 }
 
+/** The Operation property into which a field is decoded. */
+export const Slot = {
+  none: 0,
+  path: 1,
+  data: 2,
+  version: 3,
+  kind: 4,
+  sequential: 5,
+  watch: 6,
+  ttlMs: 7,
+  acl: 8,
+  parents: 9,
+  subtree: 10,
+  pageSize: 11,
+  pageToken: 12,
+  withData: 13,
+  withStat: 14,
+  noData: 15,
+  expectedMzxid: 16,
+  withoutData: 17,
+  maxDepth: 18,
+  nextSequence: 19,
+} as const;
+
+/** The slot of each request field, by its name in the operation table. */
+export const SLOT_BY_NAME = { ...Slot, prefix: Slot.path, quota: Slot.data, aversion: Slot.version, next: Slot.nextSequence };
+
 /** A decoded operation, either standalone or inside a multi or multiRead. Instances are reused. */
 export class Operation {
   /** The type of the operation, as a protobuf field number: an OperationField value, CHECK_FIELD or CHECK_NOT_EXISTS_FIELD. */
