@@ -1,5 +1,5 @@
 import { run } from '@grove/cli/dist/program';
-import { encodeControl } from '@grove/wire';
+import { encodeControl, rpcNameOf, unaryKinds } from '@grove/wire';
 import type { GroveCluster } from '../cluster/grove-cluster';
 import { processUsage } from '../cluster/server-process';
 import { UnaryClient } from '../cluster/unary-client';
@@ -26,20 +26,7 @@ const CONCURRENCY = 8;
 const SETTLED_MS = 20_000;
 const COORDINATION = '/grove.v1.CoordinationService';
 const SESSION = `${COORDINATION}/Session`;
-const UNARY = [
-  'Create',
-  'Delete',
-  'SetData',
-  'GetData',
-  'Exists',
-  'GetChildren',
-  'Multi',
-  'MultiRead',
-  'SetAcl',
-  'AdvanceSequence',
-  'OpenSession',
-  'Watch',
-].map((name) => `${COORDINATION}/${name}`);
+const UNARY = [...unaryKinds.map(rpcNameOf), 'OpenSession', 'Watch'].map((name) => `${COORDINATION}/${name}`);
 const PEER = ['Control', 'Append', 'Snapshot'].map((name) => `/grove.peer.v1.PeerService/${name}`);
 /** Fuzzed peer messages use the replica ID of a non-member, because the consensus layer trusts messages from members. */
 const NON_MEMBER_ID = 9;

@@ -1,24 +1,15 @@
 import { randomBytes } from 'node:crypto';
+import { isWrite, rpcNameOf, unaryKinds } from '@grove/wire';
 import type { Credential } from './replica-connection';
 
 const requestIdBytes = 16;
 
 /** Writes that the cluster deduplicates by request ID. */
-const writesWithId = new Set(['Create', 'Delete', 'SetData', 'Put', 'Multi', 'SetAcl', 'AdvanceSequence', 'SetQuota', 'RemoveQuota']);
+const writesWithId = new Set(unaryKinds.filter(isWrite).map(rpcNameOf));
 
 /** Read-only RPCs. */
 const reads = new Set([
-  'Exists',
-  'GetData',
-  'GetChildren',
-  'GetSubtree',
-  'Sync',
-  'GetAcl',
-  'GetAllChildrenNumber',
-  'GetEphemerals',
-  'MultiRead',
-  'WhoAmI',
-  'ListQuotas',
+  ...unaryKinds.filter((kind) => !isWrite(kind)).map(rpcNameOf),
   'Watch',
   'GetServerInfo',
   'Status',

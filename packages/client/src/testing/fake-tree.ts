@@ -71,8 +71,6 @@ export class FakeTree {
         const own = [...this.znodes].filter(([path, znode]) => znode.owner === sessionId && path.startsWith(operation.prefix));
         return { code: 0, result: { type: 'getEphemerals', paths: own.map(([path]) => path) } };
       }
-      case 'advanceSequence':
-        return { code: ErrorCode.UNIMPLEMENTED };
       case 'setAcl':
         return this.onZnode(operation.path, (znode) => {
           if (operation.aversion !== null && operation.aversion !== znode.aversion) return ErrorCode.BADVERSION;
@@ -101,9 +99,6 @@ export class FakeTree {
         return this.quotas.delete(operation.path) ? { code: 0, result: { type: 'removeQuota' } } : { code: ErrorCode.NONODE };
       case 'listQuotas':
         return this.listQuotas(operation.path);
-      case 'put':
-      case 'getSubtree':
-        return { code: ErrorCode.UNIMPLEMENTED };
       case 'removeWatches':
       case 'checkWatches':
         return this.watcher(operation, sessionId);
@@ -116,6 +111,8 @@ export class FakeTree {
       case 'sync':
       case 'setWatches':
         return { code: 0, result: { type: operation.type } };
+      default:
+        return { code: ErrorCode.UNIMPLEMENTED };
     }
   }
 

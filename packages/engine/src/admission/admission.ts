@@ -1,5 +1,5 @@
-import { Feature } from '@grove/tree';
-import { ByteReader, ErrorCode, OperationField, decodeUtf8 } from '@grove/wire';
+import { Feature, OPERATION_LEVELS } from '@grove/tree';
+import { ByteReader, ErrorCode, OperationField, byOperationField, decodeUtf8, operationSpecs, operationTable } from '@grove/wire';
 import { fixedLimits } from '../defaults';
 import type { Forwarder } from '../log/forwarder';
 import type { EngineOptions } from '../options';
@@ -22,18 +22,22 @@ const STARTS_PENDING_MIN = 1_000;
 /** Retry delay under memory or disk pressure. It is longer because such pressure clears more slowly than a full queue. */
 const RETRY_AFTER_PRESSURE_MS = 5000;
 const TOO_MANY_OUTSTANDING = 'too many outstanding requests';
+const LEVEL_TOO_LOW = [
+  `put, expected_mzxid and advanceSequence require feature level ${Feature.put}`,
+  ...operationSpecs.flatMap(({ type, featureLevel = 0 }) => (featureLevel > Feature.put ? `${type} requires level ${featureLevel}` : [])),
+  'upgrade all replicas, then run grove member raise',
+].join('; ');
 
-/** Protobuf field numbers within the messages that carry data or ACLs. */
+/** Protobuf field numbers within the operation messages. */
 const Field = {
-  path: 1,
-  sequential: 4,
-  data: 2,
-  setAclEntries: 2,
-  putAclEntries: 3,
-  createAclEntries: 6,
-  deleteExpectedMzxid: 4,
+  path: operationTable.create.request.path[0],
+  sequential: operationTable.create.request.sequential[0],
+  deleteExpectedMzxid: operationTable.delete.request.expectedMzxid[0],
   parts: 1,
 } as const;
+/** The field numbers of each operation's data and ACL entries, or 0 if the operation has no such field. */
+const DATA_FIELDS = byOperationField(({ request }) => request?.['data']?.[0], 0);
+const ACL_FIELDS = byOperationField(({ request }) => request?.['acl']?.[0], 0);
 /** The operations whose content is checked inside a multi, indexed by their field number in MultiPart. */
 const PART_OPERATIONS: readonly number[] = [0, OperationField.create, OperationField.delete, OperationField.setData];
 /** Protobuf key of the `call` field, which holds the options of a unary call. */
@@ -82,8 +86,8 @@ export class Admission {
    */
   refusal(field: number, buffer: Uint8Array, start: number, end: number, outstanding: number, waits = false): number {
     const { limits, pressure } = this;
-    if (field === OperationField.put && this.featureLevel() < Feature.put) return ErrorCode.UNIMPLEMENTED;
-    if (field === OperationField.advanceSequence && this.featureLevel() < Feature.advanceSequence) return ErrorCode.UNIMPLEMENTED;
+    const level = OPERATION_LEVELS[field] ?? 0;
+    if (level !== 0 && this.featureLevel() < level) return ErrorCode.UNIMPLEMENTED;
     if (outstanding >= limits.maxOutstandingRequests || !(waits || this.hasCapacity)) return ErrorCode.THROTTLEDOP;
     if (pressure.refused !== 0 && grows(pressure.refused, field, buffer.subarray(start, end), this.dataSizeOf, this.exists))
       return waits ? ErrorCode.QUOTAEXCEEDED : ErrorCode.THROTTLEDOP;
@@ -154,15 +158,15 @@ export class Admission {
 
   private contentRefusal(field: number, reader: ByteReader): number {
     const mayCreate = field === OperationField.create || field === OperationField.put;
-    const carriesData = mayCreate || field === OperationField.setData;
-    const aclField = aclFieldOf(field);
+    const dataField = DATA_FIELDS[field] ?? 0;
+    const aclField = ACL_FIELDS[field] ?? 0;
     let aclEntries = 0;
     let pathStart = 0;
     let pathEnd = 0;
     let sequential = false;
     while (reader.next()) {
       if (reader.key === CALL_OPTIONS_KEY) return ErrorCode.BADARGUMENTS;
-      if (carriesData && reader.key === Field.data * 8 + 2) {
+      if (dataField !== 0 && reader.key === dataField * 8 + 2) {
         const length = reader.length();
         if (length > this.limits.maxDataBytes) return ErrorCode.DATATOOLARGE;
         reader.position += length;
@@ -205,7 +209,7 @@ export class Admission {
       case ErrorCode.INVALIDACL:
         return `an ACL can have at most ${fixedLimits.maxAclEntries} entries`;
       case ErrorCode.UNIMPLEMENTED:
-        return `put, expected_mzxid and advanceSequence require feature level ${Feature.put}; upgrade all replicas, then run grove member raise`;
+        return LEVEL_TOO_LOW;
       case ErrorCode.THROTTLEDOP:
         return this.pressure.refused === 0 ? TOO_MANY_OUTSTANDING : this.pressure.reason;
       default:
@@ -219,13 +223,6 @@ export class Admission {
     const full = Math.min(1, this.forwarder.pendingBytes / Math.max(1, this.limits.maxPendingBytes));
     return Math.round(RETRY_AFTER_MS_MIN + full * (RETRY_AFTER_MS_MAX - RETRY_AFTER_MS_MIN));
   }
-}
-
-/** Returns the field number of the ACL entries in an operation's message, or 0 if it has none. */
-function aclFieldOf(field: number): number {
-  if (field === OperationField.create) return Field.createAclEntries;
-  if (field === OperationField.put) return Field.putAclEntries;
-  return field === OperationField.setAcl ? Field.setAclEntries : 0;
 }
 
 const EMPTY = new Uint8Array(0);

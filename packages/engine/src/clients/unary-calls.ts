@@ -1,6 +1,6 @@
 import { zxidOfPreviousPage } from '@grove/tree';
 import type { ReadCaller, ReadOutcome, TreeApi } from '@grove/tree';
-import { ByteWriter, EntryKind, ErrorCode, OperationField, pooledCopy } from '@grove/wire';
+import { ByteWriter, EntryKind, ErrorCode, OperationField, pooledCopy, unaryKinds } from '@grove/wire';
 import { isWrite } from '../admission/admission';
 import type { TrafficSampler } from '../traffic/traffic-sampler';
 import type { Admission } from '../admission/admission';
@@ -58,18 +58,9 @@ const REQUEST_ID_BYTES = 16;
 const COUNTED_READ_BYTES_MIN = 4 * 1024;
 
 /** Reads that are available as unary calls. `sync` is handled separately. */
-const readFields = new Set<number>([
-  OperationField.exists,
-  OperationField.getData,
-  OperationField.getChildren,
-  OperationField.getSubtree,
-  OperationField.getAcl,
-  OperationField.getAllChildrenNumber,
-  OperationField.getEphemerals,
-  OperationField.multiRead,
-  OperationField.whoAmI,
-  OperationField.listQuotas,
-]);
+const readFields = new Set<number>(
+  unaryKinds.map((kind) => OperationField[kind]).filter((field) => !isWrite(field) && field !== OperationField.sync),
+);
 
 /** The consistency that a read requires. */
 export type ReadConsistency = Pick<UnaryCall, 'sessionId' | 'linearizable' | 'minZxid' | 'allowReadOnly'>;

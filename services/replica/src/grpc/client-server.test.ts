@@ -22,6 +22,8 @@ import {
   encodeWatchRequest,
   ErrorCode,
   GrpcStatus,
+  rpcNameOf,
+  unaryKinds,
 } from '@grove/wire';
 import { fixedLimits } from '@grove/engine';
 import { createMetrics, type Metrics } from '@grove/telemetry';
@@ -229,40 +231,17 @@ describe('client server', () => {
       });
     });
 
-    test.each([
-      'Create',
-      'Delete',
-      'Exists',
-      'GetData',
-      'SetData',
-      'GetChildren',
-      'Multi',
-      'Sync',
-      'SetAcl',
-      'AdvanceSequence',
-      'GetAcl',
-      'GetAllChildrenNumber',
-      'GetEphemerals',
-      'MultiRead',
-      'WhoAmI',
-      'SetQuota',
-      'RemoveQuota',
-      'ListQuotas',
-      'Put',
-      'GetSubtree',
-      'OpenSession',
-      'KeepAlive',
-      'CloseSession',
-      'GetServerInfo',
-      'Watch',
-    ])('a malformed request to %s fails with INVALID_ARGUMENT, and the server stays up', async (method) => {
-      expect(await failure(path(method), Buffer.from([0xff, 0xff, 0xff]))).toMatchObject({
-        code: GrpcStatus.INVALID_ARGUMENT,
-        details: { reason: 'MARSHALLINGERROR' },
-      });
-      expect(decodeServerInfo(await call(path('GetServerInfo'), Buffer.alloc(0)))).not.toBeNull();
-      expect(engine.calls).toHaveLength(0);
-    });
+    test.each([...unaryKinds.map(rpcNameOf), 'OpenSession', 'KeepAlive', 'CloseSession', 'GetServerInfo', 'Watch'])(
+      'a malformed request to %s fails with INVALID_ARGUMENT, and the server stays up',
+      async (method) => {
+        expect(await failure(path(method), Buffer.from([0xff, 0xff, 0xff]))).toMatchObject({
+          code: GrpcStatus.INVALID_ARGUMENT,
+          details: { reason: 'MARSHALLINGERROR' },
+        });
+        expect(decodeServerInfo(await call(path('GetServerInfo'), Buffer.alloc(0)))).not.toBeNull();
+        expect(engine.calls).toHaveLength(0);
+      },
+    );
 
     test('a message above the limit gets a typed error', async () => {
       const request = encodeUnaryRequest({ type: 'setData', path: '/a', data: Buffer.alloc(3_000_000), version: -1 }, null);

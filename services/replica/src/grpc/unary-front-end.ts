@@ -1,30 +1,8 @@
 import type { EngineApi } from '@grove/engine';
-import { answerToUnaryResponse, ByteReader, ErrorCode, failingPart, pathOfPart, splitUnary, type UnaryKind } from '@grove/wire';
+import { answerToUnaryResponse, ByteReader, ErrorCode, failingPart, pathOfPart, rpcNameOf, splitUnary, unaryKinds } from '@grove/wire';
+import type { UnaryKind } from '@grove/wire';
 import type { FailureDetails } from './call-failure';
 import type { UnaryHandler } from './unary-method';
-
-const kinds: { readonly [Kind in UnaryKind as Capitalize<Kind>]: Kind } = {
-  Create: 'create',
-  Delete: 'delete',
-  Exists: 'exists',
-  GetData: 'getData',
-  SetData: 'setData',
-  GetChildren: 'getChildren',
-  Multi: 'multi',
-  Sync: 'sync',
-  SetAcl: 'setAcl',
-  GetAcl: 'getAcl',
-  GetAllChildrenNumber: 'getAllChildrenNumber',
-  GetEphemerals: 'getEphemerals',
-  MultiRead: 'multiRead',
-  WhoAmI: 'whoAmI',
-  SetQuota: 'setQuota',
-  RemoveQuota: 'removeQuota',
-  ListQuotas: 'listQuotas',
-  Put: 'put',
-  AdvanceSequence: 'advanceSequence',
-  GetSubtree: 'getSubtree',
-};
 
 /**
  * Returns the unary handlers for znode operations. Each request is split into its options and the encoded operation, which is passed on
@@ -32,8 +10,8 @@ const kinds: { readonly [Kind in UnaryKind as Capitalize<Kind>]: Kind } = {
  */
 export function operationCalls(engine: EngineApi): Readonly<Record<string, UnaryHandler>> {
   const handlers: Record<string, UnaryHandler> = {};
-  for (const [method, kind] of Object.entries<UnaryKind>(kinds)) {
-    handlers[method] = (request, reply, caller) => {
+  for (const kind of unaryKinds) {
+    handlers[rpcNameOf(kind)] = (request, reply, caller) => {
       const call = splitUnary(kind, request);
       if (call === null) {
         reply.malformed();
