@@ -121,8 +121,8 @@ function encoded(value: JsonValue): Uint8Array {
 function runWorker(): void {
   if (parentPort === null) throw new Error('this file must run in a worker thread');
   const port = parentPort;
-  lowerThreadPriority(NICE);
   const converter = new Converter();
+  lowerThreadPriority(NICE);
   port.on('message', (question: JsonConversionRequest) => {
     let result: JsonConversionResult;
     try {

@@ -38,8 +38,9 @@ interface Version {
 async function runWorker(): Promise<void> {
   if (parentPort === null) throw new Error('this file must run in a worker thread');
   const port = parentPort;
-  lowerThreadPriority(NICE);
   const versions = await load();
+  // On a busy machine, loading at a low priority would delay the first response by seconds.
+  lowerThreadPriority(NICE);
   // Requests that arrived while the library was loading are not lost: the message port queues them until this listener is added.
   port.on('message', ({ id, service, request }: ReflectionWorkerRequest) => {
     const response = handleRequest(versions.get(service), request);
