@@ -43,6 +43,11 @@ const smoke = [
   'integration/server/import-state',
   'integration/server/tls-transition',
 ].map(testFile);
+/** Long randomized searches and external linters. They need no replica process. */
+const thorough = [
+  ...['simulation/scenarios/', 'exploration/', 'fuzz/', 'compat/state-machine/'].map((directory) => `<rootDir>/test/${directory}`),
+  ...['repository/shell-scripts', 'repository/workflows'].map(testFile),
+];
 const kubernetes = '<rootDir>/test/kubernetes/';
 /** Tests that assert on latency or use every core. */
 const underLoad = [
@@ -98,10 +103,11 @@ module.exports = {
         '<rootDir>/services/*/src/**/*.test.ts',
         ...withoutCluster.map((directory) => `${directory}/**/*.test.ts`),
       ],
-      testPathIgnorePatterns: ['/node_modules/', seeds, planted],
+      testPathIgnorePatterns: ['/node_modules/', seeds, planted, ...thorough],
     },
     { ...shared, displayName: 'simulation', testMatch: [seeds] },
     { ...shortLived, displayName: 'smoke', testMatch: smoke },
+    { ...shared, displayName: 'thorough', testMatch: thorough.map((path) => (path.endsWith('/') ? `${path}**/*.test.ts` : path)) },
     { ...shared, displayName: 'planted', testMatch: [planted] },
     {
       ...shortLived,

@@ -25,53 +25,56 @@ test('tokens stay valid while a real issuer rotates its keys, and a session is n
     return token;
   };
 
-  await withCluster({ name: 'issuer', zooKeeper: true, flags: { ...superuser.flags, 'token-issuer': issuer } }, async (cluster) => {
-    const endpoints = cluster.endpoints();
-    const root = await connect({ endpoints, auth: superuser.auth });
-    const rules = [{ path: '/', who: 'oidc:app', allow: rightNames }];
-    await createPolicy(root, { anonymous: false, users: [], roles: [{ name: 'admin', members: ['oidc:boss'] }], rules });
-    await Promise.all([root.create('/load', ''), root.create('/watched', ''), root.close()]);
+  await withCluster(
+    { name: 'issuer', stableLeader: true, zooKeeper: true, flags: { ...superuser.flags, 'token-issuer': issuer } },
+    async (cluster) => {
+      const endpoints = cluster.endpoints();
+      const root = await connect({ endpoints, auth: superuser.auth });
+      const rules = [{ path: '/', who: 'oidc:app', allow: rightNames }];
+      await createPolicy(root, { anonymous: false, users: [], roles: [{ name: 'admin', members: ['oidc:boss'] }], rules });
+      await Promise.all([root.create('/load', ''), root.create('/watched', ''), root.close()]);
 
-    const renewing = await connect({ endpoints, auth: [{ scheme: 'bearer', credential: newToken }] });
-    const changes = renewing.watchStream('/watched');
-    await changes.live();
-    const lapsing = await connect({ endpoints, auth: [{ scheme: 'bearer', credential: await newToken() }] });
-    const results: string[] = [];
-    let isOver = false;
-    const inSession = async (): Promise<void> => {
-      for (; !isOver; await pause(10)) {
-        const { zxid } = await renewing.setData('/watched', '');
-        results.push((await changes.next()).value?.zxid === zxid ? 'OK' : 'another event');
+      const renewing = await connect({ endpoints, auth: [{ scheme: 'bearer', credential: newToken }] });
+      const changes = renewing.watchStream('/watched');
+      await changes.live();
+      const lapsing = await connect({ endpoints, auth: [{ scheme: 'bearer', credential: await newToken() }] });
+      const results: string[] = [];
+      let isOver = false;
+      const inSession = async (): Promise<void> => {
+        for (; !isOver; await pause(10)) {
+          const { zxid } = await renewing.setData('/watched', '');
+          results.push((await changes.next()).value?.zxid === zxid ? 'OK' : 'another event');
+        }
+      };
+      const withNewTokens = Object.entries(ways).map(async ([name, open]) => {
+        for (let round = 0; !isOver; round += 1) {
+          const endpoint = (name === 'zookeeper' ? cluster.zooKeeperEndpoints() : endpoints)[round % 3] ?? '';
+          const protocolClient = await open(endpoint, { scheme: 'bearer', credential: await newToken() });
+          results.push(
+            ...(await Promise.all(Array.from({ length: 20 }, (_, n) => protocolClient.do(n % 2 === 0 ? 'setData' : 'getData', '/load')))),
+          );
+          await Promise.all([protocolClient.close(), pause(100)]);
+        }
+      });
+      const rotating = async (): Promise<void> => {
+        for (let rotation = 1; rotation <= ROTATIONS; rotation += 1) {
+          await pause(2_000);
+          await fetch(`${issuer}/rotate`, { method: 'POST' });
+          await until('the new key is in use', 20_000, () => signingKeys.size > rotation);
+        }
+        await until('the first tokens have expired', 20_000, () => lapsing.state === 'AUTH_FAILED');
+        await pause(500);
+        isOver = true;
+      };
+      try {
+        await Promise.all([inSession(), rotating(), ...withNewTokens]);
+        await expect(lapsing.getData('/load')).rejects.toThrow('the token has expired');
+        process.stderr.write(`${results.length} calls with ${signingKeys.size} signing keys\n`);
+        expect(new Set(results)).toEqual(new Set(['OK']));
+      } finally {
+        isOver = true;
+        await Promise.all([changes.return(), renewing.close(), lapsing.close()]);
       }
-    };
-    const withNewTokens = Object.entries(ways).map(async ([name, open]) => {
-      for (let round = 0; !isOver; round += 1) {
-        const endpoint = (name === 'zookeeper' ? cluster.zooKeeperEndpoints() : endpoints)[round % 3] ?? '';
-        const protocolClient = await open(endpoint, { scheme: 'bearer', credential: await newToken() });
-        results.push(
-          ...(await Promise.all(Array.from({ length: 20 }, (_, n) => protocolClient.do(n % 2 === 0 ? 'setData' : 'getData', '/load')))),
-        );
-        await Promise.all([protocolClient.close(), pause(100)]);
-      }
-    });
-    const rotating = async (): Promise<void> => {
-      for (let rotation = 1; rotation <= ROTATIONS; rotation += 1) {
-        await pause(2_000);
-        await fetch(`${issuer}/rotate`, { method: 'POST' });
-        await until('the new key is in use', 20_000, () => signingKeys.size > rotation);
-      }
-      await until('the first tokens have expired', 20_000, () => lapsing.state === 'AUTH_FAILED');
-      await pause(500);
-      isOver = true;
-    };
-    try {
-      await Promise.all([inSession(), rotating(), ...withNewTokens]);
-      await expect(lapsing.getData('/load')).rejects.toThrow('the token has expired');
-      process.stderr.write(`${results.length} calls with ${signingKeys.size} signing keys\n`);
-      expect(new Set(results)).toEqual(new Set(['OK']));
-    } finally {
-      isOver = true;
-      await Promise.all([changes.return(), renewing.close(), lapsing.close()]);
-    }
-  }).finally(() => child.kill());
+    },
+  ).finally(() => child.kill());
 }, 120_000);

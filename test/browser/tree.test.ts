@@ -30,7 +30,7 @@ describeInBrowser('the console in a browser', () => {
   let faults: string[];
 
   beforeAll(async () => {
-    cluster = await GroveCluster.start({ name: 'browser', flags: superuser.flags });
+    cluster = await GroveCluster.start({ name: 'browser', stableLeader: true, flags: superuser.flags });
     client = await connect({ endpoints: cluster.endpoints(), auth: superuser.auth });
     other = new UnaryClient(cluster.endpoint(3));
     grove = await RunningConsole.start(cluster.endpoints());

@@ -56,7 +56,7 @@ withPrometheus(
   'every dashboard query returns data for a cluster under load (needs prometheus)',
   async () => {
     const backup = newDataDirectory('dashboard-backup');
-    await withCluster({ name: 'dashboard', flags: { 'backup-url': backup } }, async (cluster) => {
+    await withCluster({ name: 'dashboard', stableLeader: true, flags: { 'backup-url': backup } }, async (cluster) => {
       const targets = cluster.ids.map((id) => new URL(cluster.httpUrl(id, '/')).host);
       const prometheus = await PrometheusServer.start(join(cluster.directory, 'prometheus'), targets);
       try {

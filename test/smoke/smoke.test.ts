@@ -14,8 +14,6 @@ import { untilBackedUp } from '../integration/backup/backup-age';
 
 /** One use of each feature, on one cluster of three replicas. Each test has its own subtree. */
 
-jest.setTimeout(60_000);
-
 let cluster: GroveCluster;
 let files: string;
 
@@ -89,13 +87,11 @@ test('a znode is written and read over HTTP, and the metrics count both', async 
       lines.filter((line) => line.startsWith(name)).reduce((sum, line) => sum + Number(line.split(' ').at(-1)), 0),
     );
   };
-  const [writes = NaN, reads = NaN] = await counts();
+  const before = await counts();
   const url = `http://${cluster.endpoint(1)}/v1/nodes/http`;
   expect((await fetch(url, { method: 'PUT', body: 'value' })).ok).toBe(true);
   expect(await (await fetch(url)).text()).toBe('value');
-  const after = await counts();
-  expect(after[0]).toBeGreaterThan(writes);
-  expect(after[1]).toBeGreaterThan(reads);
+  await until('both counters have increased', 20_000, async () => (await counts()).every((count, index) => count > (before[index] ?? NaN)));
 });
 
 test('a subtree is copied through the ZooKeeper port', async () => {

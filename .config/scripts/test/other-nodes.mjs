@@ -1,5 +1,5 @@
 /**
- * Runs the unit tests and the smoke tests on the oldest and newest supported Node versions, skipping the version that is running this
+ * Runs the unit, smoke and thorough projects on the oldest and newest supported Node versions, skipping the version that is running this
  * script. The Node binaries are installed from npm into node_modules/.cache.
  *
  * `--no-skips` makes it a failure if a version cannot be installed. The flag is also passed to main.mjs.
@@ -38,8 +38,8 @@ for (const version of [oldestNode(), newestNode]) {
     if (noSkips.length > 0) sum.failures.push(`Node ${version} could not be installed from npm`);
     continue;
   }
-  for (const project of ['unit', 'smoke']) {
-    const { passed, failures } = summaryOf(program, ['.config/scripts/test/main.mjs', 'basic', '--project', project, ...noSkips]);
+  for (const [project, tier] of Object.entries({ unit: 'basic', smoke: 'basic', thorough: 'extended' })) {
+    const { passed, failures } = summaryOf(program, ['.config/scripts/test/main.mjs', tier, '--project', project, ...noSkips]);
     sum.passed += passed;
     sum.failures.push(...failures.map((failure) => `Node ${version}: ${failure}`));
   }

@@ -11,10 +11,13 @@ describe('unmodified ZooKeeper clients against Grove', () => {
   test(
     runnable.map(({ name }) => name).join(', '),
     async () => {
-      await withCluster({ name: 'zookeeper-clients', zooKeeper: true, flags: { 'four-letter-words': '*' } }, async (cluster) => {
-        const results = await Promise.allSettled(runnable.map((client) => client.run(cluster.zooKeeperEndpoints())));
-        expect(results.flatMap((each) => (each.status === 'rejected' ? [String(each.reason)] : []))).toEqual([]);
-      });
+      await withCluster(
+        { name: 'zookeeper-clients', stableLeader: true, zooKeeper: true, flags: { 'four-letter-words': '*' } },
+        async (cluster) => {
+          const results = await Promise.allSettled(runnable.map((client) => client.run(cluster.zooKeeperEndpoints())));
+          expect(results.flatMap((each) => (each.status === 'rejected' ? [String(each.reason)] : []))).toEqual([]);
+        },
+      );
     },
     120_000,
   );

@@ -21,7 +21,7 @@ interface Ran {
 }
 
 test('restores a deleted subtree from a backup saved under load', async () => {
-  await withCluster({ name: 'backup', flags: { 'superuser-digest': SUPERUSER } }, async (cluster) => {
+  await withCluster({ name: 'backup', stableLeader: true, flags: { 'superuser-digest': SUPERUSER } }, async (cluster) => {
     const endpoints = cluster.endpoints();
     const file = join(cluster.directory, 'saved.backup');
     const snapshot = (...args: readonly string[]): Promise<Ran> =>

@@ -57,7 +57,7 @@ function loaded(parts: readonly Part[]): TreeApi {
 }
 
 test('a snapshot saved under load from the leader or a follower is intact and contains every previously acknowledged write', async () => {
-  await withCluster({ name: 'save-snapshot', flags: { 'superuser-digest': SUPERUSER } }, async (cluster) => {
+  await withCluster({ name: 'save-snapshot', stableLeader: true, flags: { 'superuser-digest': SUPERUSER } }, async (cluster) => {
     const leader = await cluster.leader();
     const endpoints = cluster.endpoints();
     const client = new UnaryClient(cluster.endpoint(leader));

@@ -9,7 +9,7 @@ interface TrafficReport {
 }
 
 test('grove top shows the busiest clients and paths across all replicas', async () => {
-  await withCluster({ name: 'traffic' }, async (cluster) => {
+  await withCluster({ name: 'traffic', stableLeader: true }, async (cluster) => {
     const [first = '', second = ''] = cluster.endpoints();
     const reader = await connect({ endpoints: [first] });
     const writer = new UnaryClient(second);

@@ -15,7 +15,7 @@ describe('bad input', () => {
   let endpoint: string;
 
   beforeAll(async () => {
-    cluster = await GroveCluster.start({ name: 'bad-input' });
+    cluster = await GroveCluster.start({ name: 'bad-input', stableLeader: true });
     endpoint = cluster.endpoint(await cluster.follower());
     client = new UnaryClient(endpoint);
     pids = cluster.pids;

@@ -5,7 +5,7 @@ import { until } from '../../cluster/until';
 import { withCluster } from '../../cluster/with-cluster';
 
 test('`grove session close` takes a lock from its holder, warns about fencing, and requires the superuser', async () => {
-  await withCluster({ name: 'session-close', flags: superuser.flags }, async (cluster) => {
+  await withCluster({ name: 'session-close', stableLeader: true, flags: superuser.flags }, async (cluster) => {
     const endpoints = cluster.endpoints();
     const holder = await connectRecipes({ endpoints });
     try {
