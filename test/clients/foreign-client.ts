@@ -3,7 +3,7 @@ import type { GroveCluster } from '../cluster/grove-cluster';
 /** A third-party client library and the test program that exercises it. */
 export interface ForeignClient {
   readonly name: string;
-  /** Whether this client's test is fast enough for `npm test`: it runs in seconds and downloads little or nothing. */
+  /** Whether this client's test is fast enough for every commit: it runs in seconds and downloads little or nothing. */
   readonly quick: boolean;
   /** Whether this client's test starts its own servers and ignores the given endpoints. */
   readonly startsServers?: boolean;

@@ -23,3 +23,18 @@ export async function withCluster(options: GroveClusterOptions, body: (cluster: 
   await cluster.close();
   open.delete(cluster);
 }
+
+/**
+ * Returns a function like `withCluster`, whose calls share one cluster. The cluster starts at the first call and is closed after the last
+ * test. The tests must inject no fault, and must use different paths.
+ */
+export function shareCluster(options: GroveClusterOptions): (body: (cluster: GroveCluster) => Promise<void>) => Promise<void> {
+  let starting: Promise<GroveCluster> | undefined;
+  let unfinished = 0;
+  afterAll(async () => (await starting)?.close({ keepData: unfinished > 0 }));
+  return async (body) => {
+    unfinished += 1;
+    await body(await (starting ??= GroveCluster.start(options)));
+    unfinished -= 1;
+  };
+}

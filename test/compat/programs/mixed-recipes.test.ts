@@ -1,6 +1,8 @@
 import { connectRecipes, type Hold, type Recipes, type WaitOptions } from '@grove/recipes';
-import { withCluster } from '../../cluster/with-cluster';
+import { shareCluster } from '../../cluster/with-cluster';
 import { RELEASES, releasedLibrary } from '../release';
+
+const withReplica = shareCluster({ name: 'mixed-recipes', replicas: 1 });
 
 type Acquire = (recipes: Recipes, path: string, options: WaitOptions) => Promise<Hold>;
 
@@ -38,12 +40,12 @@ async function expectShared(first: Recipes, second: Recipes, root: string): Prom
 test.each(RELEASES.filter(({ hasRecipes }) => hasRecipes))(
   'recipes of release $commit and of the current version exclude each other and share a queue',
   async ({ commit }) => {
-    await withCluster({ name: 'mixed-recipes', replicas: 1 }, async (cluster) => {
+    await withReplica(async (cluster) => {
       const options = { endpoints: cluster.endpoints() };
       const [released, newest] = [await releasedLibrary(commit).connectRecipes(options), await connectRecipes(options)];
       try {
-        await expectShared(released, newest, '/released-first');
-        await expectShared(newest, released, '/newest-first');
+        await expectShared(released, newest, `/${commit}/released-first`);
+        await expectShared(newest, released, `/${commit}/newest-first`);
       } finally {
         await released.close();
         await newest.close();

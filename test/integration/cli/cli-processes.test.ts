@@ -38,7 +38,7 @@ beforeEach(() => {
 afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
 function bash(script: string): Promise<CommandResult> {
-  const child = spawn('bash', ['-o', 'pipefail', '-c', `groveProcess() { ${groveCommand} "$@"; }; ${script}`], {
+  const child = spawn('bash', ['-o', 'pipefail', '-c', `grove() { ${groveCommand} "$@"; }; ${script}`], {
     cwd: directory,
     env: { ...process.env, ...environment },
     stdio: ['ignore', 'pipe', 'pipe'],

@@ -5,7 +5,9 @@ import { join } from 'node:path';
 import type { GroveCluster } from '../../cluster/grove-cluster';
 import { repositoryRoot } from '../../cluster/repository';
 import { until } from '../../cluster/until';
-import { withCluster } from '../../cluster/with-cluster';
+import { shareCluster, withCluster } from '../../cluster/with-cluster';
+
+const withReplica = shareCluster({ name: 'lock-commands', replicas: 1 });
 
 const GROVE = join(repositoryRoot, 'services', 'cli', 'bin', 'grove.cjs');
 const WAIT_MS = 30_000;
@@ -45,10 +47,10 @@ function grove(cluster: GroveCluster, ...args: readonly string[]): Running {
 const linesOf = (file: string): string[] => (existsSync(file) ? readFileSync(file, 'utf8').trimEnd().split('\n') : []);
 
 test('grove lock serializes commands, gives them increasing fencing tokens, and exits with their exit code', async () => {
-  await withCluster({ name: 'lock-commands', replicas: 1 }, async (cluster) => {
+  await withReplica(async (cluster) => {
     const log = join(cluster.directory, 'log');
     const script = `echo "in $GROVE_LOCK_TOKEN" >> ${log}; sleep 0.1; echo "out $GROVE_LOCK_TOKEN" >> ${log}`;
-    const all = await Promise.all([1, 2, 3, 4].map(() => grove(cluster, 'lock', '/locks/a', '--', 'sh', '-c', script).ended));
+    const all = await Promise.all([1, 2, 3, 4].map(() => grove(cluster, 'lock', '/locks/turns', '--', 'sh', '-c', script).ended));
     expect(all.map(({ code }) => code)).toEqual([0, 0, 0, 0]);
     const lines = linesOf(log);
     const tokens = lines.filter((line) => line.startsWith('in ')).map((line) => Number(line.slice(3)));
@@ -69,7 +71,7 @@ test('grove lock serializes commands, gives them increasing fencing tokens, and 
 }, 90_000);
 
 test('a failed lock attempt names the holder, and Ctrl-C releases the lock to the next waiter immediately', async () => {
-  await withCluster({ name: 'lock-waits', replicas: 1 }, async (cluster) => {
+  await withReplica(async (cluster) => {
     const log = join(cluster.directory, 'log');
     const holder = grove(cluster, 'lock', '/locks/a', '--name', 'first', '--', 'sh', '-c', `echo in >> ${log}; exec sleep 60`);
     await until('the first command holds the lock', WAIT_MS, () => linesOf(log).includes('in'));

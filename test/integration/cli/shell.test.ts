@@ -168,7 +168,7 @@ describe('with a shared replica', () => {
     // Bash treats a colon as a word separator, so the completion contains only the text after the colon.
     ['grove get /a:b/', 'b/c=d'],
   ])('completion in bash: %s', (line, found) => {
-    const script = `groveProcess() { ${groveCommand} "$@"; }; eval "$(grove completion bash)"; COMP_LINE=$LINE; COMP_POINT=\${#LINE}; _grove grove; printf '%s\\n' "\${COMPREPLY[@]}"`;
+    const script = `grove() { ${groveCommand} "$@"; }; eval "$(grove completion bash)"; COMP_LINE=$LINE; COMP_POINT=\${#LINE}; _grove grove; printf '%s\\n' "\${COMPREPLY[@]}"`;
     expect(runInShell('bash', `LINE=${JSON.stringify(line)}; ${script}`)).toBe(`${found}\n`);
   });
 

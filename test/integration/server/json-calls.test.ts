@@ -10,8 +10,10 @@ import { createConnectTransport, createGrpcWebTransport } from '@connectrpc/conn
 import type { GroveCluster } from '../../cluster/grove-cluster';
 import { repositoryRoot } from '../../cluster/repository';
 import { until } from '../../cluster/until';
-import { withCluster } from '../../cluster/with-cluster';
+import { shareCluster, withCluster } from '../../cluster/with-cluster';
 import { readExamples } from '../../docs/examples';
+
+const withReplica = shareCluster({ name: 'json-calls', replicas: 1 });
 
 // eslint-disable-next-line @typescript-eslint/no-require-imports -- the replica's test kit is excluded from the build
 const { TestAuthority } = require('../../../services/replica/src/testing/certificates.testkit') as {
@@ -36,7 +38,7 @@ function exampleUnder(heading: string): string {
 testWithCurl(
   `the HTTP guide's curl examples write, read and watch a znode${needs}`,
   async () => {
-    await withCluster({ name: 'json-page', replicas: 1 }, async (cluster) => {
+    await withReplica(async (cluster) => {
       const here = (code: string): string => code.replaceAll('127.0.0.1:7411', cluster.endpoint(1));
       const watch = spawn('bash', ['-c', `exec ${here(exampleUnder('Watch for changes'))}`], { stdio: ['ignore', 'pipe', 'ignore'] });
       try {
@@ -86,7 +88,7 @@ const transports = {
 };
 
 test('the Connect client can call, watch and receive errors over every transport', async () => {
-  await withCluster({ name: 'json-connect', replicas: 1 }, async (cluster) => {
+  await withReplica(async (cluster) => {
     for (const [name, transport] of Object.entries(transports)) {
       const client = createClient(coordination, transport(`http://${cluster.endpoint(1)}`)) as unknown as Calls & Streams;
       const path = `/${name.replaceAll(/\W/g, '')}`;
@@ -157,7 +159,7 @@ testWithCurl(
 );
 
 test('invalid base64 returns 400 and stores nothing; unpadded, URL-safe and line-wrapped base64 are stored exactly', async () => {
-  await withCluster({ name: 'json-base64', replicas: 1 }, async (cluster) => {
+  await withReplica(async (cluster) => {
     const call = async (method: string, request: object) => {
       const url = `http://${cluster.endpoint(1)}/grove.v1.CoordinationService/${method}`;
       const response = await fetch(url, { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify(request) });
