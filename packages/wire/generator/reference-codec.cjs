@@ -15,8 +15,8 @@ function declarationOf(node) {
   const { name } = node;
   if (node instanceof Enum) return `enum ${name} { ${Object.entries(node.values).map((entry) => entry.join(' = '))} }`;
   if (!(node instanceof Type)) return `namespace ${name} {\n${childrenOf(node).map(declarationOf).join('\n')}\n}`;
-  const methods = `static encode(message: ${name}): { finish(): Uint8Array }; static decode(bytes: Uint8Array): ${name};`;
-  return `class ${name} { ${node.fieldsArray.map(propertyOf).join(' ')} ${methods} }`;
+  const methods = `encode(message: ${name}): { finish(): Uint8Array }; decode(bytes: Uint8Array): ${name};`;
+  return `interface ${name} { ${node.fieldsArray.map(propertyOf).join(' ')} } const ${name}: { prototype: object; ${methods} };`;
 }
 
 function expressionOf(node) {
