@@ -122,6 +122,8 @@ export class PeriodicTasks {
     }
     clients.barrier.retry();
     clients.unary.sweep(nowMs);
+    // A unary read or a rejected call is answered at once, so no flush follows that would report it.
+    clients.traffic.report(this.ports.host.observe, nowMs, clients.forwarder.pendingCount > 0);
     membership.poll();
     this.deps.checkPeers(nowMs);
     this.deps.recorder?.poll(nowMs);
