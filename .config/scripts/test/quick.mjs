@@ -1,6 +1,6 @@
 /**
  * `npm run test:quick`: runs the unit tests that directly or indirectly import a changed file. It uses the uncommitted changes or, if there
- * are none, the last commit. Files can also be named: `npm run test:quick -- packages/raft/src/vote.ts`. No build is needed.
+ * are none, the last commit. Files can also be named: `npm run test:quick -- packages/raft/src/vote.ts`.
  *
  * Slow tests (jest/durations.json) and tests that start replicas are omitted.
  */
@@ -8,10 +8,12 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
-import { ensureInstalled, ensureNodeVersion, repositoryRoot, SetupError } from '../setup.mjs';
+import config from '../../jest.config.cjs';
+import { ensureAll, repositoryRoot, SetupError } from '../setup.mjs';
 import { slowFiles } from './durations.mjs';
 import { jestArguments } from './jest-run.mjs';
 
+const unit = config.projects.find(({ displayName }) => displayName === 'unit');
 const source = /[.](ts|cjs|js|proto)$/;
 
 function git(...args) {
@@ -27,8 +29,7 @@ function changedFiles() {
 }
 
 try {
-  ensureNodeVersion();
-  await ensureInstalled();
+  await ensureAll();
 } catch (error) {
   if (!(error instanceof SetupError)) throw error;
   console.error(error.message);
@@ -46,7 +47,7 @@ const { status } = spawnSync(
   [
     ...jestArguments,
     ...['--selectProjects', 'unit', '--maxWorkers', String(availableParallelism())],
-    ...['--testPathIgnorePatterns', '/node_modules/', ...slowFiles(), '--findRelatedTests', ...files],
+    ...['--testPathIgnorePatterns', ...unit.testPathIgnorePatterns, ...slowFiles(), '--findRelatedTests', ...files],
   ],
   { cwd: repositoryRoot, stdio: 'inherit' },
 );

@@ -77,6 +77,7 @@ test('S45 does not retry an error of the write itself', async () => {
 test('S45 reports OUTCOMEUNKNOWN on timeout, unless every attempt was rejected', async () => {
   // The retry delay that the server requests exceeds the timeout, so the client makes no further attempt.
   const options = { timeoutMs: 5_000 };
+  const startMs = Date.now();
   const unknown = await serve([failing(status.UNKNOWN, 'OUTCOMEUNKNOWN', 10_000)], []);
   await expect(writeOnce([unknown], removal, options)).rejects.toMatchObject({ code: ErrorCode.OUTCOMEUNKNOWN });
   const lost = await serve([failing(status.UNAVAILABLE, 'CONNECTIONLOSS', 10_000)], []);
@@ -86,4 +87,6 @@ test('S45 reports OUTCOMEUNKNOWN on timeout, unless every attempt was rejected',
   await expect(writeOnce([refused], removal, options)).rejects.toMatchObject({ code: ErrorCode.OUTCOMEUNKNOWN });
   const throttled = await serve([failing(status.RESOURCE_EXHAUSTED, 'THROTTLEDOP', 10_000)], []);
   await expect(writeOnce([throttled], removal, options)).rejects.toMatchObject({ code: ErrorCode.THROTTLEDOP });
+  // In virtual time, none of the calls has waited for the timeout.
+  expect(Date.now() - startMs).toBeLessThan(options.timeoutMs);
 });

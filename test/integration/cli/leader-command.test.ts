@@ -5,7 +5,7 @@ import { until } from '../../cluster/until';
 import { withCluster } from '../../cluster/with-cluster';
 
 test('grove leader transfer moves leadership to another replica under load', async () => {
-  await withCluster({ name: 'leader', stableLeader: true }, async (cluster) => {
+  await withCluster({ name: 'leader' }, async (cluster) => {
     const leader = await cluster.leader();
     const client = new UnaryClient(cluster.endpoint(leader));
     await client.create('/load');

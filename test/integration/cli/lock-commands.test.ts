@@ -95,7 +95,10 @@ test('a failed lock attempt names the holder, and Ctrl-C releases the lock to th
       code: 0,
       out: expect.not.stringContaining('first') as string,
     });
+    const releasedMs = performance.now();
     expect((await next.ended).code).toBe(0);
+    // The waiter is notified well before any session would time out (10 s).
+    expect(performance.now() - releasedMs).toBeLessThan(7_000);
     expect((await grove(cluster, 'holders', '/locks/a').ended).out).toBe('no holders or waiters\n');
   });
 }, 90_000);
