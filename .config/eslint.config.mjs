@@ -75,6 +75,10 @@ export default tseslint.config(
     rules: {
       // Test doubles are async to match the interfaces that they replace.
       '@typescript-eslint/require-await': 'off',
+      'no-restricted-properties': [
+        'error',
+        ...['test', 'it', 'describe'].map((object) => ({ object, property: 'only', message: 'It skips the other tests.' })),
+      ],
     },
   },
   {

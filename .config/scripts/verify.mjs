@@ -6,7 +6,7 @@
  */
 import { spawn } from 'node:child_process';
 import { ensureInstalled, ensureNodeVersion, repositoryRoot, SetupError } from './setup.mjs';
-import { finish } from './test/summary.mjs';
+import { checkArguments, finish } from './test/summary.mjs';
 import { bufArguments, node, protoBaseline, tool, toolMissingExitCode } from './tools.mjs';
 
 const checks = [
@@ -70,6 +70,7 @@ function run(command) {
 }
 
 async function main() {
+  checkArguments('verify');
   ensureNodeVersion();
   await ensureInstalled();
   const results = [];

@@ -1,7 +1,8 @@
 import { execFileSync } from 'node:child_process';
-import { existsSync, readFileSync } from 'node:fs';
-import { join, relative } from 'node:path';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { parse } from 'yaml';
+import { repositoryFiles } from './repository-files';
 
 interface Tier {
   readonly script: string;
@@ -27,14 +28,20 @@ function commandsOf(workflow: string, script: string): string[] {
     .filter((command) => command.startsWith(`npm run ${script} -- --no-skips`));
 }
 
-test('every test file belongs to exactly one tier', () => {
-  const files = run('git', 'ls-files', '--cached', '--others', '--exclude-standard', '*.test.*', '*.spec.*').trim().split('\n');
-  const listing = ['node_modules/jest/bin/jest.js', '--config', '.config/jest.config.cjs', '--listTests', '--json', '--selectProjects'];
-  const listed = Object.values(tiers)
-    .flatMap(({ workers }) => Object.keys(workers))
-    .flatMap((project) => JSON.parse(run(process.execPath, ...listing, project)) as string[]);
-  expect(listed.map((file) => relative(root, file)).sort()).toEqual(files.filter((file) => existsSync(join(root, file))).sort());
-}, 120_000);
+const files = repositoryFiles().filter((file) => /[.](test|spec)[.]/.test(file));
+
+(files.length > 0 ? test : test.skip)(
+  'every test file belongs to exactly one tier (needs git)',
+  () => {
+    const listing = ['node_modules/jest/bin/jest.js', '--config', '.config/jest.config.cjs', '--listTests', '--json', '--selectProjects'];
+    const listed = Object.values(tiers)
+      .flatMap(({ workers }) => Object.keys(workers))
+      .flatMap((project) => JSON.parse(run(process.execPath, ...listing, project)) as string[]);
+    const isListedOnce = (file: string): boolean => listed.filter((path) => path === join(root, file)).length === 1;
+    expect(files.filter((file) => !isListedOnce(file))).toEqual([]);
+  },
+  120_000,
+);
 
 test.each(commitScripts)('a GitHub job runs `npm run %s` for every commit', (script) => {
   expect(commandsOf('commit.yml', script)).not.toEqual([]);

@@ -1,6 +1,6 @@
-import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { repositoryFiles } from './repository-files';
 
 const root = join(__dirname, '..', '..');
 
@@ -20,14 +20,9 @@ const agreed = [
 ];
 const agreedDotfiles = ['.ci', '.config', '.dockerignore', '.editorconfig', '.gitattributes', '.github', '.gitignore', '.npmrc'];
 
-function trackedFiles(): readonly string[] {
-  return execFileSync('git', ['ls-files', '--cached', '--others', '--exclude-standard'], { cwd: root, encoding: 'utf8' })
-    .split('\n')
-    .filter(Boolean);
-}
+const files = repositoryFiles();
 
-describe('the repository layout', () => {
-  const files = trackedFiles();
+(files.length > 0 ? describe : describe.skip)('the repository layout (needs git)', () => {
   const topLevel = [...new Set(files.map((file) => file.split('/')[0] ?? ''))].sort();
 
   it('has exactly the allowed top-level entries', () => {
@@ -46,7 +41,7 @@ describe('the repository layout', () => {
   });
 
   it('includes the full license text', () => {
-    const licence = execFileSync('cat', [join(root, 'LICENSE')], { encoding: 'utf8' });
+    const licence = readFileSync(join(root, 'LICENSE'), 'utf8');
     expect(licence).toContain('Apache License');
     expect(licence).toContain('END OF TERMS AND CONDITIONS');
     expect(licence).toContain('APPENDIX: How to apply the Apache License to your work.');

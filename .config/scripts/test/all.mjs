@@ -1,12 +1,9 @@
 /** `npm run test:all`: runs every script that CI runs for a commit, and continues after a failure. Each check of `verify` counts as a test. */
 import { commitScripts } from '../../jest/tiers.cjs';
-import { finish, summaryOf } from './summary.mjs';
+import { checkArguments, finish, summaryOf } from './summary.mjs';
 
 const args = process.argv.slice(2);
-if (args.some((arg) => !['--no-skips', '--record-durations'].includes(arg))) {
-  console.error('Usage: npm run test:all [-- --no-skips --record-durations]\nTo run some test files, use `npm test -- PATTERN`.');
-  process.exit(2);
-}
+checkArguments('test:all');
 
 const results = commitScripts.map((script) => {
   console.log(`══ npm run ${script}`);

@@ -33,23 +33,25 @@ export async function runProject(project, args, signal) {
   const directory = mkdtempSync(join(tmpdir(), 'grove-test-'));
   process.once('exit', () => rmSync(directory, { recursive: true, force: true }));
   const resultFile = join(directory, 'results.json');
-  const hung = await runJest(['--selectProjects', project, '--json', '--outputFile', resultFile, ...args], resultFile, signal);
+  const reporters = ['--reporters=default', '--reporters=<rootDir>/.config/jest/results-reporter.cjs'];
+  const { hung, status } = await runJest(['--selectProjects', project, ...reporters, ...args], resultFile, signal);
 
   /** @type {ProjectResult} */
   const result = { passed: 0, failures: [], skipped: [], durations: {} };
   if (!existsSync(resultFile)) return { ...result, failures: [`${project}: jest exited without results`] };
   if (hung) result.failures.push(`${project}: jest did not exit, because a test left a handle open`);
-  for (const { name, status, message, assertionResults, startTime, endTime } of JSON.parse(readFileSync(resultFile, 'utf8')).testResults) {
-    const file = relative(repositoryRoot, name);
-    result.durations[file] = Math.round((endTime - startTime) / 100) / 10;
-    for (const test of assertionResults) {
+  for (const { path, error, ms, tests } of JSON.parse(readFileSync(resultFile, 'utf8'))) {
+    const file = relative(repositoryRoot, path);
+    result.durations[file] = Math.round(ms / 100) / 10;
+    for (const test of tests) {
       if (test.status === 'passed') result.passed += 1;
       else if (test.status === 'failed') result.failures.push(describeFailure(file, test.fullName, test.failureMessages[0] ?? ''));
       else result.skipped.push(`${file}: ${test.fullName}`);
     }
-    if (status === 'failed' && assertionResults.every((test) => test.status !== 'failed'))
-      result.failures.push(describeFailure(file, 'failed outside its tests', message));
+    if (error !== null) result.failures.push(describeFailure(file, 'failed outside its tests', error));
   }
+  if (status !== 0 && result.failures.length === 0)
+    result.failures.push(`${project}: jest exited with ${status} after its tests; look for an unawaited promise above`);
   return result;
 }
 
@@ -57,13 +59,14 @@ export async function runProject(project, args, signal) {
  * @param {string[]} args
  * @param {string} resultFile
  * @param {AbortSignal} [signal]
- * @returns {Promise<boolean>} True if jest hung and was killed.
+ * @returns {Promise<{ hung: boolean, status: number | string | null }>} `status` is the exit code or signal.
  */
 function runJest(args, resultFile, signal) {
   return new Promise((resolve) => {
     const child = spawn(process.execPath, [...jestArguments, ...args], {
       cwd: repositoryRoot,
-      stdio: ['ignore', 'ignore', 'inherit'],
+      stdio: ['ignore', 2, 2],
+      env: { ...process.env, GROVE_TEST_RESULTS: resultFile },
       signal,
     });
     let hung = false;
@@ -76,7 +79,7 @@ function runJest(args, resultFile, signal) {
     }, 500);
     const finish = () => {
       clearInterval(watch);
-      resolve(hung);
+      resolve({ hung, status: child.exitCode ?? child.signalCode });
     };
     child.once('error', (error) => {
       if (error.name !== 'AbortError') console.error(error.message);

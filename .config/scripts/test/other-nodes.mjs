@@ -8,7 +8,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ensureInstalled, oldestNode, repositoryRoot } from '../setup.mjs';
-import { finish, summaryOf } from './summary.mjs';
+import { checkArguments, finish, summaryOf } from './summary.mjs';
 
 const newestNode = '26.10.0';
 
@@ -25,6 +25,7 @@ function fetchNode(version) {
   return existsSync(program) ? program : null;
 }
 
+checkArguments('test:other-nodes');
 const noSkips = process.argv.includes('--no-skips') ? ['--no-skips'] : [];
 
 await ensureInstalled();

@@ -2,12 +2,12 @@
  * `npm run test:quick`: runs the unit tests that directly or indirectly import a changed file. It uses the uncommitted changes or, if there
  * are none, the last commit. Files can also be named: `npm run test:quick -- packages/raft/src/vote.ts`.
  *
- * Slow tests (jest/durations.json) and tests that start replicas are omitted.
+ * Slow tests of other files (jest/durations.json) and tests that start replicas are omitted.
  */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import config from '../../jest.config.cjs';
 import { ensureAll, repositoryRoot, SetupError } from '../setup.mjs';
 import { slowFiles } from './durations.mjs';
@@ -28,6 +28,12 @@ function changedFiles() {
   return changed.length > 0 ? changed : git('show', '--name-only', '--format=', 'HEAD').filter(isTested);
 }
 
+const named = process.argv.slice(2);
+const missing = named.find((file) => !existsSync(resolve(repositoryRoot, file)));
+if (missing !== undefined) {
+  console.error(`${missing === '--help' ? '' : `${missing} does not exist.\n`}Usage: npm run test:quick [-- SOURCE_FILE...]`);
+  process.exit(missing === '--help' ? 0 : 2);
+}
 try {
   await ensureAll();
 } catch (error) {
@@ -35,20 +41,22 @@ try {
   console.error(error.message);
   process.exit(1);
 }
-const named = process.argv.slice(2);
 const files = named.length > 0 ? named : changedFiles();
 if (files.length === 0) {
   console.log('No changed file is covered by a unit test. `npm test` runs all unit tests.');
   process.exit(0);
 }
 console.log(`Running the fast unit tests affected by ${files.length > 5 ? `${files.length} changed files` : files.join(', ')}:`);
+const ownTests = files.map((file) => resolve(repositoryRoot, file.replace(/([.]test)?[.]ts$/, '.test.ts')));
+const omitted = slowFiles().filter((file) => !ownTests.includes(join(repositoryRoot, file)));
 const { status } = spawnSync(
   process.execPath,
   [
     ...jestArguments,
     ...['--selectProjects', 'unit', '--maxWorkers', String(availableParallelism())],
-    ...['--testPathIgnorePatterns', ...unit.testPathIgnorePatterns, ...slowFiles(), '--findRelatedTests', ...files],
+    ...['--testPathIgnorePatterns', ...unit.testPathIgnorePatterns, ...omitted, '--findRelatedTests', ...files],
   ],
   { cwd: repositoryRoot, stdio: 'inherit' },
 );
+console.log('The slow tests of other files were omitted; `npm test` runs them.');
 process.exitCode = status ?? 1;

@@ -8,6 +8,18 @@ import { repositoryRoot } from '../setup.mjs';
 /** @typedef {{ passed: number, failures: string[] }} Summary */
 
 /**
+ * Prints the usage and exits unless every argument is one of the options that `test:all` passes on.
+ * @param {string} script
+ */
+export function checkArguments(script) {
+  const known = ['--no-skips', '--record-durations', '--summary'];
+  const unknown = process.argv.slice(2).find((arg, index, args) => !known.includes(arg) && args[index - 1] !== '--summary');
+  if (unknown === undefined) return;
+  console.error(`Usage: npm run ${script} [-- --no-skips]\n\n  --no-skips  count anything that is skipped for lack of a tool as a failure`);
+  process.exit(unknown === '--help' ? 0 : 2);
+}
+
+/**
  * Prints the failures and sets the exit code. The totals go to the file that `--summary` names, or else to the last line of the output.
  * @param {Summary} summary
  */

@@ -1,4 +1,4 @@
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -23,64 +23,68 @@ function certificate(name: string, subject: string, ca?: string): void {
   openssl('req', '-x509', ...key, '-days', '2', '-subj', `/CN=${subject}`, '-out', `${name}.pem`, ...names, ...signer);
 }
 
-let server: FakeServer;
-let endpoint: string;
+const hasOpenssl = spawnSync('openssl', ['version']).status === 0;
 
-beforeAll(async () => {
-  directory = mkdtempSync(join(tmpdir(), 'grove-tls-'));
-  certificate('authority', 'authority');
-  certificate('stranger', 'stranger');
-  certificate('replica', 'replica.test', 'authority');
-  certificate('client', 'client.test', 'authority');
-  const pair = { private_key: readPem('replica.key'), cert_chain: readPem('replica.pem') };
-  server = new FakeServer(ServerCredentials.createSsl(readPem('authority.pem'), [pair], true));
-  endpoint = await server.listen();
-});
+(hasOpenssl ? describe : describe.skip)('with certificates (needs openssl)', () => {
+  let server: FakeServer;
+  let endpoint: string;
 
-afterAll(() => {
-  server.stop();
-  rmSync(directory, { recursive: true, force: true });
-});
+  beforeAll(async () => {
+    directory = mkdtempSync(join(tmpdir(), 'grove-tls-'));
+    certificate('authority', 'authority');
+    certificate('stranger', 'stranger');
+    certificate('replica', 'replica.test', 'authority');
+    certificate('client', 'client.test', 'authority');
+    const pair = { private_key: readPem('replica.key'), cert_chain: readPem('replica.pem') };
+    server = new FakeServer(ServerCredentials.createSsl(readPem('authority.pem'), [pair], true));
+    endpoint = await server.listen();
+  });
 
-const trusted = (): TlsOptions => ({
-  ca: readPem('authority.pem'),
-  cert: readPem('client.pem'),
-  key: readPem('client.key'),
-  serverName: 'replica.test',
-});
+  afterAll(() => {
+    server.stop();
+    rmSync(directory, { recursive: true, force: true });
+  });
 
-test('sessions, unary calls and watch streams use TLS', async () => {
-  const tls = trusted();
-  const client = await connect({ endpoints: [endpoint], tls });
-  await client.create('/a', new Uint8Array(0));
-  const stream = client.watchStream('/a');
-  await stream.live();
-  await stream.return();
-  await client.close();
-  expect(await serverInfo(endpoint, { tls })).toMatchObject({ version: 'fake' });
-  const alone = watchStream('/a', { endpoints: [endpoint], credentials: tlsCredentials(tls) });
-  await alone.live();
-  await alone.return();
-});
+  const trusted = (): TlsOptions => ({
+    ca: readPem('authority.pem'),
+    cert: readPem('client.pem'),
+    key: readPem('client.key'),
+    serverName: 'replica.test',
+  });
 
-test('verifies the certificate against the IP address if there is no serverName', async () => {
-  const { serverName: _left, ...tls } = trusted();
-  expect(await serverInfo(endpoint, { tls })).toMatchObject({ version: 'fake' });
-});
+  test('sessions, unary calls and watch streams use TLS', async () => {
+    const tls = trusted();
+    const client = await connect({ endpoints: [endpoint], tls });
+    await client.create('/a', new Uint8Array(0));
+    const stream = client.watchStream('/a');
+    await stream.live();
+    await stream.return();
+    await client.close();
+    expect(await serverInfo(endpoint, { tls })).toMatchObject({ version: 'fake' });
+    const alone = watchStream('/a', { endpoints: [endpoint], credentials: tlsCredentials(tls) });
+    await alone.live();
+    await alone.return();
+  });
 
-test.each<[string, () => TlsOptions | null]>([
-  ['a plaintext client', () => null],
-  ['a client that trusts another CA', () => ({ ...trusted(), ca: readPem('stranger.pem') })],
-  ['a client that expects another server name', () => ({ ...trusted(), serverName: 'other.test' })],
-  ['a client without the required certificate', () => ({ ca: readPem('authority.pem'), serverName: 'replica.test' })],
-])('%s fails to connect', async (_, options) => {
-  const tls = options();
-  const attempt = connect({ endpoints: [endpoint], connectTimeoutMs: 700, ...(tls !== null && { tls }) });
-  await expect(attempt).rejects.toMatchObject({ code: ErrorCode.CONNECTIONLOSS });
-});
+  test('verifies the certificate against the IP address if there is no serverName', async () => {
+    const { serverName: _left, ...tls } = trusted();
+    expect(await serverInfo(endpoint, { tls })).toMatchObject({ version: 'fake' });
+  });
 
-test('rejects a certificate without a key', async () => {
-  await expect(connect({ endpoints: [endpoint], tls: { cert: readPem('client.pem') } })).rejects.toThrow(TypeError);
+  test.each<[string, () => TlsOptions | null]>([
+    ['a plaintext client', () => null],
+    ['a client that trusts another CA', () => ({ ...trusted(), ca: readPem('stranger.pem') })],
+    ['a client that expects another server name', () => ({ ...trusted(), serverName: 'other.test' })],
+    ['a client without the required certificate', () => ({ ca: readPem('authority.pem'), serverName: 'replica.test' })],
+  ])('%s fails to connect', async (_, options) => {
+    const tls = options();
+    const attempt = connect({ endpoints: [endpoint], connectTimeoutMs: 700, ...(tls !== null && { tls }) });
+    await expect(attempt).rejects.toMatchObject({ code: ErrorCode.CONNECTIONLOSS });
+  });
+
+  test('rejects a certificate without a key', async () => {
+    await expect(connect({ endpoints: [endpoint], tls: { cert: readPem('client.pem') } })).rejects.toThrow(TypeError);
+  });
 });
 
 test.each([
