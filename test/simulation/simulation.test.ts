@@ -41,6 +41,7 @@ describe('the simulation', () => {
     ['P11 does not count the digest of a replica that has since exited as diverged', 9_101_584],
     ['P11 notices a corrupted request ID that is evicted before it is verified', 9_340_769],
     ['P5 keeps an unreadable snapshot that a corrupted state cannot replace', 9_340_823],
+    ['purges again after rebuilding from a snapshot that predates a completed purge', 9_410_883],
     ['ends repeated stalls together with their fault period', 9_362_210],
     ['ignores a clock correction that a corrupted leader logs below feature level 4', 9_320_608],
   ])(

@@ -48,7 +48,13 @@ export class LocalPurge {
   /** Starts a purge if the state requires one. Call it whenever the state has changed. */
   check(): void {
     const zxid = this.deps.tree().purgeZxid;
-    if (zxid <= this.completedZxid || this.isRunning || this.isStopped) return;
+    if (this.isRunning || this.isStopped) return;
+    if (zxid < this.completedZxid) {
+      // The replica has lost its state, and may rebuild it from a peer that still has the purged data. It must then purge again.
+      this.completedZxid = zxid;
+      this.deps.log.notePurged(zxid, (error) => this.orFatal(() => undefined)(error, true));
+    }
+    if (zxid === this.completedZxid) return;
     this.isRunning = true;
     this.deps.host.log('info', 'purging the history and all deleted data', { zxid });
     this.run(this.stepsFor(zxid), RETRY_MS_MIN, () => {
