@@ -143,7 +143,7 @@ describe('lifecycle', () => {
     expect(await get('/livez', 'HEAD')).toMatchObject({ code: 200, text: '' });
   });
 
-  test('the metrics pass the Prometheus linter', async () => {
+  test('the metrics report what the engine observes', async () => {
     engine.ports?.host.observe.writesAnswered(10, 3);
     engine.ports?.host.observe.fsync(1.5, 4_096);
     engine.ports?.host.observe.snapshot(800, 1_000_000);
@@ -154,11 +154,12 @@ describe('lifecycle', () => {
     expect(text).toContain('grove_write_latency_seconds_bucket{le="0.005"} 10\n');
     expect(text).toContain('grove_snapshot_seconds_sum 0.8\n');
     expect(text).toContain('grove_zookeeper_connections_refused_total{reason="too_many"} 0\n');
+  });
+
+  const withPromtool = spawnSync('promtool', ['--version']).status === 0 ? test : test.skip;
+  withPromtool('the metrics pass the Prometheus linter (needs promtool)', async () => {
+    const { text } = await get('/metrics');
     const checked = spawnSync('promtool', ['check', 'metrics'], { input: text, encoding: 'utf8' });
-    if (checked.error !== undefined) {
-      process.stderr.write('promtool is not installed (Debian: prometheus): metrics were not linted\n');
-      return;
-    }
     expect({ status: checked.status, output: checked.stdout + checked.stderr }).toEqual({ status: 0, output: '' });
   });
 
