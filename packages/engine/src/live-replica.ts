@@ -577,6 +577,7 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
 
   onStoreChunk(from: ReplicaId, meta: SnapshotMeta, chunk: number, chunks: number, data: Uint8Array): void {
     this.eviction.onSnapshotChunk(this.ports.clock.nowMs());
+    this.purge.onSnapshotChunk(meta.index);
     this.transfers.storeChunk(from, meta, chunk, chunks, data);
   }
 

@@ -81,6 +81,45 @@ test('removes deleted data from every replica, including one that was down, and 
   cluster.assertHealthy();
 });
 
+describe('a replica that loses its snapshots after a purge', () => {
+  function rebuild(cluster: TestCluster, replica: TestReplica): void {
+    replica.crash();
+    replica.snapshots.dropRange(new Uint8Array(0), Uint8Array.of(0xff));
+    replica.start();
+    cluster.clock.run(5_000);
+    cluster.untilConverged();
+    expect(replica.logLines.join()).toContain('will rebuild its state from its peers');
+  }
+
+  test('does not purge again if its peer has completed the purge', () => {
+    const cluster = started(3);
+    writeAndDeleteSecret(cluster);
+    const follower = cluster.replicas.find((replica) => replica !== cluster.leader) as TestReplica;
+    purge(cluster, follower);
+    cluster.clock.until(() => cluster.replicas.every((replica) => completedPurges(replica) === 1));
+    rebuild(cluster, follower);
+    expect([completedPurges(follower), storesWithSecret(follower)]).toEqual([1, []]);
+    cluster.assertHealthy();
+  });
+
+  test.each([
+    ['log', 1000, false],
+    ['snapshot', 0, true],
+  ])("purges again if its peer's %s still has the deleted data", (_, logKeepEntries, isInstalled) => {
+    const cluster = started(3, { logKeepEntries });
+    writeAndDeleteSecret(cluster);
+    const leader = cluster.leader as TestReplica;
+    const follower = cluster.replicas.find((replica) => replica !== leader) as TestReplica;
+    // The leader's purge stays at its first step.
+    Object.assign(leader.log, { closeSegment: () => undefined });
+    expect(purge(cluster, follower)).toMatchObject({ ok: true });
+    rebuild(cluster, follower);
+    expect(storesWithSecret(leader)).toContain('snapshots');
+    expect(follower.logLines.join().includes('installed a snapshot')).toBe(isInstalled);
+    expect([completedPurges(follower), storesWithSecret(follower)]).toEqual([2, []]);
+  });
+});
+
 test.each([100, 1_002, 1_004, 1_055, 1_060, 1_075])('completes a purge after a power loss %i ms into it', (delayMs) => {
   const cluster = started(1);
   const replica = cluster.replica(1);

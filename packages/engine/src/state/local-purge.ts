@@ -49,12 +49,8 @@ export class LocalPurge {
   check(): void {
     const zxid = this.deps.tree().purgeZxid;
     if (this.isRunning || this.isStopped) return;
-    if (zxid < this.completedZxid) {
-      // The replica has lost its state, and may rebuild it from a peer that still has the purged data. It must then purge again.
-      this.completedZxid = zxid;
-      this.deps.log.notePurged(zxid, (error) => this.orFatal(() => undefined)(error, true));
-    }
-    if (zxid === this.completedZxid) return;
+    this.checkLog();
+    if (zxid <= this.completedZxid) return;
     this.isRunning = true;
     this.deps.host.log('info', 'purging the history and all deleted data', { zxid });
     this.run(this.stepsFor(zxid), RETRY_MS_MIN, () => {
@@ -68,6 +64,12 @@ export class LocalPurge {
     });
   }
 
+  /** Call it before a chunk of a peer's snapshot at `index` is stored. */
+  onSnapshotChunk(index: number): void {
+    if (index < this.completedZxid) this.revokeCompletion();
+    else this.checkLog();
+  }
+
   /** Calls `done` with true once the purge at `zxid` is complete, or with false if the replica stops first. */
   whenPurged(zxid: number, done: (isPurged: boolean) => void): void {
     if (zxid <= this.completedZxid || this.isStopped) done(zxid <= this.completedZxid);
@@ -78,6 +80,17 @@ export class LocalPurge {
     this.isStopped = true;
     if (this.timer !== null) this.deps.clock.clearTimer(this.timer);
     for (const waiter of this.waiters.splice(0)) waiter.done(false);
+  }
+
+  private checkLog(): void {
+    const { log } = this.deps;
+    if (log.logStart.index < this.completedZxid && log.logEnd.index > 0) this.revokeCompletion();
+  }
+
+  /** A replica that has lost its state can receive the purged data from a peer that still has it, and must then purge again. */
+  private revokeCompletion(): void {
+    this.completedZxid = 0;
+    this.deps.log.notePurged(0, (error) => this.orFatal(() => undefined)(error, true));
   }
 
   private stepsFor(zxid: number): Step[] {
