@@ -8,6 +8,8 @@ export interface RunOptions {
   readonly from: number;
   /** Maximum number of seeds to run. */
   readonly seeds: number;
+  /** Further seeds to run after the range. */
+  readonly extraSeeds?: readonly number[];
   /** No new seed is started after this many minutes. */
   readonly minutes: number;
   readonly jobs: number;
@@ -33,12 +35,14 @@ export function runSeeds(options: RunOptions): Promise<Summary> {
   const endsAt = performance.now() + options.minutes * 60_000;
   const past = options.from + options.seeds;
   let nextSeed = options.from;
+  const extraSeeds = [...(options.extraSeeds ?? [])];
   let stopped = false;
   const workers: ChildProcess[] = [];
 
   const next = (): SeedTask | null => {
-    if (stopped || nextSeed >= past || performance.now() >= endsAt) return null;
-    return { seed: nextSeed++, planted: options.planted };
+    if (stopped || performance.now() >= endsAt) return null;
+    const seed = nextSeed < past ? nextSeed++ : extraSeeds.shift();
+    return seed === undefined ? null : { seed, planted: options.planted };
   };
 
   const work = (): Promise<void> =>

@@ -1,8 +1,10 @@
-import { spawnSync } from 'node:child_process';
+import { execFile, spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { promisify } from 'node:util';
 import { runSeeds } from './runner';
-import { describeViolation } from './summary';
+import { describeViolation, Summary } from './summary';
+import type { SeedOutcome } from './worker';
 
 /**
  * Number of seeds that `npm test` runs. The range is fixed, so that a commit does not fail for a known, rare violation.
@@ -14,57 +16,69 @@ const from = 1;
 const built = join(__dirname, '..', 'dist', 'simulation');
 const workerFile = join(built, 'worker.js');
 
-const run = { from, seeds: SEEDS, minutes: Infinity, jobs: 2, planted: null, stopAtFirstViolation: false, workerFile };
+/** Seeds that have found a fault. */
+const regressions: [string, number][] = [
+  ['corrects a stale address that blocks a move', 4_300_106],
+  ['corrects a stale address that blocks a swap', 4_300_977],
+  ['P11 stops a diverged replica although the only other intact replica sends an unconfirmed snapshot', 308],
+  ['P11 sends nothing on a stream that has ended because the state diverged', 7_001_219],
+  ['P11 keeps a diverged copy and its own copy from outvoting their source', 9_000_689],
+  ['P10 commits writes within the bound although the appends of the leader are held', 9_201_038],
+  ['P11 breaks a tie although the diverged replica cannot read its snapshot', 9_100_249],
+  ['P11 does not let copies of one wrong snapshot outvote a removed, correct replica', 9_100_214],
+  ['P11 does not count the digest of a replica that has since exited as diverged', 9_101_584],
+  ['P11 notices a corrupted request ID that is evicted before it is verified', 9_340_769],
+  ['P5 keeps an unreadable snapshot that a corrupted state cannot replace', 9_340_823],
+  ['purges again after rebuilding from a snapshot that predates a completed purge', 9_410_883],
+  ['ends repeated stalls together with their fault period', 9_362_210],
+  ['ignores a clock correction that a corrupted leader logs below feature level 4', 9_320_608],
+];
 
 beforeAll(() => {
   if (!existsSync(workerFile))
     throw new Error('the simulation is not built: run `node .config/scripts/setup.mjs`, or `npm test`, which does');
 });
 
-describe('the simulation', () => {
-  it(`runs ${SEEDS} seeds starting at ${from} with no violations and full coverage`, async () => {
-    const summary = await runSeeds(run);
+describe('fixed seeds', () => {
+  const outcomes = new Map<number, SeedOutcome>();
+
+  // All seeds share two workers, because a new worker needs longer to compile the simulator than to run a seed.
+  beforeAll(async () => {
+    const run = { from, seeds: SEEDS, minutes: Infinity, jobs: 2, planted: null, stopAtFirstViolation: false, workerFile };
+    await runSeeds({
+      ...run,
+      extraSeeds: regressions.map(([, seed]) => seed),
+      onOutcome: (outcome) => outcomes.set(outcome.ok ? outcome.result.seed : outcome.seed, outcome),
+    });
+  }, 600_000);
+
+  function summaryOf(seeds: number[]): Summary {
+    const summary = new Summary();
+    for (const seed of seeds)
+      summary.add(outcomes.get(seed) ?? { ok: false, seed, message: 'a worker process exited before this seed ended' });
+    return summary;
+  }
+
+  it(`runs ${SEEDS} seeds starting at ${from} with no violations and full coverage`, () => {
+    const summary = summaryOf(Array.from({ length: SEEDS }, (_, index) => from + index));
     expect(summary.violations.map((violation) => describeViolation(violation, null))).toEqual([]);
     expect(summary.missing()).toEqual([]);
     expect(summary.seeds).toBe(SEEDS);
-  }, 600_000);
+  });
 
-  it.concurrent.each([
-    ['corrects a stale address that blocks a move', 4_300_106],
-    ['corrects a stale address that blocks a swap', 4_300_977],
-    ['P11 stops a diverged replica although the only other intact replica sends an unconfirmed snapshot', 308],
-    ['P11 sends nothing on a stream that has ended because the state diverged', 7_001_219],
-    ['P11 keeps a diverged copy and its own copy from outvoting their source', 9_000_689],
-    ['P10 commits writes within the bound although the appends of the leader are held', 9_201_038],
-    ['P11 breaks a tie although the diverged replica cannot read its snapshot', 9_100_249],
-    ['P11 does not let copies of one wrong snapshot outvote a removed, correct replica', 9_100_214],
-    ['P11 does not count the digest of a replica that has since exited as diverged', 9_101_584],
-    ['P11 notices a corrupted request ID that is evicted before it is verified', 9_340_769],
-    ['P5 keeps an unreadable snapshot that a corrupted state cannot replace', 9_340_823],
-    ['purges again after rebuilding from a snapshot that predates a completed purge', 9_410_883],
-    ['ends repeated stalls together with their fault period', 9_362_210],
-    ['ignores a clock correction that a corrupted leader logs below feature level 4', 9_320_608],
-  ])(
-    '%s',
-    async (_, seed) => {
-      expect(await runSeeds({ ...run, from: seed, seeds: 1, jobs: 1 })).toMatchObject({ seeds: 1, violations: [] });
-    },
-    60_000,
-  );
+  it.each(regressions)('%s', (_, seed) => {
+    expect(summaryOf([seed])).toMatchObject({ seeds: 1, violations: [] });
+  });
+});
 
-  it('produces an identical trace for the same seed', () => {
-    const trace = (): string => {
-      const { status, stdout } = spawnSync(process.execPath, [join(built, 'main.js'), '--trace', '--from', '7'], {
-        encoding: 'utf8',
-        maxBuffer: 1 << 28,
-      });
-      expect(status).toBe(0);
-      return stdout;
-    };
-    const first = trace();
-    expect(first.length).toBeGreaterThan(100_000);
-    expect(trace()).toBe(first);
-  }, 60_000);
+describe('the simulation', () => {
+  it('produces an identical trace for the same seed', async () => {
+    const trace = (): Promise<{ stdout: string }> =>
+      promisify(execFile)(process.execPath, [join(built, 'main.js'), '--trace', '--from', '7'], { maxBuffer: 1 << 28 });
+    const [first, second] = await Promise.all([trace(), trace()]);
+    expect(first.stdout.length).toBeGreaterThan(100_000);
+    expect(second.stdout).toBe(first.stdout);
+  });
 
   it('reports an invalid option and exits with code 2', () => {
     const { status, stderr } = spawnSync(process.execPath, [join(built, 'main.js'), '--seeds', 'many'], { encoding: 'utf8' });
