@@ -11,12 +11,17 @@ const MAIN = join(repositoryRoot, 'test', 'dist', 'chaos', 'main.js');
 const MINUTES = 0.2;
 const SEED = testSeed(2);
 
-/** Runs the chaos command in a child process and captures its output. */
-function chaos(args: readonly string[]): Promise<{ readonly code: number | null; readonly output: string }> {
+/** Runs the chaos command and captures its output. Once it prints `interruptAt`, its process group gets SIGINT, as from a terminal. */
+function chaos(args: readonly string[], interruptAt?: string): Promise<{ readonly code: number | null; readonly output: string }> {
   return new Promise((resolve, reject) => {
-    const child = spawn(process.execPath, [MAIN, ...args], { stdio: ['ignore', 'pipe', 'inherit'] });
+    const child = spawn(process.execPath, [MAIN, ...args], { stdio: ['ignore', 'pipe', 'inherit'], detached: interruptAt !== undefined });
     let output = '';
-    child.stdout.on('data', (piece: Buffer) => (output += piece.toString()));
+    child.stdout.on('data', (piece: Buffer) => {
+      const earlier = output;
+      output += piece.toString();
+      if (interruptAt !== undefined && output.includes(interruptAt) && !earlier.includes(interruptAt))
+        process.kill(-Number(child.pid), 'SIGINT');
+    });
     child.once('error', reject);
     child.once('close', (code) => resolve({ code, output }));
   });
@@ -26,6 +31,15 @@ test(`a short chaos run finds no violations (seed ${SEED})`, async () => {
   const { code, output } = await chaos(['--minutes', String(MINUTES), '--replicas', '3', '--seed', String(SEED)]);
   process.stderr.write(output);
   expect(output.trimEnd().split('\n').pop()).toMatch(/^\d+\.\d minutes, [1-9]\d* operations, 0 violations$/);
+  expect(code).toBe(0);
+}, 180_000);
+
+test('Ctrl-C ends the round without stopping its replicas, and checks the history so far', async () => {
+  const { code, output } = await chaos(
+    ['--replicas', '3', '--nemesis', 'kill', '--workload', 'register', '--seed', String(SEED)],
+    'killed',
+  );
+  expect(output).toMatch(/stopping and checking[^]* [1-9]\d* operations, 0 violations\n$/);
   expect(code).toBe(0);
 }, 180_000);
 

@@ -1,7 +1,7 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { constants } from 'node:os';
 
-/** Environment variable that marks the process running inside the private namespaces. */
+/** Environment variable that marks the re-executed process: 1 if it runs in private namespaces, otherwise 0. */
 const ISOLATED = 'GROVE_CHAOS_ISOLATED';
 /**
  * The `unshare` flags to try, in order. Private network and mount namespaces are used so that all bridges, links and mounts disappear when
@@ -20,19 +20,23 @@ export function isolationMissing(): string | null {
 }
 
 /**
- * Re-executes this script in private namespaces and returns its exit code. Returns null if the script is already running in private
- * namespaces, or if namespaces are unavailable.
+ * Re-executes this script in its own process group, and in private namespaces if they are available. Ctrl-C therefore reaches only the
+ * script, and not its replicas. Returns the exit code, or null in the re-executed process.
  */
 export async function runIsolated(): Promise<number | null> {
-  if (process.env[ISOLATED] !== undefined) return null;
+  if (process.env[ISOLATED] !== undefined) {
+    // The parent was killed, or its terminal was closed.
+    process.once('disconnect', () => process.exit(1));
+    return null;
+  }
   const probe = 'ip link set lo up && ip link add probe type bridge && command -v nsenter';
   const flags = UNSHARE_FLAGS.find((each) => spawnSync('unshare', [...each, 'sh', '-c', probe], { stdio: 'ignore' }).status === 0);
-  if (flags === undefined) return null;
-  const child = spawn('unshare', [...flags, process.execPath, ...process.argv.slice(1)], {
-    stdio: 'inherit',
-    env: { ...process.env, [ISOLATED]: '1' },
+  const [program, args] = flags === undefined ? [process.execPath, []] : ['unshare', [...flags, process.execPath]];
+  const child = spawn(program, [...args, ...process.argv.slice(1)], {
+    stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
+    env: { ...process.env, [ISOLATED]: flags === undefined ? '0' : '1' },
+    detached: true,
   });
-  // The terminal delivers Ctrl-C to the child directly. Forward signals that were sent only to this process.
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => child.kill(signal));
   return new Promise((resolve, reject) => {
     child.once('error', reject);
