@@ -19,6 +19,8 @@ import { confirm } from './confirm';
 
 /** Implements `grove history status` and `grove history purge`. */
 
+const LEVEL_NOT_REACHED =
+  'history requires feature level 4; if only this replica is below that level, see `grove status`, or else upgrade all replicas, then run `grove member raise`';
 const POLL_MS = 200;
 
 interface ReplicaHistory {
@@ -34,7 +36,7 @@ async function askReplica(context: Context, probed: ProbedReplica): Promise<Repl
   const failure = (error: string): ReplicaHistory => ({ replica, endpoint, history: null, error });
   if (status === null) return failure(silence?.reason ?? 'no response');
   const { clusterId } = status;
-  if (clusterId === undefined) return failure('history requires feature level 4; upgrade all replicas, then run `grove member raise`');
+  if (clusterId === undefined) return failure(LEVEL_NOT_REACHED);
   const options = { ...anonymousOptions(context), clusterId };
   try {
     const history = await callProbed(probed, (calls) => calls.historyInfo(options)).catch((error: unknown) => {
