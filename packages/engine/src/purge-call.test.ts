@@ -82,23 +82,36 @@ test('removes deleted data from every replica, including one that was down, and 
 });
 
 describe('a replica that loses its snapshots after a purge', () => {
-  function rebuild(cluster: TestCluster, replica: TestReplica): void {
+  function rebuild(cluster: TestCluster, replica: TestReplica, isInterrupted = false): void {
     replica.crash();
     replica.snapshots.dropRange(new Uint8Array(0), Uint8Array.of(0xff));
+    if (isInterrupted) {
+      for (const peer of cluster.replicas) if (peer !== replica) cluster.partition(peer.id, replica.id);
+      replica.start();
+      cluster.clock.run(500);
+      replica.crash();
+      cluster.heal();
+    }
     replica.start();
     cluster.clock.run(5_000);
     cluster.untilConverged();
     expect(replica.logLines.join()).toContain('will rebuild its state from its peers');
   }
 
-  test('does not purge again if its peer has completed the purge', () => {
+  test.each([
+    ['does not purge again if its peer has completed the purge', false, 1],
+    ['purges again after a crash during the rebuild, which may have left data behind', true, 2],
+  ])('%s', (_, isInterrupted, purges) => {
     const cluster = started(3);
     writeAndDeleteSecret(cluster);
     const follower = cluster.replicas.find((replica) => replica !== cluster.leader) as TestReplica;
     purge(cluster, follower);
     cluster.clock.until(() => cluster.replicas.every((replica) => completedPurges(replica) === 1));
-    rebuild(cluster, follower);
-    expect([completedPurges(follower), storesWithSecret(follower)]).toEqual([1, []]);
+    rebuild(cluster, follower, isInterrupted);
+    follower.crash();
+    follower.start();
+    cluster.clock.run(3_000);
+    expect([completedPurges(follower), storesWithSecret(follower)]).toEqual([purges, []]);
     cluster.assertHealthy();
   });
 

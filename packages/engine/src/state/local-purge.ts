@@ -36,6 +36,8 @@ export class LocalPurge {
   private isRunning = false;
   private isStopped = false;
   private completedZxid: number;
+  /** The purge that was complete when the state was lost. It becomes 0 when data from before that purge arrives. */
+  private revokedZxid = 0;
   /** The end of the log after its old segment was closed. The log is compacted up to this index. */
   private cutIndex = 0;
   private timer: TimerHandle | null = null;
@@ -49,7 +51,7 @@ export class LocalPurge {
   check(): void {
     const zxid = this.deps.tree().purgeZxid;
     if (this.isRunning || this.isStopped) return;
-    this.checkLog();
+    if (zxid < this.completedZxid || this.revokedZxid > 0) this.checkRebuild(zxid);
     if (zxid <= this.completedZxid) return;
     this.isRunning = true;
     this.deps.host.log('info', 'purging the history and all deleted data', { zxid });
@@ -66,8 +68,7 @@ export class LocalPurge {
 
   /** Call it before a chunk of a peer's snapshot at `index` is stored. */
   onSnapshotChunk(index: number): void {
-    if (index < this.completedZxid) this.revokeCompletion();
-    else this.checkLog();
+    if (index < this.revokedZxid || this.deps.log.logEnd.index > 0) this.revokedZxid = 0;
   }
 
   /** Calls `done` with true once the purge at `zxid` is complete, or with false if the replica stops first. */
@@ -82,15 +83,24 @@ export class LocalPurge {
     for (const waiter of this.waiters.splice(0)) waiter.done(false);
   }
 
-  private checkLog(): void {
-    const { log } = this.deps;
-    if (log.logStart.index < this.completedZxid && log.logEnd.index > 0) this.revokeCompletion();
+  /**
+   * A replica that has lost its state may receive the purged data from a peer that still has it. The completion is revoked before any data
+   * arrives, because a crash can leave parts of that data behind. It is restored if the first data is a snapshot from after the purge.
+   */
+  private checkRebuild(zxid: number): void {
+    if (zxid < this.completedZxid) {
+      this.revokedZxid = this.completedZxid;
+      this.noteCompleted(0);
+    }
+    const { logStart, logEnd } = this.deps.log;
+    if (logEnd.index === 0) return;
+    if (logStart.index >= this.revokedZxid) this.noteCompleted(this.revokedZxid);
+    this.revokedZxid = 0;
   }
 
-  /** A replica that has lost its state can receive the purged data from a peer that still has it, and must then purge again. */
-  private revokeCompletion(): void {
-    this.completedZxid = 0;
-    this.deps.log.notePurged(0, (error) => this.orFatal(() => undefined)(error, true));
+  private noteCompleted(zxid: number): void {
+    this.completedZxid = zxid;
+    this.deps.log.notePurged(zxid, (error) => this.orFatal(() => undefined)(error, true));
   }
 
   private stepsFor(zxid: number): Step[] {
