@@ -395,7 +395,7 @@ export class SimulatedClient implements EventOwner {
     if (record.isWrite) record.sequence = ++clientSession.writesAnswered;
     const seen = { zxid, code, result: response.result(), atMs: this.queue.nowMs };
     this.history.answered(record, seen);
-    clientSession.record?.entries.push({ type: 'answer', request: record, answer: seen });
+    clientSession.record?.entries.push({ type: 'answer', request: record, answer: seen, seenZxid: clientSession.core.lastZxidSeen });
     clientSession.watches.onAnswer(operation, code);
     if (seen.result !== null && 'stat' in seen.result && 'path' in operation)
       this.workload.sawVersion(operation.path, seen.result.stat.version);

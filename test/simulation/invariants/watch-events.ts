@@ -127,18 +127,17 @@ interface OneShotWatch {
   readonly path: string;
   readonly zxid: number;
   due: ObservedEvent | undefined;
-  /**
-   * A lower bound for the zxid at which the watch was restored on another replica, or null if it has not been restored. The event of a
-   * restored watch may reflect the current state rather than the first change.
-   */
-  movedZxid: number | null;
+  /** True after a reconnect. The event of a restored watch may reflect the current state rather than the first change. */
+  isMoved: boolean;
+  /** True from a reconnect until the first response, which follows the restoration of the watch. */
+  isRestoring: boolean;
 }
 
 function checkOneShot(session: SessionRecord, changes: readonly ReferenceChange[]): string | null {
   const armed = new Map<string, OneShotWatch>();
   for (const entry of session.entries) {
     if (entry.type === 'started') {
-      for (const watch of armed.values()) watch.movedZxid = entry.zxid;
+      for (const watch of armed.values()) watch.isMoved = watch.isRestoring = true;
     } else if (entry.type === 'event') {
       if (entry.watch === 'recursive' || entry.watch === 'persistent') continue;
       const key = `${entry.watch} ${entry.path}`;
@@ -149,7 +148,8 @@ function checkOneShot(session: SessionRecord, changes: readonly ReferenceChange[
       armed.delete(key);
     } else if (entry.type === 'answer') {
       for (const [key, watch] of armed) {
-        skipUndoneCreation(watch, entry.answer.zxid, changes);
+        if (watch.isRestoring) skipUndoneCreation(watch, entry.seenZxid, changes);
+        watch.isRestoring = false;
         const { due } = watch;
         if (due !== undefined && due.zxid <= entry.answer.zxid) {
           return `a response at zxid ${entry.answer.zxid} arrived before the one-shot event ${show(due)} (${key})`;
@@ -174,19 +174,19 @@ function arm(
   if (watch === null) return;
   const { path } = operation;
   const key = `${watch} ${path}`;
-  if (!armed.has(key)) armed.set(key, { watch, path, zxid, due: firstEvent(watch, path, zxid, changes), movedZxid: null });
+  if (!armed.has(key))
+    armed.set(key, { watch, path, zxid, due: firstEvent(watch, path, zxid, changes), isMoved: false, isRestoring: false });
 }
 
 /**
  * Skips the expected creation event if the znode was created and then deleted before a reconnect restored the watch. The server reports
  * such a creation only if the creation is still in the watch history.
  *
- * Changes are considered up to `answeredZxid` or the zxid at which the watch was restored, whichever is higher. `answeredZxid` alone is not
- * enough, because the first responses after a reconnect may belong to resent writes with much older zxids.
+ * `upToZxid` is at least the zxid at which the watch was restored. A response's own zxid is not enough, because the first responses after a
+ * reconnect may belong to resent writes with much older zxids.
  */
-function skipUndoneCreation(armed: OneShotWatch, answeredZxid: number, changes: readonly ReferenceChange[]): void {
-  if (armed.movedZxid === null || armed.watch !== 'exists') return;
-  const upToZxid = Math.max(answeredZxid, armed.movedZxid);
+function skipUndoneCreation(armed: OneShotWatch, upToZxid: number, changes: readonly ReferenceChange[]): void {
+  if (armed.watch !== 'exists') return;
   while (armed.due?.eventType === 'created' && armed.due.zxid <= upToZxid) {
     const createdZxid = armed.due.zxid;
     const undone = changes.find(({ path, zxid, kind }) => path === armed.path && kind === 'deleted' && zxid > createdZxid);
@@ -197,7 +197,7 @@ function skipUndoneCreation(armed: OneShotWatch, answeredZxid: number, changes: 
 
 function isExpectedEvent(armed: OneShotWatch, event: ObservedEvent, changes: readonly ReferenceChange[]): boolean {
   if (armed.due !== undefined && isSame(armed.due, event)) return true;
-  if (armed.movedZxid === null || armed.due === undefined) return false;
+  if (!armed.isMoved || armed.due === undefined) return false;
   // For a deletion event, check only that the znode is deleted as of the event's zxid. If the deletion is no longer in the watch history,
   // the server finds it by inspecting the tree, and the event then has the tree's zxid rather than the zxid of the deletion.
   if (event.eventType === 'deleted') {
