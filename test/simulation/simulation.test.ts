@@ -30,6 +30,8 @@ const regressions: [string, number][] = [
   ['P11 notices a corrupted request ID that is evicted before it is verified', 9_340_769],
   ['P5 keeps an unreadable snapshot that a corrupted state cannot replace', 9_340_823],
   ['purges again after rebuilding from a snapshot that predates a completed purge', 9_410_883],
+  ['P11 does not let copies of one wrong snapshot outvote a demoted, correct replica', 9_700_278],
+  ['P7 restores an exists watch later than the reconnect, after its znode was created and deleted', 9_700_083],
   ['ends repeated stalls together with their fault period', 9_362_210],
   ['ignores a clock correction that a corrupted leader logs below feature level 4', 9_320_608],
 ];

@@ -174,6 +174,7 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
       tree: () => this.tree(),
       leader: () => this.leader.id,
       voters: () => this.voters(),
+      members: () => this.membersWithData(),
       schedule: () => this.snapshots,
       requestRound: (done) => this.barrier.linearizable({ onBarrier: done }),
       step: this.step,
@@ -484,6 +485,10 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
 
   private voters(): readonly ReplicaId[] {
     return votersOf(this.consensus.raft.config);
+  }
+
+  private membersWithData(): readonly ReplicaId[] {
+    return this.consensus.raft.config.members.filter(({ voter, incarnation }) => voter || incarnation !== '').map(({ id }) => id);
   }
 
   // Leader changes.

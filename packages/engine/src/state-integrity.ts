@@ -17,6 +17,7 @@ import { TieBreaker } from './state/tie-breaker';
 export interface StateIntegrityDeps extends Omit<DivergenceDeps, 'hasOtherVoters'>, Pick<StateAuditDeps, 'log' | 'treeOptions'> {
   tree(): TreeApi;
   voters(): readonly ReplicaId[];
+  members(): readonly ReplicaId[];
   schedule(): SnapshotSchedule;
   requestRound(done: () => void): void;
 }

@@ -11,6 +11,7 @@ function guarded(checkpoints: Checkpoints, voters = [1, 2, 3]): { guard: DigestG
   const guard = new DigestGuard(1, {
     tree: () => tree as TreeApi,
     voters: () => voters,
+    members: () => voters,
     differs: (peer, zxid, mine, theirs) => alarms.push(`${peer} at ${zxid}: ${mine}, ${theirs}`),
     outvoted: (zxid, mine, theirs, lastMatchingZxid) => outvoted.push(`at ${zxid}: ${mine}, ${theirs}; sound ${lastMatchingZxid}`),
   });

@@ -13,6 +13,8 @@ export interface DigestGuardDeps {
   tree(): TreeApi;
   /** Returns the voters of the latest configuration, which may not include this replica. */
   voters(): readonly ReplicaId[];
+  /** Returns the voters, and the other members that have a data directory. */
+  members(): readonly ReplicaId[];
   /** Called if a peer's state digest differs from this replica's. It is not yet known which replica is wrong. */
   differs(peer: ReplicaId, zxid: number, mine: string, theirs: string): void;
   /**
@@ -157,12 +159,12 @@ export class DigestGuard {
   }
 
   hasMajority(vote: DigestCheckpoint): boolean {
-    const voters = this.host.voters();
-    const agreeing = voters.filter((voter) =>
-      voter === this.replica ? this.digestAt(vote.zxid) === vote.digest : this.hasVoted(voter, vote),
+    const members = this.host.members();
+    const agreeing = members.filter((member) =>
+      member === this.replica ? this.digestAt(vote.zxid) === vote.digest : this.hasVoted(member, vote),
     );
-    if (!this.witnesses.isMajority(agreeing, voters)) return false;
-    for (const voter of agreeing) this.clearSource(voter, vote.zxid);
+    if (!this.witnesses.isMajority(agreeing, this.host.voters(), members)) return false;
+    for (const member of agreeing) this.clearSource(member, vote.zxid);
     return true;
   }
 

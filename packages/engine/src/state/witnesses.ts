@@ -17,12 +17,22 @@ export class Witnesses {
   }
 
   /**
-   * Returns true if `agreeing` is a majority of the voters, and has more witnesses than the other voters. Copies of one state can be on
-   * both sides, because any of them may have diverged since.
+   * Returns true if a majority of the voters is among `agreeing`, and has more witnesses than the other voters. Copies of one state can be
+   * on both sides, because any of them may have diverged since.
+   *
+   * If all voters have copies of one state, they must also have more witnesses than the other `members`. Otherwise, demoting the only
+   * correct voter would confirm a wrong state.
    */
-  isMajority(agreeing: readonly ReplicaId[], voters: readonly ReplicaId[]): boolean {
-    const others = voters.filter((voter) => !agreeing.includes(voter));
-    return agreeing.length > others.length && this.count(agreeing) > this.count(others);
+  isMajority(agreeing: readonly ReplicaId[], voters: readonly ReplicaId[], members: readonly ReplicaId[]): boolean {
+    const votes = voters.filter((voter) => agreeing.includes(voter));
+    if (2 * votes.length <= voters.length) return false;
+    const areCopies = this.count(voters) === 1 && voters.some((voter) => this.sourceOf(voter) !== 0);
+    return this.hasMoreWitnesses(agreeing, voters) && (!areCopies || this.hasMoreWitnesses(agreeing, members));
+  }
+
+  private hasMoreWitnesses(agreeing: readonly ReplicaId[], replicas: readonly ReplicaId[]): boolean {
+    const countIf = (agrees: boolean): number => this.count(replicas.filter((replica) => agreeing.includes(replica) === agrees));
+    return countIf(true) > countIf(false);
   }
 
   private count(replicas: readonly ReplicaId[]): number {
