@@ -27,7 +27,8 @@ const SILENCE_MS_MAX = 60_000;
 const LEADERLESS_MS = 2_000;
 /** The call fails once this replica has waited this long for a majority to confirm a snapshot. */
 const UNCONFIRMED_MS_MAX = 10_000;
-const UNCONFIRMED = "no majority of voters has confirmed this replica's state; check the replicas' logs for a state digest mismatch";
+const UNCONFIRMED =
+  "no majority of voters has confirmed this replica's state; start any member that is down, and check the replicas' logs for a state digest mismatch";
 
 const SUPERUSER_REQUIRED =
   'only a superuser can save a snapshot, because it contains all data regardless of ACLs: authenticate as a superuser ' +
