@@ -43,10 +43,10 @@ const smoke = [
   'integration/server/import-state',
   'integration/server/tls-transition',
 ].map(testFile);
-/** Long randomized searches and external linters. They need no replica process. */
+/** Long randomized searches, and checks that run linters or other tools. They need no replica process. */
 const thorough = [
   ...['simulation/scenarios/', 'exploration/', 'fuzz/', 'compat/state-machine/'].map((directory) => `<rootDir>/test/${directory}`),
-  ...['repository/shell-scripts', 'repository/workflows'].map(testFile),
+  ...['repository/import-rules', 'repository/shell-scripts', 'repository/tiers', 'repository/workflows'].map(testFile),
 ];
 const kubernetes = '<rootDir>/test/kubernetes/';
 /** Tests that assert on latency or use every core. */

@@ -134,13 +134,15 @@ describe('permissions', () => {
           return driver;
         };
         const driver = fresh();
-        // /p/c exists even if the ACL under test does not grant CREATE, because a superuser created it.
-        expect(attempt(driver, ['x509:CN=other', EVE, ...who])).toBe((right & needed) !== 0 ? 0 : ErrorCode.NOAUTH);
+        // A refused attempt changes nothing, so the next attempt can use the same tree.
         if (granted !== 'world:anyone') {
-          expect(attempt(fresh(), ['ip:11.0.0.1', 'ip:2001:db9::1', EVE, 'x509:CN=other'])).toBe(ErrorCode.NOAUTH);
-          expect(attempt(fresh(), [])).toBe(ErrorCode.NOAUTH);
+          expect(attempt(driver, ['ip:11.0.0.1', 'ip:2001:db9::1', EVE, 'x509:CN=other'])).toBe(ErrorCode.NOAUTH);
+          expect(attempt(driver, [])).toBe(ErrorCode.NOAUTH);
         }
-        expect(attempt(fresh(), ['super:'])).toBe(0);
+        // /p/c exists even if the ACL under test does not grant CREATE, because a superuser created it.
+        const isGranted = (right & needed) !== 0;
+        expect(attempt(driver, ['x509:CN=other', EVE, ...who])).toBe(isGranted ? 0 : ErrorCode.NOAUTH);
+        expect(attempt(isGranted ? fresh() : driver, ['super:'])).toBe(0);
         audit(driver);
       }
     }
