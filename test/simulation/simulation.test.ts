@@ -32,6 +32,7 @@ const regressions: [string, number][] = [
   ['purges again after rebuilding from a snapshot that predates a completed purge', 9_410_883],
   ['P11 does not let copies of one wrong snapshot outvote a demoted, correct replica', 9_700_278],
   ['P7 restores an exists watch later than the reconnect, after its znode was created and deleted', 9_700_083],
+  ['installs a snapshot that arrives while a hung disk delays the chunk of an older one', 9_802_434],
   ['ends repeated stalls together with their fault period', 9_362_210],
   ['ignores a clock correction that a corrupted leader logs below feature level 4', 9_320_608],
 ];

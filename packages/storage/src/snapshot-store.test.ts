@@ -266,6 +266,23 @@ test('S05 a transfer can resume after a power loss at any step and leaves no gar
   }
 });
 
+test.each([
+  ['the next chunk', [200]],
+  ['a newer snapshot', [200, 300]],
+])('accepts %s while it is still deleting an abandoned transfer', (_, sent) => {
+  const machine = makeMachine();
+  const store = open(machine);
+  expect(receive(machine, store, 100, 0, chunksOfPeer(100)[0] ?? never())).toBe(true);
+  const results: boolean[] = [];
+  for (const index of sent)
+    for (const [n, data] of chunksOfPeer(index).entries()) store.storeChunk(metaAt(index), n, 3, data, (_error, ok) => results.push(ok));
+  machine.queue.runAll();
+  expect(results).toEqual(sent.flatMap(() => [true, true, true]));
+  expect(finishReceive(machine, store, sent.at(-1) ?? 0)).toBe(sent.at(-1));
+  // Three chunks and the metadata; nothing remains of the other transfers.
+  expect(machine.kv.size).toBe(4);
+});
+
 test('S08 reports a disk failure during pruning', () => {
   const machine = makeMachine();
   const errors: string[] = [];

@@ -65,12 +65,14 @@ const NAMES_MAX = 1000;
 /**
  * Stores snapshots separately from the log, so that large snapshot writes never delay a log fsync (see DESIGN.md).
  * A snapshot exists only once its metadata has been written. Chunks without metadata have a garbage marker and are deleted the next time
- * the store is opened, unless they belong to an incoming transfer, which can be resumed. Only one call of each kind may be in flight. The
- * first I/O error is fatal.
+ * the store is opened, unless they belong to an incoming transfer, which can be resumed. Except for `storeChunk`, only one call of each
+ * kind may be in flight. The first I/O error is fatal.
  */
 export class SnapshotStore {
   private snapshots: StoredSnapshot[] = [];
   private transfer: IncomingTransfer | null = null;
+  /** While a transfer is being dropped, the calls that depend on `transfer` wait here, in order. Otherwise null. */
+  private afterDrop: (() => void)[] | null = null;
   private pruning = false;
   private pruneAgain = false;
   private kept: number;
@@ -139,6 +141,7 @@ export class SnapshotStore {
    * chunk is invalid, the whole transfer is discarded and must restart at chunk 0.
    */
   storeChunk(meta: SnapshotMeta, chunk: number, chunks: number, data: Uint8Array, done: (error: Error | null, ok: boolean) => void): void {
+    if (this.afterDrop !== null) return void this.afterDrop.push(() => this.storeChunk(meta, chunk, chunks, data, done));
     const respond = (ok: boolean): void => this.defer((error) => done(error, ok));
     const complete = this.snapshots.find((snapshot) => snapshot.info.meta.index === meta.index);
     if (complete !== undefined) return respond(complete.info.meta.chain === meta.chain && complete.info.meta.term === meta.term);
@@ -170,6 +173,7 @@ export class SnapshotStore {
 
   /** Completes an incoming transfer and makes the snapshot durable. If chunks are missing, `done` receives null as `info`. */
   finishReceive(lastIndex: number, done: (error: Error | null, info: SnapshotInfo | null) => void, provenance = UNCONFIRMED): void {
+    if (this.afterDrop !== null) return void this.afterDrop.push(() => this.finishReceive(lastIndex, done, provenance));
     const complete = this.snapshots.find((snapshot) => snapshot.info.meta.index === lastIndex);
     const transfer = this.transfer;
     if (complete !== undefined) return this.dropTransfer((error) => done(error, complete.info));
@@ -339,7 +343,14 @@ export class SnapshotStore {
     });
   }
 
-  private dropTransfer(done: Done): void {
+  private dropTransfer(dropped: Done): void {
+    const waiting: (() => void)[] = [];
+    this.afterDrop = waiting;
+    const done: Done = (error) => {
+      this.afterDrop = null;
+      dropped(error);
+      for (const call of waiting) call();
+    };
     const transfer = this.transfer;
     if (transfer === null) return this.defer(done);
     this.transfer = null;
