@@ -73,7 +73,9 @@ export function runSeeds(options: RunOptions): Promise<Summary> {
       worker.once('error', reject);
       worker.once('exit', (code, signal) => {
         if (code !== 0 || signal !== null) {
-          summary.add({ ok: false, seed: task.seed, message: `the worker process exited with ${signal ?? code}` });
+          const outcome = { ok: false, seed: task.seed, message: `the worker process exited with ${signal ?? code}` } as const;
+          summary.add(outcome);
+          options.onOutcome?.(outcome, summary);
           stopped = true;
         }
         resolve();

@@ -57,8 +57,7 @@ describe('fixed seeds', () => {
 
   function summaryOf(seeds: number[]): Summary {
     const summary = new Summary();
-    for (const seed of seeds)
-      summary.add(outcomes.get(seed) ?? { ok: false, seed, message: 'a worker process exited before this seed ended' });
+    for (const seed of seeds) summary.add(outcomes.get(seed) ?? { ok: false, seed, message: 'not run, because a worker process exited' });
     return summary;
   }
 
