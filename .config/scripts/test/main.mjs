@@ -39,6 +39,10 @@ function exitOnSignals() {
       process.exit(128 + constants.signals[name]);
     });
   }
+  // npm forwards a signal only to the shell that runs the script, and that shell exits without forwarding it.
+  const parent = process.ppid;
+  if (process.env.npm_lifecycle_event !== undefined)
+    setInterval(() => process.ppid === parent || process.kill(process.pid, 'SIGTERM'), 500).unref();
 }
 
 function readOptions() {

@@ -4,14 +4,15 @@
  *
  * Slow tests of other files (jest/durations.json) and tests that start replicas are omitted.
  */
-import { execFileSync, spawnSync } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join, resolve } from 'node:path';
 import config from '../../jest.config.cjs';
 import { ensureAll, repositoryRoot, SetupError } from '../setup.mjs';
 import { slowFiles } from './durations.mjs';
-import { jestArguments } from './jest-run.mjs';
+import { runProject } from './jest-run.mjs';
+import { finish } from './summary.mjs';
 
 const unit = config.projects.find(({ displayName }) => displayName === 'unit');
 const source = /[.](ts|cjs|js|proto)$/;
@@ -49,14 +50,9 @@ if (files.length === 0) {
 console.log(`Running the fast unit tests affected by ${files.length > 5 ? `${files.length} changed files` : files.join(', ')}:`);
 const ownTests = files.map((file) => resolve(repositoryRoot, file.replace(/([.]test)?[.]ts$/, '.test.ts')));
 const omitted = slowFiles().filter((file) => !ownTests.includes(join(repositoryRoot, file)));
-const { status } = spawnSync(
-  process.execPath,
-  [
-    ...jestArguments,
-    ...['--selectProjects', 'unit', '--maxWorkers', String(availableParallelism())],
-    ...['--testPathIgnorePatterns', ...unit.testPathIgnorePatterns, ...omitted, '--findRelatedTests', ...files],
-  ],
-  { cwd: repositoryRoot, stdio: 'inherit' },
-);
+const result = await runProject('unit', [
+  `--maxWorkers=${availableParallelism()}`,
+  ...['--testPathIgnorePatterns', ...unit.testPathIgnorePatterns, ...omitted, '--findRelatedTests', ...files],
+]);
 console.log('The slow tests of other files were omitted; `npm test` runs them.');
-process.exitCode = status ?? 1;
+finish(result);
