@@ -148,8 +148,9 @@ export class PeerInbox {
       if (this.isFromWrongIncarnation(from, decoded.message, incarnation)) return;
       if (decoded.wallMs !== undefined) this.host.clocks.record(from, decoded.message, decoded.wallMs);
       const { type } = decoded.message;
-      if (type === 'heartbeatReply' || (type === 'heartbeat' && !isCommitNotice(decoded.message)))
-        this.host.integrity.onReport(from, decoded.digests);
+      // An announced digest can stop this replica, so only a member's counts. A lagging replica compares once it knows the leader.
+      const hasDigests = type === 'heartbeatReply' || (type === 'heartbeat' && !isCommitNotice(decoded.message));
+      if (hasDigests && this.isMember(from, incarnation)) this.host.integrity.onReport(from, decoded.digests);
       this.deliver(from, decoded.message);
     } else this.onControl(from, decoded.message, incarnation);
   }

@@ -1,5 +1,5 @@
 import type { TreeApi } from '@grove/tree';
-import { ErrorCode, SessionRequestBuilder, visitSessionResponse } from '@grove/wire';
+import { ErrorCode, SessionRequestBuilder, encodeControl, visitSessionResponse } from '@grove/wire';
 import { TestClient, TestCluster, create } from '../testing/test-cluster';
 import type { TestReplica } from '../testing/test-cluster';
 
@@ -204,4 +204,28 @@ test('P11: a leader whose digest differs from that of the only other running rep
   testCluster.clock.until(() => wrong.fatal.length + correct.fatal.length > 0);
   expect(correct.fatal).toEqual([]);
   expect(wrong.fatal[0]).toContain('diverged from the majority');
+});
+
+test.each([
+  ['believes the leader', true],
+  ['ignores a process that is not a member', false],
+])('P11: a follower %s if it announces that a majority has another digest', (_, isLeader) => {
+  const testCluster = cluster(3);
+  const leader = leaderOf(testCluster);
+  const follower = testCluster.replicas.find((replica) => replica !== leader);
+  if (!follower?.engine) throw new Error('no follower');
+  testCluster.untilConverged();
+  const { term, digestZxid } = follower.engine.status();
+  const heartbeat = encodeControl({
+    type: 'heartbeat',
+    term,
+    commitIndex: 0,
+    round: 1,
+    digestZxid: 0,
+    digest: '',
+    agreedZxid: digestZxid,
+    agreedDigest: 'another',
+  });
+  follower.engine.onPeerMessage(isLeader ? leader.id : 9, 'control', heartbeat, '');
+  expect(follower.engine.status().diverged).toBe(isLeader);
 });
