@@ -28,7 +28,7 @@ const COORDINATION = '/grove.v1.CoordinationService';
 const SESSION = `${COORDINATION}/Session`;
 const UNARY = [...unaryKinds.map(rpcNameOf), 'OpenSession', 'Watch'].map((name) => `${COORDINATION}/${name}`);
 const PEER = ['Control', 'Append', 'Snapshot'].map((name) => `/grove.peer.v1.PeerService/${name}`);
-/** Fuzzed peer messages use the replica ID of a non-member, because the consensus layer trusts messages from members. */
+/** Fuzzed peer messages use the replica ID of a non-member, because a member may legitimately stop a replica by announcing a digest. */
 const NON_MEMBER_ID = 9;
 const REQUESTS = [
   'GET /metrics HTTP/1.1\r\nhost: a\r\n\r\n',

@@ -113,7 +113,15 @@ export class DigestSum {
   }
 }
 
-/** Formats a digest as 16 hexadecimal digits. */
+const HEX_BYTES = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, '0'));
+
+/** Formats a digest as 16 hexadecimal digits. This runs after every log block, and `toString(16)` is slow for numbers above 31 bits. */
 export function digestText(low: number, high: number): string {
-  return (high >>> 0).toString(16).padStart(8, '0') + (low >>> 0).toString(16).padStart(8, '0');
+  return hexWord(high) + hexWord(low);
+}
+
+function hexWord(word: number): string {
+  let text = '';
+  for (let shift = 24; shift >= 0; shift -= 8) text += HEX_BYTES[(word >>> shift) & 0xff] ?? '';
+  return text;
 }
