@@ -3,7 +3,7 @@ import type { TreeApi } from '@grove/tree';
 /** The work per poll, in bytes of hashing. */
 const STEP_BYTES = 256 * 1024;
 /** If this many entries were applied since the last poll, a step does an eighth of the work. Frequent snapshots then verify the items. */
-const BUSY_ENTRIES = 1_000;
+const BUSY_ENTRIES = 250;
 /** A small state is verified once per this interval. */
 const PASS_INTERVAL_MS = 1_000;
 

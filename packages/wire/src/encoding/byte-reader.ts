@@ -61,7 +61,7 @@ export class ByteReader {
 
   /** Skips the value of the field that `next` found. */
   skip(): void {
-    switch (this.key % 8) {
+    switch (this.key & 7) {
       case 0:
         this.varintSkip();
         return;
@@ -94,6 +94,11 @@ export class ByteReader {
       return byte;
     }
     let low = byte & 0x7f;
+    const second = position < end ? (buffer[position] ?? 0) : 0x100;
+    if (second < 0x80) {
+      this.position = position + 1;
+      return low | (second << 7);
+    }
     let middle = 0;
     let high = 0;
     for (let count = 1; byte >= 0x80; count++) {

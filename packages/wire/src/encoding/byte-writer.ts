@@ -180,6 +180,24 @@ export class ByteWriter {
     this.position += length;
   }
 
+  /** Writes a one-byte key and an unsigned integer. Faster than `tag` and `varint` for a value below 2^14. */
+  keyAndVarint(key: number, value: number): void {
+    this.reserve(3);
+    const { buffer, position } = this;
+    buffer[position] = key;
+    if (value < 0x80) {
+      buffer[position + 1] = value;
+      this.position = position + 2;
+    } else if (value < 0x4000) {
+      buffer[position + 1] = value | 0x80;
+      buffer[position + 2] = value >>> 7;
+      this.position = position + 3;
+    } else {
+      this.position = position + 1;
+      this.varint(value);
+    }
+  }
+
   tag(field: number, wireType: number): void {
     this.varint(field * 8 + wireType);
   }
