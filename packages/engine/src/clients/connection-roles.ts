@@ -33,6 +33,8 @@ export interface SessionWatcher extends ClientConnection {
 export interface ReadingConnection extends SessionWatcher, BufferedConnection {
   /** The identity to which the connection's requests are charged. */
   readonly identity: string;
+  /** True if the client has requested a cursor with every event. */
+  readonly hasEventCursors: boolean;
   flush(): void;
   sendBuffered(): void;
   endAfter(id: number): void;

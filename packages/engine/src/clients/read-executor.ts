@@ -141,10 +141,15 @@ export class ReadExecutor {
    * many events could never resume.
    */
   private replay(): Emit {
-    return new Replay(this.host.limits.maxClientBacklogBytes, (type, path, zxid, details) => {
-      if (this.watcher.isEnded) return;
-      this.builder.event(type, path, zxid, details);
-      if (this.builder.byteLength >= FRAME_BYTES_MAX) this.watcher.sendBuffered();
+    const { builder, watcher } = this;
+    let [lastZxid, lastOrdinal] = [0, 0];
+    return new Replay(this.host.limits.maxClientBacklogBytes, (type, path, zxid, details, ordinal) => {
+      // The two events of one change share a cursor, so they must stay in the same frame.
+      if (builder.byteLength >= FRAME_BYTES_MAX && (zxid !== lastZxid || ordinal !== lastOrdinal)) watcher.sendBuffered();
+      if (watcher.isEnded) return;
+      [lastZxid, lastOrdinal] = [zxid, ordinal ?? 0];
+      const hasCursor = watcher.hasEventCursors && ordinal !== undefined;
+      builder.event(type, path, zxid, hasCursor ? { ...details, cursor: encodeCursor(zxid, ordinal) } : details);
     }).emit;
   }
 

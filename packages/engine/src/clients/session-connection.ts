@@ -64,6 +64,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
   dirty = false;
   /** True if the stream was ended with an error while its session was live. */
   wasCutOff = false;
+  hasEventCursors = false;
   private phase: 'new' | 'starting' | 'live' | 'readOnly' | 'ended' = 'new';
   private readonly builder = new SessionResponseBuilder();
   readonly queue: RequestQueue;
@@ -324,6 +325,10 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
     this.writes.acknowledge(sequence);
   }
 
+  onEventCursors(): void {
+    this.hasEventCursors = true;
+  }
+
   onPing(id: number): void {
     if (!this.isServed) return;
     this.builder.pong(id, this.replay?.deliveredZxid ?? this.host.events.deliveredZxid, this.confirmedMsAgo());
@@ -514,7 +519,8 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
     if (this.builder.byteLength >= FRAME_BYTES_MAX && (zxid !== this.eventZxid || ordinal !== this.eventOrdinal)) this.flush();
     if (!this.isServed) return;
     const isLast = this.builder.byteLength + detailsBytes(details) + 3 * path.length + EVENT_BYTES_MAX >= FRAME_BYTES_MAX;
-    this.builder.event(type, path, zxid, inParts || isLast ? { ...details, cursor: encodeCursor(zxid, ordinal) } : details);
+    const hasCursor = inParts || isLast || this.hasEventCursors;
+    this.builder.event(type, path, zxid, hasCursor ? { ...details, cursor: encodeCursor(zxid, ordinal) } : details);
     this.eventZxid = zxid;
     this.eventOrdinal = ordinal;
     this.host.markDirty(this);
@@ -621,5 +627,8 @@ class RequestsOnly implements SessionRequestVisitor {
   }
   onPing(id: number): void {
     this.connection.onPing(id);
+  }
+  onEventCursors(): void {
+    this.connection.onEventCursors();
   }
 }

@@ -486,6 +486,10 @@ export class TestClient {
     this.stream = null;
   }
 
+  requestEventCursors(): void {
+    this.stream?.receive(Uint8Array.of(6 << 3, 1));
+  }
+
   /** Opens a session over a stream supplied by the test, which must pass the server's frames to `see`. */
   openOver(stream: SessionStream, timeoutMs = 5000): this {
     this.stream = stream;

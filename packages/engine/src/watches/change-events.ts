@@ -2,7 +2,8 @@ import { EventType } from '@grove/tree';
 import type { ChangeRecord, EventTypeNumber } from '@grove/tree';
 import type { EncodedEventDetails } from '@grove/wire';
 
-export type Emit = (type: EventTypeNumber, path: string, zxid: number, details?: EncodedEventDetails) => void;
+/** `ordinal` is the position of the change within its zxid. It is absent for the events of one-shot watches. */
+export type Emit = (type: EventTypeNumber, path: string, zxid: number, details?: EncodedEventDetails, ordinal?: number) => void;
 
 /** Emits the events that one persistent watch receives for a past change, following ZooKeeper's rules. */
 export function replay(kind: string, watched: string, change: ChangeRecord, emit: Emit): void {

@@ -93,7 +93,7 @@ export function* replayMissed(
     persistent.onChange(change, (_watcher, type, eventPath, wanted) => {
       if (!mayReceive(tree, reader, change, type)) return;
       const details = visibleDetails(tree, reader, at, change, type, wanted);
-      emit(type, eventPath, zxid, details);
+      emit(type, eventPath, zxid, details, change.ordinal);
       turn.spend(EVENT_WORK + readWork(0, detailsBytes(details)));
       if (type !== EventType.childrenChanged && own.has(eventPath)) missed.replayedOwn.add(eventPath);
       if ((type === EventType.childrenChanged || type === EventType.deleted) && below.has(eventPath)) missed.replayedBelow.add(eventPath);

@@ -15,10 +15,10 @@ export class Replay {
     private readonly sink: Emit,
   ) {}
 
-  readonly emit: Emit = (type, path, zxid, details) => {
+  readonly emit: Emit = (type, path, zxid, details, ordinal) => {
     this.valueBytes += detailsBytes(details);
-    if (details === undefined || this.valueBytes <= this.maxValueBytes) this.sink(type, path, zxid, details);
-    else this.sink(type, path, zxid, withoutValues(details));
+    if (details === undefined || this.valueBytes <= this.maxValueBytes) this.sink(type, path, zxid, details, ordinal);
+    else this.sink(type, path, zxid, withoutValues(details), ordinal);
   };
 }
 

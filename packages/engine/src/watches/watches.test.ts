@@ -429,3 +429,17 @@ test('limits the bytes of event values sent per tick', () => {
   testCluster.clock.until(() => watchers.every(({ details }) => details[0]?.data?.length === BYTES));
   expect(most.events).toBeLessThanOrEqual(8);
 });
+
+test('P7: with `event_cursors`, live and replayed events have the cursors of the Watch stream', () => {
+  const testCluster = cluster();
+  const [live, resumed] = [new TestClient(testCluster).open(1, 40_000), new TestClient(testCluster).open(2, 40_000)];
+  for (const client of [live, resumed]) client.requestEventCursors();
+  const { zxid } = live.do({ type: 'addWatch', path: '/p', mode: 'persistentRecursive' });
+  const stream = openWatch(testCluster, 3, { path: '/p' });
+  live.do({ type: 'multi', parts: [create('/p'), create('/other'), create('/p/a')] });
+  testCluster.untilConverged();
+  resumed.do(again(zxid, { persistentRecursivePaths: ['/p'] }));
+  const cursors = (events: readonly { cursor?: Uint8Array }[]): number[][] => events.map(({ cursor = [] }) => [...cursor]);
+  expect(new Set(cursors(stream.events).map(String)).size).toBe(2);
+  expect([cursors(live.details), cursors(resumed.details)]).toEqual([cursors(stream.events), cursors(stream.events)]);
+});

@@ -31,6 +31,8 @@ export interface SessionRequestVisitor {
   onAcknowledged(sequence: number): void;
   onRequest(frame: Uint8Array, request: RequestView): void;
   onPing(id: number): void;
+  /** Called first, if the frame requests a cursor with every event. */
+  onEventCursors?(): void;
 }
 
 const EMPTY = new Uint8Array(0);
@@ -102,6 +104,7 @@ function visit(frame: Uint8Array, visitor: SessionRequestVisitor, reader: ByteRe
   let allowReadOnly = false;
   let acknowledged = 0;
   let pingId = -1;
+  let eventCursors = false;
   reader.reset(frame);
   while (reader.next()) {
     switch (reader.key) {
@@ -138,6 +141,9 @@ function visit(frame: Uint8Array, visitor: SessionRequestVisitor, reader: ByteRe
       case (4 << 3) | 0:
         acknowledged = reader.unsigned();
         break;
+      case (6 << 3) | 0:
+        eventCursors = reader.boolean();
+        break;
       case (5 << 3) | 2: {
         pingId = 0;
         const outer = reader.enter();
@@ -153,6 +159,7 @@ function visit(frame: Uint8Array, visitor: SessionRequestVisitor, reader: ByteRe
     }
   }
   if (reader.failed) return false;
+  if (eventCursors) visitor.onEventCursors?.();
   if (start === 'open') visitor.onOpen(timeoutMs, allowReadOnly);
   else if (start === 'attach') visitor.onAttach(sessionId, secret, lastZxidSeen, allowReadOnly);
   if (acknowledged > 0) visitor.onAcknowledged(acknowledged);
@@ -241,12 +248,9 @@ export class SessionResponseBuilder {
   answer(id: number, answer: Uint8Array): void {
     const writer = (this.writer ??= writerPool.take());
     const answerLength = 1 + varintLength(id) + answer.length;
-    writer.tag(1, 2);
-    writer.varint(1 + varintLength(answerLength) + answerLength);
-    writer.tag(2, 2);
-    writer.varint(answerLength);
-    writer.tag(1, 0);
-    writer.varint(id);
+    writer.keyAndVarint((1 << 3) | 2, 1 + varintLength(answerLength) + answerLength);
+    writer.keyAndVarint((2 << 3) | 2, answerLength);
+    writer.keyAndVarint((1 << 3) | 0, id);
     writer.append(answer);
   }
 
