@@ -133,6 +133,8 @@ export interface UnaryCall {
   readonly allowReadOnly?: boolean;
   /** A 16-byte ID that makes a write idempotent. May be empty or absent. Any other length fails with BADARGUMENTS. */
   readonly requestId?: Uint8Array;
+  /** True if the call neither waits for nor uses its identity's share of the replica. It must never be set from a request. */
+  readonly isExempt?: boolean;
   /** The client that made the call. Absent for calls from within this process. */
   readonly caller?: Caller;
   readonly credentials?: readonly Credential[];

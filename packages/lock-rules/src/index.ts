@@ -1,3 +1,3 @@
-export { canSharePath, nameTag, parseLockNode } from './lock-node';
+export { ELECTION_TAG, canSharePath, nameTag, parseLockNode } from './lock-node';
 export type { LockKind, LockNode } from './lock-node';
 export { LockQueue } from './lock-queue';

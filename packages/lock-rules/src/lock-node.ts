@@ -16,6 +16,8 @@ export interface LockNode {
    * writer of a read-write lock.
    */
   readonly isKazoo: boolean;
+  /** True if the node belongs to Curator's LeaderLatch. */
+  readonly isLatch: boolean;
 }
 
 /**
@@ -24,11 +26,20 @@ export interface LockNode {
  */
 const TAGS = { exclusive: 'lock-', read: '__READ__', write: '__WRIT__', instance: 'instance-' } as const;
 
+const LATCH_TAG = 'latch-';
+
+/**
+ * The tag of a candidate in an election, which is an exclusive lock node. Curator's LeaderLatch sorts a path's children by the text after
+ * `latch-`. A hyphen sorts before its digits, so a latch that joins the election waits for these candidates.
+ */
+export const ELECTION_TAG = `${LATCH_TAG}-${TAGS.exclusive}`;
+
 const KINDS: Readonly<Record<string, LockKind>> = {
   [TAGS.exclusive]: 'exclusive',
   [TAGS.read]: 'read',
   [TAGS.write]: 'write',
   [TAGS.instance]: 'instance',
+  [LATCH_TAG]: 'exclusive',
   __lock__: 'exclusive',
   __rlock__: 'read',
 };
@@ -55,6 +66,7 @@ export function parseLockNode(name: string): LockNode | null {
     permits: Number(permits ?? 1),
     sequence: Number(sequence),
     isKazoo: tag === '__lock__' || tag === '__rlock__',
+    isLatch: tag === LATCH_TAG,
   };
 }
 

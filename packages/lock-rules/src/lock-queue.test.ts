@@ -1,4 +1,4 @@
-import { LockQueue, canSharePath, nameTag, parseLockNode } from './index';
+import { ELECTION_TAG, LockQueue, canSharePath, nameTag, parseLockNode } from './index';
 
 const queueOf = (tags: readonly string[]): LockQueue =>
   new LockQueue(tags.map((tag, at) => `_c_x-${tag}${String(at).padStart(10, '0')}`).reverse());
@@ -34,4 +34,24 @@ test('kazoo lock nodes can share a path with any kind of lock except a semaphore
     true,
     false,
   ]);
+});
+
+test.each([
+  ['a lock behind a LeaderLatch', ['latch-', 'lock-'], 'LeaderLatch'],
+  ['a candidate behind a waiting LeaderLatch', [ELECTION_TAG, 'latch-', ELECTION_TAG], 'LeaderLatch'],
+  ['a candidate behind a candidate', [ELECTION_TAG, ELECTION_TAG], undefined],
+  ['an instance behind a LeaderLatch', ['latch-', 'instance-'], undefined],
+])('P12 decides whether to refuse %s', (_, tags, cause) => {
+  const queue = queueOf(tags);
+  expect(queue.refusalAt(0)).toBeNull();
+  expect(queue.refusalAt(tags.length - 1)?.match(/LeaderLatch/)?.[0]).toBe(cause);
+});
+
+test.each([
+  ['Curator', ['locks', 'leases']],
+  ['kazoo', ['0123456789abcdef0123456789abcdef']],
+])("P12 refuses a permit, but no lock, on the path of %s's semaphore", (_, names) => {
+  const queue = new LockQueue(names);
+  expect(queue.refusal('semaphore')).toContain("does not count Grove's permits");
+  expect(queue.refusal('exclusive')).toBeNull();
 });

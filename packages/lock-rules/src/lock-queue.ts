@@ -1,5 +1,8 @@
 import { parseLockNode, type LockKind, type LockNode } from './lock-node';
 
+/** The parent of the permits of Curator's InterProcessSemaphoreV2, or a permit of kazoo's Semaphore. */
+const FOREIGN_PERMITS = /^(leases|[0-9a-f]{32})$/;
+
 /**
  * The lock nodes under one path, in arrival order. Determines which nodes hold the lock.
  *
@@ -9,6 +12,8 @@ import { parseLockNode, type LockKind, type LockNode } from './lock-node';
 export class LockQueue {
   readonly nodes: readonly LockNode[];
   private readonly aheadCounts: readonly number[];
+  private readonly firstLatchIndex: number;
+  private readonly hasForeignPermits: boolean;
 
   /** Builds the queue from the names of the lock path's children. Children that are not lock nodes are ignored. */
   constructor(names: readonly string[]) {
@@ -21,6 +26,27 @@ export class LockQueue {
       earlier[kind] += 1;
       return count;
     });
+    this.firstLatchIndex = this.nodes.findIndex(({ isLatch }) => isLatch);
+    this.hasForeignPermits = names.some((name) => FOREIGN_PERMITS.test(name));
+  }
+
+  /**
+   * Returns the reason why a node of `kind` at `index` must leave the queue, or null if it may stay. The default is a new node. A node
+   * cannot wait for a LeaderLatch, because the latches behind the leading one may in turn wait for that node.
+   */
+  refusal(kind: LockKind, index = this.nodes.length): string | null {
+    if (kind !== 'instance' && this.firstLatchIndex >= 0 && this.firstLatchIndex < index) {
+      return "the path is in use by Curator's LeaderLatch; use another path, or Curator's LeaderSelector, which can share a path with Grove";
+    }
+    return kind === 'semaphore' && this.hasForeignPermits
+      ? "the path is in use by a semaphore of Curator or kazoo, which does not count Grove's permits; use another path"
+      : null;
+  }
+
+  /** Like `refusal`, for the node at `index`. Returns null if there is no such node. */
+  refusalAt(index: number): string | null {
+    const node = this.nodes[index];
+    return node === undefined ? null : this.refusal(node.kind, index);
   }
 
   /** Returns the position of the named lock node in the queue, or -1 if there is no such node. */

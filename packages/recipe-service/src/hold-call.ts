@@ -16,6 +16,8 @@ type CallOutcome = Pick<UnaryAnswer<'exists'>, 'code' | 'message' | 'retryAfterM
 const ID_LENGTH = { least: 16, most: 128 };
 /** The default for `wait_ms`. It is shorter than typical call deadlines, so that the response arrives before the caller times out. */
 const DEFAULT_WAIT_MS = 1_000;
+/** One call per lock node in this interval is exempt from the rate limit, so that the caller's other requests cannot cost it the lock. */
+const EXEMPT_INTERVAL_MS = 100;
 const RELEASED = 'released';
 const NODE_GONE = 'the lock node is gone: either its session expired or the node was deleted';
 const ID_ALREADY_USED = 'this ID has already been used, and its lock node no longer exists; retry with a new ID';
@@ -41,6 +43,7 @@ export class HoldCall implements QueueListener {
   private holds = false;
   private timer: TimerHandle | null = null;
   private hasWaited = false;
+  private isExempt = false;
 
   constructor(
     private readonly deps: RecipeServiceDeps,
@@ -62,6 +65,8 @@ export class HoldCall implements QueueListener {
     if (known === undefined) this.find();
     else {
       this.holds = known.holds;
+      this.isExempt = this.arrivedMs - known.exemptMs >= EXEMPT_INTERVAL_MS;
+      if (this.isExempt) known.exemptMs = this.arrivedMs;
       this.onNodeFound(known.lockNode);
     }
   }
@@ -72,13 +77,15 @@ export class HoldCall implements QueueListener {
   }
 
   private find(): void {
-    const { calls } = this.deps;
+    const { calls, ports } = this.deps;
     const { token, path } = this.request;
+    this.isExempt = token !== 0 && ports.engine.findSession(this.keys.secret, token) !== 0;
     calls.waitForZxid(
       token,
       path,
       this.auth,
       this.onSuccess(() => this.readQueue(token, (seen) => this.onQueueRead(seen))),
+      this.isExempt,
     );
   }
 
@@ -103,8 +110,12 @@ export class HoldCall implements QueueListener {
     const { request, keys, auth: who, deps: parts } = this;
     const kind = request.kind ?? 'exclusive';
     const other = order.nodes.find((node) => !canSharePath(kind, node));
-    if (other !== undefined) {
-      const message = `${request.path} is in use by another kind of lock (${other.kind}) and cannot be used for kind ${kind}`;
+    const message =
+      order.refusal(kind) ??
+      (other === undefined
+        ? null
+        : `${request.path} is in use by another kind of lock (${other.kind}) and cannot be used for kind ${kind}`);
+    if (message !== null) {
       this.fail({ ok: false, code: ErrorCode.BADARGUMENTS, message });
       return;
     }
@@ -132,7 +143,7 @@ export class HoldCall implements QueueListener {
 
   private readLockNode(name: string): void {
     const znode = childOf(this.request.path, name);
-    this.deps.calls.do({ type: 'getData', path: znode, watch: false }, this.auth, ({ code, message, retryAfterMs, result }) => {
+    this.readData(znode, this.auth, ({ code, message, retryAfterMs, result }) => {
       if (this.isDone) return;
       if (result !== null) {
         const lockNode = { znode, token: result.stat.czxid, sessionId: result.stat.ownerSessionId };
@@ -188,7 +199,7 @@ export class HoldCall implements QueueListener {
     );
     const readNode = (): void => {
       this.clearTimer();
-      calls.do({ type: 'getData', path: lockNode.znode, watch: false }, auth, (response) => {
+      this.readData(lockNode.znode, auth, (response) => {
         if (!this.succeeded(response) || response.result === null) return;
         // Compare the creation zxid with the caller's fencing token, because a znode that was deleted and recreated under the same name
         // does not belong to this caller.
@@ -199,7 +210,11 @@ export class HoldCall implements QueueListener {
     const onPathRead = (response: CallOutcome): void => {
       if (this.succeeded(response)) readNode();
     };
-    calls.do({ type: 'exists', path: request.path, watch: false }, auth, onPathRead, { linearizable: true });
+    calls.do({ type: 'exists', path: request.path, watch: false }, auth, onPathRead, { linearizable: true, isExempt: this.isExempt });
+  }
+
+  private readData(path: string, auth: CallerAuth, done: (response: UnaryAnswer<'getData'>) => void): void {
+    this.deps.calls.do({ type: 'getData', path, watch: false }, auth, done, { isExempt: this.isExempt });
   }
 
   private storeData(lockNode: LockNodeRef, stored: Uint8Array): void {
@@ -268,6 +283,11 @@ export class HoldCall implements QueueListener {
     const ahead = order.aheadOf(this.keys.prefix);
     if (ahead === null) {
       this.lose(NODE_GONE);
+      return;
+    }
+    const message = order.refusalOf(this.keys.prefix);
+    if (message !== null) {
+      this.fail({ ok: false, code: ErrorCode.BADARGUMENTS, message });
       return;
     }
     this.order = order;

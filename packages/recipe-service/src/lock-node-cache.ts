@@ -12,6 +12,8 @@ interface CachedLockNode {
    * ahead of it in the queue.
    */
   holds: boolean;
+  /** The arrival time of the last call that was exempt from the rate limit. */
+  exemptMs: number;
 }
 
 const CACHE_ENTRIES_MAX = 20_000;
@@ -33,7 +35,7 @@ export class LockNodeCache {
 
   add(prefix: string, lockNode: LockNodeRef): void {
     if (lockNode.znode.length > ZNODE_LENGTH_MAX) return;
-    this.entries.set(prefix, { lockNode, holds: false });
+    this.entries.set(prefix, { lockNode, holds: false, exemptMs: -Infinity });
     const [oldest] = this.entries.size > CACHE_ENTRIES_MAX ? this.entries.keys() : [];
     if (oldest !== undefined) this.entries.delete(oldest);
   }

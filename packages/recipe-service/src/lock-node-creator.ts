@@ -1,4 +1,4 @@
-import { nameTag } from '@grove/lock-rules';
+import { ELECTION_TAG, nameTag } from '@grove/lock-rules';
 import { ErrorCode, REQUEST_ID_REUSED, type HoldRequest } from '@grove/wire';
 import type { Confirmation, SessionKey } from './confirmation';
 import type { LockNodeRef } from './lock-node-cache';
@@ -129,7 +129,9 @@ export class LockNodeCreator {
     confirmation: Confirmation,
     done: LockNodeRequest['done'],
   ): void {
-    const path = childOf(request.path, `${keys.prefix}${nameTag(request.kind ?? 'exclusive', request.permits)}`);
+    const kind = request.kind ?? 'exclusive';
+    const tag = kind === 'exclusive' && request.election === true ? ELECTION_TAG : nameTag(kind, request.permits);
+    const path = childOf(request.path, `${keys.prefix}${tag}`);
     this.calls.do(
       { type: 'create', path, data: request.data ?? NO_BYTES, kind: 'ephemeral', sequential: true },
       who,

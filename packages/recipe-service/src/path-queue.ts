@@ -236,7 +236,7 @@ export class PathQueue {
 
   /**
    * Lists all children, newest first. A list that fits in one page is a consistent snapshot. A list of several pages includes every child
-   * that existed throughout the listing.
+   * that existed throughout the listing. A listing of names is exempt from the rate limit, because a renewal can depend on it.
    */
   private listAllPages<T>(
     withDetails: boolean,
@@ -271,7 +271,7 @@ export class PathQueue {
         if (result.nextPageToken !== undefined) read(result.nextPageToken);
         else done({ ok: true, value: { children, zxid: firstZxid, exists: true } });
       };
-      this.calls.do({ type: 'getChildren', path: this.path, watch: false, ...page }, this.auth, onResponse);
+      this.calls.do({ type: 'getChildren', path: this.path, watch: false, ...page }, this.auth, onResponse, { isExempt: !withDetails });
     };
     read();
   }

@@ -29,4 +29,9 @@ export class QueueSnapshot extends LockQueue {
     const at = this.byPrefix.get(prefix);
     return at === undefined ? null : this.ahead(at);
   }
+
+  /** Returns the reason why the node with this prefix must leave the queue, or null. */
+  refusalOf(prefix: string): string | null {
+    return this.refusalAt(this.byPrefix.get(prefix) ?? -1);
+  }
 }

@@ -1,4 +1,4 @@
-import { ErrorCode, decodeUtf8, encodeUtf8, type HoldResponse } from '@grove/wire';
+import { ErrorCode, decodeUtf8, encodeOperation, encodeUtf8, type HoldResponse } from '@grove/wire';
 import { RecipeTestCluster, idOf, tokenOf } from './recipe-cluster.testkit';
 
 const NO_BYTES = new Uint8Array(0);
@@ -77,4 +77,51 @@ describe('missing parents', () => {
     world.cluster.clock.run(900);
     expect(logged(world)).toBeLessThanOrEqual(before + 5);
   });
+});
+
+describe("P12 under the caller's rate limit", () => {
+  const auth = { caller: { identities: ['ip:10.0.0.1'] }, credentials: [] };
+  const flood = (world: RecipeTestCluster, replica: number): void => {
+    const operation = encodeOperation({ type: 'exists', path: '/', watch: false });
+    const call = { operation, sessionId: 0, sessionSecret: NO_BYTES, linearizable: false, minZxid: 0, ...auth };
+    for (let n = 0; n < 200; n += 1) world.cluster.replica(replica).engine?.call(call, () => undefined);
+  };
+
+  test.each([
+    ['the same replica', 1],
+    ['another replica', 2],
+  ])('other requests delay neither a renewal nor a release at %s', (_, replica) => {
+    const world = new RecipeTestCluster({ identityRateMax: 50 });
+    const token = tokenOf(world.held(1, {}, auth));
+    for (const [release, state] of [
+      [false, 'held'],
+      [false, 'held'],
+      [true, 'lost'],
+    ] as const) {
+      world.cluster.clock.run(500);
+      flood(world, replica);
+      const sentMs = world.cluster.clock.nowMs;
+      expect(world.held(replica, { token, release }, auth).state).toBe(state);
+      expect(world.cluster.clock.nowMs - sentMs).toBeLessThan(200);
+    }
+  });
+
+  test('a flood of renewals is limited too', () => {
+    const world = new RecipeTestCluster({ identityRateMax: 50 });
+    const token = tokenOf(world.held(1, {}, auth));
+    const calls = Array.from({ length: 500 }, () => world.hold(1, { token }, auth));
+    expect(calls.filter((call) => world.answerOf(call).ok).length).toBeLessThan(100);
+  });
+});
+
+test("P12 refuses a path that Curator's LeaderLatch leads, also if the latch arrives during the first call", () => {
+  const world = new RecipeTestCluster();
+  const latch = { type: 'create', path: '/lock/_c_x-latch-', data: NO_BYTES, kind: 'persistent', sequential: true } as const;
+  world.do({ ...latch, path: '/lock', sequential: false });
+  const racing = world.hold(1, { election: true });
+  world.do(latch);
+  const refusal = { ok: false, code: ErrorCode.BADARGUMENTS, message: expect.stringContaining('LeaderLatch') };
+  expect(world.answerOf(racing)).toMatchObject(refusal);
+  expect(world.refused({ id: idOf('b'), election: true })).toMatchObject(refusal);
+  expect(world.children('/lock')).toEqual(expect.arrayContaining([expect.stringMatching(/-latch--lock-0000000001$/)]));
 });

@@ -7,6 +7,7 @@ export interface CallDetails {
   readonly minZxid?: number;
   readonly linearizable?: boolean;
   readonly allowReadOnly?: boolean;
+  readonly isExempt?: boolean;
 }
 
 const NO_BYTES = new Uint8Array(0);
@@ -19,7 +20,7 @@ export class TreeCalls {
     operation: Operation & { readonly type: Kind },
     auth: CallerAuth,
     done: (response: UnaryAnswer<Kind>) => void,
-    { session, requestId, minZxid = 0, linearizable = false, allowReadOnly = false }: CallDetails = {},
+    { session, requestId, minZxid = 0, linearizable = false, allowReadOnly = false, isExempt = false }: CallDetails = {},
   ): void {
     const { engine, clock } = this.ports;
     const call = {
@@ -28,6 +29,7 @@ export class TreeCalls {
       sessionSecret: session?.sessionSecret ?? NO_BYTES,
       linearizable,
       allowReadOnly,
+      isExempt,
       minZxid,
       ...(requestId === undefined ? {} : { requestId }),
       ...auth,
@@ -42,7 +44,7 @@ export class TreeCalls {
     });
   }
 
-  /** Charges one read to the caller's rate limit, which the reads of a shared queue bypass. Fails only with THROTTLEDOP. */
+  /** Charges one read to the caller's rate limit, which the reads of a queue bypass. Fails only with THROTTLEDOP. */
   charge(path: string, auth: CallerAuth, done: (result: Result<null>) => void): void {
     this.do(
       { type: 'exists', path, watch: false },
@@ -55,7 +57,7 @@ export class TreeCalls {
   }
 
   /** Waits until this replica has applied `zxid`. It does so by reading `path` and ignoring the result. */
-  waitForZxid(zxid: number, path: string, auth: CallerAuth, done: (result: Result<null>) => void): void {
+  waitForZxid(zxid: number, path: string, auth: CallerAuth, done: (result: Result<null>) => void, isExempt = false): void {
     if (zxid === 0) {
       done(reached);
       return;
@@ -64,7 +66,7 @@ export class TreeCalls {
       const isReached = code === ErrorCode.OK || code === ErrorCode.NONODE || code === ErrorCode.NOAUTH;
       done(isReached ? reached : { ok: false, code, message, retryAfterMs });
     };
-    this.do({ type: 'exists', path, watch: false }, auth, onResponse, { minZxid: zxid });
+    this.do({ type: 'exists', path, watch: false }, auth, onResponse, { minZxid: zxid, isExempt });
   }
 }
 

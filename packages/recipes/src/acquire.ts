@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { ErrorCode } from '@grove/client';
+import { ErrorCode, GroveError } from '@grove/client';
 import type { DataInput, GroveClient } from '@grove/client';
 import { LockQueue } from '@grove/lock-rules';
 import { afterAccessChange } from './access-changes';
@@ -72,6 +72,8 @@ class AcquireAttempt {
       for (;;) {
         const position = (await this.guarded(this.nearbyPosition(znode, stat.czxid))) ?? (await this.positionOf(znode));
         if (position === null) return null;
+        const refusal = position.queue.refusalAt(position.index);
+        if (refusal !== null) throw new GroveError(ErrorCode.BADARGUMENTS, path, refusal);
         if (position.queue.ahead(position.index) > 0) {
           if (this.deadline.isImmediate) throw this.deadline.timeoutError();
           await this.waitFor(position, znode);

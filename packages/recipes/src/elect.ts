@@ -3,7 +3,7 @@ import type { DataAccessors } from '@grove/client';
 import { LockQueue } from '@grove/lock-rules';
 import { acquire, listChildNames } from './acquire';
 import type { HoldOptions } from './acquire';
-import { exclusiveLock } from './lock-types';
+import { electionLock } from './lock-types';
 import { hasCode } from './errors';
 import type { Hold } from './hold';
 import type { Sessions } from './sessions';
@@ -27,7 +27,7 @@ export async function elect<T>(
 ): Promise<T> {
   checkFunction(lead, 'the work argument');
   for (;;) {
-    const leadership = await acquire(sessions, path, exclusiveLock, options);
+    const leadership = await acquire(sessions, path, electionLock, options);
     const recall = (): void => leadership.recall();
     options.signal?.addEventListener('abort', recall, { once: true });
     try {

@@ -1,4 +1,4 @@
-import { nameTag } from '@grove/lock-rules';
+import { ELECTION_TAG, nameTag } from '@grove/lock-rules';
 
 /**
  * The kind of lock to acquire. The kind is encoded in the lock node's name, and `@grove/lock-rules` uses the names to determine which nodes
@@ -10,6 +10,7 @@ export interface LockType {
 }
 
 export const exclusiveLock: LockType = { tag: nameTag('exclusive', 1) };
+export const electionLock: LockType = { tag: ELECTION_TAG };
 export const readLockType: LockType = { tag: nameTag('read', 1) };
 export const writeLockType: LockType = { tag: nameTag('write', 1) };
 export const semaphoreLock = (permits: number): LockType => ({ tag: nameTag('semaphore', permits) });

@@ -6,7 +6,7 @@ import { boundedCall, boundedStart } from './bounded-call';
 import { Cache } from './cache';
 import { checkedCloseOptions } from './close-options';
 import type { RecipesCloseOptions } from './close-options';
-import { exclusiveLock, semaphoreLock, readLockType, writeLockType } from './lock-types';
+import { electionLock, exclusiveLock, semaphoreLock, readLockType, writeLockType } from './lock-types';
 import type { LockType } from './lock-types';
 import { Counter } from './counter';
 import { Discovery } from './discover';
@@ -115,6 +115,14 @@ export class Recipes implements AsyncDisposable {
    */
   elect<T>(path: string, lead: Work<T>, options?: HoldOptions): Promise<T> {
     return elect(this.sessions, path, lead, options);
+  }
+
+  /**
+   * Waits until this process is the leader, once. The caller must release the result.
+   * @internal
+   */
+  campaign(path: string, options?: HoldOptions): Promise<Hold> {
+    return acquire(this.sessions, path, electionLock, options);
   }
 
   /** Returns the current leader of an election, or null if there is none. */

@@ -22,6 +22,7 @@ const request: HoldRequest = {
   data: bytes(1, 2),
   token: 2 ** 40,
   waitMs: 500,
+  election: true,
   release: true,
   credentials: [{ scheme: 'digest', credential: bytes(97, 58, 98) }],
 };

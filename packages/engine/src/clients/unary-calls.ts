@@ -126,7 +126,7 @@ export class UnaryCalls {
     }
     const sinceZxid = requestId.length === 0 ? 0 : this.idempotent.onArrival(requestId);
     this.resolveCaller(call, fail, ({ identities }) => {
-      const share = this.host.fairness.shareOf(identities);
+      const share = this.host.fairness.shareOf(call.isExempt === true ? [] : identities);
       const writes = isWrite(field);
       // A call does not overtake waiting calls, except that a read need not wait for the write window.
       const mayStart = share.waitingCalls === 0 || (!writes && share.rate === Infinity);

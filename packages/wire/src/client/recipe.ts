@@ -25,6 +25,8 @@ export interface HoldRequest {
   /** How long the call may wait for the lock, in milliseconds. 0 selects the default of one second. */
   readonly waitMs: number;
   readonly release: boolean;
+  /** True if an exclusive lock is the leadership of an election. */
+  readonly election?: boolean;
   readonly credentials: readonly Credential[];
 }
 

@@ -46,7 +46,7 @@ export function lock(context: Context, path: string, command: readonly string[],
 }
 
 export function elect(context: Context, path: string, command: readonly string[], options: ElectOptions): Promise<number> {
-  return holdAndRun(context, path, command, options, options.once === true, (grove, waiting) => grove.lock(path, waiting));
+  return holdAndRun(context, path, command, options, options.once === true, (grove, waiting) => grove.campaign(path, waiting));
 }
 
 async function holdAndRun(
