@@ -65,9 +65,9 @@ def test_an_outage_ends_locks_and_sessions_but_not_registrations(client: Client,
 
 def test_a_slow_consumer_has_a_bounded_buffer_and_keeps_its_connection(client: Client, proxy: Proxy) -> None:
     with connect(proxy.endpoint) as remote, remote.watch("/a", with_data=True) as watch:
-        zxids = [client.put("/a", bytes(300_000)).zxid for _ in range(10)]
+        zxids = [client.put("/a", bytes(300_000)).zxid for _ in range(40)]
         time.sleep(2)  # Longer than the silence after which a watch fails over.
-        assert len(watch._resource._events) <= 2
+        assert len(watch._resource._events) <= 15
         assert [watch.next(5).zxid for _ in zxids] == zxids
         assert proxy.connections == 1
 

@@ -53,20 +53,24 @@ def test_threads_lose_no_update(client: Client) -> None:
     assert client.get("/n").json() == 24
 
 
-def test_delete_checks_the_mzxid(client: Client, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_delete_checks_the_mzxid(client: Client) -> None:
     mzxid = client.create("/a").stat.mzxid
     with pytest.raises(grovekeeper.BadVersionError):
         client.delete("/a", expected_mzxid=mzxid - 1)
+    assert client.delete("/a", expected_mzxid=mzxid) == 1
 
-    async def old_info(_: float) -> object:
-        return client._connection.info
 
-    client._connection.info.feature_level = 3
-    monkeypatch.setattr(client._connection, "refresh_info", old_info)
-    with pytest.raises(grovekeeper.UnimplementedError):
-        client.delete("/a", expected_mzxid=mzxid)
-    with pytest.raises(grovekeeper.UnimplementedError):
-        client.multi([op.delete("/a", expected_mzxid=mzxid)])
+def test_a_pipeline_keeps_the_order_of_its_calls_and_continues_after_a_failure(client: Client) -> None:
+    with client.session() as session:
+        pipeline = client.pipeline
+        missing, created = pipeline.exists("/a"), pipeline.put("/a", "")
+        child, refused = pipeline.create("/a/e", ephemeral=session), pipeline.delete("/a")
+        pairs = [(pipeline.set("/a", str(n)), pipeline.get("/a")) for n in range(6000)]
+        assert all(int(read.result().text) == write.result().stat.version - 1 for write, read in pairs)
+        assert (missing.result(), created.result().created) == (None, True)
+        assert child.result().stat.owner_session_id == session.id
+        with pytest.raises(grovekeeper.NotEmptyError):
+            refused.result()
 
 
 @pytest.mark.parametrize("excess", [1, 10 << 20])

@@ -11,6 +11,7 @@ from . import aio, op
 from ._blocking._client import Client, connect
 from ._blocking._handles import Lock, Registration, Session, Watch
 from ._blocking._history import History
+from ._blocking._pipeline import Pending, Pipeline
 from ._blocking._views import Cache, Discovery, Observer
 from ._errors import (
     AuthFailedError,
@@ -123,7 +124,9 @@ __all__ = [
     "OperationTimeoutError",
     "OutcomeUnknownError",
     "PastZnode",
+    "Pending",
     "Permission",
+    "Pipeline",
     "PutResult",
     "Quota",
     "QuotaExceededError",

@@ -22,7 +22,9 @@ _EVENT_TYPES: dict[pb.EventType, EventType] = {
 
 
 def stat_of(stat: pb.Stat) -> Stat:
-    return Stat(
+    # The constructor of a frozen dataclass is slow, and every result has a Stat.
+    result = Stat.__new__(Stat)
+    result.__dict__.update(
         czxid=stat.czxid,
         mzxid=stat.mzxid,
         pzxid=stat.pzxid,
@@ -37,9 +39,11 @@ def stat_of(stat: pb.Stat) -> Stat:
         data_length=stat.data_length,
         num_children=stat.num_children,
     )
+    return result
 
 
 def event_of(event: pb.WatchEvent, request: pb.WatchRequest) -> Event:
+    """Omits data that only another watch of the session has requested."""
     kind = _EVENT_TYPES[event.type]
     has_data = request.with_data and kind in ("created", "changed") and not event.data_absent
     has_previous = request.with_previous_data and kind in ("deleted", "changed") and not event.previous_data_absent
@@ -49,9 +53,9 @@ def event_of(event: pb.WatchEvent, request: pb.WatchRequest) -> Event:
         zxid=event.zxid,
         cursor=event.cursor,
         data=event.data if has_data else None,
-        stat=stat_of(event.stat) if event.HasField("stat") else None,
+        stat=stat_of(event.stat) if request.with_data and event.HasField("stat") else None,
         previous_data=event.previous_data if has_previous else None,
-        data_absent=event.data_absent,
+        data_absent=request.with_data and event.data_absent,
     )
 
 

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from ._proto import coordination_pb2 as pb
+
 
 class GroveError(Exception):
     """The base class of all errors that the cluster or the client reports."""
@@ -39,7 +41,7 @@ class OperationTimeoutError(GroveError):
 
 
 class OutcomeUnknownError(GroveError):
-    """The write may or may not have been applied. Read the znode to find out."""
+    """The write may or may not have been applied. A later read by the same client shows the final outcome."""
 
     code = "OUTCOMEUNKNOWN"
 
@@ -190,3 +192,9 @@ def error_for(code: str, detail: str, path: str) -> GroveError:
     error = _BY_CODE.get(code, GroveError)(detail, path)
     error.code = code
     return error
+
+
+def error_for_number(number: int, detail: str = "", path: str = "") -> GroveError:
+    """Returns the exception for a value of the protocol's ErrorCode."""
+    known = pb.DESCRIPTOR.enum_types_by_name["ErrorCode"].values_by_number.get(number)
+    return error_for(known.name.removeprefix("ERROR_CODE_") if known else str(number), detail, path)

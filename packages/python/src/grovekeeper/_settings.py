@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import codecs
+import logging
 import os
 import re
 from collections.abc import Callable, Iterable, Mapping
@@ -22,7 +23,10 @@ _CREDENTIAL = re.compile(r"(?:password|digest):[^:]+:.*|bearer:.+", re.DOTALL)
 
 @dataclass(frozen=True, kw_only=True)
 class Tls:
-    """TLS settings. Each certificate or key is the name of a PEM file, or PEM data as bytes."""
+    """TLS settings. Each certificate or key is the name of a PEM file, or PEM data as bytes.
+
+    Files are read again for each new connection, so the client follows renewed certificates.
+    """
 
     ca: File | bytes | None = None
     """The CA bundle for verifying replicas. Default: the public CAs that gRPC trusts."""
@@ -42,6 +46,31 @@ class LoadedTls:
     server_name: str | None
 
 
+class TlsSource:
+    """Rereads the files of `Tls`. During a renewal, they can be unreadable or not match each other."""
+
+    def __init__(self, tls: Tls) -> None:
+        self._tls = tls
+        self._latest = self._previous = _load_tls(tls)
+        self._has_failed = self._prefers_previous = False
+
+    def current(self) -> LoadedTls:
+        try:
+            loaded = _load_tls(self._tls)
+        except (OSError, ValueError) as error:
+            logging.getLogger("grovekeeper").warning("using the previous content of the TLS files: %s", error)
+            loaded = self._latest
+        if loaded != self._latest:
+            self._previous = self._previous if self._has_failed else self._latest
+            self._latest, self._has_failed, self._prefers_previous = loaded, False, False
+        return self._previous if self._prefers_previous else self._latest
+
+    def report_failure(self, used: LoadedTls | None) -> None:
+        """After a failed handshake, the next connection tries the other content."""
+        self._prefers_previous = used == self._latest
+        self._has_failed |= self._prefers_previous
+
+
 @dataclass(frozen=True)
 class Settings:
     endpoints: list[str]
@@ -49,7 +78,7 @@ class Settings:
     credentials: list[tuple[str, str]] = field(repr=False)
     """Pairs of a scheme and a secret."""
     token_source: Callable[[], str] | None
-    tls: LoadedTls | None
+    tls: TlsSource | None
     timeout: float
     session_timeout: float
 
@@ -78,6 +107,7 @@ def resolve_settings(
     token_source = token if callable(token) else None
     if not entries and token_source is None:
         entries, token_source = _credentials_from(environment)
+    tls = _tls_from(environment) if tls is None else tls
     return Settings(
         endpoints=parse_endpoints(
             environment.get("GROVE_ENDPOINTS", _DEFAULT_ENDPOINTS) if endpoints is None else endpoints
@@ -85,7 +115,7 @@ def resolve_settings(
         cluster_id=_parse_cluster_id(environment.get("GROVE_CLUSTER_ID") if cluster_id is None else cluster_id),
         credentials=[_parse_credential(entry) for entry in entries],
         token_source=token_source,
-        tls=_load_tls(_tls_from(environment) if tls is None else tls),
+        tls=None if tls is None else TlsSource(tls),
         timeout=checked_duration("timeout", timeout),
         session_timeout=checked_duration("session_timeout", session_timeout),
     )
@@ -148,9 +178,7 @@ def _tls_from(environment: Mapping[str, str]) -> Tls | None:
     return Tls(**values) if any(values.values()) else None
 
 
-def _load_tls(tls: Tls | None) -> LoadedTls | None:
-    if tls is None:
-        return None
+def _load_tls(tls: Tls) -> LoadedTls:
     if not isinstance(tls, Tls):
         raise TypeError("tls must be a grovekeeper.Tls, such as Tls() or Tls(ca='ca.crt')")
     if (tls.cert is None) != (tls.key is None):

@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from ._conversion import stat_of
-from ._errors import GroveError, error_for
+from ._core.session_stream import SessionStream
+from ._errors import GroveError, error_for_number
 from ._proto import coordination_pb2 as pb
 from ._types import WriteResult, Znode
 from .op import Operation, Result
@@ -18,11 +19,11 @@ def checked_operations(operations: Iterable[Operation]) -> list[Operation]:
     return checked
 
 
-def session_options(operations: list[Operation]) -> pb.CallOptions:
+def session_of(operations: list[Operation]) -> SessionStream | None:
     sessions = {operation._session for operation in operations if operation._session is not None}
     if len(sessions) > 1:
         raise ValueError("the ephemeral znodes of one transaction must belong to the same session")
-    return sessions.pop()._call_options() if sessions else pb.CallOptions()
+    return sessions.pop()._stream() if sessions else None
 
 
 def read_part(operation: Operation) -> pb.MultiReadPart:
@@ -46,8 +47,7 @@ def result_of(operation: Operation, result: pb.MultiPartResult, zxid: int) -> Re
 def read_result_of(operation: Operation, result: pb.MultiReadPartResult) -> Result | GroveError:
     if result.code == pb.ERROR_CODE_UNSPECIFIED:
         return _value_read(operation, result)
-    known = pb.DESCRIPTOR.enum_types_by_name["ErrorCode"].values_by_number.get(result.code)
-    return error_for(known.name.removeprefix("ERROR_CODE_") if known else str(result.code), "", operation.path)
+    return error_for_number(result.code, "", operation.path)
 
 
 def _value_read(operation: Operation, result: pb.MultiPartResult | pb.MultiReadPartResult) -> Result:

@@ -12,6 +12,7 @@ from typing import Protocol
 
 from ._arguments import checked_condition, checked_data, checked_duration, checked_flag, checked_path
 from ._conversion import encode_acl
+from ._core.session_stream import SessionStream
 from ._proto import coordination_pb2 as pb
 from ._types import Acl, Data, Stat, WriteResult, Znode
 
@@ -22,7 +23,7 @@ Result = WriteResult | Znode | Stat | list[str] | int | None
 
 
 class _SessionHandle(Protocol):
-    def _call_options(self) -> pb.CallOptions: ...
+    def _stream(self) -> SessionStream: ...
 
 
 @dataclass(frozen=True, repr=False)
@@ -46,7 +47,7 @@ def create(
     acl: Iterable[Acl] | None = None,
 ) -> Operation:
     """Creates a znode. All ephemeral znodes of one transaction must belong to the same session."""
-    if ephemeral is not None and not hasattr(ephemeral, "_call_options"):
+    if ephemeral is not None and not hasattr(ephemeral, "_stream"):
         raise TypeError("ephemeral must be the Session that owns the znode; open one with client.session()")
     chosen = {
         pb.NODE_KIND_EPHEMERAL: ephemeral is not None,

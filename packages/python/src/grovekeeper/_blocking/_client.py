@@ -8,9 +8,10 @@ from types import TracebackType
 
 from .._arguments import checked_data, checked_duration, checked_path, checked_wait
 from .._conversion import encode_event_types
+from .._core.cache import SubtreeMirror
 from .._core.connection import Connection
 from .._core.hold import InstanceKeeper, LockKeeper
-from .._core.mirrors import HolderMirror, SubtreeMirror
+from .._core.mirrors import HolderMirror
 from .._core.runtime import now
 from .._core.session import SessionKeeper
 from .._core.watch import EventBuffer
@@ -18,7 +19,7 @@ from .._proto import coordination_pb2 as pb
 from .._proto import recipe_pb2 as recipe
 from .._settings import Tls, Token, resolve_settings
 from .._types import Data, EventType, Holder
-from ._bridge import opener, wait
+from ._bridge import opener, wait, wait_for_cleanup
 from ._handles import Lock, Registration, Session, Watch
 from ._history import History
 from ._tree import Tree
@@ -28,8 +29,9 @@ from ._views import Cache, Discovery, Observer
 class Client(Tree):
     """A thread-safe connection to a cluster, which fails over between replicas. Returned by `connect`.
 
-    Each write takes effect exactly once. A call is retried for `timeout` seconds, by default the `timeout` of
-    `connect`. A write then raises OutcomeUnknownError, and a read raises ConnectionLossError or OperationTimeoutError.
+    Requests take effect in the order of their calls, and each write exactly once. A call is retried for `timeout`
+    seconds, by default the `timeout` of `connect`. A write then raises OutcomeUnknownError, and a read raises
+    ConnectionLossError or OperationTimeoutError.
 
     A read never returns a state older than one that this client has seen. With `linearizable=True`, it also sees
     every write that any client has completed. With `min_zxid`, it sees at least the write with that zxid.
@@ -43,7 +45,7 @@ class Client(Tree):
     @property
     def endpoint(self) -> str:
         """The endpoint that the next call uses."""
-        return self._connection.endpoint
+        return self._connection.main.endpoint or self._connection.endpoint
 
     @property
     def history(self) -> History:
@@ -125,7 +127,9 @@ class Client(Tree):
     @opener
     def campaign(self, path: str, data: Data = b"", *, timeout: float | None = None) -> Lock:
         """Waits until this caller is the leader of an election. Observers see `data`. See `lock`."""
-        return self._acquire(self._hold_request(path, recipe.HOLD_KIND_EXCLUSIVE, data), timeout)
+        request = self._hold_request(path, recipe.HOLD_KIND_EXCLUSIVE, data)
+        request.election = True
+        return self._acquire(request, timeout)
 
     @opener
     def observe(self, path: str, *, timeout: float | None = None) -> Observer:
@@ -150,13 +154,13 @@ class Client(Tree):
     @opener
     def discover(self, path: str, *, timeout: float | None = None) -> Discovery:
         """Loads the instances of the service at `path`, and keeps the list up to date."""
-        mirror = HolderMirror(self._connection, checked_path(path), limit=0)
+        mirror = SubtreeMirror(self._connection, checked_path(path), children_only=True)
         return Discovery(mirror)._start(self._connection.deadline(timeout))
 
     def close(self) -> None:
         """Ends every call and wait, and releases all locks, registrations and sessions. Waits at most 3 s."""
-        if not self._scope.inherited:
-            wait(self._scope.shielded(self._connection.close()))
+        if not self._scope.detached:
+            wait_for_cleanup(self._scope.shielded(self._connection.close()))
 
     def __enter__(self) -> Client:
         return self
@@ -206,7 +210,7 @@ def connect(
             The server clamps the value, by default to between 4 and 40.
 
     Raises:
-        ConnectionLossError, AuthFailedError, TlsError or WrongClusterError.
+        ConnectionLossError, AuthFailedError, TlsError or WrongClusterError. RuntimeError under eventlet.
     """
     checked_duration("connect_timeout", connect_timeout)
     settings = resolve_settings(

@@ -5,19 +5,17 @@ from __future__ import annotations
 
 import random
 from collections.abc import Callable, Iterable, Iterator
-from typing import TypeVar
-
-from google.protobuf.message import Message
 
 from .. import op
 from .._arguments import checked_condition, checked_data, checked_flag, checked_path
 from .._conversion import acl_of, encode_acl, encode_quota, quota_usage_of, server_info_of, stat_of
 from .._core.connection import Connection
+from .._core.exchange import Exchange
 from .._core.runtime import now
-from .._core.subtree import read_subtree
+from .._core.subtree import SubtreePages
 from .._errors import BadVersionError, GroveError, NoNodeError
 from .._proto import coordination_pb2 as pb
-from .._transactions import checked_operations, read_part, read_result_of, result_of, session_options
+from .._transactions import checked_operations, read_part, read_result_of
 from .._types import (
     Acl,
     AclResult,
@@ -34,15 +32,9 @@ from .._types import (
 )
 from ._bridge import UpdatedData, resolve, sleep, wait
 from ._handles import Session
-
-R = TypeVar("R", bound=Message)
+from ._pipeline import Pending, Pipeline
 
 _CHILDREN_PER_PAGE = 5000
-
-
-def _freshness(linearizable: bool, min_zxid: int) -> pb.CallOptions:
-    consistency = pb.CONSISTENCY_LINEARIZABLE if checked_flag("linearizable", linearizable) else pb.CONSISTENCY_LOCAL
-    return pb.CallOptions(consistency=consistency, min_zxid=min_zxid)
 
 
 class Tree:
@@ -51,38 +43,33 @@ class Tree:
     def __init__(self, connection: Connection) -> None:
         self._connection = connection
         self._scope = connection.scope
+        self.pipeline = Pipeline(connection)
+        """The methods that do not wait for their results, so that thousands of requests can be in flight."""
 
     def get(self, path: str, *, linearizable: bool = False, min_zxid: int = 0, timeout: float | None = None) -> Znode:
         """Returns a znode's data and Stat. Raises NoNodeError if the znode does not exist."""
-        request = pb.GetDataRequest(path=checked_path(path), call=_freshness(linearizable, min_zxid))
-        response = self._read("GetData", request, pb.GetDataResponse, self._connection.deadline(timeout))
-        return Znode(path, response.data, stat_of(response.stat))
+        return self.pipeline.get(path, linearizable=linearizable, min_zxid=min_zxid, timeout=timeout)._repeated()
 
     def exists(
         self, path: str, *, linearizable: bool = False, min_zxid: int = 0, timeout: float | None = None
     ) -> Stat | None:
         """Returns a znode's Stat, or None if the znode does not exist."""
-        request = pb.ExistsRequest(path=checked_path(path), call=_freshness(linearizable, min_zxid))
-        try:
-            response = self._read("Exists", request, pb.ExistsResponse, self._connection.deadline(timeout))
-        except NoNodeError:
-            return None
-        return stat_of(response.stat)
+        pending = self.pipeline.exists(path, linearizable=linearizable, min_zxid=min_zxid, timeout=timeout)
+        return pending._repeated()
 
     def children(
         self, path: str, *, linearizable: bool = False, min_zxid: int = 0, timeout: float | None = None
     ) -> list[str]:
         """Returns the sorted names of a znode's children. A long list is read in pages."""
         deadline = self._connection.deadline(timeout)
-        call = _freshness(linearizable, min_zxid)
-        request = pb.GetChildrenRequest(path=checked_path(path), page_size=_CHILDREN_PER_PAGE, call=call)
+        request = pb.Request(get_children=pb.GetChildrenRequest(path=checked_path(path), page_size=_CHILDREN_PER_PAGE))
         names: list[str] = []
         while True:
-            page = self._read("GetChildren", request, pb.GetChildrenResponse, deadline)
+            page = (self._read(request, path, deadline, linearizable, min_zxid)).get_children
             names += page.children
             if not page.next_page_token:
                 return sorted(names)
-            request.page_token = page.next_page_token
+            request.get_children.page_token = page.next_page_token
 
     def iter_children(
         self,
@@ -94,18 +81,17 @@ class Tree:
         timeout: float | None = None,
     ) -> Iterator[Znode]:
         """Yields the readable children with their data, unsorted, one page at a time. `timeout` applies per page."""
-        call = _freshness(linearizable, min_zxid)
-        request = pb.GetChildrenRequest(
-            path=checked_path(path), page_size=page_size, with_data=True, with_stat=True, call=call
-        )
+        listing = pb.GetChildrenRequest(path=checked_path(path), page_size=page_size, with_data=True, with_stat=True)
+        request = pb.Request(get_children=listing)
         while True:
-            page = self._read("GetChildren", request, pb.GetChildrenResponse, self._connection.deadline(timeout))
+            deadline = self._connection.deadline(timeout)
+            page = (self._read(request, path, deadline, linearizable, min_zxid)).get_children
             for child in page.entries:
                 if child.HasField("stat"):
                     yield Znode(f"{path.rstrip('/')}/{child.name}", child.data, stat_of(child.stat))
             if not page.next_page_token:
                 return
-            request.page_token = page.next_page_token
+            request.get_children.page_token = page.next_page_token
 
     def get_subtree(
         self,
@@ -129,18 +115,19 @@ class Tree:
             max_depth=max_depth,
             without_data=not checked_flag("with_data", with_data),
             page_size=page_size,
-            call=_freshness(linearizable, min_zxid),
         )
-        deadline = self._connection.deadline(timeout)
-        return wait(self._scope.submit(read_subtree(self._connection, request, deadline)))
+        pages, deadline = SubtreePages(request), self._connection.deadline(timeout)
+        while (subtree := pages.add(self._read(pages.request, path, deadline, linearizable, min_zxid))) is None:
+            pass
+        return subtree
 
     def count_descendants(
         self, path: str, *, linearizable: bool = False, min_zxid: int = 0, timeout: float | None = None
     ) -> int:
         """Returns the number of znodes below a znode."""
-        request = pb.GetAllChildrenNumberRequest(path=checked_path(path), call=_freshness(linearizable, min_zxid))
-        deadline = self._connection.deadline(timeout)
-        return (self._read("GetAllChildrenNumber", request, pb.GetAllChildrenNumberResponse, deadline)).count
+        request = pb.Request(get_all_children_number=pb.GetAllChildrenNumberRequest(path=checked_path(path)))
+        answer = self._read(request, path, self._connection.deadline(timeout), linearizable, min_zxid)
+        return answer.get_all_children_number.count
 
     def create(
         self,
@@ -165,7 +152,7 @@ class Tree:
             parents: Also create missing parents.
             acl: The ACL. Default: everyone has all permissions.
         """
-        operation = op.create(
+        pending = self.pipeline.create(
             path,
             data,
             ephemeral=ephemeral,
@@ -174,17 +161,13 @@ class Tree:
             ttl=ttl,
             parents=parents,
             acl=acl,
+            timeout=timeout,
         )
-        request = operation._part.create
-        request.call.CopyFrom(session_options([operation]))
-        response = self._write("Create", request, pb.CreateResponse, self._connection.deadline(timeout))
-        return WriteResult(response.path, stat_of(response.stat), response.zxid)
+        return pending._repeated()
 
     def set(self, path: str, data: Data, *, version: int | None = None, timeout: float | None = None) -> WriteResult:
         """Replaces the data of an existing znode. Raises BadVersionError if `version` is not the znode's version."""
-        request = op.set(path, data, version=version)._part.set_data
-        response = self._write("SetData", request, pb.SetDataResponse, self._connection.deadline(timeout))
-        return WriteResult(path, stat_of(response.stat), response.zxid)
+        return self.pipeline.set(path, data, version=version, timeout=timeout)._repeated()
 
     def put(
         self,
@@ -201,15 +184,10 @@ class Tree:
         With `expected_mzxid`, raises BadVersionError unless the znode's `stat.mzxid` has that value; -1 requires that
         the znode does not exist.
         """
-        request = pb.PutRequest(
-            path=checked_path(path),
-            data=checked_data(data),
-            expected_mzxid=checked_condition("expected_mzxid", expected_mzxid),
-            parents=checked_flag("parents", parents),
-            acl=encode_acl(acl),
+        pending = self.pipeline.put(
+            path, data, expected_mzxid=expected_mzxid, parents=parents, acl=acl, timeout=timeout
         )
-        response = self._write("Put", request, pb.PutResponse, self._connection.deadline(timeout))
-        return PutResult(path, stat_of(response.stat), response.zxid, response.created)
+        return pending._repeated()
 
     def update(
         self,
@@ -226,26 +204,26 @@ class Tree:
         BadVersionError if the conflicts last until the timeout. An exception from `change` cancels the update.
         """
         deadline = self._connection.deadline(timeout)
-        read = pb.GetDataRequest(path=checked_path(path), call=_freshness(True, 0))
+        read = pb.Request(get_data=pb.GetDataRequest(path=checked_path(path)))
         write = pb.PutRequest(path=path, parents=checked_flag("parents", parents), acl=encode_acl(acl))
         backoff = 0.004
         while True:
             try:
-                found = self._read("GetData", read, pb.GetDataResponse, deadline)
+                found = (self._read(read, path, deadline, linearizable=True)).get_data
                 current = Znode(path, found.data, stat_of(found.stat))
             except NoNodeError:
                 current = None
             write.data = checked_data(resolve(change(current)))
             write.expected_mzxid = -1 if current is None else current.stat.mzxid
             try:
-                response = self._write("Put", write, pb.PutResponse, deadline)
+                written = self.pipeline._put(write, deadline)._repeated()
             except BadVersionError:
                 backoff = min(backoff * 2, 0.25)
                 if now() + 2 * backoff >= deadline:
                     raise
                 sleep(random.uniform(0, backoff))
             else:
-                return Znode(path, write.data, stat_of(response.stat))
+                return Znode(path, write.data, written.stat)
 
     def delete(
         self,
@@ -260,27 +238,14 @@ class Tree:
 
         Raises BadVersionError if `version` or `expected_mzxid` does not match the znode's Stat.
         """
-        request = op.delete(path, version=version, expected_mzxid=expected_mzxid, subtree=subtree)._part.delete
-        deadline = self._connection.deadline(timeout)
-        if expected_mzxid is not None:
-            wait(self._scope.submit(self._connection.require_expected_mzxid(path, deadline)))
-        return (self._write("Delete", request, pb.DeleteResponse, deadline)).deleted
+        pending = self.pipeline.delete(
+            path, version=version, expected_mzxid=expected_mzxid, subtree=subtree, timeout=timeout
+        )
+        return pending._repeated()
 
     def multi(self, operations: Iterable[op.Operation], *, timeout: float | None = None) -> list[op.Result]:
         """Applies all operations or none, and returns their results. An error's `part` is the index that failed."""
-        parts = checked_operations(operations)
-        request = pb.MultiRequest(parts=[part._part for part in parts], call=session_options(parts))
-        deadline = self._connection.deadline(timeout)
-        guarded = next((part for part in parts if part._part.delete.HasField("expected_mzxid")), None)
-        if guarded is not None:
-            wait(self._scope.submit(self._connection.require_expected_mzxid(guarded.path, deadline)))
-        try:
-            response = self._write("Multi", request, pb.MultiResponse, deadline)
-        except GroveError as error:
-            if error.part is not None:
-                error.path = error.path or parts[error.part].path
-            raise
-        return [result_of(part, result, response.zxid) for part, result in zip(parts, response.results, strict=True)]
+        return self.pipeline.multi(operations, timeout=timeout)._repeated()
 
     def multi_read(
         self,
@@ -292,22 +257,22 @@ class Tree:
     ) -> list[op.Result | GroveError]:
         """Performs several reads against the same state. A read that fails has its error in the list."""
         parts = checked_operations(operations)
-        request = pb.MultiReadRequest(parts=map(read_part, parts), call=_freshness(linearizable, min_zxid))
-        response = self._read("MultiRead", request, pb.MultiReadResponse, self._connection.deadline(timeout))
-        return [read_result_of(part, result) for part, result in zip(parts, response.results, strict=True)]
+        request = pb.Request(multi_read=pb.MultiReadRequest(parts=map(read_part, parts)))
+        answer = self._read(request, "", self._connection.deadline(timeout), linearizable, min_zxid)
+        return [read_result_of(part, result) for part, result in zip(parts, answer.multi_read.results, strict=True)]
 
     def sync(self, *, timeout: float | None = None) -> int:
         """Makes later reads see every write that has completed so far. Returns the zxid of that state."""
-        deadline = self._connection.deadline(timeout)
-        return (self._read("Sync", pb.SyncRequest(path="/"), pb.SyncResponse, deadline)).zxid
+        request = pb.Request(sync=pb.SyncRequest(path="/"))
+        return (self._read(request, "", self._connection.deadline(timeout), linearizable=True)).zxid
 
     def get_acl(
         self, path: str, *, linearizable: bool = False, min_zxid: int = 0, timeout: float | None = None
     ) -> AclResult:
         """Returns a znode's ACL and Stat."""
-        request = pb.GetAclRequest(path=checked_path(path), call=_freshness(linearizable, min_zxid))
-        response = self._read("GetAcl", request, pb.GetAclResponse, self._connection.deadline(timeout))
-        return AclResult(acl_of(response.acl), stat_of(response.stat))
+        request = pb.Request(get_acl=pb.GetAclRequest(path=checked_path(path)))
+        found = (self._read(request, path, self._connection.deadline(timeout), linearizable, min_zxid)).get_acl
+        return AclResult(acl_of(found.acl), stat_of(found.stat))
 
     def set_acl(
         self, path: str, acl: Iterable[Acl], *, aversion: int | None = None, timeout: float | None = None
@@ -316,45 +281,50 @@ class Tree:
         request = pb.SetAclRequest(
             path=checked_path(path), acl=encode_acl(list(acl)), aversion=checked_condition("aversion", aversion)
         )
-        response = self._write("SetAcl", request, pb.SetAclResponse, self._connection.deadline(timeout))
-        return WriteResult(path, stat_of(response.stat), response.zxid)
+        answer = self._write(pb.Request(set_acl=request), path, timeout)
+        return WriteResult(path, stat_of(answer.set_acl.stat), answer.zxid)
 
     def advance_sequence(self, path: str, next_number: int, *, timeout: float | None = None) -> WriteResult:
         """Raises the number that the znode's next sequential child gets. Requires ADMIN and feature level 4."""
         request = pb.AdvanceSequenceRequest(path=checked_path(path), next=next_number)
-        deadline = self._connection.deadline(timeout)
-        response = self._write("AdvanceSequence", request, pb.AdvanceSequenceResponse, deadline)
-        return WriteResult(path, stat_of(response.stat), response.zxid)
+        answer = self._write(pb.Request(advance_sequence=request), path, timeout, needs_level_4=True)
+        return WriteResult(path, stat_of(answer.advance_sequence.stat), answer.zxid)
 
     def set_quota(self, path: str, quota: Quota, *, timeout: float | None = None) -> None:
         """Sets or replaces the quota of a subtree."""
         request = pb.SetQuotaRequest(path=checked_path(path), quota=encode_quota(quota))
-        self._write("SetQuota", request, pb.SetQuotaResponse, self._connection.deadline(timeout))
+        self._write(pb.Request(set_quota=request), path, timeout)
 
     def remove_quota(self, path: str, *, timeout: float | None = None) -> None:
         """Removes the quota of a subtree."""
         request = pb.RemoveQuotaRequest(path=checked_path(path))
-        self._write("RemoveQuota", request, pb.RemoveQuotaResponse, self._connection.deadline(timeout))
+        self._write(pb.Request(remove_quota=request), path, timeout)
 
     def list_quotas(self, path: str = "/", *, timeout: float | None = None) -> list[QuotaUsage]:
         """Returns the quotas on a path, its ancestors and its descendants."""
         request = pb.ListQuotasRequest(path=checked_path(path))
-        response = self._read("ListQuotas", request, pb.ListQuotasResponse, self._connection.deadline(timeout))
-        return [quota_usage_of(use) for use in response.quotas]
+        answer = self._read(pb.Request(list_quotas=request), path, self._connection.deadline(timeout))
+        return [quota_usage_of(use) for use in answer.list_quotas.quotas]
 
     def who_am_i(self, *, timeout: float | None = None) -> list[Identity]:
         """Returns the identities with which the cluster authorizes this client."""
-        deadline = self._connection.deadline(timeout)
-        response = self._read("WhoAmI", pb.WhoAmIRequest(), pb.WhoAmIResponse, deadline)
-        return [Identity(identity.scheme, identity.id) for identity in response.identities]
+        answer = self._read(pb.Request(who_am_i=pb.WhoAmIRequest()), "", self._connection.deadline(timeout))
+        return [Identity(identity.scheme, identity.id) for identity in answer.who_am_i.identities]
 
     def server_info(self, *, timeout: float | None = None) -> ServerInfo:
         """Returns the version and limits of the replica in use."""
         deadline = self._connection.deadline(timeout)
         return server_info_of(wait(self._scope.submit(self._connection.refresh_info(deadline))))
 
-    def _read(self, method: str, request: Message, response_type: type[R], deadline: float) -> R:
-        return wait(self._scope.submit(self._connection.read(method, request, response_type, deadline)))
+    def _read(
+        self, request: pb.Request, path: str, deadline: float, linearizable: bool = False, min_zxid: int = 0
+    ) -> pb.Answer:
+        return self._send(self._connection.new_read(request, path, deadline, linearizable, min_zxid))
 
-    def _write(self, method: str, request: Message, response_type: type[R], deadline: float) -> R:
-        return wait(self._scope.submit(self._connection.write(method, request, response_type, deadline)))
+    def _write(self, request: pb.Request, path: str, timeout: float | None, needs_level_4: bool = False) -> pb.Answer:
+        exchange = self._connection.new_write(request, path, self._connection.deadline(timeout))
+        exchange.needs_level_4 = needs_level_4
+        return self._send(exchange)
+
+    def _send(self, exchange: Exchange) -> pb.Answer:
+        return Pending(self._connection, exchange, lambda answer: answer)._repeated()

@@ -7,8 +7,9 @@ from collections.abc import Callable, Iterator
 from typing import Generic, TypeVar
 
 from .._arguments import checked_path, checked_wait
+from .._core.cache import SubtreeMirror
 from .._core.change_feed import ChangeFeed
-from .._core.mirrors import HolderMirror, Mirror, SubtreeMirror
+from .._core.mirrors import HolderMirror, Mirror
 from .._core.runtime import now
 from .._errors import ClosedError, GroveError
 from .._types import CacheChange, Holder, Znode
@@ -72,6 +73,9 @@ class View(Handle[M], Generic[M, V]):
 class Cache(View[SubtreeMirror, dict[str, Znode]]):
     """A copy of a subtree, whose value is `snapshot()`. Returned by `Client.cache`.
 
+    A change is in the cache before any call of the same client returns a state that includes it, unless the cache is
+    reloading. The exception is the result of a write that creates an ephemeral znode.
+
     The fields of a cached Stat that describe children or the ACL are not kept up to date.
     """
 
@@ -118,13 +122,14 @@ class Cache(View[SubtreeMirror, dict[str, Znode]]):
         return path
 
 
-class Discovery(View[HolderMirror, list[Holder]]):
+class Discovery(View[SubtreeMirror, list[Holder]]):
     """The instances of a service, whose value is `instances`. Returned by `Client.discover`."""
 
     @property
     def instances(self) -> list[Holder]:
-        """The registered instances, oldest first."""
-        return list(self._readable().holders)
+        """The readable children of the service's path, oldest first, whichever library has registered them."""
+        nodes = sorted(self._readable().children(self._resource.path), key=lambda node: (node.stat.czxid, node.path))
+        return [Holder(node.path, node.stat.czxid, node.data) for node in nodes]
 
     def _value(self) -> list[Holder]:
         return self.instances

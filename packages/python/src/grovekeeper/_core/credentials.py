@@ -3,13 +3,11 @@
 from __future__ import annotations
 
 import asyncio
-import base64
 import math
 
 from .._errors import AuthFailedError
 from .._proto import coordination_pb2 as pb
 from .._settings import Settings
-from .link import Metadata
 from .runtime import done_within, in_thread, log, now
 
 _TOKEN_REUSE = 5.0
@@ -25,20 +23,15 @@ class Credentials:
         self._failure: Exception | None = None
         self.token: str | None = None
 
-    def messages(self) -> list[pb.Credential]:
-        """Returns the credentials for a call. An old token is renewed in the background, so calls do not wait."""
+    def refresh(self) -> None:
+        """Renews an old token in the background, so that calls do not wait."""
         if self._source is not None and now() - self._fetched_at > _TOKEN_REUSE:
             self._fetch()
-        return [pb.Credential(scheme=scheme, credential=secret.encode()) for scheme, secret in self._pairs()]
 
-    def header(self) -> Metadata:
-        """Returns the `authorization` header for OpenSession, whose request has no field for credentials."""
-        for scheme, secret in self._pairs():
-            if scheme == "password":
-                return (("authorization", f"Basic {base64.b64encode(secret.encode()).decode()}"),)
-            if scheme == "bearer":
-                return (("authorization", f"Bearer {secret}"),)
-        return ()
+    def messages(self) -> list[pb.Credential]:
+        """Returns the credentials for a unary call."""
+        self.refresh()
+        return [pb.Credential(scheme=scheme, credential=secret.encode()) for scheme, secret in self._pairs()]
 
     async def load(self, deadline: float) -> None:
         """Fetches the first token."""

@@ -12,8 +12,9 @@ from google.protobuf.message import Message
 from .. import _errors as errors
 from .._history_conversion import range_of
 from .._proto import history_pb2 as pb
-from .connection import SILENCE, TRANSIENT, UNAVAILABLE, Connection
+from .connection import SILENCE, Connection
 from .link import Link, StreamEndedError
+from .retries import TRANSIENT, UNAVAILABLE
 from .runtime import now
 
 R = TypeVar("R", bound=Message)
@@ -48,7 +49,7 @@ async def collect(
         failures: list[errors.GroveError] = []
         endpoints = _endpoints(connection)
         for endpoint in endpoints:
-            token, link = connection.credentials.token, Link(endpoint, connection.settings.tls)
+            token, link = connection.credentials.token, connection.new_link(endpoint)
             connection.history_failures.pop(endpoint, None)
             try:
                 return await _attempt(connection, link, method, request, response_type, timeout, on_response, delivery)
@@ -162,6 +163,7 @@ async def write(
     on_response: Callable[[R], None] = lambda _: None,
 ) -> list[R]:
     """Like `collect`, for a call that changes the tree or the history and is safe to repeat."""
+    await connection.settle_writes(now() + timeout)
     delivery = _Delivery()
 
     def unknown(cause: object) -> errors.OutcomeUnknownError:

@@ -10,9 +10,10 @@ from collections.abc import Callable
 from .._errors import AuthFailedError, DataTooLargeError, GroveError, LockLostError, NoNodeError, WaitTimeoutError
 from .._proto import coordination_pb2 as pb
 from .._proto import recipe_pb2 as recipe
-from .connection import TRANSIENT, Connection
+from .connection import Connection
 from .lease import EXPIRED, Lease
 from .resource import Resource
+from .retries import TRANSIENT
 from .runtime import log, now
 
 _REGISTER_RETRY = 2.0
@@ -131,6 +132,9 @@ class LockKeeper(Resource):
         self._end(reason)
 
     async def clean_up(self) -> None:
+        if self.ready:
+            # A write that the holder has given up must not take effect after the next holder has started.
+            await self.connection.settle_writes(now() + self._node.timeout)
         await self._node.release()
 
     async def _acquire(self) -> None:
@@ -167,10 +171,10 @@ class LockKeeper(Resource):
 
     async def _verify(self) -> None:
         """Detects a deletion of the lock node since the last renewal, which the release itself does not report."""
-        request = pb.ExistsRequest(path=self.znode, call=pb.CallOptions(consistency=pb.CONSISTENCY_LINEARIZABLE))
+        request = pb.Request(exists=pb.ExistsRequest(path=self.znode))
         deadline = min(now() + 1, self._lease.valid_until)
         try:
-            await self.connection.read("Exists", request, pb.ExistsResponse, deadline)
+            await self.connection.read(request, self.znode, deadline, linearizable=True)
         except NoNodeError:
             self._end("its lock node was deleted")
         except GroveError as error:
@@ -236,6 +240,8 @@ class InstanceKeeper(Resource):
             await asyncio.sleep(0.05)
             return
         self.connection.saw(response.token)
+        if self._stored < wanted:
+            self.connection.saw_grant()
         self.znode, self.error, self.ready, self._stored = response.znode, None, True, wanted
         self.notify()
         await self.until(lambda: self._wanted > wanted, self._node.renewal_interval)

@@ -19,7 +19,7 @@ import grpc
 from .._errors import ConnectionLossError, OperationTimeoutError
 from .._settings import LoadedTls
 from .._version import __version__
-from .runtime import done_within
+from .runtime import done_within, resolve
 from .status import error_of
 
 Metadata = tuple[tuple[str, str], ...]
@@ -56,11 +56,6 @@ def _method_path(method: str) -> str:
     return f"/grove.v1.{_SERVICES.get(method, 'CoordinationService')}/{method}"
 
 
-def _resolve(future: asyncio.Future[Any], value: object) -> None:
-    if not future.done():
-        future.set_result(value)
-
-
 async def _first(futures: list[asyncio.Future[None]], seconds: float) -> None:
     if not any(future.done() for future in futures):
         timeout = None if math.isinf(seconds) else seconds
@@ -72,6 +67,7 @@ class Link:
 
     def __init__(self, endpoint: str, tls: LoadedTls | None) -> None:
         self.endpoint = endpoint
+        self.tls = tls
         self._calls = 0
         self._retired: asyncio.Future[None] = asyncio.get_running_loop().create_future()
         self._ping: tuple[grpc.Future[bytes], asyncio.Future[None]] | None = None
@@ -132,7 +128,7 @@ class Link:
         finished = loop.create_future()
 
         def on_done(_: object) -> None:
-            loop.call_soon_threadsafe(_resolve, finished, None)
+            loop.call_soon_threadsafe(resolve, finished, None)
 
         stub: grpc.UnaryUnaryMultiCallable[bytes, bytes] = self._channel.unary_unary(_method_path(method))
         call = stub.future(request, timeout=timeout, metadata=metadata)
@@ -150,6 +146,24 @@ class Link:
             finally:
                 call.cancel()
                 stream.close()
+
+    @contextlib.contextmanager
+    def exchange(self, method: str, requests: Iterator[bytes], metadata: Metadata) -> Iterator[Iterator[bytes]]:
+        """Starts a bidirectional stream. gRPC reads `requests` in its own thread. Reading a response blocks."""
+
+        def responses() -> Iterator[bytes]:
+            try:
+                yield from call
+            except grpc.RpcError as failure:
+                raise error_of(failure, self.endpoint, "") from None
+
+        with self._in_use(""):
+            stub: grpc.StreamStreamMultiCallable[bytes, bytes] = self._channel.stream_stream(_method_path(method))
+            call = stub(requests, metadata=metadata)
+            try:
+                yield responses()
+            finally:
+                call.cancel()
 
     @contextlib.contextmanager
     def _in_use(self, path: str) -> Iterator[None]:
@@ -206,4 +220,4 @@ class Stream:
                 outcome = next(call)
             except Exception as error:
                 outcome = error
-            self._loop.call_soon_threadsafe(_resolve, request, outcome)
+            self._loop.call_soon_threadsafe(resolve, request, outcome)

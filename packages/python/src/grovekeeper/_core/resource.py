@@ -22,6 +22,7 @@ class Resource:
         self.error: GroveError | None = None
         self.stopped = False
         self._waiters: set[asyncio.Future[None]] = set()
+        self._is_notify_due = False
         self._task: asyncio.Task[None] | None = None
         self._cleanup: asyncio.Task[None] | None = None
 
@@ -66,7 +67,14 @@ class Resource:
         if (error := self.error) is not None:
             raise copy.copy(error) from error.__cause__
 
+    def notify_soon(self) -> None:
+        """Safe in any thread."""
+        if not self._is_notify_due:
+            self._is_notify_due = True
+            self.connection.scope.call_soon(self.notify)
+
     def notify(self) -> None:
+        self._is_notify_due = False
         for waiter in self._waiters:
             if not waiter.done():
                 waiter.set_result(None)

@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 import concurrent.futures
 import contextlib
+import gc
 import logging
 import math
 import os
@@ -15,6 +16,7 @@ from collections.abc import Callable, Coroutine
 from typing import Any, TypeVar
 
 from .._errors import ClosedError
+from .cooperation import check_support, new_event_loop
 
 T = TypeVar("T")
 
@@ -36,13 +38,34 @@ def now() -> float:
 
 def _process_loop() -> asyncio.AbstractEventLoop:
     pid = os.getpid()
+    check_support(_loops.get(pid))
     if pid not in _loops:
-        loop = asyncio.new_event_loop()
+        loop = new_event_loop()
         if _loops.setdefault(pid, loop) is loop:
             threading.Thread(target=loop.run_forever, name="grovekeeper", daemon=True).start()
         else:
             loop.close()
     return _loops[pid]
+
+
+_collecting = threading.local()
+
+
+def _note_collection(phase: str, _: object) -> None:
+    _collecting.active = phase == "start"
+
+
+gc.callbacks.append(_note_collection)
+
+
+def is_collecting() -> bool:
+    """Returns True in a finalizer that the garbage collector has called, possibly in one of the client's threads."""
+    return bool(getattr(_collecting, "active", False))
+
+
+def resolve(future: asyncio.Future[Any], value: object) -> None:
+    if not future.done():
+        future.set_result(value)
 
 
 async def done_within(future: asyncio.Future[Any], seconds: float) -> bool:
@@ -81,6 +104,20 @@ class Scope:
         """True in a forked child of the process that created the scope."""
         return self._pid != os.getpid()
 
+    @property
+    def detached(self) -> bool:
+        """True if the background thread does not run: in a forked child, and while the interpreter exits."""
+        return sys.is_finalizing() or self._pid != os.getpid()
+
+    def check_usable(self) -> None:
+        if self.detached:
+            if sys.is_finalizing():
+                raise ClosedError("the interpreter is exiting")
+            raise RuntimeError("this Grove client was created before fork(); call connect() in the child process")
+
+    def call_soon(self, callback: Callable[[], object]) -> None:
+        self._loop.call_soon_threadsafe(callback)
+
     def submit(self, coroutine: Coroutine[Any, Any, T]) -> concurrent.futures.Future[T]:
         """Starts a call. Cancelling the future cancels the call, and `close` makes it fail with ClosedError."""
         return self._start(coroutine, self._calls)
@@ -95,9 +132,9 @@ class Scope:
             task.cancel()
 
     def _start(self, coroutine: Coroutine[Any, Any, T], tasks: set[asyncio.Task[Any]]) -> concurrent.futures.Future[T]:
-        if self.inherited:
+        if self.detached:
             coroutine.close()
-            raise RuntimeError("this Grove client was created before fork(); call connect() in the child process")
+            self.check_usable()
         result: concurrent.futures.Future[T] = concurrent.futures.Future()
 
         def finish(task: asyncio.Task[T]) -> None:

@@ -14,12 +14,6 @@ _TLS_FAILURE = re.compile(
     r"|Failed to create (secure|security)|Empty update",
     re.IGNORECASE,
 )
-_NOT_CONNECTED = re.compile(r"failed to connect to all addresses|DNS resolution failed|errors resolving")
-
-
-def was_never_sent(error: errors.GroveError) -> bool:
-    """Returns True if gRPC failed the call because it had no connection."""
-    return isinstance(error, errors.ConnectionLossError) and _NOT_CONNECTED.search(error.detail) is not None
 
 
 def error_of(failure: grpc.RpcError, endpoint: str, path: str) -> errors.GroveError:

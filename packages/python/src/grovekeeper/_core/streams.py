@@ -8,8 +8,9 @@ from collections.abc import Awaitable, Callable
 from .._errors import GroveError, OperationTimeoutError
 from .._proto import coordination_pb2 as pb
 from .._proto import recipe_pb2 as recipe
-from .connection import Connection, Retries
+from .connection import Connection
 from .link import Link
+from .retries import Retries
 from .runtime import now
 
 _HEARTBEAT_MS = 500
@@ -75,7 +76,7 @@ async def _follow(
 ) -> None:
     retries = Retries(connection, math.inf)
     while True:
-        request.call.min_zxid = connection.zxid
+        request.call.min_zxid = connection.queue.zxid
         encoded, token, link = connection.encode(request), connection.credentials.token, connection.link()
         try:
             with link.stream(method, encoded, connection.metadata(), request.path) as stream:

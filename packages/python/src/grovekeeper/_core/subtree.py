@@ -1,23 +1,26 @@
-"""Reading all pages of a subtree."""
+"""Collects the pages of a subtree."""
 
 from __future__ import annotations
 
 from .._conversion import stat_of
 from .._proto import coordination_pb2 as pb
 from .._types import Subtree, Znode
-from .connection import Connection
 
 
-async def read_subtree(connection: Connection, request: pb.GetSubtreeRequest, deadline: float) -> Subtree:
-    nodes: dict[str, Znode] = {}
-    unreadable: list[str] = []
-    while True:
-        page = await connection.read("GetSubtree", request, pb.GetSubtreeResponse, deadline)
+class SubtreePages:
+    def __init__(self, request: pb.GetSubtreeRequest) -> None:
+        self.request = pb.Request(get_subtree=request)
+        """The request for the next page."""
+        self._nodes: dict[str, Znode] = {}
+        self._unreadable: list[str] = []
+
+    def add(self, answer: pb.Answer) -> Subtree | None:
+        """Returns the subtree after its last page."""
+        page = answer.get_subtree
         for node in page.nodes:
             if node.unreadable:
-                unreadable.append(node.path)
+                self._unreadable.append(node.path)
             else:
-                nodes[node.path] = Znode(node.path, node.data, stat_of(node.stat))
-        if not page.next_page_token:
-            return Subtree(nodes, unreadable, page.cursor)
-        request.page_token = page.next_page_token
+                self._nodes[node.path] = Znode(node.path, node.data, stat_of(node.stat))
+        self.request.get_subtree.page_token = page.next_page_token
+        return None if page.next_page_token else Subtree(self._nodes, self._unreadable, page.cursor)

@@ -1,37 +1,76 @@
-"""A watch with a bounded buffer of events."""
+"""A watch with a bounded buffer of events.
+
+The events come from the client's session. A watch that is behind that session, because it has started from a cursor or
+its buffer was full, reads a Watch RPC until it has caught up.
+"""
 
 from __future__ import annotations
 
+import contextlib
+import copy
 import threading
 from collections import deque
 
 from .._conversion import event_of
+from .._errors import CompactedError, GroveError, ThrottledError
 from .._proto import coordination_pb2 as pb
+from .._session.position import Position, after, cursor_of, position_of
+from .._session.watches import Subscription
 from .._types import Event
 from .connection import Connection
 from .resource import Resource
 from .streams import follow_changes
 
-_BUFFER_BYTES = 256 << 10
-"""The stream is paused once this much has been buffered, until the consumer has emptied the buffer."""
+_BUFFER_BYTES = 4 << 20
+_EVENT_OVERHEAD_BYTES = 200
+
+
+class _StreamNotNeeded(Exception):
+    pass
+
+
+def _size_of(event: Event) -> int:
+    return _EVENT_OVERHEAD_BYTES + len(event.path) + len(event.data or b"") + len(event.previous_data or b"")
 
 
 class EventBuffer(Resource):
+    """The methods of a subscriber, and all private fields except the buffer, require `connection.mutex`."""
+
     def __init__(self, connection: Connection, request: pb.WatchRequest) -> None:
         super().__init__(connection, request.path)
         self._request = request
-        self._mutex = threading.Lock()
+        self._watches = connection.main.core.watches
+        self._buffer_mutex = threading.Lock()
         self._events: deque[Event] = deque()
         self._bytes = 0
-        self.cursor = request.start_cursor
+        self._cursor = request.start_cursor
+        """The position before the buffered events."""
+        self._position: Position | None = None
+        """The position after the buffered events."""
+        self._subscription: Subscription | None = None
+        self._is_live = False
+        """True while the subscription supplies the events."""
+        self._handover: Position | None = None
+        """The position from which the subscription can supply the events."""
+        self._is_standalone = False
+        """True after the session has proved unable to supply the events."""
+        self._failure: GroveError | None = None
+
+    @property
+    def cursor(self) -> bytes:
+        with self.connection.mutex, self._buffer_mutex:
+            if self._events or self._position is None:
+                return self._cursor
+            return cursor_of(max(self._position, self._watches.position) if self._is_live else self._position)
 
     def take(self) -> Event | None:
         """Removes the next event. It runs in the consumer's thread, so a cancelled wait cannot lose an event."""
-        with self._mutex:
+        with self._buffer_mutex:
             if not self._events or self.stopped:
                 return None
             event = self._events.popleft()
-            self.cursor = event.cursor
+            self._cursor = event.cursor
+            self._bytes -= _size_of(event)
             return event
 
     async def fill(self, timeout: float) -> None:
@@ -39,19 +78,94 @@ class EventBuffer(Resource):
         await self.wait(lambda: bool(self._events) and not self.stopped, timeout)
 
     async def run(self) -> None:
-        await follow_changes(self.connection, self._request, self._buffer)
+        try:
+            self._subscribe()
+            if not self._request.start_cursor:
+                await self.until(lambda: self.ready or self._subscription is None)
+            while True:
+                await self.until(lambda: self._failure is not None or not (self._is_live or self._events))
+                if self._failure is not None:
+                    raise self._failure
+                self._subscribe()
+                if self._position is not None:
+                    self._request.start_cursor = cursor_of(self._position)
+                with contextlib.suppress(_StreamNotNeeded):
+                    await follow_changes(self.connection, self._request, self._accept)
+        finally:
+            with self.connection.mutex:
+                self._unsubscribe()
 
-    async def _buffer(self, response: pb.WatchResponse) -> None:
-        events = [event_of(event, self._request) for event in response.events]
-        with self._mutex:
-            if not self._events:
-                self._bytes = 0
-                if not events:
-                    self.cursor = response.cursor
-            self._events.extend(events)
-        if events or not self.ready:
-            self.ready = True
-            self._bytes += response.ByteSize()
-            self.notify()
-        if self._bytes > _BUFFER_BYTES:
-            await self.until(lambda: not self._events)
+    def on_start(self, position: Position) -> None:
+        self._handover = position
+        if self._position is None and not self._request.start_cursor:
+            self._cursor, self._position, self._is_live, self.ready = cursor_of(position), position, True, True
+            self.notify_soon()
+
+    def on_event(self, event: pb.WatchEvent) -> None:
+        if self._request.types and event.type not in self._request.types:
+            return
+        if not event.cursor:
+            # A replica before version 0.3.0 reports cursors only in the Watch RPC.
+            self._is_standalone = True
+            self._unsubscribe(after(event.zxid - 1))
+            return
+        position = position_of(event.cursor)
+        if not self._is_live or self._position is None or self._bytes >= _BUFFER_BYTES:
+            self._is_live, self._handover = False, position
+            self.notify_soon()
+        elif position > self._position:
+            self._position = position
+            self._buffer(event)
+
+    def on_access_change(self) -> None:
+        if self._subscription is not None:
+            self._watches.authorize(self._subscription)
+
+    def on_end(self, error: GroveError) -> None:
+        if isinstance(error, ThrottledError):
+            self._is_standalone = True
+        elif not isinstance(error, CompactedError):
+            self._failure = copy.copy(error)
+            self._failure.path = self.path
+        self._unsubscribe()
+
+    def _subscribe(self) -> None:
+        request = self._request
+        watch = pb.AddWatchRequest(
+            path=self.path,
+            mode=pb.WATCH_MODE_PERSISTENT_RECURSIVE if request.recursive else pb.WATCH_MODE_PERSISTENT,
+            types=request.types,
+            with_data=request.with_data,
+            with_previous_data=request.with_previous_data,
+        )
+        with self.connection.mutex:
+            if self._subscription is None and not self._is_standalone:
+                self._subscription = Subscription(watch, self)
+                self._watches.subscribe(self._subscription)
+
+    def _unsubscribe(self, delivered: Position | None = None) -> None:
+        if self._is_live and self._position is not None:
+            self._position = max(self._position, delivered or self._watches.position)
+        if self._subscription is not None:
+            self._watches.unsubscribe(self._subscription)
+        self._subscription, self._handover, self._is_live = None, None, False
+        self.notify_soon()
+
+    def _buffer(self, message: pb.WatchEvent) -> None:
+        event = event_of(message, self._request)
+        with self._buffer_mutex:
+            self._events.append(event)
+            self._bytes += _size_of(event)
+        self.notify_soon()
+
+    async def _accept(self, response: pb.WatchResponse) -> None:
+        with self.connection.mutex:
+            if self._position is None:
+                self._cursor, self.ready = response.cursor, True
+                self.notify()
+            for event in response.events:
+                self._buffer(event)
+            self._position = position_of(response.cursor)
+            self._is_live = self._handover is not None and self._position >= self._handover
+        if self._is_live or self._bytes >= _BUFFER_BYTES or self._failure is not None:
+            raise _StreamNotNeeded

@@ -914,18 +914,20 @@ class Ping(_message.Message):
     def __init__(self, id: _Optional[int] = ...) -> None: ...
 
 class SessionRequest(_message.Message):
-    __slots__ = ("open", "attach", "requests", "acknowledged_sequence", "ping")
+    __slots__ = ("open", "attach", "requests", "acknowledged_sequence", "ping", "event_cursors")
     OPEN_FIELD_NUMBER: _ClassVar[int]
     ATTACH_FIELD_NUMBER: _ClassVar[int]
     REQUESTS_FIELD_NUMBER: _ClassVar[int]
     ACKNOWLEDGED_SEQUENCE_FIELD_NUMBER: _ClassVar[int]
     PING_FIELD_NUMBER: _ClassVar[int]
+    EVENT_CURSORS_FIELD_NUMBER: _ClassVar[int]
     open: OpenSession
     attach: AttachSession
     requests: _containers.RepeatedCompositeFieldContainer[Request]
     acknowledged_sequence: int
     ping: Ping
-    def __init__(self, open: _Optional[_Union[OpenSession, _Mapping]] = ..., attach: _Optional[_Union[AttachSession, _Mapping]] = ..., requests: _Optional[_Iterable[_Union[Request, _Mapping]]] = ..., acknowledged_sequence: _Optional[int] = ..., ping: _Optional[_Union[Ping, _Mapping]] = ...) -> None: ...
+    event_cursors: bool
+    def __init__(self, open: _Optional[_Union[OpenSession, _Mapping]] = ..., attach: _Optional[_Union[AttachSession, _Mapping]] = ..., requests: _Optional[_Iterable[_Union[Request, _Mapping]]] = ..., acknowledged_sequence: _Optional[int] = ..., ping: _Optional[_Union[Ping, _Mapping]] = ..., event_cursors: bool = ...) -> None: ...
 
 class SessionResponse(_message.Message):
     __slots__ = ("items", "cluster_id")

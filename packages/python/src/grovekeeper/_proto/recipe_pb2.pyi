@@ -35,7 +35,7 @@ HOLD_STATE_HELD: HoldState
 HOLD_STATE_LOST: HoldState
 
 class HoldRequest(_message.Message):
-    __slots__ = ("path", "id", "kind", "permits", "timeout_ms", "data", "token", "wait_ms", "release", "call")
+    __slots__ = ("path", "id", "kind", "permits", "timeout_ms", "data", "token", "wait_ms", "release", "election", "call")
     PATH_FIELD_NUMBER: _ClassVar[int]
     ID_FIELD_NUMBER: _ClassVar[int]
     KIND_FIELD_NUMBER: _ClassVar[int]
@@ -45,6 +45,7 @@ class HoldRequest(_message.Message):
     TOKEN_FIELD_NUMBER: _ClassVar[int]
     WAIT_MS_FIELD_NUMBER: _ClassVar[int]
     RELEASE_FIELD_NUMBER: _ClassVar[int]
+    ELECTION_FIELD_NUMBER: _ClassVar[int]
     CALL_FIELD_NUMBER: _ClassVar[int]
     path: str
     id: str
@@ -55,8 +56,9 @@ class HoldRequest(_message.Message):
     token: int
     wait_ms: int
     release: bool
+    election: bool
     call: _coordination_pb2.CallOptions
-    def __init__(self, path: _Optional[str] = ..., id: _Optional[str] = ..., kind: _Optional[_Union[HoldKind, str]] = ..., permits: _Optional[int] = ..., timeout_ms: _Optional[int] = ..., data: _Optional[bytes] = ..., token: _Optional[int] = ..., wait_ms: _Optional[int] = ..., release: bool = ..., call: _Optional[_Union[_coordination_pb2.CallOptions, _Mapping]] = ...) -> None: ...
+    def __init__(self, path: _Optional[str] = ..., id: _Optional[str] = ..., kind: _Optional[_Union[HoldKind, str]] = ..., permits: _Optional[int] = ..., timeout_ms: _Optional[int] = ..., data: _Optional[bytes] = ..., token: _Optional[int] = ..., wait_ms: _Optional[int] = ..., release: bool = ..., election: bool = ..., call: _Optional[_Union[_coordination_pb2.CallOptions, _Mapping]] = ...) -> None: ...
 
 class HoldResponse(_message.Message):
     __slots__ = ("state", "token", "valid_ms", "ahead", "holder", "reason", "znode")

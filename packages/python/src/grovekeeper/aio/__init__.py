@@ -9,6 +9,20 @@ Use a function that returns a closable object either with `async with`, or with 
 from ._client import Client, connect
 from ._handles import Lock, Registration, Session, Watch
 from ._history import History
+from ._pipeline import Pending, Pipeline
 from ._views import Cache, Discovery, Observer
 
-__all__ = ["Cache", "Client", "Discovery", "History", "Lock", "Observer", "Registration", "Session", "Watch", "connect"]
+__all__ = [
+    "Cache",
+    "Client",
+    "Discovery",
+    "History",
+    "Lock",
+    "Observer",
+    "Pending",
+    "Pipeline",
+    "Registration",
+    "Session",
+    "Watch",
+    "connect",
+]

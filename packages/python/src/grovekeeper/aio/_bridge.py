@@ -12,6 +12,8 @@ from contextlib import AbstractAsyncContextManager
 from types import TracebackType
 from typing import Any, Generic, ParamSpec, TypeVar
 
+from .._core.connection import Connection
+from .._core.exchange import Exchange
 from .._core.hold import LockKeeper
 from .._types import Data
 
@@ -24,6 +26,26 @@ UpdatedData = Data | Coroutine[Any, Any, Data]
 
 async def wait(future: concurrent.futures.Future[T]) -> T:
     return await asyncio.wrap_future(future)
+
+
+wait_for_cleanup = wait
+
+
+async def finish(exchange: Exchange) -> None:
+    try:
+        await exchange.future()
+    except BaseException:
+        exchange.give_up()
+        raise
+
+
+def make_room(connection: Connection) -> None:
+    """Does nothing, because the event loop must not block."""
+
+
+def may_repeat(connection: Connection, exchange: Exchange) -> bool:
+    """Tasks are ordered by their start, so a request may be repeated only while it is the latest."""
+    return connection.last_submitted is exchange
 
 
 async def sleep(seconds: float) -> None:

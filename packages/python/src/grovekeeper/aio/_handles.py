@@ -6,15 +6,17 @@ from types import TracebackType
 from typing import Any, Generic, TypeVar
 
 from .._arguments import checked_data, checked_wait
+from .._core.exchange import Exchange
 from .._core.hold import InstanceKeeper, LockKeeper
 from .._core.resource import Resource
 from .._core.runtime import now
 from .._core.session import SessionKeeper
+from .._core.session_stream import SessionStream
 from .._core.watch import EventBuffer
 from .._errors import ClosedError, GroveError, LockLostError
 from .._proto import coordination_pb2 as pb
 from .._types import Data, Event
-from ._bridge import BodyGuard, wait
+from ._bridge import BodyGuard, finish, wait, wait_for_cleanup
 
 R = TypeVar("R", bound=Resource)
 H = TypeVar("H", bound="Handle[Any]")
@@ -41,8 +43,8 @@ class Handle(Generic[R]):
         return self
 
     async def _close(self, limit: float) -> None:
-        if not self._scope.inherited:
-            await wait(self._scope.shielded(self._resource.close(limit)))
+        if not self._scope.detached:
+            await wait_for_cleanup(self._scope.shielded(self._resource.close(limit)))
 
     async def close(self) -> None:
         """Stops the background work and releases what the object holds. Waits at most 3 s for the cluster."""
@@ -63,12 +65,12 @@ class Session(Handle[SessionKeeper]):
     @property
     def id(self) -> int:
         """The session ID, as in `Stat.owner_session_id`."""
-        return self._resource.id
+        return self._stream().core.id
 
     @property
     def timeout(self) -> float:
         """The timeout that the server granted, in seconds."""
-        return self._resource.timeout
+        return self._stream().core.monitor.timeout
 
     @property
     def alive(self) -> bool:
@@ -91,16 +93,21 @@ class Session(Handle[SessionKeeper]):
     async def ephemerals(self, prefix: str = "/", *, timeout: float | None = None) -> list[str]:
         """Returns the sorted paths of the session's ephemeral znodes that start with `prefix`."""
         connection = self._resource.connection
-        request = pb.GetEphemeralsRequest(prefix=prefix, call=self._call_options())
-        call = connection.read("GetEphemerals", request, pb.GetEphemeralsResponse, connection.deadline(timeout))
-        return sorted((await wait(self._scope.submit(call))).paths)
+        request = pb.Request(get_ephemerals=pb.GetEphemeralsRequest(prefix=prefix))
+        exchange = Exchange(self._stream(), request, "", False, connection.deadline(timeout))
+        connection.submit(exchange)
+        await finish(exchange)
+        return sorted(exchange.outcome().get_ephemerals.paths)
 
-    def _call_options(self) -> pb.CallOptions:
-        return pb.CallOptions(session_id=self.id, session_secret=self._resource.secret)
+    def _stream(self) -> SessionStream:
+        return self._resource.stream
 
 
 class Watch(Handle[EventBuffer]):
     """An iterator over changes, each reported once and in order. Returned by `Client.watch`.
+
+    An event is available before any call of the same client returns a state that includes the change. That does not
+    apply while the watch is catching up: after it has started from a cursor, or 4 MiB of events were left unread.
 
     Iteration ends when the watch or its client is closed. It raises CompactedError if the watch has fallen behind the
     retained history, and NoAuthError or AuthFailedError if access was lost.
@@ -181,8 +188,10 @@ class Lock(Handle[LockKeeper]):
         await self._release(verify=False)
 
     async def _release(self, verify: bool) -> None:
-        if not self._scope.inherited:
-            await wait(self._scope.shielded(self._resource.release(verify, CLOSE_WAIT if verify else ABORT_WAIT)))
+        if not self._scope.detached:
+            await wait_for_cleanup(
+                self._scope.shielded(self._resource.release(verify, CLOSE_WAIT if verify else ABORT_WAIT))
+            )
 
     async def __aenter__(self) -> Lock:
         if self._guard is not None:

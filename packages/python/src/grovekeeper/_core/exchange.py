@@ -1,0 +1,127 @@
+"""One request on a session, from its submission to its answer or exception."""
+
+from __future__ import annotations
+
+import asyncio
+import contextlib
+import copy
+import math
+import random
+import weakref
+from collections import deque
+from collections.abc import Callable, Sequence
+from typing import TYPE_CHECKING
+
+from .. import _errors as errors
+from .._proto import coordination_pb2 as pb
+from .._session.queue import Request
+from .retries import UNAVAILABLE
+from .runtime import now
+
+if TYPE_CHECKING:
+    from .session_stream import SessionStream
+
+_RETRIED = (pb.ERROR_CODE_THROTTLEDOP, pb.ERROR_CODE_NOTREADONLY)
+
+
+class _Wakeups:
+    """Resolves the futures of one event loop. A whole frame of answers wakes that loop once."""
+
+    def __init__(self) -> None:
+        self._futures: deque[asyncio.Future[None]] = deque()
+        self._is_scheduled = False
+
+    def add(self, future: asyncio.Future[None]) -> None:
+        self._futures.append(future)
+        if not self._is_scheduled:
+            self._is_scheduled = True
+            # The application's loop may be closed already.
+            with contextlib.suppress(RuntimeError):
+                future.get_loop().call_soon_threadsafe(self._resolve)
+
+    def _resolve(self) -> None:
+        self._is_scheduled = False
+        for _ in range(len(self._futures)):
+            if not (future := self._futures.popleft()).done():
+                future.set_result(None)
+
+
+_wakeups: weakref.WeakKeyDictionary[asyncio.AbstractEventLoop, _Wakeups] = weakref.WeakKeyDictionary()
+
+
+class Exchange(Request):
+    parts: Sequence[str] = ()
+    """The paths of the operations of a multi."""
+    allows_missing = False
+    """Makes NONODE a result instead of an error."""
+    _retries = 0
+
+    def __init__(self, stream: SessionStream, operation: pb.Request, path: str, is_write: bool, deadline: float):
+        self.session = stream.core
+        self.operation = operation.SerializeToString()
+        self.is_write = is_write
+        self.deadline = deadline
+        self.stream = stream
+        self.path = path
+
+    def give_up(self) -> None:
+        self.deadline = -math.inf
+
+    def notify_on_finish(self, callback: Callable[[], None]) -> None:
+        """The caller must check `finished` afterwards, because the request may have finished already."""
+        earlier = self.on_finish
+        self.on_finish = callback if earlier is None else lambda: [each() for each in (earlier, callback)]
+
+    def future(self) -> asyncio.Future[None]:
+        """Returns a future of the running loop that is resolved when the request has finished."""
+        loop = asyncio.get_running_loop()
+        future = loop.create_future()
+        wakeups = _wakeups.get(loop) or _wakeups.setdefault(loop, _Wakeups())
+        self.notify_on_finish(lambda: wakeups.add(future))
+        if self.finished:
+            future.set_result(None)
+        return future
+
+    def outcome(self) -> pb.Answer:
+        """Returns the answer of a finished request, or raises its error."""
+        answer = self.answer
+        if answer is None:
+            raise self._failure()
+        if answer.code and not (self.allows_missing and answer.code == pb.ERROR_CODE_NONODE):
+            error = errors.error_for_number(answer.code, answer.message, self.path)
+            error.zxid, error.retry_after = answer.zxid, answer.retry_after_ms / 1000
+            error.part = next((index for index, part in enumerate(answer.multi.results) if part.code), None)
+            if error.part is not None:
+                error.path = self.parts[error.part]
+            raise error
+        return answer
+
+    def retry_delay(self) -> float | None:
+        """Returns when to repeat a request that the replica has refused for now, or None if it is not repeated."""
+        if self.answer is None or self.answer.code not in _RETRIED:
+            return None
+        backoff = min(1.0, 0.05 * 2 ** min(self._retries, 5)) * random.uniform(0.5, 1)
+        delay = max(self.answer.retry_after_ms / 1000, backoff)
+        return delay if now() + delay < self.deadline else None
+
+    def again(self) -> Exchange:
+        """Returns a copy that can be submitted."""
+        repeated = copy.copy(self)
+        repeated.finished, repeated.is_settled, repeated.answer, repeated.on_finish = False, False, None, None
+        repeated.sequence, repeated._retries = 0, self._retries + 1
+        return repeated
+
+    def _failure(self) -> errors.GroveError:
+        error = copy.copy(self.error or errors.OperationTimeoutError("no replica responded in time"))
+        if self.given_up and isinstance(error, errors.SessionExpiredError):
+            error = errors.ConnectionLossError("no replica responded in time")
+        error.path = self.path
+        if not (self.sequence or (self.is_write and isinstance(error, UNAVAILABLE))):
+            return error
+        advice = "a later read by this client shows the final outcome"
+        if isinstance(error, errors.ClosedError):
+            advice = "it is final once the session is closed or has expired"
+        cause = error.detail or error.code
+        unknown = errors.OutcomeUnknownError(f"the outcome of the write is unknown ({cause}); {advice}", self.path)
+        unknown.__cause__ = error
+        return unknown

@@ -1,0 +1,72 @@
+"""Which failures are retried, and when."""
+
+from __future__ import annotations
+
+import asyncio
+import random
+from typing import TYPE_CHECKING
+
+from .. import _errors as errors
+from .link import Link
+from .runtime import now
+
+if TYPE_CHECKING:
+    from .connection import Connection
+
+_SLOW_ATTEMPT = 10.0
+"""Seconds after which a call moves on although its replica answers pings."""
+
+UNAVAILABLE = (
+    errors.ConnectionLossError,
+    errors.OperationTimeoutError,
+    errors.OutcomeUnknownError,
+    errors.NotReadOnlyError,
+)
+TRANSIENT = (*UNAVAILABLE, errors.ThrottledError)
+_MISCONFIGURED = (errors.WrongClusterError, errors.TlsError)
+
+
+class Retries:
+    """Decides whether and when a failed attempt is repeated."""
+
+    def __init__(self, connection: Connection, deadline: float) -> None:
+        self._connection = connection
+        self._deadline = deadline
+        self._round_length = max(3, len(connection.settings.endpoints))
+        self._failures = 0
+        self._misconfigured = 0
+        self._renewals = 0
+
+    def reset(self) -> None:
+        self._failures = self._misconfigured = self._renewals = 0
+
+    def scaled(self, seconds: float) -> float:
+        """Doubles a limit after each round of failed attempts, so that calls succeed on a slow network."""
+        return seconds * (1 << min(self._failures // self._round_length, 3))
+
+    def attempt_timeout(self, least: float) -> float:
+        """Returns the limit for one attempt, which leaves time for another replica if possible."""
+        remaining = self._deadline - now()
+        return min(remaining, max(least, min(self.scaled(_SLOW_ATTEMPT), remaining / 2)))
+
+    async def after(self, error: errors.GroveError, link: Link, token: str | None) -> None:
+        """Waits until the next attempt is due. Raises `error` if it is final or the deadline has passed."""
+        if isinstance(error, errors.AuthFailedError) and self._renewals < 2:
+            self._renewals += 1
+            if await self._connection.credentials.renew(token, min(self._deadline, now() + 10)):
+                return
+        if not isinstance(error, TRANSIENT + _MISCONFIGURED):
+            raise error
+        if not isinstance(error, errors.ThrottledError):
+            self._connection.abandon(link, error)
+        self._failures += 1
+        self._misconfigured = self._misconfigured + 1 if isinstance(error, _MISCONFIGURED) else 0
+        if self._misconfigured >= self._round_length:
+            raise error
+        pause = 0.0
+        if isinstance(error, errors.ThrottledError) or self._failures % self._round_length == 0:
+            backoff = min(1.0, 0.05 * 2 ** min(self._failures // self._round_length, 5))
+            pause = max(error.retry_after, backoff * random.uniform(0.5, 1))
+        await asyncio.sleep(min(pause, self._deadline - now()))
+        if now() >= self._deadline:
+            raise error

@@ -1,0 +1,199 @@
+"""Connects a session to the network and the clock."""
+
+from __future__ import annotations
+
+import asyncio
+import contextlib
+import math
+import queue
+from collections.abc import Callable, Iterator
+from typing import TYPE_CHECKING
+
+from .._errors import ConnectionLossError, GroveError, SessionExpiredError
+from .._proto import coordination_pb2 as pb
+from .._session.monitor import TICK_INTERVAL
+from .._session.queue import Request
+from .._session.session import Session
+from .link import Link
+from .retries import Retries
+from .runtime import in_thread, now, resolve
+
+if TYPE_CHECKING:
+    from .connection import Connection
+
+
+class SessionStream:
+    """Frames are built in gRPC's sending thread and handled in a receiving thread, both under `connection.mutex`."""
+
+    def __init__(self, connection: Connection, timeout: float, renewable: bool) -> None:
+        self._connection = connection
+        self._renewable = renewable
+        self.core = Session(connection.queue, timeout, connection.settings.credentials, renewable, self.wake)
+        self.endpoint: str | None = None
+        """The endpoint of the current connection."""
+        self._wakeups: queue.SimpleQueue[None] = queue.SimpleQueue()
+        self._failure: asyncio.Future[GroveError] | None = None
+        self._resumed = asyncio.Event()
+        self._is_waiting_for_demand = False
+        self._is_used = False
+
+    def submit(self, request: Request) -> None:
+        """Safe in any thread. It takes no lock, so that a signal handler can call the client."""
+        self._connection.inbox.append(request)
+        self._is_used = True
+        if self.core.ended is None:
+            self.wake()
+        else:
+            with self._connection.mutex:
+                self._connection.empty_inbox()
+
+    def wake(self) -> None:
+        if self._is_waiting_for_demand:
+            self._connection.scope.call_soon(self._resumed.set)
+        elif self._wakeups.empty():
+            self._wakeups.put(None)
+
+    async def run(self, on_ready: Callable[[], None] = lambda: None) -> None:
+        """Makes one connection after another. Unless the session is renewable, it raises the error that ends it."""
+        connection, core = self._connection, self.core
+        retries = Retries(connection, math.inf)
+        ticking = asyncio.create_task(self._tick())
+        try:
+            while True:
+                await self._await_demand()
+                link, token, started = connection.link(), connection.credentials.token, now()
+                error = await self._serve(link, on_ready)
+                if now() - started > 1:
+                    retries.reset()
+                try:
+                    if isinstance(error, SessionExpiredError) and not core.id:
+                        error = ConnectionLossError(error.detail)
+                    await retries.after(error, link, token)
+                except GroveError as final:
+                    with connection.mutex:
+                        (core.expire if isinstance(final, SessionExpiredError) else core.fail)(final, now())
+                    if not self._renewable:
+                        raise
+                    retries.reset()
+        finally:
+            ticking.cancel()
+
+    def end(self, error: GroveError) -> None:
+        """Fails all requests. The task of `run` must be cancelled too."""
+        with self._connection.mutex:
+            self.core.end(error, now())
+            self._connection.empty_inbox()
+
+    async def close(self) -> None:
+        """Closes the ended session, which also keeps its writes in flight from taking effect later."""
+        connection, core = self._connection, self.core
+        assert core.ended is not None
+        try:
+            if core.id and not isinstance(core.ended, SessionExpiredError):
+                request = pb.CloseSessionRequest(session_id=core.id, session_secret=core.secret)
+                # The client's later requests wait until the outcome of these writes is final.
+                deadline = math.inf if core.has_writes else now() + core.monitor.timeout
+                with contextlib.suppress(SessionExpiredError):
+                    await connection.call("CloseSession", request, pb.CloseSessionResponse, deadline, silence=1)
+        finally:
+            with connection.mutex:
+                core.expire(core.ended, now())
+
+    async def _await_demand(self) -> None:
+        self._is_waiting_for_demand = True
+        while True:
+            self._resumed.clear()
+            with self._connection.mutex:
+                self._connection.empty_inbox()
+            if not self.core.dormant:
+                self._is_waiting_for_demand = False
+                return
+            await self._resumed.wait()
+
+    async def _tick(self) -> None:
+        connection, core = self._connection, self.core
+        while True:
+            await asyncio.sleep(TICK_INTERVAL)
+            if self._is_used:
+                self._is_used = False
+                connection.credentials.refresh()
+            try:
+                with connection.mutex:
+                    if connection.empty_inbox():
+                        self.wake()
+                    core.set_token(connection.credentials.token)
+                    core.tick(now())
+            except GroveError as error:
+                if self._failure is not None:
+                    resolve(self._failure, error)
+
+    async def _serve(self, link: Link, on_ready: Callable[[], None]) -> GroveError:
+        """Runs one stream, and returns why it has ended."""
+        connection, core, info = self._connection, self.core, self._connection.info
+        metadata, token = connection.metadata(), connection.credentials.token
+        if token is not None and core.id:
+            # A session whose token has expired can be resumed only with a new one.
+            metadata += (("authorization", f"Bearer {token}"),)
+        failure = self._failure = asyncio.get_running_loop().create_future()
+        with connection.mutex:
+            wakeups = self._wakeups = queue.SimpleQueue()
+            core.set_token(token)
+            core.connect(info.max_frame_bytes, info.max_outstanding_requests, now())
+
+        def fail(error: GroveError) -> None:
+            """Requires the mutex. Later frames of this stream are ignored."""
+            if self._wakeups is wakeups:
+                self._wakeups = queue.SimpleQueue()
+                core.disconnect(error, now())
+                wakeups.put(None)
+                connection.scope.call_soon(lambda: resolve(failure, error))
+
+        def frames() -> Iterator[bytes]:
+            while True:
+                with connection.mutex:
+                    if self._wakeups is not wakeups:
+                        return
+                    connection.empty_inbox()
+                    try:
+                        frame = core.next_frame(now())
+                    except GroveError as error:
+                        return fail(error)
+                if frame:
+                    yield frame
+                else:
+                    wakeups.get()
+
+        def receive(messages: Iterator[bytes]) -> None:
+            error: GroveError = ConnectionLossError(f"{link.endpoint} ended the stream")
+            try:
+                for message in messages:
+                    frame, was_ready = pb.SessionResponse.FromString(message), core.is_ready
+                    connection.saw_cluster(frame.cluster_id, link.endpoint)
+                    with connection.mutex:
+                        if self._wakeups is not wakeups:
+                            return
+                        core.receive(frame, now())
+                    if core.is_ready and not was_ready:
+                        connection.scope.call_soon(on_ready)
+            except GroveError as raised:
+                error = raised
+            finally:
+                with connection.mutex:
+                    fail(error)
+
+        error: GroveError = ConnectionLossError("the session was stopped")
+        try:
+            with link.exchange("Session", frames(), metadata) as messages:
+                self.endpoint = link.endpoint
+                in_thread(lambda: receive(messages))
+                try:
+                    error = await failure
+                finally:
+                    # This precedes the cancellation of the call, which would replace the error.
+                    with connection.mutex:
+                        fail(error)
+        except GroveError as closed:
+            with connection.mutex:
+                fail(error := closed)
+        self.endpoint = None
+        return error

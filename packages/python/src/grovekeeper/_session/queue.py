@@ -1,0 +1,125 @@
+"""Requests, and their order across the sessions of one client."""
+
+from __future__ import annotations
+
+import math
+from collections import deque
+from collections.abc import Callable
+from itertools import chain
+from typing import TYPE_CHECKING
+
+from .._errors import GroveError
+from .._proto import coordination_pb2 as pb
+
+if TYPE_CHECKING:
+    from .session import Session
+
+
+class Request:
+    """One operation, which must not be submitted twice. The class attributes are defaults."""
+
+    linearizable = False
+    min_zxid = 0
+    needs_leader = False
+    """Keeps a read from being served by a replica that has no leader."""
+    needs_level_4 = False
+    """True if an older replica would ignore a condition, or refuse the write without using its sequence number."""
+    is_control = False
+    """Marks a request that belongs to one connection, and is not resent."""
+    on_finish: Callable[[], object] | None = None
+    finished = False
+    answer: pb.Answer | None = None
+    error: GroveError | None = None
+    """Why there is no answer. If `given_up` is set, this is the session's last error, if any."""
+    given_up = False
+    id = 0
+    sequence = 0
+    """Not 0 once a write has been sent. Without an answer, it may then have been applied."""
+    is_settled = False
+    """True once a write that was sent can no longer take effect."""
+    syncs = 0
+
+    def __init__(self, session: Session, operation: bytes, is_write: bool = False, deadline: float = math.inf) -> None:
+        self.session = session
+        self.operation = operation
+        """An encoded `pb.Request` that has only its operation set."""
+        self.is_write = is_write
+        self.deadline = deadline
+        """Any thread may lower the deadline in order to give the request up."""
+
+    def finish(self, answer: pb.Answer | None, error: GroveError | None = None) -> None:
+        """A write that was sent keeps its place, so every later request is executed after its outcome is final."""
+        if not self.finished:
+            self.answer, self.error = answer, error
+            # Another thread may set `on_finish` and then check `finished`, so the order matters.
+            self.finished = True
+            if self.on_finish is not None:
+                self.on_finish()
+
+    def is_withdrawn(self, now: float = -math.inf) -> bool:
+        """Gives up an overdue request. Returns True if it can be dropped without a gap in the sequence numbers."""
+        if now >= self.deadline and not self.finished:
+            self.given_up = True
+            self.finish(None, self.session.last_error)
+        return self.finished and not self.sequence
+
+
+def first_usable(requests: deque[Request], now: float) -> Request | None:
+    """Drops withdrawn requests from the head, and returns the first other request."""
+    while requests:
+        if not requests[0].is_withdrawn(now):
+            return requests[0]
+        requests.popleft()
+    return None
+
+
+def without_withdrawn(requests: deque[Request], now: float) -> deque[Request]:
+    # A callback may append to the queue, so the requests are given up before it is rebuilt.
+    for request in [request for request in requests if now >= request.deadline]:
+        request.is_withdrawn(now)
+    return deque([request for request in requests if not request.finished or request.sequence])
+
+
+class Queue:
+    """Orders the requests of all sessions of one client. Only one session at a time has requests outstanding."""
+
+    def __init__(self) -> None:
+        self.zxid = 0
+        """The highest zxid that the client has seen. No read is served from an older state."""
+        self.has_level_4 = False
+        self.waiting: deque[Request] = deque()
+        """The requests that have never been sent."""
+        self.active: Session | None = None
+        """The session that took the last request."""
+        self.syncs_wanted = 0
+        self.syncs_done = 0
+
+    def submit(self, request: Request) -> None:
+        session, active = request.session, self.active
+        if session.ended is not None:
+            request.finish(None, session.ended)
+            return
+        self.waiting.append(request)
+        if session.dormant:
+            session.resume()
+        if active is not session and active is not None and active.dormant and active.is_busy:
+            active.resume()
+
+    def require_sync(self) -> None:
+        """Makes the next read linearizable, after a call that reports no zxid."""
+        self.syncs_wanted += 1
+
+    def unsettled_writes(self) -> list[Request]:
+        """Returns the writes that can still take effect."""
+        sent = () if self.active is None else chain(self.active.in_flight, self.active.resend)
+        return [request for request in chain(sent, self.waiting) if request.is_write and not request.is_withdrawn()]
+
+    def peek(self, session: Session | None, now: float) -> Request | None:
+        """Returns the next request if `session` may send it. If another session may, wakes that session."""
+        request, active = first_usable(self.waiting, now), self.active
+        if request is None or (active is not request.session and active is not None and active.is_busy):
+            return None
+        if request.session is session:
+            return request
+        request.session.wake()
+        return None

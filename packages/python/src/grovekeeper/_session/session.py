@@ -1,0 +1,264 @@
+"""Carries requests across connections: in order, with each write applied once, and without going back in time."""
+
+from __future__ import annotations
+
+from collections import deque
+from collections.abc import Callable, Iterable
+from itertools import chain
+
+from .._errors import ConnectionLossError, GroveError, error_for_number
+from .._proto import coordination_pb2 as pb
+from .monitor import Monitor
+from .queue import Queue, Request, without_withdrawn
+from .watches import Watches
+from .writer import Writer
+
+_NOT_EXECUTED = (pb.ERROR_CODE_GAP, pb.ERROR_CODE_SESSIONMOVED, pb.ERROR_CODE_CONNECTIONLOSS)
+_NOT_SYNCED = (pb.ERROR_CODE_THROTTLEDOP, pb.ERROR_CODE_BADARGUMENTS)
+_READ_ONLY_AFTER = 2
+"""The number of failed connections after which a replica without a leader is accepted."""
+
+
+class Session:
+    """A connection lasts from `connect` to `disconnect`. An error from `receive` or `tick` requires a `disconnect`."""
+
+    def __init__(
+        self,
+        queue: Queue,
+        timeout: float,
+        credentials: Iterable[tuple[str, str]],
+        renewable: bool,
+        wake: Callable[[], None],
+    ) -> None:
+        """A renewable session continues as a new one after it has expired, and can read without a leader."""
+        self.queue = queue
+        self.wake = wake
+        """Called if `next_frame` may have a frame, or if `dormant` has become False."""
+        self.id = 0
+        self.secret = b""
+        self.last_error: GroveError | None = None
+        """Why the last connection ended. None while the session is connected."""
+        self.dormant = False
+        """True if the session needs no connection, because it has failed and has had no request since."""
+        self.ended: GroveError | None = None
+        self.in_flight: deque[Request] = deque()
+        self.resend: deque[Request] = deque()
+        """The requests that an earlier connection has left unanswered."""
+        self.sequence = self.acknowledged = 0
+        """The numbers of the last write that was sent, and of the last one that was answered."""
+        self.zxid = 0
+        self.monitor = Monitor()
+        self.watches = Watches(self)
+        self.token: str | None = None
+        self.pending_logins = 0
+        """The logins on this connection that have no answer. Other requests wait for them."""
+        self.is_ready = False
+        """True if the session is connected to a replica that has a leader, and has logged in."""
+        self._timeout = timeout
+        self._credentials = list(credentials)
+        self._missing = list(self._credentials)
+        """The credentials that the session has not logged in with yet. The cluster keeps accepted identities."""
+        self._renewable = renewable
+        self._failures = 0
+        self._writer: Writer | None = None
+
+    @property
+    def is_busy(self) -> bool:
+        return bool(self.in_flight or self.resend)
+
+    @property
+    def has_leader(self) -> bool:
+        return self._writer is not None and self.monitor.is_started and not self.monitor.is_read_only
+
+    @property
+    def has_writes(self) -> bool:
+        """True if the session has sent a write that can still take effect."""
+        return any(request.sequence for request in chain(self.in_flight, self.resend))
+
+    def resume(self) -> None:
+        self.dormant = False
+        self.wake()
+
+    def set_token(self, token: str | None) -> None:
+        """Logs in with a bearer token before further requests are sent."""
+        if token is None or token == self.token:
+            return
+        self._missing = [each for each in self._missing if each != ("bearer", self.token)] + [("bearer", token)]
+        self.token = token
+        if self._writer is not None and self.monitor.is_started:
+            self._log_in(("bearer", token))
+
+    def connect(self, max_frame_bytes: int, max_requests: int, now: float) -> None:
+        start = pb.SessionRequest(event_cursors=True)
+        read_only = self._renewable and self._failures >= _READ_ONLY_AFTER
+        if self.id:
+            start.attach.CopyFrom(
+                pb.AttachSession(
+                    session_id=self.id,
+                    session_secret=self.secret,
+                    last_zxid_seen=self.queue.zxid,
+                    allow_read_only=read_only,
+                )
+            )
+        else:
+            start.open.CopyFrom(pb.OpenSession(timeout_ms=round(self._timeout * 1000), allow_read_only=read_only))
+        self._writer = Writer(self, start.SerializeToString(), max_frame_bytes, max_requests)
+        self.monitor.connect(now)
+        self.pending_logins = 0
+
+    def next_frame(self, now: float) -> bytes:
+        """Returns the next encoded `pb.SessionRequest`. Call it until the result is empty."""
+        return b"" if self._writer is None else self._writer.next_frame(now)
+
+    def send_control(self, operation: pb.Request, on_answer: Callable[[pb.Answer], None] | None = None) -> None:
+        """Sends a request ahead of the others, on this connection only."""
+        assert self._writer is not None
+        request = Request(self, operation.SerializeToString())
+        request.is_control = True
+        if on_answer is not None:
+            request.on_finish = lambda: on_answer(request.answer or pb.Answer(code=pb.ERROR_CODE_DATATOOLARGE))
+        self._writer.control.append(request)
+        self.wake()
+
+    def disconnect(self, error: GroveError, now: float) -> None:
+        self._writer, self.last_error = None, error
+        self.is_ready = self.watches.is_restored = False
+        self._failures += 1
+        unanswered = chain(self.in_flight, self.resend)
+        self.resend = deque(request for request in unanswered if not request.is_control and not request.is_withdrawn())
+        self.in_flight = deque()
+        self.queue.peek(None, now)
+
+    def fail(self, error: GroveError, now: float) -> None:
+        """Completes all requests and watches of the session with an error, and makes it dormant."""
+        self.watches.end_all(error)
+        for request in [*self.in_flight, *self.resend, *self.queue.waiting]:
+            if request.session is self and not request.is_control:
+                request.finish(None, error)
+        self.resend = without_withdrawn(self.resend, now)
+        self.dormant = True
+        self.queue.peek(None, now)
+
+    def end(self, error: GroveError, now: float) -> None:
+        """Like `fail`, and also fails all later requests. Other sessions wait for its writes until `expire`."""
+        self.ended = self.ended or error
+        self.fail(self.ended, now)
+
+    def expire(self, error: GroveError, now: float) -> None:
+        """Records that the cluster has ended the session, which must be disconnected. None of its writes can follow."""
+        for request in self.resend:
+            if request.sequence:
+                request.finish(None, error)
+                request.is_settled = True
+        self.resend = deque(request for request in self.resend if not request.finished)
+        if self._renewable:
+            self.id, self.secret, self.sequence, self.acknowledged = 0, b"", 0, 0
+            self._missing = self._credentials + ([] if self.token is None else [("bearer", self.token)])
+        else:
+            self.end(error, now)
+        # The next read must see the writes that did take effect.
+        self.queue.require_sync()
+        self.queue.peek(None, now)
+
+    def tick(self, now: float) -> None:
+        """Gives up overdue requests, and checks the connection. It must be called about every TICK_INTERVAL."""
+        queue = self.queue
+        is_waited_on = self.is_busy or bool(queue.waiting)
+        if is_waited_on:
+            without_withdrawn(self.in_flight, now)
+            self.resend = without_withdrawn(self.resend, now)
+            queue.waiting = without_withdrawn(queue.waiting, now)
+            queue.peek(None, now)
+        if self._writer is not None:
+            self.monitor.tick(self._writer.bytes_in_flight, is_waited_on or self.watches.bytes > 0, now)
+            if self.monitor.is_ping_due:
+                self.wake()
+
+    def receive(self, frame: pb.SessionResponse, now: float) -> None:
+        self.monitor.last_frame = now
+        if frame.cluster_id:
+            # A replica reports the ID only from feature level 4.
+            self.queue.has_level_4 = True
+        for item in frame.items:
+            kind = item.WhichOneof("item")
+            if kind == "answer":
+                self._answer(item.answer)
+            elif kind == "event":
+                self._observe(item.event.zxid)
+                self.watches.dispatch(item.event)
+            elif kind == "pong":
+                self._observe(item.pong.zxid)
+                self.watches.advance(item.pong.zxid)
+                self.monitor.pong(item.pong)
+            elif kind == "bookmark":
+                self.watches.advance(item.bookmark.zxid)
+                if item.bookmark.access_changed:
+                    self.watches.access_changed()
+            elif kind == "started":
+                self._start(item.started)
+            elif kind == "ended":
+                # Only this client has the secret, so SESSIONMOVED means that one of its own attaches took effect late.
+                code = item.ended.code if item.ended.code not in (0, *_NOT_EXECUTED) else pb.ERROR_CODE_CONNECTIONLOSS
+                raise error_for_number(code, item.ended.message)
+        if self.resend or self.queue.waiting:
+            self.wake()
+
+    def _observe(self, zxid: int) -> None:
+        if zxid > self.zxid:
+            self.zxid = zxid
+            self.queue.zxid = max(self.queue.zxid, zxid)
+
+    def _start(self, started: pb.SessionStarted) -> None:
+        if started.read_only and started.zxid < self.queue.zxid:
+            raise ConnectionLossError("the replica has no leader, and is behind the state that the client has seen")
+        self._observe(started.zxid)
+        self.monitor.start(started)
+        if not started.read_only:
+            self._failures, self.last_error = 0, None
+            if not self.id:
+                self.id, self.secret = started.session_id, started.session_secret
+        for credential in self._missing:
+            self._log_in(credential)
+        self._restore_if_logged_in(False)
+
+    def _log_in(self, credential: tuple[str, str]) -> None:
+        """Sends a credential without a sequence number, which a replica without a leader accepts too."""
+
+        def on_answer(answer: pb.Answer) -> None:
+            if answer.code:
+                raise error_for_number(answer.code, answer.message)
+            self.pending_logins -= 1
+            if not self.monitor.is_read_only:
+                self._missing = [each for each in self._missing if each != credential]
+            if self.watches.is_restored:
+                self.watches.access_changed()
+            self._restore_if_logged_in(True)
+
+        self.pending_logins += 1
+        message = pb.Credential(scheme=credential[0], credential=credential[1].encode())
+        self.send_control(pb.Request(add_auth=pb.AddAuthRequest(credential=message)), on_answer)
+
+    def _restore_if_logged_in(self, has_logged_in: bool) -> None:
+        if not self.pending_logins and not self.monitor.is_read_only and not self.is_ready:
+            self.is_ready = True
+            self.watches.restore(has_logged_in)
+
+    def _answer(self, answer: pb.Answer) -> None:
+        if not self.in_flight or self.in_flight[0].id != answer.id or self._writer is None:
+            raise ConnectionLossError(f"the replica answered request {answer.id} out of order")
+        code, zxid = answer.code, answer.zxid
+        if code in _NOT_EXECUTED:
+            raise ConnectionLossError(f"the replica did not execute a request ({error_for_number(code).code})")
+        if code == pb.ERROR_CODE_SESSIONEXPIRED:
+            raise error_for_number(code, answer.message)
+        request = self.in_flight.popleft()
+        self._writer.bytes_in_flight -= len(request.operation)
+        if request.sequence:
+            self.acknowledged, request.is_settled = request.sequence, True
+        elif request.syncs and code not in _NOT_SYNCED:
+            self.queue.syncs_done = max(self.queue.syncs_done, request.syncs)
+        if not request.is_control:
+            self.monitor.silences = 0
+        self._observe(zxid)
+        self.watches.advance(zxid)
+        request.finish(answer)
