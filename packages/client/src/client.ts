@@ -10,7 +10,8 @@ import type {
   Stat,
   WatcherType,
 } from '@grove/wire';
-import { onAbort } from './abort-listeners';
+import { closeAbandonedSession } from './abandoned-session';
+import { onAbort, pause } from './abort-listeners';
 import { checkFunction, checkOptions } from './argument-checks';
 import type { AbortOptions, AddWatchOptions, Auth, ChildrenOptions, CloseOptions, CreateOptions, DeleteOptions } from './client-options';
 import type { FreshnessOptions, ClientPutOptions, QuotaLimits, ReadOptions, RemoveWatchesOptions, SubtreeOptions } from './client-options';
@@ -32,12 +33,15 @@ import type { ChildrenPage, DataResult, ListedChild, PartOutcome, PutResult, Sub
 import { GroveError } from './session';
 import type { RequestCallback, SessionCore, SessionState, StateListener, WatchListener } from './session';
 import { SessionAuth } from './session-auth';
+import { ANSWER_MS } from './unary';
 import { update } from './update';
 import type { Updater } from './update';
 import { watchStream } from './watch-stream';
 import type { WatchStream, WatchStreamOptions } from './watch-stream';
 
 const CLOSE_TIMEOUT_MS = 5_000;
+const SUPERSEDE_RETRY_MS = 100;
+const transientErrors = new Set(['CONNECTIONLOSS', 'OPERATIONTIMEOUT', 'OUTCOMEUNKNOWN', 'THROTTLEDOP', 'NOTREADONLY', 'WRONGCLUSTER']);
 
 /**
  * A client with one session, created by {@link connect}.
@@ -402,7 +406,7 @@ export class GroveClient implements AsyncDisposable {
 
   /**
    * Waits for the earlier operations and closes the session, which deletes its ephemeral znodes. If no replica responds in time, the
-   * session is left to expire. A number stands for `timeoutMs`. Never rejects.
+   * session is left to expire, and a write in flight can take effect until then. A number stands for `timeoutMs`. Never rejects.
    */
   close(options: CloseOptions | number = {}): Promise<void> {
     const isObject = typeof options === 'object';
@@ -419,6 +423,38 @@ export class GroveClient implements AsyncDisposable {
         resolve();
       });
     });
+  }
+
+  /**
+   * True if the client has ended with a write in flight while its session may still be alive, so that the write can still take effect.
+   * @internal
+   */
+  get hasAbandonedWrites(): boolean {
+    const code = this.core.ending?.code;
+    // The cluster refuses the writes of a connection whose session has expired or moved.
+    return this.sender.hasUnknownOutcome && code !== undefined && code !== ErrorCode.SESSIONEXPIRED && code !== ErrorCode.SESSIONMOVED;
+  }
+
+  /**
+   * Closes the session of `previous` if it has abandoned writes, so that they cannot take effect after this client's later operations.
+   * Retries until this client ends.
+   * @internal
+   */
+  async supersede(previous: GroveClient): Promise<void> {
+    while (previous.hasAbandonedWrites) {
+      try {
+        // Wait for a connection to a replica that has a leader.
+        await this.sync();
+        const { endpoint } = this;
+        if (endpoint === null) continue;
+        await closeAbandonedSession(previous.core, endpoint, this.streamOptions.credentials, ANSWER_MS, this.closing);
+        await this.sync();
+        return;
+      } catch (error) {
+        if (this.core.ending !== null || !(error instanceof GroveError && transientErrors.has(error.name))) throw error;
+        await pause(Math.max(SUPERSEDE_RETRY_MS, error.retryAfterMs), this.closing);
+      }
+    }
   }
 
   /** Calls `close`, for `await using`. */

@@ -1,18 +1,16 @@
-import type { ChannelCredentials } from '@grpc/grpc-js';
-import { ErrorCode, decodeCloseSessionResponse, encodeCloseSessionRequest } from '@grove/wire';
+import { ErrorCode } from '@grove/wire';
+import { closeAbandonedSession } from './abandoned-session';
 import { checkOptions } from './argument-checks';
 import { GroveClient } from './client';
 import type { Auth, ConnectOptions } from './client-options';
 import { checkEndpoints, waitAfter } from './cluster-check';
 import { parseEndpoints } from './endpoints';
-import { methods, openChannel } from './grpc-channel';
 import { GrpcTransport } from './grpc-transport';
 import { TIMER_MS_MAX, nodeClock, nodeRandom } from './node-clock';
 import { connectTypes } from './option-types';
 import { GroveError, SessionCore, defaultSessionOptions } from './session';
 import type { SessionPorts } from './session';
 import { channelCredentials } from './tls';
-import { unaryCall } from './unary';
 
 /** Time allowed for closing the session after `connect` has failed. */
 const CLEANUP_MS = 1_000;
@@ -53,7 +51,8 @@ export async function connect(options: ConnectOptions): Promise<GroveClient> {
       await authenticate(client, options.auth ?? [], Math.max(0, connectTimeoutMs - (performance.now() - startMs)));
     } catch (error) {
       // Close the session, which would count toward the session limits until it expires.
-      if (core.state === 'AUTH_FAILED' && endpoint !== null) await closeRejected(core, endpoint, credentials, signal);
+      if (core.state === 'AUTH_FAILED' && endpoint !== null)
+        await closeAbandonedSession(core, endpoint, credentials, CLEANUP_MS, signal).catch(() => undefined);
       await client.close(CLEANUP_MS);
       throw error;
     }
@@ -118,18 +117,4 @@ async function authenticate(client: GroveClient, auth: readonly Auth[], timeoutM
   } finally {
     clearTimeout(timer);
   }
-}
-
-/** Closes a session whose stream was ended by a rejected credential. If this fails, the session expires. */
-async function closeRejected(
-  core: SessionCore,
-  endpoint: string,
-  credentials: ChannelCredentials | undefined,
-  signal: AbortSignal | undefined,
-): Promise<void> {
-  const channel = openChannel(endpoint, credentials);
-  const request = encodeCloseSessionRequest(core.credentials);
-  const options = { clusterId: core.cluster?.clusterId ?? null, ...(signal !== undefined && { signal }) };
-  await unaryCall(channel, endpoint, methods.closeSession, request, decodeCloseSessionResponse, CLEANUP_MS, options).catch(() => undefined);
-  channel.close();
 }

@@ -6,7 +6,7 @@ import { parseEndpoint } from './endpoints';
 import { ClusterMismatchError } from './session/cluster-mismatch-error';
 import type { ExpectedCluster } from './session/cluster-mismatch-error';
 import { GroveError } from './session/grove-error';
-import { sniNameFor } from './tls';
+import { currentCredentials, sniNameFor } from './tls';
 
 /** The maximum size of a received message. It fits a watch event with the new and the previous data at the largest configurable size. */
 export const RECEIVE_BYTES_MAX = 160 * 1024 * 1024;
@@ -28,12 +28,16 @@ const channelOptions: ClientOptions = {
   'grpc-node.flow_control_window': RECEIVE_WINDOW_BYTES,
 };
 
-/** Opens a channel to one replica. Throws a TypeError for a malformed address, before dialing. */
+/**
+ * Opens a channel to one replica. Throws a TypeError for a malformed address, before dialing. The channel keeps the TLS certificate that is
+ * current now, so open a new channel for each attempt.
+ */
 export function openChannel(address: string, channelCredentials: ChannelCredentials | undefined): Client {
   const endpoint = parseEndpoint(address);
   const name = sniNameFor(endpoint, channelCredentials);
   const options = name === undefined ? channelOptions : { ...channelOptions, 'grpc.ssl_target_name_override': name };
-  return new Client(endpoint, channelCredentials ?? grpcCredentials.createInsecure(), options);
+  const credentials = channelCredentials === undefined ? grpcCredentials.createInsecure() : currentCredentials(channelCredentials);
+  return new Client(endpoint, credentials, options);
 }
 
 /** Waits for the channel to connect. Rejects on the first failure so that the next endpoint can be tried. */

@@ -62,7 +62,8 @@ export async function listMembers(endpoints: Endpoints, options: MembershipOptio
  * to finish. A change with `version` is applied at most once. With `dryRun`, the change is evaluated but not applied. Requires a superuser.
  * Default timeout: 20,000 ms.
  * @throws {@link GroveError} NOAUTH, BADARGUMENTS, BADVERSION, NEWCONFIGNOQUORUM, RECONFIGINPROGRESS, or OUTCOMEUNKNOWN if the response was
- * lost. After OUTCOMEUNKNOWN, call {@link listMembers} to find out whether the change was applied.
+ * lost. After OUTCOMEUNKNOWN, the change can still be applied even if {@link listMembers} does not show it yet. Set `version`, so that it
+ * cannot be applied after a later change.
  */
 export async function changeMembers(endpoints: Endpoints, change: MembershipChange, options: MembershipOptions = {}): Promise<Membership> {
   const deadlineMs = Date.now() + (options.timeoutMs ?? TIMEOUT_MS);

@@ -24,6 +24,7 @@ export interface ResultMapper<Type extends OperationType, Value> {
 /** Called once with the response code, before the promise is settled. A request that is dropped unsent reports CONNECTIONLOSS. */
 export type ResponseHook = (code: number, isAborted: boolean) => void;
 
+const ABORT_ADVICE = 'a later read by this client shows the final outcome';
 const SUBTREE_UNSUPPORTED = "this replica's version cannot read subtrees; upgrade all replicas";
 
 /** A request whose response settles a promise. */
@@ -94,7 +95,7 @@ export class AbortableRequest<Type extends OperationType, Value> extends Promise
     this.stopListening = onAbort(signal, () => {
       this.stopListening?.();
       this.hasAborted = true;
-      this.reject(this.sequence === 0 ? (signal.reason as Error) : abortedWriteError(this.path, signal));
+      this.reject(this.sequence === 0 ? (signal.reason as Error) : abortedWriteError(this.path, signal, ABORT_ADVICE));
       if (this.isWithdrawn()) core.onWithdrawn();
     });
   }

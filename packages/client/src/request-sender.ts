@@ -33,6 +33,11 @@ export function signalOf(options: unknown): ReadOptions {
 /** Turns operations into requests of a session, and their responses into promises. */
 export class RequestSender {
   readonly requestedWatches: RequestedWatches;
+  /** True once a write has failed with OUTCOMEUNKNOWN for another reason than an abort. */
+  hasUnknownOutcome = false;
+  private readonly noteOutcome: ResponseHook = (code) => {
+    if (code === ErrorCode.OUTCOMEUNKNOWN) this.hasUnknownOutcome = true;
+  };
 
   constructor(private readonly core: SessionCore) {
     this.requestedWatches = new RequestedWatches(core);
@@ -68,6 +73,7 @@ export class RequestSender {
       encodeOperationInto(resolved, request);
       if (typeof watch === 'function') request.onResponse = this.oneShotHook(type, path, watch);
       else if (register !== undefined) request.onResponse = this.persistentHook(resolved, register);
+      else if (request.isWrite) request.onResponse = this.noteOutcome;
       if (!this.core.hasLevel4 && needsLevel4(resolved)) {
         request.needsLevel4 = true;
         // The level may just have been raised. If so, the response to this sync reports it before the request is due.

@@ -1,5 +1,5 @@
-import { execFileSync, spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { execFileSync, spawn, spawnSync } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -8,6 +8,7 @@ import { ErrorCode, connect, serverInfo, tlsCredentials, watchStream } from './i
 import type { TlsOptions } from './index';
 import { FakeServer } from './testing/fake-server';
 import { decodeSniName, sniNameFor } from './tls';
+import { currentPems } from './tls-options';
 
 let directory: string;
 const readPem = (name: string): Buffer => readFileSync(join(directory, name));
@@ -80,6 +81,30 @@ const hasOpenssl = spawnSync('openssl', ['version']).status === 0;
     const tls = options();
     const attempt = connect({ endpoints: [endpoint], connectTimeoutMs: 700, ...(tls !== null && { tls }) });
     await expect(attempt).rejects.toMatchObject({ code: ErrorCode.CONNECTIONLOSS });
+  });
+
+  test.each<[string, 'caFile' | 'certFile' | 'keyFile', (file: string) => void]>([
+    ['missing', 'keyFile', (file) => rmSync(file)],
+    ['empty', 'certFile', (file) => writeFileSync(file, '')],
+    ['partly written', 'caFile', (file) => writeFileSync(file, readPem('authority.pem').subarray(0, 200))],
+    ['the key of another certificate', 'keyFile', (file) => writeFileSync(file, readPem('stranger.key'))],
+    ['a key of another type', 'keyFile', (file) => openssl('genpkey', '-algorithm', 'ed25519', '-out', file)],
+  ])('a file that is %s is an error only at the first use', async (_, option, damage) => {
+    const tls = { caFile: join(directory, 'own-ca'), certFile: join(directory, 'own-cert'), keyFile: join(directory, 'own-key') };
+    writeFileSync(tls.caFile, readPem('authority.pem'));
+    writeFileSync(tls.certFile, readPem('client.pem'));
+    writeFileSync(tls.keyFile, readPem('client.key'));
+    await serverInfo(endpoint, { tls });
+    damage(tls[option]);
+    await serverInfo(endpoint, { tls });
+    await expect(serverInfo(endpoint, { tls: { ...tls } })).rejects.toThrow(tls[option]);
+  });
+
+  test('reads a pipe only once', () => {
+    const tls = { caFile: join(directory, 'pipe') };
+    execFileSync('mkfifo', [tls.caFile]);
+    spawn('sh', ['-c', 'cat authority.pem > pipe'], { cwd: directory, stdio: 'ignore' });
+    expect(currentPems(tls)).toBe(currentPems(tls));
   });
 
   test('rejects a certificate without a key', async () => {

@@ -3,59 +3,61 @@ import { checkServerIdentity } from 'node:tls';
 import type { ConnectionOptions } from 'node:tls';
 import { credentials as grpcCredentials } from '@grpc/grpc-js';
 import type { ChannelCredentials } from '@grpc/grpc-js';
+import { currentPems } from './tls-options';
+import type { TlsOptions } from './tls-options';
 
-/** TLS settings. Certificates and keys are PEM-encoded. */
-export interface TlsOptions {
-  /** The CA bundle for verifying replica certificates. Default: Node.js's trusted CAs. */
-  readonly ca?: Uint8Array;
-  /** The client certificate, whose subject becomes the `x509` identity. Requires `key`. */
-  readonly cert?: Uint8Array;
-  /** The private key of `cert`. */
-  readonly key?: Uint8Array;
-  /** The name to verify replica certificates against. Default: the endpoint's host. */
-  readonly serverName?: string;
-}
-
-function pem(bytes: Uint8Array | undefined): Buffer | null {
-  return bytes === undefined ? null : Buffer.from(bytes);
-}
+export type { TlsOptions };
 
 /** The equivalent options for a Node TLS socket. */
 export type TlsSettings = Pick<ConnectionOptions, 'ca' | 'cert' | 'key' | 'checkServerIdentity'>;
 
-/**
- * Builds gRPC channel credentials from TLS settings.
- * @throws TypeError if only one of `cert` and `key` is set, or an OpenSSL error if they do not match.
- */
-export function tlsCredentials(options: TlsOptions): ChannelCredentials {
-  if ((options.cert === undefined) !== (options.key === undefined)) throw new TypeError('cert and key must be set together');
-  const { serverName } = options;
-  const [ca, cert, key] = [pem(options.ca), pem(options.cert), pem(options.key)];
-  const check: TlsSettings['checkServerIdentity'] = (host, certificate) =>
-    checkServerIdentity(serverName ?? decodeSniName(host), certificate);
-  const created = grpcCredentials.createSsl(ca, key, cert, { checkServerIdentity: check });
-  settingsByCredentials.set(created, {
-    ...(ca !== null && { ca }),
-    ...(cert !== null && { cert }),
-    ...(key !== null && { key }),
-    checkServerIdentity: check,
-  });
-  return created;
+interface LoadedTls {
+  readonly credentials: ChannelCredentials;
+  readonly settings: TlsSettings;
 }
 
 /**
- * Maps the credentials that `tlsCredentials` created to their TLS settings. Only these credentials can decode the placeholder SNI name that
- * `sniNameFor` produces.
+ * Builds gRPC channel credentials from TLS settings. This package rereads the settings' files whenever it connects with these credentials.
+ * Other gRPC clients, and credentials that are composed from them, keep the content that the files have now.
+ * @throws TypeError if only one of the certificate and the key is set, or an Error if they do not match or a file cannot be read.
  */
-const settingsByCredentials = new WeakMap<ChannelCredentials, TlsSettings>();
+export function tlsCredentials(options: TlsOptions): ChannelCredentials {
+  const { serverName } = options;
+  const check: TlsSettings['checkServerIdentity'] = (host, certificate) =>
+    checkServerIdentity(serverName ?? decodeSniName(host), certificate);
+  const load = (pems: ReturnType<typeof currentPems>): LoadedTls => ({
+    credentials: grpcCredentials.createSsl(pems.ca, pems.key, pems.cert, { checkServerIdentity: check }),
+    settings: { ...pems, checkServerIdentity: check },
+  });
+  const hasFiles = (options.caFile ?? options.certFile ?? options.keyFile) !== undefined;
+  let pems = currentPems(options);
+  let loaded = load(pems);
+  loaders.set(loaded.credentials, () => {
+    const current = hasFiles ? currentPems(options) : pems;
+    if (current !== pems) [pems, loaded] = [current, load(current)];
+    return loaded;
+  });
+  return loaded.credentials;
+}
 
 /**
- * Returns the TLS settings from which the credentials were built. Returns null if `tlsCredentials` did not create them, or if grpc-js's TLS
+ * Maps the credentials that `tlsCredentials` created to a function that returns their current form. Only these credentials can decode the
+ * placeholder SNI name that `sniNameFor` produces.
+ */
+const loaders = new WeakMap<ChannelCredentials, () => LoadedTls>();
+
+/** Returns the credentials for a new connection, which have the current content of any TLS files. */
+export function currentCredentials(credentials: ChannelCredentials): ChannelCredentials {
+  return loaders.get(credentials)?.().credentials ?? credentials;
+}
+
+/**
+ * Returns the TLS settings for a new connection. Returns null if `tlsCredentials` did not create the credentials, or if grpc-js's TLS
  * environment variables are set.
  */
 export function tlsSettingsOf(credentials: ChannelCredentials): TlsSettings | null {
   const { GRPC_DEFAULT_SSL_ROOTS_FILE_PATH: roots, GRPC_SSL_CIPHER_SUITES: ciphers } = process.env;
-  return roots === undefined && ciphers === undefined ? (settingsByCredentials.get(credentials) ?? null) : null;
+  return roots === undefined && ciphers === undefined ? (loaders.get(credentials)?.().settings ?? null) : null;
 }
 const ENCODED_ADDRESS = /^address-(.+)[.]invalid$/;
 
@@ -66,7 +68,7 @@ const ENCODED_ADDRESS = /^address-(.+)[.]invalid$/;
  */
 export function sniNameFor(endpoint: string, credentials: ChannelCredentials | undefined): string | undefined {
   const host = endpoint.replace(/:\d+$/, '').replace(/^\[|\]$/g, '');
-  if (credentials === undefined || !settingsByCredentials.has(credentials) || isIP(host) === 0) return undefined;
+  if (credentials === undefined || !loaders.has(credentials) || isIP(host) === 0) return undefined;
   return `address-${host.replace(/:/g, 'x').replace(/[.]/g, '-')}.invalid`;
 }
 

@@ -1,7 +1,7 @@
 import { Metadata, Server, ServerCredentials, status } from '@grpc/grpc-js';
 import type { ServerUnaryCall, StatusObject, sendUnaryData } from '@grpc/grpc-js';
 import { eventLoopTime } from '@grove/test-kit';
-import { ErrorCode, encodeAnswer, answerToUnaryResponse, encodeStatusDetails, splitUnary } from '@grove/wire';
+import { ErrorCode, REQUEST_ID_FORGOTTEN, encodeAnswer, answerToUnaryResponse, encodeStatusDetails, splitUnary } from '@grove/wire';
 import { asBuffer, identity } from './grpc-channel';
 import { writeOnce } from './unary-write';
 
@@ -41,10 +41,10 @@ async function serve(handlers: Handler[], requestIds: string[]): Promise<string>
   return `127.0.0.1:${port}`;
 }
 
-function failing(grpcCode: StatusObject['code'], reason: string, retryAfterMs = 0): Handler {
+function failing(grpcCode: StatusObject['code'], reason: string, retryAfterMs = 0, message = 'so'): Handler {
   return (done) => {
     const metadata = new Metadata();
-    const details = encodeStatusDetails({ grpcCode, message: 'so', reason, path: '/a', zxid: 0, retryAfterMs });
+    const details = encodeStatusDetails({ grpcCode, message, reason, path: '/a', zxid: 0, retryAfterMs });
     metadata.set('grpc-status-details-bin', Buffer.from(details));
     done({ code: grpcCode, details: 'so', metadata });
   };
@@ -72,6 +72,19 @@ test('S45 does not retry an error of the write itself', async () => {
   const endpoint = await serve([failing(status.NOT_FOUND, 'NONODE'), fine], ids);
   await expect(writeOnce([endpoint], removal)).rejects.toMatchObject({ code: ErrorCode.NONODE, path: '/a' });
   expect(ids).toHaveLength(1);
+});
+
+test('does not retry a write whose request ID may have been forgotten', async () => {
+  const endpoint = await serve([failing(status.UNKNOWN, 'OUTCOMEUNKNOWN', 0, REQUEST_ID_FORGOTTEN), fine], []);
+  await expect(writeOnce([endpoint], removal)).rejects.toThrow(REQUEST_ID_FORGOTTEN);
+});
+
+test('a rejected credential leaves the outcome unknown only if an earlier attempt reached a replica', async () => {
+  const rejecting = await serve([failing(status.UNAUTHENTICATED, 'AUTHFAILED')], []);
+  const unknown = await serve([failing(status.UNKNOWN, 'OUTCOMEUNKNOWN')], []);
+  await expect(writeOnce([unknown, rejecting], removal)).rejects.toMatchObject({ name: 'OUTCOMEUNKNOWN', cause: { name: 'AUTHFAILED' } });
+  servers.pop()?.forceShutdown();
+  await expect(writeOnce([unknown, rejecting], removal)).rejects.toMatchObject({ name: 'AUTHFAILED' });
 });
 
 test('S45 reports OUTCOMEUNKNOWN on timeout, unless every attempt was rejected', async () => {

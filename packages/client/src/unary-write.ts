@@ -1,16 +1,16 @@
 import { randomBytes } from 'node:crypto';
 import type { Client } from '@grpc/grpc-js';
-import { ErrorCode, decodeServerInfo, decodeUnaryResponse, encodeUnaryRequest } from '@grove/wire';
+import { ErrorCode, REQUEST_ID_FORGOTTEN, decodeServerInfo, decodeUnaryResponse, encodeUnaryRequest } from '@grove/wire';
 import type { Credential, Operation, OperationResult, UnaryKind } from '@grove/wire';
 import { pause, unlessAborted } from './abort-listeners';
 import { abortedWriteError } from './aborted-write';
-import { checkOptions } from './argument-checks';
+import { checkOptions, optionTypes } from './argument-checks';
 import { checkEndpoints } from './cluster-check';
 import { dataOf } from './data';
 import type { MultiPartInput, WithDataInput } from './data';
 import { parseEndpoints } from './endpoints';
 import type { Endpoints } from './endpoints';
-import { asBuffer, methods, openChannel, toGroveError } from './grpc-channel';
+import { asBuffer, connected, methods, openChannel, toGroveError } from './grpc-channel';
 import type { CallTarget } from './grpc-channel';
 import { multiOperation, needsLevel4 } from './operations';
 import { clusterIdTypes } from './option-types';
@@ -41,6 +41,11 @@ function writeOf(operation: UnaryWriteInput): UnaryWrite {
 export interface WriteOnceOptions extends UnaryOptions {
   /** The time limit for one attempt before the next replica is tried, in milliseconds. Default: 5,000. */
   readonly attemptTimeoutMs?: number;
+  /**
+   * The request ID, 16 random bytes. To resolve an OUTCOMEUNKNOWN, repeat the call with the same ID while the cluster retains it. Default: a
+   * new ID.
+   */
+  readonly requestId?: Uint8Array;
   /** The session that the write belongs to, from {@link GroveClient.credentials}. Default: none. */
   readonly session?: { readonly sessionId: number; readonly sessionSecret: Uint8Array };
   /** Credentials for this call, in addition to the connection's identities. Default: none. */
@@ -56,20 +61,32 @@ const retryableCodes = new Set<number>([
   ErrorCode.WRONGCLUSTER,
 ]);
 
+/** Errors that a replica can return without looking up the request ID. They say nothing about an earlier attempt. */
+const inconclusiveCodes = new Set<number>([
+  ErrorCode.AUTHFAILED,
+  ErrorCode.NOAUTH,
+  ErrorCode.SESSIONEXPIRED,
+  ErrorCode.NOTREADONLY,
+  ErrorCode.UNIMPLEMENTED,
+]);
+
+const ADVICE = 'a read cannot rule that out, so repeat the call with the same requestId, or use conditional writes';
+
 const PAUSE_MS_MIN = 20;
 const PAUSE_MS_MAX = 1_000;
 
 /**
  * Performs one write using unary calls, without opening a session. It retries across the endpoints with the same request ID until the
  * outcome is known or `timeoutMs` (default: 30,000) elapses. The write takes effect at most once while the cluster retains that ID.
- * @throws {@link GroveError} The write's own error, WRONGCLUSTER, or OUTCOMEUNKNOWN after a timeout if an attempt may have been applied.
+ * @throws {@link GroveError} The write's own error, WRONGCLUSTER, or OUTCOMEUNKNOWN if an attempt may have been applied. Such a write can
+ * still take effect after later reads and writes; see docs/concepts.md#unknown-outcomes.
  */
 export async function writeOnce(
   endpoints: Endpoints,
   operation: UnaryWriteInput,
   options: WriteOnceOptions = {},
 ): Promise<{ readonly zxid: number; readonly result: OperationResult }> {
-  checkOptions(options, clusterIdTypes);
+  checkOptions(options, { ...clusterIdTypes, requestId: optionTypes.bytes });
   const untilMs = Date.now() + (options.timeoutMs ?? 30_000);
   const { signal } = options;
   const write = writeOf(operation);
@@ -79,7 +96,7 @@ export async function writeOnce(
       sessionSecret: options.session?.sessionSecret ?? new Uint8Array(0),
       linearizable: false,
       minZxid: 0,
-      requestId: randomBytes(REQUEST_ID_BYTES),
+      requestId: options.requestId ?? randomBytes(REQUEST_ID_BYTES),
       credentials: options.identities ?? [],
     }),
   );
@@ -88,48 +105,61 @@ export async function writeOnce(
   const credentials = channelCredentials(options);
   const cluster = pinnedCluster(options.clusterId);
   if (cluster === null) await unlessAborted(signal, () => checkEndpoints(addresses, credentials, null, (untilMs - Date.now()) / 4));
-  const replicas = addresses.map((endpoint) => ({ endpoint, cluster, channel: openChannel(endpoint, credentials) }));
   let foreignInARow = 0;
   let isUnknown = false;
   let isInFlight = false;
+  /** Like `isUnknown`, but ignores attempts that could not connect. */
+  let wasDelivered = false;
   let isLevelUnchecked = needsLevel4(write);
   try {
     for (let attempt = 0; ; attempt += 1) {
-      const replica = replicas[attempt % replicas.length];
-      if (replica === undefined) throw new GroveError(ErrorCode.BADARGUMENTS, path, 'no endpoints');
+      const endpoint = addresses[attempt % addresses.length];
+      if (endpoint === undefined) throw new GroveError(ErrorCode.BADARGUMENTS, path, 'no endpoints');
+      const replica = { endpoint, cluster, channel: openChannel(endpoint, credentials) };
+      let isConnected = false;
       const deadlineMs = Math.min(untilMs, Date.now() + (options.attemptTimeoutMs ?? 5_000));
       try {
         if (isLevelUnchecked) await requireLevel4(replica, deadlineMs, path, signal);
         isLevelUnchecked = false;
+        // If the connection fails, so does the call below, with the cause in its message.
+        const connecting = (): Promise<boolean> =>
+          connected(replica.channel, endpoint, deadlineMs).then(
+            () => true,
+            () => false,
+          );
+        isConnected = await unlessAborted(signal, connecting);
         signal?.throwIfAborted();
         isInFlight = true;
         return await send(replica, operation.type, request, deadlineMs, path, signal);
       } catch (error) {
-        if (!(error instanceof GroveError) || !retryableCodes.has(error.code)) throw error;
+        if (!(error instanceof GroveError)) throw error;
+        if (wasDelivered && inconclusiveCodes.has(error.code)) throw unknownOutcome(path, error);
+        if (!retryableCodes.has(error.code) || error.message.endsWith(REQUEST_ID_FORGOTTEN)) throw error;
         isInFlight = false;
         const isForeign = error.code === ErrorCode.WRONGCLUSTER;
         foreignInARow = isForeign ? foreignInARow + 1 : 0;
-        if (foreignInARow >= replicas.length && !isUnknown) throw error;
-        isUnknown ||= error.code !== ErrorCode.THROTTLEDOP && !isForeign && !isLevelUnchecked;
-        const round = Math.floor(attempt / replicas.length);
+        if (foreignInARow >= addresses.length && !isUnknown) throw error;
+        const mayApply = error.code !== ErrorCode.THROTTLEDOP && !isForeign && !isLevelUnchecked;
+        isUnknown ||= mayApply;
+        wasDelivered ||= mayApply && isConnected;
+        const round = Math.floor(attempt / addresses.length);
         const pauseMs = Math.max(error.retryAfterMs, Math.min(PAUSE_MS_MAX, PAUSE_MS_MIN * 2 ** Math.min(round, 10)));
-        if (Date.now() + pauseMs >= untilMs) {
-          throw isUnknown
-            ? new GroveError(
-                ErrorCode.OUTCOMEUNKNOWN,
-                path,
-                `the write timed out before any replica reported its outcome (last error: ${error.message})`,
-              )
-            : error;
-        }
+        if (Date.now() + pauseMs >= untilMs) throw isUnknown ? unknownOutcome(path, error) : error;
         await pause(pauseMs, signal);
+      } finally {
+        replica.channel.close();
       }
     }
   } catch (error) {
-    throw signal?.aborted === true && error === signal.reason && (isUnknown || isInFlight) ? abortedWriteError(path, signal) : error;
-  } finally {
-    for (const { channel } of replicas) channel.close();
+    throw signal?.aborted === true && error === signal.reason && (isUnknown || isInFlight)
+      ? abortedWriteError(path, signal, ADVICE)
+      : error;
   }
+}
+
+function unknownOutcome(path: string, cause: GroveError): GroveError {
+  const message = `no replica reported the outcome (last error: ${cause.message}). The write may still take effect; ${ADVICE}`;
+  return Object.assign(new GroveError(ErrorCode.OUTCOMEUNKNOWN, path, message), { cause });
 }
 
 type Replica = CallTarget & { readonly channel: Client };

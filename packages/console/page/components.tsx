@@ -43,7 +43,7 @@ const errorExplanations: Readonly<Record<string, string>> = {
   QUOTAEXCEEDED: 'The quota on this subtree is exhausted.',
   DATATOOLARGE: 'The data exceeds the maximum znode size.',
   CONNECTIONLOSS: 'No replica is reachable.',
-  OUTCOMEUNKNOWN: 'The write may have been applied, or may still be applied. Check before you retry.',
+  OUTCOMEUNKNOWN: 'The write may have been applied, or may be applied later, even if a reload shows no change.',
   THROTTLEDOP: 'The cluster is overloaded. Try again shortly.',
 };
 

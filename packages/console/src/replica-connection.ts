@@ -9,8 +9,11 @@ export interface Credential {
   readonly credential: string | Uint8Array | (() => string);
 }
 
-/** TLS settings. Certificates and keys are PEM-encoded. */
-export interface ReplicaTls {
+/** TLS settings, or a function that is called for every RPC to get the current settings. */
+export type ReplicaTls = TlsSettings | (() => TlsSettings);
+
+/** Certificates and keys are PEM-encoded. */
+interface TlsSettings {
   /** CA bundle for verifying the replicas. Defaults to the CAs built into Node.js. */
   readonly ca?: Uint8Array;
   /** Client certificate. Requires `key`. */
@@ -38,11 +41,11 @@ export class ReplicaConnections {
   private readonly connected: 'connect' | 'secureConnect';
 
   constructor(
-    tls: ReplicaTls | undefined,
+    private readonly tls: ReplicaTls | undefined,
     /** If set, every request carries this ID, and a replica of another cluster refuses the request. */
     public clusterId?: string,
   ) {
-    this.agent = tls === undefined ? new PlainAgent({ keepAlive: true }) : new TlsAgent({ keepAlive: true, ...settingsOf(tls) });
+    this.agent = tls === undefined ? new PlainAgent({ keepAlive: true }) : new TlsAgent({ keepAlive: true });
     this.open = tls === undefined ? plainRequest : tlsRequest;
     this.connected = tls === undefined ? 'connect' : 'secureConnect';
   }
@@ -59,7 +62,9 @@ export class ReplicaConnections {
         'content-length': body.length,
         ...(this.clusterId !== undefined && { 'grove-cluster-id': this.clusterId }),
       };
-      const request = this.open({ ...addressOf(endpoint), method: 'POST', path, headers, agent: this.agent, signal });
+      // The agent pools connections and TLS sessions by these settings, so a renewed certificate gets a new connection.
+      const tls = this.tls && settingsOf(typeof this.tls === 'function' ? this.tls() : this.tls);
+      const request = this.open({ ...addressOf(endpoint), ...tls, method: 'POST', path, headers, agent: this.agent, signal });
       const timer =
         timeoutMs === null
           ? undefined
@@ -87,7 +92,7 @@ export class ReplicaConnections {
   }
 }
 
-function settingsOf({ ca, cert, key, serverName }: ReplicaTls) {
+function settingsOf({ ca, cert, key, serverName }: TlsSettings) {
   return {
     ...(ca !== undefined && { ca: Buffer.from(ca) }),
     ...(cert !== undefined && { cert: Buffer.from(cert) }),

@@ -37,7 +37,8 @@ export function isSessionEnded(state: SessionState): boolean {
 }
 
 /**
- * Holds the current session and replaces it when it ends. A new session never sees an older state than the previous session saw.
+ * Holds the current session and replaces it when it ends. A new session never sees an older state than the previous session saw, and no
+ * write of the previous session takes effect after the new one is in use.
  * @internal
  */
 export class Sessions {
@@ -129,6 +130,7 @@ export class Sessions {
       try {
         client = await this.ports.open(this.closed);
         await abortable(this.closed, waitForZxid(client, previous.lastZxid));
+        if (previous.hasAbandonedWrites) await this.supersede(client, previous);
         this.current = client;
         this.notify({ type: 'renewed', sessionId: client.sessionId, previousSessionId: previous.sessionId });
         return client;
@@ -138,6 +140,15 @@ export class Sessions {
       }
       await this.sleep(delayMs);
     }
+  }
+
+  /** Closes the previous session. That deletes its lock nodes, so its holders first get up to a session timeout to stop. */
+  private async supersede(client: GroveClient, previous: GroveClient): Promise<void> {
+    for (let waitedMs = 0; this.holds.countOf(previous) > 0 && waitedMs < previous.sessionTimeoutMs; waitedMs += RETRY_MS_MIN) {
+      this.closed.throwIfAborted();
+      await this.sleep(RETRY_MS_MIN);
+    }
+    await abortable(this.closed, client.supersede(previous));
   }
 }
 

@@ -129,7 +129,10 @@ function addSubcommands(program: Command, invocation: Invocation): void {
   const hasDefaultEndpoints = (): boolean => program.getOptionValueSource('endpoints') === 'default' && !environment['GROVE_ENDPOINTS'];
   const context = (): Context => ({
     ...newContext(program.opts<GlobalOptions>(), terminal, hasDefaultEndpoints()),
-    ...(shell !== undefined && { withShellClient: (resolved, work) => shell.sessions.use(sessionKeyOf(program), resolved, work) }),
+    ...(shell !== undefined && {
+      withShellClient: (resolved, work) => shell.sessions.use(sessionKeyOf(program), resolved, work),
+      earlierWrites: shell.sessions.earlierWrites,
+    }),
   });
   const toAction: ToAction =
     (handler, mode) =>

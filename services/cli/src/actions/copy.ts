@@ -123,7 +123,7 @@ function stateLeft({ source, destination, isMove }: CopyRequest, stage: Exclude<
   const isUnknown =
     error instanceof Interrupted || hasCode(error, ErrorCode.OUTCOMEUNKNOWN, ErrorCode.CONNECTIONLOSS, ErrorCode.SESSIONEXPIRED);
   return isUnknown
-    ? `The ${isMove ? 'move' : 'copy'} was applied completely or not at all; check with \`grove tree ${destination}\``
+    ? `The ${isMove ? 'move' : 'copy'} takes effect completely or not at all; check with \`grove tree ${destination}\` after this command's session has ended`
     : 'Nothing was changed';
 }
 

@@ -1,14 +1,15 @@
 import { readFileSync } from 'node:fs';
-import { connect } from '@grove/client';
+import { connect, currentPems } from '@grove/client';
 import type { AuthOptions, GroveClient, TlsOptions } from '@grove/client';
 import { isClusterId } from '@grove/wire';
 import { CliError, formatError, usageError } from '../errors/cli-error';
 import { explainNoSession } from './connection-error';
+import type { EarlierWrites } from './earlier-writes';
 import type { OutputFormat } from '../output/format';
 import { screenOf } from '../output/screen';
 import type { Screen } from '../output/screen';
 import type { Terminal } from '../output/terminal';
-import { pemOfFile, textOfFile } from '../input/text-file';
+import { textOfFile } from '../input/text-file';
 
 export const defaultEndpoints = '127.0.0.1:7411,127.0.0.1:7412,127.0.0.1:7413';
 /** The client port of a replica with default settings, as in a pod. */
@@ -52,6 +53,8 @@ export interface Context {
   readonly terminal: Screen;
   /** Set only in `grove shell`. Like `withClient`, but the session stays open until the shell exits. */
   readonly withShellClient?: <T>(context: Context, work: (client: GroveClient) => Promise<T>) => Promise<T>;
+  /** Set only in `grove shell`. */
+  readonly earlierWrites?: EarlierWrites;
 }
 
 export function parseEndpoints(text: string): string[] {
@@ -88,10 +91,6 @@ export function bytesOfFile(option: string, file: string): Uint8Array {
   }
 }
 
-function pemOf(option: string, file: string): Uint8Array {
-  return pemOfFile(bytesOfFile(option, file), `${option}: ${file}`);
-}
-
 /**
  * Returns the credential for --token-file. The file is reread whenever a token is needed, so that tokens can be rotated. It is also read
  * once now, to report a bad path early.
@@ -113,17 +112,29 @@ function authOfFile({ authFile }: GlobalOptions): AuthOptions[] {
   return auth;
 }
 
+/** The TLS settings by their JSON. The lines of a shell share an object, and with it the last valid content of the files. */
+const knownTls = new Map<string, TlsOptions>();
+
 function tlsOf(options: GlobalOptions): TlsOptions | null {
   const { tlsCa, tlsCert, tlsKey, tlsServerName } = options;
   const isEnabled = options.tls === true || [tlsCa, tlsCert, tlsKey, tlsServerName].some((each) => each !== undefined);
   if (!isEnabled) return null;
   if ((tlsCert === undefined) !== (tlsKey === undefined)) throw usageError('--tls-cert and --tls-key must be used together');
-  return {
-    ...(tlsCa !== undefined && { ca: pemOf('--tls-ca', tlsCa) }),
-    ...(tlsCert !== undefined && { cert: pemOf('--tls-cert', tlsCert) }),
-    ...(tlsKey !== undefined && { key: pemOf('--tls-key', tlsKey) }),
+  const given = {
+    ...(tlsCa !== undefined && { caFile: tlsCa }),
+    ...(tlsCert !== undefined && { certFile: tlsCert }),
+    ...(tlsKey !== undefined && { keyFile: tlsKey }),
     ...(tlsServerName !== undefined && { serverName: tlsServerName }),
   };
+  const key = JSON.stringify(given);
+  const tls = knownTls.get(key) ?? given;
+  knownTls.set(key, tls);
+  try {
+    currentPems(tls, (part) => `--tls-${part}`);
+  } catch (error) {
+    throw usageError(formatError(error));
+  }
+  return tls;
 }
 
 function clusterIdOf({ clusterId }: GlobalOptions): { readonly clusterId?: string } {
@@ -188,11 +199,18 @@ export async function withClient<T>(
     if (state === 'SUSPENDED') context.terminal.progress('no replica is reachable; retrying …');
     else if (state === 'CONNECTED' || state === 'CONNECTED_READ_ONLY') context.terminal.progress('');
   });
+  const { earlierWrites, terminal } = context;
   try {
+    if (earlierWrites !== undefined) await unlessInterrupted(terminal, earlierWrites.settle(client, context.timeoutMs));
     return await (onInterrupt === 'work' ? work(client) : unlessInterrupted(context.terminal, work(client)));
   } finally {
     stop();
     await client.close(2_000);
+    if (client.hasAbandonedWrites) {
+      earlierWrites?.add(client);
+      const id = client.sessionId;
+      terminal.note(`grove: a write can still take effect until session ${id} expires, or is closed with \`grove session close ${id}\``);
+    }
   }
 }
 

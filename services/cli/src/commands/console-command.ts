@@ -1,4 +1,5 @@
 import { spawn } from 'node:child_process';
+import { currentPems } from '@grove/client';
 import { ConsoleError, startConsole } from '@grove/console';
 import { InvalidArgumentError, type Command } from 'commander';
 import type { ToAction } from './declaration';
@@ -42,7 +43,9 @@ export function addConsoleCommand(program: Command, toAction: ToAction): void {
 async function serveConsole(context: Context, { port, open }: ConsoleCommandOptions): Promise<void> {
   // Pin even a single endpoint, because a tunnel on that port may later lead to another cluster.
   const { endpoints, auth, connection, terminal } = context.connection.clusterId === undefined ? await pinCluster(context) : context;
-  const running = await startConsole({ port, endpoints, auth, ...connection }).catch((error: unknown) => {
+  const { tls, ...cluster } = connection;
+  const currentTls = tls && { tls: () => ({ ...tls, ...currentPems(tls) }) };
+  const running = await startConsole({ port, endpoints, auth, ...cluster, ...currentTls }).catch((error: unknown) => {
     throw error instanceof ConsoleError ? new CliError(`${error.message} (use --port to choose another port)`) : error;
   });
   terminal.out(`${running.url}\n`);

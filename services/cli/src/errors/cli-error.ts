@@ -47,7 +47,7 @@ const hints: ReadonlyMap<number, string> = new Map([
     ErrorCode.CONNECTIONLOSS,
     'check that a replica is running at --endpoints (GROVE_ENDPOINTS), or start a local cluster with `grove start`',
   ],
-  [ErrorCode.OUTCOMEUNKNOWN, 'the write was in flight; check whether the write was applied before you retry'],
+  [ErrorCode.OUTCOMEUNKNOWN, 'the change may have been applied, or may be applied later, so a read that shows no change is not final'],
   [ErrorCode.SESSIONEXPIRED, 'the cluster received no heartbeat within the session timeout; try again'],
   [
     ErrorCode.DATATOOLARGE,

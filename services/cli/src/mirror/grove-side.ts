@@ -23,6 +23,7 @@ const NO_DATA = new Uint8Array(0);
 export function groveSides(context: Context, root: string): OpenSide {
   /** The cluster of the previous session. A replacement session must not open in another cluster. */
   let clusterId: string | null = null;
+  let previous: GroveClient | null = null;
   return async () => {
     const client = await connect({
       endpoints: context.endpoints,
@@ -34,6 +35,9 @@ export function groveSides(context: Context, root: string): OpenSide {
       ...(clusterId !== null && { clusterId, skipOtherClusters: true }),
     });
     clusterId = client.clusterId;
+    // A write of the previous session must not take effect after the comparison.
+    if (previous !== null) await client.supersede(previous);
+    previous = client;
     await client.sync();
     return new GroveSide(client, root, digestIdentitiesOf(context.auth));
   };

@@ -1,6 +1,7 @@
 import type { GroveClient, SessionState } from '@grove/client';
 import { openSession, unlessInterrupted } from '../client/context';
 import type { Context } from '../client/context';
+import { EarlierWrites } from '../client/earlier-writes';
 import { CliError } from '../errors/cli-error';
 
 const CLOSE_TIMEOUT_MS = 2_000;
@@ -10,6 +11,7 @@ const CLOSE_TIMEOUT_MS = 2_000;
  * is one session per set of global options, because a line can name other endpoints or credentials.
  */
 export class ShellSessions {
+  readonly earlierWrites = new EarlierWrites();
   private readonly clients = new Map<string, GroveClient>();
 
   /** `notify` prints a line, possibly while the user is typing. */
@@ -18,6 +20,7 @@ export class ShellSessions {
   /** Runs `work` in the session for `key`. The session never stops reconnecting, so --timeout limits only the wait for `work`. */
   async use<T>(key: string, context: Context, work: (client: GroveClient) => Promise<T>): Promise<T> {
     const client = this.clients.get(key) ?? (await this.open(key, context));
+    await unlessInterrupted(context.terminal, this.earlierWrites.settle(client, context.timeoutMs));
     let timer: NodeJS.Timeout | undefined;
     const timedOut = new Promise<never>((_, reject) => {
       const message = 'CONNECTIONLOSS: no replica responded within --timeout. The write may still be applied if the shell reconnects';
@@ -25,6 +28,10 @@ export class ShellSessions {
     });
     try {
       return await unlessInterrupted(context.terminal, Promise.race([work(client), timedOut]));
+    } catch (error) {
+      // After a timeout or Ctrl-C, the write is still in flight.
+      if (error instanceof CliError || client.hasAbandonedWrites) this.earlierWrites.add(client);
+      throw error;
     } finally {
       clearTimeout(timer);
     }

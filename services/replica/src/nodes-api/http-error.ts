@@ -22,9 +22,12 @@ const hints: ReadonlyMap<string, string> = new Map<ErrorName, string>([
   ['QUOTAEXCEEDED', 'a quota on this subtree is exhausted; delete data, or raise the quota that `grove quota list` shows'],
   ['WRONGCLUSTER', 'check the URL and the Grove-Cluster-Id header'],
   ['NOTREADONLY', 'the replica serves only reads; retry later or on another replica'],
-  ['CONNECTIONLOSS', 'retry, on another replica if possible'],
+  ['CONNECTIONLOSS', 'retry, on another replica if possible; keep the Idempotency-Key of a write'],
   ['THROTTLEDOP', 'retry after the time in the Retry-After header'],
-  ['OUTCOMEUNKNOWN', 'a write may have been applied; read the znode, or retry with the same Idempotency-Key'],
+  [
+    'OUTCOMEUNKNOWN',
+    'a write may have been applied, or may be applied even after a later read; retry with the same Idempotency-Key or If-Match',
+  ],
 ]);
 
 /** Maximum length of client input quoted in an error message. */

@@ -96,7 +96,9 @@ function stateLeft(
   if (stage === 'numbering')
     return `All znodes were written to ${destination}, but new sequential children may reuse earlier numbers.${source}`;
   if (written > 0) return `${destination} is incomplete, with ${count(written)}.${source} ${resume}`;
-  return isUnknown ? `The first write was applied completely or not at all. Check ${destination}.${source}` : 'Nothing was changed.';
+  return isUnknown
+    ? `The first write to ${destination} takes effect completely or not at all, possibly later.${source}`
+    : 'Nothing was changed.';
 }
 
 /** Returns the paths whose sequence counter remains too low. */

@@ -40,13 +40,14 @@ public final class GroveConnection implements AutoCloseable {
 
     /**
      * Runs {@code rpc} on one replica after another until it succeeds or fails permanently. Every attempt gets the same request ID in its
-     * options, so a write takes effect at most once.
+     * options, so a write takes effect at most once. After OUTCOMEUNKNOWN, a write can still take effect, even after later calls.
      */
     public <T> T call(BiFunction<CoordinationServiceBlockingStub, CallOptions, T> rpc) throws GroveException, InterruptedException {
         byte[] requestId = new byte[16];
         random.nextBytes(requestId);
         CallOptions options = CallOptions.newBuilder().setRequestId(ByteString.copyFrom(requestId)).build();
         long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(CALL_TIMEOUT_MS);
+        boolean mayApply = false;
         while (true) {
             int index = current;
             var stub = CoordinationServiceGrpc.newBlockingStub(channels.get(index));
@@ -54,8 +55,9 @@ public final class GroveConnection implements AutoCloseable {
                 return rpc.apply(stub.withDeadlineAfter(ATTEMPT_TIMEOUT_MS, TimeUnit.MILLISECONDS), options);
             } catch (StatusRuntimeException failure) {
                 GroveException error = GroveException.from(failure);
+                mayApply |= error.mayApply();
                 if (!error.isRetryable() || System.nanoTime() - deadline > 0) {
-                    throw error;
+                    throw mayApply && !error.isDefinite() ? error.asUnknownOutcome() : error;
                 }
                 current = (index + 1) % channels.size();
                 Thread.sleep(Math.max(RETRY_DELAY_MS, error.retryAfterMs()));

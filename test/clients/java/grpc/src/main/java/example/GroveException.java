@@ -13,6 +13,10 @@ public final class GroveException extends Exception {
     private static final Set<String> RETRYABLE = Set.of(
             "CONNECTIONLOSS", "OUTCOMEUNKNOWN", "OPERATIONTIMEOUT", "THROTTLEDOP", "UNAVAILABLE", "DEADLINE_EXCEEDED");
 
+    /** Errors that a replica can return without looking up the request ID. */
+    private static final Set<String> INCONCLUSIVE = Set.of(
+            "AUTHFAILED", "NOAUTH", "SESSIONEXPIRED", "NOTREADONLY", "UNIMPLEMENTED", "WRONGCLUSTER", "CANCELLED", "INTERNAL", "UNKNOWN");
+
     private final String name;
     private final long retryAfterMs;
 
@@ -47,7 +51,21 @@ public final class GroveException extends Exception {
 
     /** Returns true if the same request may succeed later or on another replica. A write may already have taken effect. */
     public boolean isRetryable() {
-        return RETRYABLE.contains(name);
+        return RETRYABLE.contains(name) && !getMessage().contains("do not retry");
+    }
+
+    /** Returns true if this error is the result of the operation itself, and therefore of every attempt with its request ID. */
+    boolean isDefinite() {
+        return !RETRYABLE.contains(name) && !INCONCLUSIVE.contains(name);
+    }
+
+    /** Returns true if the attempt that failed with this error may have been applied, or may be applied later. */
+    boolean mayApply() {
+        return Set.of("CONNECTIONLOSS", "OUTCOMEUNKNOWN", "OPERATIONTIMEOUT", "UNAVAILABLE", "DEADLINE_EXCEEDED").contains(name);
+    }
+
+    GroveException asUnknownOutcome() {
+        return new GroveException("OUTCOMEUNKNOWN", 0, (StatusRuntimeException) getCause());
     }
 
     long retryAfterMs() {
