@@ -2,7 +2,7 @@
  * `npm run verify`: runs every check that needs no replica. It continues after a failure and prints a summary. Unlike `npm run fix`, it
  * does not change any tracked file.
  *
- * The checks of Python and Go code are skipped if the language is not installed. `--no-skips` counts that as a failure.
+ * The checks of Python, Go and Java code are skipped if the language is not installed. `--no-skips` counts that as a failure.
  */
 import { spawn } from 'node:child_process';
 import { ensureInstalled, ensureNodeVersion, repositoryRoot, SetupError } from './setup.mjs';
@@ -54,6 +54,7 @@ const checks = [
   { name: 'table of scenarios is current', command: node('.config/scripts/scenario-table.mjs', '--check') },
   { name: 'Python (ruff, mypy, stubs are current)', command: node('.config/scripts/languages/main.mjs', 'python') },
   { name: 'Go (gofmt, go vet, staticcheck, stubs are current)', isSlow: true, command: node('.config/scripts/languages/main.mjs', 'go') },
+  { name: 'Java (javac -Xlint, doclint)', command: node('.config/scripts/languages/main.mjs', 'java') },
 ];
 
 /** Resolves with `ok`, `skipped` or `FAILED`. */

@@ -1,11 +1,12 @@
 /**
- * Lints and type-checks the code in one language other than TypeScript: `node .config/scripts/languages/main.mjs go|python [--fix]`.
+ * Lints and type-checks the code in one language other than TypeScript: `node .config/scripts/languages/main.mjs go|java|python`.
  * With `--fix`, it formats the code and regenerates the stubs instead. Exits with `toolMissingExitCode` if the language is not installed.
  */
 import { spawnSync } from 'node:child_process';
 import { repositoryRoot, SetupError } from '../setup.mjs';
 import { toolMissingExitCode } from '../tools.mjs';
 import * as go from './go.mjs';
+import * as java from './java.mjs';
 import * as python from './python.mjs';
 
 /**
@@ -27,8 +28,8 @@ function run({ command: [file, ...args], directory = repositoryRoot, mustBeSilen
   return false;
 }
 
-const language = { go, python }[process.argv[2]];
-if (language === undefined) throw new Error('Usage: main.mjs go|python [--fix]');
+const language = { go, java, python }[process.argv[2]];
+if (language === undefined) throw new Error('Usage: main.mjs go|java|python [--fix]');
 const missing = language.missingTool();
 if (missing !== null) {
   console.log(`Skipped, because it needs ${missing}.`);

@@ -1,0 +1,131 @@
+/**
+ * Tests packages/java and the Spring and JUnit sections of the Java guide. To save time, one Maven build installs the extension, which
+ * runs the extension's own tests, and then tests an application that is made of the guide's code blocks.
+ */
+import { execFile, spawn, spawnSync } from 'node:child_process';
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { hostname, tmpdir } from 'node:os';
+import { basename, delimiter, dirname, join } from 'node:path';
+import { promisify } from 'node:util';
+import { connectRecipes } from '@grove/recipes';
+import { registerProcess, unregisterProcess } from '../cluster/reaper';
+import { repositoryRoot } from '../cluster/repository';
+import { FatalProbeError, pause, until } from '../cluster/until';
+import { guideBlock } from './guide-blocks';
+
+jest.setTimeout(400_000);
+
+const PACKAGE = join(repositoryRoot, 'packages', 'java');
+const APPLICATION = join(repositoryRoot, 'test', 'clients', 'java', 'guide');
+const hasJava = ['javac', 'mvn'].every((command) => spawnSync(command, ['-version']).status === 0);
+
+const spring = (language: string): string => guideBlock('java.md', 'Spring Cloud ZooKeeper', language);
+const junit = (language: string): string => guideBlock('java.md', 'Test with JUnit', language);
+
+test("the JUnit extension has Grove's version, in its POM and in the guide", () => {
+  const { version } = JSON.parse(readFileSync(join(repositoryRoot, 'package.json'), 'utf8')) as { version: string };
+  const versions = [readFileSync(join(PACKAGE, 'pom.xml'), 'utf8'), junit('xml')].map((xml) => /<version>(.*)</.exec(xml)?.[1]);
+  expect(versions).toEqual([version, version]);
+});
+
+/** Writes a Maven build with two modules: the extension and the application. */
+function writeBuild(directory: string): void {
+  cpSync(PACKAGE, join(directory, 'extension'), { recursive: true, filter: (path) => basename(path) !== 'target' });
+  cpSync(APPLICATION, join(directory, 'application'), { recursive: true });
+  const pom = readFileSync(join(APPLICATION, 'pom.xml'), 'utf8');
+  const files = {
+    'pom.xml': `<project>
+      <modelVersion>4.0.0</modelVersion><groupId>example</groupId><artifactId>build</artifactId><version>1</version>
+      <packaging>pom</packaging><properties><maven.install.skip>true</maven.install.skip></properties>
+      <modules><module>extension</module><module>application</module></modules>
+    </project>`,
+    // Spring resolves the machine's name at startup, which must not wait for DNS.
+    hosts: `127.0.0.1 localhost ${hostname()}\n`,
+    'application/pom.xml': pom.replace("<!-- the guide's dependencies -->", spring('xml') + junit('xml')),
+    // Port 2181 may belong to another server, so the application must fail if it ignores the test's connect string.
+    'application/src/main/resources/application.yaml': spring('yaml').replace(/127\.0\.0\.1:2181\S*/, '127.0.0.1:0'),
+    'application/src/main/java/example/Reports.java': spring('java'),
+    'application/src/test/java/ReportTest.java': junit('java'),
+  };
+  for (const [file, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(directory, file)), { recursive: true });
+    writeFileSync(join(directory, file), text);
+  }
+}
+
+(hasJava ? describe : describe.skip)('the JUnit extension and the Spring example (needs a JDK and Maven)', () => {
+  const environment = {
+    ...Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.startsWith('GROVE_'))),
+    PATH: [join(repositoryRoot, 'node_modules', '.bin'), process.env['PATH']].join(delimiter),
+  };
+  let directory: string;
+  let output = '';
+  let exitCode: number | null | undefined;
+  let stopMaven: () => void;
+
+  /** Like `until`, but fails with Maven's output if Maven exits first. */
+  const whileBuilding = <T>(description: string, probe: () => T): Promise<NonNullable<T>> =>
+    until(description, 300_000, () => {
+      if (exitCode !== undefined) throw new FatalProbeError(`Maven exited before ${description}:\n${output}`);
+      return probe();
+    });
+
+  beforeAll(() => {
+    directory = mkdtempSync(join(tmpdir(), 'grove-java-'));
+    writeBuild(directory);
+    const JAVA_TOOL_OPTIONS = '-XX:TieredStopAtLevel=1 -XX:+UseSerialGC';
+    const command = junit('sh').trim().replace('packages/java', 'pom.xml');
+    const maven = spawn('sh', ['-c', `exec ${command} --batch-mode --no-transfer-progress -DargLine=-Djdk.net.hosts.file=../hosts`], {
+      cwd: directory,
+      env: { ...environment, JAVA_TOOL_OPTIONS },
+      stdio: ['ignore', 'pipe', 'pipe'],
+    });
+    const { pid = 0 } = maven;
+    if (pid !== 0) registerProcess(pid);
+    for (const stream of [maven.stdout, maven.stderr]) stream.setEncoding('utf8').on('data', (text: string) => (output += text));
+    maven.once('close', (code) => {
+      unregisterProcess(pid);
+      exitCode = code;
+    });
+    stopMaven = () => maven.kill();
+  });
+
+  afterAll(() => {
+    stopMaven();
+    rmSync(directory, { recursive: true, force: true });
+  });
+
+  test("the guide's Spring application reads its configuration, is discovered, and waits for a lock", async () => {
+    const endpoints = await whileBuilding('the replica started', () => /^gRPC endpoints: (\S+)\n/m.exec(output)?.[1]);
+    const grove = await connectRecipes({ endpoints: endpoints.split(',') });
+    const { client } = grove;
+    try {
+      await promisify(execFile)('sh', ['-ec', spring('sh')], { env: { ...environment, GROVE_ENDPOINTS: endpoints } });
+      const reports = await grove.discover('/services/reports');
+      await client.create('/running', '', { ephemeral: true });
+      const instance = await whileBuilding('the application registered', () => reports.instances[0]);
+      const { name, address, port } = instance.json<{ name: string; address: string; port: number }>();
+      expect({ name, address }).toEqual({ name: 'reports', address: '127.0.0.1' });
+
+      const lock = await grove.lock('/locks/report');
+      const report = fetch(`http://${address}:${port}/report`).then((response) => response.text());
+      report.catch(() => undefined);
+      await until('the application waits for the lock', 30_000, async () => (await client.exists('/locks/report'))?.numChildren === 2);
+      expect(await Promise.race([report, pause(500)])).toBeUndefined();
+      await lock.release();
+      expect(await report).toBe('Sales, instances: 1');
+      expect((await client.exists('/locks/report'))?.numChildren ?? 0).toBe(0);
+    } finally {
+      await grove.close();
+    }
+  });
+
+  test("the extension installs and passes its own tests, and the guide's JUnit test passes", async () => {
+    await until('Maven exits', 300_000, () => exitCode !== undefined);
+    if (exitCode !== 0) throw new Error(`Maven failed:\n${output}`);
+    for (const name of ['GroveCommandTest', 'GroveExtensionTest', 'GroveReplicaTest', 'ReportTest']) {
+      expect(output).toMatch(new RegExp(`Failures: 0, Errors: 0, Skipped: 0, .* in \\S*${name}$`, 'm'));
+    }
+    expect(output).toMatch(/Installing .*grove-junit-[\d.]+\.jar/);
+  });
+});
