@@ -67,6 +67,7 @@ const long = [
   'archive/archives',
   'browser/tree-100000',
   'clients/conformance/zookeeper-locks',
+  'clients/conformance/zookeeper-recipes',
   'clients/grpc/grpc',
   'clients/java',
   'clients/python',
