@@ -59,25 +59,19 @@ func decodeIdentities(messages []*pb.Identity) (identities []Identity) {
 
 // GetACL returns the ACL and the Stat of a znode.
 func (c *Client) GetACL(ctx context.Context, path string, opts ...ReadOption) ([]ACL, Stat, error) {
-	r, err := read(ctx, c, path, collect(opts), func(ctx context.Context, conn *connection, call *pb.CallOptions) (*pb.GetAclResponse, error) {
-		return conn.tree.GetAcl(ctx, &pb.GetAclRequest{Path: path, Call: call})
-	})
-	return decodeACL(r.GetAcl()), decodeStat(r.GetStat()), err
+	answer, err := c.read(ctx, path, collect(opts), &pb.Request{Operation: &pb.Request_GetAcl{GetAcl: &pb.GetAclRequest{Path: path}}})
+	return decodeACL(answer.GetGetAcl().GetAcl()), decodeStat(answer.GetGetAcl().GetStat()), err
 }
 
 // SetACL replaces the ACL of a znode. [IfVersion] refers to [Stat.Aversion].
 func (c *Client) SetACL(ctx context.Context, path string, acl []ACL, opts ...VersionOption) (Stat, error) {
-	version := collect(opts).version
-	r, err := write(ctx, c, path, func(ctx context.Context, conn *connection, call *pb.CallOptions) (*pb.SetAclResponse, error) {
-		return conn.tree.SetAcl(ctx, &pb.SetAclRequest{Path: path, Acl: encodeACL(acl), Aversion: version, Call: call})
-	})
-	return decodeStat(r.GetStat()), err
+	request := &pb.SetAclRequest{Path: path, Acl: encodeACL(acl), Aversion: collect(opts).version}
+	answer, err := c.write(ctx, operation{path: path, request: &pb.Request{Operation: &pb.Request_SetAcl{SetAcl: request}}})
+	return decodeStat(answer.GetSetAcl().GetStat()), err
 }
 
 // WhoAmI returns the identities with which the cluster authorizes this client.
 func (c *Client) WhoAmI(ctx context.Context) ([]Identity, error) {
-	r, err := read(ctx, c, "", &options{}, func(ctx context.Context, conn *connection, call *pb.CallOptions) (*pb.WhoAmIResponse, error) {
-		return conn.tree.WhoAmI(ctx, &pb.WhoAmIRequest{Call: call})
-	})
-	return decodeIdentities(r.GetIdentities()), err
+	answer, err := c.read(ctx, "", &options{}, &pb.Request{Operation: &pb.Request_WhoAmI{WhoAmI: &pb.WhoAmIRequest{}}})
+	return decodeIdentities(answer.GetWhoAmI().GetIdentities()), err
 }

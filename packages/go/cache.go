@@ -1,6 +1,7 @@
 package grove
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -8,10 +9,13 @@ import (
 	"time"
 
 	pb "grovekeeper.example/grove/grovev1"
+	"grovekeeper.example/grove/internal/session"
 )
 
-// minAuditInterval is the shortest interval at which a cache checks for changed permissions.
-const minAuditInterval = 2 * time.Second
+// minMergedChanges is the number of unreported changes at which those of each znode are merged.
+const minMergedChanges = 4096
+
+const minAuditDelay = 2 * time.Second
 
 // Change is a change to the content of a [Cache].
 type Change struct {
@@ -24,6 +28,9 @@ type Change struct {
 // Cache is a local copy of the readable znodes of a subtree. It reloads itself if its watch falls too far behind, or if
 // permissions change. While it may not list the root, the cache is empty and Err returns the reason.
 //
+// A change is in the cache before any call of the same client returns a state that includes it, unless the cache is
+// reloading. The exception is the result of a write that creates an [Ephemeral] znode.
+//
 // The returned data is shared and must not be modified. The fields of a Stat that describe children or the ACL are not
 // kept up to date.
 type Cache struct {
@@ -31,15 +38,22 @@ type Cache struct {
 	// childrenOnly omits the descendants of the root's children.
 	childrenOnly bool
 	onChange     func(Change)
-	nodes        map[string]Node
-}
+	// subscription requires client.mu.
+	subscription *session.Subscription
+	// stale is signaled if the cache must be loaded again, and reportable if changes is not empty.
+	stale, reportable chan struct{}
 
-// cacheFeed is a watch that continues one load of the subtree.
-type cacheFeed struct {
-	*stream[pb.WatchResponse]
-	options *options
-	// zxid is the position up to which events have been applied.
-	zxid int64
+	// The remaining fields require view.mu. nodes is nil while the cache has no content.
+	nodes map[string]Node
+	// backlog holds the events since the start of the load in progress. It is nil between loads.
+	backlog []*pb.WatchEvent
+	// interruption is why the subscription has ended, or nil.
+	interruption error
+	changes      []Change
+	mergeAt      int
+	// audit is the timer of a reload that is not urgent, or nil. loadTime is the duration of the last load.
+	audit    *time.Timer
+	loadTime time.Duration
 }
 
 // Cache loads a subtree, whose root need not exist, and keeps it up to date until the cache is closed.
@@ -86,179 +100,201 @@ func (c *Cache) filter(keep func(path string) bool) []Node {
 }
 
 func (c *Cache) start(ctx context.Context) error {
-	feed, err := c.load(ctx)
+	c.stale, c.reportable = make(chan struct{}, 1), make(chan struct{}, 1)
+	context.AfterFunc(c.ctx, func() { c.client.locked(c.unsubscribe) })
+	err := checkUTF8(c.path)
+	if err == nil {
+		err = c.load(ctx)
+	}
 	if err != nil {
 		c.cancel(err)
 		return err
 	}
-	go func() {
-		for c.ctx.Err() == nil {
-			if err == nil {
-				err = c.follow(feed)
-				feed.close()
-			}
-			if code := codeOf(err); err != nil && code != ErrCompacted && !code.isTransient() {
-				var dropped []Change
-				c.report(err, func() { dropped = c.replace(nil) })
-				c.emit(dropped)
-				sleep(c.ctx, recoveryInterval)
-			}
-			sleep(c.ctx, backoff(3))
-			feed, err = c.load(c.ctx)
-		}
-		if err == nil {
-			feed.close()
-		}
-	}()
+	c.reportChanges()
+	go c.whenSignaled(c.stale, c.reload)
+	if c.onChange != nil {
+		go func() {
+			c.whenSignaled(c.reportable, c.reportChanges)
+			c.reportChanges()
+		}()
+	}
 	return nil
 }
 
-// list returns the readable znodes, the cursor of the first page, and the zxid of the last page.
-func (c *Cache) list(ctx context.Context, withoutData bool) (map[string]Node, Cursor, int64, error) {
-	request := &pb.GetSubtreeRequest{Path: c.path, WithoutData: withoutData}
+func (c *Cache) whenSignaled(ready chan struct{}, fn func()) {
+	for {
+		select {
+		case <-ready:
+			fn()
+		case <-c.ctx.Done():
+			return
+		}
+	}
+}
+
+func (c *Cache) reload() {
+	sleep(c.ctx, backoff(3))
+	if err := c.load(c.ctx); err != nil {
+		if !codeOf(err).isTransient() {
+			c.report(err, func() { c.replace(nil) })
+			sleep(c.ctx, recoveryInterval)
+		}
+		signal(c.stale)
+	}
+}
+
+// load replaces the content. The watch precedes the listing, so the backlog has every change that the pages may lack.
+func (c *Cache) load(ctx context.Context) error {
+	request := &pb.GetSubtreeRequest{Path: c.path}
 	if c.childrenOnly {
 		request.MaxDepth = 1
 	}
-	subtree, zxid, err := c.client.listSubtree(ctx, request, &options{})
-	nodes := make(map[string]Node, len(subtree.Nodes))
-	for _, node := range subtree.Nodes {
-		if !node.Unreadable {
-			nodes[node.Path] = node
-		}
-	}
-	return nodes, subtree.Cursor, zxid, err
-}
-
-// load replaces the content, and returns the watch that continues it.
-func (c *Cache) load(ctx context.Context) (*cacheFeed, error) {
 	for failures := 0; ; failures++ {
-		nodes, cursor, zxid, err := c.list(ctx, false)
-		if err != nil {
-			return nil, err
+		start := time.Now()
+		c.client.locked(c.subscribe)
+		request.PageToken = nil
+		subtree, err := c.client.listSubtree(ctx, request, &options{needsLeader: true})
+		nodes := make(map[string]Node, len(subtree.Nodes))
+		for _, node := range subtree.Nodes {
+			if !node.Unreadable {
+				nodes[node.Path] = node
+			}
 		}
-		o := &options{recursive: true, withData: true, cursor: cursor}
-		feed := &cacheFeed{stream: c.client.watchStream(c.ctx, c.path, o), options: o}
-		if err = c.catchUp(ctx, feed, nodes, zxid); err == nil {
-			var changes []Change
-			c.update(func() bool { changes = c.replace(nodes); return len(changes) > 0 })
-			c.emit(changes)
-			return feed, nil
+		c.mu.Lock()
+		backlog, interruption := c.backlog, c.interruption
+		c.audit, c.loadTime = nil, min(time.Since(start), time.Second)
+		if c.backlog = nil; err == nil && interruption == nil {
+			for _, event := range backlog {
+				c.apply(nodes, event)
+			}
+			if c.replace(nodes) || c.problem != nil {
+				c.problem = nil
+				c.notify()
+			}
 		}
-		if feed.close(); codeOf(err) != ErrCompacted {
-			return nil, err
+		c.mu.Unlock()
+		if err != nil || codeOf(interruption) != ErrCompacted {
+			return cmp.Or(err, interruption)
 		}
 		sleep(ctx, backoff(failures))
 	}
 }
 
-// catchUp applies events to nodes until they have reached the last page, so that no mixture of states is published.
-func (c *Cache) catchUp(ctx context.Context, feed *cacheFeed, nodes map[string]Node, zxid int64) error {
-	// Only the first load has a context of its own, and the cache is abandoned if that load fails.
-	defer context.AfterFunc(ctx, func() { c.cancel(contextError(ctx, c.path)) })()
-	response, err := feed.open(ctx, idempotent)
-	for ; err == nil; response, err = feed.next() {
-		if _, err := c.apply(feed, nodes, response); err != nil || feed.zxid >= zxid {
-			return err
-		}
+// subscribe starts a load. It requires client.mu.
+func (c *Cache) subscribe() {
+	c.mu.Lock()
+	c.backlog, c.interruption = []*pb.WatchEvent{}, nil
+	c.mu.Unlock()
+	select {
+	case <-c.stale:
+	default:
 	}
-	return err
+	if c.subscription != nil || c.ctx.Err() != nil {
+		return
+	}
+	c.subscription = &session.Subscription{
+		Request: &pb.AddWatchRequest{Path: c.path, Mode: pb.WatchMode_WATCH_MODE_PERSISTENT_RECURSIVE, WithData: true},
+		OnStart: func(session.Position) {}, OnEvent: c.onEvent, OnAccessChange: func() { signal(c.stale) },
+		OnEnd: func(err error) {
+			c.mu.Lock()
+			defer c.mu.Unlock()
+			c.subscription, c.interruption = nil, decodeError(err, "", c.path)
+			signal(c.stale)
+		},
+	}
+	c.client.main.core.Subscribe(c.subscription)
 }
 
-// follow applies events until the cache must be reloaded. It returns nil if an audit found a difference.
-func (c *Cache) follow(feed *cacheFeed) error {
-	auditedZxid, auditAt := feed.zxid, time.Now().Add(minAuditInterval)
-	for {
-		response, err := feed.next()
-		if err != nil {
-			return err
-		}
-		var changes []Change
-		c.update(func() bool { changes, err = c.apply(feed, c.nodes, response); return len(changes) > 0 })
-		if c.emit(changes); err != nil {
-			return err
-		}
-		// A watch does not report changed permissions, but they can change only if the zxid advances.
-		if start := time.Now(); feed.zxid > auditedZxid && start.After(auditAt) {
-			if matches, err := c.audit(feed.zxid); !matches {
-				return err
-			}
-			auditedZxid, auditAt = feed.zxid, time.Now().Add(max(minAuditInterval, 100*time.Since(start)))
-		}
+func (c *Cache) unsubscribe() {
+	if c.subscription != nil {
+		c.client.main.core.Unsubscribe(c.subscription)
 	}
 }
 
-// audit reports whether the cache, which is at zxid, has the znodes that the client can read now.
-func (c *Cache) audit(zxid int64) (bool, error) {
-	ctx, cancel := context.WithTimeout(c.ctx, c.client.config.RetryTimeout)
-	defer cancel()
-	listed, _, _, err := c.list(ctx, true)
-	if err != nil {
-		return false, err
+func (c *Cache) onEvent(event *pb.WatchEvent) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.backlog != nil {
+		c.backlog = append(c.backlog, event)
 	}
-	// The listing can be ahead of the cache. Differences that the pending events explain are ignored.
-	for path, node := range listed {
-		cached, ok := c.nodes[path]
-		if (!ok && node.Stat.Czxid <= zxid) || (node.Stat.Mzxid <= zxid && cached.Stat.Mzxid != node.Stat.Mzxid) {
-			return false, nil
-		}
+	if c.nodes == nil {
+		return
 	}
-	for path := range c.nodes {
-		if _, ok := listed[path]; !ok && listed[parentOf(path)].Stat.Pzxid <= zxid {
-			return false, nil
-		}
+	if change, isChanged := c.apply(c.nodes, event); isChanged {
+		c.record(change)
+		c.notify()
 	}
-	return true, nil
 }
 
-func parentOf(path string) string { return path[:max(strings.LastIndexByte(path, '/'), 1)] }
-
-// apply updates nodes. It returns ErrCompacted if an event lacks its data.
-func (c *Cache) apply(feed *cacheFeed, nodes map[string]Node, response *pb.WatchResponse) (changes []Change, err error) {
-	c.client.observeEvents(response)
-	for _, event := range response.Events {
-		old, exists := nodes[event.Path]
-		switch {
-		case c.childrenOnly && event.Path != c.path && !isChild(c.path, event.Path):
-		case exists && event.Zxid < old.Stat.Mzxid:
-			// A page already showed a later state. An equal zxid is applied, because a multi can change a znode twice.
-		case EventType(event.Type) == EventDeleted:
-			if exists {
-				delete(nodes, event.Path)
-				changes = append(changes, Change{Node: old, Deleted: true})
-			}
-		case !exists && event.Path != c.path && nodes[parentOf(event.Path)].Path == "":
-			// The parent is unreadable or already deleted. If a listing shows the znode anyway, the next audit loads it.
-		case event.DataAbsent:
-			return changes, newError(ErrCompacted, event.Path, "the data of an event is no longer available")
-		default:
-			nodes[event.Path] = decodeNode(event.Path, event.Data, event.Stat)
-			changes = append(changes, Change{Node: nodes[event.Path]})
+// apply updates nodes.
+func (c *Cache) apply(nodes map[string]Node, event *pb.WatchEvent) (change Change, isChanged bool) {
+	old, exists := nodes[event.Path]
+	switch {
+	case c.childrenOnly && event.Path != c.path && !isChild(c.path, event.Path):
+	case exists && event.Zxid < old.Stat.Mzxid:
+		// A page already showed a later state. An equal zxid is applied, because a multi can change a znode twice.
+	case EventType(event.Type) == EventDeleted:
+		delete(nodes, event.Path)
+		return Change{Node: old, Deleted: true}, exists
+	case !exists && event.Path != c.path && nodes[session.ParentOf(event.Path)].Path == "":
+		// The parent is unreadable or already deleted. Only a listing shows whether the znode is visible anyway.
+		if c.audit == nil {
+			c.audit = time.AfterFunc(max(minAuditDelay, 100*c.loadTime), func() { signal(c.stale) })
 		}
+	case event.Stat == nil:
+		// The data is no longer available.
+		signal(c.stale)
+	default:
+		nodes[event.Path] = decodeNode(event.Path, event.Data, event.Stat)
+		return Change{Node: nodes[event.Path]}, true
 	}
-	feed.options.cursor, feed.zxid = response.Cursor, response.Zxid
-	return changes, nil
+	return change, false
 }
 
-// replace sets the content and returns the differences: deletions with children first, then the rest. It requires c.mu.
-func (c *Cache) replace(nodes map[string]Node) []Change {
-	var changes []Change
+// replace sets the content, and records the differences: deletions with children first, then the rest. It requires c.mu.
+func (c *Cache) replace(nodes map[string]Node) (isChanged bool) {
 	for _, path := range slices.Backward(slices.Sorted(maps.Keys(c.nodes))) {
 		if _, ok := nodes[path]; !ok {
-			changes = append(changes, Change{Node: c.nodes[path], Deleted: true})
+			c.record(Change{Node: c.nodes[path], Deleted: true})
+			isChanged = true
 		}
 	}
 	for _, path := range slices.Sorted(maps.Keys(nodes)) {
-		if old, ok := c.nodes[path]; !ok || old.Stat.Mzxid != nodes[path].Stat.Mzxid {
-			changes = append(changes, Change{Node: nodes[path]})
+		if old, ok := c.nodes[path]; !ok || old.Stat.Mzxid != nodes[path].Stat.Mzxid || old.Stat.Version != nodes[path].Stat.Version {
+			c.record(Change{Node: nodes[path]})
+			isChanged = true
 		}
 	}
 	c.nodes = nodes
-	return changes
+	return isChanged
 }
 
-func (c *Cache) emit(changes []Change) {
+// record queues a change for the callback. It requires c.mu.
+func (c *Cache) record(change Change) {
+	if c.onChange == nil {
+		return
+	}
+	if c.changes = append(c.changes, change); len(c.changes) > max(c.mergeAt, minMergedChanges) {
+		last := map[string]int{}
+		for i, each := range c.changes {
+			last[each.Path] = i
+		}
+		merged := make([]Change, 0, len(last))
+		for _, i := range slices.Sorted(maps.Values(last)) {
+			merged = append(merged, c.changes[i])
+		}
+		c.changes, c.mergeAt = merged, 2*len(merged)
+	}
+	signal(c.reportable)
+}
+
+func (c *Cache) reportChanges() {
+	c.mu.Lock()
+	changes := c.changes
+	c.changes, c.mergeAt = nil, 0
+	c.mu.Unlock()
 	for _, change := range changes {
-		if c.onChange != nil && codeOf(context.Cause(c.ctx)) != ErrClosed {
+		if codeOf(context.Cause(c.ctx)) != ErrClosed {
 			c.onChange(change)
 		}
 	}

@@ -1,6 +1,7 @@
 package grove
 
 import (
+	"cmp"
 	"context"
 	"os"
 	"sync"
@@ -8,28 +9,27 @@ import (
 	"time"
 
 	pb "grovekeeper.example/grove/grovev1"
+	"grovekeeper.example/grove/internal/session"
 )
 
 const clientClosed = "the client was closed"
 
 // Client is a connection to a Grove cluster. A program normally needs only one.
 type Client struct {
-	config             Config
-	fixedCredentials   []*pb.Credential
-	requestIDRetention time.Duration
-	pool               *pool
+	config           Config
+	fixedCredentials []*pb.Credential
+	tokens           tokens
+	pool             *pool
+	// main carries all requests that do not concern the ephemeral znodes of a Session.
+	main      *sessionStream
+	hasLevel4 atomic.Bool
 	// ctx ends when Close is called.
 	ctx    context.Context
 	cancel context.CancelCauseFunc
 
-	// zxid is the highest zxid seen.
-	zxid atomic.Int64
-	// grants counts lock grants and releases. They carry no zxid, so reads are linearizable while grantsSynced is behind.
-	// Otherwise a read on another replica could miss the previous holder's writes.
-	grants, grantsSynced atomic.Int64
-
-	// mu orders additions to owned before the wait in Close.
-	mu sync.Mutex
+	// mu guards queue, its sessions and the watchers. It also orders additions to owned before the wait in Close.
+	mu    sync.Mutex
+	queue session.Queue
 	// owned counts the lock nodes and sessions that have not been released yet.
 	owned sync.WaitGroup
 }
@@ -42,6 +42,7 @@ func Connect(ctx context.Context, config Config) (*Client, error) {
 		return nil, err
 	}
 	c := &Client{config: config, fixedCredentials: config.fixedCredentials(), pool: newPool(config)}
+	c.tokens.source = config.TokenFunc
 	c.ctx, c.cancel = context.WithCancelCause(context.Background())
 	if err := c.handshake(ctx); err != nil {
 		c.Close()
@@ -54,7 +55,8 @@ func (c *Client) handshake(ctx context.Context) error {
 	var connected string
 	start := time.Now()
 	err := c.invoke(ctx, call{anonymous: true}, func(_ context.Context, conn *connection, _ *pb.CallOptions) error {
-		connected, c.requestIDRetention = conn.endpoint, fromMillis(conn.info.RequestIdKeptMs)
+		connected = conn.endpoint
+		c.hasLevel4.Store(conn.info.FeatureLevel >= 4)
 		return nil
 	})
 	if err != nil {
@@ -66,12 +68,18 @@ func (c *Client) handshake(ctx context.Context) error {
 	if err := c.pool.checkEndpoints(checkCtx, connected); err != nil {
 		return err
 	}
+	if _, failure := c.tokens.current(ctx); failure != nil {
+		return failure
+	}
+	// The session owns no znodes. It lasts as long as a request is retried, so that the request's outcome stays known.
+	c.owned.Add(1)
+	c.main = c.openSession(max(c.config.RetryTimeout, cmp.Or(c.config.SessionTimeout, 10*time.Second)), true)
 	_, err = c.WhoAmI(ctx)
 	return err
 }
 
 // Close ends all calls, watches and caches with [ErrClosed], and releases all locks, registrations and sessions. Holders
-// lose their locks immediately, so wait for running work first. If the cluster is unreachable, Close returns within a
+// lose their locks immediately, so wait for running work and pipelined requests first. If the cluster is unreachable, Close returns within a
 // few seconds, and the lock nodes and sessions expire. It always returns nil.
 func (c *Client) Close() error {
 	c.mu.Lock()
@@ -98,7 +106,11 @@ func (c *Client) ClusterID() string { return c.pool.expectedCluster() }
 
 // Zxid returns the highest zxid that the client has seen. Another process can pass it to [MinZxid] to read this
 // client's writes.
-func (c *Client) Zxid() int64 { return c.zxid.Load() }
+func (c *Client) Zxid() int64 {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.queue.Zxid
+}
 
 // ServerInfo returns the version and limits of the replica in use.
 func (c *Client) ServerInfo(ctx context.Context) (info *pb.GetServerInfoResponse, err error) {
@@ -109,10 +121,50 @@ func (c *Client) ServerInfo(ctx context.Context) (info *pb.GetServerInfoResponse
 	return info, err
 }
 
-func (c *Client) observe(zxid int64) { raise(&c.zxid, zxid) }
+// requireLevel4 fails if the cluster's feature level is below 4.
+func (c *Client) requireLevel4(ctx context.Context, path string) *Error {
+	if c.hasLevel4.Load() {
+		return nil
+	}
+	// A replica that lags may not have applied the level yet.
+	var info *pb.GetServerInfoResponse
+	err := c.invoke(ctx, call{path: path}, func(ctx context.Context, conn *connection, call *pb.CallOptions) (err error) {
+		if _, err = conn.tree.Sync(ctx, &pb.SyncRequest{Path: "/", Call: call}); err == nil {
+			info, err = conn.tree.GetServerInfo(ctx, &pb.GetServerInfoRequest{})
+		}
+		return err
+	})
+	if err != nil {
+		return decodeError(err, "", path)
+	}
+	if info.FeatureLevel < 4 {
+		return newError(ErrUnimplemented, path, "the write requires feature level 4, but the cluster is at level %d; run `grove member raise`",
+			info.FeatureLevel)
+	}
+	c.hasLevel4.Store(true)
+	return nil
+}
 
-func raise(highest *atomic.Int64, value int64) {
-	for old := highest.Load(); old < value && !highest.CompareAndSwap(old, value); {
-		old = highest.Load()
+// settleWrites waits until none of the client's writes so far can still take effect. It returns false if ctx ends first.
+func (c *Client) settleWrites(ctx context.Context) bool {
+	var tickets int64
+	c.locked(func() { tickets = c.queue.Tickets() })
+	for pause := time.Millisecond; ; pause = min(2*pause, 50*time.Millisecond) {
+		var hasWrites bool
+		if c.locked(func() { hasWrites = c.queue.HasWrites(tickets) }); !hasWrites || !sleep(ctx, pause) {
+			return !hasWrites
+		}
 	}
 }
+
+func (c *Client) locked(fn func()) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	fn()
+}
+
+func (c *Client) observe(zxid int64) { c.locked(func() { c.queue.Observe(zxid) }) }
+
+// requireSync makes the next read linearizable, after a call that reports no zxid. Otherwise a read after a lock grant
+// could miss the previous holder's writes.
+func (c *Client) requireSync() { c.locked(c.queue.RequireSync) }

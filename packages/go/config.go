@@ -28,14 +28,15 @@ type Config struct {
 	Endpoints []string
 	// ClusterID is the UUID of the expected cluster. Default: the cluster that the client reaches first.
 	ClusterID string
-	// TLS enables TLS. Set its Certificates for mutual TLS. Default: plaintext, also for credentials.
-	TLS *tls.Config
+	// TLS or TLSFiles enables TLS. Only TLSFiles follows renewed certificates. Default: plaintext, also for credentials.
+	TLS      *tls.Config
+	TLSFiles *TLSFiles
 	// Username and Password authenticate a user of the access policy.
 	Username, Password string
 	// Token is a bearer token.
 	Token string
-	// TokenFunc returns the current bearer token. It is called concurrently, before every request, so it should cache
-	// the token.
+	// TokenFunc returns the current bearer token. It is called every 5 s while the client is in use, and after the
+	// cluster has rejected a token. It can be called concurrently.
 	TokenFunc func(context.Context) (string, error)
 	// Credentials lists further credentials as SCHEME:CREDENTIAL, such as digest:USER:PASSWORD.
 	Credentials []string
@@ -59,6 +60,15 @@ var (
 // resolve returns a validated copy with the environment and the defaults applied.
 func (c Config) resolve(getenv func(string) string) (Config, error) {
 	var err error
+	if c.TLSFiles != nil {
+		if c.TLS != nil {
+			return c, newError(ErrBadArguments, "", "set either TLS or TLSFiles, not both")
+		}
+		c.TLSFiles = new(*c.TLSFiles)
+		if c.TLS, err = c.TLSFiles.loadFields(); err != nil {
+			return c, err
+		}
+	}
 	if c.Endpoints == nil {
 		if c, err = c.withEnvironment(getenv); err != nil {
 			return c, err

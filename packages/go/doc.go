@@ -1,8 +1,8 @@
 // Package grove is the Go client for Grove, a replicated coordination service.
 //
 // [Connect] returns a [Client], which reads and writes znodes, watches them, and provides locks, leader election and
-// service discovery. The client fails over between replicas, applies each write exactly once, and never reads an older
-// state than it has already seen. All types are safe for concurrent use.
+// service discovery. The client fails over between replicas, executes requests in order, applies each write exactly
+// once, and never reads an older state than it has already seen. All types are safe for concurrent use.
 //
 // # Contexts
 //

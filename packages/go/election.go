@@ -22,7 +22,7 @@ type Leader struct {
 // Campaign waits until the caller is the leader of the election at path. data describes the caller to observers. Resign
 // with [Lock.Unlock].
 func (c *Client) Campaign(ctx context.Context, path string, data []byte) (*Lock, error) {
-	return c.Lock(ctx, path, HolderData(data))
+	return c.lock(ctx, context.WithoutCancel(ctx), path, &options{holderData: bytes.Clone(data), isElection: true})
 }
 
 // Lead campaigns, calls fn as the leader, resigns, and returns the result of fn. The context that fn receives is canceled
@@ -30,7 +30,7 @@ func (c *Client) Campaign(ctx context.Context, path string, data []byte) (*Lock,
 // again, also through an outage.
 func (c *Client) Lead(ctx context.Context, path string, data []byte, fn func(context.Context, *Lock) error) error {
 	for {
-		l, err := c.lock(ctx, ctx, path, &options{holderData: data})
+		l, err := c.lock(ctx, ctx, path, &options{holderData: data, isElection: true})
 		if codeOf(err) == ErrOperationTimeout && !hasEnded(ctx) {
 			c.config.Logger.Warn("grove: still campaigning", "path", path, "error", err)
 			continue

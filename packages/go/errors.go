@@ -14,6 +14,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	pb "grovekeeper.example/grove/grovev1"
+	"grovekeeper.example/grove/internal/session"
 )
 
 // Code identifies a type of error. Each code is a sentinel for [errors.Is].
@@ -59,8 +60,8 @@ const (
 	// ErrCompacted means that the history no longer reaches back to a watch's cursor, or to the moment of a
 	// [History] call.
 	ErrCompacted = Code(pb.ErrorCode_ERROR_CODE_COMPACTED)
-	// ErrOutcomeUnknown means that a write may or may not have been applied. The error also matches the reason why the
-	// client stopped retrying, such as [context.Canceled].
+	// ErrOutcomeUnknown means that a write may or may not have been applied. A later read by the same client shows the
+	// final outcome. The error also matches the reason why the client stopped waiting, such as [context.Canceled].
 	ErrOutcomeUnknown = Code(pb.ErrorCode_ERROR_CODE_OUTCOMEUNKNOWN)
 	// ErrListTooLong means that the result does not fit in one message.
 	ErrListTooLong = Code(pb.ErrorCode_ERROR_CODE_LISTTOOLONG)
@@ -194,9 +195,20 @@ func contextError(ctx context.Context, path string) *Error {
 	return newError(ErrCanceled, path, "").causedBy(fmt.Errorf("%w: %w", context.Canceled, cause))
 }
 
-// decodeError converts the error of a gRPC call to an endpoint.
+// decodeError converts the error of a gRPC call or of a session. endpoint can be empty.
 func decodeError(err error, endpoint, path string) *Error {
 	if e, ok := errors.AsType[*Error](err); ok {
+		return e
+	}
+	if f, ok := errors.AsType[*session.Failure](err); ok {
+		e := newError(Code(f.Code), path, "%s", cmp.Or(f.Message, explanations[Code(f.Code)]))
+		if e.Code == 0 || f.Code == pb.ErrorCode_ERROR_CODE_SESSIONMOVED {
+			// Only this client has the session's secret, so one of its own requests to attach took effect late.
+			e.Code = ErrConnectionLoss
+		}
+		if endpoint != "" {
+			e.Message = endpoint + ": " + e.Message
+		}
 		return e
 	}
 	s := status.Convert(err)

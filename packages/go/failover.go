@@ -2,9 +2,11 @@ package grove
 
 import (
 	"context"
+	"crypto/tls"
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -19,6 +21,7 @@ type pool struct {
 	config Config
 	ctx    context.Context
 	cancel context.CancelFunc
+	tls    atomic.Pointer[tls.Config]
 
 	mu        sync.Mutex
 	current   *connection
@@ -41,7 +44,9 @@ type dialResult struct {
 
 func newPool(config Config) *pool {
 	ctx, cancel := context.WithCancel(context.Background())
-	return &pool{config: config, ctx: ctx, cancel: cancel, clusterID: config.ClusterID}
+	p := &pool{config: config, ctx: ctx, cancel: cancel, clusterID: config.ClusterID}
+	p.tls.Store(config.TLS)
+	return p
 }
 
 // acquire returns the current connection, which the caller must release.
@@ -171,7 +176,7 @@ func summarize(failures []*Error) *Error {
 }
 
 func (p *pool) dialChecked(ctx context.Context, endpoint string) (*connection, *Error) {
-	conn, err := dial(ctx, endpoint, p.config.TLS)
+	conn, err := dial(ctx, endpoint, p.currentTLS())
 	if err != nil {
 		return nil, err
 	}

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -25,57 +26,109 @@ import (
 
 type scripted struct {
 	pb.UnimplementedCoordinationServiceServer
-	history   pb.HistoryServiceServer
-	retention time.Duration
-	// loginDelay makes the server slow but responsive. Otherwise it never answers a probe.
+	history pb.HistoryServiceServer
+	// loginDelay is how long a login takes. The server answers pings meanwhile.
 	loginDelay time.Duration
 	// hungConnections is how many connections are accepted but never served, as by a load balancer with a hung backend.
 	hungConnections int32
-	onDelete        func(context.Context, *pb.DeleteRequest) error
-	onWatch         func(*pb.WatchRequest, grpc.ServerStreamingServer[pb.WatchResponse]) error
+	// onRequest returns the items that answer a request, or nil for the default answer. An empty list makes the stream hang.
+	onRequest func(context.Context, *pb.Request) []*pb.Item
+	onWatch   func(*pb.WatchRequest, grpc.ServerStreamingServer[pb.WatchResponse]) error
 
-	connections, deletes, watches, listings, logins atomic.Int32
+	connections, deletes, listings, logins atomic.Int32
 }
 
 const scriptedClusterID = "00000000-0000-4000-8000-000000000001"
 
 func (s *scripted) GetServerInfo(context.Context, *pb.GetServerInfoRequest) (*pb.GetServerInfoResponse, error) {
-	return &pb.GetServerInfoResponse{FeatureLevel: 3, ClusterId: scriptedClusterID, RequestIdKeptMs: s.retention.Milliseconds()}, nil
+	return &pb.GetServerInfoResponse{FeatureLevel: 3, ClusterId: scriptedClusterID}, nil
 }
 
-func (s *scripted) WhoAmI(context.Context, *pb.WhoAmIRequest) (*pb.WhoAmIResponse, error) {
-	s.logins.Add(1)
-	time.Sleep(s.loginDelay)
-	return &pb.WhoAmIResponse{Zxid: 7}, nil
+func (s *scripted) Sync(context.Context, *pb.SyncRequest) (*pb.SyncResponse, error) {
+	return &pb.SyncResponse{}, nil
 }
 
-func (s *scripted) Sync(ctx context.Context, _ *pb.SyncRequest) (*pb.SyncResponse, error) {
-	if s.loginDelay > 0 {
-		return &pb.SyncResponse{}, nil
-	}
-	return nil, hang(ctx, nil)
-}
-
-func (s *scripted) Delete(ctx context.Context, r *pb.DeleteRequest) (*pb.DeleteResponse, error) {
-	s.deletes.Add(1)
-	return &pb.DeleteResponse{}, s.onDelete(ctx, r)
-}
-
-func (s *scripted) GetSubtree(_ context.Context, r *pb.GetSubtreeRequest) (*pb.GetSubtreeResponse, error) {
-	n := s.listings.Add(1)
-	return &pb.GetSubtreeResponse{Nodes: []*pb.SubtreeNode{{Path: r.Path, Data: fmt.Append(nil, n), Stat: &pb.Stat{Mzxid: int64(n)}}}}, nil
+func (s *scripted) CloseSession(context.Context, *pb.CloseSessionRequest) (*pb.CloseSessionResponse, error) {
+	return &pb.CloseSessionResponse{}, nil
 }
 
 func (s *scripted) Watch(r *pb.WatchRequest, stream grpc.ServerStreamingServer[pb.WatchResponse]) error {
-	s.watches.Add(1)
-	stream.Send(&pb.WatchResponse{Cursor: r.StartCursor})
-	if err := s.onWatch(r, stream); err != nil {
-		return err
+	return s.onWatch(r, stream)
+}
+
+func (s *scripted) Session(stream grpc.BidiStreamingServer[pb.SessionRequest, pb.SessionResponse]) error {
+	var mu sync.Mutex
+	send := func(items ...*pb.Item) {
+		mu.Lock()
+		defer mu.Unlock()
+		stream.Send(&pb.SessionResponse{Items: items})
 	}
-	for stream.Send(&pb.WatchResponse{}) == nil {
-		time.Sleep(50 * time.Millisecond)
+	for {
+		frame, err := stream.Recv()
+		if err != nil {
+			return nil
+		}
+		if frame.Start != nil {
+			send(&pb.Item{Item: &pb.Item_Started{Started: &pb.SessionStarted{SessionId: 1, TimeoutMs: 30_000, Zxid: 7}}})
+		}
+		for _, request := range frame.Requests {
+			items := s.execute(stream.Context(), request)
+			switch {
+			case len(items) == 0:
+				return hang(stream.Context())
+			case request.GetAddAuth() != nil:
+				time.AfterFunc(s.loginDelay, func() { send(items...) })
+			default:
+				send(items...)
+			}
+		}
+		if frame.Ping != nil {
+			send(&pb.Item{Item: &pb.Item_Pong{Pong: &pb.Pong{Id: frame.Ping.Id, Zxid: 7}}})
+		}
 	}
-	return nil
+}
+
+func (s *scripted) execute(ctx context.Context, request *pb.Request) []*pb.Item {
+	answer := &pb.Answer{Id: request.Id, Zxid: 7}
+	switch {
+	case request.GetAddAuth() != nil:
+		s.logins.Add(1)
+	case request.GetDelete() != nil:
+		s.deletes.Add(1)
+	case request.GetGetSubtree() != nil:
+		n := s.listings.Add(1)
+		node := &pb.SubtreeNode{Path: "/a", Data: fmt.Append(nil, n), Stat: &pb.Stat{Mzxid: int64(n)}}
+		answer.Result = &pb.Answer_GetSubtree{GetSubtree: &pb.GetSubtreeResponse{Nodes: []*pb.SubtreeNode{node}}}
+	}
+	if s.onRequest != nil {
+		if items := s.onRequest(ctx, request); items != nil {
+			return items
+		}
+	}
+	return []*pb.Item{{Item: &pb.Item_Answer{Answer: answer}}}
+}
+
+// onDelete scripts the responses to deletes, which are counted from 1.
+func (s *scripted) onDelete(respond func(context.Context, *pb.Request, int32) []*pb.Item) *scripted {
+	s.onRequest = func(ctx context.Context, request *pb.Request) []*pb.Item {
+		if request.GetDelete() == nil {
+			return nil
+		}
+		return respond(ctx, request, s.deletes.Load())
+	}
+	return s
+}
+
+func answered(request *pb.Request, code grove.Code) *pb.Item {
+	return &pb.Item{Item: &pb.Item_Answer{Answer: &pb.Answer{Id: request.Id, Zxid: 7, Code: pb.ErrorCode(code), RetryAfterMs: 300}}}
+}
+
+func ended(code grove.Code) *pb.Item {
+	return &pb.Item{Item: &pb.Item_Ended{Ended: &pb.SessionEnded{Code: pb.ErrorCode(code)}}}
+}
+
+func changed(zxid int64, cursor []byte) *pb.Item {
+	return &pb.Item{Item: &pb.Item_Event{Event: &pb.WatchEvent{Type: pb.EventType(grove.EventDataChanged), Path: "/a", Zxid: zxid, Cursor: cursor}}}
 }
 
 type scriptedListener struct {
@@ -115,19 +168,18 @@ func failure(reason string, retryAfter time.Duration) error {
 	return must(status.New(codes.Unknown, reason).WithDetails(info, &errdetails.RetryInfo{RetryDelay: durationpb.New(retryAfter)})).Err()
 }
 
-func hang(ctx context.Context, _ *pb.DeleteRequest) error {
+func hang(ctx context.Context) error {
 	<-ctx.Done()
 	return ctx.Err()
 }
 
 func TestOneEndpointIsDialedAgainWhileItsBackendHangs(t *testing.T) {
-	server := &scripted{hungConnections: 2}
-	server.onDelete = func(ctx context.Context, r *pb.DeleteRequest) error {
-		if server.deletes.Load() == 1 {
-			return hang(ctx, r)
+	server := (&scripted{hungConnections: 2}).onDelete(func(_ context.Context, _ *pb.Request, count int32) []*pb.Item {
+		if count == 1 {
+			return []*pb.Item{}
 		}
 		return nil
-	}
+	})
 	client := server.connect(t, grove.Config{})
 	before := server.connections.Load()
 	if expect(t, client.Delete(t.Context(), "/a"), nil); server.connections.Load() == before {
@@ -143,7 +195,7 @@ func TestSlowPasswordCheckIsNotRepeated(t *testing.T) {
 }
 
 func TestShortDeadlinesStillLeaveAHungReplica(t *testing.T) {
-	server := &scripted{onDelete: hang}
+	server := (&scripted{}).onDelete(func(context.Context, *pb.Request, int32) []*pb.Item { return []*pb.Item{} })
 	client := server.connect(t, grove.Config{})
 	before := server.connections.Load()
 	eventually(t, func() bool {
@@ -152,56 +204,56 @@ func TestShortDeadlinesStillLeaveAHungReplica(t *testing.T) {
 	})
 }
 
-func TestRetriesKeepTheRequestIDAndHonorRetryInfo(t *testing.T) {
-	ids := make(chan string, 2)
-	server := &scripted{}
-	server.onDelete = func(ctx context.Context, r *pb.DeleteRequest) error {
+func TestOnlyABlockingCallIsRepeatedAfterThrottling(t *testing.T) {
+	server := (&scripted{}).onDelete(func(ctx context.Context, r *pb.Request, count int32) []*pb.Item {
 		md, _ := metadata.FromIncomingContext(ctx)
-		if r.Call.MinZxid != 7 || fmt.Sprint(md["grove-cluster-id"]) != "["+scriptedClusterID+"]" || md["authorization"] != nil {
+		if r.Sequence != int64(count) || fmt.Sprint(md["grove-cluster-id"]) != "["+scriptedClusterID+"]" || md["authorization"] != nil {
 			t.Errorf("got %v with %v", r, md)
 		}
-		if ids <- string(r.Call.RequestId); len(ids) == 1 {
-			return failure("THROTTLEDOP", 300*time.Millisecond)
+		if count <= 2 {
+			return []*pb.Item{answered(r, grove.ErrThrottled)}
 		}
 		return nil
-	}
+	})
 	client := server.connect(t, grove.Config{})
+	expect(t, errorOf(client.Pipeline().Delete(t.Context(), "/a").Wait()), grove.ErrThrottled)
 	start := time.Now()
 	expect(t, client.Delete(metadata.AppendToOutgoingContext(t.Context(), "authorization", "for another service"), "/a"), nil)
-	if first := <-ids; len(first) != 16 || first != <-ids || time.Since(start) < 300*time.Millisecond {
-		t.Fatalf("retried after %v with ID %x", time.Since(start), first)
+	if time.Since(start) < 300*time.Millisecond {
+		t.Fatalf("repeated after %v", time.Since(start))
 	}
 }
 
 func TestWriteOutcomes(t *testing.T) {
 	for name, test := range map[string]struct {
-		// reasons are the errors of successive attempts. The last one repeats.
-		reasons []string
-		want    error
-		unknown bool
+		// endings are the reasons why the first streams end. Later attempts get the answer.
+		endings      []grove.Code
+		answer, want error
+		unknown      bool
 	}{
-		"not retried beyond the retention": {[]string{"CONNECTIONLOSS"}, context.DeadlineExceeded, true},
-		"only throttled":                   {[]string{"THROTTLEDOP"}, grove.ErrThrottled, false},
-		"rejected credentials":             {[]string{"AUTHFAILED", "NONODE"}, grove.ErrAuthFailed, false},
-		"rejected after a lost response":   {[]string{"OUTCOMEUNKNOWN", "AUTHFAILED"}, grove.ErrAuthFailed, true},
-		"answered after a lost response":   {[]string{"OUTCOMEUNKNOWN", "NONODE"}, grove.ErrNoNode, false},
+		"only throttled":                 {nil, grove.ErrThrottled, grove.ErrThrottled, false},
+		"answered after a lost response": {[]grove.Code{grove.ErrConnectionLoss}, grove.ErrNoNode, grove.ErrNoNode, false},
+		"credentials rejected meanwhile": {[]grove.Code{grove.ErrAuthFailed}, grove.ErrNoNode, grove.ErrAuthFailed, true},
+		"session expired meanwhile":      {[]grove.Code{grove.ErrSessionExpired}, grove.ErrNoNode, grove.ErrSessionExpired, true},
 	} {
 		t.Run(name, func(t *testing.T) {
-			server := &scripted{retention: 2 * time.Second}
-			server.onDelete = func(context.Context, *pb.DeleteRequest) error {
-				return failure(test.reasons[min(int(server.deletes.Load()), len(test.reasons))-1], 0)
-			}
-			client := server.connect(t, grove.Config{RetryTimeout: time.Hour})
+			client := (&scripted{}).onDelete(func(_ context.Context, r *pb.Request, count int32) []*pb.Item {
+				if int(count) <= len(test.endings) {
+					return []*pb.Item{ended(test.endings[count-1])}
+				}
+				return []*pb.Item{answered(r, test.answer.(grove.Code))}
+			}).connect(t, grove.Config{RetryTimeout: 2 * time.Second})
 			err := client.Delete(t.Context(), "/a")
 			if expect(t, err, test.want); errors.Is(err, grove.ErrOutcomeUnknown) != test.unknown {
 				t.Fatalf("got %v", err)
 			}
+			must(client.WhoAmI(t.Context()))
 		})
 	}
 }
 
 func TestOldServerNeverReceivesAConditionThatItIgnores(t *testing.T) {
-	server := &scripted{onDelete: hang}
+	server := &scripted{}
 	client := server.connect(t, grove.Config{})
 	expect(t, client.Delete(t.Context(), "/a", grove.IfMzxid(1)), grove.ErrUnimplemented)
 	if server.deletes.Load() != 0 {
@@ -209,60 +261,51 @@ func TestOldServerNeverReceivesAConditionThatItIgnores(t *testing.T) {
 	}
 }
 
-func TestSlowConsumerCausesBackpressureAndNoFailover(t *testing.T) {
-	var sent atomic.Int32
-	server := &scripted{onWatch: func(_ *pb.WatchRequest, stream grpc.ServerStreamingServer[pb.WatchResponse]) error {
-		for data := make([]byte, 1<<20); stream.Send(&pb.WatchResponse{Events: []*pb.WatchEvent{{Data: data}}}) == nil; {
-			sent.Add(1)
-		}
-		return nil
-	}}
+func TestWatchUsesTheWatchRPCIfEventsHaveNoCursor(t *testing.T) {
+	server := (&scripted{}).onDelete(func(_ context.Context, r *pb.Request, _ int32) []*pb.Item {
+		return []*pb.Item{changed(9, nil), answered(r, 0)}
+	})
+	server.onWatch = func(r *pb.WatchRequest, stream grpc.ServerStreamingServer[pb.WatchResponse]) error {
+		stream.Send(&pb.WatchResponse{Events: []*pb.WatchEvent{{Zxid: int64(r.StartCursor[1]) + 1, Cursor: []byte{1, 9, 5}}}, Cursor: []byte{1, 9, 5}})
+		return hang(stream.Context())
+	}
 	client := server.connect(t, grove.Config{})
 	watcher := must(client.Watch(t.Context(), "/a"))
-	time.Sleep(2 * time.Second) // longer than the silence that causes a failover
-	buffered := sent.Load()
-	for range 3 {
-		must(watcher.Next(t.Context()))
-	}
-	if buffered > 32 || server.watches.Load() != 1 {
-		t.Fatalf("%d MiB buffered, %d streams", buffered, server.watches.Load())
+	expect(t, client.Delete(t.Context(), "/a"), nil)
+	if event := must(watcher.Next(t.Context())); event.Zxid != 9 || fmt.Sprint(event.Cursor) != "[1 9 5]" {
+		t.Fatalf("got %+v", event)
 	}
 }
 
 func TestWatchResumesWithANewTokenAfterExpiry(t *testing.T) {
 	var token atomic.Value
 	token.Store("old")
-	server := &scripted{onWatch: func(r *pb.WatchRequest, stream grpc.ServerStreamingServer[pb.WatchResponse]) error {
-		used := r.Call.Credentials[0].Credential
-		stream.Send(&pb.WatchResponse{Events: []*pb.WatchEvent{{Path: string(used) + string(r.StartCursor)}}, Cursor: []byte("+cursor")})
-		if token.Swap("new") == "old" {
-			return failure("AUTHFAILED", 0)
+	server := &scripted{onRequest: func(ctx context.Context, r *pb.Request) []*pb.Item {
+		md, _ := metadata.FromIncomingContext(ctx)
+		switch {
+		case r.GetAddWatch() != nil && token.Swap("new") == "old":
+			return []*pb.Item{answered(r, 0), changed(8, []byte{1, 8, 0}), ended(grove.ErrAuthFailed)}
+		case fmt.Sprint(r.GetSetWatches().GetCursor(), md["authorization"]) == "[1 8 0] [Bearer new]":
+			return []*pb.Item{changed(9, []byte{1, 9, 0}), answered(r, 0)}
 		}
 		return nil
 	}}
 	client := server.connect(t, grove.Config{TokenFunc: func(context.Context) (string, error) { return token.Load().(string), nil }})
-	watcher := must(client.Watch(t.Context(), "/a"))
-	if got := must(watcher.Next(t.Context())).Path + " " + must(watcher.Next(t.Context())).Path; got != "old new+cursor" {
-		t.Fatalf("got %q", got)
+	watcher, ctx := must(client.Watch(t.Context(), "/a")), within(t, 15*time.Second)
+	if first, second := must(watcher.Next(ctx)), must(watcher.Next(ctx)); first.Zxid != 8 || second.Zxid != 9 {
+		t.Fatalf("got %+v and %+v", first, second)
 	}
 }
 
 func TestCacheReloadsInsteadOfStoringAbsentData(t *testing.T) {
-	server := &scripted{}
-	server.onWatch = func(_ *pb.WatchRequest, stream grpc.ServerStreamingServer[pb.WatchResponse]) error {
-		switch server.watches.Load() {
-		case 1:
-			event := &pb.WatchEvent{Type: pb.EventType_EVENT_TYPE_NODE_DATA_CHANGED, Path: "/a", Zxid: 2, DataAbsent: true}
-			return stream.Send(&pb.WatchResponse{Events: []*pb.WatchEvent{event}})
-		case 2:
-			return failure("COMPACTED", 0)
-		}
-		return nil
-	}
+	server := (&scripted{}).onDelete(func(_ context.Context, r *pb.Request, _ int32) []*pb.Item {
+		return []*pb.Item{changed(8, nil), answered(r, 0)}
+	})
 	client := server.connect(t, grove.Config{})
 	seen := make(chan string, 10)
 	must(client.Cache(t.Context(), "/a", grove.OnChange(func(change grove.Change) { seen <- string(change.Data) })))
-	if got := <-seen + "," + <-seen + "," + <-seen; got != "1,2,3" {
+	expect(t, client.Delete(t.Context(), "/b"), nil)
+	if got := <-seen + "," + <-seen; got != "1,2" {
 		t.Fatalf("got %q", got)
 	}
 }

@@ -182,7 +182,7 @@ type RestoreOptions struct {
 // [ErrNoNode] if the path exists neither at the moment nor now.
 func (h History) Restore(ctx context.Context, path string, at Moment, o RestoreOptions) (result RestoreResult, err error) {
 	// The responses have no zxid, so the next read must be linearizable in order to see the writes.
-	defer h.client.grants.Add(1)
+	defer h.client.requireSync()
 	var indexes map[string]int
 	send := func(ctx context.Context, service pb.HistoryServiceClient, call *pb.CallOptions) error {
 		if o.DryRun {

@@ -62,6 +62,11 @@ func (h History) invoke(ctx context.Context, path string, send historyAttempt) e
 // write is like invoke, for a call that changes the tree or the history and is safe to repeat. It fails with
 // ErrOutcomeUnknown unless every attempt that was sent was refused before its first response.
 func (h History) write(ctx context.Context, path string, hasResponded func() bool, send historyAttempt) error {
+	settling, cancel := h.client.callContext(ctx, idempotent)
+	defer cancel()
+	if !h.client.settleWrites(settling) {
+		return contextError(settling, path)
+	}
 	mayHaveApplied := false
 	err := h.invoke(ctx, path, func(ctx context.Context, service pb.HistoryServiceClient, call *pb.CallOptions) error {
 		err := send(ctx, service, call)

@@ -132,7 +132,7 @@ func TestHistoryWriteOutcomes(t *testing.T) {
 					default:
 						return failure(test.event, 0)
 					}
-					return hang(call, nil)
+					return hang(call)
 				}
 				write := func() error {
 					if method == "Purge" {

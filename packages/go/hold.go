@@ -17,12 +17,13 @@ const (
 
 // hold is the client's side of one lock node. It is used by one goroutine at a time.
 type hold struct {
-	client  *Client
-	path    string
-	id      string
-	kind    pb.HoldKind
-	permits int32
-	data    []byte
+	client   *Client
+	path     string
+	id       string
+	kind     pb.HoldKind
+	permits  int32
+	election bool
+	data     []byte
 
 	// mayExist is true from the first request until the server reports that the lock node is gone.
 	mayExist bool
@@ -34,12 +35,12 @@ type hold struct {
 }
 
 func newHold(c *Client, path string, o *options) *hold {
-	return &hold{client: c, path: path, id: rand.Text(), kind: o.holdKind, permits: o.permits, data: o.holderData}
+	return &hold{client: c, path: path, id: rand.Text(), kind: o.holdKind, permits: o.permits, election: o.isElection, data: o.holderData}
 }
 
 func (h *hold) request(call *pb.CallOptions) *pb.HoldRequest {
 	return &pb.HoldRequest{
-		Path: h.path, Id: h.id, Kind: h.kind, Permits: h.permits, Data: h.data, Token: h.token,
+		Path: h.path, Id: h.id, Kind: h.kind, Permits: h.permits, Election: h.election, Data: h.data, Token: h.token,
 		TimeoutMs: millis(h.client.config.SessionTimeout), Call: call,
 	}
 }
@@ -125,7 +126,8 @@ func (h *hold) release() {
 		return
 	}
 	c := h.client
-	err := c.invoke(c.ctx, call{kind: cleanup, path: h.path, attemptTimeout: holdAttemptTimeout}, func(ctx context.Context, conn *connection, call *pb.CallOptions) error {
+	// A write that the holder has given up must not take effect after the next holder has started.
+	err := c.invoke(c.ctx, call{kind: cleanup, afterWrites: h.validity > 0, path: h.path, attemptTimeout: holdAttemptTimeout}, func(ctx context.Context, conn *connection, call *pb.CallOptions) error {
 		request := h.request(call)
 		request.Release, request.Data = true, nil
 		_, err := conn.recipes.Hold(ctx, request)
@@ -136,6 +138,6 @@ func (h *hold) release() {
 	}
 	if err == nil {
 		// The response has no zxid, so only a linearizable read is certain to see the deletion.
-		c.grants.Add(1)
+		c.requireSync()
 	}
 }

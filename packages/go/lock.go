@@ -78,7 +78,7 @@ func (c *Client) lock(ctx, parent context.Context, path string, o *options) (*Lo
 		h.release()
 		return nil, err
 	}
-	c.grants.Add(1)
+	c.requireSync()
 	l := &Lock{client: c, path: path, token: h.token, znode: h.znode, validUntil: h.validUntil, released: make(chan struct{})}
 	l.ctx, l.cancel = context.WithCancelCause(parent)
 	renewing, stop := context.WithCancel(c.ctx)

@@ -1,7 +1,10 @@
 package grove
 
 import (
+	"cmp"
 	"context"
+	"fmt"
+	"slices"
 
 	pb "grovekeeper.example/grove/grovev1"
 )
@@ -26,7 +29,7 @@ type Result struct {
 // OpCreate creates a znode, like [Client.Create].
 func OpCreate(path string, data []byte, opts ...CreateOption) Op {
 	o := collect(opts)
-	return Op{path, &pb.MultiPart{Operation: &pb.MultiPart_Create{Create: createRequest(path, data, o, nil)}}, o}
+	return Op{path, &pb.MultiPart{Operation: &pb.MultiPart_Create{Create: createRequest(path, data, o)}}, o}
 }
 
 // OpSet replaces a znode's data, like [Client.Set].
@@ -39,7 +42,7 @@ func OpSet(path string, data []byte, opts ...VersionOption) Op {
 // OpDelete deletes a znode, like [Client.Delete].
 func OpDelete(path string, opts ...DeleteOption) Op {
 	o := collect(opts)
-	return Op{path, &pb.MultiPart{Operation: &pb.MultiPart_Delete{Delete: deleteRequest(path, o, nil)}}, o}
+	return Op{path, &pb.MultiPart{Operation: &pb.MultiPart_Delete{Delete: deleteRequest(path, o)}}, o}
 }
 
 // OpCheck requires that a znode exists and, with [IfVersion], has that version.
@@ -73,45 +76,42 @@ func OpStat(path string) Op {
 // Multi applies all operations in order, or none, and returns one result for each. If an operation fails, [Error.Part]
 // is its index.
 func (c *Client) Multi(ctx context.Context, ops ...Op) ([]Result, error) {
-	var session *Session
-	var usesMzxid bool
-	parts := make([]*pb.MultiPart, len(ops))
+	return c.Pipeline().Multi(ctx, ops...).waitRetrying()
+}
+
+// Multi starts [Client.Multi].
+func (p Pipeline) Multi(ctx context.Context, ops ...Op) *Pending[[]Result] {
+	multi := &pb.MultiRequest{Parts: make([]*pb.MultiPart, len(ops))}
+	o := &options{}
+	whole := operation{request: &pb.Request{Operation: &pb.Request_Multi{Multi: multi}}, options: o, isWrite: true, parts: slices.Clone(ops)}
 	for i, op := range ops {
 		if op.part == nil {
-			return nil, newError(ErrBadArguments, "", "operation %d is empty; use a function such as OpCreate", i)
+			o.problem = fmt.Sprintf("operation %d is empty; use a function such as OpCreate", i)
+			break
 		}
-		if err := op.options.validate(op.path); err != nil {
-			return nil, err
+		own := op.options.session
+		if o.problem = op.options.problem; own != nil && o.session != nil && o.session != own {
+			o.problem = "all ephemeral znodes of a multi must belong to one session"
 		}
-		if own := op.options.session; own != nil {
-			if session != nil && session != own {
-				return nil, newError(ErrBadArguments, op.path, "all ephemeral znodes of a multi must belong to one session")
-			}
-			session = own
+		if o.problem != "" {
+			whole.path = op.path
+			break
 		}
-		parts[i], usesMzxid = op.part, usesMzxid || op.options.mzxid != nil
+		multi.Parts[i], o.session = op.part, cmp.Or(own, o.session)
+		whole.needsLevel4 = whole.needsLevel4 || op.options.mzxid != nil
 	}
-	r, err := write(ctx, c, "", func(ctx context.Context, conn *connection, call *pb.CallOptions) (*pb.MultiResponse, error) {
-		if usesMzxid {
-			if err := conn.requireMzxidSupport(ctx, ""); err != nil {
-				return nil, err
+	return start(ctx, p.client, whole, func(answer *pb.Answer) []Result {
+		results := make([]Result, len(ops))
+		for i, part := range answer.GetMulti().GetResults() {
+			results[i] = decodeRead(whole.parts[i].path, part)
+			if created := part.GetCreate(); created != nil {
+				results[i].Path, results[i].Stat = created.Path, decodeStat(created.Stat)
+			} else if set := part.GetSetData(); set != nil {
+				results[i].Stat = decodeStat(set.Stat)
 			}
 		}
-		return conn.tree.Multi(ctx, &pb.MultiRequest{Parts: parts, Call: session.attach(call)})
+		return results
 	})
-	if err != nil {
-		return nil, err
-	}
-	results := make([]Result, len(ops))
-	for i, part := range r.Results {
-		results[i] = decodeRead(ops[i].path, part)
-		if created := part.GetCreate(); created != nil {
-			results[i].Path, results[i].Stat = created.Path, decodeStat(created.Stat)
-		} else if set := part.GetSetData(); set != nil {
-			results[i].Stat = decodeStat(set.Stat)
-		}
-	}
-	return results, nil
 }
 
 // MultiRead runs [OpGet], [OpChildren] and [OpStat] operations against one state of the tree. Each read succeeds or
@@ -130,16 +130,14 @@ func (c *Client) MultiRead(ctx context.Context, ops []Op, opts ...ReadOption) ([
 			return nil, newError(ErrBadArguments, op.path, "operation %d is not a read; use OpGet, OpChildren or OpStat", i)
 		}
 	}
-	r, err := read(ctx, c, "", collect(opts), func(ctx context.Context, conn *connection, call *pb.CallOptions) (*pb.MultiReadResponse, error) {
-		return conn.tree.MultiRead(ctx, &pb.MultiReadRequest{Parts: parts, Call: call})
-	})
+	answer, err := c.read(ctx, "", collect(opts), &pb.Request{Operation: &pb.Request_MultiRead{MultiRead: &pb.MultiReadRequest{Parts: parts}}})
 	if err != nil {
 		return nil, err
 	}
 	results := make([]Result, len(ops))
-	for i, part := range r.Results {
+	for i, part := range answer.GetMultiRead().GetResults() {
 		if results[i] = decodeRead(ops[i].path, part); part.Code != 0 {
-			results[i].Err = &Error{Code: Code(part.Code), Path: ops[i].path, Zxid: r.Zxid, Part: i}
+			results[i].Err = &Error{Code: Code(part.Code), Path: ops[i].path, Zxid: answer.Zxid, Part: i}
 		}
 	}
 	return results, nil

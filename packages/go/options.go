@@ -95,8 +95,10 @@ type options struct {
 	recursive           bool
 
 	linearizable bool
-	minZxid      int64
-	pageSize     int32
+	// needsLeader keeps a read from being served by a replica that has no leader.
+	needsLeader bool
+	minZxid     int64
+	pageSize    int32
 
 	withData, withPreviousData bool
 	cursor                     Cursor
@@ -104,6 +106,7 @@ type options struct {
 	onChange                   func(Change)
 
 	holdKind   pb.HoldKind
+	isElection bool
 	permits    int32
 	holderData []byte
 	maxWait    *time.Duration
@@ -220,7 +223,8 @@ func OnlyTypes(types ...EventType) WatchOption {
 }
 
 // OnChange calls fn for each znode of the initial load, before [Client.Cache] returns, and then for each change. The
-// calls are sequential, and the cache is not updated while fn runs.
+// calls are sequential. The cache can already show later changes. If fn falls thousands of changes behind, it receives
+// only the last change of each znode.
 func OnChange(fn func(Change)) CacheOption { return setter(func(o *options) { o.onChange = fn }) }
 
 // ForReading acquires the shared side of a read-write lock.

@@ -26,27 +26,23 @@ type QuotaUsage struct {
 // SetQuota replaces all limits of a subtree.
 func (c *Client) SetQuota(ctx context.Context, path string, quota Quota) error {
 	limits := &pb.Quota{CountHard: quota.CountHard, BytesHard: quota.BytesHard, CountSoft: quota.CountSoft, BytesSoft: quota.BytesSoft}
-	_, err := write(ctx, c, path, func(ctx context.Context, conn *connection, call *pb.CallOptions) (*pb.SetQuotaResponse, error) {
-		return conn.tree.SetQuota(ctx, &pb.SetQuotaRequest{Path: path, Quota: limits, Call: call})
-	})
+	request := &pb.Request{Operation: &pb.Request_SetQuota{SetQuota: &pb.SetQuotaRequest{Path: path, Quota: limits}}}
+	_, err := c.write(ctx, operation{path: path, request: request})
 	return err
 }
 
 // RemoveQuota removes the limits of a subtree.
 func (c *Client) RemoveQuota(ctx context.Context, path string) error {
-	_, err := write(ctx, c, path, func(ctx context.Context, conn *connection, call *pb.CallOptions) (*pb.RemoveQuotaResponse, error) {
-		return conn.tree.RemoveQuota(ctx, &pb.RemoveQuotaRequest{Path: path, Call: call})
-	})
+	request := &pb.Request{Operation: &pb.Request_RemoveQuota{RemoveQuota: &pb.RemoveQuotaRequest{Path: path}}}
+	_, err := c.write(ctx, operation{path: path, request: request})
 	return err
 }
 
 // ListQuotas returns the quotas on a path, its ancestors and its descendants, sorted by path.
 func (c *Client) ListQuotas(ctx context.Context, path string, opts ...ReadOption) ([]QuotaUsage, error) {
-	r, err := read(ctx, c, path, collect(opts), func(ctx context.Context, conn *connection, call *pb.CallOptions) (*pb.ListQuotasResponse, error) {
-		return conn.tree.ListQuotas(ctx, &pb.ListQuotasRequest{Path: path, Call: call})
-	})
+	answer, err := c.read(ctx, path, collect(opts), &pb.Request{Operation: &pb.Request_ListQuotas{ListQuotas: &pb.ListQuotasRequest{Path: path}}})
 	var quotas []QuotaUsage
-	for _, use := range r.GetQuotas() {
+	for _, use := range answer.GetListQuotas().GetQuotas() {
 		q := use.Quota
 		limits := Quota{max(q.GetCountHard(), 0), max(q.GetBytesHard(), 0), max(q.GetCountSoft(), 0), max(q.GetBytesSoft(), 0)}
 		quotas = append(quotas, QuotaUsage{Quota: limits, Path: use.Path, Count: use.Count, Bytes: use.Bytes})

@@ -14,27 +14,31 @@ const defaultPageSize = 10_000
 
 // Get returns a znode. It fails with [ErrNoNode] if the znode does not exist.
 func (c *Client) Get(ctx context.Context, path string, opts ...ReadOption) (Node, error) {
-	r, err := read(ctx, c, path, collect(opts), func(ctx context.Context, conn *connection, call *pb.CallOptions) (*pb.GetDataResponse, error) {
-		return conn.tree.GetData(ctx, &pb.GetDataRequest{Path: path, Call: call})
+	return c.Pipeline().Get(ctx, path, opts...).waitRetrying()
+}
+
+// Get starts [Client.Get].
+func (p Pipeline) Get(ctx context.Context, path string, opts ...ReadOption) *Pending[Node] {
+	request := &pb.Request{Operation: &pb.Request_GetData{GetData: &pb.GetDataRequest{Path: path}}}
+	return start(ctx, p.client, operation{path: path, request: request, options: collect(opts)}, func(answer *pb.Answer) Node {
+		return decodeNode(path, answer.GetGetData().GetData(), answer.GetGetData().GetStat())
 	})
-	if err != nil {
-		return Node{}, err
-	}
-	return decodeNode(path, r.Data, r.Stat), nil
 }
 
 // Exists returns the Stat of a znode, or nil if the znode does not exist.
 func (c *Client) Exists(ctx context.Context, path string, opts ...ReadOption) (*Stat, error) {
-	r, err := read(ctx, c, path, collect(opts), func(ctx context.Context, conn *connection, call *pb.CallOptions) (*pb.ExistsResponse, error) {
-		return conn.tree.Exists(ctx, &pb.ExistsRequest{Path: path, Call: call})
+	return c.Pipeline().Exists(ctx, path, opts...).waitRetrying()
+}
+
+// Exists starts [Client.Exists].
+func (p Pipeline) Exists(ctx context.Context, path string, opts ...ReadOption) *Pending[*Stat] {
+	request := &pb.Request{Operation: &pb.Request_Exists{Exists: &pb.ExistsRequest{Path: path}}}
+	return start(ctx, p.client, operation{path: path, request: request, options: collect(opts), allowsMissing: true}, func(answer *pb.Answer) *Stat {
+		if answer.Code != 0 {
+			return nil
+		}
+		return new(decodeStat(answer.GetExists().GetStat()))
 	})
-	if codeOf(err) == ErrNoNode {
-		return nil, nil
-	}
-	if err != nil {
-		return nil, err
-	}
-	return new(decodeStat(r.Stat)), nil
 }
 
 // Children returns the sorted names of a znode's children. It reads them in pages, so a child that is created or deleted
@@ -75,12 +79,10 @@ func (c *Client) childPages(ctx context.Context, path string, withData bool, o *
 	return func(yield func(*pb.GetChildrenResponse, error) bool) {
 		var token []byte
 		for {
-			page, err := read(ctx, c, path, o, func(ctx context.Context, conn *connection, call *pb.CallOptions) (*pb.GetChildrenResponse, error) {
-				return conn.tree.GetChildren(ctx, &pb.GetChildrenRequest{
-					Path: path, PageSize: cmp.Or(o.pageSize, defaultPageSize), PageToken: token,
-					WithData: withData, WithStat: withData, Call: call,
-				})
-			})
+			answer, err := c.read(ctx, path, o, &pb.Request{Operation: &pb.Request_GetChildren{GetChildren: &pb.GetChildrenRequest{
+				Path: path, PageSize: cmp.Or(o.pageSize, defaultPageSize), PageToken: token, WithData: withData, WithStat: withData,
+			}}})
+			page := answer.GetGetChildren()
 			if token = page.GetNextPageToken(); !yield(page, err) || len(token) == 0 {
 				return
 			}
@@ -90,10 +92,9 @@ func (c *Client) childPages(ctx context.Context, path string, withData bool, o *
 
 // CountDescendants returns the number of znodes below a znode.
 func (c *Client) CountDescendants(ctx context.Context, path string, opts ...ReadOption) (int64, error) {
-	r, err := read(ctx, c, path, collect(opts), func(ctx context.Context, conn *connection, call *pb.CallOptions) (*pb.GetAllChildrenNumberResponse, error) {
-		return conn.tree.GetAllChildrenNumber(ctx, &pb.GetAllChildrenNumberRequest{Path: path, Call: call})
-	})
-	return r.GetCount(), err
+	request := &pb.Request{Operation: &pb.Request_GetAllChildrenNumber{GetAllChildrenNumber: &pb.GetAllChildrenNumberRequest{Path: path}}}
+	answer, err := c.read(ctx, path, collect(opts), request)
+	return answer.GetGetAllChildrenNumber().GetCount(), err
 }
 
 // Subtree is the result of [Client.GetSubtree].
@@ -109,36 +110,31 @@ type Subtree struct {
 // GetSubtree returns a znode and its descendants. A large subtree is read in pages, so the result is not an atomic
 // snapshot. To keep a subtree up to date, use [Client.Cache].
 func (c *Client) GetSubtree(ctx context.Context, path string, opts ...ReadOption) (Subtree, error) {
-	subtree, _, err := c.listSubtree(ctx, &pb.GetSubtreeRequest{Path: path}, collect(opts))
-	return subtree, err
+	return c.listSubtree(ctx, &pb.GetSubtreeRequest{Path: path}, collect(opts))
 }
 
-// listSubtree reads all pages, and also returns the zxid of the last one. It modifies request.
-func (c *Client) listSubtree(ctx context.Context, request *pb.GetSubtreeRequest, o *options) (Subtree, int64, error) {
+// listSubtree reads all pages. It modifies request.
+func (c *Client) listSubtree(ctx context.Context, request *pb.GetSubtreeRequest, o *options) (Subtree, error) {
 	var subtree Subtree
 	request.PageSize = o.pageSize
 	for {
-		page, err := read(ctx, c, request.Path, o, func(ctx context.Context, conn *connection, call *pb.CallOptions) (*pb.GetSubtreeResponse, error) {
-			request.Call = call
-			return conn.tree.GetSubtree(ctx, request)
-		})
+		answer, err := c.read(ctx, request.Path, o, &pb.Request{Operation: &pb.Request_GetSubtree{GetSubtree: request}})
 		if err != nil {
-			return Subtree{}, 0, err
+			return Subtree{}, err
 		}
-		subtree.Cursor = page.Cursor
-		for _, node := range page.Nodes {
+		page := answer.GetGetSubtree()
+		subtree.Cursor = page.GetCursor()
+		for _, node := range page.GetNodes() {
 			subtree.Nodes = append(subtree.Nodes, decodeNode(node.Path, node.Data, node.Stat))
 		}
-		if request.PageToken = page.NextPageToken; len(request.PageToken) == 0 {
-			return subtree, page.Zxid, nil
+		if request.PageToken = page.GetNextPageToken(); len(request.PageToken) == 0 {
+			return subtree, nil
 		}
 	}
 }
 
 // Sync makes later reads of this client see every write that completed before the call.
 func (c *Client) Sync(ctx context.Context) error {
-	_, err := read(ctx, c, "", &options{}, func(ctx context.Context, conn *connection, call *pb.CallOptions) (*pb.SyncResponse, error) {
-		return conn.tree.Sync(ctx, &pb.SyncRequest{Path: "/", Call: call})
-	})
+	_, err := c.read(ctx, "", &options{needsLeader: true}, &pb.Request{Operation: &pb.Request_Sync{Sync: &pb.SyncRequest{Path: "/"}}})
 	return err
 }

@@ -83,7 +83,7 @@ func (r *Registration) keep(h *hold) {
 			if err != nil {
 				h.data = previous
 			}
-			r.client.grants.Add(1)
+			r.client.requireSync()
 			update.result <- err
 		case <-time.After(cmp.Or(h.renewalInterval(), recoveryInterval)):
 			if err := r.renew(r.ctx, h); err != nil {

@@ -17,6 +17,11 @@ import (
 // setUp returns a client and a subtree for one test.
 func setUp(t *testing.T) (context.Context, *grove.Client, string) {
 	t.Parallel()
+	return setUpAlone(t)
+}
+
+// setUpAlone is setUp for a test whose load would delay the others.
+func setUpAlone(t *testing.T) (context.Context, *grove.Client, string) {
 	ctx := within(t, time.Minute)
 	client := must(grove.Connect(ctx, grove.Config{Endpoints: replica.Endpoints, Logger: slog.New(slog.DiscardHandler)}))
 	t.Cleanup(func() { client.Close() })
@@ -131,6 +136,49 @@ func TestWatcherSurvivesTheEndOfANextContext(t *testing.T) {
 	}
 	client.Close()
 	expect(t, errorOf(watcher.Next(ctx)), grove.ErrClosed)
+}
+
+func TestPipelineKeepsTheOrderOfItsCallsAndContinuesAfterAFailure(t *testing.T) {
+	ctx, client, root := setUpAlone(t)
+	session, pipeline := must(client.NewSession(ctx)), client.Pipeline()
+	child, refused := pipeline.Create(ctx, root+"/e", nil, grove.Ephemeral(session)), pipeline.Delete(ctx, root)
+	var reads []*grove.Pending[grove.Node]
+	for i := range 12_000 {
+		pipeline.Set(ctx, root, fmt.Append(nil, i))
+		reads = append(reads, pipeline.Get(ctx, root))
+	}
+	expect(t, errorOf(refused.Wait()), grove.ErrNotEmpty)
+	for i, read := range reads {
+		if node := must(read.Wait()); string(node.Data) != fmt.Sprint(i) || must(child.Wait()).Stat.OwnerSessionID != session.ID() {
+			t.Fatalf("read %d got %+v", i, node)
+		}
+	}
+}
+
+func TestSlowWatcherHasABoundedBufferAndRejoinsTheSession(t *testing.T) {
+	ctx, client, root := setUpAlone(t)
+	watcher := must(client.Watch(ctx, root, grove.WithData()))
+	var zxids []int64
+	for range 40 {
+		zxids = append(zxids, must(client.Set(ctx, root, make([]byte, 300_000))).Mzxid)
+	}
+	if watcher.Buffered() > 15 {
+		t.Fatalf("%d events are buffered", watcher.Buffered())
+	}
+	for _, zxid := range zxids {
+		if event := must(watcher.Next(ctx)); event.Zxid != zxid {
+			t.Fatalf("got zxid %d, want %d", event.Zxid, zxid)
+		}
+	}
+	inOrder := 0
+	eventually(t, func() bool {
+		zxid := must(client.Set(ctx, root, nil)).Mzxid
+		inOrder = (inOrder + 1) * watcher.Buffered()
+		if event := must(watcher.Next(ctx)); event.Zxid != zxid {
+			t.Fatalf("got zxid %d, want %d", event.Zxid, zxid)
+		}
+		return inOrder >= 20
+	})
 }
 
 func TestCacheAppliesEveryPartOfAMulti(t *testing.T) {

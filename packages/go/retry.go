@@ -3,7 +3,6 @@ package grove
 import (
 	"cmp"
 	"context"
-	cryptorand "crypto/rand"
 	"math/rand/v2"
 	"slices"
 	"time"
@@ -18,7 +17,6 @@ const (
 	maxAttemptTimeout     = 16 * time.Second
 	// cleanupTimeout limits the release of a lock node or session. After that, it is left to expire.
 	cleanupTimeout = 3 * time.Second
-	requestIDBytes = 16
 )
 
 // callKind selects how long a request is retried.
@@ -27,8 +25,6 @@ type callKind int
 const (
 	// idempotent requests are retried for Config.RetryTimeout.
 	idempotent callKind = iota
-	// deduplicated requests carry a request ID, and are retried only while the cluster retains that ID.
-	deduplicated
 	// background requests keep something alive, and are retried until their context ends.
 	background
 	// cleanup requests outlive their context and the client. They stop early if no replica accepts connections.
@@ -42,16 +38,22 @@ type call struct {
 	attemptTimeout time.Duration
 	// anonymous is true if the request carries no credentials.
 	anonymous bool
+	// afterWrites makes the request wait until the outcome of the client's earlier writes is final.
+	afterWrites bool
 }
 
 // attempt sends a request once. options contains the credentials and the client's latest zxid.
 type attempt func(ctx context.Context, conn *connection, options *pb.CallOptions) error
 
-// invoke runs send until it succeeds or fails permanently, failing over after each transient error.
+// invoke makes a unary call that is safe to repeat. It runs send until it succeeds or fails permanently, failing over
+// after each transient error.
 func (c *Client) invoke(ctx context.Context, call call, send attempt) error {
 	ctx, cancel := c.callContext(ctx, call.kind)
 	defer cancel()
 	r := retrier{client: c, call: call, timeout: cmp.Or(call.attemptTimeout, defaultAttemptTimeout)}
+	if call.afterWrites {
+		c.settleWrites(ctx)
+	}
 	var last *Error
 	for failures := 0; !hasEnded(ctx); failures++ {
 		failure, canRetry := r.try(ctx, send, failures)
@@ -59,7 +61,7 @@ func (c *Client) invoke(ctx context.Context, call call, send attempt) error {
 			return nil
 		}
 		if !canRetry {
-			return r.outcome(failure)
+			return failure
 		}
 		if last == nil || !hasEnded(ctx) {
 			last = failure
@@ -71,11 +73,15 @@ func (c *Client) invoke(ctx context.Context, call call, send attempt) error {
 		}
 		sleep(ctx, pause)
 	}
-	failure := contextError(ctx, call.path)
+	return timedOut(contextError(ctx, call.path), last)
+}
+
+// timedOut adds the last failure, which can be nil, to an error if it is a timeout.
+func timedOut(failure, last *Error) *Error {
 	if failure.Code == ErrOperationTimeout && last != nil {
 		failure.Err, failure.RetryAfter = timeoutError{last}, last.RetryAfter
 	}
-	return r.outcome(failure)
+	return failure
 }
 
 // timeoutError is a timeout that also matches the last failure before it.
@@ -99,11 +105,7 @@ func (c *Client) callContext(ctx context.Context, kind callKind) (context.Contex
 	if kind == background {
 		return ctx, cancel
 	}
-	limit := c.config.RetryTimeout
-	if kind == deduplicated && c.requestIDRetention > 0 {
-		limit = min(limit, c.requestIDRetention/2)
-	}
-	ctx, cancelTimeout := context.WithTimeout(ctx, limit)
+	ctx, cancelTimeout := context.WithTimeout(ctx, c.config.RetryTimeout)
 	return ctx, func() { cancelTimeout(); cancel() }
 }
 
@@ -112,8 +114,8 @@ type retrier struct {
 	client  *Client
 	call    call
 	timeout time.Duration
-	// mayHaveApplied is true if an attempt was sent and its outcome is unknown.
-	mayHaveApplied bool
+	// renewals counts the tokens that the cluster has rejected.
+	renewals int
 }
 
 func (r *retrier) try(ctx context.Context, send attempt, failures int) (failure *Error, canRetry bool) {
@@ -136,7 +138,7 @@ func (r *retrier) try(ctx context.Context, send attempt, failures int) (failure 
 	defer conn.release()
 	attemptCtx, cancel := r.attemptContext(c.withClusterID(ctx), conn, len(credentials) > 0)
 	defer cancel()
-	err := send(attemptCtx, conn, &pb.CallOptions{Credentials: credentials, MinZxid: c.zxid.Load()})
+	err := send(attemptCtx, conn, &pb.CallOptions{Credentials: credentials, MinZxid: c.Zxid()})
 	if err == nil {
 		if !r.call.anonymous {
 			conn.authenticated.Store(true)
@@ -153,10 +155,8 @@ func (r *retrier) try(ctx context.Context, send attempt, failures int) (failure 
 		}
 	case failure.Code == ErrWrongCluster || failure.Code == ErrTLS:
 		// The address now leads elsewhere. The next search decides whether any endpoint is still usable.
-		r.mayHaveApplied = r.mayHaveApplied || failure.Code == ErrTLS
 		c.pool.retire(conn)
 	case failure.Code.isTransient():
-		r.mayHaveApplied = true
 		if !hasEnded(ctx) {
 			c.pool.retire(conn)
 		} else if ctx.Err() != context.Canceled {
@@ -166,6 +166,10 @@ func (r *retrier) try(ctx context.Context, send attempt, failures int) (failure 
 		if hasEnded(attemptCtx) {
 			r.timeout = min(2*r.timeout, maxAttemptTimeout)
 		}
+	case failure.Code == ErrAuthFailed && c.tokens.source != nil && len(credentials) > 0 && r.renewals < maxTokenRenewals:
+		r.renewals++
+		token, renewal := c.tokens.renew(ctx)
+		return failure, renewal != nil || token != string(credentials[len(credentials)-1].Credential)
 	default:
 		return failure, false
 	}
@@ -187,27 +191,10 @@ func (r *retrier) attemptContext(ctx context.Context, conn *connection, hasCrede
 	return ctx, cancel
 }
 
-// outcome returns the final error. A failure that a replica reports without looking up the request ID says nothing
-// about earlier attempts of a write.
-func (r *retrier) outcome(failure *Error) error {
-	switch failure.Code {
-	case ErrOperationTimeout, ErrCanceled, ErrClosed, ErrTLS, ErrWrongCluster, ErrAuthFailed, ErrNoAuth, ErrSessionExpired,
-		ErrUnimplemented, ErrLockLost:
-		if r.call.kind == deduplicated && r.mayHaveApplied {
-			return newError(ErrOutcomeUnknown, r.call.path, "the write may have been applied; read the znode to find out").
-				causedBy(failure)
-		}
-	}
-	return failure
-}
-
 func (c *Client) credentials(ctx context.Context) ([]*pb.Credential, *Error) {
-	if c.config.TokenFunc == nil {
-		return c.fixedCredentials, nil
-	}
-	token, err := c.config.TokenFunc(ctx)
-	if err != nil {
-		return nil, newError(ErrAuthFailed, "", "cannot get a token").causedBy(err)
+	token, failure := c.tokens.current(ctx)
+	if token == "" {
+		return c.fixedCredentials, failure
 	}
 	return append(slices.Clip(c.fixedCredentials), &pb.Credential{Scheme: "bearer", Credential: []byte(token)}), nil
 }
@@ -220,47 +207,6 @@ func (c *Client) withClusterID(ctx context.Context) context.Context {
 		md.Set("grove-cluster-id", id)
 	}
 	return metadata.NewOutgoingContext(ctx, md)
-}
-
-type response interface{ GetZxid() int64 }
-
-type sender[R response] func(context.Context, *connection, *pb.CallOptions) (R, error)
-
-func unary[R response](ctx context.Context, c *Client, call call, send sender[R]) (result R, err error) {
-	err = c.invoke(ctx, call, func(ctx context.Context, conn *connection, options *pb.CallOptions) (err error) {
-		result, err = send(ctx, conn, options)
-		return err
-	})
-	if err == nil {
-		c.observe(result.GetZxid())
-	}
-	return result, err
-}
-
-// read sends a read that sees at least what the client has already seen.
-func read[R response](ctx context.Context, c *Client, path string, o *options, send sender[R]) (R, error) {
-	grants := c.grants.Load()
-	result, err := unary(ctx, c, call{path: path}, func(ctx context.Context, conn *connection, call *pb.CallOptions) (R, error) {
-		call.MinZxid = max(call.MinZxid, o.minZxid)
-		if o.linearizable || grants > c.grantsSynced.Load() {
-			call.Consistency = pb.Consistency_CONSISTENCY_LINEARIZABLE
-		}
-		return send(ctx, conn, call)
-	})
-	if err == nil {
-		raise(&c.grantsSynced, grants)
-	}
-	return result, err
-}
-
-// write sends a write that takes effect at most once.
-func write[R response](ctx context.Context, c *Client, path string, send sender[R]) (R, error) {
-	id := make([]byte, requestIDBytes)
-	cryptorand.Read(id)
-	return unary(ctx, c, call{kind: deduplicated, path: path}, func(ctx context.Context, conn *connection, call *pb.CallOptions) (R, error) {
-		call.RequestId = id
-		return send(ctx, conn, call)
-	})
 }
 
 // backoff returns the pause after a number of earlier failures, with jitter.

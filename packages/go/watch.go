@@ -2,149 +2,294 @@ package grove
 
 import (
 	"context"
+	"errors"
 	"iter"
-	"sync/atomic"
+	"slices"
+	"unicode/utf8"
 
 	"google.golang.org/grpc"
 
 	pb "grovekeeper.example/grove/grovev1"
+	"grovekeeper.example/grove/internal/session"
 )
 
-// Cursor is a position in the history of changes. It is valid on every replica, and can be stored.
-type Cursor []byte
-
-// EventType is a type of change.
-type EventType int32
-
-// The types of changes. Only a watch that is not recursive reports EventChildrenChanged.
+// maxBufferBytes is the size of the unread events at which a watcher stops buffering.
 const (
-	EventCreated         = EventType(pb.EventType_EVENT_TYPE_NODE_CREATED)
-	EventDeleted         = EventType(pb.EventType_EVENT_TYPE_NODE_DELETED)
-	EventDataChanged     = EventType(pb.EventType_EVENT_TYPE_NODE_DATA_CHANGED)
-	EventChildrenChanged = EventType(pb.EventType_EVENT_TYPE_NODE_CHILDREN_CHANGED)
+	maxBufferBytes     = 4 << 20
+	eventOverheadBytes = 200
 )
-
-// String returns "created", "deleted", "changed" or "children".
-func (t EventType) String() string {
-	switch t {
-	case EventCreated:
-		return "created"
-	case EventDeleted:
-		return "deleted"
-	case EventDataChanged:
-		return "changed"
-	case EventChildrenChanged:
-		return "children"
-	}
-	return "unknown"
-}
-
-// Event is a change to a znode.
-type Event struct {
-	// Type is the type of change.
-	Type EventType
-	// Path is the znode that changed.
-	Path string
-	// Zxid is the zxid of the change.
-	Zxid int64
-	// Cursor is the position after this event.
-	Cursor Cursor
-	// Data and Stat are the znode's state after a creation or data change. They require [WithData].
-	Data []byte
-	Stat Stat
-	// PreviousData is the data before a data change or deletion. It requires [WithPreviousData].
-	PreviousData []byte
-	// DataAbsent and PreviousDataAbsent are true if the requested value is missing, because the server no longer retains
-	// it or the caller may not read it. An empty value then does not mean that the znode was empty.
-	DataAbsent, PreviousDataAbsent bool
-}
 
 // Watcher reports each change once, in order, also across failovers.
+//
+// An event is available before any call of the same client returns a state that includes the change. That does not apply
+// while the watcher is catching up: after [FromCursor], or after 4 MiB of events were left unread.
 type Watcher struct {
-	path   string
-	ctx    context.Context
-	cancel context.CancelCauseFunc
-	// events is unbuffered, so that gRPC's flow control holds back the server while the consumer is busy.
-	events chan Event
-	cursor atomic.Pointer[Cursor]
+	client  *Client
+	path    string
+	options *options
+	ctx     context.Context
+	cancel  context.CancelCauseFunc
+	// progress is signaled if Next may have something to do.
+	progress chan struct{}
+
+	// The remaining fields require client.mu.
+	events []Event
+	bytes  int
+	// cursor is the position before events, and position the one after them.
+	cursor   Cursor
+	position session.Position
+	// failure ends the watcher after its events have been read.
+	failure      error
+	subscription *session.Subscription
+	// isLive is true while the subscription supplies the events. Otherwise a Watch RPC does, while isCatchingUp is true.
+	isLive, isCatchingUp bool
+	// handover is the position from which the subscription can supply the events, or nil.
+	handover *session.Position
+	// isStandalone is true after the session has proved unable to supply the events.
+	isStandalone bool
 }
 
 // Watch watches a znode, which need not exist, or with [Recursive] a subtree. It reports every change after it has
 // returned, except to znodes that the client may not read. Close the watcher when it is no longer needed.
 func (c *Client) Watch(ctx context.Context, path string, opts ...WatchOption) (*Watcher, error) {
-	w := &Watcher{path: path, events: make(chan Event)}
+	if err := checkUTF8(path); err != nil {
+		return nil, err
+	}
+	w := &Watcher{client: c, path: path, options: collect(opts), progress: make(chan struct{}, 1)}
 	w.ctx, w.cancel = context.WithCancelCause(c.ctx)
-	o := collect(opts)
-	s := c.watchStream(w.ctx, path, o)
-	first, err := s.open(ctx, idempotent)
-	if err != nil {
+	context.AfterFunc(w.ctx, func() { c.locked(w.unsubscribe) })
+	if err := w.start(ctx); err != nil {
 		w.cancel(err)
 		return nil, err
 	}
-	w.cursor.Store(new(Cursor(first.Cursor)))
-	go func() {
-		defer s.close()
-		response, err := first, error(nil)
-		for ; err == nil; response, err = s.next() {
-			c.observeEvents(response)
-			w.deliver(response)
-			o.cursor = response.Cursor
-		}
-		w.cancel(err)
-	}()
 	return w, nil
 }
 
-// watchStream returns a stream that starts, and later resumes, at the current value of o.cursor.
-func (c *Client) watchStream(ctx context.Context, path string, o *options) *stream[pb.WatchResponse] {
+func checkUTF8(path string) error {
+	if !utf8.ValidString(path) {
+		return newError(ErrBadArguments, path, "the path is not valid UTF-8")
+	}
+	return nil
+}
+
+func (w *Watcher) start(ctx context.Context) error {
+	c := w.client
+	ctx, cancel := c.callContext(ctx, idempotent)
+	defer cancel()
+	c.locked(w.subscribe)
+	for isWaiting := len(w.options.cursor) == 0; isWaiting; {
+		select {
+		case <-ctx.Done():
+			var last *Error
+			c.locked(func() { last, _ = errors.AsType[*Error](c.main.core.LastError) })
+			return timedOut(contextError(ctx, w.path), last)
+		case <-w.progress:
+		}
+		var hasStarted bool
+		var failure error
+		c.locked(func() { hasStarted, failure, isWaiting = w.cursor != nil, w.failure, w.subscription != nil })
+		if hasStarted {
+			return nil
+		}
+		if failure != nil {
+			return failure
+		}
+	}
+	s := w.stream(w.options.cursor)
+	first, err := s.open(ctx, idempotent)
+	if err != nil {
+		return err
+	}
+	c.locked(func() {
+		w.cursor, w.isCatchingUp = first.Cursor, true
+		w.position, _ = session.PositionOf(first.Cursor)
+	})
+	go w.catchUp(s, first)
+	return nil
+}
+
+// subscribe requires client.mu, as do the methods that it installs.
+func (w *Watcher) subscribe() {
+	o, core := w.options, w.client.main.core
+	request := &pb.AddWatchRequest{
+		Path: w.path, Mode: pb.WatchMode_WATCH_MODE_PERSISTENT, Types: o.types, WithData: o.withData, WithPreviousData: o.withPreviousData,
+	}
+	if o.recursive {
+		request.Mode = pb.WatchMode_WATCH_MODE_PERSISTENT_RECURSIVE
+	}
+	w.subscription = &session.Subscription{
+		Request: request, OnStart: w.onStart, OnEvent: w.onEvent, OnEnd: w.onEnd,
+		OnAccessChange: func() { core.Authorize(w.subscription) },
+	}
+	core.Subscribe(w.subscription)
+}
+
+func (w *Watcher) unsubscribe() {
+	if w.subscription != nil {
+		w.client.main.core.Unsubscribe(w.subscription)
+	}
+	w.subscription, w.handover, w.isLive = nil, nil, false
+	signal(w.progress)
+}
+
+func (w *Watcher) onStart(position session.Position) {
+	if w.handover = &position; w.cursor == nil && len(w.options.cursor) == 0 {
+		w.cursor, w.position, w.isLive = position.Cursor(), position, true
+		signal(w.progress)
+	}
+}
+
+func (w *Watcher) onEvent(event *pb.WatchEvent) {
+	if types := w.options.types; len(types) > 0 && !slices.Contains(types, event.Type) {
+		return
+	}
+	position, hasCursor := session.PositionOf(event.Cursor)
+	switch {
+	case !hasCursor:
+		// A replica before version 0.3.0 reports cursors only in the Watch RPC.
+		if w.isLive {
+			w.position = w.position.Max(session.After(event.Zxid - 1))
+		}
+		w.isStandalone = true
+		w.unsubscribe()
+	case w.isLive && w.bytes < maxBufferBytes:
+		if w.position.Before(position) {
+			w.position = position
+			w.buffer(event)
+		}
+	default:
+		w.isLive, w.handover = false, &position
+	}
+}
+
+func (w *Watcher) onEnd(err error) {
+	if w.isLive {
+		w.position = w.position.Max(w.client.main.core.Position())
+	}
+	w.unsubscribe()
+	if failure := new(*decodeError(err, "", w.path)); failure.Code == ErrThrottled {
+		w.isStandalone = true
+	} else if failure.Code != ErrCompacted {
+		failure.Path, w.failure = w.path, failure
+	}
+}
+
+// buffer requires client.mu. The session's events can have data that only another watcher has requested.
+func (w *Watcher) buffer(e *pb.WatchEvent) {
+	event := Event{Type: EventType(e.Type), Path: e.Path, Zxid: e.Zxid, Cursor: slices.Clone(e.Cursor)}
+	if w.options.withData {
+		event.Data, event.Stat, event.DataAbsent = slices.Clone(e.Data), decodeStat(e.Stat), e.DataAbsent
+	}
+	if w.options.withPreviousData {
+		event.PreviousData, event.PreviousDataAbsent = slices.Clone(e.PreviousData), e.PreviousDataAbsent
+	}
+	w.events, w.bytes = append(w.events, event), w.bytes+event.bytes()
+	signal(w.progress)
+}
+
+func (e *Event) bytes() int {
+	return eventOverheadBytes + len(e.Path) + len(e.Data) + len(e.PreviousData)
+}
+
+// stream returns a Watch RPC that starts at a cursor, and later resumes at the watcher's position.
+func (w *Watcher) stream(cursor Cursor) *stream[pb.WatchResponse] {
+	o := w.options
 	request := func(ctx context.Context, conn *connection, call *pb.CallOptions) (grpc.ServerStreamingClient[pb.WatchResponse], error) {
+		w.client.locked(func() {
+			if w.cursor != nil {
+				cursor = w.position.Cursor()
+			}
+		})
 		return conn.tree.Watch(ctx, &pb.WatchRequest{
-			Path: path, Recursive: o.recursive, StartCursor: o.cursor, Types: o.types, WithData: o.withData,
+			Path: w.path, Recursive: o.recursive, StartCursor: cursor, Types: o.types, WithData: o.withData,
 			WithPreviousData: o.withPreviousData, BookmarkIntervalMs: millis(heartbeatInterval), Call: call,
 		})
 	}
-	return &stream[pb.WatchResponse]{client: c, path: path, ctx: ctx, request: request}
+	return &stream[pb.WatchResponse]{client: w.client, path: w.path, ctx: w.ctx, request: request}
 }
 
-// observeEvents makes later reads see the changes that a response reports.
-func (c *Client) observeEvents(response *pb.WatchResponse) {
-	c.observe(response.Zxid)
-	if n := len(response.Events); n > 0 {
-		c.observe(response.Events[n-1].Zxid)
+// catchUp reads a Watch RPC until the subscription can take over, or until the buffer is full. If response is nil, it
+// opens the RPC first.
+func (w *Watcher) catchUp(s *stream[pb.WatchResponse], response *pb.WatchResponse) {
+	defer s.close()
+	var err error
+	if response == nil {
+		response, err = s.open(w.ctx, background)
 	}
-}
-
-func (w *Watcher) deliver(response *pb.WatchResponse) {
-	for _, e := range response.Events {
-		select {
-		case <-w.ctx.Done():
+	for ; ; response, err = s.next() {
+		var isDone bool
+		w.client.locked(func() {
+			if err == nil {
+				w.accept(response)
+			} else if w.failure == nil {
+				w.failure = err
+			}
+			if isDone = w.failure != nil || w.isLive || w.bytes >= maxBufferBytes; isDone {
+				w.isCatchingUp = false
+				signal(w.progress)
+			}
+		})
+		if isDone {
 			return
-		case w.events <- Event{
-			Type: EventType(e.Type), Path: e.Path, Zxid: e.Zxid, Cursor: e.Cursor, Data: e.Data, Stat: decodeStat(e.Stat),
-			PreviousData: e.PreviousData, DataAbsent: e.DataAbsent, PreviousDataAbsent: e.PreviousDataAbsent,
-		}:
 		}
 	}
-	if len(response.Events) == 0 && w.ctx.Err() == nil {
-		w.cursor.Store(new(Cursor(response.Cursor)))
+}
+
+// accept requires client.mu.
+func (w *Watcher) accept(response *pb.WatchResponse) {
+	for _, event := range response.Events {
+		w.buffer(event)
 	}
+	w.position, _ = session.PositionOf(response.Cursor)
+	w.client.queue.Observe(w.position.Zxid)
+	w.isLive = w.handover != nil && !w.position.Before(*w.handover)
+}
+
+// take returns the next event, if there is one. Otherwise it makes sure that events are on their way.
+func (w *Watcher) take() (event Event, ok bool) {
+	w.client.mu.Lock()
+	defer w.client.mu.Unlock()
+	switch {
+	case len(w.events) > 0:
+		event, w.events[0], w.events = w.events[0], Event{}, w.events[1:]
+		w.cursor, w.bytes = event.Cursor, w.bytes-event.bytes()
+		// Another goroutine may be waiting too.
+		signal(w.progress)
+		return event, true
+	case w.failure != nil:
+		w.cancel(w.failure)
+	case !w.isLive && !w.isCatchingUp && w.ctx.Err() == nil:
+		if w.isCatchingUp = true; w.subscription == nil && !w.isStandalone {
+			w.subscribe()
+		}
+		go w.catchUp(w.stream(nil), nil)
+	}
+	return event, false
 }
 
 // Next waits for the next event. If ctx ends first, the watcher remains usable. Any other error is final:
 // [ErrCompacted] if the watcher has fallen too far behind, [ErrNoAuth], [ErrAuthFailed] or [ErrClosed].
 func (w *Watcher) Next(ctx context.Context) (Event, error) {
-	if ctx.Err() != nil {
-		return Event{}, contextError(ctx, w.path)
+	for ctx.Err() == nil {
+		if w.ctx.Err() != nil {
+			return Event{}, context.Cause(w.ctx)
+		}
+		if event, ok := w.take(); ok {
+			return event, nil
+		}
+		select {
+		case <-w.progress:
+		case <-w.ctx.Done():
+		case <-ctx.Done():
+		}
 	}
-	select {
-	case event := <-w.events:
-		w.cursor.Store(new(event.Cursor))
-		return event, nil
-	case <-w.ctx.Done():
-		return Event{}, context.Cause(w.ctx)
-	case <-ctx.Done():
-		return Event{}, contextError(ctx, w.path)
-	}
+	return Event{}, contextError(ctx, w.path)
+}
+
+// Buffered returns the number of events that [Watcher.Next] can return without waiting.
+func (w *Watcher) Buffered() (count int) {
+	w.client.locked(func() { count = len(w.events) })
+	return count
 }
 
 // Events iterates over the results of [Watcher.Next]. The first error ends the iteration.
@@ -159,7 +304,17 @@ func (w *Watcher) Events(ctx context.Context) iter.Seq2[Event, error] {
 }
 
 // Cursor returns a position after the last event returned and before the next one, for [FromCursor].
-func (w *Watcher) Cursor() Cursor { return *w.cursor.Load() }
+func (w *Watcher) Cursor() Cursor {
+	w.client.mu.Lock()
+	defer w.client.mu.Unlock()
+	switch {
+	case len(w.events) > 0:
+		return w.cursor
+	case w.isLive:
+		return w.position.Max(w.client.main.core.Position()).Cursor()
+	}
+	return w.position.Cursor()
+}
 
 // Close stops the watch. It always returns nil.
 func (w *Watcher) Close() error {

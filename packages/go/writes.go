@@ -6,39 +6,39 @@ import (
 	pb "grovekeeper.example/grove/grovev1"
 )
 
-// mzxidFeatureLevel is the first feature level at which every replica honors DeleteRequest.expected_mzxid.
-const mzxidFeatureLevel = 4
-
 // Create creates a znode and returns it. The returned path includes the suffix of a [Sequential] znode. It fails with
 // [ErrNodeExists] if the znode exists, and with [ErrNoNode] if its parent does not; see [Parents].
 func (c *Client) Create(ctx context.Context, path string, data []byte, opts ...CreateOption) (Node, error) {
-	o := collect(opts)
-	if err := o.validate(path); err != nil {
-		return Node{}, err
-	}
-	r, err := write(ctx, c, path, func(ctx context.Context, conn *connection, call *pb.CallOptions) (*pb.CreateResponse, error) {
-		return conn.tree.Create(ctx, createRequest(path, data, o, o.session.attach(call)))
-	})
-	if err != nil {
-		return Node{}, err
-	}
-	return decodeNode(r.Path, data, r.Stat), nil
+	return c.Pipeline().Create(ctx, path, data, opts...).waitRetrying()
 }
 
-func createRequest(path string, data []byte, o *options, call *pb.CallOptions) *pb.CreateRequest {
+// Create starts [Client.Create].
+func (p Pipeline) Create(ctx context.Context, path string, data []byte, opts ...CreateOption) *Pending[Node] {
+	o := collect(opts)
+	request := &pb.Request{Operation: &pb.Request_Create{Create: createRequest(path, data, o)}}
+	return start(ctx, p.client, operation{path: path, request: request, options: o, isWrite: true}, func(answer *pb.Answer) Node {
+		return decodeNode(answer.GetCreate().GetPath(), data, answer.GetCreate().GetStat())
+	})
+}
+
+func createRequest(path string, data []byte, o *options) *pb.CreateRequest {
 	return &pb.CreateRequest{
-		Path: path, Data: data, Kind: o.nodeKind, Sequential: o.sequential, TtlMs: o.ttl.Milliseconds(),
-		Acl: o.acl, Parents: o.parents, Call: call,
+		Path: path, Data: data, Kind: o.nodeKind, Sequential: o.sequential, TtlMs: o.ttl.Milliseconds(), Acl: o.acl, Parents: o.parents,
 	}
 }
 
 // Set replaces the data of an existing znode and returns its new Stat.
 func (c *Client) Set(ctx context.Context, path string, data []byte, opts ...VersionOption) (Stat, error) {
-	version := collect(opts).version
-	r, err := write(ctx, c, path, func(ctx context.Context, conn *connection, call *pb.CallOptions) (*pb.SetDataResponse, error) {
-		return conn.tree.SetData(ctx, &pb.SetDataRequest{Path: path, Data: data, Version: version, Call: call})
+	return c.Pipeline().Set(ctx, path, data, opts...).waitRetrying()
+}
+
+// Set starts [Client.Set].
+func (p Pipeline) Set(ctx context.Context, path string, data []byte, opts ...VersionOption) *Pending[Stat] {
+	o := collect(opts)
+	request := &pb.Request{Operation: &pb.Request_SetData{SetData: &pb.SetDataRequest{Path: path, Data: data, Version: o.version}}}
+	return start(ctx, p.client, operation{path: path, request: request, options: o, isWrite: true}, func(answer *pb.Answer) Stat {
+		return decodeStat(answer.GetSetData().GetStat())
 	})
-	return decodeStat(r.GetStat()), err
 }
 
 // PutResult is the result of [Client.Put].
@@ -51,17 +51,20 @@ type PutResult struct {
 
 // Put replaces the data of a znode, or creates a persistent znode, in one write. It requires feature level 4.
 func (c *Client) Put(ctx context.Context, path string, data []byte, opts ...PutOption) (PutResult, error) {
-	return c.put(ctx, path, data, collect(opts))
+	return c.Pipeline().Put(ctx, path, data, opts...).waitRetrying()
 }
 
-func (c *Client) put(ctx context.Context, path string, data []byte, o *options) (PutResult, error) {
-	if err := o.validate(path); err != nil {
-		return PutResult{}, err
-	}
-	r, err := write(ctx, c, path, func(ctx context.Context, conn *connection, call *pb.CallOptions) (*pb.PutResponse, error) {
-		return conn.tree.Put(ctx, &pb.PutRequest{Path: path, Data: data, Acl: o.acl, Parents: o.parents, ExpectedMzxid: o.mzxid, Call: call})
+// Put starts [Client.Put].
+func (p Pipeline) Put(ctx context.Context, path string, data []byte, opts ...PutOption) *Pending[PutResult] {
+	return p.put(ctx, path, data, collect(opts))
+}
+
+func (p Pipeline) put(ctx context.Context, path string, data []byte, o *options) *Pending[PutResult] {
+	put := &pb.PutRequest{Path: path, Data: data, Acl: o.acl, Parents: o.parents, ExpectedMzxid: o.mzxid}
+	op := operation{path: path, request: &pb.Request{Operation: &pb.Request_Put{Put: put}}, options: o, isWrite: true, needsLevel4: true}
+	return start(ctx, p.client, op, func(answer *pb.Answer) PutResult {
+		return PutResult{Stat: decodeStat(answer.GetPut().GetStat()), Created: answer.GetPut().GetCreated()}
 	})
-	return PutResult{Stat: decodeStat(r.GetStat()), Created: r.GetCreated()}, err
 }
 
 // Update is a compare-and-set loop. It reads a znode, stores the result of fn if the znode has not changed meanwhile,
@@ -84,7 +87,7 @@ func (c *Client) Update(ctx context.Context, path string, fn func(current []byte
 		if err != nil {
 			return Node{}, err
 		}
-		result, err := c.put(ctx, path, data, o)
+		result, err := c.Pipeline().put(ctx, path, data, o).waitRetrying()
 		if err == nil {
 			return Node{Path: path, Data: data, Stat: result.Stat}, nil
 		}
@@ -98,39 +101,25 @@ func (c *Client) Update(ctx context.Context, path string, fn func(current []byte
 // Delete deletes a znode. It fails with [ErrNotEmpty] if the znode has children, unless it is [Recursive]. A recursive
 // delete is atomic, and limited to 10,000 znodes.
 func (c *Client) Delete(ctx context.Context, path string, opts ...DeleteOption) error {
-	o := collect(opts)
-	_, err := write(ctx, c, path, func(ctx context.Context, conn *connection, call *pb.CallOptions) (*pb.DeleteResponse, error) {
-		if o.mzxid != nil {
-			if err := conn.requireMzxidSupport(ctx, path); err != nil {
-				return nil, err
-			}
-		}
-		return conn.tree.Delete(ctx, deleteRequest(path, o, call))
-	})
+	_, err := c.Pipeline().Delete(ctx, path, opts...).waitRetrying()
 	return err
 }
 
-func deleteRequest(path string, o *options, call *pb.CallOptions) *pb.DeleteRequest {
-	return &pb.DeleteRequest{Path: path, Version: o.version, Subtree: o.recursive, ExpectedMzxid: o.mzxid, Call: call}
+// Delete starts [Client.Delete]. The result is the number of znodes deleted.
+func (p Pipeline) Delete(ctx context.Context, path string, opts ...DeleteOption) *Pending[int] {
+	o := collect(opts)
+	request := &pb.Request{Operation: &pb.Request_Delete{Delete: deleteRequest(path, o)}}
+	op := operation{path: path, request: request, options: o, isWrite: true, needsLevel4: o.mzxid != nil}
+	return start(ctx, p.client, op, func(answer *pb.Answer) int { return int(answer.GetDelete().GetDeleted()) })
 }
 
-// requireMzxidSupport prevents a conditional delete from reaching a replica that would ignore the condition.
-func (c *connection) requireMzxidSupport(ctx context.Context, path string) error {
-	if c.info.FeatureLevel >= mzxidFeatureLevel {
-		return nil
-	}
-	info, err := c.tree.GetServerInfo(ctx, &pb.GetServerInfoRequest{})
-	if err != nil || info.FeatureLevel >= mzxidFeatureLevel {
-		return err
-	}
-	return newError(ErrUnimplemented, path, "IfMzxid requires feature level %d, but the cluster is at level %d; raise the level or use IfVersion",
-		mzxidFeatureLevel, info.FeatureLevel)
+func deleteRequest(path string, o *options) *pb.DeleteRequest {
+	return &pb.DeleteRequest{Path: path, Version: o.version, Subtree: o.recursive, ExpectedMzxid: o.mzxid}
 }
 
 // AdvanceSequence raises the number that the znode's next sequential child gets. It requires ADMIN and feature level 4.
 func (c *Client) AdvanceSequence(ctx context.Context, path string, next int32) (Stat, error) {
-	r, err := write(ctx, c, path, func(ctx context.Context, conn *connection, call *pb.CallOptions) (*pb.AdvanceSequenceResponse, error) {
-		return conn.tree.AdvanceSequence(ctx, &pb.AdvanceSequenceRequest{Path: path, Next: next, Call: call})
-	})
-	return decodeStat(r.GetStat()), err
+	request := &pb.Request{Operation: &pb.Request_AdvanceSequence{AdvanceSequence: &pb.AdvanceSequenceRequest{Path: path, Next: next}}}
+	answer, err := c.write(ctx, operation{path: path, request: request, needsLevel4: true})
+	return decodeStat(answer.GetAdvanceSequence().GetStat()), err
 }

@@ -123,8 +123,9 @@ const (
 	// state, and start a new watch from that state. For a history call, try the other replicas, as Grove's clients do,
 	// and then choose a later moment or use a backup.
 	ErrorCode_ERROR_CODE_COMPACTED ErrorCode = -1001
-	// The write may or may not have been applied. Resend it with the same `request_id`, unless the message says not to.
-	// A read can show that the write was applied, but not that a unary write will never be.
+	// The write may or may not have been applied. On the Session stream, a later read settles the outcome. A unary write
+	// can take effect even after such a read, so resend it with the same `request_id` until it gets another result, unless
+	// the message says not to.
 	ErrorCode_ERROR_CODE_OUTCOMEUNKNOWN ErrorCode = -1002
 	// There is a gap between this write's sequence number and that of the session's previous write. Resend every write
 	// after the last one that received a response.
@@ -5936,7 +5937,10 @@ type SessionRequest struct {
 	// stored copies of those responses.
 	AcknowledgedSequence int64 `protobuf:"varint,4,opt,name=acknowledged_sequence,json=acknowledgedSequence,proto3" json:"acknowledged_sequence,omitempty"`
 	// An optional ping, to which the server responds with a Pong.
-	Ping          *Ping `protobuf:"bytes,5,opt,name=ping,proto3" json:"ping,omitempty"`
+	Ping *Ping `protobuf:"bytes,5,opt,name=ping,proto3" json:"ping,omitempty"`
+	// If true, every later event of a persistent watch on this stream has a cursor. A replica before version 0.3.0 ignores
+	// this field.
+	EventCursors  bool `protobuf:"varint,6,opt,name=event_cursors,json=eventCursors,proto3" json:"event_cursors,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -6015,6 +6019,13 @@ func (x *SessionRequest) GetPing() *Ping {
 		return x.Ping
 	}
 	return nil
+}
+
+func (x *SessionRequest) GetEventCursors() bool {
+	if x != nil {
+		return x.EventCursors
+	}
+	return false
 }
 
 type isSessionRequest_Start interface {
@@ -6921,7 +6932,7 @@ type WatchEvent struct {
 	// The zxid of the change.
 	Zxid int64 `protobuf:"varint,3,opt,name=zxid,proto3" json:"zxid,omitempty"`
 	// An opaque position for resuming after this event. It is always set on Watch streams. On the Session stream, it is
-	// set only if the events of one zxid span several frames.
+	// set if the events of one zxid span several frames, or with SessionRequest.event_cursors.
 	Cursor []byte `protobuf:"bytes,4,opt,name=cursor,proto3" json:"cursor,omitempty"`
 	// The new data, if requested and the znode was created or updated.
 	Data []byte `protobuf:"bytes,5,opt,name=data,proto3" json:"data,omitempty"`
@@ -8413,13 +8424,14 @@ const file_grove_v1_coordination_proto_rawDesc = "" +
 	"\x0elast_zxid_seen\x18\x03 \x01(\x03R\flastZxidSeen\x12&\n" +
 	"\x0fallow_read_only\x18\x04 \x01(\bR\rallowReadOnly\"\x16\n" +
 	"\x04Ping\x12\x0e\n" +
-	"\x02id\x18\x01 \x01(\x03R\x02id\"\x81\x02\n" +
+	"\x02id\x18\x01 \x01(\x03R\x02id\"\xa6\x02\n" +
 	"\x0eSessionRequest\x12+\n" +
 	"\x04open\x18\x01 \x01(\v2\x15.grove.v1.OpenSessionH\x00R\x04open\x121\n" +
 	"\x06attach\x18\x02 \x01(\v2\x17.grove.v1.AttachSessionH\x00R\x06attach\x12-\n" +
 	"\brequests\x18\x03 \x03(\v2\x11.grove.v1.RequestR\brequests\x123\n" +
 	"\x15acknowledged_sequence\x18\x04 \x01(\x03R\x14acknowledgedSequence\x12\"\n" +
-	"\x04ping\x18\x05 \x01(\v2\x0e.grove.v1.PingR\x04pingB\a\n" +
+	"\x04ping\x18\x05 \x01(\v2\x0e.grove.v1.PingR\x04ping\x12#\n" +
+	"\revent_cursors\x18\x06 \x01(\bR\feventCursorsB\a\n" +
 	"\x05start\"j\n" +
 	"\x0fSessionResponse\x12$\n" +
 	"\x05items\x18\x01 \x03(\v2\x0e.grove.v1.ItemR\x05items\x12\"\n" +

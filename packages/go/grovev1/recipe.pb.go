@@ -177,6 +177,9 @@ type HoldRequest struct {
 	// If true, the caller releases the lock or leaves the queue. The state in the response is always LOST, and the
 	// request's `id` cannot be used again.
 	Release bool `protobuf:"varint,9,opt,name=release,proto3" json:"release,omitempty"`
+	// For an exclusive lock: true if it is the leadership of an election. The lock node then gets a name that Curator's
+	// LeaderLatch waits for. A replica before version 0.3.0 ignores this field.
+	Election bool `protobuf:"varint,10,opt,name=election,proto3" json:"election,omitempty"`
 	// The caller's credentials. The other fields of CallOptions are ignored.
 	Call          *CallOptions `protobuf:"bytes,15,opt,name=call,proto3" json:"call,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -272,6 +275,13 @@ func (x *HoldRequest) GetWaitMs() int32 {
 func (x *HoldRequest) GetRelease() bool {
 	if x != nil {
 		return x.Release
+	}
+	return false
+}
+
+func (x *HoldRequest) GetElection() bool {
+	if x != nil {
+		return x.Election
 	}
 	return false
 }
@@ -622,7 +632,7 @@ var File_grove_v1_recipe_proto protoreflect.FileDescriptor
 
 const file_grove_v1_recipe_proto_rawDesc = "" +
 	"\n" +
-	"\x15grove/v1/recipe.proto\x12\bgrove.v1\x1a\x1bgrove/v1/coordination.proto\"\xa8\x02\n" +
+	"\x15grove/v1/recipe.proto\x12\bgrove.v1\x1a\x1bgrove/v1/coordination.proto\"\xc4\x02\n" +
 	"\vHoldRequest\x12\x12\n" +
 	"\x04path\x18\x01 \x01(\tR\x04path\x12\x0e\n" +
 	"\x02id\x18\x02 \x01(\tR\x02id\x12&\n" +
@@ -633,7 +643,9 @@ const file_grove_v1_recipe_proto_rawDesc = "" +
 	"\x04data\x18\x06 \x01(\fH\x00R\x04data\x88\x01\x01\x12\x14\n" +
 	"\x05token\x18\a \x01(\x03R\x05token\x12\x17\n" +
 	"\await_ms\x18\b \x01(\x05R\x06waitMs\x12\x18\n" +
-	"\arelease\x18\t \x01(\bR\arelease\x12)\n" +
+	"\arelease\x18\t \x01(\bR\arelease\x12\x1a\n" +
+	"\belection\x18\n" +
+	" \x01(\bR\belection\x12)\n" +
 	"\x04call\x18\x0f \x01(\v2\x15.grove.v1.CallOptionsR\x04callB\a\n" +
 	"\x05_data\"\xc6\x01\n" +
 	"\fHoldResponse\x12)\n" +

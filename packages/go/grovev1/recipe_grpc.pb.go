@@ -38,8 +38,9 @@ type RecipeServiceClient interface {
 	// caller is queued, it should call again as soon as a call returns, because each call blocks until the lock is
 	// granted or `wait_ms` elapses. While the caller holds the lock, it should call about once per second. A caller that
 	// makes no call for `timeout_ms` loses its lock node.
-	// Requires READ and CREATE on the path. Errors: BADARGUMENTS, NOAUTH. The call is idempotent, so retry it after
-	// CONNECTIONLOSS, OUTCOMEUNKNOWN, OPERATIONTIMEOUT or THROTTLEDOP, preferably on another replica.
+	// Requires READ and CREATE on the path. Errors: BADARGUMENTS (also if the path is in use by a recipe that would
+	// ignore this lock), NOAUTH. The call is idempotent, so retry it after CONNECTIONLOSS,
+	// OUTCOMEUNKNOWN, OPERATIONTIMEOUT or THROTTLEDOP, preferably on another replica.
 	Hold(ctx context.Context, in *HoldRequest, opts ...grpc.CallOption) (*HoldResponse, error)
 	// FollowHolders streams the holders and waiters of a lock. The server sends the list immediately, after changes, and
 	// every few seconds if nothing changes. Requires READ on the path and its children. A replica that loses its leader
@@ -98,8 +99,9 @@ type RecipeServiceServer interface {
 	// caller is queued, it should call again as soon as a call returns, because each call blocks until the lock is
 	// granted or `wait_ms` elapses. While the caller holds the lock, it should call about once per second. A caller that
 	// makes no call for `timeout_ms` loses its lock node.
-	// Requires READ and CREATE on the path. Errors: BADARGUMENTS, NOAUTH. The call is idempotent, so retry it after
-	// CONNECTIONLOSS, OUTCOMEUNKNOWN, OPERATIONTIMEOUT or THROTTLEDOP, preferably on another replica.
+	// Requires READ and CREATE on the path. Errors: BADARGUMENTS (also if the path is in use by a recipe that would
+	// ignore this lock), NOAUTH. The call is idempotent, so retry it after CONNECTIONLOSS,
+	// OUTCOMEUNKNOWN, OPERATIONTIMEOUT or THROTTLEDOP, preferably on another replica.
 	Hold(context.Context, *HoldRequest) (*HoldResponse, error)
 	// FollowHolders streams the holders and waiters of a lock. The server sends the list immediately, after changes, and
 	// every few seconds if nothing changes. Requires READ on the path and its children. A replica that loses its leader

@@ -53,10 +53,12 @@ class TlsSource:
         self._tls = tls
         self._latest = self._previous = _load_tls(tls)
         self._has_failed = self._prefers_previous = False
+        files = [file for file in (tls.ca, tls.cert, tls.key) if file is not None and not isinstance(file, bytes)]
+        self._has_pipe = not all(map(os.path.isfile, files))
 
     def current(self) -> LoadedTls:
         try:
-            loaded = _load_tls(self._tls)
+            loaded = self._latest if self._has_pipe else _load_tls(self._tls)
         except (OSError, ValueError) as error:
             logging.getLogger("grovekeeper").warning("using the previous content of the TLS files: %s", error)
             loaded = self._latest

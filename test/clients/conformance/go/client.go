@@ -2,10 +2,7 @@ package main
 
 import (
 	"context"
-	"crypto/tls"
-	"crypto/x509"
 	"errors"
-	"os"
 	"sync"
 	"time"
 
@@ -26,19 +23,7 @@ func open(ctx context.Context, r *request) (*grove.Client, error) {
 		SessionTimeout: time.Duration(r.SessionTimeoutMs) * time.Millisecond,
 	}
 	if r.TLS != nil {
-		ca, err := os.ReadFile(r.TLS.CAFile)
-		if err != nil {
-			return nil, err
-		}
-		config.TLS = &tls.Config{RootCAs: x509.NewCertPool(), ServerName: r.TLS.ServerName}
-		config.TLS.RootCAs.AppendCertsFromPEM(ca)
-		if r.TLS.CertFile != "" {
-			pair, err := tls.LoadX509KeyPair(r.TLS.CertFile, r.TLS.KeyFile)
-			if err != nil {
-				return nil, err
-			}
-			config.TLS.Certificates = []tls.Certificate{pair}
-		}
+		config.TLSFiles = &grove.TLSFiles{CA: r.TLS.CAFile, Cert: r.TLS.CertFile, Key: r.TLS.KeyFile, ServerName: r.TLS.ServerName}
 	}
 	return grove.Connect(ctx, config)
 }

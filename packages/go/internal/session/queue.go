@@ -1,0 +1,149 @@
+// Package session is the protocol logic of the Session stream. It has no I/O, no goroutines and no clock. Its caller
+// passes in frames and the time, and must serialize all calls that concern one Queue. Callbacks run within those calls.
+package session
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	pb "grovekeeper.example/grove/grovev1"
+)
+
+// ErrGivenUp completes a request whose deadline has passed or whose context has ended.
+var ErrGivenUp = errors.New("the request was given up")
+
+// Failure is an error that a replica has reported, or that the session has detected.
+type Failure struct {
+	Code    pb.ErrorCode
+	Message string
+}
+
+func (f *Failure) Error() string { return f.Message }
+
+// Request is one operation. It must not be submitted twice.
+type Request struct {
+	Session *Session
+	// Operation is an encoded pb.Request that has only its operation set.
+	Operation    []byte
+	IsWrite      bool
+	Linearizable bool
+	// NeedsLeader keeps a read from being served by a replica that has no leader.
+	NeedsLeader bool
+	MinZxid     int64
+	// Context is optional. The request is not sent or resent after it has ended.
+	Context context.Context
+	// Deadline is optional.
+	Deadline time.Time
+	// Done is called once, with an answer or an error.
+	Done func(*pb.Answer, error)
+
+	ticket, id, sequence int64
+	// syncs is the value of Queue.syncsWanted when the read was sent.
+	syncs int64
+	// isControl marks a request that belongs to one connection, and is not resent.
+	isControl, isFinished bool
+}
+
+// MayHaveApplied reports whether a request that has failed without an answer is a write that was sent.
+func (r *Request) MayHaveApplied() bool { return r.sequence != 0 }
+
+// Finish completes the request unless it is complete already. A write that was sent keeps its place in the session, so
+// every later request is executed after its outcome is final.
+func (r *Request) Finish(answer *pb.Answer, err error) {
+	if !r.isFinished {
+		r.isFinished = true
+		r.Done(answer, err)
+	}
+}
+
+// isWithdrawn reports whether the request can be dropped without leaving a gap in the sequence numbers.
+func (r *Request) isWithdrawn() bool { return r.isFinished && r.sequence == 0 }
+
+func (r *Request) expire(now time.Time) {
+	if !r.isFinished && ((!r.Deadline.IsZero() && !now.Before(r.Deadline)) || (r.Context != nil && r.Context.Err() != nil)) {
+		r.Finish(nil, ErrGivenUp)
+	}
+}
+
+// Queue orders the requests of all sessions of one client. Only one session at a time has requests outstanding.
+type Queue struct {
+	// Zxid is the highest zxid that the client has seen. No read is served from an older state.
+	Zxid int64
+	// waiting holds the requests that have never been sent.
+	waiting []*Request
+	// active is the session that took the last request.
+	active                 *Session
+	tickets                int64
+	syncsWanted, syncsDone int64
+}
+
+// Submit appends a request, and returns its position among all requests so far.
+func (q *Queue) Submit(r *Request) int64 {
+	q.tickets++
+	r.ticket = q.tickets
+	if err := r.Session.ended; err != nil {
+		r.Finish(nil, err)
+		return r.ticket
+	}
+	q.waiting = append(q.waiting, r)
+	r.Session.Resume()
+	if q.active != nil && q.active != r.Session && q.active.isBusy() {
+		q.active.Resume()
+	}
+	return r.ticket
+}
+
+// Len returns the number of requests that have not been sent yet.
+func (q *Queue) Len() int { return len(q.waiting) }
+
+// Tickets returns the number of requests so far.
+func (q *Queue) Tickets() int64 { return q.tickets }
+
+// Observe records a zxid that the client has seen.
+func (q *Queue) Observe(zxid int64) { q.Zxid = max(q.Zxid, zxid) }
+
+// RequireSync makes the next read linearizable. It stands in for Observe if a call reports no zxid.
+func (q *Queue) RequireSync() { q.syncsWanted++ }
+
+// HasWrites reports whether one of the first `tickets` requests is a write that can still take effect.
+func (q *Queue) HasWrites(tickets int64) bool {
+	matches := func(r *Request) bool { return r.IsWrite && r.ticket <= tickets && !r.isWithdrawn() }
+	return slices.ContainsFunc(q.waiting, matches) ||
+		(q.active != nil && (slices.ContainsFunc(q.active.inFlight, matches) || slices.ContainsFunc(q.active.resend, matches)))
+}
+
+// peek returns the next request if the session may send it.
+func (q *Queue) peek(s *Session, now time.Time) *Request {
+	r := firstUsable(&q.waiting, now)
+	switch {
+	case r == nil || (q.active != nil && q.active != r.Session && q.active.isBusy()):
+	case r.Session == s:
+		return r
+	default:
+		r.Session.wake()
+	}
+	return nil
+}
+
+// advance wakes the session whose turn it is, after the active session has become idle.
+func (q *Queue) advance(now time.Time) { q.peek(nil, now) }
+
+// firstUsable drops withdrawn requests from the head of a list, and returns the first other request, or nil.
+func firstUsable(list *[]*Request, now time.Time) *Request {
+	for len(*list) > 0 {
+		r := (*list)[0]
+		if r.expire(now); !r.isWithdrawn() {
+			return r
+		}
+		shift(list)
+	}
+	return nil
+}
+
+func shift(list *[]*Request) *Request {
+	r := (*list)[0]
+	(*list)[0], *list = nil, (*list)[1:]
+	return r
+}

@@ -1,0 +1,262 @@
+package session
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	pb "grovekeeper.example/grove/grovev1"
+)
+
+// Options configures a Session.
+type Options struct {
+	// Timeout is the requested session timeout, or 0 for the server's default.
+	Timeout     time.Duration
+	Credentials []*pb.Credential
+	// Renewable makes the session continue as a new one after it has expired, and read from a replica without a leader.
+	Renewable bool
+	// Wake is called if NextFrame may have a frame, or if IsDormant has become false.
+	Wake func()
+}
+
+// Session carries requests across connections: in order, with each write applied once, and without going back in time.
+//
+// A connection starts with Connect and ends with Disconnect. An error from Receive or Tick requires a Disconnect.
+type Session struct {
+	Watches
+	// ID and Secret are zero until the session is open.
+	ID     int64
+	Secret []byte
+	// LastError is the reason why the last connection ended or failed. It is nil while the session is connected.
+	LastError error
+
+	queue   *Queue
+	options Options
+	logins  logins
+	monitor monitor
+	link    *link
+	// inFlight holds the requests sent on this connection, and resend those that an earlier one left unanswered.
+	inFlight, resend []*Request
+	// sequence is the number of the last write sent, and acknowledged that of the last write answered.
+	sequence, acknowledged int64
+	// zxid is the highest zxid that this session has seen.
+	zxid int64
+	// failures counts the connections since the last one whose replica had a leader.
+	failures int
+	dormant  bool
+	ended    error
+}
+
+// link is the state of one connection.
+type link struct {
+	limits                                                         Limits
+	isStartSent, isStarted, isReadOnly, isRestoreSent, hasLoggedIn bool
+	control                                                        []*Request
+	lastID, acknowledged                                           int64
+	inFlightBytes                                                  int
+	// failure is set by a callback that needs the connection to end.
+	failure error
+}
+
+// Limits are the limits of one replica. Zero selects the default.
+type Limits struct{ FrameBytes, Requests int }
+
+// New returns a session that is not open yet.
+func New(queue *Queue, options Options) *Session {
+	s := &Session{queue: queue, options: options}
+	s.Watches.session = s
+	s.logins.reset(options.Credentials)
+	return s
+}
+
+// Timeout returns the negotiated session timeout, or 0 before the session is open.
+func (s *Session) Timeout() time.Duration { return s.monitor.timeout }
+
+// IsValid reports whether the leader has confirmed the session within two thirds of its timeout.
+func (s *Session) IsValid(now time.Time) bool { return s.ended == nil && s.monitor.isConfirmed(now) }
+
+// IsDormant reports whether the session needs no connection, because it has failed and has had no request since.
+func (s *Session) IsDormant() bool { return s.dormant }
+
+// IsReady reports whether the session is connected to a replica that has a leader, and has logged in.
+func (s *Session) IsReady() bool { return s.link != nil && s.link.isRestoreSent }
+
+// HasWrites reports whether the session has sent a write that can still take effect.
+func (s *Session) HasWrites() bool {
+	return slices.ContainsFunc(s.inFlight, (*Request).MayHaveApplied) || slices.ContainsFunc(s.resend, (*Request).MayHaveApplied)
+}
+
+// Resume ends the dormant state.
+func (s *Session) Resume() {
+	s.dormant = false
+	s.wake()
+}
+
+func (s *Session) wake() { s.options.Wake() }
+
+func (s *Session) isBusy() bool { return len(s.inFlight)+len(s.resend) > 0 }
+
+// Connect starts a connection.
+func (s *Session) Connect(limits Limits, now time.Time) {
+	s.link = &link{limits: Limits{cmp.Or(limits.FrameBytes, 4<<20), cmp.Or(limits.Requests, maxInFlight)}}
+	s.monitor.connect(now)
+	s.isRestored, s.logins.pending = false, 0
+}
+
+// Disconnect ends a connection, or reports that none could be made. Unanswered requests are resent on the next one.
+func (s *Session) Disconnect(err error, now time.Time) {
+	s.link, s.LastError = nil, err
+	s.failures++
+	s.resend = slices.DeleteFunc(append(s.inFlight, s.resend...), func(r *Request) bool { return r.isControl || r.isWithdrawn() })
+	s.inFlight = nil
+	s.queue.advance(now)
+}
+
+// Fail completes all requests and watches of the session with an error, and makes it dormant.
+func (s *Session) Fail(err error, now time.Time) {
+	s.Watches.endAll(err)
+	for _, r := range slices.Concat(s.inFlight, s.resend, s.queue.waiting) {
+		if r.Session == s && !r.isControl {
+			r.Finish(nil, err)
+		}
+	}
+	s.resend = slices.DeleteFunc(s.resend, (*Request).isWithdrawn)
+	s.dormant = true
+	s.queue.advance(now)
+}
+
+// End is like Fail, and also fails all later requests. Other sessions wait for the writes in flight until Expire.
+func (s *Session) End(err error, now time.Time) {
+	if s.ended == nil {
+		s.ended = err
+	}
+	s.Fail(s.ended, now)
+}
+
+// Expire records that the cluster has ended the session, so none of its writes can take effect any more. It requires that
+// there is no connection.
+func (s *Session) Expire(err error, now time.Time) {
+	s.resend = slices.DeleteFunc(s.resend, func(r *Request) bool {
+		if r.MayHaveApplied() {
+			r.Finish(nil, err)
+		}
+		return r.isFinished
+	})
+	if s.options.Renewable {
+		s.ID, s.Secret, s.sequence, s.acknowledged = 0, nil, 0, 0
+		s.logins.reset(s.options.Credentials)
+	} else {
+		s.End(err, now)
+	}
+	// The next read must see the writes that did take effect.
+	s.queue.RequireSync()
+	s.queue.advance(now)
+}
+
+// Tick gives up overdue requests, and checks the connection. It must be called about every TickInterval.
+func (s *Session) Tick(now time.Time) error {
+	for _, r := range slices.Concat(s.inFlight, s.resend, s.queue.waiting) {
+		r.expire(now)
+	}
+	s.resend = slices.DeleteFunc(s.resend, (*Request).isWithdrawn)
+	s.queue.waiting = slices.DeleteFunc(s.queue.waiting, (*Request).isWithdrawn)
+	s.queue.advance(now)
+	if s.link == nil {
+		return nil
+	}
+	isWaitedOn := s.isBusy() || len(s.queue.waiting) > 0 || len(s.subscriptions) > 0
+	err := s.monitor.tick(s.link, len(s.inFlight) > 0, isWaitedOn, now)
+	if s.monitor.isPingDue {
+		s.wake()
+	}
+	return err
+}
+
+// Receive handles a frame.
+func (s *Session) Receive(frame *pb.SessionResponse, now time.Time) (err error) {
+	s.monitor.lastFrame = now
+	for _, item := range frame.Items {
+		switch item := item.Item.(type) {
+		case *pb.Item_Started:
+			err = s.start(item.Started)
+		case *pb.Item_Answer:
+			err = s.answer(item.Answer)
+		case *pb.Item_Event:
+			s.observe(item.Event.Zxid)
+			s.Watches.dispatch(item.Event)
+		case *pb.Item_Pong:
+			s.observe(item.Pong.Zxid)
+			s.Watches.advance(item.Pong.Zxid)
+			err = s.monitor.pong(item.Pong, s.link.isReadOnly)
+		case *pb.Item_Bookmark:
+			s.Watches.advance(item.Bookmark.Zxid)
+			if item.Bookmark.AccessChanged {
+				s.Watches.accessChanged()
+			}
+		case *pb.Item_Ended:
+			err = &Failure{item.Ended.Code, item.Ended.Message}
+		}
+		if err != nil {
+			return err
+		}
+	}
+	if len(s.link.control)+len(s.resend)+len(s.queue.waiting) > 0 {
+		s.wake()
+	}
+	return nil
+}
+
+func (s *Session) observe(zxid int64) {
+	s.zxid = max(s.zxid, zxid)
+	s.queue.Observe(zxid)
+}
+
+func (s *Session) start(started *pb.SessionStarted) error {
+	if started.ReadOnly && started.Zxid < s.queue.Zxid {
+		return lost("the replica has no leader, and is behind the state that the client has seen")
+	}
+	s.link.isStarted, s.link.isReadOnly = true, started.ReadOnly
+	s.observe(started.Zxid)
+	s.monitor.start(started)
+	if !started.ReadOnly {
+		s.failures, s.LastError = 0, nil
+		if s.ID == 0 {
+			s.ID, s.Secret = started.SessionId, started.SessionSecret
+		}
+	}
+	for _, credential := range s.logins.missing {
+		s.logIn(credential)
+	}
+	s.restoreIfLoggedIn()
+	return nil
+}
+
+func (s *Session) answer(answer *pb.Answer) error {
+	if len(s.inFlight) == 0 || s.inFlight[0].id != answer.Id {
+		return lost("the replica answered request %d out of order", answer.Id)
+	}
+	switch answer.Code {
+	case pb.ErrorCode_ERROR_CODE_GAP, pb.ErrorCode_ERROR_CODE_SESSIONMOVED, pb.ErrorCode_ERROR_CODE_CONNECTIONLOSS:
+		return lost("the replica did not execute a request: %v", answer.Code)
+	case pb.ErrorCode_ERROR_CODE_SESSIONEXPIRED:
+		return &Failure{answer.Code, answer.Message}
+	}
+	r := shift(&s.inFlight)
+	s.link.inFlightBytes -= len(r.Operation)
+	s.acknowledged = max(s.acknowledged, r.sequence)
+	s.observe(answer.Zxid)
+	s.Watches.advance(answer.Zxid)
+	if !r.isControl {
+		s.monitor.silences = 0
+	}
+	if answer.Code != pb.ErrorCode_ERROR_CODE_THROTTLEDOP && answer.Code != pb.ErrorCode_ERROR_CODE_BADARGUMENTS {
+		s.queue.syncsDone = max(s.queue.syncsDone, r.syncs)
+	}
+	r.Finish(answer, nil)
+	return s.link.failure
+}
+
+func lost(format string, args ...any) error {
+	return &Failure{pb.ErrorCode_ERROR_CODE_CONNECTIONLOSS, fmt.Sprintf(format, args...)}
+}

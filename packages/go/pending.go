@@ -1,0 +1,214 @@
+package grove
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	pb "grovekeeper.example/grove/grovev1"
+	"grovekeeper.example/grove/internal/session"
+)
+
+// maxQueued is the number of unsent requests at which further calls wait.
+const maxQueued = 10_000
+
+// Pipeline has the methods of [Client] that are a single request. They return without waiting for the result, so that one
+// goroutine can have thousands of requests in flight. A method waits only while 10,000 requests are still unsent.
+//
+// All requests of a client take effect in the order of their calls. A request that fails does not stop the later ones.
+// A pipelined request is not repeated after [ErrThrottled], because it would then follow the later ones.
+type Pipeline struct{ client *Client }
+
+// Pipeline returns the methods that do not wait for their results.
+func (c *Client) Pipeline() Pipeline { return Pipeline{c} }
+
+// Pending is the future result of a call of a [Pipeline].
+type Pending[T any] struct {
+	exchange
+	decode func(*pb.Answer) T
+}
+
+// Wait returns the result. The context of the call limits the wait.
+func (p *Pending[T]) Wait() (result T, err error) {
+	if failure := p.wait(); failure != nil {
+		return result, failure
+	}
+	return p.decode(p.answer), nil
+}
+
+// waitRetrying is Wait for a blocking call. No other call is ordered after such a call, so it can be sent again.
+func (p *Pending[T]) waitRetrying() (result T, err error) {
+	for failures := 0; ; failures++ {
+		failure := p.wait()
+		if failure == nil {
+			return p.decode(p.answer), nil
+		}
+		if p.answer == nil || (failure.Code != ErrThrottled && failure.Code != ErrNotReadOnly) {
+			return result, failure
+		}
+		ctx, cancel := p.client.callContext(p.ctx, background)
+		ctx, cancelDeadline := context.WithDeadline(ctx, p.template.Deadline)
+		if !sleep(ctx, max(backoff(failures), failure.RetryAfter)) {
+			err = timedOut(contextError(ctx, p.path), failure)
+		}
+		cancelDeadline()
+		if cancel(); err != nil {
+			return result, err
+		}
+		p.submit()
+	}
+}
+
+// operation describes a request.
+type operation struct {
+	path    string
+	request *pb.Request
+	options *options
+	isWrite bool
+	// needsLevel4 is true if an older replica would ignore a condition, or refuse the write without its sequence number.
+	needsLevel4 bool
+	// allowsMissing makes NONODE a result instead of an error.
+	allowsMissing bool
+	// parts are the operations of a multi.
+	parts []Op
+}
+
+// exchange is an operation in progress. The fields after done are set before it is closed.
+type exchange struct {
+	operation
+	client   *Client
+	ctx      context.Context
+	template session.Request
+	sent     *session.Request
+
+	done   chan struct{}
+	answer *pb.Answer
+	err    *Error
+}
+
+func start[T any](ctx context.Context, c *Client, op operation, decode func(*pb.Answer) T) *Pending[T] {
+	p := &Pending[T]{exchange{operation: op, client: c, ctx: ctx}, decode}
+	if p.err = p.prepare(); p.err == nil {
+		p.submit()
+	}
+	return p
+}
+
+func (e *exchange) prepare() *Error {
+	c, o := e.client, e.options
+	if o.problem != "" {
+		return newError(ErrBadArguments, e.path, "%s", o.problem)
+	}
+	encoded, err := proto.Marshal(e.request)
+	if err != nil {
+		return newError(ErrBadArguments, e.path, "cannot encode the request").causedBy(err)
+	}
+	deadline := time.Now().Add(c.config.RetryTimeout)
+	if own, ok := e.ctx.Deadline(); ok && own.Before(deadline) {
+		deadline = own
+	}
+	stream := c.main
+	if o.session != nil {
+		if stream = o.session.stream; stream.client != c {
+			return newError(ErrBadArguments, e.path, "the session belongs to another client; open one with this client")
+		}
+	}
+	e.request, e.template = nil, session.Request{
+		Session: stream.core, Operation: encoded, IsWrite: e.isWrite, Linearizable: o.linearizable, NeedsLeader: o.needsLeader,
+		MinZxid: o.minZxid, Context: e.ctx, Deadline: deadline, Done: e.finish,
+	}
+	if e.needsLevel4 {
+		return c.requireLevel4(e.ctx, e.path)
+	}
+	return nil
+}
+
+func (e *exchange) submit() {
+	c := e.client
+	token, failure := c.tokens.current(e.ctx)
+	if e.answer, e.err, e.done = nil, failure, nil; failure != nil {
+		return
+	}
+	e.sent, e.done = new(e.template), make(chan struct{})
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for c.queue.Len() >= maxQueued && !hasEnded(e.ctx) && c.ctx.Err() == nil {
+		c.mu.Unlock()
+		time.Sleep(time.Millisecond)
+		c.mu.Lock()
+	}
+	e.sent.Session.SetToken(token)
+	c.queue.Submit(e.sent)
+}
+
+// finish requires client.mu.
+func (e *exchange) finish(answer *pb.Answer, err error) {
+	if e.answer = answer; err != nil {
+		e.err = e.explain(err)
+	} else if code := Code(answer.Code); code != 0 && (code != ErrNoNode || !e.allowsMissing) {
+		e.err = e.refusal(answer)
+	}
+	close(e.done)
+}
+
+func (e *exchange) wait() *Error {
+	if e.done == nil {
+		return e.err
+	}
+	select {
+	case <-e.done:
+	case <-e.ctx.Done():
+		e.client.locked(func() { e.sent.Finish(nil, session.ErrGivenUp) })
+	}
+	return e.err
+}
+
+// explain converts the error of a request that has no answer.
+func (e *exchange) explain(err error) *Error {
+	var failure *Error
+	if errors.Is(err, session.ErrGivenUp) {
+		last, _ := errors.AsType[*Error](e.sent.Session.LastError)
+		failure = timedOut(contextError(e.ctx, e.path), last)
+	} else {
+		failure = new(*decodeError(err, "", e.path))
+		failure.Path = e.path
+	}
+	if !e.sent.MayHaveApplied() {
+		return failure
+	}
+	advice := "a later read by this client shows the final outcome"
+	if e.client.ctx.Err() != nil {
+		advice = "its outcome is final once the client's session is closed or has expired"
+	}
+	return newError(ErrOutcomeUnknown, e.path, "the write may have been applied; %s", advice).causedBy(failure)
+}
+
+// refusal converts an answer that has an error code.
+func (e *exchange) refusal(answer *pb.Answer) *Error {
+	code := Code(answer.Code)
+	failure := &Error{
+		Code: code, Path: e.path, Message: cmp.Or(answer.Message, explanations[code]), Zxid: answer.Zxid,
+		RetryAfter: fromMillis(answer.RetryAfterMs),
+		Part:       slices.IndexFunc(answer.GetMulti().GetResults(), func(part *pb.MultiPartResult) bool { return part.Code != 0 }),
+	}
+	if failure.Part >= 0 && failure.Part < len(e.parts) {
+		failure.Path = e.parts[failure.Part].path
+	}
+	return failure
+}
+
+// read sends a request and waits for its answer.
+func (c *Client) read(ctx context.Context, path string, o *options, request *pb.Request) (*pb.Answer, error) {
+	return start(ctx, c, operation{path: path, options: o, request: request}, keepAnswer).waitRetrying()
+}
+
+func (c *Client) write(ctx context.Context, op operation) (*pb.Answer, error) {
+	op.isWrite, op.options = true, &options{}
+	return start(ctx, c, op, keepAnswer).waitRetrying()
+}
+
+func keepAnswer(answer *pb.Answer) *pb.Answer { return answer }

@@ -1,0 +1,274 @@
+package grove
+
+import (
+	"context"
+	"errors"
+	"io"
+	"time"
+
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/encoding"
+	"google.golang.org/grpc/mem"
+	"google.golang.org/grpc/metadata"
+
+	pb "grovekeeper.example/grove/grovev1"
+	"grovekeeper.example/grove/internal/session"
+)
+
+// maxTokenRenewals limits how many new tokens are tried in a row after the cluster has rejected one.
+const maxTokenRenewals = 2
+
+// sessionStream connects one session.Session to the network and the clock.
+type sessionStream struct {
+	client *Client
+	// core and drop require client.mu.
+	core *session.Session
+	// drop ends the current connection, if there is one.
+	drop context.CancelCauseFunc
+	// ctx ends when the session does.
+	ctx    context.Context
+	cancel context.CancelCauseFunc
+	wakeup chan struct{}
+	// ready is closed after the first login, and released after the session has been closed or left to expire.
+	ready, released chan struct{}
+	isRenewable     bool
+}
+
+// openSession starts a session in the background. The caller must have called c.own.
+func (c *Client) openSession(timeout time.Duration, isRenewable bool) *sessionStream {
+	s := &sessionStream{
+		client: c, isRenewable: isRenewable, drop: func(error) {},
+		wakeup: make(chan struct{}, 1), ready: make(chan struct{}), released: make(chan struct{}),
+	}
+	s.ctx, s.cancel = context.WithCancelCause(c.ctx)
+	wake := func() { signal(s.wakeup) }
+	s.core = session.New(&c.queue, session.Options{Timeout: timeout, Credentials: c.fixedCredentials, Renewable: isRenewable, Wake: wake})
+	go s.tick()
+	go func() {
+		defer c.owned.Done()
+		s.run()
+		s.release()
+	}()
+	return s
+}
+
+func (s *sessionStream) tick() {
+	for ticks := time.Tick(session.TickInterval); ; {
+		select {
+		case <-s.ctx.Done():
+			return
+		case <-ticks:
+			s.client.locked(func() {
+				if err := s.core.Tick(time.Now()); err != nil {
+					s.drop(err)
+				}
+			})
+		}
+	}
+}
+
+// run makes one connection after another.
+func (s *sessionStream) run() {
+	c := s.client
+	for failures, renewals := 0, 0; s.awaitDemand(); failures++ {
+		start := time.Now()
+		failure, isFinal := s.connect(failures)
+		if time.Since(start) > time.Second && failure.Code != ErrAuthFailed {
+			failures, renewals = 0, 0
+		}
+		if failure.Code == ErrAuthFailed && isFinal && (renewals < maxTokenRenewals || time.Since(start) > time.Second) {
+			renewals++
+			isFinal = !s.hasOtherToken()
+		}
+		c.locked(func() {
+			now := time.Now()
+			switch s.core.Disconnect(failure, now); {
+			case s.ctx.Err() != nil:
+			case failure.Code == ErrSessionExpired && s.core.ID != 0:
+				s.core.Expire(failure, now)
+				isFinal = true
+			case isFinal:
+				s.core.Fail(failure, now)
+			}
+		})
+		if isFinal && !s.isRenewable {
+			s.cancel(failure)
+		}
+		if isFinal {
+			renewals = 0
+		}
+		sleep(s.ctx, max(backoff(failures), failure.RetryAfter))
+	}
+}
+
+// awaitDemand waits while the session is dormant. It returns false if the session has ended.
+func (s *sessionStream) awaitDemand() bool {
+	for s.ctx.Err() == nil {
+		var isDormant bool
+		if s.client.locked(func() { isDormant = s.core.IsDormant() }); !isDormant {
+			return true
+		}
+		select {
+		case <-s.wakeup:
+		case <-s.ctx.Done():
+		}
+	}
+	return false
+}
+
+// hasOtherToken reports whether the token source has replaced the rejected token, or may still do so.
+func (s *sessionStream) hasOtherToken() (isOther bool) {
+	token, failure := s.client.tokens.renew(s.ctx)
+	s.client.locked(func() { isOther = token != s.core.Token() })
+	return failure != nil || isOther
+}
+
+// connect makes one connection, and returns why it has ended. The failure is final if a retry cannot help.
+func (s *sessionStream) connect(failures int) (failure *Error, isFinal bool) {
+	c := s.client
+	token, failure := c.tokens.current(s.ctx)
+	if failure != nil {
+		// A token source that has worked before can recover, and a session or watch should survive that.
+		c.config.Logger.Warn("grove: retrying after the token source failed", "error", failure)
+		return failure, false
+	}
+	conn, failure := c.pool.acquire(s.ctx)
+	if failure != nil {
+		return failure, !failure.Code.isTransient()
+	}
+	defer conn.release()
+	failure = decodeError(s.serve(conn, token), conn.endpoint, "")
+	switch failure.Code {
+	case ErrThrottled:
+		if failures%4 == 3 {
+			c.pool.retire(conn)
+		}
+	case ErrSessionExpired:
+	case ErrAuthFailed, ErrBadArguments, ErrMarshalling, ErrUnimplemented, ErrDataTooLarge, ErrNoAuth:
+		return failure, true
+	default:
+		c.pool.retire(conn)
+	}
+	return failure, false
+}
+
+// serve runs one stream until it fails.
+func (s *sessionStream) serve(conn *connection, token string) error {
+	c := s.client
+	ctx, drop := context.WithCancelCause(c.withClusterID(s.ctx))
+	defer drop(nil)
+	c.locked(func() {
+		s.drop = drop
+		if s.core.SetToken(token); token != "" && s.core.ID != 0 {
+			// A session whose token has expired can be resumed only with a new one.
+			ctx = metadata.AppendToOutgoingContext(ctx, "authorization", "Bearer "+token)
+		}
+		s.core.Connect(session.Limits{FrameBytes: int(conn.info.MaxFrameBytes), Requests: int(conn.info.MaxOutstandingRequests)}, time.Now())
+	})
+	rpc, err := conn.tree.Session(ctx, grpc.ForceCodecV2(frameCodec{encoding.GetCodecV2("proto")}))
+	if err == nil {
+		sent := make(chan struct{})
+		go func() {
+			defer close(sent)
+			s.send(ctx, rpc)
+		}()
+		defer func() { drop(nil); <-sent }()
+		err = s.receive(conn, rpc)
+	}
+	if cause, ok := errors.AsType[*session.Failure](context.Cause(ctx)); ok {
+		return cause
+	}
+	return err
+}
+
+func (s *sessionStream) send(ctx context.Context, rpc grpc.ClientStream) {
+	for {
+		var frame []byte
+		if s.client.locked(func() { frame = s.core.NextFrame(time.Now()) }); frame != nil {
+			if rpc.SendMsg(frame) != nil {
+				return
+			}
+			continue
+		}
+		select {
+		case <-s.wakeup:
+		case <-ctx.Done():
+			return
+		}
+	}
+}
+
+func (s *sessionStream) receive(conn *connection, rpc grpc.BidiStreamingClient[pb.SessionRequest, pb.SessionResponse]) error {
+	c := s.client
+	for {
+		frame, err := rpc.Recv()
+		if err == io.EOF {
+			return newError(ErrConnectionLoss, "", "%s closed the stream", conn.endpoint)
+		}
+		if err != nil {
+			return err
+		}
+		// A replica that was still catching up had no cluster ID to compare when the stream started.
+		if id := frame.GetClusterId(); id != "" {
+			if failure := c.pool.checkCluster(conn.endpoint, id); failure != nil {
+				return failure
+			}
+		}
+		c.locked(func() {
+			if err = s.core.Receive(frame, time.Now()); s.core.IsReady() && !isClosed(s.ready) {
+				close(s.ready)
+			}
+		})
+		if err != nil {
+			return err
+		}
+	}
+}
+
+// release closes the session, which also keeps its writes in flight from taking effect later.
+func (s *sessionStream) release() {
+	c, cause := s.client, context.Cause(s.ctx)
+	request := &pb.CloseSessionRequest{}
+	var hasWrites bool
+	c.locked(func() {
+		s.core.End(cause, time.Now())
+		request.SessionId, request.SessionSecret, hasWrites = s.core.ID, s.core.Secret, s.core.HasWrites()
+	})
+	closeSession := func(kind callKind) error {
+		err := c.invoke(c.ctx, call{kind: kind, anonymous: true, attemptTimeout: time.Second}, func(ctx context.Context, conn *connection, _ *pb.CallOptions) error {
+			_, err := conn.tree.CloseSession(ctx, request)
+			return err
+		})
+		if codeOf(err) == ErrSessionExpired {
+			return nil
+		}
+		return err
+	}
+	var err error
+	if request.SessionId != 0 && codeOf(cause) != ErrSessionExpired {
+		err = closeSession(cleanup)
+	}
+	if err == nil || !hasWrites {
+		c.locked(func() { s.core.Expire(cause, time.Now()) })
+	}
+	if close(s.released); err == nil {
+		return
+	}
+	if !s.isRenewable || hasWrites {
+		c.config.Logger.Warn("grove: could not close a session, which will expire instead", "error", err)
+	}
+	// The client's later requests wait until the outcome of these writes is final.
+	for hasWrites && sleep(c.ctx, backoff(6)) {
+		if closeSession(background) == nil {
+			c.locked(func() { s.core.Expire(cause, time.Now()) })
+			return
+		}
+	}
+}
+
+// frameCodec sends frames that are already encoded.
+type frameCodec struct{ encoding.CodecV2 }
+
+func (frameCodec) Marshal(frame any) (mem.BufferSlice, error) {
+	return mem.BufferSlice{mem.SliceBuffer(frame.([]byte))}, nil
+}

@@ -1,0 +1,69 @@
+package grove
+
+import (
+	"crypto/tls"
+	"crypto/x509"
+	"os"
+	"slices"
+)
+
+// TLSFiles names PEM files, which the client reads again for each new connection. While they are unreadable or do not
+// match, as during a renewal, their last valid content stays in use. Every field is optional.
+type TLSFiles struct {
+	// CA is the bundle for verifying replicas. Default: the system's CAs.
+	CA string
+	// Cert and Key are the client certificate and its private key, for mutual TLS.
+	Cert, Key string
+	// ServerName is the name to verify in the replicas' certificates. Default: the endpoint's host.
+	ServerName string
+}
+
+// load reads the files. The arguments are the names of the settings, for errors.
+func (f TLSFiles) load(caName, certName, keyName string) (*tls.Config, error) {
+	pem := map[string][]byte{}
+	for name, file := range map[string]string{caName: f.CA, certName: f.Cert, keyName: f.Key} {
+		if file != "" {
+			text, err := readText(name, file)
+			if err != nil {
+				return nil, err
+			}
+			pem[name] = []byte(text)
+		}
+	}
+	config := &tls.Config{ServerName: f.ServerName}
+	if f.CA != "" {
+		if config.RootCAs = x509.NewCertPool(); !config.RootCAs.AppendCertsFromPEM(pem[caName]) {
+			return nil, newError(ErrBadArguments, "", "%s contains no certificate; use a PEM file", caName)
+		}
+	}
+	if f.Cert != "" || f.Key != "" {
+		pair, err := tls.X509KeyPair(pem[certName], pem[keyName])
+		if err != nil {
+			return nil, newError(ErrBadArguments, "", "%s and %s must be a matching pair", certName, keyName).causedBy(err)
+		}
+		config.Certificates = []tls.Certificate{pair}
+	}
+	return config, nil
+}
+
+func (f TLSFiles) loadFields() (*tls.Config, error) {
+	return f.load("TLSFiles.CA", "TLSFiles.Cert", "TLSFiles.Key")
+}
+
+// currentTLS returns the TLS settings for a new connection, or nil for plaintext.
+func (p *pool) currentTLS() *tls.Config {
+	if files := p.config.TLSFiles; files != nil && !slices.ContainsFunc([]string{files.CA, files.Cert, files.Key}, isPipe) {
+		if config, err := files.loadFields(); err == nil {
+			p.tls.Store(config)
+		} else {
+			p.config.Logger.Warn("grove: using the previous content of the TLS files", "error", err)
+		}
+	}
+	return p.tls.Load()
+}
+
+// isPipe reports whether a file can be read only once.
+func isPipe(file string) bool {
+	info, err := os.Stat(file)
+	return err == nil && !info.Mode().IsRegular()
+}
