@@ -35,6 +35,8 @@ const regressions: [string, number][] = [
   ['installs a snapshot that arrives while a hung disk delays the chunk of an older one', 9_802_434],
   ['ends repeated stalls together with their fault period', 9_362_210],
   ['ignores a clock correction that a corrupted leader logs below feature level 4', 9_320_608],
+  ['does not count the clock correction of an earlier leader twice', 10_000_613],
+  ['P11 does not replay corrupted data as the previous data of an event', 10_000_576],
 ];
 
 beforeAll(() => {

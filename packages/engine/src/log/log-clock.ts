@@ -51,12 +51,13 @@ export class LogClock {
   private referenceAtMs = 0;
   /** False if the reference time is only a lower bound, because its block may have been applied long after it was stamped. */
   private isReferenceCurrent = false;
+  /** The clock offset that belongs to the reference time. */
+  private offsetMs = 0;
   private leadingSinceMs = 0;
   private inheritedIndex = 0;
   /** True once this leader has timestamped a block in its term. The following fields are valid only then. */
   private isStamping = false;
   private lastMs = 0;
-  private offsetMs = 0;
   private slewBudgetMs = 0;
 
   constructor(private readonly deps: LogClockDeps) {}
@@ -75,7 +76,8 @@ export class LogClock {
   observe(timeMs: number): void {
     if (this.isStamping) return;
     const nowMs = this.deps.nowMs();
-    const isCurrent = Math.abs(timeMs + this.deps.tree().clockOffsetMs - this.deps.wallMs()) <= CLOCK_TOLERANCE_MS / 2;
+    this.adoptOffset();
+    const isCurrent = Math.abs(timeMs + this.offsetMs - this.deps.wallMs()) <= CLOCK_TOLERANCE_MS / 2;
     // A block that is applied late must not set the reference time back.
     if (!isCurrent && this.referenceMs !== 0 && timeMs <= this.referenceMs + (nowMs - this.referenceAtMs)) return;
     this.isReferenceCurrent ||= isCurrent;
@@ -101,7 +103,7 @@ export class LogClock {
     const tree = this.deps.tree();
     if (!this.isStamping) {
       this.isStamping = true;
-      this.offsetMs = tree.clockOffsetMs;
+      this.adoptOffset();
       this.lastMs = tree.lastTimeMs - tree.clockOffsetMs;
       this.slewBudgetMs = SLEW_SLACK_MS;
     }
@@ -131,6 +133,19 @@ export class LogClock {
     // Report that cluster time is behind only after this leader has timestamped a block. Before that, an old log time only means that
     // nothing was written.
     return this.isStamping && expectedMs < clocksMs - 1 ? Math.round(expectedMs - clocksMs) : 0;
+  }
+
+  /**
+   * Adopts the offset in the log. A leader that raised it may have done so because its log time was behind this replica's reference time.
+   * The reference time is lowered by the same amount, so that the correction does not count twice.
+   */
+  private adoptOffset(): void {
+    const { clockOffsetMs } = this.deps.tree();
+    if (clockOffsetMs > this.offsetMs && this.referenceMs !== 0) {
+      this.referenceMs = Math.max(1, this.referenceMs - (clockOffsetMs - this.offsetMs));
+      this.isReferenceCurrent = false;
+    }
+    this.offsetMs = clockOffsetMs;
   }
 
   /**

@@ -22,6 +22,8 @@ export class ValueRecorder {
       this.ring.keepPrevious(NO_WORDS, 0, columns.hasNoData(row) ? NO_DATA : 0);
       return;
     }
+    // Once the data is gone from the tree, no verification would find that it was corrupted. The event then marks it as absent.
+    if (!this.store.isDataIntact(row)) return;
     const ref = columns.get(row, Field.dataRef) >>> 0;
     this.ring.keepPrevious(arena.wordsOf(ref), arena.offsetOf(ref) >>> 2, length);
   }

@@ -116,3 +116,15 @@ test('verification takes bounded steps, and accepts a state that changes between
   expect(passes).toBeGreaterThan(0);
   expect(passes).toBeLessThanOrEqual(6);
 });
+
+it('P11 does not keep a corrupted value as the previous data of an event', () => {
+  const limits = { ...TEST_LIMITS, valueHistoryMaxBytes: 1 << 20 };
+  const state = new TreeState(limits);
+  const driver = new TreeDriver(new Tree(limits, state));
+  driver.tree.keepValues();
+  for (const path of ['/intact', '/corrupted']) driver.create(path, { data: utf8Bytes('value') });
+  flipValue({ driver, state, row: state.store.rowOf(utf8Bytes('/corrupted')), sessionId: 0 });
+  const start = driver.tree.history.nextPosition;
+  for (const path of ['/intact', '/corrupted']) driver.write({ type: 'delete', path, version: null });
+  expect([start, start + 1].map((position) => driver.tree.valuesAt(position)?.previousData)).toEqual([utf8Bytes('value'), null]);
+});

@@ -152,6 +152,16 @@ export class ZnodeStore {
     words[base + Field.dataHigh] = hasher.high;
   }
 
+  /** Returns true if the znode's data, which must not be empty, still matches the hash that `hashData` computed. */
+  isDataIntact(row: number): boolean {
+    const { columns, arena, hasher } = this;
+    const reference = columns.get(row, Field.dataRef) >>> 0;
+    hasher.begin(ItemSeed.data);
+    hasher.bytes(arena.wordsOf(reference), arena.offsetOf(reference) >>> 2, columns.get(row, Field.dataLength));
+    hasher.finish();
+    return hasher.low === columns.get(row, Field.dataLow) && hasher.high === columns.get(row, Field.dataHigh);
+  }
+
   /** Like `attach`, for the root, which has no parent. */
   attachRoot(row: number): void {
     this.index.insert(row);
