@@ -49,7 +49,7 @@ test.each([
 
 test.each([
   ['Curator', ['locks', 'leases']],
-  ['kazoo', ['0123456789abcdef0123456789abcdef']],
+  ['kazoo', ['0123456789ab4def8123456789abcdef']],
 ])("P12 refuses a permit, but no lock, on the path of %s's semaphore", (_, names) => {
   const queue = new LockQueue(names);
   expect(queue.refusal('semaphore')).toContain("does not count Grove's permits");

@@ -285,7 +285,8 @@ export class HoldCall implements QueueListener {
       this.lose(NODE_GONE);
       return;
     }
-    const message = order.refusalOf(this.keys.prefix);
+    // Only the first call is refused. A node that another library creates later must not cost the caller its lock.
+    const message = this.request.token === 0 ? order.refusalOf(this.keys.prefix) : null;
     if (message !== null) {
       this.fail({ ok: false, code: ErrorCode.BADARGUMENTS, message });
       return;
