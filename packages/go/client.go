@@ -42,13 +42,23 @@ func Connect(ctx context.Context, config Config) (*Client, error) {
 		return nil, err
 	}
 	c := &Client{config: config, fixedCredentials: config.fixedCredentials(), pool: newPool(config)}
-	c.tokens.source = config.TokenFunc
 	c.ctx, c.cancel = context.WithCancelCause(context.Background())
+	if config.TokenFunc != nil {
+		c.tokens.source = c.fetchToken
+	}
 	if err := c.handshake(ctx); err != nil {
 		c.Close()
 		return nil, err
 	}
 	return c, nil
+}
+
+// fetchToken calls Config.TokenFunc, for no longer than a request is retried or the client is open.
+func (c *Client) fetchToken(ctx context.Context) (string, error) {
+	ctx, cancel := context.WithTimeout(ctx, c.config.RetryTimeout)
+	defer cancel()
+	defer context.AfterFunc(c.ctx, cancel)()
+	return c.config.TokenFunc(ctx)
 }
 
 func (c *Client) handshake(ctx context.Context) error {
@@ -70,6 +80,16 @@ func (c *Client) handshake(ctx context.Context) error {
 	}
 	if _, failure := c.tokens.current(ctx); failure != nil {
 		return failure
+	}
+	if len(c.fixedCredentials) == 0 && c.tokens.source == nil {
+		// A cluster that refuses anonymous clients still lets a session start, so that it can log in.
+		err := c.invoke(ctx, call{}, func(ctx context.Context, conn *connection, call *pb.CallOptions) error {
+			_, err := conn.tree.WhoAmI(ctx, &pb.WhoAmIRequest{Call: call})
+			return err
+		})
+		if err != nil {
+			return err
+		}
 	}
 	// The session owns no znodes. It lasts as long as a request is retried, so that the request's outcome stays known.
 	c.owned.Add(1)

@@ -44,6 +44,10 @@ func (s *scripted) GetServerInfo(context.Context, *pb.GetServerInfoRequest) (*pb
 	return &pb.GetServerInfoResponse{FeatureLevel: 3, ClusterId: scriptedClusterID}, nil
 }
 
+func (s *scripted) WhoAmI(context.Context, *pb.WhoAmIRequest) (*pb.WhoAmIResponse, error) {
+	return &pb.WhoAmIResponse{}, nil
+}
+
 func (s *scripted) Sync(context.Context, *pb.SyncRequest) (*pb.SyncResponse, error) {
 	return &pb.SyncResponse{}, nil
 }
@@ -295,6 +299,13 @@ func TestWatchResumesWithANewTokenAfterExpiry(t *testing.T) {
 	if first, second := must(watcher.Next(ctx)), must(watcher.Next(ctx)); first.Zxid != 8 || second.Zxid != 9 {
 		t.Fatalf("got %+v and %+v", first, second)
 	}
+}
+
+func TestHungTokenFuncEndsWithTheRetryTimeout(t *testing.T) {
+	t.Parallel()
+	source := func(ctx context.Context) (string, error) { return "", hang(ctx) }
+	_, err := grove.Connect(t.Context(), grove.Config{Endpoints: replica.Endpoints, TokenFunc: source, RetryTimeout: 3 * time.Second})
+	expect(t, err, grove.ErrAuthFailed, context.DeadlineExceeded)
 }
 
 func TestCacheReloadsInsteadOfStoringAbsentData(t *testing.T) {

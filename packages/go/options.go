@@ -123,6 +123,16 @@ func collect[O option](list []O) *options {
 	return o
 }
 
+var defaultOptions = &options{}
+
+// readOnlyOptions is like collect, for a caller that does not modify the result. Most calls have no options, and allocate none.
+func readOnlyOptions[O option](list []O) *options {
+	if len(list) == 0 {
+		return defaultOptions
+	}
+	return collect(list)
+}
+
 func (o *options) validate(path string) error {
 	if o.problem != "" {
 		return newError(ErrBadArguments, path, "%s", o.problem)

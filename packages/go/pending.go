@@ -51,7 +51,7 @@ func (p *Pending[T]) waitRetrying() (result T, err error) {
 			return result, failure
 		}
 		ctx, cancel := p.client.callContext(p.ctx, background)
-		ctx, cancelDeadline := context.WithDeadline(ctx, p.template.Deadline)
+		ctx, cancelDeadline := context.WithDeadline(ctx, p.sent.Deadline)
 		if !sleep(ctx, max(backoff(failures), failure.RetryAfter)) {
 			err = timedOut(contextError(ctx, p.path), failure)
 		}
@@ -59,6 +59,7 @@ func (p *Pending[T]) waitRetrying() (result T, err error) {
 		if cancel(); err != nil {
 			return result, err
 		}
+		p.sent = p.sent.Clone()
 		p.submit()
 	}
 }
@@ -80,10 +81,11 @@ type operation struct {
 // exchange is an operation in progress. The fields after done are set before it is closed.
 type exchange struct {
 	operation
-	client   *Client
-	ctx      context.Context
-	template session.Request
-	sent     *session.Request
+	client *Client
+	ctx    context.Context
+	// sent is the latest attempt. The first one is stored inline, which saves an allocation.
+	sent  *session.Request
+	first session.Request
 
 	done   chan struct{}
 	answer *pb.Answer
@@ -117,7 +119,7 @@ func (e *exchange) prepare() *Error {
 			return newError(ErrBadArguments, e.path, "the session belongs to another client; open one with this client")
 		}
 	}
-	e.request, e.template = nil, session.Request{
+	e.request, e.sent, e.first = nil, &e.first, session.Request{
 		Session: stream.core, Operation: encoded, IsWrite: e.isWrite, Linearizable: o.linearizable, NeedsLeader: o.needsLeader,
 		MinZxid: o.minZxid, Context: e.ctx, Deadline: deadline, Done: e.finish,
 	}
@@ -133,7 +135,7 @@ func (e *exchange) submit() {
 	if e.answer, e.err, e.done = nil, failure, nil; failure != nil {
 		return
 	}
-	e.sent, e.done = new(e.template), make(chan struct{})
+	e.done = make(chan struct{})
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for c.queue.Len() >= maxQueued && !hasEnded(e.ctx) && c.ctx.Err() == nil {
@@ -157,6 +159,10 @@ func (e *exchange) finish(answer *pb.Answer, err error) {
 
 func (e *exchange) wait() *Error {
 	if e.done == nil {
+		return e.err
+	}
+	if e.ctx.Done() == nil {
+		<-e.done
 		return e.err
 	}
 	select {

@@ -20,7 +20,7 @@ func (c *Client) Get(ctx context.Context, path string, opts ...ReadOption) (Node
 // Get starts [Client.Get].
 func (p Pipeline) Get(ctx context.Context, path string, opts ...ReadOption) *Pending[Node] {
 	request := &pb.Request{Operation: &pb.Request_GetData{GetData: &pb.GetDataRequest{Path: path}}}
-	return start(ctx, p.client, operation{path: path, request: request, options: collect(opts)}, func(answer *pb.Answer) Node {
+	return start(ctx, p.client, operation{path: path, request: request, options: readOnlyOptions(opts)}, func(answer *pb.Answer) Node {
 		return decodeNode(path, answer.GetGetData().GetData(), answer.GetGetData().GetStat())
 	})
 }
@@ -33,7 +33,7 @@ func (c *Client) Exists(ctx context.Context, path string, opts ...ReadOption) (*
 // Exists starts [Client.Exists].
 func (p Pipeline) Exists(ctx context.Context, path string, opts ...ReadOption) *Pending[*Stat] {
 	request := &pb.Request{Operation: &pb.Request_Exists{Exists: &pb.ExistsRequest{Path: path}}}
-	return start(ctx, p.client, operation{path: path, request: request, options: collect(opts), allowsMissing: true}, func(answer *pb.Answer) *Stat {
+	return start(ctx, p.client, operation{path: path, request: request, options: readOnlyOptions(opts), allowsMissing: true}, func(answer *pb.Answer) *Stat {
 		if answer.Code != 0 {
 			return nil
 		}
@@ -45,7 +45,7 @@ func (p Pipeline) Exists(ctx context.Context, path string, opts ...ReadOption) *
 // during the call may or may not be listed.
 func (c *Client) Children(ctx context.Context, path string, opts ...ReadOption) ([]string, error) {
 	names := []string{}
-	for page, err := range c.childPages(ctx, path, false, collect(opts)) {
+	for page, err := range c.childPages(ctx, path, false, readOnlyOptions(opts)) {
 		if err != nil {
 			return nil, err
 		}
@@ -59,7 +59,7 @@ func (c *Client) Children(ctx context.Context, path string, opts ...ReadOption) 
 // ends the iteration.
 func (c *Client) ChildNodes(ctx context.Context, path string, opts ...ReadOption) iter.Seq2[Node, error] {
 	return func(yield func(Node, error) bool) {
-		for page, err := range c.childPages(ctx, path, true, collect(opts)) {
+		for page, err := range c.childPages(ctx, path, true, readOnlyOptions(opts)) {
 			if err != nil {
 				yield(Node{}, err)
 				return
@@ -93,7 +93,7 @@ func (c *Client) childPages(ctx context.Context, path string, withData bool, o *
 // CountDescendants returns the number of znodes below a znode.
 func (c *Client) CountDescendants(ctx context.Context, path string, opts ...ReadOption) (int64, error) {
 	request := &pb.Request{Operation: &pb.Request_GetAllChildrenNumber{GetAllChildrenNumber: &pb.GetAllChildrenNumberRequest{Path: path}}}
-	answer, err := c.read(ctx, path, collect(opts), request)
+	answer, err := c.read(ctx, path, readOnlyOptions(opts), request)
 	return answer.GetGetAllChildrenNumber().GetCount(), err
 }
 
@@ -110,7 +110,7 @@ type Subtree struct {
 // GetSubtree returns a znode and its descendants. A large subtree is read in pages, so the result is not an atomic
 // snapshot. To keep a subtree up to date, use [Client.Cache].
 func (c *Client) GetSubtree(ctx context.Context, path string, opts ...ReadOption) (Subtree, error) {
-	return c.listSubtree(ctx, &pb.GetSubtreeRequest{Path: path}, collect(opts))
+	return c.listSubtree(ctx, &pb.GetSubtreeRequest{Path: path}, readOnlyOptions(opts))
 }
 
 // listSubtree reads all pages. It modifies request.

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"grovekeeper.example/grove"
+	"grovekeeper.example/grove/grovetest"
 )
 
 // setUp returns a client and a subtree for one test.
@@ -300,4 +301,17 @@ func TestRegistrationReturnsWithItsLatestData(t *testing.T) {
 	}), nil)
 	registration.Close()
 	expect(t, discovery.Wait(ctx, func() bool { return len(discovery.Instances()) == 1 }), nil)
+}
+
+func TestPipelineRespectsASmallFrameLimit(t *testing.T) {
+	settings := map[string]string{"data-max-bytes": "4096", "frame-max-bytes": "131072"}
+	client, ctx := grovetest.Start(t, grovetest.Options{Settings: settings}).Connect(t), within(t, 20*time.Second)
+	must(client.Put(ctx, "/a", nil))
+	var last *grove.Pending[grove.Stat]
+	for range 500 {
+		last = client.Pipeline().Set(ctx, "/a", make([]byte, 4096))
+	}
+	if stat := must(last.Wait()); stat.Version != 500 {
+		t.Fatalf("got version %d", stat.Version)
+	}
 }

@@ -32,6 +32,8 @@ type sessionStream struct {
 	// ready is closed after the first login, and released after the session has been closed or left to expire.
 	ready, released chan struct{}
 	isRenewable     bool
+	// token is the bearer token with which the last connection started. Only run uses it.
+	token string
 }
 
 // openSession starts a session in the background. The caller must have called c.own.
@@ -117,17 +119,15 @@ func (s *sessionStream) awaitDemand() bool {
 }
 
 // hasOtherToken reports whether the token source has replaced the rejected token, or may still do so.
-func (s *sessionStream) hasOtherToken() (isOther bool) {
+func (s *sessionStream) hasOtherToken() bool {
 	token, failure := s.client.tokens.renew(s.ctx)
-	s.client.locked(func() { isOther = token != s.core.Token() })
-	return failure != nil || isOther
+	return failure != nil || token != s.token
 }
 
 // connect makes one connection, and returns why it has ended. The failure is final if a retry cannot help.
 func (s *sessionStream) connect(failures int) (failure *Error, isFinal bool) {
 	c := s.client
-	token, failure := c.tokens.current(s.ctx)
-	if failure != nil {
+	if s.token, failure = c.tokens.current(s.ctx); failure != nil {
 		// A token source that has worked before can recover, and a session or watch should survive that.
 		c.config.Logger.Warn("grove: retrying after the token source failed", "error", failure)
 		return failure, false
@@ -137,7 +137,10 @@ func (s *sessionStream) connect(failures int) (failure *Error, isFinal bool) {
 		return failure, !failure.Code.isTransient()
 	}
 	defer conn.release()
-	failure = decodeError(s.serve(conn, token), conn.endpoint, "")
+	if failure = decodeError(s.serve(conn, s.token), conn.endpoint, ""); s.ctx.Err() != nil {
+		// The end of one session says nothing about the connection, which the others share.
+		return failure, false
+	}
 	switch failure.Code {
 	case ErrThrottled:
 		if failures%4 == 3 {

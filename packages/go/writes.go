@@ -14,7 +14,7 @@ func (c *Client) Create(ctx context.Context, path string, data []byte, opts ...C
 
 // Create starts [Client.Create].
 func (p Pipeline) Create(ctx context.Context, path string, data []byte, opts ...CreateOption) *Pending[Node] {
-	o := collect(opts)
+	o := readOnlyOptions(opts)
 	request := &pb.Request{Operation: &pb.Request_Create{Create: createRequest(path, data, o)}}
 	return start(ctx, p.client, operation{path: path, request: request, options: o, isWrite: true}, func(answer *pb.Answer) Node {
 		return decodeNode(answer.GetCreate().GetPath(), data, answer.GetCreate().GetStat())
@@ -34,7 +34,7 @@ func (c *Client) Set(ctx context.Context, path string, data []byte, opts ...Vers
 
 // Set starts [Client.Set].
 func (p Pipeline) Set(ctx context.Context, path string, data []byte, opts ...VersionOption) *Pending[Stat] {
-	o := collect(opts)
+	o := readOnlyOptions(opts)
 	request := &pb.Request{Operation: &pb.Request_SetData{SetData: &pb.SetDataRequest{Path: path, Data: data, Version: o.version}}}
 	return start(ctx, p.client, operation{path: path, request: request, options: o, isWrite: true}, func(answer *pb.Answer) Stat {
 		return decodeStat(answer.GetSetData().GetStat())
@@ -56,7 +56,7 @@ func (c *Client) Put(ctx context.Context, path string, data []byte, opts ...PutO
 
 // Put starts [Client.Put].
 func (p Pipeline) Put(ctx context.Context, path string, data []byte, opts ...PutOption) *Pending[PutResult] {
-	return p.put(ctx, path, data, collect(opts))
+	return p.put(ctx, path, data, readOnlyOptions(opts))
 }
 
 func (p Pipeline) put(ctx context.Context, path string, data []byte, o *options) *Pending[PutResult] {
@@ -107,7 +107,7 @@ func (c *Client) Delete(ctx context.Context, path string, opts ...DeleteOption) 
 
 // Delete starts [Client.Delete]. The result is the number of znodes deleted.
 func (p Pipeline) Delete(ctx context.Context, path string, opts ...DeleteOption) *Pending[int] {
-	o := collect(opts)
+	o := readOnlyOptions(opts)
 	request := &pb.Request{Operation: &pb.Request_Delete{Delete: deleteRequest(path, o)}}
 	op := operation{path: path, request: request, options: o, isWrite: true, needsLevel4: o.mzxid != nil}
 	return start(ctx, p.client, op, func(answer *pb.Answer) int { return int(answer.GetDelete().GetDeleted()) })

@@ -9,6 +9,7 @@ import pytest
 
 import grovekeeper
 from grovekeeper import Acl, Client, Permission, Quota, Znode, op
+from grovekeeper.testing import start_replica
 
 
 def test_errors_have_a_class_and_a_path_and_survive_pickling(client: Client) -> None:
@@ -132,3 +133,11 @@ def test_errors_name_the_invalid_argument(client: Client) -> None:
         untyped.delete("/a", subtree="false")
     with client.cache("/a") as cache, pytest.raises(ValueError, match="has an empty name"):
         cache.children("/a/")
+
+
+def test_a_pipeline_respects_a_small_frame_limit() -> None:
+    settings = {"data-max-bytes": 4096, "frame-max-bytes": 131072}
+    with start_replica(settings=settings) as replica, grovekeeper.connect(replica.endpoints) as client:
+        client.create("/a")
+        writes = [client.pipeline.set("/a", bytes(4096)) for _ in range(500)]
+        assert writes[-1].result().stat.version == 500

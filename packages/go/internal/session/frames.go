@@ -42,13 +42,17 @@ func (s *Session) NextFrame(now time.Time) []byte {
 		if r.isFinished {
 			r.Operation = placeholder
 		}
-		if limit := l.limits.FrameBytes - envelopeBytes; len(r.Operation) > limit {
+		limit := l.limits.FrameBytes - envelopeBytes
+		if len(r.Operation) > limit {
 			message := fmt.Sprintf("the request has %d bytes, but the limit is %d; send less data", len(r.Operation), limit)
 			r.Finish(nil, &Failure{pb.ErrorCode_ERROR_CODE_DATATOOLARGE, message})
 			continue
 		}
-		if len(frame) > 0 && len(frame)+len(r.Operation) > frameBytes {
+		if len(frame) > 0 && len(frame)+len(r.Operation) > min(frameBytes, limit) {
 			break
+		}
+		if frame == nil {
+			frame = make([]byte, 0, min(len(*list)*(len(r.Operation)+16), 64<<10)+16)
 		}
 		frame = s.appendRequest(frame, shift(list))
 	}

@@ -25,12 +25,9 @@ func (l *logins) remove(credential *pb.Credential) {
 	l.missing = slices.DeleteFunc(l.missing, func(other *pb.Credential) bool { return other == credential })
 }
 
-// Token returns the last argument of SetToken.
-func (s *Session) Token() string { return string(s.logins.token.GetCredential()) }
-
 // SetToken makes the session log in with a bearer token before it sends further requests.
 func (s *Session) SetToken(token string) {
-	if token == s.Token() {
+	if token == string(s.logins.token.GetCredential()) {
 		return
 	}
 	s.logins.remove(s.logins.token)
@@ -54,9 +51,7 @@ func (s *Session) logIn(credential *pb.Credential) {
 		if !s.link.isReadOnly {
 			s.logins.remove(credential)
 		}
-		if s.link.hasLoggedIn = true; s.isRestored {
-			s.Watches.accessChanged()
-		}
+		s.Watches.accessChanged()
 		s.restoreIfLoggedIn()
 	})
 }

@@ -46,6 +46,13 @@ type Request struct {
 	isControl, isFinished bool
 }
 
+// Clone returns a copy that can be submitted.
+func (r *Request) Clone() *Request {
+	clone := *r
+	clone.sequence, clone.isFinished = 0, false
+	return &clone
+}
+
 // MayHaveApplied reports whether a request that has failed without an answer is a write that was sent.
 func (r *Request) MayHaveApplied() bool { return r.sequence != 0 }
 

@@ -50,11 +50,11 @@ type Session struct {
 
 // link is the state of one connection.
 type link struct {
-	limits                                                         Limits
-	isStartSent, isStarted, isReadOnly, isRestoreSent, hasLoggedIn bool
-	control                                                        []*Request
-	lastID, acknowledged                                           int64
-	inFlightBytes                                                  int
+	limits                                            Limits
+	isStartSent, isStarted, isReadOnly, isRestoreSent bool
+	control                                           []*Request
+	lastID, acknowledged                              int64
+	inFlightBytes                                     int
 	// failure is set by a callback that needs the connection to end.
 	failure error
 }
@@ -217,6 +217,7 @@ func (s *Session) start(started *pb.SessionStarted) error {
 		return lost("the replica has no leader, and is behind the state that the client has seen")
 	}
 	s.link.isStarted, s.link.isReadOnly = true, started.ReadOnly
+	s.link.limits.FrameBytes = cmp.Or(int(started.MaxFrameBytes), s.link.limits.FrameBytes)
 	s.observe(started.Zxid)
 	s.monitor.start(started)
 	if !started.ReadOnly {

@@ -46,6 +46,8 @@ type Watches struct {
 	position      Position
 	// isRestored is false until this connection has replayed the missed events.
 	isRestored bool
+	// isAccessChangeDue is set while the subscriptions have not been told of a change that preceded the restore.
+	isAccessChangeDue bool
 }
 
 // Position returns the position up to which the started subscriptions have received their events.
@@ -141,6 +143,9 @@ func (w *Watches) endAll(err error) {
 }
 
 func (w *Watches) accessChanged() {
+	if w.isAccessChangeDue = !w.isRestored; w.isAccessChangeDue {
+		return
+	}
 	for _, sub := range w.started() {
 		sub.OnAccessChange()
 	}
@@ -150,6 +155,7 @@ func (w *Watches) accessChanged() {
 func (w *Watches) restore() {
 	subs := w.started()
 	if w.isRestored = len(subs) == 0; w.isRestored {
+		w.isAccessChangeDue = false
 		return
 	}
 	request := &pb.SetWatchesRequest{RelativeZxid: w.position.Zxid}
@@ -166,7 +172,7 @@ func (w *Watches) restore() {
 			}
 		}
 		w.isRestored = true
-		if w.advance(answer.Zxid); w.session.link.hasLoggedIn {
+		if w.advance(answer.Zxid); w.isAccessChangeDue {
 			w.accessChanged()
 		}
 	})

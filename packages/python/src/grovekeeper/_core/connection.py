@@ -131,6 +131,9 @@ class Connection:
             if len(self.settings.endpoints) > 1:
                 await self._compare_endpoints(deadline)
             await self.refresh_info(deadline)
+            if not self.credentials.messages():
+                # A cluster that refuses anonymous clients still lets a session start, so that it can log in.
+                await self.call("WhoAmI", pb.WhoAmIRequest(), pb.WhoAmIResponse, deadline)
             self._main_task = asyncio.create_task(self.main.run())
             await self.read(pb.Request(who_am_i=pb.WhoAmIRequest()), "", deadline, needs_leader=False)
         except UNAVAILABLE as error:
@@ -198,7 +201,7 @@ class Connection:
             self.empty_inbox()
             writes = self.queue.unsettled_writes()
         pause = 0.001
-        while writes := [write for write in writes if not write.is_settled and not write.is_withdrawn()]:
+        while writes := [write for write in writes if not write.is_settled and (write.sequence or not write.finished)]:
             if now() >= deadline:
                 raise errors.OperationTimeoutError("the outcome of an earlier write is still unknown")
             await asyncio.sleep(pause := min(2 * pause, 0.05))

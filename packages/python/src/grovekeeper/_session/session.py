@@ -213,13 +213,15 @@ class Session:
             raise ConnectionLossError("the replica has no leader, and is behind the state that the client has seen")
         self._observe(started.zxid)
         self.monitor.start(started)
+        if self._writer is not None and started.max_frame_bytes:
+            self._writer.max_frame_bytes = started.max_frame_bytes
         if not started.read_only:
             self._failures, self.last_error = 0, None
             if not self.id:
                 self.id, self.secret = started.session_id, started.session_secret
         for credential in self._missing:
             self._log_in(credential)
-        self._restore_if_logged_in(False)
+        self._restore_if_logged_in()
 
     def _log_in(self, credential: tuple[str, str]) -> None:
         """Sends a credential without a sequence number, which a replica without a leader accepts too."""
@@ -230,18 +232,17 @@ class Session:
             self.pending_logins -= 1
             if not self.monitor.is_read_only:
                 self._missing = [each for each in self._missing if each != credential]
-            if self.watches.is_restored:
-                self.watches.access_changed()
-            self._restore_if_logged_in(True)
+            self.watches.access_changed()
+            self._restore_if_logged_in()
 
         self.pending_logins += 1
         message = pb.Credential(scheme=credential[0], credential=credential[1].encode())
         self.send_control(pb.Request(add_auth=pb.AddAuthRequest(credential=message)), on_answer)
 
-    def _restore_if_logged_in(self, has_logged_in: bool) -> None:
+    def _restore_if_logged_in(self) -> None:
         if not self.pending_logins and not self.monitor.is_read_only and not self.is_ready:
             self.is_ready = True
-            self.watches.restore(has_logged_in)
+            self.watches.restore()
 
     def _answer(self, answer: pb.Answer) -> None:
         if not self.in_flight or self.in_flight[0].id != answer.id or self._writer is None:

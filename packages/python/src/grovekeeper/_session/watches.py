@@ -55,6 +55,7 @@ class Watches:
         """The position up to which the started subscriptions have received their events."""
         self.is_restored = False
         """False until this connection has replayed the missed events."""
+        self._is_access_change_due = False
 
     def subscribe(self, subscription: Subscription) -> None:
         """Sets the watch, in order with the other requests."""
@@ -106,15 +107,18 @@ class Watches:
             self._end(subscription, error)
 
     def access_changed(self) -> None:
-        for subscription in self._all():
+        """Tells the subscriptions that permissions may have changed, as soon as they are restored."""
+        self._is_access_change_due = not self.is_restored
+        for subscription in self._all() if self.is_restored else ():
             if subscription.is_started:
                 subscription.subscriber.on_access_change()
 
-    def restore(self, has_logged_in: bool) -> None:
+    def restore(self) -> None:
         """Resumes the started subscriptions on a new connection. If that fails, they end with COMPACTED."""
         started = [subscription for subscription in self._all() if subscription.is_started]
         self.is_restored = not started
         if not started:
+            self._is_access_change_due = False
             return
         zxid = self.position[0]
         request = pb.SetWatchesRequest(
@@ -128,7 +132,7 @@ class Watches:
                 self._end(subscription, CompactedError("the watch could not be resumed"))
             self.is_restored = True
             self.advance(answer.zxid)
-            if has_logged_in:
+            if self._is_access_change_due:
                 self.access_changed()
 
         self._session.send_control(pb.Request(set_watches=request), on_answer)

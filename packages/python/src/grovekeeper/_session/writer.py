@@ -19,6 +19,8 @@ _FRAME_BYTES = 1 << 20
 """The target size of a frame. A larger request has a frame of its own."""
 _ENVELOPE_BYTES = 1024
 """The space in a frame for the fields around one operation."""
+_HEADER_BYTES = 48
+"""An upper bound for the fields that precede an operation."""
 _PLACEHOLDER = pb.Request(set_data=pb.SetDataRequest()).SerializeToString()
 """Replaces a write that was given up after it was sent. If the write was applied, the replica returns its stored
 answer. Otherwise the placeholder uses up the sequence number, and fails."""
@@ -33,7 +35,7 @@ class Writer:
         """A limit of 0 selects the default."""
         self._session = session
         self._start = start
-        self._max_operation_bytes = (max_frame_bytes or 4 << 20) - _ENVELOPE_BYTES
+        self.max_frame_bytes = max_frame_bytes or 4 << 20
         self._max_in_flight = min(max_requests or _MAX_IN_FLIGHT, _MAX_IN_FLIGHT)
         self._last_id = self._acknowledged = 0
         self._is_probing = False
@@ -46,22 +48,22 @@ class Writer:
             start, self._start = self._start, b""
             return start
         parts: list[bytes] = []
-        size = 0
+        size, limit = 0, self.max_frame_bytes - _ENVELOPE_BYTES
+        target = min(_FRAME_BYTES, limit)
         while (source := self._next_source(now)) is not None:
             request = source[0]
             if request.finished:
                 request.operation = _PLACEHOLDER
             length = len(request.operation)
-            if length > self._max_operation_bytes:
-                limit = self._max_operation_bytes
+            if length > limit:
                 detail = f"the request has {length} bytes, but the limit is {limit}; send less data"
                 request.finish(None, DataTooLargeError(detail))
-            elif size and size + length > _FRAME_BYTES:
+            elif size and size + length > target:
                 break
             else:
                 header = self._put_in_flight(source.popleft())
                 parts += (_REQUESTS, varint(len(header) + length), header, request.operation)
-                size += length
+                size += length + _HEADER_BYTES
         if (parts or session.monitor.is_ping_due) and session.acknowledged > self._acknowledged:
             self._acknowledged = session.acknowledged
             parts += (_ACKNOWLEDGED, varint(session.acknowledged))
