@@ -71,6 +71,7 @@ const long = [
   'clients/grpc/grpc',
   'clients/java',
   'clients/python',
+  'clients/python-servers',
   'integration/storage/background-errors',
   'integration/server/certificate-renewal',
   'integration/cli/diagnosis',

@@ -4,6 +4,7 @@ import os
 import socket
 import subprocess
 import sys
+import textwrap
 from pathlib import Path
 
 import pytest
@@ -22,6 +23,200 @@ def test_the_interpreter_exits_without_close(client: Client, grove_replica: Repl
     program = "import sys, grovekeeper; c = grovekeeper.connect(sys.argv[1]); c.lock('/l'); c.cache('/c'); c.session()"
     done = run(program, *grove_replica.endpoints)
     assert (done.returncode, done.stderr) == (0, "")
+
+
+PRELUDE = """
+import asyncio, atexit, contextlib, gc, os, signal, sys, threading, time
+import grovekeeper
+from grovekeeper import aio, connect
+
+endpoint = sys.argv[1]
+
+class Owner:
+    def __init__(self):
+        self.client = connect(endpoint, session_timeout=40)
+        self.lock, self.watch = self.client.lock("/l"), self.client.watch("/w")
+
+    def close(self):
+        self.watch.close(), self.lock.release(), self.client.close()
+
+class Finalized(Owner):
+    __del__ = Owner.close
+
+def generate():
+    with connect(endpoint, session_timeout=40) as client, client.lock("/l"), client.watch("/w"):
+        yield
+
+async def generate_async():
+    async with aio.connect(endpoint, session_timeout=40) as client, client.lock("/l"), client.watch("/w"):
+        yield
+
+def on_alarm(handler):
+    signal.signal(signal.SIGALRM, lambda *_: handler())
+    signal.setitimer(signal.ITIMER_REAL, 0.1)
+"""
+
+RELEASING_PROGRAMS = {
+    "finalizer by reference count": "Finalized(); os._exit(0)",
+    "finalizer by the collector": "owner = Finalized(); owner.cycle = owner; del owner; gc.collect()",
+    "finalizers by the collector in the client's threads": """
+        garbage, durations = {}, []
+
+        class Cycle:
+            def __init__(self, handle):
+                self.handle, self.cycle = handle, self
+
+            def __del__(self):
+                started = time.monotonic()
+                self.handle.close()
+                durations.append(time.monotonic() - started)
+
+        threading.setprofile(lambda frame, *_: bool(garbage.pop(frame.f_code.co_name, None)) and gc.collect())
+        client = connect(endpoint, session_timeout=40)
+        # These functions run in the sending, receiving and polling threads, and on the background loop.
+        for count, function in enumerate(["next_frame", "receive", "_handle_event", "tick"]):
+            lock = client.lock("/l")
+            garbage[function] = Cycle(client if function == "tick" else lock)
+            while len(durations) == count:
+                with contextlib.suppress(grovekeeper.ClosedError):
+                    client.get("/")
+        assert max(durations) < 4
+        """,
+    "atexit handler": "atexit.register(Owner().close)",
+    "atexit handler with asyncio": """
+        async def start():
+            client = await aio.connect(endpoint, session_timeout=40)
+            await client.lock("/l")
+            atexit.register(lambda: asyncio.run(client.close()))
+
+        asyncio.run(start())
+        """,
+    "signal handler during a wait": """
+        owner = Owner()
+        on_alarm(lambda: (owner.close(), os._exit(0)))
+        owner.lock.wait_lost()
+        """,
+    "signal handler during calls": """
+        owner = Owner()
+        on_alarm(owner.close)
+        try:
+            while True:
+                owner.client.get("/")
+        except grovekeeper.ClosedError:
+            pass
+        """,
+    "signal handler while the client's mutexes are held": """
+        owner = Owner()
+
+        def interrupt(frame, event, _):
+            if event == "call" and frame.f_code.co_name in ("now", "cursor_of"):
+                sys.setprofile(None)
+                signal.raise_signal(signal.SIGALRM)
+
+        started = time.monotonic()
+        for handler, call in [(owner.lock.release, lambda: owner.lock.held), (owner.close, lambda: owner.watch.cursor)]:
+            signal.signal(signal.SIGALRM, lambda *_: handler())
+            sys.setprofile(interrupt)
+            call()
+            assert sys.getprofile() is None
+        assert time.monotonic() - started < 4
+        """,
+    "asynchronous generator at the end of asyncio.run": """
+        async def start():
+            global generator
+            await anext(generator := generate_async())
+
+        asyncio.run(start())
+        """,
+    "coroutine that is closed outside its loop": """
+        async def hold():
+            async with aio.connect(endpoint, session_timeout=40) as client, client.lock("/l"):
+                loop.stop()
+                await loop.create_future()
+
+        loop = asyncio.new_event_loop()
+        task = loop.create_task(coroutine := hold())
+        loop.run_forever()
+        loop.set_exception_handler(lambda *_: None)
+        coroutine.close()
+        """,
+}
+
+EXPIRING_PROGRAMS = {
+    "finalizers and generators": """
+        owner = Finalized()
+        owner.lock.release()
+        next(generator := generate())
+        """,
+    "finalizer after the modules were cleared": """
+        os.owner, os.modules = Finalized(), list(sys.modules.values())
+        """,
+    "asynchronous generator of a closed loop": """
+        async def start():
+            global generator
+            await anext(generator := generate_async())
+
+        loop = asyncio.new_event_loop()
+        loop.run_until_complete(start())
+        loop.close()
+        """,
+    "busy daemon thread": """
+        owner = Finalized()
+
+        def work(client):
+            try:
+                while True:
+                    client.get("/")
+            except grovekeeper.ClosedError:
+                pass
+
+        threading.Thread(target=work, args=(owner.client,), daemon=True).start()
+        """,
+}
+
+
+def run_silently(program: str, replica: Replica) -> None:
+    done = run(PRELUDE + textwrap.dedent(program), *replica.endpoints)
+    assert (done.returncode, done.stderr) == (0, "")
+
+
+@pytest.mark.parametrize("name", RELEASING_PROGRAMS)
+def test_closing_releases_the_lock_before_the_exit(name: str, client: Client, grove_replica: Replica) -> None:
+    run_silently(RELEASING_PROGRAMS[name], grove_replica)
+    client.lock("/l", timeout=0).release()
+
+
+@pytest.mark.parametrize("name", EXPIRING_PROGRAMS)
+def test_closing_during_the_exit_is_silent(name: str, client: Client, grove_replica: Replica) -> None:
+    run_silently(EXPIRING_PROGRAMS[name], grove_replica)
+
+
+def test_a_child_can_connect_only_if_its_parent_has_not(client: Client, grove_replica: Replica) -> None:
+    program = """
+        def in_child(action):
+            if os.fork() == 0:
+                try:
+                    print(action(), flush=True)
+                except RuntimeError as error:
+                    print(error, flush=True)
+                sys.exit()
+            assert os.wait()[1] == 0
+
+        in_child(lambda: connect(endpoint).create("/child").path)
+        owner = Finalized()
+        in_child(lambda: connect(endpoint))
+        in_child(lambda: owner.client.get("/"))
+        owner.close()
+        in_child(lambda: connect(endpoint))
+        """
+    # gRPC logs every fork of a process that is using it.
+    done = run(PRELUDE + textwrap.dedent(program), *grove_replica.endpoints)
+    assert (done.returncode, "Traceback" in done.stderr) == (0, False), done.stderr
+    created, refused, inherited, refused_after_close = done.stdout.splitlines()
+    assert created == "/child"
+    assert "parent used a Grove client" in refused
+    assert refused_after_close == refused
+    assert "created before fork()" in inherited
 
 
 def test_a_forked_child_neither_holds_nor_releases_the_lock(client: Client, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import concurrent.futures
+import math
 import threading
 import time
 from typing import TypeVar
@@ -10,7 +11,7 @@ from typing import TypeVar
 from .._core.connection import Connection
 from .._core.exchange import Exchange
 from .._core.hold import LockKeeper
-from .._core.runtime import is_collecting
+from .._core.runtime import CLEANUP_LIMIT, check_running, finish_before_exit, may_wait, now
 from .._types import Data
 
 T = TypeVar("T")
@@ -21,23 +22,33 @@ _SIGNAL_CHECK_INTERVAL = 0.2
 _MAX_UNSENT = 10_000
 
 
+def _done_within(future: concurrent.futures.Future[T], seconds: float) -> bool:
+    """Waits outside the future's own code, so that a signal handler can wait for a cleanup (see `may_wait`)."""
+    deadline = now() + seconds
+    done = threading.Lock()
+    done.acquire()
+    future.add_done_callback(lambda _: done.release())
+    # An unlimited wait misses Ctrl-C on Windows, or if the signal is delivered to another thread.
+    while not done.acquire(timeout=_SIGNAL_CHECK_INTERVAL):
+        check_running()
+        if now() >= deadline:
+            return False
+    return True
+
+
 def wait(future: concurrent.futures.Future[T]) -> T:
     try:
-        while True:
-            # An unlimited wait misses Ctrl-C on Windows, or if the signal is delivered to another thread.
-            try:
-                return future.result(_SIGNAL_CHECK_INTERVAL)
-            except concurrent.futures.TimeoutError:
-                if future.done():
-                    return future.result()
+        _done_within(future, math.inf)
+        return future.result()
     finally:
         future.cancel()
 
 
 def wait_for_cleanup(future: concurrent.futures.Future[None]) -> None:
-    """In a finalizer, the cleanup continues in the background, because it may need the thread that is waiting."""
-    if not is_collecting():
-        wait(future)
+    """If the wait is impossible or interrupted, the cleanup continues in the background."""
+    finish_before_exit(future)
+    if may_wait() and _done_within(future, CLEANUP_LIMIT):
+        future.result()
 
 
 def finish(exchange: Exchange) -> None:
@@ -46,6 +57,7 @@ def finish(exchange: Exchange) -> None:
     exchange.notify_on_finish(finished.release)
     try:
         while not exchange.finished:
+            check_running()
             finished.acquire(timeout=_SIGNAL_CHECK_INTERVAL)
     except BaseException:
         exchange.give_up()

@@ -99,7 +99,7 @@ class LockKeeper(Resource):
 
     def loss(self) -> LockLostError | None:
         """Returns the error to raise if the lock ended other than by its release. Safe in any thread."""
-        reason = self._lease.end_reason()
+        reason = None if self.connection.scope.is_exiting() else self._lease.end_reason()
         if reason is None or self._released:
             return None
         return LockLostError(f"the lock was lost: {reason}. Stop the work that it protects", self.path)

@@ -16,7 +16,8 @@ class Lease:
     def __init__(self, valid_until: float) -> None:
         self.valid_until = valid_until
         self._pid = os.getpid()
-        self._mutex = threading.Lock()
+        # A signal handler or a finalizer may release the lock during a check.
+        self._mutex = threading.RLock()
         self._end: str | None = None
 
     def end_reason(self) -> str | None:

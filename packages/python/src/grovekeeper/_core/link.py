@@ -10,7 +10,6 @@ import asyncio
 import contextlib
 import math
 import queue
-import threading
 from collections.abc import Iterator
 from typing import Any
 
@@ -19,7 +18,8 @@ import grpc
 from .._errors import ConnectionLossError, OperationTimeoutError
 from .._settings import LoadedTls
 from .._version import __version__
-from .runtime import done_within, resolve
+from .cooperation import adopt_channel, close_channel
+from .runtime import done_within, resolve, start_thread
 from .status import error_of
 
 Metadata = tuple[tuple[str, str], ...]
@@ -78,6 +78,7 @@ class Link:
             name = [("grpc.ssl_target_name_override", tls.server_name)] if tls.server_name else []
             credentials = grpc.ssl_channel_credentials(tls.ca, tls.key, tls.cert)
             self._channel = grpc.secure_channel(target, credentials, _OPTIONS + name)
+        adopt_channel()
 
     def retire(self) -> None:
         if not self._retired.done():
@@ -179,7 +180,7 @@ class Link:
     def _close_if_unused(self) -> None:
         if self._retired.done() and self._calls == 0:
             # Closing waits for gRPC's polling thread, which must not delay the renewals on the event loop.
-            threading.Thread(target=self._channel.close, name="grovekeeper-close", daemon=True).start()
+            start_thread(lambda: close_channel(self._channel), "grovekeeper-close")
 
 
 class Stream:
@@ -191,7 +192,7 @@ class Stream:
         self._loop = asyncio.get_running_loop()
         self._requests: queue.SimpleQueue[asyncio.Future[bytes | Exception] | None] = queue.SimpleQueue()
         self._pending: asyncio.Future[bytes | Exception] | None = None
-        threading.Thread(target=self._serve, args=(call,), name="grovekeeper-stream", daemon=True).start()
+        start_thread(lambda: self._serve(call), "grovekeeper-stream")
 
     async def read(self, timeout: float) -> bytes | None:
         """Returns the next message, or None if none arrives in time. Raises the error that ended the stream."""

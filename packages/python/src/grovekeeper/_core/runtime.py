@@ -1,11 +1,11 @@
-"""The background event loop and the clock."""
+"""The background event loop, its behaviour at fork and exit, and the clock."""
 
 from __future__ import annotations
 
 import asyncio
+import atexit
 import concurrent.futures
 import contextlib
-import gc
 import logging
 import math
 import os
@@ -13,10 +13,11 @@ import sys
 import threading
 import time
 from collections.abc import Callable, Coroutine
+from types import FrameType
 from typing import Any, TypeVar
 
 from .._errors import ClosedError
-from .cooperation import check_support, new_event_loop
+from .cooperation import GeventLoop, check_support, is_in_hub, run_in_background, uses_eventlet, uses_gevent
 
 T = TypeVar("T")
 
@@ -24,6 +25,12 @@ log = logging.getLogger("grovekeeper")
 
 _loops: dict[int, asyncio.AbstractEventLoop] = {}
 """The loop of each process ID. A forked child inherits the parent's entry, but not the thread that runs it."""
+_unawaited_cleanups: set[concurrent.futures.Future[None]] = set()
+
+CLEANUP_LIMIT = 5.0
+"""Seconds after which a wait for a cleanup ends. Cleanups return sooner, unless the waiting thread blocks them."""
+_CRITICAL_MODULES = (f"{__package__}.", "grpc._channel", "concurrent.futures._base")
+"""The modules that run in the background threads, or hold mutexes that those threads need."""
 
 
 def now() -> float:
@@ -38,29 +45,74 @@ def now() -> float:
 
 def _process_loop() -> asyncio.AbstractEventLoop:
     pid = os.getpid()
-    check_support(_loops.get(pid))
-    if pid not in _loops:
-        loop = new_event_loop()
+    check_support()
+    if pid not in _loops and not sys.is_finalizing():
+        if _loops.keys() - {pid}:
+            # Even after all channels were closed, gRPC can deadlock in the child while it holds the GIL.
+            raise RuntimeError(
+                "gRPC cannot work in this process, because its parent used a Grove client before fork(); "
+                "connect only after forking, or use the spawn start method of multiprocessing"
+            )
+        loop = GeventLoop() if uses_gevent() else asyncio.new_event_loop()
         if _loops.setdefault(pid, loop) is loop:
-            threading.Thread(target=loop.run_forever, name="grovekeeper", daemon=True).start()
+            start_thread(loop.run_forever, "grovekeeper")
         else:
             loop.close()
+    check_running()
     return _loops[pid]
 
 
-_collecting = threading.local()
+def check_running() -> None:
+    """Raises an error if the background loop will never complete a call."""
+    if sys.is_finalizing():
+        raise ClosedError("the interpreter is exiting")
+    if (loop := _loops.get(os.getpid())) is None:
+        raise _inherited_error()
+    if _is_patched_late(loop):
+        check_support()
+        raise RuntimeError("gevent patched this process after its first Grove client; call monkey.patch_all() first")
 
 
-def _note_collection(phase: str, _: object) -> None:
-    _collecting.active = phase == "start"
+def _is_patched_late(loop: asyncio.AbstractEventLoop) -> bool:
+    return uses_eventlet() or (uses_gevent() and not isinstance(loop, GeventLoop))
 
 
-gc.callbacks.append(_note_collection)
+def _inherited_error() -> RuntimeError:
+    return RuntimeError("this Grove client was created before fork(); connect only after forking, in the child process")
 
 
-def is_collecting() -> bool:
-    """Returns True in a finalizer that the garbage collector has called, possibly in one of the client's threads."""
-    return bool(getattr(_collecting, "active", False))
+def start_thread(function: Callable[[], object], name: str) -> None:
+    threading.Thread(target=run_in_background, args=(function,), name=name, daemon=True).start()
+
+
+def may_wait() -> bool:
+    """Returns False if the caller must not wait for the background loop, because the loop may need this thread.
+
+    That applies to a finalizer or a signal handler that has interrupted the client's own code, in any thread.
+    """
+    frame: FrameType | None = sys._getframe(1)
+    while frame is not None:
+        if str(frame.f_globals.get("__name__")).startswith(_CRITICAL_MODULES):
+            return False
+        frame = frame.f_back
+    return not is_in_hub()
+
+
+def finish_before_exit(cleanup: concurrent.futures.Future[None]) -> None:
+    """Delays the exit of the interpreter for a cleanup that its caller cannot wait for."""
+    _unawaited_cleanups.add(cleanup)
+    cleanup.add_done_callback(_unawaited_cleanups.discard)
+
+
+@atexit.register
+def _await_cleanups() -> None:
+    deadline = now() + CLEANUP_LIMIT
+    while _unawaited_cleanups and now() < deadline:
+        time.sleep(0.002)
+
+
+if sys.platform != "win32":
+    os.register_at_fork(after_in_child=_unawaited_cleanups.clear)
 
 
 def resolve(future: asyncio.Future[Any], value: object) -> None:
@@ -85,7 +137,7 @@ def in_thread(function: Callable[[], T]) -> asyncio.Future[T]:
         except Exception as error:
             result.set_exception(error)
 
-    threading.Thread(target=work, name="grovekeeper-callback", daemon=True).start()
+    start_thread(work, "grovekeeper-callback")
     return asyncio.wrap_future(result)
 
 
@@ -94,6 +146,8 @@ class Scope:
 
     def __init__(self) -> None:
         self._loop = _process_loop()
+        # A finalizer may run after the interpreter has cleared this module's globals.
+        self.is_exiting = sys.is_finalizing
         self._pid = os.getpid()
         self._calls: set[asyncio.Task[Any]] = set()
         self._cleanups: set[asyncio.Task[Any]] = set()
@@ -106,14 +160,13 @@ class Scope:
 
     @property
     def detached(self) -> bool:
-        """True if the background thread does not run: in a forked child, and while the interpreter exits."""
-        return sys.is_finalizing() or self._pid != os.getpid()
+        """True if the background loop cannot work: at interpreter exit, after fork, and after a late monkey patch."""
+        return self.is_exiting() or self.inherited or _is_patched_late(self._loop)
 
     def check_usable(self) -> None:
         if self.detached:
-            if sys.is_finalizing():
-                raise ClosedError("the interpreter is exiting")
-            raise RuntimeError("this Grove client was created before fork(); call connect() in the child process")
+            check_running()
+            raise _inherited_error()
 
     def call_soon(self, callback: Callable[[], object]) -> None:
         self._loop.call_soon_threadsafe(callback)

@@ -15,6 +15,8 @@ from typing import Any, Generic, ParamSpec, TypeVar
 from .._core.connection import Connection
 from .._core.exchange import Exchange
 from .._core.hold import LockKeeper
+from .._core.runtime import CLEANUP_LIMIT, check_running, done_within, finish_before_exit, may_wait
+from .._core.runtime import resolve as resolve_future
 from .._types import Data
 
 P = ParamSpec("P")
@@ -24,14 +26,39 @@ H = TypeVar("H", bound=AbstractAsyncContextManager[Any, None])
 UpdatedData = Data | Coroutine[Any, Any, Data]
 
 
+def _completion(future: concurrent.futures.Future[T]) -> asyncio.Future[None]:
+    """Unlike `asyncio.wrap_future`, this logs no error if the application's loop is closed first."""
+    loop = asyncio.get_running_loop()
+    completion: asyncio.Future[None] = loop.create_future()
+
+    def on_done(_: object) -> None:
+        with contextlib.suppress(RuntimeError):
+            loop.call_soon_threadsafe(resolve_future, completion, None)
+
+    future.add_done_callback(on_done)
+    return completion
+
+
 async def wait(future: concurrent.futures.Future[T]) -> T:
-    return await asyncio.wrap_future(future)
+    try:
+        await _completion(future)
+        return future.result()
+    finally:
+        future.cancel()
 
 
-wait_for_cleanup = wait
+async def wait_for_cleanup(future: concurrent.futures.Future[None]) -> None:
+    """If the wait is impossible or interrupted, the cleanup continues in the background."""
+    finish_before_exit(future)
+    # A coroutine that is finalized outside an event loop must not suspend.
+    if asyncio._get_running_loop() is None or not may_wait():
+        return
+    if await done_within(_completion(future), CLEANUP_LIMIT):
+        future.result()
 
 
 async def finish(exchange: Exchange) -> None:
+    check_running()
     try:
         await exchange.future()
     except BaseException:
