@@ -29,6 +29,7 @@ const withoutCluster = [
   'repository',
   'conformance',
   'chaos/checker',
+  'clients/conformance/checker',
   'bench',
   'fuzz',
   'compat/state-machine',
@@ -66,6 +67,7 @@ const underLoad = [
 const long = [
   'archive/archives',
   'browser/tree-100000',
+  'clients/conformance/ordering-seeds',
   'clients/conformance/zookeeper-locks',
   'clients/conformance/zookeeper-recipes',
   'clients/grpc/grpc',

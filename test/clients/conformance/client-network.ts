@@ -1,15 +1,22 @@
 import { once } from 'node:events';
 import { connect, createServer, type AddressInfo, type Server, type Socket } from 'node:net';
+import { pause } from '../../cluster/until';
+
+/** How long a replica gets to act on a delayed request, before its connection is reset. */
+const DELIVERY_MS = 200;
 
 /** One TCP proxy per replica, for one client. The proxies inject faults, and search the plaintext traffic for markers. */
 export class ClientNetwork {
   /** The addresses of the proxies, in the order of their targets. */
   readonly endpoints: string[] = [];
+  /** Called once per connection. Returns a listener for the bytes that the client sends on that connection. */
+  tap: (() => (bytes: Buffer) => void) | null = null;
   /** While true, new connections are reset. */
   private isDown = false;
   private readonly servers: Server[] = [];
   private readonly sockets = new Set<Socket>();
   private lostResponse: { readonly marker: string; readonly onSent: () => void } | null = null;
+  private delayed: { readonly marker: string; deliver?: () => Promise<void> } | null = null;
   private traced: { readonly marker: string; readonly onSeen: (index: number) => void } | null = null;
 
   /** @param targets The replica behind each proxy. A change affects new connections. */
@@ -49,9 +56,29 @@ export class ClientNetwork {
     return new Promise((onSent) => (this.lostResponse = { marker, onSent }));
   }
 
+  /**
+   * Holds back the next request that contains `marker`, and discards all later traffic on its connection. The replica's end stays open
+   * even if the client closes its own. Returns a function that delivers the request, resets the connection, and resolves to false if there
+   * was no such request.
+   */
+  delayRequest(marker: string): () => Promise<boolean> {
+    const delayed: NonNullable<typeof this.delayed> = { marker };
+    this.delayed = delayed;
+    return async () => {
+      if (this.delayed === delayed) this.delayed = null;
+      await delayed.deliver?.();
+      return delayed.deliver !== undefined;
+    };
+  }
+
   /** Resolves to the index of the next target that sends `marker` to the client. */
   senderOf(marker: string): Promise<number> {
     return new Promise((onSeen) => (this.traced = { marker, onSeen }));
+  }
+
+  /** Returns true if a replica sees one of the proxied connections as coming from `address` (host:port). */
+  isSourceOf(address: string): boolean {
+    return [...this.sockets].some(({ localPort }) => address.endsWith(`:${localPort}`));
   }
 
   close(): void {
@@ -66,17 +93,30 @@ export class ClientNetwork {
     }
     const [host = '', port = ''] = (this.targets[index] ?? '').split(':');
     const replica = connect({ host, port: Number(port), noDelay: true });
+    const tap = this.tap?.();
+    let [isMuted, isStalled] = [false, false];
     for (const socket of [client, replica]) {
       this.sockets.add(socket);
       socket.on('error', () => undefined);
       socket.on('close', () => {
         this.sockets.delete(socket);
         client.destroy();
-        replica.destroy();
+        if (!isStalled) replica.destroy();
       });
     }
-    let isMuted = false;
     client.on('data', (bytes) => {
+      if (isStalled) return;
+      tap?.(bytes);
+      if (this.delayed !== null && bytes.includes(this.delayed.marker)) {
+        isMuted = isStalled = true;
+        this.delayed.deliver = async () => {
+          replica.write(bytes);
+          await pause(DELIVERY_MS);
+          replica.destroy();
+        };
+        this.delayed = null;
+        return;
+      }
       replica.write(bytes);
       if (this.lostResponse === null || !bytes.includes(this.lostResponse.marker)) return;
       isMuted = true;

@@ -1,18 +1,16 @@
 import { TestAuthority, writeTempFiles } from '../../../services/replica/src/testing/certificates.testkit';
 import { TestSigner } from '../../../services/replica/src/testing/signer.testkit';
-import { ClientNetwork } from './client-network';
-import { Driver, type Client } from './driver';
-import { driverPrograms, type DriverProgram } from './driver-programs';
-import { Rendezvous } from './rendezvous';
 import type { Scenarios } from './scenario';
+import { describeScenarios } from './scenario-runner';
 import { accessScenarios } from './scenarios/access';
 import { failoverScenarios } from './scenarios/failover';
 import { interoperationScenarios } from './scenarios/interoperation';
 import { lockScenarios } from './scenarios/locks';
+import { orderScenarios } from './scenarios/order';
 import { sessionScenarios } from './scenarios/sessions';
 import { treeScenarios } from './scenarios/tree';
 import { watchScenarios } from './scenarios/watches';
-import { startTestClusters, type TestClusters } from './test-clusters';
+import { startTestClusters } from './test-clusters';
 
 jest.setTimeout(120_000);
 
@@ -22,19 +20,14 @@ const table: Scenarios = {
   ...accessScenarios,
   ...sessionScenarios,
   ...watchScenarios,
+  ...orderScenarios,
   ...lockScenarios,
   ...interoperationScenarios,
   ...failoverScenarios,
 };
 
-interface Participant {
-  readonly program: DriverProgram;
-  readonly driver: Driver;
-  readonly client: Client;
-}
-
 const authority = new TestAuthority('CN=root');
-const [server, user] = [authority.issue('CN=grove'), authority.issue('CN=di')];
+const [server, user, renewed] = [authority.issue('CN=grove'), authority.issue('CN=di'), authority.issue('CN=renewed')];
 const signer = new TestSigner('https://login.example');
 const files = writeTempFiles({
   keys: signer.keySet,
@@ -44,73 +37,10 @@ const files = writeTempFiles({
   key: server.key,
   'client-cert': user.cert,
   'client-key': user.key,
+  'renewed-cert': renewed.cert,
+  'renewed-key': renewed.key,
 });
 
-const programs = driverPrograms();
-const names = programs.map(({ name }) => name);
-let clusters: TestClusters;
-let participants: Participant[];
+describeScenarios(table, () => startTestClusters({ signer, file: (name) => files.file(name) }));
 
-beforeAll(async () => {
-  clusters = await startTestClusters({ signer, file: (name) => files.file(name) });
-  participants = await Promise.all(
-    programs.map(async (program) => {
-      const driver = new Driver(program);
-      return { program, driver, client: await driver.connect({ endpoints: clusters.main.endpoints() }) };
-    }),
-  );
-});
-
-afterAll(async () => {
-  const codes = await Promise.all(participants.map(({ driver }) => driver.end()));
-  await clusters.close();
-  files.remove();
-  expect(codes).toEqual(names.map(() => 0));
-});
-
-async function run(scenario: Scenarios[string], participant: Participant, sharedRoot: string, rendezvous: Rendezvous): Promise<void> {
-  const { admin, main } = clusters;
-  const root = `${sharedRoot}/${participant.driver.name}`;
-  const clients: Client[] = [];
-  const networks: ClientNetwork[] = [];
-  try {
-    // A client's first read of the root may be served by a replica that has not applied its creation, unless the client creates it.
-    await participant.client.call('create', { path: root, data: '', parents: true });
-    await admin.sync();
-    await scenario({
-      ...participant,
-      clusters,
-      admin,
-      root,
-      sharedRoot,
-      names,
-      connect: async (options) => {
-        const client = await participant.driver.connect({ endpoints: main.endpoints(), ...options });
-        clients.push(client);
-        return client;
-      },
-      network: async (targets = main.endpoints()) => {
-        const network = await ClientNetwork.start(targets);
-        networks.push(network);
-        return network;
-      },
-      together: (action) => rendezvous.arrive(action),
-    });
-  } finally {
-    rendezvous.leave();
-    await Promise.allSettled(clients.map((client) => client.call('close', {})));
-    for (const network of networks) network.close();
-  }
-}
-
-describe.each(Object.entries(table).map(([title, scenario], index) => ({ title, scenario, index })))('$title', ({ scenario, index }) => {
-  let outcomes: Promise<void>[];
-
-  beforeAll(async () => {
-    const rendezvous = new Rendezvous(participants.length);
-    outcomes = participants.map((participant) => run(scenario, participant, `/scenario-${index}`, rendezvous));
-    await Promise.allSettled(outcomes);
-  });
-
-  test.each(names)('%s', (name) => outcomes[names.indexOf(name)]);
-});
+afterAll(() => files.remove());

@@ -42,7 +42,11 @@ export class Driver {
   private lastId = 0;
   private stderr = '';
 
-  constructor({ name, file, args, env }: DriverProgram, extraArgs: readonly string[] = []) {
+  constructor(
+    { name, file, args, env }: DriverProgram,
+    extraArgs: readonly string[] = [],
+    private readonly responseMsMax = EVENTUALLY_MS,
+  ) {
     this.name = name;
     this.child = spawn(file, [...args, ...extraArgs], { env: { ...process.env, ...env } });
     const { pid = 0 } = this.child;
@@ -65,13 +69,13 @@ export class Driver {
     return new Client(this, request.id, await request);
   }
 
-  /** Sends a request. Rejects with a ClientError, or with an Error if there is no response within `EVENTUALLY_MS`. */
+  /** Sends a request. Rejects with a ClientError, or with an Error if there is no response within `responseMsMax`. */
   request<Result>(op: string, fields: object): Pending<Result> {
     const id = ++this.lastId;
     const response = new Promise<Result>((resolve, reject) => {
       // Create the error now, so that its stack trace shows the scenario's line.
-      const silence = new Error(`the ${this.name} driver did not respond to ${op} within ${EVENTUALLY_MS} ms`);
-      const timer = setTimeout(() => reject(silence), EVENTUALLY_MS).unref();
+      const silence = new Error(`the ${this.name} driver did not respond to ${op} within ${this.responseMsMax} ms`);
+      const timer = setTimeout(() => reject(silence), this.responseMsMax).unref();
       this.pending.set(id, ({ result, error }) => {
         clearTimeout(timer);
         this.pending.delete(id);
@@ -159,7 +163,7 @@ export class Client extends Handle<{ readonly clusterId: string | null }> {
   }
 
   /** Calls an operation that creates an object. `id` identifies the request, as in `call`. */
-  open<Op extends 'watch' | 'cache' | 'discover' | 'lock' | 'register'>(
+  open<Op extends 'watch' | 'polledWatch' | 'cache' | 'discover' | 'lock' | 'register'>(
     op: Op,
     fields: Arguments<Op>,
   ): Pending<Handle<ClientOperations[Op][1]>> {

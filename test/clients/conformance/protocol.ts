@@ -51,6 +51,24 @@ interface Read extends AtPath {
   minZxid?: number;
 }
 
+export type PipelinedOperation = { timeoutMs?: number; unobserved?: boolean } & (
+  | ({ op: 'getData' | 'exists'; linearizable?: boolean } & AtPath)
+  | ({ op: 'create' | 'put' } & WithData)
+  | ({ op: 'setData'; version?: number } & WithData)
+  | ({ op: 'delete' } & AtPath)
+  | ({ op: 'multi'; parts: MultiPart[] } & AtPath)
+);
+
+/** The outcome of a pipelined operation, and what the watch and the cache showed when the client delivered it. */
+export interface PipelineOutcome {
+  readonly result?: { readonly data?: string; readonly stat?: Stat | null; readonly results?: readonly { readonly stat?: Stat }[] };
+  readonly error?: ErrorReport;
+  readonly events?: readonly Pick<Change, 'path' | 'zxid' | 'data'>[];
+  readonly watchError?: ErrorReport;
+  readonly cached?: { readonly data: string } | null;
+  readonly cacheReloading?: boolean;
+}
+
 /** The arguments and the result of each operation that takes `client`. */
 export interface ClientOperations {
   close: [object, object];
@@ -73,7 +91,9 @@ export interface ClientOperations {
   setQuota: [AtPath & { countHard?: number; bytesHard?: number }, object];
   listQuotas: [AtPath, { quotas: { path: string; countHard: number; bytesHard: number; count: number; bytes: number }[] }];
   removeQuota: [AtPath, object];
+  pipeline: [{ operations: PipelinedOperation[]; watch?: number; cache?: number; tasks?: boolean }, { outcomes: PipelineOutcome[] }];
   watch: [AtPath & { recursive?: boolean; cursor?: string }, object];
+  polledWatch: [AtPath, object];
   cache: [AtPath, object];
   discover: [AtPath, object];
   lock: [AtPath & { kind?: LockKind; permits?: number; data?: string }, { token: number; znode: string }];

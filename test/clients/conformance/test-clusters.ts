@@ -5,18 +5,21 @@ import { superuser } from '../../cluster/superuser';
 /** A user of the main cluster. The password has characters that a client must not treat specially. */
 export const ANN = { user: 'ann', password: 'pä:ss word' };
 export const HISTORY_BYTES = 256 * 1024;
+export const FOREIGN_REQUESTS_PER_SECOND = 50;
 
-/** A token issuer, and the files with its keys and with certificates. The client certificate has the subject `CN=di`. */
+/** A token issuer, and the files with its keys and with certificates. The client certificates are for `CN=di` and `CN=renewed`. */
 export interface TestCredentials {
   readonly signer: { readonly issuer: string; token(claims: { sub: string; exp?: number }): string };
-  readonly file: (name: 'keys' | 'ca' | 'other-ca' | 'cert' | 'key' | 'client-cert' | 'client-key') => string;
+  readonly file: (
+    name: 'keys' | 'ca' | 'other-ca' | 'cert' | 'key' | 'client-cert' | 'client-key' | 'renewed-cert' | 'renewed-key',
+  ) => string;
 }
 
 /** The clusters that all scenarios share. */
 export interface TestClusters extends TestCredentials {
   /** Three replicas that accept anonymous callers, the user `ANN`, and tokens from `signer`. */
   readonly main: GroveCluster;
-  /** One replica of an unrelated cluster. */
+  /** One replica of an unrelated cluster. It accepts tokens from `signer`, and limits the request rate of each identity. */
   readonly foreign: GroveCluster;
   /** One replica that accepts only TLS, and verifies optional client certificates. */
   readonly secure: GroveCluster;
@@ -25,6 +28,7 @@ export interface TestClusters extends TestCredentials {
 }
 
 export async function startTestClusters({ signer, file }: TestCredentials): Promise<TestClusters> {
+  const tokenFlags = { 'token-issuer': signer.issuer, 'token-keys': file('keys') };
   const [main, foreign, secure] = await Promise.all([
     GroveCluster.start({
       name: 'conformance',
@@ -32,15 +36,18 @@ export async function startTestClusters({ signer, file }: TestCredentials): Prom
       nodeArgs: ['--opt'],
       flags: {
         ...superuser.flags,
-        'token-issuer': signer.issuer,
-        'token-keys': file('keys'),
+        ...tokenFlags,
         'session-timeout-min-ms': 1_000,
         'history-max-bytes': HISTORY_BYTES,
         // With a history on disk, a watch would resume instead of failing with COMPACTED.
         'history-retention-ms': 0,
       },
     }),
-    GroveCluster.start({ name: 'conformance-foreign', replicas: 1 }),
+    GroveCluster.start({
+      name: 'conformance-foreign',
+      replicas: 1,
+      flags: { ...tokenFlags, 'identity-requests-max-per-second': FOREIGN_REQUESTS_PER_SECOND },
+    }),
     GroveCluster.start({
       name: 'conformance-tls',
       replicas: 1,

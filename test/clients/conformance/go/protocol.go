@@ -12,7 +12,7 @@ type object = map[string]any
 
 // request has the arguments of all operations. encoding/json matches names without regard to case.
 type request struct {
-	ID, Client, Request                           int64
+	ID, Client, Request, Watch, Cache             int64
 	Handle                                        *int64
 	Op, Path, Prefix, Kind                        string
 	TimeoutMs, ConnectTimeoutMs, SessionTimeoutMs int64
@@ -21,13 +21,13 @@ type request struct {
 	TLS                                           *struct{ CAFile, CertFile, KeyFile, ServerName string }
 	Data, Cursor                                  []byte
 	Linearizable, Sequential, Parents             bool
-	Subtree, Recursive                            bool
+	Subtree, Recursive, Unobserved                bool
 	MinZxid, TTLMs, CountHard, BytesHard          int64
 	PageSize, Permits                             int32
 	Version, Aversion                             *int32
 	ExpectedMzxid                                 *int64
 	ACL                                           []grove.ACL
-	Parts                                         []request
+	Parts, Operations                             []request
 }
 
 func encodeData(data []byte) string { return base64.StdEncoding.EncodeToString(data) }
@@ -41,6 +41,10 @@ func encodeStat(s grove.Stat) object {
 
 func encodeNode(node grove.Node) object {
 	return object{"path": node.Path, "data": encodeData(node.Data), "stat": encodeStat(node.Stat)}
+}
+
+func encodeResults(results []grove.Result) object {
+	return object{"results": each(results, func(result grove.Result) object { return encodeNode(result.Node) })}
 }
 
 func encodeError(err error) object {

@@ -21,6 +21,10 @@ func (c *client) recipe(ctx context.Context, r *request) (object, error) {
 	switch r.Op {
 	case "watch":
 		handle, err = c.watch(ctx, r)
+	case "polledWatch":
+		handle, err = c.Watch(ctx, r.Path, grove.WithData(), grove.Recursive())
+	case "pipeline":
+		return c.pipeline(ctx, r)
 	case "cache":
 		handle, err = c.cache(ctx, r)
 	case "discover":

@@ -118,6 +118,15 @@ func (c *client) write(ctx context.Context, r *request) (object, error) {
 }
 
 func (c *client) multi(ctx context.Context, parts []request) (object, error) {
+	ops, err := c.multiOps(ctx, parts)
+	if err != nil {
+		return nil, err
+	}
+	results, err := c.Multi(ctx, ops...)
+	return encodeResults(results), err
+}
+
+func (c *client) multiOps(ctx context.Context, parts []request) ([]grove.Op, error) {
 	ops := make([]grove.Op, len(parts))
 	for i, part := range parts {
 		switch part.Op {
@@ -139,8 +148,7 @@ func (c *client) multi(ctx context.Context, parts []request) (object, error) {
 			ops[i] = grove.OpGet(part.Path)
 		}
 	}
-	results, err := c.Multi(ctx, ops...)
-	return object{"results": each(results, func(result grove.Result) object { return encodeNode(result.Node) })}, err
+	return ops, nil
 }
 
 func (c *client) createOptions(ctx context.Context, r *request) (options []grove.CreateOption, err error) {

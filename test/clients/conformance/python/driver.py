@@ -12,6 +12,8 @@ from collections.abc import Coroutine
 from dataclasses import dataclass
 from typing import Any
 
+import pipeline
+
 import grovekeeper
 
 import messages
@@ -71,7 +73,11 @@ class Driver:
             case "close":
                 await self._call(self._clients[request["client"]].close)
                 return {}
-            case "watch" | "cache" | "discover" | "register" | "lock":
+            case "pipeline":
+                watch, cache = (self._handles.get(request.get(name, 0)) for name in ("watch", "cache"))
+                outcomes = pipeline.run(self._style, self._clients[request["client"]], request, watch, cache)
+                return {"outcomes": await self._style.run_alone(outcomes)}
+            case "watch" | "polledWatch" | "cache" | "discover" | "register" | "lock":
                 return await self._open(self._clients[request["client"]], request)
         if "handle" in request:
             return await self._use(self._handles[request["handle"]], request["op"])
@@ -169,6 +175,8 @@ class Driver:
                 options = {"recursive": request.get("recursive", False), "cursor": data_of(request, "cursor") or None}
                 self._handles[number] = await call(client.watch, path, with_data=True, **options)
                 self._spawn(self._report_events(number))
+            case "polledWatch":
+                self._handles[number] = await call(client.watch, path, with_data=True, recursive=True)
             case "cache":
                 self._handles[number] = cache = await call(client.cache, path)
                 self._spawn(self._report_cache_changes(number, cache.changes()))

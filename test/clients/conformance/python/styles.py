@@ -6,7 +6,7 @@ import asyncio
 import concurrent.futures
 import threading
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Coroutine
 from typing import Any
 
 import grovekeeper
@@ -31,6 +31,22 @@ class Blocking:
 
         threading.Thread(target=work, daemon=True).start()
         return await asyncio.wrap_future(result)
+
+    async def run_alone(self, coroutine: Coroutine[Any, Any, Any]) -> Any:
+        """Runs a coroutine that awaits only `direct`, and therefore never suspends, in one thread."""
+
+        def drive() -> Any:
+            try:
+                coroutine.send(None)
+            except StopIteration as end:
+                return end.value
+            raise RuntimeError("the coroutine was suspended")
+
+        return await self.call(drive)
+
+    async def direct(self, result: Any) -> Any:
+        """Returns the value of a call that was made in the current thread or task."""
+        return result
 
     async def each(self, source: Any, consume: Callable[[Any], None]) -> None:
         def iterate() -> None:
@@ -62,6 +78,12 @@ class Asyncio:
 
     async def call(self, function: Callable[..., Any], *arguments: Any, **options: Any) -> Any:
         return await function(*arguments, **options)
+
+    async def run_alone(self, coroutine: Coroutine[Any, Any, Any]) -> Any:
+        return await coroutine
+
+    async def direct(self, result: Any) -> Any:
+        return await result
 
     async def each(self, source: Any, consume: Callable[[Any], None]) -> None:
         async for item in source:

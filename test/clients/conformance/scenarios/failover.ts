@@ -60,6 +60,36 @@ export const failoverScenarios: Scenarios = {
     await lock.ask('release');
   },
 
+  'P6: a read from a replica without a leader does not overtake the watch or the cache': async (context) => {
+    const { admin, clusters, connect, network, together, root: path } = context;
+    const { main } = clusters;
+    const [kept = 0, ...frozen] = main.ids;
+    const proxies = await network(main.endpoints([kept]));
+    const client = await connect({ endpoints: proxies.endpoints });
+    await client.call('sync', { path });
+    const [watch, cache] = [await client.open('polledWatch', { path }), await client.open('cache', { path })];
+    proxies.partition();
+    const { zxid } = await admin.setData(path, 'new');
+    await eventually(async () => (await main.status(kept)).appliedIndex >= zxid, true);
+    try {
+      await together(async () => {
+        for (const id of frozen) main.pause(id);
+        await eventually(async () => (await main.status(kept)).ready, false);
+      });
+      proxies.heal();
+      const read = { op: 'getData', path, timeoutMs: 2_000 } as const;
+      const [outcome] = (await client.call('pipeline', { operations: [read], watch: watch.id, cache: cache.id })).outcomes;
+      // A client may wait for a leader instead.
+      if (outcome?.error !== undefined) return;
+      expect(outcome).toMatchObject({ result: { data: 'new' }, cached: { data: 'new' }, events: [{ data: 'new' }] });
+    } finally {
+      await together(async () => {
+        for (const id of frozen) main.resume(id);
+        await main.waitReady();
+      });
+    }
+  },
+
   'keeps its session, lock, watch and cache while each replica is killed in turn': (context) => {
     const { main } = context.clusters;
     return survivesEachReplica(

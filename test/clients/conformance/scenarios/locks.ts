@@ -1,6 +1,8 @@
+import { randomUUID } from 'node:crypto';
 import { until } from '../../../cluster/until';
 import { Driver, EVENTUALLY_MS, fromBase64, type Handle } from '../driver';
-import { AT_ONCE_MS, childCount, eventually, failure, type ScenarioContext, type Scenarios } from '../scenario';
+import { AT_ONCE_MS, childCount, eventually, failure, upTo, type ScenarioContext, type Scenarios } from '../scenario';
+import { FOREIGN_REQUESTS_PER_SECOND } from '../test-clusters';
 
 /** Waits until `root` has exactly `count` lock nodes. The wait is too short for an abandoned lock node to expire. */
 function queueReaches({ admin, root }: ScenarioContext, count: number): Promise<void> {
@@ -121,6 +123,51 @@ export const lockScenarios: Scenarios = {
     await eventually(leader, { data: 'b', token: second.result.token });
     await second.ask('release');
     await eventually(leader, null);
+  },
+
+  "refuses a path that is in use by Curator's LeaderLatch or by another library's semaphore": async ({ admin, client, root }) => {
+    const [latch, semaphore] = [`${root}/latch`, `${root}/semaphore`];
+    await admin.create(`${latch}/_c_${randomUUID()}-latch-`, '', { parents: true, ephemeral: true, sequential: true });
+    await admin.create(`${semaphore}/leases`, '', { parents: true });
+    for (const kind of ['leader', 'exclusive'] as const)
+      expect((await failure(client.open('lock', { path: latch, kind }), 'BADARGUMENTS')).message).toContain('LeaderLatch');
+    const refusal = await failure(client.open('lock', { path: semaphore, kind: 'semaphore', permits: 2 }), 'BADARGUMENTS');
+    expect(refusal.message).toContain('semaphore of Curator');
+    for (const path of [latch, semaphore]) await eventually(() => childCount(admin, path), 1, AT_ONCE_MS);
+  },
+
+  "P12: a lock stays held while its identity's reads wait for the rate limit": async ({ clusters, connect, driver, root: path }) => {
+    const [sessionTimeoutMs, readersPerClient] = [4_000, 200];
+    const options = { endpoints: clusters.foreign.endpoints(), token: clusters.signer.token({ sub: driver.name }), sessionTimeoutMs };
+    const [holder, other] = await Promise.all([connect(options), connect(options)]);
+    const lock = await holder.open('lock', { path });
+    const operations = upTo(readersPerClient).map(() => ({ op: 'getData', path, timeoutMs: 15_000 }) as const);
+    const startMs = performance.now();
+    const results = await Promise.all([holder, other].map((client) => client.call('pipeline', { operations, tasks: true })));
+    expect(results.flatMap(({ outcomes }) => outcomes.flatMap(({ error }) => error ?? []))).toEqual([]);
+    // The limit allows a burst of one second's requests. The rest takes 7 s.
+    expect(performance.now() - startMs).toBeGreaterThan(((2 * readersPerClient) / FOREIGN_REQUESTS_PER_SECOND - 2) * 1_000);
+    expect(lock.received('lost')).toEqual([]);
+    expect(await lock.ask('held')).toMatchObject({ held: true });
+    await lock.ask('release');
+  },
+
+  'discovery lists an instance that another library has registered': async ({ admin, client, root }) => {
+    // Spring Cloud ZooKeeper registers an ephemeral child that is named after the instance's ID.
+    const register = async (port: number): Promise<{ path: string; data: string }> => {
+      const id = randomUUID();
+      const data = JSON.stringify({ name: 'billing', port, id, address: 'billing.example' });
+      return { ...(await admin.create(`${root}/${id}`, data, { ephemeral: true })), data };
+    };
+    const first = await register(8080);
+    await client.call('sync', { path: root });
+    const discovery = await client.open('discover', { path: root });
+    expect(await instancesOf(discovery)).toEqual([first.data]);
+    const second = await register(8081);
+    await eventually(() => instancesOf(discovery), [first.data, second.data]);
+    await admin.delete(first.path);
+    await eventually(() => instancesOf(discovery), [second.data]);
+    await discovery.ask('stop');
   },
 
   'discovery follows registrations, and a deleted registration is restored': async ({ admin, client, connect, root }) => {

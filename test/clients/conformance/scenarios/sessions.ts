@@ -1,4 +1,4 @@
-import { terminateSession } from '@grove/client';
+import { listSessions, terminateSession } from '@grove/client';
 import { superuser } from '../../../cluster/superuser';
 import { childCount, eventually, failure, type Scenarios } from '../scenario';
 
@@ -26,6 +26,26 @@ export const sessionScenarios: Scenarios = {
     const { stat } = await client.call('getData', { path });
     await terminateSession(clusters.main.endpoint(1), stat.ownerSessionId, { auth: superuser.auth });
     await client.awaitEvents('sessionLost');
+  },
+
+  'calls, watches and caches continue after an operator has closed the session': async (context) => {
+    const { admin, clusters, connect, driver, network, root: path } = context;
+    const [endpoint, operator] = [clusters.main.endpoint(1), { auth: superuser.auth }];
+    const proxies = await network([endpoint]);
+    const client = await connect({ endpoints: proxies.endpoints });
+    await client.call('sync', { path });
+    const [watch, cache] = [await client.open('watch', { path }), await client.open('cache', { path })];
+    const sessions = (await listSessions(endpoint, {}, operator)).filter(({ address }) => proxies.isSourceOf(address));
+    expect(sessions).toHaveLength(1);
+    await terminateSession(endpoint, sessions[0]?.sessionId ?? 0, operator);
+    await admin.setData(path, '1');
+    // The TypeScript recipes replace `grove.client`, so a call fails until they have done so.
+    if (driver.name === 'typescript') await cache.awaitEvents('cacheChange');
+    expect(await client.call('getData', { path, linearizable: true })).toMatchObject({ data: '1' });
+    const { outcomes } = await client.call('pipeline', { operations: [{ op: 'setData', path, data: '2' }], cache: cache.id });
+    expect(outcomes).toMatchObject([{ result: { stat: { version: 2 } }, cached: { data: '2' } }]);
+    expect(await watch.awaitEvents('change', 2)).toMatchObject([{ data: '1' }, { data: '2' }]);
+    expect((await cache.awaitEvents('cacheChange', 2)).map(({ data }) => data)).toEqual(['1', '2']);
   },
 
   'P12: a partitioned client loses its lock before the next holder starts, and then its session': async (context) => {

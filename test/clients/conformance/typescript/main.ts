@@ -1,10 +1,10 @@
 /** The conformance driver for the TypeScript client. See ../README.md. */
 import { once } from 'node:events';
-import { readFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { connectRecipes, type Recipes } from '@grove/recipes';
 import type { ConnectArguments, HandleResults } from '../protocol';
 import { reportOf, send, type Call } from './messages';
+import { pipelineHandlers } from './pipeline';
 import { handles, recipeHandlers } from './recipes';
 import { treeHandlers } from './tree';
 
@@ -23,22 +23,15 @@ const timeouts = new Set<AbortSignal>();
 const handlers: Partial<Record<string, (fields: never, call: Call) => Promise<unknown>>> = {
   ...treeHandlers,
   ...recipeHandlers,
+  ...pipelineHandlers,
   close: (_, { grove }) => grove.close(),
 };
 
-function connect({ user, password = '', token, tls, ...options }: ConnectArguments): Promise<Recipes> {
+function connect({ user, password = '', token, ...options }: ConnectArguments): Promise<Recipes> {
   return connectRecipes({
     ...options,
     ...(user !== undefined && { auth: [{ scheme: 'password', credential: `${user}:${password}` }] }),
     ...(token !== undefined && { auth: [{ scheme: 'bearer', credential: token }] }),
-    ...(tls !== undefined && {
-      tls: {
-        ca: readFileSync(tls.caFile),
-        ...(tls.certFile !== undefined && { cert: readFileSync(tls.certFile) }),
-        ...(tls.keyFile !== undefined && { key: readFileSync(tls.keyFile) }),
-        ...(tls.serverName !== undefined && { serverName: tls.serverName }),
-      },
-    }),
   });
 }
 

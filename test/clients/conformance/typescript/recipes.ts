@@ -1,5 +1,5 @@
 import type { WatchStream } from '@grove/client';
-import { HoldLostError, type Hold } from '@grove/recipes';
+import { HoldLostError, type Cache, type Hold } from '@grove/recipes';
 import type { ClientOperations, HandleResults } from '../protocol';
 import { bytes, reportOf, send, type Call, type Handlers } from './messages';
 
@@ -7,6 +7,7 @@ const EVENT_TYPES = { created: 'created', dataChanged: 'changed', deleted: 'dele
 
 /** The operations that each open handle supports. */
 export const handles = new Map<number, Partial<Record<keyof HandleResults, () => unknown>>>();
+export const caches = new Map<number, Cache>();
 
 async function forwardEvents(handle: number, stream: WatchStream): Promise<void> {
   try {
@@ -47,6 +48,7 @@ export const recipeHandlers: Handlers<'watch' | 'cache' | 'discover' | 'lock' | 
   },
   cache: async ({ path }, { id, grove, signal }) => {
     const cache = await grove.cache(path, { signal });
+    caches.set(id, cache);
     cache.onChange((change) => send({ handle: id, event: 'cacheChange', path: change.path, data: change.znode?.data ?? null }));
     handles.set(id, {
       cached: () => ({ nodes: Object.fromEntries([...cache.values()].map((znode) => [znode.path, znode.data])) }),

@@ -2,7 +2,10 @@ import type { Acl, FreshnessOptions, MultiPartInput } from '@grove/client';
 import type { AclEntry, ClientOperations, MultiPart } from '../protocol';
 import { bytes, type Handlers } from './messages';
 
-type TreeOperation = Exclude<keyof ClientOperations, 'close' | 'watch' | 'cache' | 'discover' | 'lock' | 'leader' | 'register'>;
+type TreeOperation = Exclude<
+  keyof ClientOperations,
+  'close' | 'pipeline' | 'watch' | 'polledWatch' | 'cache' | 'discover' | 'lock' | 'leader' | 'register'
+>;
 
 function freshness({ linearizable, minZxid }: ClientOperations['getData'][0], signal: AbortSignal): FreshnessOptions {
   return { signal, ...(linearizable === true && { consistency: 'linearizable' }), ...(minZxid !== undefined && { minZxid }) };

@@ -1,0 +1,11 @@
+import { testSeed } from '@grove/test-kit';
+import { driverPrograms } from './driver-programs';
+import { checkOrderUnderFaults } from './ordering/ordering-run';
+
+const programs = driverPrograms();
+
+test.each([1, 2, 3].map((offset) => testSeed() + offset))(
+  'P2, P4, P6, P7, P8: all clients keep their calls and events in order under overlapping faults, with seed %d',
+  (seed) => checkOrderUnderFaults(programs, seed, 40_000),
+  300_000,
+);

@@ -1,0 +1,83 @@
+import { ClientNetwork } from './client-network';
+import { Driver, type Client } from './driver';
+import { driverPrograms, type DriverProgram } from './driver-programs';
+import { Rendezvous } from './rendezvous';
+import type { Scenarios } from './scenario';
+import type { TestClusters } from './test-clusters';
+
+interface Participant {
+  readonly program: DriverProgram;
+  readonly driver: Driver;
+  readonly client: Client;
+}
+
+/** Declares one test per scenario and client. Each scenario runs for all clients at the same time. */
+export function describeScenarios(table: Scenarios, startClusters: () => Promise<TestClusters>): void {
+  const programs = driverPrograms();
+  const names = programs.map(({ name }) => name);
+  let clusters: TestClusters;
+  let participants: Participant[];
+
+  beforeAll(async () => {
+    clusters = await startClusters();
+    participants = await Promise.all(
+      programs.map(async (program) => {
+        const driver = new Driver(program);
+        return { program, driver, client: await driver.connect({ endpoints: clusters.main.endpoints() }) };
+      }),
+    );
+  });
+
+  afterAll(async () => {
+    const codes = await Promise.all(participants.map(({ driver }) => driver.end()));
+    await clusters.close();
+    expect(codes).toEqual(names.map(() => 0));
+  });
+
+  async function run(scenario: Scenarios[string], participant: Participant, sharedRoot: string, rendezvous: Rendezvous): Promise<void> {
+    const { admin, main } = clusters;
+    const root = `${sharedRoot}/${participant.driver.name}`;
+    const clients: Client[] = [];
+    const networks: ClientNetwork[] = [];
+    try {
+      // A client's first read of the root may be served by a replica that has not applied its creation, unless the client creates it.
+      await participant.client.call('create', { path: root, data: '', parents: true });
+      await admin.sync();
+      await scenario({
+        ...participant,
+        clusters,
+        admin,
+        root,
+        sharedRoot,
+        names,
+        connect: async (options) => {
+          const client = await participant.driver.connect({ endpoints: main.endpoints(), ...options });
+          clients.push(client);
+          return client;
+        },
+        network: async (targets = main.endpoints()) => {
+          const network = await ClientNetwork.start(targets);
+          networks.push(network);
+          return network;
+        },
+        together: (action) => rendezvous.arrive(action),
+      });
+    } finally {
+      rendezvous.leave();
+      await Promise.allSettled(clients.map((client) => client.call('close', {})));
+      for (const network of networks) network.close();
+    }
+  }
+
+  describe.each(Object.entries(table).map(([title, scenario], index) => ({ title, scenario, index })))('$title', ({ scenario, index }) => {
+    let outcomes: Promise<void>[];
+
+    beforeAll(async () => {
+      const rendezvous = new Rendezvous(participants.length);
+      outcomes = participants.map((participant) => run(scenario, participant, `/scenario-${index}`, rendezvous));
+      await Promise.allSettled(outcomes);
+    });
+
+    test.each(names)('%s', (name) => outcomes[names.indexOf(name)]);
+  });
+}
