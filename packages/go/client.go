@@ -78,18 +78,13 @@ func (c *Client) handshake(ctx context.Context) error {
 	if err := c.pool.checkEndpoints(checkCtx, connected); err != nil {
 		return err
 	}
-	if _, failure := c.tokens.current(ctx); failure != nil {
-		return failure
-	}
-	if len(c.fixedCredentials) == 0 && c.tokens.source == nil {
-		// A cluster that refuses anonymous clients still lets a session start, so that it can log in.
-		err := c.invoke(ctx, call{}, func(ctx context.Context, conn *connection, call *pb.CallOptions) error {
-			_, err := conn.tree.WhoAmI(ctx, &pb.WhoAmIRequest{Call: call})
-			return err
-		})
-		if err != nil {
-			return err
-		}
+	// A cluster that refuses anonymous clients still lets a session start, so that it can log in.
+	err = c.invoke(ctx, call{}, func(ctx context.Context, conn *connection, call *pb.CallOptions) error {
+		_, err := conn.tree.WhoAmI(ctx, &pb.WhoAmIRequest{Call: call})
+		return err
+	})
+	if err != nil {
+		return err
 	}
 	// The session owns no znodes. It lasts as long as a request is retried, so that the request's outcome stays known.
 	c.owned.Add(1)
@@ -165,13 +160,24 @@ func (c *Client) requireLevel4(ctx context.Context, path string) *Error {
 	return nil
 }
 
-// settleWrites waits until none of the client's writes so far can still take effect. It returns false if ctx ends first.
-func (c *Client) settleWrites(ctx context.Context) bool {
-	var tickets int64
-	c.locked(func() { tickets = c.queue.Tickets() })
+// tickets returns the number of requests that the client has submitted.
+func (c *Client) tickets() int64 {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.queue.Tickets()
+}
+
+// settleWrites waits until none of the client's first `tickets` requests is a write that can still take effect. It
+// returns false if ctx ends first.
+func (c *Client) settleWrites(ctx context.Context, tickets int64) bool {
 	for pause := time.Millisecond; ; pause = min(2*pause, 50*time.Millisecond) {
 		var hasWrites bool
-		if c.locked(func() { hasWrites = c.queue.HasWrites(tickets) }); !hasWrites || !sleep(ctx, pause) {
+		c.locked(func() {
+			if hasWrites = c.queue.HasWrites(tickets); hasWrites && c.main.core.IsDormant() {
+				c.main.core.Resume()
+			}
+		})
+		if !hasWrites || !sleep(ctx, pause) {
 			return !hasWrites
 		}
 	}

@@ -99,6 +99,8 @@ var explanations = map[Code]string{
 	ErrBadVersion:              "the znode has changed; read it again and retry",
 	ErrNoChildrenForEphemerals: "the parent is ephemeral; use another parent",
 	ErrNoAuth:                  "the access policy or the ACL denies the operation; compare them with Client.WhoAmI",
+	ErrAuthFailed:              "the credentials are missing, wrong or expired; connect with valid ones",
+	ErrDataTooLarge:            "the data exceeds a size limit of the server; see Client.ServerInfo",
 	ErrQuotaExceeded:           "the write would exceed a hard quota; delete data, or raise the quota",
 	ErrSessionExpired:          "the session has ended; open a new one",
 }

@@ -64,7 +64,7 @@ func (h History) invoke(ctx context.Context, path string, send historyAttempt) e
 func (h History) write(ctx context.Context, path string, hasResponded func() bool, send historyAttempt) error {
 	settling, cancel := h.client.callContext(ctx, idempotent)
 	defer cancel()
-	if !h.client.settleWrites(settling) {
+	if !h.client.settleWrites(settling, h.client.tickets()) {
 		return contextError(settling, path)
 	}
 	mayHaveApplied := false

@@ -32,6 +32,8 @@ type hold struct {
 	// validity is the length of the last grant, and validUntil its end on the monotonic clock.
 	validity   time.Duration
 	validUntil time.Time
+	// tickets counts the client's requests that preceded the release of a held lock.
+	tickets int64
 }
 
 func newHold(c *Client, path string, o *options) *hold {
@@ -120,14 +122,30 @@ func (h *hold) acquire(ctx context.Context, maxWait *time.Duration) error {
 // renewID prepares a new lock node after the previous one was lost.
 func (h *hold) renewID() { h.id, h.token, h.validity = rand.Text(), 0, 0 }
 
+// outlastWrites renews the lock node until the holder's writes are settled, so that none takes effect under the next holder.
+func (h *hold) outlastWrites() {
+	c := h.client
+	for h.mayExist {
+		ctx, cancel := context.WithTimeout(c.ctx, h.renewalInterval())
+		isSettled := c.settleWrites(ctx, h.tickets)
+		if cancel(); isSettled {
+			return
+		}
+		ctx, cancel = context.WithDeadline(c.ctx, h.validUntil)
+		_, err := h.send(ctx, background, 0)
+		if cancel(); err != nil {
+			return
+		}
+	}
+}
+
 // release deletes the lock node. The server also invalidates the ID, so a request still in transit creates no node.
 func (h *hold) release() {
 	if !h.mayExist {
 		return
 	}
 	c := h.client
-	// A write that the holder has given up must not take effect after the next holder has started.
-	err := c.invoke(c.ctx, call{kind: cleanup, afterWrites: h.validity > 0, path: h.path, attemptTimeout: holdAttemptTimeout}, func(ctx context.Context, conn *connection, call *pb.CallOptions) error {
+	err := c.invoke(c.ctx, call{kind: cleanup, afterTickets: h.tickets, path: h.path, attemptTimeout: holdAttemptTimeout}, func(ctx context.Context, conn *connection, call *pb.CallOptions) error {
 		request := h.request(call)
 		request.Release, request.Data = true, nil
 		_, err := conn.recipes.Hold(ctx, request)

@@ -113,8 +113,10 @@ func (l *Lock) Err() error {
 // [ErrLockLost].
 func (l *Lock) Context() context.Context { return lockContext{l.ctx, l} }
 
-// Unlock releases the lock. It returns [ErrLockLost] if the lock was lost before the call, and otherwise nil. If the
-// cluster is unreachable, the lock node is left to expire. Further calls return the same result.
+// Unlock releases the lock. It returns [ErrLockLost] if the lock was lost before the call, and otherwise nil. The lock
+// passes on only after the client's earlier writes are settled; if that takes more than a few seconds, the release
+// continues in the background. If the cluster is unreachable, the lock node is left to expire. Further calls return the
+// same result.
 func (l *Lock) Unlock() error {
 	l.mu.Lock()
 	l.check()
@@ -158,17 +160,21 @@ func (l *Lock) end(cause error) {
 // keep renews the lock until ctx ends, and then releases it.
 func (l *Lock) keep(ctx context.Context, h *hold) {
 	defer l.client.owned.Done()
-	defer close(l.released)
+	letUnlockReturn := sync.OnceFunc(func() { close(l.released) })
+	defer letUnlockReturn()
 	// The grant is counted from when its request was sent, so part of it can already be used up.
 	for sleep(ctx, time.Until(h.validUntil.Add(h.renewalInterval()-h.validity))) {
 		l.renew(ctx, h)
 	}
+	h.tickets = l.client.tickets()
+	defer time.AfterFunc(cleanupTimeout+holdAttemptTimeout, letUnlockReturn).Stop()
 	if codeOf(l.Err()) == ErrClosed {
 		// A release does not report that the lock node had been deleted, so renew once more to find out.
 		ctx, cancel := context.WithTimeout(context.Background(), holdAttemptTimeout/2)
 		l.renew(ctx, h)
 		cancel()
 	}
+	h.outlastWrites()
 	h.release()
 }
 

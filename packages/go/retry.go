@@ -38,8 +38,8 @@ type call struct {
 	attemptTimeout time.Duration
 	// anonymous is true if the request carries no credentials.
 	anonymous bool
-	// afterWrites makes the request wait until the outcome of the client's earlier writes is final.
-	afterWrites bool
+	// afterTickets makes the request wait until the outcomes of that many of the client's first requests are final.
+	afterTickets int64
 }
 
 // attempt sends a request once. options contains the credentials and the client's latest zxid.
@@ -51,8 +51,8 @@ func (c *Client) invoke(ctx context.Context, call call, send attempt) error {
 	ctx, cancel := c.callContext(ctx, call.kind)
 	defer cancel()
 	r := retrier{client: c, call: call, timeout: cmp.Or(call.attemptTimeout, defaultAttemptTimeout)}
-	if call.afterWrites {
-		c.settleWrites(ctx)
+	if call.afterTickets > 0 {
+		c.settleWrites(ctx, call.afterTickets)
 	}
 	var last *Error
 	for failures := 0; !hasEnded(ctx); failures++ {

@@ -249,13 +249,20 @@ func (w *Watcher) accept(response *pb.WatchResponse) {
 func (w *Watcher) take() (event Event, ok bool) {
 	w.client.mu.Lock()
 	defer w.client.mu.Unlock()
+	if len(w.events) == 0 {
+		w.refill()
+		return event, false
+	}
+	event, w.events[0], w.events = w.events[0], Event{}, w.events[1:]
+	w.cursor, w.bytes = event.Cursor, w.bytes-event.bytes()
+	// Another goroutine may be waiting too.
+	signal(w.progress)
+	return event, true
+}
+
+// refill requires client.mu and an empty buffer.
+func (w *Watcher) refill() {
 	switch {
-	case len(w.events) > 0:
-		event, w.events[0], w.events = w.events[0], Event{}, w.events[1:]
-		w.cursor, w.bytes = event.Cursor, w.bytes-event.bytes()
-		// Another goroutine may be waiting too.
-		signal(w.progress)
-		return event, true
 	case w.failure != nil:
 		w.cancel(w.failure)
 	case !w.isLive && !w.isCatchingUp && w.ctx.Err() == nil:
@@ -264,7 +271,6 @@ func (w *Watcher) take() (event Event, ok bool) {
 		}
 		go w.catchUp(w.stream(nil), nil)
 	}
-	return event, false
 }
 
 // Next waits for the next event. If ctx ends first, the watcher remains usable. Any other error is final:
@@ -288,7 +294,11 @@ func (w *Watcher) Next(ctx context.Context) (Event, error) {
 
 // Buffered returns the number of events that [Watcher.Next] can return without waiting.
 func (w *Watcher) Buffered() (count int) {
-	w.client.locked(func() { count = len(w.events) })
+	w.client.locked(func() {
+		if count = len(w.events); count == 0 {
+			w.refill()
+		}
+	})
 	return count
 }
 

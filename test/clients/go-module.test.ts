@@ -100,7 +100,9 @@ const missing = missingPrerequisite();
   afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
   test('passes its own tests', async () => {
-    expect(await run(SOURCE, ['go', 'test', '-count=1', '-vet=off', '-parallel=16', '.', './grovetest', './internal/...'])).toMatch(/^(ok .*\n){2}ok /);
+    expect(await run(SOURCE, ['go', 'test', '-count=1', '-vet=off', '-parallel=16', '.', './grovetest', './internal/...'])).toMatch(
+      /^(ok .*\n){2}ok /,
+    );
   });
 
   test("installs from a package, and runs the guide's examples", async () => {

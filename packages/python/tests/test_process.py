@@ -5,6 +5,7 @@ import socket
 import subprocess
 import sys
 import textwrap
+from importlib.metadata import version
 from pathlib import Path
 
 import pytest
@@ -191,7 +192,7 @@ def test_closing_during_the_exit_is_silent(name: str, client: Client, grove_repl
     run_silently(EXPIRING_PROGRAMS[name], grove_replica)
 
 
-def test_a_child_can_connect_only_if_its_parent_has_not(client: Client, grove_replica: Replica) -> None:
+def test_a_child_can_connect_unless_grpc_would_hang(client: Client, grove_replica: Replica) -> None:
     program = """
         def in_child(action):
             if os.fork() == 0:
@@ -204,18 +205,19 @@ def test_a_child_can_connect_only_if_its_parent_has_not(client: Client, grove_re
 
         in_child(lambda: connect(endpoint).create("/child").path)
         owner = Finalized()
-        in_child(lambda: connect(endpoint))
+        in_child(lambda: connect(endpoint).get("/child").path)
         in_child(lambda: owner.client.get("/"))
         owner.close()
-        in_child(lambda: connect(endpoint))
+        in_child(lambda: connect(endpoint).get("/child").path)
         """
     # gRPC logs every fork of a process that is using it.
     done = run(PRELUDE + textwrap.dedent(program), *grove_replica.endpoints)
     assert (done.returncode, "Traceback" in done.stderr) == (0, False), done.stderr
-    created, refused, inherited, refused_after_close = done.stdout.splitlines()
+    created, beside_parent, inherited, after_close = done.stdout.splitlines()
+    minor, refusal = int(version("grpcio").split(".")[1]), "parent used a Grove client"
     assert created == "/child"
-    assert "parent used a Grove client" in refused
-    assert refused_after_close == refused
+    assert ("/child" if minor >= 86 else refusal) in beside_parent
+    assert (refusal if 69 <= minor <= 71 else "/child") in after_close
     assert "created before fork()" in inherited
 
 

@@ -67,3 +67,13 @@ export async function startTestClusters({ signer, file }: TestCredentials): Prom
   };
   return { main, foreign, secure, admin, signer, file, close };
 }
+
+/** Starts one replica that refuses anonymous clients. */
+export async function startClosedCluster(): Promise<GroveCluster> {
+  const cluster = await GroveCluster.start({ name: 'conformance-closed', replicas: 1, flags: superuser.flags });
+  const admin = await connect({ endpoints: cluster.endpoints(), auth: superuser.auth });
+  await createPolicy(admin, { anonymous: false, users: [], roles: [{ name: 'admin', members: ['oidc:operator'] }], rules: [] }).finally(
+    () => admin.close(),
+  );
+  return cluster;
+}

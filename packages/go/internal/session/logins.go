@@ -70,7 +70,7 @@ func (s *Session) sendControl(request *pb.Request, done func(*pb.Answer)) {
 }
 
 func (s *Session) restoreIfLoggedIn() {
-	if s.logins.pending == 0 && !s.link.isReadOnly && !s.link.isRestoreSent {
+	if s.logins.pending == 0 && !s.link.isRestoreSent {
 		s.link.isRestoreSent = true
 		s.Watches.restore()
 	}

@@ -80,7 +80,7 @@ func (s *Session) IsValid(now time.Time) bool { return s.ended == nil && s.monit
 func (s *Session) IsDormant() bool { return s.dormant }
 
 // IsReady reports whether the session is connected to a replica that has a leader, and has logged in.
-func (s *Session) IsReady() bool { return s.link != nil && s.link.isRestoreSent }
+func (s *Session) IsReady() bool { return s.link != nil && s.link.isRestoreSent && !s.link.isReadOnly }
 
 // HasWrites reports whether the session has sent a write that can still take effect.
 func (s *Session) HasWrites() bool {

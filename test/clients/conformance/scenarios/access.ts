@@ -2,7 +2,7 @@ import { copyFileSync } from 'node:fs';
 import { connect as connectDirectly, serverInfo } from '@grove/client';
 import type { ConnectArguments } from '../protocol';
 import { childCount, failure, type ScenarioContext, type Scenarios } from '../scenario';
-import { ANN } from '../test-clusters';
+import { ANN, startClosedCluster } from '../test-clusters';
 
 const READ = 1;
 const ALL = 31;
@@ -33,6 +33,18 @@ export const accessScenarios: Scenarios = {
   'a wrong password fails at once and leaves no lock node': async (context) => {
     await failure(connectAndLock(context, { user: ANN.user, password: 'guess' }), 'AUTHFAILED');
     expect(await childCount(context.admin, context.root)).toBe(0);
+  },
+
+  'fails at once without credentials if the cluster refuses anonymous clients': async (context) => {
+    const cluster = await startClosedCluster();
+    try {
+      const connecting = context.connect({ endpoints: cluster.endpoints() });
+      const listing = connecting.then((client) => client.call('getChildren', { path: '/' }));
+      // The TypeScript client can still log in after it has connected, so only its requests fail.
+      await failure(listing, context.driver.name === 'typescript' ? 'NOAUTH' : 'AUTHFAILED');
+    } finally {
+      await cluster.close();
+    }
   },
 
   'authenticates with a bearer token, and reports an expired token at once': async (context) => {

@@ -79,7 +79,7 @@ export const failoverScenarios: Scenarios = {
       proxies.heal();
       const read = { op: 'getData', path, timeoutMs: 2_000 } as const;
       const [outcome] = (await client.call('pipeline', { operations: [read], watch: watch.id, cache: cache.id })).outcomes;
-      // A client may wait for a leader instead.
+      // The TypeScript client waits for a leader unless it has `allowReadOnly`.
       if (outcome?.error !== undefined) return;
       expect(outcome).toMatchObject({ result: { data: 'new' }, cached: { data: 'new' }, events: [{ data: 'new' }] });
     } finally {

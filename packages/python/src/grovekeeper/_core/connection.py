@@ -131,9 +131,8 @@ class Connection:
             if len(self.settings.endpoints) > 1:
                 await self._compare_endpoints(deadline)
             await self.refresh_info(deadline)
-            if not self.credentials.messages():
-                # A cluster that refuses anonymous clients still lets a session start, so that it can log in.
-                await self.call("WhoAmI", pb.WhoAmIRequest(), pb.WhoAmIResponse, deadline)
+            # A cluster that refuses anonymous clients still lets a session start, so that it can log in.
+            await self.call("WhoAmI", pb.WhoAmIRequest(), pb.WhoAmIResponse, deadline)
             self._main_task = asyncio.create_task(self.main.run())
             await self.read(pb.Request(who_am_i=pb.WhoAmIRequest()), "", deadline, needs_leader=False)
         except UNAVAILABLE as error:
@@ -195,7 +194,7 @@ class Connection:
             await asyncio.sleep(delay)
             exchange = exchange.again()
 
-    async def settle_writes(self, deadline: float) -> None:
+    async def settle_writes(self, deadline: float = math.inf) -> None:
         """Waits until none of the client's writes so far can still take effect."""
         with self.mutex:
             self.empty_inbox()
@@ -204,6 +203,9 @@ class Connection:
         while writes := [write for write in writes if not write.is_settled and (write.sequence or not write.finished)]:
             if now() >= deadline:
                 raise errors.OperationTimeoutError("the outcome of an earlier write is still unknown")
+            with self.mutex:
+                if self.main.core.dormant:
+                    self.main.core.resume()
             await asyncio.sleep(pause := min(2 * pause, 0.05))
 
     async def call(

@@ -14,7 +14,7 @@ from .connection import Connection
 from .lease import EXPIRED, Lease
 from .resource import Resource
 from .retries import TRANSIENT
-from .runtime import log, now
+from .runtime import done_within, log, now
 
 _REGISTER_RETRY = 2.0
 _TRY_TIMEOUT = 2.0
@@ -133,9 +133,18 @@ class LockKeeper(Resource):
 
     async def clean_up(self) -> None:
         if self.ready:
-            # A write that the holder has given up must not take effect after the next holder has started.
-            await self.connection.settle_writes(now() + self._node.timeout)
+            await self._outlast_writes()
         await self._node.release()
+
+    async def _outlast_writes(self) -> None:
+        """Renews the lock until the holder's writes are settled, so that none takes effect under the next holder."""
+        node, settling = self._node, asyncio.create_task(self.connection.settle_writes())
+        try:
+            while not await done_within(settling, node.renewal_interval):
+                if (await node.hold(now() + node.timeout)).state != recipe.HOLD_STATE_HELD:
+                    return
+        finally:
+            settling.cancel()
 
     async def _acquire(self) -> None:
         give_up_at = now() + self._wait

@@ -16,6 +16,8 @@ from collections.abc import Callable, Coroutine
 from types import FrameType
 from typing import Any, TypeVar
 
+import grpc
+
 from .._errors import ClosedError
 from .cooperation import GeventLoop, check_support, is_in_hub, run_in_background, uses_eventlet, uses_gevent
 
@@ -25,6 +27,7 @@ log = logging.getLogger("grovekeeper")
 
 _loops: dict[int, asyncio.AbstractEventLoop] = {}
 """The loop of each process ID. A forked child inherits the parent's entry, but not the thread that runs it."""
+_open_scopes: set[Scope] = set()
 _unawaited_cleanups: set[concurrent.futures.Future[None]] = set()
 
 CLEANUP_LIMIT = 5.0
@@ -43,16 +46,23 @@ def now() -> float:
         return time.monotonic()
 
 
+def _check_fork() -> None:
+    """Fails if gRPC would hang or crash in this process, whose parent has used a client."""
+    version = tuple(int(part) for part in grpc.__version__.split(".")[:2])
+    # Versions 1.69 to 1.71 can deadlock even after all channels were closed. Earlier than 1.86, an open stream is fatal.
+    if uses_gevent() or (1, 69) <= version <= (1, 71) or (_open_scopes and version < (1, 86)):
+        raise RuntimeError(
+            f"gRPC {grpc.__version__} cannot work in this process, because its parent used a Grove client before "
+            "fork(); connect only after forking, or use the spawn start method of multiprocessing"
+        )
+
+
 def _process_loop() -> asyncio.AbstractEventLoop:
     pid = os.getpid()
     check_support()
     if pid not in _loops and not sys.is_finalizing():
         if _loops.keys() - {pid}:
-            # Even after all channels were closed, gRPC can deadlock in the child while it holds the GIL.
-            raise RuntimeError(
-                "gRPC cannot work in this process, because its parent used a Grove client before fork(); "
-                "connect only after forking, or use the spawn start method of multiprocessing"
-            )
+            _check_fork()
         loop = GeventLoop() if uses_gevent() else asyncio.new_event_loop()
         if _loops.setdefault(pid, loop) is loop:
             start_thread(loop.run_forever, "grovekeeper")
@@ -152,6 +162,7 @@ class Scope:
         self._calls: set[asyncio.Task[Any]] = set()
         self._cleanups: set[asyncio.Task[Any]] = set()
         self.closed = False
+        _open_scopes.add(self)
 
     @property
     def inherited(self) -> bool:
@@ -181,6 +192,7 @@ class Scope:
 
     def close(self) -> None:
         self.closed = True
+        _open_scopes.discard(self)
         for task in self._calls:
             task.cancel()
 

@@ -92,7 +92,7 @@ class SessionStream:
             if core.id and not isinstance(core.ended, SessionExpiredError):
                 request = pb.CloseSessionRequest(session_id=core.id, session_secret=core.secret)
                 # The client's later requests wait until the outcome of these writes is final.
-                deadline = math.inf if core.has_writes else now() + core.monitor.timeout
+                deadline = math.inf if core.has_writes else now() + (1 if self._renewable else core.monitor.timeout)
                 with contextlib.suppress(SessionExpiredError):
                     await connection.call("CloseSession", request, pb.CloseSessionResponse, deadline, silence=1)
         finally:
@@ -131,7 +131,7 @@ class SessionStream:
         """Runs one stream, and returns why it has ended."""
         connection, core, info = self._connection, self.core, self._connection.info
         metadata, token = connection.metadata(), connection.credentials.token
-        if token is not None and core.id:
+        if token is not None and core.id and token.isascii() and token.isprintable():
             # A session whose token has expired can be resumed only with a new one.
             metadata += (("authorization", f"Bearer {token}"),)
         failure = self._failure = asyncio.get_running_loop().create_future()

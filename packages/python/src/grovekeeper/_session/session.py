@@ -60,6 +60,7 @@ class Session:
         """The credentials that the session has not logged in with yet. The cluster keeps accepted identities."""
         self._renewable = renewable
         self._failures = 0
+        self._is_restore_sent = False
         self._writer: Writer | None = None
 
     @property
@@ -122,7 +123,7 @@ class Session:
 
     def disconnect(self, error: GroveError, now: float) -> None:
         self._writer, self.last_error = None, error
-        self.is_ready = self.watches.is_restored = False
+        self.is_ready = self._is_restore_sent = self.watches.is_restored = False
         self._failures += 1
         unanswered = chain(self.in_flight, self.resend)
         self.resend = deque(request for request in unanswered if not request.is_control and not request.is_withdrawn())
@@ -240,8 +241,8 @@ class Session:
         self.send_control(pb.Request(add_auth=pb.AddAuthRequest(credential=message)), on_answer)
 
     def _restore_if_logged_in(self) -> None:
-        if not self.pending_logins and not self.monitor.is_read_only and not self.is_ready:
-            self.is_ready = True
+        if not self.pending_logins and not self._is_restore_sent:
+            self._is_restore_sent, self.is_ready = True, not self.monitor.is_read_only
             self.watches.restore()
 
     def _answer(self, answer: pb.Answer) -> None:

@@ -146,7 +146,10 @@ class Client(Tree):
 
     @opener
     async def register(self, path: str, data: Data = b"", *, timeout: float | None = None) -> Registration:
-        """Registers an instance of the service at `path`, until the registration or the client is closed."""
+        """Registers an instance of the service at `path`, until the registration or the client is closed.
+
+        If the cluster does not respond, the error can take about a second longer than `timeout`.
+        """
         keeper = InstanceKeeper(self._connection, self._hold_request(path, recipe.HOLD_KIND_INSTANCE, data))
         return await Registration(keeper)._start(self._connection.deadline(timeout))
 
