@@ -84,3 +84,20 @@ def test_what_cannot_work_is_refused(name: str) -> None:
     done = run(IMPORT + program)
     assert done.returncode == 1
     assert re.search(f"RuntimeError: .*{message}", done.stderr), done.stderr
+
+
+def test_an_exit_that_interrupts_a_greenlet_of_grpc_ends_the_process(client: Client) -> None:
+    program = """
+        import sys, time
+
+        def interrupt(frame, event, argument):
+            if frame.f_back is not None and frame.f_back.f_code.co_name == "consume_request_iterator":
+                sys.settrace(None)
+                sys.exit(7)
+
+        client = connect()
+        sys.settrace(interrupt)
+        client.pipeline.get("/")
+        time.sleep(10)
+        """
+    assert run(PATCH + IMPORT + textwrap.dedent(program)).returncode == 7

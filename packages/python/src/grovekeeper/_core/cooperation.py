@@ -6,6 +6,8 @@ import asyncio
 import importlib
 import os
 import sys
+import threading
+import traceback
 from collections.abc import Callable
 from typing import Any
 
@@ -89,10 +91,28 @@ def run_in_background(function: Callable[[], object]) -> bool:
     except (KeyboardInterrupt, SystemExit) as error:
         if not uses_gevent():
             raise
-        hub = sys.modules["gevent"].get_hub()
-        hub.loop.run_callback(hub.handle_system_error, type(error), error)
+        _raise_in_main_greenlet(error)
         return False
     return True
+
+
+def _raise_in_main_greenlet(error: BaseException) -> None:
+    hub = sys.modules["gevent"].get_hub()
+    hub.loop.run_callback(hub.handle_system_error, type(error), error)
+
+
+def _forward_exits_of_grpc_threads() -> None:
+    """Does for gRPC's threads what `run_in_background` does for the client's. `threading` would drop the exception."""
+    previous = threading.excepthook
+
+    def hook(failure: threading.ExceptHookArgs) -> None:
+        modules = (frame.f_globals.get("__name__") for frame, _ in traceback.walk_tb(failure.exc_traceback))
+        if isinstance(failure.exc_value, KeyboardInterrupt | SystemExit) and "grpc._channel" in modules:
+            _raise_in_main_greenlet(failure.exc_value)
+        else:
+            previous(failure)
+
+    threading.excepthook = hook
 
 
 class GeventLoop(asyncio.SelectorEventLoop):
@@ -109,6 +129,7 @@ class GeventLoop(asyncio.SelectorEventLoop):
                 "background greenlets; call connect() in a greenlet of the main thread"
             )
         importlib.import_module("grpc.experimental.gevent").init_gevent()
+        _forward_exits_of_grpc_threads()
         self._greenlets = importlib.import_module("greenlet")
         self._pid = os.getpid()
         self._application_loop: asyncio.AbstractEventLoop | None = None

@@ -122,9 +122,11 @@ class LockKeeper(Resource):
         log.warning("the lock %r was lost: %s", self.path, reason)
 
     async def release(self, verify: bool, wait: float) -> None:
-        if verify and self.held:
+        was_held = self.held
+        if verify and was_held:
             await self._verify()
-        if self.held:
+        # Closing the client during the verification does not make the release a loss.
+        if self.held or (was_held and self.stopped):
             self._released = True
         await self.close(wait)
 
