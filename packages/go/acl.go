@@ -59,19 +59,19 @@ func decodeIdentities(messages []*pb.Identity) (identities []Identity) {
 
 // GetACL returns the ACL and the Stat of a znode.
 func (c *Client) GetACL(ctx context.Context, path string, opts ...ReadOption) ([]ACL, Stat, error) {
-	answer, err := c.read(ctx, path, collect(opts), &pb.Request{Operation: &pb.Request_GetAcl{GetAcl: &pb.GetAclRequest{Path: path}}})
+	answer, err := c.read(ctx, path, collect(opts), &pb.GetAclRequest{Path: path})
 	return decodeACL(answer.GetGetAcl().GetAcl()), decodeStat(answer.GetGetAcl().GetStat()), err
 }
 
 // SetACL replaces the ACL of a znode. [IfVersion] refers to [Stat.Aversion].
 func (c *Client) SetACL(ctx context.Context, path string, acl []ACL, opts ...VersionOption) (Stat, error) {
 	request := &pb.SetAclRequest{Path: path, Acl: encodeACL(acl), Aversion: collect(opts).version}
-	answer, err := c.write(ctx, operation{path: path, request: &pb.Request{Operation: &pb.Request_SetAcl{SetAcl: request}}})
+	answer, err := c.write(ctx, operation{path: path, request: request})
 	return decodeStat(answer.GetSetAcl().GetStat()), err
 }
 
 // WhoAmI returns the identities with which the cluster authorizes this client.
 func (c *Client) WhoAmI(ctx context.Context) ([]Identity, error) {
-	answer, err := c.read(ctx, "", &options{}, &pb.Request{Operation: &pb.Request_WhoAmI{WhoAmI: &pb.WhoAmIRequest{}}})
+	answer, err := c.read(ctx, "", &options{}, &pb.WhoAmIRequest{})
 	return decodeIdentities(answer.GetWhoAmI().GetIdentities()), err
 }

@@ -83,7 +83,7 @@ func (c *Client) Multi(ctx context.Context, ops ...Op) ([]Result, error) {
 func (p Pipeline) Multi(ctx context.Context, ops ...Op) *Pending[[]Result] {
 	multi := &pb.MultiRequest{Parts: make([]*pb.MultiPart, len(ops))}
 	o := &options{}
-	whole := operation{request: &pb.Request{Operation: &pb.Request_Multi{Multi: multi}}, options: o, isWrite: true, parts: slices.Clone(ops)}
+	whole := operation{request: multi, options: o, isWrite: true, parts: slices.Clone(ops)}
 	for i, op := range ops {
 		if op.part == nil {
 			o.problem = fmt.Sprintf("operation %d is empty; use a function such as OpCreate", i)
@@ -130,7 +130,7 @@ func (c *Client) MultiRead(ctx context.Context, ops []Op, opts ...ReadOption) ([
 			return nil, newError(ErrBadArguments, op.path, "operation %d is not a read; use OpGet, OpChildren or OpStat", i)
 		}
 	}
-	answer, err := c.read(ctx, "", collect(opts), &pb.Request{Operation: &pb.Request_MultiRead{MultiRead: &pb.MultiReadRequest{Parts: parts}}})
+	answer, err := c.read(ctx, "", collect(opts), &pb.MultiReadRequest{Parts: parts})
 	if err != nil {
 		return nil, err
 	}

@@ -66,8 +66,9 @@ func (p *Pending[T]) waitRetrying() (result T, err error) {
 
 // operation describes a request.
 type operation struct {
-	path    string
-	request *pb.Request
+	path string
+	// request is one of the operations of pb.Request.
+	request proto.Message
 	options *options
 	isWrite bool
 	// needsLevel4 is true if an older replica would ignore a condition, or refuse the write without its sequence number.
@@ -105,7 +106,7 @@ func (e *exchange) prepare() *Error {
 	if o.problem != "" {
 		return newError(ErrBadArguments, e.path, "%s", o.problem)
 	}
-	encoded, err := proto.Marshal(e.request)
+	encoded, err := session.EncodeOperation(e.request)
 	if err != nil {
 		return newError(ErrBadArguments, e.path, "cannot encode the request").causedBy(err)
 	}
@@ -208,7 +209,7 @@ func (e *exchange) refusal(answer *pb.Answer) *Error {
 }
 
 // read sends a request and waits for its answer.
-func (c *Client) read(ctx context.Context, path string, o *options, request *pb.Request) (*pb.Answer, error) {
+func (c *Client) read(ctx context.Context, path string, o *options, request proto.Message) (*pb.Answer, error) {
 	return start(ctx, c, operation{path: path, options: o, request: request}, keepAnswer).waitRetrying()
 }
 

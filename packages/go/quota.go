@@ -26,21 +26,21 @@ type QuotaUsage struct {
 // SetQuota replaces all limits of a subtree.
 func (c *Client) SetQuota(ctx context.Context, path string, quota Quota) error {
 	limits := &pb.Quota{CountHard: quota.CountHard, BytesHard: quota.BytesHard, CountSoft: quota.CountSoft, BytesSoft: quota.BytesSoft}
-	request := &pb.Request{Operation: &pb.Request_SetQuota{SetQuota: &pb.SetQuotaRequest{Path: path, Quota: limits}}}
+	request := &pb.SetQuotaRequest{Path: path, Quota: limits}
 	_, err := c.write(ctx, operation{path: path, request: request})
 	return err
 }
 
 // RemoveQuota removes the limits of a subtree.
 func (c *Client) RemoveQuota(ctx context.Context, path string) error {
-	request := &pb.Request{Operation: &pb.Request_RemoveQuota{RemoveQuota: &pb.RemoveQuotaRequest{Path: path}}}
+	request := &pb.RemoveQuotaRequest{Path: path}
 	_, err := c.write(ctx, operation{path: path, request: request})
 	return err
 }
 
 // ListQuotas returns the quotas on a path, its ancestors and its descendants, sorted by path.
 func (c *Client) ListQuotas(ctx context.Context, path string, opts ...ReadOption) ([]QuotaUsage, error) {
-	answer, err := c.read(ctx, path, collect(opts), &pb.Request{Operation: &pb.Request_ListQuotas{ListQuotas: &pb.ListQuotasRequest{Path: path}}})
+	answer, err := c.read(ctx, path, collect(opts), &pb.ListQuotasRequest{Path: path})
 	var quotas []QuotaUsage
 	for _, use := range answer.GetListQuotas().GetQuotas() {
 		q := use.Quota

@@ -19,7 +19,7 @@ func (c *Client) Get(ctx context.Context, path string, opts ...ReadOption) (Node
 
 // Get starts [Client.Get].
 func (p Pipeline) Get(ctx context.Context, path string, opts ...ReadOption) *Pending[Node] {
-	request := &pb.Request{Operation: &pb.Request_GetData{GetData: &pb.GetDataRequest{Path: path}}}
+	request := &pb.GetDataRequest{Path: path}
 	return start(ctx, p.client, operation{path: path, request: request, options: readOnlyOptions(opts)}, func(answer *pb.Answer) Node {
 		return decodeNode(path, answer.GetGetData().GetData(), answer.GetGetData().GetStat())
 	})
@@ -32,7 +32,7 @@ func (c *Client) Exists(ctx context.Context, path string, opts ...ReadOption) (*
 
 // Exists starts [Client.Exists].
 func (p Pipeline) Exists(ctx context.Context, path string, opts ...ReadOption) *Pending[*Stat] {
-	request := &pb.Request{Operation: &pb.Request_Exists{Exists: &pb.ExistsRequest{Path: path}}}
+	request := &pb.ExistsRequest{Path: path}
 	return start(ctx, p.client, operation{path: path, request: request, options: readOnlyOptions(opts), allowsMissing: true}, func(answer *pb.Answer) *Stat {
 		if answer.Code != 0 {
 			return nil
@@ -79,9 +79,9 @@ func (c *Client) childPages(ctx context.Context, path string, withData bool, o *
 	return func(yield func(*pb.GetChildrenResponse, error) bool) {
 		var token []byte
 		for {
-			answer, err := c.read(ctx, path, o, &pb.Request{Operation: &pb.Request_GetChildren{GetChildren: &pb.GetChildrenRequest{
+			answer, err := c.read(ctx, path, o, &pb.GetChildrenRequest{
 				Path: path, PageSize: cmp.Or(o.pageSize, defaultPageSize), PageToken: token, WithData: withData, WithStat: withData,
-			}}})
+			})
 			page := answer.GetGetChildren()
 			if token = page.GetNextPageToken(); !yield(page, err) || len(token) == 0 {
 				return
@@ -92,7 +92,7 @@ func (c *Client) childPages(ctx context.Context, path string, withData bool, o *
 
 // CountDescendants returns the number of znodes below a znode.
 func (c *Client) CountDescendants(ctx context.Context, path string, opts ...ReadOption) (int64, error) {
-	request := &pb.Request{Operation: &pb.Request_GetAllChildrenNumber{GetAllChildrenNumber: &pb.GetAllChildrenNumberRequest{Path: path}}}
+	request := &pb.GetAllChildrenNumberRequest{Path: path}
 	answer, err := c.read(ctx, path, readOnlyOptions(opts), request)
 	return answer.GetGetAllChildrenNumber().GetCount(), err
 }
@@ -118,7 +118,7 @@ func (c *Client) listSubtree(ctx context.Context, request *pb.GetSubtreeRequest,
 	var subtree Subtree
 	request.PageSize = o.pageSize
 	for {
-		answer, err := c.read(ctx, request.Path, o, &pb.Request{Operation: &pb.Request_GetSubtree{GetSubtree: request}})
+		answer, err := c.read(ctx, request.Path, o, request)
 		if err != nil {
 			return Subtree{}, err
 		}
@@ -135,6 +135,6 @@ func (c *Client) listSubtree(ctx context.Context, request *pb.GetSubtreeRequest,
 
 // Sync makes later reads of this client see every write that completed before the call.
 func (c *Client) Sync(ctx context.Context) error {
-	_, err := c.read(ctx, "", &options{needsLeader: true}, &pb.Request{Operation: &pb.Request_Sync{Sync: &pb.SyncRequest{Path: "/"}}})
+	_, err := c.read(ctx, "", &options{needsLeader: true}, &pb.SyncRequest{Path: "/"})
 	return err
 }

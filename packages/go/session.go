@@ -54,7 +54,7 @@ func (s *Session) Err() error { return context.Cause(s.stream.ctx) }
 
 // Ephemerals returns the unsorted paths of the session's ephemeral znodes that start with prefix.
 func (s *Session) Ephemerals(ctx context.Context, prefix string) ([]string, error) {
-	request := &pb.Request{Operation: &pb.Request_GetEphemerals{GetEphemerals: &pb.GetEphemeralsRequest{Prefix: prefix}}}
+	request := &pb.GetEphemeralsRequest{Prefix: prefix}
 	answer, err := s.stream.client.read(ctx, "", &options{session: s}, request)
 	return answer.GetGetEphemerals().GetPaths(), err
 }

@@ -15,7 +15,7 @@ func (c *Client) Create(ctx context.Context, path string, data []byte, opts ...C
 // Create starts [Client.Create].
 func (p Pipeline) Create(ctx context.Context, path string, data []byte, opts ...CreateOption) *Pending[Node] {
 	o := readOnlyOptions(opts)
-	request := &pb.Request{Operation: &pb.Request_Create{Create: createRequest(path, data, o)}}
+	request := createRequest(path, data, o)
 	return start(ctx, p.client, operation{path: path, request: request, options: o, isWrite: true}, func(answer *pb.Answer) Node {
 		return decodeNode(answer.GetCreate().GetPath(), data, answer.GetCreate().GetStat())
 	})
@@ -35,7 +35,7 @@ func (c *Client) Set(ctx context.Context, path string, data []byte, opts ...Vers
 // Set starts [Client.Set].
 func (p Pipeline) Set(ctx context.Context, path string, data []byte, opts ...VersionOption) *Pending[Stat] {
 	o := readOnlyOptions(opts)
-	request := &pb.Request{Operation: &pb.Request_SetData{SetData: &pb.SetDataRequest{Path: path, Data: data, Version: o.version}}}
+	request := &pb.SetDataRequest{Path: path, Data: data, Version: o.version}
 	return start(ctx, p.client, operation{path: path, request: request, options: o, isWrite: true}, func(answer *pb.Answer) Stat {
 		return decodeStat(answer.GetSetData().GetStat())
 	})
@@ -61,7 +61,7 @@ func (p Pipeline) Put(ctx context.Context, path string, data []byte, opts ...Put
 
 func (p Pipeline) put(ctx context.Context, path string, data []byte, o *options) *Pending[PutResult] {
 	put := &pb.PutRequest{Path: path, Data: data, Acl: o.acl, Parents: o.parents, ExpectedMzxid: o.mzxid}
-	op := operation{path: path, request: &pb.Request{Operation: &pb.Request_Put{Put: put}}, options: o, isWrite: true, needsLevel4: true}
+	op := operation{path: path, request: put, options: o, isWrite: true, needsLevel4: true}
 	return start(ctx, p.client, op, func(answer *pb.Answer) PutResult {
 		return PutResult{Stat: decodeStat(answer.GetPut().GetStat()), Created: answer.GetPut().GetCreated()}
 	})
@@ -108,7 +108,7 @@ func (c *Client) Delete(ctx context.Context, path string, opts ...DeleteOption) 
 // Delete starts [Client.Delete]. The result is the number of znodes deleted.
 func (p Pipeline) Delete(ctx context.Context, path string, opts ...DeleteOption) *Pending[int] {
 	o := readOnlyOptions(opts)
-	request := &pb.Request{Operation: &pb.Request_Delete{Delete: deleteRequest(path, o)}}
+	request := deleteRequest(path, o)
 	op := operation{path: path, request: request, options: o, isWrite: true, needsLevel4: o.mzxid != nil}
 	return start(ctx, p.client, op, func(answer *pb.Answer) int { return int(answer.GetDelete().GetDeleted()) })
 }
@@ -119,7 +119,7 @@ func deleteRequest(path string, o *options) *pb.DeleteRequest {
 
 // AdvanceSequence raises the number that the znode's next sequential child gets. It requires ADMIN and feature level 4.
 func (c *Client) AdvanceSequence(ctx context.Context, path string, next int32) (Stat, error) {
-	request := &pb.Request{Operation: &pb.Request_AdvanceSequence{AdvanceSequence: &pb.AdvanceSequenceRequest{Path: path, Next: next}}}
+	request := &pb.AdvanceSequenceRequest{Path: path, Next: next}
 	answer, err := c.write(ctx, operation{path: path, request: request, needsLevel4: true})
 	return decodeStat(answer.GetAdvanceSequence().GetStat()), err
 }
