@@ -1,64 +1,130 @@
 import { execFile } from 'node:child_process';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { promisify } from 'node:util';
+import { connect } from '@grove/client';
 import { pythonWith } from '../clients/python-environment';
+import { GroveCluster } from '../cluster/grove-cluster';
 import { repositoryRoot } from '../cluster/repository';
-import { endpointOf, withClusters } from './clusters';
 import { buildGoProgram } from './load/build-go-program';
-import { measure, prepare } from './measure';
 import { Figures, type Suite } from './suite';
-import { workload, znodePaths } from './workloads';
+import { BASELINE_CHECKOUT } from './targets/grove';
 
 const ROUNDS = 5;
 const SECONDS = 1;
-const WORKLOADS = [1, 30].flatMap((outstanding) => [
-  workload('read', 100, 1, { sessions: 1, outstanding, at: 'leader' }),
-  workload('write', 100, 0, { sessions: 1, outstanding, at: 'leader' }),
-]);
-const WARM_UP = workload('warm-up', 100, 0.5, { sessions: 30, outstanding: 10 });
-const PYTHON_PACKAGE = join(repositoryRoot, 'packages', 'python');
+const IDLE_SECONDS = 3;
+const PATH = '/bench';
+const PYTHON_PROGRAM = join('test', 'bench', 'load', 'python-client');
 
-/** Each library runs in one process, with one client and its default settings. */
+const WORKLOADS = [
+  { name: 'read, 1,000 in flight', operation: 'read', count: 1_000 },
+  { name: 'write, 1,000 in flight', operation: 'write', count: 1_000 },
+  { name: 'read, one at a time', operation: 'read', count: 1 },
+  { name: '1,000 idle watches', operation: 'watch', count: 1_000 },
+] as const;
+type Workload = (typeof WORKLOADS)[number];
+
+interface Library {
+  readonly name: string;
+  /** The library with which this one is compared, under load and for single reads. */
+  readonly peers?: readonly [string, string];
+  /** The names of the workloads that it runs contain one of these texts. */
+  readonly workloads: readonly string[];
+  readonly usesZooKeeperPort?: boolean;
+  /** The command, to which the workload's arguments are appended, and then `last`. */
+  readonly command: readonly [string, ...string[]];
+  readonly last?: string;
+  readonly checkout?: string;
+}
+
+/** Each library runs in one process, with one client at the leader and its default settings. */
 export const librariesSuite: Suite = {
-  summary: 'throughput of the TypeScript, Python and Go packages, with 1 and with 30 calls in flight',
+  summary: 'the Python and Go packages, compared with kazoo, go-zookeeper and the packages in GROVE_BENCH_BASELINE',
   targets: ['grove'],
   async run(context) {
-    const { signal, log } = context;
-    const figures = new Figures('libraries', log);
-    const generator = context.generator();
-    const seconds = context.seconds ?? SECONDS;
-    const programs = loadPrograms(log);
-    const env = { ...process.env, PYTHONPATH: join(PYTHON_PACKAGE, 'src'), PYTHONDONTWRITEBYTECODE: '1' };
-    await withClusters({ ...context, targets: ['grove'], start: {} }, async ([target]) => {
-      if (target === undefined) return;
-      await prepare(target, 100, generator);
-      await measure(WARM_UP, target, { warmUpMs: 0, measureMs: 2_000 }, generator);
-      for (const one of WORKLOADS.filter(({ name }) => name.includes(context.only))) {
-        for (let round = 0; round < (context.rounds ?? (context.quick ? 1 : ROUNDS)); round++) {
-          const options = { warmUpMs: 500, measureMs: seconds * 1000, protocol: 'grove-client' } as const;
-          const { load } = await measure(one, target, options, generator);
-          figures.record(one.name, 'TypeScript', 'throughput', 'op/s', (load.operations * 1000) / load.durationMs);
-          const endpoint = endpointOf(target, await target.leader());
-          const args = [endpoint, one.readShare === 1 ? 'read' : 'write', one.outstanding, seconds, znodePaths(100).paths[0]].map(String);
-          for (const [language, file, ...first] of programs) {
-            const { stdout } = await promisify(execFile)(file, [...first, ...args], { env, signal });
-            figures.record(one.name, language, 'throughput', 'op/s', Number(stdout));
-          }
+    const figures = new Figures('libraries', context.log);
+    const libraries = [...pythonLibraries(context.log), ...goLibraries(context.log)];
+    const cluster = await GroveCluster.start({ name: 'bench-libraries', zooKeeper: true });
+    try {
+      const client = await connect({ endpoints: cluster.endpoints() });
+      await client.create(PATH, new Uint8Array(100)).finally(() => client.close());
+      const run = async (library: Library, { operation, count }: Workload): Promise<number[]> => {
+        const leader = await cluster.leader();
+        const endpoint = (library.usesZooKeeperPort === true ? cluster.zooKeeperEndpoints() : cluster.endpoints())[leader - 1];
+        const seconds = operation === 'watch' ? IDLE_SECONDS : (context.seconds ?? SECONDS);
+        const [file, ...first] = library.command;
+        const args = [...first, endpoint, operation, count, seconds, PATH, ...(library.last === undefined ? [] : [library.last])];
+        const PYTHONPATH = join(library.checkout ?? repositoryRoot, 'packages', 'python', 'src');
+        const options = { env: { ...process.env, PYTHONPATH, PYTHONDONTWRITEBYTECODE: '1' }, signal: context.signal };
+        return (await promisify(execFile)(file, args.map(String), options)).stdout.trim().split(' ').map(Number);
+      };
+      for (const workload of WORKLOADS.filter(({ name }) => name.includes(context.only))) {
+        const own = libraries.filter(({ workloads }) => workloads.some((text) => workload.name.includes(text)));
+        // The first round warms up the replicas.
+        for (let round = workload.operation === 'watch' ? 0 : -1; round < (context.rounds ?? (context.quick ? 1 : ROUNDS)); round++) {
+          const results = new Map<string, number[]>();
+          for (const library of own) results.set(library.name, await run(library, workload));
+          if (round >= 0) for (const library of own) record(figures, workload, library, results);
         }
       }
-    });
+    } finally {
+      await cluster.close();
+    }
     return figures.rows();
   },
 };
 
-/** Returns the language and the command of each load program that can run here. */
-function loadPrograms(log: (line: string) => void): (readonly [string, string, ...string[]])[] {
-  const programs: (readonly [string, string, ...string[]])[] = [];
-  const python = pythonWith(join(PYTHON_PACKAGE, 'requirements-dev.txt'));
-  if ('missing' in python) log(`Python: SKIPPED: ${python.missing}`);
-  else programs.push(['Python', python.python, join(repositoryRoot, 'test', 'bench', 'load', 'python-client', 'main.py')]);
-  const go = buildGoProgram('load/go-client');
-  if ('missing' in go) log(`Go: SKIPPED: ${go.missing}`);
-  else programs.push(['Go', go.program]);
-  return programs;
+function record(figures: Figures, workload: Workload, { name, peers }: Library, results: ReadonlyMap<string, readonly number[]>): void {
+  const [first = NaN, second = NaN] = results.get(name) ?? [];
+  const [peerFirst, peerSecond = NaN] = results.get(peers?.[workload.count === 1 ? 1 : 0] ?? '') ?? [];
+  const note = (metric: string, unit: string, value: number): void => figures.record(workload.name, name, metric, unit, value);
+  if (workload.operation === 'watch') {
+    note('client cpu', '% of a core', first);
+    note('threads', '', second);
+  } else if (workload.count === 1) {
+    note('latency', 'us', 1e6 / first);
+    if (peerFirst !== undefined) note('latency / baseline', 'x', peerFirst / first);
+  } else {
+    note('throughput', 'op/s', first);
+    note('client cpu', 'us/op', second);
+    if (peerFirst === undefined) return;
+    note('throughput / peer', 'x', first / peerFirst);
+    note('client cpu / peer', 'x', second / peerSecond);
+  }
+}
+
+function pythonLibraries(log: (line: string) => void): Library[] {
+  const found = pythonWith(join(repositoryRoot, PYTHON_PROGRAM, 'requirements.txt'));
+  if ('missing' in found) {
+    log(`Python: SKIPPED: ${found.missing}`);
+    return [];
+  }
+  const commandIn = (checkout: string): Library['command'] => [found.python, resolve(checkout, PYTHON_PROGRAM, 'main.py')];
+  const [command, peers] = [commandIn(repositoryRoot), ['kazoo', 'Python baseline']] as const;
+  return [
+    { name: 'Python', peers, workloads: [''], command, last: 'blocking' },
+    { name: 'asyncio', peers, workloads: ['in flight'], command, last: 'asyncio' },
+    { name: 'kazoo', workloads: ['in flight', 'at a time'], usesZooKeeperPort: true, command, last: 'kazoo' },
+    ...(BASELINE_CHECKOUT === ''
+      ? []
+      : [{ name: 'Python baseline', workloads: ['at a time'], command: commandIn(BASELINE_CHECKOUT), checkout: BASELINE_CHECKOUT }]),
+  ];
+}
+
+function goLibraries(log: (line: string) => void): Library[] {
+  const built = buildGoProgram('load/go-client');
+  if ('missing' in built) {
+    log(`Go: SKIPPED: ${built.missing}`);
+    return [];
+  }
+  const [command, peers] = [[built.program], ['go-zookeeper', 'Go baseline']] as const;
+  const baseline = BASELINE_CHECKOUT === '' ? null : buildGoProgram('load/go-client', BASELINE_CHECKOUT);
+  if (baseline !== null && 'missing' in baseline) log(`Go baseline: SKIPPED: ${baseline.missing}`);
+  return [
+    { name: 'Go', peers, workloads: [''], command, last: 'goroutines' },
+    { name: 'Go pipeline', peers, workloads: ['in flight'], command, last: 'pipeline' },
+    { name: 'go-zookeeper', workloads: ['in flight', 'at a time'], usesZooKeeperPort: true, command, last: 'go-zookeeper' },
+    ...(baseline !== null && 'program' in baseline
+      ? [{ name: 'Go baseline', workloads: ['at a time'], command: [baseline.program] as const }]
+      : []),
+  ];
 }

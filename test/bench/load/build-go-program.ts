@@ -1,14 +1,14 @@
 import { spawnSync } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
-import { basename, dirname, join } from 'node:path';
+import { basename, dirname, resolve } from 'node:path';
 import { repositoryRoot } from '../../cluster/repository';
 
 /** Builds the Go module in a directory below test/bench. Returns the program's path, or the reason why it could not be built. */
-export function buildGoProgram(directory: string): { readonly program: string } | { readonly missing: string } {
+export function buildGoProgram(directory: string, checkout = repositoryRoot): { readonly program: string } | { readonly missing: string } {
   if (spawnSync('go', ['version']).status !== 0) return { missing: 'go was not found in PATH (install it with apt-get install golang-go)' };
-  const program = join(repositoryRoot, '.grove', 'bench', basename(directory));
+  const program = resolve(checkout, '.grove', 'bench', basename(directory));
   mkdirSync(dirname(program), { recursive: true });
-  const cwd = join(repositoryRoot, 'test', 'bench', directory);
+  const cwd = resolve(checkout, 'test', 'bench', directory);
   const { status, stderr } = spawnSync('go', ['build', '-buildvcs=false', '-o', program, '.'], { cwd, encoding: 'utf8' });
   return status === 0 ? { program } : { missing: `go build failed: ${stderr.trim().split('\n').slice(-2).join(' ')}` };
 }

@@ -39,7 +39,32 @@ const TABLES: Readonly<Record<string, TableSpec>> = {
     ],
   },
   zones: { suite: 'zones', columns: [...systems('latency p50', 'Grove', 'ZooKeeper'), over('ZooKeeper', 'latency p50')] },
-  libraries: { suite: 'libraries', columns: ['TypeScript', 'Python', 'Go'].map((name) => column(name, name, 'throughput')) },
+  python: {
+    suite: 'libraries',
+    only: 'in flight',
+    columns: [
+      ...['Python', 'asyncio', 'kazoo'].map((name) => column(name, name, 'throughput')),
+      ...['Python', 'asyncio'].map((name) => column(`${name} / kazoo`, name, 'throughput / peer')),
+    ],
+  },
+  go: {
+    suite: 'libraries',
+    only: 'in flight',
+    columns: [
+      ...['Go', 'Go pipeline', 'go-zookeeper'].map((name) => column(name, name, 'client cpu')),
+      ...['Go', 'Go pipeline'].map((name) => column(`${name} / go-zookeeper`, name, 'client cpu / peer')),
+    ],
+  },
+  'library-latency': {
+    suite: 'libraries',
+    only: 'at a time',
+    columns: ['Python', 'kazoo', 'Go', 'go-zookeeper'].map((name) => column(name, name, 'latency')),
+  },
+  'library-watches': {
+    suite: 'libraries',
+    only: 'watches',
+    columns: ['Python', 'Go'].flatMap((name) => [column(`${name}, CPU`, name, 'client cpu'), column(`${name}, threads`, name, 'threads')]),
+  },
   features: {
     suite: 'compare',
     columns: [

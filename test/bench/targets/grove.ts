@@ -16,7 +16,7 @@ export const grove: Target = groveBy('grove');
 /** Grove accessed through its ZooKeeper protocol port. */
 export const groveZooKeeper: Target = groveBy('grove-zookeeper');
 
-const BASELINE_CHECKOUT = process.env['GROVE_BENCH_BASELINE'] ?? '';
+export const BASELINE_CHECKOUT = process.env['GROVE_BENCH_BASELINE'] ?? '';
 const BASELINE_PROGRAM = resolve(BASELINE_CHECKOUT, relative(repositoryRoot, REPLICA_PROGRAM));
 
 /** Another checkout of Grove, for measuring the effect of a change. */

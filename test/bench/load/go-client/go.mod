@@ -2,7 +2,10 @@ module grove.dev/bench/go-client
 
 go 1.26.0
 
-require grovekeeper.example/grove v0.0.0
+require (
+	github.com/go-zookeeper/zk v1.0.4
+	grovekeeper.example/grove v0.0.0
+)
 
 require (
 	golang.org/x/net v0.60.0 // indirect

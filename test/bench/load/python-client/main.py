@@ -1,35 +1,108 @@
-"""Runs a closed loop with Grove's Python package, and prints the number of calls per second.
+"""Runs a closed loop with a Python client, and prints its calls per second and its CPU microseconds per call.
 
-Usage: main.py ENDPOINT read|write CONCURRENCY SECONDS PATH
+Usage: main.py ENDPOINT read|write|watch COUNT SECONDS PATH [blocking|asyncio|kazoo]
+
+COUNT is the number of calls in flight. With `watch`, it is the number of idle watches, and the output is the CPU usage
+in percent of a core and the number of threads.
 """
 
+import asyncio
+import importlib
 import sys
+import threading
 import time
-from concurrent.futures import ThreadPoolExecutor
+from collections import deque
+from collections.abc import Callable
+from typing import Any
 
 import grovekeeper
 
-WARM_UP_SECONDS = 0.3
+WARM_UP_SECONDS = 0.5
 DATA = bytes(100)
 
 
-def loop(client: grovekeeper.Client, writes: bool, path: str, start: float, end: float) -> int:
-    calls = 0
-    while (now := time.monotonic()) < end:
-        if writes:
-            client.set(path, DATA)
-        else:
-            client.get(path)
-        calls += now >= start
-    return calls
+class Meter:
+    def __init__(self, seconds: float) -> None:
+        self._start: float | None = None
+        self._seconds = seconds
+        self._calls = 0
+        self._cpu = 0.0
+        self.is_done = False
+
+    def count(self) -> None:
+        now = time.monotonic()
+        if self._start is None:
+            self._start = now + WARM_UP_SECONDS
+        if now < self._start or self.is_done:
+            return
+        if not self._cpu:
+            self._start, self._cpu = now, time.process_time()
+            return
+        self._calls += 1
+        elapsed = now - self._start
+        if elapsed >= self._seconds:
+            self.is_done = True
+            print(self._calls / elapsed, (time.process_time() - self._cpu) * 1e6 / self._calls)
 
 
-def main(endpoint: str, operation: str, concurrency: str, seconds: str, path: str) -> None:
-    with grovekeeper.connect(endpoint) as client, ThreadPoolExecutor(int(concurrency)) as pool:
-        start = time.monotonic() + WARM_UP_SECONDS
-        end = start + float(seconds)
-        loops = [pool.submit(loop, client, operation == "write", path, start, end) for _ in range(int(concurrency))]
-        print(sum(each.result() for each in loops) / float(seconds))
+def pipeline(meter: Meter, count: int, start: Callable[[], Callable[[], object]]) -> None:
+    """`start` sends a request, and returns the function that waits for its result."""
+    in_flight = deque(start() for _ in range(count))
+    while not meter.is_done:
+        in_flight.popleft()()
+        meter.count()
+        in_flight.append(start())
+    for wait in in_flight:
+        wait()
+
+
+def run_blocking(endpoint: str, writes: bool, count: int, seconds: float, path: str) -> None:
+    with grovekeeper.connect(endpoint) as client:
+        meter, calls = Meter(seconds), client.pipeline
+        if count > 1:
+            pipeline(meter, count, lambda: (calls.set(path, DATA) if writes else calls.get(path)).result)
+        while not meter.is_done:
+            client.set(path, DATA) if writes else client.get(path)
+            meter.count()
+
+
+def run_kazoo(endpoint: str, writes: bool, count: int, seconds: float, path: str) -> None:
+    client: Any = importlib.import_module("kazoo.client").KazooClient(endpoint)
+    client.start()
+    pipeline(Meter(seconds), count, lambda: (client.set_async(path, DATA) if writes else client.get_async(path)).get)
+    client.stop()
+
+
+def run_asyncio(endpoint: str, writes: bool, count: int, seconds: float, path: str) -> None:
+    async def loop(client: grovekeeper.aio.Client, meter: Meter) -> None:
+        while not meter.is_done:
+            await (client.set(path, DATA) if writes else client.get(path))
+            meter.count()
+
+    async def run() -> None:
+        async with grovekeeper.aio.connect(endpoint) as client:
+            meter = Meter(seconds)
+            await asyncio.gather(*(loop(client, meter) for _ in range(count)))
+
+    asyncio.run(run())
+
+
+def watch(endpoint: str, count: int, seconds: float, path: str) -> None:
+    with grovekeeper.connect(endpoint) as client:
+        for number in range(count):
+            client.watch(f"{path}/{number}")
+        time.sleep(WARM_UP_SECONDS)
+        before = time.process_time()
+        time.sleep(seconds)
+        print((time.process_time() - before) * 100 / seconds, threading.active_count())
+
+
+def main(endpoint: str, operation: str, count: str, seconds: str, path: str, library: str = "blocking") -> None:
+    if operation == "watch":
+        watch(endpoint, int(count), float(seconds), path)
+    else:
+        run = {"blocking": run_blocking, "asyncio": run_asyncio, "kazoo": run_kazoo}[library]
+        run(endpoint, operation == "write", int(count), float(seconds), path)
 
 
 if __name__ == "__main__":
