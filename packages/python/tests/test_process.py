@@ -217,7 +217,7 @@ def test_a_child_can_connect_unless_grpc_would_hang(client: Client, grove_replic
     minor, refusal = int(version("grpcio").split(".")[1]), "parent used a Grove client"
     assert created == "/child"
     assert ("/child" if minor >= 86 else refusal) in beside_parent
-    assert (refusal if 69 <= minor <= 71 else "/child") in after_close
+    assert (refusal if minor in (70, 71) else "/child") in after_close
     assert "created before fork()" in inherited
 
 

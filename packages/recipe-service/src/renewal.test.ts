@@ -120,7 +120,7 @@ test("P12 refuses a path that Curator's LeaderLatch leads, also if the latch arr
   world.do({ ...latch, path: '/lock', sequential: false });
   const racing = world.hold(1, { election: true });
   world.do(latch);
-  const refusal = { ok: false, code: ErrorCode.BADARGUMENTS, message: expect.stringContaining('LeaderLatch') };
+  const refusal = { ok: false, code: ErrorCode.BADARGUMENTS, message: expect.stringContaining('LeaderLatch') as string };
   expect(world.answerOf(racing)).toMatchObject(refusal);
   expect(world.refused({ id: idOf('b'), election: true })).toMatchObject(refusal);
   expect(world.children('/lock')).toEqual(expect.arrayContaining([expect.stringMatching(/-latch--lock-0000000001$/)]));

@@ -138,7 +138,7 @@ class Connection:
         except UNAVAILABLE as error:
             raise errors.ConnectionLossError(
                 f"no replica was available within {timeout:g} s (last error: {error.detail or error.code}); "
-                "check the endpoints, that the cluster has a leader, and whether it requires TLS or a client certificate"
+                "check the endpoints, that a leader exists, and whether TLS or a client certificate is required"
             ) from None
 
     async def refresh_info(self, deadline: float) -> pb.GetServerInfoResponse:

@@ -49,8 +49,8 @@ def now() -> float:
 def _check_fork() -> None:
     """Fails if gRPC would hang or crash in this process, whose parent has used a client."""
     version = tuple(int(part) for part in grpc.__version__.split(".")[:2])
-    # Versions 1.69 to 1.71 can deadlock even after all channels were closed. Earlier than 1.86, an open stream is fatal.
-    if uses_gevent() or (1, 69) <= version <= (1, 71) or (_open_scopes and version < (1, 86)):
+    # Versions 1.70 and 1.71 can deadlock even after all channels were closed. Before 1.86, an open stream is fatal.
+    if uses_gevent() or version in ((1, 70), (1, 71)) or (_open_scopes and version < (1, 86)):
         raise RuntimeError(
             f"gRPC {grpc.__version__} cannot work in this process, because its parent used a Grove client before "
             "fork(); connect only after forking, or use the spawn start method of multiprocessing"
