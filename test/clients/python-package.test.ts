@@ -62,7 +62,7 @@ if ('missing' in found) process.stderr.write(`left out: the Python package; ${fo
     'installs from a git URL (needs git)',
     () => {
       const repository = join(directory, 'repository');
-      cpSync(PACKAGE, join(repository, 'packages', 'python'), { recursive: true, filter: (path) => !basename(path).includes('cache') });
+      cpSync(PACKAGE, join(repository, 'packages', 'python'), { recursive: true, filter: (path) => !/^[._].*cache/.test(basename(path)) });
       const git = ['-C', repository, '-c', 'user.name=test', '-c', 'user.email=test@example.com', '-c', 'commit.gpgsign=false'];
       for (const args of [['init'], ['add', '.'], ['commit', '-m', 'Add the package']]) run('git', [...git, ...args]);
       const installed = install('from-git', `git+${pathToFileURL(repository).href}#subdirectory=packages/python`);
