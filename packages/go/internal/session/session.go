@@ -165,6 +165,10 @@ func (s *Session) Tick(now time.Time) error {
 	if s.link == nil {
 		return nil
 	}
+	if s.IsReady() && !s.isBusy() && len(s.queue.waiting) == 0 {
+		// No request needs longer limits, and they would delay the next failover.
+		s.monitor.silences = 0
+	}
 	isWaitedOn := s.isBusy() || len(s.queue.waiting) > 0 || len(s.subscriptions) > 0
 	err := s.monitor.tick(s.link, len(s.inFlight) > 0, isWaitedOn, now)
 	if s.monitor.isPingDue {

@@ -170,6 +170,9 @@ class Session:
             self.resend = without_withdrawn(self.resend, now)
             queue.waiting = without_withdrawn(queue.waiting, now)
             queue.peek(None, now)
+        elif self.is_ready:
+            # No request needs longer limits, and they would delay the next failover.
+            self.monitor.silences = 0
         if self._writer is not None:
             self.monitor.tick(self._writer.bytes_in_flight, is_waited_on or self.watches.bytes > 0, now)
             if self.monitor.is_ping_due:
