@@ -77,10 +77,10 @@ export const failoverScenarios: Scenarios = {
         await eventually(async () => (await main.status(kept)).ready, false);
       });
       proxies.heal();
-      const read = { op: 'getData', path, timeoutMs: 2_000 } as const;
+      const read = { op: 'getData', path, timeoutMs: context.driver.name === 'typescript' ? 2_000 : 10_000 } as const;
       const [outcome] = (await client.call('pipeline', { operations: [read], watch: watch.id, cache: cache.id })).outcomes;
       // The TypeScript client waits for a leader unless it has `allowReadOnly`.
-      if (outcome?.error !== undefined) return;
+      if (context.driver.name === 'typescript' && outcome?.error !== undefined) return;
       expect(outcome).toMatchObject({ result: { data: 'new' }, cached: { data: 'new' }, events: [{ data: 'new' }] });
     } finally {
       await together(async () => {
