@@ -217,8 +217,23 @@ def test_a_child_can_connect_unless_grpc_would_hang(client: Client, grove_replic
     minor, refusal = int(version("grpcio").split(".")[1]), "parent used a Grove client"
     assert created == "/child"
     assert ("/child" if minor >= 86 else refusal) in beside_parent
-    assert (refusal if minor in (70, 71) else "/child") in after_close
+    assert after_close == "/child"
     assert "created before fork()" in inherited
+
+
+def test_a_fork_right_after_close_leaves_both_processes_working(client: Client, grove_replica: Replica) -> None:
+    program = """
+        for count in range(20):
+            with connect(endpoint) as client:
+                client.get("/")
+            if os.fork() == 0:
+                connect(endpoint).create(f"/child-{count}")
+                os._exit(0)
+            assert os.wait()[1] == 0
+        """
+    done = run(PRELUDE + textwrap.dedent(program), *grove_replica.endpoints)
+    assert done.returncode == 0, done.stderr
+    assert all(client.exists(f"/child-{count}") for count in range(20))
 
 
 def test_a_forked_child_neither_holds_nor_releases_the_lock(client: Client, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -18,8 +18,8 @@ import grpc
 from .._errors import ConnectionLossError, OperationTimeoutError
 from .._settings import LoadedTls
 from .._version import __version__
-from .cooperation import adopt_channel, close_channel
-from .runtime import done_within, resolve, start_thread
+from .cooperation import adopt_channel
+from .runtime import close_in_background, done_within, resolve, start_thread
 from .status import error_of
 
 Metadata = tuple[tuple[str, str], ...]
@@ -179,8 +179,7 @@ class Link:
 
     def _close_if_unused(self) -> None:
         if self._retired.done() and self._calls == 0:
-            # Closing waits for gRPC's polling thread, which must not delay the renewals on the event loop.
-            start_thread(lambda: close_channel(self._channel), "grovekeeper-close")
+            close_in_background(self._channel)
 
 
 class Stream:

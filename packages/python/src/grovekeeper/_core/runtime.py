@@ -12,14 +12,23 @@ import os
 import sys
 import threading
 import time
-from collections.abc import Callable, Coroutine
+from collections.abc import Callable, Coroutine, Sized
 from types import FrameType
 from typing import Any, TypeVar
 
 import grpc
 
 from .._errors import ClosedError
-from .cooperation import GeventLoop, check_support, is_in_hub, run_in_background, uses_eventlet, uses_gevent
+from .cooperation import (
+    GeventLoop,
+    adopt_channel,
+    check_support,
+    close_channel,
+    is_in_hub,
+    run_in_background,
+    uses_eventlet,
+    uses_gevent,
+)
 
 T = TypeVar("T")
 
@@ -29,6 +38,8 @@ _loops: dict[int, asyncio.AbstractEventLoop] = {}
 """The loop of each process ID. A forked child inherits the parent's entry, but not the thread that runs it."""
 _open_scopes: set[Scope] = set()
 _unawaited_cleanups: set[concurrent.futures.Future[None]] = set()
+_idle_channels: list[grpc.Channel] = []
+_closing_channels: set[grpc.Channel] = set()
 
 CLEANUP_LIMIT = 5.0
 """Seconds after which a wait for a cleanup ends. Cleanups return sooner, unless the waiting thread blocks them."""
@@ -49,8 +60,8 @@ def now() -> float:
 def _check_fork() -> None:
     """Fails if gRPC would hang or crash in this process, whose parent has used a client."""
     version = tuple(int(part) for part in grpc.__version__.split(".")[:2])
-    # Versions 1.70 and 1.71 can deadlock even after all channels were closed. Before 1.86, an open stream is fatal.
-    if uses_gevent() or version in ((1, 70), (1, 71)) or (_open_scopes and version < (1, 86)):
+    # Before 1.86, gRPC skips its fork handlers while a stream is open.
+    if uses_gevent() or (_open_scopes and version < (1, 86)):
         raise RuntimeError(
             f"gRPC {grpc.__version__} cannot work in this process, because its parent used a Grove client before "
             "fork(); connect only after forking, or use the spawn start method of multiprocessing"
@@ -65,11 +76,31 @@ def _process_loop() -> asyncio.AbstractEventLoop:
             _check_fork()
         loop = GeventLoop() if uses_gevent() else asyncio.new_event_loop()
         if _loops.setdefault(pid, loop) is loop:
+            _keep_grpc_initialized()
             start_thread(loop.run_forever, "grovekeeper")
         else:
             loop.close()
     check_running()
     return _loops[pid]
+
+
+def _keep_grpc_initialized() -> None:
+    """gRPC shuts down in the background after its last channel is closed. A fork during that crashes or hangs."""
+    _idle_channels.append(grpc.insecure_channel("never-connected"))
+    adopt_channel()
+
+
+def close_in_background(channel: grpc.Channel) -> None:
+    """Closing waits for gRPC's polling thread, which must not delay the renewals on the event loop."""
+
+    def close() -> None:
+        try:
+            close_channel(channel)
+        finally:
+            _closing_channels.discard(channel)
+
+    _closing_channels.add(channel)
+    start_thread(close, "grovekeeper-close")
 
 
 def check_running() -> None:
@@ -114,15 +145,26 @@ def finish_before_exit(cleanup: concurrent.futures.Future[None]) -> None:
     cleanup.add_done_callback(_unawaited_cleanups.discard)
 
 
-@atexit.register
-def _await_cleanups() -> None:
+def _await_empty(pending: Sized) -> None:
     deadline = now() + CLEANUP_LIMIT
-    while _unawaited_cleanups and now() < deadline:
+    while pending and now() < deadline:
         time.sleep(0.002)
 
 
+def _before_fork() -> None:
+    """gRPC skips its fork handlers while a channel is closing, and then does not work in the child."""
+    if _closing_channels and not uses_gevent():
+        _await_empty(_closing_channels)
+
+
+def _after_fork_in_child() -> None:
+    _unawaited_cleanups.clear()
+    _closing_channels.clear()
+
+
+atexit.register(_await_empty, _unawaited_cleanups)
 if sys.platform != "win32":
-    os.register_at_fork(after_in_child=_unawaited_cleanups.clear)
+    os.register_at_fork(before=_before_fork, after_in_child=_after_fork_in_child)
 
 
 def resolve(future: asyncio.Future[Any], value: object) -> None:
