@@ -27,6 +27,7 @@ import (
 type scripted struct {
 	pb.UnimplementedCoordinationServiceServer
 	history pb.HistoryServiceServer
+	recipes pb.RecipeServiceServer
 	// loginDelay is how long a login takes. The server answers pings meanwhile.
 	loginDelay time.Duration
 	// hungConnections is how many connections are accepted but never served, as by a load balancer with a hung backend.
@@ -158,6 +159,9 @@ func (s *scripted) connect(t *testing.T, config grove.Config) *grove.Client {
 	pb.RegisterCoordinationServiceServer(server, s)
 	if s.history != nil {
 		pb.RegisterHistoryServiceServer(server, s.history)
+	}
+	if s.recipes != nil {
+		pb.RegisterRecipeServiceServer(server, s.recipes)
 	}
 	go server.Serve(scriptedListener{listener, t, s})
 	t.Cleanup(server.Stop)
@@ -330,4 +334,25 @@ func TestTLSFailureIsNotRetried(t *testing.T) {
 	if expect(t, err, grove.ErrTLS); errors.Is(err, context.DeadlineExceeded) {
 		t.Fatalf("got %v", err)
 	}
+}
+
+// deletedLock grants a lock, ignores the first renewal, and then reports that the lock node was deleted.
+type deletedLock struct {
+	pb.UnimplementedRecipeServiceServer
+	calls atomic.Int32
+}
+
+func (d *deletedLock) Hold(ctx context.Context, _ *pb.HoldRequest) (*pb.HoldResponse, error) {
+	switch d.calls.Add(1) {
+	case 1:
+		return &pb.HoldResponse{State: pb.HoldState_HOLD_STATE_HELD, Token: 1, ValidMs: 60_000}, nil
+	case 2:
+		return nil, hang(ctx)
+	}
+	return &pb.HoldResponse{State: pb.HoldState_HOLD_STATE_LOST}, nil
+}
+
+func TestUnlockReportsADeletedLockNodeAcrossAFailover(t *testing.T) {
+	client := (&scripted{recipes: &deletedLock{}}).connect(t, grove.Config{})
+	expect(t, must(client.Lock(t.Context(), "/lock")).Unlock(), grove.ErrLockLost)
 }

@@ -169,8 +169,9 @@ func (l *Lock) keep(ctx context.Context, h *hold) {
 	h.tickets = l.client.tickets()
 	defer time.AfterFunc(cleanupTimeout+holdAttemptTimeout, letUnlockReturn).Stop()
 	if codeOf(l.Err()) == ErrClosed {
-		// A release does not report that the lock node had been deleted, so renew once more to find out.
-		ctx, cancel := context.WithTimeout(context.Background(), holdAttemptTimeout/2)
+		// A release does not report that the lock node had been deleted, so renew once more to find out. After the grant has
+		// ended, a missing lock node proves nothing.
+		ctx, cancel := context.WithTimeout(context.Background(), min(cleanupTimeout, time.Until(h.validUntil)))
 		l.renew(ctx, h)
 		cancel()
 	}

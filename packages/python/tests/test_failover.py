@@ -63,6 +63,29 @@ def test_an_outage_ends_locks_and_sessions_but_not_registrations(client: Client,
             lock.release()
 
 
+def test_release_reports_a_deleted_lock_node_across_a_failover(client: Client, proxy: Proxy) -> None:
+    with connect(proxy.endpoint) as remote:
+        lock = remote.lock("/l")
+        proxy.drop_responses()
+        client.delete(lock.znode)
+        with pytest.raises(grovekeeper.LockLostError):
+            lock.release()
+
+
+@pytest.mark.parametrize("closes", [True, False], ids=["close", "expiry"])
+def test_a_lock_that_ends_during_its_release_was_not_lost(closes: bool, proxy: Proxy) -> None:
+    with ThreadPoolExecutor() as pool, connect(proxy.endpoint, session_timeout=40 if closes else 3) as remote:
+        lock = remote.lock("/l")
+        proxy.down_after = lock.znode.encode()
+        release = pool.submit(lock.release)
+        eventually(lambda: proxy.down)
+        if closes:
+            remote.close()
+        release.result(10)
+        with pytest.raises(grovekeeper.LockLostError, match="already released"):
+            lock.check()
+
+
 def test_a_slow_consumer_has_a_bounded_buffer_and_keeps_its_connection(client: Client, proxy: Proxy) -> None:
     with connect(proxy.endpoint) as remote, remote.watch("/a", with_data=True) as watch:
         zxids = [client.put("/a", bytes(300_000)).zxid for _ in range(40)]

@@ -122,13 +122,13 @@ class LockKeeper(Resource):
         log.warning("the lock %r was lost: %s", self.path, reason)
 
     async def release(self, verify: bool, wait: float) -> None:
-        was_held = self.held
+        was_held, deadline = self.held, now() + wait
         if verify and was_held:
-            await self._verify()
-        # Closing the client during the verification does not make the release a loss.
-        if self.held or (was_held and self.stopped):
+            await self._verify(deadline)
+        # Neither an expiry nor closing the client during the verification makes the release a loss.
+        if was_held and (self.stopped or self._lease.end_reason() in (None, EXPIRED)):
             self._released = True
-        await self.close(wait)
+        await self.close(max(deadline - now(), 1))
 
     def on_stop(self, reason: str) -> None:
         self._end(reason)
@@ -180,10 +180,10 @@ class LockKeeper(Resource):
                 return response.reason or "it is no longer first in the queue"
             self._lease.extend(node.sent_at + response.valid_ms / 1000)
 
-    async def _verify(self) -> None:
+    async def _verify(self, deadline: float) -> None:
         """Detects a deletion of the lock node since the last renewal, which the release itself does not report."""
         request = pb.Request(exists=pb.ExistsRequest(path=self.znode))
-        deadline = min(now() + 1, self._lease.valid_until)
+        deadline = min(deadline, self._lease.valid_until)
         try:
             await self.connection.read(request, self.znode, deadline, linearizable=True)
         except NoNodeError:
