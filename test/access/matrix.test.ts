@@ -32,7 +32,7 @@ const callers: readonly { name: string; peerStatus: CallerKind; proof?: TestCred
   { name: 'an administrator', peerStatus: 'admin', proof: bearer(oidc.token({ sub: 'boss' })) },
   {
     name: "another issuer's service account",
-    peerStatus: 'stranger',
+    peerStatus: 'unauthorized',
     proof: bearer(oidc.token({ sub: 'system:serviceaccount:shop:cart' })),
   },
   { name: 'nobody', peerStatus: 'anonymous' },

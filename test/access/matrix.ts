@@ -65,11 +65,11 @@ export const visibleAreas = ['all', 'listed', 'noWrite', 'read'];
 
 /**
  * The kind of caller.
- * `stranger`: authenticated, but matched by no rule.
+ * `unauthorized`: authenticated, but matched by no rule.
  * `anonymous`: gets NOAUTH in a session (which may still authenticate) and AUTHFAILED in unary calls.
  * `refused`: presents an invalid credential.
  */
-export type CallerKind = 'team' | 'admin' | 'stranger' | 'anonymous' | 'refused';
+export type CallerKind = 'team' | 'admin' | 'unauthorized' | 'anonymous' | 'refused';
 
 export function expected(callerKind: CallerKind, hasSession: boolean, row: readonly string[]): readonly string[] {
   if (callerKind === 'team') return row;

@@ -33,7 +33,7 @@ const hasOpenssl = spawnSync('openssl', ['version']).status === 0;
   beforeAll(async () => {
     directory = mkdtempSync(join(tmpdir(), 'grove-tls-'));
     certificate('authority', 'authority');
-    certificate('stranger', 'stranger');
+    certificate('untrusted', 'untrusted');
     certificate('replica', 'replica.test', 'authority');
     certificate('client', 'client.test', 'authority');
     const pair = { private_key: readPem('replica.key'), cert_chain: readPem('replica.pem') };
@@ -74,7 +74,7 @@ const hasOpenssl = spawnSync('openssl', ['version']).status === 0;
 
   test.each<[string, () => TlsOptions | null]>([
     ['a plaintext client', () => null],
-    ['a client that trusts another CA', () => ({ ...trusted(), ca: readPem('stranger.pem') })],
+    ['a client that trusts another CA', () => ({ ...trusted(), ca: readPem('untrusted.pem') })],
     ['a client that expects another server name', () => ({ ...trusted(), serverName: 'other.test' })],
     ['a client without the required certificate', () => ({ ca: readPem('authority.pem'), serverName: 'replica.test' })],
   ])('%s fails to connect', async (_, options) => {
@@ -87,7 +87,7 @@ const hasOpenssl = spawnSync('openssl', ['version']).status === 0;
     ['missing', 'keyFile', (file) => rmSync(file)],
     ['empty', 'certFile', (file) => writeFileSync(file, '')],
     ['partly written', 'caFile', (file) => writeFileSync(file, readPem('authority.pem').subarray(0, 200))],
-    ['the key of another certificate', 'keyFile', (file) => writeFileSync(file, readPem('stranger.key'))],
+    ['the key of another certificate', 'keyFile', (file) => writeFileSync(file, readPem('untrusted.key'))],
     ['a key of another type', 'keyFile', (file) => openssl('genpkey', '-algorithm', 'ed25519', '-out', file)],
   ])('a file that is %s is an error only at the first use', async (_, option, damage) => {
     const tls = { caFile: join(directory, 'own-ca'), certFile: join(directory, 'own-cert'), keyFile: join(directory, 'own-key') };

@@ -17,7 +17,7 @@ const clients = new TestAuthority('CN=Clients');
 const peers = new TestAuthority('CN=Replicas');
 /** A CA with the same name but a different key. */
 const foreign = new TestAuthority('CN=Replicas');
-const untrustedCa = new TestAuthority('CN=Strangers');
+const untrustedCa = new TestAuthority('CN=Untrusted');
 const identity = (bytes: Buffer): Buffer => bytes;
 
 const replicaTls = peers.issue('O=Grove,CN=replica-1');

@@ -26,7 +26,7 @@ const pause = (ms: number): Promise<void> => new Promise((resolve) => setTimeout
 
 describe('three replicas with mutual TLS', () => {
   const peers = new TestAuthority('CN=Replicas');
-  const foreign = new TestAuthority('CN=Strangers');
+  const foreign = new TestAuthority('CN=Untrusted');
   const running: Replica[] = [];
   const directories: { remove(): void }[] = [];
   let members: string;

@@ -8,7 +8,7 @@ import { FakeEngine } from '../testing/fake-engine.testkit';
 import { ZooKeeperServer } from './server';
 
 const authority = new TestAuthority('CN=Clients');
-const untrustedCa = new TestAuthority('CN=Strangers');
+const untrustedCa = new TestAuthority('CN=Untrusted');
 const serverTls = authority.issue('CN=server', authority.cert);
 const files = writeTempFiles({ 'server.pem': serverTls.cert, 'server.key': serverTls.key, 'clients.pem': authority.cert });
 const { file } = files;
