@@ -20,7 +20,7 @@ const APPLICATION = join(repositoryRoot, 'test', 'clients', 'java', 'guide');
 const hasJava = ['javac', 'mvn'].every((command) => spawnSync(command, ['-version']).status === 0);
 
 const spring = (language: string): string => guideBlock('java.md', 'Spring Cloud ZooKeeper', language);
-const junit = (language: string): string => guideBlock('java.md', 'Test with JUnit', language);
+const junit = (language: string, index = 0): string => guideBlock('java.md', 'Test with JUnit', language, index);
 
 test("the JUnit extension has Grove's version, in its POM and in the guide", () => {
   const { version } = JSON.parse(readFileSync(join(repositoryRoot, 'package.json'), 'utf8')) as { version: string };
@@ -41,7 +41,9 @@ function writeBuild(directory: string): void {
     </project>`,
     // Spring resolves the machine's name at startup, which must not wait for DNS.
     hosts: `127.0.0.1 localhost ${hostname()}\n`,
-    'application/pom.xml': pom.replace("<!-- the guide's dependencies -->", spring('xml') + junit('xml')),
+    'application/pom.xml': pom
+      .replace("<!-- the guide's dependencies -->", spring('xml') + junit('xml'))
+      .replace("<!-- the guide's plugin -->", junit('xml', 1)),
     // Port 2181 may belong to another server, so the application must fail if it ignores the test's connect string.
     'application/src/main/resources/application.yaml': spring('yaml').replace(/127\.0\.0\.1:2181\S*/, '127.0.0.1:0'),
     'application/src/main/java/example/Reports.java': spring('java'),
