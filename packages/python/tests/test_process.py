@@ -214,7 +214,7 @@ def test_a_child_can_connect_unless_grpc_would_hang(client: Client, grove_replic
     done = run(PRELUDE + textwrap.dedent(program), *grove_replica.endpoints)
     assert (done.returncode, "Traceback" in done.stderr) == (0, False), done.stderr
     created, beside_parent, inherited, after_close = done.stdout.splitlines()
-    minor, refusal = int(version("grpcio").split(".")[1]), "parent used a Grove client"
+    minor, refusal = int(version("grpcio").split(".")[1]), "parent had an open Grove client"
     assert created == "/child"
     assert ("/child" if minor >= 86 else refusal) in beside_parent
     assert after_close == "/child"

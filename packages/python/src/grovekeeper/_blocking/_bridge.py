@@ -3,15 +3,15 @@
 from __future__ import annotations
 
 import concurrent.futures
-import math
 import threading
 import time
+from collections.abc import Callable
 from typing import TypeVar
 
 from .._core.connection import Connection
 from .._core.exchange import Exchange
 from .._core.hold import LockKeeper
-from .._core.runtime import CLEANUP_LIMIT, check_running, finish_before_exit, may_wait, now
+from .._core.runtime import check_running, finish_before_exit, is_cleanup_overdue, may_wait
 from .._types import Data
 
 T = TypeVar("T")
@@ -22,23 +22,22 @@ _SIGNAL_CHECK_INTERVAL = 0.2
 _MAX_UNSENT = 10_000
 
 
-def _done_within(future: concurrent.futures.Future[T], seconds: float) -> bool:
+def _await_done(future: concurrent.futures.Future[T], gives_up: Callable[[], bool] = lambda: False) -> bool:
     """Waits outside the future's own code, so that a signal handler can wait for a cleanup (see `may_wait`)."""
-    deadline = now() + seconds
     done = threading.Lock()
     done.acquire()
     future.add_done_callback(lambda _: done.release())
     # An unlimited wait misses Ctrl-C on Windows, or if the signal is delivered to another thread.
     while not done.acquire(timeout=_SIGNAL_CHECK_INTERVAL):
         check_running()
-        if now() >= deadline:
+        if gives_up():
             return False
     return True
 
 
 def wait(future: concurrent.futures.Future[T]) -> T:
     try:
-        _done_within(future, math.inf)
+        _await_done(future)
         return future.result()
     finally:
         future.cancel()
@@ -47,7 +46,7 @@ def wait(future: concurrent.futures.Future[T]) -> T:
 def wait_for_cleanup(future: concurrent.futures.Future[None]) -> None:
     """If the wait is impossible or interrupted, the cleanup continues in the background."""
     finish_before_exit(future)
-    if may_wait() and _done_within(future, CLEANUP_LIMIT):
+    if may_wait() and _await_done(future, is_cleanup_overdue):
         future.result()
 
 

@@ -12,7 +12,7 @@ import os
 import sys
 import threading
 import time
-from collections.abc import Callable, Coroutine, Sized
+from collections.abc import Callable, Coroutine
 from types import FrameType
 from typing import Any, TypeVar
 
@@ -37,7 +37,7 @@ log = logging.getLogger("grovekeeper")
 _loops: dict[int, asyncio.AbstractEventLoop] = {}
 """The loop of each process ID. A forked child inherits the parent's entry, but not the thread that runs it."""
 _open_scopes: set[Scope] = set()
-_unawaited_cleanups: set[concurrent.futures.Future[None]] = set()
+_cleanup_deadlines: dict[concurrent.futures.Future[None], float] = {}
 _idle_channels: list[grpc.Channel] = []
 _closing_channels: set[grpc.Channel] = set()
 
@@ -60,11 +60,14 @@ def now() -> float:
 def _check_fork() -> None:
     """Fails if gRPC would hang or crash in this process, whose parent has used a client."""
     version = tuple(int(part) for part in grpc.__version__.split(".")[:2])
+    remedy = "connect only after forking, or use the spawn start method of multiprocessing"
+    if uses_gevent():
+        raise RuntimeError(f"under gevent, gRPC cannot work if the parent used a Grove client before fork(); {remedy}")
     # Before 1.86, gRPC skips its fork handlers while a stream is open.
-    if uses_gevent() or (_open_scopes and version < (1, 86)):
+    if _open_scopes and version < (1, 86):
         raise RuntimeError(
-            f"gRPC {grpc.__version__} cannot work in this process, because its parent used a Grove client before "
-            "fork(); connect only after forking, or use the spawn start method of multiprocessing"
+            f"gRPC {grpc.__version__} cannot work in this process, because its parent had an open Grove client at "
+            f"fork(); close that client first, upgrade grpcio to 1.86, {remedy}"
         )
 
 
@@ -141,28 +144,33 @@ def may_wait() -> bool:
 
 def finish_before_exit(cleanup: concurrent.futures.Future[None]) -> None:
     """Delays the exit of the interpreter for a cleanup that its caller cannot wait for."""
-    _unawaited_cleanups.add(cleanup)
-    cleanup.add_done_callback(_unawaited_cleanups.discard)
+    _cleanup_deadlines[cleanup] = now() + CLEANUP_LIMIT
+    cleanup.add_done_callback(lambda _: _cleanup_deadlines.pop(cleanup, None))
 
 
-def _await_empty(pending: Sized) -> None:
-    deadline = now() + CLEANUP_LIMIT
-    while pending and now() < deadline:
+def is_cleanup_overdue() -> bool:
+    """Returns True if the background loop appears to be stuck, so that waiting for another cleanup is futile."""
+    return now() >= min(_cleanup_deadlines.copy().values(), default=math.inf)
+
+
+@atexit.register
+def _await_cleanups() -> None:
+    while _cleanup_deadlines and not is_cleanup_overdue():
         time.sleep(0.002)
 
 
 def _before_fork() -> None:
     """gRPC skips its fork handlers while a channel is closing, and then does not work in the child."""
-    if _closing_channels and not uses_gevent():
-        _await_empty(_closing_channels)
+    deadline = now() + CLEANUP_LIMIT
+    while _closing_channels and not uses_gevent() and now() < deadline:
+        time.sleep(0.002)
 
 
 def _after_fork_in_child() -> None:
-    _unawaited_cleanups.clear()
+    _cleanup_deadlines.clear()
     _closing_channels.clear()
 
 
-atexit.register(_await_empty, _unawaited_cleanups)
 if sys.platform != "win32":
     os.register_at_fork(before=_before_fork, after_in_child=_after_fork_in_child)
 
