@@ -352,7 +352,13 @@ func (d *deletedLock) Hold(ctx context.Context, _ *pb.HoldRequest) (*pb.HoldResp
 	return &pb.HoldResponse{State: pb.HoldState_HOLD_STATE_LOST}, nil
 }
 
-func TestUnlockReportsADeletedLockNodeAcrossAFailover(t *testing.T) {
-	client := (&scripted{recipes: &deletedLock{}}).connect(t, grove.Config{})
-	expect(t, must(client.Lock(t.Context(), "/lock")).Unlock(), grove.ErrLockLost)
+func TestUnlockReportsADeletedLockNodeAcrossAFailoverAndClose(t *testing.T) {
+	server := &deletedLock{}
+	client := (&scripted{recipes: server}).connect(t, grove.Config{})
+	lock := must(client.Lock(t.Context(), "/lock"))
+	go func() {
+		poll(func() bool { return server.calls.Load() > 1 })
+		client.Close()
+	}()
+	expect(t, lock.Unlock(), grove.ErrLockLost)
 }

@@ -115,8 +115,8 @@ func (l *Lock) Context() context.Context { return lockContext{l.ctx, l} }
 
 // Unlock releases the lock. It returns [ErrLockLost] if the lock was lost before the call, and otherwise nil. The lock
 // passes on only after the client's earlier writes are settled; if that takes more than a few seconds, the release
-// continues in the background. If the cluster is unreachable, the lock node is left to expire. Further calls return the
-// same result.
+// continues in the background. If the cluster is unreachable, the lock node is left to expire, and its deletion since
+// the last renewal goes unnoticed. Further calls return the same result.
 func (l *Lock) Unlock() error {
 	l.mu.Lock()
 	l.check()
@@ -169,14 +169,26 @@ func (l *Lock) keep(ctx context.Context, h *hold) {
 	h.tickets = l.client.tickets()
 	defer time.AfterFunc(cleanupTimeout+holdAttemptTimeout, letUnlockReturn).Stop()
 	if codeOf(l.Err()) == ErrClosed {
-		// A release does not report that the lock node had been deleted, so renew once more to find out. After the grant has
-		// ended, a missing lock node proves nothing.
-		ctx, cancel := context.WithTimeout(context.Background(), min(cleanupTimeout, time.Until(h.validUntil)))
-		l.renew(ctx, h)
-		cancel()
+		l.verify(h)
 	}
 	h.outlastWrites()
 	h.release()
+}
+
+// verify renews once more, because a release does not report that the lock node had been deleted. Closing the client does
+// not interrupt it.
+func (l *Lock) verify(h *hold) {
+	response, err := h.send(context.Background(), cleanup, 0)
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	switch {
+	case !time.Now().Before(l.validUntil):
+		// The lock node may have expired after the call to Unlock.
+	case err == nil && response.State != pb.HoldState_HOLD_STATE_HELD:
+		l.lose(newError(ErrLockLost, l.path, "%s", response.Reason))
+	case err != nil && !codeOf(err).isTransient():
+		l.lose(newError(ErrLockLost, l.path, "the lock cannot be renewed").causedBy(err))
+	}
 }
 
 func (l *Lock) renew(ctx context.Context, h *hold) {

@@ -126,10 +126,11 @@ func (r *retrier) try(ctx context.Context, send attempt, failures int) (failure 
 	}
 	if failure != nil {
 		// A token source that has worked before can recover, and a lock or watch should survive that.
-		if r.call.kind == background && !hasEnded(ctx) {
+		isRetried := r.call.kind == background || r.call.kind == cleanup
+		if isRetried && !hasEnded(ctx) {
 			c.config.Logger.Warn("grove: retrying after the token source failed", "error", failure)
 		}
-		return failure, r.call.kind == background || hasEnded(ctx)
+		return failure, isRetried || hasEnded(ctx)
 	}
 	conn, failure := c.pool.acquire(ctx)
 	if failure != nil {

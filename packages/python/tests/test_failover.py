@@ -63,23 +63,28 @@ def test_an_outage_ends_locks_and_sessions_but_not_registrations(client: Client,
             lock.release()
 
 
-def test_release_reports_a_deleted_lock_node_across_a_failover(client: Client, proxy: Proxy) -> None:
-    with connect(proxy.endpoint) as remote:
+@pytest.mark.parametrize("closes", [False, True], ids=["open", "closing"])
+def test_release_reports_a_deleted_lock_node_across_a_failover(closes: bool, client: Client, proxy: Proxy) -> None:
+    with ThreadPoolExecutor() as pool, connect(proxy.endpoint) as remote:
         lock = remote.lock("/l")
         proxy.drop_responses()
         client.delete(lock.znode)
+        release = pool.submit(lock.release)
+        if closes:
+            lock.wait_lost()
+            remote.close()
         with pytest.raises(grovekeeper.LockLostError):
-            lock.release()
+            release.result(10)
 
 
 @pytest.mark.parametrize("closes", [True, False], ids=["close", "expiry"])
 def test_a_lock_that_ends_during_its_release_was_not_lost(closes: bool, proxy: Proxy) -> None:
     with ThreadPoolExecutor() as pool, connect(proxy.endpoint, session_timeout=40 if closes else 3) as remote:
         lock = remote.lock("/l")
-        proxy.down_after = lock.znode.encode()
+        proxy.down = True
         release = pool.submit(lock.release)
-        eventually(lambda: proxy.down)
         if closes:
+            lock.wait_lost()
             remote.close()
         release.result(10)
         with pytest.raises(grovekeeper.LockLostError, match="already released"):

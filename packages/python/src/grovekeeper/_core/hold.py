@@ -7,8 +7,7 @@ import math
 import secrets
 from collections.abc import Callable
 
-from .._errors import AuthFailedError, DataTooLargeError, GroveError, LockLostError, NoNodeError, WaitTimeoutError
-from .._proto import coordination_pb2 as pb
+from .._errors import AuthFailedError, ClosedError, DataTooLargeError, GroveError, LockLostError, WaitTimeoutError
 from .._proto import recipe_pb2 as recipe
 from .connection import Connection
 from .lease import EXPIRED, Lease
@@ -18,6 +17,7 @@ from .runtime import done_within, log, now
 
 _REGISTER_RETRY = 2.0
 _TRY_TIMEOUT = 2.0
+_DISPLACED = "it is no longer first in the queue"
 
 
 class _LockNode:
@@ -84,6 +84,9 @@ class LockKeeper(Resource):
         self._node = _LockNode(connection, template)
         self._lease = Lease(-math.inf)
         self._released = False
+        self._verify_until = -math.inf
+        self._late_loss: str | None = None
+        """The reason for a loss that was detected only during the release."""
         self.token = 0
         self.znode = ""
         self.on_loss: Callable[[], None] | None = None
@@ -99,8 +102,9 @@ class LockKeeper(Resource):
 
     def loss(self) -> LockLostError | None:
         """Returns the error to raise if the lock ended other than by its release. Safe in any thread."""
-        reason = None if self.connection.scope.is_exiting() else self._lease.end_reason()
-        if reason is None or self._released:
+        if self.connection.scope.is_exiting():
+            return None
+        if (reason := self._late_loss if self._released else self._lease.end_reason()) is None:
             return None
         return LockLostError(f"the lock was lost: {reason}. Stop the work that it protects", self.path)
 
@@ -122,19 +126,19 @@ class LockKeeper(Resource):
         log.warning("the lock %r was lost: %s", self.path, reason)
 
     async def release(self, verify: bool, wait: float) -> None:
-        was_held, deadline = self.held, now() + wait
-        if verify and was_held:
-            await self._verify(deadline)
-        # Neither an expiry nor closing the client during the verification makes the release a loss.
-        if was_held and (self.stopped or self._lease.end_reason() in (None, EXPIRED)):
+        if self.held:
             self._released = True
-        await self.close(max(deadline - now(), 1))
+            if verify:
+                # After the lease has ended, a missing lock node proves nothing.
+                self._verify_until = min(now() + wait, self._lease.valid_until)
+        await self.close(wait)
 
     def on_stop(self, reason: str) -> None:
         self._end(reason)
 
     async def clean_up(self) -> None:
         if self.ready:
+            await self._verify()
             await self._outlast_writes()
         await self._node.release()
 
@@ -177,19 +181,22 @@ class LockKeeper(Resource):
                 return EXPIRED
             response = await node.hold(self._lease.valid_until)
             if response.state != recipe.HOLD_STATE_HELD:
-                return response.reason or "it is no longer first in the queue"
+                return response.reason or _DISPLACED
             self._lease.extend(node.sent_at + response.valid_ms / 1000)
 
-    async def _verify(self, deadline: float) -> None:
+    async def _verify(self) -> None:
         """Detects a deletion of the lock node since the last renewal, which the release itself does not report."""
-        request = pb.Request(exists=pb.ExistsRequest(path=self.znode))
-        deadline = min(deadline, self._lease.valid_until)
+        if now() >= self._verify_until:
+            return
         try:
-            await self.connection.read(request, self.znode, deadline, linearizable=True)
-        except NoNodeError:
-            self._end("its lock node was deleted")
-        except GroveError as error:
+            response = await self._node.hold(self._verify_until)
+        except (*TRANSIENT, ClosedError) as error:
             log.info("could not verify the lock %r before releasing it: %s", self.path, error)
+        except GroveError as error:
+            self._late_loss = f"its renewal was rejected ({error})"
+        else:
+            if response.state != recipe.HOLD_STATE_HELD:
+                self._late_loss = response.reason or _DISPLACED
 
     def _end(self, reason: str) -> None:
         self._lease.end(reason)
