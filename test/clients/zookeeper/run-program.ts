@@ -13,24 +13,22 @@ export interface Program {
 export interface ProgramEnd {
   /** The exit code, or null if a signal killed the process. */
   readonly code: number | null;
-  /** Standard output and standard error, interleaved. */
+  /** Standard output and standard error, in the order in which they were written. */
   readonly output: string;
 }
 
 /** Runs a program to completion, and kills it on timeout. */
 export function runProgram({ file, args, env, input }: Program): Promise<ProgramEnd> {
   return new Promise((resolve) => {
-    const child = spawn(file, args, {
+    // Two pipes would lose the order between standard output and standard error.
+    const child = spawn('/bin/sh', ['-c', 'exec "$@" 2>&1', 'sh', file, ...args], {
       env: { ...process.env, ...env },
-      stdio: ['pipe', 'pipe', 'pipe'],
+      stdio: ['pipe', 'pipe', 'ignore'],
       timeout: RUN_MS,
       killSignal: 'SIGKILL',
     });
     let output = '';
-    for (const stream of [child.stdout, child.stderr]) {
-      stream.setEncoding('utf8');
-      stream.on('data', (piece: string) => (output += piece));
-    }
+    child.stdout.setEncoding('utf8').on('data', (piece: string) => (output += piece));
     child.once('error', (error) => resolve({ code: null, output: `${output}${error.message}` }));
     child.once('close', (code) => resolve({ code, output }));
     // Ignore EPIPE: a program that exits early reports its own error.
