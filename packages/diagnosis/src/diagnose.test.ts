@@ -95,6 +95,16 @@ test.each<[string, readonly ProbedReplica[], readonly string[]]>([
   ],
   ['a replica is partitioned', [...withoutThird(), responding(3, { leader: 0 })], ['problem cut-off 3', 'warning no-spare']],
   ['a replica is not a member', [responding(1), responding(2), responding(3), responding(4, { leader: 0 })], ['warning no-member 4']],
+  ['a deposed leader has not noticed yet', [responding(1), responding(2, { role: 'leader', leader: 2, term: 2 }), responding(3)], []],
+  [
+    'two clusters',
+    [
+      responding(1),
+      responding(2, { role: 'leader', leader: 2, examination: { members: members(3).map((each) => ({ ...each, incarnation: 'j' })) } }),
+      responding(3),
+    ],
+    ['problem split-brain 1 2'],
+  ],
   ['clock skew', [responding(1), responding(2, { aheadMs: 5_000 }), responding(3)], ['warning clocks-apart 1 2']],
   ['mixed versions', [responding(1), responding(2, { version: '2.0.0' }), responding(3)], ['note versions-mixed']],
   ['a replica has no health checks', [responding(1), responding(2), silent(3, 'old', { ...status, replica: 3 })], ['note not-examined 3']],

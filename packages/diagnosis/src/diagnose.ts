@@ -14,6 +14,7 @@ const order = ['problem', 'warning', 'note'];
  */
 export function diagnoseCluster(cluster: ClusterOverview): readonly ClusterFinding[] {
   const found = [
+    ...splitBrain(cluster),
     ...leadership(cluster),
     ...unreachableReplicas(cluster),
     ...faultTolerance(cluster),
@@ -29,6 +30,26 @@ export function diagnoseCluster(cluster: ClusterOverview): readonly ClusterFindi
 function majority({ members }: ClusterOverview): { voters: readonly ClusterMember[]; needed: number } {
   const voters = members.filter(({ voter }) => voter);
   return { voters, needed: Math.floor(voters.length / 2) + 1 };
+}
+
+/** A deposed leader may not have noticed yet, but it shares data directories with its successor. Leaders across a recovery share none. */
+function* splitBrain({ asked }: ClusterOverview): Iterable<ClusterFinding> {
+  const leaders = asked
+    .filter(isResponding)
+    .filter(({ status }) => status.role === 'leader')
+    .sort((one, other) => other.status.appliedIndex - one.status.appliedIndex)
+    .map(({ replica, examination }) => ({ replica, incarnations: examination?.members.flatMap((each) => each.incarnation || []) ?? [] }));
+  const [newest, ...others] = leaders.filter(({ incarnations }) => incarnations.length > 0);
+  const older = others.find(({ incarnations }) => !incarnations.some((each) => newest?.incarnations.includes(each)));
+  if (newest === undefined || older === undefined) return;
+  yield {
+    severity: 'problem',
+    name: 'split-brain',
+    problem: `these replicas lead two separate clusters, which both accept writes and grant locks. Replica ${newest.replica} has the most recent recovery`,
+    remedy:
+      'stop the replicas of the cluster that you do not want to keep, move their data aside, and restart them with empty data directories',
+    replicas: [newest.replica, older.replica].sort((one, other) => one - other),
+  };
 }
 
 function* leadership(cluster: ClusterOverview): Iterable<ClusterFinding> {
