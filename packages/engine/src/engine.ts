@@ -235,7 +235,7 @@ export class Engine implements EngineApi {
 
   /** Drops all further messages of a process that belongs to another cluster, and returns its status. Returns null for other processes. */
   private rejectIfForeign(dialer: PeerIdentity): PeerStatus | null {
-    const status = statusByLineage(this.lineage, dialer) ?? statusByAffiliation(this.affiliation, dialer);
+    const status = statusByLineage(this.lineage, this.clusterId, dialer) ?? statusByAffiliation(this.affiliation, dialer);
     if (status !== null) this.foreignIncarnations.add(dialer.incarnation);
     else if (dialer.affiliation !== undefined) this.foreignIncarnations.delete(dialer.incarnation);
     return status;

@@ -5,6 +5,7 @@ import { readdirSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { connect } from '@grove/client';
 import { GroveCluster } from '../../cluster/grove-cluster';
+import { grove as runGrove } from '../../cluster/grove-command';
 import { recover, type RecoverResult } from '../../cluster/recover-command';
 import { REPLICA_PROGRAM } from '../../cluster/replica-program';
 import { repositoryRoot } from '../../cluster/repository';
@@ -183,6 +184,61 @@ test('a backup bootstraps a new cluster without affecting the old cluster, which
   } finally {
     await Promise.all([old.close(), fresh.close()]);
   }
+});
+
+describe('a second recovery from the same backup', () => {
+  const flags = { 'superuser-digest': `super:${createHash('sha1').update('super:secret').digest('base64')}` };
+  const auth = ['--auth', 'digest:super:secret'];
+  let cluster: GroveCluster;
+  let backup = '';
+
+  async function joinEmpty(): Promise<void> {
+    for (const id of [2, 3]) {
+      rmSync(cluster.dataDirectory(id), { recursive: true });
+      cluster.startReplica(id);
+    }
+    await cluster.waitReady();
+    await until('all replicas know three voters', 20_000, async () => {
+      const states = await Promise.all(cluster.ids.map((id) => cluster.status(id)));
+      return states.every(({ members }) => members.filter(({ voter }) => voter).length === 3);
+    });
+  }
+
+  async function recoverFirst(...args: string[]): Promise<void> {
+    expect(await recover(cluster, 1, '--from', backup, ...args)).toMatchObject({ code: 0 });
+    cluster.startReplica(1);
+    await cluster.waitReady([1]);
+  }
+
+  beforeAll(async () => {
+    cluster = await GroveCluster.start({ name: 'recovery-twice', flags });
+    backup = join(cluster.directory, 'saved.backup');
+    await grove(['snapshot', 'save', backup, '--endpoints', cluster.endpoints().join(','), ...auth]);
+    await cluster.killAll();
+    await recoverFirst();
+    await joinEmpty();
+  });
+
+  afterAll(() => cluster.close());
+
+  test('makes the replicas of the first recovery exit', async () => {
+    await cluster.killAll();
+    await recoverFirst();
+    for (const id of [2, 3]) cluster.startReplica(id);
+    for (const id of [2, 3]) {
+      await until(`replica ${id} exits`, 15_000, () => Promise.resolve(!cluster.isRunning(id)));
+      expect(cluster.readLog(id)).toContain('this data directory predates a recovery of the cluster');
+    }
+    await joinEmpty();
+  });
+
+  test('fails grove check if it was forced while the other replicas kept their quorum', async () => {
+    await cluster.kill(1);
+    await recoverFirst('--force');
+    await cluster.waitReady();
+    const checked = await runGrove(cluster.endpoints(), 'check', ...auth);
+    expect(checked).toMatchObject({ code: 1, out: expect.stringContaining('Replica 1 has the most recent recovery') as string });
+  });
 });
 
 function beginningOf({ out }: RecoverResult): number {

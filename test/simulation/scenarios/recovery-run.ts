@@ -26,6 +26,7 @@ export interface RecoveryRunStats {
   readonly missing: number;
   /** Number of writes that the recovered cluster acknowledged. */
   readonly acknowledgedAfter: number;
+  readonly recoveries: number;
   /** Number of replicas that restarted with a pre-recovery data directory and exited. */
   readonly turnedAway: number;
 }
@@ -33,7 +34,8 @@ export interface RecoveryRunStats {
 /**
  * Simulates disaster recovery. A three-replica cluster suffers crashes and power losses, then fails completely. A new cluster is
  * bootstrapped from the data directory of one replica. The other two replicas restart with their old data at random times, sometimes
- * together. Throws if an invariant is violated.
+ * together. With an odd seed, the recovery is then repeated from the same source, so that their old data is that of the first recovery.
+ * Throws if an invariant is violated.
  */
 export class RecoveryRun implements ReplicaListener {
   private readonly queue = new EventQueue();
@@ -61,12 +63,10 @@ export class RecoveryRun implements ReplicaListener {
     this.disturb(this.queue.nowMs + OLD_CLUSTER_RUN_MS);
     this.advance(OLD_CLUSTER_RUN_MS);
 
-    this.isWriting = false;
-    for (const replica of this.replicas.values()) replica.crash('total cluster failure', this.random.chance(0.5));
-    this.advance(5_000);
+    this.stopAll();
     const before = new Map(this.acknowledged);
-    const left = this.random.pick(IDS);
-    const rescued = this.read(left);
+    const survivor = this.replicas.get(this.random.pick(IDS)) as SimulatedReplica;
+    const rescued = this.read(survivor);
     const has = (path: string): boolean => rescued.tree.lookup(path) !== null;
     for (const [path, zxid] of before) {
       if (zxid <= rescued.committed && !has(path))
@@ -77,11 +77,36 @@ export class RecoveryRun implements ReplicaListener {
     const behind = [...before].find(([path, zxid]) => zxid > firstMissing && has(path));
     if (behind !== undefined) this.fail(`${behind[0]} exists, but an earlier write is missing`);
 
+    const recoveries = 1 + (this.seed % 2);
+    let begun = 0;
+    for (let count = 0; count < recoveries; count += 1) {
+      if (count > 0) this.stopAll();
+      begun = this.recover(survivor.id, count === 0 ? rescued : this.read(survivor));
+      if (begun < Math.max(0, ...before.values()) + ZXID_GAP - this.writes)
+        this.fail(`the recovered cluster starts at zxid ${begun}, which is too low`);
+    }
+    return {
+      acknowledged: before.size,
+      missing: missing.length,
+      acknowledgedAfter: [...this.acknowledged.values()].filter((zxid) => zxid > begun).length,
+      recoveries,
+      turnedAway: this.turnedAway,
+    };
+  }
+
+  private stopAll(): void {
+    this.isWriting = false;
+    for (const replica of this.replicas.values()) replica.crash('total cluster failure', this.random.chance(0.5));
+    this.advance(5_000);
+  }
+
+  /** Recovers on the replica `left`, runs the new cluster until it has three voters again, and returns its first zxid. */
+  private recover(left: number, rescued: RescuedDataDir): number {
     const lost = IDS.filter((id) => id !== left).map((id) => this.replicas.get(id) as SimulatedReplica);
+    const newestZxid = Math.max(0, ...this.acknowledged.values());
+    for (const path of this.acknowledged.keys()) if (rescued.tree.lookup(path) === null) this.acknowledged.delete(path);
     const begun = this.begin(left, rescued);
-    if (begun < Math.max(0, ...before.values()) + ZXID_GAP - this.writes)
-      this.fail(`the recovered cluster starts at zxid ${begun}, which is too low`);
-    for (const [path] of missing) this.acknowledged.delete(path);
+    if (begun <= newestZxid) this.fail(`the recovered cluster starts at zxid ${begun}, which was already used`);
     this.replicas.get(left)?.start();
     this.isWriting = true;
     this.write();
@@ -107,12 +132,7 @@ export class RecoveryRun implements ReplicaListener {
     });
     for (const id of IDS)
       for (const path of this.acknowledged.keys()) if (!this.exists(id, path)) this.fail(`${path} is missing on replica ${id}`);
-    return {
-      acknowledged: before.size,
-      missing: missing.length,
-      acknowledgedAfter: [...this.acknowledged.values()].filter((zxid) => zxid > begun).length,
-      turnedAway: this.turnedAway,
-    };
+    return begun;
   }
 
   /** Starts a replica with its pre-recovery data directory, at the address that the recovered cluster has for its ID. */
@@ -174,12 +194,11 @@ export class RecoveryRun implements ReplicaListener {
     return code === ErrorCode.OK;
   }
 
-  private read(id: number): RescuedDataDir {
+  private read(replica: SimulatedReplica): RescuedDataDir {
     let rescued: RescuedDataDir | null = null;
-    const replica = this.replicas.get(id);
-    replica?.work((ports) => {
+    replica.work((ports) => {
       readDataDir(
-        this.options(id),
+        this.options(replica.id),
         ports,
         () => {},
         (error, read) => {
@@ -189,7 +208,7 @@ export class RecoveryRun implements ReplicaListener {
       );
     });
     this.await('the surviving data directory has been read', () => rescued !== null);
-    replica?.crash('finished reading the data directory', false);
+    replica.crash('finished reading the data directory', false);
     if (rescued === null) throw new Error('could not read the surviving data directory');
     return rescued;
   }

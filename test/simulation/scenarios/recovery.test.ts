@@ -16,5 +16,6 @@ test('a cluster recovers from one of three data directories and rejects replicas
   expect(seen.filter(({ missing }) => missing === 0).length).toBeGreaterThan(0);
   expect(seen.filter(({ missing }) => missing > 0).length).toBeGreaterThan(0);
   expect(seen.every(({ acknowledged, acknowledgedAfter }) => acknowledged > 50 && acknowledgedAfter > 50)).toBe(true);
-  expect(seen.every(({ turnedAway }) => turnedAway === 2)).toBe(true);
+  expect(seen.every(({ turnedAway, recoveries }) => turnedAway === 2 * recoveries)).toBe(true);
+  expect(seen.filter(({ recoveries }) => recoveries === 2).length).toBeGreaterThan(0);
 }, 300_000);

@@ -1,6 +1,7 @@
 import { TestCluster } from '../testing/test-cluster';
 import type { TestReplica } from '../testing/test-cluster';
 import type { PeerStatus } from '../ports';
+import { statusByLineage } from './lineage';
 
 function started(featureLevel: number, seed: number): TestCluster {
   const cluster = new TestCluster(3, { featureLevel }, seed);
@@ -33,4 +34,26 @@ test('a replica that has just restarted and has not applied its cluster ID rejec
   expect(replica.engine?.affiliation?.clusterUuid).toBe('');
   expect(statusAt(replica, started(5, 2).replica(2))).toBe('foreign');
   expect(statusAt(replica, own.replica(2))).toBeNull();
+});
+
+describe('two recovered clusters', () => {
+  const cluster = (clusterId: string, earlier: string[], clusterUuid = 'one') => ({
+    incarnation: 'i',
+    process: 'p',
+    volumeAge: null,
+    lineage: { clusterId, earlierClusterIds: ['', ...earlier] },
+    affiliation: { clusterUuid, incarnations: ['i'] },
+  });
+
+  test.each([
+    ['have one source', cluster('10-a', []), cluster('z-b', []), 'superseded'],
+    ['have one source, and no cluster ID', cluster('2-a', [], ''), cluster('1-b', [], ''), 'superseded'],
+    ['were recovered in the same millisecond', cluster('1-b', []), cluster('1-a', []), 'superseded'],
+    ['have sources from before and after a recovery', cluster('3-a', []), cluster('2-b', ['1-c']), 'superseded'],
+    ['descend from each other, against the clock', cluster('1-a', ['2-b']), cluster('2-b', []), 'superseded'],
+    ['have different cluster IDs', cluster('2-a', [], 'other'), cluster('1-b', []), 'foreign'],
+  ])('that %s', (_name, later, earlier, statusOfEarlier) => {
+    expect(statusByLineage(later.lineage, later.affiliation.clusterUuid, earlier)).toBe(statusOfEarlier);
+    expect(statusByLineage(earlier.lineage, earlier.affiliation.clusterUuid, later)).toBe('foreign');
+  });
 });

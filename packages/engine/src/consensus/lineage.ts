@@ -9,9 +9,22 @@ import type { PeerIdentity, PeerStatus } from '../ports';
  * A cluster gets a new lineage ID when it is recovered or restored. Without a new ID, lost members could return with old data, form a quorum and
  * overwrite the recovered state. The cluster ID that clients see is a different value, which a recovery keeps.
  */
-export function statusByLineage(own: Lineage | null, { lineage = BOOTSTRAP_LINEAGE }: PeerIdentity): PeerStatus | null {
+export function statusByLineage(own: Lineage | null, clusterUuid: string, peer: PeerIdentity): PeerStatus | null {
+  const { lineage = BOOTSTRAP_LINEAGE } = peer;
   if (own === null || lineage === null || own.clusterId === lineage.clusterId) return null;
-  return own.earlierClusterIds.includes(lineage.clusterId) ? 'superseded' : 'foreign';
+  if (own.earlierClusterIds.includes(lineage.clusterId)) return 'superseded';
+  const peerUuid = peer.affiliation?.clusterUuid ?? '';
+  const isOtherCluster = clusterUuid !== '' && peerUuid !== '' && clusterUuid !== peerUuid;
+  return !isOtherCluster && isLaterRecovery(own, lineage) ? 'superseded' : 'foreign';
+}
+
+/**
+ * Two recoveries from one source do not list each other as predecessors, so the time at the start of their IDs decides. Both sides reach
+ * the same result, even if a clock was wrong.
+ */
+function isLaterRecovery(own: Lineage, other: Lineage): boolean {
+  if (other.earlierClusterIds.includes(own.clusterId)) return false;
+  return (parseInt(own.clusterId, 36) - parseInt(other.clusterId, 36) || (own.clusterId > other.clusterId ? 1 : -1)) > 0;
 }
 
 /**
