@@ -10,6 +10,12 @@ import { until } from '../../cluster/until';
 
 const program = join(repositoryRoot, 'deploy', 'local', 'start.mjs');
 
+/** Replica N uses the ports base + 10 + N, base + 20 + N, base + 30 + N and base + 40 + N. */
+async function freeBasePort(): Promise<number> {
+  const [first] = await freePorts(40);
+  return (first ?? 0) - 10;
+}
+
 /** Runs the `npm start` program on free ports, with its data in one directory. */
 class LocalCluster {
   output = '';
@@ -22,9 +28,7 @@ class LocalCluster {
   ) {}
 
   static async create(replicas: number): Promise<LocalCluster> {
-    // Replica N uses the ports base + 10 + N, base + 20 + N, base + 30 + N and base + 40 + N.
-    const [first] = await freePorts(40);
-    return new LocalCluster((first ?? 0) - 10, newDataDirectory('npm-start'), replicas);
+    return new LocalCluster(await freeBasePort(), newDataDirectory('npm-start'), replicas);
   }
 
   start(...more: string[]): ChildProcess {
@@ -150,9 +154,9 @@ describe('npm start', () => {
     await cluster.ready();
     await cluster.stop();
     const { directory, basePort } = cluster;
-    const other = spawnSync(process.execPath, [program, '--no-setup', '--data', directory, '--base-port', String(basePort + 100)], {
-      encoding: 'utf8',
-    });
+    const otherBasePort = await freeBasePort();
+    const ports = ['--base-port', String(otherBasePort), '--console-port', String(cluster.consolePort)];
+    const other = spawnSync(process.execPath, [program, '--no-setup', '--data', directory, ...ports], { encoding: 'utf8' });
     expect({ status: other.status, error: other.stderr }).toEqual({
       status: 1,
       error: `grove: ${directory} contains a 1-replica cluster with base port ${basePort}: use --replicas 1 --base-port ${basePort}, a different --data directory, or --fresh.\n`,
