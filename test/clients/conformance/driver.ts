@@ -55,9 +55,9 @@ export class Driver {
     this.child.stderr.setEncoding('utf8').on('data', (text: string) => (this.stderr = (this.stderr + text).slice(-STDERR_CHARS_KEPT)));
     createInterface({ input: this.child.stdout }).on('line', (line) => this.receive(line));
     this.exited = new Promise((resolve) => {
-      this.child.once('close', (code) => {
+      this.child.once('close', (code, signal) => {
         unregisterProcess(pid);
-        const error = { name: 'EXITED', message: `the ${name} driver exited with code ${code}: ${this.stderr}` };
+        const error = { name: 'EXITED', message: `the ${name} driver exited with ${signal ?? `code ${code}`}: ${this.stderr}` };
         for (const settle of this.pending.values()) settle({ error });
         resolve(code);
       });
