@@ -39,6 +39,9 @@ const regressions: [string, number][] = [
   ['P11 does not replay corrupted data as the previous data of an event', 10_000_576],
 ];
 
+/** A delayed request sets a replica's peer address back, which cuts it off. The session checker still counts that replica as healthy. */
+const STALE_ADDRESS_SEED = 76;
+
 beforeAll(() => {
   if (!existsSync(workerFile))
     throw new Error('the simulation is not built: run `node .config/scripts/setup.mjs`, or `npm test`, which does');
@@ -52,7 +55,7 @@ describe('fixed seeds', () => {
     const run = { from, seeds: SEEDS, minutes: Infinity, jobs: 2, planted: null, stopAtFirstViolation: false, workerFile };
     await runSeeds({
       ...run,
-      extraSeeds: regressions.map(([, seed]) => seed),
+      extraSeeds: [...regressions.map(([, seed]) => seed), STALE_ADDRESS_SEED],
       onOutcome: (outcome) => outcomes.set(outcome.ok ? outcome.result.seed : outcome.seed, outcome),
     });
   }, 600_000);
@@ -72,6 +75,10 @@ describe('fixed seeds', () => {
 
   it.each(regressions)('%s', (_, seed) => {
     expect(summaryOf([seed])).toMatchObject({ seeds: 1, violations: [] });
+  });
+
+  it.failing('reports no violation if a session expires at a replica with a stale address', () => {
+    expect(summaryOf([STALE_ADDRESS_SEED]).violations).toEqual([]);
   });
 });
 
