@@ -104,7 +104,11 @@ class LockKeeper(Resource):
         """Returns the error to raise if the lock ended other than by its release. Safe in any thread."""
         if self.connection.scope.is_exiting():
             return None
-        if (reason := self._late_loss if self._released else self._lease.end_reason()) is None:
+        # A release sets `_released` before it ends the lease, so the lease must be read first.
+        reason = self._lease.end_reason()
+        if self._released:
+            reason = self._late_loss
+        if reason is None:
             return None
         return LockLostError(f"the lock was lost: {reason}. Stop the work that it protects", self.path)
 
