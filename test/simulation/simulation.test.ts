@@ -20,6 +20,7 @@ const workerFile = join(built, 'worker.js');
 const regressions: [string, number][] = [
   ['corrects a stale address that blocks a move', 4_300_106],
   ['corrects a stale address that blocks a swap', 4_300_977],
+  ['expires a session whose replica is unreachable at a stale address', 76],
   ['P11 stops a diverged replica although the only other intact replica sends an unconfirmed snapshot', 308],
   ['P11 sends nothing on a stream that has ended because the state diverged', 7_001_219],
   ['P11 keeps a diverged copy and its own copy from outvoting their source', 9_000_689],
@@ -39,9 +40,6 @@ const regressions: [string, number][] = [
   ['P11 does not replay corrupted data as the previous data of an event', 10_000_576],
 ];
 
-/** A delayed request sets a replica's peer address back, which cuts it off. The session checker still counts that replica as healthy. */
-const STALE_ADDRESS_SEED = 76;
-
 beforeAll(() => {
   if (!existsSync(workerFile))
     throw new Error('the simulation is not built: run `node .config/scripts/setup.mjs`, or `npm test`, which does');
@@ -55,7 +53,7 @@ describe('fixed seeds', () => {
     const run = { from, seeds: SEEDS, minutes: Infinity, jobs: 2, planted: null, stopAtFirstViolation: false, workerFile };
     await runSeeds({
       ...run,
-      extraSeeds: [...regressions.map(([, seed]) => seed), STALE_ADDRESS_SEED],
+      extraSeeds: regressions.map(([, seed]) => seed),
       onOutcome: (outcome) => outcomes.set(outcome.ok ? outcome.result.seed : outcome.seed, outcome),
     });
   }, 600_000);
@@ -75,10 +73,6 @@ describe('fixed seeds', () => {
 
   it.each(regressions)('%s', (_, seed) => {
     expect(summaryOf([seed])).toMatchObject({ seeds: 1, violations: [] });
-  });
-
-  it.failing('reports no violation if a session expires at a replica with a stale address', () => {
-    expect(summaryOf([STALE_ADDRESS_SEED]).violations).toEqual([]);
   });
 });
 

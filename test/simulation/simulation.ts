@@ -180,6 +180,10 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
         peerMessages.onSend(from, to, channel, bytes);
         if (this.trace.enabled) this.trace.add(`r${from}`, `→ r${to} ${channel} ${bytes.length} bytes`);
       },
+      // A replica that its leader dials at a stale address is as impaired as one behind a partition.
+      onUnreachable: (from, to, untilMs) => {
+        if (this.replicas[from - 1]?.status?.role === 'leader') this.sessionExpiry.onDisturbed(to, untilMs);
+      },
     });
     const members = Array.from({ length: plan.replicas }, (_, at) => ({
       id: at + 1,

@@ -31,6 +31,8 @@ export interface NetworkProcess extends EventOwner {
 export interface NetworkObserver {
   /** Called when a process sends a message. */
   onSend(from: number, to: number, channel: PeerChannel, bytes: Uint8Array): void;
+  /** Called when a dial fails because no process of the replica listens at the dialed address. The next dial starts by `untilMs`. */
+  onUnreachable?(from: number, to: number, untilMs: number): void;
 }
 
 const UNNAMED: PeerIdentity = { incarnation: '', process: '', volumeAge: null };
@@ -323,7 +325,9 @@ export class SimulatedNetwork {
       const peer = this.listeningAt(to, connection.address);
       if (peer === undefined) {
         this.notifyReset(from, to);
-        this.dialLater(connection, this.plan.redialBackoffMs * this.random.between(0.5, 1.5));
+        const backoffMs = this.plan.redialBackoffMs * this.random.between(0.5, 1.5);
+        this.dialLater(connection, backoffMs);
+        if (from.isOnSeparateMachine !== true) this.observer.onUnreachable?.(from.id, to, this.queue.nowMs + backoffMs);
         return;
       }
       connection.peer = peer;
