@@ -1,7 +1,7 @@
 import type { ComponentChildren } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import { CallError } from './calls';
-import { ago, bytes, formatCount } from './human';
+import { ago, bytes, formatCount, localTimeText } from './human';
 import { hashOf } from './route';
 import { PathText, UserText } from './user-text';
 
@@ -21,7 +21,7 @@ export function Ago({ ms }: { readonly ms: Figure }) {
   }, [isRecent]);
   const exact = new Date(atMs);
   return (
-    <time dateTime={exact.toISOString()} title={`${exact.toLocaleString()} (${exact.toISOString()})`}>
+    <time dateTime={exact.toISOString()} title={`${localTimeText(atMs)} (${exact.toISOString()})`}>
       {ago(atMs, Math.max(nowMs, atMs))}
     </time>
   );

@@ -1,4 +1,4 @@
-import { ago, bytes, duration } from './human';
+import { ago, bytes, duration, localTimeText } from './human';
 
 test.each([
   [250, '250 ms'],
@@ -23,3 +23,14 @@ test.each([
   [1_500, '1.5 KB'],
   [20_000_000, '20 MB'],
 ])('formats %d bytes as %s', (count, text) => expect(bytes(count)).toBe(text));
+
+test.each([
+  [0, '2026-01-31 12:00:00 UTC'],
+  [-60, '2026-01-31 13:00:00 UTC+01:00'],
+  [210, '2026-01-31 08:30:00 UTC-03:30'],
+])('names the zone of a local time that is %d minutes behind UTC', (minutes, text) => {
+  const offset = jest.spyOn(Date.prototype, 'getTimezoneOffset').mockReturnValue(minutes);
+  const shown = localTimeText(Date.UTC(2026, 0, 31, 12));
+  offset.mockRestore();
+  expect(shown).toBe(text);
+});

@@ -20,6 +20,13 @@ export function ago(ms: number, nowMs: number): string {
   return passedMs < 31 * dayMs ? `${duration(passedMs)} ago` : new Date(ms).toISOString().slice(0, 10);
 }
 
+/** Formats a time in the browser's time zone, with the offset at that time: `2026-01-31 14:05:09 UTC+01:00`. */
+export function localTimeText(ms: number): string {
+  const offsetMs = -new Date(ms).getTimezoneOffset() * minuteMs;
+  const offset = offsetMs === 0 ? '' : `${offsetMs < 0 ? '-' : '+'}${new Date(Math.abs(offsetMs)).toISOString().slice(11, 16)}`;
+  return `${new Date(ms + offsetMs).toISOString().slice(0, 19).replace('T', ' ')} UTC${offset}`;
+}
+
 /** Formats a size: `512 B`, `1.5 KB`, `20 MB`. */
 export function bytes(count: number): string {
   const units = ['B', 'KB', 'MB', 'GB', 'TB'];

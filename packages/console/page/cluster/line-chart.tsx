@@ -72,7 +72,9 @@ export function LineChart({ title, lines, nowMs, spanMs, text, none }: Props): J
       </svg>
       <div class="chart-scale" aria-hidden="true">
         <span>
-          {pointedMs === null || first?.point === undefined ? `${minutes} min ago` : new Date(first.point.atMs).toLocaleTimeString()}
+          {pointedMs === null || first?.point === undefined
+            ? `${minutes} min ago`
+            : new Date(first.point.atMs).toLocaleTimeString([], { timeZoneName: 'short' })}
         </span>
         <span>max: {text(max)}</span>
         <span>now</span>

@@ -36,6 +36,7 @@ export function HistoryTab({ path }: { readonly path: string }): JSX.Element {
         <label class="choice until">
           Up to
           <input type="datetime-local" name="until" step={1} min="1971-01-01T00:00" />
+          <span class="faint">{Intl.DateTimeFormat().resolvedOptions().timeZone}</span>
         </label>
         <button type="submit">Refresh</button>
       </form>

@@ -1,44 +1,73 @@
 import { UNIT_MS, parseDuration } from '@grove/wire';
 
 const EXPECTED =
-  'Expected a zxid (1234 or 0x4d2), a time (2026-01-31T14:30:00, with Z or an offset unless it is local time), or a duration ("10m ago").';
+  'Expected a zxid (1234 or 0x4d2), a time (14:30, "yesterday 14:30" or 2026-01-31T14:30:00, with Z or an offset unless it is local time), ' +
+  'or a duration ("10m ago", "1 week ago").';
 
-const TIME = /^(\d{4}-\d\d-\d\d)(?:[t ](\d\d:\d\d)(?:(:\d\d)(?:[.,](\d+))?)? ?(?:(z|utc)|([+-]\d\d)(?::?(\d\d))?)?)?$/i;
+const DAY = /^(?:(\d{4}-\d\d-\d\d)(?:t(?=\d))?|(today|yesterday))(?: at(?= ))? ?/i;
+const CLOCK = /^(\d?\d:\d\d)(?:(:\d\d)(?:[.,](\d+))?)? ?(?:(z|utc)|([+-])(\d\d)(?::?([0-5]\d))?)?$/i;
+const WEEKS = /^(\d+(?:\.\d+)?) ?w(?:eeks?)? ?/;
 const UNIT_WORDS = /\s*(?:(s)ec(?:ond)?|(m)in(?:ute)?|(h)our|(d)ay)s?\s*/g;
 const MINUTE_MS = 60_000;
 
 /** The text is not a moment. The message is a sentence. */
 export class MomentError extends Error {}
 
-/** Parses a zxid, an ISO 8601 time, or a duration before `nowMs`. */
+/** Parses a zxid, a day or a time of day or both, or a duration before `nowMs`. */
 export function momentOf(given: string, nowMs: number): Date | number {
-  const text = given.trim();
+  const text = given.trim().replace(/\s+/g, ' ');
   if (/^(?:0|[1-9]\d*|0x[\da-f]+)$/i.test(text)) {
     if (!Number.isSafeInteger(Number(text))) throw new MomentError('The zxid is too large.');
     return Number(text);
   }
-  const agoMs = parseDuration(text.replace(/\s+ago$/, '').replace(UNIT_WORDS, '$1$2$3$4'));
-  const timeMs = agoMs === null ? timeOf(text) : Math.floor(nowMs - agoMs);
+  const agoMs = elapsedOf(text.replace(/ ago$/, '').replace(/^an? /, '1 '));
+  const timeMs = agoMs === null ? timeOf(text, nowMs) : Math.floor(nowMs - agoMs);
   if (!(timeMs >= 0)) throw new MomentError('The time is before 1970.');
   return new Date(timeMs);
 }
 
-function timeOf(text: string): number {
-  const [, date, minute = '00:00', second = ':00', fraction = '', utc, offsetHours, offsetMinutes = '00'] = TIME.exec(text) ?? [];
-  if (date === undefined) throw new MomentError(EXPECTED);
-  const wallClock = `${date}T${minute}${second}.${fraction.padEnd(3, '0').slice(0, 3)}`;
-  const wallMs = Date.parse(`${wallClock}Z`);
-  const isLocal = utc === undefined && offsetHours === undefined;
-  const timeMs = offsetHours === undefined ? wallMs : Date.parse(`${wallClock}${offsetHours}:${offsetMinutes}`);
+/** Formats a time in ISO 8601, in the local zone and with its offset. */
+export function localTimeText(timeMs: number): string {
+  const offsetMs = -offsetAt(timeMs);
+  const offset = offsetMs === 0 ? 'Z' : `${offsetMs < 0 ? '-' : '+'}${new Date(Math.abs(offsetMs)).toISOString().slice(11, 16)}`;
+  return new Date(timeMs + offsetMs).toISOString().replace('Z', offset);
+}
+
+/** A duration is elapsed time: a day has 24 hours, even if the clocks change. */
+function elapsedOf(text: string): number | null {
+  const [weeksText = '', weeks = '0'] = WEEKS.exec(text) ?? [];
+  const restMs = text !== '' && text === weeksText ? 0 : parseDuration(text.slice(weeksText.length).replace(UNIT_WORDS, '$1$2$3$4'));
+  return restMs === null ? null : Number(weeks) * 7 * UNIT_MS.d + restMs;
+}
+
+function timeOf(text: string, nowMs: number): number {
+  const [dayText = '', givenDate, dayName = 'today'] = DAY.exec(text) ?? [];
+  const clockText = dayText !== '' && dayText === text ? '00:00' : text.slice(dayText.length);
+  const [, minute, second = ':00', fraction = '', utc, sign, offsetHours = '0', offsetMinutes = '0'] = CLOCK.exec(clockText) ?? [];
+  if (minute === undefined) throw new MomentError(EXPECTED);
+  const isLocal = utc === undefined && sign === undefined;
+  const aheadMs = isLocal ? -offsetAt(nowMs) : (sign === '-' ? -1 : 1) * (Number(offsetHours) * 60 + Number(offsetMinutes)) * MINUTE_MS;
+  // "Today" and "yesterday" are calendar days in the zone of the given time.
+  const isToday = givenDate === undefined && dayName.toLowerCase() === 'today';
+  const date = givenDate ?? new Date(nowMs + aheadMs - (isToday ? 0 : UNIT_MS.d)).toISOString().slice(0, 10);
+  const wallClock = `${date}T${minute.padStart(5, '0')}${second}.${fraction.padEnd(3, '0').slice(0, 3)}Z`;
+  const wallMs = Date.parse(wallClock);
   // Date.parse accepts days such as February 30.
-  if (Number.isNaN(timeMs) || new Date(wallMs).toISOString() !== `${wallClock}Z`)
+  if (Number.isNaN(wallMs) || Math.abs(aheadMs) >= UNIT_MS.d || new Date(wallMs).toISOString() !== wallClock)
     throw new MomentError('This date or time does not exist.');
-  return isLocal ? localTimeOf(wallMs) : timeMs;
+  const timeMs = isLocal ? localTimeOf(wallMs) : wallMs - aheadMs;
+  if (isToday && timeMs > nowMs)
+    throw new MomentError(`This time is later than now (${localTimeText(nowMs)}). For the previous day, use "yesterday ${clockText}".`);
+  return timeMs;
+}
+
+/** Returns UTC minus the local time. */
+function offsetAt(timeMs: number): number {
+  return new Date(timeMs).getTimezoneOffset() * MINUTE_MS;
 }
 
 /** Converts a local wall-clock time, given as if it were UTC. A change to or from daylight saving time skips or repeats such times. */
 function localTimeOf(wallMs: number): number {
-  const offsetAt = (ms: number): number => new Date(ms).getTimezoneOffset() * MINUTE_MS;
   const offsets = new Set([offsetAt(wallMs - UNIT_MS.d), offsetAt(wallMs + UNIT_MS.d)]);
   const [timeMs, other] = [...offsets].map((offset) => wallMs + offset).filter((ms) => ms - offsetAt(ms) === wallMs);
   if (timeMs !== undefined && other === undefined) return timeMs;

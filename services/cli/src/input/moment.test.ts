@@ -25,15 +25,27 @@ test.each([
   ['1h30m', new Date('2026-06-01T10:30Z')],
   ['1 day 2 hours ago', new Date('2026-05-31T10:00Z')],
   ['500ms ago', new Date(NOW_MS - 500)],
+  ['1 week ago', new Date('2026-05-25T12:00Z')],
+  ['2w1d', new Date('2026-05-17T12:00Z')],
+  ['an hour ago', new Date('2026-06-01T11:00Z')],
+  ['today', new Date('2026-05-31T22:00Z')],
+  ['yesterday', new Date('2026-05-30T22:00Z')],
+  ['9:30', new Date('2026-06-01T07:30Z')],
+  ['14:00', new Date(NOW_MS)],
+  ['11:30:05 UTC', new Date('2026-06-01T11:30:05Z')],
+  ['Yesterday  at 14:30', new Date('2026-05-31T12:30Z')],
+  ['yesterday 23:00+13:00', new Date('2026-06-01T10:00Z')],
 ])('parses %j', (text, moment) => {
   expect(momentOf(text, NOW_MS)).toEqual(moment);
 });
 
 test.each([
-  ...['', '-5', '0930', '1.5', '1e3', '10 ago', '10M ago', '1 month ago', '14:30', '01/02/2026', 'yesterday'].map((text) => [
+  ...['', '-5', '0930', '1.5', '1e3', '10 ago', '10M ago', '1 month ago', '14:3', '01/02/2026', 'tomorrow', 'yesterday at'].map((text) => [
     text,
     'Expected',
   ]),
+  ['14:30', 'later than now (2026-06-01T14:00:00.000+02:00). For the previous day, use "yesterday 14:30"'],
+  ['24:00', 'does not exist'],
   ['9007199254740993', 'too large'],
   ['2026-02-30', 'does not exist'],
   ['2026-01-31T25:00', 'does not exist'],
@@ -43,4 +55,14 @@ test.each([
   ['99999d ago', 'before 1970'],
 ])('rejects %j', (text, message) => {
   expect(() => momentOf(text, NOW_MS)).toThrow(message);
+});
+
+test.each([
+  ['yesterday 14:30', '2026-03-29T12:00Z', '2026-03-28T13:30Z'],
+  ['yesterday', '2026-03-29T22:30Z', '2026-03-28T23:00Z'],
+  ['yesterday', '2026-10-25T22:30Z', '2026-10-23T22:00Z'],
+  ['02:30+01:00', '2026-10-25T12:00Z', '2026-10-25T01:30Z'],
+  ['1 week ago', '2026-03-30T12:00Z', '2026-03-23T12:00Z'],
+])('parses %j at %s, after the clocks have changed', (text, now, time) => {
+  expect(momentOf(text, Date.parse(now))).toEqual(new Date(time));
 });

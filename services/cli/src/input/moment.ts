@@ -2,7 +2,7 @@ import type { HistoryMoment } from '@grove/client';
 import * as momentText from '@grove/continuous-backup/dist/reading/moment-text';
 import { InvalidArgumentError } from 'commander';
 
-/** Parses a zxid, an ISO 8601 time, or a duration before `nowMs`, as `grove-replica recover --at` does. */
+/** Parses a zxid, a time, or a duration before `nowMs`, as `grove-replica recover --at` does. */
 export function momentOf(given: string, nowMs: number): HistoryMoment {
   try {
     return momentText.momentOf(given, nowMs);

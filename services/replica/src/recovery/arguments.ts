@@ -59,7 +59,7 @@ function parse(args: readonly string[]): RecoveryArguments | string {
 
 export const recoveryHelp = `Usage: grove-replica recover [--from DIR|FILE|URL] [options] [replica settings]
 
-Creates a NEW cluster from the data directory of one replica, from a backup (grove snapshot save),
+Creates a NEW cluster from the data directory of one replica, from a backup (grove backup save),
 or from a continuous backup (--backup-url).
 Use it only if a majority of the voters is permanently lost: writes missing from the source are lost.
 If a majority can be restarted with its data, restart it instead; that loses no writes.
@@ -67,8 +67,9 @@ If a majority can be restarted with its data, restart it instead; that loses no 
 Options:
   --from SOURCE     Data directory, backup file or continuous backup (a directory or s3://BUCKET/PREFIX)
                     to recover from. Default: --data-dir.
-  --at TIME|ZXID    Moment of a continuous backup: a zxid, a date and time (local unless it has a zone),
-                    or a duration before now. See grove backup list. Default: the latest moment.
+  --at TIME|ZXID    Moment of a continuous backup: a zxid, a time such as 14:30, "yesterday 14:30" or
+                    2026-01-31T14:30 (local unless it has a zone), or a duration such as "1 week ago".
+                    See grove backup list. Default: the latest moment.
   --identity FILE   age identity file for an encrypted continuous backup. Repeatable.
   --force           Recover even if another member is running and has data. This can leave two
                     separate clusters, each with its own clients.

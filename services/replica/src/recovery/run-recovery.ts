@@ -1,4 +1,5 @@
 import { hostname } from 'node:os';
+import { localTimeText } from '@grove/continuous-backup/dist/reading/moment-text';
 import { readConfiguration } from '../configuration/configuration';
 import { version } from '../version';
 import { readRecoveryArguments, recoveryHelp } from './arguments';
@@ -30,6 +31,7 @@ export function runRecovery(args: readonly string[]): void {
     out: (line: string) => void process.stdout.write(`${line}\n`),
     progress: (line: string) => void process.stderr.write(`${line}\n`),
   };
+  if (read.at?.type === 'time') output.progress(`--at is ${localTimeText(read.at.timeMs)}`);
   let isInstalling = false;
   for (const signal of ['SIGINT', 'SIGTERM'] as const) {
     process.once(signal, () => {
