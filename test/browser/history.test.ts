@@ -87,6 +87,36 @@ describeInBrowser('the History tab in a browser', () => {
     await entries().first().getByText('Deleted').waitFor({ state: 'detached' });
   });
 
+  test('keeps a znode-by-znode deletion together across unrelated writes and pages, and offers the moment before it', async () => {
+    await client.put('/burst/other', '', { parents: true });
+    await client.create('/burst/app', '');
+    const children = Array.from({ length: 100 }, (_, at) => `/burst/app/n${at}`);
+    await client.multi(children.map((path) => ({ type: 'create', path, data: 'x' })));
+    await Promise.all(
+      children.flatMap((path, at) => [client.delete(path), ...(at % 40 === 10 ? [client.setData('/burst/other', `after ${at}`)] : [])]),
+    );
+    await client.delete('/burst/app');
+    await openHistory('/burst');
+    await entry('Created 100 znodes').waitFor();
+    expect((await entries().locator('.entry-summary').allInnerTexts()).slice(0, 5)).toEqual([
+      'Deleted /burst/app and 100 descendants',
+      ...Array<string>(3).fill('Set data of /burst/other'),
+      'Created 100 znodes below /burst/app',
+    ]);
+    expect(await entry('Set data').locator('ins').allTextContents()).toEqual(['after 90', 'after 50', 'after 10']);
+
+    await openHistory('/burst/app');
+    await page.getByLabel('Include descendants').uncheck();
+    await entry('Deleted /burst/app and').waitFor({ state: 'detached' });
+    await entry('Deleted /burst/app').filter({ hasNotText: 'descendants' }).getByRole('button', { name: 'Restore to before' }).click();
+    await dialog().getByText('would also bring back 100 znodes').waitFor();
+    await press('Restore 1 znode');
+    await dialog().getByText('The restore is incomplete: 1 restored, 100 not restored.').waitFor();
+    await dialog().getByRole('button', { name: 'Preview zxid' }).click();
+    await press('Restore 100 znodes');
+    await dialog().getByText('Restored 100 znodes.').waitFor();
+  });
+
   test('overwrites and deletes only on request, and keeps what changed after the preview', async () => {
     await client.multi(['/edited', '/edited/a', '/edited/b'].map((path) => ({ type: 'create', path, data: 'old' })));
     await Promise.all([client.setData('/edited/a', 'new'), client.setData('/edited/b', 'new'), client.create('/edited/c', '')]);

@@ -1,4 +1,4 @@
-/** Combines and evaluates the replicas' diagnostics for the CLI and the web console. Performs no I/O. */
+/** Evaluates the replicas' diagnostics and history for the CLI and the web console. Performs no I/O. */
 export { isResponding } from './probed-replica';
 export type { ProbedReplica, ProbeFailure } from './probed-replica';
 export { diagnoseCluster } from './diagnose';
@@ -8,3 +8,5 @@ export { identityRates, roundedRate, trafficRates } from './traffic-rates';
 export type { IdentityRate, Rate, TrafficRates } from './traffic-rates';
 export { laggingReplicas, highestCommitIndex, overviewOf, replicaCountText } from './cluster-overview';
 export type { ClusterFinding, Lag, ClusterOverview } from './cluster-overview';
+export { DeletionBurst, findEarlierDeletions } from './deletion-burst';
+export type { BurstChange, ChangeReader, EarlierDeletions } from './deletion-burst';

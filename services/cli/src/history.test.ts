@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { gzipSync } from 'node:zlib';
 import { ErrorCode } from '@grove/wire';
-import type { Change, RestoreAction, RestoreStep } from '@grove/wire';
+import type { Change, Moment, RestoreAction, RestoreStep } from '@grove/wire';
 import { fakeChange, fakePastZnode, fakePoint, fakeRange } from '../../../packages/client/src/testing/fake-history';
 import type { FakeHistory } from '../../../packages/client/src/testing/fake-history';
 import { commandLine } from './output/command-line';
@@ -96,7 +96,7 @@ test.each([
 });
 
 test.each([
-  [['get', '/a', '--at', 'yesterday']],
+  [['get', '/a', '--at', 'tomorrow']],
   [['diff', '/a']],
   [['diff', '/a', '--from', '5', '--to', '4']],
   [['log', '/a', '-n', '-1']],
@@ -110,6 +110,9 @@ test.each([
 });
 
 describe('restore', () => {
+  beforeEach(() => {
+    history.changes = () => [{ changes: [], range: fakeRange(0, 9), hasMore: false }];
+  });
   const stepsOf = (actions: readonly RestoreAction[]): RestoreStep[] =>
     actions.map((action, at) => ({ path: `/a/${at}`, action, reason: '' }));
   const serve = (planned: readonly RestoreAction[], done = planned): void => {
@@ -170,6 +173,53 @@ describe('restore', () => {
     expect(writes()).toHaveLength(count);
   });
 
+  describe('to a moment after the deletion of children', () => {
+    /** The children are deleted at zxids 3 and 4, and their parent at zxid 5. */
+    const serveDeletion = (childSession: number): void => {
+      const changes = ['/a', '/a/2', '/a/1'].map((path, at) =>
+        fakeChange(5 - at, { type: 'deleted', path, after: null, sessionId: at === 0 ? 7 : childSession }),
+      );
+      const zxidOf = (moment: Moment | null): number => (moment !== null && 'zxid' in moment ? moment.zxid : 9);
+      history.changes = ({ recursive, until }) => [
+        {
+          changes: changes.slice(0, recursive ? 3 : 1).filter(({ zxid }) => zxid <= zxidOf(until)),
+          range: fakeRange(0, 9),
+          hasMore: false,
+        },
+      ];
+      history.restore = ({ at }) => [
+        { range: fakeRange(zxidOf(at), 9), steps: stepsOf(Array<RestoreAction>(5 - zxidOf(at)).fill('create')) },
+      ];
+    };
+
+    test('fails, and prints the command that undoes the whole recursive deletion', async () => {
+      serveDeletion(7);
+      const { code, out, err } = await cli.run(['restore', '/a', '--at', '4', '--yes', '--json']);
+      const earlier = { burstRoot: '/a', zxid: 2, paths: ['/a/1', '/a/2'] };
+      expect([code, JSON.parse(out)]).toMatchObject([1, { complete: false, earlier }]);
+      expect(err).toMatch(/the undo is incomplete: 2 znodes were deleted.*\n {2}grove restore \/a --at 2 --endpoints/);
+    });
+
+    test.each<[string[], string[], number, number[]]>([
+      [['', 'y'], [], 0, [2]],
+      [['n', 'y'], [], 0, [4]],
+      [['what?'], [], 1, []],
+      [['y'], ['--exact'], 0, [4]],
+      [[], ['--yes'], 1, [4]],
+    ])('at a terminal, with the answers %j and %j, exits with %d after restoring %j', async (answers, flags, code, zxids) => {
+      serveDeletion(7);
+      const left = [...answers];
+      const result = await cli.run(['restore', '/a', '--at', '4', ...flags], { ask: () => Promise.resolve(left.shift() ?? null) });
+      expect([result.code, writes(), left]).toMatchObject([code, zxids.map((zxid) => ({ at: { zxid } })), []]);
+    });
+
+    test('only lists the children if another session deleted them', async () => {
+      serveDeletion(8);
+      const { code, err } = await cli.run(['restore', '/a', '--at', '4']);
+      expect([code, err]).toEqual([0, expect.stringContaining('--at 2 would also bring back 2 znodes:\n    /a/1\n    /a/2\n')]);
+    });
+  });
+
   test('prints the command that continues after Ctrl-C', async () => {
     const interrupted = new Promise<void>((interrupt) => {
       history.restore = ({ dryRun }) => {
@@ -207,6 +257,13 @@ describe('a recursive delete', () => {
     expect(JSON.parse(out)).toMatchObject([
       { deleted: 101, undo: expect.stringContaining(`--at ${cli.server.tree.zxid - 102} `) as string },
     ]);
+  });
+
+  test('prints one undo command for descendants and their parent', async () => {
+    history.info = () => [info];
+    await fill(100);
+    const { err } = await cli.run(['rm', '-r', ...Array.from({ length: 100 }, (_, at) => `/a/${at}`), '/a']);
+    expect(err).toBe(`to undo, run:\n  grove restore /a --at ${cli.server.tree.zxid - 102} --endpoints ${cli.endpoint}\n`);
   });
 
   test.each([

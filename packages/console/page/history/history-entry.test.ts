@@ -1,5 +1,5 @@
 import type { ChangeType } from './history-calls';
-import { CHANGES_KEPT, HistoryEntry, type ListedChange } from './history-entry';
+import { addToEntries, CHANGES_KEPT, HistoryEntry, type ListedChange } from './history-entry';
 import { restoreTargetOf, ROOTS_MAX } from './restore-target';
 
 const types: Readonly<Record<string, ChangeType>> = { '+': 'CHANGE_TYPE_CREATED', '-': 'CHANGE_TYPE_DELETED' };
@@ -8,12 +8,22 @@ const types: Readonly<Record<string, ChangeType>> = { '+': 'CHANGE_TYPE_CREATED'
 function changeOf(text: string): ListedChange {
   const [zxid = '', sign = '', path = '', sessionId = '1'] = text.split(' ');
   const type = types[sign] ?? 'CHANGE_TYPE_DATA_CHANGED';
-  return { zxid, timeMs: `${zxid}00`, type, path, sessionId, cause: 'CHANGE_CAUSE_WRITE', cursor: '', hasData: true };
+  return {
+    zxid,
+    timeMs: `${zxid}00`,
+    type,
+    path,
+    sessionId,
+    cause: 'CHANGE_CAUSE_WRITE',
+    cursor: '',
+    before: { stat: { cversion: 2 } },
+    hasData: true,
+  };
 }
 
 function entriesOf(changes: readonly string[]): readonly HistoryEntry[] {
   const entries: HistoryEntry[] = [];
-  for (const change of changes.map(changeOf)) if (entries.at(-1)?.add(change) !== true) entries.push(new HistoryEntry(change));
+  for (const change of changes.map(changeOf)) if (!addToEntries(entries, change)) entries.push(new HistoryEntry(change));
   return entries;
 }
 
@@ -28,7 +38,8 @@ test.each([
   ['a large mixed write', ['3 - /a', '3 = /b', '3 = /c', '3 = /d'], ['4 changes in /']],
   ['a deletion in several writes', ['5 - /a', '4 - /a/b', '3 - /a/c', '2 - /d'], ['Deleted /a and 2 descendants', 'Deleted /d']],
   ['deletions by two sessions', ['5 - /a', '4 - /a/b 2'], ['Deleted /a', 'Deleted /a/b']],
-  ['deletions with a pause', ['50 - /a', '4 - /a/b'], ['Deleted /a', 'Deleted /a/b']],
+  ['deletions with a pause', ['500 - /a', '4 - /a/b'], ['Deleted /a', 'Deleted /a/b']],
+  ['a deletion with an unrelated write', ['5 - /a', '4 = /x 2', '3 - /a/c'], ['Deleted /a and 1 descendant', 'Set data of /x']],
 ])('summarizes %s', (_, changes, summaries) => {
   expect(entriesOf(changes).map(({ summary }) => summary.map((phrase) => phrase.join(' ').trim()).join(', '))).toEqual(summaries);
 });

@@ -1,6 +1,8 @@
+import { DeletionBurst } from '@grove/diagnosis';
 import { countText } from '../count-text';
 import { formatCount } from '../human';
-import { commonRootOf, isWithin } from '../tree-relations';
+import { commonRootOf } from '../tree-relations';
+import { burstChangeOf } from './burst-changes';
 import type { Change, ChangeType } from './history-calls';
 import { TouchedRoots, type TouchedRoot } from './touched-roots';
 
@@ -8,8 +10,6 @@ import { TouchedRoots, type TouchedRoot } from './touched-roots';
 export const CHANGES_KEPT = 200;
 /** The summary of an entry names at most this many roots. */
 const ROOTS_NAMED = 3;
-/** The longest pause between two writes of one recursive deletion. */
-const DELETION_PAUSE_MS_MAX = 2_000;
 
 /** A change, and whether it was read with its data. */
 export interface ListedChange extends Change {
@@ -37,6 +37,8 @@ export function verbOf(type: ChangeType): string {
  */
 export class HistoryEntry {
   readonly kept: ListedChange[];
+  /** Null unless the newest change deleted a znode that once had children. */
+  readonly burst: DeletionBurst | null;
   oldest: ListedChange;
   count = 1;
   writes = 1;
@@ -50,18 +52,17 @@ export class HistoryEntry {
 
   constructor(readonly newest: ListedChange) {
     this.kept = [newest];
+    const hadChildren = (newest.before?.stat?.cversion ?? 0) !== 0;
+    this.burst = newest.type === 'CHANGE_TYPE_DELETED' && hadChildren ? new DeletionBurst(burstChangeOf(newest)) : null;
     this.oldest = newest;
     this.root = newest.path;
     this.type = newest.type;
     this.touched.add(newest);
   }
 
-  /** Adds the next older change and returns true if it belongs to this entry. Otherwise returns false. */
-  add(change: ListedChange): boolean {
-    if (change.zxid !== this.oldest.zxid) {
-      if (!this.continuesDeletion(change)) return false;
-      this.writes += 1;
-    }
+  /** Adds an older change. */
+  add(change: ListedChange): void {
+    if (change.zxid !== this.oldest.zxid) this.writes += 1;
     const root = commonRootOf(this.root, change.path);
     this.includesRoot = change.path === root || (this.includesRoot && root === this.root);
     this.root = root;
@@ -70,7 +71,6 @@ export class HistoryEntry {
     this.touched.add(change);
     this.oldest = change;
     this.count += 1;
-    return true;
   }
 
   /** The topmost paths that the entry changed. */
@@ -91,13 +91,14 @@ export class HistoryEntry {
       .sort((one, other) => rankOf(one) - rankOf(other))
       .map((each, at) => [verbOf(each.type).replace(/^./, (first) => (at === 0 ? first : first.toLowerCase())), each.path, '']);
   }
+}
 
-  private continuesDeletion(change: Change): boolean {
-    const { oldest } = this;
-    const isDeletion = this.type === 'CHANGE_TYPE_DELETED' && change.type === this.type && this.includesRoot;
-    if (!isDeletion || change.path === this.root || !isWithin(change.path, this.root)) return false;
-    const writerOf = ({ cause, sessionId, identities }: Change): string => JSON.stringify([cause, sessionId, identities]);
-    const pauseMs = Number(oldest.timeMs ?? 0) - Number(change.timeMs ?? 0);
-    return change.cause === 'CHANGE_CAUSE_WRITE' && writerOf(change) === writerOf(oldest) && pauseMs <= DELETION_PAUSE_MS_MAX;
-  }
+/** Adds the next older change to the entry that it belongs to. Returns false if there is none. */
+export function addToEntries(entries: readonly HistoryEntry[], change: ListedChange): boolean {
+  const burstChange = burstChangeOf(change);
+  // Every burst must see the change, which may end it.
+  const continued = entries.filter(({ burst }) => burst?.add(burstChange) === true);
+  const entry = entries.find(({ oldest }) => oldest.zxid === change.zxid) ?? continued[0];
+  entry?.add(change);
+  return entry !== undefined;
 }

@@ -1,5 +1,7 @@
+import { burstChangeOf } from './burst-changes';
+import { changeReaderOf } from './change-reader';
 import { readHistory, type Change, type HistoryPoint, type HistoryRange } from './history-calls';
-import { HistoryEntry } from './history-entry';
+import { addToEntries, HistoryEntry } from './history-entry';
 
 /** A page ends with the entry that reaches this number of changes, or of base64 characters of data. */
 const PAGE_CHANGES = 30;
@@ -30,43 +32,65 @@ interface ListChangesResponse {
 }
 
 /**
- * Reads the entries before `cursor`, which is empty for the first page. An entry is never split between pages: if the last one is large,
- * its remaining changes are read without their data. `onProgress` receives the number of changes read so far.
+ * Reads the page after `newer`, which is null for the first page. An entry is never split between pages: if it is large, its remaining
+ * changes are read without their data. `onProgress` receives the number of changes read so far.
  */
 export async function readEntries(
   { path, recursive, untilMs }: Selection,
-  cursor: string,
+  newer: EntriesPage | null,
   signal: AbortSignal,
   onProgress: (changes: number) => void,
 ): Promise<EntriesPage> {
   const entries: HistoryEntry[] = [];
-  const read = { first: {} as HistoryPoint, changes: 0, characters: 0, cursor, isFull: false, hasMore: false };
-  const receive = ({ changes = [], range, hasMore = false }: ListChangesResponse, hasData: boolean): 'stop' | 'more' => {
-    read.first = range?.first ?? read.first;
-    read.hasMore = hasMore;
-    for (const change of changes) {
-      const listed = { ...change, hasData };
-      if (entries.at(-1)?.add(listed) !== true) {
-        read.isFull = read.changes >= PAGE_CHANGES || read.characters >= PAGE_CHARACTERS;
-        if (read.isFull) return 'stop';
-        entries.push(new HistoryEntry(listed));
-      }
-      read.changes += 1;
-      read.characters += (change.before?.data?.length ?? 0) + (change.after?.data?.length ?? 0);
-      read.cursor = change.cursor;
-    }
-    onProgress(read.changes);
-    return 'more';
-  };
-  for (let query = 0; ; query += 1) {
-    // The first query asks for one more change than a page has, which usually shows that the last entry is complete.
-    const limit = [PAGE_CHANGES + 1, REST_LIMIT_FIRST][query] ?? REST_LIMIT;
-    const beforeCursor = read.cursor;
+  const listedBursts = (newer?.entries ?? []).flatMap(({ burst }) => burst ?? []);
+  const read = { first: {} as HistoryPoint, changes: 0, characters: 0, cursor: newer?.next ?? '', hasMore: false };
+  const isFull = (): boolean => read.changes >= PAGE_CHANGES || read.characters >= PAGE_CHARACTERS;
+  /** Runs one query. Returns the change that starts an entry which this query must not add, or null if there is none. */
+  const list = async (limit: number, hasData: boolean): Promise<Change | null> => {
+    let unread: Change | null = null;
     const until = untilMs === null ? {} : { until: { timeMs: String(untilMs) } };
-    const request = { path, recursive, limit, withoutData: query > 0, beforeCursor, ...until };
-    await readHistory<ListChangesResponse>('ListChanges', request, signal, (response) => receive(response, query === 0));
-    const hasOlder = read.isFull || read.hasMore;
-    if (read.isFull || !hasOlder || read.cursor === beforeCursor)
-      return { entries, first: read.first, next: hasOlder ? read.cursor : null };
+    const request = { path, recursive, limit, withoutData: !hasData, beforeCursor: read.cursor, ...until };
+    await readHistory<ListChangesResponse>('ListChanges', request, signal, ({ changes = [], range, hasMore = false }) => {
+      read.first = range?.first ?? read.first;
+      read.hasMore = hasMore;
+      for (const change of changes) {
+        const burstChange = burstChangeOf(change);
+        if (!listedBursts.some((burst) => burst.includes(burstChange))) {
+          const listed = { ...change, hasData };
+          if (!addToEntries(entries, listed)) {
+            if (isFull() || !hasData) {
+              unread = change;
+              return 'stop';
+            }
+            entries.push(new HistoryEntry(listed));
+          }
+          read.changes += 1;
+          read.characters += (change.before?.data?.length ?? 0) + (change.after?.data?.length ?? 0);
+        }
+        read.cursor = change.cursor;
+      }
+      onProgress(read.changes);
+      return 'more';
+    });
+    return unread;
+  };
+  for (let query = 0; ;) {
+    const { cursor } = read;
+    // The first query asks for one more change than a page has, which usually shows that the last entry is complete.
+    const unread = await list([PAGE_CHANGES + 1, REST_LIMIT_FIRST][query] ?? REST_LIMIT, query === 0);
+    if (unread !== null && isFull()) {
+      if (recursive) await completeBursts(entries, Number(unread.zxid), signal);
+      return { entries, first: read.first, next: read.cursor };
+    }
+    if (unread === null && (!read.hasMore || read.cursor === cursor))
+      return { entries, first: read.first, next: read.hasMore ? cursor : null };
+    query = unread === null ? query + 1 : 0;
+  }
+}
+
+/** Adds the deletions that lie beyond the end of the page, because other writes came between them. */
+async function completeBursts(entries: readonly HistoryEntry[], untilZxid: number, signal: AbortSignal): Promise<void> {
+  for (const entry of entries) {
+    await entry.burst?.complete(changeReaderOf(signal), untilZxid, ({ source }) => entry.add({ ...source, hasData: false }));
   }
 }

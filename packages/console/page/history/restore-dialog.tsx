@@ -4,6 +4,7 @@ import { countText } from '../count-text';
 import { Dialog } from '../dialog';
 import { formatCount } from '../human';
 import { PathText } from '../user-text';
+import { EarlierMoment } from './earlier-deletions';
 import { HistoryError } from './history-error';
 import { LocalTime } from './local-time';
 import { startRestore, type RestoreChoices, type RestoreReport, type RestoreRun } from './restore-run';
@@ -22,7 +23,8 @@ const choiceLabels: readonly (readonly [keyof RestoreChoices, string])[] = [
 ];
 
 /** Previews a restore, and performs it after the user has confirmed that preview. */
-export function RestoreDialog({ target, onClose }: Props): JSX.Element {
+export function RestoreDialog({ target: chosen, onClose }: Props): JSX.Element {
+  const [target, setTarget] = useState(chosen);
   const { roots } = target;
   const hasSubtrees = roots.some(({ isSubtree }) => isSubtree);
   const [choices, setChoices] = useState<RestoreChoices>({ withDescendants: hasSubtrees, overwrite: false, deleteNewer: false });
@@ -52,6 +54,12 @@ export function RestoreDialog({ target, onClose }: Props): JSX.Element {
     setRun(null);
     setChoices({ ...choices });
   };
+  const previewAt = (zxid: number): void => {
+    setTarget({ ...target, zxid });
+    setPreviewed(null);
+    previewAgain();
+  };
+  const earlier = preview?.state === 'done' && !isRunning ? preview.report.earlier : null;
   const hasEndedBadly =
     run === null ? preview?.state === 'failed' : !isRunning && (run.state !== 'done' || run.report.count('FAILED', 'CONFLICT') > 0);
   const timeMs = previewed?.run.report.range.first?.timeMs;
@@ -64,6 +72,7 @@ export function RestoreDialog({ target, onClose }: Props): JSX.Element {
           To {roots.length === 1 ? 'its' : 'their'} state at zxid {target.zxid}
           {timeMs !== undefined && [' (', <LocalTime ms={timeMs} />, ')']}.
         </p>
+        {earlier !== null && <EarlierMoment earlier={earlier} onChoose={previewAt} />}
         {run === null ? (
           <>
             <Scope target={target} />
@@ -159,7 +168,8 @@ function previewText(report: RestoreReport): string {
 }
 
 function Outcome({ run: { state, report, error }, planned }: { readonly run: RestoreRun; readonly planned: number }): JSX.Element {
-  const problems = report.count('FAILED', 'CONFLICT');
+  const { earlier } = report;
+  const problems = report.count('FAILED', 'CONFLICT') + (earlier === null || earlier.burstRoot === null ? 0 : earlier.paths.length);
   const written = `${formatCount(report.written)} of ${countText(planned, 'znode')}`;
   if (state === 'running') {
     return (

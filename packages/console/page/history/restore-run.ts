@@ -1,4 +1,6 @@
+import type { EarlierDeletions } from '@grove/diagnosis';
 import { ancestorsOf } from '../tree/paths';
+import { readEarlierDeletions } from './earlier-deletions';
 import { readHistory, type HistoryRange } from './history-calls';
 import type { RestoreTarget } from './restore-target';
 
@@ -27,6 +29,8 @@ export class RestoreReport {
   range: HistoryRange = {};
   /** The zxid of the state with which each root was compared, by path. */
   readonly comparedZxids = new Map<string, string | undefined>();
+  /** The deletions just before the state to restore, which remain in effect. */
+  earlier: EarlierDeletions | null = null;
   total = 0;
   private readonly groups = new Map<string, { count: number; readonly kept: RestoreStep[] }>();
 
@@ -75,6 +79,7 @@ export function startRestore(
   onChange: (run: RestoreRun) => void,
 ): () => void {
   const report = new RestoreReport();
+  report.earlier = preview?.earlier ?? null;
   const ending = new AbortController();
   // Each call reports the missing ancestors of its root, but a shared ancestor is recreated only once.
   const ancestors = new Set(roots.flatMap(({ path }) => ancestorsOf(path)));
@@ -99,6 +104,9 @@ export function startRestore(
         return 'more';
       });
     }
+    if (preview !== null || !withDescendants) return;
+    const subtrees = roots.filter(({ isSubtree }) => isSubtree || roots.length === 1).map(({ path }) => path);
+    report.earlier = await readEarlierDeletions(subtrees, report.range.first ?? {}, ending.signal);
   };
   onChange({ state: 'running', report });
   restoreAll().then(

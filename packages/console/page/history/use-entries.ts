@@ -23,7 +23,7 @@ export function useEntries(selection: Selection): LoadedEntries {
     const { page } = state;
     const onProgress = (progress: number): void => setState({ page, progress, error: null });
     onProgress(0);
-    readEntries(selection, page?.next ?? '', ending.signal, onProgress).then(
+    readEntries(selection, page, ending.signal, onProgress).then(
       (older) => {
         setState({ page: { ...older, entries: [...(page?.entries ?? []), ...older.entries] }, progress: null, error: null });
         if (page === null && older.next !== null && older.entries.length < ENTRIES_MIN) setRequests(requests + 1);

@@ -84,14 +84,16 @@ async function withDeletions<T>(
   work: (client: GroveClient, deleteTree: (path: string) => Promise<Deletion>) => Promise<T>,
 ): Promise<T> {
   const unfinished = new Map<string, Progress>();
-  const hints: UndoHint[] = [];
+  let hints: UndoHint[] = [];
   try {
     return await withClient(context, (client) =>
       work(client, async (path) => {
         const progress = new Progress(context.terminal, 'deleted');
         const hint = new UndoHint(context, client, path);
         unfinished.set(path, progress);
-        hints.push(hint);
+        const included = new Set(hints.filter((earlier) => earlier.path.startsWith(`${path}/`)));
+        for (const earlier of included) hint.include(earlier);
+        hints = [...hints.filter((earlier) => !included.has(earlier)), hint];
         if (!(await deleteSubtree(client, path, progress, hint))) {
           throw new CliError(`other clients keep creating znodes under ${path}; stop those clients first`);
         }

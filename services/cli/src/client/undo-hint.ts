@@ -12,14 +12,25 @@ export class UndoHint {
   /** The state before the first deletion. Until a deletion is acknowledged, it is the last state that the client has seen. */
   private zxid: number;
   private isExact = false;
+  private znodes = 0;
+  private includedZnodes = 0;
   private isRetained: Promise<boolean> | undefined;
 
   constructor(
     private readonly context: Context,
     client: GroveClient,
-    private readonly path: string,
+    readonly path: string,
   ) {
     this.zxid = client.lastZxid;
+  }
+
+  /** Also undoes an earlier delete of descendants by the same command, so that the hint does not name a half-deleted state. */
+  include(earlier: UndoHint): void {
+    if (!earlier.isExact) return;
+    this.zxid = Math.min(this.zxid, earlier.zxid);
+    this.isExact = true;
+    this.includedZnodes += earlier.znodes;
+    this.isRetained ??= earlier.isRetained;
   }
 
   /** Records a write of the delete. A session's writes are acknowledged in order. */
@@ -30,7 +41,8 @@ export class UndoHint {
 
   /** Records the size of the subtree. The replicas are asked now, because they may be unreachable after a delete that fails midway. */
   reached(znodes: number): void {
-    if (znodes < UNDO_HINT_ZNODES_MIN || this.isRetained !== undefined) return;
+    this.znodes = Math.max(this.znodes, this.includedZnodes + znodes);
+    if (this.znodes < UNDO_HINT_ZNODES_MIN || this.isRetained !== undefined) return;
     const { endpoints, connection, timeoutMs } = this.context;
     const retains = ({ inactiveReason, ranges }: HistoryInfo): boolean =>
       inactiveReason === '' && (ranges.at(-1)?.first.zxid ?? Infinity) <= this.zxid;

@@ -11,7 +11,8 @@ const momentHelp = `
 A moment is one of:
   1234, 0x4d2                 a zxid: the state after that write
   2026-01-31T14:30:00         a local time; add Z or an offset such as +01:00 for another zone
-  "10m ago", 10m              a duration before now, by this machine's clock`;
+  14:30, "yesterday 14:30"    a time today or yesterday; yesterday alone is the start of that day
+  "10m ago", "1 week ago"     a duration before now, by this machine's clock`;
 
 const logHelp = `${momentHelp}
 
@@ -35,6 +36,8 @@ Recreates the znodes that were deleted since the moment, with their data, ACLs a
 prints a plan first. At a terminal it asks for confirmation; in a script it continues.
 
   - To undo a write, pass the zxid before it.
+  - If the moment is in the middle of a recursive deletion, such as one by a ZooKeeper client, the command offers the
+    moment before that deletion. In a script, it restores the given moment, and the exit code is 1, unless you pass --exact.
   - A znode that was changed since the moment is kept, and the exit code is 1, unless you pass --overwrite or
     --missing-only.
   - A znode that changes after the plan was made is always kept, and the exit code is 1.
@@ -55,7 +58,7 @@ they catch up.`;
 
 /** Returns the --at option of the commands that read znodes. */
 export function atOption(): Option {
-  return new Option('--at <moment>', 'read the state at a past zxid or time, such as 1234, 2026-01-31T14:30 or "10m ago"').argParser(
+  return new Option('--at <moment>', 'read the state at a past zxid or time, such as 1234, 14:30, yesterday or "10m ago"').argParser(
     parseMoment,
   );
 }
@@ -102,6 +105,7 @@ export function addHistoryCommands(program: Command, toAction: ToAction): void {
     .option('--overwrite', 'also restore the data and ACL of znodes that were changed since the moment')
     .option('--delete-newer', 'also delete znodes that were created since the moment')
     .option('--missing-only', 'keep znodes that were changed since the moment, and exit with code 0')
+    .option('--exact', 'accept a moment in the middle of a recursive deletion')
     .option('-y, --yes', 'do not ask for confirmation');
   addNoRecursiveOption(restore, 'restore only the znode, without its descendants')
     .addHelpText('after', restoreHelp)

@@ -1,5 +1,7 @@
 import { ErrorCode } from '@grove/client';
 import type { GroveClient, HistoryMoment, RestoreResult } from '@grove/client';
+import { findEarlierDeletions } from '@grove/diagnosis';
+import type { EarlierDeletions } from '@grove/diagnosis';
 import { checkPath } from '../client/context';
 import type { Context } from '../client/context';
 import { withHistory } from '../client/history-client';
@@ -12,7 +14,8 @@ import { colored } from '../output/piece';
 import { plural } from '../output/plural';
 import { Progress } from '../output/progress';
 import { isReserved } from '../zookeeper/address';
-import { confirm } from './confirm';
+import { choose, confirm } from './confirm';
+import { changeReaderOf, earlierLines } from './earlier-deletions';
 import { previewLines, resultLines } from './restore-report';
 
 export interface RestoreCommandOptions {
@@ -21,8 +24,16 @@ export interface RestoreCommandOptions {
   readonly overwrite?: boolean;
   readonly deleteNewer?: boolean;
   readonly missingOnly?: boolean;
+  readonly exact?: boolean;
   readonly recursive?: boolean;
   readonly yes?: boolean;
+}
+
+interface RestoreState {
+  earlier: EarlierDeletions | null;
+  /** True if the user wants the given moment, even in the middle of a recursive deletion. */
+  isExact: boolean;
+  writing: { readonly zxid: number; readonly progress: Progress } | null;
 }
 
 /** Implements `grove restore`. Returns exit code 1 if a znode was left unrestored, unless the options ask for that. */
@@ -35,16 +46,29 @@ export async function restore(context: Context, path: string, options: RestoreCo
   const isJson = context.output === 'json';
   const mode = { overwrite, deleteNewer, recursive };
   const print = (lines: readonly string[]): void => terminal.out(lines.map((line) => `${line}\n`).join(''));
-  const state: { writing: { readonly zxid: number; readonly progress: Progress } | null } = { writing: null };
-  const result = await withHistory(context, async (client) => {
+  const state: RestoreState = { earlier: null, isExact: options.exact === true, writing: null };
+  /** Prints the plan for a moment, and the deletions that it leaves in place. */
+  const planFor = async (client: GroveClient, moment: HistoryMoment): Promise<RestoreResult> => {
     terminal.progress('comparing …');
-    const preview = await client.history.restore(path, at, { ...mode, dryRun: true });
-    const { first, last } = preview.range;
+    const preview = await client.history.restore(path, moment, { ...mode, dryRun: true });
+    const { first } = preview.range;
     if (!deleteNewer) await checkExisted(client, path, preview);
-    const plan = [`plan for ${escapeControlsInLine(path)}, as of ${resolvedText(at, first, outputTimeFormat(terminal))}:`];
+    state.earlier = recursive && !state.isExact ? await findEarlierDeletions(changeReaderOf(client), path, first) : null;
+    const plan = [`plan for ${escapeControlsInLine(path)}, as of ${resolvedText(moment, first, outputTimeFormat(terminal))}:`];
     plan.push(...(preview.steps.length === 0 ? ['nothing differs'] : previewLines(preview)).map((line) => `  ${line}`));
+    if (state.earlier !== null) plan.push(...earlierLines(state.earlier));
     if (dryRun && !isJson) print(plan);
     else for (const line of plan) terminal.note(line);
+    return preview;
+  };
+  const result = await withHistory(context, async (client) => {
+    let preview = await planFor(client, at);
+    while (splitsBurst(state.earlier) && !state.isExact && !dryRun && options.yes !== true && terminal.ask !== undefined) {
+      const { zxid } = state.earlier;
+      if (await choose(context, `Plan for zxid ${zxid} instead, to undo the whole deletion?`)) preview = await planFor(client, zxid);
+      else state.isExact = true;
+    }
+    const { first, last } = preview.range;
     if (dryRun || writesOf(preview) === 0) return preview;
     if (options.yes !== true) await confirm(context, `Restore ${path}?`);
     const progress = new Progress(terminal, 'restoring', { total: preview.steps.length });
@@ -58,19 +82,29 @@ export async function restore(context: Context, path: string, options: RestoreCo
     if (state.writing !== null) {
       const { zxid, progress } = state.writing;
       terminal.note(`grove: the restore stopped after at least ${progress.done} of ${progress.total ?? 0} znodes. To continue, run:`);
-      terminal.note(`  ${repeatCommand(context, path, zxid, options)}`);
+      terminal.note(`  ${repeatCommand(context, path, zxid, { ...options, exact: state.isExact })}`);
     }
     throw error;
   });
   terminal.progress('');
   const problems = problemsOf(result, missingOnly);
+  const { earlier } = state;
+  if (splitsBurst(earlier) && !state.isExact) {
+    const missing = plural(earlier.paths.length, 'znode was', 'znodes were');
+    const command = repeatCommand(context, path, earlier.zxid, options);
+    problems.push(`the undo is incomplete: ${missing} deleted just before this moment. Pass --exact to accept that, or run:\n  ${command}`);
+  }
   const { range, counts, steps } = result;
-  if (isJson) terminal.out(json({ path, range, dryRun, complete: problems.length === 0, counts, steps }));
+  if (isJson) terminal.out(json({ path, range, dryRun, complete: problems.length === 0, counts, steps, earlier }));
   else if (dryRun) print(['nothing was changed (--dry-run)']);
   else print(state.writing === null ? ['nothing was changed'] : resultLines(result));
   if (dryRun) return 0;
   for (const problem of problems) terminal.note(colored('red', 'grove:'), ` ${problem}`);
   return problems.length === 0 ? 0 : 1;
+}
+
+function splitsBurst(earlier: EarlierDeletions | null): earlier is EarlierDeletions {
+  return earlier !== null && earlier.burstRoot !== null;
 }
 
 function writesOf({ counts }: RestoreResult): number {
@@ -102,6 +136,7 @@ function repeatCommand(context: Context, path: string, zxid: number, options: Re
     options.overwrite === true && '--overwrite',
     options.deleteNewer === true && '--delete-newer',
     options.missingOnly === true && '--missing-only',
+    options.exact === true && '--exact',
     options.recursive === false && '--no-recursive',
   ];
   return suggestedCommand(context, ['restore', path, '--at', String(zxid), ...flags.filter((flag) => flag !== false)]);

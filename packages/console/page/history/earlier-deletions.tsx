@@ -1,0 +1,47 @@
+import { findEarlierDeletions, type EarlierDeletions } from '@grove/diagnosis';
+import type { JSX } from 'preact';
+import { countText } from '../count-text';
+import { formatCount } from '../human';
+import { PathText } from '../user-text';
+import { changeReaderOf } from './change-reader';
+import type { HistoryPoint } from './history-calls';
+import { LocalTime } from './local-time';
+
+const PATHS_SHOWN = 3;
+
+/** Returns the deletions below `paths` that lead up to a moment. A recursive deletion that spans the moment takes precedence. */
+export async function readEarlierDeletions(
+  paths: readonly string[],
+  { zxid = '0', timeMs = '0' }: HistoryPoint,
+  signal: AbortSignal,
+): Promise<EarlierDeletions | null> {
+  let first: EarlierDeletions | null = null;
+  for (const path of paths) {
+    const found = await findEarlierDeletions(changeReaderOf(signal), path, { zxid: Number(zxid), timeMs: Number(timeMs) });
+    if (found !== null && found.burstRoot !== null) return found;
+    first ??= found;
+  }
+  return first;
+}
+
+interface Props {
+  readonly earlier: EarlierDeletions;
+  readonly onChoose: (zxid: number) => void;
+}
+
+/** Offers the moment before the deletions, with what it would also bring back. */
+export function EarlierMoment({ earlier: { burstRoot, zxid, timeMs, paths }, onChoose }: Props): JSX.Element {
+  return (
+    <p class={burstRoot === null ? '' : 'warning'}>
+      {burstRoot === null
+        ? 'This moment follows other deletions'
+        : ['This moment is in the middle of a recursive deletion of ', <PathText path={burstRoot} />]}
+      , which began at <LocalTime ms={String(timeMs)} />. The state at zxid {zxid} would also bring back {countText(paths.length, 'znode')}:{' '}
+      {paths.slice(0, PATHS_SHOWN).map((path, at) => [at > 0 && ', ', <PathText path={path} />])}
+      {paths.length > PATHS_SHOWN && ` and ${formatCount(paths.length - PATHS_SHOWN)} more`}.{' '}
+      <button type="button" onClick={() => onChoose(zxid)}>
+        Preview zxid {zxid}
+      </button>
+    </p>
+  );
+}
