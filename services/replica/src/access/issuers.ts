@@ -2,11 +2,12 @@ import { readFile } from 'node:fs/promises';
 import type { RequestOptions } from 'node:https';
 import { join } from 'node:path';
 import { urlToHttpOptions } from 'node:url';
+import { proxyFor, type Environment } from '@grove/http2/dist/proxy-selection';
 import { isSafeSource, parseKeySet, type TokenSettings } from '../configuration/access';
 import { apiServerIdentity } from '../connections/api-server-identity';
 import { httpGet } from '../connections/http-get';
 import { claimAt, hasMalformedParent, isClaimOmitted, isEmailVerified } from './claims';
-import { proxyFor, tunnelOptions, type Environment } from './https-proxy';
+import { tunnelOptions } from './https-proxy';
 import { SavedKeys, type KeySet } from './saved-keys';
 
 const TIMEOUT_MS = 5_000;
@@ -106,7 +107,7 @@ async function discover(base: string, getDocument: Get): Promise<{ readonly issu
 }
 
 async function getThroughProxy(url: string, environment: Environment): Promise<Buffer> {
-  const proxy = proxyFor(new URL(url), environment);
+  const proxy = new URL(url).protocol === 'https:' ? proxyFor(new URL(url), environment) : null;
   if (proxy === null) return get(url);
   try {
     return await get(url, await tunnelOptions(proxy, new URL(url), TIMEOUT_MS));
