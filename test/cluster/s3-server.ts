@@ -14,7 +14,7 @@ export const hasSeaweed = spawnSync('weed', ['version']).status === 0;
 
 /** A SeaweedFS server on loopback. Clients need the credentials in `environment`; the test itself needs none. */
 export class S3Server {
-  /** Also keeps the AWS SDK from reading the user's files and from contacting the instance metadata service. */
+  /** Also keeps the AWS SDK from reading the user's files and from contacting the instance metadata service or a proxy. */
   static readonly environment = {
     AWS_ACCESS_KEY_ID: ACCESS_KEY,
     AWS_SECRET_ACCESS_KEY: SECRET_KEY,
@@ -23,6 +23,7 @@ export class S3Server {
     AWS_CONFIG_FILE: '/dev/null',
     AWS_SHARED_CREDENTIALS_FILE: '/dev/null',
     AWS_EC2_METADATA_DISABLED: 'true',
+    no_proxy: '*',
   };
 
   private constructor(

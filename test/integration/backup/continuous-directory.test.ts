@@ -84,6 +84,19 @@ describe('encrypted continuous backup to a directory', () => {
     await until('only the new head remains', 10_000, () => heads().length === 1 && heads()[0] !== before);
   });
 
+  test('a directory without its marker counts as unmounted until the marker is back', async () => {
+    const marker = join(url, '.grove-backup');
+    await until('the directory is recorded', 10_000, () => readdirSync(cluster.dataDirectory(1)).includes('backup-directory'));
+    rmSync(marker);
+    const client = await connect({ endpoints: cluster.endpoints() });
+    await client.put('/unmounted', 'x');
+    await until('the failure is logged', 10_000, () => cluster.readLog(1).includes('the backup directory is not mounted'));
+    writeFileSync(marker, '');
+    await client.delete('/unmounted');
+    await client.close();
+    await untilBackedUp(cluster);
+  });
+
   test('a graceful shutdown stores the last writes', async () => {
     const client = await connect({ endpoints: cluster.endpoints() });
     await untilBackedUp(cluster);

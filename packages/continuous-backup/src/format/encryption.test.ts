@@ -15,6 +15,9 @@ test.each([
 
 test.each([
   ['age1publickey\n', 'contains no age secret key'],
+  ['# Recipient: age1yubikey1abc\nAGE-PLUGIN-YUBIKEY-1ABC\n', 'is the identity of an age plugin'],
+  ['\ufeffAGE-PLUGIN-TPM-1ABC', 'is the identity of an age plugin'],
+  ['-----BEGIN OPENSSH PRIVATE KEY-----', 'contains no age secret key'],
   ['', 'contains no age secret key'],
   ['age-encryption.org/v1\n-> scrypt', 'is encrypted; decrypt it first'],
 ])('refuses the identity file %j', (content, message) => {

@@ -13,6 +13,8 @@ export async function encrypterFor(recipients: readonly string[]): Promise<Ciphe
   for (const [n, recipient] of recipients.entries()) {
     try {
       encrypter.addRecipient(recipient);
+      // A key with a valid checksum may still be no usable point of its curve.
+      await encrypter.encrypt('');
     } catch {
       throw new SettingError(`key ${n + 1} of --backup-recipients is not a valid age public key; copy it again from age-keygen -y FILE`);
     }
@@ -51,6 +53,11 @@ export function identitiesIn(bytes: Buffer, file: string): string[] {
   if (/age-encryption\.org\/v1|BEGIN AGE ENCRYPTED FILE/.test(text))
     throw new SettingError(`the identity file ${file} is encrypted; decrypt it first, for example with --identity <(age -d FILE)`);
   const identities = text.replaceAll(/#.*/g, '').match(/AGE-SECRET-KEY-[0-9A-Z-]+/gi) ?? [];
+  if (identities.length === 0 && /AGE-PLUGIN-/i.test(text)) {
+    throw new SettingError(
+      `${file} is the identity of an age plugin, which Grove cannot use; pass a file that age-keygen wrote. If the backup has no such recipient, copy it, and encrypt each .age file again under the same name with age -d -i ${file} | age -r KEY`,
+    );
+  }
   if (identities.length === 0)
     throw new SettingError(`${file} contains no age secret key (AGE-SECRET-KEY-1…); use the file that age-keygen wrote`);
   return identities.map((identity) => identity.toUpperCase());

@@ -9,13 +9,18 @@ const isMissing = (error: unknown): boolean => (error as NodeJS.ErrnoException).
 
 /** Stores each object as a file that only its owner can read. */
 export class DirectoryStorage implements ObjectStorage {
-  constructor(private readonly root: string) {}
+  /** `verifyRoot` runs before each listing and around each write, and throws if the directory must not be used. */
+  constructor(
+    private readonly root: string,
+    private readonly verifyRoot: () => Promise<void> = () => Promise.resolve(),
+  ) {}
 
   urlOf(key: string): string {
     return join(this.root, key);
   }
 
   async *list(directory: string, after = ''): AsyncGenerator<string> {
+    await this.verifyRoot();
     const names = await readdir(this.urlOf(directory)).catch((error: unknown) => {
       if (isMissing(error)) return [];
       throw error;
@@ -24,6 +29,7 @@ export class DirectoryStorage implements ObjectStorage {
   }
 
   async put(key: string, body: ObjectBody): Promise<void> {
+    await this.verifyRoot();
     await mkdir(dirname(this.urlOf(key)), { recursive: true });
     const file = await AtomicFile.begin(this.urlOf(key), true);
     try {
@@ -33,6 +39,8 @@ export class DirectoryStorage implements ObjectStorage {
       await file.discard();
       throw error;
     }
+    // If the directory was unmounted after the first check, the object went into the mount point.
+    await this.verifyRoot();
   }
 
   async *get(key: string): AsyncGenerator<Uint8Array> {

@@ -9,6 +9,7 @@ const REMEDIES: Readonly<Record<string, string>> = {
   CredentialsProviderError: 'set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or AWS_SHARED_CREDENTIALS_FILE',
   InvalidAccessKeyId: CREDENTIALS,
   SignatureDoesNotMatch: CREDENTIALS,
+  ExpiredToken: 'renew AWS_SESSION_TOKEN, or the credentials file',
   AccessDenied: "check the credentials and the bucket's policy",
   NoSuchBucket: 'create the bucket',
   AuthorizationHeaderMalformed: 'check the S3 region',
@@ -91,7 +92,11 @@ async function* reporting(body: AsyncIterable<Uint8Array>, onProgress: () => voi
 function explain(action: string, error: unknown): StorageError {
   const { name, message, code = '' } = error as NodeJS.ErrnoException;
   const remedy = REMEDIES[code] ?? REMEDIES[name];
-  const text = name === 'TimeoutError' && code === '' ? 'the S3 server did not respond' : message;
+  const status = (error as { readonly $response?: { readonly statusCode: number } }).$response?.statusCode ?? 0;
+  let text = message;
+  if (name === 'TimeoutError' && code === '') text = `the S3 server did not respond${/ \(through the proxy.*/.exec(message)?.[0] ?? ''}`;
+  // A load balancer's error page is not in the format of S3.
+  else if (status >= 400 && /^UnknownError$|Deserialization error/.test(message)) text = `the server responded with HTTP status ${status}`;
   const [cause = ''] = (text === '' ? code : text).split('\n');
   return new StorageError(`cannot ${action}: ${cause.replace(/\.$/, '')}${remedy === undefined ? '' : `; ${remedy}`}`);
 }

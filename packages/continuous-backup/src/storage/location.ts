@@ -1,5 +1,6 @@
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { cleanSetting } from './setting-text';
 
 /** The location of a continuous backup. `prefix` has no leading or trailing slash, and may be empty. */
 export type Location =
@@ -16,7 +17,8 @@ export interface S3Options {
 export class SettingError extends Error {}
 
 /** Parses a directory name, a file URL or `s3://BUCKET/PREFIX`. `label` names the option in errors. */
-export function parseLocation(text: string, label: string): Location {
+export function parseLocation(given: string, label: string): Location {
+  const text = cleanSetting(given);
   if (/^s3:/i.test(text)) {
     const [, bucket, prefix = ''] = /^s3:\/\/([a-z0-9][a-z0-9._-]{1,61}[a-z0-9])(\/[^?#\p{Cc}]*)?$/u.exec(text) ?? [];
     const segments = prefix.split('/').filter((segment) => segment !== '');
@@ -27,7 +29,7 @@ export function parseLocation(text: string, label: string): Location {
     );
   }
   if (text.startsWith('file:///') && URL.canParse(text)) return { type: 'directory', path: resolve(fileURLToPath(text)) };
-  if (text === '' || /^([a-z][a-z0-9+.-]+:\/|s3\/\/)/i.test(text))
+  if (text === '' || /\p{Cc}|^([a-z][a-z0-9+.-]+:\/|s3\/\/)/iu.test(text))
     throw new SettingError(`${label} must be a directory or s3://BUCKET/PREFIX. For an S3-compatible server, also set the S3 endpoint`);
   return { type: 'directory', path: resolve(text) };
 }
@@ -44,7 +46,7 @@ export function s3Options(
   flag: string,
 ): S3Options {
   const firstSet = (...values: (string | null | undefined)[]): string | undefined =>
-    values.map((value) => value?.trim() ?? '').find((value) => value !== '');
+    values.map((value) => cleanSetting(value ?? '')).find((value) => value !== '');
   const endpoint = firstSet(given.endpoint, environment['AWS_ENDPOINT_URL_S3'], environment['AWS_ENDPOINT_URL']) ?? null;
   const region = firstSet(given.region, environment['AWS_REGION'], environment['AWS_DEFAULT_REGION']) ?? '';
   if (endpoint !== null && !(/^https?:\/\/[^/@?#\s]+(\/[^@?#\s]*)?$/.test(endpoint) && URL.canParse(endpoint)))

@@ -1,35 +1,56 @@
+import { setMaxListeners } from 'node:events';
 import { Readable } from 'node:stream';
-import { DeleteObjectCommand, GetObjectCommand, PutObjectCommand, S3Client, paginateListObjectsV2 } from '@aws-sdk/client-s3';
+import { DeleteObjectCommand, GetObjectCommand, PutObjectCommand, paginateListObjectsV2 } from '@aws-sdk/client-s3';
+import type { GetObjectCommandOutput, S3Client } from '@aws-sdk/client-s3';
 import { Upload } from '@aws-sdk/lib-storage';
+import { GuardedStorage } from './guarded-storage';
 import type { S3Options } from './location';
-import { MissingObjectError } from './object-storage';
+import { MissingObjectError, collect } from './object-storage';
 import type { ObjectBody, ObjectStorage } from './object-storage';
+import { createClient, isDirectoryBucket } from './s3-client';
+import { Attempts, S3Retries } from './s3-retries';
+import { VersionCleaner } from './s3-versions';
+import { SortingStorage } from './sorting-storage';
+import { WritePacer } from './write-pacer';
+import type { WriterOptions } from './writer-options';
 
 /** S3 allows 10,000 parts, so a compressed snapshot may have 78 GiB. */
 const PART_BYTES = 8 * 1024 * 1024;
 const CONCURRENT_PARTS = 2;
+/** An object up to this size is read completely before it is yielded. A head may change between two attempts, so it cannot be resumed. */
+const SMALL_OBJECT_BYTES = 1024 * 1024;
+const READER_RETRY_MS = 30_000;
+/** A shipper reports a failure soon, and then tries again itself. */
+const WRITER_RETRY_MS = 3_000;
+
+interface BucketPrefix {
+  readonly bucket: string;
+  readonly prefix: string;
+}
+
+export function openS3Storage(location: BucketPrefix, options: S3Options, writer: WriterOptions | null, stallMs: number): ObjectStorage {
+  const storage = new S3Storage(location, options, writer);
+  return isDirectoryBucket(location.bucket) ? new SortingStorage(storage, stallMs) : new GuardedStorage(storage, stallMs);
+}
 
 /** Stores objects under a prefix of a bucket. Credentials come from the SDK's standard sources. */
-export class S3Storage implements ObjectStorage {
-  private readonly client: S3Client;
+class S3Storage implements ObjectStorage {
+  private readonly bucket: string;
   private readonly prefix: string;
+  private readonly closing = new AbortController();
+  private readonly pacer = new WritePacer();
+  private readonly retries: S3Retries;
+  private readonly client: S3Client;
+  private readonly versions: VersionCleaner | null;
 
-  constructor(
-    private readonly bucket: string,
-    prefix: string,
-    { endpoint, region }: S3Options,
-  ) {
-    // The SDK's version is fixed, so its notice about the Node.js versions of future releases does not concern users.
-    process.env['AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED'] = 'true';
+  constructor({ bucket, prefix }: BucketPrefix, options: S3Options, writer: WriterOptions | null) {
+    this.bucket = bucket;
     this.prefix = prefix === '' ? '' : `${prefix}/`;
-    this.client = new S3Client({
-      region: region === '' ? 'us-east-1' : region,
-      ...(endpoint === null ? { followRegionRedirects: true } : { endpoint, forcePathStyle: true }),
-      // Many S3-compatible servers reject the SDK's newer checksum headers. Every object carries its own checksums.
-      requestChecksumCalculation: 'WHEN_REQUIRED',
-      responseChecksumValidation: 'WHEN_REQUIRED',
-      requestHandler: { connectionTimeout: 5_000, socketTimeout: 15_000 },
-    });
+    // Every request that waits for a retry is a listener.
+    setMaxListeners(Infinity, this.closing.signal);
+    this.retries = new S3Retries(writer === null ? READER_RETRY_MS : WRITER_RETRY_MS, this.closing.signal);
+    this.client = createClient(bucket, options, this.retries);
+    this.versions = writer === null || isDirectoryBucket(bucket) ? null : new VersionCleaner(this.client, bucket, writer);
   }
 
   urlOf(key: string): string {
@@ -41,32 +62,72 @@ export class S3Storage implements ObjectStorage {
     const request = { Bucket: this.bucket, Prefix, Delimiter: '/', ...(after !== '' && { StartAfter: Prefix + after }) };
     for await (const { Contents = [], CommonPrefixes = [] } of paginateListObjectsV2({ client: this.client }, request)) {
       const keys = [...Contents.map(({ Key }) => Key), ...CommonPrefixes.map((each) => each.Prefix?.slice(0, -1))];
-      yield* keys.map((key = '') => key.slice(Prefix.length)).sort();
+      const names = keys.map((key = '') => key.slice(Prefix.length));
+      yield* names.filter((name) => name > after).sort();
     }
   }
 
   async put(key: string, body: ObjectBody): Promise<void> {
-    if (body instanceof Uint8Array) {
-      await this.client.send(new PutObjectCommand({ ...this.address(key), Body: body }));
-      return;
-    }
-    const params = { ...this.address(key), Body: Readable.from(body, { objectMode: false }) };
-    await new Upload({ client: this.client, params, partSize: PART_BYTES, queueSize: CONCURRENT_PARTS }).done();
+    const { client, pacer } = this;
+    const address = this.address(key);
+    const isOverwrite = pacer.hasWritten(key);
+    const { VersionId = 'null' } = await pacer.pace<{ readonly VersionId?: string | undefined }>(key, () => {
+      if (body instanceof Uint8Array) return client.send(new PutObjectCommand({ ...address, Body: body }));
+      const params = { ...address, Body: Readable.from(body, { objectMode: false }) };
+      return new Upload({ client, params, partSize: PART_BYTES, queueSize: CONCURRENT_PARTS }).done();
+    });
+    // Do not wait, because the age of the backup depends on this call.
+    if (isOverwrite) void this.versions?.onOverwritten(address.Key, this.timelineOf(key), VersionId !== 'null');
   }
 
+  /** The SDK retries a request only until the response starts. If its body fails, this resumes at the same offset. */
   async *get(key: string): AsyncGenerator<Uint8Array> {
-    const { Body } = await this.client.send(new GetObjectCommand(this.address(key))).catch((error: unknown) => {
-      throw (error as Error).name === 'NoSuchKey' ? new MissingObjectError(this.urlOf(key)) : error;
-    });
-    yield* Body as AsyncIterable<Uint8Array>;
+    let first: GetObjectCommandOutput | null = null;
+    let attempts: Attempts | null = null;
+    for (let offset = 0; ;) {
+      const response: GetObjectCommandOutput = await this.download(key, offset, first?.ETag);
+      if (first === null || offset === 0) first = response;
+      const body = response.Body as AsyncIterable<Uint8Array>;
+      const size: number = first.ContentLength ?? Infinity;
+      try {
+        for await (const piece of size <= SMALL_OBJECT_BYTES ? await collect(body) : body) {
+          offset += piece.length;
+          attempts = null;
+          yield piece;
+        }
+        return;
+      } catch (error) {
+        if (offset === size) return;
+        if (!(await this.retries.backOff((attempts ??= new Attempts())))) throw error;
+      }
+    }
   }
 
   async delete(key: string): Promise<void> {
-    await this.client.send(new DeleteObjectCommand(this.address(key)));
+    const address = this.address(key);
+    const { DeleteMarker } = await this.client.send(new DeleteObjectCommand(address));
+    if (DeleteMarker === true) await this.versions?.onDeleted(address.Key, this.timelineOf(key));
   }
 
   close(): void {
+    this.closing.abort();
     this.client.destroy();
+  }
+
+  private async download(key: string, offset: number, etag: string | undefined): Promise<GetObjectCommandOutput> {
+    const request = { ...this.address(key), ...(offset > 0 && { Range: `bytes=${offset}-`, IfMatch: etag }) };
+    const response = await this.client.send(new GetObjectCommand(request)).catch((error: unknown) => {
+      if ((error as Error).name === 'PreconditionFailed') throw new Error('the object was replaced during the download; try again');
+      throw (error as Error).name === 'NoSuchKey' ? new MissingObjectError(this.urlOf(key)) : error;
+    });
+    if (offset === 0 || response.ContentRange?.startsWith(`bytes ${offset}-`) === true) return response;
+    (response.Body as Readable).destroy();
+    throw new Error('the download was interrupted, and the server cannot resume it; try again');
+  }
+
+  /** Returns the full prefix of the top-level directory that contains a key. */
+  private timelineOf(key: string): string {
+    return this.prefix + key.replace(/\/.*/, '/');
   }
 
   private address(key: string): { readonly Bucket: string; readonly Key: string } {

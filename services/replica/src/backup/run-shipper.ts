@@ -60,11 +60,13 @@ class ShipperProcess {
     }
   }
 
-  private async run({ location, s3, intervalMs, ...settings }: ShipperSettings): Promise<void> {
+  private async run({ location, s3, dataDir, intervalMs, ...settings }: ShipperSettings): Promise<void> {
     const encrypter = await encrypterFor(settings.recipients);
     send({ type: 'started', problem: null });
     const deps = { ...settings, source: this.source, events, nowMs: () => performance.now() };
-    const shipper = new Shipper(await openStorage(location, s3), encrypter, deps);
+    const warn = (message: string, fields: Readonly<Record<string, string>>): void => events.log('warn', message, fields);
+    const storage = await openStorage(location, s3, { dataDir, retentionMs: settings.retentionMs, warn });
+    const shipper = new Shipper(storage, encrypter, deps);
     while (!this.isStopping) {
       const startMs = performance.now();
       const isLeader = await shipper.ship();

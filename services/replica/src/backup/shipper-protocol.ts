@@ -3,6 +3,7 @@ import type { Location, S3Options, ShippingEvents, ShippingSource } from '@grove
 export interface ShipperSettings {
   readonly location: Location;
   readonly s3: S3Options;
+  readonly dataDir: string;
   readonly intervalMs: number;
   readonly retentionMs: number;
   readonly recipients: readonly string[];

@@ -1,6 +1,9 @@
+import { existsSync } from 'node:fs';
 import { isAbsolute, relative, resolve } from 'node:path';
+import { parseRecipients } from '@grove/continuous-backup/dist/format/recipients';
 import { parseLocation, s3Options, SettingError } from '@grove/continuous-backup/dist/storage/location';
 import type { Location, S3Options } from '@grove/continuous-backup/dist/storage/location';
+import { cleanSetting } from '@grove/continuous-backup/dist/storage/setting-text';
 import { ConfigurationError } from './configuration-error';
 import type { SettingValues } from './settings';
 
@@ -8,6 +11,8 @@ export interface BackupSettings {
   /** Null if continuous backup is disabled. `grove-replica recover` uses `s3` even then. */
   readonly location: Location | null;
   readonly s3: S3Options;
+  /** The replica's data directory, which records that a backup directory has been used. */
+  readonly dataDir: string;
   readonly intervalMs: number;
   readonly retentionMs: number;
   /** The age public keys to encrypt to. Empty if encryption is disabled. */
@@ -15,30 +20,33 @@ export interface BackupSettings {
 }
 
 export function backupSettings(values: SettingValues, environment: Readonly<Record<string, string | undefined>>): BackupSettings {
-  const url = values['backup-url'].trim();
-  const recipients = values['backup-recipients'].split(/[\s,]+/).filter((recipient) => recipient !== '');
-  // Do not echo the value, because it may be a secret key.
-  if (!recipients.every((recipient) => /^age1[0-9a-z]{58,}$/.test(recipient))) {
-    throw new ConfigurationError(
-      '--backup-recipients must be a comma-separated list of age public keys (age1…). To print the public key of an identity file, run age-keygen -y FILE.',
-    );
-  }
-  if (url === '' && recipients.length > 0) throw new ConfigurationError('--backup-recipients requires --backup-url.');
+  const url = cleanSetting(values['backup-url']);
+  const dataDir = resolve(values['data-dir']);
   try {
+    const recipients = parseRecipients(values['backup-recipients']);
+    if (url === '' && recipients.length > 0) throw new SettingError('--backup-recipients requires --backup-url');
     const location = url === '' ? null : parseLocation(url, '--backup-url');
-    if (location?.type === 'directory') validateDirectory(location.path, values);
-    const given = { endpoint: values['backup-s3-endpoint'], region: values['backup-s3-region'] };
+    const given = { endpoint: cleanSetting(values['backup-s3-endpoint']), region: values['backup-s3-region'] };
+    if (location?.type === 'directory') {
+      if (given.endpoint !== '')
+        throw new SettingError('--backup-s3-endpoint is set, but --backup-url is a directory. Use s3://BUCKET/PREFIX as the URL');
+      validateDirectory(url, location.path, dataDir);
+    }
     const s3 = s3Options(given, location?.type === 's3' ? environment : {}, '--backup-s3');
-    return { location, s3, intervalMs: values['backup-interval-ms'], retentionMs: values['backup-retention-ms'], recipients };
+    return { location, s3, dataDir, intervalMs: values['backup-interval-ms'], retentionMs: values['backup-retention-ms'], recipients };
   } catch (error) {
     throw error instanceof SettingError ? new ConfigurationError(`${error.message}.`) : error;
   }
 }
 
-function validateDirectory(path: string, values: SettingValues): void {
-  const fromData = relative(resolve(values['data-dir']), path);
+function validateDirectory(url: string, path: string, dataDir: string): void {
+  const fromData = relative(dataDir, path);
   if (!isAbsolute(fromData) && !/^\.\.($|[\\/])/.test(fromData))
-    throw new ConfigurationError('--backup-url is inside --data-dir, so both would be lost together. Use a directory on another disk.');
-  if (values['backup-s3-endpoint'] !== '')
-    throw new ConfigurationError('--backup-s3-endpoint is set, but --backup-url is a directory. Use s3://BUCKET/PREFIX as the URL.');
+    throw new SettingError('--backup-url is inside --data-dir, so both would be lost together. Use a directory on another disk');
+  // A relative path looks like BUCKET/PREFIX or HOST/BUCKET, unless it starts at an existing directory such as `.`.
+  if (!isAbsolute(url) && !url.startsWith('file:///') && !existsSync(url.replace(/[\\/].*/, ''))) {
+    throw new SettingError(
+      '--backup-url is neither an S3 URL nor an existing directory. Use s3://BUCKET/PREFIX, or a path that starts with / or ./',
+    );
+  }
 }
