@@ -64,7 +64,7 @@ spec:
                 - --
                 - grove
               args:
-                - snapshot
+                - backup
                 - save
                 - --dir
                 - /backup

@@ -110,12 +110,12 @@ test('the history undoes a deletion', async () => {
 
 test('a subtree is restored from a backup and from the continuous backup', async () => {
   await succeed('put /saved/leaf value');
-  await succeed('snapshot save', join(files, 'saved'));
+  await succeed('backup save', join(files, 'saved'));
   await untilBackedUp(cluster);
   const exported = await groveProcess(cluster.endpoints(), 'backup', 'export', join(files, 'continuous'), join(files, 'exported'));
   expect(exported).toMatchObject({ code: 0 });
   for (const name of ['saved', 'exported']) {
-    await succeed('snapshot restore', join(files, name), '/saved', `/from-${name}`);
+    await succeed('backup restore', join(files, name), '/saved', `/from-${name}`);
     expect(await succeed(`get /from-${name}/leaf`)).toBe('value');
   }
 });

@@ -25,7 +25,7 @@ export interface BackupHeader {
   readonly members: readonly ClusterMember[];
   /** The Grove version that took the snapshot. */
   readonly version: string;
-  /** Time when the file was written according to the writer's clock, in Unix milliseconds. */
+  /** Time when the file was written, in Unix milliseconds. For an exported moment, the last time at which it is known to have been current. */
   readonly savedMs: number;
 }
 

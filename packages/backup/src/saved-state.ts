@@ -1,5 +1,5 @@
 import { UnsupportedSnapshotFormatError, SnapshotLoader } from '@grove/tree';
-import type { ReadCaller, ReadOutcome, Tree } from '@grove/tree';
+import type { ReadCaller, ReadOutcome, TreeApi } from '@grove/tree';
 import { ByteReader, ErrorCode, OperationField, decodeResult, encodeOperation, readStat } from '@grove/wire';
 import type { Acl, Operation, OperationResult, ResultOf, Stat } from '@grove/wire';
 import { BackupError } from './backup-error';
@@ -25,9 +25,9 @@ export interface SavedZnode {
 export class SavedState {
   private readonly acls = new Map<number, readonly Acl[]>();
 
-  private constructor(
+  constructor(
     readonly header: BackupHeader,
-    private readonly tree: Tree,
+    private readonly tree: TreeApi,
   ) {}
 
   /** Loads a backup, or throws a BackupError. `onProgress` receives the bytes loaded so far, out of `backup.bytes`. */

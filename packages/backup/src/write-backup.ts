@@ -12,6 +12,9 @@ const CHUNKS_AT_A_TIME = 4;
 /** Chunks smaller than this are merged before they are written, because each chunk costs a thread pool task and a disk write. */
 const CHUNK_BYTES_MIN = 256 * 1024;
 
+/** `savedMs` defaults to the current time. */
+type HeaderToWrite = Omit<BackupHeader, 'savedMs'> & { readonly savedMs?: number };
+
 export interface WriteBackupOptions {
   /** If true, an existing file is overwritten. Otherwise an existing file causes a BackupError. */
   readonly replaces?: boolean;
@@ -26,7 +29,7 @@ export interface WrittenBackup extends BackupEnd {
 /** Writes a backup atomically, readable only by its owner. If `chunks` throws, the partial file is deleted and the error is rethrown. */
 export async function writeBackup(
   file: string,
-  header: Omit<BackupHeader, 'savedMs'>,
+  header: HeaderToWrite,
   chunks: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
   options: WriteBackupOptions = {},
 ): Promise<WrittenBackup> {
@@ -47,7 +50,7 @@ export async function writeBackup(
  */
 export async function streamBackup(
   target: { write(piece: Uint8Array): Promise<void> },
-  header: Omit<BackupHeader, 'savedMs'>,
+  header: HeaderToWrite,
   chunks: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
   onProgress?: WriteBackupOptions['onProgress'],
 ): Promise<WrittenBackup> {
@@ -60,7 +63,7 @@ export async function streamBackup(
       await target.write(piece);
     }
   };
-  await write([encodeBeginning({ ...header, savedMs: Date.now() })]);
+  await write([encodeBeginning({ ...header, savedMs: header.savedMs ?? Date.now() })]);
 
   const packing: Promise<readonly Uint8Array[]>[] = [];
   let count = 0;

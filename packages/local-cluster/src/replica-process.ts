@@ -112,3 +112,12 @@ function argumentsOf(replica: number, { shape, dataDir, zooKeeper, settings }: C
     value === true ? [`--${flag}`] : value === false ? [] : [`--${flag}`, String(value)],
   );
 }
+
+/**
+ * Returns the environment without `GROVE_*` settings and the test runner's Node.js options, so that test replicas behave the same on every
+ * machine.
+ */
+export function isolatedEnvironment(): NodeJS.ProcessEnv {
+  const isForeign = (name: string): boolean => name.startsWith('GROVE_') || name === 'NODE_OPTIONS' || name === 'NODE_V8_COVERAGE';
+  return Object.fromEntries(Object.entries(process.env).filter(([name]) => !isForeign(name)));
+}

@@ -5,7 +5,7 @@ import { readClusterLayout, deleteClusterData, writeClusterLayout } from './data
 import { claimFreePorts, claimPorts, type ClaimedPorts } from './free-ports';
 import type { ClusterOptions, LocalCluster, LocalReplica, ReplicaOptions } from './local-cluster';
 import { ReplicaHandle, type ClusterContext } from './replica-handle';
-import type { ClusterSetup } from './replica-process';
+import { isolatedEnvironment, type ClusterSetup } from './replica-process';
 import { leadingTerm } from './replica-status';
 import { StartError } from './start-error';
 import { TemporaryDirectory } from './temporary-directory';
@@ -124,13 +124,4 @@ class RunningCluster implements LocalCluster, ClusterContext {
     await this.tempDir?.remove();
     this.ports.release();
   }
-}
-
-/**
- * Returns the environment without `GROVE_*` settings and the test runner's Node.js options, so that test replicas behave the same on every
- * machine.
- */
-function isolatedEnvironment(): NodeJS.ProcessEnv {
-  const isForeign = (name: string): boolean => name.startsWith('GROVE_') || name === 'NODE_OPTIONS' || name === 'NODE_V8_COVERAGE';
-  return Object.fromEntries(Object.entries(process.env).filter(([name]) => !isForeign(name)));
 }

@@ -23,7 +23,6 @@ import { addLockCommands } from './commands/lock-commands';
 import { colored } from './output/piece';
 import { screenOf } from './output/screen';
 import { addDirectoryCommands, addShellCommands } from './commands/shell-commands';
-import { addSnapshotCommands } from './commands/snapshot-commands';
 import type { Terminal } from './output/terminal';
 import type { ShellState } from './shell/shell';
 import { version } from './version';
@@ -46,7 +45,7 @@ Examples:
                                      create a znode that only bob can access
   grove check                        check cluster health
   grove member add 4=h4:7420         add replica 4
-  grove snapshot save FILE           back up the cluster
+  grove backup save FILE             back up the cluster
 
 Global options can appear before or after the command. Other users can see --auth in the process list, so use
 GROVE_AUTH or --auth-file in scripts.
@@ -128,7 +127,7 @@ function addSubcommands(program: Command, invocation: Invocation): void {
   const { args, environment, terminal, setExitCode, shell } = invocation;
   const hasDefaultEndpoints = (): boolean => program.getOptionValueSource('endpoints') === 'default' && !environment['GROVE_ENDPOINTS'];
   const context = (): Context => ({
-    ...newContext(program.opts<GlobalOptions>(), terminal, hasDefaultEndpoints()),
+    ...newContext(program.opts<GlobalOptions>(), terminal, hasDefaultEndpoints(), environment),
     ...(shell !== undefined && {
       withShellClient: (resolved, work) => shell.sessions.use(sessionKeyOf(program), resolved, work),
       earlierWrites: shell.sessions.earlierWrites,
@@ -177,8 +176,7 @@ function addSubcommands(program: Command, invocation: Invocation): void {
   program.commandsGroup('Import, export and backup:');
   addCopyCommands(program, toAction, environment);
   addMigrateCommands(program, toAction);
-  addSnapshotCommands(program, toAction);
-  addBackupCommands(program, toAction, environment);
+  addBackupCommands(program, toAction);
 
   program.commandsGroup('Access control and quotas:');
   addAccessCommands(program, toAction);

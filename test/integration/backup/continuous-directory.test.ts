@@ -70,8 +70,10 @@ describe('encrypted continuous backup to a directory', () => {
       identityFile,
     );
     expect(exported).toMatchObject({ code: 0, err: '' });
-    expect(await groveProcess(cluster.endpoints(), 'snapshot', 'restore', file, '/app')).toMatchObject({ code: 0 });
-    expect((await groveProcess(cluster.endpoints(), 'ls', '/app')).out.trim().split(/\s+/)).toHaveLength(20);
+    expect(await groveProcess(cluster.endpoints(), 'backup', 'restore', file, '/app')).toMatchObject({ code: 0 });
+    const moment = ['--at', String(createdZxid), '--identity', identityFile];
+    expect(await groveProcess(cluster.endpoints(), 'backup', 'restore', url, '/app', '/direct', ...moment)).toMatchObject({ code: 0 });
+    for (const path of ['/app', '/direct']) expect((await client.getChildren(path)).children).toHaveLength(20);
     await client.close();
   });
 
@@ -135,6 +137,13 @@ describe('encrypted continuous backup to a directory', () => {
     await untilBackedUp(cluster);
     const { out } = await groveProcess(cluster.endpoints(), 'backup', 'list', url, '--json');
     expect(JSON.parse(out)).toMatchObject({ timelines: [{ faults: [] }, { faults: [] }] });
+  });
+
+  test('a drill restores the newest timeline, and adds none', async () => {
+    const before = readdirSync(url);
+    const { code, out } = await groveProcess(cluster.endpoints(), 'backup', 'drill', url, '--identity', identityFile, '--json');
+    const report = JSON.parse(out) as { readonly passed: boolean; readonly zxid: number };
+    expect([code, report.passed, report.zxid > lastZxid, readdirSync(url)]).toEqual([0, true, true, before]);
   });
 
   test('a mistyped public key fails at startup', async () => {

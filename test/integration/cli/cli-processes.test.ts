@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { createHash, randomBytes } from 'node:crypto';
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { connect } from '@grove/client';
@@ -57,11 +57,17 @@ test.each<[string, number, RegExp]>([
   ['grove lock /quiet -- true > /dev/full', 0, /^$/],
   ['ulimit -f 8; grove get /large > file', 1, /EFBIG/],
   ['grove get /large | head -c 1', 0, /^$/],
-  ['grove snapshot save - > /dev/full', 1, /ENOSPC/],
-  ['grove snapshot save - | head -c 1', 1, /incomplete/],
-  ['mkfifo fifo; head -c 1 fifo & grove snapshot save fifo', 1, /incomplete/],
-  ['grove snapshot save - | cat > file && grove snapshot verify file', 0, /^saved -: \d+ znodes/],
-  ['grove snapshot verify - < /dev/null', 2, /standard input/],
+  ['grove backup save - > /dev/full', 1, /ENOSPC/],
+  ['grove backup save - | head -c 1', 1, /incomplete/],
+  ['mkfifo fifo; head -c 1 fifo & grove backup save fifo', 1, /incomplete/],
+  ['grove backup save - | cat > file && grove backup verify file', 0, /^saved -: \d+ znodes/],
+  ['ln -s /dev/stdout link; grove backup save link | cat > file && grove backup verify file', 0, /^saved link: /],
+  ['grove snapshot save /dev/fd/3 3>&1 > file 2>&3 | cat >&2', 2, /also receives standard error/],
+  ['grove backup save - > file 2>&1 || { code=$?; cat file >&2; exit $code; }', 2, /also receives standard error/],
+  ['echo old > file; grove backup save /dev/stdout >> file', 2, /cannot be appended/],
+  ['exec 3<> file; rm file; grove backup save /dev/fd/3 && grove backup verify /dev/fd/3', 0, /^$/],
+  ['ulimit -f 8; grove backup save file || { code=$?; ls >&2; exit $code; }', 1, /EFBIG.*\n$/],
+  ['grove backup verify - < /dev/null', 2, /standard input/],
   [String.raw`printf 'get /large\nget /small\n' | grove shell | head -c 1`, 1, /remaining commands/],
 ])(
   '%s exits with %d',
@@ -70,6 +76,38 @@ test.each<[string, number, RegExp]>([
   },
   TEST_MS,
 );
+
+describe('grove backup drill', () => {
+  const leftovers = (): string[] => readdirSync(join(directory, 'tmp'));
+  beforeEach(async () => {
+    mkdirSync(join(directory, 'tmp'));
+    environment['TMPDIR'] = join(directory, 'tmp');
+    await client.create('/drilled-', '', { sequential: true, acl: [{ rights: 1, identity: { scheme: 'ip', id: '192.0.2.1' } }] });
+    await client.create('/alive-', '', { sequential: true, ephemeral: true });
+    expect(await bash('grove backup save --dir backups')).toMatchObject({ code: 0 });
+  }, TEST_MS);
+
+  test(
+    'verifies the newest backup in a scratch replica, and fails if it is too old',
+    async () => {
+      const { code, out, err } = await bash('grove backup drill backups --max-age 1ms --json');
+      expect([code, err, leftovers()]).toEqual([1, expect.stringContaining('old, and the limit is'), []]);
+      const report = JSON.parse(out) as { readonly znodes: number };
+      // The three reserved znodes and the ephemeral one are not compared.
+      expect(report).toMatchObject({ passed: false, compared: report.znodes - 4 });
+    },
+    TEST_MS,
+  );
+
+  test(
+    'removes the scratch replica after Ctrl-C',
+    async () => {
+      const script = `${groveCommand} backup drill backups & until [ -n "$(ls tmp)" ]; do kill -0 $! || exit; sleep 0.01; done; kill -INT $!; wait $!`;
+      expect([await bash(script), leftovers()]).toEqual([{ code: 130, out: '', err: '' }, []]);
+    },
+    TEST_MS,
+  );
+});
 
 test(
   'the shell joins continued lines and does not run a truncated command',

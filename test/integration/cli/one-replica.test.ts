@@ -125,13 +125,13 @@ describe('a cluster whose advertised addresses lead to another cluster', () => {
     ['holders', '/lock'],
     ['import', 'DIR/files /files'],
     ['export', '/files DIR/exported'],
-    ['snapshot save', 'DIR/backup'],
+    ['backup save', 'DIR/backup'],
     ['put', '/b x'],
     ['cp', '/b /c'],
     ['mv', '/c /d'],
     ['tree', '-d /d', /= x/],
     ['rm', '-r /a /files'],
-    ['snapshot restore', 'DIR/backup /files'],
+    ['backup restore', 'DIR/backup /files'],
     ['sessions', '', /^SESSION_ID +127\.0\.0\.1:\d+ +THIRD /m],
     ['top', '-n 100', /^127\.0\.0\.1\S* +THIRD /m],
     ['session close', 'SESSION_ID'],
@@ -182,10 +182,10 @@ describe('a cluster whose advertised addresses lead to another cluster', () => {
       'shell',
       'completion',
       'complete',
-      'snapshot inspect',
-      'snapshot verify',
-      'backup list',
+      'backup inspect',
       'backup verify',
+      'backup list',
+      'backup drill',
       'backup export',
       'migrate check',
       'migrate serve',
@@ -239,7 +239,7 @@ describe('a cluster whose advertised addresses lead to another cluster', () => {
       expect(failures).toEqual([]);
       expect((await grove(own.endpoint(entry), 'status')).out.split(ownId)).toHaveLength(4);
       expect(JSON.parse((await grove(own.endpoint(entry), '--json status')).out)).toMatchObject([{ endpoint: own.endpoint(entry) }]);
-      expect((await grove(own.endpoint(entry), lineOf('snapshot inspect', 'DIR/backup', {}))).out).toContain(ownId);
+      expect((await grove(own.endpoint(entry), lineOf('backup inspect', 'DIR/backup', {}))).out).toContain(ownId);
       const { term, appliedIndex } = before;
       expect(await other.status(before.replica)).toMatchObject({ role: 'leader', term, appliedIndex });
     },
@@ -391,7 +391,7 @@ test(
           'session close 1',
           'leader transfer',
         ];
-        lines.push('member raise', 'access show', `snapshot save ${cluster.directory}/backup`, `export / ${cluster.directory}/exported`);
+        lines.push('member raise', 'access show', `backup save ${cluster.directory}/backup`, `export / ${cluster.directory}/exported`);
         const results = await Promise.all(
           lines.map(async (line) => {
             const startMs = performance.now();

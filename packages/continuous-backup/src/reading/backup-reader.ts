@@ -1,5 +1,5 @@
 import { basename, dirname } from 'node:path';
-import { writeBackup } from '@grove/backup';
+import { streamBackup, writeBackup } from '@grove/backup';
 import { decrypterFor } from '../format/encryption';
 import { clusterIdOf } from '../format/object-names';
 import { Timeline } from '../format/timeline';
@@ -97,9 +97,9 @@ function parentOf(location: Location): Location {
   return { ...location, prefix: location.prefix.split('/').slice(0, -1).join('/') };
 }
 
-/** Writes a state as an ordinary backup file. If `onProgress` throws, no file is left. */
+/** Writes a state as an ordinary backup, to a file or a stream. If `onProgress` throws, no file is left. */
 export async function writeState(
-  file: string,
+  target: string | { write(piece: Uint8Array): Promise<void> },
   { tree, header }: PastState,
   replaces: boolean,
   onProgress: (line: string) => void,
@@ -109,10 +109,9 @@ export async function writeState(
     for (let chunk = cursor.next(CHUNK_BYTES); chunk !== null; chunk = cursor.next(CHUNK_BYTES)) yield chunk;
   }
   try {
-    await writeBackup(file, header, chunks(), {
-      replaces,
-      onProgress: (bytes) => onProgress(`writing ${file}: ${(bytes / 1e6).toFixed(1)} MB`),
-    });
+    const onBytes = (bytes: number): void => onProgress(`writing the backup: ${(bytes / 1e6).toFixed(1)} MB`);
+    if (typeof target === 'string') await writeBackup(target, header, chunks(), { replaces, onProgress: onBytes });
+    else await streamBackup(target, header, chunks(), onBytes);
   } finally {
     cursor.release();
   }

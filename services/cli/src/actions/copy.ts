@@ -69,7 +69,7 @@ export function move(context: Context, source: string, destination: string, opti
 
 function checkPaths(source: string, given: string): Pick<CopyRequest, 'source' | 'destination'> {
   checkPath(source);
-  if (source === '/') throw usageError('the root cannot be copied or moved; specify a subtree, or use `grove snapshot save`');
+  if (source === '/') throw usageError('the root cannot be copied or moved; specify a subtree, or use `grove backup save`');
   const destination = checkPath(given.endsWith('/') ? given + posix.basename(source) : given);
   const reserved = [source, destination].find(isReserved);
   if (reserved !== undefined) throw usageError(`${reserved} is reserved by Grove; specify a path outside /zookeeper`);

@@ -6,7 +6,7 @@ import { POLICY_PATH } from '@grove/wire';
 import { checkPath, withClient } from '../client/context';
 import type { Context } from '../client/context';
 import { incompleteExportWarning, isRestrictedByPolicy } from '../client/policy-restriction';
-import { CliError } from '../errors/cli-error';
+import { CliError, usageError } from '../errors/cli-error';
 import { DATA_FILE, kindOf } from '../files/file-kind';
 import { json } from '../output/format';
 import { inParallel } from '../client/in-parallel';
@@ -27,6 +27,7 @@ export async function exportDirectory(
 ): Promise<void> {
   checkPath(path);
   const { terminal } = context;
+  if (directory === '-') throw usageError('an export is a directory and cannot go to standard output; use `grove backup save -`');
   await checkDirectory(directory, options.force === true);
   const counts = await withClient(context, async (client) => {
     // Sync first, because the replica may not have applied all acknowledged writes yet. Skip the sync in read-only mode, because a replica

@@ -2,6 +2,7 @@ import { checkPath, withClient } from '../client/context';
 import type { Context } from '../client/context';
 import { CliError, usageError } from '../errors/cli-error';
 import { json, megabytes } from '../output/format';
+import type { SourceOptions } from '../backup/continuous-source';
 import { loadBackup } from '../backup/load-backup';
 import { planRestore } from '../backup/restore-plan';
 import type { RestoreMode, RestorePlan } from '../backup/restore-plan';
@@ -9,9 +10,9 @@ import { writeRestored } from '../backup/write-restored';
 import { Progress } from '../output/progress';
 import { isReserved } from '../zookeeper/address';
 
-/** Implements `grove snapshot restore`. */
+/** Implements `grove backup restore`. */
 
-export interface RestoreCommandOptions {
+export interface RestoreCommandOptions extends SourceOptions {
   readonly force?: boolean;
   readonly missingOnly?: boolean;
   readonly dryRun?: boolean;
@@ -26,7 +27,7 @@ export async function restoreBackup(
 ): Promise<void> {
   if (path === undefined) {
     throw usageError(
-      `specify the subtree to restore: grove snapshot restore ${file} PATH. To restore the whole tree, including sessions and sequence numbers, into a new cluster, ` +
+      `specify the subtree to restore: grove backup restore ${file} PATH. To restore the whole tree, including sessions and sequence numbers, into a new cluster, ` +
         `run grove-replica recover --from ${file} with the replica's settings`,
     );
   }
@@ -35,11 +36,11 @@ export async function restoreBackup(
   if (options.force === true && options.missingOnly === true) throw usageError('--force and --missing-only cannot be used together');
   const mode: RestoreMode = options.force === true ? 'force' : options.missingOnly === true ? 'missing' : 'new';
   const { terminal } = context;
-  const { state } = await loadBackup(terminal, file);
+  const { state } = await loadBackup(context, file, options);
   const asOf = new Date(state.header.timeMs).toISOString();
   const kind = state.stat(path)?.kind;
   if (kind === undefined)
-    throw new CliError(`${path} is not in ${file} (state as of ${asOf}); list its contents with grove snapshot inspect ${file}`);
+    throw new CliError(`${path} is not in ${file} (state as of ${asOf}); list its contents with grove backup inspect ${file}`);
   if (kind === 'ephemeral') throw new CliError(`${path} is ephemeral in ${file} and cannot be restored; its client must recreate it`);
 
   const restoration = { state, path, target, mode };

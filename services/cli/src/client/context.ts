@@ -51,6 +51,7 @@ export interface Context {
   readonly connectionArguments: readonly string[];
   readonly allowReadOnly: boolean;
   readonly terminal: Screen;
+  readonly environment: Readonly<Record<string, string | undefined>>;
   /** Set only in `grove shell`. Like `withClient`, but the session stays open until the shell exits. */
   readonly withShellClient?: <T>(context: Context, work: (client: GroveClient) => Promise<T>) => Promise<T>;
   /** Set only in `grove shell`. */
@@ -158,7 +159,12 @@ function connectionArgumentsOf(options: GlobalOptions, hasDefaultEndpoints: bool
   return options.tls === true ? [...given, '--tls'] : given;
 }
 
-export function newContext(options: GlobalOptions, terminal: Terminal, hasDefaultEndpoints = false): Context {
+export function newContext(
+  options: GlobalOptions,
+  terminal: Terminal,
+  hasDefaultEndpoints = false,
+  environment: Context['environment'] = {},
+): Context {
   const tls = tlsOf(options);
   return {
     endpoints: parseEndpoints(options.endpoints),
@@ -170,6 +176,7 @@ export function newContext(options: GlobalOptions, terminal: Terminal, hasDefaul
     connectionArguments: connectionArgumentsOf(options, hasDefaultEndpoints),
     allowReadOnly: options.readOnly === true,
     terminal: screenOf(terminal),
+    environment,
   };
 }
 
@@ -250,6 +257,13 @@ export function unlessInterrupted<T>(terminal: Pick<Terminal, 'interrupted'>, wo
   });
   interrupted.catch(() => {});
   return Promise.race([work, interrupted]);
+}
+
+/** Returns a signal that is aborted with Interrupted on Ctrl-C, for work that must clean up before the command ends. */
+export function interruptSignal(terminal: Pick<Terminal, 'interrupted'>): AbortSignal {
+  const controller = new AbortController();
+  void terminal.interrupted.then(() => controller.abort(new Interrupted()));
+  return controller.signal;
 }
 
 /** Thrown if Ctrl-C is pressed before the command has finished. */

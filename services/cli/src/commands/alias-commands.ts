@@ -5,6 +5,7 @@ import { deleteAll } from '../actions/remove';
 import { sessions } from '../actions/sessions';
 import { countDescendants, listEphemerals } from '../actions/subtree';
 import { deleteZnode } from '../actions/znode';
+import { addSnapshotAliases } from './backup-commands';
 import { parseInteger } from './declaration';
 import type { Handler, ToAction } from './declaration';
 
@@ -36,6 +37,7 @@ export function addAliasCommands(program: Command, toAction: ToAction): void {
     for (const argument of target.registeredArguments) alias.addArgument(argument);
     for (const option of target.options) alias.addOption(option);
   }
+  addSnapshotAliases(program, toAction);
   // These two have their own handlers, because they take a single path and their JSON output differs from that of `rm`.
   program
     .command('delete <path>', { hidden: true })

@@ -42,6 +42,7 @@ export function screenOf(terminal: Terminal): Screen {
     },
     ...(terminal.requireOutput !== undefined && { requireOutput: terminal.requireOutput }),
     ...(terminal.outRequired !== undefined && { outRequired: terminal.outRequired }),
+    ...(terminal.outputFiles !== undefined && { outputFiles: terminal.outputFiles }),
     note: (...line) => {
       terminal.note(
         line.map((piece) => (terminal.isNoteInteractive === true ? paint(piece, escapeControls(textOf(piece))) : textOf(piece))).join(''),

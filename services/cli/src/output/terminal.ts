@@ -1,4 +1,5 @@
 import { fstatSync } from 'node:fs';
+import type { BigIntStats } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { isatty } from 'node:tty';
 import { truncateToWidth } from './text-width';
@@ -16,6 +17,8 @@ export interface Terminal {
   readonly requireOutput?: (loss: string) => void;
   /** Delivers a closed stdout pipe as SIGHUP from now on, for a command that must stop its child processes before it exits. */
   readonly hangUpOnClosedPipe?: () => void;
+  /** Returns the files behind stdout and stderr. */
+  readonly outputFiles?: () => { readonly out: BigIntStats; readonly err: BigIntStats };
   /** Writes one line to stderr. */
   note(line: string): void;
   /** Shows a status line on stderr, replacing the previous one. Does nothing unless stderr is a TTY. */
@@ -50,6 +53,7 @@ export function processTerminal(): Terminal {
     },
     requireOutput: failOnClosedPipe,
     hangUpOnClosedPipe,
+    outputFiles: () => ({ out: fstatSync(1, { bigint: true }), err: fstatSync(2, { bigint: true }) }),
     outRequired: (bytes) => {
       failOnClosedPipe('the output is incomplete');
       writeOutput(bytes);

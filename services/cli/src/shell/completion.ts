@@ -15,7 +15,7 @@ export interface CompletionSources {
 }
 
 /** Names of the command arguments, as shown in the help, that are completed as a local file. */
-const FILES: ReadonlySet<string> = new Set(['file', 'dir', 'folder']);
+const FILES: ReadonlySet<string> = new Set(['file', 'dir', 'folder', 'backup']);
 
 /** Returns the completions of the last word. `words` excludes the program name, and its last element may be empty. */
 export async function candidatesOf(program: Command, words: readonly string[], sources: CompletionSources): Promise<string[]> {

@@ -2,12 +2,16 @@ import { execFileSync } from 'node:child_process';
 import { lstatSync, readFileSync, readdirSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { SavedState, openBackup } from '@grove/backup';
+import { SavedState, openBackup, writeBackup } from '@grove/backup';
+import { ErrorCode, GroveError } from '@grove/client';
+import type { GroveClient } from '@grove/client';
 import { Feature } from '@grove/tree';
 import type { FakeSnapshot } from '../../../packages/client/src/testing/fake-server';
 import { TreeDriver } from '../../../packages/tree/src/testing/tree-driver';
+import { compareRestored } from './backup/compare-restored';
 import { planRestore } from './backup/restore-plan';
 import { writeRestored } from './backup/write-restored';
+import { Progress } from './output/progress';
 import { newCliFixture, ok } from './run-grove.testkit';
 import type { CliFixture, RunResult, RunOptions } from './run-grove.testkit';
 
@@ -16,7 +20,7 @@ const text = (data: string): Uint8Array => Buffer.from(data);
 
 let fixture: CliFixture;
 let file: string;
-const snapshot = (args: readonly string[], options?: RunOptions): Promise<RunResult> => fixture.run(['snapshot', ...args], options);
+const backup = (args: readonly string[], options?: RunOptions): Promise<RunResult> => fixture.run(['backup', ...args], options);
 
 beforeEach(async () => {
   fixture = await newCliFixture();
@@ -63,7 +67,7 @@ function snapshotOf({ tree, timeMs }: TreeDriver): FakeSnapshot {
   return { header, chunks };
 }
 
-describe('grove snapshot save', () => {
+describe('grove backup save', () => {
   test("writes a verifiable file that only its owner can read, using the caller's credentials", async () => {
     const ran = await fixture.run(['--auth', 'digest:super:secret', 'snapshot', 'save', file]);
     expect(ran).toEqual(
@@ -71,19 +75,19 @@ describe('grove snapshot save', () => {
     );
     expect(fixture.server.snapshotUsers).toEqual(['super:secret']);
     expect(statSync(file).mode & 0o777).toBe(0o600);
-    expect((await snapshot(['verify', file])).out).toContain('saved is intact');
+    expect((await backup(['verify', file])).out).toContain('saved is intact');
     expect(readFileSync(file, 'latin1').slice(0, 12)).toBe('Grove backup');
   });
 
   test('refuses to overwrite without --force', async () => {
     writeFileSync(file, 'mine');
-    expect(await snapshot(['save', file])).toEqual({
+    expect(await backup(['save', file])).toEqual({
       code: 1,
       out: '',
       err: `grove: ${file} already exists (use --force to overwrite it)\n`,
     });
     expect(readFileSync(file, 'utf8')).toBe('mine');
-    expect((await snapshot(['save', '--force', file])).code).toBe(0);
+    expect((await backup(['save', '--force', file])).code).toBe(0);
   });
 
   test('prefers a follower to the leader, and fails over if a replica fails midway', async () => {
@@ -91,7 +95,7 @@ describe('grove snapshot save', () => {
     try {
       follower.server.role = 'follower';
       follower.server.snapshot = { ...snapshotOf(sample()), breaksAfter: 2 };
-      const ran = await snapshot(['save', file], { endpoints: `127.0.0.1:1,${fixture.endpoint},${follower.endpoint}` });
+      const ran = await backup(['save', file], { endpoints: `127.0.0.1:1,${fixture.endpoint},${follower.endpoint}` });
       expect(ran).toMatchObject({ code: 0, out: expect.stringContaining(`from ${fixture.endpoint}`) as string });
       expect(ran.err).toBe(`earlier attempts failed: ${follower.endpoint}: CONNECTIONLOSS: broken on purpose\n`);
       expect(readdirSync(fixture.directory)).toEqual(['saved']);
@@ -105,7 +109,7 @@ describe('grove snapshot save', () => {
     ['that fails midway', { breaksAfter: 1 }, 'CONNECTIONLOSS'],
   ])('leaves no file behind if the only replica is one %s', async (_description, how, name) => {
     fixture.server.snapshot = how === null ? null : { ...snapshotOf(sample()), ...how };
-    const ran = await snapshot(['save', file]);
+    const ran = await backup(['save', file]);
     expect(ran).toMatchObject({
       code: 1,
       out: '',
@@ -118,7 +122,7 @@ describe('grove snapshot save', () => {
   test('leaves no file behind after Ctrl-C', async () => {
     fixture.server.snapshot = { ...snapshotOf(sample()), stopsAfter: 2 };
     let interrupt = (): void => {};
-    const saving = snapshot(['save', file], { interrupted: new Promise<void>((resolve) => (interrupt = resolve)) });
+    const saving = backup(['save', file], { interrupted: new Promise<void>((resolve) => (interrupt = resolve)) });
     while (readdirSync(fixture.directory).length === 0) await new Promise((resolve) => setTimeout(resolve, 5));
     interrupt();
     expect(await saving).toMatchObject({ code: 130, out: '' });
@@ -126,15 +130,15 @@ describe('grove snapshot save', () => {
   });
 
   test('with "-" as the file, writes the backup to standard output and the summary to standard error', async () => {
-    const ran = await snapshot(['save', '-', '--json']);
+    const ran = await backup(['save', '-', '--json']);
     expect(ran.out).toMatch(/^Grove backup/);
     expect(JSON.parse(ran.err)).toMatchObject({ file: '-', znodes: 13 });
-    expect(await snapshot(['save', '-'], { person: 'plain' })).toMatchObject({ code: 2, out: '' });
+    expect(await backup(['save', '-'], { person: 'plain' })).toMatchObject({ code: 2, out: '' });
   });
 
   test('does not append a second backup to a stream after a replica fails midway', async () => {
     fixture.server.snapshot = { ...snapshotOf(sample()), breaksAfter: 2 };
-    const ran = await snapshot(['save', '-'], { endpoints: `${fixture.endpoint},${fixture.endpoint}` });
+    const ran = await backup(['save', '-'], { endpoints: `${fixture.endpoint},${fixture.endpoint}` });
     expect(ran).toMatchObject({ code: 1, err: expect.stringContaining('is incomplete: CONNECTIONLOSS') as string });
     expect(ran.out.match(/^Grove backup/gm)).toHaveLength(1);
   });
@@ -142,21 +146,21 @@ describe('grove snapshot save', () => {
   test('writes into a FIFO without replacing it, and stops waiting for a reader at Ctrl-C', async () => {
     const fifo = join(fixture.directory, 'fifo');
     execFileSync('mkfifo', [fifo]);
-    expect((await snapshot(['save', fifo], { interrupted: Promise.resolve() })).code).toBe(130);
-    const [ran, bytes] = await Promise.all([snapshot(['save', '--force', fifo]), readFile(fifo)]);
+    expect((await backup(['save', fifo], { interrupted: Promise.resolve() })).code).toBe(130);
+    const [ran, bytes] = await Promise.all([backup(['save', '--force', fifo]), readFile(fifo)]);
     expect([ran.code, statSync(fifo).isFIFO()]).toEqual([0, true]);
     writeFileSync(file, bytes);
-    expect((await snapshot(['verify', file])).code).toBe(0);
+    expect((await backup(['verify', file])).code).toBe(0);
   });
 
   test.each([true, false])('keeps a symbolic link and writes its target (target exists: %s)', async (exists) => {
     const link = join(fixture.directory, 'link');
     symlinkSync('saved', link);
     if (exists) writeFileSync(file, 'old');
-    expect((await snapshot(['save', link])).code).toBe(1);
-    expect((await snapshot(['save', '--force', link])).code).toBe(0);
+    expect((await backup(['save', link])).code).toBe(1);
+    expect((await backup(['save', '--force', link])).code).toBe(0);
     expect(lstatSync(link).isSymbolicLink()).toBe(true);
-    expect((await snapshot(['verify', file])).code).toBe(0);
+    expect((await backup(['verify', file])).code).toBe(0);
   });
 
   test('--dir with --keep retains the newest backups', async () => {
@@ -165,7 +169,7 @@ describe('grove snapshot save', () => {
       const saved = snapshotOf(sample());
       fixture.server.snapshot = { ...saved, header: { ...saved.header, cluster: day === 0 ? 'other' : 'grove' } };
       jest.spyOn(Date, 'now').mockReturnValue(Date.now() + day * 86_400_000);
-      const ran = await snapshot(['save', '--dir', directory, '--keep', '2', '--output', 'json']);
+      const ran = await backup(['save', '--dir', directory, '--keep', '2', '--output', 'json']);
       jest.restoreAllMocks();
       expect(JSON.parse(ran.out)).toMatchObject({
         cluster: day === 0 ? 'other' : 'grove',
@@ -177,36 +181,37 @@ describe('grove snapshot save', () => {
   });
 });
 
-describe('grove snapshot inspect', () => {
+describe('grove backup inspect', () => {
   beforeEach(async () => {
-    await snapshot(['save', file]);
+    await backup(['save', file]);
   });
 
   test('summarizes a backup', async () => {
-    const { out } = await snapshot(['inspect', file]);
+    const { out } = await backup(['inspect', file]);
     expect(out).toMatch(/^cluster +grove\n/);
     expect(out).toMatch(/\nznodes +13: 10 persistent, 1 container, 1 ttl, 1 ephemeral\n/);
     expect(out).toMatch(/\nZNODES +BYTES +LARGEST SUBTREES\n6 +14 +\/app\n3 +0 +\/queue\n$/);
-    expect(JSON.parse((await snapshot(['inspect', file, '--output', 'json'])).out)).toMatchObject({
+    expect(JSON.parse((await backup(['inspect', file, '--output', 'json'])).out)).toMatchObject({
       kinds: { ttl: 1 },
       largest: [{ path: '/app' }, {}],
     });
   });
 
   test('shows a znode with its children, only its data, or the paths of its descendants', async () => {
-    const { out } = await snapshot(['inspect', file, '/app']);
+    const { out } = await backup(['inspect', file, '/app']);
     expect(out).toMatch(/\nacl +world:anyone:cdrwa\ndata +"top"\n\nZNODES +BYTES +KIND +PATH\n1 +0 +ephemeral +\/app\/alive\n/);
-    expect(await snapshot(['inspect', file, '/app/config', '--data'])).toEqual(ok('{"port":80}'));
-    expect((await snapshot(['inspect', file, '/app/none'])).out).toContain('(null)');
-    expect(await snapshot(['inspect', '-R', file, '/queue'])).toEqual(ok('/queue\n/queue/job-0000000003\n/queue/job-0000000004\n'));
+    expect(await backup(['inspect', file, '/app/config', '--data'])).toEqual(ok('{"port":80}'));
+    expect((await backup(['inspect', file, '/app/none'])).out).toContain('(null)');
+    expect(await backup(['inspect', '-R', file, '/queue'])).toEqual(ok('/queue\n/queue/job-0000000003\n/queue/job-0000000004\n'));
   });
 
   test.each([
     [['inspect', '/nowhere'], 1, 'ENOENT'],
-    [['inspect', 'FILE', '/nowhere/x'], 1, '/nowhere/x is not in FILE; list its parent with grove snapshot inspect FILE /nowhere'],
+    [['inspect', 'FILE', '/nowhere/x'], 1, '/nowhere/x is not in FILE; list its parent with grove backup inspect FILE /nowhere'],
     [['inspect', 'FILE', 'app'], 2, 'invalid path "app"'],
     [['verify', __filename], 1, 'is not a Grove backup'],
-    [['save', __dirname], 2, 'is a directory; to save into it, use grove snapshot save --dir'],
+    [['save', __dirname], 2, 'is a directory; to save into it, use grove backup save --dir'],
+    [['inspect', 'FILE', '--at', '1'], 2, 'require a continuous backup'],
     [['save'], 2, 'or a directory with --dir'],
     [['save', 'FILE', '--keep', '3'], 2, '--keep requires --dir'],
     [['restore', 'FILE'], 2, 'grove-replica recover --from FILE'],
@@ -215,47 +220,98 @@ describe('grove snapshot inspect', () => {
     [['restore', 'FILE', '/nowhere'], 1, '/nowhere is not in FILE'],
     [['restore', 'FILE', '/app/alive'], 1, 'is ephemeral'],
   ])('%j prints a one-line error and exits with %d', async (args, code, line) => {
-    const ran = await snapshot(args.map((arg) => (arg === 'FILE' ? file : arg)));
+    const ran = await backup(args.map((arg) => (arg === 'FILE' ? file : arg)));
     expect(ran).toMatchObject({ code, out: '' });
     expect(ran.err.split('\n')[0]).toContain(line.replaceAll('FILE', file));
   });
 });
 
-describe('grove snapshot restore', () => {
+test('grove snapshot is a hidden alias', async () => {
+  expect((await fixture.run(['snapshot', 'save', file])).code).toBe(0);
+  for (const args of [
+    ['verify', file],
+    ['inspect', file],
+    ['restore', file, '/app', '--dry-run'],
+  ])
+    expect(await fixture.run(['snapshot', ...args, '--json'])).toEqual({ ...(await backup([...args, '--json'])), code: 0 });
+  expect((await fixture.run(['--help'])).out).not.toContain('snapshot');
+});
+
+describe('grove backup drill', () => {
+  const [oneId, otherId] = ['00000000-0000-4000-8000-000000000001', '00000000-0000-4000-8000-000000000002'];
+  async function save(name: string, savedMs: number, clusterUuid: string): Promise<void> {
+    const { header, chunks } = snapshotOf(sample());
+    await writeBackup(join(fixture.directory, name), { ...header, clusterUuid, savedMs }, chunks);
+  }
+
+  test('fails if the newest file is corrupted, although an older one is intact', async () => {
+    await save('z.backup', 1_000, oneId);
+    writeFileSync(join(fixture.directory, 'a.backup'), 'Grove backup');
+    expect(await backup(['drill', fixture.directory])).toMatchObject({
+      code: 1,
+      err: expect.stringContaining('a.backup is truncated') as string,
+    });
+  });
+
+  test('chooses the newest backup of one cluster, and never chooses between clusters', async () => {
+    await Promise.all([save('a.backup', 2_000, oneId), save('b.backup', 1_000, oneId), save('c.backup', 3_000, otherId)]);
+    expect(await backup(['drill', fixture.directory])).toMatchObject({
+      code: 1,
+      err: expect.stringContaining('several clusters') as string,
+    });
+    // The error for --identity names the chosen file, without the cost of a scratch replica.
+    const chosen = await backup(['drill', fixture.directory, '--cluster-id', oneId, '--identity', 'key']);
+    expect(chosen.err).toContain('a.backup is a backup file');
+  });
+
+  test('fails for a directory without backups', async () => {
+    expect(await backup(['drill', fixture.directory])).toMatchObject({ code: 1, err: expect.stringContaining('has neither') as string });
+  });
+
+  test('notices a znode that the restored cluster lacks', async () => {
+    await backup(['save', file]);
+    const state = await SavedState.load(await openBackup(file));
+    const client = { getData: () => Promise.reject(new GroveError(ErrorCode.NONODE, '/')), closing: new AbortController().signal };
+    const progress = new Progress({ progress: () => undefined }, 'compared');
+    await expect(compareRestored(client as unknown as GroveClient, state, progress)).rejects.toThrow('missing in the scratch replica');
+  });
+});
+
+describe('grove backup restore', () => {
   const saved = (path: string): Record<string, unknown> => {
     const { data, kind, ttlMs, acl, noData } = fixture.server.znodes.get(path) ?? {};
     return { data: Buffer.from(data ?? []).toString(), kind, ttlMs, acl, noData };
   };
 
   beforeEach(async () => {
-    await snapshot(['save', file]);
+    await backup(['save', file]);
   });
 
   test('--dry-run prints the plan and changes nothing', async () => {
-    const ran = await snapshot(['restore', file, '/app', '--dry-run']);
+    const ran = await backup(['restore', file, '/app', '--dry-run']);
     expect(ran).toMatchObject({ code: 0, out: 'nothing was changed (--dry-run)\n' });
     expect(ran.err).toMatch(/^plan for \/app, as of 2023-.*: create 5 znodes with 14 bytes of data; skip 1 ephemeral znodes/);
     expect(fixture.server.znodes.size).toBe(1);
   });
 
   test('restores data, null data, ACLs and kinds, at the original path or another', async () => {
-    expect(await snapshot(['restore', file, '/app'])).toMatchObject({ code: 0, out: 'restored /app\n' });
+    expect(await backup(['restore', file, '/app'])).toMatchObject({ code: 0, out: 'restored /app\n' });
     expect(saved('/app')).toMatchObject({ data: 'top', kind: 'persistent' });
     expect(saved('/app/config')).toMatchObject({ data: '{"port":80}', acl: bob });
     expect(saved('/app/none')).toMatchObject({ noData: true });
     expect(saved('/app/box')).toMatchObject({ kind: 'container' });
     expect(saved('/app/short')).toMatchObject({ kind: 'ttl', ttlMs: 60_000 });
     expect(fixture.server.znodes.has('/app/alive')).toBe(false);
-    expect((await snapshot(['restore', file, '/app', '/copy', '--output', 'json'])).out).toContain('"created": 5');
+    expect((await backup(['restore', file, '/app', '/copy', '--output', 'json'])).out).toContain('"created": 5');
     expect(saved('/copy/config')).toMatchObject({ data: '{"port":80}' });
-    expect(await snapshot(['restore', file, '/app', '/none/copy'])).toMatchObject({
+    expect(await backup(['restore', file, '/app', '/none/copy'])).toMatchObject({
       code: 1,
       err: expect.stringContaining('/none does not exist') as string,
     });
   });
 
   test('restores missing ancestors', async () => {
-    expect(await snapshot(['restore', file, '/app/config'])).toMatchObject({ code: 0, out: 'restored /app/config\n' });
+    expect(await backup(['restore', file, '/app/config'])).toMatchObject({ code: 0, out: 'restored /app/config\n' });
     expect([...fixture.server.znodes.keys()]).toEqual(['/', '/app', '/app/config']);
     expect(saved('/app')).toMatchObject({ data: 'top' });
   });
@@ -264,17 +320,17 @@ describe('grove snapshot restore', () => {
     await fixture.run(['create', '/app', 'mine']);
     await fixture.run(['create', '/app/config', 'mine']);
     await fixture.run(['create', '/app/new', 'mine']);
-    expect(await snapshot(['restore', file, '/app'])).toMatchObject({
+    expect(await backup(['restore', file, '/app'])).toMatchObject({
       code: 1,
       out: '',
       err: expect.stringContaining('/app already exists') as string,
     });
 
-    const completed = await snapshot(['restore', file, '/app', '--missing-only']);
+    const completed = await backup(['restore', file, '/app', '--missing-only']);
     expect(completed.err).toContain('create 3 znodes with 0 bytes of data; keep 2 existing znodes');
     expect(saved('/app/config')).toMatchObject({ data: 'mine' });
 
-    const forced = await snapshot(['restore', file, '/app', '--force']);
+    const forced = await backup(['restore', file, '/app', '--force']);
     expect(forced.err).toMatch(/Z: overwrite 2 znodes that differ; keep 3 existing/);
     expect(saved('/app/config')).toMatchObject({ data: '{"port":80}', acl: bob });
     expect(saved('/app/new')).toMatchObject({ data: 'mine' });
@@ -284,17 +340,17 @@ describe('grove snapshot restore', () => {
     const client = await fixture.connect();
     await client.create('/app', 'mine');
     await client.create('/app/config', 'alive', { ephemeral: true });
-    const forced = await snapshot(['restore', file, '/app', '--force']);
+    const forced = await backup(['restore', file, '/app', '--force']);
     expect(forced).toMatchObject({ code: 1, err: expect.stringContaining('/app/config is of kind ephemeral') as string });
     expect([saved('/app')['data'], saved('/app/config')['data']]).toEqual(['mine', 'alive']);
-    expect((await snapshot(['restore', file, '/app', '--missing-only'])).err).toContain('/app/config is skipped');
+    expect((await backup(['restore', file, '/app', '--missing-only'])).err).toContain('/app/config is skipped');
     await client.close();
   });
 
   test('--missing-only skips a subtree if an ephemeral znode exists at its path', async () => {
     const client = await fixture.connect();
     await client.create('/app', 'alive', { ephemeral: true });
-    const completed = await snapshot(['restore', file, '/app', '--missing-only']);
+    const completed = await backup(['restore', file, '/app', '--missing-only']);
     expect(completed.code).toBe(0);
     expect(completed.err).toContain('/app is skipped');
     expect(fixture.server.znodes.has('/app/config')).toBe(false);
@@ -325,14 +381,14 @@ describe('grove snapshot restore', () => {
     churn('/jobs');
     driver.create('/jobs/job-', { sequential: true });
     fixture.server.snapshot = snapshotOf(driver);
-    await snapshot(['save', '--force', file]);
-    expect((await snapshot(['restore', file, '/hosts'])).err).toContain('skip restoring the large sequence counters of 1 znodes');
-    expect((await snapshot(['restore', file, '/jobs'])).err).not.toContain('anew');
+    await backup(['save', '--force', file]);
+    expect((await backup(['restore', file, '/hosts'])).err).toContain('skip restoring the large sequence counters of 1 znodes');
+    expect((await backup(['restore', file, '/jobs'])).err).not.toContain('anew');
   }, 30_000);
 
   test('continues after losing the connection midway', async () => {
     fixture.server.breakAfterWrites = 1;
-    expect((await snapshot(['restore', file, '/queue'])).code).toBe(0);
+    expect((await backup(['restore', file, '/queue'])).code).toBe(0);
     expect(fixture.server.breaks).toBe(1);
     expect(fixture.server.znodes.has('/queue/job-0000000004')).toBe(true);
   });

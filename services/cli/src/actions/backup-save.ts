@@ -3,17 +3,16 @@ import { basename, join } from 'node:path';
 import type { RetentionResult, WrittenBackup } from '@grove/backup';
 import { ErrorCode, GroveError, listTraffic, saveSnapshot, status } from '@grove/client';
 import type { SavedSnapshotHeader } from '@grove/client';
-import { isStandardOutput, openBackupStream } from '../backup/backup-stream';
+import { incompleteBackup, openBackupStream, printSummary } from '../backup/backup-stream';
 import type { BackupStream } from '../backup/backup-stream';
-import { Interrupted, unlessInterrupted } from '../client/context';
+import { interruptSignal, unlessInterrupted } from '../client/context';
 import type { Context } from '../client/context';
-import { CliError, formatError, usageError } from '../errors/cli-error';
+import { CliError, usageError } from '../errors/cli-error';
 import { json, megabytes, seconds } from '../output/format';
 import { backupPackage } from '../backup/load-backup';
 import { Progress } from '../output/progress';
-import type { Terminal } from '../output/terminal';
 
-/** Implements `grove snapshot save`. */
+/** Implements `grove backup save`. */
 
 export interface SaveCommandOptions {
   readonly force?: boolean;
@@ -46,7 +45,7 @@ interface Destination {
 export async function saveBackup(context: Context, file: string | undefined, options: SaveCommandOptions): Promise<void> {
   const { dir, keep, force } = options;
   if ((file === undefined) === (dir === undefined))
-    throw usageError('specify either a file (grove snapshot save FILE) or a directory with --dir');
+    throw usageError('specify either a file (grove backup save FILE) or a directory with --dir');
   if (keep !== undefined && dir === undefined) throw usageError('--keep requires --dir');
   const { terminal } = context;
   const { backupName, keepNewest } = await backupPackage();
@@ -55,14 +54,11 @@ export async function saveBackup(context: Context, file: string | undefined, opt
   // A generated file name contains the time and the zxid. An existing file with the same name therefore has the same content, and it is
   // safe to replace that file.
   const fileOf = (header: SavedSnapshotHeader): string => file ?? join(dir ?? '', backupName(header, Date.now()));
-  const saved = await interruptible(terminal, async (signal) => {
-    const stream = file === undefined ? null : await openBackupStream(terminal, file, signal);
-    try {
-      return await saveFromOne(context, { fileOf, replaces: force === true || dir !== undefined, stream }, signal);
-    } finally {
-      await stream?.close();
-    }
-  });
+  const signal = interruptSignal(terminal);
+  const stream = file === undefined ? null : await openBackupStream(terminal, file, signal);
+  const saved = await saveFromOne(context, { fileOf, replaces: force === true || dir !== undefined, stream }, signal).finally(() =>
+    stream?.close(),
+  );
   const elapsed = (performance.now() - startMs) / 1000;
 
   const { header, written, endpoint } = saved;
@@ -73,10 +69,7 @@ export async function saveBackup(context: Context, file: string | undefined, opt
   }
   terminal.progress('');
   for (const fault of retained.damaged) terminal.note(`not deleted: ${fault}`);
-  const report = (text: string): void => {
-    if (isStandardOutput(saved.file)) for (const line of text.trimEnd().split('\n')) terminal.note(line);
-    else terminal.out(text);
-  };
+  const report = (text: string): void => printSummary(terminal, stream, text);
   if (context.output === 'json') {
     const { cluster, zxid, timeMs, znodes, sessions } = header;
     const { bytes, fileBytes } = written;
@@ -104,13 +97,6 @@ export async function saveBackup(context: Context, file: string | undefined, opt
   for (const name of retained.deleted) terminal.out(`deleted ${name}\n`);
 }
 
-/** Runs `work` with a signal that is aborted on Ctrl-C. After Ctrl-C, the returned promise does not reject until `work` has cleaned up. */
-async function interruptible<T>(terminal: Terminal, work: (signal: AbortSignal) => Promise<T>): Promise<T> {
-  const controller = new AbortController();
-  void terminal.interrupted.then(() => controller.abort(new Interrupted()));
-  return work(controller.signal);
-}
-
 /** Tries the replicas in order until one delivers a complete snapshot. */
 async function saveFromOne(context: Context, { fileOf, replaces, stream }: Destination, signal: AbortSignal): Promise<Saved> {
   const { terminal, auth, connection } = context;
@@ -131,7 +117,7 @@ async function saveFromOne(context: Context, { fileOf, replaces, stream }: Desti
         : unlessInterrupted(terminal, streamBackup(stream, header, chunks, onProgress)).catch((error: unknown) => {
             signal.throwIfAborted();
             // Do not fail over: the next replica would resend the backup from the beginning, and the output stream cannot be rewound.
-            throw new CliError(`the backup written to ${file} is incomplete: ${formatError(error)}. Discard it and run the command again`);
+            throw incompleteBackup(file, error);
           }));
       if (failures.size > 0) terminal.note(`earlier attempts failed: ${describeFailures(failures)}`);
       return { file, endpoint, header, written };

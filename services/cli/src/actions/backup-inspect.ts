@@ -4,13 +4,14 @@ import { checkPath } from '../client/context';
 import type { Context } from '../client/context';
 import { CliError, usageError } from '../errors/cli-error';
 import { json, jsonData, megabytes, statTable, table } from '../output/format';
+import type { SourceOptions } from '../backup/continuous-source';
 import { backupPackage, loadBackup } from '../backup/load-backup';
 import { parentOf } from '../mirror/side';
 import { isReserved } from '../zookeeper/address';
 
-/** Implements `grove snapshot inspect` and `verify`, which need no cluster. */
+/** Implements `grove backup inspect`, which needs no cluster. */
 
-export interface InspectCommandOptions {
+export interface InspectCommandOptions extends SourceOptions {
   readonly recursive?: boolean;
   readonly data?: boolean;
 }
@@ -23,14 +24,6 @@ const DOMINANT_CHILD_SHARE = 0.9;
 /** Length of the data preview, in characters. --data prints all of the data. */
 const PREVIEW_CHARACTERS = 200;
 
-export async function verifyBackup(context: Context, file: string): Promise<void> {
-  const { backup, state } = await loadBackup(context.terminal, file);
-  const { znodes, digest, zxid } = state.header;
-  const counts = { znodes, digest, zxid, bytes: backup.bytes, fileBytes: backup.fileBytes };
-  if (context.output === 'json') context.terminal.out(json({ file, whole: true, ...counts }));
-  else context.terminal.out(`${file} is intact: all checksums match, and its ${znodes} znodes have the expected digest ${digest}\n`);
-}
-
 export async function inspectBackup(
   context: Context,
   file: string,
@@ -39,14 +32,14 @@ export async function inspectBackup(
 ): Promise<void> {
   if (path === undefined && options.data === true) throw usageError('--data requires a path');
   if (path !== undefined) checkPath(path);
-  const { backup, state } = await loadBackup(context.terminal, file);
+  const { backup, state } = await loadBackup(context, file, options);
   const { sizesOf } = await backupPackage();
   if (path !== undefined && state.stat(path) === null) {
-    throw new CliError(`${path} is not in ${file}; list its parent with grove snapshot inspect ${file} ${parentOf(path) || '/'}`);
+    throw new CliError(`${path} is not in ${file}; list its parent with grove backup inspect ${file} ${parentOf(path) || '/'}`);
   }
   if (options.recursive === true) listAll(context, state, path ?? '/');
   else if (path !== undefined) showZnode(context, state, path, options.data === true, () => sizesOf(state, path));
-  else showAll(context, state.header, sizesOf(state), backup.fileBytes);
+  else showAll(context, state.header, sizesOf(state), backup?.fileBytes ?? null);
 }
 
 function listAll({ terminal, output }: Context, state: SavedState, path: string): void {
@@ -94,7 +87,12 @@ function preview(data: Uint8Array | null): string {
   return text.length > PREVIEW_CHARACTERS ? `${shown} … (use --data to print all)` : shown;
 }
 
-function showAll({ terminal, output }: Context, header: BackupHeader, { kinds, bytes, subtrees }: StateSizes, fileBytes: number): void {
+function showAll(
+  { terminal, output }: Context,
+  header: BackupHeader,
+  { kinds, bytes, subtrees }: StateSizes,
+  fileBytes: number | null,
+): void {
   const largest = largestOf(subtrees);
   if (output === 'json') {
     const { timeMs, savedMs, ...more } = header;
@@ -108,7 +106,7 @@ function showAll({ terminal, output }: Context, header: BackupHeader, { kinds, b
   terminal.out('\n', table([['ZNODES', 'BYTES', 'LARGEST SUBTREES'], ...rows]));
 }
 
-function summary(header: BackupHeader, kinds: Readonly<Record<string, number>>, bytes: number, fileBytes: number): string[][] {
+function summary(header: BackupHeader, kinds: Readonly<Record<string, number>>, bytes: number, fileBytes: number | null): string[][] {
   const { cluster, clusterId, clusterUuid, members, znodes, sessions } = header;
   const byKind = Object.entries(kinds).map(([kind, count]) => `${count} ${kind}`);
   return [
@@ -120,7 +118,7 @@ function summary(header: BackupHeader, kinds: Readonly<Record<string, number>>, 
     ['znodes', `${znodes}: ${byKind.join(', ')}`],
     ['data', megabytes(bytes)],
     ['sessions', String(sessions)],
-    ['file', megabytes(fileBytes)],
+    ...(fileBytes === null ? [] : [['file', megabytes(fileBytes)]]),
     ['digest', `${header.digest}, verified`],
   ];
 }
