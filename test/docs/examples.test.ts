@@ -32,7 +32,7 @@ const pages = [
 
 /** The sections of the manual (level-2 headings) whose examples run as one script. */
 const procedures = {
-  drill: { page: 'docs/operations/disaster-recovery.md', section: 'Recovery drill' },
+  drill: { page: 'docs/operations/disaster-recovery.md', section: 'Rehearse the loss of a majority' },
   secure: { page: 'docs/operations/access-control.md', section: 'Secure a cluster' },
   save: { page: 'docs/operations/backup.md', section: 'Save a backup' },
   restore: { page: 'docs/operations/backup.md', section: 'Restore a subtree' },

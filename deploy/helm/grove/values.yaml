@@ -84,7 +84,7 @@ backup:
     requests: { cpu: 100m, memory: 128Mi }
     limits: { memory: 512Mi }
 
-# Continuous backup for point-in-time recovery (docs/operations/continuous-backup.md).
+# Continuous backup for point-in-time recovery (docs/operations/backup.md#continuous-backup).
 continuousBackup:
   # s3://BUCKET/PREFIX, or the path of a volume that all pods share (see extraVolumes). Empty disables continuous backup.
   url: ""
