@@ -125,6 +125,7 @@ function run(...args: readonly string[]): Promise<CommandResult> {
     await untilBackedUp(cluster);
     await cluster.killAll();
     expect(await backup('verify', URL)).toMatchObject({ code: 0, out: expect.stringContaining('objects are intact') as string });
+    expect(await backup('drill', URL)).toMatchObject({ code: 0, out: expect.not.stringContaining(timeline) as string });
     const refused = await recover(URL);
     expect(refused.code).toBe(1);
     expect(refused.err).toContain(`Use one of these URLs:\n  ${timeline}  zxid `);
