@@ -147,7 +147,8 @@ export function beginRecoveredCluster(
   const last = newest !== undefined && newest.zxid > tree.appliedZxid ? newest : { zxid: tree.appliedZxid, timeMs: tree.lastTimeMs };
   const index = firstZxid(last.zxid, last.timeMs, ports.clock.wallMs(), importedZxid);
   tree.beginNewCluster(index - 1, needsNewClusterId ? clusterIdText(newClusterId(ports.random)) : tree.clusterId);
-  tree.applyConfig(index, 0, encodeUtf8(configText(config)));
+  // The first state has the time of the recovery. With the time of its last write, it would stand for the whole abandoned period.
+  tree.applyConfig(index, Math.floor(ports.clock.wallMs()) - tree.clockOffsetMs, encodeUtf8(configText(config)));
   const chain = ports.random.bytes(4).reduce((sum, byte) => sum * 256 + byte, 0);
   const position: LogPosition = { index, term: term + 1, chain };
 
