@@ -1,5 +1,6 @@
 import { engineTarget } from './engine-target';
 import { migrationTargets } from './migration-targets';
+import { retainedLogTargets } from './retained-log-targets';
 import { snapshotTarget } from './snapshot-target';
 import type { Target } from './target';
 import { peerTarget } from './peer-target';
@@ -12,6 +13,7 @@ import { zooKeeperTarget } from './zookeeper-target';
 export const targets: readonly Target[] = [
   ...wireTargets,
   snapshotTarget,
+  ...retainedLogTargets,
   ...textTargets,
   tlsTarget,
   engineTarget,

@@ -2,6 +2,5 @@ export { HistoryError } from './history-error';
 export type * from './history-queries';
 export type * from './history-source';
 export * from './files';
-export * from './log';
 export * from './query';
 export * from './restore';

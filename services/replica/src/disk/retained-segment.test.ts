@@ -2,11 +2,12 @@ import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { openBlockSource, type RetainedLog } from '@grove/history';
 import type { Block, ClusterConfig } from '@grove/raft';
 import { blockCodec, endOf, JournaledStore, LogStore, type KeyValueStore, type OpenedLog } from '@grove/storage';
 import { seededRandom } from '@grove/test-kit';
 import { ErrorCode } from '@grove/wire';
+import { openBlockSource } from './retained-log/block-source';
+import type { RetainedLog } from './retained-log/retained-log';
 import { listSegmentDatabases } from './segment-directory';
 import { openStores, type Stores } from './stores';
 

@@ -1,5 +1,5 @@
-import type { RetainedLog } from '@grove/history';
 import type { Attempted, KeyValueOp, KeyValueRow, KeyValueStore, ScanRange } from '@grove/storage';
+import type { RetainedLog } from './retained-log/retained-log';
 import type { RocksDbStore } from './rocksdb-store';
 
 type Done = (error: Error | null) => void;

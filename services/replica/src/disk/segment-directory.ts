@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, rm, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import type { RetainedLog } from '@grove/history';
 import type { SegmentDirectory } from '@grove/storage';
+import type { RetainedLog } from './retained-log/retained-log';
 import { RetainedSegment } from './retained-segment';
 import { openRocksDb } from './rocksdb-store';
 import { syncDirectory } from './sync-directory';

@@ -1,6 +1,5 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { RetainedLog } from '@grove/history';
 import { SegmentedStore, type JournalFile, type KeyValueStore, type TailMarkerFile } from '@grove/storage';
 import { Feature } from '@grove/tree';
 import { ensureNativeBinding } from '../native-binding';
@@ -8,6 +7,7 @@ import { probeForCrash } from './crash-probe';
 import { markDiverged, setDivergedDataAside } from './diverged-data';
 import { JOURNAL_IS_SUPPORTED, JOURNAL_PAGES, openJournalFile, type FileJournal } from './journal-file';
 import { OpeningMarker } from './opening-marker';
+import { RetainedLog } from './retained-log/retained-log';
 import { RetainedSegment } from './retained-segment';
 import { isCorruption, logWriteBufferBytes, openRocksDb, type RocksDbStore, type StoreUse } from './rocksdb-store';
 import { openSegmentDirectory } from './segment-directory';

@@ -1,9 +1,10 @@
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { FileHistoryStore, type RetainedLog, type SegmentRetention } from '@grove/history';
+import { FileHistoryStore, type SegmentRetention } from '@grove/history';
 import type { HistoryUsage, Logger } from '@grove/telemetry';
 import type { HistoryInfo } from '@grove/wire';
 import type { Configuration } from '../configuration/configuration';
+import type { RetainedLog } from '../disk/retained-log/retained-log';
 
 /** Shutdown waits at most this long for the history's disk. The next start replays what was not written. */
 const CLOSE_WAIT_MS = 1_000;

@@ -1,7 +1,8 @@
 import { getHeapStatistics } from 'node:v8';
-import { historyQueries, openBlockSource, openChangeSource } from '@grove/history';
+import { historyQueries, openChangeSource } from '@grove/history';
 import type { HistoryQueries, QueryContext } from '@grove/history';
 import { encodeDiffResponse, encodeListChangesResponse, encodeReadAtResponse } from '@grove/wire';
+import { openBlockSource } from '../disk/retained-log/block-source';
 import { STOP_SIGNALS } from '../process/stop-signals';
 import { interruptible } from './interruptible-source';
 import { lowerOwnPriority } from './query-priority';

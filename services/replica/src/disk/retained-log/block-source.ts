@@ -1,9 +1,8 @@
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
+import { HistoryError, type BlockReference, type BlockSource } from '@grove/history';
 import type { Block } from '@grove/raft';
 import { ErrorCode } from '@grove/wire';
-import { HistoryError } from '../history-error';
-import type { BlockReference, BlockSource } from '../history-source';
 import { BlockFile, contains } from './block-file';
 import { dataFilesIn, liveSegments, namesIn, parseRetainedName, retainedDirectory, unlessMissing, type IndexRange } from './log-files';
 

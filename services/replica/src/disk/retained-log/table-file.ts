@@ -1,5 +1,4 @@
-import { fstatSync } from 'node:fs';
-import { FieldReader, readAt, type PagedFile } from './paged-file';
+import { FieldReader, type FileBytes, type PagedFile } from './paged-file';
 
 /**
  * A RocksDB table ends with a footer: the checksum type (1 byte), the positions of the meta-index and the index (40 with padding), the
@@ -18,16 +17,15 @@ interface Extent {
 }
 
 /** Returns the values of an uncompressed table, in key order. A table that is still being written has no pages. */
-export function openTableFile(fd: number): PagedFile {
-  const { size } = fstatSync(fd);
-  const extents = readIndex(fd, size);
+export function openTableFile(file: FileBytes): PagedFile {
+  const extents = readIndex(file);
   return {
     pages: extents.length,
     valuesIn(page) {
       const extent = extents[page];
       const values: Uint8Array[] = [];
       if (extent === undefined) return values;
-      for (const reader = entriesOf(fd, size, extent); !reader.isAtEnd;) {
+      for (const reader = entriesOf(file, extent); !reader.isAtEnd;) {
         const keyLength = readKeyLength(reader);
         const valueLength = reader.varint();
         reader.skip(keyLength);
@@ -38,14 +36,14 @@ export function openTableFile(fd: number): PagedFile {
   };
 }
 
-function readIndex(fd: number, size: number): Extent[] {
-  const footer = readAt(fd, Math.max(0, size - FOOTER_BYTES), FOOTER_BYTES);
+function readIndex(file: FileBytes): Extent[] {
+  const footer = file.read(Math.max(0, file.size - FOOTER_BYTES), FOOTER_BYTES);
   const extents: Extent[] = [];
   if (footer.length < FOOTER_BYTES || footer.readBigUInt64LE(MAGIC_OFFSET) !== MAGIC) return extents;
   const positions = new FieldReader(footer, 1);
   readExtent(positions);
   const hasValueLengths = footer.readUInt32LE(VERSION_OFFSET) < COMPACT_INDEX_VERSION;
-  for (const reader = entriesOf(fd, size, readExtent(positions)); !reader.isAtEnd;) {
+  for (const reader = entriesOf(file, readExtent(positions)); !reader.isAtEnd;) {
     const keyLength = readKeyLength(reader);
     if (hasValueLengths) reader.varint();
     reader.skip(keyLength);
@@ -65,8 +63,8 @@ function readKeyLength(reader: FieldReader): number {
 }
 
 /** Reads a page without its trailer, which is an array of 4-byte offsets followed by their count. */
-function entriesOf(fd: number, size: number, { offset, length }: Extent): FieldReader {
-  const bytes = offset + length <= size ? readAt(fd, offset, length) : Buffer.alloc(0);
+function entriesOf(file: FileBytes, { offset, length }: Extent): FieldReader {
+  const bytes = offset + length <= file.size ? file.read(offset, length) : Buffer.alloc(0);
   const trailerBytes = bytes.length < 4 ? bytes.length : 4 * (bytes.readUInt32LE(bytes.length - 4) + 1);
   return new FieldReader(bytes.subarray(0, Math.max(0, bytes.length - trailerBytes)));
 }

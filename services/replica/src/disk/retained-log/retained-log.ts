@@ -1,6 +1,7 @@
 import { existsSync, statSync } from 'node:fs';
 import { mkdir, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import type { SegmentRetention } from '@grove/history';
 import { HeldFile, sync } from './held-file';
 import { dataFilesIn, idOf, liveSegments, namesIn, parseRetainedName, retainedDirectory, retainedName, unlessMissing } from './log-files';
 
@@ -17,7 +18,7 @@ interface CompleteFile {
  *
  * The methods that return a promise take effect in call order, and reject after an I/O error. The others never throw.
  */
-export class RetainedLog {
+export class RetainedLog implements SegmentRetention {
   /** Called if a file could not be retained. Its blocks may be missing from the history. */
   onFailure: (error: Error) => void = () => undefined;
   private readonly directory: string;

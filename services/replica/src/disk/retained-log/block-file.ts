@@ -1,9 +1,9 @@
 import { closeSync, openSync } from 'node:fs';
+import type { BlockReference } from '@grove/history';
 import type { Block } from '@grove/raft';
 import { openBlock, peekBlock } from '@grove/storage';
-import type { BlockReference } from '../history-source';
 import type { IndexRange } from './log-files';
-import type { PagedFile } from './paged-file';
+import { bytesOfFile, type FileBytes, type PagedFile } from './paged-file';
 import { openTableFile } from './table-file';
 import { openWalFile } from './wal-file';
 
@@ -17,15 +17,20 @@ export class BlockFile {
   /** The lowest and highest first index in each page that has been read, or null for a page in which no block begins. */
   private readonly ranges = new Map<number, IndexRange | null>();
 
-  private constructor(
-    private readonly fd: number,
-    private readonly file: PagedFile,
-  ) {}
+  private readonly file: PagedFile;
+
+  constructor(
+    format: 'table' | 'wal',
+    bytes: FileBytes,
+    readonly close: () => void = () => undefined,
+  ) {
+    this.file = format === 'table' ? openTableFile(bytes) : openWalFile(bytes);
+  }
 
   static open(path: string): BlockFile {
     const fd = openSync(path, 'r');
     try {
-      return new BlockFile(fd, path.endsWith('.sst') ? openTableFile(fd) : openWalFile(fd));
+      return new BlockFile(path.endsWith('.sst') ? 'table' : 'wal', bytesOfFile(fd), () => closeSync(fd));
     } catch (error) {
       closeSync(fd);
       throw error;
@@ -69,10 +74,6 @@ export class BlockFile {
       if (block !== null) return block;
     }
     return null;
-  }
-
-  close(): void {
-    closeSync(this.fd);
   }
 
   private blockIn(page: number, { firstIndex, chain }: BlockReference): Block | null {

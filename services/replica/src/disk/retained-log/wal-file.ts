@@ -1,5 +1,4 @@
-import { fstatSync } from 'node:fs';
-import { FieldReader, readAt, type PagedFile } from './paged-file';
+import { FieldReader, type FileBytes, type PagedFile } from './paged-file';
 
 /**
  * A RocksDB write-ahead log consists of 32 KiB pages. Each record is one write batch, split into fragments that do not cross pages. A
@@ -14,22 +13,22 @@ const BATCH_HEADER_BYTES = 12;
 const Operation = { delete: 0, put: 1 } as const;
 
 /** Returns every value that was written to a write-ahead log, including values that were later deleted or overwritten. */
-export function openWalFile(fd: number): PagedFile {
+export function openWalFile(file: FileBytes): PagedFile {
   return {
-    pages: Math.ceil(fstatSync(fd).size / PAGE_BYTES),
+    pages: Math.ceil(file.size / PAGE_BYTES),
     valuesIn(page) {
       const values: Uint8Array[] = [];
-      for (const { type, payload } of fragmentsIn(fd, page)) {
+      for (const { type, payload } of fragmentsIn(file, page)) {
         if (type === Fragment.full) addValues(payload, values);
-        else if (type === Fragment.first) addValues(joinFragments(fd, payload, page + 1), values);
+        else if (type === Fragment.first) addValues(joinFragments(file, payload, page + 1), values);
       }
       return values;
     },
   };
 }
 
-function* fragmentsIn(fd: number, page: number): Generator<{ type: number; payload: Uint8Array }, undefined> {
-  const bytes = readAt(fd, page * PAGE_BYTES, PAGE_BYTES);
+function* fragmentsIn(file: FileBytes, page: number): Generator<{ type: number; payload: Uint8Array }, undefined> {
+  const bytes = file.read(page * PAGE_BYTES, PAGE_BYTES);
   for (let at = 0; at + FRAGMENT_HEADER_BYTES <= bytes.length;) {
     const start = at + FRAGMENT_HEADER_BYTES;
     const type = bytes.readUInt8(at + 6);
@@ -39,10 +38,10 @@ function* fragmentsIn(fd: number, page: number): Generator<{ type: number; paylo
 }
 
 /** Returns a record that continues in `nextPage`. The record is incomplete if it is torn or still being written. */
-function joinFragments(fd: number, first: Uint8Array, nextPage: number): Uint8Array {
+function joinFragments(file: FileBytes, first: Uint8Array, nextPage: number): Uint8Array {
   const parts = [first];
   for (let page = nextPage; ; page++) {
-    const fragment = fragmentsIn(fd, page).next().value;
+    const fragment = fragmentsIn(file, page).next().value;
     if (fragment?.type === Fragment.middle || fragment?.type === Fragment.last) parts.push(fragment.payload);
     if (fragment?.type !== Fragment.middle) return Buffer.concat(parts);
   }

@@ -1,4 +1,4 @@
-import { readSync } from 'node:fs';
+import { fstatSync, readSync } from 'node:fs';
 
 /**
  * A RocksDB file, as a sequence of pages that can be decoded independently. The decoders verify no checksums and skip what they cannot
@@ -10,10 +10,22 @@ export interface PagedFile {
   valuesIn(page: number): Uint8Array[];
 }
 
-/** Reads up to `length` bytes. The result is shorter at the end of the file. */
-export function readAt(fd: number, position: number, length: number): Buffer {
-  const bytes = Buffer.allocUnsafeSlow(length);
-  return bytes.subarray(0, readSync(fd, bytes, 0, length, position));
+/** The input of a decoder. */
+export interface FileBytes {
+  /** The size when the file was opened. */
+  readonly size: number;
+  /** Reads up to `length` bytes. The result is shorter at the end of the file. */
+  read(position: number, length: number): Buffer;
+}
+
+export function bytesOfFile(fd: number): FileBytes {
+  return {
+    size: fstatSync(fd).size,
+    read(position, length) {
+      const bytes = Buffer.allocUnsafeSlow(length);
+      return bytes.subarray(0, readSync(fd, bytes, 0, length, position));
+    },
+  };
 }
 
 /** Reads RocksDB's variable-length encodings. Past the end of the input, integers are 0 and byte strings are cut short. */

@@ -1,2 +1,0 @@
-export { openBlockSource } from './block-source';
-export { RetainedLog } from './retained-log';
