@@ -46,6 +46,8 @@ type ChangesOptions struct {
 	Limit int
 	// Before is the Cursor of a change. Only older changes are listed.
 	Before []byte
+	// Writer limits the list to a session ID in decimal, or to an identity such as "digest:ann".
+	Writer string
 }
 
 // Changes returns the newest changes to a znode, which need not exist.
@@ -61,7 +63,7 @@ func (h History) Changes(ctx context.Context, path string, o ChangesOptions) (Ch
 		page = ChangePage{}
 		rpc, err := service.ListChanges(ctx, &pb.ListChangesRequest{
 			Path: path, Recursive: o.Recursive, Since: o.Since.moment, Until: o.Until.moment, BeforeCursor: o.Before, Call: call,
-			Limit: int32(min(max(cmp.Or(o.Limit, defaultChangesLimit), 0), math.MaxInt32)),
+			Limit: int32(min(max(cmp.Or(o.Limit, defaultChangesLimit), 0), math.MaxInt32)), Writer: o.Writer,
 		})
 		if err != nil {
 			return err

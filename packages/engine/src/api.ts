@@ -228,6 +228,8 @@ export interface QueryView {
   readonly identities: readonly string[];
   /** The document of the access policy, or null if there is none. */
   readonly policy: Uint8Array | null;
+  /** True if the cluster began with a recovery. */
+  readonly isRecovered?: boolean;
 }
 
 /** An authenticated call of HistoryService. */

@@ -485,7 +485,10 @@ type GetHistoryInfoResponse struct {
 	// Why the replica is not recording history, and the remedy. Empty while it is recording.
 	InactiveReason string `protobuf:"bytes,6,opt,name=inactive_reason,json=inactiveReason,proto3" json:"inactive_reason,omitempty"`
 	// The zxid of the last purge that this replica has completed; 0 if there was none.
-	PurgedZxid    int64 `protobuf:"varint,7,opt,name=purged_zxid,json=purgedZxid,proto3" json:"purged_zxid,omitempty"`
+	PurgedZxid int64 `protobuf:"varint,7,opt,name=purged_zxid,json=purgedZxid,proto3" json:"purged_zxid,omitempty"`
+	// The names of the directories, in the replica's data directory, that hold data from before a recovery, a divergence
+	// or a corruption. A purge does not delete them, because they may be the only copy of lost writes.
+	DataCopies    []string `protobuf:"bytes,8,rep,name=data_copies,json=dataCopies,proto3" json:"data_copies,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -567,6 +570,13 @@ func (x *GetHistoryInfoResponse) GetPurgedZxid() int64 {
 		return x.PurgedZxid
 	}
 	return 0
+}
+
+func (x *GetHistoryInfoResponse) GetDataCopies() []string {
+	if x != nil {
+		return x.DataCopies
+	}
+	return nil
 }
 
 // PastZnode is a znode as it was at some moment.
@@ -804,6 +814,9 @@ type ListChangesRequest struct {
 	WithoutData bool `protobuf:"varint,6,opt,name=without_data,json=withoutData,proto3" json:"without_data,omitempty"`
 	// The `cursor` of a change. Only the changes before it are listed.
 	BeforeCursor []byte `protobuf:"bytes,7,opt,name=before_cursor,json=beforeCursor,proto3" json:"before_cursor,omitempty"`
+	// If set, only the changes of this writer are listed: a session ID in decimal, or an identity as `scheme:id`, such as
+	// `digest:ann`. An identity matches only where the caller may see it. Replicas below feature level 5 may ignore this field.
+	Writer string `protobuf:"bytes,8,opt,name=writer,proto3" json:"writer,omitempty"`
 	// Options for the call. `request_id` is ignored.
 	Call          *CallOptions `protobuf:"bytes,15,opt,name=call,proto3" json:"call,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -889,6 +902,13 @@ func (x *ListChangesRequest) GetBeforeCursor() []byte {
 	return nil
 }
 
+func (x *ListChangesRequest) GetWriter() string {
+	if x != nil {
+		return x.Writer
+	}
+	return ""
+}
+
 func (x *ListChangesRequest) GetCall() *CallOptions {
 	if x != nil {
 		return x.Call
@@ -899,7 +919,8 @@ func (x *ListChangesRequest) GetCall() *CallOptions {
 // ListChangesResponse is a part of the list. There is at least one response.
 type ListChangesResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// The changes, newest first. Changes that the caller may not read are omitted.
+	// The changes, newest first. A change is omitted if the caller may not read the znode, or could not then list every
+	// znode from the request's path down to its parent.
 	Changes []*Change `protobuf:"bytes,1,rep,name=changes,proto3" json:"changes,omitempty"`
 	// The period that is searched. If `since` is older than the history, `first` shows where the history begins.
 	Range *HistoryRange `protobuf:"bytes,2,opt,name=range,proto3" json:"range,omitempty"`
@@ -1664,7 +1685,7 @@ const file_grove_v1_history_proto_rawDesc = "" +
 	"\x05first\x18\x01 \x01(\v2\x16.grove.v1.HistoryPointR\x05first\x12*\n" +
 	"\x04last\x18\x02 \x01(\v2\x16.grove.v1.HistoryPointR\x04last\"B\n" +
 	"\x15GetHistoryInfoRequest\x12)\n" +
-	"\x04call\x18\x0f \x01(\v2\x15.grove.v1.CallOptionsR\x04call\"\x82\x02\n" +
+	"\x04call\x18\x0f \x01(\v2\x15.grove.v1.CallOptionsR\x04call\"\xa3\x02\n" +
 	"\x16GetHistoryInfoResponse\x12\x18\n" +
 	"\areplica\x18\x01 \x01(\x05R\areplica\x12.\n" +
 	"\x06ranges\x18\x02 \x03(\v2\x16.grove.v1.HistoryRangeR\x06ranges\x12\x14\n" +
@@ -1673,7 +1694,9 @@ const file_grove_v1_history_proto_rawDesc = "" +
 	"\fretention_ms\x18\x05 \x01(\x03R\vretentionMs\x12'\n" +
 	"\x0finactive_reason\x18\x06 \x01(\tR\x0einactiveReason\x12\x1f\n" +
 	"\vpurged_zxid\x18\a \x01(\x03R\n" +
-	"purgedZxid\"\xb1\x01\n" +
+	"purgedZxid\x12\x1f\n" +
+	"\vdata_copies\x18\b \x03(\tR\n" +
+	"dataCopies\"\xb1\x01\n" +
 	"\tPastZnode\x12\x12\n" +
 	"\x04path\x18\x01 \x01(\tR\x04path\x12\x12\n" +
 	"\x04data\x18\x02 \x01(\fR\x04data\x12\x17\n" +
@@ -1697,7 +1720,7 @@ const file_grove_v1_history_proto_rawDesc = "" +
 	"\x06before\x18\b \x01(\v2\x13.grove.v1.PastZnodeR\x06before\x12)\n" +
 	"\x05after\x18\t \x01(\v2\x13.grove.v1.PastZnodeR\x05after\x12\x16\n" +
 	"\x06cursor\x18\n" +
-	" \x01(\fR\x06cursor\"\x9f\x02\n" +
+	" \x01(\fR\x06cursor\"\xb7\x02\n" +
 	"\x12ListChangesRequest\x12\x12\n" +
 	"\x04path\x18\x01 \x01(\tR\x04path\x12\x1c\n" +
 	"\trecursive\x18\x02 \x01(\bR\trecursive\x12&\n" +
@@ -1705,7 +1728,8 @@ const file_grove_v1_history_proto_rawDesc = "" +
 	"\x05until\x18\x04 \x01(\v2\x10.grove.v1.MomentR\x05until\x12\x14\n" +
 	"\x05limit\x18\x05 \x01(\x05R\x05limit\x12!\n" +
 	"\fwithout_data\x18\x06 \x01(\bR\vwithoutData\x12#\n" +
-	"\rbefore_cursor\x18\a \x01(\fR\fbeforeCursor\x12)\n" +
+	"\rbefore_cursor\x18\a \x01(\fR\fbeforeCursor\x12\x16\n" +
+	"\x06writer\x18\b \x01(\tR\x06writer\x12)\n" +
 	"\x04call\x18\x0f \x01(\v2\x15.grove.v1.CallOptionsR\x04call\"\x8a\x01\n" +
 	"\x13ListChangesResponse\x12*\n" +
 	"\achanges\x18\x01 \x03(\v2\x10.grove.v1.ChangeR\achanges\x12,\n" +

@@ -62,6 +62,7 @@ type HistoryServiceClient interface {
 	// PurgeHistory deletes all history on every replica, together with the deleted data in their logs and snapshots. It
 	// returns after this replica has done so; a replica that is down purges when it catches up. Backups are not affected.
 	// If the cluster has a superuser or an access policy, the caller must be a superuser (NOAUTH).
+	// If this replica has `data_copies`, the purge takes effect, but the call fails with NOTEMPTY and the purge's zxid.
 	PurgeHistory(ctx context.Context, in *PurgeHistoryRequest, opts ...grpc.CallOption) (*PurgeHistoryResponse, error)
 }
 
@@ -202,6 +203,7 @@ type HistoryServiceServer interface {
 	// PurgeHistory deletes all history on every replica, together with the deleted data in their logs and snapshots. It
 	// returns after this replica has done so; a replica that is down purges when it catches up. Backups are not affected.
 	// If the cluster has a superuser or an access policy, the caller must be a superuser (NOAUTH).
+	// If this replica has `data_copies`, the purge takes effect, but the call fails with NOTEMPTY and the purge's zxid.
 	PurgeHistory(context.Context, *PurgeHistoryRequest) (*PurgeHistoryResponse, error)
 	mustEmbedUnimplementedHistoryServiceServer()
 }

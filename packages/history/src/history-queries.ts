@@ -8,6 +8,8 @@ export interface QueryContext {
   readonly identities: readonly string[];
   /** The document of the current access policy, or null if there is none. */
   readonly policy: Uint8Array | null;
+  /** True if the cluster began with a recovery. Default: false. */
+  readonly isRecovered?: boolean;
   /** A query that would hold more memory than this fails with LISTTOOLONG. */
   readonly memoryMaxBytes: number;
 }

@@ -52,7 +52,7 @@ export interface ChangeSource {
    * until the next is requested.
    */
   batches(after: number, upTo: number, order: 'oldestFirst' | 'newestFirst'): AsyncIterable<ChangeBatch>;
-  /** Returns the last zxid whose timestamp is at most `timeMs`, or null if that state is not retained. */
+  /** Returns the last retained zxid whose timestamp is at most `timeMs`, or null if there is none. */
   zxidAt(timeMs: number): Promise<number | null>;
   /** Returns the timestamp of the state at a retained zxid. */
   timeAt(zxid: number): Promise<number>;

@@ -39,6 +39,7 @@ exports.omittedIfZero = [
   ...['Member.observer', 'Member.replaced', 'ChangeMembersResponse.dryRun'],
   ...['featureLevel', 'observing', 'promoting', 'replacing'].map((field) => `ChangeMembersRequest.${field}`),
   ...['FollowHoldersRequest.heartbeatIntervalMs', 'ListTrafficResponse.identities'],
+  ...['ListChangesRequest.writer', 'GetHistoryInfoResponse.dataCopies'],
 ];
 
 /** Fields that are encoded but not decoded, because another field implies their value. */

@@ -72,3 +72,4 @@ export * from './maintenance/import-state';
 export type * from './history/history-types';
 export * from './history/history-requests';
 export * from './history/history-responses';
+export { isWrittenBy } from './history/writer-filter';

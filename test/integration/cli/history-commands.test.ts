@@ -1,4 +1,5 @@
 import { execFile } from 'node:child_process';
+import { mkdirSync, rmSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { promisify } from 'node:util';
 import { connect, historyInfo, ownAcl } from '@grove/client';
@@ -138,6 +139,32 @@ test('cp and snapshot restore copy a large sequence counter in one write', async
     expect((await client.create(`${root}/drained/n-`, '', { sequential: true })).path).toMatch(/n-0050000000$/);
     expect((await client.create(`${root}/busy/n-`, '', { sequential: true })).path).toMatch(/n-0050000001$/);
   }
+});
+
+test('log lists only the changes of one writer', async () => {
+  const { zxid } = await client.create('/written', 'by bob');
+  await grove(['set', '/written', 'by nobody']);
+  const { out } = await grove(['log', '/written', '--writer', 'digest:bob', '--json']);
+  expect(JSON.parse(out)).toMatchObject({ changes: [{ zxid }] });
+  expect(await grove(['log', '/written', '--writer', 'bob'])).toMatchObject({
+    code: 1,
+    err: expect.stringContaining('digest:ann') as string,
+  });
+});
+
+test('purge fails and names every copy of earlier data', async () => {
+  const names = ['before-recovery-2026-01-31T14-30-00-000Z', 'diverged-1', 'log.corrupt-2'];
+  const copies = cluster.ids.map((id, index) => join(cluster.dataDirectory(id), names[index] ?? ''));
+  for (const copy of copies) mkdirSync(copy);
+  const { code, out, err } = await grove(['history', 'purge', '--yes', ...superuser.args]);
+  expect({ code, out }).toEqual({ code: 1, out: expect.stringMatching(/up to zxid [1-9]\d* on 0 of 3 replicas/) as string });
+  for (const name of names)
+    expect([err, (await grove(['history', 'status'])).err]).toEqual(
+      Array(2).fill(expect.stringContaining(`deleted data remains in ${name}`)),
+    );
+  for (const copy of copies) rmSync(copy, { recursive: true });
+  for (const endpoint of cluster.endpoints())
+    await until('the replica records again', WAIT_MS, async () => (await historyInfo(endpoint)).inactiveReason === '');
 });
 
 test('status lists every replica, and purge names a replica that is down', async () => {

@@ -69,6 +69,7 @@ export class GroveHistory {
       limit: options.limit ?? 0,
       withoutData: options.withData === false,
       beforeCursor: options.beforeCursor ?? new Uint8Array(0),
+      writer: options.writer ?? '',
     };
     return new FailoverChangeList(this.calls, request, options.signal);
   }
@@ -181,8 +182,8 @@ export class GroveHistory {
   /**
    * Irreversibly deletes the history on every replica, and returns the zxid of the purge after one replica has done so. Another replica has
    * completed the purge once its `purgedZxid` is at least that zxid. Backups are not affected.
-   * @throws {@link GroveError} NOAUTH if the cluster has a superuser or an access policy, and the caller is not a superuser, or
-   * OUTCOMEUNKNOWN if the call is interrupted after it was sent.
+   * @throws {@link GroveError} NOAUTH if the cluster has a superuser or an access policy, and the caller is not a superuser,
+   * OUTCOMEUNKNOWN if the call is interrupted after it was sent, or NOTEMPTY, with the zxid, if the replica still has `dataCopies`.
    */
   async purge(options: AbortOptions = {}): Promise<{ readonly zxid: number }> {
     checkKnownOptions(options, abortTypes);

@@ -18,6 +18,11 @@ export interface ChangesOptions extends AbortOptions {
   readonly limit?: number;
   /** List only the changes before the one with this `cursor`. */
   readonly beforeCursor?: Uint8Array;
+  /**
+   * List only the changes of this writer: a session ID in decimal, or an identity such as `digest:ann`. An identity matches only on znodes
+   * for which the caller had the admin permission. Default: all writers.
+   */
+  readonly writer?: string;
   /** Include the znodes' data. Default: true. */
   readonly withData?: boolean;
 }
@@ -87,6 +92,7 @@ export const changesTypes: TypesOf<ChangesOptions> = {
   until: moment,
   limit: integerFrom(1),
   beforeCursor: bytes,
+  writer: { expected: 'a non-empty string', accepts: (value) => typeof value === 'string' && value !== '' },
   withData: flag,
   signal,
 };

@@ -1,9 +1,8 @@
-import { readdir } from 'node:fs/promises';
-import { join } from 'node:path';
 import type { HistoryRange } from '@grove/wire';
 import { BASE_HEADER_BYTES, decodeBaseHeader, type BaseHeader } from './base-file';
 import { SUMMARY_BYTES, decodeBatches, decodeSummary, joinSpans, type Span } from './change-file';
-import { nullIfMissing, readRange, withFile } from './file-access';
+import { readRange, withFile } from './file-access';
+import type { HistoryDisk } from './history-disk';
 
 /** The retained periods follow from the files in the directory. There is no manifest that could disagree with them. */
 
@@ -44,23 +43,23 @@ export function fileName(kind: 'base' | 'changes', zxid: number): string {
 }
 
 /** Returns the sorted names of the base and change files. */
-export async function listFiles(directory: string): Promise<string[]> {
-  return ((await readdir(directory).catch(nullIfMissing)) ?? []).filter((name) => NAME.test(name)).sort();
+export async function listFiles(disk: HistoryDisk): Promise<string[]> {
+  return (await disk.list()).filter((name) => NAME.test(name)).sort();
 }
 
 export function endOf({ last, chain, timeMs }: Span): Run['last'] {
   return { zxid: last, chain, timeMs };
 }
 
-function readBase(directory: string, name: string, zxid: number): Promise<BaseFile | null> {
-  return withFile(join(directory, name), async (file, bytes) => {
+function readBase(disk: HistoryDisk, name: string, zxid: number): Promise<BaseFile | null> {
+  return withFile(disk, name, async (file, bytes) => {
     const header = decodeBaseHeader(await readRange(file, 0, BASE_HEADER_BYTES));
     return header?.zxid === zxid ? { ...header, name, bytes } : null;
   });
 }
 
-function readChangeFile(directory: string, name: string, after: number): Promise<ChangeFile | null> {
-  return withFile(join(directory, name), async (file, bytes) => {
+function readChangeFile(disk: HistoryDisk, name: string, after: number): Promise<ChangeFile | null> {
+  return withFile(disk, name, async (file, bytes) => {
     const summary = decodeSummary(await readRange(file, Math.max(0, bytes - SUMMARY_BYTES), SUMMARY_BYTES));
     if (summary?.after === after) return { name, bytes, span: summary };
     const spans = decodeBatches(await readRange(file, 0, bytes), after).map(({ span }) => span);
@@ -69,13 +68,13 @@ function readChangeFile(directory: string, name: string, after: number): Promise
 }
 
 /** Reads the catalog. The writer may append and delete meanwhile. */
-export async function readCatalog(directory: string): Promise<Catalog> {
+export async function readCatalog(disk: HistoryDisk): Promise<Catalog> {
   const runs: Run[] = [];
   const bases: BaseFile[] = [];
   const unusable: string[] = [];
-  for (const name of await listFiles(directory)) {
+  for (const name of await listFiles(disk)) {
     const [, kind, digits, suffix] = NAME.exec(name) ?? [];
-    const found = suffix === undefined ? await (kind === 'base' ? readBase : readChangeFile)(directory, name, Number(digits)) : null;
+    const found = suffix === undefined ? await (kind === 'base' ? readBase : readChangeFile)(disk, name, Number(digits)) : null;
     const run = runs.at(-1);
     if (found === null) {
       unusable.push(name);

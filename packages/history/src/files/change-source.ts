@@ -1,5 +1,3 @@
-import { open } from 'node:fs/promises';
-import { join } from 'node:path';
 import { openChunk } from '@grove/storage';
 import { ErrorCode, type HistoryRange } from '@grove/wire';
 import { HistoryError } from '../history-error';
@@ -7,7 +5,8 @@ import type { BaseSnapshot, BlockReference, ChangeBatch, ChangeSource } from '..
 import { BASE_HEADER_BYTES, CHUNK_PREFIX_BYTES, decodeChunkPrefix } from './base-file';
 import { rangeOf, readCatalog, type BaseFile, type ChangeFile, type Run } from './catalog';
 import { blockAt, decodeBatches, firstAtLeast, type BlockTable, type Span, type StoredBatch } from './change-file';
-import { nullIfMissing, readRange, withFile } from './file-access';
+import { readRange, withFile } from './file-access';
+import { diskOf, type HistoryDisk } from './history-disk';
 
 /** Size of the block tables that are kept for lookups of single zxids. */
 const CACHE_BYTES = 8 * 1024 * 1024;
@@ -25,12 +24,13 @@ interface BatchLocation {
 }
 
 /** Opens a view of the history as it is now. The writer may be another process. */
-export async function openChangeSource(directory: string): Promise<ChangeSource> {
-  const runs = (await readCatalog(directory)).runs.flatMap((run) => {
+export async function openChangeSource(directory: string | HistoryDisk): Promise<ChangeSource> {
+  const disk = diskOf(directory);
+  const runs = (await readCatalog(disk)).runs.flatMap((run) => {
     const range = rangeOf(run);
     return range === null ? [] : [{ ...run, range }];
   });
-  return new FileChangeSource(directory, runs);
+  return new FileChangeSource(disk, runs);
 }
 
 function deleted(name: string): HistoryError {
@@ -63,7 +63,7 @@ class FileChangeSource implements ChangeSource {
   private cachedBytes = 0;
 
   constructor(
-    private readonly directory: string,
+    private readonly disk: HistoryDisk,
     private readonly runs: readonly ReadableRun[],
   ) {
     this.ranges = runs.map(({ range }) => range);
@@ -92,11 +92,9 @@ class FileChangeSource implements ChangeSource {
 
   async zxidAt(timeMs: number): Promise<number | null> {
     for (const run of [...this.runs].reverse()) {
-      const { first, last } = run.range;
+      const { first } = run.range;
       const zxid = (await this.lastBlockEndAt(run, timeMs)) ?? (first.timeMs <= timeMs ? first.zxid : null);
-      if (zxid === null) continue;
-      // Writes in the gap after a range may precede the time.
-      return zxid === last.zxid && timeMs > last.timeMs && run !== this.runs.at(-1) ? null : zxid;
+      if (zxid !== null) return zxid;
     }
     return null;
   }
@@ -189,13 +187,13 @@ class FileChangeSource implements ChangeSource {
   }
 
   private async read(name: string, offset: number, length: number, buffer?: ArrayBufferLike): Promise<Uint8Array> {
-    const bytes = await withFile(join(this.directory, name), (file) => readRange(file, offset, length, buffer));
+    const bytes = await withFile(this.disk, name, (file) => readRange(file, offset, length, buffer));
     if (bytes === null) throw deleted(name);
     return bytes;
   }
 
   private async *chunksOf({ name, zxid, chunks, bytes }: BaseFile): AsyncIterable<Uint8Array> {
-    const file = await open(join(this.directory, name), 'r').catch(nullIfMissing);
+    const file = await this.disk.open(name);
     if (file === null) throw deleted(name);
     try {
       let length = decodeChunkPrefix(await readRange(file, BASE_HEADER_BYTES, CHUNK_PREFIX_BYTES));
@@ -206,7 +204,7 @@ class FileChangeSource implements ChangeSource {
         // One read fetches the chunk and the prefix of the next chunk.
         const wanted = length + CHUNK_PREFIX_BYTES;
         if (buffer.length < wanted) buffer = new Uint8Array(Math.ceil(wanted * 1.25));
-        const { bytesRead } = await file.read(buffer, 0, wanted, offset);
+        const bytesRead = await file.read(buffer.subarray(0, wanted), offset);
         const opened = openChunk(buffer.subarray(0, Math.min(length, bytesRead)), zxid, chunk);
         if (!opened.ok) throw corrupted(name);
         offset += wanted;

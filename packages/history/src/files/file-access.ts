@@ -1,24 +1,23 @@
-import { open, type FileHandle } from 'node:fs/promises';
+import type { HistoryDisk, ReadableFile } from './history-disk';
 
 /** Opens a file for the duration of `use`. Returns null if the file does not exist. */
-export async function withFile<Result>(path: string, use: (file: FileHandle, size: number) => Promise<Result>): Promise<Result | null> {
-  const file = await open(path, 'r').catch(nullIfMissing);
+export async function withFile<Result>(
+  disk: HistoryDisk,
+  name: string,
+  use: (file: ReadableFile, size: number) => Promise<Result>,
+): Promise<Result | null> {
+  const file = await disk.open(name);
   if (file === null) return null;
   try {
-    return await use(file, (await file.stat()).size);
+    return await use(file, await file.size());
   } finally {
     await file.close();
   }
 }
 
-export function nullIfMissing(error: unknown): null {
-  if ((error as NodeJS.ErrnoException).code === 'ENOENT') return null;
-  throw error;
-}
-
 /** Reads into the start of a buffer, which is aligned for any typed array. The result is shorter than `length` if the file ends earlier. */
 export async function readRange(
-  file: FileHandle,
+  file: ReadableFile,
   position: number,
   length: number,
   buffer: ArrayBufferLike = Buffer.allocUnsafeSlow(length).buffer,
@@ -26,13 +25,9 @@ export async function readRange(
   const bytes = new Uint8Array(buffer, 0, length);
   let filled = 0;
   while (filled < length) {
-    const { bytesRead } = await file.read(bytes, filled, length - filled, position + filled);
+    const bytesRead = await file.read(bytes.subarray(filled), position + filled);
     if (bytesRead === 0) break;
     filled += bytesRead;
   }
   return bytes.subarray(0, filled);
-}
-
-export async function writeAll(file: FileHandle, bytes: Uint8Array): Promise<void> {
-  for (let written = 0; written < bytes.length;) written += (await file.write(bytes, written)).bytesWritten;
 }

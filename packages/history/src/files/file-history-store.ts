@@ -3,8 +3,17 @@ import type { LogPosition } from '@grove/raft';
 import type { HistoryRange } from '@grove/wire';
 import { rangeOf, type Run } from './catalog';
 import { HistoryDirectory } from './history-directory';
+import { diskOf, type HistoryDisk } from './history-disk';
 import type { HistoryFiles } from './history-files';
-import { changeFileBytes, fitsFirstBase, fitsNextBase, isOldestBaseExpired, whyBaseIsDue, type Limits } from './retention';
+import {
+  changeFileBytes,
+  fitsFirstBase,
+  fitsNextBase,
+  isIdleSinceOldBase,
+  isOldestBaseExpired,
+  whyBaseIsDue,
+  type Limits,
+} from './retention';
 
 const MIB = 1024 * 1024;
 /** Recording stops if this much waits for the disk, and resumes after all of it is written. */
@@ -37,7 +46,7 @@ export interface SegmentRetention {
 }
 
 export interface FileHistoryOptions extends Limits {
-  readonly directory: string;
+  readonly directory: string | HistoryDisk;
   readonly segments: SegmentRetention;
   readonly log: Host['log'];
 }
@@ -68,7 +77,7 @@ export class FileHistoryStore implements HistoryStore {
   private isClosed = false;
 
   private constructor(private readonly options: FileHistoryOptions) {
-    this.directory = new HistoryDirectory(options.directory, {
+    this.directory = new HistoryDirectory(diskOf(options.directory), {
       onOpened: (files) => this.onOpened(files),
       onFailed: (error) => this.onFailed(error),
     });
@@ -273,6 +282,9 @@ export class FileHistoryStore implements HistoryStore {
     this.directory.poll(this.uptimeMs);
     if (this.uptimeMs >= due.limits) {
       due.limits = this.uptimeMs + LIMITS_INTERVAL_MS;
+      // Changes that wait for their batch must not postpone the next base, and with it the expiry of the last one.
+      if (this.run !== null && isIdleSinceOldBase(this.run, this.uptimeMs, this.options.retentionMs))
+        this.engine?.supplier.passOn(() => undefined);
       this.applyLimits();
     }
     if (this.uptimeMs >= due.check) {

@@ -1,6 +1,4 @@
-import { mkdir, open, rename, rm, type FileHandle } from 'node:fs/promises';
-import { join } from 'node:path';
-import { withFile, writeAll } from './file-access';
+import type { HistoryDisk, WritableFile } from './history-disk';
 
 /** A file is synced after this many bytes. Syncing a large file at once would delay the syncs of the log. */
 const UNSYNCED_BYTES_MAX = 8 * 1024 * 1024;
@@ -14,11 +12,11 @@ export class FileQueue {
   queuedBytes = 0;
   private tail: Promise<void> = Promise.resolve();
   private failure: Error | null = null;
-  private readonly files = new Map<string, { readonly handle: FileHandle; unsyncedBytes: number }>();
+  private readonly files = new Map<string, { readonly handle: WritableFile; unsyncedBytes: number }>();
   private isDirectorySynced = true;
 
   constructor(
-    private readonly directory: string,
+    private readonly disk: HistoryDisk,
     private readonly onFailure: (error: Error) => void,
   ) {}
 
@@ -48,13 +46,11 @@ export class FileQueue {
     this.run(async () => {
       let file = this.files.get(name);
       if (file === undefined) {
-        // Restrict access, because znodes may contain secrets.
-        await mkdir(this.directory, { recursive: true, mode: 0o700 });
-        file = { handle: await open(join(this.directory, name), 'w', 0o600), unsyncedBytes: 0 };
+        file = { handle: await this.disk.create(name), unsyncedBytes: 0 };
         this.files.set(name, file);
         this.isDirectorySynced = false;
       }
-      for (const part of parts) await writeAll(file.handle, part);
+      for (const part of parts) await file.handle.append(part);
       this.queuedBytes -= bytes;
       file.unsyncedBytes += bytes;
       if (file.unsyncedBytes >= UNSYNCED_BYTES_MAX) await this.syncFile(name);
@@ -67,7 +63,7 @@ export class FileQueue {
       await this.syncFile(name);
       await this.closeFile(name);
       if (newName === undefined) return;
-      await rename(join(this.directory, name), join(this.directory, newName));
+      await this.disk.rename(name, newName);
       this.isDirectorySynced = false;
     });
   }
@@ -75,7 +71,7 @@ export class FileQueue {
   remove(name: string): void {
     this.run(async () => {
       await this.closeFile(name);
-      await rm(join(this.directory, name), { force: true });
+      await this.disk.remove(name);
       this.isDirectorySynced = false;
     });
   }
@@ -84,9 +80,8 @@ export class FileQueue {
   sync(): void {
     this.run(async () => {
       for (const name of this.files.keys()) await this.syncFile(name);
-      // Windows cannot sync a directory.
-      if (this.isDirectorySynced || process.platform === 'win32') return;
-      await withFile(this.directory, (directory) => directory.sync());
+      if (this.isDirectorySynced) return;
+      await this.disk.syncNames();
       this.isDirectorySynced = true;
     });
   }
@@ -100,7 +95,7 @@ export class FileQueue {
   private async syncFile(name: string): Promise<void> {
     const file = this.files.get(name);
     if (file === undefined || file.unsyncedBytes === 0) return;
-    await file.handle.datasync();
+    await file.handle.sync();
     file.unsyncedBytes = 0;
   }
 

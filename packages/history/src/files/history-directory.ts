@@ -1,3 +1,4 @@
+import type { HistoryDisk } from './history-disk';
 import { HistoryFiles } from './history-files';
 
 /** Delays before the directory is opened again after a failure. The delay doubles while failures follow each other. */
@@ -23,7 +24,7 @@ export class HistoryDirectory {
   private retryMs = RETRY_MS_MIN;
 
   constructor(
-    private readonly path: string,
+    private readonly disk: HistoryDisk,
     private readonly events: DirectoryEvents,
   ) {}
 
@@ -58,7 +59,7 @@ export class HistoryDirectory {
 
   private async load(): Promise<void> {
     try {
-      const files: HistoryFiles = await HistoryFiles.open(this.path, (error) => {
+      const files: HistoryFiles = await HistoryFiles.open(this.disk, (error) => {
         if (this.files === files) this.fail(error);
       });
       this.files = files;

@@ -1,10 +1,10 @@
-import { join } from 'node:path';
 import type { BaseSink, RecordedChanges } from '@grove/engine';
 import { encodeBaseHeader, encodeChunkPrefix, type BaseHeader } from './base-file';
 import { TEMPORARY_SUFFIX, endOf, fileName, listFiles, readCatalog, type ChangeFile, type Run } from './catalog';
 import { encodeBatch, encodeSummary, joinSpans } from './change-file';
 import { readRange, withFile } from './file-access';
 import { FileQueue } from './file-queue';
+import type { HistoryDisk } from './history-disk';
 import { decodeState, encodeState, type WriterState } from './state-file';
 
 /** A base waits while this much is queued. */
@@ -27,7 +27,7 @@ export class HistoryFiles {
   private newRun: Run | null = null;
 
   private constructor(
-    private readonly directory: string,
+    private readonly disk: HistoryDisk,
     readonly queue: FileQueue,
     /** Oldest first. Only the last run can grow. */
     readonly runs: Run[],
@@ -38,19 +38,19 @@ export class HistoryFiles {
   }
 
   /** Nothing is written before this method returns, so that a full disk can still be cleaned up. */
-  static async open(directory: string, onFailure: (error: Error) => void): Promise<HistoryFiles> {
-    const { runs, unusable } = await readCatalog(directory);
-    const state = await withFile(join(directory, STATE_NAME), async (file, size) => decodeState(await readRange(file, 0, size)));
-    const queue = new FileQueue(directory, onFailure);
+  static async open(disk: HistoryDisk, onFailure: (error: Error) => void): Promise<HistoryFiles> {
+    const { runs, unusable } = await readCatalog(disk);
+    const state = await withFile(disk, STATE_NAME, async (file, size) => decodeState(await readRange(file, 0, size)));
+    const queue = new FileQueue(disk, onFailure);
     for (const name of unusable) queue.remove(name);
     // A killed process may have left the end of its last file unsynced.
     const last = runs.at(-1)?.files.at(-1);
     if (last !== undefined && process.platform !== 'win32') {
       queue.run(async () => {
-        await withFile(join(directory, last.name), (file) => file.datasync());
+        await withFile(disk, last.name, (file) => file.sync());
       });
     }
-    const files = new HistoryFiles(directory, queue, runs, state);
+    const files = new HistoryFiles(disk, queue, runs, state);
     files.removeUnreadable();
     return files;
   }
@@ -173,7 +173,7 @@ export class HistoryFiles {
   checkPresence(): void {
     const expected = this.all();
     this.queue.run(async () => {
-      const present = new Set(await listFiles(this.directory));
+      const present = new Set(await listFiles(this.disk));
       const missing = expected.find(({ name }) => !present.has(name));
       if (missing !== undefined) throw new Error(`the file ${missing.name} is missing`);
     });

@@ -1,2 +1,3 @@
 export { openChangeSource } from './change-source';
 export { FileHistoryStore, type FileHistoryOptions, type SegmentRetention } from './file-history-store';
+export type { HistoryDisk, ReadableFile, WritableFile } from './history-disk';

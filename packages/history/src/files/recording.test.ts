@@ -7,6 +7,7 @@ import { create, TestCluster } from '@grove/engine/dist/testing/test-cluster';
 import { summaryOf, type TreeApi } from '@grove/tree';
 import { decodeUtf8, encodeUtf8, ErrorCode, Right, type ImportBatch } from '@grove/wire';
 import type { ChangeSource } from '../history-source';
+import { Moments } from '../query/moments';
 import { openChangeSource } from './change-source';
 import { changesOf, createAll, numbered, pathsOf, writer } from './recorded-changes.testkit';
 import { RecordedCluster } from './recorded-cluster.testkit';
@@ -251,7 +252,8 @@ describe('after a restart', () => {
     const [older, newer] = changes.ranges;
     expect([await pathsOf(changes, older), (await pathsOf(changes, newer)).at(-1)]).toEqual([['/before'], '/after']);
     expect(await znodesInBase(changes, newer?.first.zxid ?? 0)).toBeGreaterThan(25);
-    expect(await changes.zxidAt((newer?.first.timeMs ?? 0) - 1)).toBeNull();
+    const moments = new Moments(changes, { nowZxid: newer?.last.zxid ?? 0 });
+    expect(await moments.zxidOf({ timeMs: (newer?.first.timeMs ?? 0) - 1 })).toBeNull();
     await expect(changes.blockOf(missed)).rejects.toMatchObject({ code: ErrorCode.COMPACTED });
     await expect(changesOf(changes, older && newer && { first: older.first, last: newer.last })).rejects.toMatchObject({
       code: ErrorCode.COMPACTED,

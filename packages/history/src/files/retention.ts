@@ -62,6 +62,12 @@ export function whyBaseIsDue(run: Run, baseBytes: number, uptimeMs: number, { re
   return since.bytes >= dueBytes || (since.changes >= SCANNED_CHANGES_MAX && since.bytes >= baseBytes) ? 'size' : null;
 }
 
+/** Returns true if the run's last base is old enough to be replaced, but the run has no change after it. */
+export function isIdleSinceOldBase({ bases, last }: Run, uptimeMs: number, retentionMs: number): boolean {
+  const base = bases.at(-1);
+  return base?.zxid === last.zxid && uptimeMs - base.uptimeMs >= retentionMs / BASES_PER_LIMIT;
+}
+
 /** Returns true if the oldest base describes no state of the retention period, or if it cannot be replaced and is far too old. */
 export function isOldestBaseExpired(runs: readonly Run[], uptimeMs: number, retentionMs: number, canBeReplaced: boolean): boolean {
   const [oldest, next] = runs.flatMap(({ bases }) => bases);

@@ -32,11 +32,21 @@ export class ChangeWindow<Details> {
     return this.changes.length >= this.changesMax || (this.changes.length > 0 && usedBytes >= maxBytes * WINDOW_SHARE);
   }
 
-  add(batch: ChangeBatch, index: number, details: Details): void {
+  /** Returns the ID of the change's path. */
+  add(batch: ChangeBatch, index: number, details: Details): number {
     const { paths, budget } = this.query;
     budget.charge(CHANGE_BYTES);
     const path = paths.add(batch.paths, pathStartOf(batch, index), pathEndOf(batch, index));
-    this.changes.push({ zxid: batch.zxids[index] ?? 0, ordinal: batch.ordinals[index] ?? 0, path, before: 0, after: 0, details });
+    this.changes.push({
+      zxid: batch.zxids[index] ?? 0,
+      ordinal: batch.ordinals[index] ?? 0,
+      path,
+      before: 0,
+      after: 0,
+      isHidden: false,
+      details,
+    });
+    return path;
   }
 
   /** Computes `before` and `after` of each change. `order` is the order of the changes, of which there must be at least one. */

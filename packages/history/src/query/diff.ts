@@ -1,10 +1,10 @@
 import { ChangeNumber } from '@grove/tree';
-import { Right, type Difference, type DiffRequest, type DiffResponse, type HistoryRange } from '@grove/wire';
+import type { Difference, DiffRequest, DiffResponse, HistoryRange } from '@grove/wire';
 import type { QueryContext } from '../history-queries';
 import type { HistorySource } from '../history-source';
 import { pathEndOf, pathStartOf } from './batch-columns';
 import { Moments } from './moments';
-import { parentEndOf, PathScope } from './path-scope';
+import { PathScope } from './path-scope';
 import { PAUSE_INTERVAL } from './query-budget';
 import { badArguments, deniedByAcl } from './query-errors';
 import { endOfZxid, QueryState } from './query-state';
@@ -12,6 +12,7 @@ import { Replay } from './replay';
 import { FIXED_BYTES, ResponsePages, znodeBytes } from './response-pages';
 import { treeOrder } from './tree-order';
 import { ValueLoader } from './value-loader';
+import { hidesDescendants, listAncestors } from './visibility';
 import { Flag, Numeric, Word } from './znode-states';
 import { holdsQuotaUsage, ifReadable, ZnodeView, type Audience } from './znode-view';
 
@@ -25,7 +26,7 @@ export async function* diff(
   const scope = PathScope.of(request.path, request.recursive ? Infinity : 0);
   const query = new QueryState(source, context, true);
   query.authorize(audience === 'restore' ? new PathScope(scope.root, 0) : scope);
-  const moments = new Moments(source.changes, context.nowZxid);
+  const moments = new Moments(source.changes, context);
   const range = { first: await moments.pointOf(request.from), last: await moments.pointOf(request.to) };
   if (range.first.zxid > range.last.zxid) throw badArguments('the first moment is after the second; swap them');
   moments.requireContinuous(range.first.zxid, range.last.zxid);
@@ -33,7 +34,7 @@ export async function* diff(
   const replayed = audience === 'restore' ? scope.withAncestors() : scope;
   await listChangedPaths(query, scope, range);
   const root = query.paths.add(scope.root, 0, scope.root.length);
-  await listAncestors(query, replayed);
+  await listAllAncestors(query, replayed);
   const replay = await Replay.at(query, range.first.zxid, replayed, 'listed');
   const comparison = new Comparison(query, new ValueLoader(query, replay.base), audience, !request.withoutData);
   await replay.advance(range.last.zxid);
@@ -71,16 +72,11 @@ async function listChangedPaths(query: QueryState, scope: PathScope, { first, la
 }
 
 /** Lists the ancestors of all listed paths, up to the root of a scope. */
-async function listAncestors({ paths, budget }: QueryState, { root }: PathScope): Promise<void> {
+async function listAllAncestors(query: QueryState, { root }: PathScope): Promise<void> {
+  const { paths, budget } = query;
   for (let path = 1; path < paths.limit; path += 1) {
     if (path % PAUSE_INTERVAL === 0) await budget.pause();
-    if (!paths.has(path)) continue;
-    const bytes = paths.bytesOf(path);
-    for (let end = bytes.length; end > root.length;) {
-      end = parentEndOf(bytes, 0, end);
-      if (paths.find(bytes, 0, end) !== 0) break;
-      paths.add(bytes, 0, end);
-    }
+    if (paths.has(path)) listAncestors(query, path, root);
   }
 }
 
@@ -103,8 +99,8 @@ class Comparison {
   /** Throws NOAUTH if the root's ACL denies READ whenever the root exists or, for a restore, at either moment. */
   authorize(root: number, { first, last }: HistoryRange): void {
     const [before, after] = this.statesOf(root);
-    const deniedBefore = this.deniesRead(before);
-    const deniedAfter = this.deniesRead(after);
+    const deniedBefore = hidesDescendants(this.query, before);
+    const deniedAfter = hidesDescendants(this.query, after);
     const isReadable = (before !== 0 && !deniedBefore) || (after !== 0 && !deniedAfter);
     if ((deniedBefore || deniedAfter) && (this.audience === 'restore' || !isReadable)) {
       throw deniedByAcl(deniedBefore ? first.zxid : last.zxid);
@@ -114,7 +110,7 @@ class Comparison {
   async *differences(root: number): AsyncIterable<Iterable<Difference>> {
     const { query, values } = this;
     // The names of children are revealed only if the caller could list them at both moments.
-    const mayList = (path: number): boolean => !this.statesOf(path).some((state) => this.deniesRead(state));
+    const mayList = (path: number): boolean => !this.statesOf(path).some((state) => hidesDescendants(query, state));
     const subtree = await treeOrder(query, root, (path) => this.before(path) || query.paths.stateOf(path), mayList);
     const order = this.deletedAncestors(root);
     await query.budget.forEach(subtree, (path) => {
@@ -189,11 +185,6 @@ class Comparison {
   private isSameWrite(before: number, after: number): boolean {
     const { states } = this.query;
     return states.number(before, Numeric.mzxid) === states.number(after, Numeric.mzxid);
-  }
-
-  private deniesRead(state: number): boolean {
-    const { access, states } = this.query;
-    return state !== 0 && !access.aclGrants(states.word(state, Word.acl), Right.read);
   }
 
   private before(path: number): number {

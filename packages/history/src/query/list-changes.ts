@@ -1,5 +1,5 @@
 import { ChangeNumber } from '@grove/tree';
-import { decodeCursor, encodeCursor, Right } from '@grove/wire';
+import { decodeCursor, encodeCursor, isWrittenBy, Right } from '@grove/wire';
 import type { Change, ChangeType, HistoryRange, ListChangesRequest, ListChangesResponse } from '@grove/wire';
 import type { QueryContext } from '../history-queries';
 import type { ChangeBatch, HistorySource } from '../history-source';
@@ -11,11 +11,13 @@ import { PathScope } from './path-scope';
 import { badArguments } from './query-errors';
 import { endOfZxid, QueryState } from './query-state';
 import { FIXED_BYTES, identityBytes, ResponsePages, znodeBytes } from './response-pages';
+import { listAncestors } from './visibility';
 import { Numeric } from './znode-states';
 import { ifReadable, isGranted, ZnodeView } from './znode-view';
 
 /** The size of the first window of a list without a limit. */
 const FIRST_LISTED_CHANGES = 8192;
+const WRITER = /^(|[1-9]\d*|[^:\s]+:.+)$/s;
 
 interface Details {
   readonly type: ChangeType;
@@ -30,12 +32,13 @@ export async function* listChanges(
   request: ListChangesRequest,
   context: QueryContext,
 ): AsyncIterable<ListChangesResponse> {
-  const { limit, withoutData } = request;
+  const { limit, withoutData, writer = '' } = request;
   if (limit < 0) throw badArguments('the limit must not be negative; use 0 for all changes');
+  if (!WRITER.test(writer)) throw badArguments('the writer must be a session ID, or an identity such as digest:ann or ip:10.0.0.1');
   const scope = PathScope.of(request.path, request.recursive ? Infinity : 0);
   let query = new QueryState(source, context, !withoutData);
   query.authorize(scope);
-  const period = await periodOf(new Moments(source.changes, context.nowZxid), request);
+  const period = await periodOf(new Moments(source.changes, context), request);
   const { range } = period;
   let { upTo } = period;
   const pages = new ResponsePages<Change>();
@@ -43,12 +46,15 @@ export async function* listChanges(
   // One more change than the limit shows whether there are more.
   for (let size = limit === 0 ? FIRST_LISTED_CHANGES : limit + 1; ; size *= WINDOW_GROWTH) {
     const window = new ChangeWindow<Details>(query, scope, size);
-    const isLast = await fill(window, scope, endOfZxid(range.first.zxid), upTo);
+    const isLast = await fill(window, scope, writer, endOfZxid(range.first.zxid), upTo);
     const oldest = window.changes.at(-1);
     if (oldest === undefined) break;
     const values = await window.replay('newestFirst');
     const readableStates = ({ before, after }: WindowChange): number[] => [before, after].map((state) => ifReadable(window.query, state));
-    const visible = window.changes.filter((change) => readableStates(change).some((state) => state !== 0));
+    const visible = window.changes.filter(
+      (change) =>
+        !change.isHidden && readableStates(change).some((state) => state !== 0) && isWrittenBy(authorOf(window.query, change), writer),
+    );
     const listed = visible.slice(0, left);
     await values.completeStats(listed, readableStates);
     const view = new ZnodeView(query, values, 'client', !withoutData);
@@ -89,7 +95,7 @@ async function periodOf(moments: Moments, request: ListChangesRequest): Promise<
 }
 
 /** Adds the newest changes in (after, upTo] that the caller may be allowed to read. Returns true if there are no others. */
-async function fill(window: Window, scope: PathScope, after: Position, upTo: Position): Promise<boolean> {
+async function fill(window: Window, scope: PathScope, writer: string, after: Position, upTo: Position): Promise<boolean> {
   const { query } = window;
   const authors = new ChangeAuthors(query);
   for await (const { batch, start, end } of query.changes(after, upTo, 'newestFirst')) {
@@ -98,8 +104,11 @@ async function fill(window: Window, scope: PathScope, after: Position, upTo: Pos
       if (!isCandidate(query, scope, batch, index)) continue;
       const zxid = batch.zxids[index] ?? 0;
       if (!query.log.has(zxid)) await query.log.load(zxid);
+      const author = authors.authorAt(batch, zxid);
+      // The session of an expiry is known only after the replay.
+      if (author.cause !== 'sessionExpired' && !isWrittenBy(author, writer)) continue;
       query.log.keep(zxid);
-      window.add(batch, index, { type: kindOf(batch, index), timeMs: batch.timeOf(zxid), author: authors.authorAt(batch, zxid) });
+      listAncestors(query, window.add(batch, index, { type: kindOf(batch, index), timeMs: batch.timeOf(zxid), author }), scope.root);
       if (window.isFull) return false;
     }
   }
@@ -111,25 +120,32 @@ function isCandidate(query: QueryState, scope: PathScope, batch: ChangeBatch, in
   const start = pathStartOf(batch, index);
   const end = pathEndOf(batch, index);
   if (!scope.includes(batch.paths, start, end) || !access.policyGrants(batch.paths, start, end, Right.read)) return false;
-  // The name of a descendant requires READ on its parent.
+  // This spares the replay most changes that an ancestor hides.
   if (end - start > scope.root.length && !access.aclGrants(query.aclOf(batch, batch.parentAcls[index]), Right.read)) return false;
   // The record of an ACL change has only the new ACL, and the previous one may have granted READ.
   return batch.kinds[index] === ChangeNumber.aclChanged || access.aclGrants(query.aclOf(batch, batch.acls[index]), Right.read);
 }
 
+/** Returns what the caller may know about the author of a change. A filter sees no more than this, so it cannot reveal a hidden writer. */
+function authorOf(query: QueryState, { before, after, details: { author } }: WindowChange): ChangeAuthor {
+  const isAdmin = isGranted(query, before, Right.admin) || isGranted(query, after, Right.admin);
+  return {
+    cause: author.cause,
+    sessionId: author.cause === 'sessionExpired' ? query.states.number(before, Numeric.owner) : author.sessionId,
+    identities: isAdmin ? author.identities : [],
+  };
+}
+
 function changeOf(query: QueryState, view: ZnodeView, change: WindowChange): Change {
   const { zxid, before, after } = change;
-  const { type, timeMs, author } = change.details;
+  const { type, timeMs } = change.details;
   const path = query.paths.textOf(change.path);
-  const isAdmin = isGranted(query, before, Right.admin) || isGranted(query, after, Right.admin);
   return {
     zxid,
     timeMs,
     type,
     path,
-    cause: author.cause,
-    sessionId: author.cause === 'sessionExpired' ? query.states.number(before, Numeric.owner) : author.sessionId,
-    identities: isAdmin ? author.identities : [],
+    ...authorOf(query, change),
     before: view.optionalZnodeOf(before, path),
     after: view.optionalZnodeOf(after, path),
     cursor: encodeCursor(zxid, change.ordinal),

@@ -25,7 +25,7 @@ export async function* missedEvents(
   context: QueryContext,
 ): AsyncIterable<MissedEvents> {
   const { after, watches } = request;
-  const moments = new Moments(source.changes, context.nowZxid);
+  const moments = new Moments(source.changes, context);
   await moments.zxidOf({ zxid: after.zxid });
   moments.requireContinuous(after.ordinal === WHOLE_ZXID ? after.zxid : after.zxid - 1, context.nowZxid);
   const events = new EventReplay(source, context, new WatchMatcher(watches), after);

@@ -12,7 +12,7 @@ import {
 } from '@grove/wire';
 import type { AccessPolicy, Acl, CreateOperation, DiffRequest, ListChangesRequest, Operation, ReadAtRequest } from '@grove/wire';
 import type { MissedWatch } from '../history-queries';
-import { collect, MemoryHistory, SUPERUSER } from './memory-history.testkit';
+import { collect, MemoryHistory, SUPERUSER } from '../testing/memory-history';
 import { historyQueries } from './queries';
 
 const HASH = 'c2VjcmV0';
@@ -311,4 +311,44 @@ describe('resources', () => {
       [502, history.zxid],
     ]);
   });
+});
+
+test('every query hides the paths below a znode that the caller may not list', async () => {
+  const history = historyOf(create('/private', '', { acl: ANN_ONLY }), create('/private/open/name', '', { acl: OPEN }));
+  const { queries } = history;
+  const pathsOf = (items: readonly { readonly path: string }[]): string[] =>
+    items
+      .map(({ path }) => path)
+      .filter((path) => path.startsWith('/private/'))
+      .sort();
+  const revealed = async (root: string, identities: readonly string[]): Promise<string[][]> => {
+    const context = history.context(identities);
+    return [
+      (await only(queries.readAt(read(root), context))).znodes,
+      (await only(queries.diff(since(root, 1), context))).differences,
+      (await only(queries.listChanges(list(root), context))).changes,
+    ].map(pathsOf);
+  };
+  const both = ['/private/open', '/private/open/name'];
+  expect(await revealed('/', [])).toEqual([[], [], []]);
+  expect(await revealed('/', ANN)).toEqual([both, both, both]);
+  expect(await revealed('/private/open', [])).toEqual([both, both, both]);
+});
+
+test('a filter by writer matches only the identities that the caller may see', async () => {
+  const history = historyOf(create('/a', '', { acl: [{ rights: 15, identity: { scheme: 'world', id: 'anyone' } }] }));
+  const byAnn = history.write(set('/a', '1'), ANN);
+  const session = history.openSession([]);
+  const bySession = history.write(set('/a', '2'), [], session);
+  const zxidsOf = async (writer: string, identities = SUPERUSER): Promise<number[]> =>
+    (await only(history.queries.listChanges(list('/a', { writer, limit: 1 }), history.context(identities)))).changes.map(
+      ({ zxid }) => zxid,
+    );
+  expect([await zxidsOf('digest:ann'), await zxidsOf('digest:ann:x'), await zxidsOf(String(session), [])]).toEqual([
+    [byAnn],
+    [byAnn],
+    [bySession],
+  ]);
+  expect([await zxidsOf('digest:ann', []), await zxidsOf(`digest:ann:${HASH}`), await zxidsOf('digest:an')]).toEqual([[], [], []]);
+  await expect(zxidsOf('ann')).rejects.toMatchObject({ code: ErrorCode.BADARGUMENTS });
 });

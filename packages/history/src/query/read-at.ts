@@ -1,4 +1,4 @@
-import { ErrorCode, Right, type PastZnode, type ReadAtRequest, type ReadAtResponse } from '@grove/wire';
+import { ErrorCode, type PastZnode, type ReadAtRequest, type ReadAtResponse } from '@grove/wire';
 import { HistoryError } from '../history-error';
 import type { QueryContext } from '../history-queries';
 import type { HistorySource } from '../history-source';
@@ -10,7 +10,7 @@ import { Replay } from './replay';
 import { ResponsePages, znodeBytes } from './response-pages';
 import { treeOrder } from './tree-order';
 import { ValueLoader } from './value-loader';
-import { Word } from './znode-states';
+import { hidesDescendants } from './visibility';
 import { ifReadable, ZnodeView } from './znode-view';
 
 export async function* readAt(source: HistorySource, request: ReadAtRequest, context: QueryContext): AsyncIterable<ReadAtResponse> {
@@ -18,12 +18,12 @@ export async function* readAt(source: HistorySource, request: ReadAtRequest, con
   if (depth < -1) throw badArguments('the depth must be at least 0, or -1 for all levels');
   const scope = PathScope.of(request.path, depth === -1 ? Infinity : depth);
   const query = new QueryState(source, context, !withoutData);
-  const { access, paths, states } = query;
+  const { paths } = query;
   query.authorize(scope);
-  const at = await new Moments(source.changes, context.nowZxid).pointOf(request.at);
+  const at = await new Moments(source.changes, context).pointOf(request.at);
   const { base } = await Replay.at(query, at.zxid, scope, 'scope');
 
-  const mayList = (path: number): boolean => access.aclGrants(states.word(paths.stateOf(path), Word.acl), Right.read);
+  const mayList = (path: number): boolean => !hidesDescendants(query, paths.stateOf(path));
   const root = paths.find(scope.root, 0, scope.root.length);
   if (root === 0) throw new HistoryError(ErrorCode.NONODE, `the znode did not exist at ${pointText(at)}`);
   if (!mayList(root)) throw deniedByAcl(at.zxid);

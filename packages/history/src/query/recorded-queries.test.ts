@@ -4,11 +4,11 @@ import { previousChainOf } from '@grove/storage/dist/block-codec';
 import { SeededRandom } from '@grove/test-kit';
 import { RecordedCluster } from '../files/recorded-cluster.testkit';
 import type { HistorySource } from '../history-source';
-import { SUPERUSER } from './memory-history.testkit';
+import { SUPERUSER } from '../testing/memory-history';
 import { historyQueries } from './queries';
-import { ANN, BOB, randomWrite } from './random-writes.testkit';
-import { ReferenceHistory } from './reference-history.testkit';
-import { compareQueries, seeds } from './reference-queries.testkit';
+import { ANN, BOB, randomWrite } from '../testing/random-writes';
+import { ReferenceHistory } from '../testing/reference-history';
+import { compareQueries, seeds } from '../testing/reference-queries';
 
 const OPTIONS = { snapshotEveryEntries: 25, logKeepEntries: 60, historyMaxBytes: 4096, reapIntervalMs: 300 };
 /** Small enough for bases to be taken and deleted during a run. */

@@ -5,6 +5,7 @@ import { pathEndOf, pathStartOf, type Position } from './batch-columns';
 import { parentEndOf, type PathScope } from './path-scope';
 import { inconsistentHistory } from './query-errors';
 import { endOfZxid, type QueryState } from './query-state';
+import { isHiddenByAncestor } from './visibility';
 import { Flag, Word } from './znode-states';
 
 /** A change for which a replay pins the znode's states. */
@@ -13,6 +14,8 @@ export interface CapturedChange extends Position {
   readonly path: number;
   before: number;
   after: number;
+  /** True if a selected ancestor hid the path from the caller at the time of the change. */
+  isHidden: boolean;
 }
 
 /**
@@ -58,6 +61,7 @@ export class Replay {
         if (incomplete !== 0) await this.complete(incomplete, batch, index);
         if (capture !== undefined) {
           capture.after = states.pin(paths.stateOf(capture.path));
+          capture.isHidden = isHiddenByAncestor(query, capture.path);
           captured += 1;
         }
       }

@@ -6,10 +6,10 @@ import { TreeDriver } from '@grove/tree/dist/testing/tree-driver';
 import { ByteWriter, encodeCursor, encodePolicy, ErrorCode, POLICY_ACL, POLICY_PATH, WHOLE_ZXID, writeWatchEvent } from '@grove/wire';
 import type { AccessRule, Stat } from '@grove/wire';
 import type { MissedWatch } from '../history-queries';
-import { collect, MemoryHistory } from './memory-history.testkit';
-import { applyRandomBlocks, CALLERS, randomPath } from './random-writes.testkit';
-import { ReferenceHistory } from './reference-history.testkit';
-import { compareQueries, seeds } from './reference-queries.testkit';
+import { collect, MemoryHistory } from '../testing/memory-history';
+import { applyRandomBlocks, CALLERS, randomPath } from '../testing/random-writes';
+import { ReferenceHistory } from '../testing/reference-history';
+import { compareQueries, seeds } from '../testing/reference-queries';
 
 jest.setTimeout(60_000);
 

@@ -38,6 +38,8 @@ export interface HistoryInfo {
   readonly inactiveReason: string;
   /** The zxid of the last purge that the replica has completed, or 0. */
   readonly purgedZxid: number;
+  /** The copies of earlier data in the replica's data directory, which a purge does not delete. Absent if there are none. */
+  readonly dataCopies?: readonly string[];
 }
 
 /** A znode as it was at some moment. */
@@ -91,6 +93,7 @@ export interface ListChangesRequest {
   readonly limit: number;
   readonly withoutData: boolean;
   readonly beforeCursor: Uint8Array;
+  readonly writer?: string;
 }
 
 export interface ListChangesResponse {

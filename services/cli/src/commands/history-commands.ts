@@ -82,6 +82,7 @@ export function addHistoryCommands(program: Command, toAction: ToAction): void {
   addRecursiveOption(log, 'also list the changes to all descendants')
     .option('--since <moment>', 'list only the changes after this moment', parseMoment)
     .option('--until <moment>', 'list only the changes up to this moment', parseMomentOrNow)
+    .option('--writer <writer>', 'list only the changes by this session ID or identity, such as digest:ann')
     .option('-n, --limit <number>', 'list at most this many changes; 0 lists all', parseLimit, LOG_LIMIT)
     .option('--no-diff', 'print one line per change, without data')
     .addHelpText('after', logHelp)

@@ -14,6 +14,7 @@ export interface LogOptions {
   readonly recursive?: boolean;
   readonly since?: HistoryMoment;
   readonly until?: HistoryMoment | 'now';
+  readonly writer?: string;
   /** 0 for all changes. */
   readonly limit: number;
   readonly diff: boolean;
@@ -31,7 +32,7 @@ const TYPE_NAMES: Readonly<Record<ChangeType, string>> = {
 export async function log(context: Context, path: string, options: LogOptions): Promise<void> {
   checkPath(path);
   const { terminal } = context;
-  const { since, limit, diff: withData } = options;
+  const { since, limit, writer, diff: withData } = options;
   const until = options.until === 'now' ? undefined : options.until;
   checkOrder('--since', since, '--until', until);
   const isJson = context.output === 'json';
@@ -44,6 +45,7 @@ export async function log(context: Context, path: string, options: LogOptions): 
       withData,
       ...(since !== undefined && { since }),
       ...(until !== undefined && { until }),
+      ...(writer !== undefined && { writer }),
       ...(limit > 0 && { limit }),
     });
     let count = 0;
@@ -57,11 +59,17 @@ export async function log(context: Context, path: string, options: LogOptions): 
     });
     const { range, hasMore } = list;
     if (isJson) terminal.out(`${count === 0 ? head : '\n'}],${JSON.stringify({ range, hasMore, truncated: isTruncated }).slice(1)}\n`);
-    const period = [since !== undefined && ` after ${momentText(since)}`, until !== undefined && ` up to ${momentText(until)}`];
+    const period = [
+      writer !== undefined && ` by ${escapeControlsInLine(writer)}`,
+      since !== undefined && ` after ${momentText(since)}`,
+      until !== undefined && ` up to ${momentText(until)}`,
+    ];
     const found = `${hasMore ? 'the newest ' : ''}${hasMore && count === 1 ? 'change' : plural(count, 'change')}${period.filter((part) => part !== false).join('')}`;
     if (hasMore) terminal.note(`${found}; there are more: raise -n, or use -n 0 for all`);
     else if (range === null || (since !== undefined && !isTruncated)) terminal.note(found);
     else terminal.note(`${found}; the history begins at ${pointText(range.first)}${isTruncated ? ', so older changes are missing' : ''}`);
+    if (count === 0 && writer?.includes(':') === true)
+      terminal.note('an identity matches only on znodes for which you had the admin permission');
     if (count === 0 && options.recursive !== true && !isJson) terminal.note('use -r to include the changes to descendants');
   });
 }

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ErrorCode, historyInfo } from '@grove/client';
+import { ErrorCode, GroveError, historyInfo } from '@grove/client';
 import type { HistoryInfo } from '@grove/client';
 import type { ProbedReplica } from '@grove/diagnosis';
 import { unlessInterrupted } from '../client/context';
@@ -54,6 +54,13 @@ function problemLine({ replica, endpoint }: ReplicaHistory, problem: string): st
   return `${replicaLabel({ replica, endpoint })}: ${problem}`;
 }
 
+/** Names the copies of earlier data that a replica has, or returns null. */
+function copiesProblem({ history }: ReplicaHistory): string | null {
+  const copies = history?.dataCopies ?? [];
+  if (copies.length === 0) return null;
+  return `deleted data remains in ${copies.join(', ')}; delete that from the replica's data directory once you no longer need it for a recovery`;
+}
+
 /** Returns exit code 1 if an endpoint did not report its history. As in `grove status`, the other members do not affect the exit code. */
 export async function historyStatus(context: Context): Promise<number> {
   const { terminal } = context;
@@ -66,6 +73,8 @@ export async function historyStatus(context: Context): Promise<number> {
     for (const each of replicas) {
       const problem = each.error ?? each.history?.inactiveReason ?? '';
       if (problem !== '') terminal.note(problemLine(each, problem));
+      const copies = copiesProblem(each);
+      if (copies !== null) terminal.note(problemLine(each, copies));
     }
   }
   return replicas.some(({ error, endpoint }) => error !== null && context.endpoints.includes(endpoint)) ? 1 : 0;
@@ -83,7 +92,7 @@ function rowsOf({ replica, ranges, bytes, maxBytes, retentionMs, inactiveReason 
   ]);
 }
 
-/** Returns exit code 1 unless every replica has confirmed the purge. */
+/** Returns exit code 1 unless every replica has confirmed the purge and has no copy of earlier data. */
 export async function purgeHistory(context: Context, options: { readonly yes?: boolean }): Promise<number> {
   const { terminal } = context;
   const effect = 'deletes the history on every replica, so that no earlier change can be listed or undone';
@@ -91,7 +100,11 @@ export async function purgeHistory(context: Context, options: { readonly yes?: b
   const { zxid } = await withHistory(context, async (client) => {
     if (options.yes !== true) await confirm(context, `This ${effect}. Purge?`);
     terminal.progress('purging …');
-    return client.history.purge();
+    return client.history.purge().catch((error: unknown) => {
+      // The purge has taken effect. The remaining copies are reported below, for all replicas.
+      if (error instanceof GroveError && error.code === ErrorCode.NOTEMPTY) return { zxid: error.zxid };
+      throw error;
+    });
   });
   terminal.progress('waiting for the other replicas …');
   const deadlineMs = performance.now() + context.timeoutMs;
@@ -107,14 +120,21 @@ export async function purgeHistory(context: Context, options: { readonly yes?: b
     terminal.note(`grove: the purge at zxid ${zxid} continues; \`grove history status --json\` shows each replica's purgedZxid`);
     throw error;
   });
-  const pending = replicas.filter((each) => !isPurged(each));
+  const isClean = (each: ReplicaHistory): boolean => isPurged(each) && copiesProblem(each) === null;
+  const pending = replicas.filter((each) => !isClean(each));
   if (context.output === 'json') {
-    const states = replicas.map((each) => ({ replica: each.replica, endpoint: each.endpoint, purged: isPurged(each), error: each.error }));
+    const states = replicas.map((each) => ({
+      replica: each.replica,
+      endpoint: each.endpoint,
+      purged: isClean(each),
+      error: each.error ?? copiesProblem(each),
+    }));
     terminal.out(json({ zxid, replicas: states }));
   } else terminal.out(`purged the history up to zxid ${zxid} on ${replicas.length - pending.length} of ${replicas.length} replicas\n`);
   for (const each of pending) {
-    const problem = `the purge is not confirmed (${each.error ?? 'still in progress after --timeout'}); the replica purges when it catches up`;
-    terminal.note(colored('red', 'grove:'), ` ${problemLine(each, problem)}`);
+    const unconfirmed = `the purge is not confirmed (${each.error ?? 'still in progress after --timeout'}); the replica purges when it catches up`;
+    for (const problem of [isPurged(each) ? null : unconfirmed, copiesProblem(each)])
+      if (problem !== null) terminal.note(colored('red', 'grove:'), ` ${problemLine(each, problem)}`);
   }
   return pending.length === 0 ? 0 : 1;
 }

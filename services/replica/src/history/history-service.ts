@@ -8,6 +8,7 @@ import { decodeDiffRequest, decodeGetHistoryInfoRequest, decodeListChangesReques
 import { decodePurgeHistoryRequest, decodeReadAtRequest, decodeRestoreRequest, type HistoryCall } from '@grove/wire';
 import type { Configuration } from '../configuration/configuration';
 import { processMemoryBytes } from '../configuration/memory-limits';
+import { listDataCopies } from '../disk/data-copies';
 import type { Method } from '../grpc/grpc-call';
 import { unaryMethod, type UnaryHandler, type UnaryReply } from '../grpc/unary-method';
 import { inActiveScope } from '../process/fault-scope';
@@ -66,7 +67,7 @@ export class HistoryService {
         if (request === null) reply.malformed();
         else {
           engine.purgeHistory({ ...request.call, caller }, (result) => {
-            if (result.ok) reply.ok(encodePurgeHistoryResponse(result.value));
+            if (result.ok) this.confirmPurge(result.value.zxid, reply);
             else fail(reply, result);
           });
         }
@@ -95,9 +96,17 @@ export class HistoryService {
     await Promise.race([Promise.all([...this.calls].map(({ finished }) => finished)), pause(CLEANUP_MS, undefined, { ref: false })]);
   }
 
+  private confirmPurge(zxid: number, reply: UnaryReply): void {
+    const { dataDir, engine } = this.configuration;
+    const copies = listDataCopies(dataDir).join(', ');
+    const message = `the history was purged, but replica ${engine.replica} still has deleted data in ${copies}; delete that from its data directory`;
+    if (copies === '') reply.ok(encodePurgeHistoryResponse({ zxid }));
+    else reply.failed({ code: ErrorCode.NOTEMPTY, message, path: '', zxid, retryAfterMs: 0 });
+  }
+
   private getInfo(engine: EngineApi, call: MembershipCall, reply: UnaryReply): void {
     const { history } = this.deps;
-    const respond = inActiveScope(() => reply.ok(encodeGetHistoryInfoResponse(history.info())));
+    const respond = inActiveScope(() => reply.ok(encodeGetHistoryInfoResponse({ ...history.info(), dataCopies: listDataCopies(this.configuration.dataDir) })));
     engine.admitHistoryCall(call, (result) => {
       if (result.ok) void history.flush(result.value.view.nowZxid).then(respond);
       else fail(reply, result);
@@ -121,8 +130,11 @@ export class HistoryService {
       const call = { ...decoded.call, caller };
       const admit: CallPlan['admit'] = (done) =>
         engine.admitHistoryCall(call, (result) => {
-          const message = result.ok ? this.whyUnavailable(engine) : null;
-          done(message === null ? result : { ok: false, code: ErrorCode.UNIMPLEMENTED, message });
+          const message = this.whyUnavailable(engine);
+          const isRecovered = (engine.lineage?.clusterId ?? '') !== '';
+          if (!result.ok) done(result);
+          else if (message !== null) done({ ok: false, code: ErrorCode.UNIMPLEMENTED, message });
+          else done({ ok: true, value: { ...result.value, view: { ...result.value.view, isRecovered } } });
         });
       reply.parts((sink) => {
         const query = new QueryCall(this.deps, { operation, path: request.path, admit, responses: responses(request, call) }, sink);

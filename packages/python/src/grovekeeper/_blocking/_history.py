@@ -51,6 +51,7 @@ class History:
         until: Moment | None = None,
         limit: int = 100,
         before: bytes | None = None,
+        writer: str | None = None,
         timeout: float | None = None,
     ) -> ChangePage:
         """Returns the newest changes to a znode, which need not exist.
@@ -64,6 +65,7 @@ class History:
             until: List only changes up to this moment.
             limit: The maximum number of changes; 0 for all.
             before: The cursor of a change. Only older changes are listed.
+            writer: List only changes by this session ID, in decimal, or by this identity, such as "digest:ann".
         """
         if before is not None and not isinstance(before, bytes):
             raise TypeError(
@@ -76,6 +78,7 @@ class History:
             until=encode_optional_moment(until),
             limit=checked_int("limit", limit),
             before_cursor=before,
+            writer=writer,
         )
         parts = wait(self._scope.submit(history.list_changes(self._connection, request, self._limit(timeout))))
         changes = [change_of(change) for part in parts for change in part.changes]

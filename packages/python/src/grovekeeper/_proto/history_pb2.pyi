@@ -88,7 +88,7 @@ class GetHistoryInfoRequest(_message.Message):
     def __init__(self, call: _Optional[_Union[_coordination_pb2.CallOptions, _Mapping]] = ...) -> None: ...
 
 class GetHistoryInfoResponse(_message.Message):
-    __slots__ = ("replica", "ranges", "bytes", "max_bytes", "retention_ms", "inactive_reason", "purged_zxid")
+    __slots__ = ("replica", "ranges", "bytes", "max_bytes", "retention_ms", "inactive_reason", "purged_zxid", "data_copies")
     REPLICA_FIELD_NUMBER: _ClassVar[int]
     RANGES_FIELD_NUMBER: _ClassVar[int]
     BYTES_FIELD_NUMBER: _ClassVar[int]
@@ -96,6 +96,7 @@ class GetHistoryInfoResponse(_message.Message):
     RETENTION_MS_FIELD_NUMBER: _ClassVar[int]
     INACTIVE_REASON_FIELD_NUMBER: _ClassVar[int]
     PURGED_ZXID_FIELD_NUMBER: _ClassVar[int]
+    DATA_COPIES_FIELD_NUMBER: _ClassVar[int]
     replica: int
     ranges: _containers.RepeatedCompositeFieldContainer[HistoryRange]
     bytes: int
@@ -103,7 +104,8 @@ class GetHistoryInfoResponse(_message.Message):
     retention_ms: int
     inactive_reason: str
     purged_zxid: int
-    def __init__(self, replica: _Optional[int] = ..., ranges: _Optional[_Iterable[_Union[HistoryRange, _Mapping]]] = ..., bytes: _Optional[int] = ..., max_bytes: _Optional[int] = ..., retention_ms: _Optional[int] = ..., inactive_reason: _Optional[str] = ..., purged_zxid: _Optional[int] = ...) -> None: ...
+    data_copies: _containers.RepeatedScalarFieldContainer[str]
+    def __init__(self, replica: _Optional[int] = ..., ranges: _Optional[_Iterable[_Union[HistoryRange, _Mapping]]] = ..., bytes: _Optional[int] = ..., max_bytes: _Optional[int] = ..., retention_ms: _Optional[int] = ..., inactive_reason: _Optional[str] = ..., purged_zxid: _Optional[int] = ..., data_copies: _Optional[_Iterable[str]] = ...) -> None: ...
 
 class PastZnode(_message.Message):
     __slots__ = ("path", "data", "no_data", "stat", "acl", "unreadable")
@@ -146,7 +148,7 @@ class Change(_message.Message):
     def __init__(self, zxid: _Optional[int] = ..., time_ms: _Optional[int] = ..., type: _Optional[_Union[ChangeType, str]] = ..., path: _Optional[str] = ..., cause: _Optional[_Union[ChangeCause, str]] = ..., session_id: _Optional[int] = ..., identities: _Optional[_Iterable[_Union[_coordination_pb2.Identity, _Mapping]]] = ..., before: _Optional[_Union[PastZnode, _Mapping]] = ..., after: _Optional[_Union[PastZnode, _Mapping]] = ..., cursor: _Optional[bytes] = ...) -> None: ...
 
 class ListChangesRequest(_message.Message):
-    __slots__ = ("path", "recursive", "since", "until", "limit", "without_data", "before_cursor", "call")
+    __slots__ = ("path", "recursive", "since", "until", "limit", "without_data", "before_cursor", "writer", "call")
     PATH_FIELD_NUMBER: _ClassVar[int]
     RECURSIVE_FIELD_NUMBER: _ClassVar[int]
     SINCE_FIELD_NUMBER: _ClassVar[int]
@@ -154,6 +156,7 @@ class ListChangesRequest(_message.Message):
     LIMIT_FIELD_NUMBER: _ClassVar[int]
     WITHOUT_DATA_FIELD_NUMBER: _ClassVar[int]
     BEFORE_CURSOR_FIELD_NUMBER: _ClassVar[int]
+    WRITER_FIELD_NUMBER: _ClassVar[int]
     CALL_FIELD_NUMBER: _ClassVar[int]
     path: str
     recursive: bool
@@ -162,8 +165,9 @@ class ListChangesRequest(_message.Message):
     limit: int
     without_data: bool
     before_cursor: bytes
+    writer: str
     call: _coordination_pb2.CallOptions
-    def __init__(self, path: _Optional[str] = ..., recursive: bool = ..., since: _Optional[_Union[Moment, _Mapping]] = ..., until: _Optional[_Union[Moment, _Mapping]] = ..., limit: _Optional[int] = ..., without_data: bool = ..., before_cursor: _Optional[bytes] = ..., call: _Optional[_Union[_coordination_pb2.CallOptions, _Mapping]] = ...) -> None: ...
+    def __init__(self, path: _Optional[str] = ..., recursive: bool = ..., since: _Optional[_Union[Moment, _Mapping]] = ..., until: _Optional[_Union[Moment, _Mapping]] = ..., limit: _Optional[int] = ..., without_data: bool = ..., before_cursor: _Optional[bytes] = ..., writer: _Optional[str] = ..., call: _Optional[_Union[_coordination_pb2.CallOptions, _Mapping]] = ...) -> None: ...
 
 class ListChangesResponse(_message.Message):
     __slots__ = ("changes", "range", "has_more")

@@ -4,7 +4,16 @@ import { bodyOf } from '@grove/storage';
 import type { ReferenceAcl } from '@grove/tree/dist/testing/reference-access';
 import { ReferenceTree, type ReferenceChange } from '@grove/tree/dist/testing/reference-tree';
 import { BlockBodyReader, decodeOperation, decodeSessionAttached, decodeSessionOpened, decodeSessionsExpired } from '@grove/wire';
-import { decodeZnodesReaped, EntryKind, type ChangeCause, type ChangeType, type EntryView, type Origin, type Stat } from '@grove/wire';
+import {
+  decodeZnodesReaped,
+  EntryKind,
+  type ChangeCause,
+  type ChangeType,
+  type EntryView,
+  type HistoryPoint,
+  type Origin,
+  type Stat,
+} from '@grove/wire';
 
 const CONFIG = '/zookeeper/config';
 
@@ -23,7 +32,8 @@ export interface RecordedChange {
   readonly timeMs: number;
   readonly type: ChangeType;
   readonly path: string;
-  readonly parentAcl: ReferenceAcl;
+  /** The ACLs of the znode's ancestors at the time of the change, by path. */
+  readonly ancestorAcls: ReadonlyMap<string, ReferenceAcl>;
   readonly cause: ChangeCause;
   readonly sessionId: number;
   readonly identities: readonly string[];
@@ -31,13 +41,26 @@ export interface RecordedChange {
   readonly after: ReferenceZnode | null;
 }
 
+/** The start of a recovered cluster. */
+export interface ReferenceRecovery {
+  readonly zxid: number;
+  readonly timeMs: number;
+  /** The data of /zookeeper/config. */
+  readonly config: string;
+  /** The sequence counters after the recovery, by path. */
+  readonly counters: ReadonlyMap<string, number>;
+}
+
 /** Replays a log on the reference tree, and keeps a full copy of every state. */
 export class ReferenceHistory {
   readonly changes: RecordedChange[] = [];
+  /** The time after each block, or 0 while the log has no timestamp. */
+  readonly blockEnds: HistoryPoint[] = [];
   private readonly tree = new ReferenceTree(1 << 20);
-  private readonly states: ReferenceState[] = [];
+  private readonly states = new Map<number, ReferenceState>();
+  private latest: ReferenceState = new Map();
   /** The changed znode at the moment when the reference tree recorded the change. */
-  private readonly atChange = new WeakMap<ReferenceChange, ReferenceZnode>();
+  private readonly atChange = new WeakMap<ReferenceChange, { znode: ReferenceZnode } & Pick<RecordedChange, 'ancestorAcls'>>();
   private readonly origins = new Map<number, Origin>();
   private timeMs = 0;
 
@@ -45,26 +68,51 @@ export class ReferenceHistory {
   constructor(blocks: readonly Block[]) {
     const { changes } = this.tree;
     changes.push = (change: ReferenceChange): number => {
-      this.atChange.set(change, this.znodeAt(change.path));
+      this.atChange.set(change, { znode: this.znodeAt(change.path), ancestorAcls: this.ancestorAclsOf(change.path) });
       return Array.prototype.push.call(changes, change);
     };
-    this.saveState();
-    for (const block of blocks) {
-      if (block.type === 'level') this.tree.raiseFeatureLevel(block.firstIndex, 0, block.level ?? 0);
-      if (block.config !== undefined) this.applyConfig(block.firstIndex, configText(block.config));
-      if (block.type === 'entries') this.applyEntries(block);
-      else this.saveState();
-    }
+    this.saveState(0);
+    for (const block of blocks) this.append(block);
+  }
+
+  append(block: Block): void {
+    if (block.type === 'level') this.tree.raiseFeatureLevel(block.firstIndex, 0, block.level ?? 0);
+    if (block.config !== undefined) this.applyConfig(block.firstIndex, configText(block.config));
+    if (block.type === 'entries') this.applyEntries(block);
+    else this.saveState(block.lastIndex);
+    this.blockEnds.push({ zxid: block.lastIndex, timeMs: this.timeMs });
+  }
+
+  /** Ends all sessions, and continues at a later zxid and time. */
+  recover({ zxid, timeMs, config, counters }: ReferenceRecovery): void {
+    const { tree } = this;
+    const generations = [...tree.sessions.values()].map(({ generation }) => generation);
+    tree.expire(zxid - 1, timeMs - tree.clockOffsetMs, [...tree.sessions.keys()], generations);
+    for (const [path, znode] of tree.znodes) znode.creations = counters.get(path) ?? znode.creations;
+    this.timeMs = Math.max(this.timeMs, timeMs);
+    this.applyConfig(zxid, config);
+    this.saveState(zxid);
+    this.blockEnds.push({ zxid, timeMs: this.timeMs });
   }
 
   stateAt(zxid: number): ReferenceState {
-    const state = this.states[zxid];
+    const state = this.states.get(zxid);
     if (state === undefined) throw new Error(`the reference has no state at zxid ${zxid}`);
     return state;
   }
 
-  private saveState(): void {
-    this.states.push(new Map([...this.tree.znodes.keys()].map((path) => [path, this.znodeAt(path)])));
+  private saveState(zxid: number): void {
+    this.latest = new Map([...this.tree.znodes.keys()].map((path) => [path, this.znodeAt(path)]));
+    this.states.set(zxid, this.latest);
+  }
+
+  private ancestorAclsOf(path: string): Map<string, ReferenceAcl> {
+    const acls = new Map<string, ReferenceAcl>();
+    for (let ancestor = path; ancestor !== '/';) {
+      ancestor = ancestor.slice(0, Math.max(1, ancestor.lastIndexOf('/')));
+      acls.set(ancestor, this.tree.znodes.get(ancestor)?.acl ?? []);
+    }
+    return acls;
   }
 
   private znodeAt(path: string): ReferenceZnode {
@@ -79,14 +127,13 @@ export class ReferenceHistory {
     const { timeMs } = this;
     Object.assign(this.tree.znodes.get(CONFIG) ?? {}, { data, version: before.stat.version + 1, mzxid: zxid, mtimeMs: timeMs });
     const author = { cause: 'cluster', sessionId: 0, identities: [] } as const;
-    const parentAcl = this.znodeAt('/zookeeper').acl;
     this.changes.push({
       zxid,
       ordinal: 0,
       timeMs,
       type: 'dataChanged',
       path: CONFIG,
-      parentAcl,
+      ancestorAcls: this.ancestorAclsOf(CONFIG),
       ...author,
       before,
       after: this.znodeAt(CONFIG),
@@ -109,7 +156,7 @@ export class ReferenceHistory {
         const cause = this.applyEntry(zxid, reader.timeMs ?? 0, entry);
         this.recordChanges(this.tree.changes.slice(from), { cause, sessionId: entry.sessionId, identities });
       }
-      this.saveState();
+      this.saveState(zxid);
     }
   }
 
@@ -148,11 +195,12 @@ export class ReferenceHistory {
   }
 
   private recordChanges(changes: readonly ReferenceChange[], author: Pick<RecordedChange, 'cause' | 'sessionId' | 'identities'>): void {
-    const latest = new Map(this.states.at(-1));
+    const latest = new Map(this.latest);
     for (const change of changes) {
-      const { zxid, ordinal, kind: type, path, parentAcl } = change;
-      const now = this.atChange.get(change);
-      if (now === undefined) throw new Error('a change was not observed');
+      const { zxid, ordinal, kind: type, path } = change;
+      const observed = this.atChange.get(change);
+      if (observed === undefined) throw new Error('a change was not observed');
+      const { znode: now, ancestorAcls } = observed;
       let before = type === 'created' ? null : type === 'deleted' ? now : (latest.get(path) ?? null);
       // Earlier operations of a multi may have changed the children.
       const { pzxid, cversion, numChildren } = now.stat;
@@ -160,7 +208,7 @@ export class ReferenceHistory {
       latest.set(path, now);
       const sessionId = author.cause === 'sessionExpired' ? now.stat.ownerSessionId : author.sessionId;
       const after = type === 'deleted' ? null : now;
-      this.changes.push({ zxid, ordinal, timeMs: this.timeMs, type, path, parentAcl, ...author, sessionId, before, after });
+      this.changes.push({ zxid, ordinal, timeMs: this.timeMs, type, path, ancestorAcls, ...author, sessionId, before, after });
     }
   }
 }

@@ -5,7 +5,7 @@ import { BlockBodyReader, encodeBlockBody, encodeOperation, encodeSessionOpened,
 import type { HistoryPoint, Operation } from '@grove/wire';
 import type { HistoryQueries, QueryContext } from '../history-queries';
 import type { BaseSnapshot, ChangeBatch, HistorySource } from '../history-source';
-import { historyQueries } from './queries';
+import { historyQueries } from '../query/queries';
 
 export interface TestEntry {
   readonly kind: number;

@@ -1,12 +1,12 @@
 import { deepStrictEqual } from 'node:assert';
 import type { SeededRandom } from '@grove/test-kit';
 import { grants, identityOf, RIGHT, withoutHash, type ReferenceAcl } from '@grove/tree/dist/testing/reference-access';
-import { encodeCursor, ErrorCode, type Difference, type HistoryRange, type PastZnode } from '@grove/wire';
+import { encodeCursor, ErrorCode, type Change, type Difference, type HistoryRange, type PastZnode } from '@grove/wire';
 import { HistoryError } from '../history-error';
 import type { HistoryQueries, QueryContext } from '../history-queries';
-import { collect } from './memory-history.testkit';
-import { CALLERS, randomPath } from './random-writes.testkit';
-import type { ReferenceHistory, ReferenceState, ReferenceZnode } from './reference-history.testkit';
+import { collect } from './memory-history';
+import { CALLERS, randomPath } from './random-writes';
+import type { ReferenceHistory, ReferenceState, ReferenceZnode } from './reference-history';
 
 /** The number of seeds that the seeded tests run, which GROVE_HISTORY_SEEDS overrides. */
 export function seeds(byDefault: number): number[] {
@@ -23,12 +23,15 @@ async function resultOrCode<Result>(result: Promise<Result>): Promise<Result | n
   try {
     return await result;
   } catch (error) {
-    if (error instanceof HistoryError) return error.code;
+    if (error instanceof HistoryError && error.code !== ErrorCode.COMPACTED) return error.code;
     throw error;
   }
 }
 
-/** Runs one random query of each kind within a range, and throws unless each result equals the reference's. Returns the number of items. */
+/**
+ * Runs one random query of each kind within a range, and throws unless each result equals the reference's. Returns the number of items.
+ * @throws HistoryError COMPACTED if a query is refused.
+ */
 export async function compareQueries(
   queries: HistoryQueries,
   reference: ReferenceHistory,
@@ -58,11 +61,17 @@ export async function compareQueries(
   const differences = collect(queries.diff(diff, context)).then((all) => all.flatMap((response) => response.differences));
   await compare(diff, differences, expected.diff(path, recursive, from, to));
 
-  const all = expected.changes(path, recursive, from, to);
+  const writer =
+    random.below(3) > 0
+      ? ''
+      : random.pick(['digest:ann', 'x509:CN=bob', String(random.pick([0, ...reference.changes.map(({ sessionId }) => sessionId)]) || 1)]);
+  const all = expected.changes(path, recursive, from, to).filter(({ sessionId, identities }) => {
+    return ['', String(sessionId), ...identities.map(({ scheme, id }) => `${scheme}:${id}`.replace(/:x$/, ''))].includes(writer);
+  });
   const skipped = random.below(2) === 0 ? 0 : random.below(all.length + 1);
   const limit = random.pick([0, 0, 1, 5, all.length - skipped]);
   const beforeCursor = all[skipped - 1]?.cursor ?? new Uint8Array(0);
-  const list = { path, recursive, since: { zxid: from }, until: { zxid: to }, limit, withoutData, beforeCursor };
+  const list = { path, recursive, since: { zxid: from }, until: { zxid: to }, limit, withoutData, beforeCursor, writer };
   const changes = collect(queries.listChanges(list, context)).then((responses) => [
     ...responses.flatMap((response) => response.changes),
     responses.at(-1)?.hasMore,
@@ -110,11 +119,12 @@ class ReferenceQueries {
     return visit(root);
   }
 
-  changes(root: string, recursive: boolean, from: number, to: number): { readonly cursor: Uint8Array }[] {
+  changes(root: string, recursive: boolean, from: number, to: number): Change[] {
     const isBelow = (path: string): boolean => recursive && (root === '/' || path.startsWith(`${root}/`));
     return this.reference.changes
       .filter(({ zxid, before, after }) => zxid > from && zxid <= to && (this.mayRead(before) || this.mayRead(after)))
-      .filter(({ path, parentAcl }) => path === root || (isBelow(path) && this.grants(parentAcl, RIGHT.read)))
+      .filter(({ path }) => path === root || isBelow(path))
+      .filter(({ ancestorAcls }) => [...ancestorAcls].every(([path, acl]) => path.length < root.length || this.grants(acl, RIGHT.read)))
       .reverse()
       .map(({ zxid, ordinal, timeMs, type, path, cause, sessionId, identities, before, after }) => {
         const isAdmin = [before, after].some((znode) => znode !== null && this.grants(znode.acl, RIGHT.admin));

@@ -1,7 +1,7 @@
 import type { SeededRandom } from '@grove/test-kit';
 import { encodeOperation, encodeSessionsExpired, encodeZnodesReaped, EntryKind } from '@grove/wire';
 import type { Acl, CreateOperation, DeleteOperation, MultiPart, Operation, SetDataOperation } from '@grove/wire';
-import { SUPERUSER, type MemoryHistory, type TestEntry } from './memory-history.testkit';
+import { SUPERUSER, type MemoryHistory, type TestEntry } from './memory-history';
 
 export const ANN: readonly string[] = ['digest:ann:c2VjcmV0', 'ip:10.0.0.1'];
 export const BOB: readonly string[] = ['x509:CN=bob', 'ip:10.1.0.1'];
