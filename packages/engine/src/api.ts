@@ -285,6 +285,8 @@ export interface MissedEventsRead {
 export interface MissedEventsPort {
   /** Returns true if the disk history is continuous from the state at this zxid to the present. */
   retains(zxid: number): boolean;
+  /** Returns true if a read can ask another replica, whose history may be continuous from the state at this zxid. */
+  peerMayRetain?(zxid: number): boolean;
   /** Queues a read. The queue has no limit, because each read belongs to a watch, and watches are limited. */
   read(listener: MissedEventsListener): MissedEventsRead;
 }

@@ -1,3 +1,4 @@
+export { firstMissedZxid } from './watches/disk-replay';
 export * from './api';
 export type * from './backup-feed-api';
 export * from './options';

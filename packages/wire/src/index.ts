@@ -72,4 +72,5 @@ export * from './maintenance/import-state';
 export type * from './history/history-types';
 export * from './history/history-requests';
 export * from './history/history-responses';
+export * from './history/peer-missed-events';
 export { isWrittenBy } from './history/writer-filter';

@@ -170,7 +170,7 @@ export class Replica {
     const stores = await this.deps.openStores(configuration.dataDir, (error) => this.fatal('disk failure', error));
     const history = await HistoryRecording.open(configuration, stores.retainedLog, logger);
     this.history = history;
-    const historyService = new HistoryService(configuration, history, logger);
+    const historyService = new HistoryService(configuration, history, logger, clock);
     this.historyService = historyService;
     const access = await this.openAccess();
     // The transport and the engine depend on each other. Creating the transport first is safe, because it opens no connections until the
@@ -200,6 +200,7 @@ export class Replica {
     this.backup?.attach(engine.backupFeed);
 
     const { server: peerServer, port: peerPort } = await peers.listen(listenHost, configuration.peerPort);
+    historyService.servePeers(engine, peerServer);
     const frontEnds = new ClientFrontEnds(configuration, options, {
       engine,
       historyService,

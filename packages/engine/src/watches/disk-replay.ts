@@ -17,9 +17,14 @@ export function isInMemory(history: HistoryApi, position: ChangePosition): boole
   return firstMissedZxid(position) >= history.firstZxid;
 }
 
-/** Returns true if the disk history has every change after this position. */
-export function isOnDisk(port: MissedEventsPort | undefined, position: ChangePosition): port is MissedEventsPort {
+/** Returns true if this replica's disk history has every change after this position. */
+export function isOnOwnDisk(port: MissedEventsPort | undefined, position: ChangePosition): boolean {
   return port?.retains(firstMissedZxid(position) - 1) === true;
+}
+
+/** Returns true if this replica's disk history has every change after this position, or if another replica's may have them. */
+export function isOnDisk(port: MissedEventsPort | undefined, position: ChangePosition): port is MissedEventsPort {
+  return isOnOwnDisk(port, position) || port?.peerMayRetain?.(firstMissedZxid(position) - 1) === true;
 }
 
 /** Encodes events as the `events` field of a WatchResponse. */

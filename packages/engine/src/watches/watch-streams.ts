@@ -7,7 +7,7 @@ import type { MissedEventsPort, MissedWatch, WatchCall, WatchSink } from '../api
 import { identityName } from '../fairness/identity-name';
 import { FRESH_WAIT_MS, NOT_FRESH, RETRY_AFTER_MS } from '../reads/freshness';
 import type { ReadBarrier } from '../reads/read-barrier';
-import { DiskReplay, eventsField, isInMemory, isOnDisk } from './disk-replay';
+import { DiskReplay, eventsField, isInMemory, isOnDisk, isOnOwnDisk } from './disk-replay';
 import type { ReplayClient } from './disk-replay';
 import { mayReceive, isVisible, visibleDetails } from './event-visibility';
 import { StreamBacklog } from './stream-backlog';
@@ -90,7 +90,7 @@ interface Stream {
 /**
  * Implements the Watch RPC. Each stream tracks its position in the change history, so no event is lost or duplicated (P7). A slow stream
  * uses no extra memory: it falls behind. Once its position is dropped from the in-memory history, it continues from the disk history, or
- * ends with COMPACTED if that does not reach back either.
+ * ends with COMPACTED if no replica's history reaches back.
  */
 export class WatchStreams {
   private readonly streams = new Set<Stream>();
@@ -243,8 +243,14 @@ export class WatchStreams {
         return;
       }
     }
-    this.respond(stream, EMPTY_EVENTS, 0, stream.zxid, stream.ordinal, nowMs);
+    // The first response confirms the cursor, so it waits while it is unknown whether another replica retains it.
+    if (stream.disk === null || isOnOwnDisk(this.host.missedEvents, stream)) this.confirm(stream, nowMs);
     this.host.wantFlush();
+  }
+
+  /** Sends the first response, which has no events, unless it has been sent. */
+  private confirm(stream: Stream, nowMs: number): void {
+    if (stream.sentZxid < 0) this.respond(stream, EMPTY_EVENTS, 0, stream.zxid, stream.ordinal, nowMs);
   }
 
   /** Continues the stream after its cursor, from memory if possible and otherwise from disk. Returns false if neither reaches back. */
@@ -276,6 +282,7 @@ export class WatchStreams {
       onRead: () => [missedWatchOf(stream.call)],
       onEvents: (events) => {
         if (!this.authorize(stream)) return;
+        this.confirm(stream, this.host.nowMs());
         followDisk();
         if (events.length > 0) this.respond(stream, eventsField(events), events.length, stream.zxid, stream.ordinal, this.host.nowMs());
       },

@@ -11,8 +11,13 @@ import { processMemoryBytes } from '../configuration/memory-limits';
 import { listDataCopies } from '../disk/data-copies';
 import type { Method } from '../grpc/grpc-call';
 import { unaryMethod, type UnaryHandler, type UnaryReply } from '../grpc/unary-method';
+import { missedEventsPath } from '../peers/peer-protocol';
+import type { PeerServer } from '../peers/peer-server';
+import { callRelay } from '../peers/relay-call';
 import { inActiveScope } from '../process/fault-scope';
 import { missedEventsPort } from './missed-events';
+import { PeerEvents } from './peer-events';
+import { peerEventsHandler } from './peer-events-handler';
 import { QueryCall, type CallPlan } from './query-call';
 import type { QueryDeps, RecordedHistory } from './query-deps';
 import { queryMemoryBytes } from './query-memory';
@@ -32,16 +37,32 @@ export class HistoryService {
   private readonly deps: QueryDeps;
   private readonly process: QueryProcess;
   private readonly calls = new Set<QueryCall>();
+  private engine: EngineApi | null = null;
 
   constructor(
-    private readonly configuration: Pick<Configuration, 'dataDir' | 'history' | 'engine'>,
+    private readonly configuration: Pick<Configuration, 'dataDir' | 'history' | 'engine' | 'peer'>,
     history: RecordedHistory & { readonly directory: string },
     logger: Logger,
+    clock: Clock,
   ) {
     const memoryMaxBytes = queryMemoryBytes(configuration.history.queryMemoryBytes, processMemoryBytes());
     this.process = new QueryProcess({ dataDir: configuration.dataDir, directory: history.directory, memoryMaxBytes }, logger);
     this.deps = { history, slots: new QuerySlots(configuration.history.queriesMax), runner: this.process };
-    this.missedEvents = missedEventsPort(this.deps);
+    const peers = new PeerEvents({
+      peers: () =>
+        this.engine?.status().config.members.filter(({ id, incarnation }) => id !== configuration.engine.replica && incarnation !== '') ??
+        [],
+      call: (address, request, timeoutMs) =>
+        new Promise((done) => callRelay(address, request, timeoutMs, configuration.peer, clock, done, missedEventsPath)),
+    });
+    this.missedEvents = missedEventsPort(this.deps, peers);
+  }
+
+  /** Begins to exchange missed events with the other members. */
+  servePeers(engine: EngineApi, peerServer: PeerServer): void {
+    this.engine = engine;
+    const replica = { incarnation: () => engine.incarnation, appliedZxid: () => engine.status().appliedIndex };
+    peerServer.serveRelay(peerEventsHandler(this.deps, replica), missedEventsPath);
   }
 
   /** Returns the gRPC methods, keyed by name. */
@@ -106,7 +127,9 @@ export class HistoryService {
 
   private getInfo(engine: EngineApi, call: MembershipCall, reply: UnaryReply): void {
     const { history } = this.deps;
-    const respond = inActiveScope(() => reply.ok(encodeGetHistoryInfoResponse({ ...history.info(), dataCopies: listDataCopies(this.configuration.dataDir) })));
+    const respond = inActiveScope(() =>
+      reply.ok(encodeGetHistoryInfoResponse({ ...history.info(), dataCopies: listDataCopies(this.configuration.dataDir) })),
+    );
     engine.admitHistoryCall(call, (result) => {
       if (result.ok) void history.flush(result.value.view.nowZxid).then(respond);
       else fail(reply, result);

@@ -1,7 +1,9 @@
-import type { MissedEventsEnd, MissedEventsListener, MissedEventsPort, MissedEventsRead } from '@grove/engine';
-import { HistoryError } from '@grove/history';
+import { firstMissedZxid } from '@grove/engine';
+import type { MissedEventsEnd, MissedEventsListener, MissedEventsPort, MissedEventsRead, QueryView } from '@grove/engine';
+import { HistoryError, type MissedEvents, type MissedEventsRequest } from '@grove/history';
 import { ErrorCode } from '@grove/wire';
-import { flushed } from './query-deps';
+import { localEvents, retainedFrom } from './local-events';
+import type { PeerEvents } from './peer-events';
 import type { QueryDeps } from './query-deps';
 
 /** A read gives up its slot if its client takes no events for this long. */
@@ -9,14 +11,13 @@ export const PAUSE_MS_MAX = 1_000;
 /** If other queries are waiting, a read gives up its slot after making progress for this long. */
 export const TURN_MS = 5_000;
 
-/** Reads the events that watches have missed, in the query process. */
-export function missedEventsPort(deps: QueryDeps): MissedEventsPort {
+/** Reads the events that watches have missed, in the query process or, if this replica does not retain them, from `peers`. */
+export function missedEventsPort(deps: QueryDeps, peers?: PeerEvents): MissedEventsPort {
   return {
-    retains: (zxid) => {
-      const { ranges, inactiveReason } = deps.history.info();
-      return inactiveReason === '' && zxid >= (ranges.at(-1)?.first.zxid ?? Infinity);
-    },
-    read: (listener) => new Read(deps, listener),
+    retains: (zxid) => zxid + 1 >= retainedFrom(deps.history),
+    // A peer that lags may still have purged data.
+    peerMayRetain: (zxid) => peers !== undefined && zxid >= deps.history.info().purgedZxid,
+    read: (listener) => new Read(deps, peers, listener),
   };
 }
 
@@ -26,6 +27,7 @@ class Read implements MissedEventsRead {
 
   constructor(
     private readonly deps: QueryDeps,
+    private readonly peers: PeerEvents | undefined,
     private readonly listener: MissedEventsListener,
   ) {
     // Any other exception comes from the engine. It becomes an unhandled rejection, which terminates the replica.
@@ -51,13 +53,12 @@ class Read implements MissedEventsRead {
   }
 
   private async run(): Promise<MissedEventsEnd> {
-    const { history, runner, slots } = this.deps;
+    const { slots } = this.deps;
     const { signal } = this.abort;
     signal.throwIfAborted();
     const { watches, after, view } = this.listener.begin();
-    await flushed(history, view.nowZxid, signal);
     let turnEndMs = Infinity;
-    for await (const page of runner.run({ type: 'missedEvents', request: { watches, after } }, view, signal)) {
+    for await (const page of this.pages({ watches, after }, view)) {
       signal.throwIfAborted();
       const hasAdvanced = page.position.zxid !== after.zxid || page.position.ordinal !== after.ordinal;
       if (hasAdvanced) turnEndMs = Math.min(turnEndMs, performance.now() + TURN_MS);
@@ -72,6 +73,30 @@ class Read implements MissedEventsRead {
       if (!isWanted || (slots.isContended && performance.now() >= turnEndMs)) return { type: 'interrupted' };
     }
     return { type: 'complete' };
+  }
+
+  /** Continues at the peers if this replica's history does not reach back, or has a missing or corrupted file. */
+  private async *pages({ watches, after }: MissedEventsRequest, view: QueryView): AsyncGenerator<MissedEvents> {
+    const { deps, peers } = this;
+    const { signal } = this.abort;
+    let position = after;
+    try {
+      if (peers === undefined || firstMissedZxid(after) >= retainedFrom(deps.history)) {
+        for await (const page of localEvents(deps, { watches, after }, view, signal)) {
+          ({ position } = page);
+          yield page;
+        }
+        return;
+      }
+    } catch (error) {
+      if (peers === undefined || !(error instanceof HistoryError) || error.code !== ErrorCode.COMPACTED) throw error;
+    }
+    for await (const page of peers.read({ watches, after: position }, view, signal)) {
+      if (firstMissedZxid(position) <= deps.history.info().purgedZxid)
+        throw new HistoryError(ErrorCode.COMPACTED, 'the history was purged');
+      ({ position } = page);
+      yield page;
+    }
   }
 }
 

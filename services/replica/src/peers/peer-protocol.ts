@@ -18,6 +18,7 @@ export const identifyPath = '/grove.peer.v1.PeerService/Identify';
 
 /** The method that answers a client's request on behalf of another member. */
 export const relayPath = '/grove.peer.v1.PeerService/Relay';
+export const missedEventsPath = '/grove.peer.v1.PeerService/ReadMissedEvents';
 
 /**
  * Names of a stream's response headers. The first header holds the ID of the listening process. The second holds the reason why that

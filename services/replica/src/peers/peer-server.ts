@@ -62,7 +62,8 @@ export class PeerServer {
    * same replica ID replaces existing streams only after the engine has recognized that process as the member.
    */
   private readonly current = new Map<string, PeerStream>();
-  private relay: RelayHandler | null = null;
+  /** The handlers of unary calls, by path. */
+  private readonly relays = new Map<string, RelayHandler>();
 
   constructor(
     private readonly events: PeerEvents,
@@ -96,8 +97,8 @@ export class PeerServer {
     return this.acceptor.listen(host, port);
   }
 
-  serveRelay(handler: RelayHandler): void {
-    this.relay = handler;
+  serveRelay(handler: RelayHandler, path = relayPath): void {
+    this.relays.set(path, handler);
   }
 
   close(): void {
@@ -117,7 +118,8 @@ export class PeerServer {
   private onCall(call: ByteCall, headers: Headers, address: string, isTls: boolean): CallEvents {
     const path = headers.get(':path') ?? '';
     if (path === identifyPath) return this.handleIdentify(call);
-    if (path === relayPath && this.relay !== null) return handleRelay(call, this.relay, isTls);
+    const relay = this.relays.get(path);
+    if (relay !== undefined) return handleRelay(call, relay, isTls);
     const channel = channelOfPath.get(path);
     const stream = new PeerStream(call, channel ?? 'control', address, this);
     if (channel === undefined) stream.refuse(GrpcStatus.UNIMPLEMENTED, `unknown method ${path.slice(0, DETAILS_LETTERS_MAX)}`);

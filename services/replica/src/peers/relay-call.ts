@@ -16,7 +16,7 @@ function causeOf(error: NodeJS.ErrnoException): string | undefined {
 }
 
 /**
- * Calls the Relay RPC at a peer address, and passes the encoded response or the failure to `done`. Each call has its own connection, so
+ * Calls a unary RPC at a peer address, and passes the encoded response or the failure to `done`. Each call has its own connection, so
  * that a large response never delays a vote or a heartbeat.
  */
 export function callRelay(
@@ -26,6 +26,7 @@ export function callRelay(
   settings: PeerSettings,
   clock: Clock,
   done: (result: Uint8Array | RelayFailure) => void,
+  path = relayPath,
 ): void {
   const deadlineMs = clock.nowMs() + timeoutMs;
   let isDone = false;
@@ -36,7 +37,7 @@ export function callRelay(
     clock.clearTimer(timer);
     connection.destroy();
     if (fallback.reason === null) done(result);
-    else callRelay(address, request, Math.max(0, Math.round(deadlineMs - clock.nowMs())), withoutTls(settings), clock, done);
+    else callRelay(address, request, Math.max(0, Math.round(deadlineMs - clock.nowMs())), withoutTls(settings), clock, done, path);
   };
   const fail = (kind: RelayFailure['kind'], reason: string): void => finish({ kind, reason: `peer address ${address}: ${reason}` });
   const socket = dialPeer(address, settings);
@@ -47,7 +48,7 @@ export function callRelay(
     onClosed: () => fail('unreachable', cause),
   });
   const timer = clock.setTimer(timeoutMs, () => fail('timeout', `no response within ${timeoutMs / 1_000} s`));
-  const call = connection.call(relayPath, address, settings.tls === null ? 'http' : 'https', {
+  const call = connection.call(path, address, settings.tls === null ? 'http' : 'https', {
     onHeaders: (headers) => {
       const status = Number(headers.get('grpc-status') ?? GrpcStatus.OK);
       if (status === GrpcStatus.UNIMPLEMENTED) fail('unsupported', 'the replica runs an older version that accepts no relayed requests');
