@@ -64,7 +64,7 @@ spec:
                 - --
                 - grove
               args:
-                - backup
+                - snapshot
                 - save
                 - --dir
                 - /backup
