@@ -1010,6 +1010,8 @@ type CreateRequest struct {
 	// If true, the znode stores null data, which ZooKeeper distinguishes from empty data. `data` must then be empty.
 	// Below feature level 2, empty data is stored instead.
 	NoData bool `protobuf:"varint,8,opt,name=no_data,json=noData,proto3" json:"no_data,omitempty"`
+	// The number of the znode's first sequential child, for a copy or a restore. Requires feature level 5.
+	NextSequence int32 `protobuf:"varint,9,opt,name=next_sequence,json=nextSequence,proto3" json:"next_sequence,omitempty"`
 	// Options for unary calls.
 	Call          *CallOptions `protobuf:"bytes,15,opt,name=call,proto3" json:"call,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -1102,6 +1104,13 @@ func (x *CreateRequest) GetNoData() bool {
 	return false
 }
 
+func (x *CreateRequest) GetNextSequence() int32 {
+	if x != nil {
+		return x.NextSequence
+	}
+	return 0
+}
+
 func (x *CreateRequest) GetCall() *CallOptions {
 	if x != nil {
 		return x.Call
@@ -1187,6 +1196,8 @@ type DeleteRequest struct {
 	// detects a znode that was deleted and created again. Requires READ on the znode. Fails with UNIMPLEMENTED below
 	// feature level 4, except on a replica that runs Grove 0.1.0, which ignores this field.
 	ExpectedMzxid *int64 `protobuf:"varint,4,opt,name=expected_mzxid,json=expectedMzxid,proto3,oneof" json:"expected_mzxid,omitempty"`
+	// As in CheckRequest.
+	ExpectedAversion *int32 `protobuf:"varint,5,opt,name=expected_aversion,json=expectedAversion,proto3,oneof" json:"expected_aversion,omitempty"`
 	// Options for unary calls.
 	Call          *CallOptions `protobuf:"bytes,15,opt,name=call,proto3" json:"call,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -1247,6 +1258,13 @@ func (x *DeleteRequest) GetSubtree() bool {
 func (x *DeleteRequest) GetExpectedMzxid() int64 {
 	if x != nil && x.ExpectedMzxid != nil {
 		return *x.ExpectedMzxid
+	}
+	return 0
+}
+
+func (x *DeleteRequest) GetExpectedAversion() int32 {
+	if x != nil && x.ExpectedAversion != nil {
+		return *x.ExpectedAversion
 	}
 	return 0
 }
@@ -2383,7 +2401,12 @@ type CheckRequest struct {
 	// The absolute path.
 	Path string `protobuf:"bytes,1,opt,name=path,proto3" json:"path,omitempty"`
 	// The version that the znode must have. If unset or -1, only its existence is checked.
-	Version       *int32 `protobuf:"varint,2,opt,name=version,proto3,oneof" json:"version,omitempty"`
+	Version *int32 `protobuf:"varint,2,opt,name=version,proto3,oneof" json:"version,omitempty"`
+	// The ACL version (Stat.aversion) that the znode must have; unset or -1 for any. Requires feature level 5.
+	ExpectedAversion *int32 `protobuf:"varint,3,opt,name=expected_aversion,json=expectedAversion,proto3,oneof" json:"expected_aversion,omitempty"`
+	// The `czxid` that the znode must have, which detects that it was deleted and created again; otherwise the operation
+	// fails with BADVERSION. Requires feature level 5.
+	ExpectedCzxid *int64 `protobuf:"varint,4,opt,name=expected_czxid,json=expectedCzxid,proto3,oneof" json:"expected_czxid,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2428,6 +2451,20 @@ func (x *CheckRequest) GetPath() string {
 func (x *CheckRequest) GetVersion() int32 {
 	if x != nil && x.Version != nil {
 		return *x.Version
+	}
+	return 0
+}
+
+func (x *CheckRequest) GetExpectedAversion() int32 {
+	if x != nil && x.ExpectedAversion != nil {
+		return *x.ExpectedAversion
+	}
+	return 0
+}
+
+func (x *CheckRequest) GetExpectedCzxid() int64 {
+	if x != nil && x.ExpectedCzxid != nil {
+		return *x.ExpectedCzxid
 	}
 	return 0
 }
@@ -3053,6 +3090,8 @@ type SetAclRequest struct {
 	Acl []*Acl `protobuf:"bytes,2,rep,name=acl,proto3" json:"acl,omitempty"`
 	// The expected ACL version (Stat.aversion); unset or -1 for any.
 	Aversion *int32 `protobuf:"varint,3,opt,name=aversion,proto3,oneof" json:"aversion,omitempty"`
+	// As in CheckRequest.
+	ExpectedCzxid *int64 `protobuf:"varint,4,opt,name=expected_czxid,json=expectedCzxid,proto3,oneof" json:"expected_czxid,omitempty"`
 	// Options for unary calls.
 	Call          *CallOptions `protobuf:"bytes,15,opt,name=call,proto3" json:"call,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -3106,6 +3145,13 @@ func (x *SetAclRequest) GetAcl() []*Acl {
 func (x *SetAclRequest) GetAversion() int32 {
 	if x != nil && x.Aversion != nil {
 		return *x.Aversion
+	}
+	return 0
+}
+
+func (x *SetAclRequest) GetExpectedCzxid() int64 {
+	if x != nil && x.ExpectedCzxid != nil {
+		return *x.ExpectedCzxid
 	}
 	return 0
 }
@@ -8103,7 +8149,7 @@ const file_grove_v1_coordination_proto_rawDesc = "" +
 	"\n" +
 	"request_id\x18\x05 \x01(\fR\trequestId\x126\n" +
 	"\vcredentials\x18\x06 \x03(\v2\x14.grove.v1.CredentialR\vcredentials\x12&\n" +
-	"\x0fallow_read_only\x18\a \x01(\bR\rallowReadOnly\"\x95\x02\n" +
+	"\x0fallow_read_only\x18\a \x01(\bR\rallowReadOnly\"\xba\x02\n" +
 	"\rCreateRequest\x12\x12\n" +
 	"\x04path\x18\x01 \x01(\tR\x04path\x12\x12\n" +
 	"\x04data\x18\x02 \x01(\fR\x04data\x12&\n" +
@@ -8114,21 +8160,24 @@ const file_grove_v1_coordination_proto_rawDesc = "" +
 	"\x06ttl_ms\x18\x05 \x01(\x03R\x05ttlMs\x12\x1f\n" +
 	"\x03acl\x18\x06 \x03(\v2\r.grove.v1.AclR\x03acl\x12\x18\n" +
 	"\aparents\x18\a \x01(\bR\aparents\x12\x17\n" +
-	"\ano_data\x18\b \x01(\bR\x06noData\x12)\n" +
+	"\ano_data\x18\b \x01(\bR\x06noData\x12#\n" +
+	"\rnext_sequence\x18\t \x01(\x05R\fnextSequence\x12)\n" +
 	"\x04call\x18\x0f \x01(\v2\x15.grove.v1.CallOptionsR\x04call\"\\\n" +
 	"\x0eCreateResponse\x12\x12\n" +
 	"\x04path\x18\x01 \x01(\tR\x04path\x12\"\n" +
 	"\x04stat\x18\x02 \x01(\v2\x0e.grove.v1.StatR\x04stat\x12\x12\n" +
-	"\x04zxid\x18\x0f \x01(\x03R\x04zxid\"\xd2\x01\n" +
+	"\x04zxid\x18\x0f \x01(\x03R\x04zxid\"\x9a\x02\n" +
 	"\rDeleteRequest\x12\x12\n" +
 	"\x04path\x18\x01 \x01(\tR\x04path\x12\x1d\n" +
 	"\aversion\x18\x02 \x01(\x05H\x00R\aversion\x88\x01\x01\x12\x18\n" +
 	"\asubtree\x18\x03 \x01(\bR\asubtree\x12*\n" +
-	"\x0eexpected_mzxid\x18\x04 \x01(\x03H\x01R\rexpectedMzxid\x88\x01\x01\x12)\n" +
+	"\x0eexpected_mzxid\x18\x04 \x01(\x03H\x01R\rexpectedMzxid\x88\x01\x01\x120\n" +
+	"\x11expected_aversion\x18\x05 \x01(\x05H\x02R\x10expectedAversion\x88\x01\x01\x12)\n" +
 	"\x04call\x18\x0f \x01(\v2\x15.grove.v1.CallOptionsR\x04callB\n" +
 	"\n" +
 	"\b_versionB\x11\n" +
-	"\x0f_expected_mzxid\">\n" +
+	"\x0f_expected_mzxidB\x14\n" +
+	"\x12_expected_aversion\">\n" +
 	"\x0eDeleteResponse\x12\x18\n" +
 	"\adeleted\x18\x01 \x01(\x05R\adeleted\x12\x12\n" +
 	"\x04zxid\x18\x0f \x01(\x03R\x04zxid\"d\n" +
@@ -8212,12 +8261,16 @@ const file_grove_v1_coordination_proto_rawDesc = "" +
 	"\x04stat\x18\x02 \x01(\v2\x0e.grove.v1.StatR\x04stat\x12)\n" +
 	"\aentries\x18\x03 \x03(\v2\x0f.grove.v1.ChildR\aentries\x12&\n" +
 	"\x0fnext_page_token\x18\x04 \x01(\fR\rnextPageToken\x12\x12\n" +
-	"\x04zxid\x18\x0f \x01(\x03R\x04zxid\"M\n" +
+	"\x04zxid\x18\x0f \x01(\x03R\x04zxid\"\xd4\x01\n" +
 	"\fCheckRequest\x12\x12\n" +
 	"\x04path\x18\x01 \x01(\tR\x04path\x12\x1d\n" +
-	"\aversion\x18\x02 \x01(\x05H\x00R\aversion\x88\x01\x01B\n" +
+	"\aversion\x18\x02 \x01(\x05H\x00R\aversion\x88\x01\x01\x120\n" +
+	"\x11expected_aversion\x18\x03 \x01(\x05H\x01R\x10expectedAversion\x88\x01\x01\x12*\n" +
+	"\x0eexpected_czxid\x18\x04 \x01(\x03H\x02R\rexpectedCzxid\x88\x01\x01B\n" +
 	"\n" +
-	"\b_version\"+\n" +
+	"\b_versionB\x14\n" +
+	"\x12_expected_aversionB\x11\n" +
+	"\x0f_expected_czxid\"+\n" +
 	"\x15CheckNotExistsRequest\x12\x12\n" +
 	"\x04path\x18\x01 \x01(\tR\x04path\"\xdf\x03\n" +
 	"\tMultiPart\x121\n" +
@@ -8249,13 +8302,15 @@ const file_grove_v1_coordination_proto_rawDesc = "" +
 	"\x04path\x18\x01 \x01(\tR\x04path\x12)\n" +
 	"\x04call\x18\x0f \x01(\v2\x15.grove.v1.CallOptionsR\x04call\"\"\n" +
 	"\fSyncResponse\x12\x12\n" +
-	"\x04zxid\x18\x0f \x01(\x03R\x04zxid\"\x9d\x01\n" +
+	"\x04zxid\x18\x0f \x01(\x03R\x04zxid\"\xdc\x01\n" +
 	"\rSetAclRequest\x12\x12\n" +
 	"\x04path\x18\x01 \x01(\tR\x04path\x12\x1f\n" +
 	"\x03acl\x18\x02 \x03(\v2\r.grove.v1.AclR\x03acl\x12\x1f\n" +
-	"\baversion\x18\x03 \x01(\x05H\x00R\baversion\x88\x01\x01\x12)\n" +
+	"\baversion\x18\x03 \x01(\x05H\x00R\baversion\x88\x01\x01\x12*\n" +
+	"\x0eexpected_czxid\x18\x04 \x01(\x03H\x01R\rexpectedCzxid\x88\x01\x01\x12)\n" +
 	"\x04call\x18\x0f \x01(\v2\x15.grove.v1.CallOptionsR\x04callB\v\n" +
-	"\t_aversion\"H\n" +
+	"\t_aversionB\x11\n" +
+	"\x0f_expected_czxid\"H\n" +
 	"\x0eSetAclResponse\x12\"\n" +
 	"\x04stat\x18\x01 \x01(\v2\x0e.grove.v1.StatR\x04stat\x12\x12\n" +
 	"\x04zxid\x18\x0f \x01(\x03R\x04zxid\"k\n" +

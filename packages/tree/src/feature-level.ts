@@ -52,6 +52,8 @@ export const Feature = {
   forgottenRequestIds: 5,
   /** Every leader logs the silent sessions before it confirms a session, so a term without such an entry has confirmed none. */
   silentSessions: 5,
+  /** A create may set the sequence counter, a check or a delete may require an aversion, and a check or a setAcl may require a czxid. */
+  restoreFields: 5,
 } as const;
 
 /** The feature level that each operation requires, or 0, indexed by field number. */

@@ -24,17 +24,29 @@ const RETRY_AFTER_PRESSURE_MS = 5000;
 const TOO_MANY_OUTSTANDING = 'too many outstanding requests';
 const LEVEL_TOO_LOW = [
   `put, expected_mzxid and advanceSequence require feature level ${Feature.put}`,
+  `next_sequence, expected_aversion and expected_czxid require level ${Feature.restoreFields}`,
   ...operationSpecs.flatMap(({ type, featureLevel = 0 }) => (featureLevel > Feature.put ? `${type} requires level ${featureLevel}` : [])),
   'upgrade all replicas, then run grove member raise',
 ].join('; ');
 
+/** The field number of a check in MultiPart. No operation has this number. */
+const CHECK_PART = 4;
 /** Protobuf field numbers within the operation messages. */
 const Field = {
   path: operationTable.create.request.path[0],
   sequential: operationTable.create.request.sequential[0],
-  deleteExpectedMzxid: operationTable.delete.request.expectedMzxid[0],
   parts: 1,
 } as const;
+/** The feature levels of the varint fields that an earlier level ignores, by operation and field number. */
+const FIELD_LEVELS: Readonly<Record<number, Readonly<Record<number, number>>>> = {
+  [OperationField.create]: { [operationTable.create.request.nextSequence[0]]: Feature.restoreFields },
+  [OperationField.delete]: {
+    [operationTable.delete.request.expectedMzxid[0]]: Feature.expectedMzxid,
+    [operationTable.delete.request.expectedAversion[0]]: Feature.restoreFields,
+  },
+  [OperationField.setAcl]: { [operationTable.setAcl.request.expectedCzxid[0]]: Feature.restoreFields },
+  [CHECK_PART]: { 3: Feature.restoreFields, 4: Feature.restoreFields },
+};
 /** The field numbers of each operation's data and ACL entries, or 0 if the operation has no such field. */
 const DATA_FIELDS = byOperationField(({ request }) => request?.['data']?.[0], 0);
 const ACL_FIELDS = byOperationField(({ request }) => request?.['acl']?.[0], 0);
@@ -145,7 +157,7 @@ export class Admission {
           reader.skip();
           continue;
         }
-        const field = PART_OPERATIONS[reader.key >>> 3] ?? 0;
+        const field = reader.key >>> 3 === CHECK_PART ? CHECK_PART : (PART_OPERATIONS[reader.key >>> 3] ?? 0);
         const contentEnd = reader.enter();
         const code = this.contentRefusal(field, reader);
         if (code !== 0) return code;
@@ -183,7 +195,7 @@ export class Admission {
         sequential = reader.boolean();
         continue;
       }
-      if (field === OperationField.delete && reader.key === Field.deleteExpectedMzxid * 8 && this.featureLevel() < Feature.expectedMzxid) {
+      if ((reader.key & 7) === 0 && this.featureLevel() < (FIELD_LEVELS[field]?.[reader.key >>> 3] ?? 0)) {
         return ErrorCode.UNIMPLEMENTED;
       }
       if (aclField !== 0 && reader.key === aclField * 8 + 2) {

@@ -34,6 +34,23 @@ test('below feature level 4, put, expected_mzxid and advanceSequence are refused
   expect(client.do({ type: 'getSubtree', path: '/a' }).result).toMatchObject({ nodes: [{ path: '/a' }, { path: '/a/b' }] });
 });
 
+test('below feature level 5, the fields for restores are refused instead of ignored', () => {
+  const cluster = new TestCluster(1, { featureLevel: 4 });
+  cluster.start();
+  cluster.untilReady();
+  const client = new TestClient(cluster).open(1);
+  const acl = [{ rights: 31, identity: { scheme: 'world', id: 'anyone' } }];
+  expect(client.do({ type: 'setAcl', path: '/', acl, aversion: null, expectedCzxid: 0 }).code).toBe(ErrorCode.UNIMPLEMENTED);
+  for (const part of [
+    { type: 'create', path: '/a', data: new Uint8Array(0), kind: 'persistent', sequential: false, nextSequence: 1 },
+    { type: 'delete', path: '/a', version: null, expectedAversion: 0 },
+    { type: 'check', path: '/', version: null, expectedAversion: 0 },
+    { type: 'check', path: '/', version: null, expectedCzxid: 0 },
+  ] as const) {
+    expect(client.do({ type: 'multi', parts: [part] }).code).toBe(ErrorCode.UNIMPLEMENTED);
+  }
+});
+
 test('a replica that has not applied the feature level yet does not refuse a put', () => {
   const cluster = new TestCluster(3);
   cluster.start();

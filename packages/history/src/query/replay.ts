@@ -23,6 +23,8 @@ export interface CapturedChange extends Position {
  * to the write that contains it. Znodes that the access policy hides are counted in their parent and otherwise ignored.
  */
 export class Replay {
+  /** Called with a path's ID and its last state, before a deletion is applied. */
+  onDeletion: ((path: number, state: number) => void) | null = null;
   private zxid: number;
 
   private constructor(
@@ -122,7 +124,8 @@ export class Replay {
     if (!log.has(zxid)) await log.load(zxid);
     const operation = log.entryAt(zxid) === null ? null : log.writeAt(zxid, batch.parts[index] ?? 0).operation;
     const literal = batch.literalData(index);
-    if (operation?.field === OperationField.advanceSequence) states.setWord(state, Word.creations, operation.nextSequence);
+    if (batch.kinds[index] === ChangeNumber.sequenceAdvanced && operation !== null)
+      states.setWord(state, Word.creations, operation.nextSequence);
     // If a client wrote a quota znode directly, its log entry is exact, whereas the batch has the data as of the end of a multi.
     else if (literal !== null && (operation === null || operation.field === OperationField.setQuota)) {
       states.holdData(state, literal, 0, literal.length);
@@ -133,6 +136,7 @@ export class Replay {
     const { paths, states } = this.query;
     const state = paths.stateOf(path);
     if (state === 0) throw mismatch(zxid);
+    this.onDeletion?.(path, state);
     if (!states.hasFlag(state, Flag.pinned)) states.release(state);
     if (this.selection === 'scope') paths.remove(path);
     else paths.setState(path, 0);

@@ -69,6 +69,9 @@ export class AccessOperations {
     if (operation.version !== VERSION_ANY && operation.version !== columns.get(row, Field.aversion)) {
       return ErrorCode.BADVERSION;
     }
+    if (!commands.isExpected(operation, row)) {
+      return ErrorCode.BADVERSION;
+    }
     store.beginChange(row);
     const before = columns.get(row, Field.acl);
     columns.set(row, Field.acl, this.request.take());

@@ -24,6 +24,7 @@ export interface CreationContext extends CommandContext {
   wantsNoData(operation: Operation): boolean;
   parsePolicyData(buffer: Uint8Array, operation: Operation): Policy | string;
   attach(row: number, parent: number): void;
+  advanceSequence(row: number, next: number): void;
 }
 
 export interface DeletionContext extends CommandContext {
@@ -31,6 +32,7 @@ export interface DeletionContext extends CommandContext {
   readonly featureLevel: number;
   checkMzxid(expected: number, row: number): number;
   versionMatches(expected: number, version: number): boolean;
+  isExpected(operation: Operation, row: number): boolean;
   remove(row: number): void;
   endRemovals(): void;
 }

@@ -315,11 +315,31 @@ export class CommandExecutor implements CreationContext, DeletionContext {
     if (!this.access.allows(row, Permission.read)) {
       return ErrorCode.NOAUTH;
     }
-    if (!this.versionMatches(operation.version, this.store.columns.get(row, Field.version))) {
+    if (!this.versionMatches(operation.version, this.store.columns.get(row, Field.version)) || !this.isExpected(operation, row)) {
       return ErrorCode.BADVERSION;
     }
     this.row = row;
     return ErrorCode.OK;
+  }
+
+  /** Compares the czxid and the aversion. Below the feature level, the fields are unknown to some replicas, so all must ignore them. */
+  isExpected({ expectedCzxid, expectedAversion }: Operation, row: number): boolean {
+    if (this.state.featureLevel < Feature.restoreFields) return true;
+    const { columns } = this.store;
+    if (expectedCzxid !== null && expectedCzxid !== columns.getNumber(row, NumberField.czxid)) return false;
+    return this.versionMatches(expectedAversion, columns.get(row, Field.aversion));
+  }
+
+  /** Raises a sequence counter. In a multi, the znode must have been created by the same multi, whose rollback removes it. */
+  advanceSequence(row: number, next: number): void {
+    const { store } = this;
+    // The comparison is unsigned, because a counter that has wrapped around is past every positive number.
+    if (store.columns.get(row, Field.creations) >>> 0 >= next) return;
+    this.undo?.sequenceAdvanced(row, this.ordinal);
+    store.beginChange(row);
+    store.columns.set(row, Field.creations, next);
+    store.endChange(row);
+    this.recordChange(ChangeNumber.sequenceAdvanced, row);
   }
 
   private checkNotExists(buffer: Uint8Array, operation: Operation): number {

@@ -246,6 +246,12 @@ export class OperationDecoder {
       case Slot.nextSequence:
         operation.nextSequence = this.low | 0;
         return;
+      case Slot.expectedAversion:
+        operation.expectedAversion = this.low | 0;
+        return;
+      case Slot.expectedCzxid:
+        operation.expectedCzxid = this.signed();
+        return;
       case Slot.maxDepth:
         operation.maxDepth = this.low | 0;
         return;

@@ -38,7 +38,7 @@ export const MULTI_PARTS: readonly (PartShape | undefined)[] = [
   part('create'),
   part('delete'),
   part('setData'),
-  { field: CHECK_FIELD, shape: [Slot.none, Slot.path, Slot.version] },
+  { field: CHECK_FIELD, shape: [Slot.none, Slot.path, Slot.version, Slot.expectedAversion, Slot.expectedCzxid] },
   { field: CHECK_NOT_EXISTS_FIELD, shape: [Slot.none, Slot.path] },
   part('getData'),
   part('getChildren'),

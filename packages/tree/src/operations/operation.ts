@@ -30,6 +30,8 @@ export const Slot = {
   withoutData: 17,
   maxDepth: 18,
   nextSequence: 19,
+  expectedAversion: 20,
+  expectedCzxid: 21,
 } as const;
 
 /** The slot of each request field, by its name in the operation table. */
@@ -71,6 +73,9 @@ export class Operation {
   withoutData = false;
   maxDepth = 0;
   nextSequence = 0;
+  /** For a check or a delete, or -1 for any. */
+  expectedAversion = -1;
+  expectedCzxid: number | null = null;
 
   reset(field: number): void {
     this.field = field;
@@ -98,5 +103,7 @@ export class Operation {
     this.withoutData = false;
     this.maxDepth = 0;
     this.nextSequence = 0;
+    this.expectedAversion = -1;
+    this.expectedCzxid = null;
   }
 }

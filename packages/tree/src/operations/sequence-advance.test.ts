@@ -34,3 +34,27 @@ test('below feature level 4, the operation is unknown, as it is to earlier versi
   expect(driver.write(advance(7)).answer).toEqual(unknown.answer);
   expect(unknown.code).toBe(ErrorCode.UNIMPLEMENTED);
 });
+
+describe.each([4, 5])('the fields for restores at feature level %i', (level) => {
+  const create = { type: 'create', path: '/r', data: new Uint8Array(0), kind: 'persistent', sequential: false, nextSequence: 9 } as const;
+
+  test('a create sets the counter from level 5, and a failed multi leaves no trace', () => {
+    const driver = queueAtLevel(level);
+    expect(driver.write({ type: 'multi', parts: [create, create] }).code).toBe(ErrorCode.NODEEXISTS);
+    driver.write({ type: 'multi', parts: [create] });
+    expect(driver.changes().map(({ kind }) => kind)).toEqual(['created', 'created', ...(level === 5 ? ['sequenceAdvanced'] : [])]);
+    expect(driver.create('/r/n-', { sequential: true }).answer?.result).toMatchObject({ path: `/r/n-000000000${level === 5 ? 9 : 0}` });
+    expect(driver.tree.recomputeDigest()).toBe(driver.tree.digest());
+  });
+
+  const acl = [{ rights: 31, identity: { scheme: 'world', id: 'anyone' } }];
+  test.each<(wrong: number) => Operation>([
+    (wrong) => ({ type: 'multi', parts: [{ type: 'check', path: '/q', version: null, expectedCzxid: 2 + wrong }] }),
+    (wrong) => ({ type: 'multi', parts: [{ type: 'check', path: '/q', version: null, expectedAversion: wrong }] }),
+    (wrong) => ({ type: 'multi', parts: [{ type: 'delete', path: '/q', version: null, expectedAversion: wrong }] }),
+    (wrong) => ({ type: 'setAcl', path: '/q', acl, aversion: null, expectedCzxid: 2 + wrong }),
+  ])('condition %# applies from level 5', (operation) => {
+    const codes = [0, 1].map((wrong) => queueAtLevel(level).write(operation(wrong)).code);
+    expect(codes).toEqual([ErrorCode.OK, level === 5 ? ErrorCode.BADVERSION : ErrorCode.OK]);
+  });
+});

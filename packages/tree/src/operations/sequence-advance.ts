@@ -1,6 +1,4 @@
 import { ErrorCode } from '@grove/wire';
-import { Field } from '../memory/znode-columns';
-import { ChangeNumber } from '../state/change-history';
 import type { ZnodeStore } from '../state/znode-store';
 import { Permission, type AccessCheck } from './access-check';
 import type { CommandExecutor } from './command-executor';
@@ -20,13 +18,7 @@ export function advanceSequence(
   const row = store.index.find(buffer, pathStart, pathEnd, commands.scan.hash);
   if (row === 0) return ErrorCode.NONODE;
   if (!access.allows(row, Permission.admin)) return ErrorCode.NOAUTH;
-  // The comparison is unsigned, because a counter that has wrapped around is past every positive number.
-  if (store.columns.get(row, Field.creations) >>> 0 < nextSequence) {
-    store.beginChange(row);
-    store.columns.set(row, Field.creations, nextSequence);
-    store.endChange(row);
-    commands.recordChange(ChangeNumber.sequenceAdvanced, row);
-  }
+  commands.advanceSequence(row, nextSequence);
   commands.row = row;
   return ErrorCode.OK;
 }

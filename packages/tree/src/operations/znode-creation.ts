@@ -1,4 +1,5 @@
 import { ErrorCode } from '@grove/wire';
+import { Feature } from '../feature-level';
 import { copyBytes } from '../memory/byte-arena';
 import { PathScan } from '../memory/path-scan';
 import { Field, RowKind } from '../memory/znode-columns';
@@ -146,6 +147,9 @@ export class ZnodeCreation {
     }
     columns.set(row, Field.acl, acl);
     commands.attach(row, parent);
+    if (operation.nextSequence > 0 && commands.featureLevel >= Feature.restoreFields) {
+      commands.advanceSequence(row, operation.nextSequence);
+    }
     commands.row = row;
     if (policy !== null) {
       this.access.policyZnode.set(row, policy);

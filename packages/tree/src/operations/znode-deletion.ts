@@ -66,6 +66,9 @@ export class ZnodeDeletion {
     if (mzxidFault !== ErrorCode.OK) {
       return mzxidFault;
     }
+    if (!commands.isExpected(operation, row)) {
+      return ErrorCode.BADVERSION;
+    }
     if (row === this.access.policyZnode.row) {
       // Deleting the access policy removes all access rules. As a safeguard, the delete must be a standalone operation with an explicit
       // version.

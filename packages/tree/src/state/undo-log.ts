@@ -52,6 +52,11 @@ export class UndoLog {
     this.data(ChangeNumber.dataChanged, row, ordinal);
   }
 
+  /** Records that the sequence counter of a znode that this multi has created is raised. A rollback has nothing to restore. */
+  sequenceAdvanced(row: number, ordinal: number): void {
+    this.next(ChangeNumber.sequenceAdvanced, row, ordinal);
+  }
+
   /** Like `dataChanged`, for a change that is not recorded in the history. */
   rewritten(row: number): void {
     this.data(REWRITTEN, row, 0);
@@ -105,7 +110,7 @@ export class UndoLog {
     const { columns, arena } = this.store;
     for (let i = this.count - 1; i >= 0; i -= 1) {
       const step = this.steps[i];
-      if (step === undefined) {
+      if (step === undefined || step.change === ChangeNumber.sequenceAdvanced) {
         continue;
       }
       const row = step.row;

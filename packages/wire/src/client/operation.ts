@@ -92,6 +92,16 @@ export interface ReadPart {
 /** One operation of a multi: `create`, `delete`, `setData`, `check`, `checkNotExists` or a read. */
 export type MultiPart = CreateOperation | DeleteOperation | SetDataOperation | CheckOperation | CheckNotExistsOperation | ReadPart;
 
+/** The fields that copies and restores use from feature level 5. They are not part of the clients' APIs. */
+export interface RestoreFields {
+  /** For a create: the number of the znode's first sequential child. */
+  readonly nextSequence?: number;
+  /** For a check or a delete. */
+  readonly expectedAversion?: number;
+  /** For a check or a setAcl. */
+  readonly expectedCzxid?: number;
+}
+
 export interface GetChildrenOperation {
   readonly type: 'getChildren';
   readonly path: string;
@@ -116,7 +126,7 @@ export interface GetSubtreeOperation {
   readonly maxDepth?: number;
 }
 
-export interface SetAclOperation {
+export interface SetAclOperation extends Pick<RestoreFields, 'expectedCzxid'> {
   readonly type: 'setAcl';
   readonly path: string;
   readonly acl: readonly Acl[];
@@ -129,7 +139,7 @@ type DeclaredOperation =
   | DeleteOperation
   | SetDataOperation
   | PutOperation
-  | { readonly type: 'multi'; readonly parts: readonly MultiPart[] }
+  | { readonly type: 'multi'; readonly parts: readonly (MultiPart & RestoreFields)[] }
   | SetAclOperation
   | GetChildrenOperation
   | GetSubtreeOperation
@@ -187,7 +197,7 @@ const multiPartField = {
 /** The field numbers of MultiReadPart.operation. */
 const multiReadPartField = { getData: 1, getChildren: 2, exists: 3 } as const;
 
-function writeCreate(writer: ByteWriter, operation: CreateOperation): void {
+function writeCreate(writer: ByteWriter, operation: CreateOperation & RestoreFields): void {
   writer.stringField(1, operation.path);
   writer.bytesField(2, operation.data);
   writer.integerField(3, NodeKindNumber[operation.kind]);
@@ -196,9 +206,10 @@ function writeCreate(writer: ByteWriter, operation: CreateOperation): void {
   if (operation.acl !== undefined) for (const acl of operation.acl) writeAcl(writer, 6, acl);
   writer.booleanField(7, operation.parents ?? false);
   writer.booleanField(8, operation.noData ?? false);
+  if (operation.nextSequence !== undefined) writer.integerField(9, operation.nextSequence);
 }
 
-function writePart(writer: ByteWriter, field: number, part: MultiPart): void {
+function writePart(writer: ByteWriter, field: number, part: MultiPart & RestoreFields): void {
   const begin = writer.beginMessage(field);
   switch (part.type) {
     case 'create':
@@ -209,6 +220,7 @@ function writePart(writer: ByteWriter, field: number, part: MultiPart): void {
       if (part.version !== null) writer.presentIntegerField(2, part.version);
       writer.booleanField(3, part.subtree ?? false);
       if (part.expectedMzxid !== undefined) writer.presentIntegerField(4, part.expectedMzxid);
+      if (part.expectedAversion !== undefined) writer.presentIntegerField(5, part.expectedAversion);
       break;
     case 'setData':
       writer.stringField(1, part.path);
@@ -219,6 +231,8 @@ function writePart(writer: ByteWriter, field: number, part: MultiPart): void {
     case 'check':
       writer.stringField(1, part.path);
       if (part.version !== null) writer.presentIntegerField(2, part.version);
+      if (part.expectedAversion !== undefined) writer.presentIntegerField(3, part.expectedAversion);
+      if (part.expectedCzxid !== undefined) writer.presentIntegerField(4, part.expectedCzxid);
       break;
     default:
       writer.stringField(1, part.path);

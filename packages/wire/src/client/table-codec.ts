@@ -82,6 +82,7 @@ const codecs = {
   ),
   int32: varint(0, (reader) => reader.int32(), writeInteger),
   int64: varint(0, (reader) => reader.integer(), writeInteger),
+  'optional int32': varint<number | null>(null, (reader) => reader.int32(), writeUnlessNull),
   'optional int64': varint<number | null>(null, (reader) => reader.integer(), writeUnlessNull),
   /** An `optional int32` that holds an expected version. Both absence and -1 mean any version, and decode as null. */
   version: varint(null, readVersion, writeUnlessNull),

@@ -84,6 +84,7 @@ export function randomValues(seed: number) {
     bool: boolean,
     int32,
     int64: id,
+    'optional int32': () => id() | 0,
     'optional int64': limit,
     version,
     Stat: stat,

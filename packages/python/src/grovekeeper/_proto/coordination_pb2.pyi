@@ -212,7 +212,7 @@ class CallOptions(_message.Message):
     def __init__(self, session_id: _Optional[int] = ..., session_secret: _Optional[bytes] = ..., consistency: _Optional[_Union[Consistency, str]] = ..., min_zxid: _Optional[int] = ..., request_id: _Optional[bytes] = ..., credentials: _Optional[_Iterable[_Union[Credential, _Mapping]]] = ..., allow_read_only: bool = ...) -> None: ...
 
 class CreateRequest(_message.Message):
-    __slots__ = ("path", "data", "kind", "sequential", "ttl_ms", "acl", "parents", "no_data", "call")
+    __slots__ = ("path", "data", "kind", "sequential", "ttl_ms", "acl", "parents", "no_data", "next_sequence", "call")
     PATH_FIELD_NUMBER: _ClassVar[int]
     DATA_FIELD_NUMBER: _ClassVar[int]
     KIND_FIELD_NUMBER: _ClassVar[int]
@@ -221,6 +221,7 @@ class CreateRequest(_message.Message):
     ACL_FIELD_NUMBER: _ClassVar[int]
     PARENTS_FIELD_NUMBER: _ClassVar[int]
     NO_DATA_FIELD_NUMBER: _ClassVar[int]
+    NEXT_SEQUENCE_FIELD_NUMBER: _ClassVar[int]
     CALL_FIELD_NUMBER: _ClassVar[int]
     path: str
     data: bytes
@@ -230,8 +231,9 @@ class CreateRequest(_message.Message):
     acl: _containers.RepeatedCompositeFieldContainer[Acl]
     parents: bool
     no_data: bool
+    next_sequence: int
     call: CallOptions
-    def __init__(self, path: _Optional[str] = ..., data: _Optional[bytes] = ..., kind: _Optional[_Union[NodeKind, str]] = ..., sequential: bool = ..., ttl_ms: _Optional[int] = ..., acl: _Optional[_Iterable[_Union[Acl, _Mapping]]] = ..., parents: bool = ..., no_data: bool = ..., call: _Optional[_Union[CallOptions, _Mapping]] = ...) -> None: ...
+    def __init__(self, path: _Optional[str] = ..., data: _Optional[bytes] = ..., kind: _Optional[_Union[NodeKind, str]] = ..., sequential: bool = ..., ttl_ms: _Optional[int] = ..., acl: _Optional[_Iterable[_Union[Acl, _Mapping]]] = ..., parents: bool = ..., no_data: bool = ..., next_sequence: _Optional[int] = ..., call: _Optional[_Union[CallOptions, _Mapping]] = ...) -> None: ...
 
 class CreateResponse(_message.Message):
     __slots__ = ("path", "stat", "zxid")
@@ -244,18 +246,20 @@ class CreateResponse(_message.Message):
     def __init__(self, path: _Optional[str] = ..., stat: _Optional[_Union[Stat, _Mapping]] = ..., zxid: _Optional[int] = ...) -> None: ...
 
 class DeleteRequest(_message.Message):
-    __slots__ = ("path", "version", "subtree", "expected_mzxid", "call")
+    __slots__ = ("path", "version", "subtree", "expected_mzxid", "expected_aversion", "call")
     PATH_FIELD_NUMBER: _ClassVar[int]
     VERSION_FIELD_NUMBER: _ClassVar[int]
     SUBTREE_FIELD_NUMBER: _ClassVar[int]
     EXPECTED_MZXID_FIELD_NUMBER: _ClassVar[int]
+    EXPECTED_AVERSION_FIELD_NUMBER: _ClassVar[int]
     CALL_FIELD_NUMBER: _ClassVar[int]
     path: str
     version: int
     subtree: bool
     expected_mzxid: int
+    expected_aversion: int
     call: CallOptions
-    def __init__(self, path: _Optional[str] = ..., version: _Optional[int] = ..., subtree: bool = ..., expected_mzxid: _Optional[int] = ..., call: _Optional[_Union[CallOptions, _Mapping]] = ...) -> None: ...
+    def __init__(self, path: _Optional[str] = ..., version: _Optional[int] = ..., subtree: bool = ..., expected_mzxid: _Optional[int] = ..., expected_aversion: _Optional[int] = ..., call: _Optional[_Union[CallOptions, _Mapping]] = ...) -> None: ...
 
 class DeleteResponse(_message.Message):
     __slots__ = ("deleted", "zxid")
@@ -440,12 +444,16 @@ class GetChildrenResponse(_message.Message):
     def __init__(self, children: _Optional[_Iterable[str]] = ..., stat: _Optional[_Union[Stat, _Mapping]] = ..., entries: _Optional[_Iterable[_Union[Child, _Mapping]]] = ..., next_page_token: _Optional[bytes] = ..., zxid: _Optional[int] = ...) -> None: ...
 
 class CheckRequest(_message.Message):
-    __slots__ = ("path", "version")
+    __slots__ = ("path", "version", "expected_aversion", "expected_czxid")
     PATH_FIELD_NUMBER: _ClassVar[int]
     VERSION_FIELD_NUMBER: _ClassVar[int]
+    EXPECTED_AVERSION_FIELD_NUMBER: _ClassVar[int]
+    EXPECTED_CZXID_FIELD_NUMBER: _ClassVar[int]
     path: str
     version: int
-    def __init__(self, path: _Optional[str] = ..., version: _Optional[int] = ...) -> None: ...
+    expected_aversion: int
+    expected_czxid: int
+    def __init__(self, path: _Optional[str] = ..., version: _Optional[int] = ..., expected_aversion: _Optional[int] = ..., expected_czxid: _Optional[int] = ...) -> None: ...
 
 class CheckNotExistsRequest(_message.Message):
     __slots__ = ("path",)
@@ -522,16 +530,18 @@ class SyncResponse(_message.Message):
     def __init__(self, zxid: _Optional[int] = ...) -> None: ...
 
 class SetAclRequest(_message.Message):
-    __slots__ = ("path", "acl", "aversion", "call")
+    __slots__ = ("path", "acl", "aversion", "expected_czxid", "call")
     PATH_FIELD_NUMBER: _ClassVar[int]
     ACL_FIELD_NUMBER: _ClassVar[int]
     AVERSION_FIELD_NUMBER: _ClassVar[int]
+    EXPECTED_CZXID_FIELD_NUMBER: _ClassVar[int]
     CALL_FIELD_NUMBER: _ClassVar[int]
     path: str
     acl: _containers.RepeatedCompositeFieldContainer[Acl]
     aversion: int
+    expected_czxid: int
     call: CallOptions
-    def __init__(self, path: _Optional[str] = ..., acl: _Optional[_Iterable[_Union[Acl, _Mapping]]] = ..., aversion: _Optional[int] = ..., call: _Optional[_Union[CallOptions, _Mapping]] = ...) -> None: ...
+    def __init__(self, path: _Optional[str] = ..., acl: _Optional[_Iterable[_Union[Acl, _Mapping]]] = ..., aversion: _Optional[int] = ..., expected_czxid: _Optional[int] = ..., call: _Optional[_Union[CallOptions, _Mapping]] = ...) -> None: ...
 
 class SetAclResponse(_message.Message):
     __slots__ = ("stat", "zxid")
