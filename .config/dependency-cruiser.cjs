@@ -15,6 +15,7 @@ const everyPackage = [
   'wire',
   'tree',
   'storage',
+  'subtree',
   'engine',
   'gssapi',
   'lock-rules',
@@ -164,7 +165,7 @@ module.exports = {
         path: ['^packages/', '^services/', 'node_modules/'],
         pathNot: [
           '^packages/console/page/',
-          sourceOf(['lock-rules', 'diagnosis']),
+          sourceOf(['lock-rules', 'diagnosis', 'subtree']),
           '^packages/wire/(src|dist)/client/path-characters\\.',
           'node_modules/(preact|@codemirror|@lezer|diff|fflate|yaml)/',
         ],

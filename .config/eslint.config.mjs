@@ -71,6 +71,11 @@ export default tseslint.config(
     },
   },
   {
+    // This package awaits only its connection, so the simulator controls the order of events by the order of its responses.
+    files: ['packages/subtree/src/**/*.ts'],
+    rules: { 'no-restricted-syntax': 'off' },
+  },
+  {
     files: ['**/*.test.ts', 'test/**/*.ts'],
     rules: {
       // Test doubles are async to match the interfaces that they replace.

@@ -65,7 +65,6 @@ exports.layouts = [
       'zookeeper',
       'mirror',
       'backup',
-      'copy',
       'history',
       'migrate',
       'shell',

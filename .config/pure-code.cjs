@@ -1,5 +1,5 @@
 /** The pure packages: deterministic code without I/O, which the simulator runs. ESLint and dependency-cruiser both read this list. */
-exports.purePackages = ['raft', 'tree', 'engine', 'lock-rules', 'recipe-service', 'storage', 'wire', 'zookeeper-wire'];
+exports.purePackages = ['raft', 'tree', 'engine', 'lock-rules', 'recipe-service', 'storage', 'subtree', 'wire', 'zookeeper-wire'];
 
 /** The packages that each pure package may import. */
 exports.allowedImports = {
@@ -10,6 +10,7 @@ exports.allowedImports = {
   storage: ['wire', 'raft'],
   engine: ['wire', 'raft', 'tree', 'storage'],
   'lock-rules': [],
+  subtree: ['wire'],
   'recipe-service': ['wire', 'engine', 'lock-rules'],
 };
 

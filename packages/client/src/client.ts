@@ -4,6 +4,8 @@ import type {
   Identity,
   MultiPartResult,
   MultiReadPartResult,
+  Operation,
+  OperationResult,
   OperationType,
   QuotaUse,
   ReadPart,
@@ -460,6 +462,14 @@ export class GroveClient implements AsyncDisposable {
   /** Calls `close`, for `await using`. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
+  }
+
+  /**
+   * Sends an operation without checking its fields. It must not set a watch.
+   * @internal
+   */
+  execute(operation: Operation, path: string): Promise<{ readonly result: OperationResult; readonly zxid: number }> {
+    return this.sender.call(operation, path, noOptions, { of: (result, zxid) => ({ result, zxid }) });
   }
 
   /**

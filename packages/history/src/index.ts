@@ -3,4 +3,3 @@ export type * from './history-queries';
 export type * from './history-source';
 export * from './files';
 export * from './query';
-export * from './restore';

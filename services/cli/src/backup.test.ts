@@ -9,8 +9,6 @@ import { Feature } from '@grove/tree';
 import type { FakeSnapshot } from '../../../packages/client/src/testing/fake-server';
 import { TreeDriver } from '../../../packages/tree/src/testing/tree-driver';
 import { compareRestored } from './backup/compare-restored';
-import { planRestore } from './backup/restore-plan';
-import { writeRestored } from './backup/write-restored';
 import { Progress } from './output/progress';
 import { newCliFixture, ok } from './run-grove.testkit';
 import type { CliFixture, RunResult, RunOptions } from './run-grove.testkit';
@@ -341,7 +339,7 @@ describe('grove backup restore', () => {
     await client.create('/app', 'mine');
     await client.create('/app/config', 'alive', { ephemeral: true });
     const forced = await backup(['restore', file, '/app', '--force']);
-    expect(forced).toMatchObject({ code: 1, err: expect.stringContaining('/app/config is of kind ephemeral') as string });
+    expect(forced).toMatchObject({ code: 1, err: expect.stringContaining('/app/config: it is ephemeral') as string });
     expect([saved('/app')['data'], saved('/app/config')['data']]).toEqual(['mine', 'alive']);
     expect((await backup(['restore', file, '/app', '--missing-only'])).err).toContain('/app/config is skipped');
     await client.close();
@@ -355,17 +353,6 @@ describe('grove backup restore', () => {
     expect(completed.err).toContain('/app is skipped');
     expect(fixture.server.znodes.has('/app/config')).toBe(false);
     await client.close();
-  });
-
-  test('fails if an ephemeral znode appears after planning', async () => {
-    const client = await fixture.connect();
-    const state = await SavedState.load(await openBackup(file));
-    const restoration = { state, path: '/app', target: '/app', mode: 'force' } as const;
-    await client.create('/app', 'top');
-    const plan = await planRestore(client, restoration);
-    await client.create('/app/config', 'alive', { ephemeral: true });
-    const writing = writeRestored(client, restoration, plan, { connection: {}, onProgress: () => {}, note: () => {} });
-    await expect(writing.finally(() => client.close())).rejects.toThrow('/app/config is of kind ephemeral');
   });
 
   test('restores a large sequence counter only if the znode has a sequential child', async () => {
@@ -382,8 +369,8 @@ describe('grove backup restore', () => {
     driver.create('/jobs/job-', { sequential: true });
     fixture.server.snapshot = snapshotOf(driver);
     await backup(['save', '--force', file]);
-    expect((await backup(['restore', file, '/hosts'])).err).toContain('skip restoring the large sequence counters of 1 znodes');
-    expect((await backup(['restore', file, '/jobs'])).err).not.toContain('anew');
+    expect((await backup(['restore', file, '/hosts'])).err).toContain('/hosts may reuse earlier numbers');
+    expect((await backup(['restore', file, '/jobs'])).err).not.toContain('may reuse');
   }, 30_000);
 
   test('continues after losing the connection midway', async () => {

@@ -1,7 +1,6 @@
 import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { GroveClient } from '@grove/client';
-import { overwriteData, refuseEphemeral } from './client/overwrite-data';
 import { newCliFixture } from './run-grove.testkit';
 import type { CliFixture } from './run-grove.testkit';
 
@@ -60,16 +59,6 @@ test.each<[string, (path: string) => void]>([
   writeFileSync(join(grove.directory, 'a'), 'imported');
   make(join(grove.directory, 'b'));
   const ran = await grove.run(['import', '--force', grove.directory, '/app']);
-  expect(ran).toMatchObject({ code: 1, err: expect.stringContaining('/app/b is ephemeral') as string });
+  expect(ran).toMatchObject({ code: 1, err: expect.stringContaining('/app/b: it is ephemeral') as string });
   expect(contentsOf('/app')).toEqual({ '/b': 'alive' });
-});
-
-test('overwriting fails if the znode is replaced by an ephemeral one between the check and the write', async () => {
-  const setData = client.setData.bind(client);
-  jest.spyOn(client, 'setData').mockImplementation(async (path, data) => {
-    await client.delete(path);
-    await client.create(path, '', { ephemeral: true });
-    return setData(path, data);
-  });
-  await expect(overwriteData(client, '/app', Buffer.from('x'), refuseEphemeral)).rejects.toThrow('/app is ephemeral');
 });

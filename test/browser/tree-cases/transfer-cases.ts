@@ -145,7 +145,7 @@ export function transferCases(fixture: TreeFixture): void {
       await shows('in several writes');
       await beforeMulti('"create"', () => button(dialog(), 'Stop').click());
       await confirm();
-      await shows('Stopped. /bulky2 is incomplete, with 2 of 5 znodes. /bulky is unchanged.');
+      await shows('Stopped. /bulky2 is incomplete, with 1 of 5 znodes. /bulky is unchanged.');
       await button(dialog(), 'Back').click();
       await preview('/bulky2');
       await dialog().getByLabel('Write into the existing').check();
@@ -197,7 +197,7 @@ export function transferCases(fixture: TreeFixture): void {
         expect(await contentOf('/from-cli', true)).toEqual(await contentOf('/shipped', true));
 
         await importZip(zipSync({ small: empty, large: Buffer.alloc(2_000_000) }), '/refused');
-        await shows('The data for /refused/large has 2,000,000 bytes');
+        await shows('/refused/large: its data has 2000000 bytes');
       } finally {
         rmSync(directory, { recursive: true });
       }
@@ -220,9 +220,9 @@ export function transferCases(fixture: TreeFixture): void {
       await grove('access', 'init', 'alice');
       await grove('access', 'deny', '/guarded/child', 'world:anyone', 'read');
       for (const [action, path, message] of [
-        ['Move', '/unreadable', 'Permission denied. /unreadable/child cannot be read. Restart the console'],
+        ['Move', '/unreadable', 'Permission denied. /unreadable/child: the znode cannot be read. Restart the console'],
         ['Move', '/hashes', 'are masked'],
-        ['Move', '/guarded', 'the access policy hides or protects'],
+        ['Move', '/guarded', 'access policy rule hides or protects'],
         ['Copy', '/guarded', 'The result may be incomplete'],
       ] as const) {
         await start(action, path);

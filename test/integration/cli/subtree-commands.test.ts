@@ -1,10 +1,5 @@
 import { Right, connect, digestIdentity } from '@grove/client';
 import type { Acl, GroveClient } from '@grove/client';
-import { planAtomicCopy } from '../../../services/cli/src/copy/atomic-copy';
-import { commit } from '../../../services/cli/src/copy/copy-plan';
-import type { CopyJob } from '../../../services/cli/src/copy/copy-plan';
-import { copyInBatches, deleteCopied } from '../../../services/cli/src/copy/staged-copy';
-import { Progress } from '../../../services/cli/src/output/progress';
 import { run } from '../../../services/cli/src/program';
 import { GroveCluster } from '../../cluster/grove-cluster';
 import { superuser } from '../../cluster/superuser';
@@ -165,16 +160,29 @@ test('errors name a wildcard, a forbidden character, and the znode that lacks a 
     ['get /why/😀', 1, 'contains U+1F600'],
     ['mv /why /😀', 1, 'contains U+1F600'],
     ['mv /why /why2', 1, 'requires the delete permission on /why/a '],
-    ['cp -r /why /why2 --acl world:anyone:r', 1, 'requires the create permission on /why2,'],
+    ['cp -r /why /why2 --acl world:anyone:r', 0, ''],
+    ['cp -r /why /why2/again', 1, 'requires the create permission on /why2 '],
   ] as const) {
     expect({ line, ...(await grove(line)) }).toMatchObject({ line, ...failure(code, text) });
   }
 });
 
-test('a counter that cannot be raised causes a note, not a failure', async () => {
+test('a sequence counter is copied without the admin permission', async () => {
   await createChildren('/counted', 1);
   await client.delete('/counted/n0');
-  expect(await grove('mv /counted /uncounted --acl world:anyone:r')).toMatchObject(failure(0, '/uncounted may reuse earlier numbers'));
+  expect(await grove('mv /counted /moved-count --acl world:anyone:r')).toEqual({ code: 0, out: '', err: '' });
+  expect(await client.exists('/moved-count')).toMatchObject({ cversion: 2 });
+});
+
+test('a restore from a backup can be continued by a caller that may not read what it has restored', async () => {
+  await createChildren('/unread', 1);
+  await client.create('/unread/bob', '', { acl: BOB_ONLY });
+  const file = `${cluster.directory}/unread.backup`;
+  await grove(`${superuser.args.join(' ')} backup save ${file}`);
+  await client.delete('/unread/n0');
+  expect(await grove(`backup restore ${file} /unread --missing-only`)).toMatchObject({ code: 0 });
+  expect(await client.exists('/unread/n0')).not.toBeNull();
+  expect(await grove(`backup restore ${file} /unread --force`)).toMatchObject(failure(1, 'may not read it'));
 });
 
 test('a move that fails midway reports the state, and --force completes it', async () => {
@@ -189,60 +197,6 @@ test('a move that fails midway reports the state, and --force completes it', asy
 });
 
 describe('a move whose source changes after it was read', () => {
-  const jobOf = (source: string): CopyJob => ({
-    client,
-    source,
-    destination: `${source}-moved`,
-    isMove: true,
-    overwrites: false,
-    acl: null,
-    parentParts: [],
-    partsMax: PARTS_MAX,
-    bytesMax: 1_000_000,
-    checksMzxid: true,
-  });
-
-  test('has no effect if it is atomic', async () => {
-    const job = jobOf('/atomic');
-    const { stat } = await client.create('/atomic', 'old');
-    const plan = await planAtomicCopy(job, [{ path: '/atomic', stat }]);
-    // The new znode has the same version as the one that was read.
-    await client.delete('/atomic');
-    await client.create('/atomic', 'new');
-    await expect(commit(job, plan?.parts ?? [])).rejects.toThrow('BADVERSION: /atomic');
-    expect(await client.exists(job.destination)).toBeNull();
-  });
-
-  test('keeps every znode that changed or has no copy', async () => {
-    const job = jobOf('/staged');
-    const progress = new Progress({ progress: () => undefined }, '');
-    await createChildren('/staged', 30);
-    const record = await copyInBatches(job, progress, () => undefined);
-    await client.setData('/staged/n1', 'changed');
-    await client.setAcl('/staged/n2', WITHOUT_ADMIN);
-    await client.delete('/staged/n3');
-    await client.create('/staged/n3', 'created again');
-    await client.create('/staged/n4/new', '');
-    await client.delete('/staged-moved/n5');
-    expect(await deleteCopied(job, record, progress)).toEqual([]);
-    expect((await grove('ls /staged')).out).toBe('n1\nn2\nn3\nn4\nn5\n');
-  });
-
-  test('reports the copies of deleted znodes and subtrees, also when it is run again', async () => {
-    const job = jobOf('/stale');
-    const progress = new Progress({ progress: () => undefined }, '');
-    await createChildren('/stale/tree', 2);
-    await client.create('/stale/leaf', '');
-    const record = await copyInBatches(job, progress, () => undefined);
-    await client.delete('/stale/leaf');
-    await client.delete('/stale/tree', { subtree: true });
-    await client.setData('/stale', 'changed');
-    const stale = ['/stale-moved/leaf', '/stale-moved/tree'];
-    expect(await deleteCopied(job, record, progress)).toEqual(stale);
-    const { out, err } = await grove('mv -f /stale /stale-moved --json');
-    expect([JSON.parse(out), err]).toMatchObject([{ destinationOnly: stale }, expect.stringContaining(stale.join(', '))]);
-  });
-
   test('exits with code 1 if a znode is deleted after it was copied', async () => {
     await createChildren('/racing/many', 600);
     await client.create('/racing/leaf', '');
@@ -250,6 +204,8 @@ describe('a move whose source changes after it was read', () => {
     while ((await client.exists('/raced/leaf')) === null);
     await client.delete('/racing/leaf');
     expect(await moving).toMatchObject(failure(1, '/raced/leaf is a stale copy'));
+    await client.create('/racing', 'parent', { parents: true });
+    expect(JSON.parse((await grove('mv -f /racing /raced --json')).out)).toMatchObject({ destinationOnly: ['/raced/leaf', '/raced/many'] });
   }, 60_000);
 });
 

@@ -37,6 +37,7 @@ export async function* diff(
   await listAllAncestors(query, replayed);
   const replay = await Replay.at(query, range.first.zxid, replayed, 'listed');
   const comparison = new Comparison(query, new ValueLoader(query, replay.base), audience, !request.withoutData);
+  if (audience === 'restore') replay.onDeletion = (path, state) => comparison.noteDeletion(path, state);
   await replay.advance(range.last.zxid);
   comparison.authorize(root, range);
 
@@ -84,6 +85,8 @@ async function listAllAncestors(query: QueryState, { root }: PathScope): Promise
 class Comparison {
   private readonly earlier: Int32Array;
   private readonly view: ZnodeView;
+  /** The highest sequence counters with which znodes were deleted, if those exceed the earlier ones. */
+  private readonly lastCounters = new Map<number, number>();
 
   constructor(
     private readonly query: QueryState,
@@ -94,6 +97,15 @@ class Comparison {
     const { paths, states } = query;
     this.earlier = new Int32Array(paths.limit).map((_, path) => states.pin(paths.stateOf(path)));
     this.view = new ZnodeView(query, values, audience, withData);
+  }
+
+  /** A restored znode must not repeat the numbers that it issued between the moment and its deletion. */
+  noteDeletion(path: number, state: number): void {
+    const { states } = this.query;
+    const before = this.before(path);
+    if (before === 0) return;
+    const counter = states.word(state, Word.creations);
+    if (counter > (this.lastCounters.get(path) ?? states.word(before, Word.creations))) this.lastCounters.set(path, counter);
   }
 
   /** Throws NOAUTH if the root's ACL denies READ whenever the root exists or, for a restore, at either moment. */
@@ -132,7 +144,12 @@ class Comparison {
       const isSameZnode = existsAtBoth && query.states.compareCreation(before, after) === 0;
       if (isSameZnode && !dataDiffers && !aclDiffers && ifReadable(query, before) !== 0) continue;
       const path = query.paths.textOf(id);
-      yield { path, before: view.optionalZnodeOf(before, path), after: view.optionalZnodeOf(after, path), dataDiffers, aclDiffers };
+      let earlier = view.optionalZnodeOf(before, path);
+      const counter = this.lastCounters.get(id);
+      if (counter !== undefined && earlier !== null && earlier.stat !== null) {
+        earlier = { ...earlier, stat: { ...earlier.stat, cversion: (2 * counter - earlier.stat.numChildren) | 0 } };
+      }
+      yield { path, before: earlier, after: view.optionalZnodeOf(after, path), dataDiffers, aclDiffers };
     }
   }
 

@@ -29,6 +29,8 @@ export class MemoryHistory {
   readonly blocks: Block[] = [];
   /** What queries have read. */
   readonly reads = { bases: 0, blocks: 0 };
+  /** The encoded response to the last entry. */
+  answer: Uint8Array = new Uint8Array(0);
   timeMs = 1_700_000_000_000;
   private position: LogPosition = LOG_ORIGIN;
   private readonly times: number[] = [];
@@ -38,9 +40,9 @@ export class MemoryHistory {
   private readonly identities = new Map<number, readonly string[]>();
   private entries = 0;
 
-  constructor() {
-    this.push(blockCodec.seal(this.position, 1, 'level', 1, encodeLevel(FEATURE_LEVEL_NEWEST)));
-    this.tree.applyLevel(1, FEATURE_LEVEL_NEWEST);
+  constructor(level: number = FEATURE_LEVEL_NEWEST) {
+    this.push(blockCodec.seal(this.position, 1, 'level', 1, encodeLevel(level)));
+    this.tree.applyLevel(1, level);
     this.tree.history.setReader({
       read: (columns, start, end, aclOf) => this.batches.push(this.batchOf(columns, start, end, aclOf)),
       onSystemData: () => undefined,
@@ -77,6 +79,7 @@ export class MemoryHistory {
       const from = history.nextPosition;
       this.tree.apply(this.zxid + 1, this.timeMs, reader.origin, reader.entry, outcome);
       codes.push(outcome.code);
+      this.answer = outcome.answer.slice();
       for (let at = from; at < history.nextPosition; at += 1) {
         const { path } = history.at(at);
         const value = path.startsWith('/zookeeper/quota/') ? this.tree.currentValue(path) : null;

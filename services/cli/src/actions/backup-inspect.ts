@@ -1,4 +1,5 @@
 import type { BackupHeader, SavedState, StateSizes, SubtreeSize } from '@grove/backup';
+import { isReserved } from '@grove/subtree';
 import { formatAcl } from '../input/acl-text';
 import { checkPath } from '../client/context';
 import type { Context } from '../client/context';
@@ -7,7 +8,6 @@ import { json, jsonData, megabytes, statTable, table } from '../output/format';
 import type { SourceOptions } from '../backup/continuous-source';
 import { backupPackage, loadBackup } from '../backup/load-backup';
 import { parentOf } from '../mirror/side';
-import { isReserved } from '../zookeeper/address';
 
 /** Implements `grove backup inspect`, which needs no cluster. */
 

@@ -1,34 +1,19 @@
 import { posix } from 'node:path';
-import { ErrorCode, GroveError, serverInfo } from '@grove/client';
-import type { GroveClient, MultiPart, ServerInfo } from '@grove/client';
+import { ErrorCode, GroveError } from '@grove/client';
+import type { Acl, GroveClient } from '@grove/client';
+import { Planner, Transfer, copiedStat, isReserved, missingAncestors, parentOf, readSource, relativePath, walk } from '@grove/subtree';
+import type { Cluster, Stage, Step } from '@grove/subtree';
 import { explainFailedCall } from '../client/connection-error';
-import { Interrupted, checkPath, withClient } from '../client/context';
+import { Interrupted, checkPath } from '../client/context';
 import type { Context } from '../client/context';
-import { walkBatches } from '../client/walk-batches';
-import type { ListedZnode } from '../client/walk-batches';
-import { planAtomicCopy } from '../copy/atomic-copy';
-import { commit, copiedStat, isConflict } from '../copy/copy-plan';
-import type { CopyJob } from '../copy/copy-plan';
-import { destinationOnly } from '../copy/destination-only';
-import { DrainedCounters } from '../copy/drained-counters';
-import { checkDeletable, copyInBatches, deleteCopied } from '../copy/staged-copy';
+import { withCluster } from '../client/subtree-cluster';
 import { CliError, formatError, hasCode, usageError } from '../errors/cli-error';
 import { parseAcl } from '../input/acl-text';
-import { relativePath } from '../mirror/side';
 import { json } from '../output/format';
+import { lowCountersNote, pathList } from '../output/path-lists';
 import { Progress } from '../output/progress';
-import { isReserved } from '../zookeeper/address';
 
 /** Implements `grove cp` and `mv`. */
-
-/** The feature level from which a delete can be conditional on the mzxid. */
-const MZXID_CHECK_LEVEL = 4;
-/** Space in a message for everything except the operations of a multi. */
-const MESSAGE_MARGIN_BYTES = 4_096;
-/** An upper bound for the encoded result of one operation, excluding its path. The response must also fit in a message. */
-const RESULT_BYTES = 100;
-/** Maximum number of paths in the note about znodes that exist only in the destination. */
-const NOTED_PATHS_MAX = 20;
 
 const RESUME = 'To continue, run the command again with --force, which overwrites the destination with what is in the source';
 
@@ -45,9 +30,6 @@ interface CopyRequest extends CopyOptions {
   readonly isMove: boolean;
 }
 
-/** How far a copy has come, which determines the state that a failure leaves. */
-type Stage = 'reading' | 'committing' | 'numbering' | 'copying' | 'deleting';
-
 interface Outcome {
   readonly znodes: number;
   readonly skippedEphemerals: number;
@@ -55,9 +37,6 @@ interface Outcome {
   /** After `mv --force`, the roots of the subtrees that exist only in the destination. Omitted if there are none. */
   readonly destinationOnly?: readonly string[];
 }
-
-/** The error of a move that ran to its end while the source changed. Its message already describes what is left. */
-class SourceChanged extends CliError {}
 
 export function copy(context: Context, source: string, destination: string, options: CopyOptions): Promise<void> {
   return run(context, { ...options, ...checkPaths(source, destination), isMove: false });
@@ -85,12 +64,11 @@ async function run(context: Context, request: CopyRequest): Promise<void> {
   const { terminal } = context;
   const { source, destination } = request;
   const acl = request.acl === undefined ? null : parseAcl(request.acl);
-  const state: { stage: Stage } = { stage: 'reading' };
+  const state: { transfer: Transfer | null } = { transfer: null };
   try {
-    const outcome = await withClient(context, async (client) => {
-      const job = await prepare(context, client, request, acl);
+    const outcome = await withCluster(context, async (cluster, client) => {
       const quotas = await client.listQuotas(source).catch(() => []);
-      const result = await transfer(context, job, (stage) => (state.stage = stage));
+      const result = await transferSubtree(context, cluster, client, request, acl, state);
       for (const { path } of quotas.filter((each) => relativePath(source, each.path) !== null)) {
         terminal.note(`grove: the quota of ${path} does not apply to the destination; set one with \`grove quota set\``);
       }
@@ -99,46 +77,45 @@ async function run(context: Context, request: CopyRequest): Promise<void> {
     if (outcome.skippedEphemerals > 0) terminal.note(`grove: ephemeral znodes are not copied; skipped ${outcome.skippedEphemerals}`);
     if (context.output === 'json') terminal.out(json({ source, destination, ...outcome }));
   } catch (error) {
-    if (state.stage === 'reading' || error instanceof SourceChanged) throw error;
-    const left = stateLeft(request, state.stage, error);
+    const stage = state.transfer?.stage ?? 'reading';
+    if (stage === 'reading') throw error;
+    const left = stateLeft(request, stage, error);
     if (error instanceof Interrupted) {
       terminal.note(`grove: interrupted. ${left}`);
       throw error;
     }
-    throw new CliError(`${causeOf(await explainFailedCall(context, error))}. ${left}`);
+    throw new CliError(`${formatError(await explainFailedCall(context, error))}. ${left}`);
   }
 }
 
-function causeOf(error: unknown): string {
-  if (error instanceof GroveError && isConflict(error)) return `${error.message}: another client changed the source or the destination`;
-  return formatError(error);
-}
-
 function stateLeft({ source, destination, isMove }: CopyRequest, stage: Exclude<Stage, 'reading'>, error: unknown): string {
-  if (stage === 'numbering')
-    return `The ${isMove ? 'move' : 'copy'} is complete, but parents without sequential children may reuse sequence numbers`;
+  const noun = isMove ? 'move' : 'copy';
+  if (stage === 'numbering') return `The ${noun} is complete, but new sequential children may reuse earlier numbers`;
   if (stage === 'copying') return `${source} is unchanged, and ${destination} may be incomplete. ${RESUME}`;
   if (stage === 'deleting')
     return `Part of ${source} may remain, and ${destination} may lack znodes that changed or that the access policy hides. ${RESUME}`;
   const isUnknown =
     error instanceof Interrupted || hasCode(error, ErrorCode.OUTCOMEUNKNOWN, ErrorCode.CONNECTIONLOSS, ErrorCode.SESSIONEXPIRED);
   return isUnknown
-    ? `The ${isMove ? 'move' : 'copy'} takes effect completely or not at all; check with \`grove tree ${destination}\` after this command's session has ended`
+    ? `The ${noun} takes effect completely or not at all; check with \`grove tree ${destination}\` after this command's session has ended`
     : 'Nothing was changed';
 }
 
-async function prepare(context: Context, client: GroveClient, request: CopyRequest, acl: CopyJob['acl']): Promise<CopyJob> {
+/** `state.transfer` is set while a failure can leave the work incomplete. */
+async function transferSubtree(
+  { terminal }: Context,
+  cluster: Cluster,
+  client: GroveClient,
+  request: CopyRequest,
+  acl: readonly Acl[] | null,
+  state: { transfer: Transfer | null },
+): Promise<Outcome> {
   const { source, destination, isMove } = request;
-  const parent = posix.dirname(destination);
-  const [from, to, hasParent, limits] = await Promise.all([
+  const note = (line: string): void => terminal.note(`grove: ${line}`);
+  const [from, to, ancestors] = await Promise.all([
     client.exists(source),
     client.exists(destination),
-    // Creating a child does not require permission to read its parent.
-    client.exists(parent).then(
-      (stat) => stat !== null,
-      () => true,
-    ),
-    limitsOf(context, client),
+    missingAncestors(cluster, destination),
   ]);
   if (from === null) throw new GroveError(ErrorCode.NONODE, source);
   if (from.numChildren > 0 && request.recursive !== true) throw new CliError(`${source} has children; use -r to copy the subtree`);
@@ -147,119 +124,67 @@ async function prepare(context: Context, client: GroveClient, request: CopyReque
       `NODEEXISTS: ${destination} already exists; use --force to overwrite it, or ${destination}/ to create a child of it`,
     );
   }
-  if (!hasParent && request.parents !== true) throw new CliError(`NONODE: ${parent} does not exist; use --parents to create it`);
-  const createParent: MultiPart = {
-    type: 'create',
-    path: parent,
-    data: new Uint8Array(0),
-    kind: 'persistent',
-    sequential: false,
-    parents: true,
-  };
-  const bytesMax = limits.maxFrameBytes - MESSAGE_MARGIN_BYTES;
-  return {
-    client,
-    source,
-    destination,
-    isMove,
-    acl,
-    overwrites: to !== null,
-    parentParts: hasParent ? [] : [createParent],
-    partsMax: Math.min(limits.maxMultiParts, Math.floor(bytesMax / (2 * RESULT_BYTES))),
-    bytesMax,
-    checksMzxid: limits.featureLevel >= MZXID_CHECK_LEVEL,
-  };
-}
+  if (ancestors.length > 0 && request.parents !== true) {
+    throw new CliError(`NONODE: ${parentOf(destination)} does not exist; use --parents to create it`);
+  }
+  // The source is listed before the first write, so that a znode that cannot be copied leaves no partial copy.
+  const options = { source, destination, isMove, withAcls: acl === null };
+  const found = new Progress(terminal, 'found');
+  for await (const znodes of walk(cluster, source, false))
+    found.advance(znodes.filter((znode) => copiedStat(options, znode) !== null).length);
 
-/** Asks the connected replica for its limits, or the other endpoints if that replica has just failed. */
-async function limitsOf({ endpoints, connection, timeoutMs }: Context, client: GroveClient): Promise<ServerInfo> {
-  let failure: unknown;
-  for (const endpoint of new Set([...(client.endpoint === null ? [] : [client.endpoint]), ...endpoints])) {
-    try {
-      return await serverInfo(endpoint, { ...connection, timeoutMs: Math.min(timeoutMs, 5_000) });
-    } catch (error) {
-      failure = error;
+  const [copied, deleted] = [
+    new Progress(terminal, 'copied', { total: found.done }),
+    new Progress(terminal, 'deleted', { total: found.done }),
+  ];
+  const counts = { znodes: 0, skippedEphemerals: 0 };
+  async function* steps(): AsyncGenerator<Step[]> {
+    const planner = new Planner(cluster, 'data');
+    yield await planner.plan(ancestors.map((path) => ({ path, data: undefined })));
+    for await (const znodes of readSource(cluster, { ...options, onEphemeral: () => (counts.skippedEphemerals += 1) })) {
+      const planned = await planner.plan(acl === null ? znodes : znodes.map((znode) => ({ ...znode, acl })));
+      if (to === null && planned.some(({ existing }) => existing !== null)) throw new GroveError(ErrorCode.NODEEXISTS, destination);
+      counts.znodes += planned.length;
+      yield planned;
     }
   }
-  throw failure;
-}
-
-async function transfer({ terminal }: Context, job: CopyJob, enter: (stage: Stage) => void): Promise<Outcome> {
-  const { total, skippedEphemerals, znodes } = await survey(job, new Progress(terminal, 'found'));
-  const atomic = znodes === null ? null : await planAtomicCopy(job, znodes);
-  const note = (line: string): void => terminal.note(`grove: ${line}`);
-  if (atomic !== null) {
-    const kept = await destinationOnly(job, new Set(atomic.planned.map(({ path }) => path)));
-    enter('committing');
-    await commit(job, atomic.parts);
-    const outcome = { znodes: atomic.planned.length, skippedEphemerals, atomic: true, ...reportKept(kept, note) };
-    enter('numbering');
-    const drained = new DrainedCounters(job);
-    drained.add(atomic.planned);
-    await drained.raise(note);
-    return outcome;
-  }
-  if (job.isMove) {
-    await checkDeletable(job);
-    note(`${job.source} is too large to move atomically; copying it first, then deleting it`);
-  }
-  enter('copying');
-  const copied = new Progress(terminal, 'copied', { total });
-  const record = await copyInBatches(job, copied, note);
-  const kept = reportKept(await destinationOnly(job, record.kinds), note);
-  if (job.isMove) {
-    enter('deleting');
-    await checkMoved(job, await deleteCopied(job, record, new Progress(terminal, 'deleted', { total })), note);
-  }
-  return { znodes: copied.done, skippedEphemerals, atomic: false, ...kept };
-}
-
-function reportKept(paths: readonly string[], note: (line: string) => void): Pick<Outcome, 'destinationOnly'> {
-  if (paths.length === 0) return {};
-  const more = paths.length > NOTED_PATHS_MAX ? ` and ${paths.length - NOTED_PATHS_MAX} more (--json lists all)` : '';
-  note(
-    `kept znodes that exist only in the destination: ${paths.slice(0, NOTED_PATHS_MAX).join(', ')}${more}. An earlier run may have moved them, or copied them before they were deleted from the source`,
-  );
-  return { destinationOnly: paths };
-}
-
-/** Throws unless the source is gone and the destination has no stale copies. */
-async function checkMoved({ client, source }: CopyJob, stale: readonly string[], note: (line: string) => void): Promise<void> {
-  for (const path of stale) note(`${path} is a stale copy: its original was deleted during the move`);
-  const problems = stale.length === 0 ? [] : ['the destination has stale copies; delete those that you do not need with `grove rm -r`'];
-  if ((await client.exists(source)) !== null)
-    problems.push(`znodes that changed during the move were kept in the source; list them with \`grove tree ${source}\`. ${RESUME}`);
-  if (problems.length > 0) throw new SourceChanged(problems.join('. Also, '));
-}
-
-interface Survey {
-  readonly total: number;
-  readonly skippedEphemerals: number;
-  /** The znodes to copy, parents first, or null if they cannot fit in one multi. */
-  readonly znodes: readonly ListedZnode[] | null;
-}
-
-/** Lists the source before the first write, and throws if a znode is unreadable or cannot be moved. */
-async function survey(job: CopyJob, progress: Progress): Promise<Survey> {
-  const root = await job.client.exists(job.source);
-  if (root === null) throw new GroveError(ErrorCode.NONODE, job.source);
-  const znodes: ListedZnode[] = [];
-  let skippedEphemerals = 0;
-  let bytes = 0;
-  const fits = (): boolean => progress.done * (job.isMove ? 2 : 1) <= job.partsMax && bytes <= job.bytesMax;
-  await walkBatches(job.client, [{ path: job.source, stat: root }], {
-    enter: (batch) => {
-      for (const znode of batch) {
-        const stat = copiedStat(job, znode);
-        if (stat === null) {
-          skippedEphemerals += 1;
-          continue;
-        }
-        progress.advance();
-        bytes += stat.dataLength + znode.path.length;
-        if (fits()) znodes.push(znode);
-      }
+  let isStaged = false;
+  const transfer = new Transfer(cluster, {
+    moved: isMove ? source : null,
+    onProgress: ({ stage, written, deleted: count }) => {
+      if (isMove && stage === 'copying' && !isStaged) note(`${source} cannot be moved in one write; copying it first, then deleting it`);
+      isStaged ||= stage === 'copying';
+      if (stage === 'deleting') deleted.reach(count);
+      else copied.reach(Math.max(0, written - ancestors.length));
     },
   });
-  return { total: progress.done, skippedEphemerals, znodes: fits() ? znodes : null };
+  state.transfer = transfer;
+  const { isAtomic, lowCounters, kept, stale } = await transfer.run(steps());
+  state.transfer = null;
+
+  if (lowCounters.length > 0) terminal.note(lowCountersNote(lowCounters));
+  const others = isMove && to !== null ? await destinationOnly(cluster, destination, transfer.originals) : [];
+  if (others.length > 0) {
+    note(
+      `kept znodes that exist only in the destination (--json lists all): ${pathList(others)}. An earlier run may have moved them, or copied them before they were deleted from the source`,
+    );
+  }
+  for (const path of stale) note(`${path} is a stale copy: its original was deleted during the move`);
+  const problems = stale.length === 0 ? [] : ['the destination has stale copies; delete those that you do not need with `grove rm -r`'];
+  if (kept.length > 0) {
+    problems.push(
+      `znodes that changed during the move, or whose copies did, were kept in the source; list them with \`grove tree ${source}\`. ${RESUME}`,
+    );
+  }
+  if (problems.length > 0) throw new CliError(problems.join('. Also, '));
+  return { ...counts, atomic: isAtomic, ...(others.length > 0 && { destinationOnly: others }) };
+}
+
+/** Returns the roots of the subtrees in the destination that were not copied from the source, sorted. */
+async function destinationOnly(cluster: Cluster, destination: string, copies: ReadonlyMap<string, unknown>): Promise<string[]> {
+  const roots: string[] = [];
+  for await (const znodes of walk(cluster, destination, false)) {
+    for (const { path } of znodes) if (!copies.has(path) && copies.has(parentOf(path))) roots.push(path);
+  }
+  return roots.sort();
 }

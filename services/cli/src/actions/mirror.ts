@@ -1,4 +1,5 @@
 import type { Acl } from '@grove/client';
+import { isReserved } from '@grove/subtree';
 import { parseAcl } from '../input/acl-text';
 import { checkPath } from '../client/context';
 import type { Context } from '../client/context';
@@ -13,7 +14,7 @@ import type { CopyState } from '../mirror/copy-state';
 import { zooKeeperSides } from '../mirror/zookeeper-side';
 import { plural } from '../output/plural';
 import { Progress } from '../output/progress';
-import { isReserved, parseZooKeeperAddress } from '../zookeeper/address';
+import { parseZooKeeperAddress } from '../zookeeper/address';
 import type { ZooKeeperSecurity } from '../zookeeper/security';
 
 export interface MirrorCommandOptions {

@@ -1,5 +1,6 @@
 import { ErrorCode, GroveError } from '@grove/client';
 import type { GroveClient } from '@grove/client';
+import { isReserved } from '@grove/subtree';
 import { checkPath, withClient } from '../client/context';
 import type { Context } from '../client/context';
 import { deleteSubtree } from '../client/delete-subtree';
@@ -8,7 +9,6 @@ import { CliError, WILDCARD_HINT, formatError, hasCode, hasWildcard, usageError 
 import { json } from '../output/format';
 import { colored } from '../output/piece';
 import { Progress } from '../output/progress';
-import { isReserved } from '../zookeeper/address';
 
 /** Implements `grove rm` and `deleteall`. */
 

@@ -1,14 +1,28 @@
-import { checkPath, withClient } from '../client/context';
-import type { Context } from '../client/context';
-import { CliError, usageError } from '../errors/cli-error';
-import { json, megabytes } from '../output/format';
+import type { SavedState } from '@grove/backup';
+import { ErrorCode } from '@grove/client';
+import {
+  Planner,
+  absolutePath,
+  copyOf,
+  isProblem,
+  isReserved,
+  missingAncestors,
+  parentOf,
+  planAll,
+  relativePath,
+  requireNoProblem,
+  writeRestored,
+} from '@grove/subtree';
+import type { Result, Step, Znode } from '@grove/subtree';
 import type { SourceOptions } from '../backup/continuous-source';
 import { loadBackup } from '../backup/load-backup';
-import { planRestore } from '../backup/restore-plan';
-import type { RestoreMode, RestorePlan } from '../backup/restore-plan';
-import { writeRestored } from '../backup/write-restored';
+import { checkPath } from '../client/context';
+import type { Context } from '../client/context';
+import { withCluster } from '../client/subtree-cluster';
+import { CliError, usageError } from '../errors/cli-error';
+import { json, megabytes } from '../output/format';
+import { lowCountersNote } from '../output/path-lists';
 import { Progress } from '../output/progress';
-import { isReserved } from '../zookeeper/address';
 
 /** Implements `grove backup restore`. */
 
@@ -34,7 +48,6 @@ export async function restoreBackup(
   const target = checkPath(targetPath ?? checkPath(path));
   if (isReserved(path) || isReserved(target)) throw usageError('/zookeeper is reserved by Grove; recreate quotas with `grove quota set`');
   if (options.force === true && options.missingOnly === true) throw usageError('--force and --missing-only cannot be used together');
-  const mode: RestoreMode = options.force === true ? 'force' : options.missingOnly === true ? 'missing' : 'new';
   const { terminal } = context;
   const { state } = await loadBackup(context, file, options);
   const asOf = new Date(state.header.timeMs).toISOString();
@@ -43,63 +56,91 @@ export async function restoreBackup(
     throw new CliError(`${path} is not in ${file} (state as of ${asOf}); list its contents with grove backup inspect ${file}`);
   if (kind === 'ephemeral') throw new CliError(`${path} is ephemeral in ${file} and cannot be restored; its client must recreate it`);
 
-  const restoration = { state, path, target, mode };
+  const isForced = options.force === true;
+  const overwrite = isForced ? 'dataAndAcl' : 'nothing';
+  /** Without --force, a znode of another kind is kept like any other. */
+  const isKept = ({ code }: Pick<Step, 'code'>): boolean => !isForced && code === ErrorCode.NODEEXISTS;
+  const counts = { created: 0, bytes: 0, overwritten: 0, kept: 0, ephemerals: 0 };
   let done = 0;
   try {
-    const plan = await withClient(context, async (client) => {
+    await withCluster(context, async (cluster, client) => {
       if (client.state !== 'CONNECTED_READ_ONLY') await client.sync();
-      const planned = await planRestore(client, restoration);
-      const all = planned.missing.length + planned.different.length;
-      if (context.output === 'table') terminal.note(describePlan(planned, path, target, asOf));
-      for (const each of planned.occupied) {
-        terminal.note(
-          `${each} is skipped because an ephemeral znode exists at that path. Run the command again after that znode is deleted`,
+      if (!isForced && options.missingOnly !== true && (await client.exists(target)) !== null) {
+        throw new CliError(
+          `${target} already exists. Use --missing-only to create only missing znodes, use --force to also overwrite znodes that differ, or add a different target path after ${path}`,
         );
       }
-      if (options.dryRun === true) return planned;
-      const progress = new Progress(terminal, 'restored', { total: all });
-      await writeRestored(client, restoration, planned, {
-        connection: context.connection,
-        note: terminal.note,
-        onProgress: (znodes) => {
-          done = znodes;
-          progress.reach(znodes);
-        },
-      });
-      return planned;
+      const [missing] = await missingAncestors(cluster, target);
+      if (missing !== undefined && target !== path)
+        throw new CliError(`${missing} does not exist; create it first (grove create -p ${parentOf(target)})`);
+      // The steps are made twice, so that they need not be held in memory.
+      const steps = (onEphemeral: () => void): AsyncGenerator<Step[]> =>
+        planAll(new Planner(cluster, overwrite, isForced), savedZnodes(state, missing ?? path, path, target, onEphemeral));
+      for await (const batch of steps(() => (counts.ephemerals += 1))) {
+        requireNoProblem(batch.filter((step) => !isKept(step)));
+        for (const { path: each, action, znode, existing } of batch) {
+          counts[action === 'create' ? 'created' : action === 'overwrite' ? 'overwritten' : 'kept'] += 1;
+          if (action === 'create') counts.bytes += znode.data?.length ?? 0;
+          if (existing?.stat.kind !== 'ephemeral') continue;
+          terminal.note(
+            `${each} is skipped because an ephemeral znode exists at that path. Run the command again after that znode is deleted`,
+          );
+        }
+      }
+      if (context.output === 'table') terminal.note(describePlan(counts, path === target ? path : `${path} to ${target}`, asOf));
+      if (options.dryRun === true) return;
+      const progress = new Progress(terminal, 'restored', { total: counts.created + counts.overwritten });
+      const lowCounters: string[] = [];
+      let conflict: Result | undefined;
+      for await (const results of writeRestored(
+        cluster,
+        steps(() => undefined),
+        overwrite,
+      )) {
+        done += results.filter(({ action }) => action === 'create' || action === 'overwrite').length;
+        progress.reach(done);
+        requireNoProblem(results.filter(({ code }) => code !== ErrorCode.NODEEXISTS));
+        conflict ??= results.find((result) => isProblem(result) && !isKept(result));
+        lowCounters.push(...results.filter(({ hasLowCounter }) => hasLowCounter).map((result) => result.path));
+      }
+      if (lowCounters.length > 0) terminal.note(lowCountersNote(lowCounters));
+      if (conflict !== undefined) requireNoProblem([conflict]);
     });
-    terminal.progress('');
-    if (context.output === 'json')
-      terminal.out(json({ file, path, target, time: asOf, dryRun: options.dryRun === true, ...countsOf(plan) }));
-    else if (options.dryRun === true) terminal.out('nothing was changed (--dry-run)\n');
-    else terminal.out(`restored ${target}\n`);
   } catch (error) {
     if (done > 0)
-      terminal.note(
-        `restored ${done} znodes so far; to resume, run the same command with --missing-only${mode === 'force' ? ' or --force' : ''}`,
-      );
+      terminal.note(`restored ${done} znodes so far; to resume, run the same command with ${isForced ? '--force' : '--missing-only'}`);
     throw error;
+  }
+  terminal.progress('');
+  if (context.output === 'json') terminal.out(json({ file, path, target, time: asOf, dryRun: options.dryRun === true, ...counts }));
+  else terminal.out(options.dryRun === true ? 'nothing was changed (--dry-run)\n' : `restored ${target}\n`);
+}
+
+/** Yields the subtree at `root` with its paths in the cluster, after the ancestors of `root` from `top` down. */
+function* savedZnodes(state: SavedState, top: string, root: string, target: string, onEphemeral: () => void): Generator<Znode> {
+  for (let end = top.length; end > 0 && end < root.length; end = root.indexOf('/', end + 1)) {
+    const path = root.slice(0, end);
+    const stat = state.stat(path);
+    if (stat !== null) yield { ...copyOf(path, stat, state.data(path), state.acl(path)), children: 1 };
+  }
+  for (const { path, stat } of state.walk(root)) {
+    if (isReserved(path)) continue;
+    if (stat.kind === 'ephemeral') onEphemeral();
+    else yield copyOf(absolutePath(target, relativePath(root, path) ?? ''), stat, state.data(path), state.acl(path));
   }
 }
 
-function countsOf({ missing, missingBytes, different, kept, ephemerals }: RestorePlan): Readonly<Record<string, number>> {
-  return { created: missing.length, bytes: missingBytes, overwritten: different.length, kept, ephemerals };
-}
-
 function describePlan(
-  { missing, missingBytes, different, kept, ephemerals, countersGivenUp }: RestorePlan,
-  path: string,
-  target: string,
+  counts: Readonly<Record<'created' | 'bytes' | 'overwritten' | 'kept' | 'ephemerals', number>>,
+  subject: string,
   asOf: string,
 ): string {
-  const subject = path === target ? path : `${path} to ${target}`;
+  const { created, bytes, overwritten, kept, ephemerals } = counts;
   const steps = [
-    missing.length > 0 && `create ${missing.length} znodes with ${megabytes(missingBytes)} of data`,
-    different.length > 0 && `overwrite ${different.length} znodes that differ`,
+    created > 0 && `create ${created} znodes with ${megabytes(bytes)} of data`,
+    overwritten > 0 && `overwrite ${overwritten} znodes that differ`,
     kept > 0 && `keep ${kept} existing znodes`,
     ephemerals > 0 && `skip ${ephemerals} ephemeral znodes`,
-    countersGivenUp > 0 &&
-      `skip restoring the large sequence counters of ${countersGivenUp} znodes that have no sequential children, so their sequence numbers restart`,
   ];
   return `plan for ${subject}, as of ${asOf}: ${steps.filter((step) => step !== false).join('; ')}`;
 }

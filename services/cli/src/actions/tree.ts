@@ -1,9 +1,10 @@
 import { posix } from 'node:path';
 import { ErrorCode, GroveError } from '@grove/client';
+import { batchesOf } from '@grove/subtree';
 import { checkPath } from '../client/context';
 import type { Context } from '../client/context';
-import { batchesOf, childPages } from '../client/walk-batches';
-import type { ListedZnode } from '../client/walk-batches';
+import { childPages } from '../client/child-pages';
+import type { ListedZnode } from '../client/child-pages';
 import { withReader } from '../client/znode-reader';
 import type { AtOption, ZnodeReader } from '../client/znode-reader';
 import { hasCode } from '../errors/cli-error';

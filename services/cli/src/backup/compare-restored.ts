@@ -1,11 +1,10 @@
 import type { SavedState } from '@grove/backup';
 import { ErrorCode } from '@grove/client';
 import type { GroveClient } from '@grove/client';
-import { inParallel } from '../client/in-parallel';
+import { inParallel, isReserved } from '@grove/subtree';
 import { retryThrottled } from '../client/retry-throttled';
 import { CliError, hasCode } from '../errors/cli-error';
 import type { Progress } from '../output/progress';
-import { isReserved } from '../zookeeper/address';
 
 const READS_AT_A_TIME = 32;
 /** The fields that a recovery keeps. It changes the others, because it deletes ephemeral children and raises the sequence counters. */

@@ -1,8 +1,8 @@
 import { ErrorCode } from '@grove/client';
 import type { GroveClient } from '@grove/client';
+import { inParallel } from '@grove/subtree';
 import { hasCode } from '../errors/cli-error';
 import type { Progress } from '../output/progress';
-import { inParallel } from './in-parallel';
 import { retryThrottled } from './retry-throttled';
 import type { UndoHint } from './undo-hint';
 import { joinPath } from './walk-tree';

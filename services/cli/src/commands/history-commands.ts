@@ -47,6 +47,7 @@ prints a plan first. At a terminal it asks for confirmation; in a script it cont
 Examples:
   grove restore /app --at "10m ago" --dry-run               print the plan only
   grove restore /app --at 1234                              recreate deleted znodes
+  grove restore /app --at yesterday --to /app-old           copy the earlier state
   grove restore /app --at 1234 --overwrite --delete-newer   undo every change since then`;
 
 const purgeHelp = `
@@ -102,6 +103,8 @@ export function addHistoryCommands(program: Command, toAction: ToAction): void {
     .command('restore <path>')
     .description('return a subtree to its state at a past moment')
     .requiredOption('--at <moment>', 'the moment to return to', parseMoment)
+    .option('--to <path>', 'write the subtree to this path, and leave the original as it is')
+    .option('--acl <acl>', 'with --to: use this ACL for every znode; required if the ACLs have digest entries')
     .option('--dry-run', 'print the plan without changing anything')
     .option('--overwrite', 'also restore the data and ACL of znodes that were changed since the moment')
     .option('--delete-newer', 'also delete znodes that were created since the moment')

@@ -1,25 +1,30 @@
 import { ErrorCode } from '@grove/client';
-import type { GroveClient, HistoryMoment, RestoreResult } from '@grove/client';
+import type { GroveClient, HistoryMoment, RestoreOptions, RestoreResult } from '@grove/client';
 import { findEarlierDeletions } from '@grove/diagnosis';
 import type { EarlierDeletions } from '@grove/diagnosis';
+import { isReserved } from '@grove/subtree';
 import { checkPath } from '../client/context';
 import type { Context } from '../client/context';
 import { withHistory } from '../client/history-client';
 import { suggestedCommand } from '../client/suggested-command';
 import { hasCode, usageError } from '../errors/cli-error';
+import { parseAcl } from '../input/acl-text';
 import { escapeControlsInLine } from '../output/escape-controls';
 import { json } from '../output/format';
 import { outputTimeFormat, resolvedText } from '../output/moments';
 import { colored } from '../output/piece';
 import { plural } from '../output/plural';
 import { Progress } from '../output/progress';
-import { isReserved } from '../zookeeper/address';
 import { choose, confirm } from './confirm';
 import { changeReaderOf, earlierLines } from './earlier-deletions';
+import { planElsewhere } from './restore-elsewhere';
+import type { RestorePlan } from './restore-elsewhere';
 import { previewLines, resultLines } from './restore-report';
 
 export interface RestoreCommandOptions {
   readonly at: HistoryMoment;
+  readonly to?: string;
+  readonly acl?: string;
   readonly dryRun?: boolean;
   readonly overwrite?: boolean;
   readonly deleteNewer?: boolean;
@@ -42,42 +47,46 @@ export async function restore(context: Context, path: string, options: RestoreCo
   if (isReserved(path)) throw usageError('/zookeeper is reserved by Grove; use `grove quota set` or `grove access`');
   const { at, dryRun = false, overwrite = false, deleteNewer = false, missingOnly = false, recursive = true } = options;
   if (missingOnly && (overwrite || deleteNewer)) throw usageError('--missing-only cannot be used with --overwrite or --delete-newer');
+  const to = destinationOf(path, options);
+  const acl = options.acl === undefined ? null : parseAcl(options.acl);
   const { terminal } = context;
   const isJson = context.output === 'json';
+  const subject = to === null ? path : `${path} to ${to}`;
   const mode = { overwrite, deleteNewer, recursive };
   const print = (lines: readonly string[]): void => terminal.out(lines.map((line) => `${line}\n`).join(''));
   const state: RestoreState = { earlier: null, isExact: options.exact === true, writing: null };
   /** Prints the plan for a moment, and the deletions that it leaves in place. */
-  const planFor = async (client: GroveClient, moment: HistoryMoment): Promise<RestoreResult> => {
+  const planFor = async (client: GroveClient, moment: HistoryMoment): Promise<RestorePlan> => {
     terminal.progress('comparing …');
-    const preview = await client.history.restore(path, moment, { ...mode, dryRun: true });
+    const planned = await (to === null
+      ? planInPlace(client, path, moment, mode)
+      : planElsewhere(context, client, path, moment, { ...mode, to, acl }));
+    const { preview } = planned;
     const { first } = preview.range;
     if (!deleteNewer) await checkExisted(client, path, preview);
     state.earlier = recursive && !state.isExact ? await findEarlierDeletions(changeReaderOf(client), path, first) : null;
-    const plan = [`plan for ${escapeControlsInLine(path)}, as of ${resolvedText(moment, first, outputTimeFormat(terminal))}:`];
+    const plan = [`plan for ${escapeControlsInLine(subject)}, as of ${resolvedText(moment, first, outputTimeFormat(terminal))}:`];
     plan.push(...(preview.steps.length === 0 ? ['nothing differs'] : previewLines(preview)).map((line) => `  ${line}`));
     if (state.earlier !== null) plan.push(...earlierLines(state.earlier));
     if (dryRun && !isJson) print(plan);
     else for (const line of plan) terminal.note(line);
-    return preview;
+    return planned;
   };
   const result = await withHistory(context, async (client) => {
-    let preview = await planFor(client, at);
+    let planned = await planFor(client, at);
     while (splitsBurst(state.earlier) && !state.isExact && !dryRun && options.yes !== true && terminal.ask !== undefined) {
       const { zxid } = state.earlier;
-      if (await choose(context, `Plan for zxid ${zxid} instead, to undo the whole deletion?`)) preview = await planFor(client, zxid);
+      if (await choose(context, `Plan for zxid ${zxid} instead, to undo the whole deletion?`)) planned = await planFor(client, zxid);
       else state.isExact = true;
     }
-    const { first, last } = preview.range;
+    const { preview } = planned;
     if (dryRun || writesOf(preview) === 0) return preview;
-    if (options.yes !== true) await confirm(context, `Restore ${path}?`);
+    if (options.yes !== true) await confirm(context, `Restore ${subject}?`);
     const progress = new Progress(terminal, 'restoring', { total: preview.steps.length });
-    state.writing = { zxid: first.zxid, progress };
-    return client.history.restore(path, first.zxid, {
-      ...mode,
-      previewedZxid: last.zxid,
-      onProgress: (steps) => progress.advance(steps.length),
-    });
+    state.writing = { zxid: preview.range.first.zxid, progress };
+    // Znodes that were changed after the preview are reported too, but are not part of the work.
+    const previewed = new Set(preview.steps.map((step) => step.path));
+    return planned.run((steps) => progress.advance(steps.filter((step) => previewed.has(step.path)).length));
   }).catch((error: unknown) => {
     if (state.writing !== null) {
       const { zxid, progress } = state.writing;
@@ -95,12 +104,26 @@ export async function restore(context: Context, path: string, options: RestoreCo
     problems.push(`the undo is incomplete: ${missing} deleted just before this moment. Pass --exact to accept that, or run:\n  ${command}`);
   }
   const { range, counts, steps } = result;
-  if (isJson) terminal.out(json({ path, range, dryRun, complete: problems.length === 0, counts, steps, earlier }));
+  if (isJson)
+    terminal.out(json({ path, ...(to !== null && { to }), range, dryRun, complete: problems.length === 0, counts, steps, earlier }));
   else if (dryRun) print(['nothing was changed (--dry-run)']);
   else print(state.writing === null ? ['nothing was changed'] : resultLines(result));
   if (dryRun) return 0;
   for (const problem of problems) terminal.note(colored('red', 'grove:'), ` ${problem}`);
   return problems.length === 0 ? 0 : 1;
+}
+
+function destinationOf(path: string, { to = path, acl, deleteNewer }: RestoreCommandOptions): string | null {
+  if (isReserved(checkPath(to))) throw usageError('/zookeeper is reserved by Grove; specify another path with --to');
+  if (to === path && acl !== undefined) throw usageError('--acl requires --to with another path');
+  if (to !== path && deleteNewer === true) throw usageError('--delete-newer cannot be used with --to; restore to a new path instead');
+  return to === path ? null : to;
+}
+
+async function planInPlace({ history }: GroveClient, path: string, at: HistoryMoment, mode: RestoreOptions): Promise<RestorePlan> {
+  const preview = await history.restore(path, at, { ...mode, dryRun: true });
+  const { first, last } = preview.range;
+  return { preview, run: (onProgress) => history.restore(path, first.zxid, { ...mode, previewedZxid: last.zxid, onProgress }) };
 }
 
 function splitsBurst(earlier: EarlierDeletions | null): earlier is EarlierDeletions {
@@ -133,6 +156,8 @@ function problemsOf({ counts: { keepChanged, conflict, failed } }: RestoreResult
 /** Names the zxid, because a moment such as "10m ago" would select another state later. */
 function repeatCommand(context: Context, path: string, zxid: number, options: RestoreCommandOptions): string {
   const flags = [
+    ...(options.to === undefined ? [] : ['--to', options.to]),
+    ...(options.acl === undefined ? [] : ['--acl', options.acl]),
     options.overwrite === true && '--overwrite',
     options.deleteNewer === true && '--delete-newer',
     options.missingOnly === true && '--missing-only',

@@ -1,8 +1,8 @@
 import { isUtf8 } from 'node:buffer';
 import type { HistoricalZnode } from '@grove/client';
 import { structuredPatch } from 'diff';
+import { counterOf } from '@grove/subtree';
 import { formatAcl, formatRights } from '../input/acl-text';
-import { sequenceCounterOf } from '../mirror/side';
 import { escapeControls, escapeControlsInLine } from '../output/escape-controls';
 import { jsonData } from '../output/format';
 import { colored } from '../output/piece';
@@ -67,7 +67,7 @@ export function aclLines(before: Side, after: Side): string[] {
 }
 
 export function counterLines(after: Side): string[] {
-  return after?.stat ? [`next sequence number: ${sequenceCounterOf(after.stat)}`] : [];
+  return after?.stat ? [`next sequence number: ${counterOf(after.stat)}`] : [];
 }
 
 /** Indents, escapes and colors lines. They are escaped for a pipe too, so that data cannot imitate the output's structure. */

@@ -1,7 +1,7 @@
 /** The messages that describe the result of a copy. `root` is the path of the subtree in the target. */
+import { absolutePath } from '@grove/subtree';
 import { plural } from '../output/plural';
 import type { CopyState } from './copy-state';
-import { absolutePath } from './side';
 
 const PATHS_SHOWN = 5;
 

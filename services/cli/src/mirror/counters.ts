@@ -1,5 +1,5 @@
-import { inParallel } from '../client/in-parallel';
-import { absolutePath, parentOf, COUNTER_MODULUS } from './side';
+import { absolutePath, inParallel } from '@grove/subtree';
+import { parentOf, COUNTER_MODULUS } from './side';
 import type { MirrorSide } from './side';
 
 /** Number of parents compared in parallel. */

@@ -1,20 +1,13 @@
 import { ErrorCode, GroveError, connect } from '@grove/client';
-import type { Acl, GroveClient, Identity, MultiPart } from '@grove/client';
+import type { Acl, GroveClient, Identity } from '@grove/client';
+import { absolutePath, counterOf, isReserved, relativePath, raisingParts } from '@grove/subtree';
+import { digestIdentitiesOf } from '../client/subtree-cluster';
 import { tryAdvanceSequence } from '../client/advance-sequence';
 import type { Context } from '../client/context';
 import { isRestrictedByPolicy } from '../client/policy-restriction';
 import { CliError, hasCode } from '../errors/cli-error';
 import { retryThrottled } from '../client/retry-throttled';
-import { isReserved } from '../zookeeper/address';
-import {
-  SessionLostError,
-  absolutePath,
-  digestIdentitiesOf,
-  readDeniedError,
-  sequenceCounterOf,
-  temporaryChildren,
-  relativePath,
-} from './side';
+import { SessionLostError, readDeniedError } from './side';
 import type { OpenSide, WriteOutcome, MirrorSide, Znode } from './side';
 
 const NO_DATA = new Uint8Array(0);
@@ -101,7 +94,7 @@ export class GroveSide implements MirrorSide {
         data: noData === true ? null : new Uint8Array(data),
         acl,
         fingerprint: mark,
-        count: sequenceCounterOf(stat),
+        count: counterOf(stat),
         children,
       };
     } catch (error) {
@@ -140,21 +133,17 @@ export class GroveSide implements MirrorSide {
   async count(path: string): Promise<number | null> {
     try {
       const stat = await retryThrottled(() => this.client.exists(absolutePath(this.root, path)), this.client);
-      return stat === null || stat.kind === 'ephemeral' ? null : sequenceCounterOf(stat);
+      return stat === null || stat.kind === 'ephemeral' ? null : counterOf(stat);
     } catch (error) {
       throw lostOr(error);
     }
   }
 
   async raise(path: string, by: number): Promise<number | 'missing' | 'refused'> {
-    const children = temporaryChildren(absolutePath(this.root, path), by);
-    const parts = children.flatMap((child): MultiPart[] => [
-      { type: 'create', path: child, data: NO_DATA, kind: 'persistent', sequential: false },
-      { type: 'delete', path: child, version: null },
-    ]);
+    const parts = raisingParts(absolutePath(this.root, path), by);
     try {
       await retryThrottled(() => this.client.multi(parts), this.client);
-      return children.length;
+      return parts.length / 2;
     } catch (error) {
       if (error instanceof GroveError && error.code === ErrorCode.NONODE) return 'missing';
       if (error instanceof GroveError && error.code === ErrorCode.NOAUTH) return 'refused';

@@ -1,7 +1,9 @@
 import { Right } from '@grove/client';
 import type { Acl, Identity, NodeKind } from '@grove/client';
+import { isSameIdentity } from '@grove/subtree';
+import { digestIdentitiesOf } from '../client/subtree-cluster';
 import type { CredentialStore } from './credential-file';
-import { SessionLostError, COUNTER_MODULUS, digestIdentitiesOf, isSameIdentity, parentOf, readDeniedError } from './side';
+import { SessionLostError, COUNTER_MODULUS, parentOf, readDeniedError } from './side';
 import type { OpenSide, WriteOutcome, MirrorSide, Znode } from './side';
 
 export const openAcl: readonly Acl[] = [{ rights: 31, identity: { scheme: 'world', id: 'anyone' } }];

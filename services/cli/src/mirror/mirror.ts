@@ -1,7 +1,8 @@
 import type { Acl } from '@grove/client';
+import { absolutePath, isMasked, isSameAcl, isSameData } from '@grove/subtree';
 import { CliError } from '../errors/cli-error';
 import type { SequenceCounters } from './counters';
-import { ReadDeniedError, absolutePath, isHidden, isSameAcl, isSameData, parentOf, readFrom } from './side';
+import { ReadDeniedError, parentOf, readFrom } from './side';
 import type { WriteOutcome, MirrorSide, Znode } from './side';
 import type { CopyState } from './copy-state';
 import type { TargetWriter } from './target-writer';
@@ -216,7 +217,7 @@ export class Mirror {
   private async put(path: string, from: Znode, to: Znode | null): Promise<WriteOutcome> {
     const { source, target, tally } = this.options;
     const acl = this.options.acl ?? from.acl;
-    if (acl.some(isHidden)) {
+    if (acl.some(isMasked)) {
       // The source server has masked the password hash in this ACL. Fail instead of copying the ACL, because no client could authenticate
       // as an identity with a masked hash.
       throw new CliError(

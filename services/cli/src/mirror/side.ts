@@ -1,6 +1,5 @@
-import { randomBytes } from 'node:crypto';
-import { digestIdentity } from '@grove/client';
 import type { Acl, Identity, NodeKind } from '@grove/client';
+import { absolutePath } from '@grove/subtree';
 import { CliError } from '../errors/cli-error';
 
 /** The properties of a znode that are copied. */
@@ -105,57 +104,8 @@ export interface MirrorSide {
  */
 export const COUNTER_MODULUS = 2 ** 31;
 
-export function sequenceCounterOf(stat: { readonly cversion: number; readonly numChildren: number }): number {
-  return ((stat.cversion + stat.numChildren) >>> 0) / 2;
-}
-
-/**
- * Limits for a multi that raises a sequence counter. They keep the multi below half of ZooKeeper's 1 MB request limit and below Grove's
- * limit of 10,000 operations.
- */
-const CHILDREN_MAX = 4_000;
-const MESSAGE_BYTES_MAX = 500_000;
-/** Encoded size of one create operation plus one delete operation, in bytes, excluding their paths. */
-const PAIR_BYTES = 80;
-
-/** Returns unique paths for the temporary children that `raise` creates and deletes to advance a sequence counter. */
-export function temporaryChildren(parent: string, by: number): string[] {
-  const prefix = `${parent === '/' ? '' : parent}/passing-${randomBytes(6).toString('hex')}-`;
-  const most = Math.floor(MESSAGE_BYTES_MAX / (PAIR_BYTES + 2 * (Buffer.byteLength(prefix) + 4)));
-  return Array.from({ length: Math.max(1, Math.min(by, CHILDREN_MAX, most)) }, (_, number) => `${prefix}${number}`);
-}
-
 /** Opens a new session with the source or target of a copy. */
 export type OpenSide = () => Promise<MirrorSide>;
-
-export function absolutePath(root: string, path: string): string {
-  if (root !== '/') return root + path;
-  return path === '' ? '/' : path;
-}
-
-/** Converts an absolute path to a path relative to `root`. Returns null if the path is outside the root. */
-export function relativePath(root: string, absolute: string): string | null {
-  if (absolute === root) return '';
-  if (root === '/') return absolute;
-  return absolute.startsWith(`${root}/`) ? absolute.slice(root.length) : null;
-}
-
-export function isSameData(one: Uint8Array | null, other: Uint8Array | null): boolean {
-  return one === null || other === null ? one === other : Buffer.compare(one, other) === 0;
-}
-
-export function isSameIdentity(one: Identity, other: Identity): boolean {
-  return one.scheme === other.scheme && one.id === other.id;
-}
-
-/** Returns the identities of the `digest` credentials, whose hashes servers do not report. */
-export function digestIdentitiesOf(auth: readonly { readonly scheme: string; readonly credential: unknown }[]): Identity[] {
-  return auth.flatMap(({ scheme, credential }) => {
-    if (scheme !== 'digest' || typeof credential !== 'string') return [];
-    const colon = credential.indexOf(':');
-    return [digestIdentity(credential.slice(0, colon), credential.slice(colon + 1))];
-  });
-}
 
 /** `action` is a verb phrase, such as `set the ACL of`. */
 export function deniedError(target: MirrorSide, action: string, path: string): CliError {
@@ -175,27 +125,4 @@ function deniedMessage({ root, name, authOption }: MirrorSide, action: string, p
 
 export function parentOf(path: string): string {
   return path.slice(0, Math.max(0, path.lastIndexOf('/')));
-}
-
-/** Matches a digest identity whose password hash is masked. Servers replace the hash with `x` for callers without the admin permission. */
-const HIDDEN = /:x$/;
-
-export function isHidden({ identity }: Acl): boolean {
-  return identity.scheme === 'digest' && HIDDEN.test(identity.id);
-}
-
-/** Compares two ACLs, ignoring order and duplicates. If `other` has masked hashes, digest entries are compared by user name only. */
-export function isSameAcl(one: readonly Acl[], other: readonly Acl[]): boolean {
-  const hides = other.some(isHidden);
-  const text = (list: readonly Acl[]): string =>
-    [
-      ...new Set(
-        list.map(
-          ({ rights, identity: { scheme, id } }) => `${scheme}:${hides && scheme === 'digest' ? id.replace(/:[^:]*$/, '') : id}:${rights}`,
-        ),
-      ),
-    ]
-      .sort()
-      .join(' ');
-  return text(one) === text(other);
 }

@@ -1,15 +1,13 @@
 import { ErrorCode, Right } from '@grove/client';
 import type { Acl } from '@grove/client';
+import { commonAcl, isSameAcl, isSameData } from '@grove/subtree';
 import { CliError, hasCode } from '../errors/cli-error';
-import { deniedError, isSameAcl, isSameData, isSameIdentity, parentOf, readFrom } from './side';
+import { deniedError, parentOf, readFrom } from './side';
 import type { MirrorSide, WriteOutcome, Znode } from './side';
 import type { TemporaryAccess } from './temporary-access';
 
 /** The result of a write that the target has permitted. */
 export type PermittedOutcome = Exclude<WriteOutcome, 'denied'>;
-
-/** An ACL cannot be empty, so this entry stands in for no permissions at all. */
-const NOBODY: Acl = { rights: 0, identity: { scheme: 'world', id: 'anyone' } };
 
 /** Errors after which a write has certainly not been applied. */
 const REJECTIONS: readonly number[] = [
@@ -69,8 +67,6 @@ export class TargetWriter {
     const setData = (): Promise<PermittedOutcome> => this.write('set the data of', path, path, () => this.side.setData(path, data));
     const hasSameData = isSameData(data, old.data);
     if (isSameAcl(acl, old.acl)) return hasSameData ? 'unchanged' : setData();
-    // Data and ACL cannot be changed atomically. The new data must not be readable under the old ACL, nor the old data under the new ACL,
-    // so only the permissions that both ACLs grant apply while the data changes.
     let outcome: PermittedOutcome = hasSameData ? 'done' : await this.setAcl(path, commonAcl(old.acl, acl));
     if (!hasSameData && outcome === 'done') outcome = await setData();
     return outcome === 'done' ? this.setAcl(path, acl) : outcome;
@@ -127,16 +123,4 @@ export class TargetWriter {
 /** Returns the parent of a znode, or null if the parent is outside the copied subtree. */
 function ownParentOf(path: string): string | null {
   return path === '' ? null : parentOf(path);
-}
-
-/** Returns an ACL that grants nobody more than either ACL does. */
-function commonAcl(one: readonly Acl[], other: readonly Acl[]): Acl[] {
-  const limit = (acl: readonly Acl[], by: readonly Acl[]): Acl[] =>
-    acl.map(({ rights, identity }) => {
-      const matching = by.filter((each) => each.identity.scheme === 'world' || isSameIdentity(each.identity, identity));
-      return { rights: rights & matching.reduce((sum, each) => sum | each.rights, 0), identity };
-    });
-  const entries = [...limit(one, other), ...limit(other, one)].filter(({ rights }) => rights !== 0);
-  const distinct = new Map(entries.map((entry) => [`${entry.rights} ${entry.identity.scheme}:${entry.identity.id}`, entry]));
-  return distinct.size === 0 ? [NOBODY] : [...distinct.values()];
 }

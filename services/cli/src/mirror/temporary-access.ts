@@ -1,10 +1,10 @@
 import { randomBytes } from 'node:crypto';
 import { Right, digestIdentity, openAcl } from '@grove/client';
 import type { Acl, Identity } from '@grove/client';
-import { inParallel } from '../client/in-parallel';
+import { absolutePath, grants, inParallel, isMasked, isSameIdentity } from '@grove/subtree';
 import { CliError } from '../errors/cli-error';
 import type { CredentialStore } from './credential-file';
-import { SessionLostError, absolutePath, deniedError, isHidden, isSameIdentity } from './side';
+import { SessionLostError, deniedError } from './side';
 import type { MirrorSide } from './side';
 
 const ZNODES_AT_A_TIME = 64;
@@ -57,10 +57,7 @@ export class TemporaryAccess {
 
   /** Returns true if the caller is known to have the `needed` permissions on a znode with this ACL. */
   suffices(acl: readonly Acl[], needed: number = Right.all): boolean {
-    if (this.identities.some(({ scheme }) => scheme === 'super')) return true;
-    const isCaller = (identity: Identity): boolean =>
-      identity.scheme === 'world' || identity.scheme === 'auth' || this.identities.some((own) => isSameIdentity(own, identity));
-    return (acl.reduce((sum, { rights, identity }) => (isCaller(identity) ? sum | rights : sum), 0) & needed) === needed;
+    return grants(acl, this.identities, needed);
   }
 
   /**
@@ -89,7 +86,7 @@ export class TemporaryAccess {
     const { credential } = this;
     if (credential === null) return acl;
     const isExtra = (entry: Acl): boolean =>
-      isHidden(entry) ? userOf(entry.identity) === userOf(credential.identity) : isSameIdentity(entry.identity, credential.identity);
+      isMasked(entry) ? userOf(entry.identity) === userOf(credential.identity) : isSameIdentity(entry.identity, credential.identity);
     return acl.filter((entry) => !isExtra(entry));
   }
 

@@ -2,22 +2,15 @@ import { ErrorCode, Right, errorName } from '@grove/client';
 import type { Acl, Identity, NodeKind } from '@grove/client';
 import { AddWatchMode, CreateFlag, EventType } from '@grove/zookeeper-wire';
 import type { ZooKeeperAcl, ZooKeeperRequest, ZooKeeperStat } from '@grove/zookeeper-wire';
+import { absolutePath, counterOf, isReserved, relativePath, temporaryChildren } from '@grove/subtree';
+import { digestIdentitiesOf } from '../client/subtree-cluster';
 import { CliError } from '../errors/cli-error';
-import { isReserved } from '../zookeeper/address';
 import type { ZooKeeperAddress } from '../zookeeper/address';
 import { ConnectionLost, UntrustedServer, ZooKeeperConnection } from '../zookeeper/connection';
 import type { ZooKeeperReply } from '../zookeeper/connection';
 import { authenticateWithSasl } from '../zookeeper/sasl';
 import type { ZooKeeperSecurity } from '../zookeeper/security';
-import {
-  ReadDeniedError,
-  SessionLostError,
-  absolutePath,
-  digestIdentitiesOf,
-  sequenceCounterOf,
-  temporaryChildren,
-  relativePath,
-} from './side';
+import { ReadDeniedError, SessionLostError } from './side';
 import type { OpenSide, WriteOutcome, MirrorSide, Znode } from './side';
 
 const OPEN_TIMEOUT_MS = 5_000;
@@ -172,7 +165,7 @@ class ZooKeeperSide implements MirrorSide {
       data: data.result.data,
       // Mask the permissions, because ZooKeeper also stores bits that do not correspond to any permission.
       acl: acl.result.acl.map(({ rights, scheme, id }) => ({ rights: rights & Right.all, identity: { scheme, id } })),
-      count: sequenceCounterOf(data.result.stat),
+      count: counterOf(data.result.stat),
       fingerprint: `${data.result.stat.czxid} ${data.result.stat.mzxid} ${acl.result.stat.aversion}`,
       children,
     };
@@ -214,7 +207,7 @@ class ZooKeeperSide implements MirrorSide {
     const { error, result } = await this.send({ type: 'exists', path: absolute, watch: false });
     if (error === ErrorCode.NONODE) return null;
     if (result?.type !== 'exists') throw this.failure('exists', error, absolute);
-    return kindOf(result.stat).kind === 'ephemeral' ? null : sequenceCounterOf(result.stat);
+    return kindOf(result.stat).kind === 'ephemeral' ? null : counterOf(result.stat);
   }
 
   async raise(path: string, by: number): Promise<number | 'missing' | 'refused'> {

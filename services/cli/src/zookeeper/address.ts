@@ -1,3 +1,4 @@
+import { isReserved } from '@grove/subtree';
 import { usageError } from '../errors/cli-error';
 
 const DEFAULT_PORT = 2181;
@@ -28,6 +29,3 @@ function parseServer(text: string): { readonly host: string; readonly port: numb
 }
 
 /** Returns true for the /zookeeper subtree, which both ZooKeeper and Grove reserve. */
-export function isReserved(path: string): boolean {
-  return path === '/zookeeper' || path.startsWith('/zookeeper/');
-}

@@ -25,7 +25,7 @@ import { QueryProcess } from './query-process';
 import { QuerySlots } from './query-slots';
 import { restoreResponses } from './restore-call';
 
-/** How long a shutdown waits for cancelled restores to replace their temporary ACLs. */
+/** How long a shutdown waits for cancelled restores to finish their writes in flight. */
 const CLEANUP_MS = 1_000;
 
 type Responses<Request> = (request: Request, call: MembershipCall) => CallPlan['responses'];
@@ -81,7 +81,7 @@ export class HistoryService {
         engine,
         'restore',
         decodeRestoreRequest,
-        (request, call) => (run, access) => restoreResponses(engine, request, call, run, access),
+        (request, call) => (run, access) => restoreResponses(engine, this.configuration.engine, request, call, run, access),
       ),
       PurgeHistory: (bytes, reply, caller) => {
         const request = decodePurgeHistoryRequest(bytes);

@@ -1,43 +1,52 @@
-import type { EngineApi, HistoryAccess, MembershipCall, UnaryCall } from '@grove/engine';
-import { restore } from '@grove/history';
-import type { RestoreDeps } from '@grove/history';
-import { ErrorCode, decodeDiffResponse, decodeUnaryAnswer, encodeOperation, encodeRestoreResponse } from '@grove/wire';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { EngineApi, HistoryAccess, MembershipCall } from '@grove/engine';
+import { HistoryError } from '@grove/history';
+import { Cluster, SubtreeError, restoreHistory } from '@grove/subtree';
+import type { Answer, Diff, Limits, Request } from '@grove/subtree';
+import { decodeDiffResponse, decodeUnaryAnswer, encodeOperation, encodeRestoreResponse } from '@grove/wire';
 import type { RestoreRequest } from '@grove/wire';
 import type { RunQuery } from './query-call';
 
+const CONCURRENT_WRITES = 64;
+const THROTTLED_MS_MAX = 10_000;
+const DIGEST = 'digest:';
+
 /** Runs a restore as the caller, and yields its encoded responses. The differences contain credential hashes and never leave the replica. */
 export async function* restoreResponses(
-  engine: Pick<EngineApi, 'call'>,
+  engine: Pick<EngineApi, 'call' | 'status'>,
+  limits: Omit<Limits, 'featureLevel'>,
   request: RestoreRequest,
-  call: MembershipCall,
+  { sessionId, sessionSecret, caller }: MembershipCall,
   run: RunQuery,
-  access: HistoryAccess,
+  { view, authenticated }: HistoryAccess,
 ): AsyncGenerator<Uint8Array> {
-  const asCaller = (sessionId: number, authenticated: readonly string[]): Omit<UnaryCall, 'operation'> => ({
+  const options = {
     sessionId,
-    sessionSecret: call.sessionSecret,
+    sessionSecret,
     linearizable: false,
-    minZxid: access.view.nowZxid,
-    caller: { identities: [], ...call.caller, authenticated },
-  });
-  const deps: RestoreDeps = {
-    async *diff(diffRequest) {
-      for await (const part of run({ type: 'diffForRestore', request: diffRequest })) yield decoded(decodeDiffResponse(part));
-    },
-    async execute(operation) {
-      const executeAs = async (options: Omit<UnaryCall, 'operation'>): ReturnType<RestoreDeps['execute']> => {
-        const answer = await new Promise<Uint8Array>((resolve) =>
-          engine.call({ ...options, operation: encodeOperation(operation) }, resolve),
-        );
-        return decoded(decodeUnaryAnswer(operation.type, answer));
-      };
-      const answer = await executeAs(asCaller(call.sessionId, access.authenticated));
-      // The end of the session ends the call at its next response. Until then, and while it replaces its temporary ACLs, the restore
-      // continues with the identities that the session had.
-      return answer.code === ErrorCode.SESSIONEXPIRED ? executeAs(asCaller(0, access.view.identities)) : answer;
-    },
+    minZxid: view.nowZxid,
+    caller: { identities: [], ...caller, authenticated },
   };
-  for await (const response of restore(request, deps)) yield encodeRestoreResponse(response);
+  const execute = async (operation: Request): Promise<Answer> => {
+    const answer = await new Promise<Uint8Array>((resolve) => engine.call({ ...options, operation: encodeOperation(operation) }, resolve));
+    return decoded(decodeUnaryAnswer(operation.type, answer));
+  };
+  const cluster = new Cluster({
+    limits: { ...limits, featureLevel: engine.status().featureLevel },
+    concurrency: CONCURRENT_WRITES,
+    throttledMsMax: THROTTLED_MS_MAX,
+    digests: view.identities.filter((text) => text.startsWith(DIGEST)).map((text) => ({ scheme: 'digest', id: text.slice(DIGEST.length) })),
+    execute,
+    sleep,
+  });
+  const diff: Diff = async function* (comparison) {
+    for await (const part of run({ type: 'diffForRestore', request: comparison })) yield decoded(decodeDiffResponse(part));
+  };
+  try {
+    for await (const response of restoreHistory(cluster, diff, request)) yield encodeRestoreResponse(response);
+  } catch (error) {
+    throw error instanceof SubtreeError ? new HistoryError(error.code, error.message) : error;
+  }
 }
 
 function decoded<Message>(message: Message | null): Message {

@@ -14,14 +14,14 @@ const read = (zip: Bytes, unwraps = true) => readArchive(new File([zip], 'in.zip
 const withMetadata = (znode: string): Bytes => zipOf({ 'app/a': '1', 'app.grove.json': `{"version": 1, "znodes": {"/a": ${znode}}}` });
 
 test('an export is read back with every property', async () => {
-  const plain = { data: '', isEmptyFile: false, lifetime: { kind: 'persistent', ttlMs: 0 }, nextSequence: 0 } as const;
+  const plain = { data: utf8(''), children: 0, isEmptyFile: false, lifetime: { kind: 'persistent', ttlMs: 0 }, counter: 0 } as const;
   const long = `/${'n'.repeat(250)}`;
   const records: ZnodeRecord[] = [
-    { ...plain, path: '', data: 'AP8=', nextSequence: 70 },
-    { ...plain, path: '/.DS_Store', data: 'YQ==', acl: [{ rights: 0, identity: { scheme: 'ip', id: '::1' }, noRights: true }] },
+    { ...plain, path: '', data: Uint8Array.of(0, 255), counter: 70, children: 4 },
+    { ...plain, path: '/.DS_Store', data: utf8('a'), acl: [{ rights: 0, identity: { scheme: 'ip', id: '::1' } }] },
     { ...plain, path: '/__proto__', data: null, lifetime: { kind: 'ttl', ttlMs: 5 } },
     { ...plain, path: '/a\\b', isEmptyFile: true, acl: [{ rights: 17, identity: { scheme: 'x509', id: 'CN=a, O=b' } }] },
-    ...[1, 2, 3, 4, 5].map((depth) => ({ ...plain, path: long.repeat(depth), data: 'YQ==' })),
+    ...[1, 2, 3, 4, 5].map((depth) => ({ ...plain, path: long.repeat(depth), children: Number(depth < 5), data: utf8('a') })),
   ];
   expect((await read(await writeArchive('app', records))).records).toEqual(records);
 });
@@ -37,8 +37,8 @@ test.each([
   expect(records.map(({ path, data }) => [path, data])).toEqual([
     ['', undefined],
     ['/a', undefined],
-    ['/a/b', 'MQ=='],
-    ['/c', 'Mg=='],
+    ['/a/b', utf8('1')],
+    ['/c', utf8('2')],
   ]);
 });
 

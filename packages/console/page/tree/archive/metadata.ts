@@ -1,5 +1,6 @@
-import { kinds, type Lifetime, type ZnodeRecord } from '../transfer/znode-record';
-import type { Acl } from '../znode';
+import type { Lifetime } from '@grove/subtree';
+import type { Acl } from '@grove/wire';
+import type { ZnodeRecord } from '../transfer/znode-record';
 
 /** The metadata file of an export. It lies next to the exported directory, where `grove import` does not see it. */
 
@@ -10,14 +11,14 @@ const letters = ['r', 'w', 'c', 'd', 'a'];
 const ttlMsMax = 2 ** 40 - 1;
 const sequenceMax = 2 ** 31 - 1;
 
-export interface ZnodeMetadata extends Pick<ZnodeRecord, 'acl' | 'nextSequence'> {
+export interface ZnodeMetadata extends Pick<ZnodeRecord, 'acl' | 'counter'> {
   readonly lifetime: Lifetime;
   readonly noData: boolean;
 }
 
 /** Returns JSON with one line per znode. Default values are omitted. */
 export function formatMetadata(records: readonly ZnodeRecord[]): string {
-  const lines = records.map(({ path, data, lifetime, acl, nextSequence }) => {
+  const lines = records.map(({ path, data, lifetime, acl, counter: nextSequence = 0 }) => {
     const fields = {
       ...(lifetime?.kind !== 'persistent' && { kind: lifetime?.kind }),
       ...(lifetime?.kind === 'ttl' && { ttlMs: lifetime.ttlMs }),
@@ -56,19 +57,20 @@ function parseZnode(value: unknown): ZnodeMetadata {
     nextSequence = 0,
     acl,
   } = fieldsOf(value, ['kind', 'ttlMs', 'noData', 'nextSequence', 'acl']);
-  if (typeof kind !== 'string' || !Object.hasOwn(kinds, kind)) throw new Error('"kind" must be "persistent", "container" or "ttl"');
+  if (typeof kind !== 'string' || !['persistent', 'container', 'ttl'].includes(kind))
+    throw new Error('"kind" must be "persistent", "container" or "ttl"');
   if (kind !== 'ttl' && ttlMs !== undefined) throw new Error('"ttlMs" requires the kind "ttl"');
   if (typeof noData !== 'boolean') throw new Error('"noData" must be true or false');
   if (acl !== undefined && (!Array.isArray(acl) || acl.length === 0)) throw new Error('"acl" must be a list with at least one entry');
   return {
     lifetime: { kind: kind as Lifetime['kind'], ttlMs: kind === 'ttl' ? integerOf('ttlMs', ttlMs, 1, ttlMsMax) : 0 },
     noData,
-    nextSequence: integerOf('nextSequence', nextSequence, 0, sequenceMax),
+    counter: integerOf('nextSequence', nextSequence, 0, sequenceMax),
     acl: acl?.map(parseEntry),
   };
 }
 
-function formatEntry({ rights = 0, identity: { scheme = '', id = '' } = {} }: Acl): string {
+function formatEntry({ rights, identity: { scheme, id } }: Acl): string {
   return `${scheme}:${id}:${letters.filter((_, bit) => (rights & (1 << bit)) !== 0).join('')}`;
 }
 
@@ -76,7 +78,7 @@ function parseEntry(value: unknown): Acl {
   const [, scheme, id = '', granted = ''] = (typeof value === 'string' ? /^([a-z0-9]+):(.*):([rwcda]*)$/s.exec(value) : null) ?? [];
   if (scheme === undefined) throw new Error('an ACL entry must have the form "SCHEME:ID:PERMISSIONS", such as "world:anyone:rwcda"');
   const rights = letters.reduce((sum, letter, bit) => (granted.includes(letter) ? sum | (1 << bit) : sum), 0);
-  return { rights, identity: { scheme, id }, ...(rights === 0 && { noRights: true }) };
+  return { rights, identity: { scheme, id } };
 }
 
 function fieldsOf(value: unknown, known?: readonly string[]): Readonly<Record<string, unknown>> {

@@ -1,6 +1,5 @@
-import { toBase64 } from '../bytes';
 import { compareNames } from '../natural-order';
-import type { Notice } from '../transfer/apply-plan';
+import type { Notice } from '../transfer/apply-preview';
 import { pathProblem } from '../transfer/check-path';
 import { checkLimits, parentRecordOf, type ZnodeRecord } from '../transfer/znode-record';
 import { aliasOf, dataFile, isAlias, pathFileSuffix } from './export-layout';
@@ -54,7 +53,11 @@ export async function readArchive(file: File, unwraps: boolean): Promise<Archive
   }
   if (contents.size === 0 && metadata === null) throw new Error(`${file.name} contains nothing to import.`);
   addParents(contents, file.name);
-  const records = [...contents.keys()].sort(compareNames).map((path) => recordOf(path, contents.get(path) ?? null, metadataOf(path)));
+  const children = new Map<string, number>();
+  for (const path of contents.keys()) if (path !== '') children.set(parentRecordOf(path), (children.get(parentRecordOf(path)) ?? 0) + 1);
+  const records = [...contents.keys()]
+    .sort(compareNames)
+    .map((path) => recordOf(path, contents.get(path) ?? null, children.get(path) ?? 0, metadataOf(path)));
   const notices: Notice[] = [
     { text: 'Symbolic links and operating system files are skipped', paths: skipped },
     {
@@ -66,12 +69,12 @@ export async function readArchive(file: File, unwraps: boolean): Promise<Archive
   return { records, notices };
 }
 
-function recordOf(path: string, content: Uint8Array | null, metadata: ZnodeMetadata | undefined): ZnodeRecord {
+function recordOf(path: string, content: Uint8Array | null, children: number, metadata: ZnodeMetadata | undefined): ZnodeRecord {
   const isEmptyFile = content?.length === 0;
-  if (metadata === undefined) return { path, data: content === null ? undefined : toBase64(content), isEmptyFile, nextSequence: 0 };
+  if (metadata === undefined) return { path, data: content ?? undefined, isEmptyFile, children };
   const { noData, ...rest } = metadata;
-  const data = toBase64(content ?? new Uint8Array());
-  return { path, data: noData && data === '' ? null : data, isEmptyFile, ...rest };
+  const data = content ?? new Uint8Array();
+  return { path, data: noData && data.length === 0 ? null : data, isEmptyFile, children, ...rest };
 }
 
 function filesOf(entries: readonly ZipEntry[]): Files {

@@ -1,5 +1,5 @@
 import { zipSync, type Zippable } from 'fflate';
-import { fromBase64, type Bytes } from '../bytes';
+import type { Bytes } from '../bytes';
 import { parentRecordOf, type ZnodeRecord } from '../transfer/znode-record';
 import { dataFile, ExportLayout } from './export-layout';
 import { formatMetadata, metadataSuffix } from './metadata';
@@ -21,7 +21,7 @@ export async function writeArchive(name: string, records: readonly ZnodeRecord[]
   const layout = new ExportLayout();
   for (const { path, data, isEmptyFile } of records) {
     const location = await layout.place(path);
-    const content = fromBase64(data ?? '');
+    const content = data ?? new Uint8Array();
     if (!parents.has(path) && (content.length > 0 || isEmptyFile)) {
       add(location, content);
     } else {

@@ -21,8 +21,8 @@ export function CopyDialog({ path, isMove, onClose }: CopyDialogProps): JSX.Elem
     <WriteDialog
       title={`${verb} ${path}`}
       verb={verb}
-      makePreview={(acls, task) =>
-        previewCopy({ source: path, destination: copyDestinationOf(path, typed), isMove, keepsAcls }, acls, task)
+      makePreview={(cluster, task) =>
+        previewCopy({ source: path, destination: copyDestinationOf(path, typed), isMove, keepsAcls }, cluster, task)
       }
       inputs={[typed, keepsAcls]}
       onClose={onClose}

@@ -1,17 +1,17 @@
+import { isMasked, relativePath } from '@grove/subtree';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { countText } from '../../count-text';
 import { bytes } from '../../human';
 import { loadChunk } from '../../load-chunk';
-import { isMasked } from '../acl/acl-rules';
 import { nameOf } from '../paths';
-import type { Notice } from './apply-plan';
-import { omissionsOf } from './previews';
-import { AclReader, readSubtree } from './read-subtree';
+import type { Notice } from './apply-preview';
+import { connectCluster } from './connect-cluster';
+import { readSubtree } from './previews';
 import type { Task } from './task';
 import { Checkbox, Notices, TaskDialog } from './task-dialog';
 import { useTask } from './use-task';
-import { pathIn, sizeOf } from './znode-record';
+import { dataBytesOf } from './znode-record';
 
 /** A finished export that waits for the user to download it. */
 interface Prepared {
@@ -65,10 +65,10 @@ export function ExportDialog({ path, onClose }: { readonly path: string; readonl
 
 async function prepare(root: string, hasAcls: boolean, task: Task): Promise<Prepared> {
   const { writeArchive } = await loadChunk('the zip writer', import('../archive/write-archive'));
-  const subtree = await readSubtree(root, hasAcls ? new AclReader() : null, task);
-  const { records } = subtree;
+  const source = { source: root, destination: root, isMove: false, withAcls: hasAcls };
+  const { znodes, omissions } = await readSubtree(await connectCluster(task.signal), source, task);
+  const records = znodes.map((znode) => ({ ...znode, path: relativePath(root, znode.path) ?? '' }));
   task.report({ label: 'Compressing', done: 0, total: 0 });
-  const omissions = await omissionsOf(subtree, task);
   const name =
     nameOf(root)
       .replace(/[^\w-]+/g, '_')
@@ -77,11 +77,11 @@ async function prepare(root: string, hasAcls: boolean, task: Task): Promise<Prep
   const zip = new Blob([await writeArchive(name, records)], { type: 'application/zip' });
   task.signal.throwIfAborted();
   const withDigest = (masked: boolean): string[] =>
-    records
-      .filter(({ acl = [] }) => acl.some((entry) => entry.identity?.scheme === 'digest' && isMasked(entry) === masked))
-      .map(({ path }) => pathIn(root, path));
+    znodes
+      .filter(({ acl = [] }) => acl.some((entry) => entry.identity.scheme === 'digest' && isMasked(entry) === masked))
+      .map(({ path }) => path);
   const notices = [
-    { text: 'Included', paths: records.map(({ path }) => pathIn(root, path)) },
+    { text: 'Included', paths: znodes.map(({ path }) => path) },
     ...omissions,
     ...(root === '/' ? [{ text: '/zookeeper is reserved by Grove and is skipped.' }] : []),
     { text: 'Keep the file private. It contains password hashes from these ACLs', paths: withDigest(false), isWarning: true },
@@ -94,7 +94,7 @@ async function prepare(root: string, hasAcls: boolean, task: Task): Promise<Prep
   return {
     name,
     zip,
-    summary: `${countText(records.length, 'znode')} with ${bytes(records.reduce((sum, record) => sum + sizeOf(record), 0))} of data.`,
+    summary: `${countText(records.length, 'znode')} with ${bytes(dataBytesOf(records))} of data.`,
     notices,
   };
 }

@@ -1,17 +1,14 @@
+import { absolutePath, isReserved, type Cluster } from '@grove/subtree';
 import type { JSX } from 'preact';
 import { useRef, useState } from 'preact/hooks';
 import { loadChunk } from '../../load-chunk';
 import type { Archive } from '../archive/read-archive';
-import { isReserved } from '../paths';
 import { checkDestination } from './check-path';
 import { DestinationField } from './destination-field';
-import { openAclNotice, type Preview } from './previews';
-import type { AclReader } from './read-subtree';
+import { openAclNotice, previewWrites, type Preview } from './previews';
 import type { Task } from './task';
 import { Checkbox } from './task-dialog';
 import { WriteDialog } from './write-dialog';
-import { planWrites } from './write-plan';
-import { pathIn } from './znode-record';
 
 /** Imports a zip file: an export of the console, or any directory that `grove import` accepts. */
 export function ImportDialog({ path, onClose }: { readonly path: string; readonly onClose: () => void }): JSX.Element {
@@ -22,7 +19,7 @@ export function ImportDialog({ path, onClose }: { readonly path: string; readonl
   /** The parsed file. It is kept so that the confirmation imports exactly what the preview showed. */
   const parsed = useRef<{ readonly file: File; readonly unwraps: boolean; readonly archive: Archive } | null>(null);
 
-  const makePreview = async (acls: AclReader, task: Task): Promise<Preview> => {
+  const makePreview = async (cluster: Cluster, task: Task): Promise<Preview> => {
     if (file === undefined) throw new Error('Choose a zip file.');
     const destination = checkDestination(typed.replace(/(.)\/$/, '$1'));
     if (parsed.current?.file !== file || parsed.current.unwraps !== unwraps) {
@@ -30,18 +27,17 @@ export function ImportDialog({ path, onClose }: { readonly path: string; readonl
       parsed.current = { file, unwraps, archive: await readArchive(file, unwraps) };
     }
     const { records: all, notices } = parsed.current.archive;
-    const records = all
-      .filter((record) => !isReserved(pathIn(destination, record.path)))
-      .map((record) => (keepsAcls ? record : { ...record, acl: undefined }));
-    const plan = await planWrites(records, destination, acls, task);
-    const hasOpenAcls = plan.steps.some(({ action }, index) => action === 'create' && records[index]?.acl === undefined);
+    const znodes = all
+      .map((record) => ({ ...record, path: absolutePath(destination, record.path), ...(!keepsAcls && { acl: undefined }) }))
+      .filter(({ path: each }) => !isReserved(each));
+    const preview = await previewWrites(cluster, znodes, destination, null, task);
+    const hasOpenAcls = preview.steps.some(({ action, znode }) => action === 'create' && znode.acl === undefined);
     return {
-      plan,
-      source: null,
-      needsConsent: plan.isOccupied,
+      ...preview,
+      needsConsent: preview.isOccupied,
       notices: [
         ...notices,
-        ...(records.length < all.length ? [{ text: '/zookeeper is reserved by Grove and is skipped.' }] : []),
+        ...(znodes.length < all.length ? [{ text: '/zookeeper is reserved by Grove and is skipped.' }] : []),
         ...(hasOpenAcls ? [openAclNotice] : []),
       ],
     };

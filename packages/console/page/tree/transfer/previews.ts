@@ -1,16 +1,23 @@
+import { Planner, Transfer, checkDeletable, missingAncestors, planAll, readSource, requireNoProblem } from '@grove/subtree';
+import type { Cluster, Source, Step, Znode } from '@grove/subtree';
+import { CallError } from '../../calls';
 import { isWithin } from '../../tree-relations';
 import { callInOrder } from '../in-order';
-import type { Notice } from './apply-plan';
-import { checkDeletable, type MoveSource } from './delete-moved';
-import { isRestrictedByPolicy, readSubtree, type AclReader, type Subtree } from './read-subtree';
+import type { Notice } from './apply-preview';
 import type { Task } from './task';
-import { planWrites, type WritePlan } from './write-plan';
+import { checkLimits, dataBytesOf } from './znode-record';
 
 /** Everything that a copy, move or import will do. Making a preview changes nothing. */
 export interface Preview {
-  readonly plan: WritePlan;
+  readonly destination: string;
+  /** The steps that create the missing ancestors of the destination. */
+  readonly ancestors: readonly Step[];
+  readonly steps: readonly Step[];
   /** The subtree to delete, for a move. */
-  readonly source: MoveSource | null;
+  readonly moved: string | null;
+  readonly isAtomic: boolean;
+  /** True if the destination exists and has data or children. */
+  readonly isOccupied: boolean;
   /** True if the user must agree to write into an existing destination. */
   readonly needsConsent: boolean;
   readonly notices: readonly Notice[];
@@ -25,33 +32,81 @@ export interface CopyRequest {
 
 export const openAclNotice: Notice = { text: 'New znodes get the default ACL, which gives everyone all permissions.', isWarning: true };
 
-export async function previewCopy({ source, destination, isMove, keepsAcls }: CopyRequest, acls: AclReader, task: Task): Promise<Preview> {
-  if (isMove) await checkDeletable(source);
-  const subtree = await readSubtree(source, keepsAcls ? acls : null, task);
-  const [ephemeral] = subtree.ephemerals;
-  if (isMove && ephemeral !== undefined)
-    throw new Error(`${ephemeral} is ephemeral and belongs to a session, so it cannot be moved. Stop its client, or delete the znode.`);
-  const plan = await planWrites(subtree.records, destination, acls, task);
+export async function previewCopy({ keepsAcls, ...request }: CopyRequest, cluster: Cluster, task: Task): Promise<Preview> {
+  const { source, destination, isMove } = request;
+  if (isMove) await checkDeletable(cluster, source);
+  const { znodes, omissions } = await readSubtree(cluster, { ...request, withAcls: keepsAcls }, task);
   const notices = [
-    ...(isMove ? [] : await omissionsOf(subtree, task)),
+    ...(isMove ? [] : omissions),
     { text: 'The quotas of these znodes do not apply to the destination', paths: await quotaPathsIn(source, task) },
     ...(keepsAcls ? [] : [openAclNotice]),
   ];
-  return {
-    plan,
-    source: isMove ? { path: source, records: subtree.records } : null,
-    needsConsent: plan.steps[0]?.action !== 'create',
-    notices,
-  };
+  return { ...(await previewWrites(cluster, znodes, destination, isMove ? source : null, task)), notices };
 }
 
-/** Describes what a copy or an export of the subtree lacks. */
-export async function omissionsOf({ ephemerals }: Subtree, { signal }: Task): Promise<readonly Notice[]> {
+/** Compares znodes with the destination. Throws if one of them cannot be written safely. */
+export async function previewWrites(
+  cluster: Cluster,
+  znodes: readonly Znode[],
+  destination: string,
+  moved: string | null,
+  task: Task,
+): Promise<Preview> {
+  await cluster.read({ type: 'sync', path: '/' });
+  const planner = new Planner(cluster, 'data');
+  const ancestors = await planner.plan((await missingAncestors(cluster, destination)).map((path) => ({ path, data: undefined })));
+  const steps: Step[] = [];
+  for await (const batch of planAll(planner, znodes)) {
+    requireNoProblem(batch);
+    task.report({ label: 'Comparing with the destination', done: steps.push(...batch), total: znodes.length });
+  }
+  const root = steps[0]?.existing?.stat;
+  const isAtomic = new Transfer(cluster, { moved }).isAtomic([...ancestors, ...steps]);
+  const isOccupied = root !== undefined && root.dataLength + root.numChildren > 0;
+  return { destination, ancestors, steps, moved, isAtomic, isOccupied, needsConsent: root !== undefined, notices: [] };
+}
+
+/** Returns true if `preview` overwrites and deletes only what the user saw in `confirmed`, in the state that the user saw. */
+export function isCoveredBy(preview: Preview, confirmed: Preview): boolean {
+  const effectsOf = ({ steps, moved, isOccupied }: Preview): string[] =>
+    steps.flatMap(({ path, action, existing, znode: { origin } }, index) => [
+      ...(index === 0 && existing !== null ? ['exists', ...(isOccupied ? ['occupied'] : [])] : []),
+      ...(action === 'overwrite' ? [`overwrite ${existing?.stat.mzxid ?? 0} ${path}`] : []),
+      ...(moved !== null && origin !== undefined ? [`delete ${origin.stat.mzxid} ${origin.stat.aversion} ${origin.path}`] : []),
+    ]);
+  const seen = new Set(effectsOf(confirmed));
+  return (
+    (preview.moved === null || preview.steps.length === confirmed.steps.length) && effectsOf(preview).every((effect) => seen.has(effect))
+  );
+}
+
+/** Reads a subtree into memory. `omissions` describes what a copy or an export of it lacks. */
+export async function readSubtree(cluster: Cluster, source: Source, task: Task): Promise<{ znodes: Znode[]; omissions: Notice[] }> {
+  const znodes: Znode[] = [];
+  const ephemerals: string[] = [];
+  let dataBytes = 0;
+  for await (const batch of readSource(cluster, { ...source, onEphemeral: (path) => ephemerals.push(path) })) {
+    znodes.push(...batch);
+    checkLimits(source.source, znodes.length, (dataBytes += dataBytesOf(batch)));
+    task.report({ label: 'Reading znodes', done: znodes.length, total: 0 });
+  }
   const hidden = {
     text: 'The result may be incomplete, because the access policy can hide znodes from you. A superuser sees all znodes.',
     isWarning: true,
   };
-  return [{ text: 'Ephemeral znodes are skipped', paths: ephemerals }, ...((await isRestrictedByPolicy(signal)) ? [hidden] : [])];
+  const isRestricted = await isRestrictedByPolicy(cluster, task);
+  return { znodes, omissions: [{ text: 'Ephemeral znodes are skipped', paths: ephemerals }, ...(isRestricted ? [hidden] : [])] };
+}
+
+/** Returns true if the cluster has an access policy and the caller is not a superuser. The cluster never reveals what the policy hides. */
+async function isRestrictedByPolicy(cluster: Cluster, { signal }: Task): Promise<boolean> {
+  try {
+    await callInOrder('Exists', { path: '/zookeeper/access' }, signal);
+  } catch (error) {
+    if (!(error instanceof CallError && (error.reason === 'NONODE' || error.reason === 'NOAUTH'))) throw error;
+    if (error.reason === 'NONODE') return false;
+  }
+  return !(await cluster.caller()).some(({ scheme }) => scheme === 'super');
 }
 
 interface QuotaList {

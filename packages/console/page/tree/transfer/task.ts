@@ -1,3 +1,6 @@
+import { SubtreeError, errorName } from '@grove/subtree';
+import { CallError } from '../../calls';
+
 export interface Progress {
   readonly label: string;
   readonly done: number;
@@ -11,23 +14,9 @@ export interface Task {
   readonly report: (progress: Progress) => void;
 }
 
-/** The browser's six connections to the console also serve the tree's watch and the polls. */
-const requestsAtOnce = 4;
-
-/** Calls `work` for each item, a few at a time, and reports the progress. After a failure, it waits for the calls that have started. */
-export async function forEachParallel<T>(task: Task, label: string, items: readonly T[], work: (item: T) => Promise<void>): Promise<void> {
-  const queue = items.values();
-  const failures: unknown[] = [];
-  let done = 0;
-  const drain = async (): Promise<void> => {
-    for (const item of queue) {
-      if (failures.length > 0) return;
-      task.signal.throwIfAborted();
-      await work(item);
-      done += 1;
-      task.report({ label, done, total: items.length });
-    }
-  };
-  await Promise.all(Array.from({ length: requestsAtOnce }, () => drain().catch((error: unknown) => failures.push(error))));
-  if (failures.length > 0) throw failures[0];
+/** Converts a SubtreeError to the error that the same failure of a call would cause. */
+export function shownError(error: unknown): unknown {
+  if (!(error instanceof SubtreeError)) return error;
+  const name = errorName(error.code);
+  return name === 'NOAUTH' ? new CallError('permission_denied', name, `${error.message}.`) : new Error(`${error.message}.`);
 }

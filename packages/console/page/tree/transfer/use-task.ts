@@ -1,5 +1,5 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
-import type { Progress, Task } from './task';
+import { shownError, type Progress, type Task } from './task';
 
 export interface TaskRunner {
   /** Null if no work is running. */
@@ -34,7 +34,7 @@ export function useTask(): TaskRunner {
     setError(null);
     setProgress({ label: 'Reading', done: 0, total: 0 });
     void work({ signal, report: setProgress })
-      .catch((failure: unknown) => setError(signal.aborted ? null : failure))
+      .catch((failure: unknown) => setError(signal.aborted ? null : shownError(failure)))
       .finally(() => {
         running.current = null;
         setProgress(null);

@@ -1,3 +1,5 @@
+import type { Cluster, Step } from '@grove/subtree';
+import type { Acl } from '@grove/wire';
 import type { ComponentChildren, JSX } from 'preact';
 import { useLayoutEffect, useMemo, useState } from 'preact/hooks';
 import { ErrorNote } from '../../components';
@@ -5,21 +7,20 @@ import { countText } from '../../count-text';
 import { bytes } from '../../human';
 import { go } from '../../route';
 import { PathText, UserText } from '../../user-text';
-import { applyPlan, atomicWritesOf, type Notice, type Report } from './apply-plan';
-import { isSameSource } from './delete-moved';
-import type { Preview } from './previews';
-import { AclReader } from './read-subtree';
+import { applyPreview, type Notice, type Report } from './apply-preview';
+import { connectCluster } from './connect-cluster';
+import { isCoveredBy, type Preview } from './previews';
 import type { Task } from './task';
 import { Checkbox, Notices, TaskDialog } from './task-dialog';
 import { useTask } from './use-task';
-import { isCoveredBy, type Step } from './write-plan';
+import { dataBytesOf } from './znode-record';
 
 const participles = { Copy: 'Copied', Move: 'Moved', Import: 'Imported' } as const;
 
 export interface WriteDialogProps {
   readonly title: string;
   readonly verb: keyof typeof participles;
-  readonly makePreview: (acls: AclReader, task: Task) => Promise<Preview>;
+  readonly makePreview: (cluster: Cluster, task: Task) => Promise<Preview>;
   /** The values of the form's fields. A change discards the preview. */
   readonly inputs: readonly unknown[];
   readonly onClose: () => void;
@@ -30,7 +31,7 @@ export interface WriteDialogProps {
 /** The steps of a copy, move or import: a form, a preview, the writes and a report. */
 export function WriteDialog({ title, verb, makePreview, inputs, onClose, children }: WriteDialogProps): JSX.Element {
   const runner = useTask();
-  const [acls] = useState(() => new AclReader());
+  const [acls] = useState(() => new Map<string, readonly Acl[]>());
   const [shown, setShown] = useState<{ readonly preview: Preview; readonly isRepeated: boolean } | null>(null);
   const [hasConsent, setConsent] = useState(false);
   const [report, setReport] = useState<Report | null>(null);
@@ -40,11 +41,12 @@ export function WriteDialog({ title, verb, makePreview, inputs, onClose, childre
   }, inputs);
 
   const advance = async (task: Task): Promise<void> => {
+    const cluster = await connectCluster(task.signal, acls);
     // The preview is made again on confirmation, so that current data is written and nothing is overwritten or moved that the user has not seen.
-    const preview = await makePreview(acls, task);
+    const preview = await makePreview(cluster, task);
     task.signal.throwIfAborted();
-    if (shown !== null && isCoveredBy(preview.plan, shown.preview.plan) && isSameSource(preview.source, shown.preview.source)) {
-      const result = await applyPlan(participles[verb], preview.plan, preview.source, task);
+    if (shown !== null && isCoveredBy(preview, shown.preview)) {
+      const result = await applyPreview(participles[verb], cluster, preview, task);
       setReport({ ...result, notices: [...result.notices, ...preview.notices] });
     } else {
       setShown({ preview, isRepeated: shown !== null });
@@ -55,7 +57,7 @@ export function WriteDialog({ title, verb, makePreview, inputs, onClose, childre
   if (shown !== null && report !== null) {
     const open = (): void => {
       onClose();
-      go('tree', shown.preview.plan.destination);
+      go('tree', shown.preview.destination);
     };
     const back = (): void => {
       setShown(null);
@@ -74,7 +76,7 @@ export function WriteDialog({ title, verb, makePreview, inputs, onClose, childre
   }
   const needsConsent = shown?.preview.needsConsent === true;
   const action = {
-    label: shown === null ? 'Preview' : `${verb} ${countText(shown.preview.plan.steps.length, 'znode')}`,
+    label: shown === null ? 'Preview' : `${verb} ${countText(shown.preview.steps.length, 'znode')}`,
     isDanger: needsConsent,
     isDisabled: needsConsent && !hasConsent,
     run: () => runner.run(advance),
@@ -94,7 +96,7 @@ export function WriteDialog({ title, verb, makePreview, inputs, onClose, childre
             <Checkbox checked={hasConsent} onChange={setConsent}>
               Write into the existing{' '}
               <span class="path">
-                <PathText path={shown.preview.plan.destination} />
+                <PathText path={shown.preview.destination} />
               </span>
               . Its other znodes are kept.
             </Checkbox>
@@ -110,20 +112,21 @@ function PreviewDetails({ preview }: { readonly preview: Preview }) {
   return useMemo(() => detailsOf(preview), [preview]);
 }
 
-function detailsOf({ plan, source, notices }: Preview): JSX.Element {
-  const pathsOf = (action: Step['action']): string[] => plan.steps.filter((step) => step.action === action).map(({ path }) => path);
+function detailsOf({ steps, ancestors, moved, isAtomic, notices }: Preview): JSX.Element {
+  const pathsOf = (...actions: Step['action'][]): string[] =>
+    steps.filter(({ action }) => actions.includes(action)).map(({ path }) => path);
   const changes: readonly Notice[] = [
     { text: 'To overwrite', paths: pathsOf('overwrite'), isWarning: true },
     { text: 'To create', paths: pathsOf('create') },
-    { text: 'Already present and left unchanged', paths: pathsOf('keep') },
-    { text: 'Missing parents are created with the default ACL', paths: plan.missingParent === null ? [] : [plan.missingParent] },
+    { text: 'Already present and left unchanged', paths: pathsOf('unchanged', 'complete') },
+    { text: 'Missing parents are created with the default ACL', paths: ancestors.map(({ path }) => path) },
   ];
-  const staged = source === null ? 'in several writes' : 'in several writes. The source is deleted after everything has been copied';
+  const staged = moved === null ? 'in several writes' : 'in several writes. The source is deleted after everything has been copied';
   return (
     <>
       <p role="status">
-        <strong>{countText(plan.steps.length, 'znode')}</strong> with {bytes(plan.dataBytes)} of data,{' '}
-        {atomicWritesOf(plan, source) === null ? staged : 'in one atomic write'}.
+        <strong>{countText(steps.length, 'znode')}</strong> with {bytes(dataBytesOf(steps.map(({ znode }) => znode)))} of data,{' '}
+        {isAtomic ? 'in one atomic write' : staged}.
       </p>
       <Notices notices={[...changes, ...notices]} />
     </>

@@ -1,10 +1,10 @@
 import { TreeDriver } from '@grove/tree/dist/testing/tree-driver';
 import { Tree } from '@grove/tree';
 import { ErrorCode, Right, encodeUtf8 } from '@grove/wire';
-import type { Acl, Difference, PastZnode, RestoreRequest } from '@grove/wire';
-import { restore } from './restore';
-import type { RestoreDeps, RestoreOperation } from './restore-deps';
-import { counterOf } from './restore-plan';
+import type { Acl, Difference, Operation, PastZnode, RestoreRequest } from '@grove/wire';
+import { Cluster, type Answer, type Request } from './cluster';
+import { counterOf } from './counters';
+import { restoreHistory, type Diff } from './restore-history';
 
 const SUPERUSER = ['super:test'];
 const ANN = ['x509:CN=ann', 'ip:10.0.0.1'];
@@ -15,15 +15,15 @@ const same = (a: unknown, b: unknown): boolean => JSON.stringify(a) === JSON.str
 /** A real tree, with a copy of its znodes at each marked zxid in place of the history. */
 class World {
   readonly driver = new TreeDriver(new Tree({ maxDataBytes: 1000, maxMultiParts: 1000, historyMaxBytes: 1 << 20 }));
-  readonly executed: RestoreOperation[] = [];
-  beforeWrite: (operation: RestoreOperation) => void = () => undefined;
+  readonly executed: Request[] = [];
+  beforeWrite: (operation: Operation) => void = () => undefined;
   private readonly states = new Map<number, Map<string, PastZnode>>();
 
-  constructor(private readonly caller = ANN) {
-    this.driver.raiseFeatureLevel(4);
+  constructor(private readonly caller = ANN, private readonly featureLevel = 5) {
+    this.driver.raiseFeatureLevel(featureLevel);
   }
 
-  must(operation: RestoreOperation): void {
+  must(operation: Operation): void {
     expect(this.driver.write(operation, { caller: SUPERUSER }).code).toBe(ErrorCode.OK);
   }
 
@@ -41,7 +41,7 @@ class World {
 
   mark(): number {
     const znodes = new Map<string, PastZnode>();
-    const read = (operation: RestoreOperation) => this.driver.read(operation, { sessionId: 0, identities: SUPERUSER }).result;
+    const read = (operation: Operation) => this.driver.read(operation, { sessionId: 0, identities: SUPERUSER }).result;
     const visit = (path: string): void => {
       const value = read({ type: 'getData', path, watch: false });
       const data = this.driver.tree.currentValue(path)?.data ?? new Uint8Array(0);
@@ -60,17 +60,20 @@ class World {
   content(zxid = this.mark()): unknown[] {
     return [...(this.states.get(zxid)?.values() ?? [])].map(({ stat, ...rest }) => ({
       ...rest,
-      ...(stat && { kind: stat.kind, ttlMs: stat.ttlMs, counter: counterOf(stat) }),
+      ...(stat && { kind: stat.kind, ttlMs: stat.ttlMs }),
     }));
+  }
+
+  counter(path: string, zxid = this.mark()): number {
+    return counterOf(this.states.get(zxid)?.get(path)?.stat ?? { cversion: 0, numChildren: 0 });
   }
 
   start(zxid: number, options: Partial<RestoreRequest> = {}) {
     const now = this.mark();
     const { states } = this;
-    const deps: RestoreDeps = {
-      async *diff({ from }) {
+    const diff: Diff = async function* ({ from, to }) {
         const first = from !== null && 'zxid' in from ? from.zxid : 0;
-        const [past, present] = [states.get(first) ?? new Map<string, PastZnode>(), states.get(now) ?? new Map<string, PastZnode>()];
+        const [past, present] = [states.get(first) ?? new Map<string, PastZnode>(), states.get(to !== null && 'zxid' in to ? to.zxid : now) ?? new Map<string, PastZnode>()];
         const differences = [...new Set([...past.keys(), ...present.keys()])].flatMap((path): Difference[] => {
           const [before, after] = [past.get(path) ?? null, present.get(path) ?? null];
           const both = before !== null && after !== null;
@@ -82,7 +85,8 @@ class World {
         const range = { first: { zxid: first, timeMs: 0 }, last: { zxid: now, timeMs: 0 } };
         do yield await Promise.resolve({ range, differences: differences.splice(0, 500) });
         while (differences.length > 0);
-      },
+      };
+    const cluster = new Cluster({ limits: { featureLevel: this.featureLevel, maxDataBytes: 1000, maxFrameBytes: 1 << 22, maxMultiParts: 1000 }, concurrency: 64, throttledMsMax: 0, sleep: () => Promise.resolve(),
       execute: (operation) => {
         this.executed.push(operation);
         this.beforeWrite(operation);
@@ -90,11 +94,11 @@ class World {
           operation.type === 'whoAmI' || operation.type === 'exists'
             ? this.driver.read(operation, { sessionId: 0, identities: this.caller })
             : this.driver.write(operation, { caller: this.caller }).answer;
-        return Promise.resolve({ retryAfterMs: 0, ...answer } as Awaited<ReturnType<RestoreDeps['execute']>>);
+        return Promise.resolve({ retryAfterMs: 0, ...answer } as Answer);
       },
-    };
+    });
     const defaults = { path: '/app', dryRun: false, overwrite: false, deleteNewer: false, previewedZxid: 0, withoutDescendants: false };
-    return restore({ ...defaults, at: { zxid }, ...options }, deps);
+    return restoreHistory(cluster, diff, { ...defaults, at: { zxid }, ...options });
   }
 
   async restore(zxid: number, options: Partial<RestoreRequest> = {}): Promise<string[]> {
@@ -105,11 +109,12 @@ class World {
 }
 
 test.each([
-  ['an authenticated caller', ANN],
-  ['an anonymous caller', ['ip:10.0.0.1']],
-  ['a superuser', SUPERUSER],
-])('%s restores data, kinds, ACLs, sibling order and sequence counters exactly', async (_, caller) => {
-  const w = new World(caller);
+  ['an authenticated caller', 4, ANN],
+  ['an authenticated caller', 5, ANN],
+  ['an anonymous caller', 4, ['ip:10.0.0.1']],
+  ['a superuser', 5, SUPERUSER],
+])('%s at feature level %i restores data, kinds, ACLs, sibling order and sequence counters', async (_, level, caller) => {
+  const w = new World(caller, level);
   w.create('/app', 'root', { acl: [world(Right.read), BOB] });
   w.create('/app/null', '', { noData: true });
   w.create('/app/ttl', 't', { kind: 'ttl', ttlMs: 60_000 });
@@ -125,10 +130,11 @@ test.each([
   expect(await w.restore(zxid)).toEqual(preview);
   expect(preview).toHaveLength(1_205);
   expect(w.content()).toEqual(w.content(zxid));
+  expect([w.counter('/app/drained'), w.counter('/app/queue')]).toEqual([70, 5_001_200]);
   expect(w.executed.length).toBeLessThan(25);
 });
 
-test('a temporary ACL has no digest entry, and is replaced even if the restore is cancelled', async () => {
+test('a temporary ACL has no digest entry, and lets a cancelled restore be continued', async () => {
   const w = new World();
   w.create('/app', '', { acl: [world(Right.read), BOB] });
   for (let n = 0; n < 600; n += 1) w.create(`/app/${n}`);
@@ -138,7 +144,8 @@ test('a temporary ACL has no digest entry, and is replaced even if the restore i
   await running.next();
   expect(JSON.stringify(w.content()[0])).not.toContain('bob');
   await running.return(undefined);
-  expect(w.content()[0]).toEqual(w.content(zxid)[0]);
+  expect(await w.restore(zxid)).toHaveLength(102);
+  expect(w.content()).toEqual(w.content(zxid));
 });
 
 describe('znodes that have changed in the meantime', () => {
@@ -210,7 +217,17 @@ test('a parent that a client has recreated gets a counter that reuses no number'
   w.deleteAll('/app');
   w.create('/app');
   expect(await w.restore(zxid)).toEqual(['create /app']);
-  expect(w.content()).toEqual(w.content(zxid));
+  expect(w.counter('/app')).toBe(40);
+});
+
+test('a queue item that is consumed after the preview is not recreated', async () => {
+  const w = new World();
+  for (const path of ['/app', '/app/lost', '/app/consumed']) w.create(path);
+  const zxid = w.mark();
+  w.deleteAll('/app/lost');
+  const previewedZxid = w.mark();
+  w.deleteAll('/app/consumed');
+  expect(await w.restore(zxid, { previewedZxid })).toEqual(['conflict /app/consumed', 'create /app/lost']);
 });
 
 test('ephemeral znodes are neither recreated nor deleted, and keep their ancestors', async () => {

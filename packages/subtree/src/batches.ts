@@ -1,3 +1,20 @@
+/** Splits items into consecutive batches whose total size is at most `sizeMax`. A larger item gets a batch of its own. */
+export function* batchesOf<Item>(items: Iterable<Item>, sizeOf: (item: Item) => number, sizeMax: number): Generator<Item[], void, undefined> {
+  let batch: Item[] = [];
+  let total = 0;
+  for (const item of items) {
+    const size = sizeOf(item);
+    if (batch.length > 0 && total + size > sizeMax) {
+      yield batch;
+      batch = [];
+      total = 0;
+    }
+    batch.push(item);
+    total += size;
+  }
+  if (batch.length > 0) yield batch;
+}
+
 /**
  * Runs `work` for each item, with at most `limit` calls running at a time. After the first failure, the function starts no new calls, waits
  * for the running calls to finish, and throws the first error.

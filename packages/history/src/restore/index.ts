@@ -1,2 +1,0 @@
-export { restore } from './restore';
-export type { RestoreDeps, RestoreOperation } from './restore-deps';

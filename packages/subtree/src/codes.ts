@@ -1,0 +1,3 @@
+// These two modules are imported directly, so that the console's page does not bundle the codecs.
+export { Right } from '@grove/wire/dist/client/acl';
+export { ErrorCode, errorName } from '@grove/wire/dist/client/error-code';

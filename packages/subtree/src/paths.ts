@@ -1,0 +1,33 @@
+/** Returns the parent of an absolute path. The root is its own parent. */
+export function parentOf(path: string): string {
+  return path.slice(0, Math.max(1, path.lastIndexOf('/')));
+}
+
+/** Returns true for /zookeeper and its descendants, which hold the cluster's own settings and are never copied or restored. */
+export function isReserved(path: string): boolean {
+  return path === '/zookeeper' || path.startsWith('/zookeeper/');
+}
+
+/** Returns the absolute form of a path below `root`, such as `/a/b`. The empty path is the root itself. */
+export function absolutePath(root: string, path: string): string {
+  return root === '/' ? path || '/' : root + path;
+}
+
+/** The inverse of `absolutePath`. Returns null if the path is outside the root. */
+export function relativePath(root: string, absolute: string): string | null {
+  if (absolute === root) return '';
+  if (root === '/') return absolute;
+  return absolute.startsWith(`${root}/`) ? absolute.slice(root.length) : null;
+}
+
+/** Groups items by the depth of their paths, shallowest first. Within a group, the items keep their order and are independent. */
+export function byDepth<Item extends { readonly path: string }>(items: Iterable<Item>): Item[][] {
+  const levels = new Map<number, Item[]>();
+  for (const item of items) {
+    const depth = item.path === '/' ? 0 : item.path.split('/').length;
+    const level = levels.get(depth) ?? [];
+    level.push(item);
+    levels.set(depth, level);
+  }
+  return [...levels].sort(([one], [other]) => one - other).map(([, level]) => level);
+}

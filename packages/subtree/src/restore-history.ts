@@ -1,0 +1,136 @@
+import type { DiffRequest, DiffResponse, Difference, HistoryRange, RestoreRequest, RestoreResponse, RestoreStep, Stat } from '@grove/wire';
+import { batchesOf } from './batches';
+import { SubtreeError, type Cluster } from './cluster';
+import { ErrorCode, errorName } from './codes';
+import { deletePart } from './operations';
+import { byDepth, isReserved, parentOf, relativePath } from './paths';
+import { planStep, type Step } from './plan';
+import { Writer, failure, type Result } from './writer';
+import { copyOf } from './znode';
+
+/** Runs `HistoryQueries.diffForRestore` as the caller. All calls of one restore must use the same current state. */
+export type Diff = (request: DiffRequest) => AsyncIterable<DiffResponse>;
+
+const CHANGED_SINCE_PREVIEW = 'it was changed after the preview';
+
+/**
+ * Implements HistoryService.Restore. It compares the past state with the current one, and undoes each difference with a write that is
+ * conditional on the compared state. Ending the iteration cancels the restore.
+ */
+export async function* restoreHistory(cluster: Cluster, diff: Diff, request: RestoreRequest): AsyncGenerator<RestoreResponse> {
+  const { path: root, at, dryRun } = request;
+  if (at === null) throw new SubtreeError(ErrorCode.BADARGUMENTS, '', 'a restore needs a moment: set `at`');
+  if (isReserved(root)) {
+    throw new SubtreeError(ErrorCode.BADARGUMENTS, '', '/zookeeper cannot be restored; use grove access and grove quota to change it');
+  }
+  const comparison = { path: root, recursive: !request.withoutDescendants, from: at, to: null, withoutData: dryRun };
+  const isUnconfirmed = await changesSincePreview(diff, comparison, request.previewedZxid);
+  const writer = new Writer(cluster, { isLive: true });
+  /** The znodes to delete, and those of them that must stay because a descendant does. */
+  const newer = new Map<string, Stat>();
+  const kept = new Set<string>();
+  let range: HistoryRange | null = null;
+  let differs = false;
+  for await (const page of diff(comparison)) {
+    ({ range } = page);
+    if (page.differences.length === 0) continue;
+    differs = true;
+    const reports: RestoreStep[] = [];
+    const steps: Step[] = [];
+    for (const difference of page.differences.filter(({ path }) => !isReserved(path))) {
+      const { path } = difference;
+      const decision = decide(difference, request, isUnconfirmed(path));
+      if ('czxid' in decision) newer.set(path, decision);
+      else {
+        if ('znode' in decision) steps.push(decision);
+        else reports.push({ path, ...decision });
+        for (let parent = parentOf(path); newer.has(parent) && !kept.has(parent); parent = parentOf(parent)) kept.add(parent);
+      }
+    }
+    yield { range, steps: [...reports, ...stepsOf(dryRun ? steps : await writer.write(steps))] };
+  }
+  if (range === null) return;
+  if (!differs) {
+    // A mistyped path must not look like success. If the path was deleted since the preview, an earlier attempt may have done that.
+    const exists = isUnconfirmed(root) || ((await cluster.read({ type: 'exists', path: root, watch: false }))?.stat ?? null) !== null;
+    const detail = `the znode did not exist at zxid ${range.first.zxid} and does not exist now; check the path and the moment`;
+    if (!exists) throw new SubtreeError(ErrorCode.NONODE, '', detail);
+    yield { range, steps: [] };
+  }
+  for await (const steps of deleteNewer(cluster, newer, kept, dryRun)) yield { range, steps };
+  for await (const results of writer.finish()) yield { range, steps: stepsOf(results) };
+}
+
+/** Returns a step, a report of a znode that is left alone, or the Stat of a znode to delete. */
+function decide(difference: Difference, request: RestoreRequest, isUnconfirmed: boolean): Step | Omit<RestoreStep, 'path'> | Stat {
+  const { path, before, after, dataDiffers, aclDiffers } = difference;
+  if ((before ?? after)?.stat?.kind === 'ephemeral') return { action: 'skipEphemeral', reason: '' };
+  if (before === null && !request.deleteNewer) return { action: 'keepNewer', reason: '' };
+  const stat = (before ?? after)?.stat ?? null;
+  if (stat === null || after?.stat === null) {
+    return { action: 'failed', reason: 'the caller has no READ permission for it; its descendants may be affected too' };
+  }
+  const conflict = { action: 'conflict', reason: CHANGED_SINCE_PREVIEW } as const;
+  if (before === null) return isUnconfirmed ? conflict : stat;
+  const existing = after === null ? null : { stat: after.stat, acl: after.acl, dataDiffers, aclDiffers };
+  const step = planStep(
+    copyOf(path, stat, before.noData ? null : before.data, before.acl),
+    existing,
+    request.overwrite ? 'dataAndAcl' : 'nothing',
+  );
+  // An earlier attempt may have made the change. What completes such an attempt replaces no client's data.
+  return isUnconfirmed && (step.action === 'create' || step.action === 'overwrite') ? conflict : step;
+}
+
+/** Returns a function that tells whether a znode has changed since the preview, so that the caller has not confirmed a write to it. */
+async function changesSincePreview(diff: Diff, comparison: DiffRequest, zxid: number): Promise<(path: string) => boolean> {
+  const pathsOf = async (request: Partial<DiffRequest>): Promise<ReadonlySet<string>> => {
+    const paths = new Set<string>();
+    for await (const { differences } of diff({ ...comparison, ...request, withoutData: true }))
+      for (const { path } of differences) paths.add(path);
+    return paths;
+  };
+  if (zxid === 0) return () => false;
+  const changed = await pathsOf({ from: { zxid } });
+  // Only missing ancestors are restored, and they are not among the changes if the root was already missing at the preview.
+  const previewed = await pathsOf({ to: { zxid }, recursive: false });
+  return (path) => (relativePath(comparison.path, path) === null ? !previewed.has(path) : changed.has(path));
+}
+
+async function* deleteNewer(
+  cluster: Cluster,
+  newer: ReadonlyMap<string, Stat>,
+  kept: ReadonlySet<string>,
+  dryRun: boolean,
+): AsyncGenerator<RestoreStep[]> {
+  const units = [...newer].map(([path, stat]) => ({ path, parts: [deletePart(cluster, path, stat)] }));
+  for (const level of byDepth(units).reverse()) {
+    for (const batch of batchesOf(level, () => 1, cluster.partsMax)) {
+      const deleted = batch.filter(({ path }) => !kept.has(path));
+      const problems = new Map<string, Result>();
+      for await (const outcomes of cluster.writeAll(dryRun ? [] : deleted)) {
+        for (const [{ path }, outcome] of outcomes) if (typeof outcome !== 'number') problems.set(path, failure(path, outcome));
+      }
+      yield batch.flatMap(({ path }): RestoreStep[] => {
+        const problem = problems.get(path);
+        if (problem !== undefined) return stepsOf([problem]);
+        return [
+          kept.has(path)
+            ? { path, action: 'keepNewer', reason: 'it has descendants that are kept' }
+            : { path, action: 'delete', reason: '' },
+        ];
+      });
+    }
+  }
+}
+
+/** Converts plans or results to the steps of the Restore RPC, which omits unchanged znodes. */
+export function stepsOf(results: readonly Result[]): RestoreStep[] {
+  return results.flatMap((result): RestoreStep[] => {
+    const { path, action, code, reason, hasLowCounter } = result;
+    if (hasLowCounter === true) return [{ path, action: 'failed', reason: 'restoring its sequence counter requires the admin permission' }];
+    if (action === 'failed' && code !== 0)
+      return [{ path, action, reason: [errorName(code), reason].filter((part) => part !== '').join(': ') }];
+    return action === 'unchanged' ? [] : [{ path, action: action === 'complete' ? 'create' : action, reason }];
+  });
+}
