@@ -27,7 +27,10 @@ export async function pinSeeds(sourceDirectory: string, faults: readonly Planted
       const found = violation === undefined ? `not detected in ${run.seeds} seeds` : `seed ${violation.seed} (${violation.invariant})`;
       console.log(`${planted}: ${found}`);
       if (violation === undefined || violation.invariant === 'exception') areAllFound = false;
-      else pinned[planted] = violation.seed;
+      else if ((await runSeeds({ ...run, from: violation.seed, seeds: 1, planted: null })).violations.length > 0) {
+        console.log(`${planted}: seed ${violation.seed} also has a violation without the planted fault; fix that first`);
+        areAllFound = false;
+      } else pinned[planted] = violation.seed;
     }
   };
   await Promise.all(Array.from({ length: jobs }, work));

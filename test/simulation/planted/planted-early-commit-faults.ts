@@ -12,6 +12,7 @@ interface Core {
   readonly following: { readonly leaderCommit: number; readonly leaderDurable: number; readonly matched: number };
   readonly leader: number | null;
   readonly isConfigPending: boolean;
+  readonly nowMs: number;
   commitIndex: number;
   isQuorumOfThreeWith(peer: number): boolean;
   mayCommitEarlyWith(peer: number): boolean;
@@ -45,6 +46,18 @@ export function readBelowAnnounced(): void {
     announce(core, leading);
     leading.announcedIndex = 0;
   });
+}
+
+/** The leader advances its commit index only every 30 ms. This is safe, and widens the window in which a follower is ahead of it. */
+export function commitLate(): void {
+  const commit = raftModuleExporting('commit.js', 'advanceCommit');
+  const advance = commit.advanceCommit as (core: Core) => void;
+  const advancedAtMs = new WeakMap<Core, number>();
+  commit.advanceCommit = (core: Core): void => {
+    if (core.nowMs - (advancedAtMs.get(core) ?? -Infinity) < 30) return;
+    advancedAtMs.set(core, core.nowMs);
+    advance(core);
+  };
 }
 
 /** Deliberate bug: the leader and any one member count as a quorum. */

@@ -22,6 +22,7 @@ import {
   commitEarlyDuringChange,
   commitEarlyWhileDamaged,
   commitEarlyWithAnyone,
+  commitLate,
   readBelowAnnounced,
 } from './planted-early-commit-faults';
 import {
@@ -96,7 +97,10 @@ const PLANTS: Readonly<Partial<Record<PlantedFault, () => void>>> = {
   'journal-begins-again-early': wrapJournalEarly,
   'own-clock-trusted': trustOwnClock,
   'unsynced-block-announced': announceUnsynced,
-  'read-index-below-announced': readBelowAnnounced,
+  'read-index-below-announced': () => {
+    commitLate();
+    readBelowAnnounced();
+  },
   'early-commit-without-quorum': commitEarlyWithAnyone,
   'early-commit-during-change': commitEarlyDuringChange,
   'early-commit-while-damaged': commitEarlyWhileDamaged,
