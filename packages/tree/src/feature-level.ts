@@ -54,6 +54,8 @@ export const Feature = {
   silentSessions: 5,
   /** A create may set the sequence counter, a check or a delete may require an aversion, and a check or a setAcl may require a czxid. */
   restoreFields: 5,
+  /** The state records a lower bound for the numbers in sequential names, which a recovery raises. */
+  sequenceFloor: 5,
 } as const;
 
 /** The feature level that each operation requires, or 0, indexed by field number. */

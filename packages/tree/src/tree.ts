@@ -156,6 +156,10 @@ export class Tree implements TreeApi {
     return this.state.purgeZxid;
   }
 
+  get sequenceFloor(): number {
+    return this.state.store.sequenceFloor;
+  }
+
   get lastTimeMs(): number {
     return this.state.timeMs;
   }
@@ -243,11 +247,11 @@ export class Tree implements TreeApi {
     this.state.checkpoint();
   }
 
-  beginNewCluster(zxid: number, clusterId = this.state.clusterId): void {
+  beginNewCluster(zxid: number, clusterId = this.state.clusterId, extraSkip = 0): void {
     this.advanceZxid(zxid);
     this.setClusterId(clusterId);
     this.commands.begin(zxid, this.state.timeMs);
-    beginNewCluster(this.state, this.sessionEntries);
+    beginNewCluster(this.state, this.sessionEntries, extraSkip);
     this.state.quotas.flushStats();
     this.state.checkpoint();
   }

@@ -285,9 +285,10 @@ export interface TreeApi {
   applyConfig(zxid: number, timeMs: number, text: Uint8Array): void;
   /**
    * Turns the state into the initial state of a new cluster, without sessions or history. Unlike the `apply` methods, this method does not
-   * correspond to a log entry. The cluster ID is kept, unless `clusterId` is given and the feature level is at least 4.
+   * correspond to a log entry. The cluster ID is kept, unless `clusterId` is given and the feature level is at least 4. Sequential
+   * names skip one million numbers plus `extraSkip`.
    */
-  beginNewCluster(zxid: number, clusterId?: string): void;
+  beginNewCluster(zxid: number, clusterId?: string, extraSkip?: number): void;
 
   /**
    * Serves a read (exists, getData, getChildren, multiRead, …) from the current state. The input is the `operation` oneof of a Request,
@@ -326,6 +327,8 @@ export interface TreeApi {
   findRetry(entry: EntryView, outcome: Outcome): boolean;
   /** The zxid of the last purge entry, or 0 if there was none. */
   readonly purgeZxid: number;
+  /** The lowest number in a new sequential name. It is 0 unless the cluster was recovered at feature level 5 or above. */
+  readonly sequenceFloor: number;
   /** Drops the change history and the cached values up to the last purge. Snapshots omit those changes even before this call. */
   dropPurgedChanges(): void;
   /** Does a bounded amount of memory defragmentation. Call it several times per second. */

@@ -1,6 +1,6 @@
 import { ErrorCode } from '@grove/wire';
 import { TestClient, TestCluster, create } from '../testing/test-cluster';
-import type { TestReplica } from '../testing/test-cluster';
+import type { TestAnswer, TestReplica } from '../testing/test-cluster';
 import { beginRecoveredCluster, firstZxid, readDataDir } from './new-cluster';
 import type { RescuedDataDir } from './new-cluster';
 
@@ -33,6 +33,10 @@ function recovered(cluster: TestCluster, from: TestReplica): number {
   fresh.crash();
   for (const replica of [...cluster.replicas]) if (replica.id !== from.id) cluster.replaced(replica);
   return begun;
+}
+
+function numberOf({ result }: TestAnswer): number {
+  return result?.type === 'create' ? Number(result.path.slice(-10)) : NaN;
 }
 
 function written(options = {}): { cluster: TestCluster; client: TestClient } {
@@ -101,7 +105,33 @@ test('sequence numbers that the lost replicas may have assigned are not reused',
   cluster.start();
   cluster.untilReady();
   const next = new TestClient(cluster).open(2, 40_000).do(sequential);
-  expect(next.result).toMatchObject({ path: '/n1/lock-0001000001' });
+  expect(numberOf(next)).toBeGreaterThan(1_000_000);
+});
+
+test.each([
+  ['had no children', '/n1'],
+  ['did not exist', '/later'],
+])('two recoveries from one source repeat no sequential name under a parent that %s', (_, parent) => {
+  const numbers = [1_000, 2_000].flatMap((delayMs) => {
+    // Simulated clusters are deterministic, so both sources are the same.
+    const { cluster } = written();
+    cluster.untilConverged();
+    for (const replica of cluster.replicas) replica.crash();
+    cluster.clock.run(delayMs);
+    recovered(cluster, cluster.replica(1));
+    cluster.start();
+    cluster.untilReady();
+    const client = new TestClient(cluster).open(1, 40_000);
+    expect(client.do({ type: 'exists', path: '/n1', watch: false }).result).toMatchObject({ stat: { cversion: 0 } });
+    client.do(create(parent));
+    const names = [1, 2].map(() => numberOf(client.do(create(`${parent}/item-`, '', 'persistent', true))));
+    cluster.untilConverged();
+    return names;
+  });
+  const [first = 0, , second = 0] = numbers;
+  expect(numbers).toEqual([first, first + 1, second, second + 1]);
+  expect(first).toBeGreaterThanOrEqual(1_000_000);
+  expect(second).toBeGreaterThan(first + 1_000);
 });
 
 test('a later recovery starts above every zxid that an earlier recovery can have reached', () => {

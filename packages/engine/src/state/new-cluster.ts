@@ -1,6 +1,6 @@
 import type { ClusterConfig, LogPosition, Member } from '@grove/raft';
 import { LogStore } from '@grove/storage';
-import { SnapshotLoader } from '@grove/tree';
+import { Feature, SnapshotLoader } from '@grove/tree';
 import type { TreeApi } from '@grove/tree';
 import { clusterIdText, encodeUtf8 } from '@grove/wire';
 import type { Lineage } from '@grove/wire';
@@ -22,6 +22,8 @@ export interface RescuedState {
   readonly needsNewClusterId?: boolean;
   /** The newest write that the old cluster is known to have made, if the state is from an earlier moment. */
   readonly newest?: { readonly zxid: number; readonly timeMs: number };
+  /** The highest sequence floor that an earlier recovery of the cluster is known to have set. */
+  readonly sequenceFloor?: number;
 }
 
 /** Everything that offline recovery reads from a data directory. */
@@ -56,6 +58,21 @@ export function firstZxid(newestKnown: number, newestMs: number, wallMs: number,
   const byClock = importedZxid + Math.floor(wallMs - CLOCK_START_MS) * ZXIDS_PER_MS;
   if (byClock > newestKnown) return byClock;
   return newestKnown + ZXID_GAP + Math.max(0, Math.floor(wallMs - newestMs)) * ZXIDS_PER_MS;
+}
+
+const SKIP_PER_ROOT_SECOND = 50_000;
+const SKIP_BY_CLOCK_MAX = 200_000_000;
+
+/**
+ * Returns how many sequence numbers a recovery skips in addition to the fixed amount. It passes the floor of every known recovery. An
+ * earlier recovery from the same source may be unknown, so the skip also grows with the source's age: with its square root, because
+ * sequence numbers have only 31 bits.
+ */
+function extraSequenceSkip({ tree, newest, sequenceFloor = 0 }: RescuedState, wallMs: number): number {
+  // Without floors, only the age of the state itself orders two recoveries.
+  const sourceMs = tree.featureLevel >= Feature.sequenceFloor && newest !== undefined ? newest.timeMs : tree.lastTimeMs;
+  const byClock = sourceMs === 0 ? 0 : Math.floor(SKIP_PER_ROOT_SECOND * Math.sqrt(Math.abs(wallMs - sourceMs) / 1_000));
+  return Math.max(0, sequenceFloor - tree.sequenceFloor) + Math.min(byClock, SKIP_BY_CLOCK_MAX);
 }
 
 export const noopEvents: ApplyEvents = {
@@ -133,10 +150,12 @@ export function readDataDir(
 export function beginRecoveredCluster(
   options: EngineOptions,
   ports: EnginePorts,
-  { tree, lineage, term, needsNewClusterId = false, newest }: RescuedState,
+  rescued: RescuedState,
   done: (error: Error | null, zxid: number) => void,
 ): void {
+  const { tree, lineage, term, needsNewClusterId = false, newest } = rescued;
   const incarnation = newIncarnation(ports);
+  const extraSkip = extraSequenceSkip(rescued, ports.clock.wallMs());
   const own = { clusterId: newIncarnation(ports), earlierClusterIds: [...new Set([...lineage.earlierClusterIds, lineage.clusterId])] };
   const config: ClusterConfig = {
     members: options.initialMembers.map((member): Member =>
@@ -146,7 +165,7 @@ export function beginRecoveredCluster(
   const importedZxid = tree.imports.phase === 'importing' ? tree.appliedZxid : tree.imports.finishedZxid;
   const last = newest !== undefined && newest.zxid > tree.appliedZxid ? newest : { zxid: tree.appliedZxid, timeMs: tree.lastTimeMs };
   const index = firstZxid(last.zxid, last.timeMs, ports.clock.wallMs(), importedZxid);
-  tree.beginNewCluster(index - 1, needsNewClusterId ? clusterIdText(newClusterId(ports.random)) : tree.clusterId);
+  tree.beginNewCluster(index - 1, needsNewClusterId ? clusterIdText(newClusterId(ports.random)) : tree.clusterId, extraSkip);
   // The first state has the time of the recovery. With the time of its last write, it would stand for the whole abandoned period.
   tree.applyConfig(index, Math.floor(ports.clock.wallMs()) - tree.clockOffsetMs, encodeUtf8(configText(config)));
   const chain = ports.random.bytes(4).reduce((sum, byte) => sum * 256 + byte, 0);

@@ -352,3 +352,20 @@ test('a filter by writer matches only the identities that the caller may see', a
   expect([await zxidsOf('digest:ann', []), await zxidsOf(`digest:ann:${HASH}`), await zxidsOf('digest:an')]).toEqual([[], [], []]);
   await expect(zxidsOf('ann')).rejects.toMatchObject({ code: ErrorCode.BADARGUMENTS });
 });
+
+test("in a recovered cluster, a past Stat includes the jump of a parent's counter to the sequence floor", async () => {
+  const history = new MemoryHistory();
+  history.tree['state'].store.sequenceFloor = 5_000_000;
+  history.write(create('/queue'));
+  history.snapshot();
+  history.write(create('/queue/plain'));
+  history.write(create('/queue/item-', '', { sequential: true }));
+  history.write(create('/queue/item-', '', { sequential: true }));
+  const responses = await collect(history.queries.readAt(read('/queue'), history.context()));
+  expect(responses.flatMap(({ znodes }) => znodes)).toMatchObject([
+    { path: '/queue', stat: { cversion: 2 * 5_000_002 - 3 } },
+    { path: '/queue/plain' },
+    { path: '/queue/item-0005000000' },
+    { path: '/queue/item-0005000001' },
+  ]);
+});

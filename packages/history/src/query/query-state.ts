@@ -32,6 +32,8 @@ export class QueryState {
   readonly paths: PathTable;
   readonly states: ZnodeStates;
   readonly log: LogEntries;
+  /** The sequence floor of the base that was scanned last. */
+  sequenceFloor = 0;
   /** The query's IDs of the ACLs of the current batch. */
   private readonly batchAcls = new Map<number, number>();
 
@@ -92,6 +94,7 @@ export class QueryState {
     const scanner = new SnapshotScanner(visitor);
     for await (const chunk of base.chunks()) {
       scanner.add(chunk);
+      this.sequenceFloor = scanner.sequenceFloor;
       if (isDone?.() === true) return;
       await this.budget.pause();
     }

@@ -1,4 +1,4 @@
-import { ChangeNumber, type SnapshotVisitor } from '@grove/tree';
+import { ChangeNumber, creationsAfter, type SnapshotVisitor } from '@grove/tree';
 import { OperationField, Right } from '@grove/wire';
 import type { BaseSnapshot, ChangeBatch } from '../history-source';
 import { pathEndOf, pathStartOf, type Position } from './batch-columns';
@@ -85,7 +85,12 @@ export class Replay {
     const isVisible = query.access.maySee(bytes, start, end);
     if (isCreation || kind === ChangeNumber.deleted) {
       const parent = paths.find(bytes, start, parentEndOf(bytes, start, end));
-      if (parent !== 0) states.changeChildren(this.writable(parent, zxid), zxid, isCreation, !isVisible);
+      if (parent !== 0) {
+        const state = this.writable(parent, zxid);
+        states.changeChildren(state, zxid, isCreation, !isVisible);
+        if (isCreation)
+          states.setWord(state, Word.creations, creationsAfter(states.word(state, Word.creations), query.sequenceFloor, bytes, end));
+      }
     }
     const path = isVisible ? this.select(bytes, start, end) : 0;
     if (path === 0) return 0;

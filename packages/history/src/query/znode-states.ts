@@ -111,7 +111,6 @@ export class ZnodeStates extends RowTable {
   changeChildren(state: number, zxid: number, isCreation: boolean, isHidden: boolean): void {
     this.setNumber(state, Numeric.pzxid, zxid);
     this.addToWord(state, Word.childCount, isCreation ? 1 : -1);
-    if (isCreation) this.addToWord(state, Word.creations, 1);
     if (isHidden) this.addToWord(state, Word.hiddenChildren, isCreation ? 1 : -1);
   }
 

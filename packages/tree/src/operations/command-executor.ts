@@ -8,6 +8,7 @@ import { POLICY_IN_MULTI } from '../policy/policy-znode';
 import { FILTER_STEPS_MAX } from '../policy/rule-check';
 import { ChangeNumber, type ChangeHistory } from '../state/change-history';
 import type { QuotaTable } from '../state/quota-table';
+import { creationsAfter } from '../state/sequence-floor';
 import type { Session } from '../state/session-table';
 import { ROOT_ROW, type TreeState } from '../state/tree-state';
 import type { UndoLog } from '../state/undo-log';
@@ -147,7 +148,11 @@ export class CommandExecutor implements CreationContext, DeletionContext {
     const columns = this.store.columns;
     this.undo?.created(row, parent, this.ordinal);
     this.store.beginChange(parent);
-    columns.set(parent, Field.creations, (columns.get(parent, Field.creations) + 1) | 0);
+    const creations = columns.get(parent, Field.creations);
+    const { sequenceFloor } = this.store;
+    // `pathOf` allocates, so it is called only for a counter below the floor.
+    const path = creations < sequenceFloor ? this.store.pathOf(row) : null;
+    columns.set(parent, Field.creations, path === null ? (creations + 1) | 0 : creationsAfter(creations, sequenceFloor, path, path.length));
     columns.setNumber(parent, NumberField.pzxid, this.zxid);
     this.store.attach(row, parent);
     this.store.endChange(parent);

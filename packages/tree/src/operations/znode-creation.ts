@@ -6,6 +6,7 @@ import { Field, RowKind } from '../memory/znode-columns';
 import { VISIBLE } from '../policy/grants';
 import type { Policy } from '../policy/policy';
 import type { QuotaTable } from '../state/quota-table';
+import { nextSequence } from '../state/sequence-floor';
 import type { Session } from '../state/session-table';
 import { ROOT_ROW } from '../state/tree-state';
 import type { ZnodeStore } from '../state/znode-store';
@@ -97,7 +98,8 @@ export class ZnodeCreation {
     }
     let path = buffer;
     if (operation.sequential) {
-      pathEnd = this.appendSequence(buffer, pathStart, pathEnd, this.missing > 0 ? 0 : columns.get(parent, Field.creations));
+      const creations = this.missing > 0 ? 0 : columns.get(parent, Field.creations);
+      pathEnd = this.appendSequence(buffer, pathStart, pathEnd, nextSequence(creations, this.store.sequenceFloor));
       pathStart = 0;
       path = this.scratch;
       if (!this.access.rules.allows(path, pathStart, pathEnd, Permission.create)) {

@@ -11,3 +11,4 @@ export { PastAccess } from './past-access';
 export { redactAcl, redactCredentials, redactPolicy } from './redaction';
 export { SnapshotScanner } from './snapshot-scanner';
 export type { ScannedZnode, SnapshotVisitor } from './snapshot-scanner';
+export { creationsAfter } from '../state/sequence-floor';

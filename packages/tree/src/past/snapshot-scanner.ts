@@ -52,6 +52,8 @@ export interface SnapshotVisitor {
 export class SnapshotScanner {
   /** True once the end record has been read. */
   isComplete = false;
+  /** Valid after the first chunk. */
+  sequenceFloor = 0;
   private readonly numbers = new Float64Array(ZNODE_VARINTS);
 
   constructor(private readonly visitor: SnapshotVisitor) {}
@@ -85,10 +87,13 @@ export class SnapshotScanner {
         case RecordType.session:
           skipSession(reader);
           break;
-        case RecordType.header:
+        case RecordType.header: {
           // The header's layout depends on the format version, so the loader reads this one record.
-          reader.position = new StateLoader(READ_ONLY_OPTIONS).addPart(chunk, reader.position - 1, 1);
+          const loader = new StateLoader(READ_ONLY_OPTIONS);
+          reader.position = loader.addPart(chunk, reader.position - 1, 1);
+          this.sequenceFloor = loader.sequenceFloor;
           break;
+        }
         case RecordType.end:
           this.isComplete = true;
           break;

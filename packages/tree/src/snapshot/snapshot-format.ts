@@ -15,7 +15,7 @@ import { readUtf8 } from '../memory/utf8';
  *   ignoring the access policy.
  * - `clockOffset`: the header has the cluster ID and the zxid of the last purge after the number of sessions, and ends with the clock
  *   offsets and the progress of an import.
- * - `forgottenRequestIds`: the header ends with the zxid of the last evicted request ID.
+ * - `forgottenRequestIds`: the header ends with the zxid of the last evicted request ID and the sequence floor.
  */
 export const SnapshotFormat = { first: 3, absentData: 4, accessPolicy: 5, clockOffset: 6, forgottenRequestIds: 7 } as const;
 

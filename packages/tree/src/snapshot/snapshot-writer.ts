@@ -348,6 +348,7 @@ export class SnapshotWriter implements SnapshotCursor, RowSaver, SessionSaver {
     if (state.featureLevel >= Feature.clockOffset) state.store.reapable.clockOffsets.write(out);
     if (state.featureLevel >= Feature.zookeeperImport) state.imports.write(out);
     if (state.featureLevel >= Feature.forgottenRequestIds) out.varint(state.requestIds.replicatedForgottenZxid);
+    if (state.featureLevel >= Feature.sequenceFloor) out.varint(state.store.sequenceFloor);
     return out.take();
   }
 }

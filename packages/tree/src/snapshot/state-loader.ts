@@ -1,3 +1,4 @@
+import { Feature } from '../feature-level';
 import type { PathIndex } from '../memory/path-index';
 import { PathScan } from '../memory/path-scan';
 import { RecordReader } from '../memory/record-codec';
@@ -184,6 +185,11 @@ export class StateLoader {
     return state;
   }
 
+  /** Valid after the header has been added. */
+  get sequenceFloor(): number {
+    return this.state.store.sequenceFloor;
+  }
+
   private readHeader(reader: RecordReader): Header {
     const { state } = this;
     const { format, zxid, timeMs, featureLevel, znodes, sessions, clusterId, purgeZxid } = readSummary(reader);
@@ -207,6 +213,7 @@ export class StateLoader {
     if (format >= SnapshotFormat.clockOffset) state.store.reapable.clockOffsets.read(reader);
     if (format >= SnapshotFormat.clockOffset) state.imports.read(reader);
     const forgottenZxid = format >= SnapshotFormat.forgottenRequestIds ? reader.varint() : 0;
+    if (featureLevel >= Feature.sequenceFloor) state.store.sequenceFloor = reader.varint();
     return { zxid, znodes, sessions, historyEnd, forgottenZxid };
   }
 

@@ -96,10 +96,11 @@ export class TreeState {
     for (let at = 0; at < this.clusterId.length; at += 1) hasher.word(this.clusterId.charCodeAt(at));
   }
 
-  /** Adds the zxids of the last purge and the last evicted request ID, unless that would change the digest of a lower feature level. */
+  /** Adds the zxids of the last purge and the last evicted request ID, and the sequence floor, unless that would change the digest of a lower feature level. */
   hashZxidsInto(hasher: ItemHasher): void {
     if (this.purgeZxid !== 0) hasher.number(this.purgeZxid);
     if (this.featureLevel >= Feature.forgottenRequestIds) hasher.number(this.requestIds.replicatedForgottenZxid);
+    if (this.store.sequenceFloor !== 0) hasher.number(this.store.sequenceFloor);
   }
 
   /** Returns the position of the first change record after the last purge. Older records name znodes that may have been deleted. */

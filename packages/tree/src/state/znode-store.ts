@@ -39,6 +39,8 @@ export class ZnodeStore {
   readonly index = new PathIndex(this.columns, this.arena);
   readonly reapable = new ReapableZnodes(this.columns);
   private readonly scan = new PathScan();
+  /** See sequence-floor.ts. */
+  sequenceFloor = 0;
   /** Caches, for each znode, which rule path of the access policy matches the znode's path. Null if there is no policy. */
   ruleMatchCache: RowCache | null = null;
   znodeCount = 0;

@@ -122,6 +122,7 @@ export class ReferenceTree {
   readonly znodes = new Map<string, Znode>();
   readonly sessions = new Map<number, ReferenceSession>();
   featureLevel = 0;
+  sequenceFloor = 0;
   /** Quotas, derived from the limits znodes. */
   readonly quotas = new Map<string, Quota>();
   /** Quotas whose usage may have changed in the current entry. */
@@ -182,6 +183,14 @@ export class ReferenceTree {
   raiseFeatureLevel(zxid: number, timeMs: number, level: number): void {
     this.begin(zxid, timeMs);
     this.featureLevel = Math.max(this.featureLevel, level);
+  }
+
+  /** Ends all sessions, and advances the sequence floor and every used counter by the same amount. */
+  recover(zxid: number, sequenceFloor: number): void {
+    this.begin(zxid, 0);
+    for (const id of [...this.sessions.keys()]) this.end(id);
+    for (const znode of this.znodes.values()) if (znode.creations > 0) znode.creations += sequenceFloor - this.sequenceFloor;
+    this.sequenceFloor = sequenceFloor;
   }
 
   attach(id: number, identities: readonly string[] = []): void {
@@ -801,7 +810,7 @@ export class ReferenceTree {
     if (missing.length > 0 && part.parents !== true) return failed(ErrorCode.NONODE);
     if (!this.allows(ancestor, RIGHT.create)) return failed(ErrorCode.NOAUTH);
     const creations = missing.length > 0 ? 0 : (this.znodes.get(ancestor)?.creations ?? 0);
-    const path = part.sequential ? part.path + String(creations).padStart(10, '0') : part.path;
+    const path = part.sequential ? part.path + String(Math.max(creations, this.sequenceFloor)).padStart(10, '0') : part.path;
     if (this.znodes.has(path)) return failed(ErrorCode.NODEEXISTS);
     if (this.znodes.get(ancestor)?.kind === 'ephemeral') return failed(ErrorCode.NOCHILDRENFOREPHEMERALS);
     if (!this.isWithinQuota([...missing, path], part.data.length)) return failed(ErrorCode.QUOTAEXCEEDED);
@@ -826,6 +835,7 @@ export class ReferenceTree {
     this.sessions.get(owner)?.owned.add(path);
     const parent = this.znodes.get(above);
     if (parent !== undefined) {
+      if (path.endsWith(String(this.sequenceFloor).padStart(10, '0'))) parent.creations = Math.max(parent.creations, this.sequenceFloor);
       parent.creations += 1;
       parent.pzxid = zxid;
       parent.children.add(nameOf(path));
