@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { readFileSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { connect } from '@grove/client';
 import { GroveCluster } from '../../cluster/grove-cluster';
@@ -144,6 +144,18 @@ describe('encrypted continuous backup to a directory', () => {
     const { code, out } = await groveProcess(cluster.endpoints(), 'backup', 'drill', url, '--identity', identityFile, '--json');
     const report = JSON.parse(out) as { readonly passed: boolean; readonly zxid: number };
     expect([code, report.passed, report.zxid > lastZxid, readdirSync(url)]).toEqual([0, true, true, before]);
+  });
+
+  test('a timeline is not listed as encrypted while it has a plaintext object', async () => {
+    await cluster.killAll();
+    const list = async (...args: string[]): Promise<string> =>
+      (await groveProcess(cluster.endpoints(), 'backup', 'list', url, ...args)).out;
+    const key = readdirSync(url, { recursive: true, encoding: 'utf8' }).find((name) => name.includes('.initial/logs/')) ?? '';
+    renameSync(join(url, key), join(url, key.replace(/\.age$/, '')));
+    expect(await list()).toMatch(/, 1 of \d+ not encrypted/);
+    expect(JSON.parse(await list('--json'))).toMatchObject({
+      timelines: [{ encrypted: false, unencryptedObjects: 1 }, { encrypted: true }],
+    });
   });
 
   test('a mistyped public key fails at startup', async () => {

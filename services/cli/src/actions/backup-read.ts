@@ -90,12 +90,23 @@ function pointJson({ zxid, timeMs }: Point): { readonly zxid: number; readonly t
   return { zxid, time: new Date(timeMs).toISOString() };
 }
 
+/** A timeline keeps its plaintext objects after encryption is enabled, until they expire. */
+function encryptionOf(objects: readonly { readonly key: string }[]): { readonly encrypted: boolean; readonly unencryptedObjects: number } {
+  const unencryptedObjects = objects.filter(({ key }) => !key.endsWith('.age')).length;
+  return { encrypted: objects.length > 0 && unencryptedObjects === 0, unencryptedObjects };
+}
+
+function encryptionText(unencrypted: number, all: number): string {
+  if (unencrypted === all) return 'not encrypted';
+  return unencrypted === 0 ? 'encrypted' : `${unencrypted} of ${all} not encrypted`;
+}
+
 /** Prints the periods and the faults of each timeline, and returns the exit code. */
 function printReports({ terminal, output }: Context, reports: readonly TimelineReport[]): number {
   const timelines = reports.map(({ catalog: { timeline, head, snapshots, logs }, periods, faults }) => ({
     url: timeline.url,
     cluster: head?.cluster ?? null,
-    encrypted: snapshots.at(-1)?.key.endsWith('.age') ?? false,
+    ...encryptionOf([...snapshots, ...logs]),
     snapshots: snapshots.length,
     logObjects: logs.length,
     periods: periods.map(({ from, to }) => ({ from: pointJson(from), to: pointJson(to) })),
@@ -103,11 +114,14 @@ function printReports({ terminal, output }: Context, reports: readonly TimelineR
   }));
   if (output === 'json') terminal.out(json({ timelines }));
   else {
-    for (const [n, { url, cluster, encrypted, snapshots, logObjects, periods, faults }] of timelines.entries()) {
+    for (const [n, { url, cluster, unencryptedObjects, snapshots, logObjects, periods, faults }] of timelines.entries()) {
       const facts = [
         ['timeline', url],
         ['cluster', cluster ?? 'unknown'],
-        ['objects', `${plural(snapshots, 'snapshot')}, ${plural(logObjects, 'log object')}, ${encrypted ? 'encrypted' : 'not encrypted'}`],
+        [
+          'objects',
+          `${plural(snapshots, 'snapshot')}, ${plural(logObjects, 'log object')}, ${encryptionText(unencryptedObjects, snapshots + logObjects)}`,
+        ],
         ...periods.flatMap(({ from, to }, index) => [
           ...(index === 0 ? [] : [['gap', 'no moment between these periods can be recovered']]),
           ['recoverable', `${from.time} to ${to.time}, zxid ${from.zxid} to ${to.zxid}`],
