@@ -16,6 +16,9 @@ export interface FeedStatus {
   readonly appliedIndex: number;
   /** The time of the last applied entry. */
   readonly lastTimeMs: number;
+  readonly sequenceFloor: number;
+  /** If not 0, a purge is about to delete the log up to this index, and waits a few seconds for `confirmStored`. */
+  readonly purgeWaitsFor: number;
   /** The time that a write would get now. */
   readonly clusterTimeMs: number;
 }
@@ -58,6 +61,8 @@ export interface BackupFeedApi {
   catchUp(done: () => void): void;
   /** Asks log compaction to keep the blocks after `index`. It keeps at most the blocks since the snapshot before the newest. */
   retainLogAfter(index: number): void;
+  /** Reports that the backup has the log up to `index`. */
+  confirmStored(index: number): void;
   /** Reads some of the applied blocks that follow a position. */
   readLog(after: FeedPosition, done: (error: Error | null, result: FeedBlocks) => void): void;
   /**

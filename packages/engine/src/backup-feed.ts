@@ -35,7 +35,7 @@ export class BackupFeed implements BackupFeedApi {
   status(): FeedStatus | null {
     if (this.replica === null) return null;
     const { live, log } = this.replica;
-    const { clusterId, lastTimeMs } = live.tree();
+    const { clusterId, lastTimeMs, sequenceFloor } = live.tree();
     const leaderTerm = live.ledTerm;
     return {
       clusterId,
@@ -43,7 +43,9 @@ export class BackupFeed implements BackupFeedApi {
       leaderTerm,
       appliedIndex: live.appliedIndex,
       lastTimeMs,
-      clusterTimeMs: Math.floor(this.deps.ports.clock.wallMs()) + (leaderTerm === 0 ? 0 : live.writes.logClock.errorMs()),
+      sequenceFloor,
+      purgeWaitsFor: live.purge.awaitedIndex,
+      clusterTimeMs: Math.floor(leaderTerm === 0 ? this.deps.ports.clock.wallMs() : live.writes.logClock.clusterTimeMs()),
     };
   }
 
@@ -53,6 +55,10 @@ export class BackupFeed implements BackupFeedApi {
 
   retainLogAfter(index: number): void {
     this.deps.live()?.snapshots.retainLogAfter(index);
+  }
+
+  confirmStored(index: number): void {
+    this.deps.live()?.purge.onBackedUp(index);
   }
 
   readLog(after: FeedPosition, done: (error: Error | null, result: FeedBlocks) => void): void {

@@ -13,6 +13,8 @@ export interface Head {
   readonly snapshot: string;
   /** The public keys that the newest snapshot is encrypted to. */
   readonly recipients: readonly string[];
+  /** The cluster's lowest sequence number, which a later recovery must pass. Absent in heads of earlier versions. */
+  readonly sequenceFloor?: number;
 }
 
 const FORMAT = 1;

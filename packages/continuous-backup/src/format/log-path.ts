@@ -19,3 +19,8 @@ export function logPath(logs: readonly LogObject[], index: number): LogObject[] 
   }
   return best === null ? path : [...path, best];
 }
+
+/** Returns true if `outer` contains every block of `inner`. */
+export function covers(outer: LogObject, inner: LogObject): boolean {
+  return outer.firstIndex <= inner.firstIndex && outer.index >= inner.index;
+}

@@ -10,6 +10,7 @@ import type { Cipher } from './encryption';
 import { decodeHead, encodeHead } from './head-codec';
 import type { Head } from './head-codec';
 import { decodeLog, encodeLog } from './log-codec';
+import { logPath } from './log-path';
 import { ENCRYPTED_SUFFIX, HEADS, LOGS, SNAPSHOTS } from './object-names';
 import { headKey, leadingNumber, padded, parseLogName, parseSnapshotName, timelineName } from './object-names';
 import type { LogObject, SnapshotObject } from './object-names';
@@ -49,14 +50,20 @@ export class Timeline {
     return (await collect(this.names(SNAPSHOTS))).flatMap((name) => parseSnapshotName(name) ?? []);
   }
 
-  /** Lists the log objects that end after a zxid, ordered by their first zxid. */
-  async logsAfter(index: number): Promise<LogObject[]> {
-    const logs: LogObject[] = [];
-    for await (const name of this.names(LOGS, padded(index + 1))) {
-      const log = parseLogName(name);
-      if (log !== null) logs.push(log);
-    }
-    return logs.sort((one, other) => one.firstIndex - other.firstIndex);
+  /**
+   * Lists the log objects that end after a zxid, ordered by their first zxid. A listing can miss both a merged object and its parts, so
+   * it is repeated from the first hole after `expectedAfter`.
+   */
+  async logsAfter(index: number, expectedAfter = index): Promise<LogObject[]> {
+    const found = new Map<string, LogObject>();
+    const list = async (after: number): Promise<LogObject[]> => {
+      for await (const name of this.names(LOGS, padded(after + 1))) {
+        const log = parseLogName(name);
+        if (log !== null) found.set(name, log);
+      }
+      return [...found.values()].sort((one, other) => one.firstIndex - other.firstIndex);
+    };
+    return list(logPath(await list(index), expectedAfter).at(-1)?.index ?? expectedAfter);
   }
 
   /** Returns the most advanced intact head, and the heads that are not intact. */

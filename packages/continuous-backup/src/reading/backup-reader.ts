@@ -1,6 +1,7 @@
 import { basename, dirname } from 'node:path';
 import { streamBackup, writeBackup } from '@grove/backup';
 import { decrypterFor } from '../format/encryption';
+import type { Cipher } from '../format/encryption';
 import { clusterIdOf } from '../format/object-names';
 import { Timeline } from '../format/timeline';
 import { locationText } from '../storage/location';
@@ -40,15 +41,21 @@ export class BackupReader {
     const only = clusterIdOf(last) === null ? null : last;
     const storage = await openStorage(only === null ? location : parentOf(location), s3);
     try {
-      const names = (await collect(storage.list(''))).filter((name) => clusterIdOf(name) !== null);
-      const timelines = names.map((name) => new Timeline(storage, name, decrypter));
-      const selected = timelines.filter(({ name }) => only === null || name === only);
-      if (selected.length > 0) return new BackupReader(storage, timelines, selected);
+      const reader = await BackupReader.over(storage, decrypter, only);
+      if (reader !== null) return reader;
       throw new UnrecoverableError(`${locationText(location)} contains no continuous backup; use the replicas' --backup-url`);
     } catch (error) {
       storage.close();
       throw error;
     }
+  }
+
+  /** Selects the timeline `only`, or all timelines if it is null. Returns null if there is no such timeline. */
+  static async over(storage: ObjectStorage, decrypter: Cipher | null, only: string | null): Promise<BackupReader | null> {
+    const names = (await collect(storage.list(''))).filter((name) => clusterIdOf(name) !== null);
+    const timelines = names.map((name) => new Timeline(storage, name, decrypter));
+    const selected = timelines.filter(({ name }) => only === null || name === only);
+    return selected.length === 0 ? null : new BackupReader(storage, timelines, selected);
   }
 
   /** Returns the selected timelines, the most recently written one last. */
@@ -73,18 +80,22 @@ export class BackupReader {
     );
   }
 
-  /** Returns the newest write of a timeline's cluster that any timeline records, including timelines from other recoveries. */
-  async newestWrite({ timeline, head, snapshots, logs }: Catalog): Promise<Point> {
-    let newest = { zxid: head?.index ?? 0, timeMs: head?.completeMs ?? 0 };
-    const note = (zxid: number, timeMs: number): void => {
-      if (zxid > newest.zxid) newest = { zxid, timeMs };
-    };
-    for (const { index, timeMs } of [...snapshots, ...logs]) note(index, timeMs);
-    for (const other of this.timelines.filter(({ name }) => clusterIdOf(name) === clusterIdOf(timeline.name))) {
-      const { head: found } = await other.head();
-      if (found !== null) note(found.index, found.completeMs);
+  /** Returns the newest write and the highest sequence floor of a timeline's cluster, including its timelines from other recoveries. */
+  async highWaterMarks(catalog: Catalog): Promise<{ readonly newest: Point; readonly sequenceFloor: number }> {
+    let newest = { zxid: 0, timeMs: 0 };
+    let zxid = 0;
+    let sequenceFloor = 0;
+    for (const timeline of this.timelines.filter(({ name }) => clusterIdOf(name) === clusterIdOf(catalog.timeline.name))) {
+      const { head, snapshots, logs } = timeline === catalog.timeline ? catalog : await readCatalog(timeline);
+      const ends = [...snapshots, ...logs, { index: head?.index ?? 0, timeMs: head?.completeMs ?? 0 }];
+      for (const { index, timeMs } of ends) {
+        zxid = Math.max(zxid, index);
+        // Without a head, the floor is unknown. The time since the other timelines must then make up for it.
+        if (index > newest.zxid && (head !== null || timeline === catalog.timeline)) newest = { zxid: index, timeMs };
+      }
+      sequenceFloor = Math.max(sequenceFloor, head?.sequenceFloor ?? 0);
     }
-    return newest;
+    return { newest: { ...newest, zxid }, sequenceFloor };
   }
 
   close(): void {

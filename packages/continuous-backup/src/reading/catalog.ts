@@ -34,10 +34,10 @@ interface Range {
 export async function readCatalog(timeline: Timeline): Promise<Catalog> {
   const { head, faults } = await timeline.head();
   const listed = await timeline.snapshots();
-  const logs = await timeline.logsAfter(0);
-  // Retention deletes a snapshot before its log. Leave out the snapshots that it deleted while the log was listed.
-  const oldestIndex = (await timeline.snapshots())[0]?.index ?? 0;
-  const snapshots = listed.filter(({ index }) => index >= oldestIndex);
+  const logs = await timeline.logsAfter(0, listed[0]?.index);
+  // Retention deletes a snapshot before its log, so list the snapshots again. Leave out new ones whose log was not listed.
+  const listedIndex = logs.reduce((max, { index }) => Math.max(max, index), listed.at(-1)?.index ?? 0);
+  const snapshots = (await timeline.snapshots()).filter(({ index }) => index <= listedIndex);
   const headFaults = faults.map(({ message }) => message);
   if (head === null && faults.length === 0)
     headFaults.push(`${timeline.urlOf(`${HEADS}*.json`)} is missing, so the newest objects may be missing too`);
@@ -60,17 +60,20 @@ export function periodsOf(
     }
   };
   for (const snapshot of snapshots) {
-    const { index } = snapshot;
-    if (index <= (periods.at(-1)?.to.zxid ?? -1)) continue;
+    const { index, timeMs } = snapshot;
+    const open = periods.at(-1);
+    if (open?.to.zxid === index && timeMs > open.to.timeMs) periods[periods.length - 1] = { from: open.from, to: { zxid: index, timeMs } };
+    if (index <= (open?.to.zxid ?? -1)) continue;
     expectLogUpTo(snapshot.loggedIndex);
     const end = ranges.find((range) => range.firstIndex <= index + 1 && range.index > index) ?? snapshot;
-    periods.push({ from: { zxid: index, timeMs: snapshot.timeMs }, to: { zxid: end.index, timeMs: end.timeMs } });
+    periods.push({ from: { zxid: index, timeMs }, to: { zxid: end.index, timeMs: Math.max(end.timeMs, timeMs) } });
   }
   if (head !== null) expectLogUpTo(head.index);
-  if (head === null ? snapshots.length === 0 : !snapshots.some(({ key }) => key === head.snapshot))
+  // The snapshot of an old head may have expired.
+  if (!snapshots.some(({ key }) => key >= (head?.snapshot ?? '')))
     missing.push({ zxid: 0, message: `${timeline.urlOf(head?.snapshot ?? `${SNAPSHOTS}*`)} is missing` });
   const last = periods.at(-1);
-  if (last !== undefined && head !== null && head.index <= last.to.zxid && head.completeMs > last.to.timeMs)
+  if (last !== undefined && head?.index === last.to.zxid && head.completeMs > last.to.timeMs)
     periods[periods.length - 1] = { from: last.from, to: { zxid: last.to.zxid, timeMs: head.completeMs } };
   return { periods, missing };
 }

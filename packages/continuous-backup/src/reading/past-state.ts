@@ -3,10 +3,10 @@ import { LogReplay, clusterMembers, defaultEngineOptions, savedStateLoader } fro
 import type { EngineOptions } from '@grove/engine';
 import { openBlock } from '@grove/storage';
 import type { SnapshotLoader, TreeApi } from '@grove/tree';
-import { logPath } from '../format/log-path';
+import { covers, logPath } from '../format/log-path';
 import type { LogObject, SnapshotObject } from '../format/object-names';
 import type { LoadedSnapshot } from '../format/timeline';
-import { ObjectError, WrongIdentityError } from '../storage/object-storage';
+import { MissingObjectError, ObjectError, WrongIdentityError } from '../storage/object-storage';
 import type { Catalog } from './catalog';
 import { pointText } from './moment';
 import type { Moment, Point } from './moment';
@@ -55,7 +55,12 @@ export async function readState(catalog: Catalog, moment: Moment, options: ReadO
   await replayLog(catalog, replay, faults, options);
 
   const reached = { zxid: tree.appliedZxid, timeMs: tree.lastTimeMs };
-  const completeMs = head !== null && head.index <= reached.zxid ? Math.max(head.completeMs, reached.timeMs) : reached.timeMs;
+  // The time of the snapshot or the head counts only if no write follows, because the cluster may have set its time back since.
+  const completeMs = Math.max(
+    reached.timeMs,
+    reached.timeMs === header.timeMs ? snapshot.timeMs : 0,
+    head?.index === reached.zxid ? head.completeMs : 0,
+  );
   const isReached = replay.isAtLimit || limit.timeMs <= completeMs;
   if (!isReached || (moment.type === 'latest' && headFaults.length > 0)) {
     const causes = [
@@ -112,29 +117,30 @@ async function loadBase(
   throw new UnrecoverableError(`${causes}. Without a snapshot, neither this moment nor an earlier one can be recovered`);
 }
 
-/** Applies the log until the limit or a hole. If an object is damaged, overlapping objects are tried instead. */
+/** Applies the log until the limit or a hole. If an object is damaged or was merged, overlapping objects are tried instead. */
 async function replayLog({ timeline, logs }: Catalog, replay: LogReplay, faults: string[], { onProgress }: ReadOptions): Promise<void> {
-  const applyPath = async (path: readonly LogObject[]): Promise<LogObject | null> => {
+  const applyPath = async (path: readonly LogObject[]): Promise<readonly [LogObject, ObjectError] | null> => {
     for await (const [log, blocks] of readLogs(timeline, path)) {
-      if (blocks instanceof ObjectError) {
-        faults.push(blocks.message);
-        return log;
-      }
+      if (blocks instanceof ObjectError) return [log, blocks];
       const fresh = blocks.filter(({ lastIndex }) => lastIndex > replay.position.index);
-      if (fresh[0] !== undefined && !openBlock(fresh[0].bytes, replay.position).ok) {
-        faults.push(`${timeline.urlOf(log.key)} does not continue the log at zxid ${replay.position.index}`);
-        return log;
-      }
+      if (fresh[0] !== undefined && !openBlock(fresh[0].bytes, replay.position).ok)
+        return [log, new ObjectError(timeline.urlOf(log.key), `does not continue the log at zxid ${replay.position.index}`)];
       for (const block of fresh) replay.add(block);
       if (replay.isAtLimit) break;
       onProgress(`replaying the log: at ${pointText({ zxid: log.index, timeMs: log.timeMs })}`);
     }
     return null;
   };
-  for (let usable = logs; !replay.isAtLimit;) {
-    const damaged = await applyPath(logPath(usable, replay.position.index));
-    if (damaged === null) return;
-    usable = usable.filter((log) => log !== damaged);
+  const unusable = new Set<string>();
+  const usable = (listed: readonly LogObject[]): LogObject[] => listed.filter(({ key }) => !unusable.has(key));
+  for (let known = logs; !replay.isAtLimit;) {
+    const failure = await applyPath(logPath(usable(known), replay.position.index));
+    if (failure === null) return;
+    const [log, error] = failure;
+    unusable.add(log.key);
+    const isMissing = error instanceof MissingObjectError;
+    if (isMissing) known = await timeline.logsAfter(replay.position.index);
+    if (!isMissing || !usable(known).some((other) => covers(other, log))) faults.push(error.message);
   }
 }
 

@@ -1,3 +1,5 @@
+import { covers } from '../format/log-path';
+import type { LogObject, SnapshotObject } from '../format/object-names';
 import type { Timeline } from '../format/timeline';
 import { MissingObjectError, ObjectError, WrongIdentityError } from '../storage/object-storage';
 import { periodsOf } from './catalog';
@@ -16,29 +18,43 @@ export interface Verification {
 
 /** Reads and verifies every object of a timeline, and then replays its latest moment as a recovery would. */
 export async function verifyTimeline(catalog: Catalog, options: ReadOptions): Promise<Verification> {
-  const { timeline, snapshots, logs, head } = catalog;
-  const objects = snapshots.length + logs.length;
+  const { timeline, snapshots, head } = catalog;
+  const objects = snapshots.length + catalog.logs.length;
   const faults = [...catalog.headFaults, ...catalog.missing.map(({ message }) => message)];
   const unusable = new Set<string>();
   let done = 0;
   let undecrypted = 0;
   const progress = (): void => options.onProgress(`verifying ${timeline.name}: ${done} of ${objects} objects`);
-  const reject = async ({ key, index }: { readonly key: string; readonly index: number }, error: unknown): Promise<void> => {
+  const reject = async (object: SnapshotObject | LogObject, error: unknown): Promise<void> => {
     if (!(error instanceof ObjectError)) throw error;
-    unusable.add(key);
+    unusable.add(object.key);
     if (error instanceof WrongIdentityError) undecrypted += 1;
-    if (!(error instanceof MissingObjectError && (await hasExpired(timeline, index)))) faults.push(error.message);
+    if (!(error instanceof MissingObjectError && (await hasExpired(timeline, object)))) faults.push(error.message);
   };
   for (const snapshot of snapshots) {
     await timeline.loadSnapshot(snapshot, newLoader(options), progress).catch((error: unknown) => reject(snapshot, error));
     done += 1;
   }
   if (undecrypted > 0 && undecrypted === snapshots.length) return { objects, faults: [wrongIdentity(timeline.url)], periods: [] };
-  for await (const [log, blocks] of readLogs(timeline, logs)) {
-    if (blocks instanceof ObjectError) await reject(log, blocks);
-    done += 1;
-    progress();
+  // An object that was merged since the listing is verified through the object that has replaced it.
+  const logs = [...catalog.logs];
+  const isMerged = async (log: LogObject): Promise<boolean> => {
+    const isCover = (other: LogObject): boolean => other.key !== log.key && !unusable.has(other.key) && covers(other, log);
+    if (logs.some(isCover)) return true;
+    const cover = (await timeline.logsAfter(log.index - 1)).find(isCover);
+    if (cover !== undefined) logs.push(cover);
+    return cover !== undefined;
+  };
+  for (let next = 0; next < logs.length;) {
+    for await (const [log, blocks] of readLogs(timeline, logs.slice(next))) {
+      if (blocks instanceof MissingObjectError && (await isMerged(log))) unusable.add(log.key);
+      else if (blocks instanceof ObjectError) await reject(log, blocks);
+      next += 1;
+      done = Math.min(objects, done + 1);
+      progress();
+    }
   }
+  logs.sort((one, other) => one.firstIndex - other.firstIndex);
   if (faults.length === 0) {
     await readState(catalog, { type: 'latest' }, options).catch((error: unknown) => {
       if (!(error instanceof UnrecoverableError)) throw error;
@@ -49,7 +65,8 @@ export async function verifyTimeline(catalog: Catalog, options: ReadOptions): Pr
   return { objects, faults, periods: periodsOf(timeline, snapshots.filter(isUsable), logs.filter(isUsable), head).periods };
 }
 
-/** Returns true if retention has deleted the objects up to a zxid since they were listed. */
-async function hasExpired(timeline: Timeline, index: number): Promise<boolean> {
-  return index <= ((await timeline.snapshots())[0]?.index ?? -1);
+/** Returns true if retention has deleted an object since it was listed. */
+async function hasExpired(timeline: Timeline, object: SnapshotObject | LogObject): Promise<boolean> {
+  const [oldest] = await timeline.snapshots();
+  return oldest !== undefined && ('firstIndex' in object ? object.index <= oldest.index : object.key < oldest.key);
 }

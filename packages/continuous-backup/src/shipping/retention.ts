@@ -21,7 +21,6 @@ export function oldestKept(snapshots: readonly SnapshotObject[], retentionMs: nu
   let oldest: SnapshotObject | null = null;
   let kept = 0;
   for (const snapshot of [...snapshots].reverse()) {
-    if (snapshot.index === oldest?.index) continue;
     if (kept >= SNAPSHOTS_KEPT_MIN && ageMs >= retentionMs) break;
     ageMs += Math.min(Math.max(0, (oldest ?? snapshot).timeMs - snapshot.timeMs), 2 * snapshotIntervalMs(retentionMs));
     oldest = snapshot;
@@ -30,23 +29,43 @@ export function oldestKept(snapshots: readonly SnapshotObject[], retentionMs: nu
   return oldest;
 }
 
-/** Deletes expired objects. Snapshots go first, so that an interruption leaves no snapshot without its log. */
+/** Deletes expired and redundant objects. Snapshots go first, so that an interruption leaves no snapshot without its log. */
 export async function prune(timeline: Timeline, retentionMs: number): Promise<void> {
-  const oldest = oldestKept(await timeline.snapshots(), retentionMs);
+  const snapshots = await timeline.snapshots();
+  const oldest = oldestKept(snapshots, retentionMs);
   if (oldest === null) return;
+  // Oldest first, so that an interruption leaves a suffix.
+  for (const { key } of snapshots.slice(0, snapshots.indexOf(oldest))) await timeline.delete(key);
+  // This also deletes the temporary files of interrupted uploads.
   await deleteBelow(timeline, SNAPSHOTS, oldest.index);
   await deleteBelow(timeline, LOGS, oldest.index + 1);
   const terms = (await collect(timeline.names(HEADS))).filter((name) => /^\d+\.json$/.test(name)).map(leadingNumber);
   await deleteBelow(timeline, HEADS, terms.at(-1) ?? 0);
+  await deleteCovered(timeline, (snapshots.at(-2) ?? oldest).index);
+}
+
+/** Deletes the log objects that end after a zxid and lie within a longer one. */
+export async function deleteCovered(timeline: Timeline, index: number): Promise<void> {
+  const logs = (await timeline.logsAfter(index)).sort((one, other) => one.firstIndex - other.firstIndex || other.index - one.index);
+  const covered: string[] = [];
+  let cover = logs[0];
+  for (const log of logs) {
+    if (cover === undefined || log.index > cover.index) cover = log;
+    else if (log.firstIndex > cover.firstIndex || log.index < cover.index) covered.push(log.key);
+  }
+  while (covered.length > 0) await deleteAll(timeline, covered.splice(0, CONCURRENT_DELETES));
 }
 
 async function deleteBelow(timeline: Timeline, directory: string, limit: number): Promise<void> {
   const keys: string[] = [];
-  const deleteAll = (): Promise<unknown> => Promise.all(keys.splice(0).map((key) => timeline.delete(key)));
   for await (const name of timeline.names(directory)) {
     if (leadingNumber(name) >= limit) break;
     if (leadingNumber(name) < limit) keys.push(directory + name);
-    if (keys.length === CONCURRENT_DELETES) await deleteAll();
+    if (keys.length === CONCURRENT_DELETES) await deleteAll(timeline, keys.splice(0));
   }
-  await deleteAll();
+  await deleteAll(timeline, keys);
+}
+
+async function deleteAll(timeline: Timeline, keys: readonly string[]): Promise<void> {
+  await Promise.all(keys.map((key) => timeline.delete(key)));
 }

@@ -1,3 +1,4 @@
+import type { FeedStatus } from '@grove/engine';
 import type { Cipher } from '../format/encryption';
 import { timelineName } from '../format/object-names';
 import { Timeline } from '../format/timeline';
@@ -5,11 +6,15 @@ import type { ObjectStorage } from '../storage/object-storage';
 import { TermShipper } from './term-shipper';
 import type { ShippingDeps } from './term-shipper';
 
+/** How often the shipper checks for a change of leadership and for a purge. */
+const POLL_MS = 500;
 const NO_CLUSTER_ID = 'continuous backup requires feature level 4; upgrade all replicas, then run grove member raise';
 
-/** Ships while the replica is the leader. Failures are reported as events. Its methods must not be called concurrently. */
+/** Ships while the replica is the leader. Failures are reported as events. Only `stop` may be called during another method. */
 export class Shipper {
   private current: TermShipper | null = null;
+  private isStopping = false;
+  private wake = (): void => undefined;
 
   constructor(
     private readonly storage: ObjectStorage,
@@ -17,20 +22,53 @@ export class Shipper {
     private readonly deps: ShippingDeps,
   ) {}
 
-  /** Called once per interval. Returns false if the replica is not the leader. */
-  async ship(): Promise<boolean> {
+  /** Ships once per interval until `stop` is called, and then stores the last writes. */
+  async run(intervalMs: number): Promise<void> {
+    const { deps } = this;
+    for (let dueMs = -Infinity; !this.isStopping; await this.pause(Math.min(POLL_MS, dueMs - deps.nowMs()))) {
+      const { leaderTerm = 0, purgeWaitsFor = 0 } = (await deps.source.status()) ?? {};
+      if (deps.nowMs() < dueMs && leaderTerm === (this.current?.term ?? 0) && purgeWaitsFor === 0) continue;
+      dueMs = deps.nowMs() + intervalMs;
+      await this.ship();
+    }
     await this.reporting(async () => {
       await this.followLeadership();
-      await this.current?.ship();
+      await this.current?.flushWithSnapshot();
     });
-    return this.current !== null;
   }
 
   /** Called during a graceful shutdown, after the last write. */
-  flush(): Promise<void> {
+  stop(): void {
+    this.isStopping = true;
+    this.wake();
+  }
+
+  /** Does the work of one interval. */
+  ship(): Promise<void> {
     return this.reporting(async () => {
       await this.followLeadership();
-      await this.current?.flushWithSnapshot();
+      await this.current?.ship();
+      await this.releasePurge();
+    });
+  }
+
+  /** Lets a purge proceed if the storage has the log that it deletes. A follower waits too, because it may become the leader. */
+  private async releasePurge(): Promise<void> {
+    const status = await this.deps.source.status();
+    if (status === null || status.purgeWaitsFor === 0) return;
+    const timeline = this.timelineOf(status);
+    const stored = [...(await timeline.logsAfter(status.purgeWaitsFor - 1)), ...(await timeline.snapshots())];
+    if (stored.some(({ index }) => index >= status.purgeWaitsFor)) await this.deps.source.confirmStored(status.purgeWaitsFor);
+  }
+
+  private timelineOf({ clusterId, lineageId }: Pick<FeedStatus, 'clusterId' | 'lineageId'>): Timeline {
+    return new Timeline(this.storage, timelineName(clusterId, lineageId), this.encrypter);
+  }
+
+  private pause(ms: number): Promise<void> {
+    return new Promise((resolve) => {
+      this.wake = resolve;
+      void this.deps.pause(this.isStopping ? 0 : Math.max(0, ms)).then(resolve);
     });
   }
 
@@ -50,7 +88,7 @@ export class Shipper {
     const { clusterId, lineageId } = (await deps.source.status()) ?? {};
     if (clusterId === undefined || lineageId === undefined) return;
     if (clusterId === '') throw new Error(NO_CLUSTER_ID);
-    this.current = new TermShipper(term, new Timeline(this.storage, timelineName(clusterId, lineageId), this.encrypter), deps);
+    this.current = new TermShipper(term, this.timelineOf({ clusterId, lineageId }), deps);
   }
 
   private reporting(work: () => Promise<void>): Promise<void> {

@@ -5,6 +5,7 @@ export interface ShippingSource {
   status(): Promise<FeedStatus | null>;
   /** Returns false if the replica could not reach a quorum in time. */
   catchUp(): Promise<boolean>;
+  confirmStored(index: number): Promise<void>;
   readLog(after: FeedPosition): Promise<FeedBlocks>;
   openSnapshot(
     indexMin: number,

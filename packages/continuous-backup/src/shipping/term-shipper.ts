@@ -1,10 +1,11 @@
-import { setTimeout as pause } from 'node:timers/promises';
 import type { FeedPosition, FeedStatus } from '@grove/engine';
-import type { Head } from '../format/head-codec';
 import { logPath } from '../format/log-path';
 import { logObject, snapshotObject } from '../format/object-names';
 import type { SnapshotObject } from '../format/object-names';
 import type { Timeline } from '../format/timeline';
+import { HeadWriter } from './head-writer';
+import type { Timers } from './head-writer';
+import { LogMerger } from './log-merger';
 import { prune, snapshotIntervalMs } from './retention';
 import type { ShippingSource } from './shipping-source';
 
@@ -13,8 +14,6 @@ const LOG_OBJECT_BYTES = 8 * 1024 * 1024;
 /** To bound the time of a recovery, a snapshot is due after this much log, or this multiple of the last snapshot if that is more. */
 const LOG_BYTES_PER_SNAPSHOT = 256 * 1024 * 1024;
 const LOG_TO_SNAPSHOT_RATIO = 4;
-/** How often the head is rewritten if there are no writes. */
-const IDLE_HEAD_MS = 10_000;
 /** How often the shipper checks that the newest snapshot and the log after it are still in the storage. */
 const SURVEY_MS = 300_000;
 /** A failed snapshot is retried after a delay that doubles up to the maximum. */
@@ -31,14 +30,12 @@ export interface ShippingEvents {
   log(level: 'info' | 'warn', message: string, fields: Readonly<Record<string, string | number>>): void;
 }
 
-export interface ShippingDeps {
+export interface ShippingDeps extends Timers {
   readonly source: ShippingSource;
   readonly events: ShippingEvents;
   readonly retentionMs: number;
   readonly recipients: readonly string[];
   readonly version: string;
-  /** Returns the monotonic time. */
-  nowMs(): number;
 }
 
 /** A part of the log that is stored without a hole. */
@@ -61,14 +58,17 @@ export class TermShipper {
   private snapshotBytes = 0;
   private logBytes = 0;
   private snapshotTask: Promise<void> | null = null;
-  /** After a failed snapshot: the zxid that was requested, so that a retry need not take another snapshot, and when to retry. */
-  private retry: { readonly index: number; readonly delayMs: number; readonly dueMs: number } | null = null;
+  /** After a failed snapshot: the moment that was requested, so that a retry need not take another snapshot, and when to retry. */
+  private retry: { readonly index: number; readonly timeMs: number; readonly delayMs: number; readonly dueMs: number } | null = null;
   /** Tells a snapshot that is waiting for the log whether the log was stored. */
   private onLogShipped: (isStored: boolean) => void = () => undefined;
   private isPruningDue = false;
   private isPruning = false;
   private surveyDueMs = -Infinity;
-  private head: (Head & { readonly writtenMs: number }) | null = null;
+  private readonly heads: HeadWriter;
+  private readonly merger: LogMerger;
+  /** The cluster time at the start of the last interval that was stored completely. */
+  private completeMs: number | null = null;
   private isForked = false;
   private isEnded = false;
 
@@ -76,7 +76,10 @@ export class TermShipper {
     readonly term: number,
     private readonly timeline: Timeline,
     private readonly deps: ShippingDeps,
-  ) {}
+  ) {
+    this.heads = new HeadWriter(timeline, term, deps);
+    this.merger = new LogMerger(timeline, (error) => deps.events.onFailure(error));
+  }
 
   /** Stores every write that was acknowledged before the call, unless this replica is no longer the leader. */
   async ship(): Promise<void> {
@@ -91,10 +94,13 @@ export class TermShipper {
       // The survey came before the catch-up, so whatever another leader of this cluster had stored is applied here.
       if (this.isForked || (this.run?.end.index ?? 0) > status.appliedIndex) throw this.forked();
       this.pruneIfDue();
-      await this.shipLog(status.appliedIndex);
+      if (!(await this.shipLog(status.appliedIndex))) {
+        const fields = { url: this.timeline.url, zxid: this.loggedIndex };
+        events.log('warn', 'the continuous backup has a gap, because the log was compacted before it could be stored', fields);
+      }
       isStored = true;
-      this.snapshotIfDue(status);
-      if (await this.writeHead(status.appliedIndex, before.clusterTimeMs)) events.onComplete(this.deps.nowMs() - startMs);
+      this.snapshotIfDue(status.appliedIndex, before.clusterTimeMs);
+      if (await this.writeHead(status, before.clusterTimeMs)) events.onComplete(this.deps.nowMs() - startMs);
     } finally {
       this.onLogShipped(isStored);
     }
@@ -107,7 +113,7 @@ export class TermShipper {
     if (status === null || this.isForked) return;
     await this.shipLog(status.appliedIndex);
     this.onLogShipped(true);
-    await this.writeHead(status.appliedIndex, null);
+    await this.writeHead(status, null);
   }
 
   /** Like `flush`, but first waits for a snapshot without which the log cannot be recovered. */
@@ -121,6 +127,7 @@ export class TermShipper {
   /** Abandons the upload of a snapshot. Resolves after the snapshot is closed. */
   async end(): Promise<void> {
     this.isEnded = true;
+    this.merger.merge();
     this.onLogShipped(false);
     await this.snapshotTask;
   }
@@ -153,22 +160,24 @@ export class TermShipper {
     );
   }
 
-  private async shipLog(targetIndex: number): Promise<void> {
+  /** Returns false if the log was compacted. That means a gap only on the leader, because a successor may have stored the blocks. */
+  private async shipLog(targetIndex: number): Promise<boolean> {
     for (let { run } = this; run !== null && run.end.index < targetIndex; run = this.run) {
       const batch = await this.readBatch(run, targetIndex);
       if (batch === null) {
-        const fields = { url: this.timeline.url, zxid: this.loggedIndex };
-        this.deps.events.log('warn', 'the continuous backup has a gap, because the log was compacted before it could be stored', fields);
         this.run = null;
-        return;
+        return false;
       }
       const { blocks, bytes, end, timeMs } = batch;
-      await this.timeline.writeLog(logObject({ ...end, firstIndex: run.end.index + 1, timeMs }, this.isEncrypted), blocks);
+      const object = logObject({ ...end, firstIndex: run.end.index + 1, timeMs }, this.isEncrypted);
+      await this.timeline.writeLog(object, blocks);
+      this.merger.add(object, blocks, bytes);
       run.end = end;
       run.timeMs = timeMs;
       this.logBytes += bytes;
       if (run.snapshot !== null) this.loggedIndex = Math.max(this.loggedIndex, end.index);
     }
+    return true;
   }
 
   /** Reads the blocks for the next log object. Returns null if the log no longer has them. */
@@ -187,7 +196,7 @@ export class TermShipper {
         }
         batch.end = read.end;
         batch.timeMs = read.timeMs ?? batch.timeMs;
-      } else if (read.type === 'pending' && (waits += 1) <= PENDING_STEPS) await pause(PENDING_STEP_MS);
+      } else if (read.type === 'pending' && (waits += 1) <= PENDING_STEPS) await this.deps.pause(PENDING_STEP_MS);
       else if (batch.blocks.length > 0) break;
       else if (read.type === 'compacted') return null;
       else throw new Error(`the log after zxid ${batch.end.index} is not on this replica's disk yet; check the disk`);
@@ -195,19 +204,24 @@ export class TermShipper {
     return batch;
   }
 
-  /** Returns false if the timeline cannot be recovered up to `index` yet. `completeMs` is null if it is not known. */
-  private async writeHead(index: number, completeMs: number | null): Promise<boolean> {
-    const { run, head, cluster, snapshotRecipients: recipients } = this;
-    if (run === null || run.snapshot === null || run.end.index < index) return false;
-    const writtenMs = this.deps.nowMs();
-    const snapshot = run.snapshot.key;
-    if (head?.index === run.end.index && head.snapshot === snapshot && writtenMs - head.writtenMs < IDLE_HEAD_MS) return true;
-    const next = { cluster, index: run.end.index, completeMs: completeMs ?? head?.completeMs ?? run.timeMs, snapshot, recipients };
-    await this.timeline.writeHead(this.term, next);
+  /** Returns false if the timeline cannot be recovered up to the applied index yet. `completeMs` is null after the last interval. */
+  private async writeHead({ appliedIndex, sequenceFloor }: FeedStatus, completeMs: number | null): Promise<boolean> {
+    const { run, heads, cluster, snapshotRecipients: recipients } = this;
+    if (run === null || run.snapshot === null || run.end.index < appliedIndex) return false;
+    const previous = heads.written;
+    this.completeMs = completeMs ?? this.completeMs;
+    const head = {
+      cluster,
+      index: run.end.index,
+      completeMs: this.completeMs ?? run.timeMs,
+      snapshot: run.snapshot.key,
+      recipients,
+      sequenceFloor,
+    };
+    await (completeMs === null ? heads.writeIfChanged(head) : heads.writeIfDue(head));
     // Pruning deletes the heads of earlier terms. If this head were lost, they would make the backup look complete.
-    if (head === null) this.isPruningDue = true;
-    this.head = { ...next, writtenMs };
-    return true;
+    if (previous === null) this.isPruningDue = true;
+    return heads.written !== null;
   }
 
   private pruneIfDue(): void {
@@ -223,27 +237,29 @@ export class TermShipper {
     return this.deps.recipients.length > 0;
   }
 
-  private isSnapshotDue({ appliedIndex, lastTimeMs }: FeedStatus): boolean {
+  private isSnapshotDue(appliedIndex: number, timeMs: number): boolean {
     const snapshot = this.run?.snapshot ?? null;
     if (snapshot === null || this.snapshotRecipients.join() !== this.deps.recipients.join()) return true;
-    if (appliedIndex <= snapshot.index) return false;
-    if (lastTimeMs !== 0 && Math.abs(lastTimeMs - snapshot.timeMs) >= snapshotIntervalMs(this.deps.retentionMs)) return true;
-    return this.logBytes >= Math.max(LOG_BYTES_PER_SNAPSHOT, LOG_TO_SNAPSHOT_RATIO * this.snapshotBytes);
+    // Only later snapshots make the earlier ones expire, so an unchanged state is stored again too.
+    if (Math.abs(timeMs - snapshot.timeMs) >= snapshotIntervalMs(this.deps.retentionMs)) return true;
+    return appliedIndex > snapshot.index && this.logBytes >= Math.max(LOG_BYTES_PER_SNAPSHOT, LOG_TO_SNAPSHOT_RATIO * this.snapshotBytes);
   }
 
   /** Starts storing a snapshot in the background, so that a large snapshot does not delay the log. */
-  private snapshotIfDue(status: FeedStatus): void {
+  private snapshotIfDue(appliedIndex: number, clusterTimeMs: number): void {
     const { retry, deps } = this;
-    if (this.snapshotTask !== null || deps.nowMs() < (retry?.dueMs ?? 0) || !this.isSnapshotDue(status)) return;
-    const index = retry?.index ?? status.appliedIndex;
-    this.snapshotTask = this.storeSnapshot(index, status.clusterTimeMs)
+    if (this.snapshotTask !== null || deps.nowMs() < (retry?.dueMs ?? 0) || !this.isSnapshotDue(appliedIndex, clusterTimeMs)) return;
+    const { index, timeMs } = retry ?? { index: appliedIndex, timeMs: clusterTimeMs };
+    // An object that spans the snapshot would keep earlier writes for another snapshot interval.
+    this.merger.merge();
+    this.snapshotTask = this.storeSnapshot(index, timeMs)
       .then(
         () => {
           this.retry = null;
         },
         (error: unknown) => {
           const delayMs = retry === null ? SNAPSHOT_RETRY_MS_MIN : Math.min(SNAPSHOT_RETRY_MS_MAX, 2 * retry.delayMs);
-          this.retry = { index, delayMs, dueMs: deps.nowMs() + delayMs };
+          this.retry = { index, timeMs, delayMs, dueMs: deps.nowMs() + delayMs };
           if (!this.isEnded) deps.events.onFailure(error);
         },
       )
@@ -254,8 +270,8 @@ export class TermShipper {
     const { source, events, version, recipients } = this.deps;
     try {
       const { position, chunks, header } = await source.openSnapshot(indexMin);
-      // A cluster has no time until its first write. With 0, a mistyped year would select the empty tree instead of failing.
-      const timeMs = header.timeMs === 0 ? requestedMs : header.timeMs;
+      // The snapshot has every write that was acknowledged before the request, and may be much younger than its last write.
+      const timeMs = Math.max(header.timeMs, requestedMs);
       const run = (this.run ??= { end: position, timeMs, snapshot: null });
       // Store the log up to the snapshot first. The next leader continues from the newest snapshot, and would otherwise leave a hole.
       while (run.end.index < position.index) {

@@ -123,16 +123,26 @@ export class LogClock {
 
   /** Leader only: returns how far cluster time is ahead of the voters' clocks. The result is negative if cluster time is behind. */
   errorMs(): number {
+    const { clusterMs, clocksMs } = this.read();
+    return Math.round(clusterMs - clocksMs);
+  }
+
+  /** Leader only: returns the current cluster time. It does not follow this replica's clock if the other voters dispute that clock. */
+  clusterTimeMs(): number {
+    return this.read().clusterMs;
+  }
+
+  private read(): { readonly clusterMs: number; readonly clocksMs: number } {
     const nowMs = this.deps.nowMs();
     const { lastTimeMs } = this.deps.tree();
-    if (lastTimeMs === 0) return 0;
     const expectedMs = this.isStamping ? this.expectedMs(nowMs) + this.offsetMs : lastTimeMs;
     const evidence = this.deps.evidence(nowMs);
     const clocksMs = evidence.type === 'disputed' ? clamp(expectedMs, evidence) : evidence.wallMs;
-    if (lastTimeMs > clocksMs) return Math.round(lastTimeMs - clocksMs);
+    if (lastTimeMs > clocksMs) return { clusterMs: lastTimeMs, clocksMs };
     // Report that cluster time is behind only after this leader has timestamped a block. Before that, an old log time only means that
     // nothing was written.
-    return this.isStamping && expectedMs < clocksMs - 1 ? Math.round(expectedMs - clocksMs) : 0;
+    const isBehind = lastTimeMs !== 0 && this.isStamping && expectedMs < clocksMs - 1;
+    return { clusterMs: isBehind ? expectedMs : clocksMs, clocksMs };
   }
 
   /**

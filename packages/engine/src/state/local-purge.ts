@@ -6,6 +6,8 @@ import type { Snapshots } from './snapshots';
 
 /** Time for followers and watchers that lag slightly to pass the purge, before the entries that they need are deleted. */
 const GRACE_MS = 1000;
+/** The further time for a continuous backup to store those entries. A backup that is failing gets a gap instead of blocking the purge. */
+const BACKUP_WAIT_MS = 6000;
 const POLL_MS = 50;
 /** The delay before a failed step is repeated doubles between these limits, because a step may rewrite all snapshots. */
 const RETRY_MS_MIN = 1000;
@@ -16,7 +18,7 @@ const NO_SPACE = 'free some disk space';
 export interface LocalPurgeDeps {
   readonly log: LogStore;
   readonly snapshots: Pick<Snapshots, 'eraseBefore'>;
-  readonly schedule: Pick<SnapshotSchedule, 'want' | 'usable' | 'obstacle' | 'isInstalling' | 'compactTo'>;
+  readonly schedule: Pick<SnapshotSchedule, 'want' | 'usable' | 'obstacle' | 'isInstalling' | 'isBackedUp' | 'compactTo'>;
   readonly clock: Clock;
   readonly host: Host;
   tree(): TreeApi;
@@ -40,6 +42,8 @@ export class LocalPurge {
   private revokedZxid = 0;
   /** The end of the log after its old segment was closed. The log is compacted up to this index. */
   private cutIndex = 0;
+  private isAwaitingBackup = false;
+  private backedUpIndex = 0;
   private timer: TimerHandle | null = null;
   private waiters: { readonly zxid: number; readonly done: (isPurged: boolean) => void }[] = [];
 
@@ -64,6 +68,16 @@ export class LocalPurge {
       for (const waiter of waiters) if (waiter.zxid <= zxid) waiter.done(true);
       this.check();
     });
+  }
+
+  /** The index up to which the continuous backup must store the log before this purge deletes it, or 0. */
+  get awaitedIndex(): number {
+    const index = Math.min(this.cutIndex, this.deps.log.logEnd.index);
+    return this.isAwaitingBackup && this.deps.schedule.isBackedUp && index > this.backedUpIndex ? index : 0;
+  }
+
+  onBackedUp(index: number): void {
+    this.backedUpIndex = Math.max(this.backedUpIndex, index);
   }
 
   /** Call it before a chunk of a peer's snapshot at `index` is stored. */
@@ -112,7 +126,8 @@ export class LocalPurge {
       },
       (done) => {
         this.cutIndex = log.logEnd.index;
-        this.after(GRACE_MS, () => done(null));
+        this.isAwaitingBackup = true;
+        this.after(GRACE_MS, () => this.awaitBackup(BACKUP_WAIT_MS, done));
       },
       (done) => {
         deps.tree().dropPurgedChanges();
@@ -136,6 +151,12 @@ export class LocalPurge {
         log.notePurged(zxid, (error) => this.orFatal(() => done(null))(error, true));
       },
     ];
+  }
+
+  private awaitBackup(leftMs: number, done: (obstacle: null) => void): void {
+    this.isAwaitingBackup = leftMs > 0 && this.awaitedIndex !== 0;
+    if (this.isAwaitingBackup) this.after(POLL_MS, () => this.awaitBackup(leftMs - POLL_MS, done));
+    else done(null);
   }
 
   /** Takes a snapshot at or after `cutIndex` if there is none, and then compacts the log. */

@@ -142,6 +142,11 @@ export class SnapshotSchedule {
     this.neededAfter = index;
   }
 
+  /** True if a continuous backup reads this replica's log. */
+  get isBackedUp(): boolean {
+    return this.neededAfter !== Infinity;
+  }
+
   /**
    * Takes a snapshot at or after `index` for a peer that cannot use the current one. It may remain unconfirmed, because that peer may be
    * needed for a majority.

@@ -5,15 +5,13 @@ import type { BackupMetrics, Logger } from '@grove/telemetry';
 import type { BackupSettings } from '../configuration/backup-settings';
 import { version } from '../version';
 import { FeedSource, within } from './feed-source';
+import { LogRetainer, RETAINER_POLL_MS } from './log-retainer';
 import type { ShipperCommand, ShipperEvent, ShipperSettings } from './shipper-protocol';
 
 /** How long startup waits for the shipper to validate the public keys. */
 const VALIDATION_MS = 30_000;
 const RESTART_MS = 2_000;
 const FLUSH_MS_MAX = 4_000;
-const POLL_MS = 1_000;
-/** Every replica keeps the log of this many polls beyond the interval, so that it can continue the backup if it becomes the leader. */
-const RETAINED_POLLS = 15;
 /** While failures continue, one is logged per this interval. */
 const FAILURE_LOG_MS = 60_000;
 const HEAP_MEGABYTES = 256;
@@ -23,9 +21,8 @@ export class BackupSupervisor {
   private feed: BackupFeedApi | undefined;
   private child: ChildProcess | null = null;
   private onStarted: (problem: string | null) => void = () => undefined;
-  private readonly poller = setInterval(() => this.retainLog(), POLL_MS).unref();
-  /** The applied index at the recent polls, oldest first. */
-  private readonly appliedIndexes: number[] = [];
+  private readonly poller = setInterval(() => this.retainLog(), RETAINER_POLL_MS).unref();
+  private readonly retainer: LogRetainer;
   /** The backup contains every write that was acknowledged before this monotonic time. */
   private completeMs = -Infinity;
   private failureLoggedMs = -Infinity;
@@ -38,6 +35,7 @@ export class BackupSupervisor {
     private readonly metrics: BackupMetrics,
     private readonly logger: Logger,
   ) {
+    this.retainer = new LogRetainer(settings.intervalMs);
     metrics.reportAge(() => this.ageMs());
   }
 
@@ -64,6 +62,7 @@ export class BackupSupervisor {
   /** Called after the engine has started. */
   attach(feed: BackupFeedApi | undefined): void {
     this.feed = feed;
+    this.retainLog();
   }
 
   /** Stores the last writes, for at most `limitMs`, and ends the shipper. */
@@ -85,12 +84,7 @@ export class BackupSupervisor {
   }
 
   private retainLog(): void {
-    const { feed, appliedIndexes } = this;
-    const polls = RETAINED_POLLS + this.settings.intervalMs / POLL_MS;
-    appliedIndexes.push(feed?.status()?.appliedIndex ?? 0);
-    if (appliedIndexes.length > polls) appliedIndexes.shift();
-    const isBehind = (this.ageMs() ?? 0) > (appliedIndexes.length - 1) * POLL_MS;
-    feed?.retainLogAfter(isBehind ? 0 : (appliedIndexes[0] ?? 0));
+    this.retainer.poll(this.feed, this.ageMs());
   }
 
   private spawn(): void {

@@ -10,14 +10,22 @@ export class FeedSource implements ShippingSource {
   private snapshot: FeedSnapshot | null = null;
   private release: (() => void) | null = null;
 
-  constructor(private readonly feed: () => BackupFeedApi | undefined) {}
+  constructor(
+    private readonly feed: () => BackupFeedApi | undefined,
+    private readonly waitAtMost = within,
+  ) {}
 
   status(): Promise<FeedStatus | null> {
     return Promise.resolve(this.feed()?.status() ?? null);
   }
 
   async catchUp(): Promise<boolean> {
-    return (await within<true>(CATCH_UP_MS, (done) => this.feed()?.catchUp(() => done(true)))) ?? false;
+    return (await this.waitAtMost<true>(CATCH_UP_MS, (done) => this.feed()?.catchUp(() => done(true)))) ?? false;
+  }
+
+  confirmStored(index: number): Promise<void> {
+    this.feed()?.confirmStored(index);
+    return Promise.resolve();
   }
 
   readLog(after: FeedPosition): Promise<FeedBlocks> {
@@ -30,7 +38,7 @@ export class FeedSource implements ShippingSource {
     await this.closeSnapshot();
     const feed = this.feed();
     if (feed === undefined || feed.status() === null) throw new Error('the replica is replacing its state or shutting down');
-    const snapshot = await within<FeedSnapshot>(SNAPSHOT_WAIT_MS, (done) => (this.release = feed.openSnapshot(indexMin, done)));
+    const snapshot = await this.waitAtMost<FeedSnapshot>(SNAPSHOT_WAIT_MS, (done) => (this.release = feed.openSnapshot(indexMin, done)));
     if (snapshot === null) throw new Error(`the replica has not taken a snapshot within ${SNAPSHOT_WAIT_MS / 1_000} s`);
     this.snapshot = snapshot;
     const header = snapshot.headerOf(await this.readChunk(0));

@@ -1,11 +1,9 @@
+import { setTimeout as pause } from 'node:timers/promises';
 import { SettingError, Shipper, StalledError, encrypterFor, messageOf, openStorage } from '@grove/continuous-backup';
 import type { ShippingEvents, ShippingSource } from '@grove/continuous-backup';
 import { tolerateClosedTerminal } from '../process/closed-terminal';
 import { STOP_SIGNALS } from '../process/stop-signals';
 import type { ShipperCommand, ShipperEvent, ShipperSettings } from './shipper-protocol';
-
-/** How often a follower's shipper checks whether the replica has become the leader. */
-const FOLLOWER_POLL_MS = 500;
 
 /** Runs this process as the shipper of a replica. It pulls data from the replica at the pace of the storage. */
 export function runShipper(): void {
@@ -32,11 +30,12 @@ class ShipperProcess {
   private readonly calls = new Map<number, { resolve(value: unknown): void; reject(error: Error): void }>();
   private lastId = 0;
   private isStopping = false;
-  private wake = (): void => undefined;
+  private shipper: Shipper | null = null;
 
   private readonly source: ShippingSource = {
     status: () => this.call('status'),
     catchUp: () => this.call('catchUp'),
+    confirmStored: (index) => this.call('confirmStored', index),
     readLog: (after) => this.call('readLog', after),
     openSnapshot: (indexMin) => this.call('openSnapshot', indexMin),
     readChunk: (chunk) => this.call('readChunk', chunk),
@@ -51,7 +50,7 @@ class ShipperProcess {
       });
     } else if (command.type === 'stop') {
       this.isStopping = true;
-      this.wake();
+      this.shipper?.stop();
     } else {
       const call = this.calls.get(command.id);
       this.calls.delete(command.id);
@@ -63,24 +62,14 @@ class ShipperProcess {
   private async run({ location, s3, dataDir, intervalMs, ...settings }: ShipperSettings): Promise<void> {
     const encrypter = await encrypterFor(settings.recipients);
     send({ type: 'started', problem: null });
-    const deps = { ...settings, source: this.source, events, nowMs: () => performance.now() };
+    const deps = { ...settings, source: this.source, events, pause, nowMs: () => performance.now() };
     const warn = (message: string, fields: Readonly<Record<string, string>>): void => events.log('warn', message, fields);
     const storage = await openStorage(location, s3, { dataDir, retentionMs: settings.retentionMs, warn });
     const shipper = new Shipper(storage, encrypter, deps);
-    while (!this.isStopping) {
-      const startMs = performance.now();
-      const isLeader = await shipper.ship();
-      await this.pause(startMs + (isLeader ? intervalMs : Math.min(intervalMs, FOLLOWER_POLL_MS)) - performance.now());
-    }
-    await shipper.flush();
+    this.shipper = shipper;
+    if (this.isStopping) shipper.stop();
+    await shipper.run(intervalMs);
     process.disconnect();
-  }
-
-  private pause(ms: number): Promise<void> {
-    return new Promise((resolve) => {
-      this.wake = resolve;
-      setTimeout(resolve, this.isStopping ? 0 : Math.max(0, ms));
-    });
   }
 
   private call<T>(method: keyof ShippingSource, argument?: unknown): Promise<T> {

@@ -89,10 +89,18 @@ class BackedUpCluster {
     const shipper =
       this.shippers.get(replica.id) ??
       new Shipper(this.storage, null, {
-        source: new FeedSource(() => replica.engine?.backupFeed),
+        source: new FeedSource(
+          () => replica.engine?.backupFeed,
+          (ms, work) =>
+            new Promise((resolve) => {
+              this.cluster.clock.after(ms, () => resolve(null));
+              work(resolve);
+            }),
+        ),
         retentionMs: this.retentionMs,
         recipients: [],
         version: 'test',
+        pause: (ms) => new Promise((resolve) => this.cluster.clock.after(ms, resolve)),
         nowMs: () => this.cluster.clock.nowMs,
         events: {
           onComplete: () => (this.completions += 1),
@@ -157,7 +165,7 @@ test('a deposed leader stores only committed writes, and does not move the end o
   const { cluster, leader: deposed } = setup;
   await setup.backUp();
   setup.write();
-  const stranded = new TestClient(cluster).open(deposed.id);
+  const stranded = new TestClient(cluster).open(deposed.id, 40_000);
   for (const { id } of cluster.replicas) if (id !== deposed.id) cluster.partition(deposed.id, id);
   stranded.add(create('/uncommitted'));
   stranded.flush();
@@ -225,11 +233,32 @@ test('retention deletes old objects, and what remains is complete', async () => 
     setup.write();
     await setup.backUpWithSnapshot();
   }
-  while (filesIn('full').length > 3) await setup.ship();
+  while (((await catalog()).snapshots[0]?.index ?? 0) <= (oldest?.zxid ?? 0)) await setup.ship();
   await expect(stateAt(oldest?.zxid)).rejects.toThrow('does not reach back that far');
   const { faults, periods } = await verifyTimeline(await catalog(), quiet);
   expect(faults).toEqual([]);
   expect((periods[0]?.to.timeMs ?? 0) - (periods[0]?.from.timeMs ?? 0)).toBeGreaterThanOrEqual(4_000);
+});
+
+test.each([
+  ['waits until the backup has stored the log', false, 1],
+  ['completes within the default timeout if the backup fails', true, 2],
+])('a purge %s', async (_, isFull, periods) => {
+  const setup = new BackedUpCluster();
+  await setup.backUp();
+  const { cluster, leader } = setup;
+  leader.engine?.backupFeed.retainLogAfter(0);
+  setup.write();
+  setup.storage.isFull = isFull;
+  let isPurged = false;
+  const call = { sessionId: 0, sessionSecret: new Uint8Array(0), linearizable: true, minZxid: 0 };
+  leader.engine?.purgeHistory(call, ({ ok }) => (isPurged = ok));
+  cluster.clock.run(2_000);
+  await setup.ship();
+  cluster.clock.until(() => isPurged, isFull ? 6_000 : 500);
+  setup.storage.isFull = false;
+  await setup.backUp();
+  expect((await catalog()).periods).toHaveLength(periods);
 });
 
 test('below feature level 4, the failure names the remedy', async () => {
@@ -265,6 +294,8 @@ describe('damage to an object', () => {
     await setup.backUpWithSnapshot();
     for (let n = 0; n < 3; n += 1) {
       setup.write();
+      // Wait until the head may be written again.
+      setup.cluster.clock.run(1_200);
       await setup.backUp();
     }
   });

@@ -39,7 +39,7 @@ export async function readContinuousBackup(
         ? `The backup continues to ${pointText(end)}. Those later writes are left out.`
         : `Writes after ${new Date(end.timeMs).toISOString()} are not in the backup.`,
     ];
-    return { tree, lineage: { clusterId, earlierClusterIds }, term: 0, newest: await reader.newestWrite(catalog), summary };
+    return { tree, lineage: { clusterId, earlierClusterIds }, term: 0, ...(await reader.highWaterMarks(catalog)), summary };
   } finally {
     reader.close();
   }
