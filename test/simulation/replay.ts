@@ -68,9 +68,13 @@ export function writeKey(sessionId: number, sequence: number): string {
   return `${sessionId}/${sequence}`;
 }
 
-/** Replays the log from the start. Each of `reads` is evaluated at the zxid of its response. */
-export function replay(blocks: readonly DurableBlock[], reads: readonly RequestRecord[]): ReplayResult {
-  const tree = new ReferenceTree(DATA_BYTES_MAX);
+/** Replays the log on `tree`, up to the entry at `lastZxid`. Each of `reads` is evaluated at the zxid of its response. */
+export function replay(
+  blocks: readonly DurableBlock[],
+  reads: readonly RequestRecord[],
+  tree = new ReferenceTree(DATA_BYTES_MAX),
+  lastZxid = Infinity,
+): ReplayResult {
   const secretHashes = new Map<number, string>();
   const origins = new Map<number, { epoch: number; number: number }>();
   const numbered = new Map<string, ReferenceAnswer>();
@@ -215,6 +219,7 @@ export function replay(blocks: readonly DurableBlock[], reads: readonly RequestR
     },
     onEntry: (origin, entry) => {
       zxid++;
+      if (zxid > lastZxid) return;
       // Skip duplicate and out-of-order entries entirely. A skipped entry does not even advance the tree's time to the timestamp of its log
       // block.
       if (isNext(origins, origin)) apply(entry, origin.replica);

@@ -1,0 +1,311 @@
+import { ApplyLoop } from '@grove/engine/dist/log/apply-loop';
+import type { Block } from '@grove/raft';
+import { SeededRandom } from '@grove/test-kit';
+import { ErrorCode, encodeOperation, encodeUtf8, type Operation } from '@grove/wire';
+import { decodeAnswer } from '../clients/unary-response';
+import { readBlockHeader } from '../environment/durable-log';
+import type { ReplicaListener, SimulatedReplica } from '../environment/simulated-replica';
+import { Purges } from '../faults/purges';
+import { stepClock } from '../faults/wrong-clock';
+import { planOf, type SimulationPlan } from '../plan';
+import { defaultTimeouts } from '../settings';
+import { Trace } from '../trace';
+import { BackupChecks, type BackupAnswer, type BackupInvariant, type BackupReport } from './backup-checks';
+import { BackedUpCluster } from './backup-cluster';
+import { AsyncLoop } from './backup-loop';
+import { ReferenceTimeline } from './backup-reference';
+import { startShipper, type ShipperPlan } from './backup-shipper';
+import { LATE_MS_MAX, SimulatedBucket } from './backup-storage';
+
+const DAY_MS = 86_400_000;
+const WRITE_EVERY_MS = 150;
+const READ_EVERY_MS = 1_500;
+const FAULT_EVERY_MS = 1_200;
+const PURGE_EVERY_MS = 4_000;
+const SETTLED_MS_MAX = 30_000;
+const QUEUES = 4;
+
+interface BackupPlan extends ShipperPlan {
+  /** If true, the storage never fails, the log is not compacted for its size, and replicas have one short fault at a time. */
+  readonly isHealthy: boolean;
+  readonly hasWrongClock: boolean;
+  readonly hasPurges: boolean;
+  readonly recoveries: number;
+}
+
+export interface BackupViolation {
+  readonly invariant: BackupInvariant;
+  readonly message: string;
+}
+
+/** Runs a cluster with its continuous backup under faults, destroys it, and recovers it, repeatedly. See "The backup scenario" in DESIGN.md. */
+export class BackupRun implements ReplicaListener {
+  readonly violations: BackupViolation[] = [];
+  private readonly counts = { writes: 0, recoveries: 0, purges: 0 };
+  private readonly loop = new AsyncLoop();
+  private readonly random: SeededRandom;
+  private readonly plan: BackupPlan;
+  private readonly clusterPlan: SimulationPlan;
+  private readonly bucket: SimulatedBucket;
+  private readonly checks: BackupChecks;
+  private readonly trace = new Trace(false, () => 0);
+  private timeline = new ReferenceTimeline(null);
+  private readonly timelines = [this.timeline];
+  /** The acknowledged sequential names and fencing tokens of all timelines. */
+  private readonly issued = new Set<string | number>();
+  private values = 0;
+
+  constructor(seed: number) {
+    const random = (this.random = new SeededRandom(seed, 31));
+    const isHealthy = random.chance(0.4);
+    this.plan = {
+      isHealthy,
+      hasWrongClock: random.chance(0.3),
+      hasPurges: random.chance(0.5),
+      recoveries: random.pick([1, 1, 2, 3]),
+      intervalMs: random.pick([300, 700, 2_000]),
+      retentionMs: random.pick([4_000, 8_000, DAY_MS]),
+      isEncrypted: random.chance(0.5),
+    };
+    this.clusterPlan = {
+      ...planOf(seed),
+      // Heartbeats are most of the cost of a run.
+      timeouts: { ...defaultTimeouts(200), electionTimeoutMsMin: 500, electionTimeoutMsMax: 700 },
+      smallBounds: false,
+      preferredLeaders: [],
+      snapshotEveryEntries: isHealthy ? 1_000_000 : random.pick([15, 60, 1_000_000]),
+    };
+    const storagePlan = { latencyMs: random.pick([2, 10, 30]), pageNames: random.pick([3, 1_000]) };
+    this.bucket = new SimulatedBucket(this.loop, random.fork(), storagePlan, (key) =>
+      this.report('head-rate', `${key} is written twice in a second`),
+    );
+    this.checks = new BackupChecks(this.bucket, random.fork(), this.report);
+  }
+
+  get stats(): Readonly<Record<string, number>> {
+    return { ...this.counts, ...this.checks.counts };
+  }
+
+  async run(): Promise<void> {
+    const prototype = ApplyLoop.prototype as unknown as { applyBlock: (this: ApplyLoop, block: Block) => boolean };
+    const { applyBlock } = prototype;
+    const onApply = (block: Block): void => {
+      // Outside an event, the block is replayed from the backup.
+      const header = this.loop.isInEvent ? readBlockHeader('', block.bytes) : null;
+      if (header !== null) this.timeline.onApplied(header);
+    };
+    prototype.applyBlock = function (block) {
+      onApply(block);
+      return applyBlock.call(this, block);
+    };
+    try {
+      await this.loop.run(this.script());
+    } catch (error) {
+      this.report('error', String((error as Error).stack));
+    } finally {
+      prototype.applyBlock = applyBlock;
+    }
+  }
+
+  private readonly report: BackupReport = (invariant, message) => {
+    this.violations.push({ invariant, message: `at ${Math.round(this.loop.nowMs)} ms: ${message}` });
+  };
+
+  private async script(): Promise<void> {
+    const { loop, random, plan } = this;
+    let cluster = this.newCluster();
+    for (;;) {
+      const isFirst = this.counts.recoveries === 0;
+      await this.live(cluster, isFirst);
+      cluster.destroy();
+      if (this.counts.recoveries === plan.recoveries) return;
+      await loop.pause(LATE_MS_MAX + random.between(0, 60_000));
+      cluster = await this.recover();
+    }
+  }
+
+  private newCluster(): BackedUpCluster {
+    // A single replica costs a fraction of three.
+    const replicas = this.random.chance(0.4) ? 3 : 1;
+    return new BackedUpCluster(this.loop, this.random.fork(), { ...this.clusterPlan, replicas }, this);
+  }
+
+  /** Runs a cluster under load and faults. It then either returns at once, in the middle of the faults, or after a quiet period. */
+  private async live(cluster: BackedUpCluster, isFirst: boolean): Promise<void> {
+    const { loop, random, plan, bucket, timeline } = this;
+    // A recovered cluster may be lost before it has stored anything.
+    if (!isFirst && !plan.isHealthy && random.chance(0.25)) bucket.downUntilMs = Infinity;
+    cluster.start();
+    await this.until('the cluster has an ID', () => (timeline.name = cluster.timelineName) !== '');
+    if (isFirst || plan.isHealthy) await this.untilBackedUp();
+
+    const untilMs = loop.nowMs + random.between(2_500, 6_000);
+    const repeat = async (everyMs: number, action: () => unknown): Promise<void> => {
+      for (await loop.pause(random.exponential(everyMs)); loop.nowMs < untilMs; await loop.pause(random.exponential(everyMs)))
+        await action();
+    };
+    const purges = new Purges(
+      loop.queue,
+      random.fork(),
+      cluster.replicas,
+      new Map(),
+      (_, message) => this.report('purge', message),
+      this.trace,
+    );
+    if (plan.hasPurges) purges.start(PURGE_EVERY_MS, untilMs);
+    if (plan.hasWrongClock) {
+      const victim = cluster.leader ?? random.pick(cluster.replicas);
+      if (random.chance(0.5)) victim.clockErrorMs = random.between(-DAY_MS, DAY_MS);
+      stepClock(victim, loop.queue, random.fork(), untilMs, this.trace);
+    }
+    if (!plan.isHealthy) {
+      bucket.faultChance = random.pick([0, 0.01, 0.05]);
+      void repeat(4 * FAULT_EVERY_MS, () => (bucket.downUntilMs = Math.max(bucket.downUntilMs, loop.nowMs + random.exponential(2_000))));
+    }
+    void repeat(WRITE_EVERY_MS, () => this.write(cluster));
+    void repeat(FAULT_EVERY_MS, () =>
+      plan.isHealthy ? cluster.disturb(random.between(0, 1_200)) : void cluster.disturb(random.between(0, 3_000)),
+    );
+    void repeat(READ_EVERY_MS, () => void this.readSomething());
+    await loop.pause(untilMs - loop.nowMs);
+
+    bucket.faultChance = bucket.downUntilMs = 0;
+    for (const replica of cluster.replicas) replica.clockErrorMs = 0;
+    if (random.chance(0.3)) {
+      await this.checkQuietPeriod(cluster);
+      await this.until('all purges are complete', () => purges.areComplete);
+    }
+    purges.checkAll();
+    this.counts.purges += purges.confirmed;
+  }
+
+  /** Overwrites the secrets, and checks that they expire although nothing else is written. */
+  private async checkQuietPeriod(cluster: BackedUpCluster): Promise<void> {
+    const { loop, plan, checks, timeline } = this;
+    await loop.pause(LATE_MS_MAX);
+    const result = { isOverwritten: false };
+    await this.until('a write succeeds', () => {
+      if (!result.isOverwritten)
+        this.send(cluster, { type: 'put', path: '/value', data: encodeUtf8('public') }, () => (result.isOverwritten = true));
+      return result.isOverwritten;
+    });
+    await this.untilBackedUp();
+    if (plan.retentionMs < DAY_MS) {
+      // Two snapshot intervals, and the time to store a snapshot and to prune.
+      await loop.pause(1.5 * plan.retentionMs + 4 * plan.intervalMs + 1_000);
+      const key = await checks.find(timeline, /secret/);
+      if (key !== null) this.report('expiry', `${key} still has overwritten data`);
+      checks.counts.expiries += 1;
+    }
+    const period = (await checks.verify(timeline, plan.isHealthy))?.periods.at(-1);
+    const spanMs = period === undefined ? 0 : period.to.timeMs - period.from.timeMs;
+    if (plan.retentionMs < DAY_MS && spanMs < plan.retentionMs) this.report('expiry', `the backup reaches back only ${spanMs} ms`);
+  }
+
+  private readSomething(): Promise<unknown> {
+    const { random, checks } = this;
+    const timeline = random.chance(0.7) ? this.timeline : random.pick(this.timelines);
+    return random.chance(0.4) ? checks.verify(timeline, this.plan.isHealthy) : checks.read(timeline, checks.randomMoment(timeline));
+  }
+
+  /** Recovers a random moment of a random timeline. */
+  private async recover(): Promise<BackedUpCluster> {
+    const { random, checks } = this;
+    const newest = await checks.verify(this.timeline, this.plan.isHealthy);
+    if (newest !== null && (await checks.read(this.timeline, { type: 'latest' })) === null)
+      this.report('liveness', `the latest moment of ${this.timeline.name} cannot be recovered`);
+    // The last writes are probably lost, and the backup must not claim their time.
+    await checks.read(this.timeline, { type: 'time', timeMs: this.timeline.stamps().at(-1)?.timeMs ?? 0 });
+    let source = this.timeline;
+    let answer: BackupAnswer | null = null;
+    for (let attempts = 0; answer === null; attempts += 1) {
+      if (attempts === 200) throw new Error('no moment can be recovered');
+      source = random.pick(this.timelines);
+      answer = await checks.read(source, checks.randomMoment(source));
+    }
+    const { tree, header } = answer.state;
+    const cluster = this.newCluster();
+    const replica = random.pick(cluster.replicas);
+    if (this.plan.hasWrongClock && random.chance(0.3)) replica.clockErrorMs = random.between(-DAY_MS, DAY_MS);
+    const lineage = { clusterId: header.clusterId, earlierClusterIds: header.earlierClusterIds };
+    const begun = await cluster.recover(replica, { tree, lineage, term: 0, ...(await answer.reader.highWaterMarks(answer.catalog)) });
+    replica.clockErrorMs = 0;
+    this.timeline = new ReferenceTimeline({ ...begun, source, sourceZxid: header.zxid, sequenceFloor: tree.sequenceFloor });
+    this.timelines.push(this.timeline);
+    this.counts.recoveries += 1;
+    return cluster;
+  }
+
+  /** Creates a sequential znode, whose czxid is the fencing token that a lock would get, or overwrites a secret. */
+  private write(cluster: BackedUpCluster): void {
+    const { random, issued } = this;
+    if (random.chance(0.3)) {
+      this.send(cluster, { type: 'put', path: '/value', data: encodeUtf8(`secret ${(this.values += 1)}`) }, () => undefined);
+      return;
+    }
+    const parent = `/queue-${Math.min(QUEUES, Math.floor(random.exponential(1)))}`;
+    const create = { type: 'create', data: new Uint8Array(0), kind: 'persistent', parents: true } as const;
+    if (random.chance(0.1)) {
+      this.send(cluster, { ...create, path: parent, sequential: false }, () => undefined);
+      return;
+    }
+    const earlierTokens = this.timelines.slice(0, -1).flatMap(({ writes }) => writes.map(({ zxid }) => zxid));
+    this.send(cluster, { ...create, path: `${parent}/item-`, sequential: true }, (path, token) => {
+      if (issued.has(path)) this.report('name', `${path} was issued before`);
+      if (issued.has(token)) this.report('token', `the fencing token ${token} was issued before`);
+      // Recovery requires a correct clock to pass the zxids that no backup has.
+      else if (!this.plan.hasWrongClock && token < Math.max(...earlierTokens))
+        this.report('token', `the fencing token ${token} is too low`);
+      issued.add(path).add(token);
+    });
+  }
+
+  private send({ replicas }: BackedUpCluster, operation: Operation, onSuccess: (path: string, zxid: number) => void): void {
+    const { loop, timeline } = this;
+    const { process } = this.random.pick(replicas);
+    const sentMs = loop.nowMs;
+    const call = { operation: encodeOperation(operation), sessionId: 0, sessionSecret: new Uint8Array(0), linearizable: false, minZxid: 0 };
+    loop.after(0, process, () =>
+      process?.engine?.call(call, (bytes) => {
+        const { code, zxid, result } = decodeAnswer(bytes);
+        if (code !== ErrorCode.OK) return;
+        timeline.writes.push({ zxid, sentMs, acknowledgedMs: loop.nowMs });
+        this.counts.writes += 1;
+        onSuccess(result?.type === 'create' ? result.path : '', zxid);
+      }),
+    );
+  }
+
+  private async untilBackedUp(): Promise<void> {
+    const { nowMs } = this.loop;
+    await this.until('the backup is complete', () => this.timeline.completeMs >= nowMs);
+  }
+
+  private async until(description: string, isSo: () => boolean): Promise<void> {
+    for (const untilMs = this.loop.nowMs + SETTLED_MS_MAX; !isSo(); await this.loop.pause(100))
+      if (this.loop.nowMs >= untilMs) throw new Error(`timed out waiting until ${description}`);
+  }
+
+  onStarted({ process }: SimulatedReplica): void {
+    const { timeline } = this;
+    if (process === null) return;
+    startShipper(process, this.loop, this.bucket, this.plan, {
+      onComplete: (sinceMs) => (timeline.completeMs = Math.max(timeline.completeMs, sinceMs)),
+      onGap: () => this.plan.isHealthy && this.report('gap', 'the log was compacted before a healthy backup had stored it'),
+      // Nothing deletes objects or forks the cluster.
+      onFailure: (message) => /are missing from|has not made/.test(message) && this.report('verification', `false alarm: ${message}`),
+    });
+  }
+
+  onEnded(): void {}
+  onStatus(): void {}
+  onLog(): void {}
+
+  onFatal(replica: SimulatedReplica, reason: string, error: Error | null): void {
+    this.report('error', `replica ${replica.id} exited with a fatal error: ${reason} ${error?.stack ?? ''}`);
+  }
+
+  onThrown(_replica: SimulatedReplica, error: unknown): void {
+    this.report('error', String((error as Error).stack));
+  }
+}

@@ -1,0 +1,20 @@
+import { spawnSync } from 'node:child_process';
+import { join } from 'node:path';
+
+/** The simulation runs in a separate process, which is several times faster than running it in Jest's sandbox. */
+function run(...args: readonly string[]): string[] {
+  const program = join(__dirname, '..', '..', 'dist', 'simulation', 'scenarios', 'backup-main.js');
+  const { stdout, stderr } = spawnSync(process.execPath, [program, ...args], { encoding: 'utf8' });
+  expect(stderr).toBe('');
+  return stdout.trimEnd().split('\n');
+}
+
+test('a continuous backup answers correctly, expires its data, and repeats no name or token across recoveries', () => {
+  const [totals = '', ...rest] = run('--seeds', '8');
+  expect([totals, ...rest]).toEqual([expect.anything(), '8 seeds, 0 violations']);
+  expect(Object.entries(JSON.parse(totals) as Record<string, number>).filter(([, count]) => count === 0)).toEqual([]);
+}, 120_000);
+
+test('each planted fault is found', () => {
+  expect(run('--plant', 'all', '--seeds', '300').filter((line) => !line.includes(' violates '))).toEqual([]);
+}, 600_000);
