@@ -74,6 +74,7 @@ const long = [
   'clients/java',
   'clients/python',
   'clients/python-servers',
+  'integration/backup/repeated-recovery',
   'integration/storage/background-errors',
   'integration/server/certificate-renewal',
   'integration/cli/diagnosis',
