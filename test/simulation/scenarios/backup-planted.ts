@@ -22,10 +22,10 @@ export interface BackupFault {
 const exportsOf = (name: string): object => createRequire(__filename)(name) as object;
 
 /** Replaces a method, a getter or an exported function. */
-function replace<Original>(target: object, name: string, make: (original: Original) => (...args: never[]) => unknown): () => void {
+function replace(target: object, name: string, make: (original: never) => (...args: never[]) => unknown): () => void {
   const before = Object.getOwnPropertyDescriptor(target, name);
   if (before === undefined) throw new Error(`cannot plant a fault in ${name}, because it does not exist`);
-  const replacement = make(before.value as Original);
+  const replacement = make(before.value as never);
   Object.defineProperty(target, name, 'value' in before ? { value: replacement } : { get: replacement });
   return () => Object.defineProperty(target, name, before);
 }
