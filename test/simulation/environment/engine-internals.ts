@@ -13,7 +13,10 @@ export interface EngineInternals {
     readonly committedConfig: ClusterConfig;
     tree(): TreeApi;
   } | null;
-  readonly recovered: { readonly incarnation: string; readonly log: { readonly damaged: boolean; readonly purgedZxid: number } } | null;
+  readonly recovered: {
+    readonly incarnation: string;
+    readonly log: { readonly damaged: boolean; readonly purgedZxid: number; readonly logStart: { readonly index: number } };
+  } | null;
 }
 
 /** Returns a replica's private engine state, or null if its process is down. */

@@ -47,8 +47,7 @@ export interface ReferenceRecovery {
   readonly timeMs: number;
   /** The data of /zookeeper/config. */
   readonly config: string;
-  /** The sequence counters after the recovery, by path. */
-  readonly counters: ReadonlyMap<string, number>;
+  readonly sequenceFloor: number;
 }
 
 /** Replays a log on the reference tree, and keeps a full copy of every state. */
@@ -84,11 +83,10 @@ export class ReferenceHistory {
   }
 
   /** Ends all sessions, and continues at a later zxid and time. */
-  recover({ zxid, timeMs, config, counters }: ReferenceRecovery): void {
+  recover({ zxid, timeMs, config, sequenceFloor }: ReferenceRecovery): void {
     const { tree } = this;
-    const generations = [...tree.sessions.values()].map(({ generation }) => generation);
-    tree.expire(zxid - 1, timeMs - tree.clockOffsetMs, [...tree.sessions.keys()], generations);
-    for (const [path, znode] of tree.znodes) znode.creations = counters.get(path) ?? znode.creations;
+    tree.recover(zxid - 1, sequenceFloor);
+    tree.expire(zxid - 1, timeMs - tree.clockOffsetMs, [], []);
     this.timeMs = Math.max(this.timeMs, timeMs);
     this.applyConfig(zxid, config);
     this.saveState(zxid);
