@@ -92,11 +92,23 @@ class FileChangeSource implements ChangeSource {
 
   async zxidAt(timeMs: number): Promise<number | null> {
     for (const run of [...this.runs].reverse()) {
-      const { first } = run.range;
-      const zxid = (await this.lastBlockEndAt(run, timeMs)) ?? (first.timeMs <= timeMs ? first.zxid : null);
+      const zxid = await this.lastBlockEndAt(run, timeMs);
       if (zxid !== null) return zxid;
+      if (run.range.first.timeMs <= timeMs) return this.lastUntimedZxid(run.range);
     }
     return null;
+  }
+
+  /** The blocks before a new cluster's first write have no timestamp. As in `timeAt`, they have the time of the range's first state. */
+  private async lastUntimedZxid({ first, last }: HistoryRange): Promise<number> {
+    let { zxid } = first;
+    while (zxid < last.zxid) {
+      const { blocks } = await this.batchOf(zxid + 1);
+      const at = blockAt(blocks, zxid + 1);
+      if (blocks.blockTimesMs[at] !== 0) break;
+      zxid = blocks.blockEnds[at] ?? last.zxid;
+    }
+    return zxid;
   }
 
   /** Returns the end of the last block whose time is at most `timeMs`. Times are not sorted, because the cluster's clock may be corrected. */
