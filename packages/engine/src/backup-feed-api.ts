@@ -13,6 +13,7 @@ export interface FeedStatus {
   readonly lineageId: string;
   /** The current term if this replica is the leader, otherwise 0. */
   readonly leaderTerm: number;
+  readonly term: number;
   readonly appliedIndex: number;
   /** The time of the last applied entry. */
   readonly lastTimeMs: number;

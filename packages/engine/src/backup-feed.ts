@@ -41,6 +41,7 @@ export class BackupFeed implements BackupFeedApi {
       clusterId,
       lineageId: log.lineage.clusterId,
       leaderTerm,
+      term: live.consensus.raft.term,
       appliedIndex: live.appliedIndex,
       lastTimeMs,
       sequenceFloor,

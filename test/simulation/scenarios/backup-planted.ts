@@ -110,12 +110,12 @@ export const BACKUP_FAULTS: Readonly<Record<string, BackupFault>> = {
   },
   'purge-keeps-log': {
     violates: 'purge',
-    seed: 1,
+    seed: 2,
     plant: () => replace(SnapshotSchedule.prototype, 'compactTo', () => (_index: number, done: () => void) => done()),
   },
   'purge-ignores-backup': {
     violates: 'gap',
-    seed: 43,
+    seed: 52,
     plant: () => replace(LocalPurge.prototype, 'awaitedIndex', () => () => 0),
   },
   'merged-object-missed': {

@@ -15,6 +15,13 @@ test('a continuous backup answers correctly, expires its data, and repeats no na
   expect(Object.entries(JSON.parse(totals) as Record<string, number>).filter(([, count]) => count === 0)).toEqual([]);
 }, 120_000);
 
+test.each([
+  ['a replica that has caught up from a snapshot becomes the leader', 5353],
+  ['a head is replaced while it is being read', 7143],
+])('the backup stays intact if %s', (_, seed) => {
+  expect(run('--seeds', '1', '--from', String(seed)).at(-1)).toBe('1 seeds, 0 violations');
+});
+
 test('each planted fault is found', () => {
   expect(run('--plant', 'all', '--seeds', '300').filter((line) => !line.includes(' violates '))).toEqual([]);
 }, 600_000);

@@ -70,15 +70,17 @@ export class Timeline {
   async head(): Promise<{ readonly head: Head | null; readonly faults: readonly ObjectError[] }> {
     const heads: Head[] = [];
     const faults: ObjectError[] = [];
-    for (const name of await collect(this.names(HEADS))) {
+    const names = new Set(await collect(this.names(HEADS)));
+    for (const name of names) {
       const key = HEADS + name;
       if (key !== headKey(leadingNumber(name))) continue;
       try {
         heads.push(decodeHead(Buffer.concat(await collect(this.read(key))), this.fullKey(key), this.urlOf(key)));
       } catch (error) {
         if (!(error instanceof ObjectError)) throw error;
-        // A leader deletes the heads of earlier terms.
-        if (!(error instanceof MissingObjectError)) faults.push(error);
+        // A leader deletes the heads of earlier terms after it has written its own, which the listing may have missed.
+        if (error instanceof MissingObjectError) for await (const later of this.names(HEADS)) names.add(later);
+        else faults.push(error);
       }
     }
     heads.sort((one, other) => one.index - other.index || one.completeMs - other.completeMs);

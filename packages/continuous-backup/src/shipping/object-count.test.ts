@@ -29,7 +29,7 @@ test('20 minutes at 19 writes per second leave two log objects, and write two he
     delete: (key) => Promise.resolve(void objects.delete(key)),
     close: () => undefined,
   };
-  const ids = { clusterId: CLUSTER_ID, lineageId: '', leaderTerm: 1, sequenceFloor: 0, purgeWaitsFor: 0 };
+  const ids = { clusterId: CLUSTER_ID, lineageId: '', leaderTerm: 1, term: 1, sequenceFloor: 0, purgeWaitsFor: 0 };
   const header = { cluster: '', clusterUuid: CLUSTER_ID, clusterId: '', earlierClusterIds: [], members: [], digest: '', featureLevel: 5 };
   const source: ShippingSource = {
     status: () => Promise.resolve({ ...ids, appliedIndex: index, lastTimeMs: nowMs, clusterTimeMs: nowMs }),

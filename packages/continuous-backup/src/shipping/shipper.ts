@@ -13,6 +13,7 @@ const NO_CLUSTER_ID = 'continuous backup requires feature level 4; upgrade all r
 /** Ships while the replica is the leader. Failures are reported as events. Only `stop` may be called during another method. */
 export class Shipper {
   private current: TermShipper | null = null;
+  private seenTerm: number | null = null;
   private isStopping = false;
   private wake = (): void => undefined;
 
@@ -26,7 +27,9 @@ export class Shipper {
   async run(intervalMs: number): Promise<void> {
     const { deps } = this;
     for (let dueMs = -Infinity; !this.isStopping; await this.pause(Math.min(POLL_MS, dueMs - deps.nowMs()))) {
-      const { leaderTerm = 0, purgeWaitsFor = 0 } = (await deps.source.status()) ?? {};
+      const status = await deps.source.status();
+      if (status !== null) await this.reporting(() => this.assistNewLeader(status));
+      const { leaderTerm = 0, purgeWaitsFor = 0 } = status ?? {};
       if (deps.nowMs() < dueMs && leaderTerm === (this.current?.term ?? 0) && purgeWaitsFor === 0) continue;
       dueMs = deps.nowMs() + intervalMs;
       await this.ship();
@@ -50,6 +53,16 @@ export class Shipper {
       await this.current?.ship();
       await this.releasePurge();
     });
+  }
+
+  /** A new leader that has caught up from a snapshot may lack the log at the end of the backup, so its followers store that log. */
+  private async assistNewLeader(status: FeedStatus): Promise<void> {
+    const { term, leaderTerm, clusterId } = status;
+    // A deposed leader stores its log anyway.
+    if (this.seenTerm === null || this.current !== null || leaderTerm !== 0 || clusterId === '') this.seenTerm = term;
+    if (term === this.seenTerm || !(await this.deps.source.catchUp())) return;
+    this.seenTerm = term;
+    await new TermShipper(term, this.timelineOf(status), this.deps).assist();
   }
 
   /** Lets a purge proceed if the storage has the log that it deletes. A follower waits too, because it may become the leader. */

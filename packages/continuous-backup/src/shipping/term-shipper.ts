@@ -22,6 +22,9 @@ const SNAPSHOT_RETRY_MS_MAX = 60_000;
 /** A leader can apply a block before its own disk has it. The shipper waits for such a block in this many steps. */
 const PENDING_STEPS = 100;
 const PENDING_STEP_MS = 20;
+/** A follower stores the log if a new leader has not for this long. A new leader that lacks the log waits longer before it leaves a gap. */
+const ASSIST_AFTER_MS = 1_000;
+const ASSIST_WAIT_MS = 4_000;
 
 export interface ShippingEvents {
   /** The backup contains every write that was acknowledged more than `ageMs` ago. */
@@ -69,6 +72,7 @@ export class TermShipper {
   private readonly merger: LogMerger;
   /** The cluster time at the start of the last interval that was stored completely. */
   private completeMs: number | null = null;
+  private assistDueMs: number | null = null;
   private isForked = false;
   private isEnded = false;
 
@@ -95,6 +99,11 @@ export class TermShipper {
       if (this.isForked || (this.run?.end.index ?? 0) > status.appliedIndex) throw this.forked();
       this.pruneIfDue();
       if (!(await this.shipLog(status.appliedIndex))) {
+        this.assistDueMs ??= startMs + ASSIST_WAIT_MS;
+        if (this.heads.written === null && startMs < this.assistDueMs) {
+          this.surveyDueMs = startMs;
+          return;
+        }
         const fields = { url: this.timeline.url, zxid: this.loggedIndex };
         events.log('warn', 'the continuous backup has a gap, because the log was compacted before it could be stored', fields);
       }
@@ -116,6 +125,16 @@ export class TermShipper {
     await this.writeHead(status, null);
   }
 
+  /** Called on a follower after an election. Stores the applied log, unless the leader is doing so. */
+  async assist(): Promise<void> {
+    const { appliedIndex = 0 } = (await this.deps.source.status()) ?? {};
+    const before = await this.storedRun();
+    if (before === null || before.end.index >= appliedIndex) return;
+    await this.deps.pause(ASSIST_AFTER_MS);
+    this.run = await this.storedRun();
+    if (this.run?.end.index === before.end.index) await this.shipLog(appliedIndex);
+  }
+
   /** Like `flush`, but first waits for a snapshot without which the log cannot be recovered. */
   async flushWithSnapshot(): Promise<void> {
     await this.flush();
@@ -132,20 +151,27 @@ export class TermShipper {
     await this.snapshotTask;
   }
 
-  /** Continues from what the storage has: its newest snapshot, and the log that follows it without a hole. */
+  /** Returns the newest stored snapshot, and the log that follows it without a hole. */
+  private async storedRun(): Promise<Run | null> {
+    const snapshot = (await this.timeline.snapshots()).at(-1);
+    if (snapshot === undefined) return null;
+    const { index, chain, timeMs } = logPath(await this.timeline.logsAfter(snapshot.index), snapshot.index).at(-1) ?? snapshot;
+    return { end: { index, chain }, timeMs, snapshot };
+  }
+
+  /** Continues from what the storage has. */
   private async survey(): Promise<void> {
     const { timeline, deps } = this;
     const { head } = await timeline.head();
-    const snapshot = (await timeline.snapshots()).at(-1);
-    const end = snapshot && (logPath(await timeline.logsAfter(snapshot.index), snapshot.index).at(-1) ?? snapshot);
+    const run = await this.storedRun();
     const status = await deps.source.status();
     const expectedIndex = Math.max(this.loggedIndex, head?.index ?? 0);
-    const foundIndex = end?.index ?? 0;
-    const lost = end === undefined ? 'the snapshots' : `objects after zxid ${foundIndex}`;
+    const foundIndex = run?.end.index ?? 0;
+    const lost = run === null ? 'the snapshots' : `objects after zxid ${foundIndex}`;
     if (foundIndex < expectedIndex) deps.events.onFailure(new Error(`${lost} are missing from ${timeline.url}; storing the data again`));
     else if (head !== null && status !== null && head.completeMs <= status.clusterTimeMs)
       deps.events.onComplete(status.clusterTimeMs - head.completeMs);
-    this.run = snapshot && end ? { end: { index: end.index, chain: end.chain }, timeMs: end.timeMs, snapshot } : null;
+    this.run = run;
     this.loggedIndex = Math.max(expectedIndex, foundIndex);
     this.cluster = head?.cluster ?? this.cluster;
     this.snapshotRecipients = head?.recipients ?? this.snapshotRecipients;
