@@ -1,5 +1,9 @@
 /** Splits items into consecutive batches whose total size is at most `sizeMax`. A larger item gets a batch of its own. */
-export function* batchesOf<Item>(items: Iterable<Item>, sizeOf: (item: Item) => number, sizeMax: number): Generator<Item[], void, undefined> {
+export function* batchesOf<Item>(
+  items: Iterable<Item>,
+  sizeOf: (item: Item) => number,
+  sizeMax: number,
+): Generator<Item[], void, undefined> {
   let batch: Item[] = [];
   let total = 0;
   for (const item of items) {

@@ -19,7 +19,10 @@ class World {
   beforeWrite: (operation: Operation) => void = () => undefined;
   private readonly states = new Map<number, Map<string, PastZnode>>();
 
-  constructor(private readonly caller = ANN, private readonly featureLevel = 5) {
+  constructor(
+    private readonly caller = ANN,
+    private readonly featureLevel = 5,
+  ) {
     this.driver.raiseFeatureLevel(featureLevel);
   }
 
@@ -72,21 +75,28 @@ class World {
     const now = this.mark();
     const { states } = this;
     const diff: Diff = async function* ({ from, to }) {
-        const first = from !== null && 'zxid' in from ? from.zxid : 0;
-        const [past, present] = [states.get(first) ?? new Map<string, PastZnode>(), states.get(to !== null && 'zxid' in to ? to.zxid : now) ?? new Map<string, PastZnode>()];
-        const differences = [...new Set([...past.keys(), ...present.keys()])].flatMap((path): Difference[] => {
-          const [before, after] = [past.get(path) ?? null, present.get(path) ?? null];
-          const both = before !== null && after !== null;
-          const dataDiffers = both && !same([before.data, before.noData], [after.data, after.noData]);
-          const aclDiffers = both && !same(before.acl, after.acl);
-          const differs = !both || dataDiffers || aclDiffers || before.stat?.czxid !== after.stat?.czxid;
-          return differs ? [{ path, before, after, dataDiffers, aclDiffers }] : [];
-        });
-        const range = { first: { zxid: first, timeMs: 0 }, last: { zxid: now, timeMs: 0 } };
-        do yield await Promise.resolve({ range, differences: differences.splice(0, 500) });
-        while (differences.length > 0);
-      };
-    const cluster = new Cluster({ limits: { featureLevel: this.featureLevel, maxDataBytes: 1000, maxFrameBytes: 1 << 22, maxMultiParts: 1000 }, concurrency: 64, throttledMsMax: 0, sleep: () => Promise.resolve(),
+      const first = from !== null && 'zxid' in from ? from.zxid : 0;
+      const [past, present] = [
+        states.get(first) ?? new Map<string, PastZnode>(),
+        states.get(to !== null && 'zxid' in to ? to.zxid : now) ?? new Map<string, PastZnode>(),
+      ];
+      const differences = [...new Set([...past.keys(), ...present.keys()])].flatMap((path): Difference[] => {
+        const [before, after] = [past.get(path) ?? null, present.get(path) ?? null];
+        const both = before !== null && after !== null;
+        const dataDiffers = both && !same([before.data, before.noData], [after.data, after.noData]);
+        const aclDiffers = both && !same(before.acl, after.acl);
+        const differs = !both || dataDiffers || aclDiffers || before.stat?.czxid !== after.stat?.czxid;
+        return differs ? [{ path, before, after, dataDiffers, aclDiffers }] : [];
+      });
+      const range = { first: { zxid: first, timeMs: 0 }, last: { zxid: now, timeMs: 0 } };
+      do yield await Promise.resolve({ range, differences: differences.splice(0, 500) });
+      while (differences.length > 0);
+    };
+    const cluster = new Cluster({
+      limits: { featureLevel: this.featureLevel, maxDataBytes: 1000, maxFrameBytes: 1 << 22, maxMultiParts: 1000 },
+      concurrency: 64,
+      throttledMsMax: 0,
+      sleep: () => Promise.resolve(),
       execute: (operation) => {
         this.executed.push(operation);
         this.beforeWrite(operation);
