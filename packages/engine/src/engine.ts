@@ -112,6 +112,7 @@ export class Engine implements EngineApi {
       fatal: (reason, error) => {
         host.fatal(reason, error);
       },
+      markSuperseded: () => host.markSuperseded?.(),
     });
   }
 

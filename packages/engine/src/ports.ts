@@ -130,6 +130,8 @@ export interface Host {
    * Called after a disk failure or an invariant violation. The process must exit immediately with a nonzero status and send nothing more.
    */
   fatal(reason: string, error: Error | null): void;
+  /** Called before `fatal` if the data predates a recovery. The host must durably refuse to start with that data again. */
+  markSuperseded?(): void;
   log(level: LogLevel, message: string, fields?: LogFields): void;
   /** Receives metrics once per batch or event, never per request. */
   readonly observe: EngineObserver;

@@ -12,6 +12,7 @@ import type { Configuration } from './configuration/configuration';
 import { usableHost } from './configuration/listen-host';
 import { diskSpace } from './disk/disk-space';
 import type { OpenOptions, Stores } from './disk/stores';
+import { markSuperseded, refuseIfSuperseded } from './disk/superseded-marker';
 import { withFatalExceptions } from './engine-boundary';
 import { engineObserver } from './engine-observer';
 import { HistoryService } from './history/history-service';
@@ -160,6 +161,7 @@ export class Replica {
     onContainedFault(({ message: reason, stack }, suppressed) =>
       logger.log('error', 'closed a connection or call after an internal error', { reason, stack: stack ?? '', suppressed }),
     );
+    refuseIfSuperseded(configuration.dataDir);
     this.certificates.start();
     const listenHost = await usableHost(configuration.listenHost);
     const httpPort = await this.http.listen(listenHost, configuration.httpPort);
@@ -367,6 +369,7 @@ export class Replica {
   private host(): Host {
     return {
       fatal: (reason, error) => this.fatal(reason, error ?? new Error(reason)),
+      markSuperseded: () => markSuperseded(this.configuration.dataDir),
       log: (level, message, fields) => this.logger.log(level, message, fields),
       observe: engineObserver(this.metrics, (request) => this.onSlow(request)),
     };

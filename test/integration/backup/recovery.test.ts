@@ -229,6 +229,14 @@ describe('a second recovery from the same backup', () => {
       await until(`replica ${id} exits`, 15_000, () => Promise.resolve(!cluster.isRunning(id)));
       expect(cluster.readLog(id)).toContain('this data directory predates a recovery of the cluster');
     }
+    // They must not form a quorum of their own while the recovered replica is down.
+    await cluster.stopReplica(1);
+    for (const id of [2, 3]) cluster.startReplica(id);
+    for (const id of [2, 3]) {
+      await until(`replica ${id} refuses to start`, 15_000, () => Promise.resolve(!cluster.isRunning(id)));
+      expect(cluster.readLog(id)).toContain('If that recovery was a mistake');
+    }
+    cluster.startReplica(1);
     await joinEmpty();
   });
 

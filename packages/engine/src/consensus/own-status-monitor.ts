@@ -1,7 +1,7 @@
 import type { ReplicaId } from '@grove/raft';
 import type { Host, PeerStatus } from '../ports';
 
-export interface OwnStatusDeps extends Pick<Host, 'log' | 'fatal'> {
+export interface OwnStatusDeps extends Pick<Host, 'log' | 'fatal' | 'markSuperseded'> {
   readonly replica: ReplicaId;
   /** True in a StatefulSet, where a replica's address is its pod's name and never needs to be changed. */
   readonly isPod?: boolean;
@@ -59,6 +59,7 @@ export class OwnStatusMonitor {
         null,
       );
     } else if (status === 'superseded' && !this.acceptedBy.has(peer)) {
+      this.host.markSuperseded?.();
       this.host.fatal(
         `this data directory predates a recovery of the cluster, and replica ${peer} has the recovered data; move the directory aside and restart with an empty one to resynchronize from the other replicas`,
         null,
