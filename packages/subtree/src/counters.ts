@@ -1,5 +1,5 @@
 import type { MultiPart } from '@grove/wire';
-import { absolutePath } from './paths';
+import { absolutePath, parentOf } from './paths';
 
 /** Limits that keep a multi of temporary children below half of ZooKeeper's request size, and below Grove's default of 10,000 operations. */
 const TEMPORARY_CHILDREN_MAX = 4_000;
@@ -10,6 +10,19 @@ const PAIR_BYTES = 140;
 /** Returns true if the path ends like that of a sequential znode. */
 export function isSequentialName(path: string): boolean {
   return /\d{10}$/.test(path);
+}
+
+/**
+ * Returns the counters that continue the numbering of sequential names, by parent, for a source that has no counters. Numbers from
+ * 1,000,000,000 are ignored, because they are usually timestamps.
+ */
+export function countersOfNames(paths: Iterable<string>): ReadonlyMap<string, number> {
+  const counters = new Map<string, number>();
+  for (const path of paths) {
+    const [parent, number] = [parentOf(path), /0\d{9}$/.exec(path)?.[0]];
+    if (number !== undefined) counters.set(parent, Math.max(counters.get(parent) ?? 0, Number(number) + 1));
+  }
+  return counters;
 }
 
 /** Returns the sequence counter modulo 2^31: the number of children ever created. `cversion` counts both creates and deletes. */

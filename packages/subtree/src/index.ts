@@ -3,7 +3,7 @@ export { batchesOf, inParallel } from './batches';
 export { Cluster, SubtreeError } from './cluster';
 export type { Answer, Connection, Limits, Part, Request } from './cluster';
 export { ErrorCode, errorName } from './codes';
-export { counterOf, raisingParts, temporaryChildren } from './counters';
+export { counterOf, countersOfNames, raisingParts, temporaryChildren } from './counters';
 export { absolutePath, isReserved, parentOf, relativePath } from './paths';
 export { Planner, isProblem, requireNoProblem } from './plan';
 export type { Overwrite, Step } from './plan';

@@ -63,21 +63,24 @@ export function planStep(znode: Znode, existing: Existing | null, overwrite: Ove
   const { stat, dataDiffers, aclDiffers } = existing;
   const { kind, ttlMs } = znode.lifetime ?? stat;
   if (stat.kind === 'ephemeral') return conflict('it is ephemeral, so its data would be lost when its session ends');
-  if (overwrite === 'data' ? stat.kind !== kind || stat.ttlMs !== ttlMs : stat.kind !== kind && stat.kind !== 'persistent') {
+  const kindDiffers = stat.kind !== kind || stat.ttlMs !== ttlMs;
+  // A client that recreates a deleted parent makes it persistent. That is a change like any other, except that no write can undo it.
+  if (kindDiffers && (overwrite !== 'nothing' || (stat.kind !== kind && stat.kind !== 'persistent'))) {
     return conflict(`it exists with a different kind or TTL (${stat.kind})`);
   }
   const isUnfinished = aclDiffers && isTemporaryAcl(existing.acl);
   const hasOtherAcl = aclDiffers && !isUnfinished;
   if (overwrite === 'data' && hasOtherAcl) return conflict('it exists with a different ACL');
   let planned = step('unchanged');
-  if (dataDiffers || hasOtherAcl) {
-    const reason = dataDiffers && hasOtherAcl ? 'data and ACL differ' : dataDiffers ? 'data differs' : 'ACL differs';
+  if (dataDiffers || hasOtherAcl || kindDiffers) {
+    const content = dataDiffers && hasOtherAcl ? 'data and ACL differ' : dataDiffers ? 'data differs' : 'ACL differs';
+    const reason = kindDiffers ? 'kind or TTL differs' : content;
     planned =
       overwrite === 'nothing'
         ? { ...step('keepChanged', reason), setsAcl: isUnfinished }
         : { ...step('overwrite', reason), setsData: dataDiffers, setsAcl: aclDiffers };
   } else if (isUnfinished) {
-    planned = { ...step('complete', 'it has the temporary ACL of an interrupted run'), setsAcl: true };
+    planned = { ...step('complete', 'an interrupted run created it with a temporary ACL'), setsAcl: true };
   } else if (counterOf(stat) < (znode.counter ?? 0) && (stat.kind !== 'container' || stat.numChildren > 0)) {
     planned = step('complete', 'it exists again; only its sequence counter is restored');
   }

@@ -207,7 +207,7 @@ describe('import and export', () => {
 
   test('round-trips empty files, empty directories and binary data, even if the connection breaks midway', async () => {
     const source = makeSource();
-    server.breakAfterWrites = 20;
+    server.breakAfterWrites = 1;
     expect(await grove(['import', source, '/in/here'])).toEqual(ok('imported 42 files and 4 directories (824 bytes) into /in/here\n'));
     expect(server.breaks).toBe(1);
     const target = join(directory, 'target');

@@ -185,6 +185,30 @@ test('a restore from a backup can be continued by a caller that may not read wha
   expect(await grove(`backup restore ${file} /unread --force`)).toMatchObject(failure(1, 'may not read it'));
 });
 
+test('an imported queue accepts new items after the last one', async () => {
+  await createChildren('/exported', 0);
+  for (const name of ['i-0000000002', 'i-0000000007', 'at-1735430400']) await client.create(`/exported/${name}`, 'x');
+  await grove(`export /exported ${cluster.directory}/exported`);
+  expect(await grove(`import ${cluster.directory}/exported /imported`)).toMatchObject({ code: 0 });
+  expect((await client.create('/imported/i-', '', { sequential: true })).path).toBe('/imported/i-0000000008');
+});
+
+test('a restore reports a container that is now persistent, and restores its children', async () => {
+  await client.create('/kinds', '', { container: true });
+  await client.create('/kinds/child', '');
+  const [{ zxid }, file] = [await client.sync(), `${cluster.directory}/kinds.backup`];
+  await grove(`${superuser.args.join(' ')} backup save ${file}`);
+  for (const line of [`restore /kinds --at ${zxid}`, `restore /kinds --at ${zxid} --overwrite`, `backup restore ${file} /kinds --force`]) {
+    await client.delete('/kinds', { subtree: true });
+    await client.create('/kinds', '');
+    expect({ line, ...(await grove(line)) }).toMatchObject({ line, ...failure(1, 'kind or TTL') });
+    expect(await client.exists('/kinds/child')).not.toBeNull();
+  }
+  await client.create('/kinds/bob', '', { acl: [...WITHOUT_ADMIN, ...BOB_ONLY] });
+  expect(await grove(`restore /kinds --at ${(await client.sync()).zxid} --to /elsewhere`)).toMatchObject(failure(1, 'with --acl'));
+  expect(await client.exists('/elsewhere')).toBeNull();
+});
+
 test('a move that fails midway reports the state, and --force completes it', async () => {
   await createChildren('/full/a', 100);
   await client.create('/full/to', '');

@@ -280,7 +280,7 @@ export class SubtreeRun {
       const path = this.isRestore ? source : DESTINATION + source.slice(SOURCE.length);
       const now = state.get(path);
       if (stat.kind === 'ephemeral') continue;
-      if (now === undefined || (now.content !== content && (!this.isRestore || (this.overwrites && now.stat.kind === stat.kind)))) {
+      if (now === undefined || (now.content !== content && (!this.isRestore || this.overwrites))) {
         throw new Violation(`success means complete: ${path} is ${now?.content} instead of ${content}`);
       }
       if (now.stat.kind !== 'container' && nextNumberOf(now.stat) <= this.highestKnownNumber(source)) {

@@ -1,5 +1,14 @@
 import { readFile, stat } from 'node:fs/promises';
-import { Planner, Transfer, absolutePath, isReserved, missingAncestors, planningBatches, requireNoProblem } from '@grove/subtree';
+import {
+  Planner,
+  Transfer,
+  absolutePath,
+  countersOfNames,
+  isReserved,
+  missingAncestors,
+  planningBatches,
+  requireNoProblem,
+} from '@grove/subtree';
 import type { Cluster, Step, Znode } from '@grove/subtree';
 import { checkPath } from '../client/context';
 import type { Context } from '../client/context';
@@ -8,6 +17,7 @@ import { CliError, usageError } from '../errors/cli-error';
 import { scanDirectory } from '../files/scan-directory';
 import type { ScannedEntry } from '../files/scan-directory';
 import { json } from '../output/format';
+import { lowCountersNote } from '../output/path-lists';
 import { plural } from '../output/plural';
 import { Progress } from '../output/progress';
 
@@ -29,6 +39,7 @@ export async function importDirectory(
   const files = entries.filter((entry) => !entry.isDirectory);
   // The data file of a directory replaces the directory's entry, at the same position.
   const byPath = new Map(entries.map((entry) => [absolutePath(path, entry.path), entry]));
+  const counters = countersOfNames(byPath.keys());
 
   await withCluster(context, async (cluster, client) => {
     checkSizes(files, cluster.limits.maxDataBytes);
@@ -42,7 +53,7 @@ export async function importDirectory(
       const planner = new Planner(cluster, 'data');
       yield await planner.plan(ancestors.map((each) => ({ path: each, data: undefined })));
       for (const batch of planningBatches(byPath, ([, { byteLength }]) => byteLength)) {
-        const planned = await planner.plan(await znodesOf(cluster, batch, withData));
+        const planned = await planner.plan(await znodesOf(cluster, batch, counters, withData));
         requireNoProblem(planned);
         for (const { path: each, existing } of planned) {
           const entry = byPath.get(each);
@@ -58,7 +69,10 @@ export async function importDirectory(
     }
     for await (const planned of steps(false)) requireNoProblem(planned);
     const progress = new Progress(terminal, 'imported', { total: ancestors.length + byPath.size });
-    await new Transfer(cluster, { moved: null, onProgress: ({ written }) => progress.reach(written) }).run(steps(true));
+    const { lowCounters } = await new Transfer(cluster, { moved: null, onProgress: ({ written }) => progress.reach(written) }).run(
+      steps(true),
+    );
+    if (lowCounters.length > 0) terminal.note(lowCountersNote(lowCounters));
   });
   terminal.progress('');
   const bytes = files.reduce((sum, entry) => sum + entry.byteLength, 0);
@@ -70,10 +84,21 @@ export async function importDirectory(
     );
 }
 
-function znodesOf(cluster: Cluster, entries: readonly (readonly [string, ScannedEntry])[], withData: boolean): Promise<Znode[]> {
+function znodesOf(
+  cluster: Cluster,
+  entries: readonly (readonly [string, ScannedEntry])[],
+  counters: ReadonlyMap<string, number>,
+  withData: boolean,
+): Promise<Znode[]> {
   return cluster.map(entries, async ([path, { source, isDirectory, isDirectoryData }]) => {
     const data = isDirectory || !withData ? undefined : await readFile(source);
-    return { path, data, isEmptyFile: data?.length === 0, ...(!isDirectory && isDirectoryData !== true && { children: 0 }) };
+    return {
+      path,
+      data,
+      counter: counters.get(path) ?? 0,
+      isEmptyFile: data?.length === 0,
+      ...(!isDirectory && isDirectoryData !== true && { children: 0 }),
+    };
   });
 }
 

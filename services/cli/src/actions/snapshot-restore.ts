@@ -77,7 +77,10 @@ export async function restoreBackup(
       const steps = (onEphemeral: () => void): AsyncGenerator<Step[]> =>
         planAll(new Planner(cluster, overwrite, isForced), savedZnodes(state, missing ?? path, path, target, onEphemeral));
       for await (const batch of steps(() => (counts.ephemerals += 1))) {
-        requireNoProblem(batch.filter((step) => !isKept(step)));
+        // A znode that a client has recreated as persistent is reported at the end, because it endangers no restored data.
+        requireNoProblem(
+          batch.filter((step) => !isKept(step) && !(step.action === 'conflict' && step.existing?.stat.kind === 'persistent')),
+        );
         for (const { path: each, action, znode, existing } of batch) {
           counts[action === 'create' ? 'created' : action === 'overwrite' ? 'overwritten' : 'kept'] += 1;
           if (action === 'create') counts.bytes += znode.data?.length ?? 0;

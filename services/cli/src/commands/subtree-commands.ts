@@ -21,12 +21,10 @@ DESTINATION is the new path. If it ends with /, the name of SOURCE is appended.
 
   - Data (including null data), ACLs, kinds and TTLs are preserved. A TTL starts again at the destination.
   - Versions, timestamps, zxids, quotas and the rules of the access policy are not preserved.
-  - A parent continues its numbering. In an atomic copy, below feature level 4 or without the admin permission,
-    the command advances its sequence number with temporary children whose names start with "passing-". A parent
-    without sequential children is advanced after the copy, unless it is a container or would need more than
-    10,000 temporary children.
+  - A parent continues its numbering, unless it is an empty container. Below feature level 5, the command may
+    advance its sequence counter with temporary children whose names start with "passing-".
   - If the ACL of a source znode denies reading, the command fails before its first write.
-  - Each znode is created with its own ACL, so that ACL must allow you to create the znode's children.
+  - A znode whose ACL does not let you create its children has a temporary ACL until the command ends.
   - --force overwrites data, and keeps znodes that exist only in the destination. It refuses a znode whose kind
     or ACL differs from the source.`;
 
@@ -42,7 +40,7 @@ Examples:
 
 const moveHelp = `${sharedHelp}
   - A subtree that contains an ephemeral znode, or a znode that the access policy hides from you, is refused.
-  - A move that fits in one transaction (by default, about 10,000 znodes and 4 MiB) is atomic. It fails without
+  - A move that fits in one transaction (by default, about 5,000 znodes and 4 MiB) is atomic. It fails without
     any effect if the source changes in the meantime.
   - A larger subtree is copied first and then deleted. Znodes that change during the move stay in the source, and
     the command exits with code 1. To continue after that or after an interruption, run it again with --force.

@@ -3,6 +3,7 @@ import {
   Planner,
   absolutePath,
   copyOf,
+  isMasked,
   isReserved,
   missingAncestors,
   planAll,
@@ -14,6 +15,7 @@ import {
 import type { Step, Znode } from '@grove/subtree';
 import type { Context } from '../client/context';
 import { clusterOf, rethrowForUser } from '../client/subtree-cluster';
+import { CliError } from '../errors/cli-error';
 
 /** What a restore will do, and the function that does it. */
 export interface RestorePlan {
@@ -40,6 +42,12 @@ export async function planElsewhere(
   const past = options.recursive
     ? await history.subtree(root, at)
     : await history.getData(root, at).then((node) => ({ nodes: [node], at: node.at }));
+  const masked = options.acl === null ? past.nodes.find(({ acl }) => acl.some(isMasked)) : undefined;
+  if (masked !== undefined) {
+    throw new CliError(
+      `${masked.path} had a digest ACL, and the history never returns password hashes; specify the ACL of the copy with --acl`,
+    );
+  }
   const cluster = await clusterOf(context, client);
   const { zxid } = await client.sync();
   const range = { first: past.at, last: { zxid, timeMs: Date.now() } };

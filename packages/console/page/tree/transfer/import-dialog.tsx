@@ -1,4 +1,4 @@
-import { absolutePath, isReserved, type Cluster } from '@grove/subtree';
+import { absolutePath, countersOfNames, isReserved, type Cluster } from '@grove/subtree';
 import type { JSX } from 'preact';
 import { useRef, useState } from 'preact/hooks';
 import { loadChunk } from '../../load-chunk';
@@ -27,7 +27,9 @@ export function ImportDialog({ path, onClose }: { readonly path: string; readonl
       parsed.current = { file, unwraps, archive: await readArchive(file, unwraps) };
     }
     const { records: all, notices } = parsed.current.archive;
+    const counters = countersOfNames(all.map((record) => record.path));
     const znodes = all
+      .map((record) => ({ counter: counters.get(record.path || '/') ?? 0, ...record }))
       .map((record) => ({ ...record, path: absolutePath(destination, record.path), ...(!keepsAcls && { acl: undefined }) }))
       .filter(({ path: each }) => !isReserved(each));
     const preview = await previewWrites(cluster, znodes, destination, null, task);
