@@ -3,7 +3,7 @@ import { ErrorCode, OperationField, WHOLE_ZXID, decodeWatchResponse } from '@gro
 import type { RequestView, SessionResponseBuilder } from '@grove/wire';
 import type { ChangePosition, MissedEventsPort, MissedWatch } from '../api';
 import type { WaitingReader } from '../reads/read-budget';
-import { DiskReplay, eventsField, firstMissedZxid, isInMemory, isOnDisk } from '../watches/disk-replay';
+import { DiskReplay, eventsField, firstMissedZxid, isInMemory, isInMemoryWithValues, isOnDisk } from '../watches/disk-replay';
 import type { ReplayClient } from '../watches/disk-replay';
 import { isPersistent, positionOf } from '../watches/watch-rearm';
 import type { AlreadyReplayed } from '../watches/missed-changes';
@@ -15,7 +15,10 @@ import { HeldEvents } from './held-events';
 import type { RequestQueue } from './request-queue';
 import type { SessionServices } from './session-services';
 
-/** The session's other requests wait for the replay, so it is abandoned after this long. Its setWatches requests then fail with COMPACTED. */
+/**
+ * The session's other requests wait for the replay, so it is abandoned after this long. Its setWatches requests then continue from memory,
+ * or fail with COMPACTED.
+ */
 const REPLAY_MS_MAX = 60_000;
 
 /** The parts of a connection that a replay uses. */
@@ -63,13 +66,16 @@ export class SessionReplay implements ReplayClient, WaitingReader {
     this.deadlineMs = deps.host.nowMs() + REPLAY_MS_MAX;
   }
 
-  /** Returns a replay if only the disk has the events that this setWatches request has missed. Pass the request to `hold` next. */
+  /** Returns a replay if only the disk has the events or values that this setWatches request has missed. Pass the request to `hold` next. */
   static ifNeeded(deps: ReplayDeps, frame: Uint8Array, view: RequestView): SessionReplay | null {
     const { host } = deps;
     const port = host.missedEvents;
     const request = port === undefined ? null : decodeSetWatches(frame.subarray(view.operationStart, view.operationEnd));
     const position = request === null ? null : positionOf(request);
-    if (request === null || position === null || isInMemory(host.tree().history, position) || !isOnDisk(port, position)) return null;
+    if (request === null || position === null) return null;
+    const wantsValues = request.paths.some(({ options }) => options?.withData === true || options?.withPreviousData === true);
+    const tree = host.tree();
+    if ((wantsValues ? isInMemoryWithValues(tree, position) : isInMemory(tree.history, position)) || !isOnDisk(port, position)) return null;
     return isReplayable(host, request, host.watches.countOf(deps.connection)) ? new SessionReplay(deps, port, position) : null;
   }
 

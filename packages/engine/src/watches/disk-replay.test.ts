@@ -82,7 +82,7 @@ class Setup implements MissedEventsPort {
       const changes = left.splice(0, PAGE_EVENTS);
       const events = changes.map(({ zxid, path }) => {
         const writer = new ByteWriter();
-        writeWatchEvent(writer, WatchEventTypeNumber.created, path, zxid, { cursor: encodeCursor(zxid, 0) });
+        writeWatchEvent(writer, WatchEventTypeNumber.created, path, zxid, { cursor: encodeCursor(zxid, 0), data: NO_BYTES });
         return writer.take();
       });
       listener.onPage({ events, position: { zxid: changes.at(-1)?.zxid ?? 0, ordinal: 0 } });
@@ -99,15 +99,33 @@ class Setup implements MissedEventsPort {
     return { next: () => later(step), cancel: finish };
   }
 
-  watch(): { paths: string[]; responses: number; endCode: number | null; backlogBytes: number; cancel(): void } {
-    const seen = { paths: [] as string[], responses: 0, endCode: null as number | null, backlogBytes: 0 };
+  watch(withData = false): {
+    paths: string[];
+    absent: number;
+    responses: number;
+    endCode: number | null;
+    backlogBytes: number;
+    cancel(): void;
+  } {
+    const seen = { paths: [] as string[], absent: 0, responses: 0, endCode: null as number | null, backlogBytes: 0 };
     const startCursor = encodeCursor(this.startZxid, WHOLE_ZXID);
     const stream = this.engine.openWatch(
-      { path: '/w', recursive: true, startCursor, types: [], minZxid: 0, bookmarkIntervalMs: 500, caller: READER },
+      {
+        path: '/w',
+        recursive: true,
+        startCursor,
+        types: [WatchEventTypeNumber.created],
+        minZxid: 0,
+        bookmarkIntervalMs: 500,
+        withData,
+        caller: READER,
+      },
       {
         send: (response) => {
           seen.responses += 1;
-          seen.paths.push(...(decodeWatchResponse(response)?.events ?? []).map(({ path }) => path));
+          const events = decodeWatchResponse(response)?.events ?? [];
+          seen.paths.push(...events.map(({ path }) => path));
+          seen.absent += events.filter(({ dataAbsent }) => dataAbsent === true).length;
         },
         backlogBytes: () => seen.backlogBytes,
         end: (code) => (seen.endCode = code),
@@ -290,6 +308,71 @@ describe('persistent watches behind the in-memory history', () => {
     const setup = new Setup();
     const client = setup.session(setup.setWatches({ persistentRecursivePaths: ['/w'], asZooKeeper: true }));
     expect([client.answerTo(1).code, setup.activeReads]).toEqual([0, 0]);
+  });
+});
+
+describe('a watch whose changes are in memory without their values', () => {
+  const GONE: MissedEventsEnd = { type: 'failed', code: ErrorCode.COMPACTED, message: 'gone' };
+  const cases: [string, Setup['fault'], number][] = [
+    ['gets the values from disk', () => null, 0],
+    ['marks the values absent if no disk has them', () => GONE, 30],
+    ['continues from memory if the read fails halfway', (page) => (page === 1 ? GONE : null), 30 - PAGE_EVENTS],
+  ];
+
+  /** Overwrites the watched znodes, which also pushes their first values out of the value ring. */
+  function withoutValues(fault: Setup['fault']): Setup {
+    const setup = new Setup({ historyMaxBytes: 2 ** 20, valueHistoryMaxBytes: 4096 });
+    for (const path of setup.paths) setup.writer.do({ type: 'setData', path, data: new Uint8Array(1000), version: null });
+    setup.fault = fault;
+    return setup;
+  }
+
+  test.each(cases)('as a stream, %s', (_, fault, absent) => {
+    const setup = withoutValues(fault);
+    const seen = setup.watch(true);
+    setup.settle();
+    setup.write(3);
+    setup.settle();
+    expect(seen).toMatchObject({ paths: setup.paths, absent, endCode: null });
+    expect(setup.reads).toBe(1);
+  });
+
+  test.each(cases)('in a session, %s', (_, fault, absent) => {
+    const setup = withoutValues(fault);
+    const watch = { path: '/w', mode: 'persistentRecursive', types: ['created'], withData: true } as const;
+    const client = setup.session(setup.setWatches({ persistentWatches: [watch] }));
+    setup.settle();
+    expect([client.answerTo(1).code, pathsOf(client)]).toEqual([0, setup.paths]);
+    expect(client.details.filter(({ dataAbsent }) => dataAbsent === true)).toHaveLength(absent);
+  });
+
+  test('does not hide a short-lived znode from an exists watch of the same request', () => {
+    const setup = withoutValues(() => null);
+    setup.writer.do(create('/brief'));
+    setup.writer.do({ type: 'delete', path: '/brief', version: null });
+    const watch = { path: '/w', mode: 'persistentRecursive', types: ['created'], withData: true } as const;
+    const client = setup.session(setup.setWatches({ persistentWatches: [watch], existsPaths: ['/brief'] }));
+    setup.settle();
+    expect([pathsOf(client), setup.reads]).toEqual([[...setup.paths, '/brief'], 1]);
+  });
+
+  test('does not read the disk for live events if the replica keeps no values', () => {
+    const setup = new Setup({ historyMaxBytes: 2 ** 20, valueHistoryMaxBytes: 0 });
+    const seen = setup.watch(true);
+    setup.settle();
+    seen.backlogBytes = 2 ** 21;
+    setup.write(1);
+    setup.writer.do({ type: 'delete', path: '/w/30', version: null });
+    seen.backlogBytes = 0;
+    setup.settle();
+    expect([seen.paths, seen.absent, setup.reads]).toEqual([setup.paths, 1, 0]);
+  });
+
+  test('does not read the disk if it requests no values', () => {
+    const setup = withoutValues(() => null);
+    const [seen, client] = [setup.watch(), setup.session(setup.setWatches())];
+    setup.settle();
+    expect([seen.paths.slice(0, 30), pathsOf(client).slice(0, 30), setup.reads]).toEqual([setup.paths, setup.paths, 0]);
   });
 });
 

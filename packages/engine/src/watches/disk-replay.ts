@@ -17,6 +17,14 @@ export function isInMemory(history: HistoryApi, position: ChangePosition): boole
   return firstMissedZxid(position) >= history.firstZxid;
 }
 
+/** Returns true if the in-memory history has every change after this position, and their values. Values are dropped oldest first. */
+export function isInMemoryWithValues(tree: TreeApi, position: ChangePosition): boolean {
+  const { history } = tree;
+  if (!isInMemory(history, position)) return false;
+  const first = history.positionAfter(position.zxid, position.ordinal);
+  return first === history.nextPosition || tree.valuesAt(first) !== null;
+}
+
 /** Returns true if this replica's disk history has every change after this position. */
 export function isOnOwnDisk(port: MissedEventsPort | undefined, position: ChangePosition): boolean {
   return port?.retains(firstMissedZxid(position) - 1) === true;

@@ -45,6 +45,12 @@ export function eventDetails(
   return details;
 }
 
+/** Returns true if `eventDetails` would mark a requested value as absent. */
+export function lacksValues(tree: TreeApi, position: number, change: ChangeRecord, type: EventTypeNumber, wanted: number): boolean {
+  const details = eventDetails(tree, position, change, type, wanted);
+  return details?.dataAbsent === true || details?.previousDataAbsent === true;
+}
+
 /** Returns the znode's current value if it is still the one that the change wrote. */
 function valueNow(tree: TreeApi, position: number, change: ChangeRecord): ZnodeValue | null {
   const now = tree.currentValue(change.path);

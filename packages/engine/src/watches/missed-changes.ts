@@ -50,11 +50,13 @@ export function emptyMissed(): MissedChanges {
 
 /**
  * Replays missed events for persistent watches as they would have been delivered live. Using a temporary watch table produces one event per
- * change even if several watches match, and requires only one pass over the history.
+ * change even if several watches match, and requires only one pass over the history. The changes up to `delivered` are examined, but
+ * produce no events.
  */
 export function* replayMissed(
   request: SetWatches,
-  from: number,
+  after: ChangePosition,
+  delivered: ChangePosition,
   tree: TreeApi,
   emit: Emit,
   reader: ReadCaller,
@@ -73,7 +75,8 @@ export function* replayMissed(
     if (turn.isSpent) yield;
   }
   if (own.size + persistent.size === 0) return missed;
-  for (let at = from; at < history.nextPosition; at += 1) {
+  const firstUndelivered = history.positionAfter(delivered.zxid, delivered.ordinal);
+  for (let at = history.positionAfter(after.zxid, after.ordinal); at < history.nextPosition; at += 1) {
     turn.spend(RECORD_WORK);
     if (turn.isSpent) yield;
     const change = history.at(at);
@@ -90,6 +93,7 @@ export function* replayMissed(
       missed.last.set(path, change);
     }
     if (below.size > 0 && change.kind !== 'dataChanged' && below.has(parentOf(path))) missed.lastBelow.set(parentOf(path), change);
+    if (at < firstUndelivered) continue;
     persistent.onChange(change, (_watcher, type, eventPath, wanted) => {
       if (!mayReceive(tree, reader, change, type)) return;
       const details = visibleDetails(tree, reader, at, change, type, wanted);

@@ -57,9 +57,9 @@ export function* rearm<W>(
   const canReplay = isInMemory(history, from);
   if (persistent.length > 0 && !canReplay && !request.asZooKeeper) return ErrorCode.COMPACTED;
 
-  const missed = canReplay
-    ? yield* replayMissed(request, history.positionAfter(from.zxid, from.ordinal), tree, emit, reader, turn)
-    : emptyMissed();
+  // One-shot watches and access changes depend on all missed changes, including those that were replayed from disk for their values.
+  const first = complete ? cursor : from;
+  const missed = canReplay ? yield* replayMissed(request, first, from, tree, emit, reader, turn) : emptyMissed();
   for (const { kind, path, options } of persistent) {
     table.add(kind, path, watcher, options);
     turn.spend(WATCH_WORK);

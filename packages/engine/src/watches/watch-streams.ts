@@ -9,10 +9,11 @@ import { FRESH_WAIT_MS, NOT_FRESH, RETRY_AFTER_MS } from '../reads/freshness';
 import type { ReadBarrier } from '../reads/read-barrier';
 import { DiskReplay, eventsField, isInMemory, isOnDisk, isOnOwnDisk } from './disk-replay';
 import type { ReplayClient } from './disk-replay';
+import { lacksValues } from './event-details';
 import { mayReceive, isVisible, visibleDetails } from './event-visibility';
 import { StreamBacklog } from './stream-backlog';
 import type { WatchBudget } from './watch-budget';
-import { replay } from './change-events';
+import { replay, type Emit } from './change-events';
 
 export interface WatchServices {
   readonly barrier: ReadBarrier;
@@ -77,8 +78,12 @@ interface Stream {
   readonly wanted: number;
   /** The next history position to examine, or -1 until the stream has started. */
   position: number;
-  /** Set while the stream is behind the in-memory history and reads from disk. It then does not use `position`. */
+  /** Set while the stream reads from disk, because memory lacks its changes or their values. It then does not use `position`. */
   disk: DiskReplay | null;
+  /** A read from disk has failed for the changes before this history position, so their missing values are marked absent. */
+  valuesGoneBefore: number;
+  /** The history position of the first change after the stream has started. */
+  liveFrom: number;
   /** The zxid and ordinal of the last change examined. */
   zxid: number;
   ordinal: number;
@@ -149,6 +154,8 @@ export class WatchStreams {
       wanted,
       position: -1,
       disk: null,
+      valuesGoneBefore: 0,
+      liveFrom: 0,
       zxid: 0,
       ordinal: 0,
       lastSentMs: nowMs,
@@ -231,6 +238,7 @@ export class WatchStreams {
     }
     if (!this.authorize(stream)) return;
     const cursor = stream.call.startCursor.length === 0 ? null : decodeCursor(stream.call.startCursor);
+    stream.liveFrom = tree.history.nextPosition;
     if (cursor === null) {
       stream.zxid = tree.appliedZxid;
       stream.ordinal = WHOLE_ZXID;
@@ -256,15 +264,17 @@ export class WatchStreams {
   /** Continues the stream after its cursor, from memory if possible and otherwise from disk. Returns false if neither reaches back. */
   private seek(stream: Stream): boolean {
     const { history } = this.host.tree();
+    stream.disk = null;
+    const isRecent = isInMemory(history, stream);
+    stream.position = isRecent ? history.positionAfter(stream.zxid, stream.ordinal) : 0;
+    return isRecent || this.readFromDisk(stream);
+  }
+
+  /** Continues the stream after its cursor from disk. Returns false if no disk history can reach back. */
+  private readFromDisk(stream: Stream): boolean {
     const port = this.host.missedEvents;
     const cursor = { zxid: stream.zxid, ordinal: stream.ordinal };
-    stream.disk = null;
-    if (isInMemory(history, cursor)) {
-      stream.position = history.positionAfter(cursor.zxid, cursor.ordinal);
-      return true;
-    }
     if (!isOnDisk(port, cursor)) return false;
-    stream.position = 0;
     stream.disk = new DiskReplay(port, () => this.host.tree(), this.replayClient(stream), cursor);
     stream.disk.start();
     return true;
@@ -291,7 +301,14 @@ export class WatchStreams {
         if (!this.seek(stream)) this.failBehind(stream);
       },
       onUnavailable: (reason) => {
-        this.fail(stream, ErrorCode.COMPACTED, `${NOT_AVAILABLE}: ${reason}`);
+        const { history } = this.host.tree();
+        if (!isInMemory(history, stream)) {
+          this.fail(stream, ErrorCode.COMPACTED, `${NOT_AVAILABLE}: ${reason}`);
+          return;
+        }
+        stream.valuesGoneBefore = history.nextPosition;
+        followDisk();
+        this.seek(stream);
       },
     };
   }
@@ -396,17 +413,15 @@ export class WatchStreams {
   private advance(stream: Stream, tree: TreeApi, recordAt: (position: number) => ChangeRecord, nowMs: number, records: number): void {
     const history = tree.history;
     const until = Math.min(history.nextPosition, stream.position + records);
-    const { call } = stream;
     // The buffer for encoded events is allocated lazily, because most streams have no events in most ticks.
     let events: ByteWriter | null = null;
     let count = 0;
     for (; stream.position < until; stream.position += 1) {
       const change = recordAt(stream.position);
+      if (this.needsValuesFromDisk(stream, tree, change) && this.readFromDisk(stream)) break;
       stream.zxid = change.zxid;
       stream.ordinal = change.ordinal;
-      replay(call.recursive ? 'persistentRecursive' : 'persistent', call.path, change, (type, path, zxid) => {
-        if (call.types.length > 0 && !call.types.includes(type)) return;
-        if (!mayReceive(tree, stream.reader, change, type)) return;
+      forEachEvent(stream, tree, change, (type, path, zxid) => {
         const details = visibleDetails(tree, stream.reader, stream.position, change, type, stream.wanted);
         events ??= new ByteWriter(256);
         const outer = events.beginMessage(1);
@@ -429,6 +444,19 @@ export class WatchStreams {
     const rest = takeRest(events);
     if (rest !== null) this.respond(stream, rest, count, stream.zxid, stream.ordinal, nowMs);
     if (stream.position < history.nextPosition) this.host.wantFlush();
+  }
+
+  /** Returns true if memory lacks a value for an event of the stream's next change, as it does for the changes in a snapshot. */
+  private needsValuesFromDisk(stream: Stream, tree: TreeApi, change: ChangeRecord): boolean {
+    const { position, wanted } = stream;
+    if (wanted === 0 || position < stream.valuesGoneBefore || tree.valuesAt(position) !== null) return false;
+    // A replica that is configured to keep no values must not run a query for every live event.
+    if (position >= stream.liveFrom && tree.valuesAt(tree.history.nextPosition - 1) === null) return false;
+    let isLacking = false;
+    forEachEvent(stream, tree, change, (type) => {
+      isLacking ||= lacksValues(tree, position, change, type, wanted);
+    });
+    return isLacking;
   }
 
   private respond(stream: Stream, events: Uint8Array, count: number, zxid: number, ordinal: number, nowMs: number): void {
@@ -489,6 +517,13 @@ function detached(call: WatchCall): WatchCall {
     startCursor: new Uint8Array(startCursor),
     sessionSecret: Uint8Array.from(sessionSecret),
   };
+}
+
+/** Emits the events of a change that the stream has requested and may receive. */
+function forEachEvent({ call, reader }: Stream, tree: TreeApi, change: ChangeRecord, emit: Emit): void {
+  replay(call.recursive ? 'persistentRecursive' : 'persistent', call.path, change, (type, path, zxid) => {
+    if ((call.types.length === 0 || call.types.includes(type)) && mayReceive(tree, reader, change, type)) emit(type, path, zxid);
+  });
 }
 
 function missedWatchOf({ path, recursive, types, withData = false, withPreviousData = false }: WatchCall): MissedWatch {
