@@ -76,6 +76,22 @@ describe('log', () => {
     expect(JSON.parse(out)).toMatchObject({ changes: [{ zxid: 5, after: { data: 'v5' } }, { zxid: 4 }], truncated: true, hasMore: false });
   });
 
+  test('says that changes are omitted if the caller may not read the znode', async () => {
+    const client = await cli.connect();
+    await client.create('/private', '', { acl: [{ rights: 31, identity: { scheme: 'digest', id: 'ann:hash' } }] });
+    await client.close();
+    serve([]);
+    const { code, err } = await cli.run(['log', '-r', '/private']);
+    expect([code, err]).toEqual([0, expect.stringContaining('permission denied: you may not read /private')]);
+    expect((await cli.run(['log', '-r', '/deleted'])).err).toContain('no permission to read are omitted');
+  });
+
+  test('adds no hint about paths to an error about another argument', async () => {
+    history.changes = () => [ErrorCode.BADARGUMENTS];
+    const { code, err } = await cli.run(['log', '/a', '--writer', 'ann']);
+    expect([code, err.includes('BADARGUMENTS'), err.includes('absolute')]).toEqual([1, true, false]);
+  });
+
   test('fails if no replica retains the end of the period', async () => {
     history.changes = () => [ErrorCode.COMPACTED];
     const { code, out, err } = await cli.run(['log', '/a', '--until', '1', '--json']);

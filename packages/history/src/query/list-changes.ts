@@ -6,6 +6,7 @@ import type { ChangeBatch, HistorySource } from '../history-source';
 import { kindOf, pathEndOf, pathStartOf, type Position } from './batch-columns';
 import { ChangeAuthors, type ChangeAuthor } from './change-author';
 import { ChangeWindow, WINDOW_GROWTH } from './change-window';
+import { checkWriter } from './check-writer';
 import { Moments } from './moments';
 import { PathScope } from './path-scope';
 import { badArguments } from './query-errors';
@@ -17,7 +18,6 @@ import { ifReadable, isGranted, ZnodeView } from './znode-view';
 
 /** The size of the first window of a list without a limit. */
 const FIRST_LISTED_CHANGES = 8192;
-const WRITER = /^(|[1-9]\d*|[^:\s]+:.+)$/s;
 
 interface Details {
   readonly type: ChangeType;
@@ -34,7 +34,7 @@ export async function* listChanges(
 ): AsyncIterable<ListChangesResponse> {
   const { limit, withoutData, writer = '' } = request;
   if (limit < 0) throw badArguments('the limit must not be negative; use 0 for all changes');
-  if (!WRITER.test(writer)) throw badArguments('the writer must be a session ID, or an identity such as digest:ann or ip:10.0.0.1');
+  checkWriter(writer);
   const scope = PathScope.of(request.path, request.recursive ? Infinity : 0);
   let query = new QueryState(source, context, !withoutData);
   query.authorize(scope);

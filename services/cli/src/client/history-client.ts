@@ -20,6 +20,8 @@ export async function withHistory<T>(context: Context, work: (client: GroveClien
     if (!(error instanceof GroveError)) throw error;
     if (error.code === ErrorCode.BADARGUMENTS && error.message.includes('future'))
       throw usageError(`${error.message} (a bare number is a zxid, and a time without a zone is local time)`);
+    // The general hint for this code is about paths.
+    if (error.code === ErrorCode.BADARGUMENTS && !/\bpath\b/.test(error.message)) throw new CliError(error.message);
     const hint = hints.get(error.code);
     throw hint === undefined ? error : new CliError(`${error.message} (${hint})`);
   }

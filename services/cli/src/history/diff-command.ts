@@ -43,17 +43,18 @@ export async function diff(context: Context, path: string, options: DiffCommandO
     if (isJson) terminal.out(']}\n');
     const end = to === undefined ? `now (zxid ${range.last.zxid})` : resolvedText(to, range.last);
     terminal.note(`${plural(differences.length, 'znode differs', 'znodes differ')} between ${resolvedText(from, range.first)} and ${end}`);
-    if (differences.length === 0 && (await isMissing(client, path, range.last.zxid))) {
-      terminal.note(`${escapeControlsInLine(path)} exists at neither moment; check the path`);
-    }
+    const code = differences.length === 0 ? await readErrorOf(client, path, range.last.zxid) : null;
+    if (code === ErrorCode.NONODE) terminal.note(`${escapeControlsInLine(path)} exists at neither moment; check the path`);
+    if (code === ErrorCode.NOAUTH)
+      terminal.note(`permission denied: you may not read ${escapeControlsInLine(path)}, so differences are omitted`);
   });
 }
 
-/** The result is only a hint, so a failure to read the znode counts as false. */
-function isMissing({ history }: GroveClient, path: string, zxid: number): Promise<boolean> {
+/** Returns the error code of a read of the znode at a zxid, or null. The result is only a hint, so this function never rejects. */
+function readErrorOf({ history }: GroveClient, path: string, zxid: number): Promise<number | null> {
   return history.getData(path, zxid).then(
-    () => false,
-    (error: unknown) => error instanceof GroveError && error.code === ErrorCode.NONODE,
+    () => null,
+    (error: unknown) => (error instanceof GroveError ? error.code : null),
   );
 }
 

@@ -1,5 +1,5 @@
 import { ErrorCode, GroveError } from '@grove/client';
-import type { ChangeList, ChangeType, HistoryMoment, ZnodeChange } from '@grove/client';
+import type { ChangeList, ChangeType, GroveClient, HistoryMoment, ZnodeChange } from '@grove/client';
 import { checkPath } from '../client/context';
 import type { Context } from '../client/context';
 import { withHistory } from '../client/history-client';
@@ -39,8 +39,8 @@ export async function log(context: Context, path: string, options: LogOptions): 
   const head = `{"path":${JSON.stringify(path)},"changes":[`;
   const time = outputTimeFormat(terminal);
   const differ = new ZnodeDiffer();
-  await withHistory(context, async ({ history }) => {
-    const list = history.changes(path, {
+  await withHistory(context, async (client) => {
+    const list = client.history.changes(path, {
       recursive: options.recursive === true,
       withData,
       ...(since !== undefined && { since }),
@@ -68,10 +68,26 @@ export async function log(context: Context, path: string, options: LogOptions): 
     if (hasMore) terminal.note(`${found}; there are more: raise -n, or use -n 0 for all`);
     else if (range === null || (since !== undefined && !isTruncated)) terminal.note(found);
     else terminal.note(`${found}; the history begins at ${pointText(range.first)}${isTruncated ? ', so older changes are missing' : ''}`);
+    if (await isUnreadable(client, path))
+      terminal.note(
+        `permission denied: you may not read ${escapeControlsInLine(path)}, so changes are omitted unless you could read it then`,
+      );
+    else if (count === 0) terminal.note('changes to znodes that you had no permission to read are omitted');
     if (count === 0 && writer?.includes(':') === true)
       terminal.note('an identity matches only on znodes for which you had the admin permission');
     if (count === 0 && options.recursive !== true && !isJson) terminal.note('use -r to include the changes to descendants');
   });
+}
+
+/** Uses an ordinary read, so the answer reveals nothing that is hidden from the caller, such as whether there are omitted changes. */
+async function isUnreadable(client: GroveClient, path: string): Promise<boolean> {
+  try {
+    await client.getData(path);
+    return false;
+  } catch (error) {
+    if (error instanceof GroveError) return error.code === ErrorCode.NOAUTH;
+    throw error;
+  }
 }
 
 /** Returns true if the history begins after the start of the requested period. */
