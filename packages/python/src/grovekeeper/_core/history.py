@@ -124,7 +124,9 @@ async def list_changes(
 ) -> list[pb.ListChangesResponse]:
     """Lists changes. A replica whose history does not reach back to `since` counts as COMPACTED."""
 
-    def check_range(response: pb.ListChangesResponse) -> None:
+    def check(response: pb.ListChangesResponse) -> None:
+        if not all(_is_written_by(change, request.writer) for change in response.changes):
+            raise errors.UnimplementedError("the replica is too old to filter by writer; upgrade it", request.path)
         first, since = response.range.first, request.since
         field = since.WhichOneof("moment")
         if field is not None and first.zxid > 0 and getattr(first, field) > getattr(since, field):
@@ -132,7 +134,13 @@ async def list_changes(
             detail = f"the history begins at {time} (zxid {first.zxid}); omit `since` to list the retained changes"
             raise errors.CompactedError(detail, request.path)
 
-    return await collect(connection, "ListChanges", request, pb.ListChangesResponse, timeout, check_range)
+    return await collect(connection, "ListChanges", request, pb.ListChangesResponse, timeout, check)
+
+
+def _is_written_by(change: pb.Change, writer: str) -> bool:
+    """Returns whether a change matches a writer filter. A digest identity matches with or without its redacted hash."""
+    names = {f"{identity.scheme}:{identity.id}" for identity in change.identities}
+    return writer in ("", str(change.session_id), *names) or (writer.startswith("digest:") and f"{writer}:x" in names)
 
 
 async def restore(
