@@ -339,7 +339,7 @@ describe('a watch whose changes are in memory without their values', () => {
 
   test.each(cases)('in a session, %s', (_, fault, absent) => {
     const setup = withoutValues(fault);
-    const watch = { path: '/w', mode: 'persistentRecursive', types: ['created'], withData: true } as const;
+    const watch = { type: 'addWatch', path: '/w', mode: 'persistentRecursive', types: ['created'], withData: true } as const;
     const client = setup.session(setup.setWatches({ persistentWatches: [watch] }));
     setup.settle();
     expect([client.answerTo(1).code, pathsOf(client)]).toEqual([0, setup.paths]);
@@ -350,7 +350,7 @@ describe('a watch whose changes are in memory without their values', () => {
     const setup = withoutValues(() => null);
     setup.writer.do(create('/brief'));
     setup.writer.do({ type: 'delete', path: '/brief', version: null });
-    const watch = { path: '/w', mode: 'persistentRecursive', types: ['created'], withData: true } as const;
+    const watch = { type: 'addWatch', path: '/w', mode: 'persistentRecursive', types: ['created'], withData: true } as const;
     const client = setup.session(setup.setWatches({ persistentWatches: [watch], existsPaths: ['/brief'] }));
     setup.settle();
     expect([pathsOf(client), setup.reads]).toEqual([[...setup.paths, '/brief'], 1]);
