@@ -17,6 +17,7 @@ export interface Timers {
 export class HeadWriter {
   /** The last head that was stored. */
   written: Head | null = null;
+  private writtenMs = -Infinity;
   private attemptedMs = -Infinity;
   /** The time from which `BURST` writes are available again. */
   private refilledMs = -Infinity;
@@ -31,9 +32,8 @@ export class HeadWriter {
     const { written } = this;
     const nowMs = this.timers.nowMs();
     if (nowMs - this.attemptedMs < SPACING_MS) return;
-    // A head that only reports the passing of time must not use up the burst.
-    const borrowed = written?.index === head.index ? 0 : BURST - 1;
-    if (written?.snapshot !== head.snapshot || nowMs >= this.refilledMs - borrowed * AVERAGE_MS) await this.write(head);
+    const dueMs = written?.index === head.index ? Infinity : this.refilledMs - (BURST - 1) * AVERAGE_MS;
+    if (written?.snapshot !== head.snapshot || nowMs >= Math.min(dueMs, this.writtenMs + AVERAGE_MS)) await this.write(head);
   }
 
   async writeIfChanged(head: Head): Promise<void> {
@@ -48,7 +48,11 @@ export class HeadWriter {
     } finally {
       this.attemptedMs = this.timers.nowMs();
     }
+    const isChanged = this.written?.index !== head.index || this.written.snapshot !== head.snapshot;
     this.written = head;
+    this.writtenMs = this.attemptedMs;
+    // A head that only reports the passing of time must not keep the burst from refilling.
+    if (!isChanged) return;
     this.refilledMs = Math.min(Math.max(this.refilledMs, this.attemptedMs) + AVERAGE_MS, this.attemptedMs + BURST * AVERAGE_MS);
   }
 }

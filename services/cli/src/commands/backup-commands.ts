@@ -89,7 +89,8 @@ on this machine, compares its znodes with the backup, and writes to it. It then 
 Ctrl-C. It changes neither the backup nor a running cluster.
 
 The exit code is 1 if the newest backup cannot be recovered or is older than --max-age. If BACKUP has backups of
-several clusters, select one with --cluster-id.
+several clusters, select one with --cluster-id. An idle cluster renews the date of its continuous backup every 30 s,
+so use a --max-age of at least 1m.
 
 The drill needs memory for two copies of the tree, and space in TMPDIR for one. While it runs, the replica serves
 the backup's data on a loopback port, under the backup's ACLs and access policy.
