@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { lstatSync, readFileSync, readdirSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
+import { lstatSync, mkdirSync, readFileSync, readdirSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { SavedState, openBackup, writeBackup } from '@grove/backup';
@@ -222,6 +222,22 @@ describe('grove backup inspect', () => {
     expect(ran).toMatchObject({ code, out: '' });
     expect(ran.err.split('\n')[0]).toContain(line.replaceAll('FILE', file));
   });
+});
+
+const TIMELINE = '00000000-0000-0000-0000-000000000000';
+
+test.each([
+  [['inspect'], [`${TIMELINE}.one`, `${TIMELINE}.two`], /URLs:\n {2}\S+\.one {2}no snapshot\n {2}\S+\.two {2}no snapshot\n$/],
+  [['inspect', '--json'], [`${TIMELINE}.one`, `${TIMELINE}.two`], /URLs:\n.*\.one .*\n.*\.two /],
+  [['list'], ['full', 'heads'], /is a renamed timeline; a copy must keep the name/],
+  [['drill'], ['full', 'heads'], /is a renamed timeline; a copy must keep the name/],
+  [['list'], ['copy'], /contains no continuous backup.*a copy must keep the name/],
+  [['verify'], ['a.backup', 'b.backup'], /name one file, such as \S+\/b\.backup\n$/],
+])('grove backup %j on a directory with %j names the remedy', async (args, names, message) => {
+  for (const name of names) mkdirSync(join(file, name), { recursive: true });
+  const { code, err } = await backup([...args, file]);
+  expect(err).toMatch(message);
+  expect(code).toBe(1);
 });
 
 test('grove snapshot is a hidden alias', async () => {

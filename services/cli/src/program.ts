@@ -18,7 +18,7 @@ import { Interrupted, newContext } from './client/context';
 import type { Context, GlobalOptions } from './client/context';
 import { resolveCluster } from './client/resolve-cluster';
 import { addDiagnosisCommands } from './commands/diagnosis-commands';
-import { CliError, formatError } from './errors/cli-error';
+import { CliError, formatErrorLines } from './errors/cli-error';
 import { addLockCommands } from './commands/lock-commands';
 import { colored } from './output/piece';
 import { screenOf } from './output/screen';
@@ -217,7 +217,7 @@ function addStartCommand(program: Command, { terminal, setExitCode }: Invocation
 function reportError(error: unknown, terminal: Terminal): number {
   if (error instanceof CommanderError) return error.exitCode === 0 ? 0 : 2;
   if (error instanceof Interrupted) return 130;
-  screenOf(terminal).note(colored('red', 'grove:'), ` ${formatError(error)}`);
+  screenOf(terminal).note(colored('red', 'grove:'), ` ${formatErrorLines(error)}`);
   return error instanceof CliError ? error.exitCode : 1;
 }
 

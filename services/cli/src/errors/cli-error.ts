@@ -75,13 +75,18 @@ function hintOf(error: GroveError): string | undefined {
   return character === null ? hints.get(error.code) : `the path contains ${character}; ${PATH_CHARACTER_RULE}`;
 }
 
-/** Formats an error as one line for stderr. */
+/** Formats an error as one line, for use within another message or a table. */
 export function formatError(error: unknown): string {
+  return error instanceof CliError ? error.message : formatErrorLines(error).replaceAll(/\s*\n\s*/g, ' ');
+}
+
+/** Formats an error for stderr, and keeps its line breaks. */
+export function formatErrorLines(error: unknown): string {
   if (error instanceof CliError) return error.message;
   if (error instanceof GroveError) {
     const hint = hintOf(error);
     return hint === undefined ? error.message : `${error.message} (${hint})`;
   }
   const message = typeof error === 'object' && error !== null && 'message' in error ? error.message : error;
-  return String(message).split('\n')[0] ?? '';
+  return String(message).trimEnd();
 }
