@@ -12,7 +12,7 @@ import { CallerViews } from './operations/caller-views';
 import { CommandExecutor } from './operations/command-executor';
 import { MultiExecutor } from './operations/multi-executor';
 import { isRead } from './operations/operation';
-import { beginNewCluster } from './operations/new-cluster';
+import { beginNewCluster, sequenceCounters } from './operations/new-cluster';
 import { OperationAudit } from './operations/operation-audit';
 import { OperationDecoder } from './operations/operation-decoder';
 import { ownedEphemerals } from './operations/owned-ephemerals';
@@ -158,6 +158,10 @@ export class Tree implements TreeApi {
 
   get sequenceFloor(): number {
     return this.state.store.sequenceFloor;
+  }
+
+  sequenceCounters(): Map<string, number> {
+    return sequenceCounters(this.state);
   }
 
   get lastTimeMs(): number {

@@ -329,6 +329,8 @@ export interface TreeApi {
   readonly purgeZxid: number;
   /** The lowest number in a new sequential name. It is 0 unless the cluster was recovered at feature level 5 or above. */
   readonly sequenceFloor: number;
+  /** Returns the next sequence number of each parent, by path, unless that is the floor. It scans all znodes. */
+  sequenceCounters(): Map<string, number>;
   /** Drops the change history and the cached values up to the last purge. Snapshots omit those changes even before this call. */
   dropPurgedChanges(): void;
   /** Does a bounded amount of memory defragmentation. Call it several times per second. */

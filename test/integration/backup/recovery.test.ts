@@ -1,7 +1,7 @@
 import { execFile, spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
-import { readdirSync, renameSync, rmSync } from 'node:fs';
+import { cpSync, readdirSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { connect } from '@grove/client';
 import { GroveCluster } from '../../cluster/grove-cluster';
@@ -261,3 +261,35 @@ function grove(args: readonly string[]): Promise<void> {
     });
   });
 }
+
+test('a recovery starts a million sequence numbers above the directory that it replaces, and above those set aside', async () => {
+  const cluster = await GroveCluster.start({ name: 'recovery-counters', replicas: 1 });
+  const nextNumber = async (): Promise<number> => {
+    const client = await connect({ endpoints: cluster.endpoints() });
+    const { path } = await client.create('/item-', '', { sequential: true });
+    await client.close();
+    await cluster.kill(1);
+    return Number(path.slice(-10));
+  };
+  try {
+    const directory = cluster.dataDirectory(1);
+    const copy = `${directory}.copy`;
+    let previous = await nextNumber();
+    cpSync(directory, copy, { recursive: true });
+    for (const isSetAside of [false, false, true]) {
+      if (isSetAside) {
+        cpSync(directory, `${directory}.last`, { recursive: true });
+        rmSync(directory, { recursive: true });
+        cpSync(`${directory}.last`, join(directory, 'before-recovery-1'), { recursive: true });
+      }
+      expect((await recover(cluster, 1, '--from', copy)).code).toBe(0);
+      cluster.startReplica(1);
+      await cluster.waitReady();
+      const number = await nextNumber();
+      expect(number).toBeGreaterThan(previous + 1_000_000);
+      previous = number;
+    }
+  } finally {
+    await cluster.close();
+  }
+});

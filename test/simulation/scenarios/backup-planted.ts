@@ -1,4 +1,5 @@
 import { createRequire } from 'node:module';
+import { BackupReader } from '@grove/continuous-backup';
 import type * as ObjectNames from '@grove/continuous-backup/dist/format/object-names';
 import { TermShipper } from '@grove/continuous-backup/dist/shipping/term-shipper';
 import type { beginRecoveredCluster } from '@grove/engine';
@@ -49,6 +50,11 @@ export const BACKUP_FAULTS: Readonly<Record<string, BackupFault>> = {
           },
       ),
   },
+  'known-counters-ignored': {
+    violates: 'name',
+    seed: 4,
+    plant: () => replace(BackupReader.prototype, 'otherStates', () => () => Promise.resolve([])),
+  },
   'recoveries-start-alike': {
     violates: 'token',
     seed: 1,
@@ -68,7 +74,7 @@ export const BACKUP_FAULTS: Readonly<Record<string, BackupFault>> = {
   },
   'abandoned-time-claimed': {
     violates: 'answer',
-    seed: 8,
+    seed: 10,
     plant: () =>
       replace(
         exportsOf('@grove/continuous-backup/dist/format/object-names'),
@@ -110,7 +116,7 @@ export const BACKUP_FAULTS: Readonly<Record<string, BackupFault>> = {
   },
   'purge-keeps-log': {
     violates: 'purge',
-    seed: 2,
+    seed: 3,
     plant: () => replace(SnapshotSchedule.prototype, 'compactTo', () => (_index: number, done: () => void) => done()),
   },
   'purge-ignores-backup': {
@@ -120,7 +126,7 @@ export const BACKUP_FAULTS: Readonly<Record<string, BackupFault>> = {
   },
   'merged-object-missed': {
     violates: 'verification',
-    seed: 20,
+    seed: 73,
     plant: () => replace(exportsOf('@grove/continuous-backup/dist/format/log-path'), 'covers', () => () => false),
   },
 };

@@ -24,12 +24,17 @@ const FAULT_EVERY_MS = 1_200;
 const PURGE_EVERY_MS = 4_000;
 const SETTLED_MS_MAX = 30_000;
 const QUEUES = 4;
+/** Stands in for more sequential names than a run can create, and than a recovery skips by default. */
+const SEQUENCE_JUMP = 20_000_000;
+const SEQUENCE_SKIP = 1_000_000;
 
 interface BackupPlan extends ShipperPlan {
   /** If true, the storage never fails, the log is not compacted for its size, and replicas have one short fault at a time. */
   readonly isHealthy: boolean;
   readonly hasWrongClock: boolean;
   readonly hasPurges: boolean;
+  /** If true, sequence counters jump, and a recovery reads the counters of all timelines. */
+  readonly hasBusyQueues: boolean;
   readonly recoveries: number;
 }
 
@@ -53,6 +58,12 @@ export class BackupRun implements ReplicaListener {
   private readonly timelines = [this.timeline];
   /** The acknowledged sequential names and fencing tokens of all timelines. */
   private readonly issued = new Set<string | number>();
+  private readonly names: {
+    readonly timeline: ReferenceTimeline;
+    readonly parent: string;
+    readonly number: number;
+    readonly atMs: number;
+  }[] = [];
   private values = 0;
 
   constructor(seed: number) {
@@ -62,6 +73,7 @@ export class BackupRun implements ReplicaListener {
       isHealthy,
       hasWrongClock: random.chance(0.3),
       hasPurges: random.chance(0.5),
+      hasBusyQueues: seed % 2 === 0,
       recoveries: random.pick([1, 1, 2, 3]),
       intervalMs: random.pick([300, 700, 2_000]),
       retentionMs: random.pick([4_000, 8_000, DAY_MS]),
@@ -228,7 +240,10 @@ export class BackupRun implements ReplicaListener {
     const replica = random.pick(cluster.replicas);
     if (this.plan.hasWrongClock && random.chance(0.3)) replica.clockErrorMs = random.between(-DAY_MS, DAY_MS);
     const lineage = { clusterId: header.clusterId, earlierClusterIds: header.earlierClusterIds };
-    const begun = await cluster.recover(replica, { tree, lineage, term: 0, ...(await answer.reader.highWaterMarks(answer.catalog)) });
+    const { reader, catalog } = answer;
+    const moment = { type: 'zxid', zxid: header.zxid } as const;
+    const otherStates = this.plan.hasBusyQueues ? await reader.otherStates(catalog, moment, { onProgress: () => {} }, () => {}) : [];
+    const begun = await cluster.recover(replica, { tree, lineage, term: 0, otherStates, ...(await reader.highWaterMarks(catalog)) });
     replica.clockErrorMs = 0;
     this.timeline = new ReferenceTimeline({ ...begun, source, sourceZxid: header.zxid, sequenceFloor: tree.sequenceFloor });
     this.timelines.push(this.timeline);
@@ -249,9 +264,20 @@ export class BackupRun implements ReplicaListener {
       this.send(cluster, { ...create, path: parent, sequential: false }, () => undefined);
       return;
     }
+    const { timeline, names } = this;
+    if (this.plan.hasBusyQueues && random.chance(0.1)) {
+      const next = Math.max(0, ...names.map(({ number }) => number)) + SEQUENCE_JUMP;
+      this.send(cluster, { type: 'advanceSequence', path: parent, next }, () => undefined);
+      return;
+    }
+    const backedUp = names.filter((name) => name.timeline !== timeline && name.parent === parent && name.atMs < name.timeline.completeMs);
     const earlierTokens = this.timelines.slice(0, -1).flatMap(({ writes }) => writes.map(({ zxid }) => zxid));
     this.send(cluster, { ...create, path: `${parent}/item-`, sequential: true }, (path, token) => {
       if (issued.has(path)) this.report('name', `${path} was issued before`);
+      const number = Number(path.slice(-10));
+      const near = backedUp.find((name) => number < name.number + SEQUENCE_SKIP);
+      if (this.plan.hasBusyQueues && near !== undefined) this.report('name', `${path} is not a full skip above ${near.number}`);
+      names.push({ timeline, parent, number, atMs: this.loop.nowMs });
       if (issued.has(token)) this.report('token', `the fencing token ${token} was issued before`);
       // Recovery requires a correct clock to pass the zxids that no backup has.
       else if (!this.plan.hasWrongClock && token < Math.max(...earlierTokens))

@@ -1,20 +1,22 @@
 import { basename, dirname } from 'node:path';
 import { streamBackup, writeBackup } from '@grove/backup';
+import { sequenceMarksOf } from '@grove/engine';
+import type { SequenceMarks } from '@grove/engine';
 import { decrypterFor } from '../format/encryption';
 import type { Cipher } from '../format/encryption';
-import { clusterIdOf } from '../format/object-names';
+import { SNAPSHOTS, clusterIdOf } from '../format/object-names';
 import { Timeline } from '../format/timeline';
 import { locationText } from '../storage/location';
 import type { Location, S3Options } from '../storage/location';
-import { collect } from '../storage/object-storage';
+import { collect, messageOf } from '../storage/object-storage';
 import type { ObjectStorage } from '../storage/object-storage';
 import { openStorage } from '../storage/open-storage';
 import { readCatalog } from './catalog';
 import type { Catalog } from './catalog';
 import { pointText } from './moment';
-import type { Point } from './moment';
-import { UnrecoverableError } from './past-state';
-import type { PastState } from './past-state';
+import type { Moment, Point } from './moment';
+import { UnrecoverableError, readState } from './past-state';
+import type { PastState, ReadOptions } from './past-state';
 
 const CHUNK_BYTES = 1024 * 1024;
 
@@ -43,7 +45,7 @@ export class BackupReader {
     try {
       const reader = await BackupReader.over(storage, decrypter, only);
       if (reader !== null) return reader;
-      throw new UnrecoverableError(`${locationText(location)} contains no continuous backup; use the replicas' --backup-url`);
+      throw new UnrecoverableError(`${locationText(location)} ${await describeOtherContent(storage, only)}`);
     } catch (error) {
       storage.close();
       throw error;
@@ -85,7 +87,7 @@ export class BackupReader {
     let newest = { zxid: 0, timeMs: 0 };
     let zxid = 0;
     let sequenceFloor = 0;
-    for (const timeline of this.timelines.filter(({ name }) => clusterIdOf(name) === clusterIdOf(catalog.timeline.name))) {
+    for (const timeline of this.timelinesOfCluster(catalog)) {
       const { head, snapshots, logs } = timeline === catalog.timeline ? catalog : await readCatalog(timeline);
       const ends = [...snapshots, ...logs, { index: head?.index ?? 0, timeMs: head?.completeMs ?? 0 }];
       for (const { index, timeMs } of ends) {
@@ -98,9 +100,44 @@ export class BackupReader {
     return { newest: { ...newest, zxid }, sequenceFloor };
   }
 
+  /** Returns the sequence counters at the end of each timeline of the cluster, except for the state at `moment` itself. */
+  async otherStates(
+    catalog: Catalog,
+    moment: Moment,
+    options: ReadOptions,
+    onUnreadable: (url: string, reason: string) => void,
+  ): Promise<SequenceMarks[]> {
+    const isLatest = moment.type === 'latest' || (moment.type === 'zxid' && moment.zxid === catalog.periods.at(-1)?.to.zxid);
+    const states: SequenceMarks[] = [];
+    for (const timeline of this.timelinesOfCluster(catalog)) {
+      if (timeline === catalog.timeline && isLatest) continue;
+      try {
+        states.push(sequenceMarksOf((await readState(await readCatalog(timeline), { type: 'latest' }, options)).tree));
+      } catch (error) {
+        // A damaged timeline, or one with another key, must not prevent the recovery of an intact moment.
+        onUnreadable(timeline.url, messageOf(error));
+      }
+    }
+    return states;
+  }
+
   close(): void {
     this.storage.close();
   }
+
+  private timelinesOfCluster({ timeline }: Catalog): Timeline[] {
+    return this.timelines.filter(({ name }) => clusterIdOf(name) === clusterIdOf(timeline.name));
+  }
+}
+
+/** Completes the error message for a location without a timeline. */
+async function describeOtherContent(storage: ObjectStorage, only: string | null): Promise<string> {
+  const names = only === null ? await collect(storage.list('')) : [];
+  const keepName = 'a copy must keep the name of its timeline, which is the start of "key" in heads/*.json';
+  if (names.some((name) => `${name}/` === SNAPSHOTS)) return `is a renamed timeline; ${keepName}`;
+  const file = names.filter((name) => name.endsWith('.backup')).at(-1);
+  if (file !== undefined) return `contains backup files, not a continuous backup; name one file, such as ${storage.urlOf(file)}`;
+  return `contains no continuous backup; use the replicas' --backup-url${names.length === 0 ? '' : ` (${keepName})`}`;
 }
 
 function parentOf(location: Location): Location {

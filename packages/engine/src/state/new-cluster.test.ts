@@ -1,8 +1,8 @@
 import { ErrorCode } from '@grove/wire';
 import { TestClient, TestCluster, create } from '../testing/test-cluster';
 import type { TestAnswer, TestReplica } from '../testing/test-cluster';
-import { beginRecoveredCluster, firstZxid, readDataDir } from './new-cluster';
-import type { RescuedDataDir } from './new-cluster';
+import { beginRecoveredCluster, firstZxid, readDataDir, skipForAge } from './new-cluster';
+import type { RescuedDataDir, SequenceMarks } from './new-cluster';
 
 function read(cluster: TestCluster, replica: TestReplica): RescuedDataDir {
   let read: RescuedDataDir | null = null;
@@ -21,8 +21,9 @@ function read(cluster: TestCluster, replica: TestReplica): RescuedDataDir {
 }
 
 /** Recovers a new cluster from this replica's data directory, and wipes the other replicas. */
-function recovered(cluster: TestCluster, from: TestReplica): number {
-  const rescued = read(cluster, from);
+function recovered(cluster: TestCluster, from: TestReplica, other?: Partial<SequenceMarks>): number {
+  const state = read(cluster, from);
+  const rescued = { ...state, otherStates: [{ clusterId: state.tree.clusterId, floor: 0, counters: new Map(), ...other }] };
   const fresh = cluster.replaced(from);
   let begun = 0;
   beginRecoveredCluster(cluster.options(from.id), fresh.newProcess(), rescued, (error, zxid) => {
@@ -132,6 +133,27 @@ test.each([
   expect(numbers).toEqual([first, first + 1, second, second + 1]);
   expect(first).toBeGreaterThanOrEqual(1_000_000);
   expect(second).toBeGreaterThan(first + 1_000);
+});
+
+test.each([
+  ['the floor', { floor: 50_000_000 }, 51],
+  ['a counter', { counters: new Map([['/n1', 50_000_000]]) }, 51],
+  ['the counter of a lost parent', { counters: new Map([['/lost', 50_000_000]]) }, 51],
+  ['nothing of another cluster', { clusterId: 'another', floor: 50_000_000 }, 1],
+])('of another known state, a recovery passes %s', (_, other, millions) => {
+  const { cluster } = written();
+  cluster.untilConverged();
+  for (const replica of cluster.replicas) replica.crash();
+  recovered(cluster, cluster.replica(1), other);
+  cluster.start();
+  cluster.untilReady();
+  const next = new TestClient(cluster).open(1, 40_000).do(create('/n1/item-', '', 'persistent', true));
+  expect(Math.floor(numberOf(next) / 1_000_000)).toBe(millions);
+});
+
+test.each([0, 240_000, 86_400_000, 3e11])('recoveries are a million apart after a minute and a tenth of the age of %d ms', (ageMs) => {
+  expect(skipForAge(1.1 * ageMs + 60_000) - skipForAge(ageMs)).toBeGreaterThanOrEqual(1_000_000);
+  expect(skipForAge(ageMs)).toBeLessThan(140_000_000);
 });
 
 test('a later recovery starts above every zxid that an earlier recovery can have reached', () => {

@@ -24,6 +24,16 @@ export interface RescuedState {
   readonly newest?: { readonly zxid: number; readonly timeMs: number };
   /** The highest sequence floor that an earlier recovery of the cluster is known to have set. */
   readonly sequenceFloor?: number;
+  /** The other states that the recovery could read. Those of other clusters are ignored. */
+  readonly otherStates?: readonly SequenceMarks[];
+}
+
+/** The sequence numbers that a state would issue next. */
+export interface SequenceMarks {
+  readonly clusterId: string;
+  readonly floor: number;
+  /** The counters above the floor, by the parent's path. */
+  readonly counters: ReadonlyMap<string, number>;
 }
 
 /** Everything that offline recovery reads from a data directory. */
@@ -60,19 +70,32 @@ export function firstZxid(newestKnown: number, newestMs: number, wallMs: number,
   return newestKnown + ZXID_GAP + Math.max(0, Math.floor(wallMs - newestMs)) * ZXIDS_PER_MS;
 }
 
-const SKIP_PER_ROOT_SECOND = 50_000;
-const SKIP_BY_CLOCK_MAX = 200_000_000;
-
 /**
- * Returns how many sequence numbers a recovery skips in addition to the fixed amount. It passes the floor of every known recovery. An
- * earlier recovery from the same source may be unknown, so the skip also grows with the source's age: with its square root, because
- * sequence numbers have only 31 bits.
+ * An earlier recovery from the same source may be unknown, so the skip grows with the source's age: with its logarithm, because sequence
+ * numbers have only 31 bits. It grows by a million whenever the age plus `AGE_OFFSET_MS` grows by a tenth.
  */
-function extraSequenceSkip({ tree, newest, sequenceFloor = 0 }: RescuedState, wallMs: number): number {
+const SKIP_PER_LOG_AGE = 10_500_000;
+const AGE_OFFSET_MS = 600_000;
+
+export function skipForAge(ageMs: number): number {
+  return Math.floor(SKIP_PER_LOG_AGE * Math.log1p(Math.abs(ageMs) / AGE_OFFSET_MS));
+}
+
+export function sequenceMarksOf(tree: TreeApi): SequenceMarks {
+  return { clusterId: tree.clusterId, floor: tree.sequenceFloor, counters: tree.sequenceCounters() };
+}
+
+/** Returns how many sequence numbers a recovery skips in addition to the fixed amount. It passes every known counter of the cluster. */
+function extraSequenceSkip({ tree, newest, sequenceFloor = 0, otherStates = [] }: RescuedState, wallMs: number): number {
+  const own = sequenceMarksOf(tree);
+  let lead = Math.max(0, sequenceFloor - own.floor);
+  for (const { floor, counters } of otherStates.filter(({ clusterId }) => clusterId === own.clusterId)) {
+    lead = Math.max(lead, floor - own.floor);
+    for (const [path, counter] of counters) lead = Math.max(lead, counter - (own.counters.get(path) ?? own.floor));
+  }
   // Without floors, only the age of the state itself orders two recoveries.
   const sourceMs = tree.featureLevel >= Feature.sequenceFloor && newest !== undefined ? newest.timeMs : tree.lastTimeMs;
-  const byClock = sourceMs === 0 ? 0 : Math.floor(SKIP_PER_ROOT_SECOND * Math.sqrt(Math.abs(wallMs - sourceMs) / 1_000));
-  return Math.max(0, sequenceFloor - tree.sequenceFloor) + Math.min(byClock, SKIP_BY_CLOCK_MAX);
+  return lead + (sourceMs === 0 ? 0 : skipForAge(wallMs - sourceMs));
 }
 
 export const noopEvents: ApplyEvents = {

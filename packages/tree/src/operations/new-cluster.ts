@@ -1,3 +1,4 @@
+import { decodeUtf8 } from '@grove/wire';
 import { Feature } from '../feature-level';
 import { Field, RowKind } from '../memory/znode-columns';
 import type { TreeState } from '../state/tree-state';
@@ -34,4 +35,15 @@ export function beginNewCluster(state: TreeState, sessionEntries: SessionExecuto
     columns.set(row, Field.creations, advanced(creations));
     store.endChange(row);
   }
+}
+
+export function sequenceCounters({ store }: TreeState): Map<string, number> {
+  const { columns } = store;
+  const counters = new Map<string, number>();
+  for (let row = 1; row < columns.rowLimit; row += 1) {
+    if (columns.get(row, Field.kind) === RowKind.free) continue;
+    const creations = columns.get(row, Field.creations);
+    if (creations > store.sequenceFloor) counters.set(decodeUtf8(store.pathOf(row)) ?? '', creations);
+  }
+  return counters;
 }

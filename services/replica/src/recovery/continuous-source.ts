@@ -10,6 +10,10 @@ import type { Configuration } from '../configuration/configuration';
 
 const PROGRESS_MS = 1_000;
 
+export function unknownCountersWarning(source: string, reason: string): string {
+  return `warning: cannot read the sequence counters of ${source}, so its sequential names may repeat: ${reason}`;
+}
+
 /** Reads the state at a moment from a continuous backup. `summary` describes it for the operator. */
 export async function readContinuousBackup(
   { engine, backup }: Configuration,
@@ -29,6 +33,9 @@ export async function readContinuousBackup(
       reportedMs = performance.now();
       progress(`${line} …`);
     };
+    const otherStates = await reader.otherStates(catalog, source.moment, { engine, onProgress }, (other, reason) =>
+      progress(unknownCountersWarning(other, reason)),
+    );
     const { tree, header, warnings } = await readState(catalog, source.moment, { engine, onProgress });
     for (const warning of warnings) progress(`warning: ${warning}; other objects were used instead`);
     const { clusterId, earlierClusterIds } = header;
@@ -39,7 +46,7 @@ export async function readContinuousBackup(
         ? `The backup continues to ${pointText(end)}. Those later writes are left out.`
         : `Writes after ${new Date(end.timeMs).toISOString()} are not in the backup.`,
     ];
-    return { tree, lineage: { clusterId, earlierClusterIds }, term: 0, ...(await reader.highWaterMarks(catalog)), summary };
+    return { tree, lineage: { clusterId, earlierClusterIds }, term: 0, ...(await reader.highWaterMarks(catalog)), otherStates, summary };
   } finally {
     reader.close();
   }

@@ -2,10 +2,10 @@ import { randomBytes } from 'node:crypto';
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
 import { openBackup } from '@grove/backup';
-import { clusterIdOf } from '@grove/continuous-backup/dist/format/object-names';
+import { SNAPSHOTS, clusterIdOf } from '@grove/continuous-backup/dist/format/object-names';
 import { locationText } from '@grove/continuous-backup/dist/storage/location';
-import { beginRecoveredCluster, readDataDir, savedStateLoader } from '@grove/engine';
-import type { EnginePorts, PeerTransport, RescuedState, RescuedDataDir } from '@grove/engine';
+import { beginRecoveredCluster, readDataDir, savedStateLoader, sequenceMarksOf } from '@grove/engine';
+import type { EnginePorts, PeerTransport, RescuedState, RescuedDataDir, SequenceMarks } from '@grove/engine';
 import { votersOf } from '@grove/raft';
 import type { Configuration } from '../configuration/configuration';
 import { openStores, type OpenOptions } from '../disk/stores';
@@ -13,8 +13,8 @@ import { identify } from '../peers/identify';
 import { SystemClock } from '../process/clock';
 import { SystemRandom } from '../process/random';
 import type { RecoveryArguments } from './arguments';
-import { readContinuousBackup } from './continuous-source';
-import { StagingDirectory, listStores } from './staging-directory';
+import { readContinuousBackup, unknownCountersWarning } from './continuous-source';
+import { StagingDirectory, listStates, listStores } from './staging-directory';
 import { recoveryHost } from './recovery-host';
 
 export interface RecoveryOutput {
@@ -58,6 +58,8 @@ export async function recoverCluster(
   // Open and close the target data directory, to verify that no running replica holds its lock.
   if (!isInPlace && isTargetUsed) await withStores<boolean>(target, output, (_ports, done) => done(null, true));
 
+  // These states are read first, so that only one tree is in use at a time.
+  const replaced = await readReplacedStates(configuration, target, source, output);
   let state: Source;
   if (location !== null) {
     const moment = at ?? { type: 'latest' };
@@ -71,11 +73,12 @@ export async function recoverCluster(
   const { znodeCount, sessionCount, clusterId: sourceClusterId } = state.tree;
 
   output.progress('writing the recovered data …');
+  const otherStates = [...replaced, ...(state.otherStates ?? [])];
   const volume = new StagingDirectory(target);
   let zxid: number;
   try {
     zxid = await withStores(volume.directory, output, (ports, done) =>
-      beginRecoveredCluster(configuration.engine, ports, { ...state, needsNewClusterId }, done),
+      beginRecoveredCluster(configuration.engine, ports, { ...state, otherStates, needsNewClusterId }, done),
     );
   } catch (error) {
     volume.discard();
@@ -97,10 +100,30 @@ export async function recoverCluster(
   );
 }
 
-/** Returns true if a path is a timeline of a continuous backup, or a directory of timelines. */
+/** Returns the sequence counters of the states in the target directory. That data may be the reason for the recovery, so it may be unreadable. */
+async function readReplacedStates(
+  configuration: Configuration,
+  target: string,
+  source: string,
+  output: RecoveryOutput,
+): Promise<SequenceMarks[]> {
+  const states: SequenceMarks[] = [];
+  for (const directory of listStates(target).filter((each) => each !== source)) {
+    try {
+      states.push(sequenceMarksOf((await readDataDirectory(configuration, directory, output)).tree));
+    } catch (error) {
+      output.progress(unknownCountersWarning(directory, (error as Error).message));
+    }
+  }
+  return states;
+}
+
+/** Returns true for a timeline or a directory of timelines, and for a directory that is easily mistaken for one, which the reader explains. */
 function isContinuousBackup(path: string): boolean {
   if (!statSync(path).isDirectory() || listStores(path).length > 0) return false;
-  return [basename(path), ...readdirSync(path)].some((name) => clusterIdOf(name) !== null);
+  return [basename(path), ...readdirSync(path)].some(
+    (name) => clusterIdOf(name) !== null || `${name}/` === SNAPSHOTS || name.endsWith('.backup'),
+  );
 }
 
 function describeClusterId(source: string, recovered: string): string {

@@ -9,12 +9,20 @@ import { syncDirectory } from '../disk/sync-directory';
  */
 const STORE_NAMES = ['log', 'snapshots', 'journal', 'witness'] as const;
 const STAGING_NAME = 'recovering';
+const KEPT_PREFIX = 'before-recovery-';
 
 /** Lists the stores in a data directory, including those set aside as corrupted. The tail marker file (`witness`) is listed last. */
 export function listStores(directory: string): readonly string[] {
   if (!existsSync(directory)) return [];
   const names = readdirSync(directory).filter((name) => STORE_NAMES.some((part) => name === part || name.startsWith(`${part}.`)));
   return names.sort((a, b) => Number(a === 'witness') - Number(b === 'witness'));
+}
+
+/** Lists the data directory and the directories that earlier recoveries have set aside in it, if they have a log. */
+export function listStates(dataDir: string): readonly string[] {
+  if (!existsSync(dataDir)) return [];
+  const kept = readdirSync(dataDir).filter((name) => name.startsWith(KEPT_PREFIX));
+  return [dataDir, ...kept.map((name) => join(dataDir, name))].filter((directory) => existsSync(join(directory, 'log')));
 }
 
 export function discardStagedData(dataDir: string): void {
@@ -46,7 +54,7 @@ export class StagingDirectory {
     // If running as root, give the files to the data directory's owner so that the replica can open them.
     if (process.getuid?.() === 0) chownAll(directory, uid, gid);
     const before = listStores(dataDir);
-    const kept = join(dataDir, `before-recovery-${new Date().toISOString().replaceAll(/[:.]/g, '-')}`);
+    const kept = join(dataDir, `${KEPT_PREFIX}${new Date().toISOString().replaceAll(/[:.]/g, '-')}`);
     if (before.length > 0) {
       mkdirSync(kept, { mode: 0o700 });
       if (process.getuid?.() === 0) chownSync(kept, uid, gid);
