@@ -12,15 +12,12 @@ export function isSequentialName(path: string): boolean {
   return /\d{10}$/.test(path);
 }
 
-/**
- * Returns the counters that continue the numbering of sequential names, by parent, for a source that has no counters. Numbers from
- * 1,000,000,000 are ignored, because they are usually timestamps.
- */
+/** Returns the counters that continue the numbering of sequential names, by parent, for a source that has no counters. */
 export function countersOfNames(paths: Iterable<string>): ReadonlyMap<string, number> {
   const counters = new Map<string, number>();
   for (const path of paths) {
-    const [parent, number] = [parentOf(path), /0\d{9}$/.exec(path)?.[0]];
-    if (number !== undefined) counters.set(parent, Math.max(counters.get(parent) ?? 0, Number(number) + 1));
+    const [parent, number] = [parentOf(path), Number(/\d{10}$/.exec(path)?.[0])];
+    if (number < 2 ** 31 - 1) counters.set(parent, Math.max(counters.get(parent) ?? 0, number + 1));
   }
   return counters;
 }

@@ -7,6 +7,8 @@ import { counterOf, raisingParts } from './counters';
  * disaster recovery adds at least that much to every counter.
  */
 const PLAIN_INCREASE_MAX = 10_000;
+/** The same limit for any other parent. Higher numbers are usually timestamps in the names of imported files. */
+const INCREASE_MAX = 100_000_000;
 
 /** Raises a sequence counter. Returns false if it remains too low, because of a permission, a quota or its size. */
 export async function raiseCounter(cluster: Cluster, path: string, next: number, hasSequentialChild: boolean): Promise<boolean> {
@@ -21,7 +23,7 @@ export async function raiseCounter(cluster: Cluster, path: string, next: number,
   if (found === 'unreadable') return false;
   const stat = found?.stat ?? null;
   let lag = stat === null ? 0 : next - counterOf(stat);
-  if (lag > PLAIN_INCREASE_MAX && !hasSequentialChild) return false;
+  if (lag > (hasSequentialChild ? INCREASE_MAX : PLAIN_INCREASE_MAX)) return false;
   while (lag > 0) {
     const parts = raisingParts(path, Math.min(lag, Math.max(1, cluster.partsMax >>> 1)));
     const outcome = await cluster.write({ type: 'multi', parts });

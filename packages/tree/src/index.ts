@@ -25,3 +25,4 @@ export { openerMarkers, parseOpenerMarker } from './state/session-opener';
 export { importedSecretHash } from './state/imported-secret';
 export { storedAcl, whyNotImportable } from './imports/importable';
 export * from './past';
+export { CREATIONS_MAX } from './operations/new-cluster';

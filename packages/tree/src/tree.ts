@@ -251,11 +251,16 @@ export class Tree implements TreeApi {
     this.state.checkpoint();
   }
 
-  beginNewCluster(zxid: number, clusterId = this.state.clusterId, extraSkip = 0): void {
+  beginNewCluster(
+    zxid: number,
+    clusterId = this.state.clusterId,
+    extraSkip = 0,
+    knownCounters: ReadonlyMap<string, number> = new Map(),
+  ): void {
     this.advanceZxid(zxid);
     this.setClusterId(clusterId);
     this.commands.begin(zxid, this.state.timeMs);
-    beginNewCluster(this.state, this.sessionEntries, extraSkip);
+    beginNewCluster(this.state, this.sessionEntries, extraSkip, knownCounters);
     this.state.quotas.flushStats();
     this.state.checkpoint();
   }

@@ -187,10 +187,10 @@ test('a restore from a backup can be continued by a caller that may not read wha
 
 test('an imported queue accepts new items after the last one', async () => {
   await createChildren('/exported', 0);
-  for (const name of ['i-0000000002', 'i-0000000007', 'at-1735430400']) await client.create(`/exported/${name}`, 'x');
+  for (const name of ['i-0000000002', 'i-1500000007', 'id-9999999999']) await client.create(`/exported/${name}`, 'x');
   await grove(`export /exported ${cluster.directory}/exported`);
   expect(await grove(`import ${cluster.directory}/exported /imported`)).toMatchObject({ code: 0 });
-  expect((await client.create('/imported/i-', '', { sequential: true })).path).toBe('/imported/i-0000000008');
+  expect((await client.create('/imported/i-', '', { sequential: true })).path).toBe('/imported/i-1500000008');
 });
 
 test('a restore reports a container that is now persistent, and restores its children', async () => {

@@ -139,6 +139,17 @@ test.each([
   ['the floor', { floor: 50_000_000 }, 51],
   ['a counter', { counters: new Map([['/n1', 50_000_000]]) }, 51],
   ['the counter of a lost parent', { counters: new Map([['/lost', 50_000_000]]) }, 51],
+  ['a very high counter under its own parent', { counters: new Map([['/n1', 2_000_000_000]]) }, 2_001],
+  [
+    'no very high counter of another parent',
+    {
+      counters: new Map([
+        ['/n2', 2_000_000_000],
+        ['/lost', 2_000_000_000],
+      ]),
+    },
+    1,
+  ],
   ['nothing of another cluster', { clusterId: 'another', floor: 50_000_000 }, 1],
 ])('of another known state, a recovery passes %s', (_, other, millions) => {
   const { cluster } = written();

@@ -1,6 +1,6 @@
 import type { ClusterConfig, LogPosition, Member } from '@grove/raft';
 import { LogStore } from '@grove/storage';
-import { Feature, SnapshotLoader } from '@grove/tree';
+import { CREATIONS_MAX, Feature, SnapshotLoader } from '@grove/tree';
 import type { TreeApi } from '@grove/tree';
 import { clusterIdText, encodeUtf8 } from '@grove/wire';
 import type { Lineage } from '@grove/wire';
@@ -85,17 +85,49 @@ export function sequenceMarksOf(tree: TreeApi): SequenceMarks {
   return { clusterId: tree.clusterId, floor: tree.sequenceFloor, counters: tree.sequenceCounters() };
 }
 
-/** Returns how many sequence numbers a recovery skips in addition to the fixed amount. It passes every known counter of the cluster. */
-function extraSequenceSkip({ tree, newest, sequenceFloor = 0, otherStates = [] }: RescuedState, wallMs: number): number {
+/** Every parent skips the largest known lead of a counter up to this limit. A larger lead would use up the numbers of all parents. */
+const SHARED_LEAD_MAX = 200_000_000;
+
+/**
+ * Returns how many sequence numbers a recovery skips in addition to the fixed amount, so that it passes the known counters of the cluster.
+ * `outliers` has the counters that are too far ahead for that.
+ */
+function extraSequenceSkip(
+  { tree, newest, sequenceFloor = 0, otherStates = [] }: RescuedState,
+  wallMs: number,
+): { extraSkip: number; outliers: Map<string, number> } {
   const own = sequenceMarksOf(tree);
-  let lead = Math.max(0, sequenceFloor - own.floor);
-  for (const { floor, counters } of otherStates.filter(({ clusterId }) => clusterId === own.clusterId)) {
-    lead = Math.max(lead, floor - own.floor);
-    for (const [path, counter] of counters) lead = Math.max(lead, counter - (own.counters.get(path) ?? own.floor));
+  const others = otherStates.filter(({ clusterId }) => clusterId === own.clusterId);
+  const floorLead = Math.max(own.floor, sequenceFloor, ...others.map(({ floor }) => floor)) - own.floor;
+  const outliers = new Map<string, number>();
+  let lead = floorLead;
+  for (const { counters } of others) {
+    for (const [path, counter] of counters) {
+      const ahead = counter - (own.counters.get(path) ?? own.floor);
+      if (ahead > floorLead + SHARED_LEAD_MAX) outliers.set(path, Math.max(counter, outliers.get(path) ?? 0));
+      else lead = Math.max(lead, ahead);
+    }
   }
   // Without floors, only the age of the state itself orders two recoveries.
   const sourceMs = tree.featureLevel >= Feature.sequenceFloor && newest !== undefined ? newest.timeMs : tree.lastTimeMs;
-  return lead + (sourceMs === 0 ? 0 : skipForAge(wallMs - sourceMs));
+  return { extraSkip: lead + (sourceMs === 0 ? 0 : skipForAge(wallMs - sourceMs)), outliers };
+}
+
+/** Names the parents of a recovered tree whose sequential names can repeat. That is no reason to refuse a recovery. */
+function sequenceWarnings(tree: TreeApi, outliers: ReadonlyMap<string, number>): string[] {
+  const exhausted = [...tree.sequenceCounters()].filter(([, counter]) => counter > CREATIONS_MAX).map(([path]) => path);
+  const subjects = tree.sequenceFloor > CREATIONS_MAX ? ['every parent'] : exhausted;
+  return [
+    ...subjects.map(
+      (subject) => `warning: the sequence counter of ${subject} is near its maximum, so sequential names can repeat and wrap around`,
+    ),
+    ...[...outliers]
+      .filter(([path]) => tree.lookup(path) === null)
+      .map(
+        ([path, counter]) =>
+          `warning: ${path} is not in the recovered state, but its sequence counter was ${counter}; if you create it again, raise the counter with AdvanceSequence`,
+      ),
+  ];
 }
 
 export const noopEvents: ApplyEvents = {
@@ -178,7 +210,7 @@ export function beginRecoveredCluster(
 ): void {
   const { tree, lineage, term, needsNewClusterId = false, newest } = rescued;
   const incarnation = newIncarnation(ports);
-  const extraSkip = extraSequenceSkip(rescued, ports.clock.wallMs());
+  const { extraSkip, outliers } = extraSequenceSkip(rescued, ports.clock.wallMs());
   const own = { clusterId: newIncarnation(ports), earlierClusterIds: [...new Set([...lineage.earlierClusterIds, lineage.clusterId])] };
   const config: ClusterConfig = {
     members: options.initialMembers.map((member): Member =>
@@ -188,7 +220,8 @@ export function beginRecoveredCluster(
   const importedZxid = tree.imports.phase === 'importing' ? tree.appliedZxid : tree.imports.finishedZxid;
   const last = newest !== undefined && newest.zxid > tree.appliedZxid ? newest : { zxid: tree.appliedZxid, timeMs: tree.lastTimeMs };
   const index = firstZxid(last.zxid, last.timeMs, ports.clock.wallMs(), importedZxid);
-  tree.beginNewCluster(index - 1, needsNewClusterId ? clusterIdText(newClusterId(ports.random)) : tree.clusterId, extraSkip);
+  tree.beginNewCluster(index - 1, needsNewClusterId ? clusterIdText(newClusterId(ports.random)) : tree.clusterId, extraSkip, outliers);
+  for (const warning of sequenceWarnings(tree, outliers)) ports.host.log('warn', warning);
   // The first state has the time of the recovery. With the time of its last write, it would stand for the whole abandoned period.
   tree.applyConfig(index, Math.floor(ports.clock.wallMs()) - tree.clockOffsetMs, encodeUtf8(configText(config)));
   const chain = ports.random.bytes(4).reduce((sum, byte) => sum * 256 + byte, 0);

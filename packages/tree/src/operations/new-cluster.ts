@@ -10,14 +10,19 @@ import type { SessionExecutor } from './session-executor';
  */
 const SKIPPED_MIN = 1_000_000;
 /** Sequence numbers must fit in an int32. A counter above this value is not advanced. */
-const CREATIONS_MAX = 0x7fffffff - 10 * SKIPPED_MIN;
+export const CREATIONS_MAX = 0x7fffffff - 10 * SKIPPED_MIN;
 
 /**
  * Turns the state into the initial state of a new cluster. Closes all sessions, clears the change history so that old watch cursors get a
  * COMPACTED error, and skips sequence numbers that the old cluster may have issued. Must be called at a zxid that the old cluster cannot
  * have reached.
  */
-export function beginNewCluster(state: TreeState, sessionEntries: SessionExecutor, extraSkip: number): void {
+export function beginNewCluster(
+  state: TreeState,
+  sessionEntries: SessionExecutor,
+  extraSkip: number,
+  knownCounters: ReadonlyMap<string, number>,
+): void {
   for (const session of [...state.sessions.values()]) sessionEntries.end(session, true);
   sessionEntries.takeChanges();
   const { history, store } = state;
@@ -29,7 +34,8 @@ export function beginNewCluster(state: TreeState, sessionEntries: SessionExecuto
   const { columns } = store;
   for (let row = 1; row < columns.rowLimit; row += 1) {
     if (columns.get(row, Field.kind) === RowKind.free) continue;
-    const creations = columns.get(row, Field.creations);
+    const known = knownCounters.size === 0 ? undefined : knownCounters.get(decodeUtf8(store.pathOf(row)) ?? '');
+    const creations = known ?? columns.get(row, Field.creations);
     if (creations <= 0) continue;
     store.beginChange(row);
     columns.set(row, Field.creations, advanced(creations));

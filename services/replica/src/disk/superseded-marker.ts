@@ -19,6 +19,6 @@ export function refuseIfSuperseded(dataDir: string): void {
   const marker = join(dataDir, MARKER);
   if (!existsSync(marker)) return;
   throw new Error(
-    `this data directory predates a recovery of the cluster; move the directory aside and restart with an empty one. If that recovery was a mistake, stop the recovered replicas and delete ${marker}`,
+    `this data directory predates a recovery of the cluster; move the directory aside and restart with an empty one. If that recovery was a mistake, stop the recovered replicas and delete ${marker}; their writes are then lost, and fencing tokens go backwards`,
   );
 }
