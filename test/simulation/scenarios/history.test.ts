@@ -24,6 +24,10 @@ function simulate(...args: readonly string[]): string[] {
   return stdout.trimEnd().split('\n');
 }
 
+test('a range that an outage of the disk has ended expires on time', () => {
+  expect(simulate('--from', '100352', '--seeds', '1').at(-1)).toBe('1 seeds, 0 violations');
+});
+
 test('under faults, every answer about the past equals the reference tree or is refused, and purged data is gone', () => {
   const lines = simulate('--seeds', String(SEEDS));
   expect(lines).toEqual([expect.any(String), `${SEEDS} seeds, 0 violations`]);

@@ -67,6 +67,9 @@ export class FileHistoryStore implements HistoryStore {
   /** No range may begin before the last purge. */
   private minZxid = 0;
   private purges = 0;
+  /** The last time at which this process was recording, and for each range that it began, the time at which the previous one ended. */
+  private recordedAtMs: number | null = null;
+  private gaps: readonly { readonly zxid: number; readonly sinceMs: number }[] = [];
   private isDeleting = false;
   /** The replica's accumulated running time. Unlike the wall clock, it cannot jump. */
   private uptimeMs = 0;
@@ -148,6 +151,8 @@ export class FileHistoryStore implements HistoryStore {
     }
     this.run = continued ?? files.beginRun(index, chain);
     if (continued !== undefined) return true;
+    const earlier = this.gaps.filter(({ zxid }) => zxid < index && zxid > (files.runs[0]?.last.zxid ?? zxid));
+    this.gaps = [...earlier, { zxid: index, sinceMs: this.recordedAtMs ?? this.uptimeMs }];
     // The deletion of another data directory's history must be durable before the state names this one.
     files.queue.sync();
     this.trimSegments(files);
@@ -279,6 +284,7 @@ export class FileHistoryStore implements HistoryStore {
     this.polledMs = nowMs;
     this.wallMs = wallMs;
     if (this.isClosed) return;
+    if (this.run !== null) this.recordedAtMs = this.uptimeMs;
     this.directory.poll(this.uptimeMs);
     if (this.uptimeMs >= due.limits) {
       due.limits = this.uptimeMs + LIMITS_INTERVAL_MS;
@@ -304,7 +310,12 @@ export class FileHistoryStore implements HistoryStore {
     if (files === null || files.runs.length === 0 || this.isDeleting || this.isClosed) return;
     const isTooLarge = this.bytes > limits.maxBytes;
     const canBeReplaced = run !== null && (run.bases.length === 0 || fitsNextBase(run, this.stateBytes, limits.maxBytes));
-    if (!isTooLarge && !isOldestBaseExpired(files.runs, this.uptimeMs, limits.retentionMs, canBeReplaced)) return;
+    // A range before a gap expires by its own end, which can be long before the next base.
+    const [oldest, next] = files.runs;
+    const hasEndedLongAgo =
+      next !== undefined &&
+      this.gaps.some(({ zxid, sinceMs }) => zxid > (oldest?.last.zxid ?? zxid) && this.uptimeMs - sinceMs >= limits.retentionMs);
+    if (!isTooLarge && !hasEndedLongAgo && !isOldestBaseExpired(files.runs, this.uptimeMs, limits.retentionMs, canBeReplaced)) return;
     if (isTooLarge && this.diskBudget < this.options.maxBytes) this.noteDiskLow();
     if (files.runs.length > 1 || (files.runs[0]?.bases.length ?? 0) > 1) {
       files.removeOldestBase();
