@@ -42,12 +42,13 @@ export async function* restoreHistory(cluster: Cluster, diff: Diff, request: Res
       const decision = decide(difference, request, isUnconfirmed(path));
       if ('czxid' in decision) newer.set(path, decision);
       else {
-        if ('znode' in decision) steps.push(decision);
-        else reports.push({ path, ...decision });
+        if (!('znode' in decision)) reports.push({ path, ...decision });
+        else if (dryRun) reports.push(...stepsOf([decision]));
+        else steps.push(decision);
         for (let parent = parentOf(path); newer.has(parent) && !kept.has(parent); parent = parentOf(parent)) kept.add(parent);
       }
     }
-    yield { range, steps: [...reports, ...stepsOf(dryRun ? steps : await writer.write(steps))] };
+    yield { range, steps: [...reports, ...stepsOf(await writer.write(steps))] };
   }
   if (range === null) return;
   if (!differs) {
