@@ -50,7 +50,11 @@ class S3Storage implements ObjectStorage {
     setMaxListeners(Infinity, this.closing.signal);
     this.retries = new S3Retries(writer === null ? READER_RETRY_MS : WRITER_RETRY_MS, this.closing.signal);
     this.client = createClient(bucket, options, this.retries);
-    this.versions = writer === null || isDirectoryBucket(bucket) ? null : new VersionCleaner(this.client, bucket, writer);
+    // Closing breaks the requests of a cleanup in progress, which says nothing about the bucket.
+    const warn: WriterOptions['warn'] = (message, fields) => {
+      if (!this.closing.signal.aborted) writer?.warn(message, fields);
+    };
+    this.versions = writer === null || isDirectoryBucket(bucket) ? null : new VersionCleaner(this.client, bucket, { ...writer, warn });
   }
 
   urlOf(key: string): string {
