@@ -24,8 +24,11 @@ function simulate(...args: readonly string[]): string[] {
   return stdout.trimEnd().split('\n');
 }
 
-test('a range that an outage of the disk has ended expires on time', () => {
-  expect(simulate('--from', '100352', '--seeds', '1').at(-1)).toBe('1 seeds, 0 violations');
+test.each([
+  ['a range that an outage of the disk has ended expires on time', '100352'],
+  ['a query whose base is replaced by a purge is refused with that cause', '201623'],
+])('%s', (_, seed) => {
+  expect(simulate('--from', seed, '--seeds', '1').at(-1)).toBe('1 seeds, 0 violations');
 });
 
 test('under faults, every answer about the past equals the reference tree or is refused, and purged data is gone', () => {

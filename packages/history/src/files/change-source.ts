@@ -2,7 +2,7 @@ import { openChunk } from '@grove/storage';
 import { ErrorCode, type HistoryRange } from '@grove/wire';
 import { HistoryError } from '../history-error';
 import type { BaseSnapshot, BlockReference, ChangeBatch, ChangeSource } from '../history-source';
-import { BASE_HEADER_BYTES, CHUNK_PREFIX_BYTES, decodeChunkPrefix } from './base-file';
+import { BASE_HEADER_BYTES, CHUNK_PREFIX_BYTES, decodeBaseHeader, decodeChunkPrefix } from './base-file';
 import { rangeOf, readCatalog, type BaseFile, type ChangeFile, type Run } from './catalog';
 import { blockAt, decodeBatches, firstAtLeast, type BlockTable, type Span, type StoredBatch } from './change-file';
 import { readRange, withFile } from './file-access';
@@ -204,11 +204,15 @@ class FileChangeSource implements ChangeSource {
     return bytes;
   }
 
-  private async *chunksOf({ name, zxid, chunks, bytes }: BaseFile): AsyncIterable<Uint8Array> {
+  private async *chunksOf({ name, zxid, chunks, bytes, uptimeMs }: BaseFile): AsyncIterable<Uint8Array> {
     const file = await this.disk.open(name);
     if (file === null) throw deleted(name);
     try {
-      let length = decodeChunkPrefix(await readRange(file, BASE_HEADER_BYTES, CHUNK_PREFIX_BYTES));
+      const head = await readRange(file, 0, BASE_HEADER_BYTES + CHUNK_PREFIX_BYTES);
+      // After a purge, a new base at the same zxid can have the name of the one in the catalog.
+      const header = decodeBaseHeader(head);
+      if (header !== null && (header.chunks !== chunks || header.uptimeMs !== uptimeMs)) throw deleted(name);
+      let length = decodeChunkPrefix(head.slice(BASE_HEADER_BYTES));
       let offset = BASE_HEADER_BYTES + CHUNK_PREFIX_BYTES;
       let buffer = new Uint8Array(0);
       for (let chunk = 0; chunk < chunks; chunk += 1) {
