@@ -13,7 +13,7 @@ function pathOf(name: string, standard: string): string {
 }
 
 /**
- * Returns the SDK's standard chain of credential sources, which starts anew whenever the credentials file or the config file changes. The
+ * Returns the SDK's standard chain of credential sources, which is rebuilt whenever the credentials file or the config file changes. The
  * SDK alone reads each file once per process.
  */
 export function rotatingCredentials(): AwsCredentialIdentityProvider {

@@ -77,7 +77,7 @@ function loadNewestTimeline(context: Context, url: string, options: SourceOption
   });
 }
 
-/** Never chooses between clusters: the newest backup may be that of a test copy, or of a cluster that lost its data and started anew. */
+/** Never chooses between clusters: the newest backup may be that of a test copy, or of a cluster that lost its data and started empty. */
 function newestOf<C extends Candidate>({ connection }: Context, source: string, candidates: readonly C[]): C {
   const wanted = connection.clusterId;
   const clusterIds = [...new Set(candidates.flatMap(({ clusterId }) => clusterId ?? []))];
