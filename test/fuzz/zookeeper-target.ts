@@ -224,6 +224,7 @@ export const zooKeeperTarget: Target = {
         { identities: ['ip:127.0.0.1'] },
         {
           engine,
+          isRehearsal: false,
           sessionIds: new ShownSessionIds(engine),
           kerberos: null,
           packetBytesMax: PACKET_BYTES_MAX,

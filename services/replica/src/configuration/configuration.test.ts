@@ -121,6 +121,7 @@ describe('configuration', () => {
       allowsPlaintext: false,
       tlsPort: null,
       adminPort: null,
+      rehearsalPort: null,
       awaitsMigration: false,
       addressConnectionsMax: 0,
       words: new Set(['srvr', 'isro']),

@@ -107,6 +107,8 @@ export interface ZooKeeperSettings {
   readonly tlsPort: number | null;
   /** The separate port for the AdminServer commands, or null if there is none. */
   readonly adminPort: number | null;
+  /** The read-only port that is open during an import, or null if there is none. */
+  readonly rehearsalPort: number | null;
   /** Whether the ports stay unbound until an import from ZooKeeper has finished. */
   readonly awaitsMigration: boolean;
   /** Maximum number of connections per client address, or 0 for no limit. */
@@ -347,11 +349,11 @@ function validatePorts(values: SettingValues): void {
     throw new ConfigurationError('--client-port, --peer-port and --http-port must differ from each other.');
   if (values.zookeeper && ports.includes(values['zookeeper-port']))
     throw new ConfigurationError('--zookeeper-port must differ from the other ports.');
-  if (
-    values['zookeeper-admin-port'] !== 0 &&
-    [...ports, values['zookeeper-port'], zooKeeperTlsPort(values)].includes(values['zookeeper-admin-port'])
-  )
-    throw new ConfigurationError('--zookeeper-admin-port must differ from the other ports.');
+  const taken = [...ports, values['zookeeper-port'], zooKeeperTlsPort(values)];
+  for (const flag of ['zookeeper-admin-port', 'zookeeper-rehearsal-port'] as const) {
+    if (values[flag] !== 0 && taken.includes(values[flag])) throw new ConfigurationError(`--${flag} must differ from the other ports.`);
+    taken.push(values[flag]);
+  }
 }
 
 function validateTimeouts(values: SettingValues): void {
@@ -486,16 +488,16 @@ function zooKeeperSettings(values: SettingValues): ZooKeeperSettings {
   if (bufferBytesMax > JUTE_BUFFER_BYTES && bufferBytesMax + BACKLOG_HEADROOM_BYTES > values['client-backlog-max-bytes'])
     throw new ConfigurationError('--zookeeper-buffer-max-bytes must be at least 2 MiB below --client-backlog-max-bytes.');
   const adminPort = values['zookeeper-admin-port'] === 0 ? null : values['zookeeper-admin-port'];
-  const awaitsMigration = values['zookeeper-await-migration'];
-  if (!values.zookeeper && (awaitsMigration || adminPort !== null))
-    throw new ConfigurationError(`--zookeeper-${awaitsMigration ? 'await-migration' : 'admin-port'} requires --zookeeper.`);
+  for (const flag of ['zookeeper-await-migration', 'zookeeper-admin-port', 'zookeeper-rehearsal-port'] as const)
+    if (!values.zookeeper && values[flag]) throw new ConfigurationError(`--${flag} requires --zookeeper.`);
   return {
     isOn: values.zookeeper,
     port: values['zookeeper-port'],
     allowsPlaintext: values['zookeeper-allow-plaintext'],
     tlsPort: zooKeeperTlsPort(values),
     adminPort,
-    awaitsMigration,
+    rehearsalPort: values['zookeeper-rehearsal-port'] === 0 ? null : values['zookeeper-rehearsal-port'],
+    awaitsMigration: values['zookeeper-await-migration'],
     addressConnectionsMax: values['zookeeper-address-connections-max'],
     words: parseWords(values['four-letter-words']),
     isReconfigOn: values['zookeeper-reconfig'],

@@ -112,6 +112,12 @@ export const settingGroups = {
       initial: false,
       help: "Do not bind the ZooKeeper ports until `grove migrate run` has finished, so that the replica can share ZooKeeper's host and ports. Requires --zookeeper. May be left on after the migration.",
     },
+    'zookeeper-rehearsal-port': number(
+      0,
+      0,
+      65_535,
+      'Read-only port on which ZooKeeper clients can try their logins and reads during a migration. It is open only from the start of the import until the switch. Requires --zookeeper. 0 disables this port.',
+    ),
     'zookeeper-address-connections-max': number(
       0,
       0,

@@ -65,6 +65,7 @@ export class DiagnosticsCollector {
       'path-max-bytes': engine.maxPathBytes,
       ...(zooKeeper.isOn && { 'zookeeper-port-number': zooKeeper.port }),
       ...(zooKeeper.tlsPort !== null && { 'zookeeper-tls-port-number': zooKeeper.tlsPort }),
+      ...(zooKeeper.rehearsalPort !== null && { 'zookeeper-rehearsal-port-number': zooKeeper.rehearsalPort }),
       ...(kerberos !== null && { 'kerberos-keytabs-count': 1 }),
     };
   }

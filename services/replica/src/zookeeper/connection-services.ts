@@ -8,6 +8,8 @@ import type { ShownSessionIds } from './shown-session-ids';
 /** Dependencies shared by all ZooKeeper connections of a replica. */
 export interface ConnectionServices {
   readonly engine: EngineApi;
+  /** True on `--zookeeper-rehearsal-port`, which serves reads during an import, while ZooKeeper still serves its own sessions. */
+  readonly isRehearsal: boolean;
   readonly sessionIds: ShownSessionIds;
   /** Null unless a keytab is configured. */
   readonly kerberos: KerberosService | null;

@@ -326,6 +326,11 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
     this.knowsReadOnly = request.readOnly !== null;
     this.lastZxidSeen = request.lastZxidSeen;
     const start = sessionStart(request);
+    if (host.isRehearsal && (start === null || start.zookeeperId !== undefined)) {
+      // The session may be alive in ZooKeeper. After a disconnection the client tries its next server, but an expiry would be final.
+      this.destroy();
+      return;
+    }
     if (start === null) {
       // No session can have this ID and password, so report the session as expired.
       writeSessionExpired(this.writer, this.knowsReadOnly);
@@ -363,8 +368,8 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
 
   send(frame: Uint8Array): void {
     if (this.phase === 'ended') return;
-    if (this.host.engine.importPhase === 'importing') {
-      // An import has just begun, and the port is about to close. Do not show the client a partial tree in the meantime.
+    if ((this.host.engine.importPhase === 'importing') !== this.host.isRehearsal) {
+      // An import has just begun or ended, and the port is about to close. Only a rehearsal may show a partial tree.
       this.disconnectDeferred();
       return;
     }

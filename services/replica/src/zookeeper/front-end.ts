@@ -13,6 +13,8 @@ import { ZooKeeperServer } from './server';
 export class ZooKeeperFrontEnd {
   readonly commands: AdminCommands;
   private readonly server: ZooKeeperServer;
+  /** Null unless `--zookeeper-rehearsal-port` is set. */
+  private readonly rehearsal: { readonly server: ZooKeeperServer; readonly port: number } | null;
   private readonly adminServer: AdminServer;
   private readonly gate: MigrationGate;
   private readonly ports: GatedPort[] = [];
@@ -28,6 +30,12 @@ export class ZooKeeperFrontEnd {
     kerberos: KerberosService | null = null,
   ) {
     this.server = new ZooKeeperServer(engine, configuration, clientPort, refused, plaintextObserver, kerberos, logger);
+    const { rehearsalPort: port } = configuration.zooKeeper;
+    // A rehearsal's connections stay out of the metrics, which describe the real clients.
+    this.rehearsal =
+      port === null
+        ? null
+        : { port, server: new ZooKeeperServer(engine, configuration, clientPort, undefined, undefined, kerberos, logger, true) };
     this.gate = new MigrationGate(engine, configuration.zooKeeper.awaitsMigration, logger);
     this.commands = new AdminCommands(this.server.facts, () => this.gate.isOpen);
     this.adminServer = new AdminServer(this.commands);
@@ -53,7 +61,11 @@ export class ZooKeeperFrontEnd {
     if (tlsListener !== null) ports.push(new GatedPort(tlsListener, host, zooKeeper.tlsPort ?? 0, '--zookeeper-tls-port', this.logger));
     if (zooKeeper.adminPort !== null)
       ports.push(new GatedPort(this.adminServer, host, zooKeeper.adminPort, '--zookeeper-admin-port', this.logger));
-    await this.gate.start(ports);
+    const { rehearsal } = this;
+    await this.gate.start(
+      ports,
+      rehearsal && new GatedPort(rehearsal.server, host, rehearsal.port, '--zookeeper-rehearsal-port', this.logger),
+    );
     this.engine.onImportFinished(() => this.gate.update());
     return port.port;
   }
@@ -67,12 +79,14 @@ export class ZooKeeperFrontEnd {
   stopListening(): void {
     this.gate.stop();
     this.server.stopListening();
+    this.rehearsal?.server.stopListening();
   }
 
   /** Waits up to `graceMs` for pending responses to be sent, and closes all connections. */
   close(graceMs: number): Promise<void> {
     this.gate.stop();
     this.adminServer.suspend();
+    this.rehearsal?.server.suspend();
     return this.server.close(graceMs);
   }
 }

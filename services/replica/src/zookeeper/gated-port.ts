@@ -84,9 +84,10 @@ export class GatedPort {
     this.timer = setTimeout(() => void this.bind(), RETRY_MS);
     if (performance.now() < this.reportAtMs) return;
     this.reportAtMs = performance.now() + REPORT_EVERY_MS;
-    const message = reason.includes('EADDRINUSE')
-      ? `port ${this.port} is in use, probably by ZooKeeper: stop that process and keep it from restarting. This replica keeps trying to bind the port`
-      : `port ${this.port} cannot be bound: correct ${this.flag} or --listen-host, and restart this replica`;
+    const message =
+      reason.includes('EADDRINUSE') && this.flag !== '--zookeeper-rehearsal-port'
+        ? `port ${this.port} is in use, probably by ZooKeeper: stop that process and keep it from restarting. This replica keeps trying to bind the port`
+        : `port ${this.port} cannot be bound: correct ${this.flag} or --listen-host, and restart this replica`;
     this.logger.log('error', message, { setting: this.flag, reason });
   }
 }

@@ -5,10 +5,11 @@ import type { GatedPort } from './gated-port';
 
 /**
  * Decides when ZooKeeper clients are served. They are never served during an import, because ZooKeeper still accepts their writes. With
- * `--zookeeper-await-migration`, they are not served before the import either.
+ * `--zookeeper-await-migration`, they are not served before the import either. The rehearsal port is open only during an import.
  */
 export class MigrationGate {
   private ports: readonly GatedPort[] = [];
+  private rehearsalPort: GatedPort | null = null;
   /** The phase that the ports reflect. Null before `start` and after `stop`. */
   private phase: ImportPhase | null = null;
 
@@ -24,7 +25,8 @@ export class MigrationGate {
   }
 
   /** Binds the ports if clients may be served. A port that is in use is an error, unless the replica is set to take over from ZooKeeper. */
-  async start(ports: readonly GatedPort[]): Promise<void> {
+  async start(ports: readonly GatedPort[], rehearsalPort: GatedPort | null = null): Promise<void> {
+    this.rehearsalPort = rehearsalPort;
     this.ports = ports;
     const phase = this.engine.importPhase;
     if (this.isOpen && !this.awaitsMigration) for (const port of ports) await port.openOrThrow();
@@ -39,6 +41,7 @@ export class MigrationGate {
     this.phase = this.engine.importPhase;
     // Close the connections even if this replica has skipped from `none` to `finished`, because an import fires no watches.
     for (const port of this.ports) port.shut();
+    this.rehearsalPort?.shut();
     this.follow();
   }
 
@@ -46,6 +49,7 @@ export class MigrationGate {
   stop(): void {
     this.phase = null;
     for (const port of this.ports) port.stopBinding();
+    this.rehearsalPort?.stopBinding();
   }
 
   private follow(): void {
@@ -53,6 +57,7 @@ export class MigrationGate {
       for (const port of this.ports) port.open();
       return;
     }
+    if (this.engine.importPhase === 'importing') this.rehearsalPort?.open();
     const message =
       this.engine.importPhase === 'importing'
         ? 'not serving ZooKeeper clients until the import from ZooKeeper has finished (grove migrate run)'

@@ -41,7 +41,7 @@ export class RequestAdmission {
     private readonly requests: RequestTranslation,
     private readonly pending: PendingReplies,
     private readonly caller: Caller,
-    private readonly host: Pick<ConnectionServices, 'reconfigDistance' | 'engine' | 'kerberos'>,
+    private readonly host: Pick<ConnectionServices, 'reconfigDistance' | 'engine' | 'kerberos' | 'isRehearsal'>,
   ) {
     requests.featureLevel = () => host.engine.status().featureLevel;
     const address = caller.identities.find((identity) => identity.startsWith('ip:'))?.slice('ip:'.length) ?? '';
@@ -76,6 +76,11 @@ export class RequestAdmission {
       // The client has no session, so reply locally and close the connection. Do not forward the request: closing a session is a write,
       // which a read-only replica rejects.
       pending.push(view.xid, view.type, ReplySource.hereAtLast, 0, size, nowMs, null);
+      return true;
+    }
+    if (this.host.isRehearsal && view.type !== OpCode.closeSession && (WRITES.has(view.type) || view.type === OpCode.reconfig)) {
+      // The tree rejects writes only until the switch, and this replica may not have applied the switch yet.
+      pending.push(view.xid, view.type, ReplySource.here, ErrorCode.NOTREADONLY, size, nowMs, null);
       return true;
     }
     const start = writer.byteLength;

@@ -48,6 +48,8 @@ export class ZooKeeperServer {
     plaintextObserver?: PlaintextObserver,
     kerberos: KerberosService | null = null,
     logger: Pick<Logger, 'log'> = { log: () => undefined },
+    /** True for the server of `--zookeeper-rehearsal-port`. */
+    isRehearsal = false,
   ) {
     this.statistics = new ServerStatistics(refused);
     const { tls, tlsRequire, connectionsMax, keepaliveMs } = configuration.client;
@@ -68,6 +70,7 @@ export class ZooKeeperServer {
     const packetBytesMax = Math.min(maxFrameBytes, maxDataBytes + PACKET_OVERHEAD_BYTES);
     this.host = {
       engine,
+      isRehearsal,
       sessionIds,
       kerberos,
       packetBytesMax,
@@ -83,7 +86,8 @@ export class ZooKeeperServer {
       responseBytesMax: configuration.zooKeeper.bufferBytesMax,
       knowsClientBuffer: configuration.zooKeeper.knowsClientBuffer,
       enforcesQuota: configuration.zooKeeper.enforcesQuota,
-      reconfigDistance: configuration.zooKeeper.isReconfigOn ? () => this.port - clientPort : null,
+      // With reconfig, /zookeeper/config lists client ports, to which Curator would move from the rehearsal port.
+      reconfigDistance: configuration.zooKeeper.isReconfigOn && !isRehearsal ? () => this.port - clientPort : null,
       runFourLetterWord: (word) => this.words.answer(word),
       closed: (connection) => this.connections.delete(connection),
     };
@@ -105,7 +109,7 @@ export class ZooKeeperServer {
     const { allowsPlaintext, tlsPort } = configuration.zooKeeper;
     const open = (socket: Socket): void => this.open(socket);
     this.acceptor = new ConnectionAcceptor({ ...options, allowsPlaintext, plaintextObserver }, open);
-    this.tlsListener = tlsPort === null ? null : { acceptor: new ConnectionAcceptor(options, open), port: tlsPort };
+    this.tlsListener = tlsPort === null || isRehearsal ? null : { acceptor: new ConnectionAcceptor(options, open), port: tlsPort };
   }
 
   /** The second, TLS-only port, or null if there is none. */
@@ -141,6 +145,7 @@ export class ZooKeeperServer {
   /** Releases `--zookeeper-port` and closes its connections. `listen` may be called again. */
   suspend(): void {
     suspend(this.acceptor);
+    this.host.sessionIds.clear();
   }
 
   /** Stops accepting connections, waits up to `graceMs` for pending responses to be sent, and destroys the remaining connections. */
