@@ -454,12 +454,12 @@ export interface EngineApi extends PeerEvents {
   purgeHistory(call: MembershipCall, done: (result: SessionResult<{ zxid: number }>) => void): void;
   /** The progress of an import from ZooKeeper, according to this replica's state. */
   readonly importPhase: ImportPhase;
+  /** Calls `listener` asynchronously after `importPhase` may have changed. May be called before `start`. */
+  onImportPhaseChanged(listener: () => void): void;
   /**
-   * Calls `listener` once, asynchronously, as soon as `importPhase` is `finished`, even if it already is. May be called before `start`.
-   * Returns a function that removes the listener.
+   * Returns the ZooKeeper IDs of the imported sessions, by session ID. The map is built once for each finished import, so it keeps the
+   * sessions that have ended since.
    */
-  onImportFinished(listener: () => void): () => void;
-  /** Returns the ZooKeeper IDs of the imported sessions that still exist, by session ID. The cost is linear in the number of sessions. */
   zookeeperIds(): ReadonlyMap<number, bigint>;
   status(): EngineStatus;
   /**

@@ -43,6 +43,11 @@ import type { WatchStreams } from './watches/watch-streams';
 
 const SECRET_BYTES = 16;
 const IMPORTED_WITHOUT_EVENTS = 'an import from ZooKeeper has changed the tree without watch events: read it again, then start a new watch';
+const IMPORT_PHASE_MESSAGES = {
+  importing: 'ZooKeeper is authoritative; writes are rejected until an import from ZooKeeper finishes',
+  finished: 'the import from ZooKeeper has finished, and the cluster accepts writes',
+  exporting: 'the return to ZooKeeper has begun; writes are rejected',
+} as const;
 
 /** Lazy access to the parts of the replica that are constructed after `ClientServices`. */
 export interface ServingReplica {
@@ -51,7 +56,7 @@ export interface ServingReplica {
   apply(): ApplyLoop;
   /** Returns true if the local state is known to have diverged. */
   isDiverged(): boolean;
-  onImportFinished(): void;
+  onImportPhaseChanged(): void;
 }
 
 /**
@@ -207,21 +212,20 @@ export class ClientServices implements ConnectionHost, UnaryServices {
     this.sessionCounts.recount();
   }
 
-  /** Handles the start and the end of an import from ZooKeeper. Called after every change of the state. */
+  /** Handles the steps of a migration from or to ZooKeeper. Called after every change of the state. */
   checkImportPhase(): void {
     const { phase } = this.currentTree.imports;
     if (phase === this.importPhase) return;
-    this.importPhase = phase;
     // An import produces no events. The tree ends the sessions that missed them, but does not know the Watch streams.
-    this.watchStreams.endStarted(ErrorCode.COMPACTED, IMPORTED_WITHOUT_EVENTS);
+    if (phase === 'importing' || this.importPhase === 'importing' || this.importPhase === 'none')
+      this.watchStreams.endStarted(ErrorCode.COMPACTED, IMPORTED_WITHOUT_EVENTS);
+    this.importPhase = phase;
     const { appliedZxid: zxid, znodeCount: znodes, sessionCount: sessions } = this.currentTree;
-    if (phase === 'importing') {
-      this.ports.host.log('info', 'an import from ZooKeeper has begun; other writes are rejected until it finishes', { zxid });
-      return;
-    }
-    this.ports.host.log('info', 'the import from ZooKeeper has finished', { zxid, znodes, sessions });
-    this.sessions.leadership?.onImportFinished();
-    this.rest.onImportFinished();
+    if (phase !== 'none') this.ports.host.log('info', IMPORT_PHASE_MESSAGES[phase], { zxid, znodes, sessions });
+    // A later leader must not deduct the silence from before the change.
+    this.sessions.ledger.clear();
+    this.sessions.leadership?.onImportPhaseChanged();
+    this.rest.onImportPhaseChanged();
   }
 
   nowMs(): number {

@@ -76,6 +76,7 @@ export class Engine implements EngineApi {
   private readonly earlyDialers = new Map<string, PeerIdentity>();
   private firstConfig: ClusterConfig | null = null;
   private readonly importListeners = new Set<() => void>();
+  private imported = { finishedZxid: 0, ids: new Map<number, bigint>() };
   private recovered: Recovered | null = null;
   private bootstrap: Bootstrap | null = null;
   private live: LiveReplica | null = null;
@@ -475,18 +476,14 @@ export class Engine implements EngineApi {
     return (this.live?.tree() ?? this.recovered?.tree)?.imports.phase ?? 'none';
   }
 
-  onImportFinished(listener: () => void): () => void {
+  onImportPhaseChanged(listener: () => void): void {
     this.importListeners.add(listener);
-    this.notifyImportListeners();
-    return () => {
-      this.importListeners.delete(listener);
-    };
   }
 
   private readonly notifyImportListeners = (): void => {
-    if (this.importPhase !== 'finished') return;
+    if (this.importPhase === 'none') return;
     this.ports.clock.defer(() => {
-      for (const listener of [...this.importListeners]) if (!this.stopping && this.importListeners.delete(listener)) listener();
+      if (!this.stopping) for (const listener of this.importListeners) listener();
     });
   };
 
@@ -502,10 +499,14 @@ export class Engine implements EngineApi {
   }
 
   zookeeperIds(): ReadonlyMap<number, bigint> {
+    const tree = this.live?.tree() ?? this.recovered?.tree;
+    const finishedZxid = tree?.imports.finishedZxid ?? 0;
+    if (finishedZxid !== 0 && finishedZxid === this.imported.finishedZxid) return this.imported.ids;
     const ids = new Map<number, bigint>();
-    (this.live?.tree() ?? this.recovered?.tree)?.forEachSession(({ id, zookeeperId }) => {
+    tree?.forEachSession(({ id, zookeeperId }) => {
       if (zookeeperId !== null) ids.set(id, zookeeperId);
     });
+    this.imported = { finishedZxid, ids };
     return ids;
   }
 

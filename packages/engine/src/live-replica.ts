@@ -80,7 +80,7 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
     private readonly stored: Snapshots,
     private readonly rollbackDetector: RollbackDetector,
     /** Called after the state reaches the end of an import from ZooKeeper. */
-    private readonly onImportFinished: () => void,
+    private readonly onImportPhaseChanged: () => void,
     /** The membership version that admitted this replica, or 0 if it was admitted before this process started. */
     admittedVersion = 0,
     /** The highest feature level that all initial members support, or 0 if this process did not take part in the bootstrap. */
@@ -162,7 +162,7 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
       step: this.step,
       apply: () => this.writes.apply,
       isDiverged: () => this.isDiverged,
-      onImportFinished: this.onImportFinished,
+      onImportPhaseChanged: this.onImportPhaseChanged,
     });
   }
 

@@ -1,4 +1,4 @@
-import { Shortage } from '@grove/wire';
+import { Shortage, isMigrating } from '@grove/wire';
 import type { ClientEviction } from './client-eviction';
 import type { ClientServices } from './client-services';
 import type { KnownLeader } from './clients/known-leader';
@@ -150,7 +150,7 @@ export class PeriodicTasks {
     // timer is always late, expire sessions occasionally anyway.
     this.lateRounds = late ? this.lateRounds + 1 : 0;
     clients.sessions.leadership?.poll(this.lateRounds % LATE_ROUNDS_MAX === 0);
-    if (clients.tree().imports.phase !== 'importing') this.reaper.poll();
+    if (!isMigrating(clients.tree().imports.phase)) this.reaper.poll();
     this.quotas.poll(nowMs);
     this.transferIfDiskLow(nowMs);
     this.transferIfPreferred(nowMs);

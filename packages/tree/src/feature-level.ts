@@ -56,6 +56,8 @@ export const Feature = {
   restoreFields: 5,
   /** The state records a lower bound for the numbers in sequential names, which a recovery raises. */
   sequenceFloor: 5,
+  /** A cluster that has replaced ZooKeeper records ZooKeeper's last zxid, and can hand its state back. */
+  zookeeperExport: 5,
 } as const;
 
 /** The feature level that each operation requires, or 0, indexed by field number. */

@@ -1,4 +1,4 @@
-import { EntryKind, ErrorCode, OperationField, REQUEST_ID_FORGOTTEN, REQUEST_ID_REUSED } from '@grove/wire';
+import { EntryKind, ErrorCode, OperationField, REQUEST_ID_FORGOTTEN, REQUEST_ID_REUSED, isMigrating } from '@grove/wire';
 import { Feature, OPERATION_LEVELS } from './feature-level';
 import { ImportExecutor } from './imports/import-executor';
 import { ImportView } from './imports/import-view';
@@ -59,6 +59,7 @@ const ANYONE: ReadCaller = { sessionId: 0, identities: NO_IDENTITIES };
 const ZXID_MAX = Number.MAX_SAFE_INTEGER;
 const INT32_MAX = 0x7fffffff;
 const IMPORT_UNFINISHED = 'the cluster accepts no writes until the migration from ZooKeeper has finished; see grove migrate run';
+const EXPORTING = 'the cluster accepts no writes while it returns its state to ZooKeeper; see grove migrate back';
 
 /**
  * The replicated state machine: znodes, sessions, stored responses, the last entry applied from each replica, and the change history. The
@@ -630,11 +631,11 @@ export class Tree implements TreeApi {
     let code = this.decoder.decode(entry.buffer, entry.operationStart, entry.operationEnd);
     // Executing a put changes `operation.field` to create or setData.
     const isPut = operation.field === OperationField.put;
-    if (code === ErrorCode.OK && this.state.imports.phase === 'importing') {
+    if (code === ErrorCode.OK && isMigrating(this.state.imports.phase)) {
       const closesOwnSession = operation.field === OperationField.close && session?.zookeeperId === null;
       if (!closesOwnSession) {
         code = ErrorCode.NOTREADONLY;
-        commands.reason = IMPORT_UNFINISHED;
+        commands.reason = this.state.imports.phase === 'importing' ? IMPORT_UNFINISHED : EXPORTING;
       }
     }
     if (code === ErrorCode.OK && this.state.featureLevel < (OPERATION_LEVELS[operation.field] ?? 0)) code = ErrorCode.UNIMPLEMENTED;

@@ -149,6 +149,8 @@ export interface ImportsApi {
   readonly phase: ImportPhase;
   /** The zxid at which the import finished, or 0. Every imported zxid is lower. */
   readonly finishedZxid: number;
+  /** The zxid of ZooKeeper's last transaction before the finish. It is 0 if the import finished below feature level 5. */
+  readonly lastSourceZxid: number;
   /** Returns the reason why this cluster accepts no further batch of any run, or null. */
   whyClosed(): string | null;
   sessionOf(zookeeperId: bigint): SessionView | undefined;
@@ -159,7 +161,7 @@ export interface ImportsApi {
    * view that is valid until the next change to the tree.
    */
   znode(path: string): ImportedZnode | null;
-  /** Yields every znode that `znode` returns, in no particular order. The tree must not change meanwhile. */
+  /** Yields every znode that `znode` returns, parents first. The tree must not change meanwhile. */
   znodes(): Iterable<ImportedZnode>;
 }
 

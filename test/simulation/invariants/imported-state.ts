@@ -5,7 +5,7 @@ import type { ImportSource } from '../scenarios/import-source';
 import type { Report } from '../violation';
 
 /** A replica's clock may run this much faster than simulated time. */
-const CLOCK_RATE_MAX = 1.005;
+export const CLOCK_RATE_MAX = 1.005;
 
 /**
  * Checks the state after an import has finished. Its znodes equal the source's, and its zxid is above the source's. An imported session
@@ -13,6 +13,8 @@ const CLOCK_RATE_MAX = 1.005;
  */
 export class ImportedState {
   private finishedMs: number | null = null;
+  /** The zxid of the first finish. Another one may follow a return to ZooKeeper. */
+  private finishedZxid = Infinity;
 
   constructor(
     private readonly report: Report,
@@ -22,6 +24,7 @@ export class ImportedState {
   onState(replica: number, { imports }: TreeApi, nowMs: number): void {
     if (imports.phase !== 'finished') return;
     const { source } = this;
+    this.finishedZxid = Math.min(this.finishedZxid, imports.finishedZxid);
     const elapsedMs = nowMs - (this.finishedMs ??= nowMs);
     if (imports.finishedZxid <= source.zxid)
       this.report('import', `the import finished at zxid ${imports.finishedZxid}, in ZooKeeper's range`);
@@ -41,7 +44,7 @@ export class ImportedState {
       .map((znode) => (changedParents.has(znode.path) ? withNewPzxid(znode) : znode));
     const found = [...imports.znodes()]
       .filter(({ path }) => path.startsWith('/n'))
-      .map((znode) => (znode.pzxid > imports.finishedZxid ? withNewPzxid(znode) : znode));
+      .map((znode) => (znode.pzxid > this.finishedZxid ? withNewPzxid(znode) : znode));
     if (!isDeepStrictEqual(byPath(found), byPath(expected)))
       this.report('import', `the ${found.length} znodes of replica ${replica} differ from the source's ${expected.length}`);
   }

@@ -16,6 +16,7 @@ import { CommitRule } from '../invariants/commit-rule';
 import { CommittedLog } from '../invariants/committed-log';
 import { ElectionSafety } from '../invariants/election-safety';
 import { SUPERUSER } from '../invariants/final-state';
+import { FrozenSessions } from '../invariants/frozen-sessions';
 import { ImportedState } from '../invariants/imported-state';
 import { LeaderCompleteness } from '../invariants/leader-completeness';
 import { LogMatching } from '../invariants/log-matching';
@@ -38,11 +39,12 @@ export interface ImportRunStats {
   readonly elections: number;
   readonly snapshotInstalls: number;
   readonly sessions: number;
+  readonly frozenSessions: number;
 }
 
 /**
  * Simulates a migration from ZooKeeper. Batches are imported while replicas crash, pause and are partitioned, and the leader is often hit
- * just as it skips indexes. The faults continue until the imported sessions have expired. Throws if an invariant is violated.
+ * just as it skips indexes. The faults continue through a return to ZooKeeper, and until the imported sessions have expired. Throws if an invariant is violated.
  */
 export class ImportRun implements ReplicaListener, LogListener {
   private readonly queue = new EventQueue();
@@ -71,6 +73,7 @@ export class ImportRun implements ReplicaListener, LogListener {
   private readonly commitRule = new CommitRule(this.report);
   private readonly digests = new StateDigests(this.report);
   private readonly answers = new AnswerAfterCommit(this.report, this.logs, () => Math.floor(this.plan.replicas / 2) + 1);
+  private readonly frozen = new FrozenSessions(this.report);
   private readonly imported: ImportedState;
 
   constructor(seed: number) {
@@ -92,7 +95,7 @@ export class ImportRun implements ReplicaListener, LogListener {
 
   run(): ImportRunStats {
     for (const replica of this.replicas) replica.start();
-    this.await('the cluster is ready', () => this.replicas.every(({ status }) => status?.ready === true && status.featureLevel >= 4));
+    this.await('the cluster is ready', () => this.replicas.every(({ status }) => status?.ready === true && status.featureLevel >= 5));
     this.scheduleFault();
     for (let sequence = 1; sequence <= BATCHES; sequence += 1) {
       this.advance(this.random.exponential(150));
@@ -101,6 +104,7 @@ export class ImportRun implements ReplicaListener, LogListener {
       this.send({ runId: 1, sequence, sourceZxid: this.source.zxid, changes, finish: this.isFinishing });
     }
     this.advance(this.random.between(0, 5_000));
+    if (this.random.chance(0.7)) this.freezeAndResume();
     this.isDisturbing = false;
     this.await('the imported sessions have expired on every replica', () => this.isSettled());
     this.replaceDataDirectory();
@@ -114,7 +118,20 @@ export class ImportRun implements ReplicaListener, LogListener {
       elections: elections.elections,
       snapshotInstalls,
       sessions: source.sessions.size,
+      frozenSessions: this.frozen.count,
     };
+  }
+
+  /** Begins a return to ZooKeeper. Then cancels it, or completes it and switches to Grove again. */
+  private freezeAndResume(): void {
+    const batch = { runId: 2, sourceZxid: 0, changes: [], finish: false };
+    this.send({ ...batch, sequence: 1, exportStep: 'claim' });
+    this.send({ ...batch, sequence: 2, exportStep: 'freeze' });
+    this.advance(this.random.between(0, 10_000));
+    const isCancelled = this.random.chance(0.5);
+    this.send({ ...batch, sequence: 3, exportStep: isCancelled ? 'cancel' : 'handOver' });
+    if (!isCancelled) this.send({ ...batch, sequence: 4, finish: true });
+    this.advance(this.random.between(0, 5_000));
   }
 
   /** Sends a batch to random replicas until one confirms it. Abandoned attempts may still be applied later. */
@@ -128,7 +145,8 @@ export class ImportRun implements ReplicaListener, LogListener {
         this.queue.after(0, process, Phase.io, () => {
           process.engine?.importState(CALL, batch, (result) => {
             if (result.ok) this.onConfirmed(replica, batch, result.value.zxid);
-            else if (!RETRIED_CODES.includes(result.code)) this.report('import', `batch ${batch.sequence} failed: ${result.message}`);
+            else if (!isConfirmed && !RETRIED_CODES.includes(result.code))
+              this.report('import', `batch ${batch.sequence} failed: ${result.message}`);
             isConfirmed ||= result.ok;
           });
         });
@@ -255,6 +273,7 @@ export class ImportRun implements ReplicaListener, LogListener {
     if (role === 'leader' && this.elections.onLeader(id, term)) this.completeness.onElected(id, term, log);
     if (digestZxid > 0) this.digests.onApplied(id, digestZxid, digest);
     this.imported.onState(id, tree, this.queue.nowMs);
+    this.frozen.onState(id, tree, this.queue.nowMs);
   }
 
   onDurableLogChanged(id: number, log: DurableLog, added: readonly DurableBlock[]): void {

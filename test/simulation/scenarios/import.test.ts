@@ -13,7 +13,7 @@ test("an import equals its source, continues above ZooKeeper's zxids and keeps i
     .split('\n')
     .map((line) => JSON.parse(line) as ImportRunStats);
   expect(seen).toHaveLength(SEEDS);
-  for (const count of ['skips', 'skipsLost', 'retries', 'snapshotInstalls', 'sessions'] as const) {
+  for (const count of ['skips', 'skipsLost', 'retries', 'snapshotInstalls', 'sessions', 'frozenSessions'] as const) {
     expect(seen.reduce((sum, stats) => sum + stats[count], 0)).toBeGreaterThan(0);
   }
 }, 120_000);

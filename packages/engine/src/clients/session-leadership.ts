@@ -1,6 +1,6 @@
 import type { ReplicaId } from '@grove/raft';
 import type { SessionView, TreeApi } from '@grove/tree';
-import { EntryKind, encodeSessionsExpired } from '@grove/wire';
+import { EntryKind, encodeSessionsExpired, isMigrating } from '@grove/wire';
 import type { EntryOwner, Forwarder } from '../log/forwarder';
 import type { ReadBarrier } from '../reads/read-barrier';
 import { SessionExpiry } from './session-expiry';
@@ -69,10 +69,11 @@ export class SessionLeadership {
     this.expiry.remove(sessionId);
   }
 
-  /** Gives every imported session its full timeout, because its client could not connect before. */
-  onImportFinished(): void {
-    this.deps.tree().forEachSession(({ id, zookeeperId }) => {
-      if (zookeeperId !== null) this.onStarted(id, 0);
+  /** Suspends the timeouts of the imported sessions while their clients cannot connect, and starts them again in full afterwards. */
+  onImportPhaseChanged(): void {
+    this.deps.tree().forEachSession((session) => {
+      if (!this.canExpire(session)) this.onEnded(session.id);
+      else if (session.zookeeperId !== null) this.onStarted(session.id, 0);
     });
   }
 
@@ -134,9 +135,9 @@ export class SessionLeadership {
     return silence;
   }
 
-  /** Returns false for an imported session while the import is in progress. ZooKeeper decides when such a session ends. */
+  /** Returns false for an imported session during a migration in either direction. ZooKeeper decides when such a session ends. */
   private canExpire({ zookeeperId }: SessionView): boolean {
-    return zookeeperId === null || this.deps.tree().imports.phase !== 'importing';
+    return zookeeperId === null || !isMigrating(this.deps.tree().imports.phase);
   }
 
   /** Proposes expiry entries for the sessions that have timed out. */

@@ -1,6 +1,6 @@
 import { importedSecretHash } from '@grove/tree';
 import type { Outcome } from '@grove/tree';
-import { EntryKind, ErrorCode, encodeSessionAttached, encodeSessionOpened } from '@grove/wire';
+import { EntryKind, ErrorCode, encodeSessionAttached, encodeSessionOpened, isMigrating } from '@grove/wire';
 import { identityName } from '../fairness/identity-name';
 import type { EntryOwner } from '../log/forwarder';
 import type { BarrierWaiter } from '../reads/read-barrier';
@@ -84,7 +84,7 @@ export class SessionStart {
     this.host.barrier.linearizable({
       onBarrier: () => {
         if (!this.connection.isStarting || attach()) return;
-        if (this.host.tree().imports.phase === 'importing') this.connection.end(ErrorCode.CONNECTIONLOSS, 'the import has not finished');
+        if (isMigrating(this.host.tree().imports.phase)) this.connection.end(ErrorCode.CONNECTIONLOSS, 'the migration has not finished');
         else this.connection.end(ErrorCode.SESSIONEXPIRED, 'session not found');
       },
       isGone: () => !this.connection.isStarting,

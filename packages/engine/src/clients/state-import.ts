@@ -24,6 +24,7 @@ const OPERATION = 'importState';
 const SUPERUSER_REQUIRED =
   "only a superuser can import ZooKeeper's state: authenticate as a superuser (see --superuser-digest and --superuser-x509)";
 const LEVEL_REQUIRED = `importing ZooKeeper's state requires feature level ${Feature.zookeeperImport}; upgrade all replicas, then run grove member raise`;
+const EXPORT_LEVEL_REQUIRED = `returning to ZooKeeper requires feature level ${Feature.zookeeperExport}; upgrade all replicas, then run grove member raise`;
 const PATH_SHOWN_MAX = 100;
 
 /**
@@ -46,7 +47,7 @@ export class StateImport {
       // A refusal is final, so it must not be based on a stale feature level or access policy.
       unary.whenFresh(LINEARIZABLE, fail, () => {
         // A run may have many thousands of batches. Its first and last are audited, and so is every denied call.
-        const isAudited = batch.sequence === 1 || batch.finish;
+        const isAudited = batch.sequence === 1 || batch.finish || batch.exportStep !== undefined;
         const isPermitted = unary.permitsSuperuser(OPERATION, caller, isAudited);
         const refusal = isPermitted ? this.refusalOf(batch) : refused(ErrorCode.NOAUTH, SUPERUSER_REQUIRED);
         if (refusal !== null) done(refusal);
@@ -60,6 +61,12 @@ export class StateImport {
     const { admission, shortage } = this.host;
     const tree = this.host.tree();
     if (tree.featureLevel < Feature.zookeeperImport) return refused(ErrorCode.UNIMPLEMENTED, LEVEL_REQUIRED);
+    if (batch.exportStep !== undefined) {
+      if (tree.featureLevel < Feature.zookeeperExport) return refused(ErrorCode.UNIMPLEMENTED, EXPORT_LEVEL_REQUIRED);
+      // The leader would skip indexes before the tree could refuse the step.
+      if (tree.imports.phase === 'none' || batch.sourceZxid !== 0)
+        return refused(ErrorCode.BADARGUMENTS, 'export_step requires a cluster that has imported from ZooKeeper, and no source_zxid');
+    }
     if (batch.sourceZxid > IMPORT_SOURCE_ZXID_MAX) {
       return refused(
         ErrorCode.BADARGUMENTS,

@@ -1,5 +1,5 @@
 import { ErrorCode, POLICY_PATH, decodeImportBatch } from '@grove/wire';
-import type { ImportBatch, ImportChange, ImportedSession } from '@grove/wire';
+import type { ExportStep, ImportBatch, ImportChange, ImportPhase, ImportedSession } from '@grove/wire';
 import { Feature } from '../feature-level';
 import type { SessionExecutor } from '../operations/session-executor';
 import type { PolicyZnode } from '../policy/policy-znode';
@@ -11,8 +11,16 @@ import { ImportedZnodes } from './imported-znodes';
 
 /** Longest path that an error message quotes in full, in UTF-16 code units. */
 const QUOTED_PATH_LENGTH_MAX = 500;
+const NOT_IMPORTED = 'this cluster has not imported anything from ZooKeeper';
 
-/** Applies the log entries of an import from ZooKeeper. See "Importing ZooKeeper's state" in DESIGN.md. */
+/** The phase that each step of the return to ZooKeeper leaves, and the phase that it enters. */
+const TRANSITIONS: Readonly<Record<Exclude<ExportStep, 'claim'>, readonly [from: ImportPhase, to: ImportPhase]>> = {
+  freeze: ['finished', 'exporting'],
+  cancel: ['exporting', 'finished'],
+  handOver: ['exporting', 'importing'],
+};
+
+/** Applies the log entries of an import from ZooKeeper, and of the return. See "Importing ZooKeeper's state" in DESIGN.md. */
 export class ImportExecutor {
   /** The message for the error code that `apply` returned. */
   reason = '';
@@ -34,14 +42,15 @@ export class ImportExecutor {
     if (batch === undefined) return ErrorCode.MARSHALLINGERROR;
     const { runId, sequence } = this.state.imports;
     if (runId !== 0 && batch.runId === runId && batch.sequence >= 1 && batch.sequence <= sequence) return ErrorCode.OK;
-    this.reason = this.whyRefused(batch) ?? this.applyBatch(batch) ?? '';
+    const step = this.state.featureLevel >= Feature.zookeeperExport ? batch.exportStep : undefined;
+    this.reason = this.whyRefused(batch, step) ?? (step === undefined ? this.applyBatch(batch) : this.applyStep(batch, step)) ?? '';
     return this.reason === '' ? ErrorCode.OK : ErrorCode.BADARGUMENTS;
   }
 
-  private whyRefused({ runId, sequence, sourceZxid }: ImportBatch): string | null {
+  private whyRefused({ runId, sequence, sourceZxid }: ImportBatch, step: ExportStep | undefined): string | null {
     const { imports, appliedZxid } = this.state;
     if (runId < 1 || sequence < 1) return 'run_id and sequence must be positive';
-    const closed = whyClosed(this.state, this.policyZnode);
+    const closed = step === undefined ? whyClosed(this.state, this.policyZnode) : null;
     if (closed !== null) return closed;
     if (sequence !== 1 && runId !== imports.runId) return 'another run has taken over the import, or an earlier batch of this run failed';
     if (sequence !== 1 && sequence !== imports.sequence + 1)
@@ -49,9 +58,33 @@ export class ImportExecutor {
     return sourceZxid < appliedZxid ? null : `the cluster's zxid ${appliedZxid} is not above ZooKeeper's zxid ${sourceZxid}`;
   }
 
+  private applyStep({ runId, sequence, changes, finish }: ImportBatch, step: ExportStep): string | null {
+    const { imports } = this.state;
+    if (imports.phase === 'none') return NOT_IMPORTED;
+    if (changes.length > 0 || finish) return 'export_step cannot be combined with changes or finish';
+    if (step !== 'claim') {
+      const [from, to] = TRANSITIONS[step];
+      if (sequence === 1) return 'the first step of a run must be a claim';
+      if (imports.phase !== from) return `the step requires the phase ${from}, but the cluster is in the phase ${imports.phase}`;
+      imports.phase = to;
+    }
+    imports.runId = runId;
+    imports.sequence = sequence;
+    if (step !== 'handOver') return null;
+    // ZooKeeper gives their locks to others after one timeout, so these sessions must not be renewed here.
+    this.endOwnSessions();
+    imports.finishedZxid = 0;
+    imports.lastSourceZxid = 0;
+    return null;
+  }
+
+  private endOwnSessions(): void {
+    for (const session of [...this.state.sessions.values()]) if (session.zookeeperId === null) this.sessionEntries.end(session, true);
+  }
+
   /** Returns the reason why a change is invalid. The changes before it stay applied, so the run cannot continue. */
-  private applyBatch({ runId, sequence, changes, finish }: ImportBatch): string | null {
-    const { imports, history, sessions, appliedZxid } = this.state;
+  private applyBatch({ runId, sequence, changes, finish, lastSourceZxid = 0 }: ImportBatch): string | null {
+    const { imports, history, appliedZxid } = this.state;
     imports.phase = 'importing';
     imports.runId = 0;
     imports.sequence = 0;
@@ -65,9 +98,10 @@ export class ImportExecutor {
     imports.sequence = sequence;
     if (!finish) return null;
     // The watches of the cluster's own sessions have missed the imported changes. Ending the sessions tells their clients to read again.
-    for (const session of [...sessions.values()]) if (session.zookeeperId === null) this.sessionEntries.end(session, true);
+    this.endOwnSessions();
     imports.phase = 'finished';
     imports.finishedZxid = appliedZxid;
+    if (this.state.featureLevel >= Feature.zookeeperExport) imports.lastSourceZxid = lastSourceZxid;
     return null;
   }
 
@@ -110,6 +144,7 @@ export class ImportExecutor {
 /** Returns the reason why this cluster accepts no further batch of any run, or null. */
 export function whyClosed({ imports, store }: TreeState, policyZnode: PolicyZnode): string | null {
   if (imports.phase === 'finished') return 'this cluster has already finished an import; to import again, start a new cluster';
+  if (imports.phase === 'exporting') return 'this cluster has already finished an import, and is returning its state to ZooKeeper';
   const own = imports.phase === 'none' ? store.znodeCount - RESERVED_PATHS.length - (policyZnode.row === 0 ? 0 : 1) : 0;
   return own > 0 ? `this cluster is not empty (znodes of its own: ${own}); import into a new cluster` : null;
 }

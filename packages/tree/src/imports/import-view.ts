@@ -1,7 +1,7 @@
 import { nodeKindOf } from '@grove/wire';
 import type { Acl, ImportPhase, ImportedSession, ImportedZnode } from '@grove/wire';
 import { readUtf8, utf8Bytes } from '../memory/utf8';
-import { Field, NumberField, RowKind } from '../memory/znode-columns';
+import { Field, NumberField } from '../memory/znode-columns';
 import type { PolicyZnode } from '../policy/policy-znode';
 import { CONFIG_ROW, ROOT_ROW, type TreeState } from '../state/tree-state';
 import type { ImportsApi, SessionView } from '../types';
@@ -23,6 +23,10 @@ export class ImportView implements ImportsApi {
 
   get finishedZxid(): number {
     return this.state.imports.finishedZxid;
+  }
+
+  get lastSourceZxid(): number {
+    return this.state.imports.lastSourceZxid;
   }
 
   whyClosed(): string | null {
@@ -48,8 +52,11 @@ export class ImportView implements ImportsApi {
 
   *znodes(): Iterable<ImportedZnode> {
     const { columns } = this.state.store;
-    for (let row = ROOT_ROW; row < columns.rowLimit; row += 1) {
-      if (columns.get(row, Field.kind) !== RowKind.free && !this.isOwn(row)) yield this.znodeAt(row);
+    for (let row = ROOT_ROW; row !== 0;) {
+      if (!this.isOwn(row)) yield this.znodeAt(row);
+      let next = columns.get(row, Field.firstChild);
+      for (; next === 0 && row !== ROOT_ROW; row = columns.get(row, Field.parent)) next = columns.get(row, Field.nextSibling);
+      row = next;
     }
   }
 

@@ -1,6 +1,6 @@
 import { SeededRandom } from '@grove/test-kit';
 import { EntryKind, ErrorCode, POLICY_PATH, encodeImportBatch, encodeSessionAttached, encodeUtf8 } from '@grove/wire';
-import type { Acl, ImportBatch, ImportChange, ImportedZnode } from '@grove/wire';
+import type { Acl, ExportStep, ImportBatch, ImportChange, ImportedZnode } from '@grove/wire';
 import { importedSecretHash } from '../state/imported-secret';
 import { TreeDriver, loadSnapshot } from '../testing/tree-driver';
 import { storedAcl, whyNotImportable } from './importable';
@@ -239,4 +239,51 @@ test.each([1, 2, 3, 4, 5])('seed %i: random changes give the expected znodes, al
   });
   expect(deletions[0]?.length).toBeGreaterThan(0);
   expect(deletions[1]).toEqual(deletions[0]);
+});
+
+describe('the return to ZooKeeper', () => {
+  function switched(level = 5): { importer: Importer; step: (exportStep: ExportStep, sequence?: number, runId?: number) => string } {
+    const importer = new Importer(level);
+    importer.send([session(), put('/lock', { kind: 'ephemeral', owner: OWNER })], { finish: true, lastSourceZxid: SOURCE_ZXID });
+    const step = (exportStep: ExportStep, sequence?: number, runId = 8): string =>
+      importer.send([], { runId, sourceZxid: 0, exportStep, ...(sequence !== undefined && { sequence }) });
+    return { importer, step };
+  }
+
+  test('a frozen cluster refuses writes and imports, keeps the imported sessions, and resumes after a cancellation', () => {
+    const { importer, step } = switched();
+    const id = importer.tree.imports.sessionOf(OWNER)?.id ?? 0;
+    const own = importer.open();
+    expect([step('claim', 1), step('freeze')]).toEqual(['ok', 'ok']);
+    expect(importer.create('/a').code).toBe(ErrorCode.NOTREADONLY);
+    expect(importer.send([put('/a')], { runId: 9, sequence: 1 })).toContain('returning its state');
+    importer.expire(id);
+    expect(loadSnapshot(importer.tree.beginSnapshot()).imports).toMatchObject({ phase: 'exporting', lastSourceZxid: SOURCE_ZXID });
+    expect(step('cancel', 3)).toBe('ok');
+    expect([importer.create('/a').code, importer.tree.session(id)?.id, importer.tree.session(own)?.id]).toEqual([ErrorCode.OK, id, own]);
+  });
+
+  test("the handover ends the cluster's own sessions, and another import can follow", () => {
+    const { importer, step } = switched();
+    const own = importer.open();
+    expect([step('claim', 1), step('freeze'), step('handOver')]).toEqual(['ok', 'ok', 'ok']);
+    expect([importer.tree.session(own), importer.tree.imports.sessions().length]).toEqual([undefined, 1]);
+    expect(importer.tree.imports).toMatchObject({ phase: 'importing', finishedZxid: 0, lastSourceZxid: 0 });
+    expect(step('cancel')).toContain('requires the phase exporting');
+    expect(importer.send([put('/a')], { runId: 9, sequence: 1, finish: true })).toBe('ok');
+  });
+
+  test('a delayed step of an earlier run has no effect', () => {
+    const { importer, step } = switched();
+    expect(step('freeze', 1)).toContain('must be a claim');
+    expect([step('claim', 1), step('freeze'), step('claim', 1, 9)]).toEqual(['ok', 'ok', 'ok']);
+    expect(step('handOver', 3)).toContain('another run has taken over');
+    expect(step('cancel', 2, 9)).toBe('ok');
+    expect([step('freeze', 2), importer.tree.imports.phase]).toEqual([expect.stringContaining('another run'), 'finished']);
+  });
+
+  test('below feature level 5, the new fields are ignored', () => {
+    const { importer, step } = switched(4);
+    expect([step('claim', 1), importer.tree.imports.lastSourceZxid]).toEqual([expect.stringContaining('already finished'), 0]);
+  });
 });

@@ -1,4 +1,4 @@
-import { decodeUtf8, ErrorCode } from '@grove/wire';
+import { decodeUtf8, ErrorCode, isMigrating } from '@grove/wire';
 import { Feature } from '../feature-level';
 import { IDENTITIES_MAX, IDENTITY_BYTES_MAX, isSuper, SUPER_SCHEME } from '../state/identity';
 import { LOGIN_LENGTH_MAX, isLogin, withoutReplacedToken } from '../state/login';
@@ -202,9 +202,9 @@ export class SessionExecutor {
     return ErrorCode.OK;
   }
 
-  /** Returns true for an imported session until the import has finished. Until then, only ZooKeeper decides when the session ends. */
+  /** Returns true for an imported session during a migration in either direction. Only ZooKeeper then decides when the session ends. */
   private belongsToZooKeeper(session: Session): boolean {
-    return session.zookeeperId !== null && this.state.imports.phase === 'importing';
+    return session.zookeeperId !== null && isMigrating(this.state.imports.phase);
   }
 
   /** Deletes the session's ephemeral znodes in creation order, then the session itself. */

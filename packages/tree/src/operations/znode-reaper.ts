@@ -1,4 +1,4 @@
-import { ErrorCode } from '@grove/wire';
+import { ErrorCode, isMigrating } from '@grove/wire';
 import { readUtf8 } from '../memory/utf8';
 import { Field, NumberField } from '../memory/znode-columns';
 import type { TreeState } from '../state/tree-state';
@@ -24,7 +24,7 @@ export class ZnodeReaper {
   due(timeMs: number, max: number): ReapableZnode[] {
     const { columns, arena, reapable } = this.state.store;
     const found: ReapableZnode[] = [];
-    if (this.state.imports.phase === 'importing') return found;
+    if (isMigrating(this.state.imports.phase)) return found;
     reapable.collect(timeMs, max, (row) => {
       const pathRef = columns.get(row, Field.pathRef) >>> 0;
       const start = arena.offsetOf(pathRef);
@@ -46,7 +46,7 @@ export class ZnodeReaper {
     if (candidates === null) {
       return ErrorCode.MARSHALLINGERROR;
     }
-    if (this.state.imports.phase === 'importing') {
+    if (isMigrating(this.state.imports.phase)) {
       return ErrorCode.OK;
     }
     const { commands } = this;

@@ -214,6 +214,7 @@ export class StateLoader {
     if (format >= SnapshotFormat.clockOffset) state.imports.read(reader);
     const forgottenZxid = format >= SnapshotFormat.forgottenRequestIds ? reader.varint() : 0;
     if (featureLevel >= Feature.sequenceFloor) state.store.sequenceFloor = reader.varint();
+    if (featureLevel >= Feature.zookeeperExport) state.imports.lastSourceZxid = reader.varint();
     return { zxid, znodes, sessions, historyEnd, forgottenZxid };
   }
 

@@ -11,6 +11,8 @@ export class ImportProgress {
   sequence = 0;
   /** The zxid of the last batch, once the import has finished. */
   finishedZxid = 0;
+  /** ZooKeeper's last transaction before the finish, or 0 if unknown. It is stored apart from the other fields, from feature level 5. */
+  lastSourceZxid = 0;
   /** The last number given to an imported session as its ID, or to an imported znode as its creation ordinal. */
   lastSessionId = 0;
   lastOrdinal = 0;
@@ -18,6 +20,7 @@ export class ImportProgress {
   /** Adds nothing before an import, so that the digest equals that of earlier releases. */
   hashInto(hasher: ItemHasher): void {
     if (this.phase !== 'none') for (const number of this.numbers()) hasher.number(number);
+    if (this.lastSourceZxid !== 0) hasher.number(this.lastSourceZxid);
   }
 
   write(out: RecordWriter): void {

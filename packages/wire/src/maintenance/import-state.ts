@@ -9,9 +9,18 @@ import { ByteWriter } from '../encoding/byte-writer';
 
 /** Codecs for MaintenanceService.ImportState. proto/grove/v1/maintenance.proto documents the fields. */
 
-export type ImportPhase = 'none' | 'importing' | 'finished';
+export type ImportPhase = 'none' | 'importing' | 'finished' | 'exporting';
 /** The phases, indexed by their protobuf enum value. */
-export const IMPORT_PHASES: readonly ImportPhase[] = ['none', 'importing', 'finished'];
+export const IMPORT_PHASES: readonly ImportPhase[] = ['none', 'importing', 'finished', 'exporting'];
+
+/** Returns true in the phases in which the cluster accepts no writes and serves no ZooKeeper clients. */
+export function isMigrating(phase: ImportPhase): boolean {
+  return phase === 'importing' || phase === 'exporting';
+}
+
+export type ExportStep = 'claim' | 'freeze' | 'cancel' | 'handOver';
+/** The steps, indexed by their protobuf enum value. */
+const EXPORT_STEPS: readonly (ExportStep | undefined)[] = [undefined, 'claim', 'freeze', 'cancel', 'handOver'];
 
 /** The highest `sourceZxid` that a cluster accepts. Zxids end at 2^53, and the other half is left for writes and for recoveries. */
 export const IMPORT_SOURCE_ZXID_MAX = 2 ** 52 - 1;
@@ -55,12 +64,14 @@ export interface ImportBatch {
   readonly sourceZxid: number;
   readonly changes: readonly ImportChange[];
   readonly finish: boolean;
+  readonly lastSourceZxid?: number;
+  readonly exportStep?: ExportStep;
 }
 
 const VARINT = 0;
 const FIXED64 = 1;
 const BYTES = 2;
-const Batch = { runId: 1, sequence: 2, sourceZxid: 3, changes: 4, finish: 5, call: 15 } as const;
+const Batch = { runId: 1, sequence: 2, sourceZxid: 3, changes: 4, finish: 5, lastSourceZxid: 6, exportStep: 7, call: 15 } as const;
 const Response = { zxid: 1 } as const;
 const Change = { znode: 1, deletedPath: 2, session: 3, closedSessionId: 4 } as const;
 const Session = { id: 1, timeoutMs: 2 } as const;
@@ -89,6 +100,8 @@ export function encodeImportBatch(batch: ImportBatch, call?: CallOptions): Uint8
   writer.integerField(Batch.sourceZxid, batch.sourceZxid);
   for (const change of batch.changes) writeChange(writer, change);
   writer.booleanField(Batch.finish, batch.finish);
+  writer.integerField(Batch.lastSourceZxid, batch.lastSourceZxid ?? 0);
+  writer.integerField(Batch.exportStep, EXPORT_STEPS.indexOf(batch.exportStep));
   if (call !== undefined) writeCallOptions(writer, Batch.call, call);
   return writer.take();
 }
@@ -97,12 +110,16 @@ export function encodeImportBatch(batch: ImportBatch, call?: CallOptions): Uint8
 export function decodeImportBatch(bytes: Uint8Array): { readonly batch: ImportBatch; readonly call: Required<CallOptions> } | null {
   const batch = { runId: 0, sequence: 0, sourceZxid: 0, changes: [] as ImportChange[], finish: false };
   let call = readCallOptions(new ByteReader());
+  let lastSourceZxid = 0;
+  let stepNumber = 0;
   const reader = new ByteReader(bytes);
   while (reader.next()) {
     if (reader.key === Batch.runId * 8 + VARINT) batch.runId = reader.unsigned();
     else if (reader.key === Batch.sequence * 8 + VARINT) batch.sequence = reader.unsigned();
     else if (reader.key === Batch.sourceZxid * 8 + VARINT) batch.sourceZxid = reader.unsigned();
     else if (reader.key === Batch.finish * 8 + VARINT) batch.finish = reader.boolean();
+    else if (reader.key === Batch.lastSourceZxid * 8 + VARINT) lastSourceZxid = reader.unsigned();
+    else if (reader.key === Batch.exportStep * 8 + VARINT) stepNumber = reader.unsigned();
     else if (reader.key === Batch.changes * 8 + BYTES) {
       const change = readChange(reader);
       if (change === null) return null;
@@ -113,7 +130,9 @@ export function decodeImportBatch(bytes: Uint8Array): { readonly batch: ImportBa
       reader.leave(outer);
     } else reader.skip();
   }
-  return reader.failed ? null : { batch, call };
+  if (reader.failed || stepNumber >= EXPORT_STEPS.length) return null;
+  const exportStep = EXPORT_STEPS[stepNumber];
+  return { batch: { ...batch, ...(lastSourceZxid > 0 && { lastSourceZxid }), ...(exportStep !== undefined && { exportStep }) }, call };
 }
 
 /** Returns the `sourceZxid` of a batch that `encodeImportBatch` encoded, without decoding its changes. */

@@ -40,7 +40,7 @@ export interface ReplicaStatus {
   /** The cluster ID, a UUID. Absent below feature level 4, and until the replica has caught up for the first time. */
   readonly clusterId?: string;
   /** The progress of a migration from ZooKeeper, as far as this replica has applied it. Absent if no migration has begun. */
-  readonly importPhase?: 'importing' | 'finished';
+  readonly importPhase?: 'importing' | 'finished' | 'exporting';
 }
 
 export function toStatusMessage(status: ReplicaStatus): Messages['StatusResponse'] {

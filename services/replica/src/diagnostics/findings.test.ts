@@ -79,6 +79,7 @@ test.each<[string, Changes]>([
   ['warning sessions-near-limit', { status: { sessions: 80_001 } }],
   ['warning memory-filling', { status: { memoryBytes: 7 * gibibyte } }],
   ['problem writes-refused', { status: { refusedForMemory: true, memoryBytes: 8 * gibibyte, shortReplicas: [2] } }],
+  ['problem export-unfinished', { status: { importPhase: 'exporting' } }],
   ['warning import-unfinished', { status: { importPhase: 'importing' } }],
   ['problem zookeeper-port-unbound', { unboundZooKeeperPorts: [2181] }],
   ['problem state-differs', { status: { ready: false, diverged: true } }],

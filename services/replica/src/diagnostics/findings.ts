@@ -279,12 +279,20 @@ function* refusedWrites({ status }: HealthInputs): Iterable<ReplicaFinding> {
 }
 
 function* unfinishedImport({ status }: HealthInputs): Iterable<ReplicaFinding> {
+  if (status.importPhase === 'exporting')
+    yield {
+      severity: 'problem',
+      name: 'export-unfinished',
+      problem: 'the return to ZooKeeper has begun but not finished, so neither system accepts writes',
+      remedy: 'if `grove migrate back` has exited, run it again, or run `grove migrate back --cancel` to resume service in Grove',
+    };
   if (status.importPhase !== 'importing') return;
   yield {
     severity: 'warning',
     name: 'import-unfinished',
-    problem: 'a migration from ZooKeeper has begun but not finished, so the cluster rejects writes and its data may be incomplete',
-    remedy: 'this is expected while `grove migrate run` is running. If that command has exited, run it again to continue the migration',
+    problem: 'ZooKeeper is authoritative, so the cluster rejects writes and its data may be incomplete or outdated',
+    remedy:
+      'this is expected during a migration, after a rehearsal and after a return to ZooKeeper. To switch to Grove, use `grove migrate run`',
   };
 }
 

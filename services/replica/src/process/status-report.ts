@@ -37,7 +37,7 @@ export interface StatusReport {
   /** The cluster ID. Absent if this replica has none yet. */
   readonly clusterId?: string;
   /** The progress of an import from ZooKeeper. Absent if no import has begun. */
-  readonly importPhase?: 'importing' | 'finished';
+  readonly importPhase?: 'importing' | 'finished' | 'exporting';
   /** True for a learner that is never promoted to voter. */
   readonly observer: boolean;
   readonly members: readonly {

@@ -196,17 +196,8 @@ export class FakeEngine implements EngineApi {
     done({ ok: true, value: { zxid: 1 } });
   }
 
-  onImportFinished(listener: () => void): () => void {
+  onImportPhaseChanged(listener: () => void): void {
     this.importListeners.add(listener);
-    if (this.importPhase === 'finished') this.finishImport();
-    return () => void this.importListeners.delete(listener);
-  }
-
-  finishImport(): void {
-    this.importPhase = 'finished';
-    setImmediate(() => {
-      for (const listener of [...this.importListeners]) if (this.importListeners.delete(listener)) listener();
-    });
   }
 
   readonly membershipCalls: { readonly call: MembershipCall; readonly change: MembershipChange | null }[] = [];

@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
 import { clientDrainedBytes, type Caller, type ClientSink, type SessionStream } from '@grove/engine';
-import { ByteWriter, ErrorCode, SessionRequestBuilder, encodeOperation } from '@grove/wire';
+import { ByteWriter, ErrorCode, SessionRequestBuilder, encodeOperation, isMigrating } from '@grove/wire';
 import {
   JuteReader,
   JuteWriter,
@@ -368,8 +368,8 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
 
   send(frame: Uint8Array): void {
     if (this.phase === 'ended') return;
-    if ((this.host.engine.importPhase === 'importing') !== this.host.isRehearsal) {
-      // An import has just begun or ended, and the port is about to close. Only a rehearsal may show a partial tree.
+    if (isMigrating(this.host.engine.importPhase) !== this.host.isRehearsal) {
+      // A migration has just begun or ended, and the port is about to close. Only a rehearsal may show a partial tree.
       this.disconnectDeferred();
       return;
     }

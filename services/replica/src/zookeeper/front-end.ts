@@ -66,7 +66,7 @@ export class ZooKeeperFrontEnd {
       ports,
       rehearsal && new GatedPort(rehearsal.server, host, rehearsal.port, '--zookeeper-rehearsal-port', this.logger),
     );
-    this.engine.onImportFinished(() => this.gate.update());
+    this.engine.onImportPhaseChanged(() => this.gate.update());
     return port.port;
   }
 

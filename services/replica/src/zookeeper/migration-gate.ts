@@ -59,9 +59,11 @@ export class MigrationGate {
     }
     if (this.engine.importPhase === 'importing') this.rehearsalPort?.open();
     const message =
-      this.engine.importPhase === 'importing'
-        ? 'not serving ZooKeeper clients until the import from ZooKeeper has finished (grove migrate run)'
-        : 'not serving ZooKeeper clients until this replica has applied a finished import from ZooKeeper. If none is planned (grove migrate run), remove --zookeeper-await-migration';
+      this.engine.importPhase === 'exporting'
+        ? 'not serving ZooKeeper clients while the state is returned to ZooKeeper (grove migrate back)'
+        : this.engine.importPhase === 'importing'
+          ? 'not serving ZooKeeper clients until the import from ZooKeeper has finished (grove migrate run)'
+          : 'not serving ZooKeeper clients until this replica has applied a finished import from ZooKeeper. If none is planned (grove migrate run), remove --zookeeper-await-migration';
     this.logger.log('info', message, { importPhase: this.engine.importPhase });
   }
 }

@@ -13,7 +13,7 @@ export class ShownSessionIds {
 
   /** Reads the map if the import has finished. Must be called before the engine produces the replies that are to be translated. */
   load(): void {
-    if (this.imported === null && this.engine.importPhase === 'finished') this.imported = this.engine.zookeeperIds();
+    if (this.engine.importPhase === 'finished') this.imported = this.engine.zookeeperIds();
   }
 
   /** Must be called when the import phase changes, because another import brings other sessions. */
