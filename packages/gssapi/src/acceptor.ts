@@ -3,18 +3,34 @@
  * No native object outlives a call: between calls, the security context exists only in exported form. An abandoned handshake therefore
  * needs no cleanup.
  */
-import { COMPLETE, KERBEROS, call, callForBytes, deleteContext, errorOf, importPrincipal, inputBuffer, unwrap, wrap } from './gss-calls';
+import {
+  COMPLETE,
+  KERBEROS,
+  call,
+  callForBytes,
+  deleteContext,
+  errorOf,
+  importPrincipal,
+  importService,
+  inputBuffer,
+  unwrap,
+  wrap,
+} from './gss-calls';
+import { GssError } from './gss-error';
 import { library, type Handle, type Out } from './library';
 
 const USAGE_ACCEPT = 2;
 const INDEFINITE = 0xffff_ffff;
 const ANONYMOUS_FLAG = 64;
 
+/** One principal, or the principals `SERVICE/HOST@REALM` of every host and realm. */
+export type AcceptorName = { readonly principal: string } | { readonly service: string };
+
 export interface AcceptorCredential {
   /** Path of the keytab, which is read at every call. */
   readonly keytab: string;
-  /** The only service principal to accept tickets for, or null for every principal in the keytab. */
-  readonly principal: string | null;
+  /** A ticket is accepted only if a key of one of these names decrypts it. */
+  readonly names: readonly AcceptorName[];
   /** Path of the file in which the library records recent tokens, to detect replays. */
   readonly replayCache: string;
 }
@@ -35,9 +51,22 @@ export interface Accepted {
  * Verifies a client's first token, and wraps `message` for that client. Only the Kerberos mechanism is accepted, which needs one token.
  * @throws GssError or LibraryError
  */
-export function accept({ keytab, principal, replayCache }: AcceptorCredential, token: Uint8Array, message: Uint8Array): Accepted {
+export function accept(credential: AcceptorCredential, token: Uint8Array, message: Uint8Array): Accepted {
+  let mismatch: GssError | null = null;
+  for (const name of credential.names) {
+    try {
+      return acceptAs(name, credential, token, message);
+    } catch (error) {
+      if (!(error instanceof GssError) || (error.failure !== 'wrong-key' && error.failure !== 'no-keytab')) throw error;
+      if (mismatch?.failure !== 'wrong-key') mismatch = error;
+    }
+  }
+  throw mismatch ?? new GssError('no service principal is configured', 0, 'no-keytab');
+}
+
+function acceptAs(name: AcceptorName, { keytab, replayCache }: AcceptorCredential, token: Uint8Array, message: Uint8Array): Accepted {
   const gss = library();
-  const service: Out<Handle> = [principal === null ? null : importPrincipal(principal)];
+  const service: Out<Handle> = ['service' in name ? importService(name.service) : importPrincipal(name.principal)];
   const credential: Out<Handle> = [null];
   const context: Out<Handle> = [null];
   const client: Out<Handle> = [null];

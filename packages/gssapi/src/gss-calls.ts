@@ -10,6 +10,8 @@ const MINOR_STATUS = 2;
 /** The Kerberos 5 mechanism, 1.2.840.113554.1.2.2, and its name type for principals (RFC 1964). */
 export const KERBEROS = oid('2a864886f712010202');
 const PRINCIPAL_NAME = oid('2a864886f71201020201');
+/** The name type SERVICE[@HOST] (RFC 2743). */
+const HOST_BASED_NAME = oid('2a864886f71201020104');
 
 function oid(hex: string): { readonly length: number; readonly elements: Uint8Array } {
   return { length: hex.length / 2, elements: Buffer.from(hex, 'hex') };
@@ -60,8 +62,17 @@ export function errorOf(major: number, minor: number, fallback?: GssFailure): Gs
 
 /** Returns a name that the caller must release. A principal without a realm gets the default realm. */
 export function importPrincipal(principal: string): Handle {
+  return importName(principal, PRINCIPAL_NAME);
+}
+
+/** Returns a name that the caller must release. For an acceptor, it matches the service's principals of every host and realm. */
+export function importService(service: string): Handle {
+  return importName(service, HOST_BASED_NAME);
+}
+
+function importName(text: string, type: ReturnType<typeof oid>): Handle {
   const name: Out<Handle> = [null];
-  call(library().importName, inputBuffer(Buffer.from(principal)), PRINCIPAL_NAME, name);
+  call(library().importName, inputBuffer(Buffer.from(text)), type, name);
   return name[0];
 }
 

@@ -88,7 +88,7 @@ function replaceKeytab(id: number, source: string): void {
 (missing === null ? describe : describe.skip)(`Kerberos${missing === null ? '' : ` (${missing})`}`, () => {
   beforeAll(async () => {
     realm = await KerberosRealm.start(newDataDirectory('kerberos-realm'));
-    const keytab = realm.keytab('service.keytab', ...SERVICE_PRINCIPALS);
+    const keytab = realm.keytab('service.keytab', 'hbase/127.0.0.1', ...SERVICE_PRINCIPALS);
     for (const id of [FULL_NAMES, SHORT_NAMES, STRICT_CLOCK]) replaceKeytab(id, keytab);
     alice = realm.login('alice');
     hbase = realm.login('hbase/region-1');
@@ -163,10 +163,14 @@ function replaceKeytab(id: number, source: string): void {
     expect(await kazoo(realm.login('operator'), SHORT_NAMES, 'get:/hbase', 'get:/foreign')).toEqual(['ok', 'ok']);
   });
 
-  test('a client cannot act for another principal', async () => {
+  test("the name comes from the ticket, whatever the authorization ID is, such as the principal's alias", async () => {
     const options = JSON.stringify({ authorization_id: 'hbase' });
-    expect(await python(alice, endpointOf(SHORT_NAMES), options, 'get:/hbase')).toEqual(['AuthFailed']);
-    expect(await failureIn(SHORT_NAMES, 'authorization ID differs')).toMatchObject({ principal: `alice@${REALM}`, detail: 'hbase' });
+    expect(await python(alice, endpointOf(SHORT_NAMES), options, 'get:/hbase', 'own:/alias')).toEqual(['NoAuthError', 'sasl:alice']);
+  });
+
+  test('a ticket for another service in the keytab is refused', async () => {
+    expect(await python(alice, endpointOf(STRICT_CLOCK), JSON.stringify({ service: 'hbase' }), 'get:/')).toEqual(['AuthFailed']);
+    expect(await failureIn(STRICT_CLOCK, 'no key that matches')).toMatchObject({ detail: expect.stringContaining('hbase/') as unknown });
   });
 
   test('a replayed token, a malformed token and a ticket for another service principal are refused', async () => {

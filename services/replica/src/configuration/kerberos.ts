@@ -17,8 +17,10 @@ export interface NameMapping {
 export interface KerberosSettings extends NameMapping {
   /** Absolute path of the keytab. */
   readonly keytab: string;
-  /** The service principal, possibly without its realm, or null for every principal in the keytab. */
-  readonly principal: string | null;
+  /** The service principals, possibly without their realm. If there are none, they are chosen from the keytab. */
+  readonly principals: readonly string[];
+  /** The text from which `rules` were parsed. */
+  readonly rulesText: string;
   /** In the data directory, which is the only place where a replica can be sure to write. */
   readonly replayCache: string;
   /** Names after mapping. */
@@ -27,13 +29,13 @@ export interface KerberosSettings extends NameMapping {
 
 /** Returns null if Kerberos is not configured. */
 export function kerberosSettings(values: SettingValues): KerberosSettings | null {
-  const principal = values['kerberos-principal'].trim();
+  const principals = namesIn(values['kerberos-principal']);
   const rules = values['kerberos-auth-to-local'].trim();
-  const superusers = values['kerberos-superusers'].split(',').flatMap((name) => name.trim() || []);
+  const superusers = namesIn(values['kerberos-superusers']);
   const { 'kerberos-remove-host': removesHost, 'kerberos-remove-realm': removesRealm } = values;
   if (values['kerberos-keytab'] === '') {
     const isSet = {
-      principal: principal !== '',
+      principal: principals.length > 0,
       'auth-to-local': rules !== 'DEFAULT',
       'remove-host': removesHost,
       'remove-realm': removesRealm,
@@ -50,13 +52,18 @@ export function kerberosSettings(values: SettingValues): KerberosSettings | null
   if (problem !== null) throw new ConfigurationError(`--kerberos-keytab: ${keytab} ${problem}.`);
   return {
     keytab,
-    principal: principal === '' ? null : principal,
+    principals,
+    rulesText: rules,
     replayCache: resolve(values['data-dir'], REPLAY_CACHE_FILE),
     rules: parseNameRules(rules),
     removesHost,
     removesRealm,
     superusers: new Set(superusers),
   };
+}
+
+function namesIn(list: string): string[] {
+  return list.split(',').flatMap((name) => name.trim() || []);
 }
 
 /** Returns the cause and the remedy if the file cannot be a usable keytab. The Kerberos library checks the entries later. */

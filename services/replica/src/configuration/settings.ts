@@ -152,8 +152,8 @@ export const settingGroups = {
     ),
     'kerberos-principal': text(
       '',
-      'NAME',
-      'Accept only tickets for this service principal, such as zookeeper/HOST@REALM. If unset, tickets for every principal in the keytab are accepted.',
+      'LIST',
+      "Comma-separated service principals to accept tickets for, such as zookeeper/HOST@REALM. By default, these are the keytab's zookeeper/* principals or, if it has none, those of its services other than host and HTTP.",
     ),
     'kerberos-auth-to-local': text(
       'DEFAULT',

@@ -14,11 +14,14 @@ function exchangeWith(accepted: Partial<typeof ACCEPTED> | null): GssapiExchange
     accepted === null
       ? new Promise(() => undefined)
       : Promise.resolve({ ok: true, value: task === 'accept' ? { ...ACCEPTED, ...accepted } : token });
-  const credential = { keytab: '', principal: null, replayCache: '' };
+  const credential = { keytab: '', names: [], replayCache: '' };
   const mapping = { rules: [{ type: 'default' } as const], removesHost: true, removesRealm: true };
-  const settings = { ...credential, ...mapping, superusers: new Set<string>() };
+  const settings = { ...credential, ...mapping, principals: [], rulesText: '', superusers: new Set<string>() };
   const calls = { run } as KerberosCalls;
-  return new GssapiExchange({ settings, credential, localRealm: 'A', calls, failures: new FailureLog({ log }) }, '10.0.0.1');
+  return new GssapiExchange(
+    { settings, credential, principals: [], localRealm: 'A', calls, failures: new FailureLog({ log }) },
+    '10.0.0.1',
+  );
 }
 
 /** Returns the reply to each token, or the outcome of the login. */
@@ -45,6 +48,10 @@ test('a login has three steps with mutual authentication, and two without', asyn
   expect(jest.getTimerCount()).toBe(0);
 });
 
+test("a client that logged in with an alias gets the name of the ticket's principal", async () => {
+  expect((await send(exchangeWith({}), 'ticket', '', `${CHOICE}alias@A`)).at(-1)).toBe('authenticated: ann');
+});
+
 test.each([
   ['a large token', {}, ['x'.repeat(TOKEN_BYTES_MAX + 1)], 'larger than'],
   ['an anonymous ticket', { isAnonymous: true }, ['ticket'], 'anonymous'],
@@ -53,7 +60,6 @@ test.each([
   ['a second login', {}, ['ticket', '', CHOICE, 'ticket'], 'unexpected token'],
   ['a security layer', {}, ['ticket', '', '\x04\x00\x10\x00'], 'security layer'],
   ['a short choice', {}, ['ticket', '', '\x01'], 'security layer'],
-  ['an authorization ID that is not UTF-8', {}, ['ticket', '', `${CHOICE}\xff`], 'authorization ID'],
 ])('%s is refused and logged', async (_name, accepted, tokens, cause) => {
   expect((await send(exchangeWith(accepted), ...tokens)).at(-1)).toMatch(new RegExp(`^refused: .*${cause}`));
   expect(log.mock.calls).toEqual([['warn', expect.stringContaining(cause), expect.objectContaining({ address: '10.0.0.1' })]]);

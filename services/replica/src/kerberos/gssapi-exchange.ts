@@ -85,19 +85,15 @@ export class GssapiExchange implements KerberosExchange {
     });
   }
 
-  /** `choice` has the layout of the offer, followed by the authorization ID. */
+  /**
+   * `choice` has the layout of the offer, followed by the authorization ID. As in ZooKeeper, that ID is ignored and the name comes from the
+   * ticket. The Java client sends the name that it logged in with, which may be an alias of the ticket's principal.
+   */
   private acceptChoice(choice: Uint8Array, name: string): void {
-    const actsFor = decodeUtf8(choice.subarray(OFFER.length));
     if (choice.length < OFFER.length || choice[0] !== NO_SECURITY_LAYER) {
       this.fail('refused', {
         cause: 'the client requires a SASL security layer',
         remedy: 'set its quality of protection to auth, and use TLS for encryption',
-      });
-    } else if (actsFor !== '' && actsFor !== this.principal) {
-      this.fail('refused', {
-        cause: 'the authorization ID differs from the authenticated principal',
-        remedy: 'configure the client without an authorization ID',
-        detail: actsFor ?? '',
       });
     } else this.settle({ type: 'authenticated', name, isSuperuser: this.service.settings.superusers.has(name) });
   }

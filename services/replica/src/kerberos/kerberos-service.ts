@@ -3,11 +3,14 @@ import type { Logger } from '@grove/telemetry';
 import type { KerberosSettings } from '../configuration/kerberos';
 import type { KerberosCalls } from '../kerberos-thread';
 import { FailureLog } from './login-failures';
+import { realmOf, servicePrincipals } from './service-principals';
 
 /** What the Kerberos logins of one replica share. */
 export interface KerberosService {
   readonly settings: KerberosSettings;
   readonly credential: AcceptorCredential;
+  /** The service principals that the keytab had at startup. */
+  readonly principals: readonly string[];
   /** The realm to which the rule DEFAULT applies. */
   readonly localRealm: string;
   readonly calls: KerberosCalls;
@@ -31,22 +34,16 @@ export async function openKerberos(
   const { entries, defaultRealm } = outcome.value;
   const all = [...new Set(entries.map((entry) => entry.principal))];
   if (all.length === 0) throw new Error(`the keytab ${keytab} has no keys. Add the service principal's keys with kadmin's ktadd`);
-  const wanted = settings.principal;
-  const principals = all.filter((name) => wanted === null || name === wanted || name === `${wanted}@${defaultRealm ?? realmOf(name)}`);
-  const [first] = principals;
-  if (first === undefined) {
-    throw new Error(
-      `the keytab ${keytab} has no key for ${wanted ?? ''}, only for ${all.join(', ')}. Correct --kerberos-principal, or add the key with kadmin's ktadd`,
-    );
-  }
-  const localRealm = defaultRealm ?? realmOf(first);
+  const { principals, names, isAmbiguous } = servicePrincipals(all, settings.principals, defaultRealm);
+  const localRealm = defaultRealm ?? realmOf(principals[0] ?? '');
   if (defaultRealm === null && principals.some((name) => realmOf(name) !== localRealm))
     throw new Error(`the keytab ${keytab} has keys of several realms, so the local realm is unknown. Set default_realm in krb5.conf`);
   logger.log('info', 'Kerberos is enabled', { keytab, principals: principals.join(', '), localRealm });
-  const credential = { keytab, principal: wanted === null ? null : first, replayCache };
-  return { settings, credential, localRealm, calls, failures: new FailureLog(logger) };
-}
-
-function realmOf(principal: string): string {
-  return principal.slice(principal.lastIndexOf('@') + 1);
+  if (isAmbiguous)
+    logger.log(
+      'warn',
+      "the keytab has keys of several services, and tickets for each are accepted: name ZooKeeper's in --kerberos-principal",
+      { keytab },
+    );
+  return { settings, credential: { keytab, names, replayCache }, principals, localRealm, calls, failures: new FailureLog(logger) };
 }

@@ -22,7 +22,7 @@ export const LIBRARY_FAILURES: Readonly<Record<GssFailure, LoginFailure>> = {
   'wrong-key': {
     cause: "the keytab has no key that matches the client's ticket",
     remedy:
-      'compare `klist -k KEYTAB` with `kvno SERVICE_PRINCIPAL`. Add the current key of the principal that clients ask for, or run kinit again if the ticket is older than the keytab',
+      'compare `klist -k KEYTAB` with `kvno SERVICE_PRINCIPAL`. Add the current key of the principal that clients ask for, or run kinit again if the ticket is older than the keytab. A service other than zookeeper must be named in --kerberos-principal',
   },
   expired: {
     cause: "the client's ticket has expired",
