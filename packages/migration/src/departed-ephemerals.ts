@@ -1,5 +1,5 @@
 import type { ReadableSource } from './ensemble/ensemble';
-import { ownershipOf } from './files/ephemeral-owner';
+import { isSessionOwner } from './files/ephemeral-owner';
 import type { ZxidFile } from './files/file-names';
 import { FileReader } from './files/file-reader';
 import { readSnapshot } from './files/snapshot-file';
@@ -29,13 +29,13 @@ export async function findDepartedEphemerals(
 ): Promise<Map<string, bigint>> {
   for (const previous of source.view.snapshots.filter(({ zxid }) => zxid < snapshot.zxid).reverse()) {
     const owners = new Map<string, bigint>();
+    const sessions = new Set<bigint>();
     const note = (path: Uint8Array, stored: bigint): void => {
-      const { kind, owner } = ownershipOf(stored);
-      if (kind === 'ephemeral') owners.set(keyOf(path), owner);
+      if (isSessionOwner(stored, (id) => sessions.has(id))) owners.set(keyOf(path), stored);
     };
     const ignore = (): void => undefined;
     const sink: SnapshotSink = {
-      session: ignore,
+      session: (id) => void sessions.add(id),
       acl: ignore,
       trailer: ignore,
       znode: (path, _data, _acl, stat) => note(path, stat.owner),
@@ -71,8 +71,7 @@ async function replayOwners(
       for (const operation of decodeTransaction(record, server.files.locate(log.name)).operations) {
         if (operation.type === 'closeSession') closed.add(operation.id);
         if (operation.type !== 'create' && operation.type !== 'delete') continue;
-        const { kind, owner } = ownershipOf(operation.type === 'create' ? operation.owner : 0n);
-        if (kind === 'ephemeral') owners.set(keyOf(operation.path), owner);
+        if (operation.type === 'create' && operation.isEphemeral) owners.set(keyOf(operation.path), operation.owner);
         else owners.delete(keyOf(operation.path));
       }
     }

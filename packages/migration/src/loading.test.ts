@@ -144,9 +144,46 @@ describe('snapshots', () => {
     ['a container', -(2n ** 63n), { kind: 'container', owner: 0n }],
   ])('the stored owner can be %s', async (_, owner, expected) => {
     const { zk } = standalone();
-    zk.write([{ type: 'create', path: '/a', owner }]);
+    // The last transaction before a snapshot is applied again, so it must be another one.
+    zk.write([{ type: 'create', path: '/a', owner }, create('/b')]);
     zk.snapshot();
     expect((await ZooKeeperState.load(zk.servers)).znode('/a')).toMatchObject({ owner, ...expected });
+  });
+
+  describe.each([
+    [128, -(2n ** 63n) + 0x3f_1234_0001n, false],
+    [128, -(2n ** 63n) + 0x3f_1234_0001n, true],
+    [255, -(2n ** 56n) + 0x3f_1234_0001n, true],
+  ])("a session of server %i with a TTL's prefix (%i; without digests: %s)", (_, id, isOld) => {
+    function locked(): { zk: FakeEnsemble; server: FakeServer } {
+      const { zk, server } = standalone(isOld);
+      zk.write([{ type: 'createSession', id, timeoutMs: 9_000 }, create('/locks'), { type: 'create', path: '/locks/a', owner: id }]);
+      zk.write([{ type: 'create', path: '/ttl', ttlMs: 5 }]);
+      return { zk, server };
+    }
+
+    test.each(['log', 'snapshot'])('owns its znode in a %s, until it closes', async (file) => {
+      const { zk } = locked();
+      if (file === 'snapshot') zk.snapshot();
+      zk.write([{ type: 'setData', path: '/locks/a', data: 'x' }]);
+      const state = await ZooKeeperState.load(zk.servers);
+      expectState(state, zk.leader);
+      zk.write([{ type: 'closeSession', id }]);
+      await state.poll();
+      expectState(state, zk.leader);
+    });
+
+    test.each(['the session', 'the znode'])('closes while a snapshot is written that misses %s', async (missed) => {
+      const { zk, server } = locked();
+      zk.snapshot();
+      zk.write([create('/b')]);
+      const before = zk.leader.fork();
+      zk.write([{ type: 'closeSession', id }]);
+      const sessions = missed === 'the session' ? [] : before.sessions.values();
+      const znodes = [...before.znodes.values()].filter(({ owner }) => missed === 'the session' || owner !== id);
+      server.files.set(`snapshot.${before.zxid.toString(16)}`, encodeFuzzySnapshot({ sessions, aclsOf: znodes, znodes, last: zk.leader }));
+      expectState(await ZooKeeperState.load(zk.servers), zk.leader);
+    });
   });
 
   test('an ephemeral znode without a session gets one that will expire', async () => {
@@ -157,6 +194,34 @@ describe('snapshots', () => {
     expect(state.warnings).toEqual([expect.stringContaining('0x9')]);
     zk.write([{ type: 'delete', path: '/a' }]);
     expect((await state.poll()).at(-1)).toEqual({ type: 'closedSession', id: 9n });
+  });
+});
+
+describe('a ZooKeeper 3.4 that has no snapshot yet', () => {
+  function young(size: number, elections = 0): FakeEnsemble {
+    const zk = new FakeEnsemble({ size, isOld: true });
+    zk.leader.set('/zookeeper/config', null);
+    for (let done = 0; done < elections; done += 1) zk.elect();
+    zk.write([create('/a'), create('/a/b')]);
+    for (const server of zk.servers) server.rollLog();
+    zk.write([create('/c')]);
+    for (const { files } of zk.servers) files.delete('snapshot.0');
+    return zk;
+  }
+
+  test.each([1, 3])('is converted from its log (%i servers)', async (size) => {
+    const zk = young(size);
+    expectState(await ZooKeeperState.load(zk.servers), zk.leader);
+  });
+
+  test.each([
+    ['its first log is gone', 1, 0, 'log.1'],
+    ['its log starts in the second epoch', 3, 1, ''],
+    ["only a member's dataLogDir is given", 3, 0, 'currentEpoch'],
+  ])('is refused if %s', async (_, size, elections, deleted) => {
+    const { servers } = young(size, elections);
+    for (const { files } of servers) files.delete(deleted);
+    expect(await refusalOf(ZooKeeperState.load(servers))).toMatchObject({ code: 'no-data' });
   });
 });
 

@@ -1,13 +1,18 @@
 import { findDepartedEphemerals } from './departed-ephemerals';
 import type { ReadableSource } from './ensemble/ensemble';
+import type { ServerView } from './ensemble/server';
 import type { ZxidFile } from './files/file-names';
 import { FileReader } from './files/file-reader';
-import { readSnapshot } from './files/snapshot-file';
+import { OPEN_ACL_NUMBER, readSnapshot } from './files/snapshot-file';
 import { MigrationError } from './migration-error';
 import { Pacer } from './progress';
 import type { FileProgress, LoadProgress } from './progress';
 import { Replay } from './state/replay';
 import { SnapshotBuilder } from './state/snapshot-builder';
+import { epochOf, zxidOf } from './zxid';
+
+/** The znodes of a new ZooKeeper 3.4. */
+const BUILT_IN_PATHS = ['', '/zookeeper', '/zookeeper/quota'];
 
 export interface LoadedSnapshot {
   readonly replay: Replay;
@@ -21,7 +26,7 @@ interface SnapshotOptions {
   readonly onProgress: (progress: LoadProgress) => void;
 }
 
-/** Loads the newest complete snapshot of the first server that has one. */
+/** Loads the newest complete snapshot of the first server that has one. If there is no snapshot, starts from an empty tree. */
 export async function loadNewestSnapshot(ranked: readonly ReadableSource[], options: SnapshotOptions): Promise<LoadedSnapshot> {
   const incomplete: MigrationError[] = [];
   for (const source of ranked) {
@@ -36,8 +41,35 @@ export async function loadNewestSnapshot(ranked: readonly ReadableSource[], opti
       incomplete.push(result);
     }
   }
+  if (incomplete[0] !== undefined) throw incomplete[0];
+  const [first] = ranked
+    .flatMap(({ server, view }) => {
+      const log = firstLogOfHistory(view);
+      return log === null ? [] : [{ zxid: log.zxid, location: server.files.locate(log.name) }];
+    })
+    .sort((a, b) => a.zxid - b.zxid);
+  if (first !== undefined) return { replay: emptyReplay(first.zxid - 1), location: first.location, incomplete };
   const labels = ranked.map(({ server }) => server.files.label).join(', ');
-  throw incomplete[0] ?? new MigrationError('no-data', `there is no ZooKeeper snapshot in ${labels}. Give the dataDir that zoo.cfg names.`);
+  const cause = `there is no ZooKeeper snapshot in ${labels}, and no log that starts with the first transaction`;
+  const remedy = 'Give the dataDir that zoo.cfg names. If ZooKeeper 3.4 has not written a snapshot yet, restart it with a low snapCount.';
+  throw new MigrationError('no-data', `${cause}. ${remedy}`);
+}
+
+/**
+ * ZooKeeper 3.4 writes no snapshot until its log has grown. Returns the log that begins with the first zxid of a standalone server or of an
+ * ensemble. A later epoch proves nothing, because an earlier log may have been deleted.
+ */
+function firstLogOfHistory({ logs: [log], lastRecord, currentEpoch }: ServerView): ZxidFile | null {
+  // A member's log without its epoch file is a dataLogDir alone, which would pass for a standalone server.
+  if (log === undefined || lastRecord === null || (epochOf(lastRecord.zxid) > 0 && currentEpoch === null)) return null;
+  return log.zxid === zxidOf(0, 1) || log.zxid === zxidOf(1, 1) ? log : null;
+}
+
+function emptyReplay(zxid: number): Replay {
+  const builder = new SnapshotBuilder();
+  const stat = { czxid: 0, mzxid: 0, pzxid: 0, ctimeMs: 0, mtimeMs: 0, version: 0, creations: 0, aversion: 0, owner: 0n };
+  for (const path of BUILT_IN_PATHS) builder.znode(Buffer.from(path), new Uint8Array(0), OPEN_ACL_NUMBER, stat);
+  return new Replay(builder.tree, zxid, 0);
 }
 
 async function loadSnapshot(

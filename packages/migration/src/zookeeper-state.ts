@@ -3,7 +3,7 @@ import { Ensemble, READ_ATTEMPTS, isReadable, scanSteadily } from './ensemble/en
 import type { Source } from './ensemble/ensemble';
 import { membershipInConfig } from './ensemble/membership';
 import type { Membership } from './ensemble/membership';
-import { whyUnproven } from './ensemble/quorum-proof';
+import { IF_REMOVED, isSuperseded, whyUnproven } from './ensemble/quorum-proof';
 import type { PossibleMembership } from './ensemble/quorum-proof';
 import type { ServerView } from './ensemble/server';
 import { Gap, LogFollower } from './log-follower';
@@ -17,11 +17,17 @@ import { ORPHAN_TIMEOUT_MS } from './state/data-tree';
 import type { Replay } from './state/replay';
 import { TreeIndex } from './state/tree-index';
 import { storedPath } from './state/znode-path';
-import { epochOf, hex } from './zxid';
+import { counterOf, epochOf, hex } from './zxid';
+
+const CONFIG_PATH = '/zookeeper/config';
 
 export interface LoadOptions {
-  /** The membership in zoo.cfg. The servers must be a quorum of it, and of the membership in the data. */
+  /** The membership in zoo.cfg. The servers must be a quorum of it, and of the membership in the data unless that is obsolete. */
   readonly membership?: Membership | null | undefined;
+  /** The memberships in the other servers' zoo.cfg, which differ during a rolling restart. The servers must be a quorum of each. */
+  readonly otherMemberships?: readonly Membership[] | undefined;
+  /** The operator's word that the members that only the data lists have been removed. */
+  readonly hasRemovedServers?: boolean | undefined;
   /** Turns the errors `unproven` and `digest` into warnings, and skips a server whose newest log is damaged. */
   readonly force?: boolean | undefined;
   readonly signal?: AbortSignal | undefined;
@@ -46,6 +52,8 @@ export class ZooKeeperState {
   private readonly replay: Replay;
   private readonly index: TreeIndex;
   private orphan: string | null = null;
+  /** See `isSuperseded`. It stays true, because the servers need not stop in the same epoch. */
+  private isStoredSuperseded = false;
   /** The servers as the final read found them. */
   private finalViews: ReadonlyMap<Source, ServerView> | null = null;
 
@@ -86,9 +94,10 @@ export class ZooKeeperState {
     return this.ensemble.zxidBound;
   }
 
-  /** The membership in /zookeeper/config, or else the one in the options. Null for a standalone server. */
+  /** The membership that a reconfiguration has set, or else the one in zoo.cfg, or else the one in the data. Null for a standalone server. */
   get membership(): Membership | null {
-    return this.storedMembership() ?? this.options.membership ?? null;
+    const [stored, configured] = [this.storedMembership(), this.options.membership ?? null];
+    return this.isReconfigured() ? (stored ?? configured) : (configured ?? stored);
   }
 
   get servers(): readonly ServerSummary[] {
@@ -137,11 +146,11 @@ export class ZooKeeperState {
     // A reconfiguration is known to be committed once a later leader has built on it.
     const replaced = reconfig !== null && epochOf(reconfig.zxid) === epochOf(zxid) ? membershipInConfig(reconfig.previous) : null;
     const memberships = [
-      { membership: this.storedMembership(), origin: 'in /zookeeper/config' },
-      { membership: this.options.membership ?? null, origin: 'in zoo.cfg' },
+      { membership: this.storedMembership(), origin: 'in /zookeeper/config', ...(replaced === null && { alternative: IF_REMOVED }) },
+      ...this.configuredMemberships().map((membership) => ({ membership, origin: 'in zoo.cfg' })),
       { membership: replaced, origin: 'before the last reconfiguration' },
     ].filter((possible): possible is PossibleMembership => possible.membership !== null);
-    return whyUnproven(this.ensemble.sources, this.chosen, memberships);
+    return whyUnproven(this.ensemble.sources, this.chosen, memberships, this.options.hasRemovedServers === true);
   }
 
   /** Yields all znodes, including the built-in ones, by czxid and then by path length. Do not poll during the iteration. */
@@ -228,6 +237,8 @@ export class ZooKeeperState {
         if (purpose === 'poll' && !isReadable(this.chosen) && ranked[0].view.lastZxid < this.lastZxid) return;
         this.chosen = isReadable(this.chosen) ? this.chosen : ranked[0];
         this.chosen = await follower.catchUp(ranked);
+        const stored = this.isReconfigured() ? null : this.storedMembership();
+        this.isStoredSuperseded ||= stored !== null && isSuperseded(stored, this.configuredMemberships(), ranked, epochOf(this.lastZxid));
         return;
       } catch (error) {
         const attempts = error instanceof FileChangedError ? READ_ATTEMPTS : 2;
@@ -237,8 +248,21 @@ export class ZooKeeperState {
     }
   }
 
+  private configuredMemberships(): Membership[] {
+    return [this.options.membership ?? [], this.options.otherMemberships ?? []].flat();
+  }
+
+  /** Without a reconfiguration, the mzxid of /zookeeper/config is 0 or the start of an epoch. */
+  private isReconfigured(): boolean {
+    return counterOf(this.znode(CONFIG_PATH)?.mzxid ?? 0) > 0;
+  }
+
+  /** Returns the membership in /zookeeper/config, unless it is obsolete. */
   private storedMembership(): Membership | null {
-    return membershipInConfig(Buffer.from(this.znode('/zookeeper/config')?.data ?? []).toString());
+    const { reconfig, zxid } = this.replay.position;
+    const isRecent = reconfig !== null && epochOf(reconfig.zxid) === epochOf(zxid);
+    if (this.options.hasRemovedServers === true ? !isRecent : this.isStoredSuperseded && !this.isReconfigured()) return null;
+    return membershipInConfig(Buffer.from(this.znode(CONFIG_PATH)?.data ?? []).toString());
   }
 
   private checkProof(): void {

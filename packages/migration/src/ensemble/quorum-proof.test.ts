@@ -48,6 +48,52 @@ test('the servers must also be a quorum of the membership in zoo.cfg, which may 
   expect(await verdict(pick(ensemble({ size: 5, config: '' }), 3, 4, 5), { membership })).toBe('proven');
 });
 
+describe('after servers were replaced by rolling restarts', () => {
+  const configured = (...ids: number[]): LoadOptions => ({ membership: membershipInConfig(FakeEnsemble.configOf(ids)) });
+  function replaced(): FakeEnsemble {
+    const zk = ensemble({ size: 5, config: FakeEnsemble.configOf([1, 2, 3]) });
+    zk.elect(pick(zk, 3, 4, 5));
+    zk.write([{ type: 'create', path: '/b' }], pick(zk, 3, 4, 5));
+    return zk;
+  }
+
+  test('all voters in zoo.cfg supersede the stale /zookeeper/config, even if they then stop in different epochs', async () => {
+    const zk = replaced();
+    const state = await ZooKeeperState.load(pick(zk, 3, 4, 5), configured(3, 4, 5));
+    expect(state.membership?.members.map(({ id }) => id)).toEqual([3, 4, 5]);
+    zk.elect(pick(zk, 4, 5));
+    zk.write([{ type: 'create', path: '/c' }], pick(zk, 4, 5));
+    await state.finalRead();
+    expectState(state, zk.leader);
+  });
+
+  test.each<[string, number[], LoadOptions]>([
+    ['a mere quorum of a configuration that the leader may not have yet', [3, 4, 5], configured(1, 2, 3, 4, 5)],
+    ['a configuration that only drops voters', [3], configured(3)],
+    ['a standalone configuration', [3], {}],
+  ])('%s needs the word of the operator', async (_, ids, options) => {
+    const servers = pick(replaced(), ...ids);
+    expect(await verdict(servers, options)).toMatch(/voters in \/zookeeper\/config.*--allow removed-servers/);
+    expect(await verdict(servers, { ...options, hasRemovedServers: true })).toBe('proven');
+  });
+
+  test('an outdated zoo.cfg with the retired servers supersedes nothing', async () => {
+    const zk = ensemble({ size: 5, config: FakeEnsemble.configOf([3, 4, 5]) });
+    zk.elect(pick(zk, 3, 4, 5));
+    zk.write([{ type: 'create', path: '/b' }], pick(zk, 3, 4, 5));
+    expect(await verdict(pick(zk, 1, 2, 3), configured(1, 2, 3))).toMatch(/voters in \/zookeeper\/config/);
+  });
+
+  test('zoo.cfg does not supersede a reconfiguration, and every zoo.cfg counts', async () => {
+    const zk = ensemble({ size: 5 });
+    const otherMemberships = [configured(3, 4, 5).membership ?? []].flat();
+    expect(await verdict(pick(zk, 1, 2, 3), { ...configured(1, 2, 3), otherMemberships })).toMatch(/voters in zoo.cfg \(3, 4, 5\)/);
+    zk.write([{ type: 'reconfig', config: FakeEnsemble.configOf([3, 4, 5]) }]);
+    zk.snapshot();
+    expect(await verdict(pick(zk, 1, 2, 3), configured(1, 2, 3))).toMatch(/voters in \/zookeeper\/config/);
+  });
+});
+
 test('a reconfiguration needs a quorum of the old members too, until a later epoch has built on it', async () => {
   const zk = ensemble({ size: 5 });
   zk.write([{ type: 'reconfig', config: FakeEnsemble.configOf([1, 2, 3]) }]);

@@ -1,4 +1,4 @@
-import { isReadable } from './ensemble';
+import { epochOfView, isReadable } from './ensemble';
 import type { Source } from './ensemble';
 import { isQuorum, votersOf } from './membership';
 import type { Membership } from './membership';
@@ -8,8 +8,12 @@ export interface PossibleMembership {
   readonly membership: Membership;
   /** Completes "the voters ...". */
   readonly origin: string;
+  /** What else to do if the files of more voters cannot be given. */
+  readonly alternative?: string;
 }
 
+export const IF_REMOVED =
+  'If the other servers have been removed from the ensemble, give the current zoo.cfg and pass --allow removed-servers.';
 const NO_LOG = 'has no transaction log: it was wiped, or its dataLogDir was not given';
 
 /**
@@ -17,8 +21,14 @@ const NO_LOG = 'has no transaction log: it was wiped, or its dataLogDir was not 
  * and otherwise the cause and the remedy.
  *
  * @param chosen The server whose log was read.
+ * @param mayBeAlone Whether a single server without a membership is standalone even if it has been a member of an ensemble.
  */
-export function whyUnproven(sources: readonly Source[], chosen: Source, memberships: readonly PossibleMembership[]): string | null {
+export function whyUnproven(
+  sources: readonly Source[],
+  chosen: Source,
+  memberships: readonly PossibleMembership[],
+  mayBeAlone: boolean,
+): string | null {
   const foreign = sources.find(({ kinship }) => kinship === 'foreign');
   if (foreign !== undefined) {
     const cause = `${labelOf(foreign)} and ${labelOf(chosen)} have different transactions with the same zxid`;
@@ -26,14 +36,14 @@ export function whyUnproven(sources: readonly Source[], chosen: Source, membersh
   }
   const flaw = whyNoWitness(chosen);
   if (flaw !== null) return `${labelOf(chosen)} ${flaw}. Give the dataDir and dataLogDir of each server of one ensemble.`;
-  const isStandalone = sources.every(({ view }) => (view?.currentEpoch ?? null) === null);
+  const isStandalone = (mayBeAlone && sources.length === 1) || sources.every(({ view }) => (view?.currentEpoch ?? null) === null);
   if (isStandalone && memberships.every(({ membership }) => membership.members.length === 1)) {
     return sources.length === 1
       ? null
       : `${labelOf(chosen)} is a standalone server, but ${sources.length} servers were given. Give only one.`;
   }
   if (memberships.length === 0)
-    return `${labelOf(chosen)} belongs to an ensemble, but its data does not list the members. Give its zoo.cfg.`;
+    return `${labelOf(chosen)} belongs to an ensemble, but its data does not list the members. Give its zoo.cfg.${sources.length === 1 ? ` ${IF_REMOVED}` : ''}`;
 
   const ids = new Set<number>();
   const excluded: string[] = [];
@@ -52,7 +62,21 @@ export function whyUnproven(sources: readonly Source[], chosen: Source, membersh
   const voters = votersOf(unmet.membership);
   const given = voters.filter((id) => ids.has(id)).join(', ') || 'none';
   const cause = `the usable servers (${given}) are not a quorum of the voters ${unmet.origin} (${voters.join(', ')})`;
-  return `${cause}, so acknowledged writes may be missing.${excluded.join('')} Give the files of more voters.`;
+  return `${cause}, so acknowledged writes may be missing.${excluded.join('')} Give the files of more voters.${unmet.alternative === undefined ? '' : ` ${unmet.alternative}`}`;
+}
+
+/**
+ * A rolling restart changes the members without a transaction, so the membership in a snapshot can be obsolete. Returns true if the files
+ * show that: every configured voter has taken part in `epoch`, and one of them is unknown to the stored membership. A quorum of them would
+ * not do, because halfway through a rolling restart the leader may still count the old members.
+ */
+export function isSuperseded(stored: Membership, configured: readonly Membership[], sources: readonly Source[], epoch: number): boolean {
+  const current = sources.filter((source) => whyNoWitness(source) === null && isReadable(source) && epochOfView(source.view) >= epoch);
+  const voters = configured.flatMap(votersOf);
+  return (
+    voters.every((id) => current.some(({ view }) => view?.id === id)) &&
+    voters.some((id) => stored.members.every((member) => member.id !== id))
+  );
 }
 
 /** Returns why the server's files say nothing about what the ensemble has acknowledged. */

@@ -22,13 +22,22 @@ export function ttlOwner(ttlMs: number): bigint {
 }
 
 /**
- * A session ID starts with the ID of its server, so the sessions of servers 255 and 128 share their first byte with TTLs. The next two
- * bytes tell them apart: they are zero in a TTL, and in a session ID they are clock bits that will next be zero in 2039.
+ * Returns true if the value can mean a container or a TTL. It can still be a session ID, which is the server's ID followed by a monotonic
+ * clock: the sessions of servers 255 and 128 have a TTL's prefix if the server started within 4.6 hours of its host.
  */
-export function ownershipOf(stored: bigint): Ownership {
+export function hasKindPrefix(stored: bigint): boolean {
+  const prefix = BigInt.asUintN(64, stored) >> TTL_BITS;
+  return prefix === TTL_PREFIX || prefix === TTL_PREFIX_353;
+}
+
+/** Classifies a snapshot's znode, which has no other record of its kind. An owner in the session table is a session. */
+export function isSessionOwner(stored: bigint, isOpen: (id: bigint) => boolean): boolean {
+  return stored !== 0n && (!hasKindPrefix(stored) || isOpen(stored));
+}
+
+export function ownershipOf(stored: bigint, isEphemeral: boolean): Ownership {
+  if (isEphemeral) return { kind: 'ephemeral', owner: stored, ttlMs: 0 };
   if (stored === 0n) return PERSISTENT;
   if (stored === CONTAINER_OWNER) return { kind: 'container', owner: 0n, ttlMs: 0 };
-  const prefix = BigInt.asUintN(64, stored) >> TTL_BITS;
-  if (prefix !== TTL_PREFIX && prefix !== TTL_PREFIX_353) return { kind: 'ephemeral', owner: stored, ttlMs: 0 };
   return { kind: 'ttl', owner: 0n, ttlMs: Number(BigInt.asUintN(Number(TTL_BITS), stored)) };
 }

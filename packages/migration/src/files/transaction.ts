@@ -19,6 +19,7 @@ export type Operation =
       readonly acl: Uint8Array;
       /** The stored `ephemeralOwner`. */
       readonly owner: bigint;
+      readonly isEphemeral: boolean;
       /** The parent's new number of creations. */
       readonly parentCreations: number;
     }
@@ -136,16 +137,16 @@ class OperationDecoder {
     const path = readChildPath(reader);
     const data = readData(reader);
     const acl = readEncodedAcl(reader);
-    let owner = 0n;
+    const isEphemeral = (type === OpCode.create || type === OpCode.create2) && reader.boolean() && this.session !== 0n;
+    let owner = isEphemeral ? this.session : 0n;
     if (type === OpCode.createContainer) owner = CONTAINER_OWNER;
-    else if (type !== OpCode.createTtl && reader.boolean()) owner = this.session;
     const parentCreations = reader.int32();
     if (type === OpCode.createTtl) {
       const ttlMs = Number(reader.bigint());
       if (!reader.failed && (ttlMs <= 0 || ttlMs >= TTL_MS_LIMIT)) throw this.unsupported(`a TTL of ${ttlMs} ms`);
       owner = ttlOwner(ttlMs);
     }
-    this.operations.push({ type: 'create', path, data, acl, owner, parentCreations });
+    this.operations.push({ type: 'create', path, data, acl, owner, isEphemeral, parentCreations });
   }
 }
 

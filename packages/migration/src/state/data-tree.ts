@@ -1,5 +1,5 @@
 import type { ImportChange, ImportedSession, ImportedZnode } from '@grove/wire';
-import { ownershipOf } from '../files/ephemeral-owner';
+import { hasKindPrefix, ownershipOf } from '../files/ephemeral-owner';
 import { AclTable } from './acl-table';
 import { compareImportOrder } from './import-order';
 import { bytesOfKey, keyOf, pathText } from './znode-path';
@@ -59,8 +59,18 @@ export class DataTree {
     else this.timeouts.set(id, timeoutMs);
   }
 
+  /** @param id A value that is known to be a session ID. */
   ephemeralsOf(id: bigint): Uint8Array[] {
-    return [...(this.ephemerals.get(id) ?? [])].map(bytesOfKey);
+    if (this.timeouts.has(id) || !hasKindPrefix(id)) return [...(this.ephemerals.get(id) ?? [])].map(bytesOfKey);
+    // A snapshot that was written while the session closed can have its znodes without the session, and they were then taken for TTL znodes.
+    const paths: Uint8Array[] = [];
+    for (const references of this.znodes.references()) {
+      for (const reference of references) {
+        const record = this.znodes.at(reference);
+        if (record.owner === id) paths.push(Buffer.from(record.path));
+      }
+    }
+    return paths;
   }
 
   /** Returns the owners of ephemeral znodes that are not open sessions. */
@@ -80,7 +90,7 @@ export class DataTree {
 
   imported(record: ZnodeRecord): ImportedZnode {
     const { data, stat } = record;
-    const { kind, owner, ttlMs } = ownershipOf(stat.owner);
+    const { kind, owner, ttlMs } = ownershipOf(stat.owner, stat.isEphemeral);
     const { czxid, mzxid, pzxid, ctimeMs, mtimeMs, version, creations, aversion } = stat;
     return {
       path: pathText(record.path),
@@ -130,8 +140,8 @@ export class DataTree {
   }
 
   private indexOwner(record: ZnodeRecord, isPresent: boolean): void {
-    const { kind, owner } = ownershipOf(record.owner);
-    if (kind !== 'ephemeral') return;
+    if (!record.isEphemeral) return;
+    const { owner } = record;
     this.touchSession(owner);
     const paths = this.ephemerals.get(owner) ?? new Set();
     if (isPresent) paths.add(keyOf(record.path));

@@ -1,5 +1,4 @@
 import { isAscii } from 'node:buffer';
-import type { StoredStat } from '../files/snapshot-file';
 import type { Operation, Transaction } from '../files/transaction';
 import { hex } from '../zxid';
 import type { DataTree } from './data-tree';
@@ -7,6 +6,7 @@ import { UndoJournal } from './undo-journal';
 import type { Undo } from './undo-journal';
 import { bytesOfKey, keyOf, parentOf, pathText } from './znode-path';
 import { ZnodeRecord } from './znode-record';
+import type { RecordStat } from './znode-record';
 
 /** A point in ZooKeeper's history, and what is known there. */
 export interface Position {
@@ -130,7 +130,7 @@ export class Replay {
     }
   }
 
-  private create({ path, data, acl, owner, parentCreations }: Operation & { type: 'create' }, transaction: Transaction): void {
+  private create({ path, data, acl, owner, isEphemeral, parentCreations }: Operation & { type: 'create' }, transaction: Transaction): void {
     const { zxid, timeMs } = transaction;
     const parent = this.tree.znodes.get(parentOf(path));
     if (parent !== null) {
@@ -142,7 +142,7 @@ export class Replay {
     }
     if (!isAscii(path)) this.hasNonAsciiPath = true;
     const stat = { czxid: zxid, mzxid: zxid, ctimeMs: timeMs, mtimeMs: timeMs, version: 0, creations: 0, aversion: 0, owner, pzxid: zxid };
-    this.write(path, data, this.tree.acls.numberOf(acl), stat);
+    this.write(path, data, this.tree.acls.numberOf(acl), { ...stat, isEphemeral });
   }
 
   private delete(path: Uint8Array, zxid: number): void {
@@ -177,8 +177,8 @@ export class Replay {
     this.position = { ...this.position, skippedCounter };
   }
 
-  private write(path: Uint8Array, data: Uint8Array | null, acl: number, stat: StoredStat): void {
-    const record = this.tree.setZnode(path, ZnodeRecord.of(path, data, acl, stat));
+  private write(path: Uint8Array, data: Uint8Array | null, acl: number, stat: RecordStat): void {
+    const record = this.tree.setZnode(path, ZnodeRecord.of(path, data, acl, stat, stat.isEphemeral));
     // A copy of the path, because a view would keep the whole piece of the log in memory.
     this.undos.push({ path: record?.path ?? Buffer.from(path), record });
   }

@@ -1,3 +1,4 @@
+import { isSessionOwner } from '../files/ephemeral-owner';
 import { OPEN_ACL_NUMBER } from '../files/snapshot-file';
 import type { SnapshotSink, StoredStat } from '../files/snapshot-file';
 import { counterOf } from '../zxid';
@@ -12,6 +13,7 @@ export class SnapshotBuilder implements SnapshotSink {
   horizon = 0;
   hasTrailer = false;
   private readonly acls = new Map<number, number>([[OPEN_ACL_NUMBER, OPEN_ACL]]);
+  private readonly isOpen = (id: bigint): boolean => this.tree.timeoutOf(id) !== null;
 
   session(id: bigint, timeoutMs: number): void {
     this.tree.setSession(id, timeoutMs);
@@ -22,7 +24,7 @@ export class SnapshotBuilder implements SnapshotSink {
   }
 
   znode(path: Uint8Array, data: Uint8Array | null, aclNumber: number, stat: StoredStat): void {
-    this.tree.addZnode(ZnodeRecord.of(path, data, this.acls.get(aclNumber) ?? UNKNOWN_ACL, stat));
+    this.tree.addZnode(ZnodeRecord.of(path, data, this.acls.get(aclNumber) ?? UNKNOWN_ACL, stat, isSessionOwner(stat.owner, this.isOpen)));
     this.applied(stat.pzxid);
     // Among the built-in znodes, whose czxid is 0, is /zookeeper/config. Its mzxid comes from the server's configuration file.
     if (stat.czxid !== 0) this.applied(stat.mzxid);

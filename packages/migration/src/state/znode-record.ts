@@ -6,14 +6,17 @@ import type { StoredStat } from '../files/snapshot-file';
  * A znode in one byte range: a header, the path, the data and the Stat. The part after the header is exactly the input of ZooKeeper's
  * per-znode digest. The root's path is empty. Numbers are big-endian.
  */
-const Header = { pathLength: 0, dataLength: 4, acl: 8, digest: 12 } as const;
-const HEADER_BYTES = 16;
+const Header = { pathLength: 0, dataLength: 4, acl: 8, digest: 12, isEphemeral: 16 } as const;
+const HEADER_BYTES = 17;
 const Stat = { czxid: 0, mzxid: 8, pzxid: 16, ctimeMs: 24, mtimeMs: 32, version: 40, creations: 44, aversion: 48, owner: 52 } as const;
 const STAT_BYTES = 60;
 const NULL_LENGTH = -1;
 const TWO_POW_32 = 2 ** 32;
 /** ZooKeeper's digest leaves out the znodes with this prefix. */
 const UNDIGESTED_PREFIX = Buffer.from('/zookeeper/');
+
+/** `owner` alone does not tell a session from a TTL. */
+export type RecordStat = StoredStat & { readonly isEphemeral: boolean };
 
 /** A view of a record. Records are never modified. */
 export class ZnodeRecord {
@@ -23,12 +26,13 @@ export class ZnodeRecord {
   ) {}
 
   /** @param acl A number of the AclTable. */
-  static of(path: Uint8Array, data: Uint8Array | null, acl: number, stat: StoredStat): ZnodeRecord {
+  static of(path: Uint8Array, data: Uint8Array | null, acl: number, stat: StoredStat, isEphemeral: boolean): ZnodeRecord {
     const at = HEADER_BYTES + path.length + (data?.length ?? 0);
     const bytes = Buffer.allocUnsafe(at + STAT_BYTES);
     putInt32(bytes, Header.pathLength, path.length);
     putInt32(bytes, Header.dataLength, data?.length ?? NULL_LENGTH);
     putInt32(bytes, Header.acl, acl);
+    bytes[Header.isEphemeral] = Number(isEphemeral);
     bytes.set(path, HEADER_BYTES);
     if (data !== null) bytes.set(data, HEADER_BYTES + path.length);
     putInt64(bytes, at + Stat.czxid, stat.czxid);
@@ -90,7 +94,11 @@ export class ZnodeRecord {
     return high === 0 && low === 0 ? 0n : (BigInt(high) << 32n) | BigInt(low >>> 0);
   }
 
-  get stat(): StoredStat {
+  get isEphemeral(): boolean {
+    return this.bytes[this.start + Header.isEphemeral] === 1;
+  }
+
+  get stat(): RecordStat {
     const { bytes, statStart: at } = this;
     return {
       czxid: int64At(bytes, at + Stat.czxid),
@@ -101,6 +109,7 @@ export class ZnodeRecord {
       creations: int32At(bytes, at + Stat.creations),
       aversion: int32At(bytes, at + Stat.aversion),
       owner: this.owner,
+      isEphemeral: this.isEphemeral,
       pzxid: int64At(bytes, at + Stat.pzxid),
     };
   }

@@ -12,7 +12,7 @@ test('the table agrees with a Map while it grows and shrinks, and its digest ret
   for (let czxid = 1; czxid <= 40_000; czxid += 1) {
     const path = random.pick(paths);
     if (random.chance(0.6)) {
-      table.put(ZnodeRecord.of(Buffer.from(path), Buffer.alloc(random.below(60)), 0, { ...STAT, czxid }));
+      table.put(ZnodeRecord.of(Buffer.from(path), Buffer.alloc(random.below(60)), 0, { ...STAT, czxid }, false));
       model.set(path, czxid);
     } else {
       table.remove(Buffer.from(path));

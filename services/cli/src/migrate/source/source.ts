@@ -17,6 +17,7 @@ export interface SourceOptions {
   readonly via?: string;
   readonly remoteGrove: string;
   readonly config?: string;
+  readonly allow?: readonly string[];
 }
 
 /** The ZooKeeper servers that the operator named. */
@@ -26,8 +27,11 @@ export interface Source {
   readonly sharedConfig: ZooConfig | null;
   /** `sharedConfig`, followed by the servers' own files. */
   readonly configs: readonly ZooConfig[];
-  /** The membership in the configuration files. The one in the data takes precedence. */
+  /** The membership in the first configuration file that has one. */
   readonly membership: Membership | null;
+  readonly otherMemberships: readonly Membership[];
+  /** True with `--allow removed-servers`. */
+  readonly hasRemovedServers: boolean;
 }
 
 /** Opens the servers, runs `work`, and closes them. */
@@ -50,8 +54,9 @@ export async function withSource<T>(
       servers.push(await (name.host === null ? openLocalServer(name) : openRemoteServer(name, name.host, remote, signal)));
     }
     const configs = [sharedConfig, ...servers.map(({ config }) => config)].filter((config) => config !== null);
-    const membership = configs.map(({ properties }) => membershipOf(properties)).find((each) => each !== null) ?? null;
-    return await work({ servers, sharedConfig, configs, membership });
+    const [membership = null, ...otherMemberships] = configs.flatMap(({ properties }) => membershipOf(properties) ?? []);
+    const hasRemovedServers = options.allow?.includes('removed-servers') === true;
+    return await work({ servers, sharedConfig, configs, membership, otherMemberships, hasRemovedServers });
   } finally {
     for (const server of servers) server.close();
   }
@@ -80,7 +85,8 @@ export async function loadState({ terminal }: Context, source: Source, force: bo
   };
   terminal.progress("reading ZooKeeper's files …");
   const files = source.servers.map((server) => server.files);
-  const state = await ZooKeeperState.load(files, { membership: source.membership, force, signal, onProgress });
+  const { membership, otherMemberships, hasRemovedServers } = source;
+  const state = await ZooKeeperState.load(files, { membership, otherMemberships, hasRemovedServers, force, signal, onProgress });
   terminal.progress('');
   return state;
 }
