@@ -175,7 +175,7 @@ function addSubcommands(program: Command, invocation: Invocation): void {
 
   program.commandsGroup('Import, export and backup:');
   addCopyCommands(program, toAction, environment);
-  addMigrateCommands(program, toAction);
+  addMigrateCommands(program, toAction, environment);
   addBackupCommands(program, toAction);
 
   program.commandsGroup('Access control and quotas:');

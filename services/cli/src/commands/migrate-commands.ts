@@ -2,8 +2,9 @@ import { InvalidArgumentError } from 'commander';
 import type { Command } from 'commander';
 import { durationIn } from '../input/duration';
 import { ALLOWABLE_TOPICS } from '../migrate/check/assessment';
+import { addClientPortOptions, withClientPort } from './client-port-options';
 import { lazily } from './declaration';
-import type { ToAction } from './declaration';
+import type { Environment, ToAction } from './declaration';
 
 /** Declares `grove migrate` and its subcommands. They are loaded on demand, because they include the state machine. */
 
@@ -40,7 +41,8 @@ Examples:
 const verifyHelp = `${serversHelp}
 
 Compares data, ACLs, kinds, TTLs, Stats, sequence counters and sessions. Requires the superuser. After the switch,
-changes that Grove has made are counted separately, and the fields that they replaced cannot be verified.`;
+changes that Grove has made are counted separately, and the fields that they replaced cannot be verified. Before the
+switch, or with --from, the command also compares through ZooKeeper's client port.`;
 
 function addSourceOptions(command: Command): Command {
   return command
@@ -54,7 +56,7 @@ function collectTopic(topic: string, before: readonly string[] | undefined): str
   return [...(before ?? []), topic];
 }
 
-export function addMigrateCommands(parent: Command, toAction: ToAction): void {
+export function addMigrateCommands(parent: Command, toAction: ToAction, environment: Environment): void {
   const migrate = parent.command('migrate').description('replace a ZooKeeper ensemble, keeping its versions, zxids and sessions');
   const check = lazily(async () => (await import('../migrate/check-command.js')).checkMigration);
   const run = lazily(async () => (await import('../migrate/run-command.js')).runMigration);
@@ -65,9 +67,9 @@ export function addMigrateCommands(parent: Command, toAction: ToAction): void {
     .description("print the Grove settings that match ZooKeeper's, and list what will differ")
     .addHelpText('after', checkHelp)
     .action(toAction(check, 'offline'));
-  addSourceOptions(migrate.command('run <servers...>'))
+  addClientPortOptions(addSourceOptions(migrate.command('run <servers...>')), environment)
     .description("import ZooKeeper's state, follow it, and switch to Grove")
-    .option('--verify', 'compare the cluster with ZooKeeper before the switch')
+    .option('--verify', "compare the cluster with ZooKeeper's files and its client port before the switch")
     .option('--stop-command <command>', 'shell command that stops every ZooKeeper server and keeps it from restarting')
     .option('--switch-when-ready', 'run --stop-command without waiting for the line "switch" on standard input')
     .option('--stop-timeout <duration>', 'seconds to wait for ZooKeeper to stop', durationIn({ unit: 's', maxMs: DURATION_MS_MAX }), 120)
@@ -83,12 +85,12 @@ export function addMigrateCommands(parent: Command, toAction: ToAction): void {
     .option('--force', 'accept files that may lack acknowledged writes, such as those of a minority of the servers')
     .option('--allow <topic>', `migrate despite a blocker: ${ALLOWABLE_TOPICS.join(', ')}; repeatable`, collectTopic)
     .addHelpText('after', runHelp)
-    .action(toAction(run));
-  addSourceOptions(migrate.command('verify <servers...>'))
+    .action(toAction(withClientPort(run, environment)));
+  addClientPortOptions(addSourceOptions(migrate.command('verify <servers...>')), environment)
     .description("compare ZooKeeper's files with the cluster; exits with code 1 if they differ")
     .option('--drop-sessions', 'expect no sessions or ephemeral znodes, as after migrate run --drop-sessions')
     .addHelpText('after', verifyHelp)
-    .action(toAction(verify));
+    .action(toAction(withClientPort(verify, environment)));
   migrate
     .command('serve')
     .description("serve a ZooKeeper server's files, read-only, on standard input and output; started by --via")

@@ -2,6 +2,9 @@ import { withClient } from '../client/context';
 import type { Context } from '../client/context';
 import { CliError } from '../errors/cli-error';
 import { json } from '../output/format';
+import type { PortOptions } from './client-port/port-access';
+import { describePortComparison } from './client-port/port-comparison';
+import { compareFilesWithPort } from './client-port/files-and-port';
 import { compare } from './cluster/comparison';
 import type { Comparison } from './cluster/comparison';
 import { downloadState } from './cluster/download-state';
@@ -13,6 +16,7 @@ import { counted, hexZxid } from './wording';
 
 export interface VerifyOptions extends SourceOptions {
   readonly dropSessions?: boolean;
+  readonly clientPort: PortOptions;
 }
 
 /** Implements `grove migrate verify`. Returns 1 if there is a difference. */
@@ -32,6 +36,12 @@ export function verifyMigration(context: Context, servers: readonly string[], op
         comparison.differences += 1;
         comparison.examples.unshift({ subject: 'ZooKeeper', message: 'has logged transactions after the switch; stop it now' });
       }
+      // The comparison through the port reads on in the logs.
+      const sourceZxid = state.lastZxid;
+      const usesPort = !isFinished || options.clientPort.addresses !== null;
+      const clientPort = usesPort ? await compareFilesWithPort(context, source, state, options.clientPort, signal) : null;
+      comparison.differences += clientPort?.differences ?? 0;
+      comparison.examples.push(...(clientPort?.examples ?? []));
       const equal = comparison.differences === 0;
       const unproven = state.whyUnproven();
       if (unproven !== null) terminal.note(`warning: ${unproven}`);
@@ -39,8 +49,11 @@ export function verifyMigration(context: Context, servers: readonly string[], op
         terminal.note('If the migration used --drop-sessions, pass that option to verify too.');
       if (context.output === 'json') {
         const authoritative = isFinished ? 'grove' : 'zookeeper';
-        terminal.out(json({ equal, ...comparison, authoritative, sourceZxid: state.lastZxid, clusterZxid: cluster.zxid, finishedZxid }));
-      } else terminal.out(describe(comparison, state.lastZxid, finishedZxid));
+        terminal.out(json({ equal, ...comparison, clientPort, authoritative, sourceZxid, clusterZxid: cluster.zxid, finishedZxid }));
+      } else {
+        terminal.out(describe(comparison, sourceZxid, finishedZxid));
+        if (clientPort !== null) terminal.out(`${describePortComparison(clientPort)}\n`);
+      }
       return equal ? 0 : 1;
     }),
   );

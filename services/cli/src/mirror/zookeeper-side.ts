@@ -6,9 +6,9 @@ import { absolutePath, counterOf, isReserved, relativePath, temporaryChildren } 
 import { digestIdentitiesOf } from '../client/subtree-cluster';
 import { CliError } from '../errors/cli-error';
 import type { ZooKeeperAddress } from '../zookeeper/address';
+import { authenticate } from '../zookeeper/authenticate';
 import { ConnectionLost, UntrustedServer, ZooKeeperConnection } from '../zookeeper/connection';
 import type { ZooKeeperReply } from '../zookeeper/connection';
-import { authenticateWithSasl } from '../zookeeper/sasl';
 import type { ZooKeeperSecurity } from '../zookeeper/security';
 import { ReadDeniedError, SessionLostError } from './side';
 import type { OpenSide, WriteOutcome, MirrorSide, Znode } from './side';
@@ -76,30 +76,6 @@ export function zooKeeperSides(options: ZooKeeperOptions): OpenSide {
       }
     }
   };
-}
-
-/** Authenticates a new session, and closes it if that fails. */
-async function authenticate(connection: ZooKeeperConnection, host: string, security: ZooKeeperSecurity, timeoutMs: number): Promise<void> {
-  const run = async (): Promise<void> => {
-    if (security.sasl !== null) await authenticateWithSasl(connection, host, security.sasl);
-    for (const { scheme, credential } of security.auth) {
-      const { error } = await connection.request({ type: 'auth', scheme, proof: Buffer.from(credential) });
-      if (error !== 0)
-        throw new CliError(`ZooKeeper rejected the ${scheme} credential; check ${security.prefix}-auth digest:USER:PASSWORD`);
-    }
-  };
-  let timer: NodeJS.Timeout | undefined;
-  const late = new Promise<never>((_, reject) => {
-    timer = setTimeout(() => reject(new ConnectionLost(`ZooKeeper at ${connection.server}: authentication timed out`)), timeoutMs);
-  });
-  try {
-    await Promise.race([run(), late]);
-  } catch (error) {
-    await connection.close();
-    throw error;
-  } finally {
-    clearTimeout(timer);
-  }
 }
 
 /** Server capabilities and the last seen zxid, kept across sessions. */

@@ -19,7 +19,7 @@ export function parseZooKeeperAddress(text: string): ZooKeeperAddress {
   return { servers: servers.split(',').map((server) => parseServer(server.trim())), path };
 }
 
-function parseServer(text: string): { readonly host: string; readonly port: number } {
+export function parseServer(text: string): { readonly host: string; readonly port: number } {
   const [, bracketed, plain, digits] = /^(?:\[([0-9a-fA-F:.]+)\]|([^:[\]\s]+))(?::(\d{1,5}))?$/.exec(text) ?? [];
   const host = bracketed ?? plain;
   const port = Number(digits ?? DEFAULT_PORT);

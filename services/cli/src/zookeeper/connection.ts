@@ -73,6 +73,7 @@ export class ZooKeeperConnection {
   readonly server: string;
   /** The highest zxid seen in a response. */
   lastZxid: number;
+  sessionId = 0n;
   onEvent: (event: ZooKeeperEvent) => void = () => undefined;
   onLost: (error: ConnectionLost) => void = () => undefined;
   private readonly packets = new PacketStream(PACKET_BYTES_MAX);
@@ -195,6 +196,7 @@ export class ZooKeeperConnection {
       return;
     }
     this.opened = null;
+    this.sessionId = response.sessionId;
     opened(response.timeoutMs);
   }
 
@@ -238,7 +240,7 @@ export class ZooKeeperConnection {
   }
 }
 
-function dial({ host, port, tls = null }: ConnectionOptions): Socket {
+export function dial({ host, port, tls = null }: Pick<ConnectionOptions, 'host' | 'port' | 'tls'>): Socket {
   if (tls === null) return connectTcp({ host, port, noDelay: true });
   const name = tls.serverName ?? host;
   return connectTls({

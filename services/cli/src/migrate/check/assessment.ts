@@ -18,7 +18,14 @@ export interface Finding {
 }
 
 /** The topics of the blockers that the operator can override with --allow, because the data can still be imported. */
-export const ALLOWABLE_TOPICS = ['skip-acl', 'digest-algorithm', 'ttl-emulation', 'other-ensemble'] as const;
+export const ALLOWABLE_TOPICS = [
+  'skip-acl',
+  'digest-algorithm',
+  'ttl-emulation',
+  'other-ensemble',
+  'client-port',
+  'removed-servers',
+] as const;
 
 /** Collects settings and findings. A repeated flag or message is recorded once. */
 export class Assessment {

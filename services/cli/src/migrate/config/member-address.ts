@@ -41,6 +41,10 @@ export function isWildcard(host: string): boolean {
   return /^[0:.]*$/.test(host);
 }
 
+export function isLoopback(host: string): boolean {
+  return /^(?:localhost|127\.[\d.]+|[0:]*:0*1)$/i.test(host);
+}
+
 export function formatAddress({ host, port }: Address): string {
   return `${host.includes(':') ? `[${host}]` : host}:${port}`;
 }

@@ -6,6 +6,7 @@ import { seconds } from '../../output/format';
 import { assess } from '../check/assess';
 import { ALLOWABLE_TOPICS } from '../check/assessment';
 import { surveyData } from '../check/data-survey';
+import { PortCheck } from '../client-port/port-check';
 import { compare } from '../cluster/comparison';
 import { downloadState } from '../cluster/download-state';
 import type { ImportRun } from '../cluster/import-run';
@@ -41,6 +42,8 @@ export class Migration {
   private readonly selection: Selection;
   private readonly follower: Follower;
   private readonly evidence: StopEvidence;
+  /** Null unless a running ZooKeeper is to be verified. */
+  private readonly portCheck: PortCheck | null;
   /** The number of znodes that ZooKeeper has and that are not migrated. */
   private omittedZnodes = 0;
   /** The warnings about ZooKeeper's files that `check` reports. */
@@ -52,6 +55,7 @@ export class Migration {
     this.selection = new Selection(state, options.dropSessions === true);
     this.follower = new Follower(state, this.selection, run, report, signal);
     this.evidence = new StopEvidence(source, state, options.skipPortCheck !== true);
+    this.portCheck = options.verify === true && options.offline !== true ? new PortCheck(deps) : null;
   }
 
   /** Throws if the import or the switch is bound to fail. */
@@ -67,6 +71,7 @@ export class Migration {
       if (severity === 'warning' || allowed.includes(topic)) report.warn(message);
       else blockers.push(ALLOWABLE_TOPICS.some((each) => each === topic) ? `${message}, then pass --allow ${topic}` : message);
     }
+    blockers.push(...((await this.portCheck?.blockers(this.selection)) ?? []));
     const replicas = await examineReplicas(context, signal);
     blockers.push(...exceededLimits(replicas, survey));
     for (const { isFatal, message } of settingProblems(settings, replicas)) {
@@ -110,6 +115,7 @@ export class Migration {
     for (const { subject, message } of examples) report.warn(`${subject}: ${message}`);
     if (differences > 0)
       throw new CliError(`the verification found ${counted(differences, 'difference')} between ZooKeeper and the cluster`);
+    await this.portCheck?.compare(imports, () => this.follower.catchUp().then(() => this.selection));
     report.event('verified', this.counts(), `Verified ${this.summary()}: no differences. ZooKeeper is authoritative.`);
   }
 

@@ -1,5 +1,6 @@
 import { usageError } from '../../errors/cli-error';
 import type { Terminal } from '../../output/terminal';
+import type { PortOptions } from '../client-port/port-access';
 import type { SourceOptions } from '../source/source';
 
 export interface RunOptions extends SourceOptions {
@@ -13,6 +14,7 @@ export interface RunOptions extends SourceOptions {
   /** Seconds. */
   readonly watchRestart: number;
   readonly verify?: boolean;
+  readonly clientPort: PortOptions;
   readonly force?: boolean;
   readonly allow?: readonly string[];
 }

@@ -59,6 +59,7 @@ export async function openRemoteServer(name: ServerName, host: string, options: 
   }
   const { config, locations } = opened;
   return {
+    host,
     files: {
       label: name.text,
       locate: (file) => {

@@ -14,6 +14,8 @@ export type PortState = { readonly state: 'open' | 'refused' } | { readonly stat
 /** Read-only access to one ZooKeeper server, from the host that has its files. Every method rejects if that host cannot be reached. */
 export interface SourceServer {
   readonly files: ServerFiles;
+  /** The HOST of a server that is reached with --via. */
+  readonly host?: string;
   /** Null if the server was named by its data directory. */
   readonly config: ZooConfig | null;
   /** Returns the writers that /proc shows. It does not show the processes of other users or other containers. */

@@ -1,0 +1,30 @@
+import type { Command } from 'commander';
+import type { Context } from '../client/context';
+import type { PortOptions } from '../migrate/client-port/port-access';
+import { parseServer } from '../zookeeper/address';
+import { readSecurity } from '../zookeeper/security';
+import type { Environment, Handler } from './declaration';
+import { addZooKeeperOptions, zooKeeperOptionsOf } from './zookeeper-options';
+import type { Direction } from './zookeeper-options';
+
+/** Adds the options with which a subcommand of `grove migrate` reaches ZooKeeper's client port. */
+export function addClientPortOptions(command: Command, environment: Environment, direction: Direction = 'from'): Command {
+  command.option(
+    `--${direction} <host:port,...>`,
+    "ZooKeeper's client port, for the comparison; default: as in the servers' configuration",
+  );
+  addZooKeeperOptions(command, direction, environment);
+  return command;
+}
+
+/** Validates those options, and passes them to the handler as the option `clientPort`. */
+export function withClientPort(handler: Handler, environment: Environment, direction: Direction = 'from'): Handler {
+  return (context: Context, servers: never, options: Readonly<Partial<Record<Direction, string>>>) => {
+    const named = options[direction]?.replace(/^zookeeper:\/\/|\/$/g, '').split(',');
+    const clientPort: PortOptions = {
+      addresses: named?.map((text) => parseServer(text.trim())) ?? null,
+      security: readSecurity(`--${direction}`, zooKeeperOptionsOf(options, direction, environment)),
+    };
+    return handler(context, servers, { ...options, clientPort } as never);
+  };
+}
