@@ -2,7 +2,7 @@ import type { ZooKeeperState } from '@grove/migration';
 import type { Context } from '../../client/context';
 import type { ZooKeeperSecurity } from '../../zookeeper/security';
 import { clientPortsOf } from '../config/client-ports';
-import { isLoopback, isWildcard, memberAddresses } from '../config/member-address';
+import { isWildcard, memberAddresses } from '../config/member-address';
 import type { Address } from '../config/member-address';
 import { valueOf } from '../config/zoo-config';
 import type { Source } from '../source/source';
@@ -44,9 +44,7 @@ export function portAccessOf(
       server.host?.replace(/^.*@/, '') ?? '127.0.0.1',
     ];
     const host = hosts.find((each) => !isWildcard(each)) ?? '';
-    // The loopback address of another host cannot be reached from here.
-    if (server.host === undefined || !isLoopback(host))
-      configured.splice(chosen === true ? 0 : configured.length, 0, { host, port: address.port });
+    configured.splice(chosen === true ? 0 : configured.length, 0, { host, port: address.port });
   }
   const logsSessions = source.configs.every((config) => valueOf(config, 'localSessionsEnabled')?.toLowerCase() !== 'true');
   return { addresses: addresses ?? configured, security, timeoutMs, logsSessions };

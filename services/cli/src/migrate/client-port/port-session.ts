@@ -64,7 +64,7 @@ export async function withPortSession<T>(
       await connection?.close();
     }
   }
-  throw new PortUnusable(causes.join('; ') || "the servers' configuration names none that can be reached from here", access);
+  throw new PortUnusable(causes.join('; ') || "the servers' configuration names no such port", access);
 }
 
 /** ZooKeeper always answers `srvr`. Grove names itself in the answer, or refuses the word. Rejects if the port stays silent. */
