@@ -287,6 +287,8 @@ export class WritePath implements LogEvents, ApplyEvents {
   onProgress(appliedIndex: number, entries: number, durationMs: number): void {
     const { barrier, traffic, watchStreams } = this.clients;
     this.ports.host.observe.applied(entries, durationMs);
+    // Each entry of an import writes many znodes, and a replica that lags applies several entries in one tick.
+    if (this.tree.imports.phase === 'importing') this.consensus.busy.onLargeStep();
     barrier.onApplied(appliedIndex);
     if (this.proposer.bytesWaiting > 0 || watchStreams.size > 0 || traffic.answered > 0) this.turn.wantFlush();
     this.rest.onBlocksApplied(durationMs);

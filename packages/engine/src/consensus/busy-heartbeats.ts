@@ -31,7 +31,11 @@ export class BusyHeartbeats {
 
   /** Called before or after a step that handles this many bytes. */
   onStep(bytes: number): void {
-    if (bytes <= LARGE_STEP_BYTES) return;
+    if (bytes > LARGE_STEP_BYTES) this.onLargeStep();
+  }
+
+  /** Called before or after a step that takes long regardless of its size in bytes. */
+  onLargeStep(): void {
     this.activeUntilMs = this.nowMs() + ACTIVE_MS;
     this.poll();
   }

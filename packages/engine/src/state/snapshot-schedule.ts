@@ -205,6 +205,8 @@ export class SnapshotSchedule {
   private isDue(): boolean {
     const { options } = this;
     if (this.hasGrown(this.lastIndex, this.lastBytes, 1)) return true;
+    // No client waits for a restart during an import.
+    if (this.isImporting) return false;
     // `snapshotEveryEntries` is Infinity while there is no disk space for a snapshot.
     if (options.snapshotEveryEntries === Infinity || this.applyMs * START_SLOWNESS < REPLAY_MS) return false;
     return this.isAffordable(INTERVAL_MS_MIN);
@@ -214,7 +216,20 @@ export class SnapshotSchedule {
   private hasGrown(index: number, bytes: number, factor: number): boolean {
     const { options, events } = this;
     if (events.distances().entriesBetween(index, events.position().index) >= factor * options.snapshotEveryEntries) return true;
-    return events.appliedBytes() - bytes >= factor * options.snapshotEveryBytes;
+    return events.appliedBytes() - bytes >= factor * this.intervalBytes;
+  }
+
+  /**
+   * The amount of log that triggers a snapshot. An import adds its whole log to the state, so with a fixed interval, the cost of its
+   * snapshots would grow with the square of its size. The state may therefore double between them.
+   */
+  private get intervalBytes(): number {
+    const { snapshotEveryBytes } = this.options;
+    return this.isImporting ? Math.max(snapshotEveryBytes, this.newestBytes) : snapshotEveryBytes;
+  }
+
+  private get isImporting(): boolean {
+    return this.events.tree().imports.phase === 'importing';
   }
 
   private isAffordable(intervalMsMin: number): boolean {

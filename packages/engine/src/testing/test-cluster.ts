@@ -93,6 +93,8 @@ export class TestReplica {
   readonly logLines: string[] = [];
   /** Option overrides for this replica, effective from its next start. */
   overrides: Partial<EngineOptions> = {};
+  /** The total size of the snapshots that this replica has taken. */
+  snapshotBytes = 0;
   /** Number of digest mismatches reported to the observer. */
   digestsDiffered = 0;
   /** Batches of answered writes reported to the observer. */
@@ -200,6 +202,9 @@ export class TestReplica {
           ...silent,
           watchEvents: (count) => {
             cluster.work.events += count;
+          },
+          snapshot: (_durationMs, bytes) => {
+            this.snapshotBytes += bytes;
           },
           digestDiffered: () => {
             this.digestsDiffered += 1;

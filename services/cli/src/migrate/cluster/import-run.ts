@@ -5,8 +5,10 @@ import type { ImportChange } from '@grove/wire';
 import type { Context } from '../../client/context';
 import { CliError } from '../../errors/cli-error';
 
-/** Small enough for the smallest --frame-max-bytes plus the allowance for imports, and for a replica to apply without a long stall. */
+/** Small enough for the smallest --frame-max-bytes plus the allowance for imports. */
 const BATCH_BYTES = 512 * 1024;
+/** A replica applies a batch in one step, during which it sends no heartbeat. This many changes take a few milliseconds. */
+const BATCH_CHANGES = 1024;
 /** Upper bounds on the encoded size of a change's fixed fields, and on the UTF-8 size of a UTF-16 code unit. */
 const CHANGE_BYTES = 100;
 const BYTES_PER_UNIT = 3;
@@ -35,7 +37,8 @@ export class ImportRun {
   /** Returns a promise if the caller must wait before it adds another change. */
   add(change: ImportChange): Promise<void> | undefined {
     const bytes = sizeOf(change);
-    const full = this.bytes > 0 && this.bytes + bytes > BATCH_BYTES ? this.send(false) : undefined;
+    const isFull = this.changes.length === BATCH_CHANGES || (this.bytes > 0 && this.bytes + bytes > BATCH_BYTES);
+    const full = isFull ? this.send(false) : undefined;
     this.changes.push(change);
     this.bytes += bytes;
     this.changeCount += 1;
