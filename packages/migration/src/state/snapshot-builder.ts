@@ -6,6 +6,8 @@ import { OPEN_ACL, UNKNOWN_ACL } from './acl-table';
 import { DataTree } from './data-tree';
 import { ZnodeRecord } from './znode-record';
 
+const SCRATCH_BYTES = 64 * 1024;
+
 /** Builds a tree from a snapshot. */
 export class SnapshotBuilder implements SnapshotSink {
   readonly tree = new DataTree();
@@ -14,6 +16,7 @@ export class SnapshotBuilder implements SnapshotSink {
   hasTrailer = false;
   private readonly acls = new Map<number, number>([[OPEN_ACL_NUMBER, OPEN_ACL]]);
   private readonly isOpen = (id: bigint): boolean => this.tree.timeoutOf(id) !== null;
+  private readonly scratch = new Uint8Array(SCRATCH_BYTES);
 
   session(id: bigint, timeoutMs: number): void {
     this.tree.setSession(id, timeoutMs);
@@ -24,7 +27,8 @@ export class SnapshotBuilder implements SnapshotSink {
   }
 
   znode(path: Uint8Array, data: Uint8Array | null, aclNumber: number, stat: StoredStat): void {
-    this.tree.addZnode(ZnodeRecord.of(path, data, this.acls.get(aclNumber) ?? UNKNOWN_ACL, stat, isSessionOwner(stat.owner, this.isOpen)));
+    const acl = this.acls.get(aclNumber) ?? UNKNOWN_ACL;
+    this.tree.addZnode(ZnodeRecord.of(path, data, acl, stat, isSessionOwner(stat.owner, this.isOpen), this.scratch));
     this.applied(stat.pzxid);
     // Among the built-in znodes, whose czxid is 0, is /zookeeper/config. Its mzxid comes from the server's configuration file.
     if (stat.czxid !== 0) this.applied(stat.mzxid);

@@ -1,5 +1,7 @@
 /** Conversions of stored paths, which are UTF-8 and empty for the root. */
 
+import { decodeUtf8 } from '@grove/wire';
+
 const SLASH = 0x2f;
 
 export function storedPath(path: string): Uint8Array {
@@ -7,7 +9,7 @@ export function storedPath(path: string): Uint8Array {
 }
 
 export function pathText(path: Uint8Array): string {
-  return path.length === 0 ? '/' : bufferOf(path).toString();
+  return path.length === 0 ? '/' : (decodeUtf8(path) ?? bufferOf(path).toString());
 }
 
 export function parentOf(path: Uint8Array): Uint8Array {

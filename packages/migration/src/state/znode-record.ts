@@ -25,10 +25,21 @@ export class ZnodeRecord {
     readonly start = 0,
   ) {}
 
-  /** @param acl A number of the AclTable. */
-  static of(path: Uint8Array, data: Uint8Array | null, acl: number, stat: StoredStat, isEphemeral: boolean): ZnodeRecord {
+  /**
+   * @param acl A number of the AclTable.
+   * @param scratch Holds the record if it is large enough, which saves an allocation.
+   */
+  static of(
+    path: Uint8Array,
+    data: Uint8Array | null,
+    acl: number,
+    stat: StoredStat,
+    isEphemeral: boolean,
+    scratch?: Uint8Array,
+  ): ZnodeRecord {
     const at = HEADER_BYTES + path.length + (data?.length ?? 0);
-    const bytes = Buffer.allocUnsafe(at + STAT_BYTES);
+    const end = at + STAT_BYTES;
+    const bytes = scratch !== undefined && end <= scratch.length ? scratch : allocate(end);
     putInt32(bytes, Header.pathLength, path.length);
     putInt32(bytes, Header.dataLength, data?.length ?? NULL_LENGTH);
     putInt32(bytes, Header.acl, acl);
@@ -44,13 +55,8 @@ export class ZnodeRecord {
     putInt32(bytes, at + Stat.creations, stat.creations);
     putInt32(bytes, at + Stat.aversion, stat.aversion);
     if (stat.owner === 0n) putInt64(bytes, at + Stat.owner, 0);
-    else bytes.writeBigInt64BE(stat.owner, at + Stat.owner);
-    const isDigested = !UNDIGESTED_PREFIX.every((byte, index) => path[index] === byte);
-    putInt32(
-      bytes,
-      Header.digest,
-      isDigested ? crc32(new Uint8Array(bytes.buffer, bytes.byteOffset + HEADER_BYTES, bytes.length - HEADER_BYTES)) : 0,
-    );
+    else new DataView(bytes.buffer, bytes.byteOffset).setBigInt64(at + Stat.owner, stat.owner);
+    putInt32(bytes, Header.digest, isDigested(path) ? crc32(bytes.subarray(HEADER_BYTES, end)) : 0);
     return new ZnodeRecord(bytes);
   }
 
@@ -116,7 +122,7 @@ export class ZnodeRecord {
 
   /** Returns a record that stays valid after the table changes. */
   copy(): ZnodeRecord {
-    const bytes = Buffer.allocUnsafe(this.length);
+    const bytes = allocate(this.length);
     copyBytes(this.bytes, this.start, this.start + bytes.length, bytes, 0);
     return new ZnodeRecord(bytes);
   }
@@ -129,6 +135,17 @@ export class ZnodeRecord {
   private get statStart(): number {
     return this.pathStart + this.pathLength + Math.max(0, int32At(this.bytes, this.start + Header.dataLength));
   }
+}
+
+function isDigested(path: Uint8Array): boolean {
+  for (let at = 0; at < UNDIGESTED_PREFIX.length; at += 1) if (path[at] !== UNDIGESTED_PREFIX[at]) return true;
+  return false;
+}
+
+/** Returns uninitialized bytes from Node's pool. Views of a plain Uint8Array are cheaper to create than views of a Buffer. */
+function allocate(length: number): Uint8Array {
+  const { buffer, byteOffset } = Buffer.allocUnsafe(length);
+  return new Uint8Array(buffer, byteOffset, length);
 }
 
 function int32At(bytes: Uint8Array, at: number): number {

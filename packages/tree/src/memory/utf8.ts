@@ -33,8 +33,11 @@ export function writeUtf8(text: string, target: Uint8Array, position: number): n
   return position;
 }
 
+/** Saves an allocation for short strings. V8 allocates arrays of more than 64 bytes outside its heap, which is slow. */
+const scratch = new Uint8Array(3 * 1024);
+
 export function utf8Bytes(text: string): Uint8Array {
-  const target = new Uint8Array(text.length * 3);
+  const target = text.length * 3 <= scratch.length ? scratch : new Uint8Array(text.length * 3);
   return target.slice(0, writeUtf8(text, target, 0));
 }
 

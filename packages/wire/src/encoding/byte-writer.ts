@@ -128,7 +128,7 @@ export class ByteWriter {
     if (!(rest >= 0 && rest <= Number.MAX_SAFE_INTEGER))
       throw new RangeError(`cannot encode ${value} as a varint: it is not an unsigned safe integer`);
     while (rest >= TWO_POW_31) {
-      buffer[position++] = (rest % TWO_POW_7) | 0x80;
+      buffer[position++] = (rest & 0x7f) | 0x80;
       rest = Math.floor(rest / TWO_POW_7);
     }
     while (rest >= 0x80) {
