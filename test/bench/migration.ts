@@ -16,9 +16,9 @@ import { Figures, type Suite, type SuiteContext } from './suite';
 
 const ZNODES = [1_000_000, 10_000_000];
 const QUICK_ZNODES = [50_000];
+const MODES = ['offline', 'live'] as const;
 /** Free memory required per znode, in bytes, for three replicas and the command. */
 const NEEDED_BYTES_PER_ZNODE = 1_600;
-const JVM_HEAP_BYTES_PER_ZNODE = 700;
 const MIB = 2 ** 20;
 const START_MS = 60_000;
 const STOP_MS = 15_000;
@@ -28,19 +28,21 @@ const FOLLOW_MS = 3_000;
 const USAGE_EVERY_MS = 50;
 const SOURCE = join(repositoryRoot, 'test', 'bench', 'targets', 'zookeeper-files.java');
 
+type Mode = (typeof MODES)[number];
 type Recorder = (metric: string, unit: string, value: number) => void;
 
-/** Measures `grove migrate run` from a snapshot and a growing transaction log into three replicas. */
+/** Measures `grove migrate run` from a snapshot and a transaction log into three replicas. In `live` mode, the log keeps growing. */
 export const migrationSuite: Suite = {
-  summary: "convert 1,000,000 and 10,000,000 znodes from ZooKeeper's files: duration, peak memory and the final step",
+  summary: "convert 1,000,000 and 10,000,000 znodes from ZooKeeper's files, offline and live: duration, elections and peak memory",
   targets: ['grove'],
   async run(context) {
     const figures = new Figures('migration', context.log);
     const jars = newestZooKeeper();
     const program = 'missing' in jars ? jars : compiledJava('zookeeper-files', [SOURCE], jars.classPath);
     if ('missing' in program) throw new Error(program.missing);
-    for (const znodes of context.quick ? QUICK_ZNODES : ZNODES) {
-      const workload = `${znodes.toLocaleString('en-US')} znodes of 100 B`;
+    const sizes = context.quick ? QUICK_ZNODES : ZNODES;
+    for (const { mode, znodes } of MODES.flatMap((mode) => sizes.map((znodes) => ({ mode, znodes })))) {
+      const workload = `${znodes.toLocaleString('en-US')} znodes of 100 B, ${mode}`;
       if (!workload.includes(context.only)) continue;
       if (freemem() < znodes * NEEDED_BYTES_PER_ZNODE) {
         context.log(`${workload}: SKIPPED: not enough free memory`);
@@ -51,13 +53,9 @@ export const migrationSuite: Suite = {
       try {
         context.log(`${workload}: writing ZooKeeper's snapshot`);
         const java = (step: string): string[] => ['-cp', program.classPath, 'ZooKeeperFiles', step, directory, String(znodes)];
-        // A heap that never fills up avoids full garbage collections.
-        const heap = `${256 + Math.ceil((znodes * JVM_HEAP_BYTES_PER_ZNODE) / MIB)}m`;
-        await promisify(execFile)('java', [`-Xms${heap}`, `-Xmx${heap}`, '-XX:+UseParallelGC', ...java('snapshot')], {
-          signal: context.signal,
-        });
+        await promisify(execFile)('java', ['-Xmx256m', '-XX:+UseSerialGC', ...java('snapshot')], { signal: context.signal });
         record('snapshot size', 'MB', filesOf(directory, 'snapshot.').reduce((sum, file) => sum + statSync(file).size, 0) / 1e6);
-        for (let round = 0; round < (context.rounds ?? 1); round++) await convert(directory, java('log'), znodes, record, context);
+        for (let round = 0; round < (context.rounds ?? 1); round++) await convert(mode, directory, java('log'), znodes, record, context);
       } finally {
         rmSync(directory, { recursive: true, force: true });
       }
@@ -67,6 +65,7 @@ export const migrationSuite: Suite = {
 };
 
 async function convert(
+  mode: Mode,
   directory: string,
   logArgs: readonly string[],
   znodes: number,
@@ -81,7 +80,9 @@ async function convert(
   const writer = new ServerProcess({ name: 'log writer', file: 'java', args: ['-Xmx64m', '-XX:+UseSerialGC', ...logArgs], logFile });
   try {
     await until(`the log writer runs; log: ${logFile}`, START_MS, () => writer.logTail().includes('logging'));
-    await measure(cluster, [config, '--stop-command', `kill ${writer.pid}`, '--watch-restart', '0'], record, context.signal);
+    if (mode === 'offline') await writer.stop('SIGKILL', STOP_MS);
+    const stop = mode === 'offline' ? ['--offline'] : ['--stop-command', `kill ${writer.pid}`];
+    await measure(mode, cluster, [config, ...stop, '--watch-restart', '0'], record, context.signal);
     await cluster.waitSameDigest(CATCH_UP_MS);
     const statuses = await cluster.statuses();
     if (!statuses.every((status) => status.znodes >= znodes)) throw new Error(`a replica has fewer than ${znodes} znodes`);
@@ -92,23 +93,23 @@ async function convert(
   }
 }
 
-async function measure(cluster: GroveCluster, args: readonly string[], record: Recorder, signal: AbortSignal): Promise<void> {
+async function measure(mode: Mode, cluster: GroveCluster, args: readonly string[], record: Recorder, signal: AbortSignal): Promise<void> {
   const term = async (): Promise<number> => Math.max(...(await cluster.statuses()).map((status) => status.term));
   const firstTerm = await term();
   const startMs = performance.now();
   const command = new MigrateProcess(cluster.endpoints(), args, () => undefined, signal);
   let peakBytes = 0;
-  const sampler = setInterval(() => (peakBytes = Math.max(peakBytes, peakResidentBytes(command.pid))), USAGE_EVERY_MS);
+  let cpuMs = 0;
+  const sampler = setInterval(() => {
+    peakBytes = Math.max(peakBytes, peakResidentBytes(command.pid));
+    cpuMs = processUsage(command.pid)?.cpuMs ?? cpuMs;
+  }, USAGE_EVERY_MS);
   try {
-    await command.event('ready');
-    record('conversion, until ready to switch', 's', (performance.now() - startMs) / 1_000);
-    record('CPU of the command', 's', (processUsage(command.pid)?.cpuMs ?? Number.NaN) / 1_000);
-    await pause(FOLLOW_MS);
-    const requestedMs = performance.now();
-    command.requestSwitch();
-    const { switchMs } = await command.event('finished');
-    record('switch, including the stop of the source', 'ms', performance.now() - requestedMs);
-    record('final step, after the confirmed stop', 'ms', Number(switchMs));
+    await command.event(mode === 'offline' ? 'finished' : 'ready');
+    record(`conversion, until ${mode === 'offline' ? 'switched' : 'ready to switch'}`, 's', (performance.now() - startMs) / 1_000);
+    record('CPU of the command', 's', cpuMs / 1_000);
+    record('CPU of the replicas', 's', cluster.pids.reduce((sum, pid) => sum + (processUsage(pid)?.cpuMs ?? Number.NaN), 0) / 1_000);
+    if (mode === 'live') await measureSwitch(command, record);
     await command.succeeded();
     record('peak memory of the command', 'MiB', peakBytes / MIB);
     record('elections', 'terms', (await term()) - firstTerm);
@@ -116,6 +117,15 @@ async function measure(cluster: GroveCluster, args: readonly string[], record: R
     clearInterval(sampler);
     await command.kill();
   }
+}
+
+async function measureSwitch(command: MigrateProcess, record: Recorder): Promise<void> {
+  await pause(FOLLOW_MS);
+  const requestedMs = performance.now();
+  command.requestSwitch();
+  const { switchMs } = await command.event('finished');
+  record('switch, including the stop of the source', 'ms', performance.now() - requestedMs);
+  record('final step, after the confirmed stop', 'ms', Number(switchMs));
 }
 
 function filesOf(directory: string, prefix: string): string[] {

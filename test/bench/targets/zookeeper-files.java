@@ -1,6 +1,11 @@
 import java.io.File;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import org.apache.jute.OutputArchive;
 import org.apache.zookeeper.ZooDefs;
+import org.apache.zookeeper.server.DataNode;
 import org.apache.zookeeper.server.DataTree;
 import org.apache.zookeeper.server.Request;
 import org.apache.zookeeper.server.persistence.FileTxnSnapLog;
@@ -30,9 +35,27 @@ final class ZooKeeperFiles {
     }
 
     private static void snapshot(FileTxnSnapLog files, int znodes) throws Exception {
-        DataTree tree = new DataTree();
         long time = System.currentTimeMillis();
-        for (int n = 0; n < znodes; n++) tree.createNode(path(n), DATA, ZooDefs.Ids.OPEN_ACL_UNSAFE, 0, -1, FIRST_ZXID + n, time);
+        // The tree holds only the parents. Their children are created while the snapshot is written, in hash order like a server's.
+        DataTree tree = new DataTree() {
+            @Override
+            public void serializeNodeData(OutputArchive out, String path, DataNode node) throws IOException {
+                super.serializeNodeData(out, path, node);
+                if (!path.startsWith("/p")) return;
+                int parent = Integer.parseInt(path.substring(2)) * PER_PARENT;
+                Long acl = getReferenceCountedAclCache().convertAcls(ZooDefs.Ids.OPEN_ACL_UNSAFE);
+                Map<String, DataNode> children = new HashMap<>();
+                for (int n = parent + 1; n < Math.min(znodes, parent + PER_PARENT); n++) {
+                    children.put(path(n), new DataNode(DATA, acl, createStat(FIRST_ZXID + n, time, 0)));
+                }
+                for (Map.Entry<String, DataNode> child : children.entrySet()) super.serializeNodeData(out, child.getKey(), child.getValue());
+            }
+        };
+        for (int n = 0; n < znodes; n += PER_PARENT) {
+            int children = Math.min(znodes - n, PER_PARENT) - 1;
+            tree.createNode(path(n), DATA, ZooDefs.Ids.OPEN_ACL_UNSAFE, 0, -1, FIRST_ZXID + n, time);
+            tree.setCversionPzxid(path(n), children, FIRST_ZXID + n + children);
+        }
         tree.lastProcessedZxid = FIRST_ZXID + znodes - 1;
         ConcurrentHashMap<Long, Integer> sessions = new ConcurrentHashMap<>();
         sessions.put(SESSION, SESSION_TIMEOUT_MS);
