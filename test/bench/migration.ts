@@ -64,6 +64,9 @@ export const migrationSuite: Suite = {
   },
 };
 
+/** The source has no clients, so the replicas need not take over its port. */
+const NO_CLIENTS = ['--allow', 'zookeeper-port', '--allow', 'await-migration'];
+
 async function convert(
   mode: Mode,
   directory: string,
@@ -81,7 +84,7 @@ async function convert(
   try {
     await until(`the log writer runs; log: ${logFile}`, START_MS, () => writer.logTail().includes('logging'));
     if (mode === 'offline') await writer.stop('SIGKILL', STOP_MS);
-    const stop = mode === 'offline' ? ['--offline'] : ['--stop-command', `kill ${writer.pid}`];
+    const stop = mode === 'offline' ? ['--offline'] : ['--stop-command', `kill ${writer.pid}`, ...NO_CLIENTS];
     await measure(mode, cluster, [config, ...stop, '--watch-restart', '0'], record, context.signal);
     await cluster.waitSameDigest(CATCH_UP_MS);
     const statuses = await cluster.statuses();

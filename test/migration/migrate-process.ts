@@ -63,6 +63,11 @@ export class MigrateProcess {
     }
   }
 
+  /** Writes a line to the command's standard input, and leaves it open. */
+  type(line: string): void {
+    this.child.stdin.write(`${line}\n`);
+  }
+
   requestSwitch(): void {
     this.child.stdin.end('switch\n');
   }

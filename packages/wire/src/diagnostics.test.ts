@@ -69,6 +69,7 @@ test('ExamineResponse round-trips, including through the generated code', () => 
     members: [{ replica: 1, voter: true, peerAddress: 'h:1', clientAddress: 'h:2', incarnation: 'i' }],
     inStep: [1, 3],
     featureLevelSupported: 3,
+    settings: { 'listen-host': '::' },
   };
   const encoded = wire.encodeExamination(examination);
   for (const bytes of [encoded, reencode(v1.ExamineResponse, encoded)]) expect(wire.decodeExamination(bytes)).toEqual(examination);

@@ -62,7 +62,7 @@ export class ClientFrontEnds {
       configuration,
       metrics,
       () => certificates.ends(),
-      () => this.zooKeeper?.unboundPorts ?? [],
+      () => this.zooKeeper,
     );
     this.grpc.add(
       'grove.v1.DiagnosticsService',

@@ -8,6 +8,9 @@ export * from './relay';
 
 /** Codecs for ListSessions and Examine of proto/grove/v1/diagnostics.proto. */
 
+/** 18 bits of a base64 hash. */
+const FINGERPRINT_CHARACTERS = 3;
+
 export interface SessionsQuery {
   /** The ID of the session to return, or 0 for all sessions. */
   readonly sessionId: number;
@@ -84,6 +87,16 @@ export interface Examination {
   readonly inStep: readonly number[];
   /** The highest feature level that the replica's version supports. */
   readonly featureLevelSupported: number;
+  /**
+   * The settings that decide whether ZooKeeper's clients can use the replica, keyed by flag without its dashes. Absent if the replica's
+   * version does not report them.
+   */
+  readonly settings?: Readonly<Record<string, string>>;
+}
+
+/** Returns the form in which `Examination.settings` has `--superuser-digest`. It is too short to reveal the password. */
+export function digestFingerprint(digest: string): string {
+  return digest.slice(0, digest.lastIndexOf(':') + 1 + FINGERPRINT_CHARACTERS);
 }
 
 export function encodeListSessionsRequest(query: SessionsQuery, call: CallOptions): Uint8Array {
@@ -115,7 +128,7 @@ export function encodeExamineRequest(call: CallOptions): Uint8Array {
 
 export function encodeExamination(examination: Examination): Uint8Array {
   const findings = examination.findings.map((finding) => ({ ...finding, severity: severities.indexOf(finding.severity) + 1 }));
-  return messageCodec.encode('ExamineResponse', { ...examination, status: toStatusMessage(examination.status), findings });
+  return messageCodec.encode('ExamineResponse', { settings: {}, ...examination, status: toStatusMessage(examination.status), findings });
 }
 
 /** Returns null if the input is malformed. */
@@ -123,7 +136,8 @@ export function decodeExamination(bytes: Uint8Array): Examination | null {
   const message = messageCodec.decode('ExamineResponse', bytes);
   if (message === null || message.status === null) return null;
   const findings = message.findings.map((finding) => ({ ...finding, severity: severityOf(finding.severity) }));
-  return { ...message, status: fromStatusMessage(message.status), findings };
+  const { settings, ...rest } = message;
+  return { ...rest, status: fromStatusMessage(message.status), findings, ...(Object.keys(settings).length > 0 && { settings }) };
 }
 
 /** Treats an unknown severity as the most severe. */

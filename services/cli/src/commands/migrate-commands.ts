@@ -76,7 +76,7 @@ export function addMigrateCommands(parent: Command, toAction: ToAction, environm
     .option('--skip-port-check', "do not require ZooKeeper's ports to refuse connections; requires --stop-command or --offline")
     .option(
       '--watch-restart <duration>',
-      'seconds to check after the switch that ZooKeeper stays stopped',
+      'seconds to check after the switch that ZooKeeper stays stopped; 0 also skips the wait for the sessions',
       durationIn({ unit: 's', allowsZero: true }),
       10,
     )

@@ -53,9 +53,7 @@ async function migrate(context: Context, options: RunOptions, source: Source, re
     await migration.importAll();
     if (options.verify === true) await migration.verify();
     if (options.offline !== true) await migration.awaitInstruction();
-    await migration.switchOver();
-    await migration.confirmPorts();
-    await migration.watchRestart();
+    await migration.confirmSwitch(await migration.switchOver());
   } finally {
     run.close();
   }

@@ -9,8 +9,16 @@ import { evaluateFindings, type HealthInputs } from './findings';
 import { buildFigures } from './figures';
 import { OutageTimer } from './outage-timer';
 import { CountHistory } from './recent-counts';
+import { reportedSettings } from './reported-settings';
 
 const outageSampleMs = 1_000;
+
+/** What the ZooKeeper front end contributes to the diagnostics. */
+export interface ZooKeeperFacts {
+  readonly unboundPorts: readonly number[];
+  readonly refusedClients: number;
+  readonly kerberosPrincipals: readonly string[];
+}
 
 /** Collects diagnostics for this replica from its status and metrics. `findings.ts` evaluates them. */
 export class DiagnosticsCollector {
@@ -23,7 +31,7 @@ export class DiagnosticsCollector {
     private readonly configuration: Configuration,
     private readonly metrics: Metrics,
     private readonly certificates: () => readonly CertificateExpiry[],
-    private readonly unboundZooKeeperPorts: () => readonly number[],
+    private readonly zooKeeper: () => ZooKeeperFacts | null,
   ) {
     this.counts = new CountHistory(async () => ({
       syncs: await this.read('grove_fsync_seconds'),
@@ -40,10 +48,11 @@ export class DiagnosticsCollector {
       status: statusReport(engine),
       findings: evaluateFindings(facts),
       clockMs: facts.nowMs,
-      figures: { ...buildFigures(facts), ...this.sampleOutages(), ...this.bootstrapFigures(), ...this.settingFigures() },
+      figures: { ...buildFigures(facts), ...this.sampleOutages(), ...this.bootstrapFigures(), ...this.migrationFigures() },
       members: engine.status().config.members.map(({ id, ...member }) => ({ ...member, replica: id })),
       inStep: engine.diagnosis.caughtUpMembers(),
       featureLevelSupported: this.configuration.engine.featureLevel,
+      settings: reportedSettings(this.configuration, this.zooKeeper()?.kerberosPrincipals ?? []),
     };
   }
 
@@ -58,12 +67,15 @@ export class DiagnosticsCollector {
     return { 'initial-members-count': this.configuration.engine.initialMembers.length, 'initial-members-missing-count': missing };
   }
 
-  /** The settings that `grove migrate run` checks before it stops ZooKeeper. */
-  private settingFigures(): Readonly<Record<string, number>> {
+  /** The figures that `grove migrate` checks before and after the switch. */
+  private migrationFigures(): Readonly<Record<string, number>> {
     const { engine, zooKeeper, kerberos } = this.configuration;
     return {
       'path-max-bytes': engine.maxPathBytes,
-      ...(zooKeeper.isOn && { 'zookeeper-port-number': zooKeeper.port }),
+      ...(zooKeeper.isOn && {
+        'zookeeper-port-number': zooKeeper.port,
+        'zookeeper-refused-clients-count': this.zooKeeper()?.refusedClients ?? 0,
+      }),
       ...(zooKeeper.tlsPort !== null && { 'zookeeper-tls-port-number': zooKeeper.tlsPort }),
       ...(zooKeeper.rehearsalPort !== null && { 'zookeeper-rehearsal-port-number': zooKeeper.rehearsalPort }),
       ...(kerberos !== null && { 'kerberos-keytabs-count': 1 }),
@@ -109,7 +121,7 @@ export class DiagnosticsCollector {
       openFilesMax,
       diskReserveBytes,
       certificates: this.certificates(),
-      unboundZooKeeperPorts: this.unboundZooKeeperPorts(),
+      unboundZooKeeperPorts: this.zooKeeper()?.unboundPorts ?? [],
       exposures: exposuresOf(configuration, engine.diagnosis.allowsAnonymousWrites()),
       quotas: engine.diagnosis.quotas(),
       mostWatches: engine.diagnosis.mostWatches(),

@@ -27,7 +27,7 @@ export class ZooKeeperFrontEnd {
     private readonly logger: Pick<Logger, 'log'>,
     refused: (reason: ZooKeeperRefusal) => void,
     plaintextObserver: PlaintextObserver,
-    kerberos: KerberosService | null = null,
+    private readonly kerberos: KerberosService | null = null,
   ) {
     this.server = new ZooKeeperServer(engine, configuration, clientPort, refused, plaintextObserver, kerberos, logger);
     const { rehearsalPort: port } = configuration.zooKeeper;
@@ -49,6 +49,14 @@ export class ZooKeeperFrontEnd {
   /** The ports that should serve clients now, but are not bound. */
   get unboundPorts(): readonly number[] {
     return this.ports.filter(({ isUnbound }) => isUnbound).map(({ port }) => port);
+  }
+
+  get refusedClients(): number {
+    return this.server.refusedClients;
+  }
+
+  get kerberosPrincipals(): readonly string[] {
+    return this.kerberos?.principals ?? [];
   }
 
   /** Binds the ports now or after the migration. Returns the ZooKeeper port, which is the configured value until the port is bound. */

@@ -27,6 +27,8 @@ const PACKET_OVERHEAD_BYTES = 64 * 1024;
 /** Serves the ZooKeeper wire protocol, as a second front end to the same engine. */
 export class ZooKeeperServer {
   readonly facts: ServerFacts;
+  /** The connections that a limit, a TLS handshake or a login has turned away since the port was bound. */
+  refusedClients = 0;
   private readonly acceptor: ConnectionAcceptor;
   /** The listener of `--zookeeper-tls-port`, or null. `port` is the configured port until it is bound. */
   private readonly tlsListener: { readonly acceptor: ConnectionAcceptor; port: number } | null;
@@ -51,7 +53,10 @@ export class ZooKeeperServer {
     /** True for the server of `--zookeeper-rehearsal-port`. */
     isRehearsal = false,
   ) {
-    this.statistics = new ServerStatistics(refused);
+    this.statistics = new ServerStatistics((reason) => {
+      if (reason !== 'tls_handshake') this.refusedClients += 1;
+      refused(reason);
+    });
     const { tls, tlsRequire, connectionsMax, keepaliveMs } = configuration.client;
     this.keepaliveMs = keepaliveMs;
     this.addressConnectionsMax = configuration.zooKeeper.addressConnectionsMax;
@@ -104,7 +109,11 @@ export class ZooKeeperServer {
       tls: tlsOptions,
       admits: (socket) => this.admits(socket),
       refused: () => this.statistics.refused('too_many'),
-      handshakeFailed: () => this.statistics.refused('tls_handshake'),
+      handshakeFailed: (error, socket) => {
+        // A TCP health check hangs up without a handshake.
+        if ((error as NodeJS.ErrnoException).code !== 'ECONNRESET' || Boolean(socket.authorizationError)) this.refusedClients += 1;
+        this.statistics.refused('tls_handshake');
+      },
     };
     const { allowsPlaintext, tlsPort } = configuration.zooKeeper;
     const open = (socket: Socket): void => this.open(socket);
@@ -146,6 +155,7 @@ export class ZooKeeperServer {
   suspend(): void {
     suspend(this.acceptor);
     this.host.sessionIds.clear();
+    this.refusedClients = 0;
   }
 
   /** Stops accepting connections, waits up to `graceMs` for pending responses to be sent, and destroys the remaining connections. */

@@ -31,7 +31,7 @@ export async function assess(source: Source, state: ZooKeeperState, survey: Data
   return result;
 }
 
-async function configsOf(source: Source, state: ZooKeeperState, result: Assessment): Promise<ServerConfig[]> {
+export async function configsOf(source: Source, state: ZooKeeperState, result: Assessment): Promise<ServerConfig[]> {
   const writers = await Promise.all(source.servers.map((server) => server.logWriters().catch(() => [])));
   if (source.configs.length === 0)
     result.find('warning', 'no-config', "ZooKeeper's settings were not checked; specify each server's zoo.cfg, or pass one with --config");

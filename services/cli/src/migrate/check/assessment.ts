@@ -17,6 +17,12 @@ export interface Finding {
   readonly message: string;
 }
 
+/** The topics of the checks that compare the cluster with what ZooKeeper's clients need. */
+const CLIENT_TOPICS = [
+  ...['unchecked-replica', 'await-migration', 'zookeeper-port', 'listen-host', 'client-tls', 'kerberos', 'sasl-users'],
+  ...['superusers', 'required-auth', 'client-limits', 'enforce-quota', 'lost-sessions'],
+] as const;
+
 /** The topics of the blockers that the operator can override with --allow, because the data can still be imported. */
 export const ALLOWABLE_TOPICS = [
   'skip-acl',
@@ -25,6 +31,7 @@ export const ALLOWABLE_TOPICS = [
   'other-ensemble',
   'client-port',
   'removed-servers',
+  ...CLIENT_TOPICS,
 ] as const;
 
 /** Collects settings and findings. A repeated flag or message is recorded once. */

@@ -39,6 +39,8 @@ export class DataSurvey {
   /** The paths that have a quota. */
   readonly quotas = new Set<string>();
   readonly aclSchemes = new Set<string>();
+  /** The names of the `sasl` identities in the ACLs. */
+  readonly saslNames = new Set<string>();
   /** True if an ACL names a SASL identity that has a host or a realm. */
   hasKerberosNames = false;
 
@@ -64,6 +66,7 @@ export class DataSurvey {
     if (limited !== undefined) this.quotas.add(limited);
     for (const { identity } of acl) {
       this.aclSchemes.add(identity.scheme);
+      if (identity.scheme === 'sasl') this.saslNames.add(identity.id);
       this.hasKerberosNames ||= identity.scheme === 'sasl' && /[@/]/.test(identity.id);
     }
   }

@@ -1,15 +1,16 @@
-import { examine, serverInfo, status } from '@grove/client';
-import type { ReplicaStatus, ServerInfo } from '@grove/client';
+import { ErrorCode, GroveError, readPolicy, status } from '@grove/client';
+import type { ReplicaStatus } from '@grove/client';
 import { Feature } from '@grove/tree';
-import type { ImportPhase } from '@grove/wire';
+import type { Examination, ImportPhase } from '@grove/wire';
 import { withClient } from '../../client/context';
 import type { Context } from '../../client/context';
+import { probeAllReplicas } from '../../diagnostics/probe-replicas';
 import { CliError } from '../../errors/cli-error';
 import { megabytes } from '../../output/format';
 import type { DataSurvey } from '../check/data-survey';
 import { downloadState } from '../cluster/download-state';
 import type { ImportRun } from '../cluster/import-run';
-import type { ReplicaSettings, ReplicaProblem } from './replica-settings';
+import type { ReplicaSettings, Target } from './replica-settings';
 import type { RunReport } from './run-report';
 
 const CALL_TIMEOUT_MS = 3_000;
@@ -61,27 +62,60 @@ export async function claimCluster(context: Context, run: ImportRun, report: Run
   return phase;
 }
 
-export type ExaminedReplica = ReplicaSettings & { readonly info: ServerInfo };
+export type ExaminedReplica = ReplicaSettings & Pick<Examination, 'figures'>;
 
-/** Returns the settings of the endpoints that respond. */
-export function examineReplicas(context: Context, signal: AbortSignal): Promise<ExaminedReplica[]> {
-  return askAll(context, signal, async (endpoint, options) => {
-    const [info, { figures }] = await Promise.all([serverInfo(endpoint, options), examine(endpoint, { ...options, auth: context.auth })]);
-    return { endpoint, info, figures };
-  });
+/** Returns the settings of every member, whether or not it is among the endpoints. */
+export async function examineReplicas(
+  context: Context,
+  signal: AbortSignal,
+): Promise<{ readonly replicas: readonly ExaminedReplica[]; readonly unread: Target['unread'] }> {
+  let probed = await probeAllReplicas(context);
+  // A replica that is busy with the import may miss the short deadline of a probe.
+  if (probed.some(({ silence }) => silence?.kind === 'hangs')) probed = await probeAllReplicas(context);
+  signal.throwIfAborted();
+  const replicas: ExaminedReplica[] = [];
+  const unread: Target['unread'][number][] = [];
+  for (const { endpoint, replica, examination, silence } of probed) {
+    if (examination?.settings === undefined) {
+      unread.push({ endpoint, reason: silence?.reason ?? 'its version does not report them' });
+      continue;
+    }
+    const member = examination.members.find((each) => each.replica === replica);
+    const addresses = member === undefined ? [] : [member.peerAddress, member.clientAddress];
+    const hosts = addresses.map((address) => address.replace(/^\[?(.*?)\]?:\d+$/, '$1').toLowerCase());
+    replicas.push({ endpoint, hosts, settings: examination.settings, figures: examination.figures });
+  }
+  return { replicas, unread };
+}
+
+/** Returns everything about the cluster that decides whether ZooKeeper's clients can use it. */
+export async function examineTarget(
+  context: Context,
+  signal: AbortSignal,
+): Promise<Target & { readonly replicas: readonly ExaminedReplica[] }> {
+  const policy = await withClient(context, (client) =>
+    readPolicy(client).then(
+      (found) => found.policy,
+      (error: unknown) => {
+        if (error instanceof GroveError && error.code === ErrorCode.NONODE) return null;
+        throw error;
+      },
+    ),
+  );
+  return { ...(await examineReplicas(context, signal)), policy };
 }
 
 /** Returns the reasons why the replicas' limits do not admit the data. */
 export function exceededLimits(replicas: readonly ExaminedReplica[], survey: DataSurvey): string[] {
   const { largest, sessions, memoryBytes, longestPathBytes } = survey;
   const reasons = new Set<string>();
-  for (const { info, figures } of replicas) {
-    const { maxDataBytes, maxSessions } = info;
-    if (largest.bytes > maxDataBytes)
+  for (const { settings, figures } of replicas) {
+    if (largest.bytes > Number(settings['data-max-bytes']))
       reasons.add(
         `${largest.path} has ${largest.bytes} bytes of data; restart the replicas with --data-max-bytes ${largest.bytes} or more`,
       );
-    if (sessions >= maxSessions) reasons.add(`ZooKeeper has ${sessions} sessions; restart the replicas with a higher --sessions-max`);
+    if (sessions >= (figures['sessions-max-count'] ?? Infinity))
+      reasons.add(`ZooKeeper has ${sessions} sessions; restart the replicas with a higher --sessions-max`);
     if (longestPathBytes > (figures['path-max-bytes'] ?? Infinity))
       reasons.add(`a path has ${longestPathBytes} bytes; restart the replicas with --path-max-bytes ${longestPathBytes} or more`);
     const limit = figures['memory-max-bytes'] ?? 0;
@@ -99,14 +133,21 @@ export async function laggingEndpoints(context: Context, zxid: number, signal: A
   return context.endpoints.filter((endpoint) => !current.includes(endpoint));
 }
 
-/** Returns what keeps ZooKeeper's clients from reaching each endpoint after the finish. An endpoint that does not respond is omitted. */
+export interface ReplicaProblem {
+  /** True if ZooKeeper's clients could not use the replica at all. */
+  readonly isFatal: boolean;
+  readonly message: string;
+}
+
+/** Returns what keeps ZooKeeper's clients from reaching each member after the finish. A member that does not respond is omitted. */
 export async function unreachablePorts(context: Context, signal: AbortSignal): Promise<ReplicaProblem[]> {
-  const reasons = await askAll(context, signal, async (endpoint, options) => {
-    const { status: own, findings } = await examine(endpoint, { ...options, auth: context.auth });
-    if (own.importPhase !== 'finished') return [{ isFatal: false, message: `${endpoint} has not applied the switch yet` }];
-    return findings
+  const probed = await probeAllReplicas(context);
+  signal.throwIfAborted();
+  return probed.flatMap(({ endpoint, examination }): ReplicaProblem[] => {
+    if (examination === null) return [];
+    if (examination.status.importPhase !== 'finished') return [{ isFatal: false, message: `${endpoint} has not applied the switch yet` }];
+    return examination.findings
       .filter(({ name }) => name === 'zookeeper-port-unbound')
       .map(({ problem, remedy }) => ({ isFatal: true, message: `${endpoint}: ${problem}; ${remedy}` }));
   });
-  return reasons.flat();
 }

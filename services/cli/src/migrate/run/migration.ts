@@ -15,9 +15,10 @@ import { holdsOtherEnsemble } from '../cluster/same-ensemble';
 import { Selection } from '../source/selection';
 import type { Source } from '../source/source';
 import { counted, hexZxid } from '../wording';
-import { examineReplicas, exceededLimits, laggingEndpoints, unreachablePorts } from './cluster-checks';
+import { ClientCheck } from './client-check';
+import type { Switched } from './client-check';
+import { laggingEndpoints, unreachablePorts } from './cluster-checks';
 import { Follower } from './follower';
-import { settingProblems } from './replica-settings';
 import type { RunOptions } from './run-options';
 import type { RunReport } from './run-report';
 import { StopEvidence } from './stop-evidence';
@@ -44,6 +45,8 @@ export class Migration {
   private readonly evidence: StopEvidence;
   /** Null unless a running ZooKeeper is to be verified. */
   private readonly portCheck: PortCheck | null;
+  /** Null until `check`. */
+  private clients: ClientCheck | null = null;
   /** The number of znodes that ZooKeeper has and that are not migrated. */
   private omittedZnodes = 0;
   /** The warnings about ZooKeeper's files that `check` reports. */
@@ -65,20 +68,15 @@ export class Migration {
     this.omittedZnodes = state.znodeCount - survey.znodes;
     const allowed = [...(options.allow ?? []), ...(options.force === true ? ['completeness'] : [])];
     const blockers: string[] = [];
-    const { findings, settings } = await assess(source, state, survey);
+    const { findings } = await assess(source, state, survey);
     for (const { severity, topic, message } of findings) {
       if (severity === 'note') continue;
       if (severity === 'warning' || allowed.includes(topic)) report.warn(message);
       else blockers.push(ALLOWABLE_TOPICS.some((each) => each === topic) ? `${message}, then pass --allow ${topic}` : message);
     }
     blockers.push(...((await this.portCheck?.blockers(this.selection)) ?? []));
-    const replicas = await examineReplicas(context, signal);
-    blockers.push(...exceededLimits(replicas, survey));
-    for (const { isFatal, message } of settingProblems(settings, replicas)) {
-      // After an offline conversion, the operator has time to restart the replicas.
-      if (isFatal && options.offline !== true) blockers.push(message);
-      else report.warn(message);
-    }
+    this.clients = await ClientCheck.start(this.deps, survey);
+    blockers.push(...(await this.clients.blockers()));
     if (blockers.length > 0) throw new CliError(blockers.map((blocker) => blocker.replace(/\.$/, '')).join('. '));
     if (options.offline === true) await this.requireStopped();
     else await this.requireObservable();
@@ -149,7 +147,7 @@ export class Migration {
   }
 
   /** Moves the authority to Grove. Nothing in this step takes time that grows with the tree. */
-  async switchOver(): Promise<void> {
+  async switchOver(): Promise<Switched> {
     const { options, state, report } = this.deps;
     const instructedMs = performance.now();
     if (options.offline === true) await this.requireStopped();
@@ -178,10 +176,20 @@ export class Migration {
       `Switched: Grove is authoritative, with ${this.summary()}. New zxids continue above ${hexZxid(finishedZxid)}.${pause} Never start ZooKeeper on these files again.`,
     );
     for (const warning of state.warnings) if (!this.earlierWarnings.includes(warning)) report.warn(warning);
+    return { stoppedMs, finishedZxid };
+  }
+
+  /** Watches the replicas' ports, ZooKeeper and the returning sessions at the same time. */
+  async confirmSwitch(switched: Switched): Promise<void> {
+    const failed = new AbortController();
+    const servers = this.confirmPorts().then(() => this.watchRestart());
+    servers.catch(() => failed.abort());
+    for (const result of await Promise.allSettled([servers, this.clients?.confirmSessions(switched, failed.signal)]))
+      if (result.status === 'rejected') throw result.reason;
   }
 
   /** Throws if a replica has taken over but does not listen for ZooKeeper's clients. */
-  async confirmPorts(): Promise<void> {
+  private async confirmPorts(): Promise<void> {
     const { context, report, signal } = this.deps;
     const problems = await this.untilEmpty(() => unreachablePorts(context, signal));
     for (const { isFatal, message } of problems) if (!isFatal) report.warn(message);
@@ -189,7 +197,7 @@ export class Migration {
     if (reasons.length > 0) throw new CliError(`ZooKeeper's clients cannot reach every replica. ${reasons.join('. ')}`);
   }
 
-  async watchRestart(): Promise<void> {
+  private async watchRestart(): Promise<void> {
     const { context, options, report } = this.deps;
     context.terminal.progress('checking that ZooKeeper stays stopped; Ctrl-C exits …');
     const sign = await watchForRestart(this.switchDeps(), options.watchRestart * 1000);
@@ -235,6 +243,9 @@ export class Migration {
     const { state, options } = this.deps;
     const unobservable = await this.evidence.whyUnobservable();
     if (unobservable !== null) return unobservable;
+    // The replicas may have been restarted with other settings since the check.
+    const blockers = (await this.clients?.blockers()) ?? [];
+    if (blockers.length > 0) return blockers.join('. ');
     await this.follower.catchUp();
     await this.follower.send([]);
     return options.force === true ? null : state.whyUnproven();

@@ -2,6 +2,8 @@ import { constants, lstatSync, readFileSync, readdirSync, readlinkSync, statSync
 import { join } from 'node:path';
 import { withoutPasswords } from '../config/zoo-config';
 import type { Properties } from '../config/zoo-config';
+import { parseJaasSection } from './jaas-file';
+import type { JaasSection } from './jaas-file';
 import type { LogWriter } from './source-server';
 
 const JVM_PROPERTY = /^-D(?:zookeeper\.|(?=jute\.maxbuffer=|java\.security\.auth\.login\.config=|znode\.container\.))([^=]+)=(.*)$/s;
@@ -11,7 +13,19 @@ export function findLogWriters(logDirectory: string): LogWriter[] {
   return orElse([], () => readdirSync('/proc'))
     .filter((name) => /^\d+$/.test(name))
     .filter((pid) => orElse([], () => readdirSync(`/proc/${pid}/fd`)).some((fd) => writesLog(`/proc/${pid}/fd/${fd}`, logDirectory)))
-    .map((pid) => ({ pid: Number(pid), properties: jvmProperties(orElse('', () => readFileSync(`/proc/${pid}/cmdline`, 'utf8'))) }));
+    .map((pid) => {
+      const properties = jvmProperties(orElse('', () => readFileSync(`/proc/${pid}/cmdline`, 'utf8')));
+      const jaas = orElse(null, () => jaasOf(pid, new Map(properties)));
+      return { pid: Number(pid), properties, ...(jaas !== null && { jaas }) };
+    });
+}
+
+/** Reads the JAAS file by the path that the process sees, which may be relative or in a container. */
+function jaasOf(pid: string, properties: ReadonlyMap<string, string>): JaasSection | null {
+  const path = properties.get('java.security.auth.login.config')?.replace(/^=?(?:file:)?/, '');
+  if (path === undefined) return null;
+  const file = `/proc/${pid}/${path.startsWith('/') ? 'root' : 'cwd'}/${path}`;
+  return statSync(file).isFile() ? parseJaasSection(readFileSync(file, 'utf8'), properties.get('sasl.serverconfig') ?? 'Server') : null;
 }
 
 /** Compares inodes instead of paths, because a process in a container sees the file at another path. */

@@ -1,12 +1,15 @@
 import type { ServerFiles } from '@grove/migration';
 import type { Address } from '../config/member-address';
 import type { Properties, ZooConfig } from '../config/zoo-config';
+import type { JaasSection } from './jaas-file';
 
 /** A process that has one of a server's transaction logs open for writing. */
 export interface LogWriter {
   readonly pid: number;
   /** ZooKeeper's settings among the process's JVM properties, with the keys of zoo.cfg. */
   readonly properties: Properties;
+  /** Absent unless the process has a JAAS file that can be read. */
+  readonly jaas?: JaasSection;
 }
 
 export type PortState = { readonly state: 'open' | 'refused' } | { readonly state: 'unknown'; readonly reason: string };

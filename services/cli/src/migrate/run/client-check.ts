@@ -1,0 +1,99 @@
+import type { ZooKeeperState } from '@grove/migration';
+import type { Context } from '../../client/context';
+import { CliError } from '../../errors/cli-error';
+import type { DataSurvey } from '../check/data-survey';
+import { formatAddress } from '../config/member-address';
+import type { Source } from '../source/source';
+import { counted } from '../wording';
+import { clientNeeds, neededValue } from './client-needs';
+import type { ClientNeeds } from './client-needs';
+import { examineTarget, exceededLimits } from './cluster-checks';
+import { targetFindings } from './replica-settings';
+import { ReturningSessions } from './returning-sessions';
+import type { RunOptions } from './run-options';
+import type { RunReport } from './run-report';
+import { awaitSessions, reportSessions, whyClientsAreLost } from './session-report';
+
+/** Time beyond the longest session timeout for the leader to expire a session, possibly after an election. */
+const EXPIRY_MARGIN_MS = 10_000;
+
+export interface ClientCheckDeps {
+  readonly context: Context;
+  readonly options: RunOptions;
+  readonly source: Source;
+  readonly state: ZooKeeperState;
+  readonly report: RunReport;
+  readonly signal: AbortSignal;
+}
+
+export interface Switched {
+  /** A time before the finish was sent. */
+  readonly stoppedMs: number;
+  readonly finishedZxid: number;
+}
+
+/** Checks that ZooKeeper's clients can use the cluster: by the settings before the switch, and by the sessions after it. */
+export class ClientCheck {
+  private readonly warned = new Set<string>();
+
+  private constructor(
+    private readonly deps: ClientCheckDeps,
+    private readonly survey: DataSurvey,
+    private readonly needs: ClientNeeds,
+  ) {}
+
+  /** Reads ZooKeeper's settings once, because those of its processes are not visible after a stop. */
+  static async start(deps: ClientCheckDeps, survey: DataSurvey): Promise<ClientCheck> {
+    return new ClientCheck(deps, survey, await clientNeeds(deps.source, deps.state, survey));
+  }
+
+  /** Examines the cluster as it is now. Returns the blockers that are not overridden, and reports each other finding once. */
+  async blockers(): Promise<string[]> {
+    const { context, options, report, signal } = this.deps;
+    const target = await examineTarget(context, signal);
+    const blockers = exceededLimits(target.replicas, this.survey);
+    for (const { severity, topic, message } of targetFindings(this.needs, target)) {
+      // After an offline conversion, the operator has time to restart the replicas.
+      if (severity === 'blocker' && options.offline !== true && options.allow?.includes(topic) !== true)
+        blockers.push(`${message} (to override, pass --allow ${topic})`);
+      else if (!this.warned.has(message)) {
+        this.warned.add(message);
+        report.warn(message);
+      }
+    }
+    return blockers;
+  }
+
+  /** Reports how many sessions came back, and throws if their clients evidently cannot use the cluster. `cancel` ends it silently. */
+  async confirmSessions({ stoppedMs, finishedZxid }: Switched, cancel: AbortSignal): Promise<void> {
+    const { context, options, state, report, signal } = this.deps;
+    if (options.offline === true) return;
+    const timeoutsMs = state.sessions().map(({ timeoutMs }) => timeoutMs);
+    const sessions = new ReturningSessions(timeoutsMs, stoppedMs);
+    const waits = options.watchRestart > 0;
+    const deadlineMs = waits ? performance.now() + timeoutsMs.reduce((one, other) => Math.max(one, other), 0) + EXPIRY_MARGIN_MS : 0;
+    const refusedClients = await awaitSessions({ context, sessions, finishedZxid, deadlineMs, signal: AbortSignal.any([signal, cancel]) });
+    if (cancel.aborted) return;
+    reportSessions(sessions, report);
+    const { expired, pending } = sessions.counts;
+    if (pending > 0) signal.throwIfAborted();
+    if (!waits || expired + pending === 0) return;
+    const reason = whyClientsAreLost(sessions, { refusedClients, closedAddresses: await this.closedAddresses() });
+    if (reason === null) return;
+    const message = `${counted(expired + pending, 'session')} did not come back, and ${reason}`;
+    if (options.allow?.includes('lost-sessions') !== true) throw new CliError(message);
+    report.warn(message);
+  }
+
+  /** Probes each server's client port from that server's host. */
+  private async closedAddresses(): Promise<string[]> {
+    const probes = this.needs.servers.map(async (server, at) => {
+      const port = Number(neededValue(server, 'zookeeper-port') ?? 0);
+      if (port === 0) return [];
+      const address = { host: server.listenHost || (server.host ?? '127.0.0.1'), port };
+      const probed = await this.deps.source.servers[at]?.probe(address).catch(() => undefined);
+      return probed?.state === 'refused' ? [formatAddress(address)] : [];
+    });
+    return (await Promise.all(probes)).flat();
+  }
+}
