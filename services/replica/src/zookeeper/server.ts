@@ -24,6 +24,9 @@ import { ConnectionStatistics, ServerStatistics } from './statistics';
 /** Space in a packet for the path and the ACL, in addition to the data. */
 const PACKET_OVERHEAD_BYTES = 64 * 1024;
 
+/** The TLS errors of a connection that hangs up or stays silent, as a TCP health check does. */
+const NO_HANDSHAKE = ['ECONNRESET', 'ERR_TLS_HANDSHAKE_TIMEOUT'];
+
 /** Serves the ZooKeeper wire protocol, as a second front end to the same engine. */
 export class ZooKeeperServer {
   readonly facts: ServerFacts;
@@ -110,8 +113,8 @@ export class ZooKeeperServer {
       admits: (socket) => this.admits(socket),
       refused: () => this.statistics.refused('too_many'),
       handshakeFailed: (error, socket) => {
-        // A TCP health check hangs up without a handshake.
-        if ((error as NodeJS.ErrnoException).code !== 'ECONNRESET' || Boolean(socket.authorizationError)) this.refusedClients += 1;
+        if (!NO_HANDSHAKE.includes((error as NodeJS.ErrnoException).code ?? '') || Boolean(socket.authorizationError))
+          this.refusedClients += 1;
         this.statistics.refused('tls_handshake');
       },
     };

@@ -85,11 +85,12 @@ test('--client-tls-require rejects clients without a trusted certificate', async
     .connect()
     .catch(() => undefined);
   await engine.until(() => engine.streams.length === 1);
+  expect(server.refusedClients).toBe(2);
 });
 
 test('a TLS port rejects plaintext and times out a missing handshake', async () => {
   await serve('--session-timeout-min-ms', '100');
-  for (const words of ['srvr', '']) {
+  for (const words of ['srvr', '', 'a longer request']) {
     const socket = connectTcp(port, '127.0.0.1', () => socket.write(words));
     let received = '';
     socket.on('data', (piece) => (received += piece.toString('latin1')));
@@ -98,5 +99,7 @@ test('a TLS port rejects plaintext and times out a missing handshake', async () 
     expect(received).not.toContain('Zookeeper');
   }
   expect(engine.streams).toHaveLength(0);
-  expect(refused).toEqual(['tls_handshake', 'tls_handshake']);
+  expect(refused).toEqual(['tls_handshake', 'tls_handshake', 'tls_handshake']);
+  // The first two are health checks, which send less than a TLS record header.
+  expect(server.refusedClients).toBe(1);
 });

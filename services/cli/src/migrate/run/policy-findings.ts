@@ -22,6 +22,11 @@ export function policyFindings(needs: ClientNeeds, replicas: readonly ReportedSe
         'sasl-users',
         `no client could log in with these names in sasl ACLs: ${tally(names).text}. For Kerberos, restart the replicas with ZooKeeper's keytab and name settings (docs/operations/kerberos.md#names). For DIGEST-MD5, ${addUsers}`,
       );
+    else if (users.size === 0 && needs.servers.some(offersSasl) && replicas.every((each) => each['kerberos-keytab'] === undefined))
+      block(
+        'sasl-users',
+        `ZooKeeper is configured for SASL, and no SASL client could log in to the cluster. For Kerberos, restart the replicas with --kerberos-keytab. For DIGEST-MD5, ${addUsers}`,
+      );
   }
 
   const superusers = needs.servers.flatMap(({ values }) =>
@@ -48,6 +53,12 @@ export function policyFindings(needs: ClientNeeds, replicas: readonly ReportedSe
       'ZooKeeper accepts anonymous clients, and the cluster would disconnect them; unless all clients log in, run `grove access anonymous on`',
     );
   return findings;
+}
+
+function offersSasl({ values }: ServerNeeds): boolean {
+  return [...values].some(
+    ([key, value]) => key === 'java.security.auth.login.config' || (key.startsWith('authProvider.') && value.includes('SASL')),
+  );
 }
 
 function requiresLogin({ values }: ServerNeeds): boolean {

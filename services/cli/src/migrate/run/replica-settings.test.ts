@@ -117,6 +117,7 @@ test.each<[Case, RegExp]>([
     { server: { jaas: { mechanism: 'digest-md5', users: ['ann', 'bob'] } }, policy: { users: [user('ann')] } },
     /^blocker sasl-users .*\(bob\)/,
   ],
+  [{ servers: ['authProvider.1=SASLAuthenticationProvider'] }, /^blocker sasl-users ZooKeeper is configured for SASL/],
   [{ saslNames: ['ann'] }, /^blocker sasl-users .*ACLs: ann\./],
   [{ saslNames: ['hbase'], replicas: [KEYTAB] }, /^blocker sasl-users .*ACLs: hbase\./],
   [{ saslNames: ['hbase/rs1@R'], replicas: [`${KEYTAB} kerberos-remove-host`] }, /^blocker sasl-users .*ACLs: hbase\/rs1@R\./],

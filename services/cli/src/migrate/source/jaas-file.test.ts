@@ -10,7 +10,7 @@ test.each([
   ],
   [`Server { ${KERBEROS} principal="zk/\${host}"; };`, { mechanism: 'kerberos', principal: null }],
   [`\ufeffServer{${DIGEST} user_ann="}\\"" /* user_old="x" */ user_bob-1=secret;};`, { mechanism: 'digest-md5', users: ['ann', 'bob-1'] }],
-  [`Client { ${DIGEST} username="Server" password="x"; };`, null],
+  [`Client { ${DIGEST} username="Server" password="x"; };`, { mechanism: 'none' }],
   [`Server { ${DIGEST} user_ann="x`, null],
 ])('%#: reads the Server section of a JAAS file', (text, expected) => {
   expect(parseJaasSection(text, 'Server')).toEqual(expected);
