@@ -11,14 +11,14 @@ import { sendFourLetterWord } from '../cluster/zookeeper-server';
 const START_MS = 120_000;
 const STOP_MS = 15_000;
 
-export const ZOOKEEPER_VERSIONS = ['3.9', '3.8', '3.5'] as const;
+export const ZOOKEEPER_VERSIONS = ['3.9', '3.8', '3.5', '3.4'] as const;
 export type ZooKeeperVersion = (typeof ZOOKEEPER_VERSIONS)[number];
 
-/** 3.9 and 3.5 come from Maven Central, and 3.8 is Debian's package. */
+/** 3.8 is Debian's package, and the others come from Maven Central. */
 export function zooKeeperOf(version: ZooKeeperVersion): ClassPath {
   if (version === '3.8') return installedZooKeeper();
   if (version === '3.9') return fetchedJars('zookeeper', join(repositoryRoot, 'test', 'bench', 'targets', 'pom.xml'));
-  return fetchedJars('zookeeper', join(repositoryRoot, 'test', 'migration', 'versions-3.5.pom.xml'));
+  return fetchedJars('zookeeper', join(repositoryRoot, 'test', 'migration', `versions-${version}.pom.xml`));
 }
 
 export interface EnsembleOptions {

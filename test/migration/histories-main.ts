@@ -47,7 +47,7 @@ async function main(): Promise<number> {
   for (let seed = from; seed < end; seed += 1) {
     const startMs = performance.now();
     const isLast = seed === end - 1 || seed % SEEDS_PER_ENSEMBLE === 0;
-    histories ??= await Histories.start(found.classPath, seed);
+    histories ??= await Histories.start(found.classPath, seed, version === '3.4');
     let hasFailed = false;
     try {
       const report = await histories.run(seed, { throughGrove: isLast });

@@ -1,9 +1,9 @@
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.grove</groupId>
-  <artifactId>zookeeper-oldest</artifactId>
+  <artifactId>zookeeper-3.5</artifactId>
   <version>1</version>
-  <description>The oldest ZooKeeper series whose files Grove converts.</description>
+  <description>The last ZooKeeper series that logs no tree digests.</description>
   <dependencies>
     <dependency>
       <groupId>org.apache.zookeeper</groupId>

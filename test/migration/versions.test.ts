@@ -12,7 +12,7 @@ describe.each(ZOOKEEPER_VERSIONS)('ZooKeeper %s', (version) => {
     `${SEEDS} random histories convert exactly${'missing' in found ? ` (${found.missing})` : ''}`,
     async () => {
       if ('missing' in found) return;
-      const histories = await Histories.start(found.classPath, 1);
+      const histories = await Histories.start(found.classPath, 1, version === '3.4');
       let keepData = true;
       try {
         let fuzzySnapshots = 0;

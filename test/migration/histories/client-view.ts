@@ -25,7 +25,10 @@ export async function readClientView(session: Session): Promise<{ readonly view:
       view.set(path, `errors ${replies.map((reply) => reply?.error).join()}`);
       return;
     }
-    if (path !== CONFIG) view.set(path, describe(path, data.data, acl.acl, data.stat));
+    // ZooKeeper 3.4 has no /zookeeper/config, which every other view counts as a child.
+    const lacking = Number(path === '/zookeeper' && !children.children.includes('config'));
+    const stat = { ...data.stat, numChildren: data.stat.numChildren + lacking, cversion: data.stat.cversion - lacking };
+    if (path !== CONFIG) view.set(path, describe(path, data.data, acl.acl, stat));
     await Promise.all(children.children.map((name) => visit(`${path === '/' ? '' : path}/${name}`)));
   };
   await session.call({ type: 'sync', path: '/' });

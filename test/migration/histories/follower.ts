@@ -1,4 +1,4 @@
-import { MigrationError, ZooKeeperState, type ServerFiles } from '@grove/migration';
+import { MigrationError, ZooKeeperState, type LoadOptions, type ServerFiles } from '@grove/migration';
 import { Tree } from '@grove/tree';
 import { TEST_LIMITS, TreeDriver } from '@grove/tree/dist/testing/tree-driver';
 import { EntryKind, ErrorCode, encodeImportBatch, type ImportBatch, type ImportChange } from '@grove/wire';
@@ -20,13 +20,14 @@ export class Follower {
 
   private constructor(
     private readonly servers: readonly ServerFiles[],
+    private readonly options: LoadOptions,
     public state: ZooKeeperState,
   ) {
     this.sendAll();
   }
 
-  static async load(servers: readonly ServerFiles[]): Promise<Follower> {
-    return new Follower(servers, await ZooKeeperState.load(servers));
+  static async load(servers: readonly ServerFiles[], options: LoadOptions = {}): Promise<Follower> {
+    return new Follower(servers, options, await ZooKeeperState.load(servers, options));
   }
 
   get tree(): Tree {
@@ -53,7 +54,7 @@ export class Follower {
     } catch (error) {
       if (!(error instanceof MigrationError) || error.code !== 'reload') throw error;
       this.reloads += 1;
-      this.state = await ZooKeeperState.load(this.servers);
+      this.state = await ZooKeeperState.load(this.servers, this.options);
       this.driver = newDriver();
       this.batches = [];
       this.sendAll();

@@ -1,7 +1,8 @@
 import { renameSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import { readZooConfig } from '@grove/cli/dist/migrate/config/zoo-config';
 import { digestIdentity } from '@grove/client';
-import { MigrationError, ZooKeeperState, localServerFiles, type ServerFiles } from '@grove/migration';
+import { MigrationError, ZooKeeperState, localServerFiles, membershipOf, type ServerFiles } from '@grove/migration';
 import { snapshotsAmong, type ZxidFile } from '@grove/migration/dist/files/file-names';
 import { FileReader } from '@grove/migration/dist/files/file-reader';
 import { readSnapshot } from '@grove/migration/dist/files/snapshot-file';
@@ -46,10 +47,14 @@ export class Histories {
   private constructor(
     readonly ensemble: ZooKeeperEnsemble,
     private readonly usesNonAscii: boolean,
+    private readonly isLegacy: boolean,
   ) {}
 
-  /** @param seed Chooses the servers' settings. */
-  static async start(classPath: string, seed: number): Promise<Histories> {
+  /**
+   * @param seed Chooses the servers' settings.
+   * @param isLegacy True for ZooKeeper 3.4, which has no reconfiguration, containers or TTLs, and whose data does not list the members.
+   */
+  static async start(classPath: string, seed: number, isLegacy = false): Promise<Histories> {
     const random = new SeededRandom(seed, 1);
     const ensemble = await ZooKeeperEnsemble.start({
       classPath,
@@ -64,7 +69,7 @@ export class Histories {
         '-Dznode.container.maxPerMinute=1000000',
       ],
     });
-    const histories = new Histories(ensemble, random.chance(0.25));
+    const histories = new Histories(ensemble, random.chance(0.25), isLegacy);
     histories.servers = await Promise.all(ensemble.members.map((member) => histories.filesOf(member)));
     return histories;
   }
@@ -75,11 +80,11 @@ export class Histories {
     const random = new SeededRandom(seed);
     const fault = FAULTS[seed % FAULTS.length] ?? 'leader killed';
     const endpoints = (): string[] => ensemble.running.map(({ endpoint }) => endpoint);
-    const workload = new Workload(`/seed${seed}`, random.fork(), endpoints, this.ledger, this.usesNonAscii);
+    const workload = new Workload(`/seed${seed}`, random.fork(), endpoints, this.ledger, this.usesNonAscii, this.isLegacy);
     const leader = await ensemble.untilServing();
     const firstZxid = await this.withSession(leader, async (session) => {
       await workload.prepare(session);
-      if (random.chance(0.3)) await reconfigure(session, leader);
+      if (random.chance(0.3) && !this.isLegacy) await reconfigure(session, leader);
       return (await session.call({ type: 'sync', path: '/' })).zxid;
     });
     let follower: Follower | null = null;
@@ -87,7 +92,8 @@ export class Histories {
     workload.start();
     try {
       await this.progress(workload);
-      follower = await Follower.load(this.servers);
+      const membership = this.isLegacy ? membershipOf((await readZooConfig(leader.configFile)).properties) : null;
+      follower = await Follower.load(this.servers, { membership });
       follower.start();
       await this.progress(workload);
       rolledBack = await this.inject(fault, workload, follower, random);

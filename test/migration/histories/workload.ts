@@ -58,6 +58,8 @@ export class Workload {
     private readonly endpoints: () => readonly string[],
     private readonly ledger: KindLedger,
     usesNonAscii: boolean,
+    /** Whether to send only the requests of ZooKeeper 3.4. */
+    private readonly isLegacy = false,
   ) {
     this.names = ['a', 'b', 'c', usesNonAscii ? 'ü 木' : 'd'];
   }
@@ -147,10 +149,10 @@ export class Workload {
   /** ZooKeeper 3.5 cannot apply create2 in a multi, and its clients never send that. */
   private create(random: SeededRandom, path: string, isInMulti = true): CreateRequest {
     const create = { path, data: randomData(random), acl: random.chance(0.6) ? OPEN_ACL : randomAcl(random) };
-    const type = isInMulti || random.chance(0.5) ? 'create' : 'create2';
+    const type = isInMulti || this.isLegacy || random.chance(0.5) ? 'create' : 'create2';
     // A sequential znode is never deleted by name, so it would keep its parent alive. Only the root gets persistent ones.
     const sequential = { ...create, path: `${this.root}/n-` };
-    const roll = random.next();
+    const roll = random.next() * (this.isLegacy ? 0.72 : 1);
     if (roll < 0.5) return { ...create, type, flags: CreateFlag.persistent };
     if (roll < 0.65) return { ...create, type, flags: CreateFlag.ephemeral };
     if (roll < 0.69) return { ...create, type, flags: CreateFlag.ephemeralSequential };
