@@ -1,4 +1,7 @@
-import { assessAcls, assessPorts, assessSasl } from './assess-security';
+import { isWildcard } from '../config/member-address';
+import { assessPorts } from './assess-ports';
+import type { ServerPlace } from './assess-ports';
+import { assessAcls, assessSasl } from './assess-security';
 import type { Assessment } from './assessment';
 import type { DataSurvey } from './data-survey';
 import { FOUR_LETTER_WORDS, GroveLimit } from './grove-limits';
@@ -8,23 +11,24 @@ const ZOOKEEPER_TICK_MS = 3_000;
 const ZOOKEEPER_ADMIN_PORT = 8_080;
 
 /** One server's settings. */
-export interface ServerConfig {
+export interface ServerConfig extends ServerPlace {
   /** Its JVM properties and its zoo.cfg, which takes precedence. */
   readonly values: ReadonlyMap<string, string>;
   readonly hasZooCfg: boolean;
-  /** The client port in its `server.N` line. */
-  readonly memberPort: number | undefined;
+  /** True for ZooKeeper 3.4, which has no AdminServer and enables most four-letter words by default. */
+  readonly isLegacy?: boolean;
 }
 
 /** Maps a server's settings to Grove's, and reports those that have no equivalent. */
-export function assessConfig({ values, hasZooCfg, memberPort }: ServerConfig, survey: DataSurvey, result: Assessment): void {
+export function assessConfig(config: ServerConfig, survey: DataSurvey, result: Assessment): void {
+  const { values, hasZooCfg } = config;
   const settings = new ServerSettings(values, result);
   result.set('--zookeeper', null, "serve ZooKeeper's protocol");
   result.set('--zookeeper-await-migration', null, 'bind the ZooKeeper port only after the switch');
-  assessPorts(settings, memberPort, result);
+  assessPorts(settings, config, result);
   if (hasZooCfg) assessTimeouts(settings, result);
   assessLimits(settings, survey, result);
-  assessMonitoring(settings, hasZooCfg, result);
+  assessMonitoring(settings, config, result);
   assessAcls(settings, survey, result);
   assessSasl(settings, survey, result);
   assessBehavior(settings, result);
@@ -62,15 +66,22 @@ function assessLimits(settings: ServerSettings, { largest }: DataSurvey, result:
   const connections = settings.integer('maxClientCnxns') ?? 0;
   if (connections > 0)
     result.set('--zookeeper-address-connections-max', Math.min(connections, GroveLimit.addressConnectionsMax), 'maxClientCnxns');
+  if ((settings.integer('maxCnxns') ?? 0) > 0)
+    result.find('warning', 'unknown-keys', 'maxCnxns is not converted; see --client-connections-max');
   if (settings.isOn('enforceQuota')) result.set('--zookeeper-enforce-quota', null, 'enforceQuota');
   if (settings.isOn('reconfigEnabled')) result.set('--zookeeper-reconfig', null, 'reconfigEnabled');
   const reapMs = settings.integer('znode.container.checkIntervalMs');
   if (reapMs !== undefined) result.set('--reap-interval-ms', clampTimeout(reapMs), 'znode.container.checkIntervalMs');
 }
 
-function assessMonitoring(settings: ServerSettings, hasZooCfg: boolean, result: Assessment): void {
-  const hasAdminServer = hasZooCfg && settings.text('admin.enableServer')?.toLowerCase() !== 'false';
-  const listed = (settings.text('4lw.commands.whitelist') ?? '').split(/\s*,\s*/).filter((word) => word !== '');
+function assessMonitoring(settings: ServerSettings, { hasZooCfg, isLegacy = false }: ServerConfig, result: Assessment): void {
+  const hasAdminServer = hasZooCfg && !isLegacy && settings.text('admin.enableServer') !== 'false';
+  const byDefault = isLegacy ? FOUR_LETTER_WORDS.filter((word) => word !== 'wchc' && word !== 'wchp') : [];
+  const listed =
+    settings
+      .text('4lw.commands.whitelist')
+      ?.split(/\s*,\s*/)
+      .filter((word) => word !== '') ?? byDefault;
   // Unlike ZooKeeper's, Grove's AdminServer returns all of `monitor` only if mntr is enabled.
   const words = hasAdminServer ? [...listed, 'mntr'] : listed;
   const supported = new Set(['srvr', 'isro', ...words.filter((word) => FOUR_LETTER_WORDS.includes(word))]);
@@ -79,7 +90,15 @@ function assessMonitoring(settings: ServerSettings, hasZooCfg: boolean, result: 
   const missing = words.filter((word) => word !== '*' && !supported.has(word));
   if (missing.length > 0) result.find('warning', 'monitoring', `Grove does not have these four-letter words: ${missing.join(', ')}`);
   if (hasAdminServer) {
-    result.set('--zookeeper-admin-port', settings.integer('admin.serverPort') ?? ZOOKEEPER_ADMIN_PORT, 'admin.serverPort');
+    const host = settings.text('admin.serverAddress') ?? '';
+    if (isWildcard(host) || result.settings.some(({ flag, value }) => flag === '--listen-host' && value === host))
+      result.set('--zookeeper-admin-port', settings.integer('admin.serverPort') ?? ZOOKEEPER_ADMIN_PORT, 'admin.serverPort');
+    else
+      result.find(
+        'warning',
+        'monitoring',
+        `The AdminServer listens only on ${host}, so --zookeeper-admin-port is omitted. Grove serves /commands on --http-port, at the same address as its other ports`,
+      );
     const features = ['admin.forceHttps', 'admin.portUnification', 'admin.snapshot.enabled', 'admin.restore.enabled'];
     const unsupported = features.filter((key) => settings.isOn(key));
     if ((settings.text('admin.commandURL') ?? '/commands') !== '/commands') unsupported.push('admin.commandURL');
@@ -97,10 +116,9 @@ function assessMonitoring(settings: ServerSettings, hasZooCfg: boolean, result: 
 
 function assessBehavior(settings: ServerSettings, result: Assessment): void {
   if (settings.isOn('localSessionsEnabled'))
-    result.find(
-      'warning',
+    result.blockLive(
       'local-sessions',
-      "Local sessions are not in ZooKeeper's files, so they expire at the switch. Sessions that have created an ephemeral znode are global, and survive. To keep all sessions, first disable localSessionsEnabled with a rolling restart",
+      "Local sessions are not in ZooKeeper's files, so they expire at the switch. Sessions that have created an ephemeral znode are global, and survive. Disable localSessionsEnabled with a rolling restart, or make sure that the clients replace an expired session",
     );
   if (settings.text('forceSync') === 'no')
     result.find(
@@ -114,7 +132,4 @@ function assessBehavior(settings: ServerSettings, result: Assessment): void {
       'ttl-emulation',
       'emulate353TTLNodes changes how TTL znodes are stored, and TTL znodes written by ZooKeeper 3.5.3 cannot be converted. Delete or recreate them',
     );
-  const address = settings.text('clientPortAddress') ?? settings.text('secureClientPortAddress');
-  if (address !== undefined && !/^[0:.]*$/.test(address))
-    result.find('note', 'listen-address', "ZooKeeper listens for clients on one address. Grove's --listen-host applies to all its ports");
 }

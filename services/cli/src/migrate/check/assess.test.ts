@@ -1,6 +1,8 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { ZooKeeperState } from '@grove/migration';
+import { FakeEnsemble } from '@grove/migration/dist/testing/fake-ensemble';
 import type { ImportedZnode } from '@grove/wire';
 import { readConfiguration } from '../../../../replica/src/configuration/configuration';
 import { settingGroups } from '../../../../replica/src/configuration/settings';
@@ -8,11 +10,14 @@ import { fourLetterWords } from '../../../../replica/src/configuration/zookeeper
 import { TestAuthority } from '../../../../replica/src/testing/certificates.testkit';
 import { parseProperties } from '../config/java-properties';
 import { znodeAt } from '../znodes.testkit';
+import type { Source } from '../source/source';
+import { assess } from './assess';
 import { assessConfig } from './assess-config';
 import { assessData } from './assess-data';
 import { Assessment } from './assessment';
 import { DataSurvey } from './data-survey';
 import { FOUR_LETTER_WORDS, GroveLimit } from './grove-limits';
+import { effectiveValues } from './server-settings';
 
 const DIGEST = `super:${'A'.repeat(27)}=`;
 const withAcl = (scheme: string, id: string): ImportedZnode => znodeAt('/a', { acl: [{ rights: 31, identity: { scheme, id } }] });
@@ -21,9 +26,9 @@ const quota = (path: string): ImportedZnode => znodeAt(`/zookeeper/quota${path}/
 function assessed(lines: string, znodes: readonly ImportedZnode[] = []): Assessment {
   const survey = new DataSurvey();
   for (const znode of znodes) survey.add(znode);
-  const result = new Assessment();
+  const result = new Assessment(true);
   const values = parseProperties(Buffer.from(lines.replaceAll(' ', '\n')), 'zoo.cfg');
-  assessConfig({ values, hasZooCfg: true, memberPort: undefined }, survey, result);
+  assessConfig({ values, hasZooCfg: true, memberAddress: values.get('server.1'), hasRemotePeers: values.has('server.2') }, survey, result);
   assessData(survey, result);
   return result;
 }
@@ -42,6 +47,11 @@ describe('the printed settings', () => {
     ['maxSessionTimeout=2147483647', '--session-timeout-max-ms 86400000'],
     ['maxClientCnxns=60 enforceQuota=true reconfigEnabled=true', '-connections-max 60 --zookeeper-enforce-quota --zookeeper-reconfig'],
     ['jute.maxbuffer=0xa00000', '--data-max-bytes 10485760'],
+    ['jute.maxbuffer=010000000', '--data-max-bytes 2097152'],
+    ['clientPort=2181 clientPortAddress=127.0.0.1', '--zookeeper-port 2181 --listen-host 127.0.0.1'],
+    ['clientPort=2181 server.1=a:1:2;[::1]:2181', '--zookeeper-port 2181 --listen-host ::1'],
+    ['clientPort=0 secureClientPort=2', '--zookeeper-port 2 --client-tls-cert'],
+    ['clientPort=1 clientPortAddress=localhost secureClientPort=2', '--zookeeper-port 2 --client-tls-cert'],
     ['jute.maxbuffer=2000000000', '--data-max-bytes 67108864'],
     ['jute.maxbuffer=1500000', '--data-max-bytes 2000000', [znodeAt('/a', { data: new Uint8Array(2_000_000) })]],
     ['dataDir=/d', '--path-max-bytes 20001', [znodeAt(`/${'a'.repeat(20_000)}`)]],
@@ -88,11 +98,17 @@ describe('the printed settings', () => {
 test.each<[string, string, ImportedZnode[]]>([
   ['', 'dataDir=/d initLimit=5 autopurge.purgeInterval=1 server.1=a:1:2 forceSync=yes skipACL=no', []],
   ['warning unknown-keys', 'ticktime=1', []],
-  ['warning invalid-values', 'tickTime=2s', []],
-  ['warning local-sessions', 'localSessionsEnabled=true', []],
+  ['blocker invalid-values', 'tickTime=0x10', []],
+  ['warning invalid-values', 'jute.maxbuffer=4M', []],
+  ['blocker local-sessions', 'localSessionsEnabled=true', []],
   ['warning force-sync', 'forceSync=no', []],
   ['warning monitoring', 'admin.forceHttps=true', []],
-  ['warning authentication', 'authProvider.1=com.example.Tokens', []],
+  ['blocker auth-provider', 'authProvider.1=com.example.Tokens', []],
+  ['blocker sasl-failures', 'allowSaslFailedClients=true', []],
+  ['warning tls,blocker tls-revocation', 'secureClientPort=2 ssl.crl=true', []],
+  ['blocker listen-host', 'clientPort=1 clientPortAddress=127.0.0.1 server.2=b:1:2', []],
+  ['blocker listen-host,warning tls', 'clientPort=1 clientPortAddress=127.0.0.1 secureClientPort=2', []],
+  ['', 'requireClientAuthScheme=sasl skipACL=true', [withAcl('digest', DIGEST)]],
   ['warning authentication', 'sessionRequireClientSASLAuth=true', []],
   ['warning sasl', 'authProvider.1=org.apache.zookeeper.server.auth.SASLAuthenticationProvider', []],
   ['warning sasl', '', [withAcl('sasl', 'hbase')]],
@@ -107,4 +123,35 @@ test.each<[string, string, ImportedZnode[]]>([
 ])('finds "%s" for "%s"', (expected, lines, znodes) => {
   const findings = assessed(lines, znodes).findings.filter(({ severity }) => severity !== 'note');
   expect(findings.map(({ severity, topic }) => `${severity} ${topic}`).join()).toBe(expected);
+});
+
+test.each([
+  ['kerberos.removeHostFromPrincipal=True', '--kerberos-remove-host'],
+  ['kerberos.removeRealmFromPrincipal=yes', '--kerberos-remove-realm'],
+  ['enforceQuota=yes', '--zookeeper-enforce-quota'],
+  ['admin.serverAddress=127.0.0.1', '--zookeeper-admin-port'],
+  ['clientPort=0 secureClientPort=2 client.portUnification=true', '--zookeeper-allow-plaintext'],
+  ['clientPort=1 clientPortAddress=0.0.0.0', '--listen-host'],
+  [`DigestAuthenticationProvider.enabled=no DigestAuthenticationProvider.superDigest=${DIGEST}`, DIGEST],
+])('the settings for %s omit %s', (lines, omitted) => {
+  expect(assessed(lines).settings.flatMap(({ flag, value }) => [flag, value])).not.toContain(omitted);
+});
+
+test('a setting counts only in the place where ZooKeeper reads it', () => {
+  const jvm = Object.entries({ 'jute.maxbuffer': '1', localSessionsEnabled: 'true', skipACL: 'yes' });
+  const zooCfg = Object.entries({ 'jute.maxbuffer': '2', skipACL: 'no' });
+  expect(Object.fromEntries(effectiveValues(jvm, zooCfg, new Assessment()))).toEqual({ 'jute.maxbuffer': '1', skipACL: 'no' });
+});
+
+test.each([
+  [true, 'blocker no-config,blocker jvm-properties'],
+  [false, 'warning no-config,warning jvm-properties'],
+  [undefined, 'warning no-config,warning jvm-properties'],
+])('unknown settings block only a live switch (live: %s)', async (isLive, expected) => {
+  const zk = new FakeEnsemble({ size: 1 });
+  zk.write([{ type: 'create', path: '/a' }]);
+  const servers = [{ config: null, logWriters: () => Promise.resolve([]) }];
+  const source = { servers, sharedConfig: null, configs: [] } as unknown as Source;
+  const { findings } = await assess(source, await ZooKeeperState.load(zk.servers), new DataSurvey(), isLive);
+  expect(findings.flatMap(({ severity, topic }) => (severity === 'note' ? [] : `${severity} ${topic}`)).join()).toBe(expected);
 });

@@ -31,6 +31,13 @@ export const ALLOWABLE_TOPICS = [
   'other-ensemble',
   'client-port',
   'removed-servers',
+  'no-config',
+  'jvm-properties',
+  'invalid-values',
+  'local-sessions',
+  'auth-provider',
+  'sasl-failures',
+  'tls-revocation',
   ...CLIENT_TOPICS,
 ] as const;
 
@@ -38,6 +45,9 @@ export const ALLOWABLE_TOPICS = [
 export class Assessment {
   readonly settings: Setting[] = [];
   readonly findings: Finding[] = [];
+
+  /** @param isLive Whether ZooKeeper's clients are to move to Grove while they run. */
+  constructor(readonly isLive = false) {}
 
   set(flag: string, value: string | number | null, reason: string): void {
     this.add({ flag, value: value === null ? null : String(value), reason });
@@ -50,6 +60,12 @@ export class Assessment {
 
   find(severity: Finding['severity'], topic: string, message: string): void {
     if (this.findings.every((finding) => finding.message !== message)) this.findings.push({ severity, topic, message });
+  }
+
+  /** Adds a finding that blocks only a live switch. After an offline conversion, the operator has time to correct the replicas. */
+  blockLive(topic: (typeof ALLOWABLE_TOPICS)[number], message: string): void {
+    if (this.isLive) this.find('blocker', topic, message);
+    else this.find('warning', topic, `${message}. This blocks a live switch, unless it is run with --allow ${topic}`);
   }
 
   private add(setting: Setting): void {

@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseProperties } from './java-properties';
@@ -54,9 +54,21 @@ describe('a zoo.cfg', () => {
     expect(Object.fromEntries(properties)).toEqual({ dataDir: '/d', 'ssl.keyStore.password': '', dynamicConfigFile, 'server.1': 'a:1:2' });
   });
 
+  test("resolves a relative dynamic file against the server's working directory, or says that it has guessed", async () => {
+    mkdirSync(join(directory, 'cwd'));
+    write('cwd/members', 'server.1=current:1:2');
+    const beside = write('members', 'server.1=stale:1:2');
+    const file = write('relative.cfg', 'dataDir=/d\ndataLogDir=/logs\ndynamicConfigFile=members');
+    const running = await readZooConfig(file, (logs) => (logs === '/logs' ? join(directory, 'cwd') : null));
+    expect([running.properties.at(-1), running.assumedDynamicFile]).toEqual([['server.1', 'current:1:2'], undefined]);
+    expect(await readZooConfig(file)).toMatchObject({ assumedDynamicFile: beside });
+  });
+
   test('is refused if it is another kind of file, or if its dynamic file is missing', async () => {
     await expect(readZooConfig(write('notes', 'a=1'))).rejects.toThrow('has no dataDir setting');
     await expect(readZooConfig(write('large', '#'.repeat(2 ** 20 + 1)))).rejects.toThrow('is not a configuration file');
-    await expect(readZooConfig(write('lost.cfg', 'dataDir=/d\ndynamicConfigFile=gone'))).rejects.toThrow(/ENOENT.*gone/);
+    await expect(readZooConfig(write('lost.cfg', 'dataDir=/d\ndynamicConfigFile=gone'))).rejects.toThrow(
+      'dynamicConfigFile=gone, which was not found',
+    );
   });
 });

@@ -1,5 +1,5 @@
 import { readFile, stat } from 'node:fs/promises';
-import { basename, dirname, join, resolve } from 'node:path';
+import { basename, dirname, isAbsolute, join, resolve } from 'node:path';
 import { CliError, formatError } from '../../errors/cli-error';
 import { parseProperties } from './java-properties';
 
@@ -11,20 +11,34 @@ export type Properties = readonly (readonly [key: string, value: string])[];
 export interface ZooConfig {
   readonly file: string;
   readonly properties: Properties;
+  /** The file that was read for a relative dynamicConfigFile, if ZooKeeper's working directory is unknown. */
+  readonly assumedDynamicFile?: string;
 }
 
-export async function readZooConfig(file: string): Promise<ZooConfig> {
+/** @param workingDirectoryOf Returns the working directory of the server that writes its logs to a directory, or null if it is unknown. */
+export async function readZooConfig(
+  file: string,
+  workingDirectoryOf: (logDirectory: string) => string | null = () => null,
+): Promise<ZooConfig> {
   const properties = await readProperties(file);
   if (!properties.get('dataDir')) throw new CliError(`${file} has no dataDir setting; specify a zoo.cfg or a ZooKeeper data directory`);
   const dynamicFile = properties.get('dynamicConfigFile');
-  if (dynamicFile !== undefined) {
-    // A copy of a zoo.cfg still names the original dynamic file, so a copy of that file in the same directory is also accepted.
-    const named = resolve(dirname(file), dynamicFile);
-    const beside = join(dirname(file), basename(dynamicFile));
-    const found = (await exists(named)) || !(await exists(beside)) ? named : beside;
-    for (const [key, value] of await readProperties(found)) if (/^(server|group|weight)\./.test(key)) properties.set(key, value);
-  }
-  return { file, properties: withoutPasswords(properties) };
+  if (dynamicFile === undefined) return { file, properties: withoutPasswords(properties) };
+  const isRelative = !isAbsolute(dynamicFile);
+  const directory = isRelative ? workingDirectoryOf(properties.get('dataLogDir') ?? properties.get('dataDir') ?? '') : null;
+  // The directory may be a symbolic link, so ".." must be left to the operating system.
+  const found = directory === null ? await originalOrCopy(file, dynamicFile) : `${directory}/${dynamicFile}`;
+  for (const [key, value] of await readProperties(found)) if (/^(server|group|weight)\./.test(key)) properties.set(key, value);
+  return { file, properties: withoutPasswords(properties), ...(isRelative && directory === null && { assumedDynamicFile: found }) };
+}
+
+/** A copy of a zoo.cfg still names the original dynamic file, so a copy of that file in the same directory is also accepted. */
+async function originalOrCopy(file: string, dynamicFile: string): Promise<string> {
+  const named = resolve(dirname(file), dynamicFile);
+  const beside = join(dirname(file), basename(dynamicFile));
+  if (await exists(named)) return named;
+  if (await exists(beside)) return beside;
+  throw new CliError(`${file} has dynamicConfigFile=${dynamicFile}, which was not found; copy that file to ${beside}`);
 }
 
 export function withoutPasswords(properties: Iterable<readonly [string, string]>): Properties {

@@ -34,12 +34,12 @@ export async function clientNeeds(source: Source, state: ZooKeeperState, survey:
     const { values, hasZooCfg } = config;
     const assessment = new Assessment();
     assessConfig(config, survey, assessment);
-    const { election, client } = memberAddresses(state.membership?.members.find(({ id }) => id === state.servers[at]?.id)?.address ?? '');
-    const bound = values.get('clientPortAddress') ?? values.get('secureClientPortAddress') ?? client?.host ?? (hasZooCfg ? '' : null);
+    const { election } = memberAddresses(state.membership?.members.find(({ id }) => id === state.servers[at]?.id)?.address ?? '');
+    const bound = assessment.settings.find(({ flag }) => flag === '--listen-host')?.value;
     return {
       label: source.servers[at]?.files.label ?? '',
       host: election.find(({ host }) => !isWildcard(host))?.host ?? null,
-      listenHost: bound !== null && isWildcard(bound) ? '' : bound,
+      listenHost: bound ?? (hasZooCfg ? '' : null),
       settings: assessment.settings,
       values,
       jaas: writers[at]?.[0]?.jaas ?? null,

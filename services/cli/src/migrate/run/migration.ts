@@ -68,7 +68,7 @@ export class Migration {
     this.omittedZnodes = state.znodeCount - survey.znodes;
     const allowed = [...(options.allow ?? []), ...(options.force === true ? ['completeness'] : [])];
     const blockers: string[] = [];
-    const { findings } = await assess(source, state, survey);
+    const { findings } = await assess(source, state, survey, options.offline !== true);
     for (const { severity, topic, message } of findings) {
       if (severity === 'note') continue;
       if (severity === 'warning' || allowed.includes(topic)) report.warn(message);

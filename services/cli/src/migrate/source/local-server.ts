@@ -13,7 +13,7 @@ export async function openLocalServer({ path, logDirectory }: ServerPaths): Prom
   const found = await stat(path).catch((error: unknown) => {
     throw new CliError(`${formatError(error)}; specify a zoo.cfg or a ZooKeeper data directory that this user can read`);
   });
-  const config = found.isDirectory() ? null : await readZooConfig(path);
+  const config = found.isDirectory() ? null : await readZooConfig(path, workingDirectoryOf);
   if (config !== null && logDirectory !== null)
     throw usageError(`${path} is a configuration file, so it takes no log directory; pass each server as a separate argument`);
   const dataDir = directoryOf(config, 'dataDir') ?? path;
@@ -25,6 +25,11 @@ export async function openLocalServer({ path, logDirectory }: ServerPaths): Prom
     probe: probePort,
     close: () => undefined,
   };
+}
+
+function workingDirectoryOf(logDirectory: string): string | null {
+  const [writer] = findLogWriters(logDirectory);
+  return writer === undefined ? null : `/proc/${writer.pid}/cwd`;
 }
 
 function directoryOf(config: ZooConfig | null, key: string): string | undefined {

@@ -6,7 +6,8 @@ import { parseJaasSection } from './jaas-file';
 import type { JaasSection } from './jaas-file';
 import type { LogWriter } from './source-server';
 
-const JVM_PROPERTY = /^-D(?:zookeeper\.|(?=jute\.maxbuffer=|java\.security\.auth\.login\.config=|znode\.container\.))([^=]+)=(.*)$/s;
+const JVM_PROPERTY =
+  /^-D(?:zookeeper\.(?!jute\.|znode\.container\.)|(?=jute\.maxbuffer=|java\.security\.auth\.login\.config=|znode\.container\.))([^=]+)=(.*)$/s;
 
 /** Returns the processes that have a transaction log in `logDirectory`, or in its `version-2`, open for writing. */
 export function findLogWriters(logDirectory: string): LogWriter[] {
