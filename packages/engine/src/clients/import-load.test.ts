@@ -53,6 +53,15 @@ test('the snapshots of an import add up to at most twice its size, and one follo
   expect(leader.snapshotBytes - duringImport).toBeGreaterThan(batches * BATCH_BYTES);
 });
 
+test('a batch that waits for the leader no longer needs its decoded changes', () => {
+  const { cluster, leader } = startImport(3);
+  const { proxy: changes, revoke } = Proxy.revocable([importedZnode('/a', 1)], {});
+  const request = requestImport(leader, { runId: 7, sequence: 1, sourceZxid: 1_000, changes, finish: false });
+  revoke();
+  cluster.clock.until(() => request.result !== null);
+  expect(request.result?.ok).toBe(true);
+});
+
 test('every replica repeats its heartbeat or reply after a slow batch, without waiting for the next tick', () => {
   const { cluster, send } = startImport(3);
   send();

@@ -1,5 +1,5 @@
 import { Feature } from '@grove/tree';
-import type { Outcome, TreeApi } from '@grove/tree';
+import type { Outcome, ReadCaller, TreeApi } from '@grove/tree';
 import { EntryKind, ErrorCode, IMPORT_SOURCE_ZXID_MAX, encodeImportBatch, encodeUtf8 } from '@grove/wire';
 import type { ImportBatch, ImportedZnode } from '@grove/wire';
 import type { Admission } from '../admission/admission';
@@ -19,6 +19,16 @@ export interface StateImportDeps {
 
 type ImportResult = SessionResult<{ zxid: number }>;
 
+/**
+ * A batch while it waits for its commit. No callback may retain the decoded changes meanwhile: they would move to the old generation, and
+ * cause frequent major garbage collections.
+ */
+interface PreparedBatch extends Omit<ImportBatch, 'changes'> {
+  readonly payload: Uint8Array;
+  readonly limitRefusal: ImportResult | null;
+  readonly addsData: boolean;
+}
+
 /** The call's name in the audit log. */
 const OPERATION = 'importState';
 const SUPERUSER_REQUIRED =
@@ -36,28 +46,37 @@ export class StateImport {
 
   submit(call: MembershipCall, batch: ImportBatch, done: (result: ImportResult) => void): void {
     const { unary } = this.host;
-    const fail = (code: number, message: string, retryAfterMs = 0): void => {
-      done({ ok: false, code, message, retryAfterMs });
-    };
+    const fail = failureOf(done);
     unary.resolveCaller(call, fail, (caller) => {
-      if (!unary.permitsSuperuser(OPERATION, caller)) {
-        fail(ErrorCode.NOAUTH, SUPERUSER_REQUIRED);
-        return;
-      }
-      // A refusal is final, so it must not be based on a stale feature level or access policy.
-      unary.whenFresh(LINEARIZABLE, fail, () => {
-        // A run may have many thousands of batches. Its first and last are audited, and so is every denied call.
-        const isAudited = batch.sequence === 1 || batch.finish || batch.exportStep !== undefined;
-        const isPermitted = unary.permitsSuperuser(OPERATION, caller, isAudited);
-        const refusal = isPermitted ? this.refusalOf(batch) : refused(ErrorCode.NOAUTH, SUPERUSER_REQUIRED);
-        if (refusal !== null) done(refusal);
-        // Encoding the batch again leaves out the credentials and any unknown fields.
-        else unary.pending.submitAlone(EntryKind.import, encodeImportBatch(batch), (zxid, outcome) => done(resultOf(zxid, outcome)), fail);
-      });
+      if (unary.permitsSuperuser(OPERATION, caller)) this.forward(caller, this.prepare(batch), done);
+      else fail(ErrorCode.NOAUTH, SUPERUSER_REQUIRED);
     });
   }
 
-  private refusalOf(batch: ImportBatch): ImportResult | null {
+  private prepare(batch: ImportBatch): PreparedBatch {
+    const { changes, ...header } = batch;
+    let limitRefusal: ImportResult | null = null;
+    for (const change of changes) if (change.type === 'znode') limitRefusal ??= this.limitRefusalOf(change.znode);
+    const addsData = changes.some(({ type }) => type === 'znode' || type === 'session');
+    // Encoding the batch again leaves out the credentials and any unknown fields.
+    return { ...header, payload: encodeImportBatch(batch), limitRefusal, addsData };
+  }
+
+  private forward(caller: ReadCaller, batch: PreparedBatch, done: (result: ImportResult) => void): void {
+    const { unary } = this.host;
+    const fail = failureOf(done);
+    // A refusal is final, so it must not be based on a stale feature level or access policy.
+    unary.whenFresh(LINEARIZABLE, fail, () => {
+      // A run may have many thousands of batches. Its first and last are audited, and so is every denied call.
+      const isAudited = batch.sequence === 1 || batch.finish || batch.exportStep !== undefined;
+      const isPermitted = unary.permitsSuperuser(OPERATION, caller, isAudited);
+      const refusal = isPermitted ? this.refusalOf(batch) : refused(ErrorCode.NOAUTH, SUPERUSER_REQUIRED);
+      if (refusal !== null) done(refusal);
+      else unary.pending.submitAlone(EntryKind.import, batch.payload, (zxid, outcome) => done(resultOf(zxid, outcome)), fail);
+    });
+  }
+
+  private refusalOf(batch: PreparedBatch): ImportResult | null {
     const { admission, shortage } = this.host;
     const tree = this.host.tree();
     if (tree.featureLevel < Feature.zookeeperImport) return refused(ErrorCode.UNIMPLEMENTED, LEVEL_REQUIRED);
@@ -76,13 +95,8 @@ export class StateImport {
     // The tree would refuse the batch too, but only after the skip had changed the zxids of a cluster that is in use.
     const closed = skipFor(batch.sourceZxid, tree.appliedZxid) === null ? null : tree.imports.whyClosed();
     if (closed !== null) return refused(ErrorCode.BADARGUMENTS, closed);
-    let addsData = false;
-    for (const change of batch.changes) {
-      const refusal = change.type === 'znode' ? this.limitRefusalOf(change.znode) : null;
-      if (refusal !== null) return refusal;
-      addsData ||= change.type === 'znode' || change.type === 'session';
-    }
-    if (admission.hasCapacity && (shortage.refused === 0 || !addsData)) return null;
+    if (batch.limitRefusal !== null) return batch.limitRefusal;
+    if (admission.hasCapacity && (shortage.refused === 0 || !batch.addsData)) return null;
     const code = ErrorCode.THROTTLEDOP;
     return { ok: false, code, message: admission.reason(code), retryAfterMs: admission.retryAfterMs() };
   }
@@ -103,6 +117,10 @@ export class StateImport {
       `znode ${shown(path)} has ${data.length} bytes of data, but the limit is ${maxDataBytes}; raise --data-max-bytes on every replica`,
     );
   }
+}
+
+function failureOf(done: (result: ImportResult) => void): (code: number, message: string, retryAfterMs?: number) => void {
+  return (code, message, retryAfterMs = 0) => done({ ok: false, code, message, retryAfterMs });
 }
 
 function refused(code: number, message: string): ImportResult {
