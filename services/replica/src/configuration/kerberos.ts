@@ -17,8 +17,8 @@ export interface NameMapping {
 export interface KerberosSettings extends NameMapping {
   /** Absolute path of the keytab. */
   readonly keytab: string;
-  /** The service principals, possibly without their realm. If there are none, they are chosen from the keytab. */
-  readonly principals: readonly string[];
+  /** Comma-separated service principals, possibly without their realm, or null to choose them from the keytab. */
+  readonly principal: string | null;
   /** The text from which `rules` were parsed. */
   readonly rulesText: string;
   /** In the data directory, which is the only place where a replica can be sure to write. */
@@ -29,13 +29,13 @@ export interface KerberosSettings extends NameMapping {
 
 /** Returns null if Kerberos is not configured. */
 export function kerberosSettings(values: SettingValues): KerberosSettings | null {
-  const principals = namesIn(values['kerberos-principal']);
+  const principal = values['kerberos-principal'].trim();
   const rules = values['kerberos-auth-to-local'].trim();
   const superusers = namesIn(values['kerberos-superusers']);
   const { 'kerberos-remove-host': removesHost, 'kerberos-remove-realm': removesRealm } = values;
   if (values['kerberos-keytab'] === '') {
     const isSet = {
-      principal: principals.length > 0,
+      principal: principal !== '',
       'auth-to-local': rules !== 'DEFAULT',
       'remove-host': removesHost,
       'remove-realm': removesRealm,
@@ -52,7 +52,7 @@ export function kerberosSettings(values: SettingValues): KerberosSettings | null
   if (problem !== null) throw new ConfigurationError(`--kerberos-keytab: ${keytab} ${problem}.`);
   return {
     keytab,
-    principals,
+    principal: principal === '' ? null : principal,
     rulesText: rules,
     replayCache: resolve(values['data-dir'], REPLAY_CACHE_FILE),
     rules: parseNameRules(rules),
@@ -62,7 +62,7 @@ export function kerberosSettings(values: SettingValues): KerberosSettings | null
   };
 }
 
-function namesIn(list: string): string[] {
+export function namesIn(list: string): string[] {
   return list.split(',').flatMap((name) => name.trim() || []);
 }
 

@@ -16,7 +16,7 @@ function exchangeWith(accepted: Partial<typeof ACCEPTED> | null): GssapiExchange
       : Promise.resolve({ ok: true, value: task === 'accept' ? { ...ACCEPTED, ...accepted } : token });
   const credential = { keytab: '', names: [], replayCache: '' };
   const mapping = { rules: [{ type: 'default' } as const], removesHost: true, removesRealm: true };
-  const settings = { ...credential, ...mapping, principals: [], rulesText: '', superusers: new Set<string>() };
+  const settings = { ...credential, ...mapping, principal: null, rulesText: '', superusers: new Set<string>() };
   const calls = { run } as KerberosCalls;
   return new GssapiExchange(
     { settings, credential, principals: [], localRealm: 'A', calls, failures: new FailureLog({ log }) },

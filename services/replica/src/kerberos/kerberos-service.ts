@@ -1,6 +1,6 @@
 import type { AcceptorCredential } from '@grove/gssapi';
 import type { Logger } from '@grove/telemetry';
-import type { KerberosSettings } from '../configuration/kerberos';
+import { namesIn, type KerberosSettings } from '../configuration/kerberos';
 import type { KerberosCalls } from '../kerberos-thread';
 import { FailureLog } from './login-failures';
 import { realmOf, servicePrincipals } from './service-principals';
@@ -34,7 +34,7 @@ export async function openKerberos(
   const { entries, defaultRealm } = outcome.value;
   const all = [...new Set(entries.map((entry) => entry.principal))];
   if (all.length === 0) throw new Error(`the keytab ${keytab} has no keys. Add the service principal's keys with kadmin's ktadd`);
-  const { principals, names, isAmbiguous } = servicePrincipals(all, settings.principals, defaultRealm);
+  const { principals, names, isAmbiguous } = servicePrincipals(all, namesIn(settings.principal ?? ''), defaultRealm);
   const localRealm = defaultRealm ?? realmOf(principals[0] ?? '');
   if (defaultRealm === null && principals.some((name) => realmOf(name) !== localRealm))
     throw new Error(`the keytab ${keytab} has keys of several realms, so the local realm is unknown. Set default_realm in krb5.conf`);
