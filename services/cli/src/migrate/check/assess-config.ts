@@ -1,4 +1,5 @@
 import { isWildcard } from '../config/member-address';
+import type { JaasSection } from '../source/jaas-file';
 import { assessPorts } from './assess-ports';
 import type { ServerPlace } from './assess-ports';
 import { assessAcls, assessSasl } from './assess-security';
@@ -15,6 +16,8 @@ export interface ServerConfig extends ServerPlace {
   /** Its JVM properties and its zoo.cfg, which takes precedence. */
   readonly values: ReadonlyMap<string, string>;
   readonly hasZooCfg: boolean;
+  /** Absent unless the process's JAAS file can be read. */
+  readonly jaas?: JaasSection | undefined;
   /** True for ZooKeeper 3.4, which has no AdminServer and enables most four-letter words by default. */
   readonly isLegacy?: boolean;
 }
@@ -30,7 +33,7 @@ export function assessConfig(config: ServerConfig, survey: DataSurvey, result: A
   assessLimits(settings, survey, result);
   assessMonitoring(settings, config, result);
   assessAcls(settings, survey, result);
-  assessSasl(settings, survey, result);
+  assessSasl(settings, config.jaas, survey, result);
   assessBehavior(settings, result);
   const unknown = settings.unknownKeys();
   if (unknown.length > 0) result.find('warning', 'unknown-keys', `These settings are unknown or have no equivalent: ${unknown.join(', ')}`);

@@ -1,3 +1,4 @@
+import type { JaasSection } from '../source/jaas-file';
 import type { Assessment } from './assessment';
 import type { DataSurvey } from './data-survey';
 import type { ServerSettings } from './server-settings';
@@ -51,14 +52,17 @@ export function assessAcls(settings: ServerSettings, survey: DataSurvey, result:
     );
 }
 
-export function assessSasl(settings: ServerSettings, survey: DataSurvey, result: Assessment): void {
+export function assessSasl(settings: ServerSettings, jaas: JaasSection | undefined, survey: DataSurvey, result: Assessment): void {
   const rules = settings.text('security.auth_to_local');
   const superusers = settings.matching(/^superUser(\.|$)/).map(([, name]) => name);
   const hasJaas = settings.text('java.security.auth.login.config') !== undefined;
   const hasProvider = settings.matching(/^authProvider\./).some(([, provider]) => provider.includes('SASL'));
-  const usesKerberos = settings.matching(/^kerberos\./).length > 0 || rules !== undefined || survey.hasKerberosNames;
+  const suggestsKerberos = settings.matching(/^kerberos\./).length > 0 || rules !== undefined || survey.hasKerberosNames;
+  const usesKerberos = jaas === undefined ? suggestsKerberos : jaas.mechanism === 'kerberos';
   if (usesKerberos) {
     result.ask('--kerberos-keytab', 'FILE', 'keyTab in the Server section of the JAAS file');
+    if (jaas?.mechanism === 'kerberos' && jaas.principal?.startsWith('zookeeper/') === false)
+      result.set('--kerberos-principal', jaas.principal, 'principal in the Server section of the JAAS file');
     if (settings.text('kerberos.removeHostFromPrincipal') === 'true')
       result.set('--kerberos-remove-host', null, 'kerberos.removeHostFromPrincipal');
     if (settings.text('kerberos.removeRealmFromPrincipal') === 'true')

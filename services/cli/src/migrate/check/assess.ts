@@ -69,6 +69,7 @@ export async function configsOf(source: Source, state: ZooKeeperState, result: A
     return {
       values,
       hasZooCfg: config !== null,
+      jaas: writers[at]?.[0]?.jaas,
       memberAddress: values.get(`server.${id}`) ?? members.find((member) => member.id === id)?.address,
       hasRemotePeers: members.length > 1 && hosts.some((host) => !isLoopback(host) && !isWildcard(host)),
       isLegacy: state.znode('/zookeeper/config') === null,

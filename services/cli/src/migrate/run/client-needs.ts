@@ -29,7 +29,6 @@ export interface ClientNeeds {
 
 export async function clientNeeds(source: Source, state: ZooKeeperState, survey: DataSurvey): Promise<ClientNeeds> {
   const configs = await configsOf(source, state, new Assessment());
-  const writers = await Promise.all(source.servers.map((server) => server.logWriters().catch(() => [])));
   const servers = configs.map((config, at): ServerNeeds => {
     const { values, hasZooCfg } = config;
     const assessment = new Assessment();
@@ -42,7 +41,7 @@ export async function clientNeeds(source: Source, state: ZooKeeperState, survey:
       listenHost: bound ?? (hasZooCfg ? '' : null),
       settings: assessment.settings,
       values,
-      jaas: writers[at]?.[0]?.jaas ?? null,
+      jaas: config.jaas ?? null,
     };
   });
   return { servers, data: survey };

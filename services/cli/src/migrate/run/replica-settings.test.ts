@@ -33,7 +33,7 @@ function findingsOf({ servers = [''], replicas = [''], server, saslNames, sessio
   const needs = servers.map((text, at): ServerNeeds => {
     const values = parse(`tickTime=2000 clientPort=2181 ${text}`);
     const assessment = new Assessment();
-    assessConfig({ values, hasZooCfg: true, memberPort: undefined }, new DataSurvey(), assessment);
+    assessConfig({ values, hasZooCfg: true, jaas: server?.jaas ?? undefined }, new DataSurvey(), assessment);
     return { label: `zk${at + 1}`, host: `zk${at + 1}`, listenHost: '', settings: assessment.settings, values, jaas: null, ...server };
   });
   const target: Target = {
@@ -101,6 +101,7 @@ test.each<[Case, RegExp]>([
     { servers: ['secureClientPort=2281 ssl.clientAuth=want'], replicas: [`${TLS} zookeeper-allow-plaintext`] },
     /^blocker client-tls .*without --client-tls-require/,
   ],
+  [{ servers: ['superUser=ops'], server: kerberos('zookeeper/zk1'), replicas: [KEYTAB] }, /^blocker superusers .*ops$/],
   [{ servers: [SHORT] }, /^blocker kerberos .*--kerberos-keytab/],
   [{ server: kerberos('zookeeper/zk1@R') }, /^blocker kerberos .*--kerberos-keytab/],
   [{ server: kerberos('zk/zk1@R'), replicas: [KEYTAB] }, /^blocker kerberos .*--kerberos-principal zk\/zk1@R$/],

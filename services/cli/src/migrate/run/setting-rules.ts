@@ -1,13 +1,12 @@
 import { digestFingerprint } from '@grove/wire';
 import type { Finding } from '../check/assessment';
 import { GroveLimit } from '../check/grove-limits';
-import { isWildcard } from '../config/member-address';
+import { isLoopback, isWildcard } from '../config/member-address';
 import { neededValue } from './client-needs';
 import type { ServerNeeds } from './client-needs';
 
 /** ZooKeeper's default for maxClientCnxns. */
 const ZOOKEEPER_ADDRESS_CONNECTIONS = 60;
-const LOOPBACK = /^(?:localhost|127(?:\.\d+){3}|\[?[0:]+:1\]?)$/i;
 const OTHER_NAMES = 'Kerberos clients would get other names than in ZooKeeper, and lose their permissions';
 
 /** `Examination.settings` */
@@ -35,7 +34,7 @@ export const SETTING_RULES: readonly SettingRule[] = [
   { topic: 'client-tls', problem: plaintext },
   { topic: 'client-tls', problem: ifBoth('client-tls-cert', present('client-tls-ca', 'clients would lose their x509 identities')) },
   { topic: 'client-tls', problem: ifBoth('client-tls-cert', same('client-tls-require', 'the need for a client certificate differs')) },
-  { topic: 'kerberos', problem: keytab },
+  { topic: 'kerberos', problem: present('kerberos-keytab', "ZooKeeper's Kerberos clients could not log in") },
   { topic: 'kerberos', problem: ifKerberos(same('kerberos-remove-host', OTHER_NAMES)) },
   { topic: 'kerberos', problem: ifKerberos(same('kerberos-remove-realm', OTHER_NAMES)) },
   { topic: 'kerberos', problem: ifKerberos(nameRules) },
@@ -78,19 +77,14 @@ function ifBoth(flag: string, problem: Problem): Problem {
 }
 
 function ifKerberos(problem: Problem): Problem {
-  return (server, replica) => (usesKerberos(server) && replica['kerberos-keytab'] !== undefined ? problem(server, replica) : null);
-}
-
-/** The JAAS file decides, if it is known. Otherwise the check infers Kerberos from the settings and the ACLs. */
-function usesKerberos(server: ServerNeeds): boolean {
-  return server.jaas === null ? neededValue(server, 'kerberos-keytab') !== undefined : server.jaas.mechanism === 'kerberos';
+  return ifBoth('kerberos-keytab', problem);
 }
 
 function listenHost({ listenHost: needed }: ServerNeeds, { 'listen-host': actual = '' }: ReportedSettings): string | null {
   if (needed === null || needed === actual) return null;
-  if (LOOPBACK.test(needed) && !LOOPBACK.test(actual))
+  if (isLoopback(needed) && !isLoopback(actual))
     return `ZooKeeper accepts only local clients, and the replica listens on ${actual}; restart with --listen-host ${needed}, or block the port with a firewall`;
-  if (isWildcard(actual) || (LOOPBACK.test(needed) && [needed, actual].includes('localhost'))) return null;
+  if (isWildcard(actual) || (isLoopback(needed) && [needed, actual].includes('localhost'))) return null;
   return `ZooKeeper listens on ${needed || 'all interfaces'}, and the replica only on ${actual}, so some clients might not reach it; restart with --listen-host ${needed || '::'}`;
 }
 
@@ -101,12 +95,6 @@ function plaintext(server: ServerNeeds, replica: ReportedSettings): string | nul
   return isNeeded
     ? "ZooKeeper's plaintext clients could not connect; restart with --zookeeper-allow-plaintext"
     : 'ZooKeeper accepts only TLS, and the replica also accepts plaintext; restart without --zookeeper-allow-plaintext';
-}
-
-function keytab(server: ServerNeeds, replica: ReportedSettings): string | null {
-  return usesKerberos(server) && replica['kerberos-keytab'] === undefined
-    ? "ZooKeeper's Kerberos clients could not log in; restart with --kerberos-keytab and the keytab in ZooKeeper's JAAS file"
-    : null;
 }
 
 function servicePrincipal({ jaas }: ServerNeeds, { 'kerberos-principal': accepted }: ReportedSettings): string | null {
