@@ -7,8 +7,10 @@ import { CliError } from '../../errors/cli-error';
 
 /** Small enough for the smallest --frame-max-bytes plus the allowance for imports. */
 const BATCH_BYTES = 512 * 1024;
-/** A replica applies a batch in one step, during which it sends no heartbeat. This many changes take a few milliseconds. */
-const BATCH_CHANGES = 1024;
+/** A replica applies a batch in one step, during which it sends no heartbeat. */
+const BATCH_CHANGES_MAX = 2048;
+/** The limit grows by this much per batch, because a replica is several times slower until V8 has optimized its code. */
+const BATCH_CHANGES_STEP = 64;
 /** Upper bounds on the encoded size of a change's fixed fields, and on the UTF-8 size of a UTF-16 code unit. */
 const CHANGE_BYTES = 100;
 const BYTES_PER_UNIT = 3;
@@ -37,7 +39,8 @@ export class ImportRun {
   /** Returns a promise if the caller must wait before it adds another change. */
   add(change: ImportChange): Promise<void> | undefined {
     const bytes = sizeOf(change);
-    const isFull = this.changes.length === BATCH_CHANGES || (this.bytes > 0 && this.bytes + bytes > BATCH_BYTES);
+    const changesMax = Math.min(BATCH_CHANGES_MAX, BATCH_CHANGES_STEP * (this.sequence + 1));
+    const isFull = this.changes.length >= changesMax || (this.bytes > 0 && this.bytes + bytes > BATCH_BYTES);
     const full = isFull ? this.send(false) : undefined;
     this.changes.push(change);
     this.bytes += bytes;
