@@ -113,8 +113,10 @@ export class Migration {
     for (const { subject, message } of examples) report.warn(`${subject}: ${message}`);
     if (differences > 0)
       throw new CliError(`the verification found ${counted(differences, 'difference')} between ZooKeeper and the cluster`);
+    // The comparison through the port follows the logs further.
+    const [counts, summary] = [this.counts(), this.summary()];
     await this.portCheck?.compare(imports, () => this.follower.catchUp().then(() => this.selection));
-    report.event('verified', this.counts(), `Verified ${this.summary()}: no differences. ZooKeeper is authoritative.`);
+    report.event('verified', counts, `Verified ${summary}: no differences. ZooKeeper is authoritative.`);
   }
 
   /** Follows ZooKeeper until the operator asks for the switch and the switch can work. */
