@@ -54,7 +54,10 @@ export async function withPortSession<T>(
       await authenticate(connection, address.host, access.security, access.timeoutMs);
       await synchronize(connection, zxid, signal);
       await identify(connection, content, zxid);
-      return await work(connection);
+      const result = await work(connection);
+      // The requests in flight still complete while the session closes.
+      signal.throwIfAborted();
+      return result;
     } catch (error) {
       signal.throwIfAborted();
       if (!(error instanceof ConnectionLost)) throw error;
