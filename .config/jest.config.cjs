@@ -87,6 +87,7 @@ const long = [
   'integration/zookeeper/zookeeper-counters',
   'migration/versions',
   'migration/switch',
+  'migration/interruptions',
 ].map(testFile);
 
 /** Disables V8's optimizing compiler for replicas that run for only seconds, too briefly for it to pay off. */

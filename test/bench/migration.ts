@@ -100,7 +100,7 @@ async function measure(mode: Mode, cluster: GroveCluster, args: readonly string[
   const term = async (): Promise<number> => Math.max(...(await cluster.statuses()).map((status) => status.term));
   const firstTerm = await term();
   const startMs = performance.now();
-  const command = new MigrateProcess(cluster.endpoints(), args, () => undefined, signal);
+  const command = new MigrateProcess(cluster.endpoints(), ['run', '--allow', 'unfenced', ...args], () => undefined, { signal });
   let peakBytes = 0;
   let cpuMs = 0;
   const sampler = setInterval(() => {

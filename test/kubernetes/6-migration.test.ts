@@ -66,8 +66,9 @@ test('the switch keeps their sessions, locks and writes, through the Service and
 
   await pause(SESSION_TIMEOUT_MS + EXPIRY_MARGIN_MS);
   expect(await sendToAll('identity')).toEqual(identities);
+  const marks = await sendToAll('mark');
   for (const [n, audit] of (await sendToAll('audit')).entries()) {
-    report(`${CLIENTS[n]?.servers}: ${audit['acknowledged']} writes, pause ${audit['longestGapMs']} ms`);
+    report(`${CLIENTS[n]?.servers}: ${audit['acknowledged']} writes, pause ${marks[n]?.['longestGapMs']} ms`);
   }
 });
 

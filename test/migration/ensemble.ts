@@ -10,6 +10,7 @@ import { sendFourLetterWord } from '../cluster/zookeeper-server';
 
 const START_MS = 120_000;
 const STOP_MS = 15_000;
+const SUPERVISOR_MS = 500;
 
 export const ZOOKEEPER_VERSIONS = ['3.9', '3.8', '3.5', '3.4'] as const;
 export type ZooKeeperVersion = (typeof ZOOKEEPER_VERSIONS)[number];
@@ -46,6 +47,7 @@ export interface EnsembleMember {
 /** Real ZooKeeper servers on loopback, with TTL znodes enabled and without fsync. */
 export class ZooKeeperEnsemble {
   private readonly processes = new Map<EnsembleMember, ServerProcess>();
+  private supervisor: NodeJS.Timeout | undefined;
 
   private constructor(
     readonly directory: string,
@@ -102,7 +104,26 @@ export class ZooKeeperEnsemble {
       ...['-cp', this.options.classPath, 'org.apache.zookeeper.server.quorum.QuorumPeerMain', member.configFile],
     ];
     const logFile = join(this.directory, `zk${member.id}`, 'output');
-    this.processes.set(member, new ServerProcess({ name: `ZooKeeper ${member.id}`, file: 'java', args, logFile }));
+    const server = new ServerProcess({ name: `ZooKeeper ${member.id}`, file: 'java', args, logFile });
+    this.processes.set(member, server);
+    const pidFile = join(this.directory, `zk${member.id}`, `${server.pid}.pid`);
+    writeFileSync(pidFile, `${server.pid}\n`);
+    void server.ended.then(() => rmSync(pidFile, { force: true }));
+  }
+
+  /** A shell command that kills the servers that are running then. */
+  get killCommand(): string {
+    return `kill -9 $(cat '${this.directory}'/zk*/*.pid 2>/dev/null) 2>/dev/null; true`;
+  }
+
+  /** From now on, restarts every server that exits or is stopped. */
+  supervise(): void {
+    this.supervisor = setInterval(() => {
+      for (const member of this.members) {
+        if (this.processes.get(member)?.exitStatus !== null) this.processes.delete(member);
+        this.launch(member);
+      }
+    }, SUPERVISOR_MS);
   }
 
   /** Waits until every running server serves clients, and returns the leader or the standalone server. */
@@ -141,6 +162,7 @@ export class ZooKeeperEnsemble {
   }
 
   async close({ keepData = false } = {}): Promise<void> {
+    clearInterval(this.supervisor);
     await this.stopAll();
     if (!keepData) rmSync(this.directory, { recursive: true, force: true });
   }

@@ -14,7 +14,13 @@ export interface MigrateEvent {
   readonly [field: string]: unknown;
 }
 
-/** A running `grove migrate run`, authenticated as the superuser. */
+interface MigrateProcessOptions {
+  readonly signal?: AbortSignal | undefined;
+  readonly nodeArgs?: readonly string[];
+  readonly env?: Readonly<Record<string, string>>;
+}
+
+/** A running `grove migrate`, authenticated as the superuser. `args` starts with the subcommand. */
 export class MigrateProcess {
   readonly pid: number;
   private readonly child: ChildProcessWithoutNullStreams;
@@ -26,18 +32,10 @@ export class MigrateProcess {
     endpoints: readonly string[],
     args: readonly string[],
     private readonly log: (line: string) => void,
-    signal?: AbortSignal,
+    { signal, nodeArgs = [], env }: MigrateProcessOptions = {},
   ) {
-    this.child = spawn(process.execPath, [
-      GROVE,
-      '--endpoints',
-      endpoints.join(','),
-      ...superuser.args,
-      '--json',
-      'migrate',
-      'run',
-      ...args,
-    ]);
+    const global = ['--endpoints', endpoints.join(','), ...superuser.args, '--json'];
+    this.child = spawn(process.execPath, [...nodeArgs, GROVE, ...global, 'migrate', ...args], { env: { ...process.env, ...env } });
     if (this.child.pid === undefined) throw new Error(`failed to start ${GROVE}`);
     this.pid = this.child.pid;
     registerProcess(this.pid);
@@ -56,7 +54,7 @@ export class MigrateProcess {
   async event(name: string): Promise<MigrateEvent> {
     for (;;) {
       const { value: line } = await this.lines.next();
-      if (line === undefined) throw new Error(`grove migrate run exited with ${await this.closed} before "${name}":\n${this.stderr}`);
+      if (line === undefined) throw new Error(`grove migrate exited with ${await this.closed} before "${name}":\n${this.stderr}`);
       this.log(line);
       const event = JSON.parse(line) as MigrateEvent;
       if (event.event === name) return event;
@@ -69,13 +67,21 @@ export class MigrateProcess {
   }
 
   requestSwitch(): void {
-    this.child.stdin.end('switch\n');
+    this.child.stdin.write('switch\n');
+  }
+
+  /** Waits for the command to exit, and returns the remaining events. */
+  async outcome(): Promise<{ readonly code: number | null; readonly events: MigrateEvent[]; readonly text: string }> {
+    const lines: string[] = [];
+    for (let line = await this.lines.next(); line.value !== undefined; line = await this.lines.next()) lines.push(line.value);
+    const code = await this.closed;
+    return { code, events: lines.map((line) => JSON.parse(line) as MigrateEvent), text: `${lines.join('\n')}\n${this.stderr}` };
   }
 
   /** Waits for the command to exit. @throws Error if it fails. */
   async succeeded(): Promise<void> {
     const code = await this.closed;
-    if (code !== 0) throw new Error(`grove migrate run exited with ${code}:\n${this.stderr}`);
+    if (code !== 0) throw new Error(`grove migrate exited with ${code}:\n${this.stderr}`);
   }
 
   async kill(): Promise<void> {

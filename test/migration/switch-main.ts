@@ -7,8 +7,8 @@ const EXIT_USAGE = 2;
 
 const HELP = `node test/dist/migration/switch-main.js [--znodes N]
 
-Switches Kafka, SolrCloud and Curator from ZooKeeper to Grove under load. Checks that no session expires, no leader changes, no
-acknowledged write is lost, and that writes pause for at most ${PAUSE_MAX_MS} ms. Requires a JDK and Maven.
+Switches Kafka, SolrCloud and Curator from ZooKeeper to Grove and back, under load. Checks that no session expires, no leader changes, no
+acknowledged write is lost, and that the switch to Grove pauses writes for at most ${PAUSE_MAX_MS} ms. Requires a JDK and Maven.
 
   --znodes N   number of znodes besides those of the applications (default: 1000000)
   --help       show this help

@@ -1,7 +1,7 @@
 import { buildApplications } from './applications/applications';
 import { PAUSE_MAX_MS, switchUnderLoad } from './switch';
 
-const NAME = 'Kafka, SolrCloud and Curator keep their sessions, leaders and writes through a switch from ZooKeeper';
+const NAME = 'Kafka, SolrCloud and Curator keep their sessions, leaders and writes through a switch from ZooKeeper and back';
 const ZNODES = 20_000;
 
 const classPaths = buildApplications();

@@ -11,11 +11,13 @@ import { superuser } from '../cluster/superuser';
 import { pause } from '../cluster/until';
 import { sendFourLetterWord } from '../cluster/zookeeper-server';
 import type { Command, Reply } from './applications/application';
-import { Applications, SESSION_TIMEOUT_MAX_MS, SOLR_ROOT, type ClassPaths } from './applications/applications';
+import { Applications, SESSION_TIMEOUT_MAX_MS, SESSION_TIMEOUT_MS, SOLR_ROOT, type ClassPaths } from './applications/applications';
 import { MigrateProcess } from './migrate-process';
 import { countFilled, fillTree, leadershipZnodes } from './switch-tree';
 
 export const PAUSE_MAX_MS = 5_000;
+/** The return includes the start of three JVMs and their election. The applications' sessions must outlast it. */
+const RETURN_PAUSE_MAX_MS = SESSION_TIMEOUT_MS;
 /** How long the command follows ZooKeeper's log before the switch. */
 const FOLLOW_MS = 3_000;
 /** Covers the granularity of session expiry. */
@@ -51,8 +53,8 @@ interface Stage {
 }
 
 /**
- * Switches Kafka, SolrCloud and Curator from a three-server ZooKeeper ensemble to Grove on the same addresses, under load. Returns the
- * longest time between two of Curator's acknowledged writes, in milliseconds, from the start of the import until the end of the load.
+ * Switches Kafka, SolrCloud and Curator from a three-server ZooKeeper ensemble to Grove on the same addresses and back, under load. Returns
+ * the longest time between two of Curator's acknowledged writes, in milliseconds, from the start of the import until the return begins.
  *
  * @throws Error if a session expires, a leader changes, a write is lost, or the applications do not work afterwards.
  */
@@ -122,40 +124,63 @@ async function switchAndCheck(stage: Stage): Promise<number> {
   for (const path of LEADERS) assert.ok(path in leaders, `${path} is not an ephemeral znode`);
   await sendToAll(applications, 'mark');
 
-  const switchedMs = await migrate(stage);
-  const atSwitch = await Promise.all(applications.all.map((each) => each.acknowledged()));
-  log('waiting for longer than any session timeout');
-  await pause(switchedMs + SESSION_TIMEOUT_MAX_MS + EXPIRY_MARGIN_MS - Date.now());
-  assert.deepEqual(await sendToAll(applications, 'identity'), identities);
-  for (const each of ensemble.endpoints) assert.deepEqual(await leadershipZnodes(each), leaders);
-  log(`ok: the session IDs, the leaders and ${Object.keys(leaders).length} ephemeral and epoch znodes are unchanged`);
+  const progress = (): Promise<number[]> => Promise.all(applications.all.map((each) => each.acknowledged()));
+  const checkUnchanged = async (sinceMs: number): Promise<Reply> => {
+    const atSwitch = await progress();
+    log('waiting for longer than any session timeout');
+    await pause(sinceMs + SESSION_TIMEOUT_MAX_MS + EXPIRY_MARGIN_MS - Date.now());
+    assert.deepEqual(await sendToAll(applications, 'identity'), identities);
+    for (const each of ensemble.endpoints) assert.deepEqual(await leadershipZnodes(each), leaders);
+    log(`ok: the session IDs, the leaders and ${Object.keys(leaders).length} ephemeral and epoch znodes are unchanged`);
+    for (const [n, total] of (await progress()).entries())
+      assert.ok(total > (atSwitch[n] ?? 0) && atSwitch[n] !== 0, `${applications.all[n]?.name} did not write on both sides of the switch`);
+    const [curator = {}] = await sendToAll(applications, 'mark');
+    log(`Curator's writes paused for ${curator['longestGapMs']} ms`);
+    return curator;
+  };
 
-  const audits = await sendToAll(applications, 'audit');
-  for (const [n, { name }] of applications.all.entries()) {
-    const total = Number(audits[n]?.['acknowledged']);
-    const after = total - (atSwitch[n] ?? 0);
-    assert.ok(after > 0 && after < total, `${name} did not write both before and after the switch`);
-    log(`ok: ${name} lost none of ${total} acknowledged writes (${after} after the switch)`);
-  }
-  const [curator = {}] = audits;
-  log(`a latch with Curator's default error policy reported ${curator['defaultLeader']}, and its rival ${curator['defaultRival']}`);
-  const endMs = Number(curator['longestGapEndMs']) - switchedMs;
-  log(`pause: ${curator['longestGapMs']} ms, ending ${Math.abs(endMs)} ms ${endMs < 0 ? 'before' : 'after'} the import finished`);
-
+  const { longestGapMs } = await checkUnchanged(await migrate(stage));
   const verified = await groveProcess(cluster.endpoints(), ...superuser.args, 'migrate', 'verify', ...servers);
   assert.equal(verified.code, 0, `grove migrate verify failed:\n${verified.out}${verified.err}`);
   log(`ok: grove migrate verify: ${verified.out.trim()}`);
+  await cluster.waitSameDigest();
+  const { returnedMs, ended } = await goBack(stage);
+  const [afterReturn] = await Promise.all([checkUnchanged(returnedMs), ended]);
+  assert.ok(Number(afterReturn['longestGapMs']) <= RETURN_PAUSE_MAX_MS, `the return paused writes for ${afterReturn['longestGapMs']} ms`);
+
+  const audits = await sendToAll(applications, 'audit');
+  for (const [n, { name }] of applications.all.entries())
+    log(`ok: ${name} lost none of ${audits[n]?.['acknowledged']} acknowledged writes`);
+  const [curator = {}] = audits;
+  log(`a latch with Curator's default error policy reported ${curator['defaultLeader']}, and its rival ${curator['defaultRival']}`);
   await sendToAll(applications, 'exercise');
   log('ok: the watches fired, the rivals took over after a release, and a new topic and a new collection work');
-  await cluster.waitSameDigest();
-  return Number(curator['longestGapMs']);
+  return Number(longestGapMs);
+}
+
+/** Returns when ZooKeeper serves again. `ended` resolves when the command has seen all imported sessions come back. */
+async function goBack({ ensemble, servers, cluster, log }: Stage): Promise<{ readonly returnedMs: number; readonly ended: Promise<void> }> {
+  const command = new MigrateProcess(cluster.endpoints(), ['back', ...servers], log);
+  await command.event('ready');
+  log('returning');
+  command.requestSwitch();
+  await command.event('awaiting-start');
+  for (const server of servers.keys()) ensemble.restart(server);
+  await command.event('returned');
+  const ended = (async (): Promise<void> => {
+    assert.equal((await command.event('verified-port'))['differences'], 0);
+    const { sessions, returned } = await command.event('sessions');
+    assert.equal(returned, sessions);
+    await command.succeeded();
+  })();
+  return { returnedMs: Date.now(), ended };
 }
 
 /** Imports and switches as the migration guide describes. Returns the wall-clock time at which Grove took over. */
 async function migrate({ ensemble, servers, cluster, log }: Stage): Promise<number> {
   const command = new MigrateProcess(
     cluster.endpoints(),
-    [...servers, '--verify', '--stop-command', `kill ${ensemble.pids.join(' ')}`],
+    ['run', ...servers, '--verify', '--fence', '--stop-command', `kill ${ensemble.pids.join(' ')}`],
     log,
   );
   try {

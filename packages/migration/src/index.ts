@@ -1,10 +1,16 @@
-export { membershipOf } from './ensemble/membership';
+export { isQuorum, membershipOf } from './ensemble/membership';
 export type { Member, Membership } from './ensemble/membership';
+export { newFenceName } from './files/file-names';
 export { localServerFiles } from './local-server-files';
 export type { LocalDirectories } from './local-server-files';
 export { MigrationError } from './migration-error';
 export type { MigrationErrorCode } from './migration-error';
 export type { LoadProgress } from './progress';
 export type { ServerFile, ServerFiles } from './server-files';
+export { listDirectories, snapshotZxidFor } from './writing/directory-listing';
+export type { DirectoryListing } from './writing/directory-listing';
+export { ServerDirectories } from './writing/server-directories';
+export type { DirectoryChange, Fence } from './writing/server-directories';
+export { encodeSnapshot } from './writing/snapshot-encoder';
 export { ZooKeeperState } from './zookeeper-state';
 export type { LoadOptions, ServerSummary } from './zookeeper-state';

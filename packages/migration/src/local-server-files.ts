@@ -4,7 +4,7 @@ import { isLogName, isServerFileName } from './files/file-names';
 import { MigrationError } from './migration-error';
 import type { ServerFile, ServerFiles } from './server-files';
 
-const VERSION_DIRECTORY = 'version-2';
+export const VERSION_DIRECTORY = 'version-2';
 
 export interface LocalDirectories {
   /** ZooKeeper's `dataDir`, or its `version-2` directory. */
@@ -60,7 +60,7 @@ async function readFilePart(path: string, offset: number, length: number): Promi
   }
 }
 
-async function nullIfMissing<T>(operation: Promise<T>): Promise<T | null> {
+export async function nullIfMissing<T>(operation: Promise<T>): Promise<T | null> {
   try {
     return await operation;
   } catch (error) {

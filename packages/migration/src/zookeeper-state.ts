@@ -41,6 +41,7 @@ export interface ServerSummary {
   readonly currentEpoch: number | null;
   readonly acceptedEpoch: number | null;
   readonly lastZxid: number;
+  readonly hasLog: boolean;
   /** True for the server whose log is followed. */
   readonly chosen: boolean;
   /** Why the server could not be read at the last attempt. */
@@ -107,6 +108,7 @@ export class ZooKeeperState {
       currentEpoch: source.view?.currentEpoch ?? null,
       acceptedEpoch: source.view?.acceptedEpoch ?? null,
       lastZxid: source.view?.lastZxid ?? 0,
+      hasLog: (source.view?.lastRecord ?? null) !== null,
       chosen: source === this.chosen,
       failure: source.failure?.message ?? null,
     }));

@@ -93,7 +93,7 @@ suite(`grove migrate run and ZooKeeper's clients${'missing' in found ? ` (${foun
   test(
     'a wrong port and a missing user of the JAAS file are blockers',
     async () => {
-      const args = ['migrate', 'run', config, '--switch-when-ready', '--stop-command', 'false'];
+      const args = ['migrate', 'run', config, '--fence', '--switch-when-ready', '--stop-command', 'false'];
       const { code, err } = await groveProcess([cluster.endpoint(1)], ...superuser.args, ...args);
       expect([code, err]).toEqual([
         1,
@@ -117,7 +117,7 @@ suite(`grove migrate run and ZooKeeper's clients${'missing' in found ? ` (${foun
         rules,
       });
       await root.close();
-      run = new MigrateProcess([cluster.endpoint(1)], [config, '--watch-restart', '1ms'], (line) => lines.push(line));
+      run = new MigrateProcess([cluster.endpoint(1)], ['run', config, '--fence', '--watch-restart', '1ms'], (line) => lines.push(line));
       await run.event('ready');
       await restartSecondReplica(true);
       run.type('switch');

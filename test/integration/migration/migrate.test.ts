@@ -56,7 +56,7 @@ suite(`grove migrate with a real ZooKeeper${'missing' in found ? ` (${found.miss
   const migrate = (target: GroveCluster, ...args: string[]): Promise<CommandResult> =>
     groveProcess(target.endpoints(), ...superuser.args, 'migrate', ...args);
   const convert = (target: GroveCluster, ...args: string[]): Promise<CommandResult> =>
-    migrate(target, 'run', '--offline', '--watch-restart', '0', ...args);
+    migrate(target, 'run', '--offline', '--allow', 'unfenced', '--watch-restart', '0', ...args);
   const failure = (message: RegExp): unknown => expect.objectContaining({ code: 1, err: expect.stringMatching(message) as string });
 
   /** Reaches the files through a child process, which records its pid so that a test can drop the connection. */
@@ -78,6 +78,7 @@ suite(`grove migrate with a real ZooKeeper${'missing' in found ? ` (${found.miss
       '--json',
       'migrate',
       'run',
+      '--fence',
       ...args,
     ]);
     children.push(child);
@@ -134,7 +135,7 @@ suite(`grove migrate with a real ZooKeeper${'missing' in found ? ` (${found.miss
   test(
     'run refuses unsafe sources and targets before it changes the cluster',
     async () => {
-      expect(await migrate(spare, 'run', config, '--switch-when-ready', '--stop-command', 'false')).toEqual(
+      expect(await migrate(spare, 'run', config, '--fence', '--switch-when-ready', '--stop-command', 'false')).toEqual(
         failure(/protocol is not enabled.*--zookeeper-await-migration/),
       );
       expect(await convert(spare, config)).toEqual(failure(/ZooKeeper is still running: .* accepts connections.* still authoritative/));
@@ -183,7 +184,17 @@ suite(`grove migrate with a real ZooKeeper${'missing' in found ? ` (${found.miss
     async () => {
       const first = startRun(config);
       await first.event('ready');
-      const second = await migrate(cluster, 'run', config, '--switch-when-ready', '--stop-command', 'true', '--stop-timeout', '200ms');
+      const second = await migrate(
+        cluster,
+        'run',
+        config,
+        '--fence',
+        '--switch-when-ready',
+        '--stop-command',
+        'true',
+        '--stop-timeout',
+        '200ms',
+      );
       expect(second).toEqual(failure(/not confirmed as stopped.*accepts connections.*Start ZooKeeper/));
       expect(await groveProcess(cluster.endpoints(), 'put', '/early', 'x')).toEqual(failure(/NOTREADONLY.*see grove migrate run\n/));
       expect(await first.event('failed')).toMatchObject({ authoritative: 'unknown' });

@@ -28,8 +28,10 @@ abstract class Application {
     /** Checks operations that need working watches. They may change the leaders. */
     abstract void exercise() throws Exception;
 
-    /** Called just before the migration starts. */
-    void mark() {}
+    /** Called before and after each switch. Returns the measurements since the previous call. */
+    Map<String, Object> mark() {
+        return Map.of();
+    }
 
     final void serve() {
         PrintStream replies = System.out;
@@ -57,7 +59,7 @@ abstract class Application {
             case "progress": return Map.of("acknowledged", acknowledged());
             case "audit": return audit();
             case "start": start(); break;
-            case "mark": mark(); break;
+            case "mark": return mark();
             case "exercise": exercise(); break;
             default: throw new IllegalArgumentException("unknown command " + command);
         }

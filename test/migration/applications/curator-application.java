@@ -58,7 +58,6 @@ final class CuratorApplication extends Application {
     private long lastZxid;
     private long lastAcknowledgedMs;
     private long longestGapMs;
-    private long longestGapEndMs;
 
     private CuratorApplication(String endpoints, int sessionTimeoutMs) {
         this.endpoints = endpoints;
@@ -102,8 +101,10 @@ final class CuratorApplication extends Application {
     }
 
     @Override
-    synchronized void mark() {
+    synchronized Map<String, Object> mark() {
+        Map<String, Object> measurements = Map.of("longestGapMs", longestGapMs);
         longestGapMs = 0;
+        return measurements;
     }
 
     @Override
@@ -138,8 +139,7 @@ final class CuratorApplication extends Application {
         for (var record : records.entrySet()) {
             check(text(rival.getData().forPath(record.getKey())).equals(record.getValue()), record.getKey() + " has other data");
         }
-        return Map.of("acknowledged", acknowledged(), "longestGapMs", longestGapMs, "longestGapEndMs", longestGapEndMs,
-            "defaultLeader", defaultLeader, "defaultRival", defaultRival);
+        return Map.of("acknowledged", acknowledged(), "defaultLeader", defaultLeader, "defaultRival", defaultRival);
     }
 
     @Override
@@ -188,10 +188,7 @@ final class CuratorApplication extends Application {
         check(zxid > lastZxid, "zxid " + zxid + " follows zxid " + lastZxid);
         lastZxid = zxid;
         long nowMs = System.nanoTime() / 1_000_000;
-        if (acknowledged.getAndIncrement() > 0 && nowMs - lastAcknowledgedMs > longestGapMs) {
-            longestGapMs = nowMs - lastAcknowledgedMs;
-            longestGapEndMs = System.currentTimeMillis();
-        }
+        if (acknowledged.getAndIncrement() > 0 && nowMs - lastAcknowledgedMs > longestGapMs) longestGapMs = nowMs - lastAcknowledgedMs;
         lastAcknowledgedMs = nowMs;
     }
 

@@ -136,7 +136,7 @@ function positionOf({ file, offset, end, zxid, stamp }: LogPosition): LogPositio
   return { file, offset, end, zxid, stamp };
 }
 
-async function readNumber(reader: FileReader, files: readonly ServerFile[], name: string): Promise<number | null> {
+export async function readNumber(reader: FileReader, files: readonly ServerFile[], name: string): Promise<number | null> {
   if (!files.some((file) => file.name === name)) return null;
   const [line = ''] = (await reader.read(name, 0, NUMBER_FILE_BYTES_MAX)).toString().split('\n');
   if (!/^\d{1,15}$/.test(line.trim())) throw damaged(reader.locate(name), 0, 'it does not hold a number');

@@ -1,6 +1,9 @@
+import { randomBytes } from 'node:crypto';
 import type { ServerFile } from '../server-files';
 
-const LOG_NAME = /^log\.([0-9a-f]{1,16})$/;
+/** ZooKeeper takes a fence for its newest log. */
+const FENCE_NAME = /^log\.7fff[0-9a-f]{12}$/;
+const LOG_NAME = /^log\.(?!7fff[0-9a-f]{12}$)([0-9a-f]{1,16})$/;
 const SNAPSHOT_NAME = /^snapshot\.([0-9a-f]{1,16})(?:\.gz|\.snappy)?$/;
 const NUMBER_FILES: readonly string[] = ['myid', 'currentEpoch', 'acceptedEpoch'];
 
@@ -8,6 +11,14 @@ const NUMBER_FILES: readonly string[] = ['myid', 'currentEpoch', 'acceptedEpoch'
 export interface ZxidFile extends ServerFile {
   /** For a log, the zxid of its first transaction. For a snapshot, the last zxid that had been applied when the snapshot began. */
   readonly zxid: number;
+}
+
+export function newFenceName(): string {
+  return `log.7fff${randomBytes(6).toString('hex')}`;
+}
+
+export function isFenceName(name: string): boolean {
+  return FENCE_NAME.test(name);
 }
 
 export function isLogName(name: string): boolean {

@@ -9,6 +9,8 @@ import type { FileReader } from './file-reader';
 export const LOG_MAGIC = 0x5a4b4c47;
 export const FORMAT_VERSION = 2;
 export const FILE_HEADER_BYTES = 16;
+/** The whole content of a log that ZooKeeper fails on, and that has no transactions. See "Writing" in DESIGN.md. */
+export const BARRIER_LOG = Buffer.from('Grove log stop.\n');
 export const END_MARKER = 0x42;
 const FRAME_BYTES = 12;
 /** Session ID, cxid, zxid, time and type. */
@@ -108,7 +110,7 @@ async function readAfter(reader: FileReader, file: string, previous: LogPosition
 /** Returns the offset of the first record. A server that was killed while it created the file may have left no header. */
 function checkFileHeader(bytes: Buffer, location: string): number {
   if (bytes.length < FILE_HEADER_BYTES) return bytes.length;
-  if (isZero(bytes)) return FILE_HEADER_BYTES;
+  if (isZero(bytes) || bytes.equals(BARRIER_LOG)) return FILE_HEADER_BYTES;
   if (bytes.readInt32BE(0) !== LOG_MAGIC) throw damaged(location, 0, 'it does not start like a transaction log');
   if (bytes.readInt32BE(4) !== FORMAT_VERSION) throw unsupported(location, 4, `the format version ${bytes.readInt32BE(4)}`);
   return FILE_HEADER_BYTES;

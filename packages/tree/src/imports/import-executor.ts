@@ -1,5 +1,5 @@
 import { ErrorCode, POLICY_PATH, decodeImportBatch } from '@grove/wire';
-import type { ExportStep, ImportBatch, ImportChange, ImportPhase, ImportedSession } from '@grove/wire';
+import type { ExportStep, ImportBatch, ImportChange, ImportedSession } from '@grove/wire';
 import { Feature } from '../feature-level';
 import type { SessionExecutor } from '../operations/session-executor';
 import type { PolicyZnode } from '../policy/policy-znode';
@@ -13,12 +13,8 @@ import { ImportedZnodes } from './imported-znodes';
 const QUOTED_PATH_LENGTH_MAX = 500;
 const NOT_IMPORTED = 'this cluster has not imported anything from ZooKeeper';
 
-/** The phase that each step of the return to ZooKeeper leaves, and the phase that it enters. */
-const TRANSITIONS: Readonly<Record<Exclude<ExportStep, 'claim'>, readonly [from: ImportPhase, to: ImportPhase]>> = {
-  freeze: ['finished', 'exporting'],
-  cancel: ['exporting', 'finished'],
-  handOver: ['exporting', 'importing'],
-};
+/** The phase that each step of the return to ZooKeeper enters. */
+const NEXT_PHASES = { freeze: 'exporting', cancel: 'finished', handOver: 'importing' } as const;
 
 /** Applies the log entries of an import from ZooKeeper, and of the return. See "Importing ZooKeeper's state" in DESIGN.md. */
 export class ImportExecutor {
@@ -63,10 +59,10 @@ export class ImportExecutor {
     if (imports.phase === 'none') return NOT_IMPORTED;
     if (changes.length > 0 || finish) return 'export_step cannot be combined with changes or finish';
     if (step !== 'claim') {
-      const [from, to] = TRANSITIONS[step];
       if (sequence === 1) return 'the first step of a run must be a claim';
-      if (imports.phase !== from) return `the step requires the phase ${from}, but the cluster is in the phase ${imports.phase}`;
-      imports.phase = to;
+      if (imports.phase === 'importing') return 'another run has taken over, and has handed the state over to ZooKeeper';
+      if (step === 'handOver' && imports.phase !== 'exporting') return 'the cluster must be frozen before a handover';
+      imports.phase = NEXT_PHASES[step];
     }
     imports.runId = runId;
     imports.sequence = sequence;

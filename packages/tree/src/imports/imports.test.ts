@@ -269,13 +269,14 @@ describe('the return to ZooKeeper', () => {
     expect([step('claim', 1), step('freeze'), step('handOver')]).toEqual(['ok', 'ok', 'ok']);
     expect([importer.tree.session(own), importer.tree.imports.sessions().length]).toEqual([undefined, 1]);
     expect(importer.tree.imports).toMatchObject({ phase: 'importing', finishedZxid: 0, lastSourceZxid: 0 });
-    expect(step('cancel')).toContain('requires the phase exporting');
+    expect(step('cancel')).toContain('handed the state over');
     expect(importer.send([put('/a')], { runId: 9, sequence: 1, finish: true })).toBe('ok');
   });
 
   test('a delayed step of an earlier run has no effect', () => {
     const { importer, step } = switched();
     expect(step('freeze', 1)).toContain('must be a claim');
+    expect([step('claim', 1, 5), step('handOver', 2, 5)]).toEqual(['ok', expect.stringContaining('must be frozen')]);
     expect([step('claim', 1), step('freeze'), step('claim', 1, 9)]).toEqual(['ok', 'ok', 'ok']);
     expect(step('handOver', 3)).toContain('another run has taken over');
     expect(step('cancel', 2, 9)).toBe('ok');

@@ -2,6 +2,7 @@ import type { Context } from '../client/context';
 import { json, megabytes, table } from '../output/format';
 import { colored } from '../output/piece';
 import { assess } from './check/assess';
+import { SEVERITY_COLORS } from './check/assessment';
 import type { Setting } from './check/assessment';
 import { surveyData } from './check/data-survey';
 import { interruptibly } from './interruption';
@@ -9,8 +10,6 @@ import { Selection } from './source/selection';
 import { loadState, withSource } from './source/source';
 import type { SourceOptions } from './source/source';
 import { counted, hexZxid } from './wording';
-
-const COLORS = { blocker: 'red', warning: 'yellow', note: 'grey' } as const;
 
 /** Implements `grove migrate check`. Returns 1 if something blocks the migration. */
 export function checkMigration(context: Context, servers: readonly string[], options: SourceOptions): Promise<number> {
@@ -33,7 +32,8 @@ export function checkMigration(context: Context, servers: readonly string[], opt
         table(settings.map((setting) => [`  ${argumentsOf(setting)}`, `# ${setting.reason}`])),
         '\n',
       );
-      for (const { severity, topic, message } of findings) terminal.out(colored(COLORS[severity], severity), ` [${topic}] ${message}\n`);
+      for (const { severity, topic, message } of findings)
+        terminal.out(colored(SEVERITY_COLORS[severity], severity), ` [${topic}] ${message}\n`);
       terminal.out(
         blockers === 0 ? '\nNothing blocks the migration.\n' : `\nResolve ${counted(blockers, 'blocker')} before you migrate.\n`,
       );

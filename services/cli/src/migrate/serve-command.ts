@@ -4,13 +4,13 @@ import { usageError } from '../errors/cli-error';
 import { serveFiles } from './source/file-server';
 
 /** Implements `grove migrate serve`. */
-export async function serveMigration({ terminal }: Context): Promise<void> {
+export async function serveMigration({ terminal }: Context, options: { readonly writable?: boolean }): Promise<void> {
   if (terminal.isInteractive || terminal.readLines === undefined)
     throw usageError(
       '`grove migrate serve` is started by the option --via, and cannot run in a terminal; do not pass -t to ssh or kubectl',
     );
   await unlessInterrupted(
     terminal,
-    serveFiles(terminal.readLines(), (bytes) => terminal.out(bytes)),
+    serveFiles(terminal.readLines(), (bytes) => terminal.out(bytes), options.writable),
   );
 }

@@ -27,12 +27,12 @@ export function verifyMigration(context: Context, servers: readonly string[], op
       // Opening a session waits for a leader within --timeout, and explains a failure to connect.
       await withClient(context, () => Promise.resolve());
       const cluster = await downloadState(context, signal);
-      const { phase, finishedZxid } = cluster.imports;
+      const { phase, finishedZxid, lastSourceZxid } = cluster.imports;
       if (phase === 'none') throw new CliError('this cluster has imported nothing; check --endpoints, or start with `grove migrate run`');
       const state = await loadState(context, source, false, signal);
       const comparison = await compare(new Selection(state, options.dropSessions === true), cluster.imports, terminal, signal);
-      const isFinished = phase === 'finished';
-      if (isFinished && state.lastZxid >= finishedZxid) {
+      const isFinished = finishedZxid !== 0;
+      if (isFinished && state.lastZxid > (lastSourceZxid || finishedZxid)) {
         comparison.differences += 1;
         comparison.examples.unshift({ subject: 'ZooKeeper', message: 'has logged transactions after the switch; stop it now' });
       }
@@ -42,6 +42,8 @@ export function verifyMigration(context: Context, servers: readonly string[], op
       const clientPort = usesPort ? await compareFilesWithPort(context, source, state, options.clientPort, signal) : null;
       comparison.differences += clientPort?.differences ?? 0;
       comparison.examples.push(...(clientPort?.examples ?? []));
+      if (isFinished && lastSourceZxid === 0)
+        terminal.note("warning: the switch was made below feature level 5, so ZooKeeper's later writes can be mistaken for Grove's");
       const equal = comparison.differences === 0;
       const unproven = state.whyUnproven();
       if (unproven !== null) terminal.note(`warning: ${unproven}`);

@@ -6,6 +6,7 @@ import type { Assessment } from './assessment';
 import { Tally } from './data-survey';
 import type { DataSurvey } from './data-survey';
 import { GroveLimit, processBytesFor } from './grove-limits';
+import { whyVotersOmitted } from './omitted-voters';
 
 /** Assesses the znodes and sessions. */
 export function assessData(survey: DataSurvey, result: Assessment): void {
@@ -78,13 +79,8 @@ export function assessEnsemble(state: ZooKeeperState, result: Assessment): void 
     );
   if (state.membership === null) return;
   const { members, groups } = state.membership;
-  const omitted = members.filter(({ id, voter }) => voter && state.servers.every((server) => server.id !== id)).map(({ id }) => id);
-  if (unproven === null && omitted.length > 0)
-    result.find(
-      'warning',
-      'omitted-voters',
-      `Without server ${omitted.join(', ')}, the newest writes may be in only one log, and nothing shows if that log was cut short, as by an incomplete copy. List every server whose files can be read`,
-    );
+  const omitted = unproven === null ? whyVotersOmitted(state) : null;
+  if (omitted !== null) result.find('blocker', 'omitted-voters', omitted);
   const observers = members.filter(({ voter }) => !voter).map(({ id }) => id);
   if (observers.length > 0)
     result.find(

@@ -9,6 +9,7 @@ export interface Setting {
 }
 
 export const SEVERITIES = ['blocker', 'warning', 'note'] as const;
+export const SEVERITY_COLORS = { blocker: 'red', warning: 'yellow', note: 'grey' } as const;
 
 /** A blocker stops `grove migrate run`. A warning describes a difference that clients can observe. */
 export interface Finding {
@@ -39,6 +40,9 @@ export const ALLOWABLE_TOPICS = [
   'sasl-failures',
   'tls-revocation',
   ...CLIENT_TOPICS,
+  'omitted-voters',
+  'unfenced',
+  'fenced',
 ] as const;
 
 /** Collects settings and findings. A repeated flag or message is recorded once. */

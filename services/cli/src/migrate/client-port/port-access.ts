@@ -28,7 +28,7 @@ export interface PortAccess {
 export function portAccessOf(
   { timeoutMs }: Pick<Context, 'timeoutMs'>,
   source: Pick<Source, 'servers' | 'sharedConfig' | 'configs'>,
-  ensemble: Pick<ZooKeeperState, 'membership' | 'servers'>,
+  ensemble: Pick<ZooKeeperState, 'membership'> & { readonly servers: readonly { readonly id: number | null; readonly chosen?: boolean }[] },
   { addresses, security }: PortOptions,
 ): PortAccess {
   const configured: Address[] = [];

@@ -1,6 +1,6 @@
 import { ErrorCode, GroveError, saveSnapshot } from '@grove/client';
 import { SnapshotLoader } from '@grove/tree';
-import type { ImportsApi } from '@grove/tree';
+import type { ImportsApi, TreeApi } from '@grove/tree';
 import type { Context } from '../../client/context';
 import { CliError } from '../../errors/cli-error';
 import { megabytes } from '../../output/format';
@@ -10,6 +10,7 @@ import { Progress } from '../../output/progress';
 const TREE_OPTIONS = { maxDataBytes: 0, maxMultiParts: 0, historyMaxBytes: 16 * 1024 * 1024 };
 
 export interface ClusterState {
+  readonly tree: TreeApi;
   readonly imports: ImportsApi;
   readonly zxid: number;
   readonly znodes: number;
@@ -30,9 +31,9 @@ export async function downloadState(context: Context, signal: AbortSignal): Prom
         loader.add(chunk);
         progress.advance(chunk.length);
       }
-      const { imports } = loader.finish(header.zxid, header.digest);
+      const tree = loader.finish(header.zxid, header.digest);
       progress.end();
-      return { imports, zxid: header.zxid, znodes: header.znodes };
+      return { tree, imports: tree.imports, zxid: header.zxid, znodes: header.znodes };
     } catch (error) {
       if (!(error instanceof GroveError)) throw error;
       isRefused ||= error.code === ErrorCode.NOAUTH;

@@ -1,7 +1,7 @@
 import { randomInt } from 'node:crypto';
 import { GroveError } from '@grove/client';
 import { StateImporter } from '@grove/client/dist/state-importer';
-import type { ImportChange } from '@grove/wire';
+import type { ExportStep, ImportBatch, ImportChange } from '@grove/wire';
 import type { Context } from '../../client/context';
 import { CliError } from '../../errors/cli-error';
 
@@ -41,7 +41,7 @@ export class ImportRun {
     const bytes = sizeOf(change);
     const changesMax = Math.min(BATCH_CHANGES_MAX, BATCH_CHANGES_STEP * (this.sequence + 1));
     const isFull = this.changes.length >= changesMax || (this.bytes > 0 && this.bytes + bytes > BATCH_BYTES);
-    const full = isFull ? this.send(false) : undefined;
+    const full = isFull ? this.send() : undefined;
     this.changes.push(change);
     this.bytes += bytes;
     this.changeCount += 1;
@@ -51,14 +51,20 @@ export class ImportRun {
   /** Sends a batch even if it is empty, and returns its zxid once everything is committed. The first batch fences all earlier runs. */
   async commit(changes: readonly ImportChange[] = []): Promise<number> {
     for (const change of changes) await this.add(change);
-    await this.send(false);
+    await this.send();
     return this.inFlight;
   }
 
   /** Makes the cluster accept writes, and returns the zxid at which it did so. */
-  async finish(): Promise<number> {
-    await this.send(true);
+  async finish(lastSourceZxid: number): Promise<number> {
+    await this.send({ finish: true, lastSourceZxid });
     return this.inFlight;
+  }
+
+  /** Commits a step of the return to ZooKeeper. */
+  async step(exportStep: ExportStep): Promise<void> {
+    await this.send({ exportStep });
+    await this.inFlight;
   }
 
   close(): void {
@@ -66,8 +72,15 @@ export class ImportRun {
   }
 
   /** Takes the collected changes at once, and resolves when the previous batch has been committed. */
-  private async send(finish: boolean): Promise<void> {
-    const batch = { runId: this.runId, sequence: ++this.sequence, sourceZxid: this.sourceZxid, changes: this.changes, finish };
+  private async send(fields: Partial<ImportBatch> = {}): Promise<void> {
+    const batch = {
+      runId: this.runId,
+      sequence: ++this.sequence,
+      sourceZxid: this.sourceZxid,
+      changes: this.changes,
+      finish: false,
+      ...fields,
+    };
     this.changes = [];
     this.bytes = 0;
     const previous = this.inFlight;

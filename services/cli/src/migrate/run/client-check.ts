@@ -1,6 +1,7 @@
 import type { ZooKeeperState } from '@grove/migration';
 import type { Context } from '../../client/context';
 import { CliError } from '../../errors/cli-error';
+import type { Finding } from '../check/assessment';
 import type { DataSurvey } from '../check/data-survey';
 import { formatAddress } from '../config/member-address';
 import type { Source } from '../source/source';
@@ -34,8 +35,6 @@ export interface Switched {
 
 /** Checks that ZooKeeper's clients can use the cluster: by the settings before the switch, and by the sessions after it. */
 export class ClientCheck {
-  private readonly warned = new Set<string>();
-
   private constructor(
     private readonly deps: ClientCheckDeps,
     private readonly survey: DataSurvey,
@@ -47,21 +46,17 @@ export class ClientCheck {
     return new ClientCheck(deps, survey, await clientNeeds(deps.source, deps.state, survey));
   }
 
-  /** Examines the cluster as it is now. Returns the blockers that are not overridden, and reports each other finding once. */
-  async blockers(): Promise<string[]> {
-    const { context, options, report, signal } = this.deps;
+  /** Examines the cluster as it is now. */
+  async findings(): Promise<Finding[]> {
+    const { context, options, signal } = this.deps;
     const target = await examineTarget(context, signal);
-    const blockers = exceededLimits(target.replicas, this.survey);
-    for (const { severity, topic, message } of targetFindings(this.needs, target)) {
+    return [
+      ...exceededLimits(target.replicas, this.survey).map((message): Finding => ({ severity: 'blocker', topic: 'limits', message })),
       // After an offline conversion, the operator has time to restart the replicas.
-      if (severity === 'blocker' && options.offline !== true && options.allow?.includes(topic) !== true)
-        blockers.push(`${message} (to override, pass --allow ${topic})`);
-      else if (!this.warned.has(message)) {
-        this.warned.add(message);
-        report.warn(message);
-      }
-    }
-    return blockers;
+      ...targetFindings(this.needs, target).map((finding): Finding =>
+        options.offline === true ? { ...finding, severity: 'warning' } : finding,
+      ),
+    ];
   }
 
   /** Reports how many sessions came back, and throws if their clients evidently cannot use the cluster. `cancel` ends it silently. */

@@ -58,6 +58,8 @@ export async function claimCluster(context: Context, run: ImportRun, report: Run
   }
   // An earlier run's finish may still be in flight. After this run's first batch, the cluster rejects it.
   if (phase === 'importing') await run.commit();
+  if (phase === 'exporting')
+    throw new CliError('the cluster is returning to ZooKeeper; finish that with `grove migrate back`, or cancel it with --cancel');
   report.stage = phase === 'finished' ? 'finished' : 'importing';
   return phase;
 }
@@ -149,5 +151,13 @@ export async function unreachablePorts(context: Context, signal: AbortSignal): P
     return examination.findings
       .filter(({ name }) => name === 'zookeeper-port-unbound')
       .map(({ problem, remedy }) => ({ isFatal: true, message: `${endpoint}: ${problem}; ${remedy}` }));
+  });
+}
+
+/** Returns the addresses of the endpoints' rehearsal ports. */
+export async function rehearsalAddresses(context: Context, signal: AbortSignal): Promise<string[]> {
+  return (await examineReplicas(context, signal)).replicas.flatMap(({ endpoint, figures }) => {
+    const port = figures['zookeeper-rehearsal-port-number'];
+    return port === undefined ? [] : [endpoint.replace(/\d+$/, String(port))];
   });
 }

@@ -4,17 +4,18 @@ import type { Context } from '../../client/context';
 import { CliError } from '../../errors/cli-error';
 import { seconds } from '../../output/format';
 import { assess } from '../check/assess';
-import { ALLOWABLE_TOPICS } from '../check/assessment';
 import { surveyData } from '../check/data-survey';
 import { PortCheck } from '../client-port/port-check';
+import { whyVotersOmitted } from '../check/omitted-voters';
 import { compare } from '../cluster/comparison';
 import { downloadState } from '../cluster/download-state';
 import type { ImportRun } from '../cluster/import-run';
 import { reconcile } from '../cluster/reconcile';
-import { holdsOtherEnsemble } from '../cluster/same-ensemble';
+import { holdsOtherEnsemble, newestZxidIn } from '../cluster/same-ensemble';
 import { Selection } from '../source/selection';
 import type { Source } from '../source/source';
 import { counted, hexZxid } from '../wording';
+import { Blockers } from './blockers';
 import { ClientCheck } from './client-check';
 import type { Switched } from './client-check';
 import { laggingEndpoints, unreachablePorts } from './cluster-checks';
@@ -22,6 +23,7 @@ import { Follower } from './follower';
 import type { RunOptions } from './run-options';
 import type { RunReport } from './run-report';
 import { StopEvidence } from './stop-evidence';
+import type { SwitchFence } from './switch-fence';
 import { awaitStop, finishImport, watchForRestart } from './switch-over';
 import type { SwitchDeps } from './switch-over';
 
@@ -34,15 +36,18 @@ export interface MigrationDeps {
   readonly source: Source;
   readonly state: ZooKeeperState;
   readonly run: ImportRun;
+  readonly fence: SwitchFence;
+  readonly isRehearsal: boolean;
   readonly report: RunReport;
   readonly signal: AbortSignal;
 }
 
-/** The steps of `grove migrate run` after ZooKeeper's state has been loaded, in the order in which they are called. */
+/** The steps of `grove migrate run` and `rehearse` after ZooKeeper's state has been loaded. */
 export class Migration {
+  readonly follower: Follower;
+  readonly evidence: StopEvidence;
+  readonly blockers: Blockers;
   private readonly selection: Selection;
-  private readonly follower: Follower;
-  private readonly evidence: StopEvidence;
   /** Null unless a running ZooKeeper is to be verified. */
   private readonly portCheck: PortCheck | null;
   /** Null until `check`. */
@@ -52,9 +57,10 @@ export class Migration {
   /** The warnings about ZooKeeper's files that `check` reports. */
   private readonly earlierWarnings: readonly string[];
 
-  constructor(private readonly deps: MigrationDeps) {
+  constructor(readonly deps: MigrationDeps) {
     const { options, source, state, run, report, signal } = deps;
     this.earlierWarnings = state.warnings;
+    this.blockers = new Blockers(options, report, deps.isRehearsal);
     this.selection = new Selection(state, options.dropSessions === true);
     this.follower = new Follower(state, this.selection, run, report, signal);
     this.evidence = new StopEvidence(source, state, options.skipPortCheck !== true);
@@ -66,18 +72,13 @@ export class Migration {
     const { context, options, source, state, report, signal } = this.deps;
     const survey = await surveyData(this.selection, context.terminal, signal);
     this.omittedZnodes = state.znodeCount - survey.znodes;
-    const allowed = [...(options.allow ?? []), ...(options.force === true ? ['completeness'] : [])];
-    const blockers: string[] = [];
-    const { findings } = await assess(source, state, survey, options.offline !== true);
-    for (const { severity, topic, message } of findings) {
-      if (severity === 'note') continue;
-      if (severity === 'warning' || allowed.includes(topic)) report.warn(message);
-      else blockers.push(ALLOWABLE_TOPICS.some((each) => each === topic) ? `${message}, then pass --allow ${topic}` : message);
-    }
-    blockers.push(...((await this.portCheck?.blockers(this.selection)) ?? []));
+    // The session of this check also makes an idle server open a log, by which its process is found.
+    const portBlockers = (await this.portCheck?.blockers(this.selection)) ?? [];
     this.clients = await ClientCheck.start(this.deps, survey);
-    blockers.push(...(await this.clients.blockers()));
-    if (blockers.length > 0) throw new CliError(blockers.map((blocker) => blocker.replace(/\.$/, '')).join('. '));
+    const { findings } = await assess(source, state, survey, options.offline !== true);
+    const blocked = this.blockers.among([...findings, ...(await this.deps.fence.assess(source)), ...(await this.clients.findings())]);
+    const blockers = [...(blocked === null ? [] : [blocked]), ...portBlockers];
+    if (blockers.length > 0) throw new CliError(blockers.join('. '));
     if (options.offline === true) await this.requireStopped();
     else await this.requireObservable();
     report.event('checked', this.counts(), `Checked ${this.summary()}. ZooKeeper is authoritative.`);
@@ -85,7 +86,7 @@ export class Migration {
 
   /** Sends whatever the cluster lacks, which is everything on the first run. */
   async importAll(): Promise<void> {
-    const { context, options, run, report, signal } = this.deps;
+    const { context, options, state, run, report, signal } = this.deps;
     const startMs = performance.now();
     // The first batch fences earlier runs, so the cluster's state cannot change after the download.
     await this.follower.send([]);
@@ -93,6 +94,11 @@ export class Migration {
     if (options.allow?.includes('other-ensemble') !== true && holdsOtherEnsemble(this.selection, imports, 0))
       throw new CliError(
         "the cluster holds an unfinished import from another ensemble: it has none of these servers' znodes or sessions. Check --endpoints, or pass --allow other-ensemble to replace that import",
+      );
+    const newestZxid = newestZxidIn(imports);
+    if (options.allow?.includes('other-ensemble') !== true && newestZxid > state.zxidBound)
+      throw new CliError(
+        `the cluster has writes up to zxid ${hexZxid(newestZxid)}, which these files lack. List the current files of all servers, or pass --allow other-ensemble to discard those writes`,
       );
     await reconcile(this.selection, imports, (change) => run.add(change), context.terminal, signal);
     await this.follower.send([]);
@@ -119,43 +125,15 @@ export class Migration {
     report.event('verified', counts, `Verified ${summary}: no differences. ZooKeeper is authoritative.`);
   }
 
-  /** Follows ZooKeeper until the operator asks for the switch and the switch can work. */
-  async awaitInstruction(): Promise<void> {
-    const { context, options, report } = this.deps;
-    await this.follower.catchUp();
-    await this.follower.followUntil(this.awaitReplicas());
-    await this.follower.catchUp();
-    const next = options.stopCommand === undefined ? 'and then stop ZooKeeper' : 'to run --stop-command and move to Grove';
-    const prompt = options.switchWhenReady === true ? '' : `\nType "switch" and press Enter, ${next}.`;
-    report.event(
-      'ready',
-      this.counts(),
-      `Ready to switch: Grove has ${this.summary()}, and follows ZooKeeper, which is authoritative.${prompt}`,
-    );
-    if (options.switchWhenReady === true) {
-      const obstacle = await this.whyNotSwitchable();
-      if (obstacle !== null) throw new CliError(`cannot switch: ${obstacle}`);
-      return;
-    }
-    const lines = context.terminal.readLines?.()[Symbol.asyncIterator]();
-    for (;;) {
-      const line = lines === undefined ? null : await this.follower.followUntil(lines.next());
-      if (line === null || line.done === true)
-        throw new CliError('standard input ended without the line "switch"; in a script, use --switch-when-ready with --stop-command');
-      const obstacle = line.value.trim() === 'switch' ? await this.whyNotSwitchable() : 'only the line "switch" starts the switch';
-      if (obstacle === null) return;
-      report.warn(`not switching: ${obstacle}. ZooKeeper is authoritative; leave it running`);
-    }
-  }
-
   /** Moves the authority to Grove. Nothing in this step takes time that grows with the tree. */
   async switchOver(): Promise<Switched> {
     const { options, state, report } = this.deps;
     const instructedMs = performance.now();
+    if (options.offline !== true || options.fence === true) report.stage = 'stopping';
+    await this.deps.fence.place(this.deps.source);
     if (options.offline === true) await this.requireStopped();
     else {
-      report.stage = 'stopping';
-      const action = options.stopCommand === undefined ? 'Stop every server now, and keep it from restarting' : 'Running --stop-command';
+      const action = options.stopCommand === undefined ? 'Stop every server now' : 'Running --stop-command';
       report.event(
         'awaiting-stop',
         {},
@@ -175,7 +153,7 @@ export class Migration {
     report.event(
       'finished',
       { znodes, sessions, sourceZxid: state.lastZxid, finishedZxid, switchMs, pauseMs },
-      `Switched: Grove is authoritative, with ${this.summary()}. New zxids continue above ${hexZxid(finishedZxid)}.${pause} Never start ZooKeeper on these files again.`,
+      `Switched: Grove is authoritative, with ${this.summary()}. New zxids continue above ${hexZxid(finishedZxid)}.${pause}${report.isFenced ? '' : ' Never start ZooKeeper on these files again.'}`,
     );
     for (const warning of state.warnings) if (!this.earlierWarnings.includes(warning)) report.warn(warning);
     return { stoppedMs, finishedZxid };
@@ -211,7 +189,19 @@ export class Migration {
   }
 
   private switchDeps(): SwitchDeps {
-    return { ...this.deps, evidence: this.evidence, follower: this.follower };
+    return { ...this.deps, evidence: this.evidence, follower: this.follower, whyIncomplete: () => this.whyIncomplete() };
+  }
+
+  async catchUpEverywhere(): Promise<void> {
+    await this.follower.catchUp();
+    await this.follower.followUntil(this.awaitReplicas());
+    await this.follower.catchUp();
+  }
+
+  private whyIncomplete(): string | null {
+    const { state, options } = this.deps;
+    if (options.force === true) return null;
+    return state.whyUnproven() ?? (options.allow?.includes('omitted-voters') === true ? null : whyVotersOmitted(state));
   }
 
   private async requireStopped(): Promise<void> {
@@ -241,16 +231,19 @@ export class Migration {
   }
 
   /** Runs just before ZooKeeper is stopped, because a failure after that is an outage. */
-  private async whyNotSwitchable(): Promise<string | null> {
-    const { state, options } = this.deps;
+  async whyNotSwitchable(): Promise<string | null> {
+    const { source, state, fence } = this.deps;
     const unobservable = await this.evidence.whyUnobservable();
     if (unobservable !== null) return unobservable;
     // The replicas may have been restarted with other settings since the check.
-    const blockers = (await this.clients?.blockers()) ?? [];
-    if (blockers.length > 0) return blockers.join('. ');
+    const blocked = this.blockers.among([...(await fence.assess(source)), ...((await this.clients?.findings()) ?? [])]);
+    if (blocked !== null) return blocked;
+    const servedZxid = Math.max(0, ...(await this.evidence.servedZxids()).map((zxid) => zxid ?? 0));
     await this.follower.catchUp();
     await this.follower.send([]);
-    return options.force === true ? null : state.whyUnproven();
+    if (servedZxid > state.zxidBound)
+      return `ZooKeeper serves zxid ${hexZxid(servedZxid)}, but the files end at ${hexZxid(state.lastZxid)}; list the servers' own directories instead of copies`;
+    return this.whyIncomplete();
   }
 
   private async awaitReplicas(): Promise<void> {
@@ -270,12 +263,12 @@ export class Migration {
     }
   }
 
-  private counts(): { readonly znodes: number; readonly sessions: number; readonly zxid: number } {
+  counts(): { readonly znodes: number; readonly sessions: number; readonly zxid: number } {
     const { znodeCount, lastZxid } = this.deps.state;
     return { znodes: znodeCount - this.omittedZnodes, sessions: this.selection.sessions().length, zxid: lastZxid };
   }
 
-  private summary(): string {
+  summary(): string {
     const { znodes, sessions, zxid } = this.counts();
     return `${counted(znodes, 'znode')} and ${counted(sessions, 'session')} up to ZooKeeper's zxid ${hexZxid(zxid)}`;
   }

@@ -15,6 +15,7 @@ export interface RunOptions extends SourceOptions {
   readonly watchRestart: number;
   readonly verify?: boolean;
   readonly clientPort: PortOptions;
+  readonly fence?: boolean;
   readonly force?: boolean;
   readonly allow?: readonly string[];
 }

@@ -13,7 +13,9 @@ export type Observation = { readonly state: 'stopped' } | { readonly state: 'run
 
 const STOPPED: Observation = { state: 'stopped' };
 
-export type Ensemble = Pick<ZooKeeperState, 'membership' | 'servers' | 'whyUnproven'>;
+export interface Ensemble extends Pick<ZooKeeperState, 'membership' | 'whyUnproven'> {
+  readonly servers: readonly { readonly id: number | null }[];
+}
 
 /** Observes whether ZooKeeper's servers are running. */
 export class StopEvidence {
@@ -56,10 +58,30 @@ export class StopEvidence {
     return combine([...(await Promise.all(probes)), ...(await this.observeWriters())]);
   }
 
+  /** Returns true if the server at this position has a plaintext client port that is checked. */
+  canAsk(at: number): boolean {
+    return this.plaintextPort(at) !== null;
+  }
+
+  /** Returns each server's last zxid, or null if it does not serve or cannot be asked. */
+  servedZxids(): Promise<(number | null)[]> {
+    return Promise.all(
+      this.source.servers.map(async (server, at) => {
+        const address = this.plaintextPort(at);
+        return address === null ? null : server.servedZxid(address);
+      }),
+    );
+  }
+
+  private plaintextPort(at: number): Address | null {
+    const server = this.source.servers[at];
+    return this.checksPorts && server !== undefined ? (this.clientPorts(server, at)[0] ?? null) : null;
+  }
+
   private async probeAll(): Promise<Observation[]> {
     if (!this.checksPorts) return [];
     const named = this.source.servers.flatMap((server, at): Promise<Observation>[] => {
-      const addresses = [...this.clientPorts(server, at), ...this.electionPorts(at)];
+      const addresses = [...this.clientPorts(server, at), ...this.electionPorts(at)].filter((address) => address !== null);
       if (addresses.length > 0) return addresses.map((address) => this.probe(server, address));
       return [
         Promise.resolve({ state: 'unknown', reason: `the ports of ${server.files.label} are unknown without its zoo.cfg (--config)` }),
@@ -120,7 +142,8 @@ export class StopEvidence {
     return memberAddresses(this.memberAddress(at)).election.map(({ host, port }) => ({ host: isWildcard(host) ? LOOPBACK : host, port }));
   }
 
-  private clientPorts(server: SourceServer, at: number): Address[] {
+  /** Returns the plaintext port and the TLS port. */
+  private clientPorts(server: SourceServer, at: number): (Address | null)[] {
     // In an ensemble, the client ports in a shared zoo.cfg may be those of another server.
     const config = server.config ?? ((this.ensemble.membership?.members.length ?? 1) > 1 ? null : this.source.sharedConfig);
     const configured = ['clientPort', 'secureClientPort'].map((key) => {
@@ -129,9 +152,9 @@ export class StopEvidence {
     });
     const ownHost = this.electionPorts(at)[0]?.host ?? LOOPBACK;
     const [plain, secure] = configured;
-    return [plain ?? memberAddresses(this.memberAddress(at)).client, secure ?? null]
-      .filter((address) => address !== null)
-      .map(({ host, port }) => ({ host: isWildcard(host) ? ownHost : host, port }));
+    return [plain ?? memberAddresses(this.memberAddress(at)).client, secure ?? null].map(
+      (address) => address && { host: isWildcard(address.host) ? ownHost : address.host, port: address.port },
+    );
   }
 }
 

@@ -1,4 +1,3 @@
-import type { ZooKeeperState } from '@grove/migration';
 import { screenOf } from '../../output/screen';
 import type { PortState, SourceServer } from '../source/source-server';
 import { neverAborted } from '../znodes.testkit';
@@ -18,6 +17,7 @@ interface World {
   unproven?: boolean;
   checksPorts?: boolean;
   changed?: string[];
+  incomplete?: string;
   finish?: () => Promise<number>;
 }
 
@@ -31,13 +31,17 @@ function depsOf(world: World): SwitchDeps & { readonly evidence: StopEvidence; r
       config: { file: 'zoo.cfg', properties: [['clientPort', '2181']] },
       logWriters: () => reached(world.writerOn === id ? [{ pid: 7, properties: [] }] : []),
       probe: ({ host, port }) => reached(world.ports?.[`${host}:${port}`] ?? { state: 'refused' }),
+      servedZxid: () => reached(null),
+      fences: () => reached([]),
+      whyUnwritable: () => reached(null),
+      apply: () => reached(undefined),
       close: () => undefined,
     };
   });
   const members = [1, 2, 3].map((id) => ({ id, voter: true, address: `zk${id}:2888:3888` }));
   const ensemble = {
     membership: { members, groups: new Map(), weights: new Map() },
-    servers: ids.map((id) => ({ id })) as unknown as ZooKeeperState['servers'],
+    servers: ids.map((id) => ({ id })),
     whyUnproven: () => (world.unproven === true ? 'too few servers' : null),
   };
   const ignore = (): void => undefined;
@@ -54,9 +58,10 @@ function depsOf(world: World): SwitchDeps & { readonly evidence: StopEvidence; r
   return {
     calls,
     evidence: new StopEvidence({ servers, sharedConfig: null }, ensemble, world.checksPorts ?? true),
-    state: { finalRead: () => called('read', []), changedSinceFinalRead: () => called('recheck', world.changed ?? []) },
+    state: { lastZxid: 8, finalRead: () => called('read', []), changedSinceFinalRead: () => called('recheck', world.changed ?? []) },
     follower: { followUntil: (event) => event, send: () => called('send', undefined) },
     run: { finish: world.finish ?? (() => called('finish', 9)) },
+    whyIncomplete: () => world.incomplete ?? null,
     report: new RunReport({ terminal, output: 'table' }),
     signal: neverAborted,
   };
@@ -98,6 +103,7 @@ test('the finish follows the final read and a second look at the servers', async
 });
 
 test.each<[string, World]>([
+  ['a voter has become unreadable', { incomplete: 'ZooKeeper is incomplete' }],
   ['a log has changed', { changed: ['zk1'] }],
   ['a server has restarted', { ports: { 'zk1:3888': OPEN } }],
   ['a host has become unreachable', { disconnected: 1 }],

@@ -3,8 +3,8 @@ import type { ZooKeeperState } from '@grove/migration';
 import { CliError, formatError } from '../../errors/cli-error';
 import type { ImportRun } from '../cluster/import-run';
 import type { Follower } from './follower';
+import { runOperatorCommand } from './operator-command';
 import type { RunReport } from './run-report';
-import { runStopCommand } from './stop-command';
 import type { StopEvidence } from './stop-evidence';
 
 const STOP_POLL_MS = 25;
@@ -13,10 +13,12 @@ const STOP_EXPLAINED_AFTER_MS = 3_000;
 const RESTART_POLL_MS = 500;
 
 export interface SwitchDeps {
-  readonly state: Pick<ZooKeeperState, 'finalRead' | 'changedSinceFinalRead'>;
+  readonly state: Pick<ZooKeeperState, 'finalRead' | 'changedSinceFinalRead' | 'lastZxid'>;
   readonly evidence: Pick<StopEvidence, 'observe' | 'observePorts' | 'observeAfterSwitch'>;
   readonly follower: Pick<Follower, 'followUntil' | 'send'>;
   readonly run: Pick<ImportRun, 'finish'>;
+  /** Returns the reason why the servers, as last read, may lack acknowledged writes. */
+  readonly whyIncomplete: () => string | null;
   readonly report: RunReport;
   readonly signal: AbortSignal;
 }
@@ -30,7 +32,7 @@ export async function awaitStop(
   const ended = new AbortController();
   let waitingFor = command === undefined ? 'its servers have not responded' : '--stop-command has not exited';
   const confirm = async (): Promise<void> => {
-    if (command !== undefined) await runStopCommand(command, ended.signal);
+    if (command !== undefined) await runOperatorCommand('--stop-command', command, ended.signal);
     for (let observed = await evidence.observe(); observed.state !== 'stopped'; observed = await evidence.observe()) {
       waitingFor = observed.reason;
       await sleep(STOP_POLL_MS, undefined, { signal: ended.signal });
@@ -51,9 +53,13 @@ export async function awaitStop(
 }
 
 /** Sends the last changes of a stopped ZooKeeper, confirms that it stayed stopped, and finishes the import. Returns the finish's zxid. */
-export async function finishImport({ state, evidence, follower, run, report, signal }: SwitchDeps): Promise<number> {
+export async function finishImport({ state, evidence, follower, run, whyIncomplete, report, signal }: SwitchDeps): Promise<number> {
   await follower.send(await state.finalRead(signal));
-  const [ports, changed] = await Promise.all([evidence.observePorts(), state.changedSinceFinalRead(signal)]);
+  const incomplete = whyIncomplete();
+  if (incomplete !== null) throw new CliError(incomplete);
+  // A fenced server that a supervisor restarts binds its client port for a moment, but cannot load its data.
+  const observed = report.isFenced ? evidence.observeAfterSwitch() : evidence.observePorts();
+  const [ports, changed] = await Promise.all([observed, state.changedSinceFinalRead(signal)]);
   if (ports.state === 'unknown') throw new CliError(`cannot confirm that ZooKeeper is still stopped: ${ports.reason}`);
   if (ports.state === 'running' || changed.length > 0) {
     const sign = ports.state === 'running' ? ports.reason : `the files of ${changed.join(', ')} changed during the final read`;
@@ -61,7 +67,7 @@ export async function finishImport({ state, evidence, follower, run, report, sig
   }
   signal.throwIfAborted();
   report.stage = 'finishing';
-  const zxid = await run.finish();
+  const zxid = await run.finish(state.lastZxid);
   report.stage = 'finished';
   return zxid;
 }

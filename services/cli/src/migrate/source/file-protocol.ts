@@ -1,3 +1,4 @@
+import type { DirectoryChange } from '@grove/migration';
 import type { Address } from '../config/member-address';
 import type { ZooConfig } from '../config/zoo-config';
 import type { ServerPaths } from './server-name';
@@ -15,9 +16,11 @@ const BANNER_BYTES_MAX = 64 * 1024;
 
 export type FileRequest =
   | ({ readonly type: 'open' } & ServerPaths)
-  | { readonly type: 'list' | 'logWriters' }
+  | { readonly type: 'list' | 'logWriters' | 'fences' | 'whyUnwritable' }
   | { readonly type: 'read'; readonly name: string; readonly offset: number; readonly length: number }
-  | { readonly type: 'probe'; readonly address: Address };
+  | { readonly type: 'probe' | 'servedZxid'; readonly address: Address }
+  /** The bytes of an upload are in `base64`. */
+  | { readonly type: 'apply'; readonly change: DirectoryChange; readonly base64?: string };
 
 /** The result of `open`. */
 export interface OpenedServer {

@@ -11,8 +11,8 @@ interface Answer {
   readonly bytes?: Uint8Array;
 }
 
-/** Answers the requests of file-protocol.ts until they end. Never writes a file, and reads only the files that ZooKeeper keeps. */
-export async function serveFiles(requests: AsyncIterable<string>, write: (bytes: Uint8Array) => void): Promise<void> {
+/** Answers the requests of file-protocol.ts until they end. Reads only ZooKeeper's files, and writes only if `isWritable`. */
+export async function serveFiles(requests: AsyncIterable<string>, write: (bytes: Uint8Array) => void, isWritable = false): Promise<void> {
   let opened: Promise<SourceServer> | null = null;
   const answering = new Set<Promise<void>>();
   write(Buffer.from(GREETING));
@@ -20,7 +20,7 @@ export async function serveFiles(requests: AsyncIterable<string>, write: (bytes:
     const request = parseRequest(line);
     if (request.type === 'open') opened = openLocalServer(request);
     const reply: Promise<void> = (opened ?? Promise.reject(new Error('the first request must be "open"')))
-      .then((server) => answer(server, request))
+      .then((server) => answer(server, request, isWritable))
       .then(
         ({ result, bytes }) => encodeReply({ id: request.id, result }, bytes),
         (error: unknown) => encodeReply({ id: request.id, error: formatError(error) }),
@@ -44,7 +44,7 @@ function parseRequest(line: string): FileRequest & { readonly id: number } {
   throw new Error('malformed request; `grove migrate serve` is not for direct use, but is started by the option --via');
 }
 
-async function answer(server: SourceServer, request: FileRequest): Promise<Answer> {
+async function answer(server: SourceServer, request: FileRequest, isWritable: boolean): Promise<Answer> {
   const { files, config } = server;
   switch (request.type) {
     case 'open': {
@@ -65,6 +65,18 @@ async function answer(server: SourceServer, request: FileRequest): Promise<Answe
       return { result: await server.logWriters() };
     case 'probe':
       return { result: await server.probe(request.address) };
+    case 'servedZxid':
+      return { result: await server.servedZxid(request.address) };
+    case 'fences':
+      return { result: await server.fences() };
+    case 'whyUnwritable':
+      return { result: await server.whyUnwritable() };
+    case 'apply': {
+      if (!isWritable) throw new Error('`grove migrate serve` was started without --writable');
+      const { change, base64 = '' } = request;
+      await server.apply(change.type === 'upload' ? { ...change, bytes: Buffer.from(base64, 'base64') } : change);
+      return { result: null };
+    }
     default:
       throw new Error('unknown request; install the same version of Grove on both hosts');
   }

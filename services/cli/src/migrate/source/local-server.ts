@@ -1,11 +1,12 @@
 import { stat } from 'node:fs/promises';
 import { isAbsolute } from 'node:path';
-import { localServerFiles } from '@grove/migration';
+import { ServerDirectories, localServerFiles } from '@grove/migration';
 import { CliError, formatError, usageError } from '../../errors/cli-error';
 import { readZooConfig, valueOf } from '../config/zoo-config';
 import type { ZooConfig } from '../config/zoo-config';
 import { findLogWriters } from './log-writers';
 import { probePort } from './probe-port';
+import { askServedZxid } from './served-zxid';
 import type { ServerPaths } from './server-name';
 import type { SourceServer } from './source-server';
 
@@ -18,11 +19,17 @@ export async function openLocalServer({ path, logDirectory }: ServerPaths): Prom
     throw usageError(`${path} is a configuration file, so it takes no log directory; pass each server as a separate argument`);
   const dataDir = directoryOf(config, 'dataDir') ?? path;
   const dataLogDir = directoryOf(config, 'dataLogDir') ?? logDirectory ?? dataDir;
+  const files = await localServerFiles({ dataDir, dataLogDir, label: path });
+  const directories = new ServerDirectories(files);
   return {
-    files: await localServerFiles({ dataDir, dataLogDir, label: path }),
+    files,
     config,
     logWriters: () => Promise.resolve(findLogWriters(dataLogDir)),
     probe: probePort,
+    servedZxid: askServedZxid,
+    fences: () => directories.fences(),
+    whyUnwritable: () => directories.whyUnwritable(),
+    apply: (change) => directories.apply(change),
     close: () => undefined,
   };
 }

@@ -1,4 +1,4 @@
-import type { ServerFile } from '@grove/migration';
+import type { Fence, ServerFile } from '@grove/migration';
 import { CliError } from '../../errors/cli-error';
 import type { FileRequest, OpenedServer, Reply } from './file-protocol';
 import { ConnectionLost, ServeProcess } from './serve-process';
@@ -14,12 +14,13 @@ export interface RemoteOptions {
   /** The command that starts `grove` on that host. */
   readonly remoteGrove: string;
   readonly timeoutMs: number;
+  readonly writes: boolean;
 }
 
 /** Opens a server on another host. The paths are sent as data, and are never part of the command. A lost connection is re-established. */
 export async function openRemoteServer(name: ServerName, host: string, options: RemoteOptions, signal: AbortSignal): Promise<SourceServer> {
-  const { via, remoteGrove, timeoutMs } = options;
-  const command = `${via.includes('{}') ? via.replaceAll('{}', host) : `${via} ${host}`} ${remoteGrove} migrate serve`;
+  const { via, remoteGrove, timeoutMs, writes } = options;
+  const command = `${via.includes('{}') ? via.replaceAll('{}', host) : `${via} ${host}`} ${remoteGrove} migrate serve${writes ? ' --writable' : ''}`;
   const open: FileRequest = { type: 'open', path: name.path, logDirectory: name.logDirectory };
   let connection = new ServeProcess(command, timeoutMs);
   let nextReconnectMs = 0;
@@ -75,6 +76,21 @@ export async function openRemoteServer(name: ServerName, host: string, options: 
     config: config === null ? null : { ...config, file: `${host}:${config.file}` },
     logWriters: async () => (await call({ type: 'logWriters' })).result as LogWriter[],
     probe: async (address) => (await call({ type: 'probe', address })).result as PortState,
+    servedZxid: async (address) => (await call({ type: 'servedZxid', address })).result as number | null,
+    fences: async () => (await call({ type: 'fences' })).result as Fence[],
+    whyUnwritable: async () => {
+      const reason = (await call({ type: 'whyUnwritable' })).result as string | null;
+      return reason === null ? null : `${host}:${reason}`;
+    },
+    apply: async (change) => {
+      if (change.type !== 'upload') await call({ type: 'apply', change });
+      else
+        await call({
+          type: 'apply',
+          change: { ...change, bytes: new Uint8Array(0) },
+          base64: Buffer.from(change.bytes).toString('base64'),
+        });
+    },
     close,
   };
 }

@@ -1,4 +1,4 @@
-import type { ServerFiles } from '@grove/migration';
+import type { DirectoryChange, Fence, ServerFiles } from '@grove/migration';
 import type { Address } from '../config/member-address';
 import type { Properties, ZooConfig } from '../config/zoo-config';
 import type { JaasSection } from './jaas-file';
@@ -14,7 +14,7 @@ export interface LogWriter {
 
 export type PortState = { readonly state: 'open' | 'refused' } | { readonly state: 'unknown'; readonly reason: string };
 
-/** Read-only access to one ZooKeeper server, from the host that has its files. Every method rejects if that host cannot be reached. */
+/** Access to one ZooKeeper server, from the host that has its files. Every method rejects if that host cannot be reached. */
 export interface SourceServer {
   readonly files: ServerFiles;
   /** The HOST of a server that is reached with --via. */
@@ -25,5 +25,12 @@ export interface SourceServer {
   logWriters(): Promise<readonly LogWriter[]>;
   /** Opens a TCP connection and closes it without sending anything. */
   probe(address: Address): Promise<PortState>;
+  /** Returns the last zxid of the server at a client port, or null if none serves there. */
+  servedZxid(address: Address): Promise<number | null>;
+  fences(): Promise<Fence[]>;
+  /** Returns the cause and the remedy if `apply` would fail. */
+  whyUnwritable(): Promise<string | null>;
+  /** Changes the server's directories. The source must have been opened with `writes`. */
+  apply(change: DirectoryChange): Promise<void>;
   close(): void;
 }

@@ -38,7 +38,7 @@ export interface Source {
 export async function withSource<T>(
   context: Context,
   texts: readonly string[],
-  options: SourceOptions,
+  options: SourceOptions & { readonly writes?: boolean },
   signal: AbortSignal,
   work: (source: Source) => Promise<T>,
 ): Promise<T> {
@@ -50,7 +50,12 @@ export async function withSource<T>(
     for (const name of names) {
       signal.throwIfAborted();
       context.terminal.progress(`opening ${name.text} …`);
-      const remote = { via: options.via ?? '', remoteGrove: options.remoteGrove, timeoutMs: context.timeoutMs };
+      const remote = {
+        via: options.via ?? '',
+        remoteGrove: options.remoteGrove,
+        timeoutMs: context.timeoutMs,
+        writes: options.writes === true,
+      };
       servers.push(await (name.host === null ? openLocalServer(name) : openRemoteServer(name, name.host, remote, signal)));
     }
     const configs = [sharedConfig, ...servers.map(({ config }) => config)].filter((config) => config !== null);

@@ -1,0 +1,148 @@
+import type { Context } from '../client/context';
+import { CliError, formatError } from '../errors/cli-error';
+import { checkBackOptions } from './back/back-options';
+import type { BackOptions } from './back/back-options';
+import { Destination, listAll } from './back/destination';
+import { ExportedState } from './back/exported-state';
+import { checkReturn, handOver } from './back/handover';
+import { verifyThroughPort } from './back/port-verification';
+import { reportReturnedSessions } from './back/returned-sessions';
+import { awaitStart } from './back/zookeeper-start';
+import { downloadState } from './cluster/download-state';
+import { identifyCluster } from './cluster/identity';
+import { ImportRun, Superseded } from './cluster/import-run';
+import { interruptibly } from './interruption';
+import { Confirmation } from './run/confirmation';
+import { RunReport } from './run/run-report';
+import { foreignFence, listFences, removeFences } from './source/fences';
+import { parseServerNames, withSource } from './source/source';
+import type { Source } from './source/source';
+import { counted, hexZxid } from './wording';
+
+interface BackDeps {
+  readonly context: Context;
+  readonly clusterId: string;
+  readonly options: BackOptions;
+  readonly run: ImportRun;
+  readonly report: RunReport;
+  readonly signal: AbortSignal;
+}
+
+const NOT_MIGRATED = 'this cluster has not replaced a ZooKeeper ensemble; check --endpoints, or copy its data with `grove export --to`';
+
+/** Implements `grove migrate back`. A failure before the handover cancels the return, so that Grove serves again. */
+export async function returnToZooKeeper(unbound: Context, servers: readonly string[], options: BackOptions): Promise<void> {
+  checkBackOptions(servers, options);
+  parseServerNames(servers, options);
+  unbound.terminal.requireOutput?.('the run has ended; run the command again to learn which system is authoritative');
+  const report = new RunReport(unbound);
+  await report.explainingFailure(unbound, async () => {
+    const { clusterId, context } = await identifyCluster(unbound);
+    try {
+      await interruptibly(context.terminal, async (signal) => {
+        if (options.cancel === true) return cancelOnRequest(context, report, signal);
+        const run = new ImportRun(context, signal);
+        const work = (source: Source): Promise<void> => goBack({ context, clusterId, options, run, report, signal }, source);
+        await withSource(context, servers, { ...options, writes: options.dryRun !== true }, signal, work).finally(() => run.close());
+      });
+    } catch (error) {
+      if (report.stage === 'freezing' && !(error instanceof Superseded))
+        await cancel(context, report, new AbortController().signal).catch((failure: unknown) => {
+          report.warn(`the return could not be cancelled: ${formatError(failure)}`);
+        });
+      throw error;
+    }
+  });
+}
+
+async function goBack(deps: BackDeps, source: Source): Promise<void> {
+  const { options, report, signal } = deps;
+  const destination = await Destination.open(source, options.skipPortCheck !== true, signal);
+  const handoverDeps = { ...deps, destination, allowed: options.allow ?? [] };
+  const isNeeded = await checkCluster(deps, (state, readMs) => checkReturn(handoverDeps, state, readMs));
+  if (options.dryRun === true) return;
+  if (isNeeded) await awaitInstruction(deps);
+  const instructedMs = performance.now();
+  const handedOver = isNeeded ? await handOver(handoverDeps) : null;
+  const before = await listAll(source, signal);
+  await unfence(deps, source);
+
+  const action = options.startCommand === undefined ? 'Start every server now' : 'Running --start-command';
+  report.event('awaiting-start', {}, `ZooKeeper is authoritative, and is not fenced. ${action}.`);
+  await awaitStart(destination, before, options.startCommand, options.startTimeout * 1000, signal);
+  report.stage = 'returned';
+  if (handedOver === null) return report.event('returned', {}, 'Returned: ZooKeeper is authoritative, and serves clients.');
+  const { state, zxid } = handedOver;
+  const startedMs = performance.now();
+  const pauseMs = Math.round(startedMs - instructedMs);
+  const sessions = state.tree.imports.sessions();
+  report.event(
+    'returned',
+    { znodes: state.size, sessions: sessions.length, zxid, pauseMs },
+    `Returned: ZooKeeper is authoritative, with ${counted(state.size, 'znode')} and ${counted(sessions.length, 'imported session')}. New zxids continue above ${hexZxid(zxid)}. Writes paused for about ${pauseMs} ms.`,
+  );
+  await verifyThroughPort(deps, destination, options.clientPort, handedOver);
+  await reportReturnedSessions({ ...deps, source }, sessions, startedMs, options.watchSessions * 1000);
+}
+
+/** Returns false if ZooKeeper is already authoritative. The state is released afterwards, because the handover reads it again. */
+async function checkCluster(
+  { context, report, signal }: BackDeps,
+  check: (state: ExportedState, readMs: number) => Promise<void>,
+): Promise<boolean> {
+  const startMs = performance.now();
+  const { tree } = await downloadState(context, signal);
+  const readMs = performance.now() - startMs;
+  const { phase } = tree.imports;
+  if (phase === 'none') throw new CliError(NOT_MIGRATED);
+  report.stage = phase === 'finished' ? 'serving' : phase === 'exporting' ? 'frozen' : 'unfencing';
+  if (phase === 'importing') {
+    report.event('resumed', {}, 'ZooKeeper is already authoritative, so it only needs to be unfenced and started.');
+    return false;
+  }
+  if (phase === 'exporting') report.event('resumed', {}, 'Resuming an earlier run, which has frozen Grove. Neither system accepts writes.');
+  await check(new ExportedState(tree), readMs);
+  return true;
+}
+
+async function awaitInstruction({ context, options, report, signal }: BackDeps): Promise<void> {
+  const prompt = options.switchWhenReady === true ? '' : '\nType "switch" and press Enter to return to ZooKeeper.';
+  report.event('ready', {}, `Ready to return. Grove is authoritative.${prompt}`);
+  if (options.switchWhenReady === true) return;
+  const confirmation = new Confirmation(context.terminal, (reason) => report.warn(`not switching: ${reason}`));
+  const isConfirmed = await Promise.race([confirmation.next(), context.terminal.interrupted]);
+  signal.throwIfAborted();
+  if (isConfirmed !== true)
+    throw new CliError('standard input ended without the line "switch"; in a script, use --switch-when-ready with --start-command');
+}
+
+async function unfence({ clusterId, run, report }: BackDeps, source: Source): Promise<void> {
+  const placed = await listFences(source);
+  const foreign = foreignFence(placed, clusterId);
+  if (foreign !== null) throw new CliError(`${foreign}; check --endpoints`);
+  await run.commit();
+  await removeFences(placed);
+  report.stage = 'starting-zookeeper';
+}
+
+async function cancelOnRequest(context: Context, report: RunReport, signal: AbortSignal): Promise<void> {
+  const { phase } = (await downloadState(context, signal)).imports;
+  if (phase === 'none') throw new CliError(NOT_MIGRATED);
+  if (phase !== 'importing') return cancel(context, report, signal);
+  report.stage = 'unfencing';
+  throw new CliError('it is too late to cancel; to switch to Grove again, use `grove migrate run`');
+}
+
+/** Takes over from any run in progress, whose freeze or handover can then no longer be applied. */
+async function cancel(context: Context, report: RunReport, signal: AbortSignal): Promise<void> {
+  const run = new ImportRun(context, signal);
+  report.stage = 'handing-over';
+  try {
+    await run.step('claim');
+    await run.step('cancel');
+  } finally {
+    run.close();
+  }
+  report.stage = 'serving';
+  report.event('cancelled', {}, 'The return is cancelled, and Grove accepts writes.');
+}

@@ -1,0 +1,44 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { ImportedSession } from '@grove/wire';
+import type { Context } from '../../client/context';
+import { CliError } from '../../errors/cli-error';
+import type { RunReport } from '../run/run-report';
+import { loadState } from '../source/source';
+import type { Source } from '../source/source';
+import { counted } from '../wording';
+
+/** ZooKeeper expires sessions once per tick, and the shortest timeout is two ticks by default. */
+const EXPIRY_FACTOR = 1.5;
+const POLL_MS = 250;
+
+/**
+ * Reports how many sessions have come back. ZooKeeper's files do not show a reconnection, but a session that outlives its timeout must have
+ * had one. Throws if sessions were watched and none is left.
+ */
+export async function reportReturnedSessions(
+  { context, source, report, signal }: { context: Context; source: Source; report: RunReport; signal: AbortSignal },
+  sessions: readonly ImportedSession[],
+  startedMs: number,
+  limitMs: number,
+): Promise<void> {
+  const watched = sessions.filter(({ timeoutMs }) => EXPIRY_FACTOR * timeoutMs <= limitMs);
+  if (watched.length === 0) return;
+  const endMs = startedMs + EXPIRY_FACTOR * watched.reduce((longest, { timeoutMs }) => Math.max(longest, timeoutMs), 0);
+  const state = await loadState(context, source, true, signal);
+  for (let isLast = false; !isLast; await state.poll(signal)) {
+    context.terminal.progress(
+      `watching ${counted(watched.length, 'session')} for ${Math.max(0, Math.ceil((endMs - performance.now()) / 1000))} s; Ctrl-C exits …`,
+    );
+    await sleep(POLL_MS, undefined, { signal });
+    isLast = performance.now() >= endMs;
+  }
+  const returned = watched.filter(({ id }) => state.session(id) !== null).length;
+  const unwatched = sessions.length - watched.length;
+  const others = unwatched === 0 ? '' : ` The timeouts of ${unwatched} more exceed --watch-sessions.`;
+  report.event(
+    'sessions',
+    { sessions: sessions.length, returned, ended: watched.length - returned, unwatched },
+    `${returned} of ${counted(watched.length, 'imported session')} came back to ZooKeeper.${others}`,
+  );
+  if (returned === 0) throw new CliError('no client has resumed its session; check that the clients can reach ZooKeeper');
+}

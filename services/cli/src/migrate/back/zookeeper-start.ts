@@ -1,0 +1,49 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { DirectoryListing } from '@grove/migration';
+import { CliError } from '../../errors/cli-error';
+import { runOperatorCommand } from '../run/operator-command';
+import { listAll } from './destination';
+import type { Destination } from './destination';
+
+const POLL_MS = 100;
+
+/** Runs the start command, if there is one, and waits until every server serves. `before` lists the files while they were fenced. */
+export async function awaitStart(
+  destination: Destination,
+  before: readonly DirectoryListing[],
+  command: string | undefined,
+  timeoutMs: number,
+  signal: AbortSignal,
+): Promise<void> {
+  const deadline = AbortSignal.timeout(timeoutMs);
+  const ended = AbortSignal.any([signal, deadline]);
+  let waitingFor = '--start-command has not exited';
+  try {
+    if (command !== undefined) await runOperatorCommand('--start-command', command, ended);
+    for (
+      let idle = await idleServers(destination, before, signal);
+      idle.length > 0;
+      idle = await idleServers(destination, before, signal)
+    ) {
+      waitingFor = `${idle.join(', ')} did not start serving; see ZooKeeper's log`;
+      await sleep(POLL_MS, undefined, { signal: ended });
+    }
+  } catch (error) {
+    throw deadline.aborted ? new CliError(`ZooKeeper was not confirmed as running within --start-timeout: ${waitingFor}`) : error;
+  }
+}
+
+/** A server whose client port cannot be asked shows its start by joining an election or by writing a log. */
+async function idleServers({ source, evidence }: Destination, before: readonly DirectoryListing[], signal: AbortSignal): Promise<string[]> {
+  const [zxids, listings, writers] = await Promise.all([
+    evidence.servedZxids(),
+    listAll(source, signal),
+    Promise.all(source.servers.map((server) => server.logWriters())),
+  ]);
+  const hasStarted = (at: number): boolean => {
+    if (evidence.canAsk(at)) return typeof zxids[at] === 'number';
+    const [now, then] = [listings[at], before[at]];
+    return now?.epoch !== then?.epoch || now?.logs.at(-1) !== then?.logs.at(-1) || writers[at]?.length !== 0;
+  };
+  return source.servers.filter((_, at) => !hasStarted(at)).map(({ files }) => files.label);
+}

@@ -1,0 +1,38 @@
+import { parseArgs } from 'node:util';
+import { zooKeeperOf } from './ensemble';
+import { InterruptedMigrations } from './interruptions';
+
+/**
+ * Usage: `node test/dist/migration/interruptions-main.js [--seeds N] [--from S] [--servers 1|3]`. Each seed interrupts both directions once.
+ * Consecutive seeds interrupt at consecutive points, and by default there are enough seeds for all points.
+ */
+async function main(): Promise<void> {
+  const { values } = parseArgs({
+    options: { seeds: { type: 'string' }, from: { type: 'string', default: '1' }, servers: { type: 'string', default: '3' } },
+  });
+  const found = zooKeeperOf('3.9');
+  if ('missing' in found) throw new Error(found.missing);
+  const migrations = await InterruptedMigrations.start(found.classPath, Number(values.servers));
+  let hasFailed = true;
+  try {
+    await migrations.complete('run');
+    await migrations.complete('back');
+    const points = { run: await migrations.complete('run'), back: await migrations.complete('back') };
+    const seeds = Number(values.seeds ?? Math.max(points.run.length, points.back.length));
+    console.log(`${points.run.length} points on the way to Grove, and ${points.back.length} on the way back`);
+    for (let seed = Number(values.from); seed < Number(values.from) + seeds; seed += 1) {
+      for (const direction of ['run', 'back'] as const)
+        console.log(`seed ${seed}, ${direction}: ${await migrations.interrupt(direction, 1 + (seed % points[direction].length), seed)}`);
+    }
+    const { writers } = migrations;
+    console.log(`${writers.countOf('ZooKeeper')} writes in ZooKeeper, ${writers.countOf('Grove')} in Grove\n${seeds} seeds, 0 violations`);
+    hasFailed = false;
+  } finally {
+    await migrations.close(hasFailed);
+  }
+}
+
+main().catch((error: unknown) => {
+  console.error(error);
+  process.exitCode = 1;
+});
