@@ -9,7 +9,7 @@ import { exitNow } from './process/exit-now';
 import { logConnectionCap, openFiles } from './process/open-files';
 import { unsupportedPlatformReason } from './process/platform-limits';
 import { STOP_SIGNALS, stopRequestHandler } from './process/stop-signals';
-import { inlineMore } from './process/v8-settings';
+import { inlineMore, setImporting } from './process/v8-settings';
 import { version } from './version';
 
 /**
@@ -64,7 +64,11 @@ export function runReplica(deps: Omit<ReplicaDeps, 'exit'>): void {
   // Attach an empty handler so that Node.js does not report an unhandled rejection. `replica.start` awaits this promise later and handles
   // the error.
   stores.catch(() => undefined);
-  const replica = new Replica(configuration, { ...deps, openStores: () => stores, exit: exitNow, onReady }, logger);
+  const replica = new Replica(
+    configuration,
+    { ...deps, openStores: () => stores, exit: exitNow, onReady, onImporting: setImporting },
+    logger,
+  );
   stopOnSignals(replica, configuration.shutdownTimeoutMs, logger, fail);
 
   replica.start().catch((error: unknown) => fail('failed to start the replica', error));

@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { inlineMore, setUpV8 } from './v8-settings';
+import { inlineMore, setImporting, setUpV8 } from './v8-settings';
 
 const appliedFlags: string[] = [];
 jest.mock('node:v8', () => ({ setFlagsFromString: (flag: string) => appliedFlags.push(flag) }));
@@ -47,8 +47,12 @@ const NEW_SPACE_BYTES = `
   process.stdout.write(String(v8.getHeapSpaceStatistics().find((space) => space.space_name === 'new_space').space_size));
 `;
 
-test('the flags keep the young generation small when set at run time', () => {
+test('the flags keep the young generation small when set at run time, except during an import', () => {
   const bytes = (...flags: string[]): number => Number(node('--eval', NEW_SPACE_BYTES, '--', ...flags).stdout);
   expect(bytes()).toBeGreaterThan(8 * 1024 * 1024);
+  expect(bytes(...appliedFlags)).toBeLessThanOrEqual(4 * 1024 * 1024);
+  setImporting(true);
+  expect(bytes(...appliedFlags)).toBeGreaterThan(8 * 1024 * 1024);
+  setImporting(false);
   expect(bytes(...appliedFlags)).toBeLessThanOrEqual(4 * 1024 * 1024);
 });

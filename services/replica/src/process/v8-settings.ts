@@ -21,6 +21,8 @@ const countsCalls = Number.parseInt(process.versions.v8, 10) >= 12;
  * larger size only costs memory. See DESIGN.md, "Garbage collection".
  */
 const NEW_SPACE_GROWTH_FACTOR = 1;
+/** V8's default. */
+const IMPORT_NEW_SPACE_GROWTH_FACTOR = 2;
 
 /**
  * V8's inlining limits in bytes of bytecode, per function and in total (defaults 460 and 920). Applying a write calls about fifty small
@@ -35,8 +37,16 @@ const INLINED_TOGETHER_BYTES_MAX = 3_000;
  */
 export function setUpV8(): void {
   setFlagsFromString(`--heap-growing-percent=${HEAP_GROWTH_PERCENT}`);
-  setFlagsFromString(`--semi-space-growth-factor=${NEW_SPACE_GROWTH_FACTOR}`);
+  setImporting(false);
   if (!countsCalls) setFlagsFromString(`--interrupt-budget=${INTERRUPT_BUDGET_BYTES}`);
+}
+
+/**
+ * Lets the young generation grow during an import from ZooKeeper. A decoded batch fills the initial size, so it would survive every minor
+ * collection and move to the old generation. V8 shrinks the young generation again when the process allocates little.
+ */
+export function setImporting(isImporting: boolean): void {
+  setFlagsFromString(`--semi-space-growth-factor=${isImporting ? IMPORT_NEW_SPACE_GROWTH_FACTOR : NEW_SPACE_GROWTH_FACTOR}`);
 }
 
 /**
