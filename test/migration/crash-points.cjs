@@ -1,6 +1,6 @@
 /**
- * Preloaded into `grove migrate`. Numbers the moments around everything that changes ZooKeeper or the cluster, prints each as an event, and
- * sends the process CRASH_SIGNAL at the moment CRASH_AT.
+ * Preloaded into `grove migrate`. Names the moments around everything that changes ZooKeeper or the cluster, and prints each as an event.
+ * Sends the process CRASH_SIGNAL when it reaches the moment CRASH_AT for the CRASH_COUNT'th time.
  */
 const { writeSync } = require('node:fs');
 const files = require('node:fs/promises');
@@ -10,9 +10,11 @@ const { StateImporter } = require('@grove/client/dist/state-importer');
 const commands = require('../../services/cli/dist/migrate/run/operator-command');
 
 let count = 0;
+/** Tells apart the batches before and after ZooKeeper's stop, for example. */
+let lastStep = 'the start';
 
 async function reach(point) {
-  const isCrash = ++count === Number(process.env.CRASH_AT);
+  const isCrash = point === process.env.CRASH_AT && ++count === Number(process.env.CRASH_COUNT);
   writeSync(1, `${JSON.stringify({ event: 'point', point, isCrash })}\n`);
   if (!isCrash) return;
   process.kill(process.pid, process.env.CRASH_SIGNAL);
@@ -23,12 +25,13 @@ async function reach(point) {
 function surround(owner, method, nameOf) {
   const original = owner[method];
   owner[method] = async function (...args) {
-    const name = nameOf(...args);
-    if (name === null) return original.apply(this, args);
+    const step = nameOf(...args);
+    if (step === null) return original.apply(this, args);
+    const name = step === 'batch' ? `a batch that follows ${lastStep}` : (lastStep = step);
     await reach(`before ${name}`);
     const result = original.apply(this, args);
     result.catch(() => undefined);
-    if (method === 'send' && name !== 'batch') await sleep(1).then(() => reach(`during ${name}`));
+    if (method === 'send' && step !== 'batch') await sleep(1).then(() => reach(`during ${name}`));
     await result;
     await reach(`after ${name}`);
     return result;

@@ -18,11 +18,12 @@ async function main(): Promise<void> {
     await migrations.complete('run');
     await migrations.complete('back');
     const points = { run: await migrations.complete('run'), back: await migrations.complete('back') };
-    const seeds = Number(values.seeds ?? Math.max(points.run.length, points.back.length));
-    console.log(`${points.run.length} points on the way to Grove, and ${points.back.length} on the way back`);
+    const [there, back] = [new Set(points.run).size, new Set(points.back).size];
+    const seeds = Number(values.seeds ?? Math.max(there, back));
+    console.log(`${there} points on the way to Grove, and ${back} on the way back`);
     for (let seed = Number(values.from); seed < Number(values.from) + seeds; seed += 1) {
       for (const direction of ['run', 'back'] as const)
-        console.log(`seed ${seed}, ${direction}: ${await migrations.interrupt(direction, 1 + (seed % points[direction].length), seed)}`);
+        console.log(`seed ${seed}, ${direction}: ${await migrations.interrupt(direction, points[direction], seed)}`);
     }
     const { writers } = migrations;
     console.log(`${writers.countOf('ZooKeeper')} writes in ZooKeeper, ${writers.countOf('Grove')} in Grove\n${seeds} seeds, 0 violations`);

@@ -59,11 +59,14 @@ export class InterruptedMigrations {
     return events.flatMap(({ point }) => (typeof point === 'string' ? point : []));
   }
 
-  /** Interrupts the command at its `at`th point, adds the faults of the seed, and runs it again. Returns what happened. */
-  async interrupt(direction: Direction, at: number, seed: number): Promise<string> {
+  /** Interrupts the command at the seed's point, adds the seed's faults, and runs it again. Returns what happened. */
+  async interrupt(direction: Direction, points: readonly string[], seed: number): Promise<string> {
     const random = new SeededRandom(seed, direction === 'run' ? 1 : 2);
     const signal = random.pick(['SIGKILL', 'SIGKILL', 'SIGINT']);
-    const { events } = await this.command(direction, { CRASH_AT: String(at), CRASH_SIGNAL: signal });
+    const distinct = [...new Set(points)];
+    const at = distinct[seed % distinct.length] ?? '';
+    const count = 1 + random.below(points.filter((each) => each === at).length);
+    const { events } = await this.command(direction, { CRASH_AT: at, CRASH_COUNT: String(count), CRASH_SIGNAL: signal });
     const point = events.find(({ isCrash }) => isCrash === true)?.['point'];
     const steps = [typeof point === 'string' ? `${signal} ${point}` : 'not interrupted'];
     if (random.chance(0.4)) {

@@ -91,16 +91,18 @@ suite(`a migration and its return${'missing' in found ? ` (${found.missing})` : 
   ];
 
   function start(...args: string[]): MigrateProcess {
-    commands.push(new MigrateProcess(cluster.endpoints(), args, () => undefined));
-    return commands.at(-1)!;
+    const command = new MigrateProcess(cluster.endpoints(), args, () => undefined);
+    commands.push(command);
+    return command;
   }
 
   /** Starts another server, on a port of its own, on these directories. */
   async function expectStartToFail(dataDir: string): Promise<void> {
     const [port] = await freePorts(1);
-    const args = ['-cp', classPath, 'org.apache.zookeeper.server.ZooKeeperServerMain', join(ensemble.directory, 'other.cfg')];
+    const configFile = join(ensemble.directory, 'other.cfg');
+    const args = ['-cp', classPath, 'org.apache.zookeeper.server.ZooKeeperServerMain', configFile];
     const config = [`dataDir=${dataDir}`, `dataLogDir=${server.dataLogDir}`, 'clientPortAddress=127.0.0.1', `clientPort=${port}`];
-    writeFileSync(args.at(-1)!, [...config, 'admin.enableServer=false'].join('\n'));
+    writeFileSync(configFile, [...config, 'admin.enableServer=false'].join('\n'));
     const other = new ServerProcess({ name: 'ZooKeeper', file: 'java', args, logFile: join(ensemble.directory, 'other.log') });
     try {
       expect(await until('ZooKeeper exits', WAIT_MS, () => other.exitStatus)).toMatchObject({ code: 1 });
@@ -111,10 +113,10 @@ suite(`a migration and its return${'missing' in found ? ` (${found.missing})` : 
 
   beforeAll(async () => {
     ensemble = await ZooKeeperEnsemble.start({ classPath, size: 1, separatesLogs: () => true });
-    server = ensemble.members[0]!;
+    [server] = ensemble.members as [EnsembleMember];
     [rehearsalPort = 0] = await freePorts(1);
     const env = {
-      ...{ GROVE_ZOOKEEPER: 'true', GROVE_ZOOKEEPER_AWAIT_MIGRATION: 'true', GROVE_ZOOKEEPER_PORT: server.endpoint.split(':')[1]! },
+      ...{ GROVE_ZOOKEEPER: 'true', GROVE_ZOOKEEPER_AWAIT_MIGRATION: 'true', GROVE_ZOOKEEPER_PORT: server.endpoint.split(':')[1] ?? '' },
       ...{
         GROVE_ZOOKEEPER_REHEARSAL_PORT: String(rehearsalPort),
         GROVE_SESSION_TIMEOUT_MIN_MS: '1000',
@@ -255,10 +257,7 @@ suite(`a migration and its return${'missing' in found ? ` (${found.missing})` : 
     'a server that loaded the old snapshot cannot start after the return, and the old files are not imported again',
     async () => {
       const directory = join(server.dataDir, 'version-2');
-      const replaced = join(
-        directory,
-        readdirSync(directory).find((name) => name.startsWith('replaced-'))!,
-      );
+      const replaced = join(directory, readdirSync(directory).find((name) => name.startsWith('replaced-')) ?? '');
       const stale = join(ensemble.directory, 'stale');
       cpSync(replaced, join(stale, 'version-2'), { recursive: true });
       await expectStartToFail(stale);

@@ -65,6 +65,7 @@ async function goBack(deps: BackDeps, source: Source): Promise<void> {
   const instructedMs = performance.now();
   const handedOver = isNeeded ? await handOver(handoverDeps) : null;
   const before = await listAll(source, signal);
+  const unfencedMs = performance.now();
   await unfence(deps, source);
 
   const action = options.startCommand === undefined ? 'Start every server now' : 'Running --start-command';
@@ -82,7 +83,7 @@ async function goBack(deps: BackDeps, source: Source): Promise<void> {
     `Returned: ZooKeeper is authoritative, with ${counted(state.size, 'znode')} and ${counted(sessions.length, 'imported session')}. New zxids continue above ${hexZxid(zxid)}. Writes paused for about ${pauseMs} ms.`,
   );
   await verifyThroughPort(deps, destination, options.clientPort, handedOver);
-  await reportReturnedSessions({ ...deps, source }, sessions, startedMs, options.watchSessions * 1000);
+  await reportReturnedSessions({ ...deps, source }, sessions, { unfencedMs, startedMs }, options.watchSessions * 1000);
 }
 
 /** Returns false if ZooKeeper is already authoritative. The state is released afterwards, because the handover reads it again. */

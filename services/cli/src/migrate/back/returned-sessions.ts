@@ -12,27 +12,30 @@ const EXPIRY_FACTOR = 1.5;
 const POLL_MS = 250;
 
 /**
- * Reports how many sessions have come back. ZooKeeper's files do not show a reconnection, but a session that outlives its timeout must have
- * had one. Throws if sessions were watched and none is left.
+ * Reports how many sessions have come back. ZooKeeper's files do not show a reconnection, but a session that outlives its timeout, or is
+ * closed before it could expire, must have had one. Throws if sessions were watched and none is left.
  */
 export async function reportReturnedSessions(
   { context, source, report, signal }: { context: Context; source: Source; report: RunReport; signal: AbortSignal },
   sessions: readonly ImportedSession[],
-  startedMs: number,
+  { unfencedMs, startedMs }: { readonly unfencedMs: number; readonly startedMs: number },
   limitMs: number,
 ): Promise<void> {
   const watched = sessions.filter(({ timeoutMs }) => EXPIRY_FACTOR * timeoutMs <= limitMs);
   if (watched.length === 0) return;
   const endMs = startedMs + EXPIRY_FACTOR * watched.reduce((longest, { timeoutMs }) => Math.max(longest, timeoutMs), 0);
   const state = await loadState(context, source, true, signal);
-  for (let isLast = false; !isLast; await state.poll(signal)) {
-    context.terminal.progress(
-      `watching ${counted(watched.length, 'session')} for ${Math.max(0, Math.ceil((endMs - performance.now()) / 1000))} s; Ctrl-C exits …`,
-    );
+  const closedEarly = new Set<bigint>();
+  for (let isLast = false; !isLast;) {
+    const leftSeconds = Math.max(0, Math.ceil((endMs - performance.now()) / 1000));
+    context.terminal.progress(`watching ${counted(watched.length, 'session')} for ${leftSeconds} s; Ctrl-C exits …`);
     await sleep(POLL_MS, undefined, { signal });
     isLast = performance.now() >= endMs;
+    await state.poll(signal);
+    const elapsedMs = performance.now() - unfencedMs;
+    for (const { id, timeoutMs } of watched) if (elapsedMs < timeoutMs && state.session(id) === null) closedEarly.add(id);
   }
-  const returned = watched.filter(({ id }) => state.session(id) !== null).length;
+  const returned = watched.filter(({ id }) => closedEarly.has(id) || state.session(id) !== null).length;
   const unwatched = sessions.length - watched.length;
   const others = unwatched === 0 ? '' : ` The timeouts of ${unwatched} more exceed --watch-sessions.`;
   report.event(

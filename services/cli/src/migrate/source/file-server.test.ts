@@ -36,6 +36,7 @@ test("the file server serves only ZooKeeper's files", async () => {
     { type: 'open', path: directory, logDirectory: null },
     { type: 'list' },
     ...[read('log.1'), read('log.2'), read('notes'), read('../version-2/log.1'), read('log.1', -1)],
+    { type: 'apply', change: { type: 'fence', fence: { name: 'log.7fff000000000000', clusterId: '' } } },
     { type: 'open', path: join(directory, 'version-2', 'notes'), logDirectory: null },
   ];
   const decoder = new ReplyDecoder();
@@ -50,6 +51,7 @@ test("the file server serves only ZooKeeper's files", async () => {
     "notes is not one of ZooKeeper's data files",
     "../version-2/log.1 is not one of ZooKeeper's data files",
     expect.stringContaining('cannot read 10 bytes at offset -1'),
+    expect.stringContaining('without --writable'),
     expect.stringContaining('has no dataDir setting'),
   ]);
 });
