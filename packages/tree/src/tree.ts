@@ -58,8 +58,6 @@ const NO_IDENTITIES: readonly string[] = [];
 const ANYONE: ReadCaller = { sessionId: 0, identities: NO_IDENTITIES };
 const ZXID_MAX = Number.MAX_SAFE_INTEGER;
 const INT32_MAX = 0x7fffffff;
-const IMPORT_UNFINISHED = 'the cluster accepts no writes until the migration from ZooKeeper has finished; see grove migrate run';
-const EXPORTING = 'the cluster accepts no writes while it returns its state to ZooKeeper; see grove migrate back';
 
 /**
  * The replicated state machine: znodes, sessions, stored responses, the last entry applied from each replica, and the change history. The
@@ -635,7 +633,7 @@ export class Tree implements TreeApi {
       const closesOwnSession = operation.field === OperationField.close && session?.zookeeperId === null;
       if (!closesOwnSession) {
         code = ErrorCode.NOTREADONLY;
-        commands.reason = this.state.imports.phase === 'importing' ? IMPORT_UNFINISHED : EXPORTING;
+        commands.reason = this.state.imports.whyNotWritable;
       }
     }
     if (code === ErrorCode.OK && this.state.featureLevel < (OPERATION_LEVELS[operation.field] ?? 0)) code = ErrorCode.UNIMPLEMENTED;

@@ -149,7 +149,7 @@ export interface ImportsApi {
   readonly phase: ImportPhase;
   /** The zxid at which the import finished, or 0. Every imported zxid is lower. */
   readonly finishedZxid: number;
-  /** The zxid of ZooKeeper's last transaction before the finish. It is 0 if the import finished below feature level 5. */
+  /** ZooKeeper's last zxid at the finish, or after a handover the zxid of the snapshot that it got. It is 0 below feature level 5. */
   readonly lastSourceZxid: number;
   /** Returns the reason why this cluster accepts no further batch of any run, or null. */
   whyClosed(): string | null;

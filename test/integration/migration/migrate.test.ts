@@ -174,7 +174,10 @@ suite(`grove migrate with a real ZooKeeper${'missing' in found ? ` (${found.miss
       expect(await migrate(spare, 'verify', '--drop-sessions', copy)).toMatchObject({ code: 0 });
       await create('/app/later');
       const differing = await migrate(spare, 'verify', '--drop-sessions', config);
-      expect([differing.code, differing.out]).toEqual([1, expect.stringContaining('/app/later: missing in Grove')]);
+      expect([differing.code, differing.out]).toEqual([
+        1,
+        expect.stringContaining('/app/later: ZooKeeper has created it after the switch'),
+      ]);
     },
     TEST_MS,
   );

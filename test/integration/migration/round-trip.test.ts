@@ -1,4 +1,4 @@
-import { cpSync, readdirSync, writeFileSync } from 'node:fs';
+import { cpSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { connect as connectTcp, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { status } from '@grove/client';
@@ -178,7 +178,10 @@ suite(`a migration and its return${'missing' in found ? ` (${found.missing})` : 
       run.requestSwitch();
       await run.event('awaiting-stop');
       await run.kill();
-      expect(fences()).toHaveLength(1);
+      expect(await migrate('check', server.configFile)).toMatchObject({
+        code: 1,
+        out: expect.stringContaining('blocker [fenced]') as string,
+      });
       expect(await migrate('unfence', server.configFile)).toMatchObject({
         code: 0,
         out: expect.stringContaining('Unfenced 1 server') as string,
@@ -293,8 +296,36 @@ suite(`a migration and its return${'missing' in found ? ` (${found.missing})` : 
       cluster.startAll();
       await cluster.waitReady();
       const verified = await migrate('verify', server.configFile);
-      expect([verified.code, verified.out]).toEqual([1, expect.stringContaining('has logged transactions after the switch')]);
+      expect([verified.code, verified.out]).toEqual([1, expect.stringContaining('/app: ZooKeeper has changed its data after the switch')]);
       expect(await migrate('back', server.configFile, '--dry-run', '--allow', 'ttl')).toEqual(failure(/--allow later-writes/));
+    },
+    TEST_MS,
+  );
+
+  test(
+    'a resumed return starts only servers that have the returned state, and can write it again if they are lost',
+    async () => {
+      const args = [
+        'back',
+        server.configFile,
+        '--allow',
+        'ttl',
+        '--allow',
+        'later-writes',
+        '--switch-when-ready',
+        '--start-command',
+        'false',
+      ];
+      expect(await migrate(...args)).toEqual(failure(/--start-command exited.*ZooKeeper is authoritative/));
+      for (const directory of [server.dataDir, server.dataLogDir].map((each) => join(each, 'version-2')))
+        for (const name of readdirSync(directory)) rmSync(join(directory, name), { recursive: true });
+      expect(await migrate(...args)).toEqual(failure(/only 0 of these 1 servers have it.*--allow lost-return/));
+      expect(await migrate(...args, '--allow', 'lost-return')).toEqual(failure(/--start-command exited.*ZooKeeper is authoritative/));
+      ensemble.launch(server);
+      await ensemble.untilServing();
+      holder = await resume(holder);
+      const reply = await holder.client.request({ type: 'getData', path: '/app', watch: false });
+      expect(reply?.result?.type === 'getData' && Buffer.from(reply.result.data ?? []).toString()).toBe('Grove');
     },
     TEST_MS,
   );

@@ -14,7 +14,7 @@ export interface PossibleMembership {
 
 export const IF_REMOVED =
   'If the other servers have been removed from the ensemble, give the current zoo.cfg and pass --allow removed-servers.';
-const NO_LOG = 'has no transaction log: it was wiped, or its dataLogDir was not given';
+const NO_LOG = 'has no transaction log: it has logged nothing yet, it was wiped, or its dataLogDir was not given';
 
 /**
  * Every acknowledged write is in the most recent log of any quorum. Returns null if the servers form a quorum of every possible membership,

@@ -8,7 +8,9 @@ import { counterOf, epochOf, zxidOf } from '../zxid';
 export interface DirectoryListing {
   readonly id: number | null;
   readonly logs: readonly string[];
-  readonly hasSnapshot: boolean;
+  /** The zxid of the newest snapshot. */
+  readonly snapshotZxid: number | null;
+  readonly acceptedEpoch: number;
   /** The highest epoch that the server has accepted or has a file from. It grows with every election. */
   readonly epoch: number;
 }
@@ -18,18 +20,20 @@ export async function listDirectories(server: ServerFiles, signal: AbortSignal):
   const files = await reader.list();
   const [logs, snapshots] = [logsAmong(files), snapshotsAmong(files)];
   const newestZxid = Math.max(logs.at(-1)?.zxid ?? 0, snapshots.at(-1)?.zxid ?? 0);
+  const acceptedEpoch = (await readNumber(reader, files, 'acceptedEpoch')) ?? 0;
   return {
     id: await readNumber(reader, files, 'myid'),
     logs: logs.map(({ name }) => name),
-    hasSnapshot: snapshots.length > 0,
-    epoch: Math.max((await readNumber(reader, files, 'acceptedEpoch')) ?? 0, epochOf(newestZxid)),
+    snapshotZxid: snapshots.at(-1)?.zxid ?? null,
+    acceptedEpoch,
+    epoch: Math.max(acceptedEpoch, epochOf(newestZxid)),
   };
 }
 
 /**
  * Returns the zxid for a snapshot of Grove's state at `groveZxid`. It is in a later epoch than any zxid that a client can have seen, or
- * ZooKeeper would refuse that client. It keeps the counter, because servers take two snapshots with one zxid for the same state.
+ * ZooKeeper would refuse that client. It grows with Grove's zxid, because of two snapshots, the one with the higher zxid counts as newer.
  */
 export function snapshotZxidFor(groveZxid: number, servers: readonly DirectoryListing[]): number {
-  return zxidOf(Math.max(epochOf(groveZxid), ...servers.map(({ epoch }) => epoch)) + 1, counterOf(groveZxid));
+  return zxidOf(Math.max(epochOf(groveZxid), ...servers.map(({ acceptedEpoch }) => acceptedEpoch)) + 1, counterOf(groveZxid));
 }

@@ -76,8 +76,8 @@ test('nothing is installed from a corrupted upload, or without the fence', async
 
 test("a snapshot's zxid is in a later epoch than Grove's and the servers'", async () => {
   const listing = await listDirectories((await fencedServer()).files, new AbortController().signal);
-  expect(listing).toEqual({ id: 1, logs: ['log.100000001'], hasSnapshot: true, epoch: 1 });
-  expect([snapshotZxidFor(zxidOf(2, 5), [listing]), snapshotZxidFor(zxidOf(2, 5), [{ ...listing, epoch: 7 }])]).toEqual([
+  expect(listing).toEqual({ id: 1, logs: ['log.100000001'], snapshotZxid: 0, acceptedEpoch: 1, epoch: 1 });
+  expect([snapshotZxidFor(zxidOf(2, 5), [listing]), snapshotZxidFor(zxidOf(2, 5), [{ ...listing, acceptedEpoch: 7 }])]).toEqual([
     zxidOf(3, 5),
     zxidOf(8, 5),
   ]);

@@ -54,7 +54,7 @@ export class ImportExecutor {
     return sourceZxid < appliedZxid ? null : `the cluster's zxid ${appliedZxid} is not above ZooKeeper's zxid ${sourceZxid}`;
   }
 
-  private applyStep({ runId, sequence, changes, finish }: ImportBatch, step: ExportStep): string | null {
+  private applyStep({ runId, sequence, changes, finish, lastSourceZxid = 0 }: ImportBatch, step: ExportStep): string | null {
     const { imports } = this.state;
     if (imports.phase === 'none') return NOT_IMPORTED;
     if (changes.length > 0 || finish) return 'export_step cannot be combined with changes or finish';
@@ -70,7 +70,7 @@ export class ImportExecutor {
     // ZooKeeper gives their locks to others after one timeout, so these sessions must not be renewed here.
     this.endOwnSessions();
     imports.finishedZxid = 0;
-    imports.lastSourceZxid = 0;
+    imports.lastSourceZxid = lastSourceZxid;
     return null;
   }
 

@@ -266,9 +266,10 @@ describe('the return to ZooKeeper', () => {
   test("the handover ends the cluster's own sessions, and another import can follow", () => {
     const { importer, step } = switched();
     const own = importer.open();
-    expect([step('claim', 1), step('freeze'), step('handOver')]).toEqual(['ok', 'ok', 'ok']);
+    expect([step('claim', 1), step('freeze')]).toEqual(['ok', 'ok']);
+    expect(importer.send([], { runId: 8, sourceZxid: 0, exportStep: 'handOver', lastSourceZxid: 2 ** 40 })).toBe('ok');
     expect([importer.tree.session(own), importer.tree.imports.sessions().length]).toEqual([undefined, 1]);
-    expect(importer.tree.imports).toMatchObject({ phase: 'importing', finishedZxid: 0, lastSourceZxid: 0 });
+    expect(importer.tree.imports).toMatchObject({ phase: 'importing', finishedZxid: 0, lastSourceZxid: 2 ** 40 });
     expect(step('cancel')).toContain('handed the state over');
     expect(importer.send([put('/a')], { runId: 9, sequence: 1, finish: true })).toBe('ok');
   });

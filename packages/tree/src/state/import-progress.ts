@@ -11,11 +11,19 @@ export class ImportProgress {
   sequence = 0;
   /** The zxid of the last batch, once the import has finished. */
   finishedZxid = 0;
-  /** ZooKeeper's last transaction before the finish, or 0 if unknown. It is stored apart from the other fields, from feature level 5. */
+  /** ZooKeeper's zxid at the last finish or handover, or 0 if unknown. It is stored apart from the other fields, from feature level 5. */
   lastSourceZxid = 0;
   /** The last number given to an imported session as its ID, or to an imported znode as its creation ordinal. */
   lastSessionId = 0;
   lastOrdinal = 0;
+
+  /** The message for a write that is refused during a migration. */
+  get whyNotWritable(): string {
+    if (this.phase === 'exporting') return 'the cluster accepts no writes while it returns its state to ZooKeeper; see grove migrate back';
+    return this.lastSourceZxid === 0
+      ? 'the cluster accepts no writes until the migration from ZooKeeper has finished; see grove migrate run'
+      : 'the cluster has returned its state to ZooKeeper, and accepts no writes; use ZooKeeper, or switch again with grove migrate run';
+  }
 
   /** Adds nothing before an import, so that the digest equals that of earlier releases. */
   hashInto(hasher: ItemHasher): void {

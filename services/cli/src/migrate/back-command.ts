@@ -5,7 +5,9 @@ import type { BackOptions } from './back/back-options';
 import { Destination, listAll } from './back/destination';
 import { ExportedState } from './back/exported-state';
 import { checkReturn, handOver } from './back/handover';
+import type { HandoverDeps } from './back/handover';
 import { verifyThroughPort } from './back/port-verification';
+import { whyNotReturnedTo } from './back/returned-files';
 import { reportReturnedSessions } from './back/returned-sessions';
 import { awaitStart } from './back/zookeeper-start';
 import { downloadState } from './cluster/download-state';
@@ -58,12 +60,11 @@ export async function returnToZooKeeper(unbound: Context, servers: readonly stri
 async function goBack(deps: BackDeps, source: Source): Promise<void> {
   const { options, report, signal } = deps;
   const destination = await Destination.open(source, options.skipPortCheck !== true, signal);
-  const handoverDeps = { ...deps, destination, allowed: options.allow ?? [] };
-  const isNeeded = await checkCluster(deps, (state, readMs) => checkReturn(handoverDeps, state, readMs));
+  const handoverDeps = await checkCluster(deps, destination);
   if (options.dryRun === true) return;
-  if (isNeeded) await awaitInstruction(deps);
+  if (handoverDeps !== null) await awaitInstruction(deps);
   const instructedMs = performance.now();
-  const handedOver = isNeeded ? await handOver(handoverDeps) : null;
+  const handedOver = handoverDeps === null ? null : await handOver(handoverDeps);
   const before = await listAll(source, signal);
   const unfencedMs = performance.now();
   await unfence(deps, source);
@@ -86,29 +87,35 @@ async function goBack(deps: BackDeps, source: Source): Promise<void> {
   await reportReturnedSessions({ ...deps, source }, sessions, { unfencedMs, startedMs }, options.watchSessions * 1000);
 }
 
-/** Returns false if ZooKeeper is already authoritative. The state is released afterwards, because the handover reads it again. */
-async function checkCluster(
-  { context, report, signal }: BackDeps,
-  check: (state: ExportedState, readMs: number) => Promise<void>,
-): Promise<boolean> {
+/** Returns null if ZooKeeper already has the state. The downloaded state is released, because the handover reads it again. */
+async function checkCluster(deps: BackDeps, destination: Destination): Promise<HandoverDeps | null> {
+  const { context, options, report, signal } = deps;
+  const allowed = options.allow ?? [];
   const startMs = performance.now();
-  const { tree } = await downloadState(context, signal);
+  const { tree, imports } = await downloadState(context, signal);
   const readMs = performance.now() - startMs;
-  const { phase } = tree.imports;
-  if (phase === 'none') throw new CliError(NOT_MIGRATED);
-  report.stage = phase === 'finished' ? 'serving' : phase === 'exporting' ? 'frozen' : 'unfencing';
-  if (phase === 'importing') {
+  if (imports.phase === 'none') throw new CliError(NOT_MIGRATED);
+  const lost = whyNotReturnedTo(destination.listings, imports);
+  if (lost !== null && !allowed.includes('lost-return'))
+    throw new CliError(
+      `${lost}. If that ensemble is gone for good, --allow lost-return writes Grove's state again, without any later write of ZooKeeper`,
+    );
+  if (imports.phase === 'importing' && lost === null) {
+    report.stage = 'unfencing';
     report.event('resumed', {}, 'ZooKeeper is already authoritative, so it only needs to be unfenced and started.');
-    return false;
+    return null;
   }
-  if (phase === 'exporting') report.event('resumed', {}, 'Resuming an earlier run, which has frozen Grove. Neither system accepts writes.');
-  await check(new ExportedState(tree), readMs);
-  return true;
+  if (lost === null) report.stage = imports.phase === 'finished' ? 'serving' : 'frozen';
+  if (imports.phase === 'exporting')
+    report.event('resumed', {}, 'Resuming an earlier run, which has frozen Grove. Neither system accepts writes.');
+  const handoverDeps = { ...deps, destination, allowed, isRepeated: lost !== null };
+  await checkReturn(handoverDeps, new ExportedState(tree), readMs);
+  return handoverDeps;
 }
 
 async function awaitInstruction({ context, options, report, signal }: BackDeps): Promise<void> {
   const prompt = options.switchWhenReady === true ? '' : '\nType "switch" and press Enter to return to ZooKeeper.';
-  report.event('ready', {}, `Ready to return. Grove is authoritative.${prompt}`);
+  report.event('ready', {}, `Ready to return.${prompt}`);
   if (options.switchWhenReady === true) return;
   const confirmation = new Confirmation(context.terminal, (reason) => report.warn(`not switching: ${reason}`));
   const isConfirmed = await Promise.race([confirmation.next(), context.terminal.interrupted]);

@@ -6,6 +6,7 @@ import { SEVERITY_COLORS } from './check/assessment';
 import type { Setting } from './check/assessment';
 import { surveyData } from './check/data-survey';
 import { interruptibly } from './interruption';
+import { listFences } from './source/fences';
 import { Selection } from './source/selection';
 import { loadState, withSource } from './source/source';
 import type { SourceOptions } from './source/source';
@@ -19,6 +20,11 @@ export function checkMigration(context: Context, servers: readonly string[], opt
       const state = await loadState(context, source, false, signal);
       const survey = await surveyData(new Selection(state, false), terminal, signal);
       const { settings, findings } = await assess(source, state, survey);
+      const [placed] = await listFences(source);
+      if (placed !== undefined) {
+        const message = `${placed.server.files.label} is fenced for the Grove cluster ${placed.fence.clusterId}, so it cannot start or elect a leader. Unless Grove has taken over, run \`grove migrate unfence\``;
+        findings.unshift({ severity: 'blocker', topic: 'fenced', message });
+      }
       const blockers = findings.filter(({ severity }) => severity === 'blocker').length;
       const { znodes, sessions, kinds, dataBytes, largest, memoryBytes } = survey;
       if (context.output === 'json') {

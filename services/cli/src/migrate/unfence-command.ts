@@ -1,13 +1,16 @@
 import type { Context } from '../client/context';
 import { CliError, formatError } from '../errors/cli-error';
 import { json } from '../output/format';
+import { listAll } from './back/destination';
+import { whyNotReturnedTo } from './back/returned-files';
+import { downloadState } from './cluster/download-state';
 import { identifyCluster } from './cluster/identity';
 import { ImportRun, Superseded } from './cluster/import-run';
 import { interruptibly } from './interruption';
 import { foreignFence, listFences, removeFences } from './source/fences';
 import type { PlacedFence } from './source/fences';
 import { withSource } from './source/source';
-import type { SourceOptions } from './source/source';
+import type { Source, SourceOptions } from './source/source';
 import { counted } from './wording';
 
 export interface UnfenceOptions extends SourceOptions {
@@ -22,7 +25,7 @@ export function unfenceServers(context: Context, servers: readonly string[], opt
   return interruptibly(terminal, (signal) =>
     withSource(context, servers, { ...options, writes: true }, signal, async (source) => {
       const placed = await listFences(source);
-      if (placed.length > 0 && options.force !== true) await requireZooKeeperAuthoritative(context, placed, signal);
+      if (placed.length > 0 && options.force !== true) await requireZooKeeperAuthoritative(context, source, placed, signal);
       await removeFences(placed);
       const unfenced = [...new Set(placed.map(({ server }) => server.files.label))];
       if (context.output === 'json') terminal.out(json({ unfenced }));
@@ -33,7 +36,12 @@ export function unfenceServers(context: Context, servers: readonly string[], opt
 }
 
 /** Also ends any run in progress, whose finish could otherwise be applied after ZooKeeper has started. */
-async function requireZooKeeperAuthoritative(context: Context, placed: readonly PlacedFence[], signal: AbortSignal): Promise<void> {
+async function requireZooKeeperAuthoritative(
+  context: Context,
+  source: Source,
+  placed: readonly PlacedFence[],
+  signal: AbortSignal,
+): Promise<void> {
   const { clusterId, context: bound } = await identifyCluster(context).catch((error: unknown) => {
     throw new CliError(`only the cluster can tell whether Grove has taken over: ${formatError(error).replace(/\.$/, '')}. ${IF_DELETED}`);
   });
@@ -48,4 +56,6 @@ async function requireZooKeeperAuthoritative(context: Context, placed: readonly 
   } finally {
     run.close();
   }
+  const lost = whyNotReturnedTo(await listAll(source, signal), (await downloadState(bound, signal)).imports);
+  if (lost !== null) throw new CliError(lost);
 }

@@ -30,6 +30,8 @@ export function verifyMigration(context: Context, servers: readonly string[], op
       const { phase, finishedZxid, lastSourceZxid } = cluster.imports;
       if (phase === 'none') throw new CliError('this cluster has imported nothing; check --endpoints, or start with `grove migrate run`');
       const state = await loadState(context, source, false, signal);
+      if (finishedZxid !== 0 && state.servers.some(({ hasLog, lastZxid }) => !hasLog && lastZxid > finishedZxid))
+        throw new CliError("an unfinished return has replaced ZooKeeper's files with a snapshot of Grove, so there is nothing to verify");
       const comparison = await compare(new Selection(state, options.dropSessions === true), cluster.imports, terminal, signal);
       const isFinished = finishedZxid !== 0;
       if (isFinished && state.lastZxid > (lastSourceZxid || finishedZxid)) {
@@ -69,7 +71,7 @@ function describe({ compared, differences, examples, changedSince }: Comparison,
     `Compared ${counted(compared.znodes, 'znode')} and ${counted(compared.sessions, 'session')} at ZooKeeper's zxid ${hexZxid(sourceZxid)}: ${differences === 0 ? 'no differences' : counted(differences, 'difference')}.`,
   );
   if (finishedZxid === 0) {
-    lines.push('The switch has not happened, so ZooKeeper is authoritative.');
+    lines.push('ZooKeeper is authoritative.');
     if (differences > 0)
       lines.push('While ZooKeeper accepts writes, the cluster lags behind it; use `grove migrate run --verify` instead.');
   } else {

@@ -66,9 +66,9 @@ export class Destination {
     const foreign = foreignFence(placed, clusterId);
     if (foreign !== null) result.find('blocker', 'fenced', `${foreign}. Check --endpoints`);
     const unfenced = source.servers.filter((server, at) => {
-      const { logs = [], hasSnapshot = false } = listings[at] ?? {};
+      const { logs = [], snapshotZxid = null } = listings[at] ?? {};
       if (placed.some((each) => each.server === server)) return false;
-      if (hasSnapshot && logs.length === 0)
+      if (snapshotZxid !== null && logs.length === 0)
         result.find('blocker', 'other-ensemble', `${server.files.label} has no transaction log. Specify its dataLogDir if it has one`);
       return logs.length > 0;
     });

@@ -27,6 +27,8 @@ export interface HandoverDeps {
   readonly context: Context;
   readonly clusterId: string;
   readonly allowed: readonly string[];
+  /** True if an earlier return has been lost, and the operator wants the cluster's state written again. */
+  readonly isRepeated: boolean;
   readonly destination: Destination;
   readonly run: ImportRun;
   readonly report: RunReport;
@@ -95,16 +97,17 @@ export async function handOver(deps: HandoverDeps): Promise<HandedOver> {
 
   signal.throwIfAborted();
   report.stage = 'handing-over';
-  await run.step('handOver');
+  await run.step('handOver', zxid);
   report.stage = 'unfencing';
   return { state, zxid };
 }
 
-async function fenceAndFreeze({ destination: { source }, run, report }: HandoverDeps, fence: Fence): Promise<void> {
+async function fenceAndFreeze({ destination: { source }, isRepeated, run, report }: HandoverDeps, fence: Fence): Promise<void> {
   await run.step('claim');
   await changeAll(source, { type: 'fence', fence });
   const earlier = (await listFences(source)).filter((placed) => placed.fence.name !== fence.name);
   report.stage = 'freezing';
+  if (isRepeated) await run.finish(0);
   await run.step('freeze').catch(async (error: unknown) => {
     // The other run may have started ZooKeeper by now.
     if (error instanceof Superseded) await changeAll(source, { type: 'unfence', fence });

@@ -31,7 +31,7 @@ export interface Comparison {
 /** Compares ZooKeeper's state with the cluster's in every field. `finishedZxid` is the zxid of the switch, or 0 before the switch. */
 export async function compare(
   source: Content & { readonly size: number },
-  cluster: Content & { readonly finishedZxid: number },
+  cluster: Content & { readonly finishedZxid: number; readonly lastSourceZxid?: number },
   terminal: Pick<Terminal, 'progress'>,
   signal: AbortSignal,
 ): Promise<Comparison> {
@@ -43,12 +43,18 @@ export async function compare(
   };
   const { compared, changedSince } = result;
   const switchZxid = cluster.finishedZxid || Infinity;
+  const sourceEndZxid = (cluster.finishedZxid && cluster.lastSourceZxid) || Infinity;
   const differ = (subject: string, message: string): void => {
     if (result.differences++ < EXAMPLES_MAX) result.examples.push({ subject, message });
   };
 
   await eachZnode(source.znodes(), new Progress(terminal, 'verifying znodes:', { total: source.size }), signal, (znode) => {
     compared.znodes += 1;
+    if (Math.max(znode.mzxid, znode.pzxid) > sourceEndZxid) {
+      const change = znode.czxid > sourceEndZxid ? 'created it' : znode.mzxid > sourceEndZxid ? 'changed its data' : 'changed its children';
+      differ(znode.path, `ZooKeeper has ${change} after the switch`);
+      return undefined;
+    }
     const present = cluster.znode(znode.path);
     if (present === null || present.czxid > switchZxid) {
       if (closestAncestor(cluster, znode.path).pzxid > switchZxid) changedSince.deleted += 1;

@@ -62,8 +62,8 @@ export class ImportRun {
   }
 
   /** Commits a step of the return to ZooKeeper. */
-  async step(exportStep: ExportStep): Promise<void> {
-    await this.send({ exportStep });
+  async step(exportStep: ExportStep, lastSourceZxid = 0): Promise<void> {
+    await this.send({ exportStep, lastSourceZxid });
     await this.inFlight;
   }
 
@@ -94,7 +94,9 @@ export class ImportRun {
 /** Keeps the cluster's message, because the CLI's hints for these error codes are about client operations. */
 function explain(error: unknown): never {
   if (!(error instanceof GroveError)) throw error;
-  throw /another run has taken over|already finished/.test(error.message) ? new Superseded(error.message) : new CliError(error.message);
+  throw /another run has taken over|already finished/.test(error.message)
+    ? new Superseded(error.message.replace(/^BADARGUMENTS: /, ''))
+    : new CliError(error.message);
 }
 
 function sizeOf(change: ImportChange): number {

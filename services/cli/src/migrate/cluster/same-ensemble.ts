@@ -19,13 +19,3 @@ export function holdsOtherEnsemble(zooKeeper: Content, cluster: Content, finishe
   }
   return hasImported;
 }
-
-/** An import moves the cluster's zxids out of epoch 0, so a lower zxid is from before any import. */
-const FIRST_IMPORT_ZXID = 2 ** 32;
-
-/** Returns the newest zxid that an import or a later write has left in a znode, or 0. */
-export function newestZxidIn(cluster: Content): number {
-  let newest = 0;
-  for (const { mzxid, pzxid } of cluster.znodes()) newest = Math.max(newest, mzxid, pzxid);
-  return newest < FIRST_IMPORT_ZXID ? 0 : newest;
-}

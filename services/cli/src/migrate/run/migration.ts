@@ -11,7 +11,7 @@ import { compare } from '../cluster/comparison';
 import { downloadState } from '../cluster/download-state';
 import type { ImportRun } from '../cluster/import-run';
 import { reconcile } from '../cluster/reconcile';
-import { holdsOtherEnsemble, newestZxidIn } from '../cluster/same-ensemble';
+import { holdsOtherEnsemble } from '../cluster/same-ensemble';
 import { Selection } from '../source/selection';
 import type { Source } from '../source/source';
 import { counted, hexZxid } from '../wording';
@@ -95,11 +95,12 @@ export class Migration {
       throw new CliError(
         "the cluster holds an unfinished import from another ensemble: it has none of these servers' znodes or sessions. Check --endpoints, or pass --allow other-ensemble to replace that import",
       );
-    const newestZxid = newestZxidIn(imports);
-    if (options.allow?.includes('other-ensemble') !== true && newestZxid > state.zxidBound)
+    if (options.allow?.includes('other-ensemble') !== true && imports.lastSourceZxid > state.lastZxid) {
+      report.stage = 'contested';
       throw new CliError(
-        `the cluster has writes up to zxid ${hexZxid(newestZxid)}, which these files lack. List the current files of all servers, or pass --allow other-ensemble to discard those writes`,
+        `the cluster has returned its state to ZooKeeper at zxid ${hexZxid(imports.lastSourceZxid)}, which these files lack. List the current files of all servers, or pass --allow other-ensemble to discard that state`,
       );
+    }
     await reconcile(this.selection, imports, (change) => run.add(change), context.terminal, signal);
     await this.follower.send([]);
     const elapsedMs = Math.round(performance.now() - startMs);

@@ -10,7 +10,7 @@ import { Superseded } from '../cluster/import-run';
 export type Authority = 'zookeeper' | 'grove' | 'unknown';
 
 /** How far a run has come. It determines which system is authoritative, and what the operator must do if the run ends here. */
-export type Stage = 'starting' | 'importing' | 'stopping' | 'finishing' | 'superseded' | 'finished' | BackStage;
+export type Stage = 'starting' | 'importing' | 'stopping' | 'finishing' | 'superseded' | 'contested' | 'finished' | BackStage;
 type BackStage = 'serving' | 'frozen' | 'freezing' | 'handing-over' | 'unfencing' | 'starting-zookeeper' | 'returned';
 
 const RUN_AGAIN = 'run the command again';
@@ -33,6 +33,7 @@ const STAGES: Readonly<Record<Stage, { readonly authoritative: Authority; readon
     authoritative: 'unknown',
     advice: 'Another `grove migrate` command controls the migration. Follow its messages, and do not start ZooKeeper unless it says so.',
   },
+  contested: { authoritative: 'unknown', advice: 'These servers may be outdated, so do not start them. Nothing has been switched.' },
   finished: { authoritative: 'grove', advice: 'Grove is authoritative. Keep ZooKeeper stopped.' },
   serving: { authoritative: 'grove', advice: 'Grove is still authoritative, and accepts writes.' },
   // An earlier run has frozen the cluster.
@@ -46,7 +47,10 @@ const STAGES: Readonly<Record<Stage, { readonly authoritative: Authority; readon
     authoritative: 'zookeeper',
     advice: `ZooKeeper is authoritative, but may be fenced. To start it, run \`grove migrate back\` again.`,
   },
-  'starting-zookeeper': { authoritative: 'zookeeper', advice: 'ZooKeeper is authoritative, and Grove accepts no writes. Start ZooKeeper.' },
+  'starting-zookeeper': {
+    authoritative: 'zookeeper',
+    advice: 'ZooKeeper is authoritative, and Grove accepts no writes. Start the servers that are not running.',
+  },
   returned: { authoritative: 'zookeeper', advice: 'ZooKeeper is authoritative.' },
 };
 

@@ -14,7 +14,7 @@ export class SwitchFence {
 
   constructor(
     clusterId: string,
-    private readonly options: Pick<RunOptions, 'fence' | 'offline' | 'skipPortCheck'>,
+    private readonly options: Pick<RunOptions, 'allow' | 'fence' | 'offline' | 'skipPortCheck'>,
     private readonly report: RunReport,
   ) {
     this.fence = newFence(clusterId);
@@ -26,6 +26,7 @@ export class SwitchFence {
     const findings: Finding[] = [];
     const foreign = foreignFence(await listFences(source), this.fence.clusterId);
     if (foreign !== null) findings.push(blocker('fenced', `${foreign}. If that cluster has not taken over, run \`grove migrate unfence\``));
+    if (foreign !== null && this.options.allow?.includes('fenced') !== true) this.report.stage = 'contested';
     if (fence === true) for (const reason of await whyUnwritable(source)) findings.push(blocker('fence', `--fence would fail: ${reason}`));
     // These two options declare that the files are copies, which ZooKeeper does not start from.
     else if (offline !== true || skipPortCheck !== true)

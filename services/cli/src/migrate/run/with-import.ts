@@ -1,5 +1,7 @@
 import type { Context } from '../../client/context';
 import { CliError, formatError } from '../../errors/cli-error';
+import { listAll } from '../back/destination';
+import { whyNotReturnedTo } from '../back/returned-files';
 import { downloadState } from '../cluster/download-state';
 import { identifyCluster } from '../cluster/identity';
 import { ImportRun } from '../cluster/import-run';
@@ -58,11 +60,16 @@ async function importState(deps: Omit<MigrationDeps, 'state'>, clusterId: string
   if (phase === 'finished') throw await finishedError(context, source, report, signal);
   if (phase === 'importing') {
     report.hasLeftoverFence = leftovers.length > 0;
-    if (options.fence === true && options.offline !== true && !isRehearsal) {
+    // After a return, the fence may be all that keeps outdated servers from starting.
+    const isCurrent = async (): Promise<boolean> =>
+      whyNotReturnedTo(await listAll(source, signal), (await downloadState(context, signal)).imports) === null;
+    if (report.hasLeftoverFence && options.fence === true && options.offline !== true && !isRehearsal && (await isCurrent())) {
       await removeFences(leftovers);
       report.hasLeftoverFence = false;
     }
-    const start = report.hasLeftoverFence ? 'but can start only after `grove migrate unfence`' : 'and may be started if it is stopped';
+    const start = report.hasLeftoverFence
+      ? 'but cannot start or elect a leader until you run `grove migrate unfence`'
+      : 'and may be started if it is stopped';
     report.event('resumed', {}, `Resuming an earlier run, which has not switched. ZooKeeper is authoritative, ${start}.`);
   }
   const state = await loadState(context, source, options.force === true, signal);
