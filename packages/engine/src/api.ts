@@ -347,6 +347,8 @@ export interface EngineStatus {
   readonly clusterId?: string;
   /** The progress of an import from ZooKeeper. Absent if no import has begun. */
   readonly importPhase?: Exclude<ImportPhase, 'none'>;
+  /** After a return to ZooKeeper, the zxid of the snapshot that it was given. */
+  readonly returnedZxid?: number;
   /** The membership as of `appliedIndex`. Uncommitted changes are excluded because they may be rolled back. */
   readonly config: ClusterConfig;
 }

@@ -582,6 +582,7 @@ export class Engine implements EngineApi {
       featureLevel: tree.featureLevel,
       ...(clusterId !== '' && { clusterId }),
       ...(importPhase !== 'none' && { importPhase }),
+      ...(importPhase === 'importing' && tree.imports.lastSourceZxid > 0 && { returnedZxid: tree.imports.lastSourceZxid }),
       config: live.config,
     };
   }

@@ -320,6 +320,9 @@ suite(`a migration and its return${'missing' in found ? ` (${found.missing})` : 
       for (const directory of [server.dataDir, server.dataLogDir].map((each) => join(each, 'version-2')))
         for (const name of readdirSync(directory)) rmSync(join(directory, name), { recursive: true });
       expect(await migrate(...args)).toEqual(failure(/only 0 of these 1 servers have it.*--allow lost-return/));
+      const fence = join(server.dataLogDir, 'version-2', 'log.7fff000000000000');
+      writeFileSync(fence, `cluster=${(await status(cluster.endpoint(1))).clusterId}\n`);
+      expect(await migrate('unfence', server.configFile)).toEqual(failure(/only 0 of these 1 servers have it/));
       expect(await migrate(...args, '--allow', 'lost-return')).toEqual(failure(/--start-command exited.*ZooKeeper is authoritative/));
       ensemble.launch(server);
       await ensemble.untilServing();

@@ -41,13 +41,15 @@ export interface ReplicaStatus {
   readonly clusterId?: string;
   /** The progress of a migration from ZooKeeper, as far as this replica has applied it. Absent if no migration has begun. */
   readonly importPhase?: 'importing' | 'finished' | 'exporting';
+  /** After a return to ZooKeeper and until the next switch, the zxid of the snapshot that ZooKeeper was given. */
+  readonly returnedZxid?: number;
 }
 
 export function toStatusMessage(status: ReplicaStatus): Messages['StatusResponse'] {
-  return { ...status, importPhase: IMPORT_PHASES.indexOf(status.importPhase ?? 'none') };
+  return { ...status, importPhase: IMPORT_PHASES.indexOf(status.importPhase ?? 'none'), returnedZxid: status.returnedZxid ?? 0 };
 }
 
-export function fromStatusMessage({ importPhase: number, ...status }: Messages['StatusResponse']): ReplicaStatus {
+export function fromStatusMessage({ importPhase: number, returnedZxid, ...status }: Messages['StatusResponse']): ReplicaStatus {
   const importPhase = IMPORT_PHASES[number] ?? 'none';
-  return importPhase === 'none' ? status : { ...status, importPhase };
+  return importPhase === 'none' ? status : { ...status, importPhase, ...(returnedZxid > 0 && { returnedZxid }) };
 }

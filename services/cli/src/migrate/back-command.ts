@@ -95,7 +95,7 @@ async function checkCluster(deps: BackDeps, destination: Destination): Promise<H
   const { tree, imports } = await downloadState(context, signal);
   const readMs = performance.now() - startMs;
   if (imports.phase === 'none') throw new CliError(NOT_MIGRATED);
-  const lost = whyNotReturnedTo(destination.listings, imports);
+  const lost = whyNotReturnedTo(destination.listings, imports.phase === 'importing' ? imports.lastSourceZxid : 0);
   if (lost !== null && !allowed.includes('lost-return'))
     throw new CliError(
       `${lost}. If that ensemble is gone for good, --allow lost-return writes Grove's state again, without any later write of ZooKeeper`,

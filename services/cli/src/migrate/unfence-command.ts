@@ -3,10 +3,10 @@ import { CliError, formatError } from '../errors/cli-error';
 import { json } from '../output/format';
 import { listAll } from './back/destination';
 import { whyNotReturnedTo } from './back/returned-files';
-import { downloadState } from './cluster/download-state';
 import { identifyCluster } from './cluster/identity';
 import { ImportRun, Superseded } from './cluster/import-run';
 import { interruptibly } from './interruption';
+import { returnedZxidAt } from './run/cluster-checks';
 import { foreignFence, listFences, removeFences } from './source/fences';
 import type { PlacedFence } from './source/fences';
 import { withSource } from './source/source';
@@ -49,13 +49,12 @@ async function requireZooKeeperAuthoritative(
   if (foreign !== null) throw new CliError(`${foreign}; pass its --endpoints. ${IF_DELETED}`);
   const run = new ImportRun(bound, signal);
   try {
-    await run.commit();
+    const lost = whyNotReturnedTo(await listAll(source, signal), await returnedZxidAt(bound, await run.commit(), signal));
+    if (lost !== null) throw new CliError(lost);
   } catch (error) {
     if (!(error instanceof Superseded)) throw error;
     throw new CliError("Grove has taken over, so ZooKeeper's files are outdated; return to ZooKeeper with `grove migrate back`");
   } finally {
     run.close();
   }
-  const lost = whyNotReturnedTo(await listAll(source, signal), (await downloadState(bound, signal)).imports);
-  if (lost !== null) throw new CliError(lost);
 }

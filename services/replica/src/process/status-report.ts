@@ -38,6 +38,8 @@ export interface StatusReport {
   readonly clusterId?: string;
   /** The progress of an import from ZooKeeper. Absent if no import has begun. */
   readonly importPhase?: 'importing' | 'finished' | 'exporting';
+  /** After a return to ZooKeeper, the zxid of the snapshot that it was given. */
+  readonly returnedZxid?: number;
   /** True for a learner that is never promoted to voter. */
   readonly observer: boolean;
   readonly members: readonly {

@@ -161,3 +161,10 @@ export async function rehearsalAddresses(context: Context, signal: AbortSignal):
     return port === undefined ? [] : [endpoint.replace(/\d+$/, String(port))];
   });
 }
+
+/** Returns the zxid of the snapshot with which the cluster has returned its state, or 0. `zxid` is that of a batch in the phase `importing`. */
+export async function returnedZxidAt(context: Context, zxid: number, signal: AbortSignal): Promise<number> {
+  const current = (await askAll<ReplicaStatus>(context, signal, status)).find(({ appliedIndex }) => appliedIndex >= zxid);
+  if (current === undefined) throw new CliError('no current replica reported its status; check the cluster with `grove check`');
+  return current.returnedZxid ?? 0;
+}

@@ -7,7 +7,7 @@ import { identifyCluster } from '../cluster/identity';
 import { ImportRun } from '../cluster/import-run';
 import { holdsOtherEnsemble } from '../cluster/same-ensemble';
 import { interruptibly } from '../interruption';
-import { claimCluster } from './cluster-checks';
+import { claimCluster, returnedZxidAt } from './cluster-checks';
 import { Migration } from './migration';
 import type { MigrationDeps } from './migration';
 import type { RunOptions } from './run-options';
@@ -62,7 +62,7 @@ async function importState(deps: Omit<MigrationDeps, 'state'>, clusterId: string
     report.hasLeftoverFence = leftovers.length > 0;
     // After a return, the fence may be all that keeps outdated servers from starting.
     const isCurrent = async (): Promise<boolean> =>
-      whyNotReturnedTo(await listAll(source, signal), (await downloadState(context, signal)).imports) === null;
+      whyNotReturnedTo(await listAll(source, signal), await returnedZxidAt(context, await run.commit(), signal)) === null;
     if (report.hasLeftoverFence && options.fence === true && options.offline !== true && !isRehearsal && (await isCurrent())) {
       await removeFences(leftovers);
       report.hasLeftoverFence = false;
