@@ -158,6 +158,19 @@ function brokenReferences(objects: readonly KubernetesObject[], existingSecrets:
     }
   });
 
+  it.each([
+    [[], true, 'requiredDuringSchedulingIgnoredDuringExecution'],
+    [['migration.writable=true'], false, 'requiredDuringSchedulingIgnoredDuringExecution'],
+    [['migration.writable=true', 'migration.affinity=preferred'], false, 'preferredDuringSchedulingIgnoredDuringExecution'],
+  ])('gives the readers the access and the affinity of %j', (settings, readOnly, affinity) => {
+    const pods = ofKind<IPod>(renderChart([...everything, ...replacement, ...settings]), 'Pod');
+    const spec = pods.find(({ metadata }) => metadata?.name === 'grove-reader-1')?.spec;
+    expect(spec?.containers[0]?.volumeMounts).toMatchObject([{ readOnly }, { readOnly }]);
+    expect(spec?.volumes).toMatchObject([{ persistentVolumeClaim: { readOnly } }, { persistentVolumeClaim: { readOnly } }]);
+    expect(Object.keys(spec?.affinity?.podAffinity ?? {})).toEqual([affinity]);
+    expect(JSON.stringify(spec?.affinity?.podAffinity)).toContain('"zk-1"');
+  });
+
   it('generates a superuser digest that matches the password', () => {
     const credentials = Array.from({ length: 5 }, () => {
       const { data = {} } = ofKind<ISecret>(renderChart(['superuser.enabled=true']), 'Secret')[0] ?? {};

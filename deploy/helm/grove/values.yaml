@@ -30,15 +30,20 @@ zookeeper:
 # Replacing a ZooKeeper StatefulSet in the same namespace (docs/operations/migrating-on-kubernetes.md).
 migration:
   # Keep the ZooKeeper ports closed until the migration has finished, and run a pod NAME-reader-N that mounts the volumes of each ZooKeeper
-  # pod read-only. Requires zookeeper.enabled and a superuser.
+  # pod. Requires zookeeper.enabled and a superuser.
   enabled: false
   # Name and replica count of ZooKeeper's StatefulSet.
   statefulSet: ""
   replicaCount: 3
   # Names of its volume claim templates. Each is mounted at /zookeeper/NAME.
   volumes: [data]
-  # A user that can read ZooKeeper's files. Default: podSecurityContext.runAsUser.
+  # Mount them read-write, for the fence and for `grove migrate back`.
+  writable: false
+  # A user that can read ZooKeeper's files; with `writable`, their owner. Default: podSecurityContext.runAsUser.
   runAsUser: null
+  # required:  each reader runs on the node of its ZooKeeper pod.
+  # preferred: the readers also start while ZooKeeper has no pods, as before `grove migrate back`.
+  affinity: required
 
 tls:
   # disabled:     no encryption.

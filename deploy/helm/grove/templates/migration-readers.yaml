@@ -8,7 +8,7 @@
 {{- range $ordinal := until (int $migration.replicaCount) }}
 {{- $server := printf "%s-%d" $migration.statefulSet $ordinal }}
 ---
-# `grove migrate` reads a ZooKeeper server's files through this pod, which keeps running after the server has stopped.
+# `grove migrate` reaches a ZooKeeper server's files through this pod, which keeps running after the server has stopped.
 apiVersion: v1
 kind: Pod
 metadata:
@@ -28,12 +28,34 @@ spec:
   {{- end }}
   # A ReadWriteOnce volume can be shared only on one node, so the pod must run beside the server, whatever that node's taints are.
   affinity:
+    {{- if eq (toString $migration.affinity) "preferred" }}
+    # The scheduler applies this term in both directions, so it also draws a server that starts later to this pod's node.
+    podAffinity:
+      preferredDuringSchedulingIgnoredDuringExecution:
+        - weight: 100
+          podAffinityTerm:
+            topologyKey: kubernetes.io/hostname
+            labelSelector:
+              matchLabels:
+                statefulset.kubernetes.io/pod-name: {{ $server | quote }}
+    # The servers follow the readers, and should not share a node.
+    podAntiAffinity:
+      preferredDuringSchedulingIgnoredDuringExecution:
+        - weight: 50
+          podAffinityTerm:
+            topologyKey: kubernetes.io/hostname
+            labelSelector:
+              matchLabels:
+                app.kubernetes.io/name: grove-reader
+                app.kubernetes.io/instance: {{ include "grove.name" $ | quote }}
+    {{- else }}
     podAffinity:
       requiredDuringSchedulingIgnoredDuringExecution:
         - topologyKey: kubernetes.io/hostname
           labelSelector:
             matchLabels:
               statefulset.kubernetes.io/pod-name: {{ $server | quote }}
+    {{- end }}
   tolerations:
     - operator: Exists
       effect: NoSchedule
@@ -48,14 +70,14 @@ spec:
         {{- range $migration.volumes }}
         - name: {{ . | quote }}
           mountPath: /zookeeper/{{ . }}
-          readOnly: true
+          readOnly: {{ not $migration.writable }}
         {{- end }}
   volumes:
     {{- range $migration.volumes }}
     - name: {{ . | quote }}
       persistentVolumeClaim:
         claimName: {{ printf "%s-%s" . $server | quote }}
-        readOnly: true
+        readOnly: {{ not $migration.writable }}
     {{- end }}
 {{- end }}
 {{- end }}
