@@ -266,7 +266,7 @@ suite(`a migration and its return${'missing' in found ? ` (${found.missing})` : 
       await expectStartToFail(stale);
       const copy = join(ensemble.directory, 'copy');
       expect(await migrate('run', '--offline', '--skip-port-check', `${copy}/data,${copy}/logs`)).toEqual(
-        failure(/which these files lack/),
+        failure(/only 0 of these 1 servers have it.*do not start them/),
       );
     },
     TEST_MS,
@@ -324,8 +324,11 @@ suite(`a migration and its return${'missing' in found ? ` (${found.missing})` : 
       writeFileSync(fence, `cluster=${(await status(cluster.endpoint(1))).clusterId}\n`);
       expect(await migrate('unfence', server.configFile)).toEqual(failure(/only 0 of these 1 servers have it/));
       expect(await migrate(...args, '--allow', 'lost-return')).toEqual(failure(/--start-command exited.*ZooKeeper is authoritative/));
+      // As with a TLS-only server, only the files can show the start, and no client writes to them.
+      const resumed = start('back', server.configFile, '--skip-port-check');
+      await resumed.event('awaiting-start');
       ensemble.launch(server);
-      await ensemble.untilServing();
+      await resumed.succeeded();
       holder = await resume(holder);
       const reply = await holder.client.request({ type: 'getData', path: '/app', watch: false });
       expect(reply?.result?.type === 'getData' && Buffer.from(reply.result.data ?? []).toString()).toBe('Grove');

@@ -6,7 +6,7 @@ import { Destination, listAll } from './back/destination';
 import { ExportedState } from './back/exported-state';
 import { checkReturn, handOver } from './back/handover';
 import type { HandoverDeps } from './back/handover';
-import { verifyThroughPort } from './back/port-verification';
+import { accessTo, verifyThroughPort } from './back/port-verification';
 import { whyNotReturnedTo } from './back/returned-files';
 import { reportReturnedSessions } from './back/returned-sessions';
 import { awaitStart } from './back/zookeeper-start';
@@ -71,9 +71,17 @@ async function goBack(deps: BackDeps, source: Source): Promise<void> {
 
   const action = options.startCommand === undefined ? 'Start every server now' : 'Running --start-command';
   report.event('awaiting-start', {}, `ZooKeeper is authoritative, and is not fenced. ${action}.`);
-  await awaitStart(destination, before, options.startCommand, options.startTimeout * 1000, signal);
+  await awaitStart(
+    destination,
+    accessTo(deps.context, destination, options),
+    before,
+    options.startCommand,
+    options.startTimeout * 1000,
+    signal,
+  );
   report.stage = 'returned';
-  if (handedOver === null) return report.event('returned', {}, 'Returned: ZooKeeper is authoritative, and serves clients.');
+  if (handedOver === null)
+    return report.event('returned', {}, 'Returned: ZooKeeper is authoritative, and serves clients. This run has not compared the trees.');
   const { state, zxid } = handedOver;
   const startedMs = performance.now();
   const pauseMs = Math.round(startedMs - instructedMs);
@@ -83,7 +91,7 @@ async function goBack(deps: BackDeps, source: Source): Promise<void> {
     { znodes: state.size, sessions: sessions.length, zxid, pauseMs },
     `Returned: ZooKeeper is authoritative, with ${counted(state.size, 'znode')} and ${counted(sessions.length, 'imported session')}. New zxids continue above ${hexZxid(zxid)}. Writes paused for about ${pauseMs} ms.`,
   );
-  await verifyThroughPort(deps, destination, options.clientPort, handedOver);
+  await verifyThroughPort(deps, destination, options, handedOver);
   await reportReturnedSessions({ ...deps, source }, sessions, { unfencedMs, startedMs }, options.watchSessions * 1000);
 }
 
@@ -105,9 +113,15 @@ async function checkCluster(deps: BackDeps, destination: Destination): Promise<H
     report.event('resumed', {}, 'ZooKeeper is already authoritative, so it only needs to be unfenced and started.');
     return null;
   }
-  if (lost === null) report.stage = imports.phase === 'finished' ? 'serving' : 'frozen';
+  if (lost !== null)
+    report.warn('keep the ensemble of the earlier return stopped. Its later writes are lost, also if they are in these files');
+  else report.stage = imports.phase === 'finished' ? 'serving' : 'frozen';
   if (imports.phase === 'exporting')
     report.event('resumed', {}, 'Resuming an earlier run, which has frozen Grove. Neither system accepts writes.');
+  if (!allowed.includes('client-port') && accessTo(context, destination, options).addresses.length === 0)
+    throw new CliError(
+      'ZooKeeper has no plaintext client port, through which its tree could be compared; pass the --to-tls options, or --allow client-port',
+    );
   const handoverDeps = { ...deps, destination, allowed, isRepeated: lost !== null };
   await checkReturn(handoverDeps, new ExportedState(tree), readMs);
   return handoverDeps;

@@ -5,7 +5,7 @@ import type { SourceOptions } from '../source/source';
 /** The topics of the blockers that the operator can override with --allow. */
 export const ALLOWABLE_BACK_TOPICS: readonly string[] = [
   ...['grove-sessions', 'access-policy', 'acl-schemes', 'ttl', 'data-size', 'sequence-floor', 'pause'],
-  ...['omitted-voters', 'later-writes', 'lost-return', 'other-ensemble', 'fenced'],
+  ...['omitted-voters', 'later-writes', 'lost-return', 'client-port', 'other-ensemble', 'fenced'],
 ];
 
 export interface BackOptions extends SourceOptions {

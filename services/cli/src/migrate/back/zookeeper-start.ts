@@ -1,6 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { DirectoryListing } from '@grove/migration';
 import { CliError } from '../../errors/cli-error';
+import type { PortAccess } from '../client-port/port-access';
+import { tryOpeningSession } from '../client-port/port-session';
 import { runOperatorCommand } from '../run/operator-command';
 import { listAll } from './destination';
 import type { Destination } from './destination';
@@ -10,6 +12,7 @@ const POLL_MS = 100;
 /** Runs the start command, if there is one, and waits until every server serves. `before` lists the files while they were fenced. */
 export async function awaitStart(
   destination: Destination,
+  access: PortAccess,
   before: readonly DirectoryListing[],
   command: string | undefined,
   timeoutMs: number,
@@ -20,11 +23,9 @@ export async function awaitStart(
   let waitingFor = '--start-command has not exited';
   try {
     if (command !== undefined) await runOperatorCommand('--start-command', command, ended);
-    for (
-      let idle = await idleServers(destination, before, signal);
-      idle.length > 0;
-      idle = await idleServers(destination, before, signal)
-    ) {
+    for (;;) {
+      const idle = await idleServers(destination, access, before, signal);
+      if (idle.length === 0) return;
       waitingFor = `${idle.join(', ')} did not start serving; see ZooKeeper's log`;
       await sleep(POLL_MS, undefined, { signal: ended });
     }
@@ -33,8 +34,16 @@ export async function awaitStart(
   }
 }
 
-/** A server whose client port cannot be asked shows its start by joining an election or by writing a log. */
-async function idleServers({ source, evidence }: Destination, before: readonly DirectoryListing[], signal: AbortSignal): Promise<string[]> {
+/** A server without a plaintext port shows its start by joining an election, or by logging a session that is opened for that purpose. */
+async function idleServers(
+  { source, evidence }: Destination,
+  access: PortAccess,
+  before: readonly DirectoryListing[],
+  signal: AbortSignal,
+): Promise<string[]> {
+  // Without TLS options, an idle standalone server shows nothing but its open port.
+  if (access.addresses.length === 0 && source.membership === null && (await evidence.observePorts()).state === 'running') return [];
+  if (source.servers.some((_, at) => !evidence.canAsk(at))) await tryOpeningSession(access);
   const [zxids, listings, writers] = await Promise.all([
     evidence.servedZxids(),
     listAll(source, signal),

@@ -13,6 +13,7 @@ import type { PortSession } from './port-reads';
 
 const SYNC_ATTEMPTS = 10;
 const SYNC_PAUSE_MS = 100;
+const TRY_MS = 2_000;
 const SAMPLE_ZNODES = 200;
 const SRVR_BYTES_MAX = 4_096;
 
@@ -67,7 +68,16 @@ export async function withPortSession<T>(
       await connection?.close();
     }
   }
-  throw new PortUnusable(causes.join('; ') || "the servers' configuration names no such port", access);
+  throw new PortUnusable(causes.join('; ') || "the servers' configuration names no plaintext port", access);
+}
+
+/** Opens and closes a session on the first server that accepts one, which makes an idle ensemble write to its logs. Ignores failures. */
+export async function tryOpeningSession({ addresses, security, timeoutMs }: PortAccess): Promise<void> {
+  for (const address of addresses) {
+    const options = { ...address, tls: security.tls, openTimeoutMs: Math.min(timeoutMs, TRY_MS), lastZxidSeen: 0 };
+    const connection = await ZooKeeperConnection.open(options).catch(() => null);
+    if (connection !== null) return connection.close();
+  }
 }
 
 /** ZooKeeper always answers `srvr`. Grove names itself in the answer, or refuses the word. Rejects if the port stays silent. */

@@ -86,7 +86,7 @@ export class Migration {
 
   /** Sends whatever the cluster lacks, which is everything on the first run. */
   async importAll(): Promise<void> {
-    const { context, options, state, run, report, signal } = this.deps;
+    const { context, options, run, report, signal } = this.deps;
     const startMs = performance.now();
     // The first batch fences earlier runs, so the cluster's state cannot change after the download.
     await this.follower.send([]);
@@ -95,12 +95,6 @@ export class Migration {
       throw new CliError(
         "the cluster holds an unfinished import from another ensemble: it has none of these servers' znodes or sessions. Check --endpoints, or pass --allow other-ensemble to replace that import",
       );
-    if (options.allow?.includes('other-ensemble') !== true && imports.lastSourceZxid > state.lastZxid) {
-      report.stage = 'contested';
-      throw new CliError(
-        `the cluster has returned its state to ZooKeeper at zxid ${hexZxid(imports.lastSourceZxid)}, which these files lack. List the current files of all servers, or pass --allow other-ensemble to discard that state`,
-      );
-    }
     await reconcile(this.selection, imports, (change) => run.add(change), context.terminal, signal);
     await this.follower.send([]);
     const elapsedMs = Math.round(performance.now() - startMs);

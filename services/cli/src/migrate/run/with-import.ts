@@ -59,11 +59,13 @@ async function importState(deps: Omit<MigrationDeps, 'state'>, clusterId: string
   const phase = await claimCluster(context, run, report, signal);
   if (phase === 'finished') throw await finishedError(context, source, report, signal);
   if (phase === 'importing') {
+    const lost = whyNotReturnedTo(await listAll(source, signal), await returnedZxidAt(context, await run.commit(), signal));
+    if (lost !== null && options.allow?.includes('other-ensemble') !== true) {
+      report.stage = 'contested';
+      throw new CliError(`${lost}, or pass --allow other-ensemble to discard that state`);
+    }
     report.hasLeftoverFence = leftovers.length > 0;
-    // After a return, the fence may be all that keeps outdated servers from starting.
-    const isCurrent = async (): Promise<boolean> =>
-      whyNotReturnedTo(await listAll(source, signal), await returnedZxidAt(context, await run.commit(), signal)) === null;
-    if (report.hasLeftoverFence && options.fence === true && options.offline !== true && !isRehearsal && (await isCurrent())) {
+    if (options.fence === true && options.offline !== true && !isRehearsal) {
       await removeFences(leftovers);
       report.hasLeftoverFence = false;
     }
