@@ -155,9 +155,13 @@ export class ZooKeeperState {
     return whyUnproven(this.ensemble.sources, this.chosen, memberships, this.options.hasRemovedServers === true);
   }
 
-  /** Yields all znodes, including the built-in ones, by czxid and then by path length. Do not poll during the iteration. */
-  *znodes(): Iterable<ImportedZnode> {
-    for (const record of this.index.records()) yield this.replay.tree.imported(record);
+  /**
+   * Yields all znodes, including the built-in ones, by czxid and then by path length. Do not poll during the iteration.
+   *
+   * @param copiesData If false, the data is valid only until the next poll.
+   */
+  *znodes(copiesData = true): Iterable<ImportedZnode> {
+    for (const record of this.index.records()) yield this.replay.tree.imported(record, copiesData);
   }
 
   znode(path: string): ImportedZnode | null {

@@ -88,13 +88,14 @@ export class DataTree {
     return [...this.timeouts.keys(), ...this.missingOwners()].flatMap((id) => this.session(id) ?? []);
   }
 
-  imported(record: ZnodeRecord): ImportedZnode {
+  /** @param copiesData If false, the data is a view that is valid until the tree changes. */
+  imported(record: ZnodeRecord, copiesData = true): ImportedZnode {
     const { data, stat } = record;
     const { kind, owner, ttlMs } = ownershipOf(stat.owner, stat.isEphemeral);
     const { czxid, mzxid, pzxid, ctimeMs, mtimeMs, version, creations, aversion } = stat;
     return {
       path: pathText(record.path),
-      data: data === null ? null : Buffer.from(data),
+      data: data !== null && copiesData ? Buffer.from(data) : data,
       acl: this.acls.get(record.acl),
       kind,
       owner,

@@ -34,6 +34,12 @@ export function* sortForImport(table: ZnodeTable): Generator<number, Uint32Array
     filled += group.length;
     yield 0;
   }
+  // The passes below read the records in memory order where their keys are equal, which avoids most cache misses.
+  for (const shift of [0, DIGIT_BITS, 2 * DIGIT_BITS]) {
+    if (distribute(references, references, shift, spareKeys, spareReferences))
+      [references, spareReferences] = [spareReferences, references];
+    yield 0;
+  }
   for (const [round, keyOf] of KEYS.entries()) {
     for (let start = 0; start < count; start += SLICE) {
       for (let at = start; at < Math.min(count, start + SLICE); at += 1) keys[at] = keyOf(table.at(references[at] ?? 0));
@@ -52,7 +58,10 @@ export function* sortForImport(table: ZnodeTable): Generator<number, Uint32Array
 /** Sorts by one digit into `toKeys` and `toReferences`. Returns false, and does nothing, if all keys have the same digit. */
 function distribute(keys: Uint32Array, references: Uint32Array, shift: number, toKeys: Uint32Array, toReferences: Uint32Array): boolean {
   const starts = new Uint32Array(DIGIT_MASK + 1);
-  for (const key of keys) starts[(key >>> shift) & DIGIT_MASK] = (starts[(key >>> shift) & DIGIT_MASK] ?? 0) + 1;
+  keys.forEach((key) => {
+    const digit = (key >>> shift) & DIGIT_MASK;
+    starts[digit] = (starts[digit] ?? 0) + 1;
+  });
   if (starts.includes(keys.length)) return false;
   for (let digit = 0, start = 0; digit <= DIGIT_MASK; digit += 1) {
     const size = starts[digit] ?? 0;

@@ -36,6 +36,9 @@ const countsCalls = Number.parseInt(process.versions.v8, 10) >= 12;
   expect(unset).toBeGreaterThan(50);
   expect(set).toBeGreaterThan(0);
   expect(set).toBeLessThan(unset / 3);
+  setImporting(true);
+  expect(calls(...appliedFlags)).toBe(unset);
+  setImporting(false);
 });
 
 /** A script that applies the flags, allocates many objects, retains every tenth for a while, and prints the young generation's size. */

@@ -21,8 +21,6 @@ const countsCalls = Number.parseInt(process.versions.v8, 10) >= 12;
  * larger size only costs memory. See DESIGN.md, "Garbage collection".
  */
 const NEW_SPACE_GROWTH_FACTOR = 1;
-/** V8's default. */
-const IMPORT_NEW_SPACE_GROWTH_FACTOR = 2;
 
 /**
  * V8's inlining limits in bytes of bytecode, per function and in total (defaults 460 and 920). Applying a write calls about fifty small
@@ -31,22 +29,26 @@ const IMPORT_NEW_SPACE_GROWTH_FACTOR = 2;
 const INLINED_BYTES_MAX = 1_000;
 const INLINED_TOGETHER_BYTES_MAX = 3_000;
 
+const V8_DEFAULTS = { interruptBudgetBytes: 67_584, newSpaceGrowthFactor: 2, inlinedBytes: 460, inlinedTogetherBytes: 920 } as const;
+
+const phase = { isReady: false, isImporting: false };
+
 /**
  * Applies Grove's V8 settings. Call this function once, at the very start of the process. It does not change the heap limit
  * (`--max-old-space-size`).
  */
 export function setUpV8(): void {
   setFlagsFromString(`--heap-growing-percent=${HEAP_GROWTH_PERCENT}`);
-  setImporting(false);
-  if (!countsCalls) setFlagsFromString(`--interrupt-budget=${INTERRUPT_BUDGET_BYTES}`);
+  applyFlags();
 }
 
 /**
- * Lets the young generation grow during an import from ZooKeeper. A decoded batch fills the initial size, so it would survive every minor
- * collection and move to the old generation. V8 shrinks the young generation again when the process allocates little.
+ * Restores V8's defaults during an import from ZooKeeper. A decoded batch would fill the small young generation, and move to the old one.
+ * Eager compilation would spend a quarter of the import's CPU time on code that runs once per batch.
  */
 export function setImporting(isImporting: boolean): void {
-  setFlagsFromString(`--semi-space-growth-factor=${isImporting ? IMPORT_NEW_SPACE_GROWTH_FACTOR : NEW_SPACE_GROWTH_FACTOR}`);
+  phase.isImporting = isImporting;
+  applyFlags();
 }
 
 /**
@@ -54,6 +56,17 @@ export function setImporting(isImporting: boolean): void {
  * would slow startup.
  */
 export function inlineMore(): void {
-  setFlagsFromString(`--max-inlined-bytecode-size=${INLINED_BYTES_MAX}`);
-  setFlagsFromString(`--max-inlined-bytecode-size-cumulative=${INLINED_TOGETHER_BYTES_MAX}`);
+  phase.isReady = true;
+  applyFlags();
+}
+
+function applyFlags(): void {
+  const { isReady, isImporting } = phase;
+  setFlagsFromString(`--semi-space-growth-factor=${isImporting ? V8_DEFAULTS.newSpaceGrowthFactor : NEW_SPACE_GROWTH_FACTOR}`);
+  if (!countsCalls) setFlagsFromString(`--interrupt-budget=${isImporting ? V8_DEFAULTS.interruptBudgetBytes : INTERRUPT_BUDGET_BYTES}`);
+  if (!isReady) return;
+  setFlagsFromString(`--max-inlined-bytecode-size=${isImporting ? V8_DEFAULTS.inlinedBytes : INLINED_BYTES_MAX}`);
+  setFlagsFromString(
+    `--max-inlined-bytecode-size-cumulative=${isImporting ? V8_DEFAULTS.inlinedTogetherBytes : INLINED_TOGETHER_BYTES_MAX}`,
+  );
 }

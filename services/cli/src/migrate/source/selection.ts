@@ -23,9 +23,9 @@ export class Selection implements Content {
     return this.state.znodeCount;
   }
 
-  /** Yields parents before their children, and siblings in the order of their creation. */
+  /** Yields parents before their children, and siblings in the order of their creation. The data is valid until the next poll. */
   *znodes(): Iterable<ImportedZnode> {
-    for (const znode of this.state.znodes()) if (this.includes(znode)) yield znode;
+    for (const znode of this.state.znodes(false)) if (this.includes(znode)) yield znode;
   }
 
   znode(path: string): ImportedZnode | null {
