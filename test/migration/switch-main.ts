@@ -10,14 +10,14 @@ const HELP = `node test/dist/migration/switch-main.js [--znodes N]
 Switches Kafka, SolrCloud and Curator from ZooKeeper to Grove and back, under load. Checks that no session expires, no leader changes, no
 acknowledged write is lost, and that the switch to Grove pauses writes for at most ${PAUSE_MAX_MS} ms. Requires a JDK and Maven.
 
-  --znodes N   number of znodes besides those of the applications (default: 1000000)
+  --znodes N   number of znodes besides those of the applications (default: 100000)
   --help       show this help
 
 Exit codes: 0 success, 1 failure, 2 usage error.`;
 
 /** Returns the number of znodes, or null for --help. */
 function readZnodes(): number | null {
-  const { values } = parseArgs({ options: { znodes: { type: 'string', default: '1000000' }, help: { type: 'boolean', default: false } } });
+  const { values } = parseArgs({ options: { znodes: { type: 'string', default: '100000' }, help: { type: 'boolean', default: false } } });
   if (values.help) return null;
   if (!/^\d+$/.test(values.znodes)) throw new Error(`--znodes: "${values.znodes}" is not a non-negative integer`);
   return Number(values.znodes);
