@@ -188,7 +188,10 @@ describe('a reader', () => {
     const listing = collect(storage.list(''));
     await until(() => s3.statuses.includes(503));
     storage.close();
-    await expect(listing).rejects.toThrow('cannot list s3://backups/p/: the server responded with HTTP status 503');
+    const sent = s3.statuses.length;
+    // The response may still be in transit when the connection closes.
+    await expect(listing).rejects.toThrow(/^cannot list s3:\/\/backups\/p\/: .*(HTTP status 503|socket hang up|ECONNRESET|aborted)/);
+    expect(s3.statuses.length).toBeLessThanOrEqual(sent + 1);
   });
 });
 

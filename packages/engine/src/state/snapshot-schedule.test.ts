@@ -51,7 +51,7 @@ class Scheduled {
       clock as Clock,
       {} as Host,
       {
-        tree: () => ({}) as TreeApi,
+        tree: () => ({ imports: { phase: 'none' } }) as TreeApi,
         position: () => ({ index: this.index, term: 1, chain: 1 }),
         isAtBlockEnd: () => true,
         distances: () => new SkippedRanges(),
