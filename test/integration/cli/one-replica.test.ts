@@ -168,6 +168,9 @@ describe('a cluster whose advertised addresses lead to another cluster', () => {
     ['console', '--port 0'],
     ['migrate run', '--offline DIR/files'],
     ['migrate verify', 'DIR/files'],
+    ['migrate rehearse', 'DIR/files'],
+    ['migrate back', 'DIR/files'],
+    ['migrate unfence', 'DIR/files'],
   ] as const;
 
   function lineOf(name: string, args: string, values: Readonly<Record<string, string | number>>): string {
