@@ -26,7 +26,7 @@ interface Outcome {
 
 /**
  * Moves a real ensemble to Grove and back, again and again, while clients write to both. A supervisor restarts every ZooKeeper server that
- * exits, whoever stopped it.
+ * exits, including those that the migration stops.
  */
 export class InterruptedMigrations {
   private constructor(

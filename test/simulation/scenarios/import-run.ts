@@ -59,6 +59,8 @@ export class ImportRun implements ReplicaListener, LogListener {
   private lastSkipSent = 0;
   private isDisturbing = true;
   private isFinishing = false;
+  /** The newest run. A delayed copy of an earlier run's batch is rightly refused. */
+  private runId = 1;
   private retries = 0;
   private snapshotInstalls = 0;
   private violation: string | null = null;
@@ -124,7 +126,8 @@ export class ImportRun implements ReplicaListener, LogListener {
 
   /** Begins a return to ZooKeeper. Then cancels it, or completes it and switches to Grove again. */
   private freezeAndResume(): void {
-    const batch = { runId: 2, sourceZxid: 0, changes: [], finish: false };
+    this.runId += 1;
+    const batch = { runId: this.runId, sourceZxid: 0, changes: [], finish: false };
     this.send({ ...batch, sequence: 1, exportStep: 'claim' });
     this.send({ ...batch, sequence: 2, exportStep: 'freeze' });
     this.advance(this.random.between(0, 10_000));
@@ -145,7 +148,7 @@ export class ImportRun implements ReplicaListener, LogListener {
         this.queue.after(0, process, Phase.io, () => {
           process.engine?.importState(CALL, batch, (result) => {
             if (result.ok) this.onConfirmed(replica, batch, result.value.zxid);
-            else if (!isConfirmed && !RETRIED_CODES.includes(result.code))
+            else if (batch.runId === this.runId && !RETRIED_CODES.includes(result.code))
               this.report('import', `batch ${batch.sequence} failed: ${result.message}`);
             isConfirmed ||= result.ok;
           });
