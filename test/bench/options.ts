@@ -7,6 +7,7 @@ import { fleetSuite } from './fleet';
 import { growthSuite } from './growth';
 import { headlineSuite } from './headline';
 import { historySuite } from './history';
+import { idleSuite } from './idle';
 import { isolationSuite } from './isolation';
 import { librariesSuite } from './libraries';
 import { locksSuite } from './locks';
@@ -43,6 +44,7 @@ export const SUITES: Readonly<Record<string, Suite>> = {
   discovery: discoverySuite,
   isolation: isolationSuite,
   libraries: librariesSuite,
+  idle: idleSuite,
 };
 
 /** The targets that run by default. All other targets run only if they are requested on the command line. */
@@ -64,7 +66,8 @@ ${Object.entries(SUITES)
                      -tls uses TLS on all connections, -five has five servers;
                      targets that are not installed are skipped, with installation instructions
   --rounds N         measurements per workload and target (default depends on the suite)
-  --seconds S        duration of a measurement (throughput, unary: default 5; tree: 2), after a warm-up of 0.4 * S
+  --seconds S        duration of a measurement (throughput, unary: default 5; tree: 2), after a warm-up of 0.4 * S;
+                     idle: default 24, after settling for 2 * S
   --minutes M        duration of the steady suite per target (default 10)
   --only TEXT        only workloads (throughput, unary), faults (recovery) or parts (scale: znodes, children, sessions and
                      watches; migration: 1,000,000 and 10,000,000) whose name contains TEXT; throughput, unary and compare

@@ -40,7 +40,7 @@ function groveBy(name: TargetName, program = REPLICA_PROGRAM): Target {
     missing: whyNotRunnable,
 
     async start(options) {
-      const { directory, profileDirectory, shim, snapshotEvery, tls, servers = SERVERS.length } = options;
+      const { directory, profileDirectory, shim, snapshotEvery, tls, servers = SERVERS.length, uninstrumented = false } = options;
       const flags = { ...options.flags, ...(tls === undefined ? {} : tlsFlags(tls)) };
       const ports = protocol === 'grove' ? [] : await freePorts(SERVERS.length);
       const portOf = (id: number): Record<string, string> =>
@@ -53,8 +53,7 @@ function groveBy(name: TargetName, program = REPLICA_PROGRAM): Target {
         replicas: servers,
         ...(options.routePeers !== undefined && { routePeers: options.routePeers }),
         nodeArgs: [
-          '--require',
-          EVENT_LOOP_METER,
+          ...(uninstrumented ? [] : ['--require', EVENT_LOOP_METER]),
           ...(profileDirectory === undefined ? [] : ['--cpu-prof', `--cpu-prof-dir=${join(profileDirectory, 'replicas')}`]),
         ],
         flags: snapshotEvery === undefined ? flags : { ...flags, 'snapshot-every-entries': snapshotEvery },
@@ -68,6 +67,15 @@ function groveBy(name: TargetName, program = REPLICA_PROGRAM): Target {
             .map(async (id) => (await fetch(cluster.httpUrl(id, '/metrics'), { signal: AbortSignal.timeout(METRICS_MS) })).text()),
         );
         return texts.map((text) => Number(new RegExp(`^${name} (.*)$`, 'm').exec(text)?.[1] ?? Number.NaN));
+      };
+      const watchTurns = (): (() => number[]) => {
+        const toggle = (): void => cluster.pids.forEach((pid) => process.kill(pid, 'SIGUSR2'));
+        writeFileSync(turns, '');
+        toggle();
+        return () => {
+          toggle();
+          return readFileSync(turns, 'utf8').split('\n').slice(0, -1).map(Number);
+        };
       };
       return {
         name,
@@ -83,15 +91,7 @@ function groveBy(name: TargetName, program = REPLICA_PROGRAM): Target {
         serves: async (server) => (await fetch(cluster.httpUrl(server + 1, '/readyz'), { signal: AbortSignal.timeout(METRICS_MS) })).ok,
         snapshots: async () => (await metrics('grove_snapshots_total')).reduce((sum, count) => sum + count, 0),
         loopStallMs: async () => Math.max(...(await metrics('grove_event_loop_lag_max_seconds'))) * 1000,
-        watchTurns: () => {
-          const toggle = (): void => cluster.pids.forEach((pid) => process.kill(pid, 'SIGUSR2'));
-          writeFileSync(turns, '');
-          toggle();
-          return () => {
-            toggle();
-            return readFileSync(turns, 'utf8').split('\n').slice(0, -1).map(Number);
-          };
-        },
+        watchTurns: uninstrumented ? undefined : watchTurns,
         kill: (server) => cluster.kill(server + 1),
         restart: (server) => cluster.startReplica(server + 1),
         signal: (server, signal) => (signal === 'SIGSTOP' ? cluster.pause(server + 1) : cluster.resume(server + 1)),
