@@ -25,7 +25,7 @@ exports.layouts = [
       'delivery',
       'membership',
     ],
-    shared: ['ports', 'api', 'options', 'defaults'],
+    shared: ['ports', 'api', 'options', 'defaults', 'round-robin-queue'],
   },
   {
     source: 'services/replica',

@@ -8,6 +8,7 @@ export { SUPER_IDENTITY } from './authentication/caller';
 export { Engine } from './engine';
 export { identityName } from './fairness/identity-name';
 export { clusterMembers } from './membership/configuration-rules';
+export { RoundRobinQueue } from './round-robin-queue';
 export { LogReplay } from './state/log-replay';
 export { beginRecoveredCluster, readDataDir, savedStateLoader, sequenceMarksOf } from './state/new-cluster';
 export type { RescuedState, RescuedDataDir, SequenceMarks } from './state/new-cluster';

@@ -53,7 +53,11 @@ export class ClientFrontEnds {
     const plaintextClients = new PlaintextConnections('client', metrics, logger);
     const port =
       configuration.client.workers === 0
-        ? inProcessClientPort(configuration, plaintextClients, new AddressLimit(configuration.client.addressConnectionsMax, logger))
+        ? inProcessClientPort(
+            configuration,
+            plaintextClients,
+            new AddressLimit(configuration.client.addressConnectionsMax, '--client-address-connections-max', logger),
+          )
         : new WorkerPool(configuration, logger, deps.onFailure, plaintextClients);
     this.grpc = new ClientServer(frontEndEngine, configuration, clock, metrics, port, logger);
     this.grpc.add('grove.v1.RecipeService', recipeMethods(engine, configuration.client.streamsMax, clock, metrics, logger));

@@ -13,7 +13,7 @@ import { encodeHello, pathOfChannel } from './peers/peer-protocol';
 import { PeerServer } from './peers/peer-server';
 import { FakeEngine } from './testing/fake-engine.testkit';
 import { SilentLogger } from './testing/silent-logger.testkit';
-import { AddressCounts } from './connections/address-counts';
+import { AddressLimit } from './connections/address-limit';
 import { ReplyTranslation } from './zookeeper/reply-translation';
 import { ConnectionStatistics } from './zookeeper/statistics';
 
@@ -94,7 +94,7 @@ const faults: Record<string, () => Promise<unknown>> = {
     await expect(fetch(`http://127.0.0.1:${ports.httpPort}/livez`)).rejects.toThrow('fetch failed');
   },
   'accepting a ZooKeeper connection': () => {
-    jest.spyOn(AddressCounts.prototype, 'take').mockImplementationOnce(planted);
+    jest.spyOn(AddressLimit.prototype, 'admits').mockImplementationOnce(planted);
     return zooKeeperUntilClosed();
   },
   'reading ZooKeeper requests': () => {

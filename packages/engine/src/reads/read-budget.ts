@@ -1,3 +1,5 @@
+import { RoundRobinQueue } from '../round-robin-queue';
+
 /** Read budget per tick. One unit is a simple read of about 2 µs, so the budget is about 8 ms. */
 export const READ_WORK_PER_TURN = 4_000;
 /**
@@ -52,8 +54,7 @@ export interface WaitingReader {
  */
 export class ReadBudget {
   private work = 0;
-  private readonly waiting = new Map<string, Set<WaitingReader>>();
-  private readonly identityOf = new Map<WaitingReader, string>();
+  private readonly waiting = new RoundRobinQueue<WaitingReader>();
 
   constructor(private readonly requestFlush: () => void) {}
 
@@ -68,35 +69,17 @@ export class ReadBudget {
 
   wait(reader: WaitingReader): void {
     this.requestFlush();
-    if (this.identityOf.has(reader)) return;
-    const { identity } = reader;
-    this.identityOf.set(reader, identity);
-    this.waiting.set(identity, (this.waiting.get(identity) ?? new Set<WaitingReader>()).add(reader));
+    this.waiting.add(reader.identity, reader);
   }
 
   forget(reader: WaitingReader): void {
-    const identity = this.identityOf.get(reader);
-    if (identity === undefined) return;
-    this.identityOf.delete(reader);
-    const readers = this.waiting.get(identity);
-    readers?.delete(reader);
-    if (readers?.size === 0) this.waiting.delete(identity);
+    this.waiting.delete(reader);
   }
 
   /** Resumes waiting readers at the end of a tick, oldest first. */
   end(): void {
     this.work = 0;
-    let left = this.identityOf.size;
-    if (left === 0) return;
-    for (const [identity, readers] of this.waiting) {
-      const [reader] = readers;
-      if (left === 0 || this.isSpent || reader === undefined) break;
-      left -= 1;
-      this.forget(reader);
-      // Move the identity to the end of the queue.
-      if (this.waiting.delete(identity)) this.waiting.set(identity, readers);
-      reader.drain();
-    }
+    for (let left = this.waiting.size; left > 0 && !this.isSpent; left -= 1) this.waiting.shift()?.drain();
     this.work = 0;
     if (this.waiting.size > 0) this.requestFlush();
   }

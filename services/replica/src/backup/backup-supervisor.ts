@@ -1,8 +1,8 @@
-import { fork, type ChildProcess } from 'node:child_process';
 import { locationText } from '@grove/continuous-backup/dist/storage/location';
 import type { BackupFeedApi } from '@grove/engine';
 import type { BackupMetrics, Logger } from '@grove/telemetry';
 import type { BackupSettings } from '../configuration/backup-settings';
+import { SupervisedChild } from '../process/supervised-child';
 import { version } from '../version';
 import { FeedSource, within } from './feed-source';
 import { LogRetainer, RETAINER_POLL_MS } from './log-retainer';
@@ -28,7 +28,7 @@ export interface BackupHealth {
 /** Runs the shipper of the continuous backup in a child process, and restarts it if it exits. No failure of it affects the replica. */
 export class BackupSupervisor {
   private feed: BackupFeedApi | undefined;
-  private child: ChildProcess | null = null;
+  private child: SupervisedChild<ShipperCommand> | null = null;
   private onStarted: (problem: string | null) => void = () => undefined;
   private readonly poller = setInterval(() => this.poll(), RETAINER_POLL_MS).unref();
   private readonly retainer: LogRetainer;
@@ -83,11 +83,11 @@ export class BackupSupervisor {
     this.isStopping = true;
     clearInterval(this.poller);
     if (child === null) return;
-    send(child, { type: 'stop' });
-    const isFlushed = await within<true>(Math.max(0, Math.min(limitMs, FLUSH_MS_MAX)), (done) => child.once('exit', () => done(true)));
+    child.send({ type: 'stop' });
+    const isFlushed = await within<true>(Math.max(0, Math.min(limitMs, FLUSH_MS_MAX)), (done) => void child.ended.then(() => done(true)));
     if (isFlushed === null && this.feed !== undefined)
       this.logger.log('warn', 'the continuous backup did not finish before the shutdown; the next leader continues it');
-    child.kill('SIGKILL');
+    child.kill();
   }
 
   /** Returns null unless this replica is the leader. */
@@ -112,10 +112,7 @@ export class BackupSupervisor {
   private spawn(): void {
     if (this.isStopping) return;
     const source = new FeedSource(() => this.feed);
-    let isEnded = false;
     const onEnded = (reason: string): void => {
-      if (isEnded) return;
-      isEnded = true;
       this.child = null;
       void source.closeSnapshot();
       this.onStarted(null);
@@ -124,31 +121,27 @@ export class BackupSupervisor {
       setTimeout(() => this.spawn(), RESTART_MS).unref();
     };
     try {
-      const child = fork(this.program, [], {
+      const child = new SupervisedChild<ShipperCommand>(this.program, [], {
         execArgv: [`--max-old-space-size=${HEAP_MEGABYTES}`, '--max-semi-space-size=2', '--no-warnings'],
-        stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
-        serialization: 'advanced',
       });
-      child.once('exit', (code, signal) => onEnded(signal ?? `exit code ${String(code)}`));
-      child.on('error', ({ message }) => onEnded(message));
-      if (child.pid === undefined) return;
+      void child.ended.then(onEnded);
       this.child = child;
-      child.on('message', (event: ShipperEvent) => !isEnded && this.onEvent(child, source, event));
-      send(child, { type: 'start', settings: this.settings });
+      child.process.on('message', (event: ShipperEvent) => child === this.child && this.onEvent(child, source, event));
+      child.send({ type: 'start', settings: this.settings });
     } catch (error) {
       onEnded(String(error));
     }
   }
 
-  private onEvent(child: ChildProcess, source: FeedSource, event: ShipperEvent): void {
+  private onEvent(child: SupervisedChild<ShipperCommand>, source: FeedSource, event: ShipperEvent): void {
     switch (event.type) {
       case 'started':
         this.onStarted(event.problem);
         break;
       case 'call':
         source[event.method](event.argument as never).then(
-          (value: unknown) => send(child, { type: 'result', id: event.id, value }),
-          (error: unknown) => send(child, { type: 'error', id: event.id, message: (error as Error).message }),
+          (value: unknown) => child.send({ type: 'result', id: event.id, value }),
+          (error: unknown) => child.send({ type: 'error', id: event.id, message: (error as Error).message }),
         );
         break;
       case 'complete':
@@ -157,7 +150,7 @@ export class BackupSupervisor {
         break;
       case 'failure':
         this.onFailure(event.reason);
-        if (event.isStalled) child.kill('SIGKILL');
+        if (event.isStalled) child.kill();
         break;
       case 'log':
         this.logger.log(...event.entry);
@@ -179,8 +172,4 @@ export class BackupSupervisor {
     this.failureLoggedMs = performance.now();
     this.logger.log('error', 'continuous backup failed', { reason });
   }
-}
-
-function send(child: ChildProcess, command: ShipperCommand): void {
-  child.send(command, () => undefined);
 }

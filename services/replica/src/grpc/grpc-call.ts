@@ -11,7 +11,7 @@ import {
 import { GrpcStatus } from '@grove/wire';
 import { encodeStatusMessage } from '../connections/status-message';
 import { parseGrpcTimeout, type Deadlines, type Expiring } from './deadlines';
-import { encodings, type Decompressed, type DecompressionQueue } from './decompression';
+import { encodings, queueDecompression, type Decompressed } from './decompression';
 
 /** Receives the events of one call. */
 export interface CallHandler {
@@ -79,7 +79,6 @@ const noopHandler: CallHandler = { onMessage: () => undefined, onEnd: () => unde
 /** Dependencies shared by all calls of a server. */
 export interface CallDeps {
   readonly messageBytesMax: number;
-  readonly decompression: DecompressionQueue;
   readonly deadlines: Deadlines;
 }
 
@@ -184,8 +183,8 @@ export class GrpcCall implements Call, CallEvents, Expiring {
     }
     this.behind = [];
     const goOn = this.call.hold();
-    const { decompression, messageBytesMax } = this.deps;
-    decompression.add({
+    const { messageBytesMax } = this.deps;
+    queueDecompression({
       decompress,
       message,
       bytesMax: messageBytesMax,

@@ -10,7 +10,6 @@ import { detectProtocol } from '../connections/protocol-detection';
 import { Http1Server } from '../connections/http1-server';
 import { withExpectedCluster } from './cluster-check';
 import { Deadlines } from './deadlines';
-import { DecompressionQueue } from './decompression';
 import { GrpcCall, type CallDeps, type Method } from './grpc-call';
 
 const HANDSHAKE_MS_MAX = 30_000;
@@ -60,7 +59,7 @@ export class GrpcServer {
     admission: Pick<AcceptorOptions, 'admits' | 'allowsPlaintext' | 'plaintextObserver'> = {},
   ) {
     this.options = { ...options, turns: this.turns, frameBytesMax: FRAME_BYTES_MAX };
-    this.callDeps = { messageBytesMax: options.messageBytesMax, decompression: new DecompressionQueue(), deadlines: new Deadlines() };
+    this.callDeps = { messageBytesMax: options.messageBytesMax, deadlines: new Deadlines() };
     const tlsOptions =
       tls === null
         ? null

@@ -1,6 +1,6 @@
 import { identityName, type Caller } from '@grove/engine';
 import type { Logger } from '@grove/telemetry';
-import { RefusalLog } from '../connections/refusal-log';
+import { RefusalLog } from '../process/refusal-log';
 
 /** The fraction by which the limit may be exceeded for other identities, if one identity holds most of the streams. */
 const RESERVE = 0.1;
@@ -12,13 +12,13 @@ export class StreamLimit {
   /** The identity that most recently had more than half of `max`. */
   private dominant = '';
 
-  private readonly log: RefusalLog | null;
+  private readonly log: RefusalLog;
 
   constructor(
     private readonly max: number,
     logger?: Pick<Logger, 'log'>,
   ) {
-    this.log = logger === undefined ? null : new RefusalLog(logger);
+    this.log = new RefusalLog(logger);
   }
 
   get refusal(): string {
@@ -30,7 +30,7 @@ export class StreamLimit {
     const name = identityName(caller.identities);
     const isCrowdedOut = name !== this.dominant && this.isDominant(this.dominant);
     if (this.open >= (isCrowdedOut ? Math.floor(this.max * (1 + RESERVE)) : this.max)) {
-      this.log?.warn(this.refusal, this.isDominant(this.dominant) ? { mostStreams: this.dominant } : {});
+      this.log.warn(this.refusal, this.isDominant(this.dominant) ? { mostStreams: this.dominant } : {});
       return null;
     }
     this.add(name, 1);

@@ -1,9 +1,9 @@
-import { fork, type ChildProcess } from 'node:child_process';
 import { env } from 'node:process';
 import type { QueryView } from '@grove/engine';
 import { HistoryError } from '@grove/history';
 import type { Logger } from '@grove/telemetry';
 import { ErrorCode } from '@grove/wire';
+import { SupervisedChild } from '../process/supervised-child';
 import { heapMegabytesMax, outOfMemory } from './query-memory';
 import { HEARTBEAT_MS, QUERY_ARGUMENT } from './query-protocol';
 import type { PartOf, Query, QueryCommand, QueryEvent, QueryFailure, QuerySettings } from './query-protocol';
@@ -43,9 +43,8 @@ class Inbox {
 }
 
 /** One operating system process and its queries. */
-interface Child {
-  readonly process: ChildProcess;
-  readonly inboxes: Map<number, Inbox>;
+class Child extends SupervisedChild<QueryCommand> {
+  readonly inboxes = new Map<number, Inbox>();
 }
 
 /** Runs queries in a child process, which starts on demand and stops when idle. If it exits, only its current queries fail. */
@@ -73,20 +72,20 @@ export class QueryProcess implements QueryRunner {
     child.inboxes.set(id, inbox);
     signal.addEventListener('abort', wake);
     try {
-      send(child, { type: 'start', id, query, context: { ...view, memoryMaxBytes: this.settings.memoryMaxBytes } });
+      child.send({ type: 'start', id, query, context: { ...view, memoryMaxBytes: this.settings.memoryMaxBytes } });
       for (;;) {
         signal.throwIfAborted();
         const event = inbox.events.shift();
         if (event === undefined) await inbox.changed();
         else if (event.type === 'part') {
-          send(child, { type: 'next', id });
+          child.send({ type: 'next', id });
           yield event.part as PartOf<Each['type']>;
         } else if (event.failure === null) return;
         else throw new HistoryError(event.failure.code, event.failure.message);
       }
     } finally {
       signal.removeEventListener('abort', wake);
-      if (!inbox.hasEnded) send(child, { type: 'cancel', id });
+      if (!inbox.hasEnded) child.send({ type: 'cancel', id });
       while (!inbox.hasEnded) await inbox.changed();
       child.inboxes.delete(id);
       if (child === this.child && child.inboxes.size === 0) this.idleTimer = setTimeout(() => this.stop(), this.idleMs).unref();
@@ -96,39 +95,29 @@ export class QueryProcess implements QueryRunner {
   /** Stops the process. The next query starts a new one. */
   stop(): void {
     clearTimeout(this.idleTimer);
-    this.child?.process.kill('SIGKILL');
+    this.child?.kill();
     this.child = null;
   }
 
   private start(): Child {
     const { settings } = this;
-    const process = fork(this.program, [QUERY_ARGUMENT], {
+    const child = new Child(this.program, [QUERY_ARGUMENT], {
       execArgv: ['--expose-gc', `--max-old-space-size=${heapMegabytesMax(settings.memoryMaxBytes)}`],
       // The process opens no connection, and loading extra certificates would delay its start.
       env: { ...env, NODE_EXTRA_CA_CERTS: undefined },
       stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
-      serialization: 'advanced',
     });
-    const child: Child = { process, inboxes: new Map() };
+    child.expectHeartbeats(HEARTBEAT_MS, SILENT_BEATS_MAX);
     let stderr = '';
-    let silentBeats = 0;
-    const beats = setInterval(() => ++silentBeats > SILENT_BEATS_MAX && process.kill('SIGKILL'), HEARTBEAT_MS).unref();
-    process.stderr?.setEncoding('utf8').on('data', (text: string) => (stderr = (stderr + text).slice(0, STDERR_CHARS_MAX)));
-    process.on('message', (event: QueryEvent) => {
-      silentBeats = 0;
+    child.process.stderr?.setEncoding('utf8').on('data', (text: string) => (stderr = (stderr + text).slice(0, STDERR_CHARS_MAX)));
+    child.process.on('message', (event: QueryEvent) => {
       if (event.type === 'beat') return;
       const stack = event.type === 'ended' ? event.failure?.stack : undefined;
       if (stack !== undefined) this.logger.log('error', 'a history query failed with an internal error', { stack });
       child.inboxes.get(event.id)?.put(event);
     });
-    const onExit = (reason: string): void => {
-      clearInterval(beats);
-      this.onExit(child, silentBeats > SILENT_BEATS_MAX ? 'unresponsive' : reason, stderr);
-    };
-    // Unlike 'exit', 'close' follows the last message and the error output.
-    process.once('close', (code, signal) => onExit(signal ?? `exit code ${String(code)}`));
-    process.on('error', ({ message }) => onExit(message));
-    send(child, { type: 'configure', settings });
+    void child.closed.then((reason) => this.onExit(child, reason, stderr));
+    child.send({ type: 'configure', settings });
     return child;
   }
 
@@ -140,9 +129,4 @@ export class QueryProcess implements QueryRunner {
     const failure = stderr.includes('heap out of memory') ? outOfMemory(this.settings.memoryMaxBytes, child.inboxes.size) : CRASHED;
     for (const [id, inbox] of child.inboxes) if (!inbox.hasEnded) inbox.put({ type: 'ended', id, failure });
   }
-}
-
-function send({ process }: Child, command: QueryCommand): void {
-  // A process that failed to start has no channel. Its 'error' event fails the queries.
-  if (process.connected) process.send(command, () => undefined);
 }

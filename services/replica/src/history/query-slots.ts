@@ -1,6 +1,6 @@
+import { RoundRobinQueue } from '@grove/engine';
 import { HistoryError } from '@grove/history';
 import { ErrorCode } from '@grove/wire';
-import { IdentityQueue } from './identity-queue';
 
 /** The number of calls that may wait for a slot, and how long each may wait. */
 export const WAITING_CALLS_MAX = 32;
@@ -18,7 +18,7 @@ type Waiter = (error: Error | null) => void;
  */
 export class QuerySlots {
   private readonly used = { call: 0, replay: 0 };
-  private readonly waiting = { call: new IdentityQueue<Waiter>(), replay: new IdentityQueue<Waiter>() };
+  private readonly waiting = { call: new RoundRobinQueue<Waiter>(), replay: new RoundRobinQueue<Waiter>() };
   private lastServed: SlotUser = 'replay';
 
   constructor(private readonly max: number) {}
@@ -52,7 +52,7 @@ export class QuerySlots {
     }
     return new Promise((resolve, reject) => {
       const leave: Waiter = (error) => {
-        queue.delete(identity, leave);
+        queue.delete(leave);
         clearTimeout(timer);
         signal.removeEventListener('abort', onAbort);
         if (error === null) resolve();

@@ -3,7 +3,7 @@ import { errorCode, type ByteCall, type CallEvents, type MessageFault } from '@g
 import { GrpcStatus } from '@grove/wire';
 import { clientServices } from '../grpc/client-protocol';
 import type { Deadlines, Expiring } from '../grpc/deadlines';
-import { encodings, type DecompressionQueue } from '../grpc/decompression';
+import { encodings, queueDecompression } from '../grpc/decompression';
 import type { Call, CallFailure, CallHandler, Method } from '../grpc/grpc-call';
 import type { JsonThread } from '../json-thread';
 import { FaultScope } from '../process/fault-scope';
@@ -12,7 +12,6 @@ import { connectError, type ConnectError } from './connect-error';
 
 /** Dependencies shared by all calls. */
 export interface ConnectDeps {
-  readonly decompression: DecompressionQueue;
   readonly deadlines: Deadlines;
   readonly thread: JsonThread;
   /** Total size of the requests that are waiting for decompression or conversion, and the limit on that total, in bytes. */
@@ -212,7 +211,7 @@ export class ConnectCall implements Call, CallEvents, Expiring {
     };
     if (decompress === null) return Promise.resolve(notSo);
     return new Promise((resolve) => {
-      this.deps.decompression.add({
+      queueDecompression({
         decompress,
         message,
         bytesMax,

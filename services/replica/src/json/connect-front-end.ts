@@ -2,7 +2,6 @@ import type { ByteCall, CallEvents, HeaderField, Headers, MessageFault } from '@
 import { GrpcStatus } from '@grove/wire';
 import { streamingMethods, bidirectionalMethods } from '../grpc/client-protocol';
 import { Deadlines, parseGrpcTimeout } from '../grpc/deadlines';
-import { DecompressionQueue } from '../grpc/decompression';
 import type { NonGrpcRequest } from '../grpc/grpc-server';
 import { JsonThread } from '../json-thread';
 import { sendResponse, connectStreamFormat, grpcWeb, ndjsonFormat, unaryFormat, type ResponseFormat } from './response-formats';
@@ -74,7 +73,6 @@ export class ConnectFrontEnd {
     waitingBytesMax = WAITING_BYTES_MAX,
   ) {
     this.deps = {
-      decompression: new DecompressionQueue(),
       deadlines: new Deadlines(),
       thread: new JsonThread({ lost: threadLost }),
       requests: { bytes: 0, bytesMax: waitingBytesMax },

@@ -1,7 +1,7 @@
 import type { KerberosStep } from '@grove/engine';
 import type { KerberosCalls } from '../kerberos-thread';
 import { GssapiExchange, LOGIN_MS_MAX, TOKEN_BYTES_MAX } from './gssapi-exchange';
-import { FailureLog, LIBRARY_FAILURES } from './login-failures';
+import { failureReporter, LIBRARY_FAILURES } from './login-failures';
 
 const bytes = (text: string): Uint8Array => Buffer.from(text, 'latin1');
 const ACCEPTED = { principal: bytes('ann@A'), isAnonymous: false, reply: bytes('mutual'), wrapped: bytes('offer'), context: bytes('') };
@@ -19,7 +19,7 @@ function exchangeWith(accepted: Partial<typeof ACCEPTED> | null): GssapiExchange
   const settings = { ...credential, ...mapping, principal: null, rulesText: '', superusers: new Set<string>() };
   const calls = { run } as KerberosCalls;
   return new GssapiExchange(
-    { settings, credential, principals: [], localRealm: 'A', calls, failures: new FailureLog({ log }) },
+    { settings, credential, principals: [], localRealm: 'A', calls, reportFailure: failureReporter({ log }) },
     '10.0.0.1',
   );
 }
@@ -75,11 +75,12 @@ test('a login that takes too long can be retried, whether the library or the cli
 });
 
 test('failures are rate-limited per cause, and the next entry counts those that were suppressed', () => {
-  let nowMs = 0;
-  const failures = new FailureLog({ log }, () => nowMs);
+  const now = jest.spyOn(performance, 'now').mockReturnValue(0);
+  const report = failureReporter({ log });
   const { expired, replay } = LIBRARY_FAILURES;
-  for (const failure of [expired, expired, replay, expired]) failures.report(failure, '', '');
-  nowMs = 10_000;
-  failures.report(expired, '', '');
+  for (const failure of [expired, expired, replay, expired]) report(failure, '', '');
+  now.mockReturnValue(10_000);
+  report(expired, '', '');
+  now.mockRestore();
   expect(log.mock.calls.map(([, , fields]) => (fields as { suppressed: number }).suppressed)).toEqual([0, 0, 2]);
 });

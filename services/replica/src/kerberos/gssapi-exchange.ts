@@ -68,7 +68,7 @@ export class GssapiExchange implements KerberosExchange {
   }
 
   onRefused(cause: string, remedy: string): void {
-    this.service.failures.report({ cause, remedy }, this.address, this.principal);
+    this.service.reportFailure({ cause, remedy }, this.address, this.principal);
   }
 
   private acceptTicket(token: Uint8Array): void {
@@ -123,7 +123,7 @@ export class GssapiExchange implements KerberosExchange {
   }
 
   private fail(type: 'refused' | 'unavailable', failure: LoginFailure): void {
-    this.service.failures.report(failure, this.address, this.principal);
+    this.service.reportFailure(failure, this.address, this.principal);
     this.settle({ type, reason: failure.cause });
   }
 

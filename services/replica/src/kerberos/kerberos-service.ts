@@ -2,7 +2,7 @@ import type { AcceptorCredential } from '@grove/gssapi';
 import type { Logger } from '@grove/telemetry';
 import { namesIn, type KerberosSettings } from '../configuration/kerberos';
 import type { KerberosCalls } from '../kerberos-thread';
-import { FailureLog } from './login-failures';
+import { failureReporter, type ReportFailure } from './login-failures';
 import { realmOf, servicePrincipals } from './service-principals';
 
 /** What the Kerberos logins of one replica share. */
@@ -14,7 +14,7 @@ export interface KerberosService {
   /** The realm to which the rule DEFAULT applies. */
   readonly localRealm: string;
   readonly calls: KerberosCalls;
-  readonly failures: FailureLog;
+  readonly reportFailure: ReportFailure;
 }
 
 /** Loads the Kerberos library and checks the keytab. Rejects with the cause and the remedy if no login could succeed. */
@@ -45,5 +45,5 @@ export async function openKerberos(
       "the keytab has keys of several services, and tickets for each are accepted: name ZooKeeper's in --kerberos-principal",
       { keytab },
     );
-  return { settings, credential: { keytab, names, replayCache }, principals, localRealm, calls, failures: new FailureLog(logger) };
+  return { settings, credential: { keytab, names, replayCache }, principals, localRealm, calls, reportFailure: failureReporter(logger) };
 }

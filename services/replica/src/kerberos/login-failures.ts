@@ -1,5 +1,6 @@
 import type { GssFailure } from '@grove/gssapi';
 import type { Logger } from '@grove/telemetry';
+import { RefusalLog } from '../process/refusal-log';
 
 /** Minimum interval between log entries with the same cause, because clients retry. */
 const REPORT_GAP_MS = 10_000;
@@ -39,29 +40,19 @@ export const LIBRARY_FAILURES: Readonly<Record<GssFailure, LoginFailure>> = {
   },
 };
 
+/** `principal` is empty unless it has been verified. */
+export type ReportFailure = (failure: LoginFailure, address: string, principal: string) => void;
+
 /** Logs failed logins. The ZooKeeper protocol cannot tell a client the reason, so the log is the only place to find it. */
-export class FailureLog {
-  private readonly byCause = new Map<string, { readonly loggedMs: number; suppressed: number }>();
-
-  constructor(
-    private readonly logger: Pick<Logger, 'log'>,
-    private readonly nowMs: () => number = () => performance.now(),
-  ) {}
-
-  /** `principal` is empty unless it has been verified. */
-  report({ cause, remedy, detail = '' }: LoginFailure, address: string, principal: string): void {
-    const last = this.byCause.get(cause);
-    if (last !== undefined && this.nowMs() - last.loggedMs < REPORT_GAP_MS) {
-      last.suppressed += 1;
-      return;
-    }
-    this.byCause.set(cause, { loggedMs: this.nowMs(), suppressed: 0 });
-    this.logger.log('warn', `Kerberos login failed: ${cause}`, {
+export function failureReporter(logger: Pick<Logger, 'log'>): ReportFailure {
+  const log = new RefusalLog(logger, REPORT_GAP_MS);
+  return ({ cause, remedy, detail = '' }, address, principal) => {
+    const fields = {
       remedy,
       ...(detail !== '' && { detail: detail.slice(0, TEXT_LENGTH_MAX) }),
       ...(principal !== '' && { principal: principal.slice(0, TEXT_LENGTH_MAX) }),
       address,
-      suppressed: last?.suppressed ?? 0,
-    });
-  }
+    };
+    log.warn(`Kerberos login failed: ${cause}`, fields, cause);
+  };
 }

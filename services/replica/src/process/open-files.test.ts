@@ -9,7 +9,9 @@ test('client connections leave file descriptors for peers and storage', async ()
   files.logger = { log };
   const admitted = Array.from({ length: 256 }, () => new Socket()).filter((socket) => files.admit('client', socket));
   expect(admitted).toHaveLength(88);
-  expect(log.mock.calls).toEqual([['warn', expect.stringContaining('open-file limit'), { openFileLimit: 256, allowed: 88 }]]);
+  expect(log.mock.calls).toEqual([
+    ['warn', expect.stringContaining('open-file limit'), { openFileLimit: 256, allowed: 88, suppressed: 0 }],
+  ]);
   expect(files.admit('peer', new Socket())).toBe(true);
   await Promise.all(admitted.map((socket) => once(socket.destroy(), 'close')));
   expect(files.admit('client', new Socket())).toBe(true);

@@ -1,8 +1,7 @@
 import { readFileSync } from 'node:fs';
 import type { Socket } from 'node:net';
 import type { Logger } from '@grove/telemetry';
-
-const WARNING_INTERVAL_MS = 60_000;
+import { RefusalLog } from './refusal-log';
 
 type Shares = Readonly<Record<'client' | 'peer' | 'http', number>>;
 
@@ -34,7 +33,7 @@ export class OpenFiles {
   readonly filesPerStore: number;
   /** Receives a warning about refused connections, at most once a minute. */
   logger: Pick<Logger, 'log'> | null = null;
-  private warnedAtMs = -Infinity;
+  private readonly log = new RefusalLog({ log: (...entry) => this.logger?.log(...entry) });
   private readonly used = { client: 0, peer: 0, http: 0 };
 
   constructor(readonly limit: number) {
@@ -49,25 +48,13 @@ export class OpenFiles {
   admit(share: keyof Shares, socket: Socket): boolean {
     if (this.used[share] >= this.shares[share]) {
       socket.destroy();
-      this.warn(share);
+      const message = `refusing ${share} connections because of the open-file limit; raise the limit (ulimit -n, or LimitNOFILE in systemd)`;
+      this.log.warn(message, { openFileLimit: this.limit, allowed: this.shares[share] });
       return false;
     }
     this.used[share] += 1;
     socket.once('close', () => (this.used[share] -= 1));
     return true;
-  }
-
-  private warn(share: keyof Shares): void {
-    if (performance.now() - this.warnedAtMs < WARNING_INTERVAL_MS) return;
-    this.warnedAtMs = performance.now();
-    this.logger?.log(
-      'warn',
-      `refusing ${share} connections because of the open-file limit; raise the limit (ulimit -n, or LimitNOFILE in systemd)`,
-      {
-        openFileLimit: this.limit,
-        allowed: this.shares[share],
-      },
-    );
   }
 }
 

@@ -37,7 +37,7 @@ export class WorkerPool implements ClientPort {
     private readonly onFailure: (error: Error) => void,
     private readonly plaintextObserver?: PlaintextObserver,
   ) {
-    this.addressLimit = new AddressLimit(settings.client.addressConnectionsMax, logger);
+    this.addressLimit = new AddressLimit(settings.client.addressConnectionsMax, '--client-address-connections-max', logger);
   }
 
   add(path: string, method: Method): void {

@@ -1,10 +1,10 @@
-import { fork, type ChildProcess } from 'node:child_process';
 import type { Socket } from 'node:net';
 import type { ReadScheduler } from '@grove/http2';
 import type { Logger } from '@grove/telemetry';
 import type { PlaintextObserver } from '../connections/plaintext-connections';
 import type { Method } from '../grpc/grpc-call';
 import { reportFault } from '../process/fault-scope';
+import { SupervisedChild } from '../process/supervised-child';
 import { RelayedCalls } from './relayed-calls';
 import {
   HEARTBEAT_MS,
@@ -17,10 +17,7 @@ import {
 } from './worker-protocol';
 
 /** The replica's handle to one worker process. */
-export class WorkerProcess {
-  /** Resolves with the signal, exit code or error when the worker exits. */
-  readonly ended: Promise<string>;
-  private readonly child: ChildProcess;
+export class WorkerProcess extends SupervisedChild<WorkerCommand> {
   /** Sockets waiting to be sent to the worker. Node.js transfers one at a time. */
   private readonly unsent = new Set<Socket>();
   /** For each connection that was handed over, the function to call once it has closed. */
@@ -28,17 +25,12 @@ export class WorkerProcess {
   private lastId = 0;
 
   constructor(methods: ReadonlyMap<string, Method>, turns: ReadScheduler, logger: Logger, plaintext?: PlaintextObserver) {
-    const child = fork(process.argv[1] ?? '', [WORKER_ARGUMENT], {
-      stdio: ['ignore', 'ignore', 'inherit', 'ipc', 'pipe', 'pipe'],
-      serialization: 'advanced',
-    });
-    this.child = child;
+    super(process.argv[1] ?? '', [WORKER_ARGUMENT], { stdio: ['ignore', 'ignore', 'inherit', 'ipc', 'pipe', 'pipe'] });
+    const child = this.process;
     const calls = new RelayedCalls(child.stdio.at(TO_REPLICA) as Socket, child.stdio.at(FROM_REPLICA) as Socket, methods, turns);
-    let silentBeats = 0;
     let plaintextOpen = 0;
-    const beats = setInterval(() => (++silentBeats > SILENT_BEATS_MAX ? this.kill() : this.send({ type: 'beat' })), HEARTBEAT_MS);
+    this.expectHeartbeats(HEARTBEAT_MS, SILENT_BEATS_MAX, { type: 'beat' });
     child.on('message', (report: WorkerEvent) => {
-      silentBeats = 0;
       if (report.type === 'connectionClosed') this.onClosed(report.id);
       if (report.type === 'plaintextOpened') {
         plaintextOpen += 1;
@@ -51,16 +43,10 @@ export class WorkerProcess {
       if (report.type === 'fault') reportFault(report.error);
       if (report.type === 'jsonThreadLost') logger.log('warn', 'the JSON conversion thread exited unexpectedly', { reason: report.reason });
     });
-    // Unlike 'exit', 'close' follows the worker's last message.
-    child.once('close', () => {
+    void this.closed.then(() => {
       for (; plaintextOpen > 0; plaintextOpen -= 1) plaintext?.closed();
     });
-    this.ended = new Promise<string>((resolve) => {
-      child.once('exit', (code, signal) => resolve(signal ?? `exit code ${String(code)}`));
-      child.on('error', ({ message }) => resolve(message));
-    }).finally(() => {
-      clearInterval(beats);
-      this.kill();
+    void this.ended.then(() => {
       calls.closeAll();
       for (const socket of this.unsent) socket.destroy();
       for (const id of this.open.keys()) this.onClosed(id);
@@ -71,14 +57,10 @@ export class WorkerProcess {
     return this.open.size;
   }
 
-  send(command: WorkerCommand): void {
-    this.child.send(command, () => undefined);
-  }
-
   /** Resolves to true when the worker sends an event of this type, or to false if it exits first. */
   waitFor(type: WorkerEvent['type']): Promise<boolean> {
     const received = new Promise<boolean>((resolve) =>
-      this.child.on('message', (report: WorkerEvent) => report.type === type && resolve(true)),
+      this.process.on('message', (report: WorkerEvent) => report.type === type && resolve(true)),
     );
     return Promise.race([received, this.ended.then(() => false)]);
   }
@@ -87,15 +69,11 @@ export class WorkerProcess {
     const id = (this.lastId += 1);
     this.open.set(id, closed);
     this.unsent.add(socket);
-    this.child.send({ type: 'connection', id } satisfies WorkerCommand, socket, { keepOpen: true }, (error) => {
+    this.process.send({ type: 'connection', id } satisfies WorkerCommand, socket, { keepOpen: true }, (error) => {
       if (error !== null) this.onClosed(id);
       this.unsent.delete(socket);
       socket.destroy();
     });
-  }
-
-  kill(): void {
-    this.child.kill('SIGKILL');
   }
 
   private onClosed(id: number): void {

@@ -2,7 +2,6 @@ import type { EngineApi } from '@grove/engine';
 import type { TotalBacklog } from '../connections/write-backlog';
 import type { KerberosService } from '../kerberos/kerberos-service';
 import type { ConnectionHandle } from './connection-handle';
-import type { OversizedRequestLog } from './oversized-requests';
 import type { ShownSessionIds } from './shown-session-ids';
 
 /** Dependencies shared by all ZooKeeper connections of a replica. */
@@ -15,7 +14,8 @@ export interface ConnectionServices {
   readonly kerberos: KerberosService | null;
   readonly packetBytesMax: number;
   /** If omitted, oversized requests are not logged. */
-  readonly oversizedRequests?: OversizedRequestLog;
+  /** Logs a request above the size limit, whose client only sees its connection close. */
+  readonly reportOversized?: (bytes: number, address: string) => void;
   readonly outstandingMax: number;
   /** Time allowed for a new connection to send its connect request. */
   readonly startMs: number;

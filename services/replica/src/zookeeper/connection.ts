@@ -200,7 +200,7 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
     const { refusedLength } = this.packets;
     // Before the connect request, an invalid length is usually another protocol, such as TLS or HTTP.
     if (refusedLength > 0 && (this.phase === 'starting' || this.phase === 'live'))
-      this.host.oversizedRequests?.report(refusedLength, this.socket.remoteAddress ?? '');
+      this.host.reportOversized?.(refusedLength, this.socket.remoteAddress ?? '');
     const word = String.fromCharCode(...[24, 16, 8, 0].map((bits) => (refusedLength >>> bits) & 0xff));
     const response = this.phase === 'new' ? this.host.runFourLetterWord(word) : null;
     if (response === null) this.disconnect();

@@ -4,25 +4,26 @@ import type { Logger, ZooKeeperRefusal } from '@grove/telemetry';
 import { encodeUtf8 } from '@grove/wire';
 import type { Configuration } from '../configuration/configuration';
 import { listenerOptions } from '../configuration/tls';
-import { AddressCounts } from '../connections/address-counts';
+import { AddressLimit } from '../connections/address-limit';
 import { callerOf } from '../connections/caller-identity';
 import { ConnectionAcceptor, type AcceptorOptions } from '../connections/connection-acceptor';
 import type { PlaintextObserver } from '../connections/plaintext-connections';
 import type { TotalBacklog } from '../connections/write-backlog';
 import type { KerberosService } from '../kerberos/kerberos-service';
+import { RefusalLog } from '../process/refusal-log';
 import { parseMembers, zooKeeperConfig } from './config-text';
 import { OUTSTANDING_MAX, ZooKeeperConnection } from './connection';
 import type { ConnectionHandle } from './connection-handle';
 import type { ConnectionServices } from './connection-services';
 import { FourLetterWords } from './four-letter-words';
 import type { SuspendableListener } from './gated-port';
-import { OversizedRequestLog } from './oversized-requests';
 import { ServerFacts } from './server-facts';
 import { ShownSessionIds } from './shown-session-ids';
 import { ConnectionStatistics, ServerStatistics } from './statistics';
 
 /** Space in a packet for the path and the ACL, in addition to the data. */
 const PACKET_OVERHEAD_BYTES = 64 * 1024;
+const OVERSIZED_LOG_MS = 10_000;
 
 /** The TLS errors of a connection that hangs up or stays silent, as a TCP health check does. */
 const NO_HANDSHAKE = ['ECONNRESET', 'ERR_TLS_HANDSHAKE_TIMEOUT'];
@@ -36,12 +37,11 @@ export class ZooKeeperServer {
   /** The listener of `--zookeeper-tls-port`, or null. `port` is the configured port until it is bound. */
   private readonly tlsListener: { readonly acceptor: ConnectionAcceptor; port: number } | null;
   private readonly connections = new Set<ConnectionHandle>();
-  private readonly addresses = new AddressCounts();
+  private readonly addressLimit: AddressLimit;
   private readonly statistics: ServerStatistics;
   private readonly words: FourLetterWords;
   private readonly host: ConnectionServices;
   private readonly keepaliveMs: number;
-  private readonly addressConnectionsMax: number;
   private port = 0;
 
   constructor(
@@ -62,7 +62,7 @@ export class ZooKeeperServer {
     });
     const { tls, tlsRequire, connectionsMax, keepaliveMs } = configuration.client;
     this.keepaliveMs = keepaliveMs;
-    this.addressConnectionsMax = configuration.zooKeeper.addressConnectionsMax;
+    this.addressLimit = new AddressLimit(configuration.zooKeeper.addressConnectionsMax, '--zookeeper-address-connections-max', logger);
     const { maxDataBytes, maxFrameBytes, maxOutstandingRequests, sessionTimeoutMsMin } = configuration.engine;
     const sessionIds = new ShownSessionIds(engine);
     this.facts = new ServerFacts(engine, configuration, this.statistics, () => ({
@@ -76,13 +76,21 @@ export class ZooKeeperServer {
     this.words = new FourLetterWords(this.facts);
     const unwritten: TotalBacklog = { bytes: 0 };
     const packetBytesMax = Math.min(maxFrameBytes, maxDataBytes + PACKET_OVERHEAD_BYTES);
+    const oversized = new RefusalLog(logger, OVERSIZED_LOG_MS);
+    const remedy = 'send smaller requests, or raise --data-max-bytes on all replicas';
     this.host = {
       engine,
       isRehearsal,
       sessionIds,
       kerberos,
       packetBytesMax,
-      oversizedRequests: new OversizedRequestLog(logger, packetBytesMax),
+      reportOversized: (bytes, address) =>
+        oversized.warn('closed a ZooKeeper connection because a request is too large', {
+          remedy,
+          bytes,
+          limitBytes: packetBytesMax,
+          address,
+        }),
       outstandingMax: Math.min(OUTSTANDING_MAX, maxOutstandingRequests),
       startMs: sessionTimeoutMsMin,
       unwritten,
@@ -177,7 +185,7 @@ export class ZooKeeperServer {
   }
 
   private admits(socket: Socket): boolean {
-    if (!this.addresses.take(socket, this.addressConnectionsMax)) {
+    if (!this.addressLimit.admits(socket)) {
       this.statistics.refused('too_many_of_address');
       return false;
     }
