@@ -333,6 +333,7 @@ export class Engine implements EngineApi {
   call(call: UnaryCall, done: (answer: AnswerBytes) => void): void {
     const live = this.serving;
     if (live !== null) {
+      live.periodicTasks.onCall();
       live.clients.unary.call(call, done);
       return;
     }
@@ -404,6 +405,7 @@ export class Engine implements EngineApi {
 
   changeMembers(call: MembershipCall, change: MembershipChange, done: (result: SessionResult<Membership>) => void): void {
     const live = this.serving;
+    live?.periodicTasks.activate();
     if (live === null) done(this.unavailable());
     else live.membership.change(call, change, done);
   }
@@ -444,6 +446,7 @@ export class Engine implements EngineApi {
       sink.end(ErrorCode.CONNECTIONLOSS, this.unavailableReason, RETRY_AFTER_MS);
       return { cancel: () => undefined };
     }
+    live.periodicTasks.onCall();
     return live.clients.watchStreams.open(call, sink);
   }
 

@@ -50,7 +50,7 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
   readonly savedSnapshots: SavedSnapshots;
   readonly purge: LocalPurge;
   readonly eviction: ClientEviction;
-  private readonly periodicTasks: PeriodicTasks;
+  readonly periodicTasks: PeriodicTasks;
   private readonly turn: FlushScheduler;
   private readonly leader: KnownLeader;
   private readonly barrier: ReadBarrier;
@@ -179,6 +179,7 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
       requestRound: (done) => this.barrier.linearizable({ onBarrier: done }),
       step: this.step,
       endClients: (message) => {
+        this.periodicTasks.activate();
         this.clients.sessions.discardAllOutput();
         this.clients.endAll(message);
         this.savedSnapshots.endAll(message);
@@ -414,6 +415,7 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
       log: (level, message, fields) => {
         host.log(level, message, fields);
       },
+      onMembershipMessage: () => this.periodicTasks.activate(),
       accept: (group) => this.writes.accept(group),
       leader: () => this.leader.id,
       appliedIndex: () => this.appliedIndex,
@@ -438,6 +440,7 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
     clients.fairness.endTick(nowMs);
     clients.readTurn.end();
     clients.forwarder.flush(nowMs);
+    if (clients.forwarder.pendingCount > 0) this.periodicTasks.activate();
     barrier.flush();
     writes.proposer.pump();
     this.consensus.busy.poll();
@@ -455,6 +458,7 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
   // Peer events.
 
   onPeerMessage(from: ReplicaId, channel: PeerChannel, bytes: Uint8Array, incarnation: string): void {
+    if (channel !== 'control') this.periodicTasks.activate();
     if (!this.stopped) this.inbox.take(from, channel, bytes, incarnation);
   }
 
@@ -500,6 +504,7 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
     const wasLeader = this.leader.id === this.replica;
     const leaderChanged = leader !== this.leader.id;
     this.leader.id = leader;
+    this.periodicTasks.activate();
     if (leader !== null) this.rollbackDetector.onLed(leader, term);
     if (isLeader !== wasLeader) writes.proposer.reset();
     if (isLeader && !wasLeader) writes.logClock.beginLeading(this.consensus.raft.lastIndex);
@@ -575,6 +580,7 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
   }
 
   onBlocksApplied(durationMs: number): void {
+    this.periodicTasks.activate();
     this.membership.onProgress();
     this.snapshots.onApplied(durationMs);
     this.purge.check();

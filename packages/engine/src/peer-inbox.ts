@@ -45,6 +45,7 @@ export interface PeerInboxDeps {
   onLeaderContact(): void;
   /** Called if the election for this term is a leadership transfer. */
   onTransfer(term: number): void;
+  onMembershipMessage(): void;
   nowMs(): number;
   requestFlush(): void;
 }
@@ -229,6 +230,7 @@ export class PeerInbox {
         this.host.sessions.reports.onConfirmed(message.round, message.refusedSessionIds);
         return;
       case 'probe': {
+        this.host.onMembershipMessage();
         // A leader that has not applied its latest configuration would reply with an outdated membership.
         if (raft.role === 'leader' && this.host.appliedIndex() < raft.configIndex) return;
         // Send only a committed configuration, because a joining replica stores it as its initial configuration.
@@ -239,6 +241,7 @@ export class PeerInbox {
       case 'membershipChange':
       case 'membershipChangeReply':
       case 'probeReply':
+        this.host.onMembershipMessage();
         this.host.membership.onMessage(from, message, this.isMember(from, incarnation));
         return;
       default:

@@ -6,7 +6,7 @@ import { CommitWatchdog } from './consensus/commit-watchdog';
 import type { LeaderPreference } from './consensus/leader-preference';
 import type { RollbackDetector } from './consensus/rollback-detector';
 import type { HistoryRecorder } from './history/history-recorder';
-import { PeriodicTimer } from './periodic-timer';
+import { INTERVAL_MS, PeriodicTimer } from './periodic-timer';
 import { promotion } from './membership/configuration-rules';
 import type { MembershipService } from './membership/membership-service';
 import type { EngineOptions } from './options';
@@ -25,6 +25,10 @@ const LATE_ROUNDS_MAX = 10;
 const HANDOVER_EVERY_MS = 10_000;
 /** Number of timer intervals between cleanups, such as dropping abandoned reads. */
 const ROUNDS_PER_CLEANUP = 20;
+/** A replica stays active for this many timer intervals after an event, which covers the grace periods and notices that follow from it. */
+const ACTIVE_ROUNDS = 24;
+/** The most timer intervals that an idle replica sleeps. A sleep is also limited to an election timeout, to keep a leader's reads fresh. */
+const IDLE_ROUNDS_MAX = 10;
 
 export interface PeriodicTasksDeps {
   readonly clients: ClientServices;
@@ -41,12 +45,20 @@ export interface PeriodicTasksDeps {
   requestFlush(): void;
 }
 
-/** Housekeeping that runs every 50 ms. Some tasks run only on the leader. */
+/**
+ * Runs the periodic tasks. Housekeeping runs every 50 ms while the replica is active, and about twice per second while it is idle, so a
+ * missed event delays a task but never omits it. The tasks that serve clients keep their own pace for as long as there are clients.
+ */
 export class PeriodicTasks {
   private readonly timer: PeriodicTimer;
   private readonly reaper: Reaper;
   private readonly quotas: QuotaWarnings;
   private readonly watchdog: CommitWatchdog;
+  private readonly idleRounds: number;
+  private readonly isPreferred: boolean;
+  /** The number of timer intervals until this replica is idle. */
+  private activeRounds = ACTIVE_ROUNDS;
+  private readonly dueRound = { report: ROUNDS_PER_REPORT, housekeeping: 0, cleanup: ROUNDS_PER_CLEANUP };
   private lateRounds = 0;
   private handoverDueMs = 0;
   private damaged: boolean;
@@ -77,9 +89,20 @@ export class PeriodicTasks {
         host.log('warn', message, fields);
       },
     });
-    this.timer = new PeriodicTimer(clock, (round, late) => {
-      this.runRound(round, late);
-    });
+    this.isPreferred = options.preferredLeaders.includes(options.replica);
+    this.idleRounds = Math.max(1, Math.min(IDLE_ROUNDS_MAX, Math.floor(options.electionTimeoutMsMax / INTERVAL_MS)));
+    this.timer = new PeriodicTimer(clock, (round, late) => this.runRound(round, late));
+  }
+
+  /** Must be called if the log, the leader or the membership may change. */
+  activate(): void {
+    this.activeRounds = ACTIVE_ROUNDS;
+    this.timer.wake();
+  }
+
+  /** Must be called for a request that has no session. */
+  onCall(): void {
+    this.timer.wake();
   }
 
   start(): void {
@@ -101,18 +124,69 @@ export class PeriodicTasks {
     this.deps.preference.endLeading();
   }
 
-  private runRound(round: number, late: boolean): void {
-    const { clients, leader, membership, writes } = this.deps;
+  /** Returns the number of timer intervals until the next round. */
+  private runRound(round: number, late: boolean): number {
+    const { clients, integrity } = this.deps;
     const nowMs = this.ports.clock.nowMs();
-    if (round % ROUNDS_PER_REPORT === 0) {
-      clients.sessions.report(leader.id);
-      this.recovered.log.noteCommitted(writes.apply.appliedIndex);
+    this.serveClients(round, nowMs, late);
+    const isScrubbing = integrity.scrub(nowMs);
+    if (this.activeRounds > 0 || round >= this.dueRound.housekeeping) {
+      this.dueRound.housekeeping = round + this.idleRounds;
+      this.runHousekeeping(round, nowMs, late);
+      if (clients.tree().compact() || this.isUnsettled()) this.activeRounds = ACTIVE_ROUNDS;
     }
+    if (this.activeRounds > 0) {
+      this.activeRounds -= 1;
+      this.ports.host.onActive?.();
+      return 1;
+    }
+    if (isScrubbing || clients.watchStreams.size > 0) return 1;
+    // A session expires only after a report from its replica, and a gap in the reports disqualifies a preferred leader.
+    return (clients.tree().sessionCount > 0 || this.isPreferred ? this.dueRound.report : this.dueRound.housekeeping) - round;
+  }
+
+  /** Returns true while this replica waits for something that housekeeping must retry, continue or time out. */
+  private isUnsettled(): boolean {
+    const { clients, integrity, leader, writes } = this.deps;
+    return (
+      !leader.isServing ||
+      !clients.isFresh() ||
+      clients.forwarder.pendingCount > 0 ||
+      (clients.pressure.own | clients.pressure.refused) !== 0 ||
+      writes.apply.appliedIndex < writes.consensus.raft.lastIndex ||
+      integrity.guard.isDisputed ||
+      this.reaper.isScanning
+    );
+  }
+
+  private serveClients(round: number, nowMs: number, late: boolean): void {
+    const { clients, leader } = this.deps;
+    if (round >= this.dueRound.report) {
+      this.dueRound.report = round + ROUNDS_PER_REPORT;
+      clients.sessions.report(leader.id);
+    }
+    clients.barrier.retry();
+    clients.unary.sweep(nowMs);
+    // A unary read or a rejected call is answered at once, so no flush follows that would report it.
+    clients.traffic.report(this.ports.host.observe, nowMs, clients.forwarder.pendingCount > 0);
+    if (clients.watchStreams.size > 0) this.deps.requestFlush();
+    if (!leader.isReadyLeader) return;
+    clients.freshness.touch(nowMs);
+    // Skip session expiry after the event loop was blocked, because reports of active sessions may still be waiting to be read. If the
+    // timer is always late, expire sessions occasionally anyway.
+    this.lateRounds = late ? this.lateRounds + 1 : 0;
+    clients.sessions.leadership?.poll(this.lateRounds % LATE_ROUNDS_MAX === 0);
+  }
+
+  private runHousekeeping(round: number, nowMs: number, late: boolean): void {
+    const { clients, leader, membership, writes } = this.deps;
+    this.recovered.log.noteCommitted(writes.apply.appliedIndex);
     clients.forwarder.checkStalled(nowMs, leader.id !== null && writes.consensus.raft.role !== 'leader');
     this.settleRepair();
     // Record whether this replica is the only voter. Skip this if the log is damaged, because its configuration may be outdated.
     if (!this.damaged) this.recovered.log.noteSoleVoter(writes.consensus.raft.isSoleVoter);
-    if (round % ROUNDS_PER_CLEANUP === 0) {
+    if (round >= this.dueRound.cleanup) {
+      this.dueRound.cleanup += ROUNDS_PER_CLEANUP;
       this.recovered.log.writeCommittedIfIdle();
       clients.barrier.dropAbandoned();
       clients.sessions.endUnread();
@@ -120,20 +194,14 @@ export class PeriodicTasks {
       if (leader.isReadyLeader) this.noteAcknowledged();
       if (leader.id !== 0) this.warnOfIgnoredPreferences();
     }
-    clients.barrier.retry();
-    clients.unary.sweep(nowMs);
-    // A unary read or a rejected call is answered at once, so no flush follows that would report it.
-    clients.traffic.report(this.ports.host.observe, nowMs, clients.forwarder.pendingCount > 0);
     membership.poll();
     this.deps.checkPeers(nowMs);
     this.deps.recorder?.poll(nowMs);
     clients.resources.disk.poll(nowMs);
-    this.deps.integrity.poll(nowMs);
-    clients.tree().compact();
+    this.deps.integrity.poll();
     clients.resources.memory.poll();
     clients.pressure.poll();
-    if (clients.watchStreams.size > 0) this.deps.requestFlush();
-    if (leader.isReadyLeader) this.runLeaderTasks(nowMs, late);
+    if (leader.isReadyLeader) this.runLeaderTasks(nowMs);
     // In a late round, the leader's messages may still be unread. A replica that keeps stalling must still act once it has no leader.
     if (!late || leader.id === null) leader.evaluate(nowMs, clients.sessions);
     if (!late) {
@@ -143,13 +211,8 @@ export class PeriodicTasks {
     writes.proposer.pump();
   }
 
-  private runLeaderTasks(nowMs: number, late: boolean): void {
+  private runLeaderTasks(nowMs: number): void {
     const { clients, writes } = this.deps;
-    clients.freshness.touch(nowMs);
-    // Skip session expiry after the event loop was blocked, because reports of active sessions may still be waiting to be read. If the
-    // timer is always late, expire sessions occasionally anyway.
-    this.lateRounds = late ? this.lateRounds + 1 : 0;
-    clients.sessions.leadership?.poll(this.lateRounds % LATE_ROUNDS_MAX === 0);
     if (!isMigrating(clients.tree().imports.phase)) this.reaper.poll();
     this.quotas.poll(nowMs);
     this.transferIfDiskLow(nowMs);

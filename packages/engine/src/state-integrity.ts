@@ -92,9 +92,15 @@ export class StateIntegrity {
     this.confirmation.check();
   }
 
-  poll(nowMs: number): void {
-    if (this.divergence.isDiverged) return;
+  /** Verifies a part of the state in memory, if a pass is due. Returns true while that pass is incomplete. */
+  scrub(nowMs: number): boolean {
+    if (this.divergence.isDiverged) return false;
     this.scrubber.poll(nowMs);
+    return this.scrubber.isWithinPass;
+  }
+
+  poll(): void {
+    if (this.divergence.isDiverged) return;
     this.sampler.poll();
     this.confirmation.poll();
     this.tieBreaker.poll();

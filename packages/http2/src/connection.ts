@@ -595,6 +595,7 @@ export class Connection implements FrameEvents, Reader, CallOwner {
       if (payload.equals(DRAIN_PING)) this.onDrainAcknowledged();
       return;
     }
+    this.keepalive.onPing();
     this.outbox.push(smallFrame(frameType.ping, flag.ack, 0, payload));
   }
 

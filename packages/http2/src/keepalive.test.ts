@@ -14,3 +14,18 @@ test('keeps pinging while the ACK waits behind incoming data, so that the sender
   keepalive.stop();
   jest.useRealTimers();
 });
+
+test('leaves the pings to a peer that sends its own, and still detects its loss', () => {
+  jest.useFakeTimers();
+  const [ping, lost] = [jest.fn(), jest.fn()];
+  const keepalive = new Keepalive(1_000, 2_000, ping, lost);
+  for (let second = 0; second < 10; second += 1) {
+    keepalive.onPing();
+    jest.advanceTimersByTime(1_000);
+  }
+  expect(ping).not.toHaveBeenCalled();
+  jest.advanceTimersByTime(2_100);
+  expect(lost).toHaveBeenCalledTimes(1);
+  keepalive.stop();
+  jest.useRealTimers();
+});

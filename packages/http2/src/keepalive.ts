@@ -1,22 +1,33 @@
+/** After a ping from the peer, this end waits slightly longer than its interval, so that only one end of an idle connection pings. */
+const YIELD_FACTOR = 1.1;
+
 /** Pings the peer periodically, and reports the peer as lost if nothing is received in time. */
 export class Keepalive {
   /** True if any data has arrived since the timeout was last started. */
   hasReceived = false;
-  private readonly interval: NodeJS.Timeout;
+  private pingTimer: NodeJS.Timeout;
   private pongTimer: NodeJS.Timeout | null = null;
 
   constructor(
-    everyMs: number,
+    private readonly everyMs: number,
     private readonly timeoutMs: number,
     private readonly ping: () => void,
     private readonly lost: () => void,
   ) {
-    this.interval = setInterval(() => {
-      // Keep pinging while an ACK is outstanding. A peer whose own ping waits behind its data needs to receive something.
-      this.ping();
-      if (this.pongTimer === null) this.waitForPong();
-    }, everyMs);
-    this.interval.unref();
+    this.pingTimer = setTimeout(this.onDue, everyMs).unref();
+  }
+
+  private readonly onDue = (): void => {
+    this.pingTimer = setTimeout(this.onDue, this.everyMs).unref();
+    // Keep pinging while an ACK is outstanding. A peer whose own ping waits behind its data needs to receive something.
+    this.ping();
+    if (this.pongTimer === null) this.waitForPong();
+  };
+
+  /** Postpones the next ping, because the peer's ping and its ACK serve both ends. */
+  onPing(): void {
+    clearTimeout(this.pingTimer);
+    this.pingTimer = setTimeout(this.onDue, YIELD_FACTOR * this.everyMs).unref();
   }
 
   onPong(): void {
@@ -25,7 +36,7 @@ export class Keepalive {
   }
 
   stop(): void {
-    clearInterval(this.interval);
+    clearTimeout(this.pingTimer);
     this.onPong();
   }
 

@@ -1,4 +1,4 @@
-import { monitorEventLoopDelay, type IntervalHistogram } from 'node:perf_hooks';
+import { createHistogram, performance } from 'node:perf_hooks';
 
 /** Event loop lag over one measurement window, in seconds. */
 export interface EventLoopLag {
@@ -7,7 +7,12 @@ export interface EventLoopLag {
   readonly max: number;
 }
 
-const resolutionMs = 10;
+/** Sampling intervals. Frequent samples would be most of an idle replica's wake-ups. */
+const busyIntervalMs = 10;
+const idleIntervalMs = 200;
+/** The event loop is busy for this many samples after one that was late, or in which it worked for more than this share of the time. */
+const busySamples = 100;
+const busyShare = 0.25;
 
 /**
  * Measures how late the event loop runs its timers, excluding the monitor's own sampling interval.
@@ -16,16 +21,32 @@ const resolutionMs = 10;
  * previous window's values, so that one scraper cannot reset a peak before another scraper has seen it.
  */
 export class EventLoopLagMonitor {
-  private readonly histogram: IntervalHistogram;
+  /** The lag of each sample, in microseconds. */
+  private readonly histogram = createHistogram();
+  private timer: NodeJS.Timeout;
+  private busySamplesLeft = busySamples;
   private readonly windowMs: number;
   private windowStartMs: number;
   private last: EventLoopLag = { mean: 0, p99: 0, max: 0 };
 
   constructor(windowMs = 5_000) {
-    this.histogram = monitorEventLoopDelay({ resolution: resolutionMs });
     this.windowMs = windowMs;
     this.windowStartMs = performance.now();
-    this.histogram.enable();
+    this.timer = this.schedule(busyIntervalMs);
+  }
+
+  private schedule(intervalMs: number): NodeJS.Timeout {
+    const startMs = performance.now();
+    const startIdleMs = performance.nodeTiming.idleTime;
+    return setTimeout(() => {
+      const elapsedMs = performance.now() - startMs;
+      const workedMs = elapsedMs - (performance.nodeTiming.idleTime - startIdleMs);
+      const lagMs = elapsedMs - intervalMs;
+      this.histogram.record(Math.max(1, Math.round(lagMs * 1e3)));
+      const isBusy = lagMs > busyIntervalMs || workedMs > Math.max(busyIntervalMs / 2, busyShare * elapsedMs);
+      this.busySamplesLeft = isBusy ? busySamples : this.busySamplesLeft - 1;
+      this.timer = this.schedule(this.busySamplesLeft > 0 ? busyIntervalMs : idleIntervalMs);
+    }, intervalMs).unref();
   }
 
   read(): EventLoopLag {
@@ -43,11 +64,11 @@ export class EventLoopLagMonitor {
   }
 
   stop(): void {
-    this.histogram.disable();
+    clearTimeout(this.timer);
   }
 }
 
-function lagSeconds(nanoseconds: number): number {
+function lagSeconds(microseconds: number): number {
   // The mean of an empty histogram is NaN.
-  return Number.isFinite(nanoseconds) ? Math.max(0, nanoseconds / 1e9 - resolutionMs / 1e3) : 0;
+  return Number.isFinite(microseconds) ? microseconds / 1e6 : 0;
 }

@@ -317,8 +317,9 @@ export class Tree implements TreeApi {
     return row === 0 ? 0 : this.state.store.columns.get(row, Field.dataLength);
   }
 
-  compact(): void {
+  compact(): boolean {
     this.compaction.step();
+    return this.compaction.isRunning;
   }
 
   verify(bytes: number): boolean {

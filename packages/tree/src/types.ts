@@ -335,8 +335,8 @@ export interface TreeApi {
   sequenceCounters(): Map<string, number>;
   /** Drops the change history and the cached values up to the last purge. Snapshots omit those changes even before this call. */
   dropPurgedChanges(): void;
-  /** Does a bounded amount of memory defragmentation. Call it several times per second. */
-  compact(): void;
+  /** Does a bounded amount of memory defragmentation. Returns true if more remains to be done. */
+  compact(): boolean;
   /**
    * Verifies the next part of the state in memory, with about as much work as hashing `bytes` bytes. Returns true if that completes a pass
    * over the whole state. Throws if the state is corrupted.

@@ -67,8 +67,8 @@ export interface BoundPorts {
   readonly zooKeeperPort: number | null;
 }
 
-/** Interval for polling the engine's readiness. */
-const readinessEveryMs = 50;
+/** Interval for polling the readiness of an idle engine. An active engine triggers the checks itself. */
+const readinessEveryMs = 1_000;
 /** Shorter interval for polling readiness. It is used at startup, while client connections are waiting for the replica to become ready. */
 const openingEveryMs = 10;
 /**
@@ -378,6 +378,9 @@ export class Replica {
   private host(): Host {
     return {
       fatal: (reason, error) => this.fatal(reason, error ?? new Error(reason)),
+      onActive: () => {
+        if (this.stage === 'running') this.updateReadiness();
+      },
       markSuperseded: () => markSuperseded(this.configuration.dataDir),
       log: (level, message, fields) => this.logger.log(level, message, fields),
       observe: engineObserver(this.metrics, (request) => this.onSlow(request)),

@@ -18,6 +18,10 @@ export class MemoryScrubber {
     private readonly onCorrupted: (cause: unknown) => void,
   ) {}
 
+  get isWithinPass(): boolean {
+    return this.passStartMs !== null;
+  }
+
   poll(nowMs: number): void {
     const tree = this.tree();
     const isBusy = tree.appliedZxid - this.lastZxid >= BUSY_ENTRIES;

@@ -26,6 +26,10 @@ export class Reaper implements EntryOwner {
 
   constructor(private readonly host: ReaperDeps) {}
 
+  get isScanning(): boolean {
+    return this.phase === 'looking';
+  }
+
   beginLeading(): void {
     this.phase = 'resting';
     this.dueMs = this.host.nowMs() + this.host.intervalMs;

@@ -20,6 +20,10 @@ export class Compaction {
 
   constructor(private readonly store: ZnodeStore) {}
 
+  get isRunning(): boolean {
+    return this.row !== 0;
+  }
+
   step(): void {
     const { arena, columns } = this.store;
     if (this.row === 0) {

@@ -9,11 +9,10 @@ import { readinessChecks } from '../process/readiness';
 import { statusReport } from '../process/status-report';
 import { evaluateFindings, type HealthInputs } from './findings';
 import { buildFigures } from './figures';
+import { everySecond } from '../process/every-second';
 import { OutageTimer } from './outage-timer';
 import { CountHistory } from './recent-counts';
 import { reportedSettings } from './reported-settings';
-
-const outageSampleMs = 1_000;
 
 /** What the ZooKeeper front end contributes to the diagnostics. */
 export interface ZooKeeperFacts {
@@ -32,7 +31,7 @@ export interface Backups {
 export class DiagnosticsCollector {
   private readonly counts: CountHistory;
   private readonly outages = new OutageTimer();
-  private readonly outageSampler = setInterval(() => this.sampleOutages(), outageSampleMs).unref();
+  private readonly stopSampling = everySecond(() => this.sampleOutages());
 
   constructor(
     private readonly engine: EngineApi,
@@ -77,7 +76,7 @@ export class DiagnosticsCollector {
 
   stop(): void {
     this.counts.stop();
-    clearInterval(this.outageSampler);
+    this.stopSampling();
   }
 
   /** The figures that `grove check` compares between replicas. */

@@ -1,18 +1,17 @@
 import { closeSync, fstatSync, openSync, readdirSync, readSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { everySecond } from '../process/every-second';
 
 /** The part of the RocksDB binding that reads database properties. */
 export interface Properties {
   getProperty(name: string): string;
 }
 
-/** Interval between polls of RocksDB's error counter. Each poll costs about 2 µs. */
-const POLL_INTERVAL_MS = 250;
 /**
  * Number of polls to wait for the cause of an error to appear in RocksDB's info log. RocksDB increments its error counter just before it
  * logs the cause.
  */
-const POLLS_FOR_REASON = 4;
+const POLLS_FOR_REASON = 2;
 /** Number of bytes at the end of RocksDB's info log to search for the cause of an error. */
 const TAIL_BYTES = 64 * 1024;
 
@@ -34,7 +33,7 @@ const REASON = /Waiting after background (flush|compaction) error: (.*?)(?:, )?A
  * write-ahead log. A write that needs disk space immediately fails with its own error.
  */
 export class BackgroundErrorMonitor {
-  private readonly timer: NodeJS.Timeout;
+  private readonly stopPolling: () => void;
   private pollsWithoutReason = 0;
   /**
    * The value of RocksDB's error counter after the most recent out-of-space error. Those errors are tolerated, so only a higher count
@@ -48,12 +47,12 @@ export class BackgroundErrorMonitor {
     private readonly directory: string,
     private readonly onError: (error: Error) => void,
   ) {
-    this.timer = setInterval(() => this.poll(), POLL_INTERVAL_MS).unref();
+    this.stopPolling = everySecond(() => this.poll());
   }
 
   /** Stops polling. Call this before closing the database, because reading a property of a closed database crashes the binding. */
   stop(): void {
-    clearInterval(this.timer);
+    this.stopPolling();
   }
 
   private poll(): void {

@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { getPriority, setPriority } from 'node:os';
+import { everySecond } from './every-second';
 
 /** On Linux, this directory has a subdirectory for each thread of the process. The `comm` file in each holds the thread's name. */
 const TASKS = '/proc/self/task';
@@ -20,8 +21,6 @@ const NICE = 5;
 const COMPACTION = 'rocksdb:low';
 const COMPACTION_NICE = 10;
 
-const POLL_INTERVAL_MS = 1_000;
-
 /**
  * Lowers the priority of RocksDB's threads, which could otherwise delay the event loop by up to 40 ms if all cores are busy (DESIGN.md,
  * "Thread priorities"). Has an effect only on Linux.
@@ -32,7 +31,7 @@ export class BackgroundThreads {
   /** Checks for new threads immediately, and then once per second. */
   watch(): void {
     this.poll();
-    setInterval(() => this.poll(), POLL_INTERVAL_MS).unref();
+    everySecond(() => this.poll());
   }
 
   poll(): void {

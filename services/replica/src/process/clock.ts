@@ -12,7 +12,8 @@ export class SystemClock implements Clock {
   }
 
   setTimer(delayMs: number, fire: () => void): TimerHandle {
-    return setTimeout(fire, delayMs);
+    // Node.js rounds down, so the timer would fire before the deadline and have to be set again.
+    return setTimeout(fire, Math.ceil(delayMs));
   }
 
   clearTimer(timer: TimerHandle): void {
