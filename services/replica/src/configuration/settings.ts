@@ -194,7 +194,7 @@ export const settingGroups = {
       engine.heartbeatIntervalMs,
       5,
       60_000,
-      "Interval between the leader's heartbeats, in milliseconds. Must be at most a third of --election-timeout-min-ms.",
+      "Interval between the leader's heartbeats, in milliseconds. Must be at most a third of --election-timeout-min-ms. An idle leader doubles it, up to that limit.",
     ),
     'election-timeout-min-ms': number(
       engine.electionTimeoutMsMin,
