@@ -1,5 +1,7 @@
 /** After a ping from the peer, this end waits slightly longer than its interval, so that only one end of an idle connection pings. */
 const YIELD_FACTOR = 1.1;
+/** Pings fall on multiples of this time, so that the connections to one peer wake each process only once. */
+const GRID_MS = 50;
 
 /** Pings the peer periodically, and reports the peer as lost if nothing is received in time. */
 export class Keepalive {
@@ -18,7 +20,8 @@ export class Keepalive {
   }
 
   private readonly onDue = (): void => {
-    this.pingTimer = setTimeout(this.onDue, this.everyMs).unref();
+    const nowMs = Math.floor(performance.now());
+    this.pingTimer = setTimeout(this.onDue, Math.round((nowMs + this.everyMs) / GRID_MS) * GRID_MS - nowMs).unref();
     // Keep pinging while an ACK is outstanding. A peer whose own ping waits behind its data needs to receive something.
     this.ping();
     if (this.pongTimer === null) this.waitForPong();

@@ -1,4 +1,5 @@
 import { createHistogram, performance } from 'node:perf_hooks';
+import { alignedDelayMs } from './aligned-delay';
 
 /** Event loop lag over one measurement window, in seconds. */
 export interface EventLoopLag {
@@ -9,7 +10,7 @@ export interface EventLoopLag {
 
 /** Sampling intervals. Frequent samples would be most of an idle replica's wake-ups. */
 const busyIntervalMs = 10;
-const idleIntervalMs = 200;
+const idleIntervalMs = 250;
 /** The event loop is busy for this many samples after one that was late, or in which it worked for more than this share of the time. */
 const busySamples = 100;
 const busyShare = 0.25;
@@ -45,7 +46,7 @@ export class EventLoopLagMonitor {
       this.histogram.record(Math.max(1, Math.round(lagMs * 1e3)));
       const isBusy = lagMs > busyIntervalMs || workedMs > Math.max(busyIntervalMs / 2, busyShare * elapsedMs);
       this.busySamplesLeft = isBusy ? busySamples : this.busySamplesLeft - 1;
-      this.timer = this.schedule(this.busySamplesLeft > 0 ? busyIntervalMs : idleIntervalMs);
+      this.timer = this.schedule(this.busySamplesLeft > 0 ? busyIntervalMs : alignedDelayMs(idleIntervalMs));
     }, intervalMs).unref();
   }
 

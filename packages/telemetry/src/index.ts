@@ -6,3 +6,4 @@ export { createLogger, type Logger, type LogFields, type LogLevelName } from './
 export { EventLoopLagMonitor, type EventLoopLag } from './event-loop-lag';
 export { WeightedHistogram } from './weighted-histogram';
 export type { PlaintextPort } from './plaintext-metrics';
+export { alignedDelayMs } from './aligned-delay';

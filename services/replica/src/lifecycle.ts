@@ -37,6 +37,7 @@ import { HttpEndpoints } from './process/http';
 import { platformWarning } from './process/platform-limits';
 import { SystemRandom } from './process/random';
 import { checkLine, readinessChecks, type ReadinessCheck } from './process/readiness';
+import { runEvery } from './process/shared-timer';
 import { slowRequestFields } from './process/slow-request-fields';
 import { gauges, statusReport } from './process/status-report';
 import { TraceExporter } from './process/trace-export';
@@ -124,7 +125,7 @@ export class Replica {
   private readonly loggedExposures = new Set<Exposure['name']>();
   private isStopRequested = false;
   private stage: Stage = 'starting';
-  private readinessTimer: NodeJS.Timeout | null = null;
+  private stopReadinessPolls = (): void => undefined;
   private served = false;
   /** The time at which the client port started to accept connections without serving them, or null if connections are not being delayed. */
   private heldSinceMs: number | null = null;
@@ -257,7 +258,8 @@ export class Replica {
     this.stage = 'running';
     this.quorumGuard = this.createQuorumGuard(engine);
     this.reconciler?.start(engine);
-    this.pollReadinessEvery(openingEveryMs);
+    const timer = setInterval(() => this.updateReadiness(), openingEveryMs);
+    this.stopReadinessPolls = () => clearInterval(timer);
     this.releaseHeldConnections(this.whyNotReady() === null, 0);
     const tls = {
       clientTls: configuration.client.tls !== null,
@@ -280,7 +282,7 @@ export class Replica {
     await waitUntilSpare();
     this.stage = 'stopping';
     this.logger.log('info', 'stopping');
-    if (this.readinessTimer !== null) clearInterval(this.readinessTimer);
+    this.stopReadinessPolls();
     this.frontEnds?.grpc.setServing(false);
     this.frontEnds?.grpc.disableKeepAlive();
     // Give load balancers time to notice that this replica is not ready.
@@ -417,11 +419,6 @@ export class Replica {
     return [{ name: 'process', problem: this.stage === 'running' ? 'starting' : this.stage }];
   }
 
-  private pollReadinessEvery(ms: number): void {
-    if (this.readinessTimer !== null) clearInterval(this.readinessTimer);
-    this.readinessTimer = setInterval(() => this.updateReadiness(), ms);
-  }
-
   private updateReadiness(): void {
     this.frontEnds?.zooKeeper?.poll();
     const reason = this.whyNotReady();
@@ -453,6 +450,7 @@ export class Replica {
     if (!isServing && heldMs < (isAlone ? openWithoutLeaderMs : openMs)) return;
     this.heldSinceMs = null;
     this.frontEnds?.grpc.open();
-    this.pollReadinessEvery(readinessEveryMs);
+    this.stopReadinessPolls();
+    this.stopReadinessPolls = runEvery(readinessEveryMs, () => this.updateReadiness());
   }
 }

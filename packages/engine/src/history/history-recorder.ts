@@ -13,7 +13,8 @@ import { PendingChanges } from './pending-changes';
 const BATCH_INTERVAL_MS = 10_000;
 /** A snapshot waits at most this long for the history's disk. A crash after a longer wait may leave a gap in the history. */
 const SYNC_WAIT_MS = 1_000;
-const MEASURE_INTERVAL_MS = 500;
+/** Intervals between measurements of the free disk space, if entries have been applied since the last one and if none have. */
+const MEASURE_INTERVAL_MS = { active: 500, idle: 2_000 };
 /**
  * The history leaves this multiple of the disk reserve and of the next snapshot's size free, and at least `HEADROOM_BYTES_MIN`. Writes are
  * refused at a multiple of 1.
@@ -48,7 +49,8 @@ export class HistoryRecorder implements ApplyObserver, HistorySupplier {
   /** Callbacks that wait for the end of the current block. */
   private readonly waiters: (() => void)[] = [];
   private batchDueMs = 0;
-  private measureDueMs = 0;
+  private measuredMs = -Infinity;
+  private measuredZxid = 0;
   private isStopped = false;
 
   constructor(private readonly deps: HistoryRecorderDeps) {
@@ -218,11 +220,14 @@ export class HistoryRecorder implements ApplyObserver, HistorySupplier {
 
   private measureDisk(nowMs: number): void {
     const { clock, diskSpace, diskReserveBytes, store } = this.deps;
-    if (diskSpace === undefined || nowMs < this.measureDueMs) return;
-    this.measureDueMs = Infinity;
+    const { appliedZxid } = this.deps.tree();
+    if (diskSpace === undefined || nowMs - this.measuredMs < MEASURE_INTERVAL_MS[appliedZxid === this.measuredZxid ? 'idle' : 'active'])
+      return;
+    this.measuredMs = Infinity;
+    this.measuredZxid = appliedZxid;
     const usedBytes = store.bytes;
     diskSpace.freeBytes((freeBytes) => {
-      this.measureDueMs = clock.nowMs() + MEASURE_INTERVAL_MS;
+      this.measuredMs = clock.nowMs();
       if (freeBytes === null || this.isStopped) return;
       const headroom = Math.max(HEADROOM_BYTES_MIN, HEADROOM_FACTOR * (diskReserveBytes + this.deps.snapshotBytes()));
       store.setDiskBudget(Math.max(0, usedBytes + freeBytes - headroom));

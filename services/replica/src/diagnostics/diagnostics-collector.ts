@@ -9,7 +9,7 @@ import { readinessChecks } from '../process/readiness';
 import { statusReport } from '../process/status-report';
 import { evaluateFindings, type HealthInputs } from './findings';
 import { buildFigures } from './figures';
-import { everySecond } from '../process/every-second';
+import { runEvery } from '../process/shared-timer';
 import { OutageTimer } from './outage-timer';
 import { CountHistory } from './recent-counts';
 import { reportedSettings } from './reported-settings';
@@ -31,7 +31,7 @@ export interface Backups {
 export class DiagnosticsCollector {
   private readonly counts: CountHistory;
   private readonly outages = new OutageTimer();
-  private readonly stopSampling = everySecond(() => this.sampleOutages());
+  private readonly stopSampling = runEvery(1_000, () => this.sampleOutages());
 
   constructor(
     private readonly engine: EngineApi,

@@ -1,6 +1,6 @@
 import { closeSync, fstatSync, openSync, readdirSync, readSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { everySecond } from '../process/every-second';
+import { runEvery } from '../process/shared-timer';
 
 /** The part of the RocksDB binding that reads database properties. */
 export interface Properties {
@@ -47,7 +47,7 @@ export class BackgroundErrorMonitor {
     private readonly directory: string,
     private readonly onError: (error: Error) => void,
   ) {
-    this.stopPolling = everySecond(() => this.poll());
+    this.stopPolling = runEvery(1_000, () => this.poll());
   }
 
   /** Stops polling. Call this before closing the database, because reading a property of a closed database crashes the binding. */

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { getPriority, setPriority } from 'node:os';
-import { everySecond } from './every-second';
+import { runEvery } from './shared-timer';
 
 /** On Linux, this directory has a subdirectory for each thread of the process. The `comm` file in each holds the thread's name. */
 const TASKS = '/proc/self/task';
@@ -31,7 +31,7 @@ export class BackgroundThreads {
   /** Checks for new threads immediately, and then once per second. */
   watch(): void {
     this.poll();
-    everySecond(() => this.poll());
+    runEvery(1_000, () => this.poll());
   }
 
   poll(): void {

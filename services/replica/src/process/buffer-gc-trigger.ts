@@ -1,9 +1,10 @@
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { processMemoryBytes } from '../configuration/memory-limits';
+import { runEvery } from './shared-timer';
 
 const MIB = 1024 * 1024;
-const POLL_INTERVAL_MS = 200;
+const POLL_INTERVAL_MS = 250;
 /**
  * Growth in buffer memory that triggers a garbage collection, as a fraction of the process's memory. The resulting threshold is clamped to
  * the bounds below.
@@ -22,18 +23,14 @@ type Collect = (options?: { readonly type: 'minor' }) => void;
  */
 export class BufferGcTrigger {
   private minBytes = 0;
-  private readonly timer: NodeJS.Timeout;
+  readonly stop: () => void;
 
   constructor(
     private readonly growthBytesMax: number,
     private readonly collect: Collect,
     private readonly bufferBytes: () => number = () => process.memoryUsage().arrayBuffers,
   ) {
-    this.timer = setInterval(() => this.poll(), POLL_INTERVAL_MS).unref();
-  }
-
-  stop(): void {
-    clearInterval(this.timer);
+    this.stop = runEvery(POLL_INTERVAL_MS, () => this.poll());
   }
 
   poll(): void {
