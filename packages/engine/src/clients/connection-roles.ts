@@ -1,6 +1,7 @@
 import type { ReadCaller } from '@grove/tree';
-import type { EncodedEventDetails, RequestView } from '@grove/wire';
+import type { RequestView } from '@grove/wire';
 import type { Caller } from '../api';
+import type { SharedEvent } from '../watches/shared-events';
 
 // Narrow interfaces to `SessionConnection`, used by its components and by the replica's services.
 
@@ -25,7 +26,7 @@ export interface BufferedConnection {
 
 /** A connection that owns watches and receives their events. */
 export interface SessionWatcher extends ClientConnection {
-  event(type: number, path: string, zxid: number, ordinal: number, details: EncodedEventDetails | undefined, inParts: boolean): void;
+  event(event: SharedEvent, inParts: boolean): void;
   bookmark(zxid: number, cursor: Uint8Array, accessChanged: boolean): void;
 }
 

@@ -1,6 +1,5 @@
 import type { ReadCaller } from '@grove/tree';
-import { ByteWriter, encodeCursor, writeWatchEvent } from '@grove/wire';
-import type { EncodedEventDetails } from '@grove/wire';
+import type { SharedEvent } from '../watches/shared-events';
 import type { WatchToSet } from '../watches/watch-requests';
 import type { SessionWatcher } from './connection-roles';
 import { FRAME_BYTES_MAX } from './read-executor';
@@ -19,7 +18,6 @@ export class HeldEvents implements SessionWatcher {
   /** The encoded events, grouped into frames. Null if they did not fit in memory, or after `release`. */
   private frames: Uint8Array[][] | null = [];
   private readonly afterZxid: number;
-  private readonly writer = new ByteWriter(256);
   private bytes = 0;
   private frameBytes = 0;
   private lastZxid = 0;
@@ -65,12 +63,12 @@ export class HeldEvents implements SessionWatcher {
     this.connection.end(code, message);
   }
 
-  event(type: number, path: string, zxid: number, ordinal: number, details: EncodedEventDetails | undefined): void {
+  event(shared: SharedEvent): void {
+    const { zxid, ordinal } = shared.change;
     const { frames, host } = this;
     // The events of the current state may still be in delivery. The disk has them too.
     if (frames === null || zxid <= this.afterZxid) return;
-    writeWatchEvent(this.writer, type, path, zxid, { ...details, cursor: encodeCursor(zxid, ordinal) });
-    const event = this.writer.take();
+    const event = shared.encoded(true).slice();
     const bytes = event.length + EVENT_OVERHEAD_BYTES;
     if (this.bytes + bytes > host.limits.maxClientBacklogBytes * BACKLOG_SHARE || !host.requestMemory.admits(this.bytes, bytes)) {
       this.release();

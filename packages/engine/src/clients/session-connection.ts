@@ -1,12 +1,12 @@
 import { zxidOfPreviousPage } from '@grove/tree';
 import type { Outcome, ReadCaller } from '@grove/tree';
-import { EntryKind, ErrorCode, OperationField, SessionResponseBuilder, visitSessionRequest, encodeCursor } from '@grove/wire';
-import type { EncodedEventDetails, RequestView, SessionRequestVisitor } from '@grove/wire';
+import { EntryKind, ErrorCode, OperationField, SessionResponseBuilder, visitSessionRequest } from '@grove/wire';
+import type { RequestView, SessionRequestVisitor } from '@grove/wire';
 import { isWrite } from '../admission/admission';
 import { withoutUnsetLimits } from '../admission/quota-limits';
 import type { EntryOwner } from '../log/forwarder';
 import type { Caller, ClientSink, SessionStream, StreamOptions } from '../api';
-import { detailsBytes } from '../watches/event-details';
+import type { SharedEvent } from '../watches/shared-events';
 import { AddAuthRequests } from './add-auth-requests';
 import { ClientBacklog } from './client-backlog';
 import type { AuthenticatingConnection, ReadingConnection } from './connection-roles';
@@ -513,14 +513,15 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
    * Sends a watch event. If the events of one zxid span several frames or ticks (`inParts`), the last event of each frame carries a cursor.
    * Without the cursor, a client that reconnects would resume after the last zxid that it saw, and would miss that zxid's remaining events.
    */
-  event(type: number, path: string, zxid: number, ordinal: number, details: EncodedEventDetails | undefined, inParts: boolean): void {
+  event(event: SharedEvent, inParts: boolean): void {
+    const { zxid, ordinal } = event.change;
     // One change can produce one event for the znode and another for its parent. The two events share a cursor, so they must stay in the
     // same frame.
     if (this.builder.byteLength >= FRAME_BYTES_MAX && (zxid !== this.eventZxid || ordinal !== this.eventOrdinal)) this.flush();
     if (!this.isServed) return;
-    const isLast = this.builder.byteLength + detailsBytes(details) + 3 * path.length + EVENT_BYTES_MAX >= FRAME_BYTES_MAX;
+    const isLast = this.builder.byteLength + event.valueBytes + 3 * event.path.length + EVENT_BYTES_MAX >= FRAME_BYTES_MAX;
     const hasCursor = inParts || isLast || this.hasEventCursors;
-    this.builder.event(type, path, zxid, hasCursor ? { ...details, cursor: encodeCursor(zxid, ordinal) } : details);
+    this.builder.encodedEvent(event.encoded(hasCursor));
     this.eventZxid = zxid;
     this.eventOrdinal = ordinal;
     this.host.markDirty(this);

@@ -2,8 +2,8 @@ import { EventType, WatchTable } from '@grove/tree';
 import type { ChangeRecord, EventTypeNumber, TreeApi } from '@grove/tree';
 import { POLICY_PATH, END_OF_ZXID, encodeCursor } from '@grove/wire';
 import type { SessionWatcher } from '../clients/connection-roles';
-import { detailsBytes } from '../watches/event-details';
-import { mayReceive, isVisible, visibleDetails } from '../watches/event-visibility';
+import { mayReceive, isVisible } from '../watches/event-visibility';
+import { SharedEvents } from '../watches/shared-events';
 
 export interface EventDispatchDeps {
   tree(): TreeApi;
@@ -59,6 +59,8 @@ export class EventDispatch {
    */
   private position: number;
   private change: ChangeRecord | null = null;
+  /** The encoded events of `change`. Null outside `dispatch`. */
+  private shared: SharedEvents | null = null;
   /** True if the current entry's events carry cursors and may span several ticks. */
   private inParts = false;
   /** True if the current entry must be delivered in one tick, because it has several changes and no cursors. */
@@ -111,6 +113,7 @@ export class EventDispatch {
       this.isUnsplittable = changes > 1 && !this.inParts;
     }
     this.isPending = !this.deliverUpTo(next);
+    this.shared = null;
     if (this.eventsSent > 0) this.host.countEvents(this.eventsSent);
     this.eventsSent = 0;
     return !this.isPending;
@@ -142,6 +145,7 @@ export class EventDispatch {
     while (this.position < end && this.watches.size > 0) {
       if (this.isSpent()) return false;
       this.change = history.at(this.position);
+      this.shared = null;
       this.position += 1;
       if (this.change.kind === 'aclChanged' || this.change.path === POLICY_PATH) this.noteAccessChange(this.change.path);
       if (!this.watches.onChange(this.change, this.deliver, this.isSpent)) return false;
@@ -167,9 +171,10 @@ export class EventDispatch {
     // A suppressed event also counts against the budget.
     this.eventsLeft -= 1;
     if (!mayReceive(tree, connection.reader, change, type)) return;
-    const details = visibleDetails(tree, connection.reader, this.position - 1, change, type, requestedValues);
-    this.bytesLeft -= detailsBytes(details) + path.length;
-    connection.event(type, path, change.zxid, change.ordinal, details, this.inParts);
+    this.shared ??= new SharedEvents(tree, this.position - 1, change);
+    const event = this.shared.eventFor(connection.reader, type, path, requestedValues);
+    this.bytesLeft -= event.valueBytes + path.length;
+    connection.event(event, this.inParts);
     if (this.inParts) this.awaitingBookmark.add(connection);
     this.eventsSent += 1;
   };

@@ -1,6 +1,6 @@
 import { RequestedValues, textBytes } from '@grove/tree';
 import type { ChangeRecord, ReadCaller, TreeApi } from '@grove/tree';
-import { ByteWriter, ErrorCode, writeWatchEvent, END_OF_ZXID, decodeCursor, encodeCursor } from '@grove/wire';
+import { ByteWriter, ErrorCode, END_OF_ZXID, decodeCursor, encodeCursor } from '@grove/wire';
 import type { CallerResult } from '../authentication/caller';
 import type { Authenticator } from '../authentication/authenticator';
 import type { MissedEventsPort, MissedWatch, WatchCall, WatchSink } from '../api';
@@ -10,7 +10,8 @@ import type { ReadBarrier } from '../reads/read-barrier';
 import { DiskReplay, eventsField, isInMemory, isOnDisk, isOnOwnDisk } from './disk-replay';
 import type { ReplayClient } from './disk-replay';
 import { lacksValues } from './event-details';
-import { mayReceive, isVisible, visibleDetails } from './event-visibility';
+import { mayReceive, isVisible } from './event-visibility';
+import { SharedEvents } from './shared-events';
 import { StreamBacklog } from './stream-backlog';
 import type { WatchBudget } from './watch-budget';
 import { replay, type Emit } from './change-events';
@@ -319,7 +320,7 @@ export class WatchStreams {
     this.fail(stream, ErrorCode.COMPACTED, message);
   }
 
-  /** Advances all streams at the end of a tick. Each history record is decoded once and shared. */
+  /** Advances all streams at the end of a tick. The streams share the decoded history records and the encoded events. */
   flush(nowMs: number): void {
     if (this.backlog.bytes > 0) this.backlog.recount(nowMs);
     if (this.streams.size === 0) {
@@ -332,11 +333,11 @@ export class WatchStreams {
     if (isFresh && nowMs < this.idleUntilMs && tree.appliedZxid === this.idleZxid) return;
     const isLost = this.staleSinceMs !== null && nowMs - this.staleSinceMs >= FRESH_WAIT_MS;
     const history = tree.history;
-    const cache = new Map<number, ChangeRecord>();
-    const recordAt = (position: number): ChangeRecord => {
+    const cache = new Map<number, SharedEvents>();
+    const recordAt = (position: number): SharedEvents => {
       let record = cache.get(position);
       if (record === undefined) {
-        record = history.at(position);
+        record = new SharedEvents(tree, position, history.at(position));
         cache.set(position, record);
       }
       return record;
@@ -410,23 +411,21 @@ export class WatchStreams {
     else this.fail(stream, ErrorCode.CONNECTIONLOSS, NOT_FRESH, RETRY_AFTER_MS);
   }
 
-  private advance(stream: Stream, tree: TreeApi, recordAt: (position: number) => ChangeRecord, nowMs: number, records: number): void {
+  private advance(stream: Stream, tree: TreeApi, recordAt: (position: number) => SharedEvents, nowMs: number, records: number): void {
     const history = tree.history;
     const until = Math.min(history.nextPosition, stream.position + records);
     // The buffer for encoded events is allocated lazily, because most streams have no events in most ticks.
     let events: ByteWriter | null = null;
     let count = 0;
     for (; stream.position < until; stream.position += 1) {
-      const change = recordAt(stream.position);
+      const record = recordAt(stream.position);
+      const { change } = record;
       if (this.needsValuesFromDisk(stream, tree, change) && this.readFromDisk(stream)) break;
       stream.zxid = change.zxid;
       stream.ordinal = change.ordinal;
-      forEachEvent(stream, tree, change, (type, path, zxid) => {
-        const details = visibleDetails(tree, stream.reader, stream.position, change, type, stream.requestedValues);
+      forEachEvent(stream, tree, change, (type, path) => {
         events ??= new ByteWriter(256);
-        const outer = events.beginMessage(1);
-        writeWatchEvent(events, type, path, zxid, { ...details, cursor: encodeCursor(zxid, change.ordinal) });
-        events.endMessage(outer);
+        events.presentBytesField(1, record.eventFor(stream.reader, type, path, stream.requestedValues).encoded(true));
         count += 1;
       });
       const full = takeFull(events, count);

@@ -281,9 +281,9 @@ export class SessionResponseBuilder {
   /** Appends an encoded WatchEvent. */
   encodedEvent(event: Uint8Array): void {
     const writer = (this.writer ??= writerPool.take());
-    const outer = writer.beginMessage(1);
-    writer.presentBytesField(3, event);
-    writer.endMessage(outer);
+    writer.keyAndVarint((1 << 3) | 2, 1 + varintLength(event.length) + event.length);
+    writer.keyAndVarint((3 << 3) | 2, event.length);
+    writer.append(event);
   }
 
   pong(id: number, zxid: number, confirmedMsAgo: number): void {
