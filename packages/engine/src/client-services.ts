@@ -322,6 +322,11 @@ export class ClientServices implements ConnectionHost, UnaryServices {
     this.sessions.dropped(connection);
   }
 
+  markEvent(connection: BufferedConnection, bytes: number): void {
+    this.frames.markEvent(connection, bytes);
+    this.turn.requestFlush();
+  }
+
   markDirty(connection: BufferedConnection): void {
     // Hot path: called for every response. If the connection is marked dirty, a flush is already scheduled.
     if (connection.dirty) return;

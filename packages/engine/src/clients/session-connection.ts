@@ -520,18 +520,18 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
     if (this.builder.byteLength >= FRAME_BYTES_MAX && (zxid !== this.eventZxid || ordinal !== this.eventOrdinal)) this.flush();
     if (!this.isServed) return;
     const isLast = this.builder.byteLength + event.valueBytes + 3 * event.path.length + EVENT_BYTES_MAX >= FRAME_BYTES_MAX;
-    const hasCursor = inParts || isLast || this.hasEventCursors;
-    this.builder.encodedEvent(event.encoded(hasCursor));
+    const encoded = event.encoded(inParts || isLast || this.hasEventCursors);
+    this.builder.encodedEvent(encoded);
     this.eventZxid = zxid;
     this.eventOrdinal = ordinal;
-    this.host.markDirty(this);
+    this.host.markEvent(this, encoded.length);
   }
 
   /** Notifies the client that all events up to `zxid` have been sent. */
   bookmark(zxid: number, cursor: Uint8Array, accessChanged: boolean): void {
     if (!this.isServed) return;
     this.builder.bookmark(zxid, cursor, accessChanged);
-    this.host.markDirty(this);
+    this.host.markEvent(this, cursor.length);
   }
 
   /** Called when an applied entry has closed or expired the session. */

@@ -52,6 +52,8 @@ export interface SessionServices {
   readonly superuser: string;
   /** Schedules a flush of the connection at the end of this tick. */
   markDirty(connection: BufferedConnection): void;
+  /** Like `markDirty`, for an event or a bookmark, which may be sent together with those of the next ticks. */
+  markEvent(connection: BufferedConnection, bytes: number): void;
   /** Pauses the apply loop until `releaseApply`, so that work spanning several ticks sees a single state. */
   holdApply(holder: object): void;
   releaseApply(holder: object): void;
