@@ -2,7 +2,7 @@ import { encodeOperation } from '@grove/wire';
 import type { Stat } from '@grove/wire';
 import { GroveClient } from './client';
 import { nodeClock } from './node-clock';
-import { SessionCore, defaultSessionOptions } from './session';
+import { SessionCore, defaultSessionOptions, internalListener } from './session';
 import { FakeTransport } from './testing/fake-replica';
 
 const stat: Stat = {
@@ -104,6 +104,41 @@ describe('zxid order under await', () => {
       await Promise.all(done);
       await turn();
       expect(seen).toEqual([20, 21, 22, 23, 24, 25, 26, 27, 28]);
+    });
+  });
+
+  test.each([
+    [true, [20, 21, 'continuation', 22, 'continuation']],
+    [false, [20, 21, 22, 'continuation', 'continuation']],
+  ])('waits for the continuations of an internal listener only if it is observed (%p)', async (isObserved, expected) => {
+    await withFrames(async (client, { last }, core) => {
+      const seen: unknown[] = [];
+      const onEvent = internalListener(
+        ({ zxid }) => {
+          seen.push(zxid);
+          queueMicrotask(() => seen.push('continuation'));
+        },
+        () => isObserved,
+      );
+      core.watches.addPersistent('/a', false, { onEvent, onLost: () => undefined });
+      void client.sync('/a').then(({ zxid }) => seen.push(zxid));
+      await turn();
+      last.answer(last.requests[0], 20, { type: 'sync' }).event(DATA_CHANGED, '/a', 21).event(DATA_CHANGED, '/a', 22).flush();
+      await turn();
+      expect(seen).toEqual(expected);
+    });
+  });
+
+  test('an event that an internal listener shares with the application has accessors', async () => {
+    await withFrames(async (_client, { last }, core) => {
+      const seen: unknown[] = [];
+      const ignore = (): void => undefined;
+      core.watches.addPersistent('/a/b', true, { onEvent: internalListener(ignore, () => false), onLost: ignore });
+      for (const path of ['/a', '/', '/a/b/cd', '/a/b/c', '/x'])
+        core.watches.addPersistent(path, true, { onEvent: ({ text }) => seen.push(`${path} ${text}`), onLost: ignore });
+      last.event(DATA_CHANGED, '/a/b/cd', 21, { data: Buffer.from('v') }).flush();
+      await turn();
+      expect(seen).toEqual(['/a/b/cd v', '/a v', '/ v']);
     });
   });
 

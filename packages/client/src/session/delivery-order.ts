@@ -1,4 +1,4 @@
-import { visitSessionResponseFrom } from '@grove/wire';
+import { SessionResponseReader } from '@grove/wire';
 import type { ItemHold, SessionResponseVisitor } from '@grove/wire';
 import type { ClientClock } from './ports';
 
@@ -67,12 +67,12 @@ export class DeliveryOrder implements ItemHold {
    * of the frame if that call returns false. `done` receives false if the frame is malformed.
    */
   read(frame: Uint8Array, visitor: SessionResponseVisitor, shouldContinue: () => boolean, done: (isValid: boolean) => void): void {
-    let position = 0;
+    const reader = new SessionResponseReader(frame);
     this.inOrder(() => {
       if (!shouldContinue()) return true;
-      position = visitSessionResponseFrom(frame, position, visitor, this);
-      if (this.isHeld) return false;
-      done(position === frame.length);
+      const result = reader.visit(visitor, this);
+      if (result === 'held') return false;
+      done(result === 'complete');
       return true;
     });
   }

@@ -14,3 +14,4 @@ export type { ExpectedCluster, ReportedCluster } from './cluster-mismatch-error'
 export { GroveError } from './grove-error';
 export { DataFormatError, decodeJson, withAccessors } from './data-accessors';
 export type { DataAccessors, EventAccessors } from './data-accessors';
+export { internalListener } from './internal-listeners';

@@ -6,10 +6,12 @@ import type { ExpectedCluster, ReportedCluster } from './cluster-mismatch-error'
 import { ConnectionAttempt } from './connection-attempt';
 import { ConnectionMonitor } from './connection-monitor';
 import { withEventAccessors } from './data-accessors';
+import type { EventAccessors } from './data-accessors';
 import { DeliveryOrder } from './delivery-order';
 import type { ResponseHandler } from './delivery-order';
 import { EndpointRotation } from './endpoint-rotation';
 import { ForeignStreak } from './foreign-streak';
+import { needsAccessors, reachesApplication } from './internal-listeners';
 import { guard, throwLater } from './listener-errors';
 import { Answer, CallbackRequest, PendingRequests } from './pending-requests';
 import type { PendingRequest, RequestCallback } from './pending-requests';
@@ -470,8 +472,8 @@ export class SessionCore implements SessionResponseVisitor {
     const listeners = this.watches.take(event);
     if (listeners.length === 0) return;
     if (details !== undefined) detachEvent(event);
-    this.order.markDelivered(zxid, false);
-    const delivered = withEventAccessors(event);
+    if (listeners.some(reachesApplication)) this.order.markDelivered(zxid, false);
+    const delivered = listeners.some(needsAccessors) ? withEventAccessors(event) : (event as typeof event & EventAccessors);
     for (const listener of listeners) guard(this.ports.clock, () => listener(delivered));
   }
 

@@ -42,6 +42,14 @@ function add<L>(registry: Registry<L>, path: string, listener: L): void {
   else listeners.add(listener);
 }
 
+/** Moves the one-shot listeners of a path from `registry` to `found`. */
+function fire(registry: Registry<WatchListener>, path: string, found: WatchListener[]): void {
+  const listeners = registry.size === 0 ? undefined : registry.get(path);
+  if (listeners === undefined) return;
+  registry.delete(path);
+  found.push(...listeners);
+}
+
 /** Merges the options of all listeners. Returns null if the result equals the defaults. */
 function unionOf(listeners: Iterable<PersistentListener>): PersistentOptions | null {
   let types: Set<WatchEventType> | null = new Set();
@@ -70,6 +78,8 @@ export class WatchRegistry {
   };
   private readonly persistent: Registry<PersistentListener> = new Map();
   private readonly recursive: Registry<PersistentListener> = new Map();
+  /** The lengths of the paths in `recursive`, and of some former ones, longest first. Only these prefixes of a path are looked up. */
+  private recursiveLengths: number[] = [];
   /**
    * Counts how many times each event has been delivered to persistent watches during the replay of missed events after a reconnect. The
    * counts include deliveries from earlier replays that were interrupted. Null if no replay is in progress. Counts are needed because one
@@ -104,6 +114,9 @@ export class WatchRegistry {
   }
 
   addPersistent(path: string, isRecursive: boolean, listener: PersistentListener): void {
+    if (this.recursive.size === 0) this.recursiveLengths = [];
+    if (isRecursive && !this.recursiveLengths.includes(path.length))
+      this.recursiveLengths = [...this.recursiveLengths, path.length].sort((one, other) => other - one);
     add(isRecursive ? this.recursive : this.persistent, path, listener);
   }
 
@@ -158,21 +171,12 @@ export class WatchRegistry {
   /** Returns the listeners for an event and removes the one-shot watches that it triggers. */
   take(event: SessionWatchEvent): WatchListener[] {
     const found: WatchListener[] = [];
-    switch (event.type) {
-      case 'created':
-      case 'dataChanged':
-        this.fire('data', event.path, found);
-        this.fire('exists', event.path, found);
-        break;
-      case 'deleted':
-        this.fire('data', event.path, found);
-        this.fire('exists', event.path, found);
-        this.fire('child', event.path, found);
-        break;
-      case 'childrenChanged':
-        this.fire('child', event.path, found);
-        break;
+    const { data, exists, child } = this.oneShot;
+    if (event.type !== 'childrenChanged') {
+      fire(data, event.path, found);
+      fire(exists, event.path, found);
     }
+    if (event.type === 'childrenChanged' || event.type === 'deleted') fire(child, event.path, found);
     const covering = this.covering(event);
     if (event.zxid > this.replayedUpToZxid && !this.isRepeat(event, covering.length > 0)) {
       for (const listeners of covering) {
@@ -256,23 +260,18 @@ export class WatchRegistry {
     return lost;
   }
 
-  private fire(kind: OneShotKind, path: string, found: WatchListener[]): void {
-    const listeners = this.oneShot[kind].get(path);
-    if (listeners === undefined) return;
-    this.oneShot[kind].delete(path);
-    found.push(...listeners);
-  }
-
   private covering(event: SessionWatchEvent): Set<PersistentListener>[] {
     const found: Set<PersistentListener>[] = [];
     const exact = this.persistent.get(event.path);
     if (exact !== undefined) found.push(exact);
     if (event.type === 'childrenChanged' || this.recursive.size === 0) return found;
-    for (let path = event.path; ; path = path.slice(0, Math.max(1, path.lastIndexOf('/')))) {
-      const listeners = this.recursive.get(path);
+    const { path } = event;
+    for (const length of this.recursiveLengths) {
+      if (length > path.length || (length > 1 && length < path.length && path[length] !== '/')) continue;
+      const listeners = this.recursive.get(path.slice(0, length));
       if (listeners !== undefined) found.push(listeners);
-      if (path.length <= 1) return found;
     }
+    return found;
   }
 
   private isRepeat(event: SessionWatchEvent, isCovered: boolean): boolean {

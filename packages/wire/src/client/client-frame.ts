@@ -3,7 +3,7 @@ import { ByteWriter, integerFieldLength } from '../encoding/byte-writer';
 import { newAnswerView, readAnswer } from './result';
 import type { AnswerView } from './result';
 import { readWatchEvent } from './watch';
-import type { EventDetails, WatchEventType } from './watch';
+import type { DecodedEvent, EventDetails, WatchEventType } from './watch';
 
 /** The client side of the Session stream: encodes request frames and decodes response frames. */
 
@@ -139,7 +139,15 @@ function readStarted(reader: ByteReader): SessionStarted {
   };
 }
 
-function readItem(reader: ByteReader, frame: Uint8Array, answer: AnswerView, visitor: SessionResponseVisitor): void {
+function visitEvent({ type, path, zxid, details }: DecodedEvent, visitor: SessionResponseVisitor): void {
+  if (details === undefined) visitor.onEvent(type, path, zxid);
+  else visitor.onEvent(type, path, zxid, details);
+}
+
+/** Passes an item to `visitor`. Returns the item if it is an event, and otherwise null. */
+function readItem(reader: ByteReader, answer: AnswerView, visitor: SessionResponseVisitor): DecodedEvent | null {
+  const frame = reader.buffer;
+  let event: DecodedEvent | null = null;
   while (reader.next()) {
     const key = reader.key;
     if ((key & 7) !== 2) {
@@ -157,16 +165,11 @@ function readItem(reader: ByteReader, frame: Uint8Array, answer: AnswerView, vis
         readAnswer(reader, answer);
         if (!reader.failed) visitor.onAnswer(frame, answer);
         break;
-      case 3: {
-        const event = readWatchEvent(reader);
+      case 3:
+        event = readWatchEvent(reader);
         // Skip event types that this version does not know.
-        if (reader.failed || event === null) break;
-        const { type, path, zxid, cursor, ...values } = event;
-        if (cursor.length > 0) visitor.onEvent(type, path, zxid, { ...values, cursor });
-        else if (Object.keys(values).length > 0) visitor.onEvent(type, path, zxid, values);
-        else visitor.onEvent(type, path, zxid);
+        if (!reader.failed && event !== null) visitEvent(event, visitor);
         break;
-      }
       case 4: {
         let id = 0;
         let zxid = 0;
@@ -209,6 +212,7 @@ function readItem(reader: ByteReader, frame: Uint8Array, answer: AnswerView, vis
     }
     reader.leave(outer);
   }
+  return event;
 }
 
 /**
@@ -216,7 +220,7 @@ function readItem(reader: ByteReader, frame: Uint8Array, answer: AnswerView, vis
  * already have been visited.
  */
 export function visitSessionResponse(frame: Uint8Array, visitor: SessionResponseVisitor): boolean {
-  return visitSessionResponseFrom(frame, 0, visitor, neverHeld) === frame.length;
+  return new SessionResponseReader(frame).visit(visitor, neverHeld) === 'complete';
 }
 
 /**
@@ -229,25 +233,39 @@ export interface ItemHold {
 
 const neverHeld: ItemHold = { isHeld: false };
 
-/**
- * Passes the items of a SessionResponse to `visitor`, from offset `start` until the visitor pauses by setting `hold.isHeld`. Returns the
- * offset of the item at which the visitor paused, the frame's length if all items were consumed, or −1 if the frame is malformed.
- */
-export function visitSessionResponseFrom(frame: Uint8Array, start: number, visitor: SessionResponseVisitor, hold: ItemHold): number {
-  // Allocate a new reader and AnswerView for each frame instead of sharing them, because the visitor runs user code that may re-enter this
-  // function.
-  const reader = new ByteReader(frame, start);
-  const answer = newAnswerView();
-  while (reader.next()) {
-    if (reader.key !== ((1 << 3) | 2)) {
-      reader.skip();
-      continue;
-    }
-    const itemStart = reader.keyStart;
-    const outer = reader.enter();
-    readItem(reader, frame, answer, visitor);
-    if (hold.isHeld) return itemStart;
-    reader.leave(outer);
+/** Decodes one SessionResponse, with pauses. Frames share no state, because a visitor runs user code that may decode another frame. */
+export class SessionResponseReader {
+  private readonly reader: ByteReader;
+  private readonly answer = newAnswerView();
+  /** The event at which the visitor paused. It is kept in decoded form, because a client pauses at almost every event. */
+  private heldEvent: DecodedEvent | null = null;
+
+  constructor(frame: Uint8Array) {
+    this.reader = new ByteReader(frame);
   }
-  return reader.failed ? -1 : frame.length;
+
+  /** Passes the remaining items to `visitor`, until it pauses by setting `hold.isHeld`. The next call offers that item again. */
+  visit(visitor: SessionResponseVisitor, hold: ItemHold): 'held' | 'complete' | 'malformed' {
+    const { reader } = this;
+    if (this.heldEvent !== null) {
+      visitEvent(this.heldEvent, visitor);
+      if (hold.isHeld) return 'held';
+      this.heldEvent = null;
+    }
+    while (reader.next()) {
+      if (reader.key !== ((1 << 3) | 2)) {
+        reader.skip();
+        continue;
+      }
+      const itemStart = reader.keyStart;
+      const outer = reader.enter();
+      const event = readItem(reader, this.answer, visitor);
+      reader.leave(outer);
+      if (!hold.isHeld) continue;
+      if (event === null || reader.failed) reader.reset(reader.buffer, itemStart);
+      else this.heldEvent = event;
+      return 'held';
+    }
+    return reader.failed ? 'malformed' : 'complete';
+  }
 }

@@ -111,13 +111,18 @@ export function writeWatchEvent(writer: ByteWriter, type: number, path: string, 
   writer.booleanField(11, details.noPreviousData === true);
 }
 
+export interface DecodedEvent extends Pick<WatchEvent, 'type' | 'path' | 'zxid'> {
+  /** Undefined if the event has none of the optional fields. */
+  readonly details: EventDetails | undefined;
+}
+
 /** Reads the fields of a WatchEvent. Returns null for an unknown event type. */
-export function readWatchEvent(reader: ByteReader): WatchEvent | null {
+export function readWatchEvent(reader: ByteReader): DecodedEvent | null {
   let type = 0;
   let path = '';
   let zxid = 0;
-  let cursor = reader.buffer.subarray(0, 0);
-  const details: { -readonly [K in keyof EventDetails]: EventDetails[K] } = {};
+  let cursor: Uint8Array | undefined;
+  let details: { -readonly [K in keyof EventDetails]: EventDetails[K] } | undefined;
   while (reader.next()) {
     switch (reader.key) {
       case 1 << 3:
@@ -133,35 +138,36 @@ export function readWatchEvent(reader: ByteReader): WatchEvent | null {
         cursor = reader.bytes();
         break;
       case (5 << 3) | 2:
-        details.data = reader.bytes();
+        (details ??= {}).data = reader.bytes();
         break;
       case (6 << 3) | 2: {
         const outer = reader.enter();
-        details.stat = readStat(reader);
+        (details ??= {}).stat = readStat(reader);
         reader.leave(outer);
         break;
       }
       case (7 << 3) | 2:
-        details.previousData = reader.bytes();
+        (details ??= {}).previousData = reader.bytes();
         break;
       case 8 << 3:
-        if (reader.boolean()) details.dataAbsent = true;
+        if (reader.boolean()) (details ??= {}).dataAbsent = true;
         break;
       case 9 << 3:
-        if (reader.boolean()) details.previousDataAbsent = true;
+        if (reader.boolean()) (details ??= {}).previousDataAbsent = true;
         break;
       case 10 << 3:
-        if (reader.boolean()) details.noData = true;
+        if (reader.boolean()) (details ??= {}).noData = true;
         break;
       case 11 << 3:
-        if (reader.boolean()) details.noPreviousData = true;
+        if (reader.boolean()) (details ??= {}).noPreviousData = true;
         break;
       default:
         reader.skip();
     }
   }
+  if (cursor !== undefined && cursor.length > 0) (details ??= {}).cursor = cursor;
   const name = eventTypeName(type);
-  return name === undefined ? null : { type: name, path, zxid, ...details, cursor };
+  return name === undefined ? null : { type: name, path, zxid, details };
 }
 
 export function encodeWatchResponse(response: WatchResponse): Uint8Array {
@@ -190,7 +196,9 @@ export function decodeWatchResponse(bytes: Uint8Array): WatchResponse | null {
       const outer = reader.enter();
       const event = readWatchEvent(reader);
       reader.leave(outer);
-      if (event !== null) events.push(event);
+      if (event === null) continue;
+      const { type, path, zxid, details } = event;
+      events.push({ type, path, zxid, ...details, cursor: details?.cursor ?? empty });
     } else if (reader.key === 2 << 3) {
       responseZxid = reader.unsigned();
     } else if (reader.key === ((3 << 3) | 2)) {
