@@ -1,5 +1,5 @@
 import { setMaxListeners } from 'node:events';
-import { ErrorCode, GroveError, checkFunction } from '@grove/client';
+import { ErrorCode, GroveError, checkFunction, internalListener } from '@grove/client';
 import type { GroveClient, SessionWatchEvent, WatchHandle } from '@grove/client';
 import { CachedZnodes } from './cached-znodes';
 import type { CacheChange, CachedZnode } from './cached-znodes';
@@ -80,6 +80,14 @@ export class Cache implements AsyncDisposable {
     return this.znodes.children(path);
   }
 
+  /**
+   * The current contents. A reload replaces this object.
+   * @internal
+   */
+  get contents(): CachedZnodes {
+    return this.znodes;
+  }
+
   /** Iterates over all cached znodes, in no particular order. */
   values(): IterableIterator<CachedZnode> {
     return this.znodes.values();
@@ -150,7 +158,11 @@ export class Cache implements AsyncDisposable {
     if (this.closing.signal.aborted) return;
     this.removeAccessListener = client.onAccessChange(() => this.reload());
     const next = new CachedZnodes();
-    const watch = await client.addWatch(this.path, (event) => this.apply(client, next, event), {
+    const listener = internalListener(
+      (event) => this.apply(client, next, event),
+      () => this.listeners.size > 0,
+    );
+    const watch = await client.addWatch(this.path, listener, {
       recursive: true,
       types: ['created', 'dataChanged', 'deleted'],
       withData: true,
@@ -196,6 +208,7 @@ export class Cache implements AsyncDisposable {
   }
 
   private notify(change: CacheChange): void {
+    if (this.listeners.size === 0) return;
     for (const listener of [...this.listeners]) listener(change);
   }
 }

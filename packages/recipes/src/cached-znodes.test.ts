@@ -38,6 +38,27 @@ test('indexes children by parent, including the root', () => {
   expect(names('/a')).toEqual(['c']);
 });
 
+test('does not confuse parents whose paths are similar', () => {
+  const znodes = new CachedZnodes();
+  for (const path of ['/a/1', '/ab', '/a/2', '/b/1', '/b/1/1']) put(znodes, path, 'x', 1);
+  expect(['/', '/a', '/b', '/b/1', '/ab'].map((path) => znodes.childCount(path))).toEqual([1, 2, 1, 1, 0]);
+});
+
+test.each([1, 2, 7])('lists children oldest first if the list is read after every %i changes', (interval) => {
+  const znodes = new CachedZnodes();
+  let seed = 1;
+  const random = (limit: number): number => (seed = (seed * 48_271) % 0x7fffffff) % limit;
+  for (let zxid = 10; zxid < 500; zxid += 1) {
+    const path = `/s/${random(8)}`;
+    const czxid = (random(5) > 0 ? znodes.get(path)?.czxid : undefined) ?? zxid - random(4);
+    if (random(3) === 0) znodes.delete(path);
+    else znodes.put(path, Buffer.from('x'), { ...stat(zxid, 0), czxid });
+    // The caller owns the list, so emptying it must have no effect.
+    if (zxid % interval === 0)
+      expect(znodes.childrenByAge('/s').splice(0)).toEqual([...znodes.values()].sort((one, other) => one.czxid - other.czxid));
+  }
+});
+
 test('changesTo reports exactly the deleted, created and changed znodes', () => {
   const before = new CachedZnodes();
   const after = new CachedZnodes();

@@ -1,5 +1,6 @@
 import { decodeJson } from '@grove/client';
 import type { Stat } from '@grove/client';
+import { Siblings } from './siblings';
 import { nameOf, parentOf } from './znodes';
 
 /** An immutable copy of a znode in a {@link Cache}. */
@@ -60,7 +61,9 @@ export interface CacheChange {
 /** The znodes of a subtree, indexed by path and by parent. */
 export class CachedZnodes {
   private readonly byPath = new Map<string, CachedZnode>();
-  private readonly names = new Map<string, Set<string>>();
+  private readonly byParent = new Map<string, Siblings<CachedZnode>>();
+  /** The parent of the znode that was stored last. Consecutive znodes are usually siblings, and a new string is expensive to look up. */
+  private lastParent = '/';
 
   get size(): number {
     return this.byPath.size;
@@ -71,9 +74,15 @@ export class CachedZnodes {
   }
 
   children(path: string): CachedZnode[] {
-    const prefix = path === '/' ? '/' : `${path}/`;
-    const found = [...(this.names.get(path) ?? [])].map((name) => this.byPath.get(prefix + name));
-    return found.filter((znode) => znode !== undefined);
+    return this.byParent.get(path)?.all() ?? [];
+  }
+
+  childrenByAge(path: string): CachedZnode[] {
+    return this.byParent.get(path)?.oldestFirst() ?? [];
+  }
+
+  childCount(path: string): number {
+    return this.byParent.get(path)?.size ?? 0;
   }
 
   values(): IterableIterator<CachedZnode> {
@@ -89,9 +98,15 @@ export class CachedZnodes {
     const znode = new CachedZnode(path, data, stat.version, stat.czxid, stat.mzxid);
     this.byPath.set(path, znode);
     if (path === '/') return { path, znode, previous };
-    const siblings = this.names.get(parentOf(path));
-    if (siblings === undefined) this.names.set(parentOf(path), new Set([nameOf(path)]));
-    else siblings.add(nameOf(path));
+    const { length } = this.lastParent;
+    if (path[length] !== '/' || !path.startsWith(this.lastParent) || path.includes('/', length + 1)) this.lastParent = parentOf(path);
+    const parent = this.lastParent;
+    let siblings = this.byParent.get(parent);
+    if (siblings === undefined) {
+      siblings = new Siblings();
+      this.byParent.set(parent, siblings);
+    }
+    siblings.put(znode, previous);
     return { path, znode, previous };
   }
 
@@ -99,9 +114,9 @@ export class CachedZnodes {
     const previous = this.byPath.get(path);
     if (previous === undefined) return null;
     this.byPath.delete(path);
-    const siblings = this.names.get(parentOf(path));
-    siblings?.delete(nameOf(path));
-    if (siblings?.size === 0) this.names.delete(parentOf(path));
+    const siblings = this.byParent.get(parentOf(path));
+    siblings?.delete(previous);
+    if (siblings?.size === 0) this.byParent.delete(parentOf(path));
     return { path, znode: null, previous };
   }
 

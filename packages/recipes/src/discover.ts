@@ -24,7 +24,7 @@ export class Discovery implements AsyncDisposable {
 
   /** The instances, oldest registration first. While the cluster is unreachable, this is the last known list. */
   get instances(): CachedZnode[] {
-    return this.cache.children().sort((one, other) => one.czxid - other.czxid);
+    return this.cache.contents.childrenByAge(this.cache.path);
   }
 
   /** False while the list may be stale. */
@@ -44,7 +44,7 @@ export class Discovery implements AsyncDisposable {
    */
   async atLeast(count: number, options: WaitOptions = {}): Promise<CachedZnode[]> {
     if (!optionTypes.number.accepts(count)) throw new TypeError('count must be a number');
-    await this.cache.until((cache) => cache.children().length >= count, options);
+    await this.cache.until(({ contents, path }) => contents.childCount(path) >= count, options);
     return this.instances;
   }
 
