@@ -58,6 +58,8 @@ export const Feature = {
   sequenceFloor: 5,
   /** A cluster that has replaced ZooKeeper records ZooKeeper's last zxid, and can hand its state back. */
   zookeeperExport: 5,
+  /** Data that is written from this level on is hashed in four parallel stripes. */
+  stripedHash: 5,
 } as const;
 
 /** The feature level that each operation requires, or 0, indexed by field number. */

@@ -238,7 +238,7 @@ export class Tree implements TreeApi {
 
   applyLevel(zxid: number, level: number, clusterId = ''): void {
     this.advanceZxid(zxid);
-    this.state.featureLevel = Math.max(this.state.featureLevel, level);
+    this.state.raiseFeatureLevel(level);
     if (this.state.clusterId === '') this.setClusterId(clusterId);
     this.state.checkpoint();
   }
@@ -712,7 +712,7 @@ export class Tree implements TreeApi {
     if (decoder.malformed || level > INT32_MAX) {
       return ErrorCode.MARSHALLINGERROR;
     }
-    this.state.featureLevel = Math.max(this.state.featureLevel, level);
+    this.state.raiseFeatureLevel(level);
     return ErrorCode.OK;
   }
 

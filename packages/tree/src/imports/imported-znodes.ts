@@ -97,7 +97,6 @@ export class ImportedZnodes {
     const oldData = columns.get(row, Field.dataRef) >>> 0;
     columns.set(row, Field.dataRef, arena.replace(oldData, columns.get(row, Field.dataLength), data, 0, data.length));
     columns.set(row, Field.dataLength, data.length);
-    store.hashData(row, znode.data === null);
     const oldAcl = columns.get(row, Field.acl);
     columns.set(row, Field.acl, this.intern(storedAcl(znode.acl)));
     acls.release(oldAcl);
@@ -109,6 +108,7 @@ export class ImportedZnodes {
     columns.setNumber(row, NumberField.pzxid, znode.pzxid);
     columns.setNumber(row, NumberField.ctimeMs, znode.ctimeMs);
     columns.setNumber(row, NumberField.mtimeMs, znode.mtimeMs);
+    store.hashData(row, znode.data === null);
   }
 
   private intern(acl: readonly Acl[]): number {

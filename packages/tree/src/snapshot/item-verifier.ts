@@ -1,5 +1,5 @@
 import { PathScan } from '../memory/path-scan';
-import { Field, HASHED_START, NO_DATA_LOW, STRIDE } from '../memory/znode-columns';
+import { Field, HASHED_START, STRIDE } from '../memory/znode-columns';
 import { DigestSum, ItemHasher, ItemSeed } from '../state/digest';
 import { hashRecord, type RequestIdSegment } from '../state/request-ids';
 import type { Session } from '../state/session-table';
@@ -40,17 +40,7 @@ export class ItemVerifier {
     if (!isValid || scan.hash !== words[base + Field.pathHash] || scan.hashSecond !== words[base + Field.pathHashSecond]) {
       this.defect ??= `the path of the znode in row ${row} does not match its checksum`;
     }
-    const dataRef = (words[base + Field.dataRef] ?? 0) >>> 0;
-    const dataLength = words[base + Field.dataLength] ?? 0;
-    hasher.low = columns.hasNoData(row) ? NO_DATA_LOW : 0;
-    hasher.high = 0;
-    if (dataRef !== 0) {
-      const data = arena.wordsOf(dataRef);
-      hasher.begin(ItemSeed.data);
-      hasher.bytes(data, arena.offsetOf(dataRef) >>> 2, Math.min(dataLength >>> 0, data.byteLength));
-      hasher.finish();
-    }
-    if (hasher.low !== words[base + Field.dataLow] || hasher.high !== words[base + Field.dataHigh]) {
+    if (!this.store.isDataIntact(row)) {
       this.defect ??= `the data of the znode in row ${row} does not match its checksum`;
     }
     hasher.begin(ItemSeed.znode);

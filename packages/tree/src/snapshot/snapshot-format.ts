@@ -15,7 +15,8 @@ import { readUtf8 } from '../memory/utf8';
  *   ignoring the access policy.
  * - `clockOffset`: the header has the cluster ID and the zxid of the last purge after the number of sessions, and ends with the clock
  *   offsets and the progress of an import.
- * - `forgottenRequestIds`: the header ends with the zxid of the last evicted request ID and the sequence floor.
+ * - `forgottenRequestIds`: the header ends with the zxid of the last evicted request ID, the sequence floor, ZooKeeper's last zxid and the
+ *   zxid that enabled the striped hash.
  */
 export const SnapshotFormat = { first: 3, absentData: 4, accessPolicy: 5, clockOffset: 6, forgottenRequestIds: 7 } as const;
 

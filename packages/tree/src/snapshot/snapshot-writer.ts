@@ -350,6 +350,7 @@ export class SnapshotWriter implements SnapshotCursor, RowSaver, SessionSaver {
     if (state.featureLevel >= Feature.forgottenRequestIds) out.varint(state.requestIds.replicatedForgottenZxid);
     if (state.featureLevel >= Feature.sequenceFloor) out.varint(state.store.sequenceFloor);
     if (state.featureLevel >= Feature.zookeeperExport) out.varint(state.imports.lastSourceZxid);
+    if (state.featureLevel >= Feature.stripedHash) out.varint(state.store.stripedHashZxid);
     return out.take();
   }
 }

@@ -1,7 +1,7 @@
 import { PathScan } from '../memory/path-scan';
 import { compareCreation } from '../memory/sibling-order';
 import { readUtf8 } from '../memory/utf8';
-import { Field, HASHED_START, NO_DATA_LOW, NumberField, RowKind, STRIDE } from '../memory/znode-columns';
+import { Field, HASHED_START, NumberField, RowKind, STRIDE } from '../memory/znode-columns';
 import { DigestSum, digestText, ItemHasher, ItemSeed } from '../state/digest';
 import { hashAnswer } from '../state/stored-answers';
 import { ROOT_ROW, type TreeState } from '../state/tree-state';
@@ -82,14 +82,7 @@ function auditZnodes(state: TreeState, sum: DigestSum, hasher: ItemHasher): numb
     record[Field.pathHash] = scan.hash;
     record[Field.pathHashSecond] = scan.hashSecond;
     record[Field.childCount] = children;
-    const dataRef = (record[Field.dataRef] ?? 0) >>> 0;
-    hasher.low = columns.hasNoData(row) ? NO_DATA_LOW : 0;
-    hasher.high = 0;
-    if (dataRef !== 0) {
-      hasher.begin(ItemSeed.data);
-      hasher.bytes(arena.wordsOf(dataRef), arena.offsetOf(dataRef) >>> 2, record[Field.dataLength] ?? 0);
-      hasher.finish();
-    }
+    state.store.computeDataHash(row, hasher);
     record[Field.dataLow] = hasher.low;
     record[Field.dataHigh] = hasher.high;
     hasher.begin(ItemSeed.znode);

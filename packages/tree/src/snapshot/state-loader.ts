@@ -215,6 +215,7 @@ export class StateLoader {
     const forgottenZxid = format >= SnapshotFormat.forgottenRequestIds ? reader.varint() : 0;
     if (featureLevel >= Feature.sequenceFloor) state.store.sequenceFloor = reader.varint();
     if (featureLevel >= Feature.zookeeperExport) state.imports.lastSourceZxid = reader.varint();
+    if (featureLevel >= Feature.stripedHash) state.store.stripedHashZxid = reader.varint();
     return { zxid, znodes, sessions, historyEnd, forgottenZxid };
   }
 

@@ -36,6 +36,11 @@ const nextHigh = (high: number, word: number): number => {
   return mixed ^ (mixed >>> 13);
 };
 
+const nextStripe = (state: number, word: number): number => {
+  const mixed = imul(state ^ word, LOW_FACTOR);
+  return imul((mixed << 15) | (mixed >>> 17), HIGH_FACTOR);
+};
+
 /** A reusable hasher for one item. Call `begin`, add words in a fixed order, call `finish`, then read `low` and `high`. */
 export class ItemHasher {
   low = 0;
@@ -88,6 +93,33 @@ export class ItemHasher {
       this.word((source[start + fullWords] ?? 0) & ((1 << (tailBytes * 8)) - 1));
     }
     this.word(byteLength);
+  }
+
+  /**
+   * Like `bytes`, but faster and with a different result. The four stripes let the processor overlap their multiplications. Each step is a
+   * bijection of their 128 bits, and spreads a difference to a second stripe, so that a later change cannot cancel it by matching 32 bits.
+   */
+  stripedBytes(source: Int32Array, start: number, byteLength: number): void {
+    let a = this.low | 0;
+    let b = this.high | 0;
+    let c = LOW_FACTOR;
+    let d = HIGH_FACTOR;
+    const end = (start + ((byteLength >>> 4) << 2)) | 0;
+    for (let i = start | 0; i < end; i = (i + 4) | 0) {
+      a = nextStripe(a, source[i] ?? 0);
+      b = nextStripe(b, source[(i + 1) | 0] ?? 0);
+      c = nextStripe(c, source[(i + 2) | 0] ?? 0);
+      d = nextStripe(d, source[(i + 3) | 0] ?? 0);
+      a = (a + b) | 0;
+      b = (b + c) | 0;
+      c = (c + d) | 0;
+      d = (d + a) | 0;
+    }
+    this.word(a);
+    this.word(b);
+    this.word(c);
+    this.word(d);
+    this.bytes(source, end, byteLength & 15);
   }
 
   finish(): void {

@@ -66,6 +66,12 @@ export class TreeState {
     }
   }
 
+  /** Raises the feature level at the applied zxid. A lower level has no effect. */
+  raiseFeatureLevel(level: number): void {
+    if (this.featureLevel < Feature.stripedHash && level >= Feature.stripedHash) this.store.stripedHashZxid = this.appliedZxid;
+    this.featureLevel = Math.max(this.featureLevel, level);
+  }
+
   /** Records the state checksum if a checkpoint is due at the current zxid. */
   checkpoint(): void {
     if (this.appliedZxid % CHECKPOINT_INTERVAL === 0) {
@@ -96,10 +102,11 @@ export class TreeState {
     for (let at = 0; at < this.clusterId.length; at += 1) hasher.word(this.clusterId.charCodeAt(at));
   }
 
-  /** Adds the zxids of the last purge and the last evicted request ID, and the sequence floor, unless that would change the digest of a lower feature level. */
+  /** Adds the recorded zxids and the sequence floor, unless that would change the digest of a lower feature level. */
   hashZxidsInto(hasher: ItemHasher): void {
     if (this.purgeZxid !== 0) hasher.number(this.purgeZxid);
     if (this.featureLevel >= Feature.forgottenRequestIds) hasher.number(this.requestIds.replicatedForgottenZxid);
+    if (this.store.stripedHashZxid !== 0) hasher.number(this.store.stripedHashZxid);
     if (this.store.sequenceFloor !== 0) hasher.number(this.store.sequenceFloor);
   }
 

@@ -9,6 +9,8 @@ import { ItemSeed } from './digest';
 import { ReapableZnodes } from './reapable-znodes';
 import type { Session, SessionTable } from './session-table';
 
+const { min } = Math;
+
 /** Copy-on-write hooks that let a snapshot in progress save a znode before the znode changes. */
 export interface RowSaver {
   beforeRowChange(row: number): void;
@@ -41,6 +43,11 @@ export class ZnodeStore {
   private readonly scan = new PathScan();
   /** See sequence-floor.ts. */
   sequenceFloor = 0;
+  /**
+   * The zxid that enabled `Feature.stripedHash`, or 0. A znode's mzxid selects the hash function of its data, so raising the feature level
+   * rehashes nothing.
+   */
+  stripedHashZxid = 0;
   /** Caches, for each znode, which rule path of the access policy matches the znode's path. Null if there is no policy. */
   ruleMatchCache: RowCache | null = null;
   znodeCount = 0;
@@ -124,7 +131,6 @@ export class ZnodeStore {
     words[base + Field.createOrdinal] = createOrdinal;
     words[base + Field.dataRef] = this.arena.store(data, dataStart, dataEnd);
     words[base + Field.dataLength] = dataEnd - dataStart;
-    this.hashData(row);
     const numbers = columns.numbers(row);
     const numberBase = columns.numberBase(row);
     numbers[numberBase + NumberField.czxid] = zxid;
@@ -133,34 +139,41 @@ export class ZnodeStore {
     numbers[numberBase + NumberField.ctimeMs] = timeMs;
     numbers[numberBase + NumberField.mtimeMs] = timeMs;
     numbers[numberBase + NumberField.owner] = owner;
+    this.hashData(row);
     return row;
   }
 
-  /** Computes the hash of the znode's data. If the data is empty and `noData` is set, the znode is marked as having null data. */
+  /** Stores the hash of the znode's data. The mzxid must already be set. If the data is empty and `noData` is set, marks it as null. */
   hashData(row: number, noData = false): void {
-    const words = this.columns.words(row);
-    const base = this.columns.base(row);
-    const hasher = this.hasher;
-    const reference = (words[base + Field.dataRef] ?? 0) >>> 0;
-    if (reference === 0) {
-      words[base + Field.dataLow] = noData ? NO_DATA_LOW : 0;
-      words[base + Field.dataHigh] = 0;
-      return;
-    }
-    hasher.begin(ItemSeed.data);
-    hasher.bytes(this.arena.wordsOf(reference), this.arena.offsetOf(reference) >>> 2, words[base + Field.dataLength] ?? 0);
-    hasher.finish();
-    words[base + Field.dataLow] = hasher.low;
-    words[base + Field.dataHigh] = hasher.high;
+    const { columns, hasher } = this;
+    this.computeDataHash(row, hasher, noData);
+    columns.set(row, Field.dataLow, hasher.low);
+    columns.set(row, Field.dataHigh, hasher.high);
   }
 
-  /** Returns true if the znode's data, which must not be empty, still matches the hash that `hashData` computed. */
-  isDataIntact(row: number): boolean {
-    const { columns, arena, hasher } = this;
+  /** Hashes the stored bytes of the znode's data, and leaves the result in `hasher`. */
+  computeDataHash(row: number, hasher: ItemHasher, noData = this.columns.hasNoData(row)): void {
+    const { columns, arena, stripedHashZxid } = this;
     const reference = columns.get(row, Field.dataRef) >>> 0;
+    if (reference === 0) {
+      hasher.low = noData ? NO_DATA_LOW : 0;
+      hasher.high = 0;
+      return;
+    }
+    const words = arena.wordsOf(reference);
+    const start = arena.offsetOf(reference) >>> 2;
+    // A corrupted length must not stall the verification.
+    const length = min(columns.get(row, Field.dataLength) >>> 0, words.length * 4);
     hasher.begin(ItemSeed.data);
-    hasher.bytes(arena.wordsOf(reference), arena.offsetOf(reference) >>> 2, columns.get(row, Field.dataLength));
+    if (stripedHashZxid !== 0 && columns.getNumber(row, NumberField.mzxid) > stripedHashZxid) hasher.stripedBytes(words, start, length);
+    else hasher.bytes(words, start, length);
     hasher.finish();
+  }
+
+  /** Returns true if the znode's data still matches the hash that `hashData` stored. */
+  isDataIntact(row: number): boolean {
+    const { columns, hasher } = this;
+    this.computeDataHash(row, hasher);
     return hasher.low === columns.get(row, Field.dataLow) && hasher.high === columns.get(row, Field.dataHigh);
   }
 
