@@ -74,16 +74,28 @@ const WORDS = new BigInt64Array(SPAN_WORDS + PIECE_BYTES / 8);
 const BYTES = new Uint8Array(WORDS.buffer);
 const HALVES = new Int32Array(WORDS.buffer);
 
+/** One view per term. With equal indexes and constant lengths, V8 needs neither index arithmetic nor separate bounds checks. */
+const termAt = (word: number): BigInt64Array => WORDS.subarray(word, word + PIECE_BYTES / 8);
+const A = termAt(TAPS[0]);
+const B = termAt(TAPS[1]);
+const C = termAt(TAPS[2]);
+const D = termAt(TAPS[3]);
+const E = termAt(TAPS[4]);
+const PIECE = termAt(SPAN_WORDS);
+
+const foldWord = (i: number): void => {
+  PIECE[i] = (PIECE[i] as bigint) ^ (A[i] as bigint) ^ (B[i] as bigint) ^ (C[i] as bigint) ^ (D[i] as bigint) ^ (E[i] as bigint);
+};
+
+/** May also fold up to three further words, which are never read. */
 function fold(words: number): void {
-  // The mask has no effect on the value; it lets V8 prove that no index overflows.
-  for (let i = 0; i < (words & 0xfff); i++) {
-    WORDS[i + SPAN_WORDS] =
-      (WORDS[i + SPAN_WORDS] as bigint) ^
-      (WORDS[i] as bigint) ^
-      (WORDS[i + 14] as bigint) ^
-      (WORDS[i + 39] as bigint) ^
-      (WORDS[i + 54] as bigint) ^
-      (WORDS[i + 144] as bigint);
+  for (let word = 0; word < words; word += 4) {
+    // The mask has no effect on the value; it lets V8 prove that every index is in range.
+    const i = word & (PIECE_BYTES / 8 - 4);
+    foldWord(i);
+    foldWord(i + 1);
+    foldWord(i + 2);
+    foldWord(i + 3);
   }
 }
 
