@@ -1,5 +1,5 @@
 import type { Block, BlockSealer, BlockType, LogPosition } from '@grove/raft';
-import { CLUSTER_ID_BYTES } from '@grove/wire';
+import { CLUSTER_ID_BYTES, claimHeadroom } from '@grove/wire';
 import { readUint64, viewOf, writeUint64 } from './bytes';
 import { decodeConfig, encodeConfig } from './config-codec';
 import { crc32c } from './crc32c';
@@ -46,9 +46,9 @@ export function endOf(block: Block): LogPosition {
   return { index: block.lastIndex, term: block.term, chain: block.chain };
 }
 
-/** Returns a view of the block's body, without copying. */
-export function bodyOf(block: Block): Uint8Array {
-  return block.bytes.subarray(BLOCK_HEADER_BYTES);
+/** Returns a view of the block's body. The view is never a Buffer, whose `subarray` is slower and would make the decoders polymorphic. */
+export function bodyOf({ bytes }: Block): Uint8Array {
+  return new Uint8Array(bytes.buffer, bytes.byteOffset + BLOCK_HEADER_BYTES, bytes.length - BLOCK_HEADER_BYTES);
 }
 
 function chainOf(bytes: Uint8Array): number {
@@ -74,17 +74,19 @@ function sealBody(prev: LogPosition, term: number, type: BlockType, count: numbe
     throw new RangeError(`a block of type ${type} cannot hold ${count} entries in ${body.length} bytes`);
   if (!Number.isSafeInteger(lastIndex)) throw new RangeError(`log index ${lastIndex} exceeds 2^53 - 1`);
   if (term < prev.term) throw new RangeError(`term ${term} is lower than the previous term ${prev.term}`);
-  const bytes = new Uint8Array(BLOCK_HEADER_BYTES + body.length);
+  const inPlace = claimHeadroom(body, BLOCK_HEADER_BYTES);
+  const bytes = inPlace ?? new Uint8Array(BLOCK_HEADER_BYTES + body.length);
   const view = viewOf(bytes);
   view.setUint32(0, MAGIC, true);
   bytes[4] = BLOCK_FORMAT_VERSION;
   bytes[5] = TYPE_NUMBERS[type];
+  view.setUint16(6, 0);
   writeUint64(view, 8, term);
   writeUint64(view, 16, firstIndex);
   view.setUint32(24, count, true);
   view.setUint32(28, body.length, true);
   view.setUint32(32, prev.chain, true);
-  bytes.set(body, BLOCK_HEADER_BYTES);
+  if (inPlace === null) bytes.set(body, BLOCK_HEADER_BYTES);
   const chain = chainOf(bytes);
   view.setUint32(CHAIN_OFFSET, chain, true);
   const block: Block = { type, term, firstIndex, lastIndex, chain, bytes };

@@ -271,6 +271,8 @@ export class LogStore {
       this.currentHardState = hardState;
       ops.push(put(LogKey.hardState, encodeHardState(hardState)));
     }
+    // The blocks come last, because RocksDB copies the whole batch when it has to grow.
+    if (blocks.length > 0) this.putCommitted(ops);
     const appended: IndexedBlock[] = [];
     for (const block of blocks) {
       appended.push(this.append(block));
@@ -281,7 +283,6 @@ export class LogStore {
     }
     const end = this.index.end;
     const cuts = this.cuts;
-    if (blocks.length > 0) this.putCommitted(ops);
 
     const job = this.queue.write(
       ops,

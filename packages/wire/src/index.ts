@@ -59,6 +59,7 @@ export {
 export type { CallOptions, UnaryKind, SplitUnaryRequest } from './client/unary';
 export { decodeUnaryAnswer } from './client/unary-answer';
 export type { UnaryAnswer } from './client/unary-answer';
+export { claimHeadroom } from './encoding/headroom';
 export { pooledCopy } from './encoding/pooled-copy';
 export { cleanSetting } from './encoding/setting-text';
 export { decodeUtf8, encodeUtf8 } from './encoding/utf8';

@@ -114,6 +114,12 @@ export class ByteWriter {
     this.buffer = grown;
   }
 
+  /** Skips `byteLength` bytes, whose content is unspecified. */
+  skip(byteLength: number): void {
+    this.reserve(byteLength);
+    this.position += byteLength;
+  }
+
   byte(value: number): void {
     this.reserve(1);
     this.buffer[this.position++] = value;

@@ -1,5 +1,6 @@
 import { ByteReader } from '../encoding/byte-reader';
 import { ByteWriter, varintLength } from '../encoding/byte-writer';
+import { HEADROOM_BYTES, HEADROOM_PAYLOAD_BYTES_MIN, afterHeadroom } from '../encoding/headroom';
 import { EntryKind, emptyHeader, readHeader, type EntryView, type Origin } from './log-entry';
 
 const NO_BYTES = new Uint8Array(0);
@@ -212,8 +213,10 @@ export function encodeBlockBody(timeMs: number, groups: readonly Uint8Array[], c
   time.integerField(1, timeMs);
   let length = time.byteLength;
   for (const group of groups) length += 1 + varintLength(group.length) + group.length;
-  const writer = new ByteWriter(length + 8);
+  const headroom = length < HEADROOM_PAYLOAD_BYTES_MIN ? 0 : HEADROOM_BYTES;
+  const writer = new ByteWriter(headroom + length + 8);
+  writer.skip(headroom);
   writer.append(time.view());
   for (const group of groups) writer.presentBytesField(2, group);
-  return writer.view();
+  return headroom === 0 ? writer.view() : afterHeadroom(writer.view(), headroom);
 }

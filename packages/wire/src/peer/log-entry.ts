@@ -1,5 +1,6 @@
 import { ByteReader } from '../encoding/byte-reader';
 import { ByteWriter, integerFieldLength, varintLength } from '../encoding/byte-writer';
+import { HEADROOM_BYTES, HEADROOM_PAYLOAD_BYTES_MIN, afterHeadroom } from '../encoding/headroom';
 
 /** The values of `EntryKind` in proto/grove/peer/v1/log.proto. */
 export const EntryKind = {
@@ -91,11 +92,16 @@ export interface GroupHeader {
 
 /** Builds an EntryGroup. The bytes returned by `take` are stored unchanged on every replica. */
 export class EntryGroupBuilder {
+  /** The entries start at `HEADROOM_BYTES`, which leaves space for the headers of the group and of its message. */
   private readonly entries = new ByteWriter(16 * 1024);
   private readonly header = new ByteWriter(64);
   private readonly identities = new ByteWriter(64);
   private entryCount = 0;
   private firstUncheckedZxid = 0;
+
+  constructor() {
+    this.entries.skip(HEADROOM_BYTES);
+  }
 
   get count(): number {
     return this.entryCount;
@@ -103,7 +109,7 @@ export class EntryGroupBuilder {
 
   /** An upper bound on the size of the encoded group, accurate to a few bytes. */
   get byteLength(): number {
-    return this.entryCount === 0 ? 0 : this.entries.byteLength + GROUP_HEADER_MAX;
+    return this.entryCount === 0 ? 0 : this.entries.byteLength - HEADROOM_BYTES + GROUP_HEADER_MAX;
   }
 
   /** Adds an entry, copying its operation from buffer[start, end). */
@@ -157,10 +163,13 @@ export class EntryGroupBuilder {
     header.integerField(3, firstNumber);
     header.integerField(4, this.entryCount);
     header.integerField(6, this.firstUncheckedZxid);
-    const group = new Uint8Array(header.byteLength + this.entries.byteLength);
-    group.set(header.view());
-    group.set(this.entries.view(), header.byteLength);
-    this.entries.reset();
+    const { bytes, byteLength: end } = this.entries;
+    const start = HEADROOM_BYTES - header.byteLength;
+    bytes.set(header.view(), start);
+    // Unlike an allocation by length, the copy constructor does not zero the memory first.
+    const group =
+      end - start < HEADROOM_PAYLOAD_BYTES_MIN ? bytes.slice(start, end) : afterHeadroom(new Uint8Array(this.entries.view()), start);
+    this.entries.truncate(HEADROOM_BYTES);
     this.entryCount = 0;
     this.firstUncheckedZxid = 0;
     return group;

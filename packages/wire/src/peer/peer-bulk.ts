@@ -1,14 +1,16 @@
 import type { ByteReader } from '../encoding/byte-reader';
 import { ByteWriter, varintLength } from '../encoding/byte-writer';
+import { claimHeadroom } from '../encoding/headroom';
 import { decodeOneof, readHello, writeHello } from './peer-control';
 import type { AppendMessage, MessageOf, SnapshotMessage } from './peer-message';
 
 /**
- * Codecs for the Append and Snapshot streams. The large payloads (log blocks, entry groups and snapshot chunks) are copied only once, into
- * a preallocated buffer.
+ * Codecs for the Append and Snapshot streams. The large payloads (log blocks, entry groups and snapshot chunks) are copied at most once.
+ * An encoded message may share its memory with its payload, so neither may be modified.
  */
 
 const shared = new ByteWriter(256);
+const prefix = new ByteWriter(256);
 
 /**
  * Encodes a message whose oneof is set to field number `field`. The field's content is the bytes in the `shared` writer, followed by the
@@ -25,6 +27,21 @@ function wrap(field: number, tailLength: number, tail: (writer: ByteWriter) => v
   // If the message is small, return a copy rather than a view. To create a view, V8 would have to move the small array off the JavaScript
   // heap, which costs more than copying it.
   return tailLength === 0 ? writer.take() : writer.view();
+}
+
+/** Like `wrap`, for a message that ends with one bytes field. Uses the payload's headroom if possible. */
+function wrapPayload(field: number, payloadField: number, payload: Uint8Array): Uint8Array {
+  const length = shared.byteLength + fieldLength(payload);
+  const message = claimHeadroom(payload, 1 + varintLength(length) + length - payload.length);
+  if (message === null) return wrap(field, fieldLength(payload), (writer) => writer.presentBytesField(payloadField, payload));
+  prefix.reset();
+  prefix.tag(field, 2);
+  prefix.varint(length);
+  prefix.append(shared.view());
+  prefix.tag(payloadField, 2);
+  prefix.varint(payload.length);
+  message.set(prefix.view());
+  return message;
 }
 
 function fieldLength(bytes: Uint8Array): number {
@@ -49,6 +66,8 @@ export function encodeAppend(message: AppendMessage): Uint8Array {
       head.fixed32Field(4, message.prevChain);
       head.integerField(5, message.commitIndex);
       head.integerField(7, message.announcedIndex ?? 0);
+      const first = message.blocks[0];
+      if (first !== undefined && message.blocks.length === 1) return wrapPayload(2, 6, first);
       let length = 0;
       for (const block of message.blocks) length += fieldLength(block);
       return wrap(2, length, (writer) => {
@@ -65,9 +84,7 @@ export function encodeAppend(message: AppendMessage): Uint8Array {
       return wrap(3, 0, noTail);
     case 'forward':
       head.integerField(1, message.term);
-      return wrap(4, fieldLength(message.group), (writer) => {
-        writer.presentBytesField(2, message.group);
-      });
+      return wrapPayload(4, 2, message.group);
     case 'forwardReply':
       head.integerField(1, message.term);
       head.integerField(2, message.expectedNumber);
@@ -183,9 +200,7 @@ export function encodeSnapshot(message: SnapshotMessage): Uint8Array {
       head.integerField(7, message.chunks);
       head.booleanField(9, message.confirmed === true);
       head.integerField(10, message.source ?? 0);
-      return wrap(2, fieldLength(message.data), (writer) => {
-        writer.presentBytesField(8, message.data);
-      });
+      return wrapPayload(2, 8, message.data);
     case 'chunkReply':
       head.integerField(1, message.term);
       head.integerField(2, message.lastIndex);
