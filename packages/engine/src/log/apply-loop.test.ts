@@ -1,7 +1,7 @@
 import type { Block } from '@grove/raft';
 import { LOG_ORIGIN, blockCodec, endOf } from '@grove/storage';
 import { Tree } from '@grove/tree';
-import { ByteReader, EntryGroupBuilder, EntryKind, encodeBlockBody } from '@grove/wire';
+import { ByteReader, EntryGroupBuilder, EntryKind, encodeBlockBody, encodeOperation } from '@grove/wire';
 import type { Clock } from '../ports';
 import { ApplyLoop } from './apply-loop';
 
@@ -78,6 +78,25 @@ describe('the apply loop', () => {
     loop.onBlocksAppended(null, [next]);
     loop.commitTo(9);
     expect(loop.position).toEqual(endOf(next));
+  });
+
+  test.each([
+    ['small writes', '/', 1, 9],
+    ['large writes', '/', 3_000, 2],
+    ['failed writes', '/missing', 1, 2],
+  ])('yields if %s become slow', (_, path, dataBytes, applied) => {
+    const command = { kind: EntryKind.command, sessionId: 0, generation: 0, sequence: 0, acknowledgedSequence: 0, refusalCode: 0 };
+    const operation = encodeOperation({ type: 'setData', path, data: new Uint8Array(dataBytes), version: -1 });
+    const builder = new EntryGroupBuilder();
+    for (let n = 0; n < 20; n += 1) builder.add(command, operation, 0, operation.length);
+    const block = blockCodec.seal(LOG_ORIGIN, 1, 'entries', 20, encodeBlockBody(1_000, [builder.take(1, 1, 1)]));
+    const tree = new Tree({ maxDataBytes: 3_000, maxMultiParts: 10, historyMaxBytes: 10_000 });
+    const nowMs = (): number => 5 * Math.max(0, tree.appliedZxid - 1);
+    const loop = new ApplyLoop(tree, LOG_ORIGIN, [block], { ...clock, nowMs }, silent);
+    loop.commitTo(20);
+    expect(tree.appliedZxid).toBe(applied);
+    loop.commitTo(20);
+    expect(tree.appliedZxid).toBe(applied + 1);
   });
 
   test('applies a slow block over several ticks, each entry once and in order, and advances the applied index only at its end', () => {

@@ -44,6 +44,14 @@ export interface ApplyObserver {
 const TURN_BUDGET_MS = 4;
 
 /**
+ * Reading the clock is a noticeable part of a small write. If two readings were at most `QUICK_MS` apart, up to `UNTIMED_ENTRIES_MAX` small
+ * writes that change one znode each follow without a reading.
+ */
+const QUICK_MS = 0.1;
+const UNTIMED_ENTRIES_MAX = 7;
+const SMALL_WRITE_BYTES_MAX = 2_048;
+
+/**
  * Passed to the tree for a block that has no timestamp, so that the tree uses the last timestamp in its own state. Passing the last
  * timestamp that this loop has seen would not be deterministic: that value depends on where replay began, and it may come from a block that
  * had no effect.
@@ -255,6 +263,9 @@ export class ApplyLoop {
     const reader = this.reader ?? this.beginEntries(block);
     const { origin, entry } = reader;
     const stamp = reader.timeMs ?? NO_TIMESTAMP;
+    const { history } = this.tree;
+    let timedMs = this.turnStartMs;
+    let untimedLeft = 0;
     while (this.isEntryWaiting || reader.next()) {
       this.isEntryWaiting = this.isSpent || this.holders.size > 0 || !this.events.beforeEntry(origin);
       if (this.isEntryWaiting) return false;
@@ -263,10 +274,19 @@ export class ApplyLoop {
       if (this.doneInBlock === 0 && reader.clockOffsetMs !== null) this.tree.setClockOffset(reader.clockOffsetMs);
       this.doneInBlock += 1;
       this.observer?.beforeEntry(zxid, entry);
+      const changesBefore = history.nextPosition;
       this.tree.apply(zxid, stamp, origin, entry, this.outcome);
+      const bytes = entry.operationEnd - entry.operationStart + this.outcome.answer.length;
       if (entry.kind === EntryKind.clock && this.outcome.disposition === 'applied') this.events.onClockEntry(entry);
       this.events.onEntry(zxid, origin, this.outcome);
-      if (this.clock.nowMs() - this.turnStartMs > TURN_BUDGET_MS) this.isSpent = true;
+      if (untimedLeft > 0 && bytes <= SMALL_WRITE_BYTES_MAX && history.nextPosition === changesBefore + 1) {
+        untimedLeft -= 1;
+        continue;
+      }
+      const nowMs = this.clock.nowMs();
+      if (nowMs - this.turnStartMs > TURN_BUDGET_MS) this.isSpent = true;
+      untimedLeft = nowMs - timedMs <= QUICK_MS ? UNTIMED_ENTRIES_MAX : 0;
+      timedMs = nowMs;
     }
     if (this.holders.size > 0) return false;
     this.reader = null;
