@@ -1,6 +1,7 @@
 import type { Duplex } from 'node:stream';
 import { ResetStreams } from './reset-streams';
 import type { ByteCall, CallEvents } from './call';
+import { readDirectly } from './direct-reads';
 import {
   flag,
   FrameReader,
@@ -92,6 +93,8 @@ const DRAIN_PING_TIMEOUT_MS = 1_000;
  * for its header and its data. Most socket reads contain only one frame, so they skip the check.
  */
 const STEPS_WITHOUT_CLOCK = 2;
+/** A server switches to `readDirectly` after a read of this size, so that connections with little traffic do not pay for its state. */
+const BULK_READ_BYTES = 4 * 1024;
 const PRIORITY_BYTES = 5;
 const noBytes = Buffer.alloc(0);
 
@@ -117,6 +120,7 @@ export class Connection implements FrameEvents, Reader, CallOwner {
   private holds = 0;
   private isWaitingForDrain = false;
   private isReadScheduled = false;
+  private isBulkReader = false;
   /**
    * True if a send window has grown during the current socket read. Data that was blocked by flow control is sent once at the end of the
    * read, instead of after every frame that grows a window.
@@ -278,11 +282,21 @@ export class Connection implements FrameEvents, Reader, CallOwner {
   private take(chunk: Buffer): void {
     if (this.isClosed) return;
     this.keepalive.hasReceived = true;
+    if (chunk.length >= BULK_READ_BYTES && !this.isBulkReader && this.role === 'server' && this.socket.readableLength === 0) {
+      this.isBulkReader = true;
+      readDirectly(this.socket, () => this.destination());
+    }
     this.unread = this.unread === null ? chunk : Buffer.concat([this.unread, chunk]);
     const { turns } = this.options;
     if (turns === undefined) this.resumeReading();
     else if (turns.isFree && !this.isReadScheduled) turns.read(this);
     else this.scheduleRead();
+  }
+
+  /** Returns the memory in which the socket's next bytes belong, or null unless they continue both a DATA frame and a message. */
+  private destination(): Buffer | null {
+    const { dataLeft, dataStream } = this.reader;
+    return this.unread !== null || dataLeft <= 0 ? null : (this.calls.get(dataStream)?.destination(dataLeft) ?? null);
   }
 
   /** Processes buffered input until reading is paused or the time slice ends. */

@@ -86,8 +86,8 @@ export class FrameReader {
   /** True if `onDataHead` has already been called for the buffered frame. */
   private isHeadReported = false;
   /** Number of bytes remaining in the current DATA frame, or -1 if no DATA frame is being read. */
-  private dataLeft = -1;
-  private dataStream = 0;
+  dataLeft = -1;
+  dataStream = 0;
   private dataEnds = false;
 
   constructor(

@@ -46,6 +46,11 @@ export class MessageReader {
     return this.message !== null || this.prefix !== null;
   }
 
+  /** Returns the memory for the next bytes of a partial message, at most `bytesMax`. `take` does not copy bytes that are already there. */
+  destination(bytesMax: number): Buffer | null {
+    return this.message?.subarray(this.filled, this.filled + bytesMax) ?? null;
+  }
+
   /** Discards any partial message and ignores further data. */
   drop(): void {
     if (this.message !== null) this.budget.release(this.message.length);
@@ -101,7 +106,7 @@ export class MessageReader {
     const end = Math.min(part.length, at + this.length - this.filled);
     const message = this.filled + end - at <= into.length ? into : this.grown(into, this.filled + end - at);
     if (message === null) return this.refuse('no room', this.length, part);
-    part.copy(message, this.filled, at, end);
+    if (part.buffer !== message.buffer) part.copy(message, this.filled, at, end);
     this.filled += end - at;
     if (this.filled === this.length) {
       this.budget.release(message.length);
