@@ -186,7 +186,7 @@ describe('the query process', () => {
   const readRoot = (id: number) => errorOf(startCall(cluster.endpoint(id), 'ReadAt', { path: '/' }));
 
   test.each([1, WITH_WORKER])('of replica %d has a lower priority, and is reused after calls are cancelled', async (id) => {
-    // Without the cancellations, the third call would wait until a stalled call is ended after 5 s.
+    // Without the cancellations, the fifth call would wait until a stalled call is ended after 5 s.
     const pids = new Set<number>();
     for (let n = 0; n < 4; n++) {
       const abort = new AbortController();
@@ -197,6 +197,12 @@ describe('the query process', () => {
     expect(await readRoot(id)).toBe('OK');
     expect([...pids].map((pid) => getPriority(pid))).toEqual([Math.min(19, getPriority(cluster.pid(id)) + 2)]);
     expect(await (await fetch(cluster.httpUrl(id, '/metrics'))).text()).not.toMatch(/method="ReadAt".*code="-127"/);
+  });
+
+  test('answers a call while long calls hold all regular slots, and then finishes those', async () => {
+    const long = await Promise.all([readBig(2), readBig(2)]);
+    expect(await readRoot(2)).toBe('OK');
+    expect(await Promise.all(long.map(errorOf))).toEqual(['OK', 'OK']);
   });
 
   test('fails only its current calls if it is killed', async () => {

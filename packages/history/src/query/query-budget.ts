@@ -2,8 +2,8 @@ import { setImmediate } from 'node:timers/promises';
 import { ErrorCode } from '@grove/wire';
 import { HistoryError } from '../history-error';
 
-/** A query yields to the event loop after running for this long. */
-const TURN_MS = 20;
+/** A query yields to the event loop after running for this long. Each file read of another query may wait for one turn. */
+const TURN_MS = 5;
 /** A loop over znodes calls `pause` once per this many iterations. */
 export const PAUSE_INTERVAL = 2048;
 

@@ -552,7 +552,12 @@ export const settingGroups = {
       Number.MAX_SAFE_INTEGER,
       'Disk space limit for the history, in bytes. The oldest history is deleted at the limit, and also if free disk space is low. Allow at least four times the size of a snapshot.',
     ),
-    'history-queries-max': number(4, 1, 1_000, 'Maximum number of concurrent history queries on this replica.'),
+    'history-queries-max': number(
+      4,
+      1,
+      1_000,
+      'Maximum number of concurrent history queries on this replica, not counting the extra slots that bypass long queries.',
+    ),
     'history-query-memory-bytes': number(
       0,
       0,

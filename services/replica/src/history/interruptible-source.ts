@@ -2,7 +2,7 @@ import { setImmediate as nextTick } from 'node:timers/promises';
 import type { HistorySource } from '@grove/history';
 
 /** A query lets the event loop run after this long, so that other queries, cancellations and the memory check are not delayed. */
-const SLICE_MS = 20;
+const SLICE_MS = 5;
 
 /**
  * Wraps a source so that its reads throw once `signal` is aborted. A query may scan for a long time without producing a response, so

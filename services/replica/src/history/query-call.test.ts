@@ -5,7 +5,7 @@ import { PAUSE_MS_MAX, TURN_MS, missedEventsPort } from './missed-events';
 import { QueryCall, STALLED_MS } from './query-call';
 import type { QueryDeps } from './query-deps';
 import type { QueryRunner } from './query-process';
-import { QuerySlots } from './query-slots';
+import { LONG_MS, QuerySlots } from './query-slots';
 
 jest.mock('node:timers/promises', () => ({ setTimeout: (ms: number) => new Promise((resolve) => setTimeout(resolve, ms)) }));
 beforeEach(() => jest.useFakeTimers());
@@ -105,7 +105,7 @@ describe('a call', () => {
 
   test('whose client does not read gives its slot to a waiting call', async () => {
     const { deps } = replica();
-    const [stalled, waiting] = [call(deps, false), call(deps)];
+    const [stalled, , waiting] = [call(deps, false), call(deps), call(deps)];
     await pass(STALLED_MS.contended + 500);
     expect([stalled.code, waiting.code]).toEqual([ErrorCode.THROTTLEDOP, null]);
     expect(waiting.parts).toBeGreaterThan(0);
@@ -119,6 +119,25 @@ describe('a call', () => {
     Object.assign(revoked, { backlogBytes: 0, revocation: { code: ErrorCode.AUTHFAILED, message: '' } });
     await pass(200);
     expect([revoked.parts, revoked.code, state.running]).toEqual([parts, ErrorCode.AUTHFAILED, 0]);
+  });
+
+  test.each([
+    ['waits for a regular slot if it has sent nothing', 0, null],
+    ['fails if it has sent a response', 100, ErrorCode.THROTTLEDOP],
+  ])('that runs out of memory in an extra slot %s', async (_name, failsAfterMs, code) => {
+    const state = replica();
+    const long = call(state.deps, false);
+    await pass(LONG_MS);
+    const extra = call(state.deps);
+    await pass(failsAfterMs);
+    state.failure = new HistoryError(ErrorCode.THROTTLEDOP, '');
+    await pass(5 * LONG_MS);
+    expect([long.code, extra.code, state.running]).toEqual([null, code, 1]);
+    const { parts } = extra;
+    state.failure = null;
+    long.cancel();
+    await pass(LONG_MS);
+    expect(extra.parts > parts).toBe(code === null);
   });
 
   test('ends after a purge', async () => {
@@ -164,9 +183,10 @@ describe('a replay', () => {
     const long = replay(deps, true);
     await pass(2 * TURN_MS);
     expect(long.end).toBeNull();
-    const waiting = call(deps);
+    const [, waiting] = [call(deps), call(deps)];
     await pass(100);
     expect(long.end).toEqual({ type: 'interrupted' });
+    await pass(2 * LONG_MS);
     expect(waiting.parts).toBeGreaterThan(0);
   });
 

@@ -36,6 +36,8 @@ export class QueryCall {
   readonly finished: Promise<void>;
   private readonly abort = new AbortController();
   private purgedZxid = 0;
+  /** False after the first part, which may have been sent or restored. */
+  private isRepeatable = true;
 
   constructor(
     private readonly deps: QueryDeps,
@@ -57,7 +59,13 @@ export class QueryCall {
       return;
     }
     try {
-      await this.deps.slots.use('call', identityName(admission.value.authenticated), this.abort.signal, () => this.stream(admission.value));
+      await this.deps.slots.use(
+        'call',
+        identityName(admission.value.authenticated),
+        this.abort.signal,
+        () => this.stream(admission.value),
+        () => this.isRepeatable,
+      );
       sink.end(ErrorCode.OK, '');
     } catch (error) {
       if (!(error instanceof HistoryError)) {
@@ -88,6 +96,7 @@ export class QueryCall {
     try {
       for await (const part of this.deps.runner.run(query, access.view, this.abort.signal)) {
         this.check(access);
+        this.isRepeatable = false;
         yield part;
       }
     } catch (error) {

@@ -1,5 +1,5 @@
 import { ErrorCode } from '@grove/wire';
-import { CALL_WAIT_MS, QuerySlots, WAITING_CALLS_MAX, type SlotUser } from './query-slots';
+import { CALL_WAIT_MS, LONG_MS, QuerySlots, RESERVED_SLOTS, WAITING_CALLS_MAX, type SlotUser } from './query-slots';
 
 beforeEach(() => jest.useFakeTimers());
 afterEach(() => jest.useRealTimers());
@@ -28,14 +28,18 @@ test('calls beyond the queue are rejected immediately, and waiting calls after t
   const calls = Array.from({ length: 2 + WAITING_CALLS_MAX + 1 }, () => user(slots, 'call'));
   const waiting = Array<string>(WAITING_CALLS_MAX).fill('waiting');
   expect(await statusesOf(calls)).toEqual(['running', 'running', ...waiting, ErrorCode.THROTTLEDOP]);
-  expect((await statusesOf(calls, CALL_WAIT_MS)).filter((status) => status !== ErrorCode.THROTTLEDOP)).toEqual(['running', 'running']);
+  expect((await statusesOf(calls, CALL_WAIT_MS)).filter((status) => status !== ErrorCode.THROTTLEDOP)).toEqual(Array(4).fill('running'));
   expect(slots.isContended).toBe(false);
 });
 
 test('replays wait without a limit, and leave a slot to calls', async () => {
   const slots = new QuerySlots(3);
   const replays = Array.from({ length: 1_000 }, () => user(slots, 'replay'));
-  expect(await statusesOf(replays, 10 * CALL_WAIT_MS)).toEqual(['running', 'running', ...Array<string>(998).fill('waiting')]);
+  expect(await statusesOf(replays)).toEqual(['running', 'running', ...Array<string>(998).fill('waiting')]);
+  expect(await statusesOf(replays, 10 * CALL_WAIT_MS)).toEqual([
+    ...Array<string>(5).fill('running'),
+    ...Array<string>(995).fill('waiting'),
+  ]);
   expect(await statusesOf([user(slots, 'call')])).toEqual(['running']);
 });
 
@@ -49,6 +53,30 @@ test.each(['call', 'replay'] as const)("a %s waits for one query of another iden
     query.finish();
   }
   expect(await statusesOf([other])).toEqual(['running']);
+});
+
+test.each([
+  ['call', 'call'],
+  ['call', 'replay'],
+  ['replay', 'call'],
+  ['replay', 'replay'],
+] as const)("a flood of long %ss does not block another identity's %s", async (floodKind, kind) => {
+  const slots = new QuerySlots(4);
+  const flood = Array.from({ length: 30 }, () => user(slots, floodKind));
+  expect(await statusesOf([user(slots, kind, 'user:early')], 2 * LONG_MS)).toEqual(['running']);
+  expect(await statusesOf(flood, 10 * LONG_MS)).toContain('waiting');
+  expect(await statusesOf([user(slots, kind, 'user:late')])).toEqual(['running']);
+  for (const query of flood) {
+    expect(await statusesOf([query])).toEqual(['running']);
+    query.finish();
+    expect(await statusesOf([query], LONG_MS)).toEqual(['done']);
+  }
+});
+
+test('the extra slots are limited, however many identities wait', async () => {
+  const slots = new QuerySlots(2);
+  const calls = Array.from({ length: 30 }, (_, n) => user(slots, 'call', `user:${n}`));
+  expect((await statusesOf(calls, CALL_WAIT_MS)).filter((status) => status === 'running')).toHaveLength(4 + RESERVED_SLOTS);
 });
 
 test('a full queue with one call per identity rejects the newcomer', async () => {

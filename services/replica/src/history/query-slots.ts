@@ -5,20 +5,39 @@ import { ErrorCode } from '@grove/wire';
 /** The number of calls that may wait for a slot, and how long each may wait. */
 export const WAITING_CALLS_MAX = 32;
 export const CALL_WAIT_MS = 10_000;
+/** A query is long after it has held its slot for this time. */
+export const LONG_MS = 200;
+/** The number of extra slots that are reserved for identities without a running query. */
+export const RESERVED_SLOTS = 8;
 
 /** A `call` has a client that waits for its result. A `replay` reads the events that a watch has missed. */
 export type SlotUser = 'call' | 'replay';
 
-/** Ends a wait, with a slot or with an error. */
-type Waiter = (error: Error | null) => void;
+interface Claim {
+  readonly user: SlotUser;
+  readonly identity: string;
+  readonly acceptsExtra: boolean;
+}
+
+interface Slot extends Claim {
+  readonly sinceMs: number;
+  readonly isExtra: boolean;
+}
+
+interface Waiter extends Claim {
+  leave(result: Slot | Error): void;
+}
 
 /**
  * Limits the number of concurrent queries. Calls wait in a short queue and are then rejected. Replays wait without a limit, and leave one
  * slot to calls if there are several. If both kinds are waiting, they take turns, and so do the identities within each kind.
+ *
+ * If all running queries are long, the next one starts in an extra slot, of which there are `max + RESERVED_SLOTS`.
  */
 export class QuerySlots {
-  private readonly used = { call: 0, replay: 0 };
+  private readonly running: Slot[] = [];
   private readonly waiting = { call: new RoundRobinQueue<Waiter>(), replay: new RoundRobinQueue<Waiter>() };
+  private timer: NodeJS.Timeout | undefined;
   private lastServed: SlotUser = 'replay';
 
   constructor(private readonly max: number) {}
@@ -29,58 +48,83 @@ export class QuerySlots {
   }
 
   /**
-   * Runs `work` in a slot.
+   * Runs `work` in a slot. If it fails with THROTTLEDOP in an extra slot, as it does if the older queries leave it too little memory, and
+   * `isRepeatable` returns true, it runs again in a regular slot.
    * @throws HistoryError THROTTLEDOP if a call gets no slot in time, or the reason of `signal` if that is aborted during the wait.
    */
-  async use<Result>(user: SlotUser, identity: string, signal: AbortSignal, work: () => Promise<Result>): Promise<Result> {
-    await this.acquire(user, identity, signal);
-    try {
-      return await work();
-    } finally {
-      this.used[user] -= 1;
-      this.serve();
+  async use<Result>(
+    user: SlotUser,
+    identity: string,
+    signal: AbortSignal,
+    work: () => Promise<Result>,
+    isRepeatable = (): boolean => true,
+  ): Promise<Result> {
+    for (let acceptsExtra = true; ; acceptsExtra = false) {
+      const slot = await this.acquire({ user, identity, acceptsExtra }, signal);
+      try {
+        return await work();
+      } catch (error) {
+        if (!(slot.isExtra && error instanceof HistoryError && error.code === ErrorCode.THROTTLEDOP && isRepeatable())) throw error;
+      } finally {
+        this.running.splice(this.running.indexOf(slot), 1);
+        this.serve();
+      }
     }
   }
 
-  private acquire(user: SlotUser, identity: string, signal: AbortSignal): Promise<void> {
+  private acquire(claim: Claim, signal: AbortSignal): Promise<Slot> {
+    const { user, identity } = claim;
     signal.throwIfAborted();
     const queue = this.waiting[user];
     if (user === 'call' && queue.size >= WAITING_CALLS_MAX) {
       const displaced = queue.excessOver(identity);
       if (displaced === undefined) throw this.refusal();
-      displaced(this.refusal());
+      displaced.leave(this.refusal());
     }
     return new Promise((resolve, reject) => {
-      const leave: Waiter = (error) => {
-        queue.delete(leave);
+      const leave = (result: Slot | Error): void => {
+        queue.delete(waiter);
         clearTimeout(timer);
         signal.removeEventListener('abort', onAbort);
-        if (error === null) resolve();
-        else reject(error);
+        if ('sinceMs' in result) resolve(result);
+        else reject(result);
       };
+      const waiter = { ...claim, leave };
       const onAbort = (): void => leave(signal.reason as Error);
       const timer = user === 'call' ? setTimeout(() => leave(this.refusal()), CALL_WAIT_MS) : undefined;
       signal.addEventListener('abort', onAbort);
-      queue.add(identity, leave);
+      queue.add(identity, waiter);
       this.serve();
     });
   }
 
-  /** Grants one slot, if one is free. */
+  /** Grants the free slots. While queries wait, it runs again periodically, because running queries become long. */
   private serve(): void {
-    const { used, waiting, max } = this;
-    if (used.call + used.replay >= max) return;
-    const mayReplay = waiting.replay.size > 0 && used.replay < Math.max(1, max - 1);
-    const user = mayReplay && (waiting.call.size === 0 || this.lastServed === 'call') ? 'replay' : 'call';
-    const waiter = waiting[user].shift();
-    if (waiter === undefined) return;
-    used[user] += 1;
+    clearTimeout(this.timer);
+    while (this.lastServed === 'call' ? this.grant('replay') || this.grant('call') : this.grant('call') || this.grant('replay'));
+    if (this.isContended) this.timer = setTimeout(() => this.serve(), LONG_MS / 4).unref();
+  }
+
+  private grant(user: SlotUser): boolean {
+    const { running, max } = this;
+    const replays = user === 'replay' ? running.filter((slot) => slot.user === user).length : 0;
+    const fits = (limit: number): boolean => running.length < limit && replays < Math.max(1, limit - 1);
+    const sinceMs = performance.now();
+    const isExtra = !fits(max);
+    if (isExtra && (!fits(2 * max + RESERVED_SLOTS) || running.some((slot) => sinceMs - slot.sinceMs < LONG_MS))) return false;
+    const waiter = this.waiting[user].shift(
+      ({ identity, acceptsExtra }) => !isExtra || (acceptsExtra && (fits(2 * max) || running.every((slot) => slot.identity !== identity))),
+    );
+    if (waiter === undefined) return false;
+    const slot = { ...waiter, sinceMs, isExtra };
+    running.push(slot);
     this.lastServed = user;
-    waiter(null);
+    waiter.leave(slot);
+    return true;
   }
 
   private refusal(): HistoryError {
-    const message = `this replica is already running ${this.max} history queries: retry later, or increase --history-queries-max`;
+    const message = `this replica is already running ${this.running.length} history queries: retry later, or increase --history-queries-max`;
     return new HistoryError(ErrorCode.THROTTLEDOP, message);
   }
 }
