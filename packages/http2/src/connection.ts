@@ -22,7 +22,7 @@ import type { HeaderField, Headers } from './header-fields';
 import { Keepalive } from './keepalive';
 import { noopEvents, OpenCall, type CallOwner } from './open-call';
 import { Outbox } from './outbox';
-import { errorCode, ProtocolError, type ErrorCode } from './protocol-error';
+import { errorCode, ProtocolError, INVALID_PREFACE, type ErrorCode } from './protocol-error';
 import type { Reader, ReadScheduler } from './read-scheduler';
 import { isValidRequest } from './request-fields';
 import { SendLimits, SendQueue } from './send-queue';
@@ -373,8 +373,7 @@ export class Connection implements FrameEvents, Reader, CallOwner {
 
   private takePreface(chunk: Buffer): Buffer {
     const length = Math.min(chunk.length, this.prefaceLeft.length);
-    if (chunk.compare(this.prefaceLeft, 0, length, 0, length) !== 0)
-      throw new ProtocolError(errorCode.protocolError, 'invalid HTTP/2 connection preface');
+    if (chunk.compare(this.prefaceLeft, 0, length, 0, length) !== 0) throw new ProtocolError(errorCode.protocolError, INVALID_PREFACE);
     this.prefaceLeft = this.prefaceLeft.subarray(length);
     return chunk.subarray(length);
   }

@@ -5,6 +5,6 @@ export { MessageReader, type MessageEvents, type MessageFault } from './message-
 export { constantHeaders } from './header-codec';
 export { type HeaderField, type Headers } from './header-fields';
 export { ReadScheduler } from './read-scheduler';
-export { errorCode, ProtocolError } from './protocol-error';
+export { errorCode, ProtocolError, INVALID_PREFACE } from './protocol-error';
 export { ReassemblyShare, type ReassemblyBudget } from './reassembly-budget';
 export { trustAnchors } from './trust-anchors';

@@ -23,3 +23,6 @@ export class ProtocolError extends Error {
     super(message);
   }
 }
+
+/** The reason with which a connection closes if its client does not speak HTTP/2. */
+export const INVALID_PREFACE = 'invalid HTTP/2 connection preface';

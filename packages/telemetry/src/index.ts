@@ -1,7 +1,8 @@
 export type { BackupMetrics, ScheduledBackupAge } from './backup-metrics';
 export { declareCertificateExpiry, type CertificateExpiry } from './certificate-metrics';
 export { declareHistoryUsage, type HistoryUsage } from './history-metrics';
-export { createMetrics, type Metrics, type ReplicaGauges, type ZooKeeperRefusal } from './metrics';
+export { createMetrics, type Metrics, type ReplicaGauges } from './metrics';
+export { zooKeeperReasons, type ConnectionRefusal, type CountRefusal } from './refusal-metrics';
 export { createLogger, type Logger, type LogFields, type LogLevelName } from './logger';
 export { EventLoopLagMonitor, type EventLoopLag } from './event-loop-lag';
 export { WeightedHistogram } from './weighted-histogram';

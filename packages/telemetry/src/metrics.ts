@@ -2,6 +2,7 @@ import { collectDefaultMetrics, Gauge, type Registry } from 'prom-client';
 import { declareBackupMetrics } from './backup-metrics';
 import { EventLoopLagMonitor } from './event-loop-lag';
 import { plaintextMetrics } from './plaintext-metrics';
+import { refusalCounters } from './refusal-metrics';
 import { SlicedRegistry } from './sliced-registry';
 import { SumCounter } from './sum-counter';
 import { CallCounter } from './call-counter';
@@ -175,7 +176,7 @@ export function createMetrics(gauges: () => ReplicaGauges | null) {
     watchStreams: new Gauge({ name: 'grove_watch_streams', help: 'Number of open Watch RPC streams.', registers }),
     sessionStreams: new Gauge({ name: 'grove_session_streams', help: 'Number of open Session RPC streams.', registers }),
 
-    zooKeeperConnectionsRefusedTotal: refusals(registers),
+    refusalCounter: refusalCounters(registers),
     ...plaintextMetrics(registers),
     backup: declareBackupMetrics(registers),
 
@@ -219,20 +220,6 @@ export function createMetrics(gauges: () => ReplicaGauges | null) {
     /** Stops the event loop lag monitor. */
     stop: (): void => lag.stop(),
   };
-}
-
-/** Reason for refusing a ZooKeeper client connection. */
-export type ZooKeeperRefusal = 'too_many' | 'too_many_of_address' | 'tls_handshake' | 'auth_failed';
-
-function refusals(registers: Registry[]): { add(reason: ZooKeeperRefusal): void } {
-  const name = 'grove_zookeeper_connections_refused_total';
-  const help = 'Number of ZooKeeper client connections refused, by `reason` (too_many, too_many_of_address, tls_handshake or auth_failed).';
-  const counter = new TallyCounter({ name, help, registers }, 'reason');
-  // Initialize the time series for each refusal reason to 0 at startup, because Prometheus does not count the first sample of a series as
-  // an increase.
-  const reasons: readonly ZooKeeperRefusal[] = ['too_many', 'too_many_of_address', 'tls_handshake', 'auth_failed'];
-  for (const reason of reasons) counter.add(reason, 0);
-  return counter;
 }
 
 function peerCounter(name: string, help: string, registers: Registry[]): TallyCounter<'channel'> {

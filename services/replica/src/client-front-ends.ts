@@ -51,14 +51,16 @@ export class ClientFrontEnds {
     const frontEndEngine = withScopedCallbacks(engine);
     this.frontEndEngine = frontEndEngine;
     const plaintextClients = new PlaintextConnections('client', metrics, logger);
+    const refused = metrics.refusalCounter('client');
     const port =
       configuration.client.workers === 0
         ? inProcessClientPort(
             configuration,
             plaintextClients,
+            refused,
             new AddressLimit(configuration.client.addressConnectionsMax, '--client-address-connections-max', logger),
           )
-        : new WorkerPool(configuration, logger, deps.onFailure, plaintextClients);
+        : new WorkerPool(configuration, logger, deps.onFailure, plaintextClients, refused);
     this.grpc = new ClientServer(frontEndEngine, configuration, clock, metrics, port, logger);
     this.grpc.add('grove.v1.RecipeService', recipeMethods(engine, configuration.client.streamsMax, clock, metrics, logger));
     this.grpc.add('grove.v1.HistoryService', historyService.methods(frontEndEngine, clock, metrics));
@@ -94,7 +96,7 @@ export class ClientFrontEnds {
       this.configuration,
       clientPort,
       logger,
-      (reason) => metrics.zooKeeperConnectionsRefusedTotal.add(reason),
+      metrics.refusalCounter,
       new PlaintextConnections('zookeeper', metrics, logger),
       kerberos,
     );

@@ -152,14 +152,17 @@ export class Replica {
     declareCertificateExpiry(this.metrics.registry, () => this.certificates.ends());
     this.metrics.backup.reportScheduledAge(() => this.scheduledBackup?.age() ?? null);
     declareHistoryUsage(this.metrics.registry, () => this.history?.usage() ?? null);
-    this.http = new HttpEndpoints({
-      metrics: async () => ({ contentType: this.metrics.registry.contentType, text: await this.metrics.registry.metrics() }),
-      whyNotReady: () => this.whyNotReady(),
-      limitation: () => this.engine?.status().limitation ?? null,
-      readinessLines: () => [...this.readinessChecks().map(checkLine), ...this.certificates.lines()],
-      status: () => (this.engine === null || this.stage === 'starting' ? null : statusReport(this.engine)),
-      ...(configuration.zooKeeper.isOn && { commands: (path) => commandReply(path, this.frontEnds?.zooKeeper?.commands ?? null) }),
-    });
+    this.http = new HttpEndpoints(
+      {
+        metrics: async () => ({ contentType: this.metrics.registry.contentType, text: await this.metrics.registry.metrics() }),
+        whyNotReady: () => this.whyNotReady(),
+        limitation: () => this.engine?.status().limitation ?? null,
+        readinessLines: () => [...this.readinessChecks().map(checkLine), ...this.certificates.lines()],
+        status: () => (this.engine === null || this.stage === 'starting' ? null : statusReport(this.engine)),
+        ...(configuration.zooKeeper.isOn && { commands: (path) => commandReply(path, this.frontEnds?.zooKeeper?.commands ?? null) }),
+      },
+      this.metrics.refusalCounter('http'),
+    );
   }
 
   async start(): Promise<BoundPorts> {

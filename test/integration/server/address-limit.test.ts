@@ -3,6 +3,7 @@ import { connect, type ClientHttp2Session } from 'node:http2';
 import { createConnection } from 'node:net';
 import { until } from '../../cluster/until';
 import { withCluster } from '../../cluster/with-cluster';
+import { refusals } from './plaintext-probes';
 
 // Other systems have only one loopback address by default.
 const onLinux = process.platform === 'linux' ? test : test.skip;
@@ -25,6 +26,7 @@ onLinux.each([0, 2])(
       const served: boolean[] = [];
       for (let n = 0; n < 7; n++) served.push(await isServed('127.0.0.2'));
       expect(served).toEqual([true, true, true, true, true, false, false]);
+      expect(await refusals(cluster, 'client', 'too_many_of_address')).toBe(2);
       expect(await isServed('127.0.0.3')).toBe(true);
       await until('the refusal is logged', 5_000, () => cluster.readLog(1).includes('refusing connections from 127.0.0.2'));
 

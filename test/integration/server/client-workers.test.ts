@@ -9,6 +9,7 @@ import { newDataDirectory } from '../../cluster/repository';
 import { processUsage } from '../../cluster/server-process';
 import { until } from '../../cluster/until';
 import { withCluster } from '../../cluster/with-cluster';
+import { refusals } from './plaintext-probes';
 
 const onLinux = process.platform === 'linux' ? test : test.skip;
 
@@ -90,6 +91,7 @@ onLinux(
       const sockets = [1, 2].map(() => createConnection(Number(port), host).on('error', () => undefined));
       await Promise.all(sockets.map((socket) => once(socket, 'connect')));
       await expect(readsByJson(cluster, 1)).rejects.toThrow('fetch failed');
+      expect(await refusals(cluster, 'client', 'too_many')).toBeGreaterThan(0);
       for (const socket of sockets) socket.destroy();
       await until('connections are accepted again', 20_000, () => readsByJson(cluster, 1));
 

@@ -3,6 +3,7 @@ import { connect as dial, type Socket } from 'node:net';
 import { connect } from '@grove/client';
 import { until } from '../../cluster/until';
 import { withCluster } from '../../cluster/with-cluster';
+import { refusals } from './plaintext-probes';
 
 const FILE_LIMIT = 256;
 const CONNECTIONS_PER_PORT = 300;
@@ -43,6 +44,7 @@ onLinux.each([0, 1])(
       }
       const later = await connect({ endpoints: cluster.endpoints() });
       expect((await later.getData('/n249').finally(() => later.close())).data).toHaveLength(100_000);
+      for (const port of ['client', 'zookeeper', 'peer', 'http']) expect(await refusals(cluster, port, 'open_files')).toBeGreaterThan(0);
       const log = readFileSync(cluster.logFile(1), 'utf8');
       expect(log).not.toMatch(/EMFILE|Too many open files|fatal/);
       expect(log).toMatch(/"openFileLimit":256,"configured":\d+,"allowed":88/);

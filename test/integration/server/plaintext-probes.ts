@@ -26,3 +26,7 @@ export function exchange(socket: Socket, request: string): Promise<string> {
 
 export const portOf = (endpoint = ''): number => Number(endpoint.split(':')[1]);
 export const plain = (port: number): Socket => connectTcp(port, '127.0.0.1');
+
+export function refusals(cluster: GroveCluster, port: string, reason: string): Promise<number> {
+  return metric(cluster, 1, `grove_connections_refused_total{port="${port}",reason="${reason}"}`);
+}

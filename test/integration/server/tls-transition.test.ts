@@ -5,8 +5,9 @@ import { connect } from '@grove/client';
 import { freePorts } from '../../cluster/ports';
 import { newDataDirectory } from '../../cluster/repository';
 import { writeCertificates } from '../../cluster/test-certificates';
+import { until } from '../../cluster/until';
 import { withCluster } from '../../cluster/with-cluster';
-import { exchange, metric, plain, portOf, waitForPlaintext } from './plaintext-probes';
+import { exchange, metric, plain, portOf, refusals, waitForPlaintext } from './plaintext-probes';
 
 const directory = newDataDirectory('tls-transition');
 const files = writeCertificates(directory, 'CN=alice');
@@ -58,6 +59,20 @@ test.each([0, 1])(
       expect(await metric(cluster, 1, 'grove_plaintext_connections_accepted_total{port="zookeeper"}')).toBe(1);
       expect(cluster.readLog(1)).toMatch(/"warn".*without TLS and without a certificate \(--client-allow-plaintext, --zookeeper-allow/);
       expect(cluster.readLog(1)).toMatch(/"port":"client","from":"127\.0\.0\.1"/);
+
+      const withoutCertificate = (to: number): Socket => connectTls({ port: to, host: '127.0.0.1', ca: tls.ca });
+      for (const [name, reason, dial, to] of [
+        ['client', 'tls_handshake', withoutCertificate, clientPort],
+        ['client', 'protocol', plain, clientPort],
+        ['zookeeper', 'tls_handshake', withoutCertificate, port],
+        ['zookeeper', 'protocol', plain, port],
+        ['peer', 'protocol', plain, portOf(cluster.peerAddress(1))],
+      ] as const) {
+        expect(await refusals(cluster, name, reason)).toBe(0);
+        await exchange(dial(to), 'another protocol');
+        await until(`the ${name} port counts ${reason}`, 5_000, async () => (await refusals(cluster, name, reason)) === 1);
+      }
+      expect(await metric(cluster, 1, 'grove_zookeeper_connections_refused_total{reason="tls_handshake"}')).toBe(2);
     });
   },
   60_000,

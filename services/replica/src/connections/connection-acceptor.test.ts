@@ -44,12 +44,14 @@ test('sets up a burst of connections in batches without losing early data', asyn
 
 test('closes connections above the limit, and accepts new ones after others close', async () => {
   let forwardedCount = 0;
-  const acceptor = new ConnectionAcceptor({ connectionsMax: 2, tls: null }, () => {
+  const refused = jest.fn();
+  const acceptor = new ConnectionAcceptor({ connectionsMax: 2, tls: null, refused }, () => {
     forwardedCount += 1;
   });
   const port = await acceptor.listen('127.0.0.1', 0);
   const { closed } = dial(port, 5);
   await until(() => closed.size === 3);
+  expect(refused.mock.calls).toEqual(Array(3).fill(['too_many']));
   expect(forwardedCount).toBeLessThanOrEqual(2);
   for (const socket of dialled) socket.destroy();
   await until(() => closed.size === 5);

@@ -1,5 +1,6 @@
 import { createServer, type AddressInfo, type Server, type Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
+import type { CountRefusal } from '@grove/telemetry';
 import type { ListenerOptions } from '../configuration/tls';
 import { socketScope } from '../process/fault-scope';
 import { openFiles } from '../process/open-files';
@@ -28,11 +29,9 @@ export interface AcceptorOptions {
   readonly allowsPlaintext?: boolean;
   /** Receives the plaintext connections that `allowsPlaintext` admits. */
   readonly plaintextObserver?: PlaintextObserver | undefined;
-  /** Called before a connection is set up. Returning false closes the connection. */
+  /** Called before a connection is set up. Returns false if the connection's address is at its limit. */
   readonly admits?: (socket: Socket) => boolean;
-  /** Called when a connection is rejected because of a limit. */
-  readonly refused?: () => void;
-  readonly handshakeFailed?: (error: Error, socket: TLSSocket) => void;
+  readonly refused?: CountRefusal | undefined;
 }
 
 /**
@@ -57,13 +56,12 @@ export class ConnectionAcceptor {
   ) {
     this.server = createServer({ pauseOnConnect: true }, (socket) => {
       if (openFiles.admit(options.fileShare ?? 'client', socket)) this.take(socket);
-      else options.refused?.();
+      else options.refused?.('open_files');
     });
     this.server.maxConnections = options.connectionsMax;
-    this.server.on('drop', () => options.refused?.());
-    const failed = (error: Error, socket: TLSSocket): void => options.handshakeFailed?.(error, socket);
+    this.server.on('drop', () => options.refused?.('too_many'));
     const secured = (socket: TLSSocket): void => socketScope(socket).run(() => onConnection(socket));
-    this.tls = options.tls === null ? null : new TlsHandshakes(options.tls, secured, failed);
+    this.tls = options.tls === null ? null : new TlsHandshakes(options.tls, secured, options.refused);
   }
 
   /** Starts listening and returns the bound port. */
@@ -132,6 +130,7 @@ export class ConnectionAcceptor {
 
   private begin(socket: Socket): void {
     if (this.options.admits?.(socket) === false) {
+      this.options.refused?.('too_many_of_address');
       socket.destroy();
       return;
     }

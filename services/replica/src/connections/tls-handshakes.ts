@@ -1,6 +1,10 @@
 import type { Socket } from 'node:net';
 import { createServer, type Server, type TLSSocket } from 'node:tls';
+import type { CountRefusal } from '@grove/telemetry';
 import { secureOptions, type ListenerOptions, type Tls } from '../configuration/tls';
+
+/** The TLS errors of a connection that hangs up or stays silent, as a TCP health check does. */
+const NO_HANDSHAKE = ['ECONNRESET', 'ERR_TLS_HANDSHAKE_TIMEOUT'];
 
 /**
  * Performs server-side TLS handshakes with the current certificates. Reloading the certificates does not affect established connections,
@@ -14,12 +18,13 @@ export class TlsHandshakes {
   constructor(
     private readonly options: ListenerOptions,
     succeeded: (socket: TLSSocket) => void,
-    failed: (error: Error, socket: TLSSocket) => void,
+    refused?: CountRefusal,
   ) {
     this.presented = { cert: options.own.cert, key: options.own.key, ca: options.own.ca };
     this.server = createServer(options, succeeded);
-    this.server.on('tlsClientError', (error, socket) => {
-      failed(error, socket);
+    this.server.on('tlsClientError', (error: NodeJS.ErrnoException, socket) => {
+      const hasFailed = !NO_HANDSHAKE.includes(error.code ?? '') || Boolean(socket.authorizationError);
+      refused?.(hasFailed ? 'tls_handshake' : 'tls_abandoned');
       socket.destroy();
     });
   }

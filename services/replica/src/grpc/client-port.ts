@@ -1,3 +1,4 @@
+import type { CountRefusal } from '@grove/telemetry';
 import type { Configuration } from '../configuration/configuration';
 import type { AddressLimit } from '../connections/address-limit';
 import type { PlaintextObserver } from '../connections/plaintext-connections';
@@ -23,6 +24,7 @@ export interface ClientPortSettings {
 export function clientPort(
   { client, engine }: ClientPortSettings,
   plaintextObserver?: PlaintextObserver,
+  refused?: CountRefusal,
   addressLimit?: AddressLimit,
 ): GrpcServer {
   const { tls, tlsRequire, connectionsMax, connectionStreamsMax, keepaliveMs, keepaliveTimeoutMs } = client;
@@ -42,6 +44,6 @@ export function clientPort(
     tls,
     tls === null || tls.ca === null ? 'none' : tlsRequire ? 'required' : 'asked',
     connectionsMax,
-    { admits: (socket) => addressLimit?.admits(socket) ?? true, allowsPlaintext: client.allowsPlaintext, plaintextObserver },
+    { admits: (socket) => addressLimit?.admits(socket) ?? true, allowsPlaintext: client.allowsPlaintext, plaintextObserver, refused },
   );
 }

@@ -1,7 +1,15 @@
 import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
 import type { Caller } from '@grove/engine';
-import { Connection, ReadScheduler, type ByteCall, type CallEvents, type ConnectionOptions, type Headers } from '@grove/http2';
+import {
+  Connection,
+  INVALID_PREFACE,
+  ReadScheduler,
+  type ByteCall,
+  type CallEvents,
+  type ConnectionOptions,
+  type Headers,
+} from '@grove/http2';
 import { CLUSTER_ID_METADATA, GrpcStatus } from '@grove/wire';
 import { listenerOptions, type ClientCertificate, type Tls } from '../configuration/tls';
 import { callerOf, withAuthorization } from '../connections/caller-identity';
@@ -56,7 +64,7 @@ export class GrpcServer {
     tls: Tls | null,
     clientCertificate: ClientCertificate,
     connectionsMax: number,
-    admission: Pick<AcceptorOptions, 'admits' | 'allowsPlaintext' | 'plaintextObserver'> = {},
+    private readonly admission: Pick<AcceptorOptions, 'admits' | 'refused' | 'allowsPlaintext' | 'plaintextObserver'> = {},
   ) {
     this.options = { ...options, turns: this.turns, frameBytesMax: FRAME_BYTES_MAX };
     this.callDeps = { messageBytesMax: options.messageBytesMax, deadlines: new Deadlines() };
@@ -179,7 +187,10 @@ export class GrpcServer {
         else call.begin(this.methods.get(path), path, headers);
         return call;
       },
-      onClosed: () => this.connections.delete(connection),
+      onClosed: (reason) => {
+        this.connections.delete(connection);
+        if (reason === INVALID_PREFACE) this.admission.refused?.('protocol');
+      },
     });
     this.connections.add(connection);
     // If shutdown began while this connection was still in its handshake, drain the connection now.

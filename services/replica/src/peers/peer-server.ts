@@ -1,8 +1,16 @@
 import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
 import type { PeerChannel, PeerEvents, PeerStatus } from '@grove/engine';
-import { Connection, type ByteCall, type CallEvents, type ConnectionOptions, type HeaderField, type Headers } from '@grove/http2';
-import type { Logger, Metrics } from '@grove/telemetry';
+import {
+  Connection,
+  INVALID_PREFACE,
+  type ByteCall,
+  type CallEvents,
+  type ConnectionOptions,
+  type HeaderField,
+  type Headers,
+} from '@grove/http2';
+import type { CountRefusal, Logger, Metrics } from '@grove/telemetry';
 import { GrpcStatus } from '@grove/wire';
 import type { PeerSettings } from '../configuration/configuration';
 import { listenerOptions } from '../configuration/tls';
@@ -56,6 +64,7 @@ export type RelayHandler = (
 /** Accepts streams from other replicas and passes their messages to the engine without decoding them. */
 export class PeerServer {
   private readonly acceptor: ConnectionAcceptor;
+  private readonly refused: CountRefusal;
   private readonly options: ConnectionOptions;
   /**
    * The newest stream for each combination of peer, process and channel. An older stream is closed. A second process with the
@@ -76,6 +85,7 @@ export class PeerServer {
     private readonly onDialled: (peer: number) => void = () => undefined,
   ) {
     this.options = connectionOptions(settings, messageBytesMax, CONNECTION_CALLS_MAX);
+    this.refused = metrics.refusalCounter('peer');
     const tls =
       settings.tls === null
         ? null
@@ -84,6 +94,7 @@ export class PeerServer {
       {
         connectionsMax: CONNECTIONS_MAX,
         fileShare: 'peer',
+        refused: this.refused,
         tls,
         allowsPlaintext: settings.allowsPlaintext === true,
         plaintextObserver: new PlaintextConnections('peer', metrics, logger),
@@ -111,7 +122,9 @@ export class PeerServer {
     const address = formatRemoteAddress(socket);
     new Connection(socket, 'server', this.options, {
       onCall: (call, headers) => this.onCall(call, headers, address, socket instanceof TLSSocket),
-      onClosed: () => undefined,
+      onClosed: (reason) => {
+        if (reason === INVALID_PREFACE) this.refused('protocol');
+      },
     });
   }
 
@@ -130,8 +143,10 @@ export class PeerServer {
   private handleIdentify(call: ByteCall): CallEvents {
     return {
       onMessage: (message) => {
-        const rejectionReason = this.rejectionReason(decodeHello(message));
+        const hello = decodeHello(message);
+        const rejectionReason = this.rejectionReason(hello);
         if (rejectionReason !== null) {
+          this.refused(hello === null ? 'protocol' : 'peer_identity');
           call.end([...responseHeaders, ...failure(GrpcStatus.FAILED_PRECONDITION, rejectionReason)]);
           return;
         }
@@ -149,6 +164,7 @@ export class PeerServer {
     const hello = decodeHello(message);
     const rejectionReason = this.rejectionReason(hello);
     if (hello === null || rejectionReason !== null) {
+      this.refused(hello === null ? 'protocol' : 'peer_identity');
       this.logger.log('warn', 'rejected a peer connection', { from: stream.address, reason: rejectionReason });
       stream.refuse(GrpcStatus.FAILED_PRECONDITION, rejectionReason ?? '');
       return;

@@ -326,6 +326,7 @@ describe('peers', () => {
       await rejectedPeer.engine.until(() => rejectedPeer.engine.resets.length >= 2);
       expect(rejectedPeer.engine.connected).toEqual([]);
     }
+    expect(await b.metrics.registry.metrics()).toMatch(/grove_connections_refused_total{port="peer",reason="peer_identity"} [1-9]/);
     expect(b.engine.peerMessages).toEqual([]);
     expect(b.logger.lines.map(({ fields }) => fields['reason'])).toEqual(
       expect.arrayContaining([

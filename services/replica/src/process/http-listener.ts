@@ -1,5 +1,6 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo, Socket } from 'node:net';
+import type { CountRefusal } from '@grove/telemetry';
 import { splitTarget } from './absolute-form';
 import { answerAfterHalfClose } from './half-close';
 import { reportFault } from './fault-scope';
@@ -18,6 +19,7 @@ export class HttpListener {
 
   constructor(
     private readonly reply: (path: string, query: string) => Promise<Reply>,
+    private readonly refused?: CountRefusal,
     private readonly connectionsMax = openFiles.shares.http,
   ) {
     this.server = createServer((request, response) => {
@@ -45,6 +47,7 @@ export class HttpListener {
     const [oldest = socket] = this.sockets;
     this.sockets.delete(oldest);
     oldest.destroy();
+    this.refused?.('open_files');
   }
 
   /** Starts listening and returns the bound port. */

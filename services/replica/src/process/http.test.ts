@@ -19,7 +19,8 @@ test.each([
 });
 
 test('a health probe succeeds even if idle connections have reached the connection limit', async () => {
-  const endpoints = new HttpEndpoints({} as HttpSources, 2);
+  const refused = jest.fn();
+  const endpoints = new HttpEndpoints({} as HttpSources, refused, 2);
   const port = await endpoints.listen('127.0.0.1', 0);
   const oldest = connect(port, '127.0.0.1').resume();
   await once(oldest, 'connect');
@@ -28,6 +29,7 @@ test('a health probe succeeds even if idle connections have reached the connecti
   const closed = once(oldest, 'close');
   expect((await fetch(`http://127.0.0.1:${port}/livez`)).status).toBe(200);
   await closed;
+  expect(refused.mock.calls).toEqual([['open_files']]);
   newer.destroy();
   endpoints.close();
 });

@@ -1,3 +1,4 @@
+import type { CountRefusal } from '@grove/telemetry';
 import { HttpListener, plain, type Reply } from './http-listener';
 
 const NOT_FOUND = 'not found; the endpoints are /metrics, /livez, /readyz, /status and, with --zookeeper, /commands';
@@ -24,9 +25,10 @@ export class HttpEndpoints {
 
   constructor(
     private readonly sources: HttpSources,
+    refused?: CountRefusal,
     connectionsMax?: number,
   ) {
-    this.listener = new HttpListener((path, query) => this.reply(path, query), connectionsMax);
+    this.listener = new HttpListener((path, query) => this.reply(path, query), refused, connectionsMax);
   }
 
   /** Starts listening and returns the bound port. */

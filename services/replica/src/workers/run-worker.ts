@@ -23,10 +23,14 @@ export function runWorker(): void {
 
 function serve({ settings, paths }: Extract<WorkerCommand, { type: 'start' }>): void {
   onContainedFault((error) => report({ type: 'fault', error }));
-  const server = clientPort(settings, {
-    opened: (address) => report({ type: 'plaintextOpened', address }),
-    closed: () => report({ type: 'plaintextClosed' }),
-  });
+  const server = clientPort(
+    settings,
+    {
+      opened: (address) => report({ type: 'plaintextOpened', address }),
+      closed: () => report({ type: 'plaintextClosed' }),
+    },
+    (reason) => report({ type: 'refused', reason }),
+  );
   const relay = new CallRelay(writeBlocking);
   for (const path of paths) server.add(path, relay.method(path));
   const { browserOrigins } = settings.client;

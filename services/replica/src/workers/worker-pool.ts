@@ -1,7 +1,7 @@
 import { createServer, type Socket } from 'node:net';
 import { setTimeout as pause } from 'node:timers/promises';
 import { ReadScheduler } from '@grove/http2';
-import type { Logger } from '@grove/telemetry';
+import type { ConnectionRefusal, CountRefusal, Logger } from '@grove/telemetry';
 import type { Tls } from '../configuration/tls';
 import { AddressLimit } from '../connections/address-limit';
 import { listenOn } from '../connections/connection-acceptor';
@@ -35,7 +35,8 @@ export class WorkerPool implements ClientPort {
     private readonly settings: ClientPortSettings,
     private readonly logger: Logger,
     private readonly onFailure: (error: Error) => void,
-    private readonly plaintextObserver?: PlaintextObserver,
+    private readonly plaintextObserver: PlaintextObserver,
+    private readonly refused: CountRefusal,
   ) {
     this.addressLimit = new AddressLimit(settings.client.addressConnectionsMax, '--client-address-connections-max', logger);
   }
@@ -86,7 +87,7 @@ export class WorkerPool implements ClientPort {
 
   private async startWorker(): Promise<void> {
     const { client, engine } = this.settings;
-    const worker = new WorkerProcess(this.methods, this.turns, this.logger, this.plaintextObserver);
+    const worker = new WorkerProcess(this.methods, this.turns, this.logger, this.plaintextObserver, this.refused);
     this.workers.add(worker);
     const limits = { maxDataBytes: engine.maxDataBytes, maxFrameBytes: engine.maxFrameBytes, maxBacklogBytes: engine.maxBacklogBytes };
     worker.send({ type: 'start', settings: { client: { ...client, tls: this.tls }, engine: limits }, paths: [...this.methods.keys()] });
@@ -103,15 +104,25 @@ export class WorkerPool implements ClientPort {
 
   private take(socket: Socket): void {
     socket.on('error', () => undefined);
-    if (!openFiles.admit('client', socket)) return;
+    const refusal = this.handOver(socket);
+    if (refusal === null) return;
+    this.refused(refusal);
+    socket.destroy();
+  }
+
+  private handOver(socket: Socket): ConnectionRefusal | null {
+    if (!openFiles.admit('client', socket)) return 'open_files';
     const workers = [...this.workers].sort((a, b) => a.connections - b.connections);
     const isFull = workers.reduce((sum, { connections }) => sum + connections, 0) >= this.settings.client.connectionsMax;
     this.syncCertificates();
     const [worker] = workers;
-    const hasRoom = worker !== undefined && !isFull && worker.connections < openFiles.shares.client;
-    const release = hasRoom ? this.addressLimit.tryAcquire(socket) : null;
-    if (release === null) socket.destroy();
-    else worker?.handOver(socket, release);
+    if (worker === undefined) return 'unavailable';
+    if (isFull) return 'too_many';
+    if (worker.connections >= openFiles.shares.client) return 'open_files';
+    const release = this.addressLimit.tryAcquire(socket);
+    if (release === null) return 'too_many_of_address';
+    worker.handOver(socket, release);
+    return null;
   }
 
   private syncCertificates(): void {

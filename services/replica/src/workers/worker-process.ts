@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
 import type { ReadScheduler } from '@grove/http2';
-import type { Logger } from '@grove/telemetry';
+import type { CountRefusal, Logger } from '@grove/telemetry';
 import type { PlaintextObserver } from '../connections/plaintext-connections';
 import type { Method } from '../grpc/grpc-call';
 import { reportFault } from '../process/fault-scope';
@@ -24,7 +24,13 @@ export class WorkerProcess extends SupervisedChild<WorkerCommand> {
   private readonly open = new Map<number, () => void>();
   private lastId = 0;
 
-  constructor(methods: ReadonlyMap<string, Method>, turns: ReadScheduler, logger: Logger, plaintext?: PlaintextObserver) {
+  constructor(
+    methods: ReadonlyMap<string, Method>,
+    turns: ReadScheduler,
+    logger: Logger,
+    plaintext: PlaintextObserver,
+    private readonly refused: CountRefusal,
+  ) {
     super(process.argv[1] ?? '', [WORKER_ARGUMENT], { stdio: ['ignore', 'ignore', 'inherit', 'ipc', 'pipe', 'pipe'] });
     const child = this.process;
     const calls = new RelayedCalls(child.stdio.at(TO_REPLICA) as Socket, child.stdio.at(FROM_REPLICA) as Socket, methods, turns);
@@ -34,21 +40,22 @@ export class WorkerProcess extends SupervisedChild<WorkerCommand> {
       if (report.type === 'connectionClosed') this.onClosed(report.id);
       if (report.type === 'plaintextOpened') {
         plaintextOpen += 1;
-        plaintext?.opened(report.address);
+        plaintext.opened(report.address);
       }
       if (report.type === 'plaintextClosed') {
         plaintextOpen -= 1;
-        plaintext?.closed();
+        plaintext.closed();
       }
+      if (report.type === 'refused') refused(report.reason);
       if (report.type === 'fault') reportFault(report.error);
       if (report.type === 'jsonThreadLost') logger.log('warn', 'the JSON conversion thread exited unexpectedly', { reason: report.reason });
     });
     void this.closed.then(() => {
-      for (; plaintextOpen > 0; plaintextOpen -= 1) plaintext?.closed();
+      for (; plaintextOpen > 0; plaintextOpen -= 1) plaintext.closed();
     });
     void this.ended.then(() => {
       calls.closeAll();
-      for (const socket of this.unsent) socket.destroy();
+      for (const socket of this.unsent) this.closeOwnCopy(socket, false);
       for (const id of this.open.keys()) this.onClosed(id);
     });
   }
@@ -71,9 +78,13 @@ export class WorkerProcess extends SupervisedChild<WorkerCommand> {
     this.unsent.add(socket);
     this.process.send({ type: 'connection', id } satisfies WorkerCommand, socket, { keepOpen: true }, (error) => {
       if (error !== null) this.onClosed(id);
-      this.unsent.delete(socket);
-      socket.destroy();
+      this.closeOwnCopy(socket, error === null);
     });
+  }
+
+  private closeOwnCopy(socket: Socket, wasSent: boolean): void {
+    if (this.unsent.delete(socket) && !wasSent) this.refused('unavailable');
+    socket.destroy();
   }
 
   private onClosed(id: number): void {

@@ -1,3 +1,4 @@
+import type { ConnectionRefusal } from '@grove/telemetry';
 import type { Tls } from '../configuration/tls';
 import type { ClientPortSettings } from '../grpc/client-port';
 
@@ -26,6 +27,7 @@ export type WorkerCommand =
 export type WorkerEvent =
   | { readonly type: 'started' | 'drained' | 'plaintextClosed' | 'beat' }
   | { readonly type: 'connectionClosed'; readonly id: number }
+  | { readonly type: 'refused'; readonly reason: ConnectionRefusal }
   | { readonly type: 'plaintextOpened'; readonly address: string }
   | { readonly type: 'jsonThreadLost'; readonly reason: string }
   | { readonly type: 'fault'; readonly error: Error };

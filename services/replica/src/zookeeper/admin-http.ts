@@ -1,3 +1,4 @@
+import type { CountRefusal } from '@grove/telemetry';
 import { HttpListener, plain, type Reply } from '../process/http-listener';
 import { COMMAND_NAMES, failure, type AdminCommands } from './admin-commands';
 import { formatAdminJson } from './admin-json';
@@ -21,9 +22,10 @@ export async function commandReply(path: string, commands: AdminCommands | null)
 export class AdminServer implements SuspendableListener {
   private readonly listener: HttpListener;
 
-  constructor(commands: AdminCommands) {
+  constructor(commands: AdminCommands, refused: CountRefusal) {
     this.listener = new HttpListener(
       async (path) => (await commandReply(path, commands)) ?? plain(404, 'not found; this port serves only /commands'),
+      refused,
     );
   }
 

@@ -1,5 +1,6 @@
 import type { Socket } from 'node:net';
 import { clientDrainedBytes, type Caller, type ClientSink, type SessionStream } from '@grove/engine';
+import type { ConnectionRefusal } from '@grove/telemetry';
 import { ByteWriter, ErrorCode, SessionRequestBuilder, encodeOperation, isMigrating } from '@grove/wire';
 import {
   JuteReader,
@@ -203,6 +204,7 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
       this.host.reportOversized?.(refusedLength, this.socket.remoteAddress ?? '');
     const word = String.fromCharCode(...[24, 16, 8, 0].map((bits) => (refusedLength >>> bits) & 0xff));
     const response = this.phase === 'new' ? this.host.runFourLetterWord(word) : null;
+    if (response === null && this.phase === 'new') this.statistics.all.refused('protocol');
     if (response === null) this.disconnect();
     else if (typeof response === 'string') this.sendWordResponse(response);
     else void response.then(inActiveScope((text) => this.sendWordResponse(text)));
@@ -318,7 +320,7 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
     const request = readConnectRequest(new JuteReader(packets.buffer, packets.start, packets.end));
     this.clearTimer();
     if (request === null) {
-      this.destroy();
+      this.refuse('protocol');
       return;
     }
     this.phase = 'starting';
@@ -328,11 +330,12 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
     const start = sessionStart(request);
     if (host.isRehearsal && (start === null || start.zookeeperId !== undefined)) {
       // The session may be alive in ZooKeeper. After a disconnection the client tries its next server, but an expiry would be final.
-      this.destroy();
+      this.refuse('session');
       return;
     }
     if (start === null) {
       // No session can have this ID and password, so report the session as expired.
+      this.statistics.all.refused('session');
       writeSessionExpired(this.writer, this.knowsReadOnly);
       this.end();
       return;
@@ -342,13 +345,13 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
     // Like ZooKeeper, disconnect immediately if there is no leader, unless the client accepts read-only mode.
     const needsLeader = request.readOnly !== true;
     if (needsLeader && !host.engine.isReady) {
-      this.destroy();
+      this.refuse('unavailable');
       return;
     }
     let pollsLeft = Math.ceil(Math.max(host.startMs, SESSION_START_MS) / LEADER_POLL_MS);
     this.timer = setInterval(() => {
       pollsLeft -= 1;
-      if (pollsLeft === 0 || (needsLeader && !host.engine.isReady)) this.destroy();
+      if (pollsLeft === 0 || (needsLeader && !host.engine.isReady)) this.refuse('unavailable');
     }, LEADER_POLL_MS);
     this.timer.unref();
     host.sessionIds.load();
@@ -428,7 +431,7 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
       // Disconnect the client, as ZooKeeper does, and close the session.
       const { stream } = this;
       this.stream = null;
-      this.destroy();
+      this.refuse('session');
       if (stream === null) return;
       // Close the session in a later event loop iteration, because the engine is on the call stack and must not be re-entered.
       setImmediate(() => {
@@ -502,6 +505,7 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
   }
 
   onEnded(code: number): void {
+    if (this.phase === 'starting') this.statistics.all.refused(code === ErrorCode.CONNECTIONLOSS ? 'unavailable' : 'session');
     // A client that has closed its session no longer relies on it.
     if (code === 0) this.awaitsConfirmation = false;
     if (this.phase === 'starting' && isSessionGone(code)) writeSessionExpired(this.writer, this.knowsReadOnly);
@@ -635,7 +639,8 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
   }
 
   /** Destroys the connection immediately. Used only if no response has been sent yet. */
-  private destroy(): void {
+  private refuse(reason: ConnectionRefusal): void {
+    this.statistics.all.refused(reason);
     this.detach();
     this.phase = 'ended';
     this.socket.destroy();

@@ -1,5 +1,5 @@
 import type { EngineApi } from '@grove/engine';
-import type { Logger, ZooKeeperRefusal } from '@grove/telemetry';
+import type { Logger, Metrics } from '@grove/telemetry';
 import type { Configuration } from '../configuration/configuration';
 import type { PlaintextObserver } from '../connections/plaintext-connections';
 import type { KerberosService } from '../kerberos/kerberos-service';
@@ -25,20 +25,32 @@ export class ZooKeeperFrontEnd {
     /** The gRPC client port. */
     clientPort: number,
     private readonly logger: Pick<Logger, 'log'>,
-    refused: (reason: ZooKeeperRefusal) => void,
+    refusalCounter: Metrics['refusalCounter'],
     plaintextObserver: PlaintextObserver,
     private readonly kerberos: KerberosService | null = null,
   ) {
-    this.server = new ZooKeeperServer(engine, configuration, clientPort, refused, plaintextObserver, kerberos, logger);
+    this.server = new ZooKeeperServer(engine, configuration, clientPort, refusalCounter('zookeeper'), plaintextObserver, kerberos, logger);
     const { rehearsalPort: port } = configuration.zooKeeper;
-    // A rehearsal's connections stay out of the metrics, which describe the real clients.
+    // A rehearsal's connections stay out of the series that describe the real clients.
     this.rehearsal =
       port === null
         ? null
-        : { port, server: new ZooKeeperServer(engine, configuration, clientPort, undefined, undefined, kerberos, logger, true) };
+        : {
+            port,
+            server: new ZooKeeperServer(
+              engine,
+              configuration,
+              clientPort,
+              refusalCounter('zookeeper_rehearsal'),
+              undefined,
+              kerberos,
+              logger,
+              true,
+            ),
+          };
     this.gate = new MigrationGate(engine, configuration.zooKeeper.awaitsMigration, logger);
     this.commands = new AdminCommands(this.server.facts, () => this.gate.isOpen);
-    this.adminServer = new AdminServer(this.commands);
+    this.adminServer = new AdminServer(this.commands, refusalCounter('zookeeper_admin'));
   }
 
   /** The second, TLS-only port, or null if there is none. */

@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
 import type { EngineApi } from '@grove/engine';
-import type { Logger, ZooKeeperRefusal } from '@grove/telemetry';
+import { zooKeeperReasons, type CountRefusal, type Logger } from '@grove/telemetry';
 import { encodeUtf8 } from '@grove/wire';
 import type { Configuration } from '../configuration/configuration';
 import { listenerOptions } from '../configuration/tls';
@@ -25,9 +25,6 @@ import { ConnectionStatistics, ServerStatistics } from './statistics';
 const PACKET_OVERHEAD_BYTES = 64 * 1024;
 const OVERSIZED_LOG_MS = 10_000;
 
-/** The TLS errors of a connection that hangs up or stays silent, as a TCP health check does. */
-const NO_HANDSHAKE = ['ECONNRESET', 'ERR_TLS_HANDSHAKE_TIMEOUT'];
-
 /** Serves the ZooKeeper wire protocol, as a second front end to the same engine. */
 export class ZooKeeperServer {
   readonly facts: ServerFacts;
@@ -49,7 +46,7 @@ export class ZooKeeperServer {
     configuration: Configuration,
     /** The gRPC client port. */
     clientPort: number,
-    refused: (reason: ZooKeeperRefusal) => void = () => undefined,
+    refused: CountRefusal = () => undefined,
     plaintextObserver?: PlaintextObserver,
     kerberos: KerberosService | null = null,
     logger: Pick<Logger, 'log'> = { log: () => undefined },
@@ -57,7 +54,7 @@ export class ZooKeeperServer {
     isRehearsal = false,
   ) {
     this.statistics = new ServerStatistics((reason) => {
-      if (reason !== 'tls_handshake') this.refusedClients += 1;
+      if (reason in zooKeeperReasons && reason !== 'tls_abandoned') this.refusedClients += 1;
       refused(reason);
     });
     const { tls, tlsRequire, connectionsMax, keepaliveMs } = configuration.client;
@@ -119,12 +116,7 @@ export class ZooKeeperServer {
       connectionsMax,
       tls: tlsOptions,
       admits: (socket) => this.admits(socket),
-      refused: () => this.statistics.refused('too_many'),
-      handshakeFailed: (error, socket) => {
-        if (!NO_HANDSHAKE.includes((error as NodeJS.ErrnoException).code ?? '') || Boolean(socket.authorizationError))
-          this.refusedClients += 1;
-        this.statistics.refused('tls_handshake');
-      },
+      refused: (reason) => this.statistics.refused(reason),
     };
     const { allowsPlaintext, tlsPort } = configuration.zooKeeper;
     const open = (socket: Socket): void => this.open(socket);
@@ -185,10 +177,7 @@ export class ZooKeeperServer {
   }
 
   private admits(socket: Socket): boolean {
-    if (!this.addressLimit.admits(socket)) {
-      this.statistics.refused('too_many_of_address');
-      return false;
-    }
+    if (!this.addressLimit.admits(socket)) return false;
     // TCP keepalive detects dead clients, including those without a session.
     socket.setKeepAlive(true, this.keepaliveMs);
     return true;

@@ -12,6 +12,7 @@ import {
   streamOf,
   connectWithSession,
   answer,
+  refused,
 } from './connection.testkit';
 
 serveEachTest();
@@ -62,6 +63,7 @@ describe('a connect request', () => {
     sink.end();
     const response = await connected;
     expect([response.timeoutMs, response.sessionId, [...response.password]]).toEqual([0, 0n, new Array(16).fill(0)]);
+    expect(refused).toEqual(['session']);
     await client.until(({ kind }) => kind === 'closed');
   });
 
@@ -83,6 +85,7 @@ describe('a connect request', () => {
     sendFromEngine(stream, (builder) => builder.started(STARTED));
     expect(await client.until(() => false)).toEqual({ kind: 'closed' });
     expect(describeRequests(stream)).toEqual(['open 10000 false', 'close 1']);
+    expect(refused).toEqual(['session']);
     expect(stream.isDisconnected).toBe(true);
   });
 
@@ -105,9 +108,18 @@ describe('a connect request', () => {
     const client = await dial();
     client.socket.write(Uint8Array.from(bytes));
     expect(await client.until(() => false)).toEqual({ kind: 'closed' });
+    expect(refused).toEqual(['protocol']);
     const reply = other.request({ type: 'delete', path: '/a', version: -1 });
     await engine.until(() => stream.frames.length > 0);
     answer(stream, 1, 60);
     expect(await reply).toMatchObject({ zxid: 60, error: 0 });
   });
+});
+
+test('a connect request without a leader is refused as unavailable', async () => {
+  Object.defineProperty(engine, 'isReady', { value: false });
+  const client = await dial();
+  void client.connect().catch(() => undefined);
+  expect(await client.until(() => false)).toEqual({ kind: 'closed' });
+  expect(refused).toEqual(['unavailable']);
 });

@@ -1,4 +1,5 @@
-import type { ZooKeeperRefusal } from '@grove/telemetry';
+import { zooKeeperReasons } from '@grove/telemetry';
+import type { ConnectionRefusal, CountRefusal } from '@grove/telemetry';
 import { opCodeName } from '@grove/zookeeper-wire';
 
 /** Summary statistics of request latencies, in milliseconds. */
@@ -36,14 +37,15 @@ export class ServerStatistics {
   readonly latency = new LatencySummary();
   /** Number of connect requests. `reset` does not clear this count or the rejection counts. */
   connectRequests = 0;
-  private readonly refusals: Record<ZooKeeperRefusal, number> = { too_many: 0, too_many_of_address: 0, tls_handshake: 0, auth_failed: 0 };
+  private readonly refusals = { too_many: 0, too_many_of_address: 0, tls_handshake: 0, auth_failed: 0 };
 
   /** `onRejected` is called for each rejection. */
-  constructor(private readonly onRejected: (reason: ZooKeeperRefusal) => void = () => undefined) {}
+  constructor(private readonly onRejected: CountRefusal = () => undefined) {}
 
   /** Counts a rejected connection or a failed authentication. */
-  refused(reason: ZooKeeperRefusal): void {
-    this.refusals[reason] += 1;
+  refused(reason: ConnectionRefusal): void {
+    const coarse = zooKeeperReasons[reason];
+    if (coarse !== undefined) this.refusals[coarse] += 1;
     this.onRejected(reason);
   }
 

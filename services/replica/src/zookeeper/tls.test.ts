@@ -99,7 +99,7 @@ test('a TLS port rejects plaintext and times out a missing handshake', async () 
     expect(received).not.toContain('Zookeeper');
   }
   expect(engine.streams).toHaveLength(0);
-  expect(refused).toEqual(['tls_handshake', 'tls_handshake', 'tls_handshake']);
+  expect(refused).toEqual(['tls_abandoned', 'tls_abandoned', 'tls_handshake']);
   // The first two are health checks, which send less than a TLS record header.
   expect(server.refusedClients).toBe(1);
 });
