@@ -1,6 +1,7 @@
 /** The cached children of one znode. Lists are returned as copies. */
 export class Siblings<Znode extends { readonly path: string; readonly czxid: number }> {
-  private readonly byPath = new Map<string, Znode>();
+  /** The znodes in insertion order. An array is cheaper to fill, so they are indexed by path only when one is replaced or deleted. */
+  private znodes: Znode[] | Map<string, Znode> = [];
   /** The znodes in creation order, or null if they must be sorted first. */
   private sorted: Znode[] | null = null;
   /**
@@ -10,11 +11,11 @@ export class Siblings<Znode extends { readonly path: string; readonly czxid: num
   private wasRead = false;
 
   get size(): number {
-    return this.byPath.size;
+    return Array.isArray(this.znodes) ? this.znodes.length : this.znodes.size;
   }
 
   all(): Znode[] {
-    return [...this.byPath.values()];
+    return Array.isArray(this.znodes) ? this.znodes.slice() : [...this.znodes.values()];
   }
 
   oldestFirst(): Znode[] {
@@ -24,7 +25,8 @@ export class Siblings<Znode extends { readonly path: string; readonly czxid: num
   }
 
   put(znode: Znode, previous: Znode | null): void {
-    this.byPath.set(znode.path, znode);
+    if (previous === null && Array.isArray(this.znodes)) this.znodes.push(znode);
+    else this.byPath().set(znode.path, znode);
     if (this.sorted === null) return;
     if (previous?.czxid === znode.czxid) this.replaceSorted(previous, znode);
     else if (previous === null && znode.czxid >= (this.sorted.at(-1)?.czxid ?? 0)) this.sorted.push(znode);
@@ -32,7 +34,12 @@ export class Siblings<Znode extends { readonly path: string; readonly czxid: num
   }
 
   delete(znode: Znode): void {
-    if (this.byPath.delete(znode.path)) this.replaceSorted(znode);
+    if (this.byPath().delete(znode.path)) this.replaceSorted(znode);
+  }
+
+  private byPath(): Map<string, Znode> {
+    if (Array.isArray(this.znodes)) this.znodes = new Map(this.znodes.map((znode) => [znode.path, znode]));
+    return this.znodes;
   }
 
   private replaceSorted(previous: Znode, ...replacement: Znode[]): void {

@@ -20,12 +20,34 @@ export function detachView(bytes: Uint8Array): Uint8Array {
   return isSmallView(bytes) ? Uint8Array.prototype.slice.call(bytes) : bytes;
 }
 
+/** An ArrayBuffer takes more memory than a value of this size, so such values share a slab. A value that is kept retains its slab. */
+const SLAB_VALUE_BYTES_MAX = 64;
+const SLAB_BYTES = 512;
+
+let slab: Uint8Array = new Uint8Array(0);
+let usedBytes = 0;
+
+/** Like `detachView`, but copies a very small value into a slab. */
+function detachValue(bytes: Uint8Array): Uint8Array {
+  const { length } = bytes;
+  if (length === 0 || length > SLAB_VALUE_BYTES_MAX || !isSmallView(bytes)) return detachView(bytes);
+  if (usedBytes + length > slab.length || slab.constructor !== bytes.constructor) {
+    slab = new Uint8Array(SLAB_BYTES);
+    // The copy of a Buffer must be a Buffer.
+    Reflect.setPrototypeOf(slab, Reflect.getPrototypeOf(bytes));
+    usedBytes = 0;
+  }
+  slab.set(bytes, usedBytes);
+  usedBytes += length;
+  return slab.subarray(usedBytes - length, usedBytes);
+}
+
 /**
  * Copies an event's byte fields out of the received message, in place, so that a listener can keep the event without keeping the message
  * alive.
  */
 export function detachEvent(event: { -readonly [K in keyof EventDetails]: EventDetails[K] }): void {
   if (event.cursor !== undefined) event.cursor = detachView(event.cursor);
-  if (event.data !== undefined) event.data = detachView(event.data);
-  if (event.previousData !== undefined) event.previousData = detachView(event.previousData);
+  if (event.data !== undefined) event.data = detachValue(event.data);
+  if (event.previousData !== undefined) event.previousData = detachValue(event.previousData);
 }

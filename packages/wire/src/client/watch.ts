@@ -111,6 +111,28 @@ export function writeWatchEvent(writer: ByteWriter, type: number, path: string, 
   writer.booleanField(11, details.noPreviousData === true);
 }
 
+/** Node's Buffer, which this package must not import. */
+interface NodeBuffer {
+  toString(encoding: 'utf8', start: number, end: number): string;
+}
+
+/** From this length in bytes, a Buffer decodes a path faster than `ByteReader` does. */
+const NATIVE_PATH_BYTES_MIN = 32;
+
+function readPath(reader: ByteReader): string {
+  const { buffer, position } = reader;
+  const length = reader.length();
+  if (length >= NATIVE_PATH_BYTES_MIN && 'readUInt8' in buffer) {
+    const native: NodeBuffer = buffer;
+    const path = native.toString('utf8', reader.position, reader.position + length);
+    reader.position += length;
+    // A Buffer replaces invalid UTF-8, which must be an error.
+    if (!path.includes('\ufffd')) return path;
+  }
+  if (!reader.failed) reader.position = position;
+  return reader.string();
+}
+
 export interface DecodedEvent extends Pick<WatchEvent, 'type' | 'path' | 'zxid'> {
   /** Undefined if the event has none of the optional fields. */
   readonly details: EventDetails | undefined;
@@ -129,7 +151,7 @@ export function readWatchEvent(reader: ByteReader): DecodedEvent | null {
         type = reader.int32();
         break;
       case (2 << 3) | 2:
-        path = reader.string();
+        path = readPath(reader);
         break;
       case 3 << 3:
         zxid = reader.unsigned();
