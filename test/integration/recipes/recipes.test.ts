@@ -293,7 +293,8 @@ test('discovery returns the live instances with their latest data', async () => 
   await registration.update('a:2');
   await ownClient.client.close();
   await until('the instance is registered again', 5_000, () => web.instances.map(({ text }) => text).join() === 'b:1,a:2');
-  await one.client.delete(registration.znode ?? '');
+  // Another client can receive the event before the owner receives its response.
+  await one.client.delete(await until('the owner knows its znode', 5_000, () => registration.znode));
   await until('the instance is registered once more', 5_000, () => web.instances.length === 2);
   await registration.remove();
   await until('the instance is removed', 5_000, () => web.instances.length === 1);
