@@ -56,6 +56,7 @@ const underLoad = [
   'integration/replication/large-znodes-failover',
   'integration/sessions/ephemerals-100000',
   'integration/recipes/client-calls',
+  'integration/server/write-cost',
   'chaos/chaos',
   'clients/conformance/faults',
 ].map(testFile);

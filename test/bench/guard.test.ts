@@ -191,16 +191,17 @@ describe('cost of a 1 KiB write on three replicas', () => {
     expectBytes(counts, { messageBytes: 3413, allocatedBytes: 6778, copiedBytes: 30_626 });
   });
 
-  test('sequential writes move from the journal to the store in unsynced batches after about 20 ms', () => {
+  test('sequential writes move from the journal to the store in unsynced batches after about 200 ms', () => {
     const { cluster, client } = world('leader');
-    cluster.clock.run(100);
+    cluster.clock.run(200);
     const counts = cluster.count(() => {
       for (let n = 0; n < PIPELINED; n++) client.do(SET);
-      cluster.clock.run(100);
+      cluster.clock.run(300);
     });
     // The follower that is not needed for the quorum syncs several writes at once.
     expect(counts.fsyncs).toBe(2 * PIPELINED + 3);
-    expect(counts.batches).toBeLessThanOrEqual(3 * 3);
+    // Each replica flushes its journal once, and may also store its commit index.
+    expect(counts.batches).toBeLessThanOrEqual(2 * 3);
     expect(counts.rows).toBeGreaterThanOrEqual(3 * PIPELINED);
   });
 
@@ -225,7 +226,7 @@ describe('cost of a 1 KiB write on three replicas', () => {
       deferred: 2,
       genericMessages: 0,
     });
-    expectBytes(counts, { messageBytes: 34_252, rowBytes: 51_270, allocatedBytes: 137_277, copiedBytes: 259_808 });
+    expectBytes(counts, { messageBytes: 34_252, rowBytes: 51_270, allocatedBytes: 103_390, copiedBytes: 225_899 });
   });
 
   test('many writes in one frame on a follower add only the forwarding', () => {
@@ -240,7 +241,7 @@ describe('cost of a 1 KiB write on three replicas', () => {
       deferred: 3,
       genericMessages: 0,
     });
-    expectBytes(counts, { messageBytes: 51_301, rowBytes: 51_270, allocatedBytes: 154_338, copiedBytes: 276_847 });
+    expectBytes(counts, { messageBytes: 51_301, rowBytes: 51_270, allocatedBytes: 103_335, copiedBytes: 225_827 });
   });
 });
 
@@ -266,7 +267,7 @@ test('notifying 100 watchers adds no peer messages or fsyncs', () => {
     settle();
   });
   expect(watching.map(({ events }) => events.length)).toEqual(watching.map(() => 1));
-  expect(counts).toMatchObject({ messages: 4, batches: 0, fsyncs: 3, deferred: 2, genericMessages: 0 });
+  expect(counts).toMatchObject({ messages: 4, batches: 0, fsyncs: 3, deferred: 3, genericMessages: 0 });
 });
 
 test('the instrumentation counts allocations, copies and views, and is removed afterwards', () => {

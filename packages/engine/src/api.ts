@@ -105,8 +105,8 @@ export interface SessionStream {
   /** Signals that the backlog has drained, so paused reads can resume. */
   drained?(): void;
   /**
-   * If the client has only one request outstanding, sends the pending response now instead of at the end of the event loop iteration. May
-   * be called after `receive` if the sink can send immediately.
+   * If the client has only one request outstanding, sends its response or forwards its write now instead of at the end of the event loop
+   * iteration. May be called after `receive` if the sink can send immediately.
    */
   answerIfAlone?(): void;
   /**

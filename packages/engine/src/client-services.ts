@@ -54,6 +54,7 @@ export interface ServingReplica {
   raft(): Raft;
   step(input: Input): void;
   apply(): ApplyLoop;
+  forwardNow(): void;
   /** Returns true if the local state is known to have diverged. */
   isDiverged(): boolean;
   onImportPhaseChanged(): void;
@@ -291,6 +292,10 @@ export class ClientServices implements ConnectionHost, UnaryServices {
 
   countReads(count: number): void {
     this.traffic.countReads(count);
+  }
+
+  forwardNow(): void {
+    this.servingReplica.forwardNow();
   }
 
   countWrite(): void {

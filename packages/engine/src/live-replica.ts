@@ -161,6 +161,7 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
       raft: () => this.consensus.raft,
       step: this.step,
       apply: () => this.writes.apply,
+      forwardNow: () => this.writes.forwardNow(),
       isDiverged: () => this.isDiverged,
       onImportPhaseChanged: this.onImportPhaseChanged,
     });

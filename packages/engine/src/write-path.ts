@@ -177,6 +177,12 @@ export class WritePath implements LogEvents, ApplyEvents {
     return this.proposer.add(group);
   }
 
+  /** Forwards a single write now, instead of at the end of this tick. */
+  forwardNow(): void {
+    this.forwarder.flush(this.clients.nowMs());
+    if (this.proposer.hasSingleWrite) this.proposer.pump();
+  }
+
   /** Resends all unapplied groups at the end of this tick. */
   resendLater(): void {
     this.isResendRequested = true;

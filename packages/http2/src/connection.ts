@@ -190,9 +190,9 @@ export class Connection implements FrameEvents, Reader, CallOwner {
     return this.calls.size === 1;
   }
 
-  /** Writes buffered output to the socket now, instead of after the current event loop callback. */
-  flush(): void {
-    this.outbox.flush();
+  /** Writes buffered output, and what `produce` sends, to the socket now instead of after the current event loop callback. */
+  flush(produce?: () => void): void {
+    this.outbox.flushUrgently(produce);
   }
 
   /**

@@ -102,7 +102,7 @@ export class OpenCall implements ByteCall, MessageEvents {
   }
 
   flushIfAlone(): void {
-    if (this.owner.hasOneCall) this.owner.outbox.flush();
+    if (this.owner.hasOneCall) this.owner.outbox.flushUrgently();
   }
 
   sendBytes(bytes: Buffer, written?: () => void): void {

@@ -1,5 +1,6 @@
 import { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
+import { writeDirectly } from './direct-writes';
 
 /**
  * Buffers totaling up to this size are concatenated before they are written, because writing one buffer is faster than a vectored write.
@@ -24,6 +25,8 @@ export class Outbox {
   private written: (() => void)[] = [];
   private isScheduled = false;
   private isClosed = false;
+  /** The number of socket writes whose `written` callbacks have not run yet. */
+  private unconfirmed = 0;
 
   constructor(private readonly socket: Duplex) {}
 
@@ -57,13 +60,36 @@ export class Outbox {
     this.flush();
   };
 
+  /** Writes the output now, including what `produce` adds to it. The `written` callbacks may run before this returns. */
+  flushUrgently(produce?: () => void): void {
+    const { isScheduled } = this;
+    this.isScheduled = true;
+    try {
+      produce?.();
+    } finally {
+      this.isScheduled = isScheduled;
+    }
+    const { pieces, written } = this;
+    const piece = pieces[0];
+    if (piece === undefined || pieces.length > 1 || this.unconfirmed > 0 || this.isClosed) return this.flush();
+    const count = writeDirectly(this.socket, piece);
+    this.bytes -= count;
+    if (this.bytes > 0) {
+      if (count > 0) pieces[0] = piece.subarray(count);
+      return this.flush();
+    }
+    this.pieces = [];
+    this.written = [];
+    for (const callback of written) callback();
+  }
+
   flush(): void {
     const { pieces, written, bytes, socket } = this;
     if (this.isClosed || pieces.length === 0) return;
     this.pieces = [];
     this.written = [];
     this.bytes = 0;
-    const done = written.length === 0 ? undefined : whenDone(written);
+    const done = written.length === 0 ? undefined : this.whenDone(written);
     if (pieces.length > 1 && bytes > POOLED_BYTES_MAX && bytes <= JOINED_BYTES_MAX && socket instanceof Socket) {
       writeJoined(socket, pieces, done);
       return;
@@ -76,6 +102,14 @@ export class Outbox {
     pieces.forEach((piece, i) => socket.write(piece, i === pieces.length - 1 ? done : undefined));
     socket.uncork();
   }
+
+  private whenDone(written: readonly (() => void)[]): () => void {
+    this.unconfirmed += 1;
+    return () => {
+      this.unconfirmed -= 1;
+      for (const callback of written) callback();
+    };
+  }
 }
 
 function writeJoined(socket: Socket, pieces: readonly Buffer[], done: (() => void) | undefined): void {
@@ -87,12 +121,4 @@ function writeJoined(socket: Socket, pieces: readonly Buffer[], done: (() => voi
   socket.write(joined.subarray(0, length), done);
   // The socket still references the scratch buffer, so allocate a new one.
   if (socket.writableLength > 0) joined = Buffer.allocUnsafeSlow(JOINED_BYTES_MAX);
-}
-
-function whenDone(written: readonly (() => void)[]): () => void {
-  return written.length === 1 && written[0] !== undefined
-    ? written[0]
-    : () => {
-        for (const callback of written) callback();
-      };
 }

@@ -31,7 +31,7 @@ interface Report {
 
 const NONE: PressureDecision = { flags: 0, shortReplicas: [] };
 
-/** Members report ten times per second. A member that has not reported for this long counts as down, regardless of its free space. */
+/** Members report at least twice per second. A member that is silent for this long counts as down, regardless of its free space. */
 const SILENT_MS = 5_000;
 
 /**

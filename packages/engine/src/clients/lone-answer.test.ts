@@ -22,3 +22,27 @@ test('answers a single read immediately, and batches the responses to several re
   };
   expect([1, 3, 3, 1, 1].map(answeredEarly)).toEqual([1, 1, 0, 0, 1]);
 });
+
+test.each(['leader', 'follower'])('the %s sends a single write immediately, and batches several writes', (role) => {
+  const cluster = new TestCluster(3, {}, 1);
+  cluster.start();
+  cluster.untilReady();
+  const leader = cluster.leader?.id ?? 0;
+  const client = new TestClient(cluster).open(role === 'leader' ? leader : (leader % 3) + 1, 40_000);
+  client.do(create('/a'));
+  const send = jest.spyOn(cluster, 'send');
+  const isSentEarly = (writes: number): boolean => {
+    cluster.clock.run(10);
+    send.mockClear();
+    const ids = Array.from({ length: writes }, () => {
+      const id = client.add(create('/a/', '', 'persistent', true));
+      client.flush();
+      client.answerIfAlone();
+      return id;
+    });
+    const isSent = send.mock.calls.length > 0;
+    for (const id of ids) expect(client.answerTo(id).code).toBe(0);
+    return isSent;
+  };
+  expect([1, 3, 3, 1, 1].map(isSentEarly)).toEqual([true, true, false, false, true]);
+});

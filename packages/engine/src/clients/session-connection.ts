@@ -556,6 +556,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
 
   answerIfAlone(): void {
     if (this.requestsInTurn === 1 && this.requestsInLastTurn === 1 && this.queue.length === 0 && !this.isSending) this.flush();
+    else if (this.host.forwarder.hasSingleWrite && !this.isSending) this.host.forwardNow();
   }
 
   /** Sends the buffered output without checking the backlog limit. */

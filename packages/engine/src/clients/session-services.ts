@@ -57,6 +57,8 @@ export interface SessionServices {
   /** Pauses the apply loop until `releaseApply`, so that work spanning several ticks sees a single state. */
   holdApply(holder: object): void;
   releaseApply(holder: object): void;
+  /** Sends the gathered writes now, instead of at the end of this tick. */
+  forwardNow(): void;
   readonly shares: TrafficSampler;
   countReads(count: number): void;
   countWrite(): void;

@@ -7,7 +7,7 @@ export const STABLE_MS = 10_000;
  * leadership again. The wait is reset after twice this time without a transfer.
  */
 export const STABLE_MS_MAX = 320_000;
-/** Members report ten times per second. A gap that would cost a leader its term restarts the wait, within these bounds. */
+/** Preferred voters report ten times per second. A gap that would cost a leader its term restarts the wait, within these bounds. */
 const SILENT_MS_MIN = 300;
 const SILENT_MS_MAX = 1_000;
 /** A voter is caught up if its log reaches the commit index of this long ago. */

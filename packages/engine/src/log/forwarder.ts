@@ -89,6 +89,7 @@ export class Forwarder {
   private sent: (SentGroup | null)[] = [];
   private sentHead = 0;
   private sentBytes = 0;
+  private lastGroupEntries = 0;
   /** The groups in `sent` from `sentHead` up to `inFlightEnd` were sent to the current leader. `inFlightBytes` is their total size. */
   private inFlightEnd = 0;
   private inFlightBytes = 0;
@@ -244,9 +245,15 @@ export class Forwarder {
     if (!this.isSending) this.lastProgressMs = nowMs;
   }
 
+  /** True if the only pending entry is unsent and the last group had one entry too, so that waiting is unlikely to improve batching. */
+  get hasSingleWrite(): boolean {
+    return this.lastGroupEntries === 1 && this.builder.count === 1 && !this.isSending;
+  }
+
   private cut(by: Withdrawer | null = null): void {
     const count = this.builder.count;
     if (count === 0) return;
+    this.lastGroupEntries = count;
     const firstNumber = this.nextNumber - count;
     const bytes = this.builder.take(this.replica, this.currentEpoch, firstNumber);
     this.sent.push({ firstNumber, count, bytes, arrivedMs: this.nowMs(), sentMs: 0, by, isWithdrawn: false });

@@ -21,7 +21,7 @@ export interface FeatureLevelsDeps {
   warn(message: string, fields: Record<string, number>): void;
 }
 
-/** Maximum age of a member's report of the feature level that it supports. Members report ten times per second. */
+/** Maximum age of a member's report of the feature level that it supports. Members report at least twice per second. */
 const REPORT_MAX_AGE_MS = 2_000;
 /** The feature level of a cluster whose level was never raised. */
 const INITIAL_LEVEL = 1;

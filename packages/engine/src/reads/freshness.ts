@@ -8,7 +8,7 @@ export const FRESH_WAIT_MS = 2_000;
 export const NOT_FRESH = 'this replica has not caught up with the cluster; retry on another replica';
 /** Retry delay suggested when this replica is behind or has no leader. */
 export const RETRY_AFTER_MS = 1_000;
-/** A leader calls `touch` only every 50 ms, so a shorter gap is no silence, however short the election timeout is. */
+/** A leader calls `touch` at most every 50 ms, so a shorter gap is no silence, however short the election timeout is. */
 const SILENCE_MS_MIN = 150;
 
 /**

@@ -89,7 +89,7 @@ const TAIL_MARKER_LAG_MS = 20;
  * How long log blocks that are already durable in the journal file are batched before they are written to the key-value store. A store
  * write costs about as much as a journal write, so batching amortizes that cost.
  */
-const JOURNAL_LAG_MS = 20;
+const JOURNAL_LAG_MS = 200;
 
 export function treeOptions(options: EngineOptions): TreeOptions {
   const { historyMaxBytes, valueHistoryMaxBytes } = options;

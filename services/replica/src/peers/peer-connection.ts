@@ -101,9 +101,8 @@ export class PeerConnection {
       this.lost(state.connection);
       return false;
     }
-    state.backlog.write(bytes);
     // Flush immediately. The message already batches everything to be sent in this event loop iteration, so waiting would gain nothing.
-    state.connection.flush();
+    state.connection.flush(() => state.backlog.write(bytes));
     return true;
   }
 
