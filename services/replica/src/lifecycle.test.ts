@@ -175,11 +175,9 @@ describe('lifecycle', () => {
     const old = dial();
     void new TestConnection((bytes) => old.write(bytes)).connect();
     await engine.current.until(() => engine.current.streams.length === 1);
-    let drained = (): void => undefined;
-    engine.current.stop = (done) => {
-      drained = done;
-    };
+    const stopping = new Promise<() => void>((resolve) => (engine.current.stop = resolve));
     const stopped = replica.stop();
+    const drained = await stopping;
     const [error] = (await once(dial(), 'error')) as [NodeJS.ErrnoException];
     expect(error.code).toBe('ECONNREFUSED');
     const builder = new SessionResponseBuilder();
