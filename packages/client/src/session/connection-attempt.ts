@@ -27,6 +27,8 @@ export class ConnectionAttempt {
     readonly endpoint: string,
     readonly connection: ClientConnection,
     readonly startedAtMs: number,
+    /** The time allowed for the session to start. */
+    readonly limitMs: number,
   ) {
     this.lastFrameAtMs = startedAtMs;
     this.lastPingAtMs = startedAtMs;

@@ -1,4 +1,5 @@
 import type { ConnectionAttempt } from './connection-attempt';
+import type { EndpointRotation } from './endpoint-rotation';
 import type { PendingRequests } from './pending-requests';
 import type { ClientClock, TimerHandle } from './ports';
 import type { RequestWriter } from './request-writer';
@@ -11,6 +12,7 @@ const LATE_TICK_MS = 250;
 
 export interface ConnectionMonitorDeps {
   readonly confirmation: Confirmation;
+  readonly rotation: EndpointRotation;
   readonly pending: PendingRequests;
   readonly watches: WatchRegistry;
   readonly writer: RequestWriter;
@@ -75,8 +77,9 @@ export class ConnectionMonitor {
     const attempt = this.deps.attempt();
     if (attempt === null || !attempt.isStarted) {
       if (this.deps.giveUpIfOverdue(nowMs)) return;
-      if (attempt !== null && !isLate && nowMs - attempt.startedAtMs >= this.options.attemptTimeoutMs) {
-        this.deps.onLost(`${attempt.endpoint}: could not open a session within ${this.options.attemptTimeoutMs} ms`);
+      if (attempt !== null && !isLate && nowMs - attempt.startedAtMs >= attempt.limitMs) {
+        this.deps.rotation.timedOut();
+        this.deps.onLost(`${attempt.endpoint}: could not open a session within ${attempt.limitMs} ms`);
       }
       return;
     }

@@ -5,6 +5,7 @@ export class EndpointRotation {
   private readonly endpoints: readonly string[];
   private next = 0;
   private failures = 0;
+  private hasTimedOut = false;
 
   constructor(
     endpoints: readonly string[],
@@ -35,6 +36,24 @@ export class EndpointRotation {
 
   succeeded(): void {
     this.failures = 0;
+    this.hasTimedOut = false;
+  }
+
+  /** Records that an attempt has reached its time limit. */
+  timedOut(): void {
+    this.hasTimedOut = true;
+  }
+
+  /**
+   * Returns the time limit for the next attempt. After a timeout, the cluster may be overloaded by reconnecting clients, and each retry adds
+   * to its load, so the limit is longer and jittered. Trying a whole minority of unresponsive replicas still takes at most two thirds of
+   * the session timeout, which is 0 if there is no session yet.
+   */
+  attemptLimitMs(attemptTimeoutMs: number, sessionTimeoutMs: number): number {
+    if (!this.hasTimedOut) return attemptTimeoutMs;
+    const minority = Math.max(1, Math.floor((this.endpoints.length - 1) / 2));
+    const longestMs = Math.min(3 * attemptTimeoutMs, (2 * sessionTimeoutMs) / 3 / minority);
+    return Math.max(attemptTimeoutMs, Math.floor(longestMs * (0.75 + this.random.next() / 4)));
   }
 
   /** Records a failure and returns the delay before the next attempt: 0 until every endpoint has failed, then a jittered backoff. */

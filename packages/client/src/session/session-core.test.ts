@@ -190,6 +190,19 @@ describe('a lost connection', () => {
     expect(transport.connections[1]?.endpoint).toBe('b:2');
   });
 
+  test('waits longer for a replica after a reconnect has timed out', () => {
+    const { transport, clock, connect } = setUp();
+    connect();
+    const untilNextAttempt = (): number => {
+      const [startMs, count] = [clock.nowMs(), transport.connections.length];
+      while (transport.connections.length === count) clock.advance(50);
+      return clock.nowMs() - startMs;
+    };
+    untilNextAttempt();
+    expect(untilNextAttempt()).toBeLessThanOrEqual(3_100);
+    expect(untilNextAttempt()).toBeGreaterThan(3_500);
+  });
+
   test('reconnects and keeps the session after a malformed frame, an unexpected response or a sequence gap', () => {
     for (const fault of ['garbage', 'wrong answer', 'gap'] as const) {
       const { transport, clock, submit, connect, answers } = setUp();

@@ -114,6 +114,7 @@ export class SessionCore implements SessionResponseVisitor {
     });
     this.monitor = new ConnectionMonitor(options, ports.clock, {
       confirmation: this.confirmation,
+      rotation: this.rotation,
       pending: this.pending,
       watches: this.watches,
       writer: this.writer,
@@ -296,7 +297,8 @@ export class SessionCore implements SessionResponseVisitor {
       },
     };
     const connection: ClientConnection = this.ports.transport.connect(endpoint, events, expected?.clusterId);
-    this.attempt = new ConnectionAttempt(endpoint, connection, nowMs);
+    const limitMs = this.rotation.attemptLimitMs(this.options.attemptTimeoutMs, this.confirmation.timeoutMs);
+    this.attempt = new ConnectionAttempt(endpoint, connection, nowMs, limitMs);
     this.writer.startSession(connection, this.sessionId, this.secret, this.position.lastZxid);
   }
 

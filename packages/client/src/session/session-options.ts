@@ -15,7 +15,10 @@ export interface SessionOptions {
   readonly sessionTimeoutMs: number;
   /** Allow stale reads from a replica that has no leader (state `CONNECTED_READ_ONLY`). Default: false. */
   readonly allowReadOnly: boolean;
-  /** The time limit for one connection attempt, from dialing until the session starts. Default: 2,500. */
+  /**
+   * The time limit for one connection attempt, from dialing until the session starts. After a reconnect has timed out, further attempts get
+   * up to three times as long. Default: 2,500.
+   */
   readonly attemptTimeoutMs: number;
   /** The initial delay after every endpoint has failed. It doubles with each failed round. Default: 50. */
   readonly backoffMsMin: number;
