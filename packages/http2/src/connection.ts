@@ -17,7 +17,7 @@ import {
   type FrameEvents,
 } from './frame';
 import { HeaderBlock } from './header-block';
-import { HeaderDecoder, LIST_BYTES_MAX } from './header-codec';
+import { constantHeaders, HeaderDecoder, LIST_BYTES_MAX } from './header-codec';
 import type { HeaderField, Headers } from './header-fields';
 import { Keepalive } from './keepalive';
 import { noopEvents, OpenCall, type CallOwner } from './open-call';
@@ -89,10 +89,10 @@ const DRAIN_PING = Buffer.from('farewell', 'latin1');
 /** Maximum time to wait for the ACK of `DRAIN_PING`. */
 const DRAIN_PING_TIMEOUT_MS = 1_000;
 /**
- * Number of parser steps that run before the connection first checks whether its time slice has ended. Parsing one frame takes two steps,
- * for its header and its data. Most socket reads contain only one frame, so they skip the check.
+ * Number of parser steps between checks of whether the connection's time slice has ended. Parsing one frame takes two steps, for its header
+ * and its data. Most socket reads contain only one frame, so they skip the check.
  */
-const STEPS_WITHOUT_CLOCK = 2;
+const STEPS_PER_CLOCK_CHECK = 8;
 /** A server switches to `readDirectly` after a read of this size, so that connections with little traffic do not pay for its state. */
 const BULK_READ_BYTES = 4 * 1024;
 const PRIORITY_BYTES = 5;
@@ -131,6 +131,8 @@ export class Connection implements FrameEvents, Reader, CallOwner {
   /** Bytes received but not yet credited back to the peer with a WINDOW_UPDATE. */
   private unreturnedBytes = 0;
   private lastCall: number;
+  /** The headers of the last call that a client started. The next call reuses their encoding if it can. */
+  private lastRequestFields: readonly HeaderField[] | null = null;
   private isClosed = false;
   /**
    * Graceful shutdown state of a server: 'announced' after the server has sent the first GOAWAY, and 'acknowledged' after the client
@@ -174,7 +176,7 @@ export class Connection implements FrameEvents, Reader, CallOwner {
   call(path: string, authority: string, scheme: 'http' | 'https', events: CallEvents, metadata: readonly HeaderField[] = []): ByteCall {
     this.lastCall += 2;
     const call = this.open(this.lastCall, events);
-    call.sendHeaders([
+    const fields = [
       { name: ':method', value: 'POST' },
       { name: ':scheme', value: scheme },
       { name: ':path', value: path },
@@ -182,7 +184,12 @@ export class Connection implements FrameEvents, Reader, CallOwner {
       { name: 'te', value: 'trailers' },
       { name: 'content-type', value: 'application/grpc' },
       ...metadata,
-    ]);
+    ];
+    const last = this.lastRequestFields;
+    const isRepeated =
+      last?.length === fields.length && fields.every(({ name, value }, at) => last[at]?.name === name && last[at].value === value);
+    this.lastRequestFields = isRepeated ? last : constantHeaders(fields);
+    call.sendHeaders(this.lastRequestFields);
     return call;
   }
 
@@ -305,7 +312,8 @@ export class Connection implements FrameEvents, Reader, CallOwner {
     if (this.isClosed) return;
     const { turns } = this.options;
     let steps = 0;
-    const shouldContinue = (): boolean => this.holds === 0 && !this.isClosed && (steps++ < STEPS_WITHOUT_CLOCK || turns?.isOver !== true);
+    const shouldContinue = (): boolean =>
+      this.holds === 0 && !this.isClosed && (++steps % STEPS_PER_CLOCK_CHECK !== 0 || turns?.isOver !== true);
     try {
       let unread = this.unread ?? noBytes;
       if (this.prefaceLeft.length > 0) unread = this.takePreface(unread);

@@ -1,8 +1,9 @@
-import type { EngineApi } from '@grove/engine';
+import type { EngineApi, SessionStream } from '@grove/engine';
 import { activeScope, inActiveScope } from './process/fault-scope';
 
 type Members = Record<string, unknown>;
 type AnyFunction = (...values: unknown[]) => unknown;
+type Guard = <T>(work: () => T) => T;
 /** Calls `method` on `target`. Each engine wrapper supplies its own implementation to intercept the calls. */
 type Invoke = (method: AnyFunction, target: object, values: unknown[]) => unknown;
 
@@ -12,14 +13,19 @@ type Invoke = (method: AnyFunction, target: object, values: unknown[]) => unknow
  * are always covered.
  */
 export function withFatalExceptions(engine: EngineApi, fatal: (error: Error) => void): EngineApi {
-  const invoke: Invoke = (method, target, values) => {
+  const guard: Guard = (work) => {
     try {
-      const result = method.apply(target, values);
-      return isHandle(result) ? guardHandle(result) : result;
+      return work();
     } catch (error) {
       fatal(error instanceof Error ? error : new Error(String(error)));
       throw error;
     }
+  };
+  const invoke: Invoke = (method, target, values) => {
+    const result = guard(() => method.apply(target, values));
+    if (isSessionStream(result)) return new GuardedStream(result, guard);
+    // The methods of a watch or a snapshot transfer also call into the engine.
+    return hasMethod(result, 'cancel') ? guardHandle(result) : result;
   };
   const guardHandle = <T extends object>(handle: T): T =>
     new Proxy(handle, {
@@ -29,6 +35,34 @@ export function withFatalExceptions(engine: EngineApi, fatal: (error: Error) => 
       },
     });
   return Object.defineProperty(wrap(engine, invoke), 'diagnosis', { get: () => guardHandle(engine.diagnosis) });
+}
+
+/** Guards a session stream. Its methods run for every frame, for which a Proxy is too slow. */
+class GuardedStream implements Required<SessionStream> {
+  constructor(
+    private readonly stream: SessionStream,
+    private readonly guard: Guard,
+  ) {}
+
+  receive(frame: Uint8Array): void {
+    this.guard(() => this.stream.receive(frame));
+  }
+
+  drained(): void {
+    this.guard(() => this.stream.drained?.());
+  }
+
+  answerIfAlone(): void {
+    this.guard(() => this.stream.answerIfAlone?.());
+  }
+
+  awaitsConfirmation(ageMs: number, onConfirmed: () => void): boolean {
+    return this.guard(() => this.stream.awaitsConfirmation?.(ageMs, onConfirmed) ?? false);
+  }
+
+  disconnected(): void {
+    this.guard(() => this.stream.disconnected());
+  }
 }
 
 /**
@@ -44,9 +78,9 @@ function scoped(value: unknown): unknown {
   if (isFunction(value)) return inActiveScope(value);
   const scope = activeScope();
   if (scope === null || !hasMethod(value, 'send') || !hasMethod(value, 'end')) return value;
-  const send = value.send.bind(value);
+  const { send } = value;
   // After a failed send, drop all further messages, so that the client never sees a gap in the message sequence.
-  const sendUnlessFailed = (message: unknown): unknown => (scope.hasFailed ? undefined : scope.run(() => send(message)));
+  const sendUnlessFailed = (message: unknown): unknown => (scope.hasFailed ? undefined : scope.run(() => send.call(value, message)));
   return Object.assign(value, { send: sendUnlessFailed, end: inActiveScope(value.end.bind(value)) });
 }
 
@@ -66,11 +100,8 @@ function wrap(engine: EngineApi, invoke: Invoke): EngineApi {
   return wrapper as EngineApi;
 }
 
-/**
- * Returns true if the value is a session stream, a watch or a snapshot transfer. The methods of these objects also call into the engine.
- */
-function isHandle(value: unknown): value is object {
-  return hasMethod(value, 'receive') || hasMethod(value, 'cancel');
+function isSessionStream(value: unknown): value is SessionStream {
+  return hasMethod(value, 'receive');
 }
 
 function hasMethod<Name extends string>(value: unknown, name: Name): value is Record<Name, AnyFunction> {

@@ -17,6 +17,8 @@ const NO_IDENTITIES: readonly string[] = [];
 export class SessionExecutor {
   saver: SessionSaver | null = null;
   private changes: SessionChange[] = [];
+  /** Consecutive sessions with equal identities share this array, because principals are cached by array. */
+  private lastTaken = NO_IDENTITIES;
   private readonly identities: string[] = [];
 
   constructor(
@@ -169,7 +171,9 @@ export class SessionExecutor {
    */
   private takenIdentities(others: number): readonly string[] {
     const taken = [...new Set(this.identities)].filter((identity) => !isTooLong(identity)).slice(0, IDENTITIES_MAX - others);
-    return taken.length === 0 ? NO_IDENTITIES : taken;
+    const last = this.lastTaken;
+    if (taken.length !== last.length || taken.some((identity, at) => identity !== last[at])) this.lastTaken = taken;
+    return taken.length === 0 ? NO_IDENTITIES : this.lastTaken;
   }
 
   /**

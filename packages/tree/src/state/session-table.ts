@@ -64,7 +64,9 @@ export class Session implements SessionView {
 
   /** Returns a copy of the hash of the session secret. */
   get secretHash(): Uint8Array {
-    return Uint8Array.from(this.secret, (_, at) => this.secret.charCodeAt(at));
+    const hash = new Uint8Array(this.secret.length);
+    for (let at = 0; at < hash.length; at += 1) hash[at] = this.secret.charCodeAt(at);
+    return hash;
   }
 
   secretMatches(secretHash: Uint8Array): boolean {

@@ -59,8 +59,10 @@ export interface SessionAttached {
   readonly generation?: number;
 }
 
+const attachWriter = new ByteWriter(256);
+
 export function encodeSessionAttached(payload: SessionAttached): Uint8Array {
-  const writer = new ByteWriter(64);
+  const writer = attachWriter;
   writer.integerField(1, payload.sessionId);
   writer.bytesField(2, payload.secretHash);
   for (const identity of payload.identities ?? []) writer.presentStringField(3, identity);

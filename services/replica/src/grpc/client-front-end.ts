@@ -2,6 +2,7 @@ import { clientDrainedBytes, type ClientSink, type EngineApi, type SessionStream
 import { ErrorCode } from '@grove/wire';
 import type { Metrics } from '@grove/telemetry';
 import { WriteBacklog, type DrainListener, type TotalBacklog } from '../connections/write-backlog';
+import { countSessionStream } from '../process/v8-settings';
 import { callFailure, retryAfterMs } from './call-failure';
 import { ClusterIdAnnouncer } from './cluster-check';
 import type { Call, CallHandler, Method } from './grpc-call';
@@ -51,6 +52,7 @@ class ClientStream implements CallHandler, ClientSink, DrainListener {
     this.announcer = new ClusterIdAnnouncer(engine);
     this.backlog = new WriteBacklog(call, unwritten, this);
     this.metrics.sessionStreams.inc();
+    countSessionStream(1);
     this.stream = engine.openStream(this, call.caller);
   }
 
@@ -120,6 +122,7 @@ class ClientStream implements CallHandler, ClientSink, DrainListener {
     this.clearTimer();
     this.backlog.release();
     this.metrics.sessionStreams.dec();
+    countSessionStream(-1);
     this.closed();
   }
 

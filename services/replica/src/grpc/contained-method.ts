@@ -1,6 +1,6 @@
 import { GrpcStatus } from '@grove/wire';
 import { FaultScope } from '../process/fault-scope';
-import type { Method } from './grpc-call';
+import type { CallHandler, Method } from './grpc-call';
 
 /** Time allowed for a failed call's error status to reach the client before the stream is reset. */
 const FAILURE_GRACE_MS = 5_000;
@@ -20,15 +20,28 @@ export function containedMethod(method: Method): Method {
       process.nextTick(() => scope.run(() => call.fail(INTERNAL_FAILURE)));
       setTimeout(() => scope.run(() => call.abort()), FAILURE_GRACE_MS).unref();
     });
-    const handler = scope.run(() => method(call));
-    return {
-      onMessage: (message) => {
-        if (!scope.hasFailed) scope.run(() => handler?.onMessage(message));
-      },
-      onEnd: () => {
-        if (!scope.hasFailed) scope.run(() => handler?.onEnd());
-      },
-      onClose: () => scope.run(() => handler?.onClose()),
-    };
+    return new ContainedHandler(
+      scope,
+      scope.run(() => method(call)),
+    );
   };
+}
+
+class ContainedHandler implements CallHandler {
+  constructor(
+    private readonly scope: FaultScope,
+    private readonly handler: CallHandler | undefined,
+  ) {}
+
+  onMessage(message: Buffer): void {
+    if (!this.scope.hasFailed) this.scope.run(() => this.handler?.onMessage(message));
+  }
+
+  onEnd(): void {
+    if (!this.scope.hasFailed) this.scope.run(() => this.handler?.onEnd());
+  }
+
+  onClose(): void {
+    this.scope.run(() => this.handler?.onClose());
+  }
 }

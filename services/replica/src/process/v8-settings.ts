@@ -31,7 +31,13 @@ const INLINED_TOGETHER_BYTES_MAX = 3_000;
 
 const V8_DEFAULTS = { interruptBudgetBytes: 67_584, newSpaceGrowthFactor: 2, inlinedBytes: 460, inlinedTogetherBytes: 920 } as const;
 
-const phase = { isReady: false, isImporting: false };
+/**
+ * From this many session streams on, the young generation may grow. The cost of a minor collection rises with the size of the heap, and
+ * frequent ones would take a third of the CPU time during a mass reconnect.
+ */
+const MANY_STREAMS = 15_000;
+
+const phase = { isReady: false, isImporting: false, streams: 0 };
 
 /**
  * Applies Grove's V8 settings. Call this function once, at the very start of the process. It does not change the heap limit
@@ -60,9 +66,19 @@ export function inlineMore(): void {
   applyFlags();
 }
 
+/** Must be called when a session stream opens (1) or closes (-1). */
+export function countSessionStream(change: 1 | -1): void {
+  const hadMany = phase.streams >= MANY_STREAMS;
+  phase.streams += change;
+  const hasMany = phase.streams >= MANY_STREAMS;
+  if (hasMany !== hadMany) applyFlags();
+}
+
 function applyFlags(): void {
   const { isReady, isImporting } = phase;
-  setFlagsFromString(`--semi-space-growth-factor=${isImporting ? V8_DEFAULTS.newSpaceGrowthFactor : NEW_SPACE_GROWTH_FACTOR}`);
+  setFlagsFromString(
+    `--semi-space-growth-factor=${isImporting || phase.streams >= MANY_STREAMS ? V8_DEFAULTS.newSpaceGrowthFactor : NEW_SPACE_GROWTH_FACTOR}`,
+  );
   if (!countsCalls) setFlagsFromString(`--interrupt-budget=${isImporting ? V8_DEFAULTS.interruptBudgetBytes : INTERRUPT_BUDGET_BYTES}`);
   if (!isReady) return;
   setFlagsFromString(`--max-inlined-bytecode-size=${isImporting ? V8_DEFAULTS.inlinedBytes : INLINED_BYTES_MAX}`);

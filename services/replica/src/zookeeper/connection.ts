@@ -19,6 +19,7 @@ import {
 } from '@grove/zookeeper-wire';
 import { WriteBacklog } from '../connections/write-backlog';
 import { inActiveScope } from '../process/fault-scope';
+import { countSessionStream } from '../process/v8-settings';
 import type { ConnectionHandle } from './connection-handle';
 import type { ConnectionServices } from './connection-services';
 import { ReplySource, PendingReplies } from './pending-replies';
@@ -146,6 +147,7 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
     this.timer = setTimeout(() => socket.destroy(), host.startMs);
     this.timer.unref();
     socket.on('data', (piece: Buffer) => this.onData(piece));
+    countSessionStream(1);
     socket.once('close', () => this.onSocketClosed());
   }
 
@@ -653,6 +655,7 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
     this.backpressure.end();
     this.hold(0);
     this.backlog.release();
+    countSessionStream(-1);
     this.host.closed(this);
   }
 
