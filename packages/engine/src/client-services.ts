@@ -2,7 +2,6 @@ import type { Input, Raft, ReplicaId } from '@grove/raft';
 import type { TreeApi, WatchTableApi } from '@grove/tree';
 import { ErrorCode } from '@grove/wire';
 import type { ImportPhase } from '@grove/wire';
-import { sha256 } from '@noble/hashes/sha2';
 import { Admission } from './admission/admission';
 import type { ClusterPressure } from './admission/cluster-pressure';
 import { RequestMemory } from './admission/request-memory';
@@ -14,9 +13,11 @@ import { Authenticator } from './authentication/authenticator';
 import { CallerIdentities } from './authentication/caller';
 import type { BufferedConnection, SessionWatcher } from './clients/connection-roles';
 import { SILENT_ELECTION_TIMEOUTS, type KnownLeader } from './clients/known-leader';
+import type { AttachQueue } from './clients/session-attach-queue';
 import type { ConnectionHost, SessionConnection } from './clients/session-connection';
 import { SessionManager } from './clients/session-lifecycle';
 import type { SessionReports } from './clients/session-reports';
+import { hashSessionSecret } from './clients/session-secret';
 import { StateImport } from './clients/state-import';
 import { UnaryCalls } from './clients/unary-calls';
 import type { UnaryServices } from './clients/unary-calls';
@@ -89,6 +90,7 @@ export class ClientServices implements ConnectionHost, UnaryServices {
   readonly watchBudget: WatchBudget;
   readonly missedEvents: MissedEventsPort | undefined;
   readonly requestMemory: RequestMemory;
+  readonly attaches: AttachQueue;
   readonly frames = new OutgoingFrames();
   readonly traffic = new TrafficCounts();
   readonly shares: TrafficSampler;
@@ -140,6 +142,7 @@ export class ClientServices implements ConnectionHost, UnaryServices {
     this.readTurn = new ReadBudget(requestFlush);
     this.sessions = this.createSessionManager();
     this.reports = this.sessions.reports;
+    this.attaches = this.sessions.attaches;
     this.unary = new UnaryCalls(this);
     this.unarySessions = new UnarySessions(this, this.unary);
     this.stateImport = new StateImport(this);
@@ -172,6 +175,7 @@ export class ClientServices implements ConnectionHost, UnaryServices {
       forwarder: this.forwarder,
       tree: () => this.currentTree,
       nowMs: () => clock.nowMs(),
+      defer: (callback) => this.turn.defer(callback),
       sendReport: (report) => this.reporter.sendReport(report),
       barrier: this.barrier,
       firstRound: 1 + Math.floor(random.next() * 2 ** 40),
@@ -248,7 +252,7 @@ export class ClientServices implements ConnectionHost, UnaryServices {
   }
 
   hashSecret(secret: Uint8Array): Uint8Array {
-    return sha256(secret);
+    return hashSessionSecret(secret);
   }
 
   get superuser(): string {

@@ -287,47 +287,7 @@ export class Engine implements EngineApi {
       return { receive: () => undefined, disconnected: () => undefined };
     }
     this.connections += 1;
-    let counted = true;
-    const uncount = (): void => {
-      if (counted) this.connections -= 1;
-      counted = false;
-    };
-    const connection = new SessionConnection(
-      live.clients,
-      {
-        send: (frame) => {
-          sink.send(frame);
-        },
-        backlogBytes: () => sink.backlogBytes(),
-        backlogOfAllBytes: () => sink.backlogOfAllBytes?.() ?? 0,
-        end: () => {
-          uncount();
-          sink.end();
-        },
-      },
-      caller,
-      streamOptions,
-    );
-    return {
-      receive: (frame) => {
-        connection.receive(frame);
-      },
-      answerIfAlone: () => {
-        connection.answerIfAlone();
-      },
-      awaitsConfirmation: (ageMs, onConfirmed) => {
-        if (!(connection.isLive || connection.wasCutOff) || connection.confirmedMsAgo() <= ageMs) return false;
-        if (connection.isLive) live.clients.reports.whenConfirmed(connection.sessionId, onConfirmed);
-        return true;
-      },
-      drained: () => {
-        connection.drained();
-      },
-      disconnected: () => {
-        uncount();
-        connection.disconnected();
-      },
-    };
+    return new SessionConnection(live.clients, sink, () => (this.connections -= 1), caller, streamOptions);
   }
 
   call(call: UnaryCall, done: (answer: AnswerBytes) => void): void {

@@ -33,6 +33,8 @@ export type CallerResult =
  * replicated. They contain password hashes, never passwords.
  */
 export class CallerIdentities {
+  /** Consecutive calls of one connection share their identities, because the tree caches principals by array. */
+  private last: { readonly caller: Caller; readonly identities: readonly string[] } | null = null;
   private readonly superDigest: string | null;
   private readonly superX509: string | null;
 
@@ -49,6 +51,11 @@ export class CallerIdentities {
   /** Returns the connection's identities: its address, its certificate, and `super:` if the certificate is the superuser's. */
   ofConnection(caller: Caller | undefined): readonly string[] {
     if (caller === undefined) return NO_IDENTITIES;
+    if (caller !== this.last?.caller) this.last = { caller, identities: this.authenticatedOf(caller) };
+    return this.last.identities;
+  }
+
+  private authenticatedOf(caller: Caller): readonly string[] {
     // Accept only the schemes that the transport authenticates. Any other identity would be trusted without a credential.
     const authenticated = caller.identities.filter((identity) => identity.startsWith('ip:') || identity.startsWith('x509:'));
     return this.superX509 !== null && authenticated.includes(this.superX509) ? [...authenticated, SUPER_IDENTITY] : authenticated;

@@ -1,5 +1,6 @@
 import { ErrorCode } from '@grove/wire';
 import { TestClient, TestCluster, create } from '../testing/test-cluster';
+import { SessionReports } from './session-reports';
 
 const TIMEOUT_MS = 4_000;
 const EPHEMERALS = 5;
@@ -98,7 +99,10 @@ describe('session expiry', () => {
     client.disconnect();
     beforeDecision();
     // The attach is logged before the expiry entry, but it is committed only after the leader has decided to expire the session.
+    // As on a replica of an earlier version, the request is not reported as activity.
+    const report = jest.spyOn(SessionReports.prototype, 'recordActivity').mockReturnValue();
     client.attach(leader);
+    report.mockRestore();
     cluster.clock.run(5);
     decide();
     cluster.release();

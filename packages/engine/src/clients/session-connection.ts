@@ -19,6 +19,7 @@ import { SessionLogin } from './session-login';
 import { SessionReads } from './session-reads';
 import { SessionReplay } from './session-replay';
 import type { ReplayDeps } from './session-replay';
+import type { Activity } from './session-reports';
 import type { SessionServices } from './session-services';
 import { SessionStart } from './session-start';
 import type { StartedSession } from './session-start';
@@ -63,9 +64,11 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
   timeoutMs = 0;
   dirty = false;
   /** True if the stream was ended with an error while its session was live. */
-  wasCutOff = false;
+  private wasCutOff = false;
   hasEventCursors = false;
   private phase: 'new' | 'starting' | 'live' | 'readOnly' | 'ended' = 'new';
+  /** Null until the session is live. */
+  private activity: Activity | null = null;
   private readonly builder = new SessionResponseBuilder();
   readonly queue: RequestQueue;
   private readonly gate: RequestGate;
@@ -97,6 +100,8 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
   private isSending = false;
   /** True if the sink drained during `sink.send`. */
   private wasDrained = false;
+  private hasSentSinceKeepalive = false;
+  private hasWritten = false;
   private requestsInTurn = 0;
   private requestsInLastTurn = 0;
 
@@ -106,6 +111,8 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
   constructor(
     private readonly host: ConnectionHost,
     private readonly sink: ClientSink,
+    /** Called once, when the stream ends. */
+    private onReleased: (() => void) | null,
     readonly caller?: Caller,
     private readonly options: StreamOptions = DEFAULT_OPTIONS,
   ) {
@@ -182,11 +189,11 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
       this.early.push(frame);
       return;
     }
-    if (this.phase === 'live') this.host.reports.recordActivity(this.sessionId);
+    if (this.activity !== null) this.host.reports.markActive(this.activity);
     if (this.isSending) {
       this.held.push(frame);
       this.host.markDirty(this);
-    } else if (this.held.length > 0 || (this.writes.isWindowFull && frame.length > PING_FRAME_BYTES_MAX)) {
+    } else if (this.held.length > 0 || (frame.length > PING_FRAME_BYTES_MAX && this.writes.isWindowFull)) {
       this.held.push(frame);
       // If the queued frames use too much memory, process the oldest ones anyway. Admission control then rejects excess requests
       // individually.
@@ -208,7 +215,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
     if (!this.visit(frame, this)) return;
     this.startOrRefuse();
     // Check the number of unacknowledged responses only after the frame is processed, because the frame may acknowledge some of them.
-    if (this.isLive) this.stopWithoutAcknowledgements();
+    if (this.isLive && this.hasWritten) this.stopWithoutAcknowledgements();
   }
 
   private visit(frame: Uint8Array, visitor: SessionRequestVisitor): boolean {
@@ -253,7 +260,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
   /** Called periodically. Disconnects the client if its reads have been paused for a full session timeout, or if its login has expired. */
   checkClient(nowMs: number): void {
     if (this.backlog.isUnreadFor(this.timeoutMs, nowMs)) this.end(ErrorCode.THROTTLEDOP, CLIENT_NOT_READING);
-    else this.login.evaluate();
+    else this.login.evaluateIfChanged();
     this.replay?.checkProgress(nowMs);
   }
 
@@ -310,12 +317,13 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
     this.timeoutMs = started.timeoutMs;
     this.reader = this.readerOf(started.sessionId, identities);
     this.onIdentities();
-    this.builder.started({ ...started, maxFrameBytes: this.host.limits.maxFrameBytes });
+    this.builder.started(started);
     if (started.readOnly) {
       this.host.hostsReadOnly(this);
     } else {
+      this.activity = this.host.reports.activityOf(started.sessionId);
       this.host.hosts(this);
-      this.host.reports.recordActivity(started.sessionId);
+      this.host.reports.markActive(this.activity);
     }
     this.host.markDirty(this);
     this.takeEarly();
@@ -331,15 +339,24 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
 
   onPing(id: number): void {
     if (!this.isServed) return;
+    const isAlone = !this.dirty && this.builder.byteLength === 0;
     this.builder.pong(id, this.replay?.deliveredZxid ?? this.host.events.deliveredZxid, this.confirmedMsAgo());
-    this.host.markDirty(this);
+    // A lone pong skips the queue of outgoing frames, because a long queue pauses the apply loop.
+    if (isAlone && this.requestsInTurn === 0) this.flush();
+    else this.host.markDirty(this);
   }
 
   /** Milliseconds since the leader last confirmed the session, rounded up. */
-  confirmedMsAgo(): number {
-    if (this.phase === 'readOnly') return this.timeoutMs;
-    const at = this.host.reports.confirmedAt(this.sessionId);
-    return at === undefined ? this.timeoutMs : Math.max(0, Math.ceil(this.host.nowMs() - at));
+  confirmedMsAgo(nowMs = this.host.nowMs()): number {
+    const { activity } = this;
+    if (activity === null || activity.isForgotten) return this.timeoutMs;
+    return Math.max(0, Math.ceil(nowMs - activity.confirmedAtMs));
+  }
+
+  awaitsConfirmation(ageMs: number, onConfirmed: () => void): boolean {
+    if (!(this.isLive || this.wasCutOff) || this.confirmedMsAgo() <= ageMs) return false;
+    if (this.isLive) this.host.reports.whenConfirmed(this.sessionId, onConfirmed);
+    return true;
   }
 
   onRequest(frame: Uint8Array, request: RequestView): void {
@@ -427,6 +444,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
   }
 
   forward(kind: number, refusal: number, request: RequestView, buffer: Uint8Array, start: number, end: number): void {
+    this.hasWritten = true;
     this.host.countWrite();
     if (refusal !== 0 && request.sequence === 0) this.reads.fail(request.id, refusal, this.host.admission.reason(refusal));
     else this.writes.forward(kind, refusal, request, buffer, start, end);
@@ -554,6 +572,12 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
     this.replay?.onOutput();
   }
 
+  /** Stops once the session counts as suspended, so that a client whose pings never arrive still has time to move. */
+  keepAlive(): void {
+    if (this.hasSentSinceKeepalive) this.hasSentSinceKeepalive = false;
+    else if (this.isLive && !this.dirty && this.confirmedMsAgo() * 3 < this.timeoutMs * 2) this.sendBuffered();
+  }
+
   answerIfAlone(): void {
     if (this.requestsInTurn === 1 && this.requestsInLastTurn === 1 && this.queue.length === 0 && !this.isSending) this.flush();
     else if (this.host.forwarder.hasSingleWrite && !this.isSending) this.host.forwardNow();
@@ -566,6 +590,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
       return;
     }
     this.isSending = true;
+    this.hasSentSinceKeepalive = true;
     this.backlog.onSending(this.builder.byteLength);
     this.sink.send(this.builder.take());
     this.isSending = false;
@@ -600,6 +625,8 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
 
   private release(): void {
     this.phase = 'ended';
+    this.onReleased?.();
+    this.onReleased = null;
     this.start.withdraw();
     this.gate.setShare(null);
     this.queue.clear();

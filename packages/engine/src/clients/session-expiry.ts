@@ -7,10 +7,19 @@ interface Lease {
   /** The replica that last reported the session. */
   host: ReplicaId;
   bucket: number;
+  /** When the session last became active after it was overdue. */
+  returnedAtMs: number;
 }
 
 /** Width of the time buckets that group session deadlines. A session expires at most this much later than its deadline. */
 const BUCKET_MS = 100;
+/**
+ * Each overdue session that reattaches defers all expiry by this long, so the deferral lasts while 50 sessions return per second. A session
+ * is overdue after half of its timeout without activity. Reconnecting is activity, so a client cannot defer expiry by doing it in a loop.
+ */
+const DEFERRAL_MS_PER_SESSION = 20;
+/** The deferral ends at most this long after the last return. This spans a client's failed connection attempt and its backoff. */
+const DEFERRAL_AHEAD_MS_MAX = 4_000;
 
 /**
  * Tracks session deadlines on the leader in time buckets, like ZooKeeper's expiry queue. `touch` only updates the deadline; a session moves
@@ -21,6 +30,7 @@ export class SessionExpiry {
   private readonly buckets = new Map<number, Set<number>>();
   private readonly lastReportMs = new Map<ReplicaId, number>();
   private nextBucket: number;
+  private deferredUntilMs = -Infinity;
 
   constructor(nowMs: number) {
     this.nextBucket = Math.floor(nowMs / BUCKET_MS);
@@ -30,8 +40,31 @@ export class SessionExpiry {
   add(id: number, timeoutMs: number, host: ReplicaId, activeMs: number): void {
     const deadlineMs = activeMs + timeoutMs;
     const bucket = Math.max(Math.floor(deadlineMs / BUCKET_MS) + 1, this.nextBucket);
-    this.leases.set(id, { timeoutMs, deadlineMs, host, bucket });
+    this.leases.set(id, { timeoutMs, deadlineMs, host, bucket, returnedAtMs: -Infinity });
     this.bucketOf(bucket).add(id);
+  }
+
+  /** Tracks a session of an earlier term. If many are overdue, the previous leader may have been deferring their expiry. */
+  inherit(id: number, timeoutMs: number, activeMs: number, nowMs: number): void {
+    this.add(id, timeoutMs, 0, activeMs);
+    if (isOverdue({ timeoutMs, deadlineMs: activeMs + timeoutMs }, nowMs)) this.defer(nowMs);
+  }
+
+  /** Gives an opened or attached session a full timeout. */
+  restart(id: number, timeoutMs: number, host: ReplicaId, nowMs: number): void {
+    const lease = this.leases.get(id);
+    if (lease === undefined) {
+      this.add(id, timeoutMs, host, nowMs);
+      return;
+    }
+    this.touch(id, host, nowMs);
+    // The report of the attach request may have arrived before its entry.
+    if (nowMs - lease.returnedAtMs < timeoutMs) this.defer(nowMs);
+    lease.returnedAtMs = -Infinity;
+  }
+
+  private defer(nowMs: number): void {
+    this.deferredUntilMs = Math.min(Math.max(this.deferredUntilMs, nowMs) + DEFERRAL_MS_PER_SESSION, nowMs + DEFERRAL_AHEAD_MS_MAX);
   }
 
   remove(id: number): void {
@@ -45,6 +78,7 @@ export class SessionExpiry {
   touch(id: number, host: ReplicaId, nowMs: number): boolean {
     const lease = this.leases.get(id);
     if (lease === undefined) return false;
+    if (isOverdue(lease, nowMs)) lease.returnedAtMs = nowMs;
     lease.deadlineMs = nowMs + lease.timeoutMs;
     lease.host = host;
     return true;
@@ -83,13 +117,14 @@ export class SessionExpiry {
   }
 
   /**
-   * Returns the extra time granted to a session whose replica has stopped reporting, for example because it is paused or partitioned. The
-   * extra time is how long the replica has been silent, up to one session timeout.
+   * Returns the extra time, up to one timeout in total, for a session whose client may be alive but unable to reach the leader:
+   *
+   * - Its replica has stopped reporting, for example because it is paused or partitioned. The session gets the length of that silence.
+   * - Many overdue sessions are still returning. Its request may be waiting behind theirs, in a socket that no replica has read yet.
    */
   private credit(lease: Lease, nowMs: number): number {
-    const lastReportMs = this.lastReportMs.get(lease.host);
-    if (lastReportMs === undefined) return 0;
-    return Math.min(lease.timeoutMs, nowMs - lastReportMs);
+    const hostSilentMs = nowMs - (this.lastReportMs.get(lease.host) ?? nowMs);
+    return Math.min(lease.timeoutMs, Math.max(hostSilentMs, this.deferredUntilMs - lease.deadlineMs));
   }
 
   private bucketOf(bucket: number): Set<number> {
@@ -100,4 +135,8 @@ export class SessionExpiry {
     }
     return ids;
   }
+}
+
+function isOverdue({ deadlineMs, timeoutMs }: Pick<Lease, 'deadlineMs' | 'timeoutMs'>, nowMs: number): boolean {
+  return deadlineMs - nowMs < timeoutMs / 2;
 }

@@ -60,8 +60,7 @@ export class SessionLeadership {
     const session = this.deps.tree().session(sessionId);
     if (this.silence === null || session === undefined || !this.canExpire(session)) return;
     this.silence.remove(sessionId);
-    this.expiry.remove(sessionId);
-    this.expiry.add(sessionId, session.timeoutMs, origin, this.deps.nowMs());
+    this.expiry.restart(sessionId, session.timeoutMs, origin, this.deps.nowMs());
   }
 
   onEnded(sessionId: number): void {
@@ -127,7 +126,7 @@ export class SessionLeadership {
       if (!this.canExpire(session)) return;
       const listed = this.ledger.sessions.get(session.id);
       const sinceMs = nowMs - (listed?.generation === session.generation ? listed.silentMs : 0);
-      this.expiry.add(session.id, session.timeoutMs, 0, sinceMs);
+      this.expiry.inherit(session.id, session.timeoutMs, sinceMs, nowMs);
       // A session's ID is the zxid at which it was opened.
       if (session.id <= this.readyIndex) silence.inherit(session.id, sinceMs);
     });

@@ -1,7 +1,9 @@
 import type { ReplicaId } from '@grove/raft';
 import type { SessionChange } from '@grove/tree';
 import { ErrorCode } from '@grove/wire';
+import { AttachQueue } from './session-attach-queue';
 import type { SessionConnection } from './session-connection';
+import { SessionKeepalives } from './session-keepalives';
 import { SessionLeadership } from './session-leadership';
 import type { SessionLeadershipDeps } from './session-leadership';
 import { SessionReports } from './session-reports';
@@ -11,6 +13,8 @@ export interface SessionManagerDeps extends SessionLeadershipDeps {
   readonly replica: ReplicaId;
   /** The number of the first report. It is random, so that a reply to an earlier process matches no report. */
   readonly firstRound: number;
+  /** Runs the callback at the end of this tick. */
+  readonly defer: (callback: () => void) => void;
   /** Sends a session activity report to the leader, if the leader is another replica. */
   sendReport(report: { round: number; sessionIds: readonly number[] }): void;
 }
@@ -18,6 +22,8 @@ export interface SessionManagerDeps extends SessionLeadershipDeps {
 /** Tracks the sessions connected to this replica and reports their activity to the leader. */
 export class SessionManager {
   readonly reports: SessionReports;
+  readonly attaches: AttachQueue;
+  private readonly keepalives: SessionKeepalives;
   readonly ledger = new SilenceLedger();
   /** Null unless this replica is the leader and has committed its no-op entry. */
   leadership: SessionLeadership | null = null;
@@ -28,6 +34,8 @@ export class SessionManager {
 
   constructor(private readonly host: SessionManagerDeps) {
     this.reports = new SessionReports((id) => host.tree().session(id)?.timeoutMs, host.firstRound);
+    this.attaches = new AttachQueue(host.defer);
+    this.keepalives = new SessionKeepalives(this.hosted, host);
   }
 
   startsOrReadsOnly(connection: SessionConnection): void {
@@ -117,6 +125,7 @@ export class SessionManager {
 
   /** Reports this replica's active sessions to the leader. */
   report(leader: ReplicaId | null): void {
+    this.keepalives.poll(this.attaches.takeWasBacklogged());
     if (leader === null || (leader === this.host.replica && this.leadership === null)) return;
     const report = this.reports.take(this.host.nowMs());
     if (leader !== this.host.replica) this.host.sendReport(report);
@@ -128,8 +137,9 @@ export class SessionManager {
    * its locks before the session can expire.
    */
   endUnconfirmed(): void {
+    const nowMs = this.host.nowMs();
     for (const connection of [...this.hosted.values()]) {
-      if (connection.confirmedMsAgo() * 3 > connection.timeoutMs * 2)
+      if (connection.confirmedMsAgo(nowMs) * 3 > connection.timeoutMs * 2)
         connection.end(ErrorCode.CONNECTIONLOSS, 'this replica has no leader');
     }
   }
@@ -142,7 +152,7 @@ export class SessionManager {
 
   /** Resumes the requests that were waiting for event delivery. */
   drainAll(): void {
-    for (const connection of [...this.hosted.values(), ...this.readOnly]) connection.reads.drain();
+    for (const connection of [...this.hosted.values(), ...this.readOnly]) if (connection.outstanding > 0) connection.reads.drain();
   }
 
   endAll(message: string): void {

@@ -1,11 +1,22 @@
 /** Maximum number of session reports that may be waiting for the leader's reply. Older reports are treated as lost. */
 const ROUNDS_KEPT = 64;
 
+/** This replica's record of one session. Reports and connections refer to it directly, so that a heartbeat needs no lookup. */
+export interface Activity {
+  readonly id: number;
+  /** 'active': the session was active since the last report. 'unconfirmed': its report was lost or refused. */
+  pending: 'no' | 'active' | 'unconfirmed';
+  /** The time of the first report that carried the latest activity. */
+  reportedAtMs: number;
+  /** -Infinity until the first confirmation. */
+  confirmedAtMs: number;
+  isForgotten: boolean;
+}
+
 interface Report {
   readonly round: number;
   readonly sentAtMs: number;
-  /** For each session, the time of the first report that carried its latest activity. */
-  readonly sessions: ReadonlyMap<number, number>;
+  readonly sessions: readonly Activity[];
 }
 
 /**
@@ -13,11 +24,10 @@ interface Report {
  * confirmation is dated to the time when the report was sent, so clients never see a confirmation as more recent than it is.
  */
 export class SessionReports {
-  private active = new Set<number>();
-  /** The sessions of reports that were lost or refused; see `Report.sessions`. */
-  private unconfirmed = new Map<number, number>();
+  private readonly sessions = new Map<number, Activity>();
+  /** The sessions of the next report. */
+  private pending: Activity[] = [];
   private readonly unanswered: Report[] = [];
-  private readonly confirmedAtMs = new Map<number, number>();
   private readonly waiters = new Map<number, (() => void)[]>();
 
   /** `timeoutOf` returns a session's timeout, or undefined if the session is not in the applied state. */
@@ -28,25 +38,31 @@ export class SessionReports {
 
   /** Records activity from a session. */
   recordActivity(sessionId: number): void {
-    this.active.add(sessionId);
+    this.markActive(this.activityOf(sessionId));
+  }
+
+  markActive(session: Activity): void {
+    if (session.pending === 'no') this.pending.push(session);
+    session.pending = 'active';
   }
 
   /** Records that the leader knew the session to be alive at `atMs`. */
   confirm(sessionId: number, atMs: number): void {
-    const known = this.confirmedAtMs.get(sessionId);
-    if (known === undefined || known < atMs) this.confirmedAtMs.set(sessionId, atMs);
+    const session = this.activityOf(sessionId);
+    session.confirmedAtMs = Math.max(session.confirmedAtMs, atMs);
   }
 
   forget(sessionId: number): void {
-    this.active.delete(sessionId);
-    this.unconfirmed.delete(sessionId);
-    this.confirmedAtMs.delete(sessionId);
+    const session = this.sessions.get(sessionId);
+    if (session !== undefined) session.isForgotten = true;
+    this.sessions.delete(sessionId);
     this.wake(sessionId);
   }
 
   /** Returns when the leader last confirmed the session through this replica, or undefined if it never has. */
   confirmedAt(sessionId: number): number | undefined {
-    return this.confirmedAtMs.get(sessionId);
+    const atMs = this.sessions.get(sessionId)?.confirmedAtMs;
+    return atMs === -Infinity ? undefined : atMs;
   }
 
   /**
@@ -54,8 +70,8 @@ export class SessionReports {
    * one report interval.
    */
   silentMs(sessionId: number, nowMs: number): number | null {
-    if (this.active.has(sessionId) || this.unconfirmed.has(sessionId)) return 0;
-    const at = this.confirmedAtMs.get(sessionId);
+    if ((this.sessions.get(sessionId)?.pending ?? 'no') !== 'no') return 0;
+    const at = this.confirmedAt(sessionId);
     return at === undefined ? null : Math.max(0, nowMs - at);
   }
 
@@ -68,17 +84,21 @@ export class SessionReports {
 
   /** Builds the next report. An empty report is still sent, to show that this replica is alive. */
   take(nowMs: number): { round: number; sessionIds: readonly number[] } {
-    const sessions = this.unconfirmed;
-    // Activity that is older than the timeout no longer renews a session. Otherwise lost replies would keep a dead session alive.
-    for (const [id, atMs] of sessions) if (nowMs - atMs > (this.timeoutOf(id) ?? -1)) sessions.delete(id);
-    for (const id of this.active) sessions.set(id, nowMs);
-    this.active = new Set();
-    this.unconfirmed = new Map();
+    const sessions: Activity[] = [];
+    for (const session of this.pending) {
+      const isActive = session.pending === 'active';
+      session.pending = 'no';
+      if (session.isForgotten) continue;
+      if (isActive) session.reportedAtMs = nowMs;
+      // Activity that is older than the timeout no longer renews a session. Otherwise lost replies would keep a dead session alive.
+      if (isActive || nowMs - session.reportedAtMs <= (this.timeoutOf(session.id) ?? -1)) sessions.push(session);
+    }
+    this.pending = [];
     const round = this.nextRound;
     this.nextRound += 1;
     this.unanswered.push({ round, sentAtMs: nowMs, sessions });
     while (this.unanswered.length > ROUNDS_KEPT) this.requeue(this.unanswered.shift());
-    return { round, sessionIds: [...sessions.keys()] };
+    return { round, sessionIds: sessions.map(({ id }) => id) };
   }
 
   /**
@@ -95,16 +115,12 @@ export class SessionReports {
         this.requeue(report);
         continue;
       }
-      for (const [id, atMs] of report.sessions) {
-        // Do not recreate state for a session that has ended meanwhile.
-        if (this.timeoutOf(id) !== undefined) {
-          if (refused.has(id)) {
-            this.reportAgain(id, atMs);
-            continue;
-          }
-          this.confirm(id, report.sentAtMs);
+      for (const session of report.sessions) {
+        if (refused.has(session.id)) this.reportAgain(session);
+        else {
+          session.confirmedAtMs = Math.max(session.confirmedAtMs, report.sentAtMs);
+          this.wake(session.id);
         }
-        this.wake(id);
       }
     }
   }
@@ -116,11 +132,25 @@ export class SessionReports {
 
   /** Moves the sessions of a lost report into the next one. */
   private requeue(report: Report | undefined): void {
-    for (const [id, atMs] of report?.sessions ?? []) this.reportAgain(id, atMs);
+    for (const session of report?.sessions ?? []) this.reportAgain(session);
   }
 
-  private reportAgain(sessionId: number, atMs: number): void {
-    this.unconfirmed.set(sessionId, Math.max(atMs, this.unconfirmed.get(sessionId) ?? atMs));
+  private reportAgain(session: Activity): void {
+    if (session.pending !== 'no') return;
+    if (this.timeoutOf(session.id) === undefined) this.forget(session.id);
+    else {
+      session.pending = 'unconfirmed';
+      this.pending.push(session);
+    }
+  }
+
+  activityOf(id: number): Activity {
+    let session = this.sessions.get(id);
+    if (session === undefined) {
+      session = { id, pending: 'no', reportedAtMs: -Infinity, confirmedAtMs: -Infinity, isForgotten: false };
+      this.sessions.set(id, session);
+    }
+    return session;
   }
 
   private wake(sessionId: number): void {

@@ -13,6 +13,7 @@ import type { ReadBarrier } from '../reads/read-barrier';
 import type { ReadBudget } from '../reads/read-budget';
 import type { WatchBudget } from '../watches/watch-budget';
 import type { BufferedConnection, SessionWatcher } from './connection-roles';
+import type { AttachQueue } from './session-attach-queue';
 import type { SessionReports } from './session-reports';
 
 /** The services that a replica provides to its session connections. */
@@ -33,6 +34,7 @@ export interface SessionServices {
   readonly slow: SlowRequests;
   readonly barrier: ReadBarrier;
   readonly readTurn: ReadBudget;
+  readonly attaches: AttachQueue;
   readonly reports: SessionReports;
   readonly watches: WatchTableApi<SessionWatcher>;
   readonly watchBudget: WatchBudget;

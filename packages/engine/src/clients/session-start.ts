@@ -1,15 +1,23 @@
-import { importedSecretHash } from '@grove/tree';
+import { Feature, importedSecretHash } from '@grove/tree';
 import type { Outcome } from '@grove/tree';
 import { EntryKind, ErrorCode, encodeSessionAttached, encodeSessionOpened, isMigrating } from '@grove/wire';
+import type { EntryFields } from '@grove/wire';
 import { identityName } from '../fairness/identity-name';
 import type { EntryOwner } from '../log/forwarder';
 import type { BarrierWaiter } from '../reads/read-barrier';
 import type { ClientConnection } from './connection-roles';
+import type { QueuedAttach } from './session-attach-queue';
 import type { SessionServices } from './session-services';
 
 /** Request IDs of the log entries that open or attach a session. They are negative so that they cannot collide with client request IDs. */
 const OPEN_REQUEST = -1;
 const ATTACH_REQUEST = -2;
+
+/** If this many session starts are in flight, further attaches are batched. */
+const UNBATCHED_STARTS_MAX = 2;
+const START_ENTRY = { sessionId: 0, generation: 0, sequence: 0, acknowledgedSequence: 0, refusalCode: 0 };
+const OPEN_ENTRY = { kind: EntryKind.sessionOpen, ...START_ENTRY };
+const ATTACH_ENTRY = { kind: EntryKind.sessionAttach, ...START_ENTRY };
 
 const EMPTY = new Uint8Array(0);
 
@@ -23,6 +31,7 @@ export interface StartedSession {
   readonly zxid: number;
   readonly replica: number;
   readonly readOnly: boolean;
+  readonly maxFrameBytes: number;
 }
 
 /**
@@ -46,6 +55,7 @@ export class SessionStart {
    * The number that the forwarder assigned to the open or attach entry, which is needed to withdraw it. 0 if there is no entry to withdraw.
    */
   private number = 0;
+  private queued: QueuedAttach | null = null;
   /** Removes this session from the count of sessions that are being opened. Null if it is not counted. */
   private endOpening: (() => void) | null = null;
 
@@ -63,7 +73,7 @@ export class SessionStart {
       identities,
     });
     this.endOpening = this.host.sessionCounts.beginOpening(identityName(identities));
-    this.forward(EntryKind.sessionOpen, OPEN_REQUEST, payload);
+    this.forward(OPEN_ENTRY, OPEN_REQUEST, payload);
   }
 
   attach(sessionId: number, secret: Uint8Array, lastZxidSeen: number, identities: readonly string[]): void {
@@ -95,21 +105,16 @@ export class SessionStart {
     this.attachedId = sessionId;
     this.attachedHash = secretHash;
     this.lastZxidSeen = lastZxidSeen;
-    const forward = (): void => {
-      const { superuser } = this.host;
-      // Include the session's current generation, so that this attach has no effect if the client abandons it and a newer attach is applied
-      // first.
-      const generation = this.host.tree().session(sessionId)?.generation ?? 0;
-      const payload = encodeSessionAttached({ sessionId, secretHash, identities, superuser, generation });
-      this.forward(EntryKind.sessionAttach, ATTACH_REQUEST, payload);
-    };
     // An attach renews the session, so a removed user or an expired token must be rejected before the entry is logged.
     const refusal = (): string | null => {
       const reason = this.host.logins.renewalRefusalOf(sessionId, identities);
       return reason !== null && this.host.tree().sessionSecretMatches(sessionId, secretHash) ? reason : null;
     };
-    if (lastZxidSeen <= this.host.tree().appliedZxid && refusal() === null) {
-      forward();
+    const isAllowed = refusal() === null;
+    // The request shows that the client is alive, however long its entry has to wait. Reports do not pass through the log.
+    if (isAllowed && this.host.tree().sessionSecretMatches(sessionId, secretHash)) this.host.reports.recordActivity(sessionId);
+    if (isAllowed && lastZxidSeen <= this.host.tree().appliedZxid) {
+      this.submitAttach(identities);
       return;
     }
     // Catch up with the leader first. The client may have seen a newer zxid, and a rejection is final, so it must not be based on stale
@@ -127,7 +132,7 @@ export class SessionStart {
           this.host.logins.record('login', { sessionId, identities }, ErrorCode.AUTHFAILED);
           this.connection.end(ErrorCode.AUTHFAILED, reason);
         } else {
-          forward();
+          this.submitAttach(identities);
         }
       },
       isGone: () => !this.connection.isStarting,
@@ -135,18 +140,54 @@ export class SessionStart {
     this.host.barrier.linearizable(waiter);
   }
 
+  private submitAttach(identities: readonly string[]): void {
+    const { attachedId: sessionId, attachedHash: secretHash } = this;
+    const { attaches, forwarder, superuser } = this.host;
+    const tree = this.host.tree();
+    // Include the session's current generation, so that this attach has no effect if the client abandons it and a newer attach is applied
+    // first.
+    const generation = tree.session(sessionId)?.generation ?? 0;
+    const encode = (): Uint8Array => encodeSessionAttached({ sessionId, secretHash, identities, superuser, generation });
+    const isBurst = attaches.isBusy || forwarder.withdrawablePending >= UNBATCHED_STARTS_MAX;
+    if (isBurst && tree.featureLevel >= Feature.attachInOrder && tree.sessionSecretMatches(sessionId, secretHash))
+      this.queued = attaches.add(() => this.forwardInBatch(encode()));
+    else this.forward(ATTACH_ENTRY, ATTACH_REQUEST, encode());
+  }
+
+  /** Forwards an attach in one message with the other entries of this tick. It cannot be withdrawn, so it must name a generation. */
+  private forwardInBatch(payload: Uint8Array): void {
+    const { host, connection } = this;
+    this.requestedAtMs = host.nowMs();
+    /** Returns true if the connection still waits for the entry. */
+    const settle = (): boolean => {
+      this.queued = null;
+      host.attaches.onSettled();
+      return connection.isStarting;
+    };
+    const owner: EntryOwner = {
+      caller: connection.caller,
+      onApplied: (requestId, zxid, outcome) => {
+        if (settle()) connection.onApplied(requestId, zxid, outcome);
+      },
+      onOutcomeUnknown: (requestId) => {
+        if (settle()) connection.onOutcomeUnknown(requestId);
+      },
+    };
+    host.forwarder.add(owner, ATTACH_REQUEST, ATTACH_ENTRY, payload, 0, payload.length);
+  }
+
   /**
    * Forwards the open or attach entry in a way that allows withdrawing it later. If the client moves to another replica, an attach that was
    * not withdrawn could arrive late and move the session back to a closed connection.
    */
-  private forward(kind: number, requestId: number, payload: Uint8Array): void {
+  private forward(entry: EntryFields, requestId: number, payload: Uint8Array): void {
     this.requestedAtMs = this.host.nowMs();
-    const entry = { kind, sessionId: 0, generation: 0, sequence: 0, acknowledgedSequence: 0, refusalCode: 0 };
     this.number = this.host.forwarder.addWithdrawable(this.connection, requestId, entry, payload, 'owner');
   }
 
   withdraw(): void {
     this.opened();
+    if (this.queued !== null) this.host.attaches.cancel(this.queued);
     if (this.number !== 0) this.host.forwarder.withdrawEntry(this.number);
     this.number = 0;
   }
@@ -180,12 +221,14 @@ export class SessionStart {
       zxid: tree.appliedZxid,
       replica: this.host.replica,
       readOnly: true,
+      maxFrameBytes: this.host.limits.maxFrameBytes,
     };
   }
 
   /** Handles the applied open or attach entry. Returns null if no session was started; on failure it also ends the stream. */
   applied(requestId: number, zxid: number, outcome: Outcome): StartedSession | null {
     this.number = 0;
+    this.attachedHash = EMPTY;
     this.opened();
     // The connection became read-only while the entry was in flight. The client reconnects after it is notified that a leader is available.
     if (!this.connection.isStarting) return null;
@@ -214,6 +257,7 @@ export class SessionStart {
       zxid,
       replica: this.host.replica,
       readOnly: false,
+      maxFrameBytes: this.host.limits.maxFrameBytes,
     };
   }
 }

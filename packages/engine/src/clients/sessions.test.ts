@@ -128,7 +128,8 @@ describe('overload', () => {
       if (client.ended?.code === ErrorCode.THROTTLEDOP) refused += 1;
       client.disconnect();
     }
-    expect(refused).toBe(2_000);
+    // Abandoned opens fill the limit of 1,000. Of the attaches, only the first is forwarded; the others leave the queue with their clients.
+    expect(refused).toBe(1_003);
     testCluster.heal();
     testCluster.clock.run(1_000);
     testCluster.untilReady();

@@ -10,7 +10,10 @@ import type { SilenceLedger } from './silence-ledger';
  */
 const LIST_INTERVAL_MS_MIN = 100;
 const LIST_INTERVAL_MS_MAX = 1_000;
-/** Each listed session delays the next list by this long, which bounds the share of CPU time that lists take. */
+/**
+ * Each silent session delays the next list by this long. That bounds the share of CPU time that lists take, and gives a large fleet time to
+ * report before a new leader lists all of it.
+ */
 const LIST_DELAY_MS_PER_SESSION = 0.02;
 
 const CLOCK_ENTRY = { kind: EntryKind.clock, sessionId: 0, generation: 0, sequence: 0, acknowledgedSequence: 0, refusalCode: 0 };
@@ -68,7 +71,7 @@ export class SilenceReporter {
   private logList(nowMs: number): void {
     const tree = this.deps.tree();
     const silent = [...this.silentSinceMs].filter(([, sinceMs]) => nowMs - sinceMs >= LIST_INTERVAL_MS_MIN);
-    this.listDueMs = nowMs + this.listIntervalMs + silent.length * LIST_DELAY_MS_PER_SESSION;
+    this.listDueMs = nowMs + this.listIntervalMs + this.silentSinceMs.size * LIST_DELAY_MS_PER_SESSION;
     this.listIntervalMs = Math.min(2 * this.listIntervalMs, LIST_INTERVAL_MS_MAX);
     this.log({
       isComplete: true,

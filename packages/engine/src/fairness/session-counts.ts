@@ -32,9 +32,11 @@ export class SessionCounts {
   }
 
   onChange({ type, sessionId }: SessionChange): void {
-    this.untrack(sessionId);
     const session = type === 'ended' ? undefined : this.tree().session(sessionId);
-    if (session !== undefined) this.holderOf.set(sessionId, this.add(identityName(session.identities)));
+    const name = session === undefined ? undefined : identityName(session.identities);
+    if (name === this.holderOf.get(sessionId)?.name) return;
+    this.untrack(sessionId);
+    if (name !== undefined) this.holderOf.set(sessionId, this.add(name));
   }
 
   /** Returns the reason why this identity may not open another session, or null if it may. */
