@@ -16,7 +16,7 @@ const QUIET_MS = 5_000;
 const FLAGS = { 'sessions-max': String(SESSIONS + 100) };
 
 export const fleetSuite: Suite = {
-  summary: '100,000 sessions with 1,000,000 watches, while a follower and then the leader are killed',
+  summary: '100,000 sessions with a 10 s timeout and 1,000,000 watches, while a follower and then the leader are killed',
   targets: ['grove', 'baseline'],
   async run(context) {
     const figures = new Figures('fleet', context.log);
@@ -43,7 +43,9 @@ async function runFleet(
 ): Promise<void> {
   await prepare(target, 100, generator);
   const job: FleetJob = { type: 'fleet', protocol: 'grove', endpoints: target.endpoints, sessions, watchesEach: WATCHES_EACH };
-  const startMs = performance.now();
+  /** The start of the job, and then the time of the latest fault. */
+  let startMs = performance.now();
+  const firstTerm = await target.term();
   const faults: ('follower' | 'leader')[] = ['follower', 'leader'];
   let killed: { readonly role: string; readonly server: number } | null = null;
   let peakBytes = 0;
@@ -57,6 +59,7 @@ async function runFleet(
     if (role === undefined) return false;
     const leader = await target.leader();
     killed = { role, server: role === 'leader' ? leader : (SERVERS.find((server) => server !== leader) ?? 0) };
+    startMs = performance.now();
     await target.kill(killed.server);
     return true;
   };
@@ -64,15 +67,17 @@ async function runFleet(
   try {
     await runJob(job, { ...generator, signal: AbortSignal.any([generator.signal, failed.signal]) }, (report, sendCommand) => {
       if (report.type !== 'step') return;
-      const [first = 0, events = 0, wrong = 0] = report.values;
+      const [expired = 0, events = 0, wrong = 0, pingRate = 0, timeouts = 0] = report.values;
       if (report.name === 'checked') {
-        record('sessions expired', 'sessions', first);
+        record('sessions expired', 'sessions', expired);
         record('events expected', 'events', events);
         record('events lost or repeated', 'events', wrong);
+        record('pings before the first fault', 'pings/s', pingRate);
+        record('streams that timed out', 'streams', timeouts);
         return;
       }
-      if (report.name === 'open') record('time to open', 's', (performance.now() - startMs) / 1000);
-      else record(`time to reconnect after the ${killed?.role} is killed`, 's', first / 1000);
+      const metric = report.name === 'open' ? 'time to open' : `time to reconnect after the ${killed?.role} is killed`;
+      record(metric, 's', (performance.now() - startMs) / 1000);
       nextFault().then(
         (hasFault) => sendCommand(hasFault ? 'next' : 'stop'),
         (error: unknown) => failed.abort(error),
@@ -81,5 +86,6 @@ async function runFleet(
   } finally {
     clearInterval(sampling);
   }
+  record('election terms', 'terms', (await target.term()) - firstTerm);
   record('peak resident memory of a replica', 'MiB', peakBytes / 2 ** 20);
 }

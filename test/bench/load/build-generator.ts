@@ -21,7 +21,15 @@ async function bundle(outfile: string): Promise<string> {
     bundle: true,
     platform: 'node',
     target: 'node20',
-    alias: Object.fromEntries(readdirSync(PACKAGES).map((name) => [`@grove/${name}`, join(PACKAGES, name, 'src', 'index.ts')])),
+    alias: Object.fromEntries(
+      readdirSync(PACKAGES).flatMap(
+        (name) =>
+          [
+            [`@grove/${name}`, join(PACKAGES, name, 'src', 'index.ts')],
+            [`@grove/${name}/dist`, join(PACKAGES, name, 'src')],
+          ] as const,
+      ),
+    ),
     packages: 'external',
     logLevel: 'warning',
   });

@@ -1,22 +1,44 @@
+import { defaultSessionOptions } from '@grove/client';
+import { ConnectionAttempt } from '@grove/client/dist/session/connection-attempt';
+import { EndpointRotation } from '@grove/client/dist/session/endpoint-rotation';
 import { ErrorCode, SessionRequestBuilder, encodeOperation, visitSessionResponse } from '@grove/wire';
 import type { AnswerView, Operation, SessionResponseVisitor, SessionStarted } from '@grove/wire';
 import type { ByteCall } from '@grove/http2';
 import type { MultiplexedConnections } from './multiplexed-connections';
 
-export const SESSION_TIMEOUT_MS = 30_000;
-const RETRY_MS_MAX = 1_000;
+const { sessionTimeoutMs, silenceMsMax, attemptTimeoutMs, backoffMsMin, backoffMsMax } = defaultSessionOptions;
+/** A client that has watches pings after this long without a frame. */
+const PING_INTERVAL_MS = silenceMsMax / 3;
+export const TICK_MS = PING_INTERVAL_MS / 4;
+const random = { next: Math.random };
 const builder = new SessionRequestBuilder();
 
+class Stream {
+  constructor(private readonly call: ByteCall) {}
+
+  send(frame: Uint8Array): void {
+    this.call.sendMessage(frame);
+  }
+
+  close(): void {
+    this.call.cancel();
+  }
+}
+
 /**
- * A minimal session with persistent watches, which reconnects like a client library and counts its events. One process could not run
- * 100,000 sessions of the real client.
+ * A minimal session with persistent watches, which counts its events. It pings, drops a slow replica and backs off by the rules and the
+ * defaults of the TypeScript client. One process could not run 100,000 instances of that client.
  */
 export class FleetSession implements SessionResponseVisitor {
   events = 0;
   /** Events that arrived twice or out of order, and requests that failed. */
   faults = 0;
   isExpired = false;
-  private call: ByteCall | null = null;
+  pings = 0;
+  /** Streams that the session dropped because the replica did not respond in time. */
+  timeouts = 0;
+  private attempt: ConnectionAttempt | null = null;
+  private readonly rotation: EndpointRotation;
   private started: Pick<SessionStarted, 'sessionId' | 'sessionSecret'> | null = null;
   private isStarted = false;
   private unanswered = 0;
@@ -29,6 +51,7 @@ export class FleetSession implements SessionResponseVisitor {
     private readonly connections: MultiplexedConnections,
     readonly paths: readonly string[],
   ) {
+    this.rotation = new EndpointRotation(connections.endpoints, true, random, backoffMsMin, backoffMsMax);
     this.dial();
   }
 
@@ -37,10 +60,29 @@ export class FleetSession implements SessionResponseVisitor {
     return this.isExpired || (this.isStarted && this.unanswered === 0);
   }
 
-  ping(): void {
-    if (!this.isStarted) return;
-    builder.ping(1);
-    this.call?.sendMessage(builder.take());
+  /**
+   * Pings or drops the stream if that is due. Returns a time before which no tick is needed. After a late tick, responses may be waiting
+   * unread, so no stream is dropped.
+   */
+  tick(nowMs: number, isLate: boolean): number {
+    const { attempt } = this;
+    if (attempt === null) return nowMs;
+    if (this.isStarted && attempt.pingSentAtMs === null) {
+      // Round to the nearest tick, so that the ticks do not lower the ping rate.
+      const isProbeDue = nowMs + TICK_MS / 2 >= attempt.watchProbeAtMs(silenceMsMax);
+      if (!isProbeDue && !attempt.needsPing(nowMs, sessionTimeoutMs, silenceMsMax, this.unanswered > 0)) return nowMs;
+      this.pings += 1;
+      builder.ping(attempt.startPing(nowMs));
+      attempt.connection.send(builder.take());
+    }
+    const deadlineMs = this.isStarted ? attempt.silentAtMs(silenceMsMax) : attempt.startedAtMs + attempt.limitMs;
+    if (!isLate && nowMs >= deadlineMs) {
+      this.timeouts += 1;
+      if (!this.isStarted) this.rotation.timedOut();
+      this.onLost(attempt);
+    }
+    // The next ping follows a response, which has not arrived yet.
+    return Math.min(deadlineMs, nowMs + PING_INTERVAL_MS - TICK_MS / 2);
   }
 
   /** Once the session is settled again, it has received the events of all earlier writes. */
@@ -51,6 +93,7 @@ export class FleetSession implements SessionResponseVisitor {
   onStarted({ sessionId, sessionSecret }: SessionStarted): void {
     this.started ??= { sessionId, sessionSecret: new Uint8Array(sessionSecret) };
     this.isStarted = true;
+    this.rotation.succeeded();
     const { paths, watchedZxid: relativeZxid } = this;
     const none = { dataPaths: [], existsPaths: [], childPaths: [], persistentRecursivePaths: [] };
     if (relativeZxid === 0) this.send(paths.map((path) => ({ type: 'addWatch', path, mode: 'persistent' })));
@@ -71,6 +114,7 @@ export class FleetSession implements SessionResponseVisitor {
   }
 
   onPong(_id: number, zxid: number): void {
+    if (this.attempt !== null) this.attempt.pingSentAtMs = null;
     this.observe(zxid);
   }
 
@@ -89,21 +133,34 @@ export class FleetSession implements SessionResponseVisitor {
   private send(operations: readonly Operation[]): void {
     for (const operation of operations) builder.request(this.nextId++, 0, 0, 0, encodeOperation(operation));
     this.unanswered += operations.length;
-    this.call?.sendMessage(builder.take());
+    this.attempt?.connection.send(builder.take());
+  }
+
+  private onLost(attempt: ConnectionAttempt): void {
+    if (this.attempt !== attempt) return;
+    attempt.connection.close();
+    this.attempt = null;
+    this.isStarted = false;
+    this.unanswered = 0;
+    if (!this.isExpired) setTimeout(() => this.dial(), this.rotation.failed());
   }
 
   private dial(): void {
-    const onLost = (): void => {
-      if (this.call !== call) return;
-      call.cancel();
-      this.call = null;
-      this.isStarted = false;
-      this.unanswered = 0;
-      if (!this.isExpired) setTimeout(() => this.dial(), Math.random() * RETRY_MS_MAX);
+    const onMessage = (frame: Uint8Array): void => {
+      attempt.lastFrameAtMs = performance.now();
+      visitSessionResponse(frame, this);
     };
-    const call = this.connections.openStream({ onMessage: (frame) => void visitSessionResponse(frame, this), onEnd: onLost, onLost });
-    this.call = call;
-    if (this.started === null) builder.open(SESSION_TIMEOUT_MS, false);
+    const onLost = (): void => this.onLost(attempt);
+    const endpoint = this.rotation.take();
+    const call = this.connections.openStream(endpoint, { onMessage, onEnd: onLost, onLost });
+    const attempt: ConnectionAttempt = new ConnectionAttempt(
+      endpoint,
+      new Stream(call),
+      performance.now(),
+      this.rotation.attemptLimitMs(attemptTimeoutMs, this.started === null ? 0 : sessionTimeoutMs),
+    );
+    this.attempt = attempt;
+    if (this.started === null) builder.open(sessionTimeoutMs, false);
     else builder.attach(this.started.sessionId, this.started.sessionSecret, this.watchedZxid, false);
     call.sendMessage(builder.take());
   }

@@ -1,15 +1,15 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { connect } from '@grove/client';
 import { znodePaths } from '../workloads';
-import { FleetSession, SESSION_TIMEOUT_MS } from './fleet-session';
+import { FleetSession, TICK_MS } from './fleet-session';
 import type { FleetJob, FleetStep, GeneratorCommand, JobReport } from './job';
 import { MultiplexedConnections } from './multiplexed-connections';
 
 const SESSIONS_PER_CONNECTION = 1_000;
 /** The rate of changes is chosen to produce this many events per second. */
 const EVENTS_PER_SECOND = 2_000;
-/** Each session pings three times per timeout, in one of this many slices. */
-const PING_SLICES = 100;
+/** As in the client, a tick that is later than this does not check timeouts. */
+const LATE_TICK_MS = 250;
 const POLL_MS = 20;
 const SETTLE_MS_MAX = 90_000;
 
@@ -24,7 +24,7 @@ export async function fleet(
 ): Promise<JobReport> {
   const step = (name: FleetStep, ...values: number[]): void => report({ type: 'step', name, values });
   const { paths } = znodePaths(100);
-  const writer = await connect({ endpoints: [...job.endpoints], sessionTimeoutMs: SESSION_TIMEOUT_MS });
+  const writer = await connect({ endpoints: [...job.endpoints] });
   const sessions = await open(job, paths);
   const changes = new Map<string, number>();
   const stopping = new AbortController();
@@ -36,32 +36,34 @@ export async function fleet(
       changes.set(path, (changes.get(path) ?? 0) + 1);
     }
   })();
+  const sum = (valueOf: (session: FleetSession) => number): number => sessions.reduce((all, session) => all + valueOf(session), 0);
   step('open');
-  while ((await command()) === 'next') {
-    const startMs = performance.now();
+  const [openMs, pingsBefore] = [performance.now(), sum(({ pings }) => pings)];
+  let next = await command();
+  const pingRate = ((sum(({ pings }) => pings) - pingsBefore) * 1_000) / (performance.now() - openMs);
+  for (; next === 'next'; next = await command()) {
     await settled(sessions);
-    step('reconnected', performance.now() - startMs);
+    step('reconnected');
   }
   stopping.abort();
   await writing;
   for (const session of sessions) session.sync();
   await settled(sessions);
-  const sum = (valueOf: (session: FleetSession) => number): number => sessions.reduce((all, session) => all + valueOf(session), 0);
   const expected = ({ paths: own }: FleetSession): number => own.reduce((all, path) => all + (changes.get(path) ?? 0), 0);
   const wrong = sum((session) => Math.abs(expected(session) - session.events) + session.faults);
-  step('checked', sessions.filter(({ isExpired }) => isExpired).length, sum(expected), wrong);
+  step(
+    'checked',
+    sessions.filter(({ isExpired }) => isExpired).length,
+    sum(expected),
+    wrong,
+    pingRate,
+    sum(({ timeouts }) => timeouts),
+  );
   return { type: 'done' };
 }
 
 async function open({ endpoints, sessions: count, watchesEach }: FleetJob, paths: readonly string[]): Promise<FleetSession[]> {
   const sessions: FleetSession[] = [];
-  let slice = 0;
-  const pingSlice = (): void => {
-    slice = (slice + 1) % PING_SLICES;
-    const size = Math.ceil(count / PING_SLICES);
-    for (const session of sessions.slice(slice * size, (slice + 1) * size)) session.ping();
-  };
-  setInterval(pingSlice, SESSION_TIMEOUT_MS / 3 / PING_SLICES);
   while (sessions.length < count) {
     const connections = new MultiplexedConnections(endpoints);
     const batch = Array.from({ length: Math.min(SESSIONS_PER_CONNECTION, count - sessions.length) }, (_, n) => {
@@ -70,9 +72,21 @@ async function open({ endpoints, sessions: count, watchesEach }: FleetJob, paths
       return new FleetSession(connections, own);
     });
     sessions.push(...batch);
+    startTicks(batch);
     await settled(batch);
   }
   return sessions;
+}
+
+function startTicks(sessions: readonly FleetSession[]): void {
+  const dueMs = new Float64Array(sessions.length);
+  let lastMs = performance.now();
+  setInterval(() => {
+    const nowMs = performance.now();
+    const isLate = nowMs - lastMs > TICK_MS + LATE_TICK_MS;
+    lastMs = nowMs;
+    for (let at = 0; at < dueMs.length; at += 1) if (nowMs >= (dueMs[at] ?? 0)) dueMs[at] = sessions[at]?.tick(nowMs, isLate) ?? 0;
+  }, TICK_MS);
 }
 
 async function settled(sessions: readonly FleetSession[]): Promise<void> {

@@ -156,8 +156,9 @@ export type WatchersStep = 'sessions' | 'fan-out' | 'watches';
 /**
  * The steps of a `FleetJob`:
  * - `open`: all sessions have set their watches.
- * - `reconnected`: all sessions are connected again after a fault. The value is the time that this took, in milliseconds.
- * - `checked`: the values are the numbers of expired sessions, of expected events, and of lost or repeated events.
+ * - `reconnected`: all sessions are connected again after a fault.
+ * - `checked`: the values are the numbers of expired sessions, of expected events, of lost or repeated events, of pings per second before
+ *   the first fault, and of streams that timed out.
  */
 export type FleetStep = 'open' | 'reconnected' | 'checked';
 

@@ -5,11 +5,10 @@ import { SESSION_METHOD, dialGrove } from './grove-connection';
 export class MultiplexedConnections {
   private readonly connections = new Map<string, Connection>();
 
-  constructor(private readonly endpoints: readonly string[]) {}
+  constructor(readonly endpoints: readonly string[]) {}
 
-  /** Opens a Session stream to a random replica. */
-  openStream(events: CallEvents): ByteCall {
-    const endpoint = this.endpoints[Math.floor(Math.random() * this.endpoints.length)] ?? '';
+  /** Opens a Session stream to a replica. */
+  openStream(endpoint: string, events: CallEvents): ByteCall {
     const connection = this.connections.get(endpoint) ?? dialGrove(endpoint, undefined, () => this.connections.delete(endpoint));
     this.connections.set(endpoint, connection);
     return connection.call(SESSION_METHOD, endpoint, 'http', events);
