@@ -1,11 +1,12 @@
 /**
- * Bundles the replica and its dependencies into `services/replica/dist/replica.js`, which is the file that a replica process executes. See
- * services/replica/DESIGN.md.
+ * Bundles the replica and its dependencies into `services/replica/dist/replica.js`, which a replica process executes, and the bundles
+ * that it loads. See services/replica/DESIGN.md.
  *
  * Run `node .config/scripts/bundle.mjs` after compiling. It also builds the web console's page (page.mjs).
  */
-import { existsSync, readFileSync, readdirSync, realpathSync, statSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, mkdirSync, readFileSync, readdirSync, realpathSync, statSync, writeFileSync } from 'node:fs';
+import { createRequire, isBuiltin } from 'node:module';
+import { basename, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { ensurePageBuilt } from './page.mjs';
 import { repositoryRoot } from './setup.mjs';
@@ -13,36 +14,92 @@ import { packages, sourceAliases } from './workspace-sources.mjs';
 
 const replica = join(repositoryRoot, 'services', 'replica');
 const bundle = join(replica, 'dist', 'replica.js');
+/** The line that esbuild writes before the code of each source file. */
+const SOURCE_COMMENT = /^\/\/ (\S+\.\w+)$/;
 
 /** Rebuilds the bundle if any input file is newer than the bundle. */
 export async function ensureBundled() {
-  if (existsSync(bundle) && statSync(bundle).mtimeMs > newestInput()) return;
-  const { build } = await import('esbuild');
-  await build({ ...bundleOptions(), entryPoints: [join(replica, 'src', 'main.ts')], outfile: bundle });
-  await restoreConstants(bundle);
+  if (existsSync(bundle) && statSync(bundle).mtimeMs >= newestInput()) return;
+  await bundleReplica(bundle);
 }
 
-/** Turns top-level `var` declarations back into `const`. esbuild emits `var`, which V8 loads at each use instead of inlining the value. */
-export async function restoreConstants(file) {
+/**
+ * Bundles the replica. Every module that it loads with `import()` becomes a bundle of its own next to `outfile`, because V8 keeps the source
+ * of a whole file in memory. Bundles share no modules, so such a module must not share state with the code that loads it.
+ * @param {string} outfile
+ * @param {string} entry
+ * @returns {Promise<string[]>} The files that esbuild read, relative to the repository root.
+ */
+export async function bundleReplica(outfile, entry = join(replica, 'src', 'main.ts')) {
+  const { build } = await import('esbuild');
+  /** @type {Map<string, string>} The entry point of each separate bundle, by file name. */
+  const separate = new Map();
+  /** @type {(args: import('esbuild').OnResolveArgs) => import('esbuild').OnResolveResult | null} */
+  const resolve = ({ kind, path, resolveDir }) => {
+    if (kind !== 'dynamic-import' || isBuiltin(path)) return null;
+    const name = `${basename(path, '.js')}.bundle.js`;
+    separate.set(name, path.startsWith('.') ? join(resolveDir, path) : createRequire(join(resolveDir, name)).resolve(path));
+    return { path: `./${name}`, external: true };
+  };
+  const { metafile, outputFiles } = await build({
+    ...bundleOptions(),
+    entryPoints: [entry],
+    // Use `require`, so that Node.js does not start its ES module loader.
+    supported: { 'dynamic-import': false },
+    // The filter skips static imports of Grove's modules, which have no file extension.
+    plugins: [{ name: 'separate-bundles', setup: (plugin) => plugin.onResolve({ filter: /^[^.]|\.js$/ }, resolve) }],
+    metafile: true,
+    write: false,
+  });
+  const inputs = await Promise.all([...separate].map(([name, path]) => bundleReplica(join(dirname(outfile), name), path)));
+  // Written last, because its modification time tells whether all bundles are current.
+  mkdirSync(dirname(outfile), { recursive: true });
+  writeFileSync(outfile, await compact(restoreConstants(outputFiles[0].text)), {
+    mode: outputFiles[0].text.startsWith('#!') ? 0o755 : 0o644,
+  });
+  return [...Object.keys(metafile.inputs), ...inputs.flat()];
+}
+
+/**
+ * Removes comments and indentation, but keeps all names and the comments that name the source files. The result is ASCII: a single character
+ * outside Latin-1 would double the memory that the source takes.
+ * @param {string} text
+ * @returns {Promise<string>}
+ */
+async function compact(text) {
+  const { transform } = await import('esbuild');
+  const { code } = await transform(text.replace(new RegExp(SOURCE_COMMENT, 'gm'), '//! $1'), {
+    minifyWhitespace: true,
+    lineLimit: 100,
+    target: bundleOptions().target,
+    // Fails the build if a restored constant is assigned to.
+    logOverride: { 'assign-to-constant': 'error' },
+  });
+  return code;
+}
+
+/**
+ * Turns top-level `var` declarations back into `const`. esbuild emits `var`, which V8 loads at each use instead of inlining the value.
+ * @param {string} text
+ * @returns {string}
+ */
+function restoreConstants(text) {
   /**
    * The names of the `let` variables in the current source file. Null if the file belongs to a library, whose declarations are left
    * unchanged.
    */
   let variables = null;
-  const lines = readFileSync(file, 'utf8')
+  return text
     .split('\n')
     .map((line) => {
-      const source = /^\/\/ (\S+\.\w+)$/.exec(line)?.[1];
+      const source = SOURCE_COMMENT.exec(line)?.[1];
       if (source !== undefined) variables = /^(packages|services)\/.*\.ts$/.test(source) ? variablesOf(source) : null;
       const name = /^var (\w+|\{.*?\}) = /.exec(line)?.[1];
       // Match by prefix, because esbuild appends a number to a name if two modules both use that name.
       const isConstant = name !== undefined && variables?.every((variable) => !name.startsWith(variable));
       return isConstant ? line.replace('var', 'const') : line;
-    });
-  const text = lines.join('\n');
-  // Fails the build if a restored constant is assigned to.
-  await (await import('esbuild')).transform(text, { logOverride: { 'assign-to-constant': 'error' } });
-  writeFileSync(file, text);
+    })
+    .join('\n');
 }
 
 function variablesOf(source) {

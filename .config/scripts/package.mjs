@@ -8,7 +8,7 @@
 import { appendFileSync, cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join, relative } from 'node:path';
-import { bundleOptions, restoreConstants } from './bundle.mjs';
+import { bundleOptions, bundleReplica } from './bundle.mjs';
 import { buildPage } from './page.mjs';
 import { ensureCompiled, ensureInstalled, repositoryRoot as root, SetupError } from './setup.mjs';
 import { nativeLibraries, nativeNotice } from './native-libraries.mjs';
@@ -47,8 +47,7 @@ async function main() {
   await bundle(join(target, 'index.js'), exporting(exportClient, exportLocal));
   const clientInputs = await bundle(join(clientTarget, 'index.js'), exporting(exportClient));
   await bundle(join(target, 'cli', 'dist', 'main.js'), from('services', 'cli', 'src', 'main.ts'));
-  await bundle(join(target, 'replica', 'dist', 'replica.js'), from('services', 'replica', 'src', 'main.ts'));
-  await restoreConstants(join(target, 'replica', 'dist', 'replica.js'));
+  for (const path of await bundleReplica(join(target, 'replica', 'dist', 'replica.js'))) inputs.add(path);
   for (const thread of ['reflection-worker', 'json-worker', 'kerberos-worker', 'backup-program']) {
     await bundle(join(target, 'replica', 'dist', `${thread}.js`), from('services', 'replica', 'src', `${thread}.ts`));
   }

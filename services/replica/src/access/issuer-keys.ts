@@ -60,6 +60,8 @@ export class IssuerKeys {
 
   private async load(): Promise<void> {
     try {
+      // Read the library at startup even if the issuer is unreachable. Later, the process may have no file descriptor to spare.
+      await import('jose');
       const keySet = await this.issuer.load();
       if (await this.use(keySet)) this.logger.log('info', 'loaded token issuer keys', { issuer: keySet.name, keys: keySet.keys.length });
       this.problem = null;

@@ -1,0 +1,12 @@
+/** The entry point of a replica. */
+import { Engine } from '@grove/engine';
+import { openStores } from './disk/stores';
+import { BackgroundThreads } from './process/background-threads';
+import { startBufferGcTrigger } from './process/buffer-gc-trigger';
+import { setUpV8 } from './process/v8-settings';
+import { runReplica } from './replica-process';
+
+setUpV8();
+startBufferGcTrigger();
+new BackgroundThreads().watch();
+runReplica({ openStores, createEngine: (options, ports) => new Engine(options, ports) });
