@@ -50,7 +50,7 @@ export function runtimeDependencies() {
 }
 
 /**
- * Describes the package that contains koffi's native module, which Kerberos needs, for one platform.
+ * Describes the package that contains koffi's native module, which Kerberos and malloc tuning need, for one platform.
  * @param {string} platform
  * @param {string} architecture
  * @returns {{ name: string, path: string, version: string, integrity: string }}

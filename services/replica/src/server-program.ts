@@ -3,10 +3,11 @@ import { Engine } from '@grove/engine';
 import { openStores } from './disk/stores';
 import { BackgroundThreads } from './process/background-threads';
 import { startBufferGcTrigger } from './process/buffer-gc-trigger';
+import { startIdleMemory } from './process/idle-memory';
 import { setUpV8 } from './process/v8-settings';
 import { runReplica } from './replica-process';
 
 setUpV8();
-startBufferGcTrigger();
+startIdleMemory(startBufferGcTrigger().collect);
 new BackgroundThreads().watch();
 runReplica({ openStores, createEngine: (options, ports) => new Engine(options, ports) });

@@ -27,7 +27,7 @@ export class BufferGcTrigger {
 
   constructor(
     private readonly growthBytesMax: number,
-    private readonly collect: Collect,
+    readonly collect: Collect,
     private readonly bufferBytes: () => number = () => process.memoryUsage().arrayBuffers,
   ) {
     this.stop = runEvery(POLL_INTERVAL_MS, () => this.poll());
