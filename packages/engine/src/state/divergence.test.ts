@@ -103,6 +103,8 @@ test('P11: a replica discards its buffered output when it detects divergence', (
   engine.onPeerMessage = (from, channel, bytes, incarnation) => {
     if (reader.ended === null) {
       reader.pongZxid = -1;
+      // A pong is buffered only if it follows other output.
+      reader.add({ type: 'exists', path: '/', watch: false });
       reader.ping();
       pongZxidBefore = reader.pongZxid;
     }
