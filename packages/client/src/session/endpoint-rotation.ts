@@ -5,7 +5,7 @@ export class EndpointRotation {
   private readonly endpoints: readonly string[];
   private next = 0;
   private failures = 0;
-  private hasTimedOut = false;
+  private timeouts = 0;
 
   constructor(
     endpoints: readonly string[],
@@ -36,23 +36,23 @@ export class EndpointRotation {
 
   succeeded(): void {
     this.failures = 0;
-    this.hasTimedOut = false;
+    this.timeouts = 0;
   }
 
   /** Records that an attempt has reached its time limit. */
   timedOut(): void {
-    this.hasTimedOut = true;
+    this.timeouts += 1;
   }
 
   /**
-   * Returns the time limit for the next attempt. After a timeout, the cluster may be overloaded by reconnecting clients, and each retry adds
-   * to its load, so the limit is longer and jittered. Trying a whole minority of unresponsive replicas still takes at most two thirds of
-   * the session timeout, which is 0 if there is no session yet.
+   * Returns the time limit for the next attempt. Attempts stay short while one could still prevent the session's suspension. After that,
+   * the limit is longer and jittered, because the cluster may be overloaded by reconnecting clients, and each retry adds to its load.
+   * `sessionTimeoutMs` is 0 if there is no session yet.
    */
   attemptLimitMs(attemptTimeoutMs: number, sessionTimeoutMs: number): number {
-    if (!this.hasTimedOut) return attemptTimeoutMs;
-    const minority = Math.max(1, Math.floor((this.endpoints.length - 1) / 2));
-    const longestMs = Math.min(3 * attemptTimeoutMs, (2 * sessionTimeoutMs) / 3 / minority);
+    const suspensionMs = (2 * sessionTimeoutMs) / 3;
+    if (this.timeouts < 2 || (this.timeouts + 1) * attemptTimeoutMs < suspensionMs) return attemptTimeoutMs;
+    const longestMs = Math.min(3 * attemptTimeoutMs, suspensionMs);
     return Math.max(attemptTimeoutMs, Math.floor(longestMs * (0.75 + this.random.next() / 4)));
   }
 

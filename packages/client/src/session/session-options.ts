@@ -16,7 +16,7 @@ export interface SessionOptions {
   /** Allow stale reads from a replica that has no leader (state `CONNECTED_READ_ONLY`). Default: false. */
   readonly allowReadOnly: boolean;
   /**
-   * The time limit for one connection attempt, from dialing until the session starts. After a reconnect has timed out, further attempts get
+   * The time limit for one connection attempt, from dialing until the session starts. After repeated timeouts, further attempts get
    * up to three times as long. Default: 2,500.
    */
   readonly attemptTimeoutMs: number;

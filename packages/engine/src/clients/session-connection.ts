@@ -572,10 +572,10 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
     this.replay?.onOutput();
   }
 
-  /** Stops once the session counts as suspended, so that a client whose pings never arrive still has time to move. */
+  /** Stops after a third of the timeout without confirmation, so that a client whose pings never arrive moves before it is suspended. */
   keepAlive(): void {
     if (this.hasSentSinceKeepalive) this.hasSentSinceKeepalive = false;
-    else if (this.isLive && !this.dirty && this.confirmedMsAgo() * 3 < this.timeoutMs * 2) this.sendBuffered();
+    else if (this.isLive && !this.dirty && this.confirmedMsAgo() * 3 < this.timeoutMs) this.sendBuffered();
   }
 
   answerIfAlone(): void {

@@ -136,9 +136,9 @@ test.each([
   expect(expired()).toBe(100);
 });
 
-test('during a backlog of attaches, a connected client gets empty frames until its session counts as suspended', () => {
+test('during a backlog of attaches, a connected client gets empty frames for a third of its timeout', () => {
   const clients = fleet(1_100);
-  const connected = new TestClient(cluster).open(follower, 6_000);
+  const connected = new TestClient(cluster).open(follower, 12_000);
   cluster.clock.run(100);
   cluster.hold('append', follower);
   reconnect(clients);
