@@ -4,12 +4,12 @@ import { cpuMsBetween, treeUsage } from './process-tree';
 import { Figures, type Suite } from './suite';
 import { TARGET_NAMES, type RunningTarget } from './targets/target';
 
-const WORKLOAD = 'idle';
 const ROUNDS = 5;
 const ROUND_SECONDS = 24;
 const QUICK_ROUND_SECONDS = 5;
-/** The servers settle for this many rounds, so that the compilation and garbage collection that follow startup are not measured. */
-const SETTLING_ROUNDS = 2;
+/** The clusters are measured twice, because V8 compiles the code of an idle replica over several minutes. */
+const AGES_MINUTES = [1, 10];
+const QUICK_AGES_MINUTES = [0.2];
 const MIB = 1024 * 1024;
 
 /** All targets run side by side and are measured over the same intervals. They receive no request after they have elected a leader. */
@@ -22,17 +22,26 @@ export const idleSuite: Suite = {
     const roundMs = (context.seconds ?? (context.quick ? QUICK_ROUND_SECONDS : ROUND_SECONDS)) * 1_000;
     await withClusters({ ...context, start: { uninstrumented: true } }, async (targets) => {
       for (const target of targets) await target.leader();
-      log(`settling for ${(SETTLING_ROUNDS * roundMs) / 1_000} s`);
-      await pause(SETTLING_ROUNDS * roundMs, undefined, { signal });
-      for (; figures.round < (context.rounds ?? ROUNDS); figures.round += 1) {
-        await Promise.all(targets.map((target) => measureRound(target, roundMs, figures, signal)));
+      const startMs = performance.now();
+      for (const minutes of context.quick ? QUICK_AGES_MINUTES : AGES_MINUTES) {
+        log(`waiting until the clusters are ${minutes} min old`);
+        await pause(Math.max(0, startMs + minutes * 60_000 - performance.now()), undefined, { signal });
+        for (figures.round = 0; figures.round < (context.rounds ?? ROUNDS); figures.round += 1) {
+          await Promise.all(targets.map((target) => measureRound(`after ${minutes} min`, target, roundMs, figures, signal)));
+        }
       }
     });
     return figures.rows(['cpu of all servers', 'memory per server'], context.targets.includes('etcd') ? 'etcd' : 'baseline');
   },
 };
 
-async function measureRound(target: RunningTarget, roundMs: number, figures: Figures, signal: AbortSignal): Promise<void> {
+async function measureRound(
+  workload: string,
+  target: RunningTarget,
+  roundMs: number,
+  figures: Figures,
+  signal: AbortSignal,
+): Promise<void> {
   const servers = await Promise.all(
     target.endpoints.map(async (_, server) => {
       const before = treeUsage(target.pidOf(server));
@@ -43,6 +52,6 @@ async function measureRound(target: RunningTarget, roundMs: number, figures: Fig
     }),
   );
   const sum = (field: 'cores' | 'mebibytes'): number => servers.reduce((total, server) => total + server[field], 0);
-  figures.record(WORKLOAD, target.name, 'cpu of all servers', 's/min', sum('cores') * 60);
-  figures.record(WORKLOAD, target.name, 'memory per server', 'MiB', sum('mebibytes') / servers.length);
+  figures.record(workload, target.name, 'cpu of all servers', 's/min', sum('cores') * 60);
+  figures.record(workload, target.name, 'memory per server', 'MiB', sum('mebibytes') / servers.length);
 }
