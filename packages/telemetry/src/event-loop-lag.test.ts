@@ -13,7 +13,7 @@ jest.mock('node:perf_hooks', () => ({
 
 afterEach(() => jest.useRealTimers());
 
-test('samples four times per second while idle, and every 10 ms after a stall, which it reports', () => {
+test('samples four times per second while idle, and every 20 ms after a stall, which it reports', () => {
   jest.useFakeTimers();
   const monitor = new EventLoopLagMonitor();
   const timers = jest.spyOn(globalThis, 'setTimeout');
@@ -26,7 +26,7 @@ test('samples four times per second while idle, and every 10 ms after a stall, w
   expect(samplesIn(1_000)).toBe(4);
   mockLoop.stalledMs = 300;
   samplesIn(250);
-  expect(samplesIn(500)).toBe(50);
+  expect(samplesIn(500)).toBe(25);
   expect(monitor.read().max).toBeCloseTo(0.3);
   monitor.stop();
   timers.mockRestore();

@@ -9,7 +9,7 @@ export interface EventLoopLag {
 }
 
 /** Sampling intervals. Frequent samples would be most of an idle replica's wake-ups. */
-const busyIntervalMs = 10;
+const busyIntervalMs = 20;
 const idleIntervalMs = 250;
 /** The event loop is busy for this many samples after one that was late, or in which it worked for more than this share of the time. */
 const busySamples = 100;
@@ -44,7 +44,7 @@ export class EventLoopLagMonitor {
       const workedMs = elapsedMs - (performance.nodeTiming.idleTime - startIdleMs);
       const lagMs = elapsedMs - intervalMs;
       this.histogram.record(Math.max(1, Math.round(lagMs * 1e3)));
-      const isBusy = lagMs > busyIntervalMs || workedMs > Math.max(busyIntervalMs / 2, busyShare * elapsedMs);
+      const isBusy = lagMs > busyIntervalMs / 2 || workedMs > Math.max(busyIntervalMs / 2, busyShare * elapsedMs);
       this.busySamplesLeft = isBusy ? busySamples : this.busySamplesLeft - 1;
       this.timer = this.schedule(this.busySamplesLeft > 0 ? busyIntervalMs : alignedDelayMs(idleIntervalMs));
     }, intervalMs).unref();
