@@ -48,7 +48,7 @@ beforeAll(async () => {
     name: 'history-service',
     // Checksums of the large znodes are too slow without the optimizing compiler.
     nodeArgs: ['--opt'],
-    flags: { ...superuser.flags, 'audit-log': 'audit.log', 'history-max-bytes': 65_536, 'history-queries-max': 2 },
+    flags: { ...superuser.flags, 'audit-log': 'audit.log', 'history-max-bytes': 65_536, 'history-queries-max': 5 },
     envOf: (_dataDir, id) => (id === WITH_WORKER ? { GROVE_CLIENT_WORKERS: '1' } : {}),
   });
   admin = await client({ auth: superuser.auth });
@@ -186,9 +186,9 @@ describe('the query process', () => {
   const readRoot = (id: number) => errorOf(startCall(cluster.endpoint(id), 'ReadAt', { path: '/' }));
 
   test.each([1, WITH_WORKER])('of replica %d has a lower priority, and is reused after calls are cancelled', async (id) => {
-    // Without the cancellations, the fifth call would wait until a stalled call is ended after 5 s.
+    // Without the cancellations, the sixth call would wait until a stalled call is ended after 5 s.
     const pids = new Set<number>();
-    for (let n = 0; n < 4; n++) {
+    for (let n = 0; n < 7; n++) {
       const abort = new AbortController();
       await readBig(id, { signal: abort.signal });
       pids.add(queryProcessOf(cluster.pid(id)));
@@ -200,9 +200,9 @@ describe('the query process', () => {
   });
 
   test('answers a call while long calls hold all regular slots, and then finishes those', async () => {
-    const long = await Promise.all([readBig(2), readBig(2)]);
+    const long = await Promise.all([2, 2, 2, 2].map((id) => readBig(id)));
     expect(await readRoot(2)).toBe('OK');
-    expect(await Promise.all(long.map(errorOf))).toEqual(['OK', 'OK']);
+    expect(await Promise.all(long.map(errorOf))).toEqual(['OK', 'OK', 'OK', 'OK']);
   });
 
   test('fails only its current calls if it is killed', async () => {

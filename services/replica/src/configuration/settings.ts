@@ -553,10 +553,10 @@ export const settingGroups = {
       'Disk space limit for the history, in bytes. The oldest history is deleted at the limit, and also if free disk space is low. Allow at least four times the size of a snapshot.',
     ),
     'history-queries-max': number(
-      4,
+      16,
       1,
       1_000,
-      'Maximum number of concurrent history queries on this replica, not counting the extra slots that bypass long queries.',
+      'Maximum number of concurrent history queries on this replica. Of the slots beyond 4, up to 12 serve only to bypass long queries.',
     ),
     'history-query-memory-bytes': number(
       0,

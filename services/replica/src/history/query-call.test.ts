@@ -43,7 +43,7 @@ function replica() {
   }
   const deps: QueryDeps = {
     history: { info: () => info, flush: () => state.flush },
-    slots: new QuerySlots(1),
+    slots: new QuerySlots(2, 1),
     runner: { run } as QueryRunner,
   };
   return Object.assign(state, { deps });

@@ -1,5 +1,5 @@
 import { ErrorCode } from '@grove/wire';
-import { CALL_WAIT_MS, LONG_MS, QuerySlots, RESERVED_SLOTS, WAITING_CALLS_MAX, type SlotUser } from './query-slots';
+import { CALL_WAIT_MS, LONG_MS, QuerySlots, WAITING_CALLS_MAX, type SlotUser } from './query-slots';
 
 beforeEach(() => jest.useFakeTimers());
 afterEach(() => jest.useRealTimers());
@@ -61,7 +61,7 @@ test.each([
   ['replay', 'call'],
   ['replay', 'replay'],
 ] as const)("a flood of long %ss does not block another identity's %s", async (floodKind, kind) => {
-  const slots = new QuerySlots(4);
+  const slots = new QuerySlots(16);
   const flood = Array.from({ length: 30 }, () => user(slots, floodKind));
   expect(await statusesOf([user(slots, kind, 'user:early')], 2 * LONG_MS)).toEqual(['running']);
   expect(await statusesOf(flood, 10 * LONG_MS)).toContain('waiting');
@@ -73,10 +73,10 @@ test.each([
   }
 });
 
-test('the extra slots are limited, however many identities wait', async () => {
-  const slots = new QuerySlots(2);
+test.each([1, 4, 16, 20])('at most %i queries run, however many identities wait', async (max) => {
+  const slots = new QuerySlots(max);
   const calls = Array.from({ length: 30 }, (_, n) => user(slots, 'call', `user:${n}`));
-  expect((await statusesOf(calls, CALL_WAIT_MS)).filter((status) => status === 'running')).toHaveLength(4 + RESERVED_SLOTS);
+  expect((await statusesOf(calls, CALL_WAIT_MS)).filter((status) => status === 'running')).toHaveLength(max);
 });
 
 test('a full queue with one call per identity rejects the newcomer', async () => {

@@ -7,8 +7,10 @@ export const WAITING_CALLS_MAX = 32;
 export const CALL_WAIT_MS = 10_000;
 /** A query is long after it has held its slot for this time. */
 export const LONG_MS = 200;
-/** The number of extra slots that are reserved for identities without a running query. */
-export const RESERVED_SLOTS = 8;
+/** The slots beyond the first few are extra slots, up to a limit. A share of them is reserved for identities without a running query. */
+const REGULAR_SLOTS_MIN = 4;
+const EXTRA_SLOTS_MAX = 12;
+const RESERVED_SHARE = 2 / 3;
 
 /** A `call` has a client that waits for its result. A `replay` reads the events that a watch has missed. */
 export type SlotUser = 'call' | 'replay';
@@ -32,7 +34,7 @@ interface Waiter extends Claim {
  * Limits the number of concurrent queries. Calls wait in a short queue and are then rejected. Replays wait without a limit, and leave one
  * slot to calls if there are several. If both kinds are waiting, they take turns, and so do the identities within each kind.
  *
- * If all running queries are long, the next one starts in an extra slot, of which there are `max + RESERVED_SLOTS`.
+ * If all running queries are long, the next one starts in an extra slot.
  */
 export class QuerySlots {
   private readonly running: Slot[] = [];
@@ -40,7 +42,10 @@ export class QuerySlots {
   private timer: NodeJS.Timeout | undefined;
   private lastServed: SlotUser = 'replay';
 
-  constructor(private readonly max: number) {}
+  constructor(
+    private readonly max: number,
+    private readonly regular = Math.max(Math.min(max, REGULAR_SLOTS_MIN), max - EXTRA_SLOTS_MAX),
+  ) {}
 
   /** True if a query is waiting for a slot. */
   get isContended(): boolean {
@@ -106,14 +111,16 @@ export class QuerySlots {
   }
 
   private grant(user: SlotUser): boolean {
-    const { running, max } = this;
+    const { running, max, regular } = this;
+    const unreserved = max - Math.floor((max - regular) * RESERVED_SHARE);
     const replays = user === 'replay' ? running.filter((slot) => slot.user === user).length : 0;
     const fits = (limit: number): boolean => running.length < limit && replays < Math.max(1, limit - 1);
     const sinceMs = performance.now();
-    const isExtra = !fits(max);
-    if (isExtra && (!fits(2 * max + RESERVED_SLOTS) || running.some((slot) => sinceMs - slot.sinceMs < LONG_MS))) return false;
+    const isExtra = !fits(regular);
+    if (isExtra && (!fits(max) || running.some((slot) => sinceMs - slot.sinceMs < LONG_MS))) return false;
     const waiter = this.waiting[user].shift(
-      ({ identity, acceptsExtra }) => !isExtra || (acceptsExtra && (fits(2 * max) || running.every((slot) => slot.identity !== identity))),
+      ({ identity, acceptsExtra }) =>
+        !isExtra || (acceptsExtra && (fits(unreserved) || running.every((slot) => slot.identity !== identity))),
     );
     if (waiter === undefined) return false;
     const slot = { ...waiter, sinceMs, isExtra };
