@@ -9,9 +9,9 @@ import type { Duplex } from 'node:stream';
  */
 export function writeDirectly(socket: Duplex, bytes: Buffer): number {
   if (Object.getPrototypeOf(socket) !== Socket.prototype || socket.writableLength > 0 || !socket.writable) return 0;
-  const { _handle: handle, connecting } = socket as Socket & { _handle?: { fd?: number } | null };
+  const { _handle: handle, connecting } = socket as { _handle?: { fd?: number } | null; connecting?: boolean };
   const descriptor = handle?.fd ?? -1;
-  if (connecting || descriptor < 0) return 0;
+  if (connecting === true || descriptor < 0) return 0;
   try {
     return writeSync(descriptor, bytes);
   } catch {

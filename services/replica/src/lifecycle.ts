@@ -37,7 +37,7 @@ import { HttpEndpoints } from './process/http';
 import { platformWarning } from './process/platform-limits';
 import { SystemRandom } from './process/random';
 import { checkLine, readinessChecks, type ReadinessCheck } from './process/readiness';
-import { runEvery } from './process/shared-timer';
+import { runEvery } from './process/poll-timer';
 import { slowRequestFields } from './process/slow-request-fields';
 import { gauges, statusReport } from './process/status-report';
 import { TraceExporter } from './process/trace-export';

@@ -1,7 +1,7 @@
 import type { ReadCaller } from '@grove/tree';
 import type { RequestView } from '@grove/wire';
 import type { Caller } from '../api';
-import type { SharedEvent } from '../watches/shared-events';
+import type { SharedEvent } from '../watches/encoded-events';
 
 // Narrow interfaces to `SessionConnection`, used by its components and by the replica's services.
 

@@ -1,5 +1,5 @@
 import type { ReadCaller } from '@grove/tree';
-import type { SharedEvent } from '../watches/shared-events';
+import type { SharedEvent } from '../watches/encoded-events';
 import type { WatchToSet } from '../watches/watch-requests';
 import type { SessionWatcher } from './connection-roles';
 import { FRAME_BYTES_MAX } from './read-executor';

@@ -6,7 +6,7 @@ import { isWrite } from '../admission/admission';
 import { withoutUnsetLimits } from '../admission/quota-limits';
 import type { EntryOwner } from '../log/forwarder';
 import type { Caller, ClientSink, SessionStream, StreamOptions } from '../api';
-import type { SharedEvent } from '../watches/shared-events';
+import type { SharedEvent } from '../watches/encoded-events';
 import { AddAuthRequests } from './add-auth-requests';
 import { ClientBacklog } from './client-backlog';
 import type { AuthenticatingConnection, ReadingConnection } from './connection-roles';

@@ -3,7 +3,7 @@ import type { ChangeRecord, EventTypeNumber, TreeApi } from '@grove/tree';
 import { POLICY_PATH, END_OF_ZXID, encodeCursor } from '@grove/wire';
 import type { SessionWatcher } from '../clients/connection-roles';
 import { mayReceive, isVisible } from '../watches/event-visibility';
-import { SharedEvents } from '../watches/shared-events';
+import { SharedEvents } from '../watches/encoded-events';
 
 export interface EventDispatchDeps {
   tree(): TreeApi;

@@ -11,7 +11,7 @@ import { DiskReplay, eventsField, isInMemory, isOnDisk, isOnOwnDisk } from './di
 import type { ReplayClient } from './disk-replay';
 import { lacksValues } from './event-details';
 import { mayReceive, isVisible } from './event-visibility';
-import { SharedEvents } from './shared-events';
+import { SharedEvents } from './encoded-events';
 import { StreamBacklog } from './stream-backlog';
 import type { WatchBudget } from './watch-budget';
 import { replay, type Emit } from './change-events';

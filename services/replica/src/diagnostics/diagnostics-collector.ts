@@ -9,7 +9,7 @@ import { readinessChecks } from '../process/readiness';
 import { statusReport } from '../process/status-report';
 import { evaluateFindings, type HealthInputs } from './findings';
 import { buildFigures } from './figures';
-import { runEvery } from '../process/shared-timer';
+import { runEvery } from '../process/poll-timer';
 import { OutageTimer } from './outage-timer';
 import { CountHistory } from './recent-counts';
 import { reportedSettings } from './reported-settings';

@@ -1,6 +1,6 @@
 import { closeSync, fstatSync, openSync, readdirSync, readSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { runEvery } from '../process/shared-timer';
+import { runEvery } from '../process/poll-timer';
 
 /** The part of the RocksDB binding that reads database properties. */
 export interface Properties {

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { getPriority, setPriority } from 'node:os';
-import { runEvery } from './shared-timer';
+import { runEvery } from './poll-timer';
 
 /** On Linux, this directory has a subdirectory for each thread of the process. The `comm` file in each holds the thread's name. */
 const TASKS = '/proc/self/task';

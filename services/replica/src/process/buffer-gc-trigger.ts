@@ -1,7 +1,7 @@
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { processMemoryBytes } from '../configuration/memory-limits';
-import { runEvery } from './shared-timer';
+import { runEvery } from './poll-timer';
 
 const MIB = 1024 * 1024;
 const POLL_INTERVAL_MS = 250;

@@ -1,7 +1,7 @@
 import { performance } from 'node:perf_hooks';
 import { getHeapSpaceStatistics } from 'node:v8';
 import { openAllocator, type Activity, type Allocator } from './allocator';
-import { runEvery } from './shared-timer';
+import { runEvery } from './poll-timer';
 
 const MIB = 1024 * 1024;
 /** A second is busy if the event loop works for longer than this. */
