@@ -321,5 +321,8 @@ function declareEventLoopLag(monitor: EventLoopLagMonitor, registers: Registry[]
   };
   declare('mean', 'Mean event loop lag over the last measurement window (at least 5 s), in seconds.');
   declare('p99', '99th percentile of event loop lag over the last measurement window (at least 5 s), in seconds.');
-  declare('max', 'Maximum event loop lag over the last measurement window (at least 5 s), in seconds.');
+  declare(
+    'max',
+    'Maximum event loop lag over the last measurement window (at least 5 s), in seconds. Up to 0.02 too low, or 0.25 on an idle replica.',
+  );
 }

@@ -42,6 +42,8 @@ export class HttpListener {
    */
   private track(socket: Socket): void {
     this.sockets.add(socket);
+    // Node.js answers a malformed request itself, and destroys the socket with the parser's error.
+    socket.once('error', ({ code }: NodeJS.ErrnoException) => code?.startsWith('HPE_') === true && this.refused?.('protocol'));
     socket.once('close', () => this.sockets.delete(socket));
     if (this.sockets.size <= this.connectionsMax) return;
     const [oldest = socket] = this.sockets;
