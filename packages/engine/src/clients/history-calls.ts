@@ -34,7 +34,8 @@ export function admitHistoryCall(
     done({ ok: false, code, message, retryAfterMs });
   };
   host.unary.resolveCaller(call, fail, (caller) => {
-    const overRate = host.fairness.rateRefusal(caller.identities);
+    const identities = [...caller.identities, ...(host.tree().session(caller.sessionId)?.identities ?? [])];
+    const overRate = host.fairness.rateRefusal(identities);
     if (overRate !== null) {
       fail(ErrorCode.THROTTLEDOP, overRate, RETRY_AFTER_MS);
       return;
@@ -53,7 +54,7 @@ export function admitHistoryCall(
         authenticated: caller.identities,
         revocation: () => unavailable() ?? loginRefusal(host, caller) ?? (rights.isCurrent(host.tree()) ? null : PERMISSIONS_CHANGED),
         countRejection: () => {
-          host.fairness.shareOf(caller.identities).count('rejected');
+          host.fairness.shareOf(identities).count('rejected');
         },
         auditDenial: (operation, path) => {
           host.logins.record(operation, caller, ErrorCode.NOAUTH, path);

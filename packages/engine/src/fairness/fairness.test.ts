@@ -201,6 +201,14 @@ describe('the rate limit', () => {
     expect(usageOf('ip:10.0.0.1')).toMatchObject({ rejected: 14 });
   });
 
+  test("applies to the identity of a history call's session", () => {
+    const { cluster, open, usageOf } = setUp({ identityRateMax: 5 });
+    const { sessionId, secret } = open({ ...FLOODER, identities: [...FLOODER.identities, 'x509:CN=ann'] });
+    const call = { sessionId, sessionSecret: secret, linearizable: false, minZxid: 0, caller: FLOODER };
+    for (let n = 0; n < 20; n++) cluster.replica(1).engine?.admitHistoryCall(call, () => undefined);
+    expect(usageOf('x509:CN=ann')).toMatchObject({ rejected: 15 });
+  });
+
   test('applies to new sessions', () => {
     const { open } = setUp({ identityRateMax: 5 });
     expect(Array.from({ length: 20 }, () => open(FLOODER)).filter(({ ended }) => ended === null)).toHaveLength(6);

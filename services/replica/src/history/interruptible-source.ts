@@ -1,20 +1,12 @@
-import { setImmediate as nextTick } from 'node:timers/promises';
 import type { HistorySource } from '@grove/history';
-
-/** A query lets the event loop run after this long, so that other queries, cancellations and the memory check are not delayed. */
-const SLICE_MS = 5;
 
 /**
  * Wraps a source so that its reads throw once `signal` is aborted. A query may scan for a long time without producing a response, so
  * ending its iteration would not be enough to cancel it.
  */
-export function interruptible({ changes, blocks }: HistorySource, signal: AbortSignal): HistorySource {
-  let sliceEndMs = performance.now() + SLICE_MS;
+export function interruptible({ changes, blocks }: HistorySource, signal: AbortSignal, share: { pause(): Promise<void> }): HistorySource {
   const checkpoint = async (): Promise<void> => {
-    if (performance.now() >= sliceEndMs) {
-      await nextTick();
-      sliceEndMs = performance.now() + SLICE_MS;
-    }
+    await share.pause();
     signal.throwIfAborted();
   };
   async function* checked<Item>(items: AsyncIterable<Item>): AsyncGenerator<Item> {

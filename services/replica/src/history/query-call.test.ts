@@ -12,7 +12,7 @@ beforeEach(() => jest.useFakeTimers());
 afterEach(() => jest.useRealTimers());
 
 const PART_MS = 10;
-const view = { nowZxid: 9, identities: [], policy: null };
+const view = { nowZxid: 9, identities: ['x509:CN=ann'], policy: null };
 const pass = (ms: number): Promise<void> => jest.advanceTimersByTimeAsync(ms);
 
 /** A replica with one slot, whose queries yield parts until they are cancelled or `failure` is set. */
@@ -208,4 +208,12 @@ describe('a replay', () => {
     info.inactiveReason = 'the disk is nearly full';
     expect(port.retains(5)).toBe(false);
   });
+});
+
+test("a call takes its slot under its session's identity", async () => {
+  const { deps } = replica();
+  const use = jest.spyOn(deps.slots, 'use');
+  call(deps, false);
+  await pass(PART_MS);
+  expect(use.mock.calls[0]?.[1]).toBe('x509:CN=ann');
 });

@@ -61,7 +61,7 @@ export class QueryCall {
     try {
       await this.deps.slots.use(
         'call',
-        identityName(admission.value.authenticated),
+        identityName(admission.value.view.identities),
         this.abort.signal,
         () => this.stream(admission.value),
         () => this.isRepeatable,

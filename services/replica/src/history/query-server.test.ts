@@ -5,6 +5,7 @@ import { interruptible } from './interruptible-source';
 import { queryMemoryBytes } from './query-memory';
 import type { Query, QueryEvent } from './query-protocol';
 import { QueryServer, type QueryServerDeps } from './query-server';
+import { TimeSlices } from './time-slices';
 
 const MIB = 1024 * 1024;
 const query: Query = { type: 'readAt', request: { path: '/', at: null, depth: 0, withoutData: false } };
@@ -48,7 +49,7 @@ test('a query computes one part per request, and ends once after a cancellation'
 test('a scan that never yields and never waits for I/O can be cancelled', async () => {
   const source = { changes: { ranges: [] }, blocks: { block: () => Promise.resolve({ firstIndex: 1 }) } } as unknown as HistorySource;
   const { server, start, taken } = serving(async function* (_query, _context, signal) {
-    const { blocks } = interruptible(source, signal);
+    const { blocks } = interruptible(source, signal, new TimeSlices().join());
     while ((await blocks.block({ firstIndex: 1, chain: 0 })).firstIndex === 1);
     yield new Uint8Array(0);
   });

@@ -24,7 +24,7 @@ async function statusesOf(users: readonly { status: string | number }[], afterMs
 }
 
 test('calls beyond the queue are rejected immediately, and waiting calls after their time limit', async () => {
-  const slots = new QuerySlots(2);
+  const slots = new QuerySlots(8, 2);
   const calls = Array.from({ length: 2 + WAITING_CALLS_MAX + 1 }, () => user(slots, 'call'));
   const waiting = Array<string>(WAITING_CALLS_MAX).fill('waiting');
   expect(await statusesOf(calls)).toEqual(['running', 'running', ...waiting, ErrorCode.THROTTLEDOP]);
@@ -33,7 +33,7 @@ test('calls beyond the queue are rejected immediately, and waiting calls after t
 });
 
 test('replays wait without a limit, and leave a slot to calls', async () => {
-  const slots = new QuerySlots(3);
+  const slots = new QuerySlots(12, 3);
   const replays = Array.from({ length: 1_000 }, () => user(slots, 'replay'));
   expect(await statusesOf(replays)).toEqual(['running', 'running', ...Array<string>(998).fill('waiting')]);
   expect(await statusesOf(replays, 10 * CALL_WAIT_MS)).toEqual([

@@ -9,6 +9,9 @@ import { lowerOwnPriority } from './query-priority';
 import { HEARTBEAT_MS } from './query-protocol';
 import type { PartOf, Query, QueryCommand, QueryEvent, QuerySettings } from './query-protocol';
 import { QueryServer } from './query-server';
+import { TimeSlices } from './time-slices';
+
+const slices = new TimeSlices();
 
 const MEMORY_CHECK_MS = 50;
 
@@ -58,9 +61,11 @@ async function* execute(
   const changes = await openChangeSource(settings.directory);
   try {
     const blocks = await openBlockSource(settings.dataDir);
+    const share = slices.join();
     try {
-      yield* partsOf(historyQueries(interruptible({ changes, blocks }, signal)), query, context);
+      yield* partsOf(historyQueries(interruptible({ changes, blocks }, signal, share)), query, context);
     } finally {
+      share.leave();
       await blocks.close();
     }
   } finally {
