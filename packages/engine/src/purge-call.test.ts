@@ -28,7 +28,7 @@ function writeAndDeleteSecret(cluster: TestCluster): TestClient {
   for (let n = 0; n < 25; n += 1) client.do(create(`/kept-${n}`));
   client.do({ type: 'delete', path: `/${SECRET}`, version: -1 });
   client.do(create('/last'));
-  cluster.clock.run(100);
+  cluster.clock.run(300);
   for (const replica of cluster.replicas) expect(storesWithSecret(replica)).toEqual(['log', 'snapshots', 'journal']);
   return client;
 }

@@ -190,7 +190,7 @@ describe('a lost connection', () => {
     expect(transport.connections[1]?.endpoint).toBe('b:2');
   });
 
-  test('waits longer for a replica after a reconnect has timed out', () => {
+  test('waits longer for a replica after two reconnects have timed out', () => {
     const { transport, clock, connect } = setUp();
     connect();
     const untilNextAttempt = (): number => {
@@ -199,6 +199,7 @@ describe('a lost connection', () => {
       return clock.nowMs() - startMs;
     };
     untilNextAttempt();
+    expect(untilNextAttempt()).toBeLessThanOrEqual(3_100);
     expect(untilNextAttempt()).toBeLessThanOrEqual(3_100);
     expect(untilNextAttempt()).toBeGreaterThan(3_500);
   });

@@ -228,6 +228,8 @@ test('credentials are not logged, and the audit log has the first and the last b
     cluster.clock.until(() => done.mock.calls.length > 0);
   }
   cluster.clock.run(100);
+  // Let the journal flush its records to the store.
+  cluster.clock.run(300);
   const values = writes.mock.calls.flatMap(([batch]) => batch.flatMap((change) => ('value' in change ? [change.value] : [])));
   const logged = Buffer.concat(values).toString('latin1');
   expect(logged).toContain('/imported4');

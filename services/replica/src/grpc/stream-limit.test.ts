@@ -10,7 +10,7 @@ test('if one client holds most streams, others may exceed the limit by a tenth',
   const flood = acquire(limit, '10.0.0.1', 200);
   expect(flood).toHaveLength(100);
   expect(acquire(limit, '10.0.0.2', 200)).toHaveLength(10);
-  expect(logger.log.mock.calls).toEqual([['warn', limit.refusal, { mostStreams: 'ip:10.0.0.1' }]]);
+  expect(logger.log.mock.calls).toEqual([['warn', limit.refusal, { mostStreams: 'ip:10.0.0.1', suppressed: 0 }]]);
   flood.pop()?.();
   expect(acquire(limit, '10.0.0.1', 1)).toHaveLength(0);
   for (const release of flood) release();
