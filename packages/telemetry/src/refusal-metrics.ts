@@ -6,7 +6,7 @@ const reasons = {
   open_files: 'the open-file limit, at which HTTP ports close their oldest connection',
   tls_handshake: 'a failed handshake',
   tls_abandoned: 'an unfinished handshake, as from a TCP health check',
-  protocol: 'the wrong protocol',
+  protocol: 'the wrong protocol, or malformed HTTP',
   unavailable: 'no leader or client worker',
   auth_failed: 'a failed ZooKeeper login',
   session: 'a ZooKeeper session that cannot be opened or resumed',

@@ -45,14 +45,14 @@ export class EndpointRotation {
   }
 
   /**
-   * Returns the time limit for the next attempt. Attempts stay short while one could still prevent the session's suspension. After that,
-   * the limit is longer and jittered, because the cluster may be overloaded by reconnecting clients, and each retry adds to its load.
-   * `sessionTimeoutMs` is 0 if there is no session yet.
+   * Returns the time limit for the next attempt. Attempts stay short while a later one could prevent the session's expiry, or a hung
+   * minority could explain the timeouts. After that, the limit is longer and jittered, because the cluster may be overloaded by
+   * reconnecting clients, and each retry adds to its load. `sessionTimeoutMs` is 0 if there is no session yet.
    */
   attemptLimitMs(attemptTimeoutMs: number, sessionTimeoutMs: number): number {
-    const suspensionMs = (2 * sessionTimeoutMs) / 3;
-    if (this.timeouts < 2 || (this.timeouts + 1) * attemptTimeoutMs < suspensionMs) return attemptTimeoutMs;
-    const longestMs = Math.min(3 * attemptTimeoutMs, suspensionMs);
+    const { timeouts, endpoints } = this;
+    if (2 * timeouts < endpoints.length || (timeouts + 1) * attemptTimeoutMs < sessionTimeoutMs) return attemptTimeoutMs;
+    const longestMs = Math.min(3 * attemptTimeoutMs, (2 * sessionTimeoutMs) / 3);
     return Math.max(attemptTimeoutMs, Math.floor(longestMs * (0.75 + this.random.next() / 4)));
   }
 

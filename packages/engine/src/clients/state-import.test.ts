@@ -227,7 +227,6 @@ test('credentials are not logged, and the audit log has the first and the last b
     replica.engine?.importState(call, { runId: 1, sequence, sourceZxid: 9, changes, finish: sequence === 4 }, done);
     cluster.clock.until(() => done.mock.calls.length > 0);
   }
-  cluster.clock.run(100);
   // Let the journal flush its records to the store.
   cluster.clock.run(300);
   const values = writes.mock.calls.flatMap(([batch]) => batch.flatMap((change) => ('value' in change ? [change.value] : [])));
