@@ -10,7 +10,12 @@ const REQUIRED = { replica: '1', members: '1=127.0.0.1:7420,2=127.0.0.1:7421', '
  * Limits whose defaults a later version may relax. The test always sets them explicitly, so that a changed default does not fail the
  * comparison.
  */
-const RELAXABLE_LIMITS = { 'multi-max-parts': '10000', 'session-watches-max': '100000', 'zookeeper-buffer-max-bytes': '1048575' } as const;
+const RELAXABLE_LIMITS = {
+  'multi-max-parts': '10000',
+  'session-watches-max': '100000',
+  'zookeeper-buffer-max-bytes': '1048575',
+  'history-queries-max': '4',
+} as const;
 const SETTING_COUNTS: Readonly<Record<ReleasedCommit, number>> = { '8de901c': 65, '1326590': 84, a8e2c236: 114 };
 /** Values for settings that must be given together or that have constraints. */
 const VALUES: Readonly<Record<string, string>> = {
