@@ -28,7 +28,11 @@ const TABLES: Readonly<Record<string, TableSpec>> = {
   latency: {
     suite: 'throughput',
     only: '1x1',
-    columns: [...systems('latency p50', 'Grove', 'ZooKeeper', 'etcd'), over('ZooKeeper', 'latency p50')],
+    columns: [
+      ...systems('latency p50', 'Grove', 'ZooKeeper', 'etcd'),
+      over('ZooKeeper', 'latency p50'),
+      column('Server CPU, Grove / ZooKeeper', 'grove', 'server cpu / zookeeper'),
+    ],
   },
   unary: {
     suite: 'unary',
@@ -85,7 +89,15 @@ const TABLES: Readonly<Record<string, TableSpec>> = {
   failover: { suite: 'recovery', columns: systems('time to the next accepted write', 'Grove', 'ZooKeeper', 'etcd') },
   fleet: { suite: 'fleet' },
   locks: { suite: 'locks', columns: [column('Time', 'grove', 'time')] },
-  discovery: { suite: 'discovery', columns: [column('Time', 'grove', 'time')] },
+  discovery: {
+    suite: 'discovery',
+    columns: [column('Time', 'grove', 'time'), column('Server CPU', 'grove', 'server cpu'), column('Client CPU', 'grove', 'client cpu')],
+  },
+  'idle-cpu': {
+    suite: 'idle',
+    columns: [...systems('cpu of all servers', 'Grove', 'ZooKeeper', 'etcd'), over('etcd', 'cpu of all servers')],
+  },
+  'idle-memory': { suite: 'idle', columns: systems('memory per server', 'Grove', 'ZooKeeper', 'etcd') },
 };
 
 /** Replaces the text between each pair of `<!-- table: NAME -->` and `<!-- end -->` markers. @throws Error if a table has no results. */
