@@ -128,7 +128,7 @@ describe('overload', () => {
       if (client.ended?.code === ErrorCode.THROTTLEDOP) refused += 1;
       client.disconnect();
     }
-    // Abandoned opens fill the limit of 1,000. Of the attaches, only the first is forwarded; the others leave the queue with their clients.
+    // Abandoned opens fill the limit of 1,000. Only the first attach is forwarded; the others are cancelled on disconnect.
     expect(refused).toBe(1_003);
     testCluster.heal();
     testCluster.clock.run(1_000);

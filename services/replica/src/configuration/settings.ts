@@ -556,7 +556,7 @@ export const settingGroups = {
       16,
       1,
       1_000,
-      'Maximum number of concurrent history queries on this replica. Of the slots beyond 4, up to 12 serve only to bypass long queries.',
+      'Maximum number of concurrent history queries on this replica. If above 4, up to 12 slots are reserved for bypassing long queries.',
     ),
     'history-query-memory-bytes': number(
       0,
