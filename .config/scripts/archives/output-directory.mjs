@@ -5,7 +5,7 @@ import { readFile } from 'node:fs/promises';
 import { constants } from 'node:os';
 import { dirname, join, relative } from 'node:path';
 import { report, SetupError } from '../setup.mjs';
-import { interruption } from './run.mjs';
+import { interruption, throwIfInterrupted } from './run.mjs';
 
 /**
  * @param {string} file
@@ -33,7 +33,7 @@ export async function buildDirectory(target, build) {
     const files = readdirSync(output, { recursive: true }).filter((file) => statSync(join(output, file)).isFile());
     const sums = await Promise.all(files.sort().map(async (file) => `${await sha256(join(output, file))}  ${file}\n`));
     writeFileSync(join(output, 'SHA256SUMS'), sums.join(''));
-    interruption.throwIfAborted();
+    await throwIfInterrupted();
     if (existsSync(target)) renameSync(target, join(workDir, 'previous'));
     renameSync(output, target);
     for (const file of [...files, 'SHA256SUMS']) {

@@ -1,6 +1,7 @@
 /** Runs the commands of an archive or release build, and stops them if the build is interrupted. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { setImmediate as nextCheckPhase } from 'node:timers/promises';
 import { repositoryRoot, SetupError } from '../setup.mjs';
 
 const controller = new AbortController();
@@ -11,6 +12,17 @@ process.stderr.on('error', () => controller.abort('SIGPIPE'));
 export const interruption = controller.signal;
 
 /**
+ * Rejects if a termination signal has arrived, even if its handler has not run yet.
+ * @returns {Promise<void>}
+ */
+export async function throwIfInterrupted() {
+  // Handlers run at the end of the event loop's poll phase, and only two check phases are certain to enclose one.
+  await nextCheckPhase();
+  await nextCheckPhase();
+  interruption.throwIfAborted();
+}
+
+/**
  * Runs a command, and shows its standard error. Rejects if the command fails or the build is interrupted.
  * @param {string} command
  * @param {string[]} args
@@ -18,7 +30,7 @@ export const interruption = controller.signal;
  * @returns {Promise<void>}
  */
 export async function run(command, args, { cwd = repositoryRoot, env = {} } = {}) {
-  interruption.throwIfAborted();
+  await throwIfInterrupted();
   // The command gets its own process group, so that an interruption also stops the processes that it has started.
   const child = spawn(command, args, { cwd, env: { ...process.env, ...env }, stdio: ['ignore', 'ignore', 'inherit'], detached: true });
   const stop = () => child.pid !== undefined && process.kill(-child.pid, 'SIGKILL');

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
 import { buildDirectory } from '../archives/output-directory.mjs';
-import { interruption } from '../archives/run.mjs';
+import { throwIfInterrupted } from '../archives/run.mjs';
 import { ensureNodeVersion, report, repositoryRoot } from '../setup.mjs';
 import { checkCommit, exportCommit } from './commit.mjs';
 import { toolVersions } from './toolchain.mjs';
@@ -35,7 +35,7 @@ async function build(output, workDir, tag) {
   await exportCommit(commit, source);
   // The scripts work on the tree that contains them, so the exported copy sees no untracked file or stale compiler output.
   const { buildRelease } = await import(pathToFileURL(join(source, '.config', 'scripts', 'release', 'artifacts.mjs')).href);
-  interruption.throwIfAborted();
+  await throwIfInterrupted();
   await buildRelease(output, workDir, commit, tools);
 }
 
