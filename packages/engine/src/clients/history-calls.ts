@@ -4,6 +4,7 @@ import type { HistoryAccess, MembershipCall, Refusal, SessionResult } from '../a
 import type { Authenticator } from '../authentication/authenticator';
 import { QueryRights } from '../authentication/query-rights';
 import type { FairScheduler } from '../fairness/fair-scheduler';
+import { withSessionIdentities } from '../fairness/identity-name';
 import { RETRY_AFTER_MS } from '../reads/freshness';
 import type { UnaryCalls } from './unary-calls';
 
@@ -34,7 +35,7 @@ export function admitHistoryCall(
     done({ ok: false, code, message, retryAfterMs });
   };
   host.unary.resolveCaller(call, fail, (caller) => {
-    const identities = [...caller.identities, ...(host.tree().session(caller.sessionId)?.identities ?? [])];
+    const identities = withSessionIdentities(host.tree(), caller);
     const overRate = host.fairness.rateRefusal(identities);
     if (overRate !== null) {
       fail(ErrorCode.THROTTLEDOP, overRate, RETRY_AFTER_MS);

@@ -4,6 +4,7 @@ import { EntryKind, ErrorCode, OperationField, SessionResponseBuilder, visitSess
 import type { RequestView, SessionRequestVisitor } from '@grove/wire';
 import { isWrite } from '../admission/admission';
 import { withoutUnsetLimits } from '../admission/quota-limits';
+import { withSessionIdentities } from '../fairness/identity-name';
 import type { EntryOwner } from '../log/forwarder';
 import type { Caller, ClientSink, SessionStream, StreamOptions } from '../api';
 import type { SharedEvent } from '../watches/encoded-events';
@@ -164,9 +165,8 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
 
   /** Must be called when the session's identities may have changed. */
   onIdentities(): void {
-    const { sessionId, identities } = this.reader;
     this.login.onIdentities();
-    this.gate.setShare(this.host.fairness.shareOf([...identities, ...(this.host.tree().session(sessionId)?.identities ?? [])]));
+    this.gate.setShare(this.host.fairness.shareOf(withSessionIdentities(this.host.tree(), this.reader)));
   }
 
   // Methods that handle input from the client.

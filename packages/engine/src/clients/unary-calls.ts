@@ -10,6 +10,7 @@ import type { RequestMemory } from '../admission/request-memory';
 import type { SessionAdmission } from '../admission/session-admission';
 import type { FairScheduler } from '../fairness/fair-scheduler';
 import { slotsOf } from '../fairness/identity-share';
+import { withSessionIdentities } from '../fairness/identity-name';
 import type { IdentityShare } from '../fairness/identity-share';
 import type { SessionCounts } from '../fairness/session-counts';
 import type { Forwarder } from '../log/forwarder';
@@ -125,8 +126,9 @@ export class UnaryCalls {
       return;
     }
     const sinceZxid = requestId.length === 0 ? 0 : this.idempotent.onArrival(requestId);
-    this.resolveCaller(call, fail, ({ identities }) => {
-      const share = this.host.fairness.shareOf(call.isExempt === true ? [] : identities);
+    this.resolveCaller(call, fail, (caller) => {
+      const { identities } = caller;
+      const share = this.host.fairness.shareOf(call.isExempt === true ? [] : withSessionIdentities(this.host.tree(), caller));
       const writes = isWrite(field);
       // A call does not overtake waiting calls, except that a read need not wait for the write window.
       const mayStart = share.waitingCalls === 0 || (!writes && share.rate === Infinity);

@@ -201,12 +201,23 @@ describe('the rate limit', () => {
     expect(usageOf('ip:10.0.0.1')).toMatchObject({ rejected: 14 });
   });
 
-  test("applies to the identity of a history call's session", () => {
+  test.each([
+    ['a history query', 'x509:CN=ann', true, 15],
+    ['a Watch stream', 'x509:CN=ann', true, 15],
+    ['a unary call', 'x509:CN=ann', true, 11],
+    ['a Watch stream', 'ip:10.0.0.1', false, 14],
+  ])('charges %s with a session to %s (right secret: %s)', (kind, identity, hasSecret, rejected) => {
     const { cluster, open, usageOf } = setUp({ identityRateMax: 5 });
+    const { engine } = cluster.replica(1);
     const { sessionId, secret } = open({ ...FLOODER, identities: [...FLOODER.identities, 'x509:CN=ann'] });
-    const call = { sessionId, sessionSecret: secret, linearizable: false, minZxid: 0, caller: FLOODER };
-    for (let n = 0; n < 20; n++) cluster.replica(1).engine?.admitHistoryCall(call, () => undefined);
-    expect(usageOf('x509:CN=ann')).toMatchObject({ rejected: 15 });
+    const call = { sessionId, sessionSecret: hasSecret ? secret : new Uint8Array(16), linearizable: false, minZxid: 0, caller: FLOODER };
+    const watch = { ...call, path: '/a', recursive: false, startCursor: new Uint8Array(0), types: [] };
+    for (let n = 0; n < 20; n++) {
+      if (kind === 'a history query') engine?.admitHistoryCall(call, () => undefined);
+      else if (kind === 'a unary call') engine?.call({ ...call, operation: encodeOperation(GET) }, () => undefined);
+      else engine?.openWatch(watch, { send: () => undefined, backlogBytes: () => 0, end: () => undefined });
+    }
+    expect(usageOf(identity)).toMatchObject({ rejected });
   });
 
   test('applies to new sessions', () => {

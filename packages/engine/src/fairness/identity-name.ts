@@ -1,4 +1,5 @@
 import { decodeLogin, isLogin, parseOpenerMarker } from '@grove/tree';
+import type { ReadCaller, TreeApi } from '@grove/tree';
 import { SUPER_IDENTITY } from '../authentication/caller';
 
 /**
@@ -19,6 +20,12 @@ export function identityName(identities: readonly string[]): string {
   if (rank < USER_RANK) return name;
   const opener = parseOpenerMarker(name);
   return opener === null ? (decodeLogin(name).identities[0] ?? '') : `user:${opener.name}`;
+}
+
+/** Returns a caller's own identities, followed by those of its session. The session's secret must have been verified. */
+export function withSessionIdentities(tree: Pick<TreeApi, 'session'>, { sessionId, identities }: ReadCaller): readonly string[] {
+  const session = sessionId === 0 ? undefined : tree.session(sessionId);
+  return session === undefined ? identities : [...identities, ...session.identities];
 }
 
 const USER_RANK = 4;

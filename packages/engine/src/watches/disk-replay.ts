@@ -2,7 +2,7 @@ import type { HistoryApi, ReadCaller, TreeApi } from '@grove/tree';
 import { ByteWriter, ErrorCode, END_OF_ZXID } from '@grove/wire';
 import type { ChangePosition, MissedEventsEnd, MissedEventsPort, MissedEventsRead, MissedWatch } from '../api';
 import { QueryRights } from '../authentication/query-rights';
-import { identityName } from '../fairness/identity-name';
+import { identityName, withSessionIdentities } from '../fairness/identity-name';
 
 /** The number of reads in a row that may fail for a temporary reason, such as a crash of the process that runs them. */
 const FAILURES_MAX = 3;
@@ -76,9 +76,8 @@ export class DiskReplay {
     this.cancel();
     const { client } = this;
     let rights: QueryRights | null = null;
-    const { sessionId, identities } = client.reader;
     this.read = this.port.read({
-      identity: identityName([...(this.tree().session(sessionId)?.identities ?? []), ...identities]),
+      identity: identityName(withSessionIdentities(this.tree(), client.reader)),
       begin: () => {
         rights = new QueryRights(this.tree(), client.reader);
         return { watches: client.onRead(), after: this.position, view: rights.view };

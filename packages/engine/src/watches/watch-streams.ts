@@ -4,7 +4,7 @@ import { ByteWriter, ErrorCode, END_OF_ZXID, decodeCursor, encodeCursor } from '
 import type { CallerResult } from '../authentication/caller';
 import type { Authenticator } from '../authentication/authenticator';
 import type { MissedEventsPort, MissedWatch, WatchCall, WatchSink } from '../api';
-import { identityName } from '../fairness/identity-name';
+import { identityName, withSessionIdentities } from '../fairness/identity-name';
 import { FRESH_WAIT_MS, NOT_FRESH, RETRY_AFTER_MS } from '../reads/freshness';
 import type { ReadBarrier } from '../reads/read-barrier';
 import { DiskReplay, eventsField, isInMemory, isOnDisk, isOnOwnDisk } from './disk-replay';
@@ -144,13 +144,15 @@ export class WatchStreams {
     const nowMs = this.host.nowMs();
     const requestedValues =
       (call.withData === true ? RequestedValues.data : 0) | (call.withPreviousData === true ? RequestedValues.previousData : 0);
-    const identities = authResult.ok ? authResult.identities : [];
+    const reader = { sessionId: call.sessionId ?? 0, identities: authResult.ok ? authResult.identities : [] };
+    // Without the secret, a caller could use up the limits of another session's identity.
+    const identities = this.hasSessionSecret(call) ? withSessionIdentities(this.host.tree(), reader) : reader.identities;
     const stream: Stream = {
       bytes: STREAM_BYTES + textBytes(call.path) + call.startCursor.length + (call.sessionSecret?.length ?? 0),
       call,
       sink,
       authResult,
-      reader: { sessionId: call.sessionId ?? 0, identities },
+      reader,
       identity: identityName(identities) || identityName(call.opener?.identities ?? []),
       requestedValues,
       position: -1,
@@ -222,6 +224,10 @@ export class WatchStreams {
     return false;
   }
 
+  private hasSessionSecret({ sessionId = 0, sessionSecret = new Uint8Array(0) }: WatchCall): boolean {
+    return sessionId !== 0 && this.host.tree().sessionSecretMatches(sessionId, this.host.hashSecret(sessionSecret));
+  }
+
   private start(stream: Stream, nowMs: number): void {
     const tree = this.host.tree();
     if (requiredZxidOf(stream.call) > tree.appliedZxid) {
@@ -232,8 +238,7 @@ export class WatchStreams {
       );
       return;
     }
-    const { sessionId = 0, sessionSecret = new Uint8Array(0) } = stream.call;
-    if (sessionId !== 0 && !tree.sessionSecretMatches(sessionId, this.host.hashSecret(sessionSecret))) {
+    if (stream.reader.sessionId !== 0 && !this.hasSessionSecret(stream.call)) {
       this.fail(stream, ErrorCode.SESSIONEXPIRED, 'session not found, or wrong session secret');
       return;
     }
