@@ -84,12 +84,13 @@ export function checkKnownOptions(options: object, types: OptionTypes): void {
 const EDITED_NAME_LENGTH_MIN = 5;
 
 /**
- * Returns true if `key` differs from `name` only by letter case, snake case, a missing `Ms` suffix, or one wrong, missing or extra letter.
+ * Returns true if `key` differs from `name` only by letter case, snake case, a missing `Ms` suffix, a prefix that marks a condition, or one
+ * wrong, missing or extra letter.
  */
 function isMisspelling(key: string, name: string): boolean {
   const normalizedKey = key.toLowerCase().replaceAll('_', '');
   const known = name.toLowerCase();
-  if (normalizedKey === known || `${normalizedKey}ms` === known) return true;
+  if (normalizedKey.replace(/^(expected|if)/, '') === known || normalizedKey === known || `${normalizedKey}ms` === known) return true;
   if (known.length < EDITED_NAME_LENGTH_MIN) return false;
   let at = 0;
   while (at < known.length && normalizedKey[at] === known[at]) at++;

@@ -25,6 +25,8 @@ const listener = (): void => undefined;
 test.each<[string, unknown[], string]>([
   ['setData', ['/a', 'new', 7], 'options must be an object'],
   ['setData', ['/a', 'new', { Version: 7 }], 'did you mean version'],
+  ['setData', ['/a', 'new', { expectedVersion: 7 }], 'did you mean version'],
+  ['delete', ['/a', { ifVersion: 7 }], 'did you mean version'],
   ['setData', ['/a', 'new', { version: NaN }], 'version must be'],
   ['setData', ['/a', 'new', { version: 2 ** 32 }], 'version must be'],
   ['delete', ['/a', 7], 'options must be an object'],
