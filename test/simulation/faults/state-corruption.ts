@@ -159,7 +159,8 @@ export class StateCorruption {
     const process = divergence.processOf(replica.id);
     const tree = process === undefined ? null : treeOf(process.engine);
     const wrong = replicas.filter(({ id }) => divergence.isWrong(id));
-    if (process === undefined || tree === null || wrong.includes(replica) || divergence.hasStoredWrongState) return;
+    // The tree of a process that has ended no longer counts as wrong, but may still hold invalid references.
+    if (process === undefined || tree === null || process.wrongTree === tree || divergence.hasStoredWrongState) return;
     if (2 * (wrong.length + 1) >= replicas.length) return;
     // Favour the states that a replica cannot find by itself, because they last long enough to meet other faults.
     const exposing = context.plan.planted === null ? undefined : EXPOSING_PARTS[context.plan.planted];
