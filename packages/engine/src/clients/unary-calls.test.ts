@@ -40,7 +40,7 @@ function setUp(sessions: { sessionSecretMatches?: () => boolean; session?: () =>
     requestIds: { forgottenZxid: 0, zxidOf: () => null },
     callers: { policy: null, principalOf: () => ({ isAdmitted: true, expiresAtMs: Infinity }) },
     sessionSecretMatches: () => true,
-    session: () => ({}),
+    session: () => ({ identities: [] }),
     read: (_buffer: Uint8Array, _start: number, _end: number, out: { code: number; answer: Uint8Array }, caller?: ReadCaller) => {
       reads.push(caller);
       out.answer = new Uint8Array(0);
