@@ -46,6 +46,9 @@ export function isDate(value: unknown): value is Date {
   return Object.prototype.toString.call(value) === '[object Date]';
 }
 
+/** Likely guesses for `version`. If one were ignored, the write would be unconditional. */
+const VERSION_SYNONYM = /^(expected|if|acl|expected_?acl)_?version$/i;
+
 /** Returns true for an array, a promise, an AbortSignal or a Date. */
 function isOtherArgument(value: object): boolean {
   return Array.isArray(value) || 'then' in value || 'aborted' in value || ('getTime' in value && isDate(value));
@@ -65,6 +68,8 @@ export function checkOptions(options: unknown, types: OptionTypes): void {
     if (value === undefined || value === null) continue;
     const type = types[key];
     if (type === undefined) {
+      if ('version' in types && VERSION_SYNONYM.test(key) && ((options as { version?: unknown }).version ?? null) === null)
+        throw new TypeError(`unknown option ${key}; did you mean version?`);
       const intended = Object.keys(types).find((name) => !(name in options) && isMisspelling(key, name));
       if (intended !== undefined) throw new TypeError(`unknown option ${key}; did you mean ${intended}?`);
     } else if (!type.accepts(value)) throw new TypeError(`${key} must be ${type.expected}`);
@@ -84,13 +89,12 @@ export function checkKnownOptions(options: object, types: OptionTypes): void {
 const EDITED_NAME_LENGTH_MIN = 5;
 
 /**
- * Returns true if `key` differs from `name` only by letter case, snake case, a missing `Ms` suffix, a prefix that marks a condition, or one
- * wrong, missing or extra letter.
+ * Returns true if `key` differs from `name` only by letter case, snake case, a missing `Ms` suffix, or one wrong, missing or extra letter.
  */
 function isMisspelling(key: string, name: string): boolean {
   const normalizedKey = key.toLowerCase().replaceAll('_', '');
   const known = name.toLowerCase();
-  if (normalizedKey.replace(/^(expected|if)/, '') === known || normalizedKey === known || `${normalizedKey}ms` === known) return true;
+  if (normalizedKey === known || `${normalizedKey}ms` === known) return true;
   if (known.length < EDITED_NAME_LENGTH_MIN) return false;
   let at = 0;
   while (at < known.length && normalizedKey[at] === known[at]) at++;
