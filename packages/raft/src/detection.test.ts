@@ -232,9 +232,52 @@ describe('a hung disk', () => {
     cluster.hungDisks.add(1);
     cluster.propose('x', 1);
     cluster.lose = () => true;
-    cluster.advance(420);
+    cluster.advance(550);
     expect(old.raft.role).not.toBe('leader');
     expect(old.notes.join()).not.toContain('transferring leadership');
+  });
+
+  describe.each([
+    ['all disks are equally slow', (cluster: TestCluster) => [2, 3].forEach((id) => cluster.hungDisks.add(id))],
+    ['a follower is down', (cluster: TestCluster) => cluster.crash(3)],
+  ])('if %s', (_, weakenFollowers) => {
+    const stalledFor = (ms: number): TestCluster => {
+      const cluster = new TestCluster();
+      cluster.elect(1);
+      cluster.advance(500);
+      weakenFollowers(cluster);
+      cluster.hungDisks.add(1);
+      cluster.propose('x', 1);
+      cluster.advance(ms);
+      return cluster;
+    };
+
+    it('causes no election if it recovers soon', () => {
+      const cluster = stalledFor(1_700);
+      cluster.hungDisks.clear();
+      for (const id of cluster.replicas.keys()) cluster.sync(id);
+      cluster.advance(100);
+      expect(cluster.leaders.map((leader) => [leader.id, leader.raft.term, leader.appliedBodies])).toEqual([[1, 1, ['x']]]);
+    });
+
+    it('S24 deposes the leader after three more election timeouts', () => {
+      expect(stalledFor(1_760).at(1).notes.join()).toContain('disk stalled for 1750 ms');
+    });
+  });
+
+  it('deposes the leader as soon as equally slow followers overtake it', () => {
+    const cluster = new TestCluster();
+    cluster.elect(1);
+    for (const id of [1, 2, 3]) cluster.hungDisks.add(id);
+    cluster.propose('x', 1);
+    cluster.advance(800);
+    for (const id of [2, 3]) {
+      cluster.hungDisks.delete(id);
+      cluster.sync(id);
+    }
+    cluster.advance(100);
+    expect(cluster.at(1).raft.role).not.toBe('leader');
+    expect(cluster.leader.appliedBodies).toEqual(['x']);
   });
 
   it('S24 does not block commits if it occurs on a follower', () => {
@@ -263,7 +306,7 @@ describe('a hung disk', () => {
   it('allows a large write more time, but still deposes the leader within a second', () => {
     const cluster = new TestCluster();
     cluster.elect(1);
-    for (const id of [1, 2, 3]) cluster.hungDisks.add(id);
+    cluster.hungDisks.add(1);
     cluster.input(1, { type: 'propose', count: 1, body: new Uint8Array(5 * 1024 * 1024) });
     cluster.advance(500);
     expect(cluster.at(1).raft.role).toBe('leader');
@@ -274,7 +317,7 @@ describe('a hung disk', () => {
   it('is not suspected because the event loop paused during a large write', () => {
     const cluster = new TestCluster();
     cluster.elect(1);
-    for (const id of [1, 2, 3]) cluster.hungDisks.add(id);
+    cluster.hungDisks.add(1);
     cluster.input(1, { type: 'propose', count: 1, body: new Uint8Array(5 * 1024 * 1024) });
     for (let pause = 0; pause < 4; pause++) {
       cluster.nowMs += 250;

@@ -14,7 +14,7 @@ import { retransmitIfDue, onAppendReply, onBlocksLoaded, releaseBlocks, replicat
 import type { LogDistances } from './skipped-ranges';
 import { onChunkStored, onSnapshotChunk, onSnapshotInstalled } from './snapshot-receive';
 import { onChunkLoaded, onSnapshotChunkReply } from './snapshot-send';
-import { checkDisk, driveTransfer, handOver, requestSuccessor, transferLeadership } from './transfer';
+import { checkDisk, diskDeadlineMs, driveTransfer, handOver, requestSuccessor, transferLeadership } from './transfer';
 import type {
   BlockSealer,
   ClusterConfig,
@@ -71,10 +71,7 @@ export class Raft {
     if (leading !== null) {
       let due = leading.heartbeatDueMs;
       if (leading.transfer !== null) due = Math.min(due, leading.transfer.deadlineMs);
-      if (core.persists.count > 0 && !core.isSoleVoter) {
-        due = Math.min(due, Math.max(core.diskStallsAtMs, core.timeoutsSuspendedUntilMs));
-      }
-      return due;
+      return Math.min(due, Math.max(diskDeadlineMs(core), core.timeoutsSuspendedUntilMs));
     }
     let due = core.canCampaign ? core.electionDeadlineMs : Infinity;
     if (core.followerReads.hasOutstanding) due = Math.min(due, core.followerReads.sentMs + core.options.electionTimeoutMsMin);

@@ -1,6 +1,9 @@
 import type { Core, LeaderState } from './core';
 import type { ReplicaId } from './types';
 
+/** Extra time for a leader's stalled disk if the followers are no further ahead, in maximum election timeouts. */
+const SHARED_STALL_TIMEOUTS = 3;
+
 /**
  * Starts a leadership transfer (Raft §3.10): the leader stops accepting proposals, waits until the target has caught up, and then asks the
  * target to start an election immediately.
@@ -49,11 +52,22 @@ export function handOver(core: Core, reason: string): void {
 }
 
 /**
+ * Returns the time at which the leader gives up because of its disk. If the followers commit without that disk, a successor will do better.
+ * Otherwise, they are down or equally slow, and an election would probably only add to the delay. The leader still gives up later, because a
+ * follower may be waiting for blocks that it cannot read.
+ */
+export function diskDeadlineMs(core: Core): number {
+  if (core.persists.count === 0 || core.isSoleVoter) return Infinity;
+  const areFollowersAhead = core.commitIndex > core.persists.durableIndex;
+  return core.diskStallsAtMs + (areFollowersAhead ? 0 : SHARED_STALL_TIMEOUTS * core.options.electionTimeoutMsMax);
+}
+
+/**
  * Gives up leadership if the disk is stalled. A leader with a stalled disk cannot persist anything, yet its heartbeats would prevent a new
  * election. A sole voter remains the leader because no replica could replace it.
  */
 export function checkDisk(core: Core): void {
-  if (core.leading === null || core.isSoleVoter || !core.diskStalled) return;
+  if (core.leading === null || core.nowMs < diskDeadlineMs(core)) return;
   handOver(core, `disk stalled for ${Math.round(core.nowMs - core.persists.progressMs)} ms`);
 }
 

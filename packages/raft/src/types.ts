@@ -290,7 +290,7 @@ export interface RaftOptions {
   readonly electionTimeoutMsMax: number;
   /** Upper bound of the random delay before each pre-vote after the connection to the leader has been reset. */
   readonly quickElectionDelayMsMax: number;
-  /** A leader whose disk makes no progress for this long gives up leadership. */
+  /** A leader whose disk makes no progress for this long gives up leadership, later if its followers are no further ahead. */
   readonly persistStallMs: number;
   /** Maximum unacknowledged bytes per follower. */
   readonly appendWindowBytes: number;

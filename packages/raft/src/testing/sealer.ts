@@ -25,7 +25,7 @@ export function textBytes(text: string): Uint8Array {
   return Uint8Array.from(text, (letter) => letter.charCodeAt(0) & 255);
 }
 
-/** Returns the body of a `testSealer` block as text. */
+/** Returns the body of a `testSealer` block as text, up to 64 KiB of it. */
 export function bodyText(block: Block): string {
-  return String.fromCharCode(...block.bytes.subarray(16));
+  return String.fromCharCode(...block.bytes.subarray(16, 16 + 65_536));
 }
