@@ -537,12 +537,12 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
     // same frame.
     if (this.builder.byteLength >= FRAME_BYTES_MAX && (zxid !== this.eventZxid || ordinal !== this.eventOrdinal)) this.flush();
     if (!this.isServed) return;
-    const isLast = this.builder.byteLength + event.valueBytes + 3 * event.path.length + EVENT_BYTES_MAX >= FRAME_BYTES_MAX;
-    const encoded = event.encoded(inParts || isLast || this.hasEventCursors);
-    this.builder.encodedEvent(encoded);
+    const bytesBefore = this.builder.byteLength;
+    const isLast = bytesBefore + event.valueBytes + 3 * event.path.length + EVENT_BYTES_MAX >= FRAME_BYTES_MAX;
+    event.appendTo(this.builder, inParts || isLast || this.hasEventCursors);
     this.eventZxid = zxid;
     this.eventOrdinal = ordinal;
-    this.host.markEvent(this, encoded.length);
+    this.host.markEvent(this, this.builder.byteLength - bytesBefore);
   }
 
   /** Notifies the client that all events up to `zxid` have been sent. */

@@ -1,6 +1,8 @@
-import { POLICY_ACL, POLICY_PATH, encodePolicy, rightNames } from '@grove/wire';
+import type { ChangeRecord } from '@grove/tree';
+import { POLICY_ACL, SessionResponseBuilder, POLICY_PATH, encodePolicy, rightNames } from '@grove/wire';
 import type { AccessRule } from '@grove/wire';
 import { TestClient, TestCluster, create } from '../testing/test-cluster';
+import { SharedEvent } from './encoded-events';
 
 test('the recipients of one change each get only the values that they requested and may read', () => {
   const cluster = new TestCluster(3, { superuserX509: 'CN=root' });
@@ -27,4 +29,18 @@ test('the recipients of one change each get only the values that they requested 
   cluster.untilConverged();
   expect(watchers.map(({ details }) => details[0]?.data?.length)).toEqual([3, undefined, 3, undefined]);
   expect(watchers.slice(0, 3).map(({ details }) => details.at(-1)?.stat?.numChildren)).toEqual([1, undefined, 0]);
+});
+
+test.each([
+  [100, 1],
+  [1024 * 1024, 0],
+])('appending an event with values of %i bytes to a frame makes %i shared copies, and encodes the same bytes', (bytes, copies) => {
+  const details = { data: new Uint8Array(bytes).fill(1), previousData: new Uint8Array(bytes).fill(2) };
+  const event = new SharedEvent({ zxid: 7, ordinal: 1 } as ChangeRecord, 3, '/a', details);
+  const encoded = jest.spyOn(event, 'encoded');
+  const [appended, expected] = [new SessionResponseBuilder(), new SessionResponseBuilder()];
+  event.appendTo(appended, true);
+  expect(encoded).toHaveBeenCalledTimes(copies);
+  expected.encodedEvent(event.encoded(true));
+  expect(Buffer.compare(appended.take(), expected.take())).toBe(0);
 });

@@ -1,10 +1,13 @@
 import type { ChangeRecord, EventTypeNumber, ReadCaller, TreeApi } from '@grove/tree';
 import { ByteWriter, encodeCursor, pooledCopy, writeWatchEvent } from '@grove/wire';
-import type { EncodedEventDetails } from '@grove/wire';
+import type { EncodedEventDetails, SessionResponseBuilder } from '@grove/wire';
 import { detailsBytes } from './event-details';
 import { visibleDetails } from './event-visibility';
 
-const writer = new ByteWriter(256);
+/** Larger values go straight into each recipient's frame, because a shared copy would block the event loop for longer than it saves. */
+const SHARED_VALUE_BYTES_MAX = 256 * 1024;
+
+const scratch = new ByteWriter(256);
 
 /** A watch event that is encoded once for all of its recipients. They must copy the bytes to keep them. */
 export class SharedEvent {
@@ -22,16 +25,30 @@ export class SharedEvent {
     this.valueBytes = detailsBytes(details);
   }
 
-  /** Returns the event as a WatchEvent message. */
-  encoded(hasCursor: boolean): Uint8Array {
-    if (!hasCursor) return (this.withoutCursor ??= this.encode(this.details));
-    return (this.withCursor ??= this.encode({ ...this.details, cursor: encodeCursor(this.change.zxid, this.change.ordinal) }));
+  appendTo(frame: SessionResponseBuilder, hasCursor: boolean): void {
+    if (this.isLarge) frame.event(this.type, this.path, this.change.zxid, this.detailsWith(hasCursor));
+    else frame.encodedEvent(this.encoded(hasCursor));
   }
 
-  private encode(details: EncodedEventDetails | undefined): Uint8Array {
+  /** Returns the event as a WatchEvent message. */
+  encoded(hasCursor: boolean): Uint8Array {
+    return hasCursor ? (this.withCursor ??= this.encode(true)) : (this.withoutCursor ??= this.encode(false));
+  }
+
+  private get isLarge(): boolean {
+    return this.valueBytes > SHARED_VALUE_BYTES_MAX;
+  }
+
+  private detailsWith(hasCursor: boolean): EncodedEventDetails | undefined {
+    return hasCursor ? { ...this.details, cursor: encodeCursor(this.change.zxid, this.change.ordinal) } : this.details;
+  }
+
+  private encode(hasCursor: boolean): Uint8Array {
+    // The scratch buffer never shrinks, so a large event gets a buffer of its own.
+    const writer = this.isLarge ? new ByteWriter() : scratch;
     writer.reset();
-    writeWatchEvent(writer, this.type, this.path, this.change.zxid, details);
-    return pooledCopy(writer.view());
+    writeWatchEvent(writer, this.type, this.path, this.change.zxid, this.detailsWith(hasCursor));
+    return this.isLarge ? writer.view() : pooledCopy(writer.view());
   }
 }
 

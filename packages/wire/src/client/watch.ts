@@ -101,6 +101,8 @@ export function writeWatchEvent(writer: ByteWriter, type: number, path: string, 
   writer.integerField(3, zxid);
   if (details === undefined) return;
   if (details.cursor !== undefined) writer.bytesField(4, details.cursor);
+  // If the buffer grew once for each value, the first value would be copied twice.
+  if (details.previousData !== undefined) writer.reserve((details.data?.length ?? 0) + details.previousData.length);
   // Write the data field even if it is empty, so that the client can distinguish empty data from data that was not requested.
   if (details.data !== undefined) presentBytes(writer, 5, details.data);
   if (details.stat !== undefined) presentBytes(writer, 6, details.stat);
