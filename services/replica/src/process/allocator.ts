@@ -9,11 +9,12 @@ const M_MMAP_THRESHOLD = -3;
 
 /**
  * Blocks of at least `mapBytes` are mapped and unmapped individually, and an arena keeps up to `trimBytes` of free memory at its top. The
- * idle values are glibc's initial ones. By itself, glibc raises both after a large block is freed, and never lowers them again.
+ * idle values are glibc's initial ones, and the busy values are its highest. By itself, glibc raises both after a large block is freed, and
+ * never lowers them again.
  */
 const THRESHOLDS = {
   idle: { mapBytes: 128 * KIB, trimBytes: 128 * KIB },
-  busy: { mapBytes: 16 * MIB, trimBytes: 32 * MIB },
+  busy: { mapBytes: 32 * MIB, trimBytes: 64 * MIB },
 } as const;
 
 export type Activity = keyof typeof THRESHOLDS;
