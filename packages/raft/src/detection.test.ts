@@ -231,9 +231,10 @@ describe('a hung disk', () => {
     cluster.advance(500);
     cluster.hungDisks.add(1);
     cluster.propose('x', 1);
+    cluster.settle();
     cluster.lose = () => true;
-    cluster.advance(550);
-    expect(old.raft.role).not.toBe('leader');
+    cluster.advance(420);
+    expect(old.notes.join()).toContain('stepped down: disk stalled for 400 ms');
     expect(old.notes.join()).not.toContain('transferring leadership');
   });
 
@@ -253,16 +254,26 @@ describe('a hung disk', () => {
     };
 
     it('causes no election if it recovers soon', () => {
-      const cluster = stalledFor(1_700);
+      const cluster = stalledFor(750);
       cluster.hungDisks.clear();
       for (const id of cluster.replicas.keys()) cluster.sync(id);
       cluster.advance(100);
       expect(cluster.leaders.map((leader) => [leader.id, leader.raft.term, leader.appliedBodies])).toEqual([[1, 1, ['x']]]);
     });
 
-    it('S24 deposes the leader after three more election timeouts', () => {
-      expect(stalledFor(1_760).at(1).notes.join()).toContain('disk stalled for 1750 ms');
+    it('S24 deposes the leader after twice the stall limit', () => {
+      expect(stalledFor(810).at(1).notes.join()).toContain('disk stalled for 800 ms');
     });
+  });
+
+  it('P10 is replaced within a second if the leader is also cut off from one follower', () => {
+    const cluster = new TestCluster();
+    cluster.elect(1);
+    cluster.hungDisks.add(1);
+    cluster.lose = ({ from, to }) => [from, to].includes(1) && [from, to].includes(3);
+    cluster.propose('x', 1);
+    cluster.advance(900);
+    expect([cluster.leader.id, cluster.leader.appliedBodies]).toEqual([2, ['x']]);
   });
 
   it('deposes the leader as soon as equally slow followers overtake it', () => {
@@ -270,7 +281,7 @@ describe('a hung disk', () => {
     cluster.elect(1);
     for (const id of [1, 2, 3]) cluster.hungDisks.add(id);
     cluster.propose('x', 1);
-    cluster.advance(800);
+    cluster.advance(500);
     for (const id of [2, 3]) {
       cluster.hungDisks.delete(id);
       cluster.sync(id);

@@ -1,9 +1,6 @@
 import type { Core, LeaderState } from './core';
 import type { ReplicaId } from './types';
 
-/** Extra time for a leader's stalled disk if the followers are no further ahead, in maximum election timeouts. */
-const SHARED_STALL_TIMEOUTS = 3;
-
 /**
  * Starts a leadership transfer (Raft §3.10): the leader stops accepting proposals, waits until the target has caught up, and then asks the
  * target to start an election immediately.
@@ -53,13 +50,13 @@ export function handOver(core: Core, reason: string): void {
 
 /**
  * Returns the time at which the leader gives up because of its disk. If the followers commit without that disk, a successor will do better.
- * Otherwise, they are down or equally slow, and an election would probably only add to the delay. The leader still gives up later, because a
- * follower may be waiting for blocks that it cannot read.
+ * Otherwise, they are probably down or equally slow, so the limit doubles. It cannot be lifted, because a healthy follower may be cut off
+ * from the leader, or may need blocks that the leader cannot read.
  */
 export function diskDeadlineMs(core: Core): number {
-  if (core.persists.count === 0 || core.isSoleVoter) return Infinity;
-  const areFollowersAhead = core.commitIndex > core.persists.durableIndex;
-  return core.diskStallsAtMs + (areFollowersAhead ? 0 : SHARED_STALL_TIMEOUTS * core.options.electionTimeoutMsMax);
+  const { persists, diskStallsAtMs } = core;
+  if (persists.count === 0 || core.isSoleVoter) return Infinity;
+  return core.commitIndex > persists.durableIndex ? diskStallsAtMs : diskStallsAtMs + (diskStallsAtMs - persists.progressMs);
 }
 
 /**

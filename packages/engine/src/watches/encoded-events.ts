@@ -9,7 +9,7 @@ const SHARED_VALUE_BYTES_MAX = 256 * 1024;
 
 const scratch = new ByteWriter(256);
 
-/** A watch event that is encoded once for all of its recipients. They must copy the bytes to keep them. */
+/** A watch event that its recipients share, with its encoding unless it is large. They must copy the bytes to keep them. */
 export class SharedEvent {
   /** The size of the event's values, in bytes. */
   readonly valueBytes: number;
