@@ -1,4 +1,4 @@
-import { ErrorCode } from '@grove/wire';
+import { ErrorCode, Right } from '@grove/wire';
 import { plain, sequential } from '../workload';
 import { check } from './check';
 import { History, type EventType, type Line, type Operation, type Outcome } from './history';
@@ -287,5 +287,22 @@ test.each([
   script.call(3, take('b'));
   script.state(2, 'EXPIRED').state(3, 'EXPIRED');
   script.change(20, 'deleted', '/r').change(20, 'created', '/taken', 'b').done(1, read('/taken'), 20, { data });
+  expect(script.broken).toEqual(broken);
+});
+
+test.each([
+  ['grants', 0, Right.write, []],
+  ['revokes', Right.write, 0, ['changes']],
+] as const)('an observed write follows an unanswered ACL change of its session that %s the permission', (_, before, after, broken) => {
+  const setAcl = (rights: number): Operation => ({
+    type: 'setAcl',
+    path: '/r',
+    acl: [{ rights: Right.read + Right.admin + rights, identity: { scheme: 'world', id: 'anyone' } }],
+    aversion: null,
+  });
+  const script = new Script().withRoot().done(1, setAcl(before), 11);
+  const unanswered = [script.call(1, setAcl(after)), script.call(1, set('/r', 'new'))];
+  script.change(13, 'dataChanged', '/r', 'new').state(1, 'EXPIRED');
+  for (const id of unanswered) script.answer(1, id, 0, {}, ErrorCode.OUTCOMEUNKNOWN);
   expect(script.broken).toEqual(broken);
 });

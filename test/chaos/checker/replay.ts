@@ -146,11 +146,9 @@ class Replay {
    * end of a session, or the expiry of container and TTL znodes.
    */
   private applyUnanswered(zxid: number, observed: readonly ObservedChange[]): void {
-    const call = this.unknown.take(observed, (client) => !this.sessionEnds.has(this.sessionOf.get(client) ?? 0));
-    if (call !== null) {
-      this.model.apply(call.operation as Exclude<Write, { type: 'close' }>, zxid, this.callerOf(call));
-      return;
-    }
+    const calls = this.unknown.take(observed, (client) => !this.sessionEnds.has(this.sessionOf.get(client) ?? 0));
+    for (const call of calls) this.model.apply(call.operation as Exclude<Write, { type: 'close' }>, zxid, this.callerOf(call));
+    if (calls.length > 0) return;
     const [first] = observed;
     if (first === undefined || observed.some(({ event }) => event !== 'deleted')) {
       this.report('changes', `unexplained changes at zxid ${zxid}: ${observed.map(show).join(', ')}`);

@@ -28,18 +28,18 @@ export class UnknownWrites {
     }
   }
 
-  /** Removes and returns the write that caused the observed changes. Returns null if no unanswered write matches them. */
-  take(observed: readonly ObservedChange[], isAlive: (client: number) => boolean): Call | null {
+  /**
+   * Removes and returns the write that caused the observed changes, or nothing if no unanswered write matches them. The session's earlier
+   * ACL changes come first: they cause no event, but must have been applied before that write.
+   */
+  take(observed: readonly ObservedChange[], isAlive: (client: number) => boolean): Call[] {
     const seen = observed[0]?.position ?? 0;
     for (const { client, calls } of this.inOrder) {
       if (!isAlive(client)) continue;
       const at = calls.findIndex((call) => call.position < seen && hasEffect(call, observed));
-      const call = calls[at];
-      if (call === undefined) continue;
-      calls.splice(0, at + 1);
-      return call;
+      if (at >= 0) return calls.splice(0, at + 1).filter(({ operation }, n) => n === at || operation.type === 'setAcl');
     }
-    return null;
+    return [];
   }
 }
 
