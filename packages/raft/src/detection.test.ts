@@ -325,6 +325,17 @@ describe('a hung disk', () => {
     expect(cluster.at(1).raft.role).not.toBe('leader');
   });
 
+  it('doubles the time for a large write if all disks are equally slow', () => {
+    const cluster = new TestCluster();
+    cluster.elect(1);
+    for (const id of [1, 2, 3]) cluster.hungDisks.add(id);
+    cluster.input(1, { type: 'propose', count: 1, body: new Uint8Array(5 * 1024 * 1024) });
+    cluster.advance(1_100);
+    expect(cluster.at(1).raft.role).toBe('leader');
+    cluster.advance(30);
+    expect(cluster.at(1).notes.join()).toContain('disk stalled for 1120 ms');
+  });
+
   it('is not suspected because the event loop paused during a large write', () => {
     const cluster = new TestCluster();
     cluster.elect(1);

@@ -4,11 +4,12 @@ import { openAllocator } from './allocator';
 
 const hasGlibc = 'glibcVersionRuntime' in (process.report.getReport() as { header: object }).header;
 
-/** Frees 20 MiB of buffers while busy, and prints how many MiB a trim then returns. */
+/** Frees 20 MiB in buffers of the given size while busy, and prints how many MiB a trim then returns. */
 const SCRIPT = `
   const allocator = require(process.argv[1]).openAllocator({});
   allocator.tune('busy');
-  Array.from({ length: 20 }, () => Buffer.alloc(1 << 20, 1)).length = 0;
+  const mib = Number(process.argv[2]);
+  Array.from({ length: 20 / mib }, () => Buffer.alloc(mib << 20, 1)).length = 0;
   gc();
   gc();
   const before = process.memoryUsage.rss();
@@ -16,9 +17,11 @@ const SCRIPT = `
   console.log(String((before - process.memoryUsage.rss()) >> 20));
 `;
 
-(hasGlibc ? test : test.skip)('keeps freed memory while busy, until it is trimmed (needs glibc)', () => {
+(hasGlibc ? test : test.skip).each([1, 20])('keeps freed buffers of %i MiB while busy, until it is trimmed (needs glibc)', (mib) => {
   const compiled = join(__dirname, '..', '..', 'dist', 'process', 'allocator.js');
-  expect(Number(execFileSync(process.execPath, ['--expose-gc', '-e', SCRIPT, compiled], { encoding: 'utf8' }))).toBeGreaterThan(15);
+  expect(Number(execFileSync(process.execPath, ['--expose-gc', '-e', SCRIPT, compiled, `${mib}`], { encoding: 'utf8' }))).toBeGreaterThan(
+    15,
+  );
 });
 
 test.each([{ MALLOC_TRIM_THRESHOLD_: '1' }, { MALLOC_MMAP_THRESHOLD_: '1' }, { GLIBC_TUNABLES: 'glibc.malloc.trim_threshold=1' }])(
