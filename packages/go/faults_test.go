@@ -285,6 +285,20 @@ func TestWatchUsesTheWatchRPCIfEventsHaveNoCursor(t *testing.T) {
 	}
 }
 
+func TestWatchRPCReceivesAnEventThatTakesLongerThanTheSilenceLimit(t *testing.T) {
+	server := &scripted{onWatch: func(r *pb.WatchRequest, stream grpc.ServerStreamingServer[pb.WatchResponse]) error {
+		stream.Send(&pb.WatchResponse{Cursor: r.StartCursor})
+		time.Sleep(2 * time.Second)
+		stream.Send(&pb.WatchResponse{Events: []*pb.WatchEvent{{Zxid: 2, Cursor: []byte{1, 2, 0}}}, Cursor: []byte{1, 2, 0}})
+		return hang(stream.Context())
+	}}
+	client := server.connect(t, grove.Config{})
+	watcher := must(client.Watch(t.Context(), "/a", grove.FromCursor(grove.Cursor{1, 1, 0})))
+	if event := must(watcher.Next(within(t, 15*time.Second))); event.Zxid != 2 {
+		t.Fatalf("got %+v", event)
+	}
+}
+
 func TestWatchResumesWithANewTokenAfterExpiry(t *testing.T) {
 	var token atomic.Value
 	token.Store("old")

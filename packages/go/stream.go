@@ -14,6 +14,8 @@ const (
 	// heartbeatInterval is the shortest interval that the server offers.
 	heartbeatInterval = 500 * time.Millisecond
 	silenceTimeout    = 3 * heartbeatInterval
+	// maxSilenceDoublings bounds how long one large response may take on a slow link.
+	maxSilenceDoublings = 5
 )
 
 // stream is a server stream that reconnects after a transient failure or a silence. It is used by one goroutine.
@@ -30,6 +32,8 @@ type stream[R any] struct {
 	conn   *connection
 	rpc    grpc.ServerStreamingClient[R]
 	cancel context.CancelFunc
+	// silences counts the timeouts since a response last arrived within the normal limit. From the second on, each doubles the limit.
+	silences int
 }
 
 // open starts the RPC and returns its first response. ctx limits only this call.
@@ -62,9 +66,14 @@ func (s *stream[R]) next() (*R, error) {
 	if s.silence != nil {
 		limit = s.silence(conn)
 	}
-	timer := time.AfterFunc(limit, s.cancel)
+	start := time.Now()
+	timer := time.AfterFunc(limit<<min(max(s.silences-1, 0), maxSilenceDoublings), s.cancel)
 	response, err := s.receiveFrom(conn, s.rpc)
-	timer.Stop()
+	if !timer.Stop() {
+		s.silences++
+	} else if err == nil && time.Since(start) < limit {
+		s.silences = 0
+	}
 	if err == nil {
 		return response, nil
 	}

@@ -144,4 +144,17 @@ describe('an idle watch stream', () => {
     expect(server.watchRequests[1]).toMatchObject({ startCursor: Buffer.of(37), minZxid: 37 });
     await stream.return();
   });
+
+  test('P7 allows a slow response more time after repeated timeouts, until responses arrive in time again', async () => {
+    const sleep = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
+    const stream = watchStream('/w', { endpoints: [endpoint], silenceMsMax: 200 });
+    while (server.watchRequests.length < 5) await sleep(10);
+    // The fifth call may be silent for 1,600 ms.
+    await sleep(600);
+    expect(server.watchRequests).toHaveLength(5);
+    for (const zxid of [30, 31]) server.sendWatchResponse([], zxid, Uint8Array.of(zxid));
+    await sleep(1_200);
+    expect(server.watchRequests[5]).toMatchObject({ startCursor: Buffer.of(31) });
+    await stream.return();
+  });
 });

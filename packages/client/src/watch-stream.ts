@@ -26,6 +26,7 @@ import type { TlsOptions } from './tls';
 /** Leaves 500 ms for resuming on another replica, so that a frozen replica delays events by at most 3 s. */
 const SILENCE_MS_MAX = 2_500;
 const HEARTBEATS_PER_SILENCE = 3;
+const SILENCE_DOUBLINGS_MAX = 5;
 /** A timer that is later than this means that the process was paused or its event loop was blocked. */
 const LATE_TIMER_MS = 250;
 
@@ -54,8 +55,8 @@ export interface WatchStreamOptions {
   /** grpc-js channel credentials, as an alternative to `tls`. */
   readonly credentials?: ChannelCredentials;
   /**
-   * Fail over to another replica after this many milliseconds without a message. The replica sends three heartbeats per interval. Default:
-   * 2,500.
+   * Fail over to another replica after this many milliseconds without a message. The replica sends three heartbeats per interval. Repeated
+   * timeouts double the limit, up to 32 times its value, so that a large event can cross a slow link. Default: 2,500.
    */
   readonly silenceMsMax?: number;
   /** Fail if no replica has been available for this many milliseconds. Default: retry forever. */
@@ -105,6 +106,8 @@ export class WatchStream implements AsyncIterableIterator<StreamEvent>, AsyncDis
   private stopListening = (): void => undefined;
   /** The number of consecutive calls that timed out before their first response. */
   private unansweredCalls = 0;
+  /** The number of calls that timed out after their first response, since a response last arrived within `silenceMsMax` of another. */
+  private stalledCalls = 0;
   private timer: NodeJS.Timeout | null = null;
   private unusableSinceMs = performance.now();
   private readonly liveWaiters: { resolve: () => void; reject: (error: Error) => void }[] = [];
@@ -273,7 +276,13 @@ export class WatchStream implements AsyncIterableIterator<StreamEvent>, AsyncDis
     this.resetIdleTimer(endpoint, Math.min(TIMER_MS_MAX, this.silenceMsMax * (isSlow ? 2 : 1)));
   }
 
-  private resetIdleTimer(endpoint: string, delayMs = this.silenceMsMax, mayExtend = true): void {
+  /** grpc-js does not report a partly received message, so only a longer limit tells a slow link from a silent replica. */
+  private get silenceLimitMs(): number {
+    const doublings = Math.min(SILENCE_DOUBLINGS_MAX, Math.max(0, this.stalledCalls - 1));
+    return Math.min(TIMER_MS_MAX, this.silenceMsMax * 2 ** doublings);
+  }
+
+  private resetIdleTimer(endpoint: string, delayMs = this.silenceLimitMs, mayExtend = true): void {
     if (this.timer !== null) clearTimeout(this.timer);
     const dueMs = performance.now() + delayMs;
     this.timer = setTimeout(() => {
@@ -284,7 +293,8 @@ export class WatchStream implements AsyncIterableIterator<StreamEvent>, AsyncDis
       else if (performance.now() - dueMs > LATE_TIMER_MS) this.resetIdleTimer(endpoint, LATE_TIMER_MS, false);
       else if (mayExtend) this.resetIdleTimer(endpoint, 1, false);
       else {
-        if (!this.wasAdmitted) this.unansweredCalls += 1;
+        if (this.wasAdmitted) this.stalledCalls += 1;
+        else this.unansweredCalls += 1;
         this.onLost(new GroveError(ErrorCode.CONNECTIONLOSS, this.path, `${endpoint} stopped responding`));
       }
     }, delayMs);
@@ -308,6 +318,7 @@ export class WatchStream implements AsyncIterableIterator<StreamEvent>, AsyncDis
     this.rotation.succeeded();
     this.unansweredCalls = 0;
     this.foreignStreak.reset();
+    if (this.wasAdmitted && performance.now() - this.unusableSinceMs < this.silenceMsMax) this.stalledCalls = 0;
     this.unusableSinceMs = performance.now();
     this.resetIdleTimer(endpoint);
     if (response.zxid > this.currentZxid) this.currentZxid = response.zxid;
