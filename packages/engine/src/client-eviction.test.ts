@@ -118,6 +118,17 @@ test('a replica whose disk hangs while the others commit disconnects its clients
   expectLockKept(client, leader);
 });
 
+// Known failure: a client leaves a hung process after 2 s, but waits 10 s for a hung disk.
+test.failing('P10 a client with a pending write is disconnected within 3 s after the disk hangs', () => {
+  const { testCluster, follower } = cluster();
+  const client = lockHolder(testCluster, follower);
+  jest.spyOn(follower.journal, 'write').mockImplementation(() => undefined);
+  client.add(create('/a'));
+  client.flush();
+  testCluster.clock.run(3_000);
+  expect(client.ended).not.toBeNull();
+});
+
 test('a replica disconnects its clients when a snapshot transfer starts, not when it ends', () => {
   const { testCluster, leader, follower } = cluster(3);
   const client = lockHolder(testCluster, follower);

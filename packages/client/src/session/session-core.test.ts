@@ -119,6 +119,16 @@ describe('a lost connection', () => {
     expect(transport.last).not.toBe(first);
   });
 
+  // Known failure: the session expires if large events on a slow link delay a pong for a whole timeout.
+  test.failing('keeps sending heartbeats while a pong is queued behind large frames', () => {
+    const { transport, clock, connect } = setUp();
+    connect();
+    const first = transport.last;
+    first.isTransferring = true;
+    clock.advance(5_000);
+    expect(first.pings.length).toBeGreaterThan(1);
+  });
+
   test('S45 fails over immediately with the last seen zxid and resends outstanding requests in order', () => {
     const { transport, clock, submit, connect, answers, states } = setUp();
     connect();
