@@ -56,7 +56,7 @@ export interface WatchStreamOptions {
   readonly credentials?: ChannelCredentials;
   /**
    * Fail over to another replica after this many milliseconds without a message. The replica sends three heartbeats per interval. Repeated
-   * timeouts double the limit, up to 32 times its value, so that a large event can cross a slow link. Default: 2,500.
+   * timeouts double the limit, so that a large event can cross a slow link. Default: 2,500.
    */
   readonly silenceMsMax?: number;
   /** Fail if no replica has been available for this many milliseconds. Default: retry forever. */
