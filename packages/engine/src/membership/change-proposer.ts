@@ -96,12 +96,20 @@ export class ChangeProposer {
     if (rejection?.kind === 'notLeading' || rejection?.kind === 'settling') return null;
     if (rejection?.kind === 'noQuorum' && !this.hasPersisted(key)) return null;
     if (change.dryRun === true) return { ...buildReply(0, ''), dryRun: this.encodeDryRun(requested, rejection) };
-    if (rejection !== null) return buildReply(codeOf(rejection), rejection.text);
+    const mustStepDown = isDisplaced(host.replica, raft.config, requested);
+    if (rejection !== null) {
+      // The missing quorum may be due to this leader's own links, so a successor decides. It must be one that will not hand the request on.
+      const canDecide = (id: ReplicaId): boolean => raft.isPeerActive(id) && !isDisplaced(id, raft.config, requested);
+      const to = rejection.kind === 'noQuorum' && mustStepDown ? this.successor(raft, canDecide) : null;
+      if (to === null) return buildReply(codeOf(rejection), rejection.text);
+      host.step({ type: 'transferLeadership', to });
+      return null;
+    }
     this.blockedSince.delete(key);
-    if (this.mustStepDown(raft.config, requested)) {
+    if (mustStepDown) {
       // A leader does not remove itself. It transfers leadership and the next leader handles the request, so the cluster has a leader
       // throughout.
-      const to = this.successor(raft, requested);
+      const to = this.successor(raft, (id) => requested.members.some((member) => member.id === id && member.voter));
       if (to === null)
         return buildReply(
           ErrorCode.NEWCONFIGNOQUORUM,
@@ -184,30 +192,29 @@ export class ChangeProposer {
   }
 
   /**
-   * Returns the next voter to try as the new leader. Only voters that remain after the change are considered, and the one with the longest
-   * log is preferred. Each voter is tried once, because writes stall during a transfer. After all voters have been tried, returns null, and
-   * the next call starts over.
+   * Returns the next voter to try as the new leader. Of the eligible voters, the one with the longest log is preferred. Each voter is
+   * tried once, because writes stall during a transfer. After all voters have been tried, returns null, and the next call starts over.
    */
-  private successor(raft: Raft, requested: ClusterConfig): ReplicaId | null {
-    const stays = (id: ReplicaId): boolean => requested.members.some((member) => member.id === id && member.voter);
-    const left = raft.config.members.filter(({ id, voter }) => voter && id !== this.host.replica && stays(id) && !this.declined.has(id));
+  private successor(raft: Raft, isEligible: (id: ReplicaId) => boolean): ReplicaId | null {
+    const left = raft.config.members.filter(
+      ({ id, voter }) => voter && id !== this.host.replica && isEligible(id) && !this.declined.has(id),
+    );
     const [next] = left.sort((a, b) => raft.matchIndexOf(b.id) - raft.matchIndexOf(a.id));
     if (next === undefined) this.declined.clear();
     else this.declined.add(next.id);
     return next?.id ?? null;
   }
+}
 
-  /**
-   * Returns true if the change removes or demotes this leader or changes its address, so leadership must be transferred first. Returns
-   * false if this leader is the only voter.
-   */
-  private mustStepDown(before: ClusterConfig, after: ClusterConfig): boolean {
-    const { replica } = this.host;
-    const present = before.members.find(({ id }) => id === replica);
-    const next = after.members.find(({ id }) => id === replica);
-    if (present === undefined || before.members.every(({ id, voter }) => id === replica || !voter)) return false;
-    return next?.peerAddress !== present.peerAddress || (present.voter && !next.voter);
-  }
+/**
+ * Returns true if the change removes or demotes the replica or changes its address, so it cannot lead the change. Returns false if the
+ * replica is the only voter.
+ */
+function isDisplaced(replica: ReplicaId, before: ClusterConfig, after: ClusterConfig): boolean {
+  const present = before.members.find(({ id }) => id === replica);
+  const next = after.members.find(({ id }) => id === replica);
+  if (present === undefined || before.members.every(({ id, voter }) => id === replica || !voter)) return false;
+  return next?.peerAddress !== present.peerAddress || (present.voter && !next.voter);
 }
 
 function codeOf(rejection: ConfigRejection): number {

@@ -135,6 +135,26 @@ test('a leader asked to remove itself transfers leadership first, and writes con
   testCluster.assertHealthy();
 });
 
+test('a leader that has lost its link to one follower can be removed', () => {
+  const { testCluster, leader, follower, other } = cluster();
+  testCluster.partition(leader.id, other.id);
+  testCluster.clock.run(2_000);
+  expect(testCluster.leader).toBe(leader);
+  const remaining = membersOf(awaitSuccess(testCluster, requestChange(follower, { leaving: [leader.id] })));
+  expect(remaining).toEqual([follower.id, other.id].sort());
+  expect(new TestClient(testCluster).open(other.id).do(create('/on')).code).toBe(0);
+});
+
+test('removing the leader is refused after one leadership transfer if a follower is down', () => {
+  const { testCluster, leader, follower, other } = cluster();
+  other.crash();
+  testCluster.clock.run(2_000);
+  const term = leader.engine?.status().term ?? 0;
+  expect(codeOf(testCluster, requestChange(follower, { leaving: [leader.id] }))).toBe(ErrorCode.NEWCONFIGNOQUORUM);
+  expect(follower.engine?.status()).toMatchObject({ leader: follower.id, term: term + 1 });
+  expect(seenBy(follower)).toEqual([1, 2, 3]);
+});
+
 /** Makes the replica ignore requests to take over leadership. */
 function declines({ engine }: TestReplica): void {
   const onPeerMessage = engine?.onPeerMessage.bind(engine);
