@@ -96,6 +96,11 @@ export interface PeerTransport {
    * redialed.
    */
   leave(peer: ReplicaId, process: string): void;
+  /**
+   * Returns the number of bytes received so far on the peer's append and snapshot channels, including the bytes of incomplete messages. The
+   * counter never decreases, and keepalive pings do not increase it.
+   */
+  receivedBytes?(peer: ReplicaId): number;
 }
 
 /** Callbacks from the transport to the engine. */

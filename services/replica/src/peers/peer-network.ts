@@ -55,6 +55,7 @@ export class PeerNetwork {
       (peer, address, reason) =>
         logger.log('error', "cannot connect to a peer: the peer's certificate failed verification", { peer, address, reason }),
       (peer, address, reason) => logger.log('warn', 'connected to a peer in plaintext, because TLS failed', { peer, address, reason }),
+      (peer) => this.server?.receivedBytes(peer) ?? 0,
     );
   }
 

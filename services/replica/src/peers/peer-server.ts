@@ -73,6 +73,8 @@ export class PeerServer {
   private readonly current = new Map<string, PeerStream>();
   /** The handlers of unary calls, by path. */
   private readonly relays = new Map<string, RelayHandler>();
+  /** The bytes received on append and snapshot streams, indexed by replica ID. */
+  private readonly bulkBytes: number[] = [];
 
   constructor(
     private readonly events: PeerEvents,
@@ -202,6 +204,15 @@ export class PeerServer {
     return [...this.current.values()].filter((stream) => stream.peer === peer);
   }
 
+  /** See `PeerTransport.receivedBytes`. */
+  receivedBytes(peer: number): number {
+    return this.bulkBytes[peer] ?? 0;
+  }
+
+  countReceived(peer: number, bytes: number): void {
+    this.bulkBytes[peer] = this.receivedBytes(peer) + bytes;
+  }
+
   message(stream: PeerStream, message: Buffer): void {
     this.metrics.peerMessagesReceivedTotal.add(stream.channel);
     this.metrics.peerReceivedBytesTotal.add(stream.channel, message.length);
@@ -279,6 +290,10 @@ class PeerStream implements CallEvents {
   refuse(code: number, details: string): void {
     this.over();
     this.call.end([...responseHeaders, ...failure(code, details)]);
+  }
+
+  onProgress(bytes: number): void {
+    if (this.isAccepted && this.status === 'counts' && this.channel !== 'control') this.server.countReceived(this.peer, bytes);
   }
 
   onMessage(message: Buffer): void {

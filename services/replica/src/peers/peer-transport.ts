@@ -40,6 +40,8 @@ export class GrpcPeerTransport implements PeerTransport {
     private readonly onCertificateRejected: (peer: ReplicaId, address: string, reason: string) => void = () => undefined,
     /** Called when the control connection to a peer has fallen back to plaintext, unless the previous one did so for the same reason. */
     private readonly onPlaintext: (peer: ReplicaId, address: string, reason: string) => void = () => undefined,
+    /** Incoming streams end at the `PeerServer`, which counts their bytes. */
+    readonly receivedBytes: (peer: ReplicaId) => number = () => 0,
   ) {}
 
   setPeers(peers: readonly { readonly id: ReplicaId; readonly address: string }[]): void {

@@ -231,6 +231,23 @@ describe('peers', () => {
     });
   });
 
+  test('received bytes include incomplete messages, exclude the control channel, and survive a reconnect', async () => {
+    const { a, b, port } = await connected();
+    a.transport.send(2, 'control', new Uint8Array(100));
+    await b.engine.until(() => b.engine.peerMessages.length === 1);
+    expect(b.server.receivedBytes(1)).toBe(0);
+    a.transport.send(2, 'snapshot', new Uint8Array(95));
+    await b.engine.until(() => b.engine.peerMessages.length === 2);
+    a.transport.setPeers([]);
+    a.transport.setPeers([{ id: 2, address: `127.0.0.1:${port}` }]);
+    await a.engine.until(() => a.engine.connected.length === 6);
+    expect(b.server.receivedBytes(1)).toBe(100);
+    // The message exceeds the flow control window, so it cannot arrive in one read.
+    a.transport.send(2, 'append', new Uint8Array(15_000_000));
+    while (b.server.receivedBytes(1) === 100) await new Promise(setImmediate);
+    expect(b.engine.peerMessages.length).toBe(2);
+  });
+
   test('bulk traffic on one channel does not delay another', async () => {
     const { a, b } = await connected();
     const bulk = new Uint8Array(1_000_000);
