@@ -70,6 +70,12 @@ export function setFault({ fault }: ShimFiles, kind: 'eio' | 'hang' | 'skip' | '
   writeFileSync(fault, kind[0] ?? '');
 }
 
+/** Makes every sync take `ms` longer, until `clearFault` is called. With `Infinity`, syncs hang. */
+export function delaySyncs(files: ShimFiles, ms: number): void {
+  if (ms === Infinity) setFault(files, 'hang');
+  else writeFileSync(files.fault, `d${ms}`);
+}
+
 export function clearFault({ fault }: ShimFiles): void {
   rmSync(fault, { force: true });
 }

@@ -12,6 +12,7 @@
  * GROVE_SHIM_FAULT=FILE  While FILE exists, its first letter selects a fault:
  *   "e"  Syncs fail with EIO.
  *   "h"  Syncs hang until FILE is removed.
+ *   "d"  Each sync is delayed by the number of milliseconds that follows the letter, or until FILE is removed.
  *   "s"  Syncs are skipped but report success. A durability test must detect this.
  *   "n"  Writes to files fail with ENOSPC.
  *   "t"  Writes to RocksDB tables (*.sst) fail with EIO.
@@ -49,24 +50,33 @@ static void record(const struct stat *file, long long length) {
   if (syscall(SYS_write, record_file, line, (size_t)size) != size) abort();
 }
 
-/* Returns the first letter of the fault file, or 0 if there is none. */
-static char fault(void) {
-  char letter = 0;
+/* Returns the first letter of the fault file, or 0 if there is none. Stores the number after the letter in `delay_ms`, unless that is NULL. */
+static char fault(long *delay_ms) {
+  char text[16] = {0};
   if (!fault_path) return 0;
   int file = open(fault_path, O_RDONLY | O_CLOEXEC);
   if (file < 0) return 0;
-  if (read(file, &letter, 1) != 1) letter = 0;
+  if (read(file, text, sizeof text - 1) < 1) text[0] = 0;
   close(file);
-  return letter;
+  if (delay_ms) *delay_ms = atol(text + 1);
+  return text[0];
 }
 
-/* Blocks while the "h" fault is set, then returns the fault that applies to this sync. */
+static long long now_ms(void) {
+  struct timespec now;
+  clock_gettime(CLOCK_MONOTONIC, &now);
+  return now.tv_sec * 1000LL + now.tv_nsec / 1000000;
+}
+
+/* Blocks for as long as the "h" or "d" fault demands, then returns the fault that applies to this sync. */
 static char sync_fault(void) {
-  char letter = fault();
-  while (letter == 'h') {
+  long delay_ms = 0;
+  long long start_ms = now_ms();
+  char letter = fault(&delay_ms);
+  while (letter == 'h' || (letter == 'd' && now_ms() - start_ms < delay_ms)) {
     struct timespec moment = {0, 5000000};
     nanosleep(&moment, NULL);
-    letter = fault();
+    letter = fault(&delay_ms);
   }
   return letter;
 }
@@ -121,7 +131,7 @@ static int is_table(int file) {
 static int write_fails(int file) {
   struct stat status;
   if (!fault_path || !to_file(file, &status)) return 0;
-  char letter = fault();
+  char letter = fault(NULL);
   if (letter == 'n') errno = ENOSPC;
   else if (letter == 't' && is_table(file)) errno = EIO;
   else return 0;

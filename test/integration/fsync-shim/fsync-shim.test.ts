@@ -5,7 +5,7 @@ import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { buildShim, clearFault, losePower, setFault, shimEnvironment, shimFiles } from '../../cluster/power-loss';
+import { buildShim, clearFault, delaySyncs, losePower, setFault, shimEnvironment, shimFiles } from '../../cluster/power-loss';
 
 const library = buildShim();
 const onThisMachine = library === null ? describe.skip : describe;
@@ -182,6 +182,15 @@ onThisMachine('the fsync shim (needs Linux and a C compiler)', () => {
     },
     60_000,
   );
+
+  test.each(['put', 'page'] as const)('on a slow disk, each %s write waits for the delay and then succeeds', async (only) => {
+    const directory = join(root, `slow-${only}`);
+    delaySyncs(shimFiles(directory), 40);
+    const times: number[] = [];
+    await run(directory, 6, () => void times.push(performance.now()), only);
+    expect(times.length).toBeGreaterThanOrEqual(6);
+    expect(Math.max(...times) - Math.min(...times)).toBeGreaterThan(100);
+  });
 });
 
 test('a power loss keeps a synchronous write and undoes adjacent unsynced overwrites', () => {
