@@ -1,5 +1,6 @@
 import type { ClientConnection, ConnectionEvents } from '@grove/client/dist/session';
-import type { Caller, ClientSink, SessionStream } from '@grove/engine';
+import { clientDrainedBytes, type Caller, type ClientSink, type SessionStream } from '@grove/engine';
+import { transmit } from './bottleneck';
 import type { ClientRoutes } from './client-routes';
 import { Phase, type EventOwner, type EventQueue } from './event-queue';
 import type { SeededRandom } from '@grove/test-kit';
@@ -21,6 +22,7 @@ export class ClientLink implements ClientConnection {
   private lastToServerMs = 0;
   private lastToClientMs = 0;
   private bytesInFlight = 0;
+  private hasProgress = false;
   /** If the client sends a frame before this time, the frame is delayed until this time. */
   private toServerHeldUntilMs = 0;
   private toClientHeldUntilMs = 0;
@@ -56,16 +58,31 @@ export class ClientLink implements ClientConnection {
   }
 
   send(frame: Uint8Array): void {
-    this.toServer(() => {
-      this.observer.onServerReceives(this.replica, frame);
-      this.stream?.receive(frame);
+    transmit(this.client.routes.uplink, this, frame.length, (_, isLast) => {
+      this.toServer(() => {
+        if (isLast) {
+          this.observer.onServerReceives(this.replica, frame);
+          this.stream?.receive(frame);
+        } else {
+          // The replica's HTTP/2 layer acknowledges the parts of a large request.
+          this.toClient(() => (this.hasProgress = true));
+        }
+      });
     });
+  }
+
+  takeProgress(): boolean {
+    const { hasProgress } = this;
+    this.hasProgress = false;
+    return hasProgress;
   }
 
   /** Closes the connection from the client side. The server notices after a delay. */
   close(): void {
     if (this.closed) return;
     this.closed = true;
+    this.client.routes.uplink?.drop(this);
+    this.client.routes.downlink?.drop(this);
     this.toServer(() => this.stream?.disconnected(), true);
   }
 
@@ -89,6 +106,7 @@ export class ClientLink implements ClientConnection {
 
   /** Notifies the client that the replica process has exited, as the kernel would. */
   serverGone(): void {
+    this.client.routes.downlink?.drop(this);
     this.toClient(() => this.closeAtClient('the replica exited'));
   }
 
@@ -116,17 +134,25 @@ export class ClientLink implements ClientConnection {
         this.observer.onServerSends(this.replica, process, frame);
         this.bytesInFlight += frame.length;
         this.observer.onBacklog(this.replica, this.bytesInFlight, frame.length);
-        this.toClient(() => {
-          this.bytesInFlight -= frame.length;
-          if (!this.closed) this.events.onFrame(frame);
-        });
+        transmit(this.client.routes.downlink, this, frame.length, (bytes, isLast) =>
+          this.toClient(() => this.onPacket(bytes, isLast ? frame : null)),
+        );
       },
       backlogBytes: () => this.bytesInFlight,
       end: () => {
         process.effect();
-        this.toClient(() => this.closeAtClient('closed by the replica'));
+        transmit(this.client.routes.downlink, this, 0, () => this.toClient(() => this.closeAtClient('closed by the replica')));
       },
     };
+  }
+
+  /** `frame` is the frame that this packet completes, if any. */
+  private onPacket(bytes: number, frame: Uint8Array | null): void {
+    const wasBacklogged = this.bytesInFlight >= clientDrainedBytes;
+    this.bytesInFlight -= bytes;
+    if (wasBacklogged && this.bytesInFlight < clientDrainedBytes) this.toServer(() => this.stream?.drained?.());
+    this.hasProgress = frame === null;
+    if (frame !== null && !this.closed) this.events.onFrame(frame);
   }
 
   private arrivalMs(): number {

@@ -1,5 +1,10 @@
+import type { Bottleneck } from './bottleneck';
+
 /** The network paths between one client and the replicas. A partition blocks a path in both directions. */
 export class ClientRoutes {
+  /** Limits on the bandwidth from and to the client, which all of its connections share. */
+  uplink: Bottleneck | null = null;
+  downlink: Bottleneck | null = null;
   private readonly blocked = new Map<number, number>();
 
   block(replica: number, untilMs: number): void {

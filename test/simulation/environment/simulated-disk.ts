@@ -66,6 +66,8 @@ export class SimulatedDisk {
   fullUntilMs = 0;
   /** Operations take `SLOW_FACTOR` times as long until this time. */
   slowUntilMs = 0;
+  /** Each sync that starts before `untilMs` takes `extraMs` longer, but ends by `untilMs`. */
+  slowSyncs = { extraMs: 0, untilMs: 0 };
   /** If true, the next read returns the value of a different key. */
   misdirectNextRead = false;
   /** Whether the disk has stored or returned corrupted data. */
@@ -118,6 +120,11 @@ export class SimulatedDisk {
     const { random, plan } = this;
     const factor = this.slowUntilMs > this.queue.nowMs ? SLOW_FACTOR : 1;
     return factor * baseMs * (0.5 + random.next()) + (random.chance(plan.slowChance) ? random.next() * plan.slowMs : 0);
+  }
+
+  syncLatencyMs(): number {
+    const { extraMs, untilMs } = this.slowSyncs;
+    return this.latencyMs(this.plan.syncMs) + Math.max(0, Math.min(extraMs, untilMs - this.queue.nowMs));
   }
 
   /** Calls `finish` at `atMs`, or later if the disk hangs. Does nothing if the requesting process has exited by then. */
@@ -178,7 +185,7 @@ export class SimulatedStore {
     } else {
       this.inFlight.push(write);
     }
-    this.lastFinishMs = Math.max(this.lastFinishMs, queue.nowMs + disk.latencyMs(sync ? disk.plan.syncMs : disk.plan.writeMs));
+    this.lastFinishMs = Math.max(this.lastFinishMs, queue.nowMs + (sync ? disk.syncLatencyMs() : disk.latencyMs(disk.plan.writeMs)));
     this.finishers.push(() => {
       if (failed) {
         queue.after(0, owner, Phase.io, () =>

@@ -57,7 +57,7 @@ export class SimulatedJournal {
       disk.failNextWrite = false;
       disk.writeFailed = true;
     }
-    this.finishAt(queue.nowMs + disk.latencyMs(disk.plan.syncMs), () => {
+    this.finishAt(queue.nowMs + disk.syncLatencyMs(), () => {
       this.inFlight = null;
       this.carryOut(write, failed ? this.randomPrefixBytes(write) : pages.length);
       const error = isFull ? 'ENOSPC: no space left (simulated)' : 'EIO: input/output error (simulated)';

@@ -1,4 +1,5 @@
 import type { PeerChannel, PeerEvents, PeerIdentity, PeerStatus, PeerTransport } from '@grove/engine';
+import { transmit, type Bottleneck } from './bottleneck';
 import { Phase, type EventOwner, type EventQueue, type SimulatedEvent } from './event-queue';
 import type { SeededRandom } from '@grove/test-kit';
 
@@ -47,8 +48,11 @@ const UNCOUNTED_MS = 1_000;
 
 export const CHANNELS: readonly PeerChannel[] = ['control', 'append', 'snapshot'];
 
+/** A message, or a part of one that has passed a bottleneck. */
 interface MessageInFlight {
-  readonly bytes: Uint8Array;
+  /** The complete message, or null if this is not its last part. */
+  readonly bytes: Uint8Array | null;
+  readonly partBytes: number;
   event: SimulatedEvent | null;
 }
 
@@ -71,6 +75,8 @@ interface Connection {
   inFlight: MessageInFlight[];
   /** The time since which a partition has been holding back messages, or null if no messages are held back. */
   heldSinceMs: number | null;
+  /** Whether the connection has been lost without either process noticing. */
+  isLost: boolean;
   dial: SimulatedEvent | null;
   keepalive: SimulatedEvent | null;
 }
@@ -88,6 +94,14 @@ export class SimulatedNetwork {
   private readonly blocked = new Map<string, number>();
   /** The blocked directions that are black holes. A black hole drops messages without keepalives detecting the loss. */
   private readonly blackHoled = new Map<string, number>();
+  /** The directions with limited bandwidth. Several directions can share one bottleneck. */
+  private readonly bottlenecks = new Map<string, Bottleneck>();
+  /** For each process and peer, the bytes received on the append and snapshot channels. */
+  private readonly receivedBytes = new WeakMap<NetworkProcess, number[]>();
+  /** For each process and peer, the time at which the lookup of the peer's name completes. */
+  private readonly resolvedAtMs = new WeakMap<NetworkProcess, number[]>();
+  /** The duration of a name lookup that starts now. A process waits only for its first lookup of a name, and then reuses the address. */
+  lookupMs = 0;
 
   constructor(
     readonly queue: EventQueue,
@@ -187,6 +201,26 @@ export class SimulatedNetwork {
     }
   }
 
+  /** Routes the traffic from `from` to `to` through a bottleneck, unless an earlier limit is still in effect. */
+  limit(from: number, to: number, bottleneck: Bottleneck): void {
+    const key = `${from}>${to}`;
+    if (this.bottlenecks.get(key)?.isOver !== false) this.bottlenecks.set(key, bottleneck);
+  }
+
+  /** Silently loses one connection, as a firewall that forgets its state does. The dialer notices after `noticedAfterMs`, and redials. */
+  loseConnection(from: number, to: number, channel: PeerChannel, noticedAfterMs: number): void {
+    for (const connection of this.connections.values()) {
+      const isAffected = connection.from.id === from && connection.to === to && connection.channel === channel;
+      if (!isAffected || connection.state !== 'open') continue;
+      this.loseTail(connection, 0);
+      connection.isLost = true;
+      const { dials } = connection;
+      this.queue.after(noticedAfterMs, null, Phase.io, () => {
+        if (connection.dials === dials && connection.state === 'open') this.reset(connection);
+      });
+    }
+  }
+
   isBlocked(from: number, to: number): boolean {
     return this.blocked.has(`${from}>${to}`);
   }
@@ -230,6 +264,7 @@ export class SimulatedNetwork {
         effect();
         this.identify(process, peer, done);
       },
+      receivedBytes: (peer) => this.receivedBytes.get(process)?.[peer] ?? 0,
       leave: (to, peerIdentity) => {
         effect();
         for (const connection of this.connections.values()) {
@@ -241,6 +276,11 @@ export class SimulatedNetwork {
   }
 
   private identify(requester: NetworkProcess, id: number, done: (peerIdentity: PeerIdentity | null) => void): void {
+    const lookupLeftMs = this.lookupLeftMs(requester, id);
+    if (lookupLeftMs > 0) {
+      this.queue.after(lookupLeftMs, requester, Phase.io, () => this.identify(requester, id, done));
+      return;
+    }
     let isDone = false;
     const finishAfter = (delayMs: number, peerIdentity: PeerIdentity | null): void => {
       this.queue.after(delayMs, requester, Phase.io, () => {
@@ -263,6 +303,12 @@ export class SimulatedNetwork {
       else finishAfter(this.delayMs(), null);
     };
     this.queue.after(3 * this.delayMs(), null, Phase.io, () => tryIdentify(REFUSED_MS));
+  }
+
+  /** Starts the lookup of a peer's name if this is its first use, and returns the time until the address is known. */
+  private lookupLeftMs(process: NetworkProcess, peer: number): number {
+    const { nowMs } = this.queue;
+    return Math.max(0, (byPeer(this.resolvedAtMs, process)[peer] ??= nowMs + this.lookupMs) - nowMs);
   }
 
   /** Closes the connection from the listener's side and redials, without reporting a reset to either process. */
@@ -299,6 +345,7 @@ export class SimulatedNetwork {
           lastArrivalMs: 0,
           inFlight: [],
           heldSinceMs: null,
+          isLost: false,
           dial: null,
           keepalive: null,
         };
@@ -311,9 +358,11 @@ export class SimulatedNetwork {
   private dialLater(connection: Connection, delayMs: number): void {
     if (connection.dial !== null) connection.dial.cancelled = true;
     connection.state = 'dialling';
+    connection.isLost = false;
     connection.dials++;
+    const startsInMs = Math.max(delayMs, this.lookupLeftMs(connection.from, connection.to));
     const roundTripMs = this.delayMs() + this.delayMs();
-    connection.dial = this.queue.after(delayMs + roundTripMs, null, Phase.io, () => {
+    connection.dial = this.queue.after(startsInMs + roundTripMs, null, Phase.io, () => {
       connection.dial = null;
       const { from, to } = connection;
       if (!from.alive) return;
@@ -382,10 +431,17 @@ export class SimulatedNetwork {
     if (connection === undefined || connection.from !== from || connection.state !== 'open') return;
     // Do not report messages from a cloned replica to the observer, which would attribute them to the real replica with the same ID.
     if (from.isOnSeparateMachine !== true) this.observer.onSend(from.id, to, channel, bytes);
-    const message: MessageInFlight = { bytes, event: null };
-    connection.inFlight.push(message);
-    if (this.isCut(from, to)) this.hold(connection);
-    else this.deliverLater(connection, message);
+    if (connection.isLost) return;
+    transmit(this.bottleneckOf(connection), connection, bytes.length, (partBytes, isLast) => {
+      const message: MessageInFlight = { bytes: isLast ? bytes : null, partBytes, event: null };
+      connection.inFlight.push(message);
+      if (this.isCut(from, to)) this.hold(connection);
+      else this.deliverLater(connection, message);
+    });
+  }
+
+  private bottleneckOf({ from, to }: Connection): Bottleneck | undefined {
+    return this.bottlenecks.size === 0 ? undefined : this.bottlenecks.get(`${from.id}>${to}`);
   }
 
   private deliverLater(connection: Connection, message: MessageInFlight): void {
@@ -395,6 +451,11 @@ export class SimulatedNetwork {
     const { inFlight } = connection;
     message.event = this.queue.at(connection.lastArrivalMs, peer, Phase.io, () => {
       inFlight.shift();
+      if (peer !== null && connection.channel !== 'control') {
+        const received = byPeer(this.receivedBytes, peer);
+        received[connection.from.id] = (received[connection.from.id] ?? 0) + message.partBytes;
+      }
+      if (message.bytes === null) return;
       const { incarnation, process } = connection.from.identity ?? UNNAMED;
       peer?.peerEvents?.onPeerMessage(connection.from.id, connection.channel, message.bytes, incarnation, process);
     });
@@ -428,8 +489,9 @@ export class SimulatedNetwork {
     this.dialLater(connection, this.random.between(0.5, 1) * this.plan.redialBackoffMs);
   }
 
-  /** Drops all but the first `kept` messages in flight. Messages held by a partition are always dropped. */
+  /** Drops all but the first `kept` messages in flight. Messages held by a partition or a bottleneck are always dropped. */
   private loseTail(connection: Connection, kept: number): void {
+    this.bottleneckOf(connection)?.drop(connection);
     for (const [position, message] of connection.inFlight.entries()) {
       if (position >= kept && message.event !== null) message.event.cancelled = true;
     }
@@ -456,6 +518,12 @@ export class SimulatedNetwork {
   private delayMs(): number {
     return this.random.between(this.plan.delayMsMin, this.plan.delayMsMax);
   }
+}
+
+function byPeer(values: WeakMap<NetworkProcess, number[]>, process: NetworkProcess): number[] {
+  let found = values.get(process);
+  if (found === undefined) values.set(process, (found = []));
+  return found;
 }
 
 function connectionKey(from: NetworkProcess, to: number, channel: PeerChannel): string {

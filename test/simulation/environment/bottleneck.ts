@@ -1,0 +1,76 @@
+import { Phase, type EventQueue } from './event-queue';
+
+const PACKET_BYTES = 2_000;
+/** TCP/IP and HTTP/2 headers. */
+const PACKET_OVERHEAD_BYTES = 60;
+
+/** Called for each packet that has passed, with the size of its payload. `isLast` marks the end of the message. */
+export type PacketListener = (bytes: number, isLast: boolean) => void;
+
+interface QueuedMessage {
+  leftBytes: number;
+  readonly onPacket: PacketListener;
+}
+
+/**
+ * A link with limited bandwidth. Each flow (a TCP connection) keeps its order, and the flows take turns packet by packet, so each gets a
+ * fair share. At `untilMs`, the limit ends and everything that is queued passes at once.
+ */
+export class Bottleneck {
+  /** The flows that have queued messages, in the order of their next turn. */
+  private readonly flows = new Map<object, QueuedMessage[]>();
+  private isSending = false;
+  /** Kept separately because the event queue rounds times up, which would lower the rate. */
+  private freeAtMs = 0;
+
+  constructor(
+    private readonly queue: EventQueue,
+    private readonly bytesPerMs: number,
+    private readonly untilMs: number,
+  ) {}
+
+  /** Whether the limit has ended and nothing is queued. Messages may then bypass the bottleneck without overtaking others. */
+  get isOver(): boolean {
+    return !this.isSending && this.queue.nowMs >= this.untilMs;
+  }
+
+  transmit(flow: object, bytes: number, onPacket: PacketListener): void {
+    const messages = this.flows.get(flow) ?? [];
+    messages.push({ leftBytes: bytes, onPacket });
+    this.flows.set(flow, messages);
+    if (this.isSending) return;
+    this.freeAtMs = this.queue.nowMs;
+    this.sendNext();
+  }
+
+  /** Discards the queued messages of a closed connection. */
+  drop(flow: object): void {
+    this.flows.delete(flow);
+  }
+
+  private sendNext(): void {
+    const [next] = this.flows;
+    const message = next?.[1][0];
+    this.isSending = message !== undefined;
+    if (next === undefined || message === undefined) return;
+    const [flow, messages] = next;
+    const bytes = this.freeAtMs >= this.untilMs ? message.leftBytes : Math.min(message.leftBytes, PACKET_BYTES);
+    this.freeAtMs = Math.min(this.untilMs, this.freeAtMs + (bytes + PACKET_OVERHEAD_BYTES) / this.bytesPerMs);
+    this.queue.at(this.freeAtMs, null, Phase.io, () => {
+      if (this.flows.get(flow) === messages) {
+        message.leftBytes -= bytes;
+        if (message.leftBytes === 0) messages.shift();
+        this.flows.delete(flow);
+        if (messages.length > 0) this.flows.set(flow, messages);
+        message.onPacket(bytes, message.leftBytes === 0);
+      }
+      this.sendNext();
+    });
+  }
+}
+
+/** Sends a message through the bottleneck, or as a single packet if no limit is in effect. */
+export function transmit(bottleneck: Bottleneck | null | undefined, flow: object, bytes: number, onPacket: PacketListener): void {
+  if (bottleneck?.isOver === false) bottleneck.transmit(flow, bytes, onPacket);
+  else onPacket(bytes, true);
+}

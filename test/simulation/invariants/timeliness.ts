@@ -1,0 +1,67 @@
+import type { ProbeClient } from '../timeliness/probe-client';
+import type { CommitTimes } from '../timeliness/commit-times';
+import type { Report } from '../violation';
+
+/** P13 with the default settings: a client is served by an up-to-date replica again within this time. */
+export const SERVED_WITHIN_MS = 3_000;
+/** P13 with the default settings: no read is staler than this, unless it allows stale reads. */
+export const STALENESS_MS_MAX = 3_000;
+
+/** What a client may expect under a given impairment. */
+export interface Expectations {
+  /** The longest wait for a response or an event. */
+  readonly servedWithinMs: number;
+  readonly stalenessMsMax: number;
+  /** Whether the session must never be suspended, so that it would keep its locks. It must never expire in any case. */
+  readonly keepsLocks: boolean;
+  /** Whether the client must keep its first connection. */
+  readonly staysConnected: boolean;
+}
+
+/** Checks P13 and P14 for one client, as its application sees them. */
+export class Timeliness {
+  constructor(
+    private readonly client: ProbeClient,
+    public expected: Expectations,
+    private readonly commits: CommitTimes,
+    private readonly report: Report,
+  ) {
+    client.core.onState(() => this.checkSession());
+  }
+
+  /** Called periodically, so that a response that never arrives is noticed too. */
+  poll(nowMs: number): void {
+    const { client, expected } = this;
+    if (!client.alive) return;
+    this.checkSession();
+    this.checkWait('a response', client.unansweredSinceMs[0] ?? nowMs, nowMs);
+    if (expected.staysConnected && client.dials > 1)
+      this.report(
+        'needless move',
+        `${client.name} lost its connection although no replica is better: ${client.core.lastConnectionFailure}`,
+      );
+  }
+
+  checkWait(awaited: string, sinceMs: number, nowMs: number): void {
+    const { client, expected } = this;
+    if (nowMs - sinceMs <= expected.servedWithinMs) return;
+    const place = client.core.endpoint ?? `no replica (${client.core.lastConnectionFailure})`;
+    this.report('timeliness', `${client.name} has waited ${Math.round(nowMs - sinceMs)} ms for ${awaited}, and is connected to ${place}`);
+  }
+
+  checkRead(zxid: number, sentMs: number): void {
+    const { name, core } = this.client;
+    checkStaleness(`${name} at ${core.endpoint ?? ''}`, this.commits.stalenessMs(zxid, sentMs), this.expected.stalenessMsMax, this.report);
+  }
+
+  private checkSession(): void {
+    const { name, core } = this.client;
+    const { state } = core;
+    if (core.ending !== null || (state === 'SUSPENDED' && this.expected.keepsLocks))
+      this.report('live session', `the session of ${name} is ${state} (${core.ending?.message ?? core.lastConnectionFailure})`);
+  }
+}
+
+export function checkStaleness(reader: string, stalenessMs: number, stalenessMsMax: number, report: Report): void {
+  if (stalenessMs > stalenessMsMax) report('staleness', `${reader} read a state that had been outdated for ${Math.round(stalenessMs)} ms`);
+}

@@ -1,0 +1,112 @@
+import { SessionCore, defaultSessionOptions } from '@grove/client/dist/session';
+import type { Answer, ConnectionEvents, SessionPorts, SessionWatchEvent } from '@grove/client/dist/session';
+import type { SeededRandom } from '@grove/test-kit';
+import { encodeOperation, isWrite, type Operation } from '@grove/wire';
+import { ClientLink, type LinkObserver } from '../environment/client-link';
+import { ClientRoutes } from '../environment/client-routes';
+import { Phase, isSimulatedEvent, type EventOwner, type EventQueue } from '../environment/event-queue';
+import type { SimulatedReplica } from '../environment/simulated-replica';
+import type { Trace } from '../trace';
+
+const UNOBSERVED: LinkObserver = { onServerSends: () => {}, onServerReceives: () => {}, onBacklog: () => {} };
+
+export interface ProbeEnvironment {
+  readonly queue: EventQueue;
+  readonly trace: Trace;
+  readonly delayMsMax: number;
+}
+
+/** A client that runs the client package's session logic with its default options, and starts at a chosen replica. */
+export class ProbeClient implements EventOwner {
+  alive = true;
+  readonly pausedUntilMs = 0;
+  readonly routes = new ClientRoutes();
+  readonly core: SessionCore;
+  /** The send times of the requests that have no response yet, oldest first. */
+  readonly unansweredSinceMs: number[] = [];
+  /** Number of connections that the client has opened. */
+  dials = 0;
+  private links: ClientLink[] = [];
+
+  /** The client tries `replicas` in the given order. */
+  constructor(
+    readonly name: string,
+    private readonly replicas: readonly SimulatedReplica[],
+    sessionTimeoutMs: number,
+    private readonly random: SeededRandom,
+    private readonly environment: ProbeEnvironment,
+  ) {
+    const endpoints = replicas.map(({ id }) => `r${id}`);
+    this.core = new SessionCore({ ...defaultSessionOptions, endpoints, shuffleEndpoints: false, sessionTimeoutMs }, this.ports());
+    this.core.onState((state) => environment.trace.add(name, `session ${this.core.id} is ${state}`));
+    this.core.start();
+  }
+
+  run(action: () => void): void {
+    action();
+  }
+
+  submit(operation: Operation, onResponse: (response: Answer, sentMs: number) => void): void {
+    const { queue, trace } = this.environment;
+    const { type } = operation;
+    const sentMs = queue.nowMs;
+    this.unansweredSinceMs.push(sentMs);
+    this.core.submit(type, isWrite(type), encodeOperation(operation), 0, 0, (response) => {
+      this.unansweredSinceMs.shift();
+      if (trace.enabled) trace.add(this.name, `${type} sent at ${sentMs} ms: code ${response.code} at zxid ${response.zxid}`);
+      onResponse(response, sentMs);
+    });
+  }
+
+  /** Sets a persistent watch whose events carry data. */
+  watch(path: string, onEvent: (event: SessionWatchEvent) => void, onLost: (code: number) => void): void {
+    const options = { withData: true };
+    this.submit({ type: 'addWatch', path, mode: 'persistent', ...options }, ({ code }) => {
+      if (code === 0) this.core.watches.addPersistent(path, false, { options, onEvent, onLost });
+      else onLost(code);
+    });
+  }
+
+  /** Stops the client without closing its connections, as if its machine had lost power. */
+  die(): void {
+    this.alive = false;
+  }
+
+  /** Closes the connections to a replica process that has exited, as its kernel would. */
+  onReplicaEnded(): void {
+    for (const link of this.links) if (link.dead) link.serverGone();
+    this.links = this.links.filter((link) => !link.dead && !link.isClosed);
+  }
+
+  private ports(): SessionPorts {
+    const { queue } = this.environment;
+    return {
+      random: this.random,
+      clock: {
+        nowMs: () => queue.nowMs,
+        setTimer: (delayMs, fire) => queue.after(delayMs, this, Phase.timer, fire),
+        clearTimer: (timer) => {
+          if (isSimulatedEvent(timer)) timer.cancelled = true;
+        },
+        defer: (fire) => void queue.after(0, this, Phase.check, fire),
+      },
+      transport: { connect: (endpoint, events) => this.connect(endpoint, events) },
+    };
+  }
+
+  private connect(endpoint: string, events: ConnectionEvents): ClientLink {
+    const { queue, trace, delayMsMax } = this.environment;
+    const replica = this.replicaAt(endpoint);
+    if (trace.enabled) trace.add(this.name, `connects to ${endpoint} (${this.core.lastConnectionFailure})`);
+    this.dials++;
+    const link = new ClientLink(queue, this.random, this, replica, delayMsMax, { identities: ['ip:10.0.4.1'] }, events, UNOBSERVED);
+    this.links.push(link);
+    return link;
+  }
+
+  private replicaAt(endpoint: string): SimulatedReplica {
+    const replica = this.replicas.find(({ id }) => endpoint === `r${id}`);
+    if (replica === undefined) throw new Error(`no replica at ${endpoint}`);
+    return replica;
+  }
+}

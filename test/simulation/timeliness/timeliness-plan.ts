@@ -1,0 +1,90 @@
+import { defaultSessionOptions } from '@grove/client/dist/session';
+import { SeededRandom } from '@grove/test-kit';
+import type { DiskPlan } from '../environment/simulated-disk';
+import type { NetworkPlan } from '../environment/simulated-network';
+
+/** Impairments of a minority of the replicas. The others remain a healthy majority, so P13 and P14 apply. */
+const OF_A_MINORITY = ['hungDisk', 'slowDisk', 'slowPeerLink', 'lostConnection', 'partition', 'freeze', 'crash', 'slowLookups'] as const;
+/** Impairments of some clients' own links. P14 applies, and P13 applies to the other clients. */
+const OF_CLIENTS = ['slowDownlink', 'slowUplink'] as const;
+/** Impairments of all replicas alike. No replica is better than another, so clients must stay where they are. */
+const OF_ALL = ['allDisksSlow', 'allDisksStall', 'allFreeze', 'allLinksSlow', 'largeWrite'] as const;
+
+export const IMPAIRMENTS = [...OF_A_MINORITY, ...OF_CLIENTS, ...OF_ALL] as const;
+export type Impairment = (typeof IMPAIRMENTS)[number];
+
+/** The kinds with the most variants are listed again, so that they are drawn more often. */
+const DRAWN: readonly Impairment[] = [
+  ...IMPAIRMENTS,
+  'hungDisk',
+  'slowDisk',
+  'slowPeerLink',
+  'slowPeerLink',
+  'lostConnection',
+  'slowDownlink',
+];
+
+export const BYTES_PER_MS_AT_1_MBIT = 125;
+
+/** The parameters that a seed fixes for its timeliness scenario. Replicas and clients have the default settings. */
+export interface TimelinessPlan {
+  readonly impairment: Impairment;
+  readonly scope: 'minority' | 'clients' | 'all';
+  readonly replicas: number;
+  readonly impairedReplicas: number;
+  readonly impairsLeader: boolean;
+  readonly durationMs: number;
+  /** The bandwidth of the slow links. */
+  readonly bytesPerMs: number;
+  /** Interval between changes of the znode that the clients read and watch. */
+  readonly tickEveryMs: number;
+  /** Mean interval between the requests of a reader or writer. */
+  readonly thinkMs: number;
+  readonly sessionTimeoutMs: number;
+  /** Number of additional watchers at the impaired replica. */
+  readonly crowd: number;
+  readonly network: NetworkPlan;
+  readonly disk: DiskPlan;
+}
+
+export function timelinessPlanOf(seed: number): TimelinessPlan {
+  const random = new SeededRandom(seed, 30);
+  const impairment = random.pick(DRAWN);
+  const isIn = (kinds: readonly Impairment[]): boolean => kinds.includes(impairment);
+  const scope = isIn(OF_A_MINORITY) ? 'minority' : isIn(OF_CLIENTS) ? 'clients' : 'all';
+  const replicas = random.chance(1 / 6) ? 5 : 3;
+  const hasCrowd = random.chance(0.15) && scope === 'minority';
+  // A crowd forms a backlog only if its attach requests arrive together.
+  const isQuick = random.chance(0.5) || hasCrowd;
+  return {
+    impairment,
+    scope,
+    replicas,
+    impairedReplicas: replicas === 5 && random.chance(0.5) ? 2 : 1,
+    impairsLeader: random.chance(0.4),
+    durationMs: random.chance(0.7) ? random.between(11_000, 16_000) : random.between(2_000, 8_000),
+    bytesPerMs: BYTES_PER_MS_AT_1_MBIT * random.pick([0.5, 1, 1, 2]),
+    tickEveryMs: hasCrowd ? 700 : random.pick([200, 200, 700, 4_000]),
+    thinkMs: random.pick([200, 500, 2_000]),
+    sessionTimeoutMs: random.chance(0.8) ? defaultSessionOptions.sessionTimeoutMs : random.pick([15_000, 30_000]),
+    crowd: hasCrowd ? 60 + random.below(40) : 0,
+    network: {
+      delayMsMin: 0.1,
+      delayMsMax: isQuick ? 0.25 : random.between(1, 10),
+      lateChance: 0,
+      lateMs: 0,
+      keepaliveMs: 7_000,
+      redialBackoffMs: random.between(20, 200),
+    },
+    disk: {
+      writeMs: 0.05,
+      syncMs: isQuick ? 0.3 : random.between(0.3, 6),
+      readMs: 0.1,
+      slowChance: 0,
+      slowMs: 0,
+      syncsAreSkipped: false,
+      journalIsSkipped: false,
+      journalPages: random.chance(0.9) ? 64 : null,
+    },
+  };
+}

@@ -1,0 +1,171 @@
+import { SeededRandom } from '@grove/test-kit';
+import { internalsOf } from '../environment/engine-internals';
+import { EventQueue } from '../environment/event-queue';
+import type { SimulatedReplica } from '../environment/simulated-replica';
+import { SERVED_WITHIN_MS, STALENESS_MS_MAX, type Expectations } from '../invariants/timeliness';
+import { Trace } from '../trace';
+import type { Violation } from '../violation';
+import { countCrowdPaths, type CrowdCounts } from './crowd-coverage';
+import { IMPAIR } from './impairments';
+import { ProbeWorkload, ROLES, UNWATCHED_PATH, WATCHED_PATH, type Probe } from './probe-workload';
+import { TimelinessCluster } from './timeliness-cluster';
+import { timelinessPlanOf, type TimelinessPlan } from './timeliness-plan';
+
+const POLL_EVERY_MS = 100;
+const START_MS_MAX = 5_000;
+/** Time limit, after an impairment, for all replicas to be ready and for all clients to be served. */
+const RECOVERY_MS_MAX = 5_000;
+/** Sessions are still checked for this long after the recovery, because a replica that resumes may expire them. */
+const AFTERMATH_MS = 1_500;
+/** A dead client's session may outlast its timeout by this much. */
+const EXPIRY_SLACK_MS = 1_500;
+
+export interface TimelinessResult extends Readonly<CrowdCounts> {
+  readonly violation: Violation | null;
+  /** Number of clients that were served elsewhere after their replica was impaired. */
+  readonly clientsRescued: number;
+  readonly trace: readonly string[];
+}
+
+/** Runs a seed's timeliness scenario: one impairment of a new cluster, with clients that start at the impaired replica. */
+export function runTimeliness(seed: number, isTraced = false): TimelinessResult {
+  const run = new TimelinessRun(timelinessPlanOf(seed), new SeededRandom(seed, 31), isTraced);
+  const counts = countCrowdPaths(() => run.run());
+  return { ...counts, violation: run.violation, clientsRescued: run.clientsRescued, trace: run.trace.lines };
+}
+
+class TimelinessRun {
+  violation: Violation | null = null;
+  clientsRescued = 0;
+  readonly trace: Trace;
+  private readonly queue = new EventQueue();
+  private readonly cluster: TimelinessCluster;
+  private readonly workload: ProbeWorkload;
+  private situation = 'before the impairment';
+
+  constructor(
+    private readonly plan: TimelinessPlan,
+    private readonly random: SeededRandom,
+    isTraced: boolean,
+  ) {
+    const { queue, report } = this;
+    this.trace = new Trace(isTraced, () => queue.nowMs);
+    this.cluster = new TimelinessCluster(plan, queue, random.fork(), this.trace, report, () => {
+      for (const { client } of this.workload.probes) client.onReplicaEnded();
+    });
+    this.workload = new ProbeWorkload(plan, queue, random.fork(), this.cluster, this.trace, report);
+  }
+
+  private readonly report = (invariant: string, message: string): void => {
+    this.violation ??= { invariant, message: `${message} [${this.situation}] ${this.cluster.describe()}`, atMs: this.queue.nowMs };
+    this.trace.add('VIOLATED', `${invariant}: ${message}`);
+  };
+
+  run(): void {
+    const { plan, queue, random, cluster, workload } = this;
+    const leader = this.startCluster();
+    if (leader === undefined) return;
+    const followers = this.shuffled(cluster.replicas.filter((replica) => replica !== leader));
+    const impaired = (plan.impairsLeader ? [leader, ...followers] : followers).slice(0, plan.impairedReplicas);
+    const healthy = cluster.replicas.filter((replica) => plan.scope !== 'minority' || !impaired.includes(replica));
+    const victim = this.startClients(impaired, healthy);
+    this.advance(random.between(300, 2_000));
+
+    const { term } = cluster;
+    const startMs = queue.nowMs;
+    const untilMs = startMs + plan.durationMs;
+    const variant = IMPAIR[plan.impairment]({ plan, queue, random, cluster, workload, impaired, healthy, leader, untilMs });
+    const where = plan.scope === 'minority' ? ` of r${impaired.map(({ id }) => id).join(', r')}` : '';
+    this.situation = `${plan.impairment}${where} from ${startMs} to ${Math.round(untilMs)} ms under leader r${leader.id}: ${variant}`;
+    this.trace.add('world', this.situation);
+    if (victim !== null) this.awaitExpiry(victim, healthy, term);
+    this.advance(untilMs - queue.nowMs);
+
+    this.clientsRescued = workload.probes.filter(({ home, client }) => !healthy.includes(home) && client.dials > 1).length;
+    workload.stop();
+    const waitMs = Math.max(...workload.probes.map(({ timeliness }) => startMs + timeliness.expected.servedWithinMs - queue.nowMs));
+    this.await('recovery', Math.max(0, waitMs) + RECOVERY_MS_MAX, () => cluster.isReady && workload.isSettled);
+    this.advance(AFTERMATH_MS);
+    if (plan.impairment === 'largeWrite' && cluster.term !== term)
+      this.report('needless election', `the term went from ${term} to ${cluster.term} although the write made progress`);
+  }
+
+  /** Returns the leader. */
+  private startCluster(): SimulatedReplica | undefined {
+    const { cluster } = this;
+    for (const replica of cluster.replicas) replica.start();
+    this.await('bootstrap', START_MS_MAX, () => cluster.isReady);
+    const { leader } = cluster;
+    if (leader === undefined) return undefined;
+    for (const path of [WATCHED_PATH, UNWATCHED_PATH])
+      cluster.call(leader, { type: 'create', path, data: new Uint8Array(0), kind: 'persistent', sequential: false });
+    this.advance(POLL_EVERY_MS);
+    return leader;
+  }
+
+  /** Returns the client that dies when the impairment begins, if any. */
+  private startClients(impaired: readonly SimulatedReplica[], healthy: readonly SimulatedReplica[]): Probe | null {
+    const { plan, random, cluster, workload } = this;
+    const expected = expectationsOf(plan);
+    const startingAt = (home: SimulatedReplica): SimulatedReplica[] => [
+      home,
+      ...this.shuffled(cluster.replicas.filter((each) => each !== home)),
+    ];
+    for (const replica of cluster.replicas) {
+      for (const role of impaired.includes(replica) ? ROLES : [random.pick(ROLES)]) workload.add(role, startingAt(replica), expected);
+    }
+    const crowdOrder = startingAt(random.pick(impaired));
+    for (let n = 0; n < plan.crowd; n++) workload.add(n % 16 === 0 ? 'observer' : 'watcher', crowdOrder, expected);
+    const hasVictim = plan.scope === 'minority' && !plan.impairsLeader && random.chance(0.5);
+    const victim = hasVictim ? workload.add(random.pick(ROLES), startingAt(random.pick(impaired)), expected) : null;
+    this.await('bootstrap', START_MS_MAX, () => workload.isSettled);
+    workload.start(healthy, expected.stalenessMsMax);
+    return victim;
+  }
+
+  /** Kills a client, and checks that its session ends after about one timeout, unless the leader changes. */
+  private awaitExpiry({ client }: Probe, healthy: readonly SimulatedReplica[], term: number): void {
+    client.die();
+    const limitMs = this.plan.sessionTimeoutMs + EXPIRY_SLACK_MS;
+    const hasExpired = (): boolean => healthy.some((replica) => internalsOf(replica)?.live?.tree().session(client.core.id) === undefined);
+    this.await(`expiry of the dead ${client.name}`, limitMs, () => hasExpired() || this.cluster.term !== term, 'expiry liveness');
+  }
+
+  private await(description: string, withinMs: number, isReached: () => boolean, invariant = 'liveness'): void {
+    const deadlineMs = this.queue.nowMs + withinMs;
+    while (this.violation === null && !isReached()) {
+      if (this.queue.nowMs >= deadlineMs) this.report(invariant, `no ${description} within ${Math.round(withinMs)} ms`);
+      this.advance(POLL_EVERY_MS);
+    }
+  }
+
+  /** Runs for this long, or until the first violation. */
+  private advance(durationMs: number): void {
+    const { queue } = this;
+    const endMs = Math.ceil(queue.nowMs + durationMs);
+    while (this.violation === null && queue.nowMs < endMs) {
+      const pollMs = Math.min(endMs, queue.nowMs + POLL_EVERY_MS);
+      while (queue.step(pollMs));
+      queue.nowMs = pollMs;
+      this.workload.poll();
+    }
+  }
+
+  private shuffled<T>(items: readonly T[]): T[] {
+    const left = [...items];
+    return items.flatMap(() => left.splice(this.random.below(left.length), 1));
+  }
+}
+
+function expectationsOf({ scope, impairment, durationMs }: TimelinessPlan): Expectations {
+  const guaranteed = { servedWithinMs: SERVED_WITHIN_MS, stalenessMsMax: STALENESS_MS_MAX, keepsLocks: true };
+  if (scope !== 'all') return { ...guaranteed, staysConnected: scope === 'clients' };
+  // Without a healthy majority, requests may wait until the impairment ends, and sessions may be suspended but must not expire. A client
+  // cannot tell a frozen cluster from a frozen replica, so it moves.
+  return {
+    ...guaranteed,
+    servedWithinMs: durationMs + RECOVERY_MS_MAX,
+    keepsLocks: impairment === 'largeWrite',
+    staysConnected: impairment !== 'allFreeze',
+  };
+}
