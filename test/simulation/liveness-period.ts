@@ -5,6 +5,8 @@ import type { FaultSchedule } from './faults/fault-schedule';
 import { churnLeaders } from './faults/leader-churn';
 import { Liveness } from './invariants/liveness';
 import type { LivenessPlan } from './plan';
+import type { CommitTimes } from './timeliness/commit-times';
+import { LivenessProbes } from './timeliness/liveness-probes';
 import type { Report } from './violation';
 
 /** The period lasts at least this long, and until the dead session has expired. */
@@ -14,6 +16,7 @@ export interface LivenessPeriodDeps {
   readonly context: FaultContext;
   readonly cluster: ClusterStatus;
   readonly faults: FaultSchedule;
+  readonly commits: CommitTimes;
   readonly report: Report;
   readonly hasExpired: (sessionId: number) => boolean;
 }
@@ -21,6 +24,7 @@ export interface LivenessPeriodDeps {
 /** Keeps a majority of the replicas healthy while the others misbehave or the leader keeps changing, and checks liveness meanwhile. */
 export class LivenessPeriod {
   private readonly liveness: Liveness;
+  private readonly probes: LivenessProbes | null;
   private readonly stopChurn: (() => void) | null;
   private readonly endMsMin: number;
 
@@ -28,7 +32,7 @@ export class LivenessPeriod {
     { minorityFaults, churn, sessionTimeoutMs }: LivenessPlan,
     private readonly deps: LivenessPeriodDeps,
   ) {
-    const { context, cluster, faults, report, hasExpired } = deps;
+    const { context, cluster, faults, commits, report, hasExpired } = deps;
     const { queue, random, replicas, plan, trace } = context;
     const minority = minorityFaults === null ? [] : this.drawMinority();
     const healthy = replicas.filter((replica) => !minority.includes(replica));
@@ -38,6 +42,8 @@ export class LivenessPeriod {
       { queue, random, timeouts: plan.timeouts, replicas, healthy, report, hasExpired, describe },
       sessionTimeoutMs,
     );
+    // While leaders keep being replaced, no majority stays healthy, so P13 and P14 do not apply.
+    this.probes = churn === null ? new LivenessProbes(context, minority, commits, report) : null;
     if (minorityFaults !== null) faults.start(minorityFaults, minority, 0, Infinity);
     this.stopChurn = churn === null ? null : churnLeaders(context, churn, cluster, faults);
     this.endMsMin = queue.nowMs + DURATION_MS_MIN;
@@ -49,6 +55,7 @@ export class LivenessPeriod {
 
   stop(): void {
     this.liveness.stop();
+    this.probes?.stop();
     this.stopChurn?.();
   }
 

@@ -6,6 +6,9 @@ import type { NetworkPlan } from './environment/simulated-network';
 import { PRODUCTION_LIMITS, type FixedLimits } from './fixed-limits';
 import { defaultTimeouts, type Timeouts } from './settings';
 
+/** The planted faults that only the timeliness scenario detects. */
+export const PLANTED_IN_TIMELINESS = [] as const;
+
 /** Deliberate bugs, used to verify that the simulation detects them. */
 export const PLANTED_FAULTS = [
   'vote-forgotten',
@@ -58,6 +61,7 @@ export const PLANTED_FAULTS = [
   'snapshot-not-audited',
   'copy-is-a-witness',
   'outvoted-data-deleted',
+  ...PLANTED_IN_TIMELINESS,
 ] as const;
 export type PlantedFault = (typeof PLANTED_FAULTS)[number];
 

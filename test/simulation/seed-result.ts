@@ -56,6 +56,9 @@ export interface SeedResult {
   readonly purges: number;
   readonly preferredTransfers: number;
   readonly livenessPeriods: number;
+  readonly clientsRescued: number;
+  readonly eventBatches: number;
+  readonly attachBacklogs: number;
   readonly trace: readonly string[];
 }
 

@@ -35,7 +35,7 @@ import { internalsOf } from './environment/engine-internals';
 import { JournalOverlay } from './environment/journal-overlay';
 import { MembershipRequests } from './faults/membership-requests';
 import { MembershipChanges } from './faults/membership-changes';
-import { ENTRIES_MIN, SIMULATED_MS_MIN, planOf, type LivenessPlan, type SimulationPlan } from './plan';
+import { ENTRIES_MIN, SIMULATED_MS_MIN, PLANTED_IN_TIMELINESS, planOf, type LivenessPlan, type SimulationPlan } from './plan';
 import { engineFactory } from './planted/planted-faults';
 import { PeerMessages } from './environment/peer-messages';
 import { SeededRandom } from '@grove/test-kit';
@@ -55,6 +55,9 @@ import { ClonedReplicas } from './faults/cloned-replicas';
 import { Purges } from './faults/purges';
 import { StateCorruption } from './faults/state-corruption';
 import { Strays } from './faults/strays';
+import { injectSlowdowns } from './faults/slowdowns';
+import { CommitTimes } from './timeliness/commit-times';
+import { runTimeliness } from './timeliness/timeliness-run';
 import { Trace } from './trace';
 import { Upgrades } from './faults/upgrades';
 import type { ClientListener } from './clients/client-listener';
@@ -87,16 +90,25 @@ const COPIES_END_MS_MAX = 5_000;
 /** Time limit, after the faults end, for a majority to form and to outvote a replica whose state is wrong. */
 const DIVERGENCE_MS_MAX = 15_000;
 
-/** Runs one seed, from an empty cluster to the final checks. The same seed always produces the same sequence of events. */
+/**
+ * Runs one seed: its main run, from an empty cluster to the final checks, and then its timeliness scenario. A planted fault runs only the
+ * part that can detect it. The same seed always produces the same sequence of events.
+ */
 export function runSeed(seed: number, options: SeedOptions = {}): SeedResult {
-  const plan = withDrawnSettings(planOf(seed, options.planted ?? null));
-  return withLimits(plan.limits, () => new Simulation(plan, options.trace === true).run());
+  const { planted = null, trace = false } = options;
+  const plan = withDrawnSettings(planOf(seed, planted));
+  const skipsMainRun = PLANTED_IN_TIMELINESS.some((fault) => fault === planted);
+  const main = withLimits(plan.limits, () => new Simulation(plan, trace)[skipsMainRun ? 'result' : 'run']());
+  if (main.violation !== null || (planted !== null && !skipsMainRun)) return main;
+  const timeliness = runTimeliness(seed, trace);
+  return { ...main, ...timeliness, trace: [...main.trace, ...timeliness.trace] };
 }
 
 class Simulation implements LogListener, ReplicaListener, ClientListener {
   private readonly queue = new EventQueue();
   private readonly trace: Trace;
   private readonly history = new History();
+  private readonly commits = new CommitTimes();
   private readonly logs = new Map<number, DurableLog>();
   private readonly journals = new Map<number, JournalOverlay>();
   /** Number of replica startups that replayed journal records because those records were missing from the store. */
@@ -285,6 +297,7 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
     for (const replica of this.replicas) replica.start();
     this.users.start();
     this.faults.start(this.plan, this.replicas, BOOTSTRAP_MS, this.plan.faultsEndMs);
+    injectSlowdowns({ ...this.faultContext, random: new SeededRandom(this.plan.seed, 32) }, BOOTSTRAP_MS, this.plan.faultsEndMs);
     if (this.plan.adminActionEveryMs !== null) {
       this.membership.sendConcurrentRequests(BOOTSTRAP_MS, this.plan.adminActionEveryMs, this.plan.faultsEndMs);
       this.membership.watchAddresses();
@@ -379,8 +392,15 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
 
   private checkLiveness(plan: LivenessPlan): void {
     if (this.violation !== null) return;
-    const { faultContext: context, cluster, faults, report } = this;
-    const period = new LivenessPeriod(plan, { context, cluster, faults, report, hasExpired: (id) => this.sessionExpiry.hasExpired(id) });
+    const { faultContext: context, cluster, faults, commits, report } = this;
+    const period = new LivenessPeriod(plan, {
+      context,
+      cluster,
+      faults,
+      commits,
+      report,
+      hasExpired: (id) => this.sessionExpiry.hasExpired(id),
+    });
     this.await(
       'liveness',
       LIVENESS_MS_MAX,
@@ -423,6 +443,7 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
     }
     // Use the applied index, because the commit index may be ahead of the replica's own durable log.
     this.committed.onApplied(replica.id, status.term, log, status.appliedIndex);
+    this.commits.onApplied(this.committed.lastIndex, this.queue.nowMs);
     checkLogGrowth(this.committed.entries, this.report);
     this.commitRule.onState(replica.id, status.role, status.term, status.commitIndex, log);
     if (status.role === 'leader' && this.electionSafety.onLeader(replica.id, status.term)) {
@@ -570,7 +591,7 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
     checkFinalState(finalState, replayed, this.report);
   }
 
-  private result(): SeedResult {
+  result(): SeedResult {
     return {
       seed: this.plan.seed,
       violation: this.violation,
@@ -621,6 +642,9 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
       purges: this.purges.confirmed,
       preferredTransfers: this.preference.transfers,
       livenessPeriods: this.plan.liveness === null ? 0 : 1,
+      clientsRescued: 0,
+      eventBatches: 0,
+      attachBacklogs: 0,
       trace: this.trace.lines,
     };
   }

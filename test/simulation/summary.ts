@@ -38,6 +38,9 @@ const REQUIRED = [
   'purges',
   'preferredTransfers',
   'livenessPeriods',
+  'clientsRescued',
+  'eventBatches',
+  'attachBacklogs',
 ] as const;
 
 const COUNTED = [
@@ -90,6 +93,9 @@ const COUNTED = [
   'purges',
   'preferredTransfers',
   'livenessPeriods',
+  'clientsRescued',
+  'eventBatches',
+  'attachBacklogs',
   'events',
 ] as const;
 
@@ -143,6 +149,9 @@ const NAMES: Readonly<Record<(typeof COUNTED)[number], string>> = {
   purges: 'confirmed purges',
   preferredTransfers: 'transfers to a preferred leader',
   livenessPeriods: 'periods with a healthy majority and continuing faults',
+  clientsRescued: 'clients that left an impaired replica',
+  eventBatches: 'ticks that batched the events of many clients',
+  attachBacklogs: 'backlogs of attach requests',
   events: 'simulated events',
 };
 

@@ -2,14 +2,16 @@ import type { ConnectionEvents } from '@grove/client/dist/session';
 import { visitSessionResponse } from '@grove/wire';
 import type { SessionResponseVisitor, WatchEventType } from '@grove/wire';
 import { ClientLink } from '../environment/client-link';
+import { keepAliveService, sessionService } from '../environment/client-services';
 import type { EventQueue } from '../environment/event-queue';
 import type { History } from '../history';
 import type { SimulationPlan } from '../plan';
 import type { SeededRandom } from '@grove/test-kit';
 import type { ClientListener } from './client-listener';
-import { SimulatedClient } from './simulated-client';
+import { SimulatedClient, type Dialer } from './simulated-client';
 import type { ReplicaProcess, SimulatedReplica } from '../environment/simulated-replica';
 import { StreamWatcher } from './stream-watcher';
+import type { ProbeClient } from '../timeliness/probe-client';
 import type { Trace } from '../trace';
 import { UnaryCaller } from './unary-caller';
 import type { Report } from '../violation';
@@ -32,6 +34,8 @@ export class Clients {
   readonly clients: SimulatedClient[] = [];
   readonly callers: UnaryCaller[] = [];
   readonly watchers: StreamWatcher[] = [];
+  /** The clients of the liveness period. Faults do not hit them, and the history does not record them. */
+  readonly probes: ProbeClient[] = [];
   private readonly links = new Set<ClientLink>();
 
   constructor(
@@ -51,9 +55,15 @@ export class Clients {
       const linkRandom = random.fork();
       const workload = new Workload(random.fork(), `c${number}`, true, number === 1 ? plan.largeWrites : 0);
       const clientPlan = { ...plan, sessionTimeoutMs: plan.sessionTimeoutsMs[number - 1] ?? 0 };
-      const connect = (replica: SimulatedReplica, client: SimulatedClient, events: ConnectionEvents): ClientLink =>
-        this.connect(replica, client, linkRandom, events);
-      this.clients.push(new SimulatedClient(number, queue, random.fork(), clientPlan, workload, history, replicas, connect, report, trace));
+      const dialer: Dialer = {
+        connect: (replica, client, events) => this.connect(replica, client, linkRandom, events),
+        connectForKeepAlive: (replica, client, events) => {
+          const link = new ClientLink(queue, linkRandom, client, replica, delayMsMax, keepAliveService, events);
+          this.links.add(link);
+          return link;
+        },
+      };
+      this.clients.push(new SimulatedClient(number, queue, random.fork(), clientPlan, workload, history, replicas, dialer, report, trace));
     }
     for (let number = 1; number <= plan.callers; number++) {
       const callerPlan = {
@@ -93,6 +103,7 @@ export class Clients {
 
   /** Closes the connections to a replica process that has exited, as its kernel would. */
   onReplicaEnded(): void {
+    for (const probe of this.probes) probe.onReplicaEnded();
     for (const link of [...this.links]) {
       if (link.dead || link.isClosed) this.links.delete(link);
       if (link.dead) link.serverGone();
@@ -122,7 +133,7 @@ export class Clients {
       client,
       replica,
       this.plan.network.delayMsMax,
-      { identities: [client.address] },
+      sessionService(client.address),
       { onFrame, onClosed: (reason) => events.onClosed(reason) },
       {
         onServerSends: (server, process, frame) => {

@@ -24,7 +24,12 @@ export interface ClientPlan {
   readonly idlePeriod: IdlePeriod | null;
 }
 
-export type Connect = (replica: SimulatedReplica, client: SimulatedClient, events: ConnectionEvents) => ClientLink;
+type Connect = (replica: SimulatedReplica, client: SimulatedClient, events: ConnectionEvents) => ClientLink;
+
+export interface Dialer {
+  readonly connect: Connect;
+  readonly connectForKeepAlive: Connect;
+}
 
 const REQUESTS_WAITING_MAX = 40;
 
@@ -69,7 +74,7 @@ export class SimulatedClient implements EventOwner {
     private readonly workload: Workload,
     private readonly history: History,
     private readonly replicas: readonly SimulatedReplica[],
-    private readonly connect: Connect,
+    private readonly dialer: Dialer,
     private readonly report: Report,
     private readonly trace: Trace,
   ) {
@@ -252,15 +257,23 @@ export class SimulatedClient implements EventOwner {
       },
       transport: {
         connect: (endpoint, events) => {
-          const replica = this.replicas[Number(endpoint.slice(1)) - 1];
-          if (replica === undefined) throw new Error(`no replica at ${endpoint}`);
           if (this.trace.enabled) this.trace.add(this.name, `connects to ${endpoint}`);
-          const link = this.connect(replica, this, events);
+          const link = this.dialer.connect(this.replicaAt(endpoint), this, events);
           this.link = link;
           return link;
         },
+        connectForKeepAlive: (endpoint, events) => {
+          if (this.trace.enabled) this.trace.add(this.name, `connects to ${endpoint} for KeepAlive`);
+          return this.dialer.connectForKeepAlive(this.replicaAt(endpoint), this, events);
+        },
       },
     };
+  }
+
+  private replicaAt(endpoint: string): SimulatedReplica {
+    const replica = this.replicas[Number(endpoint.slice(1)) - 1];
+    if (replica === undefined) throw new Error(`no replica at ${endpoint}`);
+    return replica;
   }
 
   /** Called by the link when the session has started on a connection, before the session core processes the frame. */

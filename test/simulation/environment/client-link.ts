@@ -1,7 +1,8 @@
 import type { ClientConnection, ConnectionEvents } from '@grove/client/dist/session';
-import { clientDrainedBytes, type Caller, type ClientSink, type SessionStream } from '@grove/engine';
+import { clientDrainedBytes, type ClientSink, type SessionStream } from '@grove/engine';
 import { transmit } from './bottleneck';
 import type { ClientRoutes } from './client-routes';
+import type { ClientService } from './client-services';
 import { Phase, type EventOwner, type EventQueue } from './event-queue';
 import type { SeededRandom } from '@grove/test-kit';
 import type { ReplicaProcess, SimulatedReplica } from './simulated-replica';
@@ -13,6 +14,8 @@ export interface LinkObserver {
   /** Reports the connection's backlog. `backlogBytes` is the number of bytes that the replica has sent and the client has not yet read. */
   onBacklog(replica: SimulatedReplica, backlogBytes: number, frameBytes: number): void;
 }
+
+const UNOBSERVED: LinkObserver = { onServerSends: () => {}, onServerReceives: () => {}, onBacklog: () => {} };
 
 /** A client's connection to one replica process. It preserves order in both directions until either side or the network closes it. */
 export class ClientLink implements ClientConnection {
@@ -33,9 +36,9 @@ export class ClientLink implements ClientConnection {
     private readonly client: EventOwner & { readonly routes: ClientRoutes },
     readonly replica: SimulatedReplica,
     private readonly delayMsMax: number,
-    caller: Caller,
+    service: ClientService,
     private readonly events: ConnectionEvents,
-    private readonly observer: LinkObserver,
+    private readonly observer: LinkObserver = UNOBSERVED,
   ) {
     const process = replica.process;
     this.process = process;
@@ -44,7 +47,7 @@ export class ClientLink implements ClientConnection {
       return;
     }
     this.toServer(() => {
-      this.stream = process.engine?.openStream(this.sinkOf(process), caller) ?? null;
+      if (process.engine !== null) this.stream = service(process.engine, this.sinkOf(process));
     });
   }
 

@@ -1,4 +1,5 @@
 import type { PeerChannel, PeerIdentity, PeerStatus, PeerTransport } from '@grove/engine';
+import { Bottleneck } from './bottleneck';
 import { EventQueue } from './event-queue';
 import { SeededRandom } from '@grove/test-kit';
 import { SimulatedNetwork, type NetworkPlan, type NetworkProcess } from './simulated-network';
@@ -63,6 +64,33 @@ describe('the simulated network', () => {
     run(500);
     expect(b.messages).toEqual(upTo(50));
     expect(a.messages).toEqual([]);
+  });
+
+  it('counts the bytes of an incomplete message on a slow link, but not those of the control channel', () => {
+    const { network, a, b, run } = setUp(1);
+    network.limit(1, 2, new Bottleneck(network.queue, 125, Infinity));
+    a.port.send(2, 'append', new Uint8Array(250_000).fill(1));
+    a.port.send(2, 'control', Uint8Array.of(2));
+    run(1_000);
+    expect(b.messages).toEqual([2]);
+    expect(b.port.receivedBytes?.(1)).toBeGreaterThan(100_000);
+    run(1_500);
+    expect(b.messages).toEqual([2, 1]);
+    expect(b.port.receivedBytes?.(1)).toBe(250_000);
+  });
+
+  it('loses one connection silently, until the dialer notices and redials', () => {
+    const { network, a, b, run, send } = setUp(1);
+    network.loseConnection(1, 2, 'append', 3_000);
+    send(a, 2, 5);
+    a.port.send(2, 'control', Uint8Array.of(9));
+    run(2_900);
+    expect(b.messages).toEqual([9]);
+    expect(a.notifications).not.toContain('reset 2');
+    run(500);
+    send(a, 2, 2);
+    run(500);
+    expect(b.messages).toEqual([9, 0, 1]);
   });
 
   it('loses only a suffix of the messages on a reset, and notifies both ends', () => {

@@ -100,8 +100,11 @@ export class SimulatedNetwork {
   private readonly receivedBytes = new WeakMap<NetworkProcess, number[]>();
   /** For each process and peer, the time at which the lookup of the peer's name completes. */
   private readonly resolvedAtMs = new WeakMap<NetworkProcess, number[]>();
-  /** The duration of a name lookup that starts now. A process waits only for its first lookup of a name, and then reuses the address. */
-  lookupMs = 0;
+  /**
+   * Each name lookup takes `durationMs`, but ends by `untilMs`. A process waits only for its first lookup of a name, and then reuses the
+   * address.
+   */
+  slowLookups = { durationMs: 0, untilMs: 0 };
 
   constructor(
     readonly queue: EventQueue,
@@ -308,7 +311,9 @@ export class SimulatedNetwork {
   /** Starts the lookup of a peer's name if this is its first use, and returns the time until the address is known. */
   private lookupLeftMs(process: NetworkProcess, peer: number): number {
     const { nowMs } = this.queue;
-    return Math.max(0, (byPeer(this.resolvedAtMs, process)[peer] ??= nowMs + this.lookupMs) - nowMs);
+    const { durationMs, untilMs } = this.slowLookups;
+    const resolvedAtMs = (byPeer(this.resolvedAtMs, process)[peer] ??= Math.min(untilMs, nowMs + durationMs));
+    return Math.max(0, resolvedAtMs - nowMs);
   }
 
   /** Closes the connection from the listener's side and redials, without reporting a reset to either process. */

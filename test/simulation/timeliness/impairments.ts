@@ -61,13 +61,7 @@ export const IMPAIR: Readonly<Record<Impairment, (context: ImpairmentContext) =>
     return '';
   },
   crash: (context) => crashUntil(context, context.untilMs),
-  slowLookups: (context) => {
-    const { cluster, queue, random, untilMs } = context;
-    const lookupMs = random.between(1_000, 5_000);
-    cluster.network.lookupMs = lookupMs;
-    crashUntil(context, Math.max(queue.nowMs, untilMs - lookupMs - random.between(0, 5_000)));
-    return `restart with lookups of ${Math.round(lookupMs)} ms`;
-  },
+  slowLookups: restartWithSlowLookups,
   slowDownlink: (context) => {
     const { random, workload, healthy, plan, queue } = context;
     const eventBytes = random.pick([5_000, 50_000, 300_000, defaultEngineOptions.maxDataBytes]);
@@ -103,6 +97,7 @@ export const IMPAIR: Readonly<Record<Impairment, (context: ImpairmentContext) =>
     for (const replica of cluster.replicas) queue.after(random.between(0, 20), null, Phase.io, () => replica.pause(plan.durationMs - 20));
     return '';
   },
+  allRestart: (context) => restartWithSlowLookups({ ...context, impaired: context.cluster.replicas }),
   allLinksSlow: (context) => `${limit(context, allLinks(context))}, ${overload(context)}`,
   largeWrite: (context) => {
     const { workload, random, plan, leader } = context;
@@ -138,6 +133,15 @@ function crashUntil({ impaired, queue }: ImpairmentContext, restartMs: number): 
     queue.at(restartMs, null, Phase.io, () => replica.start());
   }
   return '';
+}
+
+/** The replicas restart early enough for their lookups to complete by the end of the impairment. */
+function restartWithSlowLookups(context: ImpairmentContext): string {
+  const { cluster, queue, random, plan, untilMs } = context;
+  const durationMs = Math.min(plan.durationMs, random.between(1_000, 5_000));
+  cluster.network.slowLookups = { durationMs, untilMs: Infinity };
+  crashUntil(context, Math.max(queue.nowMs, untilMs - durationMs - random.between(0, 5_000)));
+  return `restart with lookups of ${Math.round(durationMs)} ms`;
 }
 
 /** Draws links of the impaired replicas: to one peer or to all, in one direction or in both. */

@@ -2,13 +2,12 @@ import { SessionCore, defaultSessionOptions } from '@grove/client/dist/session';
 import type { Answer, ConnectionEvents, SessionPorts, SessionWatchEvent } from '@grove/client/dist/session';
 import type { SeededRandom } from '@grove/test-kit';
 import { encodeOperation, isWrite, type Operation } from '@grove/wire';
-import { ClientLink, type LinkObserver } from '../environment/client-link';
+import { ClientLink } from '../environment/client-link';
 import { ClientRoutes } from '../environment/client-routes';
+import { keepAliveService, sessionService, type ClientService } from '../environment/client-services';
 import { Phase, isSimulatedEvent, type EventOwner, type EventQueue } from '../environment/event-queue';
 import type { SimulatedReplica } from '../environment/simulated-replica';
 import type { Trace } from '../trace';
-
-const UNOBSERVED: LinkObserver = { onServerSends: () => {}, onServerReceives: () => {}, onBacklog: () => {} };
 
 export interface ProbeEnvironment {
   readonly queue: EventQueue;
@@ -24,7 +23,7 @@ export class ProbeClient implements EventOwner {
   readonly core: SessionCore;
   /** The send times of the requests that have no response yet, oldest first. */
   readonly unansweredSinceMs: number[] = [];
-  /** Number of connections that the client has opened. */
+  /** Number of Session streams that the client has opened. */
   dials = 0;
   private links: ClientLink[] = [];
 
@@ -90,16 +89,25 @@ export class ProbeClient implements EventOwner {
         },
         defer: (fire) => void queue.after(0, this, Phase.check, fire),
       },
-      transport: { connect: (endpoint, events) => this.connect(endpoint, events) },
+      transport: {
+        connect: (endpoint, events) => {
+          this.dials++;
+          return this.connect(endpoint, sessionService('ip:10.0.4.1'), events);
+        },
+        connectForKeepAlive: (endpoint, events) => this.connect(endpoint, keepAliveService, events),
+      },
     };
   }
 
-  private connect(endpoint: string, events: ConnectionEvents): ClientLink {
+  private connect(endpoint: string, service: ClientService, events: ConnectionEvents): ClientLink {
     const { queue, trace, delayMsMax } = this.environment;
     const replica = this.replicaAt(endpoint);
-    if (trace.enabled) trace.add(this.name, `connects to ${endpoint} (${this.core.lastConnectionFailure})`);
-    this.dials++;
-    const link = new ClientLink(queue, this.random, this, replica, delayMsMax, { identities: ['ip:10.0.4.1'] }, events, UNOBSERVED);
+    if (trace.enabled)
+      trace.add(
+        this.name,
+        `connects to ${endpoint} ${service === keepAliveService ? 'for KeepAlive' : `(${this.core.lastConnectionFailure})`}`,
+      );
+    const link = new ClientLink(queue, this.random, this, replica, delayMsMax, service, events);
     this.links.push(link);
     return link;
   }

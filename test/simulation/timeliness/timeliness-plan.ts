@@ -8,7 +8,7 @@ const OF_A_MINORITY = ['hungDisk', 'slowDisk', 'slowPeerLink', 'lostConnection',
 /** Impairments of some clients' own links. P14 applies, and P13 applies to the other clients. */
 const OF_CLIENTS = ['slowDownlink', 'slowUplink'] as const;
 /** Impairments of all replicas alike. No replica is better than another, so clients must stay where they are. */
-const OF_ALL = ['allDisksSlow', 'allDisksStall', 'allFreeze', 'allLinksSlow', 'largeWrite'] as const;
+const OF_ALL = ['allDisksSlow', 'allDisksStall', 'allFreeze', 'allRestart', 'allLinksSlow', 'largeWrite'] as const;
 
 export const IMPAIRMENTS = [...OF_A_MINORITY, ...OF_CLIENTS, ...OF_ALL] as const;
 export type Impairment = (typeof IMPAIRMENTS)[number];

@@ -1,0 +1,20 @@
+import type { ClientSink, EngineApi, SessionStream } from '@grove/engine';
+import { decodeKeepAliveRequest, encodeKeepAliveResponse } from '@grove/wire';
+
+/** The replica's side of a client connection, which is the part that the gRPC server plays in production. */
+export type ClientService = (engine: EngineApi, sink: ClientSink) => SessionStream;
+
+/** Serves the Session stream of the client at this address. */
+export function sessionService(address: string): ClientService {
+  return (engine, sink) => engine.openStream(sink, { identities: [address] });
+}
+
+/** Serves one KeepAlive call per frame. A failed call ends the connection. */
+export const keepAliveService: ClientService = (engine, sink) => ({
+  receive: (frame) => {
+    const request = decodeKeepAliveRequest(frame);
+    if (request === null) throw new Error('the client sent a malformed KeepAliveRequest');
+    engine.keepAlive(request, (result) => (result.ok ? sink.send(encodeKeepAliveResponse(result.value)) : sink.end()));
+  },
+  disconnected: () => {},
+});
