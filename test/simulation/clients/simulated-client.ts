@@ -262,9 +262,11 @@ export class SimulatedClient implements EventOwner {
           this.link = link;
           return link;
         },
-        connectForKeepAlive: (endpoint, events) => {
-          if (this.trace.enabled) this.trace.add(this.name, `connects to ${endpoint} for KeepAlive`);
-          return this.dialer.connectForKeepAlive(this.replicaAt(endpoint), this, events);
+        ...{
+          connectForKeepAlive: (endpoint: string, events: ConnectionEvents) => {
+            if (this.trace.enabled) this.trace.add(this.name, `connects to ${endpoint} for KeepAlive`);
+            return this.dialer.connectForKeepAlive(this.replicaAt(endpoint), this, events);
+          },
         },
       },
     };

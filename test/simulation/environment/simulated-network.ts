@@ -77,6 +77,8 @@ interface Connection {
   heldSinceMs: number | null;
   /** Whether the connection has been lost without either process noticing. */
   isLost: boolean;
+  /** Whether the last completed dial found no process at the address. */
+  wasRefused: boolean;
   dial: SimulatedEvent | null;
   keepalive: SimulatedEvent | null;
 }
@@ -267,6 +269,7 @@ export class SimulatedNetwork {
         effect();
         this.identify(process, peer, done);
       },
+      ...{ isDown: (peer: number) => this.connections.get(connectionKey(process, peer, 'control'))?.wasRefused === true },
       receivedBytes: (peer) => this.receivedBytes.get(process)?.[peer] ?? 0,
       leave: (to, peerIdentity) => {
         effect();
@@ -351,6 +354,7 @@ export class SimulatedNetwork {
           inFlight: [],
           heldSinceMs: null,
           isLost: false,
+          wasRefused: false,
           dial: null,
           keepalive: null,
         };
@@ -371,6 +375,7 @@ export class SimulatedNetwork {
       connection.dial = null;
       const { from, to } = connection;
       if (!from.alive) return;
+      connection.wasRefused = false;
       if (this.isCut(from, to) || this.isCut(from, to, true)) {
         // The link is cut, so the connection attempt times out. Retry after the backoff.
         this.dialLater(connection, this.plan.redialBackoffMs);
@@ -378,6 +383,7 @@ export class SimulatedNetwork {
       }
       const peer = this.listeningAt(to, connection.address);
       if (peer === undefined) {
+        connection.wasRefused = true;
         this.notifyReset(from, to);
         const backoffMs = this.plan.redialBackoffMs * this.random.between(0.5, 1.5);
         this.dialLater(connection, backoffMs);

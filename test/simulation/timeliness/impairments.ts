@@ -49,18 +49,22 @@ export const IMPAIR: Readonly<Record<Impairment, (context: ImpairmentContext) =>
     for (const [from, to] of links) cluster.network.loseConnection(from, to, channel, noticedAfterMs);
     return `${channel} ${describe(links)} for ${Math.round(noticedAfterMs)} ms`;
   },
-  partition: (context) => {
-    const { network } = context.cluster;
-    const links = drawLinks(context);
-    for (const [from, to] of links) network.block(from, to);
-    context.queue.at(context.untilMs, null, Phase.io, () => links.forEach(([from, to]) => network.unblock(from, to)));
-    return describe(links);
-  },
+  partition: (context) => block(context, drawLinks(context)),
   freeze: ({ impaired, plan }) => {
     for (const replica of impaired) replica.pause(plan.durationMs);
     return '';
   },
   crash: (context) => crashUntil(context, context.untilMs),
+  machineLoss: (context) => {
+    // Unlike after a crash, no kernel resets or refuses connections.
+    const ids = context.impaired.map(({ id }) => id);
+    for (const { client } of context.workload.probes) for (const id of ids) client.routes.block(id, context.untilMs);
+    block(
+      context,
+      allLinks(context).filter((link) => link.some((id) => ids.includes(id))),
+    );
+    return crashUntil(context, context.untilMs);
+  },
   slowLookups: restartWithSlowLookups,
   slowDownlink: (context) => {
     const { random, workload, healthy, plan, queue } = context;
@@ -158,6 +162,12 @@ function drawLinks({ impaired, healthy, leader, random, cluster }: ImpairmentCon
 
 function allLinks({ cluster: { replicas } }: ImpairmentContext): Link[] {
   return replicas.flatMap((from) => replicas.filter((to) => to !== from).map((to): Link => [from.id, to.id]));
+}
+
+function block({ cluster: { network }, queue, untilMs }: ImpairmentContext, links: readonly Link[]): string {
+  for (const [from, to] of links) network.block(from, to);
+  queue.at(untilMs, null, Phase.io, () => links.forEach(([from, to]) => network.unblock(from, to)));
+  return describe(links);
 }
 
 function limit({ cluster, queue, plan, untilMs }: ImpairmentContext, links: readonly Link[]): string {

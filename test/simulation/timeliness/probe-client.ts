@@ -94,7 +94,7 @@ export class ProbeClient implements EventOwner {
           this.dials++;
           return this.connect(endpoint, sessionService('ip:10.0.4.1'), events);
         },
-        connectForKeepAlive: (endpoint, events) => this.connect(endpoint, keepAliveService, events),
+        ...{ connectForKeepAlive: (endpoint: string, events: ConnectionEvents) => this.connect(endpoint, keepAliveService, events) },
       },
     };
   }

@@ -4,7 +4,17 @@ import type { DiskPlan } from '../environment/simulated-disk';
 import type { NetworkPlan } from '../environment/simulated-network';
 
 /** Impairments of a minority of the replicas. The others remain a healthy majority, so P13 and P14 apply. */
-const OF_A_MINORITY = ['hungDisk', 'slowDisk', 'slowPeerLink', 'lostConnection', 'partition', 'freeze', 'crash', 'slowLookups'] as const;
+const OF_A_MINORITY = [
+  'hungDisk',
+  'slowDisk',
+  'slowPeerLink',
+  'lostConnection',
+  'partition',
+  'freeze',
+  'crash',
+  'machineLoss',
+  'slowLookups',
+] as const;
 /** Impairments of some clients' own links. P14 applies, and P13 applies to the other clients. */
 const OF_CLIENTS = ['slowDownlink', 'slowUplink'] as const;
 /** Impairments of all replicas alike. No replica is better than another, so clients must stay where they are. */
