@@ -67,13 +67,14 @@ async function runFleet(
   try {
     await runJob(job, { ...generator, signal: AbortSignal.any([generator.signal, failed.signal]) }, (report, sendCommand) => {
       if (report.type !== 'step') return;
-      const [expired = 0, events = 0, wrong = 0, pingRate = 0, timeouts = 0] = report.values;
+      const [expired = 0, events = 0, wrong = 0, pingRate = 0, timeouts = 0, evictions = 0] = report.values;
       if (report.name === 'checked') {
         record('sessions expired', 'sessions', expired);
         record('events expected', 'events', events);
         record('events lost or repeated', 'events', wrong);
         record('pings before the first fault', 'pings/s', pingRate);
         record('streams that timed out', 'streams', timeouts);
+        record('streams that a replica ended', 'streams', evictions);
         return;
       }
       const metric = report.name === 'open' ? 'time to open' : `time to reconnect after the ${killed?.role} is killed`;

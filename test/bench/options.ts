@@ -71,7 +71,7 @@ ${Object.entries(SUITES)
   --minutes M        duration of the steady suite per target (default 10)
   --only TEXT        only workloads (throughput, unary), faults (recovery) or parts (scale: znodes, children, sessions and
                      watches; migration: 1,000,000 and 10,000,000) whose name contains TEXT; throughput, unary and compare
-                     accept several texts, separated by commas
+                     accept several texts, separated by commas; in recovery, "stalls" selects all client stalls
   --quick            run each suite in under three minutes, with less precise results
   --json FILE        write rows of {suite, workload, target, metric, unit, median, min, max}; existing rows of other
                      suites are kept

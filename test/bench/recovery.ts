@@ -9,6 +9,7 @@ import { STEP_MS, type ProbedWrite } from './load/job';
 import { nowOfMachineMs } from './load/machine-clock';
 import { resultOf, runJob, type GeneratorOptions } from './load/start-generator';
 import { readRows, TIMELINE, type Row } from './report';
+import { diskStalls, linkStalls, SLOW_LINK_SELECTOR } from './stalls';
 import { Figures, type Suite, type SuiteContext } from './suite';
 import { commandInHub, Namespaces, namespacesMissing, isInHub } from './targets/namespaces';
 import { SERVERS, type RunningTarget } from './targets/target';
@@ -44,22 +45,24 @@ const STOP: Fault = {
 };
 const DISK: Fault = {
   name: 'leader disk hangs',
-  begin: (target, victim) => target.hangDisk?.(victim, true),
-  end: (target, victim) => target.hangDisk?.(victim, false),
+  begin: (target, victim) => target.delaySyncs?.(victim, Infinity),
+  end: (target, victim) => target.delaySyncs?.(victim, 0),
 };
 const PARTITION = 'leader cut off';
 
-/** Measures the time from leader failure until a newly sent write succeeds, and the write rate around the failure. */
+/** Measures the time from leader failure until a newly sent write succeeds, and the write rate around the failure. See also stalls.ts. */
 export const recoverySuite: Suite = {
-  summary: 'failover time after the leader is killed, paused or partitioned, or its disk hangs (20 rounds; 5 for other systems)',
-  targets: ['grove', 'baseline', 'zookeeper', 'etcd'],
+  summary: 'failover time after the leader fails (20 rounds; 5 for other systems); client stalls with slow disks or links (3 rounds)',
+  targets: ['grove', 'baseline', 'grove-zookeeper', 'zookeeper', 'etcd'],
   async run(context) {
     const generator = { unaryGenerator: null, signal: context.signal };
-    if (isInHub()) return await partitionSuite(context, generator);
+    if (isInHub()) return await networkSuite(context, generator);
     const chosen = [KILL, STOP, DISK].filter(({ name }) => name.includes(context.only));
     const rows: Row[] = [];
     if (chosen.length > 0) rows.push(...(await localSuite(chosen, context, generator)));
-    if (PARTITION.includes(context.only)) rows.push(...(await partitionInHub(context)));
+    if (PARTITION.includes(context.only)) rows.push(...(await runInHub(PARTITION, context)));
+    rows.push(...(await diskStalls(context)));
+    if (SLOW_LINK_SELECTOR.includes(context.only)) rows.push(...(await runInHub(SLOW_LINK_SELECTOR, context)));
     if (rows.length === 0) throw new RangeError(`no fault matches "${context.only}"`);
     return rows;
   },
@@ -70,9 +73,11 @@ function localSuite(faults: readonly Fault[], context: SuiteContext, generator: 
   return withClusters({ ...context, start: shim === null ? {} : { shim } }, (running) => faultsInTurn(faults, running, context, generator));
 }
 
-async function partitionSuite(context: SuiteContext, generator: GeneratorOptions): Promise<Row[]> {
+/** Runs the one network fault that `runInHub` selected. */
+async function networkSuite(context: SuiteContext, generator: GeneratorOptions): Promise<Row[]> {
   const namespaces = await Namespaces.make();
   try {
+    if (context.only === SLOW_LINK_SELECTOR) return await linkStalls(context, namespaces);
     const fault: Fault = {
       name: PARTITION,
       begin: (_target, victim) => namespaces.cutOff(victim),
@@ -86,18 +91,18 @@ async function partitionSuite(context: SuiteContext, generator: GeneratorOptions
   }
 }
 
-/** Reruns this script in a private network namespace. */
-async function partitionInHub(context: SuiteContext): Promise<Row[]> {
+/** Reruns this script in a private network namespace, for one fault. */
+async function runInHub(fault: string, context: SuiteContext): Promise<Row[]> {
   const missing = namespacesMissing();
   if (missing !== null) {
-    context.log(`${PARTITION}: SKIPPED: ${missing}`);
+    context.log(`${fault}: SKIPPED: ${missing}`);
     return [];
   }
   const directory = mkdtempSync(join(tmpdir(), 'grove-bench-'));
   const json = join(directory, 'rows.json');
   try {
     const { file, args, env } = commandInHub([
-      ...['--suite', 'recovery', '--only', PARTITION, '--json', json, '--targets', context.targets.join(',')],
+      ...['--suite', 'recovery', '--only', fault, '--json', json, '--targets', context.targets.join(',')],
       ...(context.rounds === undefined ? [] : ['--rounds', String(context.rounds)]),
       ...(context.quick ? ['--quick'] : []),
     ]);
@@ -110,7 +115,7 @@ async function partitionInHub(context: SuiteContext): Promise<Row[]> {
     });
     context.signal.removeEventListener('abort', onAbort);
     context.signal.throwIfAborted();
-    if (code !== 0) throw new Error('the partition benchmark failed in its network namespace');
+    if (code !== 0) throw new Error(`${fault}: the benchmark failed in its network namespace`);
     return readRows(json);
   } finally {
     rmSync(directory, { recursive: true, force: true });
@@ -134,7 +139,7 @@ async function faultsInTurn(
   const roundsOf = ({ name }: RunningTarget): number =>
     context.rounds ?? (context.quick ? QUICK_ROUNDS : name === 'grove' ? ROUNDS : PEER_ROUNDS);
   for (const fault of faults) {
-    let able = running.filter((target) => fault !== DISK || target.hangDisk !== null);
+    let able = running.filter((target) => fault !== DISK || target.delaySyncs !== null);
     for (const target of running) {
       if (able.includes(target)) continue;
       const reason =

@@ -37,6 +37,8 @@ export class FleetSession implements SessionResponseVisitor {
   pings = 0;
   /** Streams that the session dropped because the replica did not respond in time. */
   timeouts = 0;
+  /** Established streams that a running replica ended. A killed replica sends no such message. */
+  evictions = 0;
   private attempt: ConnectionAttempt | null = null;
   private readonly rotation: EndpointRotation;
   private started: Pick<SessionStarted, 'sessionId' | 'sessionSecret'> | null = null;
@@ -124,6 +126,7 @@ export class FleetSession implements SessionResponseVisitor {
 
   onEnded(code: number): void {
     this.isExpired = code === ErrorCode.SESSIONEXPIRED;
+    if (this.isStarted && !this.isExpired) this.evictions += 1;
   }
 
   private observe(zxid: number): void {

@@ -58,6 +58,7 @@ export async function fleet(
     wrong,
     pingRate,
     sum(({ timeouts }) => timeouts),
+    sum(({ evictions }) => evictions),
   );
   return { type: 'done' };
 }

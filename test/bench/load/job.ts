@@ -158,7 +158,7 @@ export type WatchersStep = 'sessions' | 'fan-out' | 'watches';
  * - `open`: all sessions have set their watches.
  * - `reconnected`: all sessions are connected again after a fault.
  * - `checked`: the values are the numbers of expired sessions, of expected events, of lost or repeated events, of pings per second before
- *   the first fault, and of streams that timed out.
+ *   the first fault, of streams that timed out, and of streams that a replica ended.
  */
 export type FleetStep = 'open' | 'reconnected' | 'checked';
 

@@ -87,6 +87,13 @@ const TABLES: Readonly<Record<string, TableSpec>> = {
     ],
   },
   failover: { suite: 'recovery', columns: systems('time to the next accepted write', 'Grove', 'ZooKeeper', 'etcd') },
+  stalls: {
+    suite: 'stalls',
+    columns: [
+      ...systems('longest stall', 'Grove', 'ZooKeeper'),
+      ...['Grove', 'ZooKeeper'].map((name) => column(`Disconnected, ${name}`, name.toLowerCase(), 'clients disconnected')),
+    ],
+  },
   fleet: { suite: 'fleet' },
   locks: { suite: 'locks', columns: [column('Time', 'grove', 'time')] },
   discovery: {
@@ -129,7 +136,7 @@ function byMetric(rows: readonly Row[]): string[][] {
 function cell(row: Row | undefined): string {
   if (row === undefined) return '';
   const { median, min, max, unit } = row;
-  const text = (value: number): string => (value === 0 ? '0' : shown(value));
+  const text = (value: number): string => (value === 0 || unit.startsWith('of ') ? String(value) : shown(value));
   const range = min === max || unit === 'op/s' ? '' : ` (${text(min)}–${text(max)})`;
   return `${text(median)}${unit === 'x' ? '' : ` ${unit}`}${range}`;
 }

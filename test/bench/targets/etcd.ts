@@ -97,7 +97,7 @@ export const etcd: Target = {
       signal: (server, signal) => servers.signal(server, signal),
       // Disk hangs cannot be injected into etcd, because Go makes system calls directly and so bypasses the preloaded fault injection
       // library.
-      hangDisk: null,
+      delaySyncs: null,
       stop: () => servers.stop(),
     };
   },

@@ -4,7 +4,7 @@ import { GroveCluster } from '../../cluster/grove-cluster';
 import { REPLICA_PROGRAM, whyNotRunnable } from '../../cluster/replica-program';
 import { freePorts } from '../../cluster/ports';
 import { repositoryRoot } from '../../cluster/repository';
-import { hangDisk, shimOf } from './shim';
+import { setSyncDelay, shimOf } from './shim';
 import { SERVERS, hostOf, type Target, type TargetName, type TlsFiles } from './target';
 
 const METRICS_MS = 2_000;
@@ -95,7 +95,7 @@ function groveBy(name: TargetName, program = REPLICA_PROGRAM): Target {
         kill: (server) => cluster.kill(server + 1),
         restart: (server) => cluster.startReplica(server + 1),
         signal: (server, signal) => (signal === 'SIGSTOP' ? cluster.pause(server + 1) : cluster.resume(server + 1)),
-        hangDisk: shim === undefined ? null : (server, hangs) => hangDisk(cluster.dataDirectory(server + 1), hangs),
+        delaySyncs: shim === undefined ? null : (server, ms) => setSyncDelay(cluster.dataDirectory(server + 1), ms),
         // Use a graceful shutdown, so that CPU profiles are written.
         stop: async () => {
           for (const id of cluster.ids) if (cluster.isRunning(id)) cluster.resume(id);

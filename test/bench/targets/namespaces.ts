@@ -14,6 +14,7 @@ export function namespacesMissing(): string | null {
   if (process.getuid?.() !== 0) return 'creating network namespaces requires root';
   for (const [command, packageName] of [
     ['ip', 'iproute2'],
+    ['tc', 'iproute2'],
     ['nsenter', 'util-linux'],
     ['unshare', 'util-linux'],
   ] as const) {
@@ -87,6 +88,18 @@ export class Namespaces {
 
   heal(server: number): void {
     ip('link', 'set', portOf(server), 'master', 'hub');
+  }
+
+  /** Limits the traffic from one server to another, by routing it over a link of its own. Returns a function that removes the link. */
+  throttle(from: number, to: number, kilobits: number): () => void {
+    const inside = (server: number, command: string): void =>
+      run('nsenter', ['-t', String(pidOf(this.holders[server])), '-n', ...command.split(' ')]);
+    inside(from, `ip link add slow type veth peer name slow netns ${pidOf(this.holders[to])}`);
+    inside(from, `tc qdisc add dev slow root tbf rate ${kilobits}kbit burst 4kb latency 200ms`);
+    for (const server of [from, to]) inside(server, 'ip link set slow up');
+    inside(from, `ip route add ${addressOf(to)}/32 dev slow src ${addressOf(from)}`);
+    inside(to, `ip route add ${addressOf(from)}/32 dev slow src ${addressOf(to)}`);
+    return () => inside(from, 'ip link delete slow');
   }
 
   close(): void {

@@ -1,7 +1,7 @@
-import { clearFault, setFault, shimEnvironment, shimFiles } from '../../cluster/power-loss';
+import { clearFault, delaySyncs, shimEnvironment, shimFiles } from '../../cluster/power-loss';
 
 /**
- * Returns the environment variables that preload `library`, which makes a server's disk hang on demand. Returns no variables if `library`
+ * Returns the environment variables that preload `library`, which delays a server's disk syncs on demand. Returns no variables if `library`
  * is undefined.
  */
 export function shimOf(library: string | undefined, dataDir: string): Readonly<Record<string, string>> {
@@ -11,7 +11,7 @@ export function shimOf(library: string | undefined, dataDir: string): Readonly<R
   return { LD_PRELOAD, GROVE_SHIM_FAULT };
 }
 
-export function hangDisk(dataDir: string, hangs: boolean): void {
-  if (hangs) setFault(shimFiles(dataDir), 'hang');
+export function setSyncDelay(dataDir: string, ms: number): void {
+  if (ms > 0) delaySyncs(shimFiles(dataDir), ms);
   else clearFault(shimFiles(dataDir));
 }

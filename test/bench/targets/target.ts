@@ -44,8 +44,8 @@ export interface RunningTarget {
   /** Restarts a killed server. Poll `serves` for readiness. */
   restart(server: number): void;
   signal(server: number, signal: 'SIGSTOP' | 'SIGCONT'): void;
-  /** Blocks or unblocks the server's disk syncs. Null if unsupported. */
-  readonly hangDisk: ((server: number, hangs: boolean) => void) | null;
+  /** Delays each disk sync of the server by `ms`. `Infinity` blocks them, and 0 ends the fault. Null if unsupported. */
+  readonly delaySyncs: ((server: number, ms: number) => void) | null;
   stop(): Promise<void>;
 }
 
@@ -70,7 +70,7 @@ export interface TargetOptions {
   readonly profileDirectory?: string | undefined;
   /** The host of each server. By default, all servers listen on the loopback address. */
   readonly hosts?: readonly Host[];
-  /** Path of a library to preload into the servers. The library makes disk syncs hang on demand. */
+  /** Path of a library to preload into the servers. The library delays disk syncs on demand. */
   readonly shim?: string;
   /** Approximate number of writes between snapshots. Defaults to the target's setting. */
   readonly snapshotEvery?: number;

@@ -5,7 +5,7 @@ import { until } from '../../cluster/until';
 import { newestZooKeeper } from '../../cluster/zookeeper-jars';
 import { sendFourLetterWord } from '../../cluster/zookeeper-server';
 import { ServerSet, launched } from './server-set';
-import { hangDisk, shimOf } from './shim';
+import { setSyncDelay, shimOf } from './shim';
 import { SERVERS, hostOf, type Target, type TlsFiles } from './target';
 
 const START_MS = 60_000;
@@ -105,7 +105,7 @@ export const zookeeper: Target = {
       kill: (server) => servers.kill(server),
       restart: (server) => servers.restart(server),
       signal: (server, signal) => servers.signal(server, signal),
-      hangDisk: options.shim === undefined ? null : (server, hangs) => hangDisk(homeOf(server), hangs),
+      delaySyncs: options.shim === undefined ? null : (server, ms) => setSyncDelay(homeOf(server), ms),
       stop: () => servers.stop(),
     };
   },
