@@ -1,3 +1,4 @@
+import { rejects } from 'node:assert/strict';
 import type * as ClientPackage from '@grove/client';
 import type { GroveClient } from '@grove/client';
 
@@ -84,6 +85,8 @@ export async function populate(
     { type: 'setData', path: '/together', data: text('two'), version: 0 },
   ]);
   await library.writeOnce(endpoints, { type: 'create', path: '/once', data: text('by its id'), kind: 'persistent', sequential: false });
+  // A refused write is stored under its request ID too.
+  await rejects(library.writeOnce(endpoints, { type: 'delete', path: '/never', version: null }), { name: 'NONODE' });
   await admin.create('/gone/with/all/below', emptyData, { parents: true });
   await admin.delete('/gone', { subtree: true });
 }

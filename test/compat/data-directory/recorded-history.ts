@@ -29,6 +29,17 @@ export async function writePast(admin: GroveClient): Promise<void> {
   await admin.create('/past/job-', null, { sequential: true });
 }
 
+/** Deletes and restores a subtree, which logs the fields of feature level 5: a sequence counter and conditions on ACL versions. */
+export async function restorePast(admin: GroveClient): Promise<void> {
+  await admin.create('/restored/job-', 'first', { sequential: true, parents: true });
+  await admin.advanceSequence('/restored', 9_000);
+  const { zxid } = await admin.create('/restored/job-', 'second', { sequential: true });
+  await admin.delete('/restored', { subtree: true });
+  await admin.history.restore('/restored', zxid);
+  await admin.setAcl('/restored', [{ rights: 1, identity: { scheme: 'world', id: 'anyone' } }]);
+  await admin.history.restore('/restored', zxid, { overwrite: true });
+}
+
 /** Makes every type of change to `/past`. */
 export async function changePast(admin: GroveClient): Promise<void> {
   await admin.put('/past/changed', 'third');

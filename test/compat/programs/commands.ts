@@ -212,8 +212,25 @@ const addedInA8e2c236: readonly Step[] = [
   step('version'),
 ];
 
+const addedIn626f32d8: readonly Step[] = [
+  step('sync'),
+  asSuperuser('put /p/q third'),
+  step('log /p/q --writer digest:admin'),
+  step('log /p/q --writer digest:nobody'),
+  step('restore /p --at SYNCED --to /p-earlier --exact --yes'),
+  step('tree --data /p-earlier'),
+  asSuperuser('backup save --force BACKUP'),
+  step('backup verify BACKUP'),
+  step('backup inspect -r BACKUP /p'),
+  step('backup restore BACKUP /p /p-restored'),
+  step('backup restore BACKUP /p /p-restored', fails),
+  step('backup drill BACKUP --max-age 1h'),
+  step('export /p -', usage),
+];
+
 export const stepsOf: Readonly<Record<ReleasedCommit, readonly Step[]>> = {
   '8de901c': firstSteps,
   '1326590': [...firstSteps, ...addedIn1326590],
   a8e2c236: [...firstSteps, ...addedIn1326590, ...addedInA8e2c236],
+  '626f32d8': [...firstSteps, ...addedIn1326590, ...addedInA8e2c236, ...addedIn626f32d8],
 };

@@ -2,12 +2,13 @@ import * as clientNow from '@grove/client';
 import * as recipesNow from '@grove/recipes';
 import { withCluster } from '../../cluster/with-cluster';
 import { everyCall as everyCallOf1326590 } from '../1326590/every-call';
+import { everyCall as everyCallOf626f32d8 } from '../626f32d8/every-call';
 import { everyCall as everyCallOf8de901c } from '../8de901c/every-call';
 import { everyCall as everyCallOfA8e2c236 } from '../a8e2c236/every-call';
 import { RELEASES, releasedLibrary, type Library, type ReleasedCommit } from '../release';
 
 const SUPERUSER = { user: 'admin', password: 'secret' };
-const PROGRAMS = { '8de901c': everyCallOf8de901c, '1326590': everyCallOf1326590, a8e2c236: everyCallOfA8e2c236 } satisfies Record<
+const PROGRAMS = { '8de901c': everyCallOf8de901c, '1326590': everyCallOf1326590, a8e2c236: everyCallOfA8e2c236, '626f32d8': everyCallOf626f32d8 } satisfies Record<
   ReleasedCommit,
   unknown
 >;

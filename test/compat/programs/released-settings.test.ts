@@ -16,7 +16,7 @@ const RELAXABLE_LIMITS = {
   'zookeeper-buffer-max-bytes': '1048575',
   'history-queries-max': '4',
 } as const;
-const SETTING_COUNTS: Readonly<Record<ReleasedCommit, number>> = { '8de901c': 65, '1326590': 84, a8e2c236: 114 };
+const SETTING_COUNTS: Readonly<Record<ReleasedCommit, number>> = { '8de901c': 65, '1326590': 84, a8e2c236: 114, '626f32d8': 0 };
 /** Values for settings that must be given together or that have constraints. */
 const VALUES: Readonly<Record<string, string>> = {
   ...REQUIRED,

@@ -7,7 +7,7 @@ import { newDataDirectory } from '../../cluster/repository';
 import { untilBackedUp } from '../../integration/backup/backup-age';
 import { Login, writeAccessPolicy } from '../data-directory/access-policy';
 import { populate } from '../data-directory/populate';
-import { changePast, purgeSecret, queryHistory, writePast } from '../data-directory/recorded-history';
+import { changePast, purgeSecret, queryHistory, restorePast, writePast } from '../data-directory/recorded-history';
 import {
   BACKUP_FILE,
   CONTINUOUS_DIRECTORY,
@@ -114,6 +114,7 @@ export async function recordDataDirectories(
     }
     const changes = await nextChanges(stream, CHANGES);
     await changePast(admin);
+    await restorePast(admin);
     const holds = await writeHolds(cluster.endpoint(1), DAY_MS);
     const backup = await saveBackup(commit, cluster);
 

@@ -1,5 +1,5 @@
 import type { SeededRandom } from '@grove/test-kit';
-import { EntryKind, encodeImportBatch, type ImportChange } from '@grove/wire';
+import { EntryKind, encodeImportBatch, type ExportStep, type ImportChange } from '@grove/wire';
 import type { LoggedEntry } from './entry-bytes';
 
 const OWNER = 0x0123_4567_89ab_cdefn;
@@ -25,7 +25,17 @@ export function randomImport(random: SeededRandom): LoggedEntry[] {
   ];
   return batches.map((changes, n) => ({
     kind: EntryKind.import,
-    operation: encodeImportBatch({ runId: 7, sequence: n + 1, sourceZxid: 1, changes, finish: n === batches.length - 1 }),
+    operation: encodeImportBatch({ runId: 7, sequence: n + 1, sourceZxid: 1, lastSourceZxid: 1, changes, finish: n === batches.length - 1 }),
+    caller: ['super:'],
+  }));
+}
+
+/** Returns the entries of a return to ZooKeeper, which is either cancelled or completed. */
+export function randomExport(random: SeededRandom): LoggedEntry[] {
+  const steps: readonly ExportStep[] = ['claim', 'freeze', random.pick(['cancel', 'handOver'] as const)];
+  return steps.map((exportStep, n) => ({
+    kind: EntryKind.import,
+    operation: encodeImportBatch({ runId: 8, sequence: n + 1, sourceZxid: 1, lastSourceZxid: 2, changes: [], finish: false, exportStep }),
     caller: ['super:'],
   }));
 }

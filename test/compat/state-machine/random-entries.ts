@@ -11,13 +11,14 @@ import {
   type Acl,
   type MultiPart,
   type Operation,
+  type RestoreFields,
 } from '@grove/wire';
 import { Feature, type TreeApi } from '@grove/tree';
 import type { SeededRandom } from '@grove/test-kit';
 import { Workload, USERS, digestOf } from '../../simulation/clients/workload';
 import { randomLogin, randomPolicyWrite } from './access-entries';
 import { encodeWithNoData, type LoggedEntry, type LoggedOrigin } from './entry-bytes';
-import { randomImport } from './import-entries';
+import { randomExport, randomImport } from './import-entries';
 
 /** Entry kinds that are unknown below feature level 4, and one that no version knows. */
 const LATER_KINDS = [EntryKind.import, EntryKind.purge, 100];
@@ -43,6 +44,7 @@ export class RandomEntries {
   private readonly sequences = new Map<number, number>();
   private readonly requests: LoggedEntry[] = [];
   private readonly sessions: number[] = [];
+  private exportSteps: LoggedEntry[] = [];
   private timeMs = 1_700_000_000_000;
 
   /** @param featureLevel The highest feature level that generated entries raise the cluster to. */
@@ -53,6 +55,7 @@ export class RandomEntries {
     this.workload = new Workload(random.fork(), 'c', featureLevel >= Feature.put);
     this.preparation = this.workload.preparation().map((operation) => ({ kind: EntryKind.command, operation: encodeOperation(operation) }));
     if (featureLevel >= Feature.zookeeperImport && random.chance(0.3)) this.preparation.unshift(this.raise(), ...randomImport(random));
+    if (featureLevel >= Feature.zookeeperExport && random.chance(0.5)) this.exportSteps = randomExport(random);
   }
 
   private raise(): LoggedEntry {
@@ -106,6 +109,8 @@ export class RandomEntries {
     const first = this.preparation.shift();
     if (first !== undefined) return first;
     if (tree.featureLevel < this.featureLevel && random.chance(0.03)) return this.raise();
+    const exportStep = this.exportSteps.length > 0 && random.chance(0.02) ? this.exportSteps.shift() : undefined;
+    if (exportStep !== undefined) return exportStep;
     if (this.hasPolicies && random.chance(0.02)) return randomPolicyWrite(random);
     const at = random.next();
     if (at < 0.05 || this.sessions.length === 0) return this.sessionOpen();
@@ -195,6 +200,7 @@ export class RandomEntries {
     if (operation.type === 'delete' && this.featureLevel >= Feature.expectedMzxid && random.chance(0.2)) {
       return encodeOperation({ ...operation, expectedMzxid: 1 + random.below(50) });
     }
+    if (this.featureLevel >= Feature.put && random.chance(0.2)) return encodeOperation(withRestoreFields(operation, random));
     const at = random.next();
     if (at < 0.15) return encodeWithNoData(random.chance(0.5) ? withEmptyData(operation) : operation);
     if (at < 0.25) return encodeOperation(withEmptyAclEntry(operation));
@@ -214,6 +220,14 @@ function withEmptyData(operation: Operation): Operation {
     part.type === 'create' || part.type === 'setData' ? { ...part, data: new Uint8Array(0) } : part;
   if (operation.type === 'multi') return { ...operation, parts: operation.parts.map(empty) };
   return operation.type === 'create' || operation.type === 'setData' ? { ...operation, data: new Uint8Array(0) } : operation;
+}
+
+/** Adds the conditions and the sequence counter that take effect from feature level 5. */
+function withRestoreFields(operation: Operation, random: SeededRandom): Operation {
+  const fields = (): RestoreFields =>
+    random.pick([{ nextSequence: 1 + random.below(100) }, { expectedAversion: random.below(2) }, { expectedCzxid: 1 + random.below(20) }]);
+  if (operation.type === 'multi') return { ...operation, parts: operation.parts.map((part) => ({ ...part, ...fields() })) };
+  return { ...operation, ...fields() };
 }
 
 /** Adds an entry without permissions to each ACL. */

@@ -106,7 +106,7 @@ describe.each(RELEASES)('the state machines of release $commit and of the curren
   const kindsSeen = new Set<number>();
   const levelsSeen = new Set<number>();
   let policiesSeen = 0;
-  let importsSeen = 0;
+  const importPhasesSeen = new Set<string>();
   const levels = [...Array(highest + 1).keys()];
 
   describe.each(levels)('at feature level %i', (featureLevel) => {
@@ -126,6 +126,7 @@ describe.each(RELEASES)('the state machines of release $commit and of the curren
           expectSame(expected, seen, { seed, step, entry: describeEntry(chosen) });
           codesSeen.add((expected as Outcome).code);
           kindsSeen.add(chosen.entry.kind);
+          importPhasesSeen.add(today.tree.imports.phase);
           levelsSeen.add(today.tree.featureLevel);
           if (today.tree.callers.policy !== null) policiesSeen++;
 
@@ -149,7 +150,6 @@ describe.each(RELEASES)('the state machines of release $commit and of the curren
             today.load(stored[0]);
           }
         }
-        if (today.tree.imports.phase === 'finished') importsSeen++;
         expect(today.history()).toEqual(released.history());
         expect(today.tree.featureLevel).toBeLessThanOrEqual(featureLevel);
       },
@@ -187,7 +187,8 @@ describe.each(RELEASES)('the state machines of release $commit and of the curren
       expect.arrayContaining([-1005, -1003, -127, -125, -118, -114, -112, -111, -110, -103, -102, -101, -8, -6, -5, 0]),
     );
     expect([...levelsSeen].sort()).toEqual(levels);
-    expect(importsSeen > 0).toBe(highest >= treeNow.Feature.zookeeperImport);
+    expect(importPhasesSeen.has('finished')).toBe(highest >= treeNow.Feature.zookeeperImport);
+    expect(importPhasesSeen.has('exporting')).toBe(highest >= treeNow.Feature.zookeeperExport);
     expect(policiesSeen > 0).toBe(highest >= treeNow.Feature.accessPolicy);
   });
 });
