@@ -86,7 +86,7 @@ func writerFilter(ctx context.Context, client *grove.Client) {
 	must(client.Put(ctx, "/written", []byte("one")))
 	all := must(client.History().Changes(ctx, "/written", grove.ChangesOptions{})).Changes
 	equal(len(all), 1)
-	for writer, count := range map[string]int{fmt.Sprint(all[0].SessionId): 1, "digest:ann": 0} {
+	for writer, count := range map[string]int{fmt.Sprint(all[0].SessionID): 1, "digest:ann": 0} {
 		equal(len(must(client.History().Changes(ctx, "/written", grove.ChangesOptions{Writer: writer})).Changes), count)
 	}
 }

@@ -8,10 +8,12 @@ import { everyCall as everyCallOfA8e2c236 } from '../a8e2c236/every-call';
 import { RELEASES, releasedLibrary, type Library, type ReleasedCommit } from '../release';
 
 const SUPERUSER = { user: 'admin', password: 'secret' };
-const PROGRAMS = { '8de901c': everyCallOf8de901c, '1326590': everyCallOf1326590, a8e2c236: everyCallOfA8e2c236, '626f32d8': everyCallOf626f32d8 } satisfies Record<
-  ReleasedCommit,
-  unknown
->;
+const PROGRAMS = {
+  '8de901c': everyCallOf8de901c,
+  '1326590': everyCallOf1326590,
+  a8e2c236: everyCallOfA8e2c236,
+  '626f32d8': everyCallOf626f32d8,
+} satisfies Record<ReleasedCommit, unknown>;
 
 describe.each(RELEASES)('a program written for the client of release $commit', ({ commit }) => {
   it.each([

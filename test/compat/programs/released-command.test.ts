@@ -25,7 +25,7 @@ const VOLATILE =
  * More fields that are compared by type only: times, fencing tokens, sizes of backup files, the feature level of a new cluster, the CLI's
  * version, and message texts.
  */
-const UNPINNED = /^(since|time|saved|seconds|token|fileBytes|featureLevel|client|message)$/;
+const UNPINNED = /^(since|time|saved|seconds|ageSeconds|recoverySeconds|token|fileBytes|featureLevel|client|message)$/;
 
 /** Creates the temporary files for one run of all steps. */
 function newFiles(): Readonly<Record<string, string>> {

@@ -16,7 +16,7 @@ const RELAXABLE_LIMITS = {
   'zookeeper-buffer-max-bytes': '1048575',
   'history-queries-max': '4',
 } as const;
-const SETTING_COUNTS: Readonly<Record<ReleasedCommit, number>> = { '8de901c': 65, '1326590': 84, a8e2c236: 114, '626f32d8': 0 };
+const SETTING_COUNTS: Readonly<Record<ReleasedCommit, number>> = { '8de901c': 65, '1326590': 84, a8e2c236: 114, '626f32d8': 117 };
 /** Values for settings that must be given together or that have constraints. */
 const VALUES: Readonly<Record<string, string>> = {
   ...REQUIRED,
@@ -59,6 +59,7 @@ const REQUIRES: Readonly<Record<string, readonly string[]>> = {
   'client-allow-plaintext': ['client-tls-cert', 'client-tls-key'],
   'peer-allow-plaintext': ['peer-tls-cert', 'peer-tls-key', 'peer-tls-ca'],
   'zookeeper-admin-port': ['zookeeper'],
+  'zookeeper-rehearsal-port': ['zookeeper'],
   'zookeeper-await-migration': ['zookeeper', 'superuser-digest'],
   'zookeeper-allow-plaintext': ['zookeeper', 'client-tls-cert', 'client-tls-key'],
   'zookeeper-tls-port': ['zookeeper', 'client-tls-cert', 'client-tls-key'],

@@ -25,7 +25,14 @@ export function randomImport(random: SeededRandom): LoggedEntry[] {
   ];
   return batches.map((changes, n) => ({
     kind: EntryKind.import,
-    operation: encodeImportBatch({ runId: 7, sequence: n + 1, sourceZxid: 1, lastSourceZxid: 1, changes, finish: n === batches.length - 1 }),
+    operation: encodeImportBatch({
+      runId: 7,
+      sequence: n + 1,
+      sourceZxid: 1,
+      lastSourceZxid: 1,
+      changes,
+      finish: n === batches.length - 1,
+    }),
     caller: ['super:'],
   }));
 }
