@@ -109,7 +109,7 @@ async function authenticate(client: GroveClient, auth: readonly Auth[], timeoutM
   let timer: NodeJS.Timeout | undefined;
   const deadline = new Promise<never>((_, reject) => {
     const message =
-      'authentication timed out; check the credential, because a replica without a leader cannot reject it. If you use a token, check that the token function returns and that the replicas can reach the token issuer';
+      'authentication timed out without being rejected; retry, because the replicas may be verifying many logins or have no leader. If you use a token, check that the token function returns and that the replicas can reach the token issuer';
     timer = setTimeout(() => reject(new GroveError(ErrorCode.CONNECTIONLOSS, '', message)), timeoutMs);
   });
   try {

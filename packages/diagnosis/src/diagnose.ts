@@ -296,6 +296,14 @@ function* notExamined({ probed }: ClusterOverview): Iterable<ClusterFinding> {
         remedy: 'configure this replica with the same --superuser-digest or --superuser-x509 as the other replicas',
         replicas: [replica],
       };
+    } else if (silence?.kind === 'unverified') {
+      yield {
+        severity: 'warning',
+        name: 'not-examined',
+        problem: `only this replica's status is available, so ${notChecked}: ${silence.reason}`,
+        remedy: 'retry later, because the replica may be verifying many logins; if you use a token, check that it can reach the issuer',
+        replicas: [replica],
+      };
     } else if (silence?.kind === 'old') {
       yield {
         severity: 'note',

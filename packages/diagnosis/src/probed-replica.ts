@@ -5,9 +5,9 @@ export interface ProbeFailure {
   /**
    * `hangs`: the request timed out. `down`: the replica is unreachable. `refuses`: the caller is not the replica's superuser. `old`: the
    * replica's version does not implement the RPC. `unrelayed`: the request can be neither relayed nor sent directly, which does not show that
-   * the replica is down.
+   * the replica is down. `unverified`: the replica responds, but could not verify the credential in time.
    */
-  readonly kind: 'hangs' | 'down' | 'refuses' | 'old' | 'unrelayed';
+  readonly kind: 'hangs' | 'down' | 'refuses' | 'old' | 'unrelayed' | 'unverified';
   readonly reason: string;
 }
 

@@ -217,8 +217,11 @@ export interface TokenClaims {
 export interface Verifier {
   readonly takesTokens: boolean;
   token(token: Uint8Array, address: string, done: (verdict: Verdict<TokenClaims>) => void): void;
-  /** Verifies a password. `hash` is null for an unknown user; that case must take as long to reject as a wrong password. */
-  password(password: Uint8Array, hash: string | null, address: string, done: (verdict: Verdict) => void): void;
+  /**
+   * Verifies a password. `hash` is null for an unknown user; that case must take as long to reject as a wrong password. After `isWaiting`
+   * has returned false, other checks may go first.
+   */
+  password(password: Uint8Array, hash: string | null, address: string, done: (verdict: Verdict) => void, isWaiting?: () => boolean): void;
 }
 
 export interface AuditLog extends Auditor {

@@ -28,3 +28,11 @@ test('a refusal distinguishes a wrong superuser credential from a missing one', 
     "not accepted as the superuser's",
   );
 });
+
+test('a credential that was not verified in time is not reported as wrong', () => {
+  const silence = { kind: 'unverified', reason: 'too many checks are queued' } as const;
+  const probed: ProbedReplica[] = [
+    { endpoint: '127.0.0.1:7411', replica: 1, status: null, examination: null, clockAheadMs: null, silence },
+  ];
+  expect(() => requireSuperuser({ auth: [{ scheme: 'password', credential: 'ann:right' }] }, probed)).toThrow('are queued; retry later');
+});

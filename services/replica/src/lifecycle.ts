@@ -4,6 +4,7 @@ import type { EngineApi, EngineOptions, EnginePorts, Host, SlowRequest } from '@
 import { createMetrics, declareCertificateExpiry, declareHistoryUsage, type Logger, type Metrics } from '@grove/telemetry';
 import { AuditWriter } from './access/audit-writer';
 import { PasswordVerifier } from './access/passwords';
+import { PasswordThreads } from './password-threads';
 import { TokenVerifier } from './access/tokens';
 import { backupProgramPath } from './backup-program-path';
 import { BackupSupervisor } from './backup/backup-supervisor';
@@ -347,7 +348,7 @@ export class Replica {
 
   private async openAccess(): Promise<Pick<EnginePorts, 'verifier' | 'audit'>> {
     const { configuration, logger, metrics } = this;
-    const passwords = new PasswordVerifier();
+    const passwords = new PasswordVerifier(new PasswordThreads());
     const tokens = new TokenVerifier(configuration.tokens, logger, { dataDir: configuration.dataDir, environment: process.env });
     this.tokens = tokens;
     const verifier = { takesTokens: tokens.hasIssuer, token: tokens.check.bind(tokens), password: passwords.check.bind(passwords) };

@@ -3,7 +3,7 @@ import type { Principal, ReadCaller, TreeApi } from '@grove/tree';
 import { ErrorCode, decodeUtf8, encodeUtf8 } from '@grove/wire';
 import { fixedLimits } from '../defaults';
 import type { Caller, Credential, KerberosExchange, StreamOptions } from '../api';
-import type { EnginePorts } from '../ports';
+import type { EnginePorts, Verdict } from '../ports';
 import { SUPER_IDENTITY, authFailure, type CallerIdentities, type CallerResult } from './caller';
 
 export const ANONYMOUS = 'anonymous access is disabled; provide a password, a token or a client certificate';
@@ -21,6 +21,8 @@ const NO_IDENTITIES: readonly string[] = [];
 const DEFAULT_OPTIONS: StreamOptions = {};
 
 type Done = (result: CallerResult) => void;
+/** Returns false after the client has gone. If it is absent, the client is assumed to be waiting. */
+type IsWaiting = (() => boolean) | undefined;
 
 export interface AuthenticatorState {
   tree(): TreeApi;
@@ -46,13 +48,13 @@ export class Authenticator {
   }
 
   /** Authenticates a call from its connection, authorization header and credentials. May call `done` synchronously. */
-  ofCall(caller: Caller | undefined, credentials: readonly Credential[] | undefined, done: Done): void {
+  ofCall(caller: Caller | undefined, credentials: readonly Credential[] | undefined, done: Done, isWaiting?: IsWaiting): void {
     if (caller?.authenticated !== undefined) done({ ok: true, identities: caller.authenticated });
     else if (credentials !== undefined && credentials.length > fixedLimits.maxIdentities) {
       done({ ok: false, code: ErrorCode.BADARGUMENTS, message: `a call can carry at most ${fixedLimits.maxIdentities} credentials` });
     } else if (this.dependsOnNewerState(caller) && !this.state.isFresh())
-      this.state.catchUp(() => this.authenticate(caller, credentials, done));
-    else this.authenticate(caller, credentials, done);
+      this.state.catchUp(() => this.authenticate(caller, credentials, done, isWaiting));
+    else this.authenticate(caller, credentials, done, isWaiting);
   }
 
   /**
@@ -64,7 +66,7 @@ export class Authenticator {
     return !this.isSupported && caller?.identities.some((identity) => identity.startsWith('spiffe:')) === true;
   }
 
-  private authenticate(caller: Caller | undefined, credentials: readonly Credential[] | undefined, done: Done): void {
+  private authenticate(caller: Caller | undefined, credentials: readonly Credential[] | undefined, done: Done, isWaiting: IsWaiting): void {
     const header = caller?.authorization;
     const all = header !== undefined && this.isConfiguredScheme(header) ? [header, ...(credentials ?? [])] : credentials;
     const authenticateFrom = (at: number, identities: readonly string[]): void => {
@@ -73,16 +75,17 @@ export class Authenticator {
         done({ ok: true, identities });
         return;
       }
-      this.ofCredential(credential, caller, DEFAULT_OPTIONS, (result) => {
+      const next: Done = (result) => {
         if (result.ok) authenticateFrom(at + 1, mergeIdentities(identities, result.identities));
         else done(result);
-      });
+      };
+      this.ofCredential(credential, caller, DEFAULT_OPTIONS, next, isWaiting);
     };
     authenticateFrom(0, this.ofConnection(caller));
   }
 
   /** Authenticates one credential. Fails with AUTHFAILED if it is invalid, or CONNECTIONLOSS if it cannot be verified now. */
-  ofCredential(credential: Credential, caller: Caller | undefined, streamOptions: StreamOptions, done: Done): void {
+  ofCredential(credential: Credential, caller: Caller | undefined, streamOptions: StreamOptions, done: Done, isWaiting?: IsWaiting): void {
     const { scheme, credential: payload } = credential;
     const address = caller?.identities[0] ?? '';
     const settle = (result: CallerResult, user = ''): void => {
@@ -93,7 +96,7 @@ export class Authenticator {
       done(result);
     };
     if (scheme === 'bearer') this.ofToken(payload, address, settle);
-    else if (scheme === 'password') this.ofPassword(payload, address, true, settle);
+    else if (scheme === 'password') this.ofPassword(payload, address, true, settle, isWaiting);
     else if (scheme === 'sasl' && streamOptions.checkSasl !== undefined) this.ofSasl(payload, streamOptions.checkSasl, settle);
     else if (scheme === 'kerberos' && streamOptions.kerberos !== undefined) this.ofKerberos(payload, streamOptions.kerberos, settle);
     else settle(this.callers.ofCredential(credential, streamOptions.takesAnyDigest));
@@ -188,7 +191,13 @@ export class Authenticator {
     }
   }
 
-  private ofPassword(secret: Uint8Array, address: string, mayBeBehind: boolean, done: (result: CallerResult, user?: string) => void): void {
+  private ofPassword(
+    secret: Uint8Array,
+    address: string,
+    mayBeBehind: boolean,
+    done: (result: CallerResult, user?: string) => void,
+    isWaiting: IsWaiting,
+  ): void {
     const { verifier } = this.ports;
     const colon = secret.indexOf(COLON);
     const name = colon > 0 && secret.length <= PASSWORD_BYTES_MAX ? decodeUtf8(secret, 0, colon) : null;
@@ -197,7 +206,7 @@ export class Authenticator {
       return;
     }
     const user = this.users?.get(name);
-    verifier.password(secret.subarray(colon + 1), user?.password ?? null, address, (verdict) => {
+    const onVerdict = (verdict: Verdict): void => {
       if (verdict.type === 'valid' && user !== undefined) done(userLogin([`user:${name}`, `sasl:${name}`], user.id));
       else if (verdict.type === 'unavailable') done(failureOf(verdict), name);
       else if (!mayBeBehind) done(authFailure(WRONG_PASSWORD), name);
@@ -206,10 +215,11 @@ export class Authenticator {
         // password.
         this.state.catchUp(() => {
           if (this.users?.get(name)?.password === user?.password) done(this.refusedByState(WRONG_PASSWORD), name);
-          else this.ofPassword(secret, address, false, done);
+          else this.ofPassword(secret, address, false, done, isWaiting);
         });
       }
-    });
+    };
+    verifier.password(secret.subarray(colon + 1), user?.password ?? null, address, onVerdict, isWaiting);
   }
 
   /** Handles one token of a Kerberos handshake. Until the last token, the result has no identities. */

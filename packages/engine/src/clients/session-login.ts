@@ -36,17 +36,18 @@ export class SessionLogin {
   /** Authenticates the connection and its authorization header. Ends the stream on failure. */
   begin(callback: (identities: readonly string[]) => void): void {
     const { connection } = this;
-    this.host.logins.ofCall(connection.caller, undefined, (result) => {
+    const onResult = (result: CallerResult): void => {
       if (!result.ok) connection.end(result.code, result.message);
       else if (connection.isStarting) callback(result.identities);
-    });
+    };
+    this.host.logins.ofCall(connection.caller, undefined, onResult, () => connection.isStarting);
   }
 
   /** Verifies a credential. If this replica cannot verify it now, ends the stream so that the client retries on another replica. */
   check(credential: Credential, callback: (result: CallerResult) => void): void {
     const { connection } = this;
     this.isChecking = true;
-    this.host.logins.ofCredential(credential, connection.caller, this.options, (result) => {
+    const onResult = (result: CallerResult): void => {
       const { waiting } = this;
       this.isChecking = false;
       this.waiting = [];
@@ -57,7 +58,8 @@ export class SessionLogin {
       if (result.ok && credential.scheme !== 'digest') this.anonymousSinceMs = null;
       callback(result);
       for (const { frame, request } of waiting) connection.takeRequest(frame, request);
-    });
+    };
+    this.host.logins.ofCredential(credential, connection.caller, this.options, onResult, () => connection.isServed);
   }
 
   /** Queues a request that arrived while a credential is being verified. */

@@ -128,9 +128,10 @@ export class WatchStreams {
     const call = detached(request);
     let stream: Stream | null = null;
     let isCancelled = false;
-    this.host.logins.ofCall(call.caller, request.credentials, (authResult) => {
+    const onResult = (authResult: CallerResult): void => {
       if (!isCancelled) stream = this.add(call, sink, authResult);
-    });
+    };
+    this.host.logins.ofCall(call.caller, request.credentials, onResult, () => !isCancelled);
     return {
       cancel: () => {
         isCancelled = true;

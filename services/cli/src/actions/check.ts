@@ -22,15 +22,19 @@ export async function check(context: Context): Promise<number> {
   return isHealthy ? 0 : 1;
 }
 
-/** Throws if no replica returned diagnostics and at least one replica denied the request because the caller is not the superuser. */
+/** Throws if no replica returned diagnostics and at least one replica denied the request, or could not verify the credential. */
 export function requireSuperuser({ auth }: Pick<Context, 'auth'>, probed: readonly ProbedReplica[]): void {
-  const refusals = probed.filter(({ silence }) => silence?.kind === 'refuses');
-  if (refusals.length === 0 || probed.some(({ examination }) => examination !== null)) return;
+  if (probed.some(({ examination }) => examination !== null)) return;
+  const [refusal, delay] = ['refuses', 'unverified'].map((kind) => probed.find(({ silence }) => silence?.kind === kind)?.silence?.reason);
+  if (refusal === undefined) {
+    if (delay === undefined) return;
+    throw new CliError(`${delay}; retry later, and if you use a token, check that the replicas can reach its issuer`);
+  }
   const remedy =
     auth.length === 0
       ? 'authenticate with --auth digest:USER:PASSWORD or GROVE_AUTH'
       : "the given credential was not accepted as the superuser's; check --auth (GROVE_AUTH), --auth-file or --token-file";
-  throw new CliError(`${refusals[0]?.silence?.reason ?? ''}; ${remedy}`);
+  throw new CliError(`${refusal}; ${remedy}`);
 }
 
 /**

@@ -36,8 +36,10 @@ export async function probe(
 ): Promise<Probe> {
   const blank = { ...target, examination: null, silence: null, clockAheadMs: null, error: null };
   const queryStatus = (): Promise<ReplicaStatus | null> => calls.status(anonymousOptions(context)).catch(() => null);
-  // A replica that cannot reach a token's issuer fails or delays the call as if it were down. Only an anonymous call shows the difference.
-  const control = question === 'examine' && context.auth.some(({ scheme }) => scheme === 'bearer') ? queryStatus() : null;
+  // A replica that has many passwords to verify, or cannot reach a token's issuer, fails or delays the call as if it were down. Only an
+  // anonymous call shows the difference.
+  const slowLogin = context.auth.find(({ scheme }) => scheme === 'bearer' || scheme === 'password');
+  const control = question === 'examine' && slowLogin !== undefined ? queryStatus() : null;
   const sentMs = Date.now();
   try {
     if (question === 'status') {
@@ -57,8 +59,8 @@ export async function probe(
     const failure = probeFailureOf(context, error);
     const seemsDown = failure.kind === 'down' || failure.kind === 'hangs';
     const status = await (control ?? (question === 'examine' && !seemsDown ? queryStatus() : null));
-    const silence: ProbeFailure =
-      seemsDown && status !== null ? { kind: 'refuses', reason: `the replica could not verify the token: ${failure.reason}` } : failure;
+    const reason = `the replica could not verify the ${slowLogin?.scheme === 'bearer' ? 'token' : 'password'} in time: ${failure.reason}`;
+    const silence: ProbeFailure = seemsDown && status !== null ? { kind: 'unverified', reason } : failure;
     return { ...blank, replica: status?.replica ?? target.replica, status, silence, error };
   }
 }

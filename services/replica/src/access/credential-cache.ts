@@ -7,6 +7,12 @@ const WAITING_MAX = 10_000;
 
 export const BUSY = { type: 'unavailable', reason: 'too many credential checks are queued on this replica' } as const;
 
+interface RunningCheck<Verified> {
+  readonly verdict: Promise<Verdict<Verified>>;
+  /** One function per call that shares the check. It returns true while that call is waiting. */
+  readonly callers: (() => boolean)[];
+}
+
 /**
  * Caches successful credential checks, because clients that use unary calls send credentials with every call. The cache stores only keyed
  * hashes of the credentials, never the credentials themselves.
@@ -14,7 +20,7 @@ export const BUSY = { type: 'unavailable', reason: 'too many credential checks a
 export class CredentialCache<Verified> {
   private readonly secret = randomBytes(32);
   private valid = new Map<string, Verdict<Verified>>();
-  private readonly inFlight = new Map<string, Promise<Verdict<Verified>>>();
+  private readonly inFlight = new Map<string, RunningCheck<Verified>>();
   private readonly waiting = new Map<string, number>();
 
   isFull(address: string): boolean {
@@ -23,14 +29,16 @@ export class CredentialCache<Verified> {
 
   /**
    * Calls `done` with the result of verifying a credential. If the result is not cached, runs `check`, which must never reject. `verifier`
-   * becomes part of the cache key: it is any other input that the result depends on, such as the stored password hash.
+   * becomes part of the cache key: it is any other input that the result depends on, such as the stored password hash. Concurrent calls
+   * with the same key share one check, which receives a function that returns true while any of them is waiting.
    */
   verify(
     credential: Uint8Array,
     verifier: string,
     address: string,
-    check: () => Promise<Verdict<Verified>>,
+    check: (isAwaited: () => boolean) => Promise<Verdict<Verified>>,
     done: (verdict: Verdict<Verified>) => void,
+    isWaiting: () => boolean = () => true,
   ): void {
     const key = createHmac('sha256', this.secret).update(`${verifier}\n`).update(credential).digest('base64');
     const known = this.valid.get(key) ?? (this.isFull(address) ? BUSY : undefined);
@@ -39,16 +47,19 @@ export class CredentialCache<Verified> {
       return;
     }
     const { valid } = this;
+    const running = this.inFlight.get(key);
+    const callers = running?.callers ?? [];
+    callers.push(isWaiting);
     const checked =
-      this.inFlight.get(key) ??
-      check().then((verdict) => {
+      running?.verdict ??
+      check(() => callers.some((isCallerWaiting) => isCallerWaiting())).then((verdict) => {
         this.inFlight.delete(key);
         if (verdict.type === 'valid') valid.set(key, verdict);
         const [oldest] = valid.size > ENTRIES_MAX ? valid.keys() : [];
         if (oldest !== undefined) valid.delete(oldest);
         return verdict;
       });
-    this.inFlight.set(key, checked);
+    this.inFlight.set(key, { verdict: checked, callers });
     this.count(address, 1);
     void checked.then((verdict) => {
       this.count(address, -1);

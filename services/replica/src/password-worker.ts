@@ -1,0 +1,13 @@
+/** The worker thread of `password-threads.ts`. */
+import { scryptSync } from 'node:crypto';
+import { parentPort } from 'node:worker_threads';
+import type { ScryptParameters } from './access/passwords';
+
+interface ScryptRequest extends ScryptParameters {
+  readonly id: number;
+  readonly password: Uint8Array;
+}
+
+parentPort?.on('message', ({ id, password, salt, length, cost }: ScryptRequest) =>
+  parentPort?.postMessage({ id, key: scryptSync(password, Buffer.from(salt, 'base64'), length, cost) }),
+);
