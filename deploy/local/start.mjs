@@ -11,6 +11,11 @@ const supervisor = join(repositoryRoot, 'packages', 'local-cluster', 'dist', 'in
 const noSetup = '--no-setup';
 const args = process.argv.slice(2);
 
+/** How long to wait for the reader of the output after the cluster has stopped. */
+const flushMs = 1_000;
+
+const drained = () => new Promise((resolve) => process.stdout.write('', resolve));
+
 async function main() {
   // Skip the setup for --help if a build already exists.
   const isSetUp = args.includes(noSetup) || (args.includes('--help') && existsSync(supervisor));
@@ -28,11 +33,17 @@ async function main() {
     {
       out: (text) => process.stdout.write(text),
       note: (line) => process.stderr.write(`${line}\n`),
+      drained,
       isInteractive: process.stdout.isTTY === true,
     },
   );
   // Exit as soon as stdout is flushed. Do not wait for the killed replica processes, because they may hang.
-  process.stdout.write('', () => process.exit(exitCode));
+  setTimeout(() => {
+    process.stderr.write('grove: the output is incomplete, because it was not being read\n');
+    process.exit(exitCode);
+  }, flushMs);
+  await drained();
+  process.exit(exitCode);
 }
 
 try {

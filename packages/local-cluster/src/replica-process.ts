@@ -26,6 +26,8 @@ export interface ClusterSetup {
    * `TemporaryDirectory`).
    */
   readonly lifeline: Lifeline | null;
+  /** If set, more of a replica's log is read only after the returned promise resolves. The replica bounds its own backlog. */
+  readonly logDrained?: (() => Promise<void>) | undefined;
 }
 
 /** How a process ended: with an exit code, a signal or a spawn error. */
@@ -57,7 +59,16 @@ export class ReplicaProcess {
       env: { ...replicaEnvironment, ...setup.environment },
     });
     this.child = child;
-    for (const stream of [child.stdout, child.stderr]) if (stream !== null) eachLine(stream, onLine);
+    for (const stream of [child.stdout, child.stderr]) {
+      if (stream === null) continue;
+      eachLine(stream, onLine);
+      stream.on('data', () => {
+        // After the exit, Node.js resumes the stream, and `ended` waits for the rest of it.
+        if (setup.logDrained === undefined || child.exitCode !== null || child.signalCode !== null) return;
+        stream.pause();
+        void setup.logDrained().then(() => stream.resume());
+      });
+    }
     this.ended = new Promise((resolve) => {
       child.once('error', (error) => resolve({ code: null, signal: null, error }));
       child.once('close', (code, signal) => resolve({ code, signal, error: null }));

@@ -19,6 +19,8 @@ export interface StartTerminal {
   out(text: string): void;
   /** Writes a line to standard error. */
   note(line: string): void;
+  /** Resolves after the reader has accepted everything written so far. */
+  readonly drained?: () => Promise<void>;
   /** Whether to use colors. */
   readonly isInteractive: boolean;
 }
@@ -115,6 +117,7 @@ function supervise(options: StartOptions, terminal: StartTerminal): Promise<numb
       settings: { 'log-level': options.logLevel },
       environment: process.env,
       lifeline: null,
+      logDrained: terminal.drained,
     };
     const replicas = replicaNumbers(options).map(
       (number) => new SupervisedReplica(number, setup, print, terminal.isInteractive, () => stop(2)),

@@ -3,7 +3,7 @@ export { declareCertificateExpiry, type CertificateExpiry } from './certificate-
 export { declareHistoryUsage, type HistoryUsage } from './history-metrics';
 export { createMetrics, type Metrics, type ReplicaGauges } from './metrics';
 export { zooKeeperReasons, type ConnectionRefusal, type CountRefusal } from './refusal-metrics';
-export { createLogger, type Logger, type LogFields, type LogLevelName } from './logger';
+export { createLogger, type Logger, type LogFields, type LogLevelName, type ProcessLogger } from './logger';
 export { EventLoopLagMonitor, type EventLoopLag } from './event-loop-lag';
 export { WeightedHistogram } from './weighted-histogram';
 export type { PlaintextPort } from './plaintext-metrics';

@@ -1,4 +1,6 @@
-import { closeSync, mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { closeSync, constants, mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs';
+import { Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createLogger } from './logger';
@@ -8,7 +10,7 @@ async function until(condition: () => boolean): Promise<void> {
 }
 
 describe('logger', () => {
-  test('writes one JSON object per line with level, time, message and fields, and filters by level', async () => {
+  test('writes one JSON object per line with level, time, message and fields, and filters by level', () => {
     const directory = mkdtempSync(join(tmpdir(), 'grove-log-'));
     const file = join(directory, 'log');
     const fd = openSync(file, 'w');
@@ -16,8 +18,7 @@ describe('logger', () => {
     logger.log('debug', 'unseen');
     logger.log('info', 'leads', { term: 4 });
     logger.failure('disk failed', new Error('EIO'), { step: 'sync' });
-    logger.flush();
-    await until(() => readFileSync(file, 'utf8').split('\n').length > 2);
+    logger.output.flush();
     const lines = readFileSync(file, 'utf8')
       .trim()
       .split('\n')
@@ -25,8 +26,7 @@ describe('logger', () => {
     closeSync(fd);
     rmSync(directory, { recursive: true });
     expect(lines).toHaveLength(2);
-    // The first line may still be in flight when the second is flushed, so their order is not guaranteed.
-    const [info, error] = ['info', 'error'].map((level) => lines.find((line) => line['level'] === level));
+    const [info, error] = lines;
     expect(info).toMatchObject({ level: 'info', replica: 2, term: 4, message: 'leads' });
     expect(Date.parse(String(info?.['time']))).not.toBeNaN();
     expect(error).toMatchObject({ level: 'error', message: 'disk failed', step: 'sync', error: { message: 'EIO' } });
@@ -37,5 +37,32 @@ test('flush returns if the destination rejects every write, as a closed terminal
   const logger = createLogger('info', {}, openSync(__filename, 'r'));
   logger.log('info', 'in progress');
   logger.log('info', 'buffered');
-  expect(() => logger.flush()).not.toThrow();
+  expect(() => logger.output.flush()).not.toThrow();
+});
+
+test('a stalled reader delays neither drain nor flush for long, and later receives whole lines and the number of dropped lines', async () => {
+  const directory = mkdtempSync(join(tmpdir(), 'grove-log-'));
+  execFileSync('mkfifo', [join(directory, 'log')]);
+  const open = (mode: number): number => openSync(join(directory, 'log'), mode | constants.O_NONBLOCK);
+  const [readEnd, writeEnd] = [open(constants.O_RDONLY), open(constants.O_WRONLY)];
+  rmSync(directory, { recursive: true });
+  const logger = createLogger('info', {}, writeEnd);
+  const total = 10_000;
+  for (let n = 0; n < total; n++) logger.log('info', 'x'.repeat(1_000), { n });
+  expect(await logger.output.drain()).toBe(false);
+  logger.output.flush();
+
+  let text = '';
+  const reader = new Socket({ fd: readEnd, writable: false }).on('data', (chunk: Buffer) => (text += chunk.toString()));
+  await until(() => text.endsWith('in time"}\n'));
+  expect(await logger.output.drain()).toBe(true);
+  reader.destroy();
+  closeSync(writeEnd);
+  const lines = text
+    .trimEnd()
+    .split('\n')
+    .map((line) => JSON.parse(line) as { readonly n?: number; readonly lines?: number });
+  expect(text.length).toBeLessThan(4.1 * 1024 * 1024);
+  expect(lines.pop()?.lines).toBe(total - lines.length);
+  expect(lines.map(({ n }) => n)).toEqual([...lines.keys()]);
 });

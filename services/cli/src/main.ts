@@ -1,7 +1,7 @@
 import { closeSync } from 'node:fs';
 import { isatty } from 'node:tty';
 import { run } from './program';
-import { onOutputError, outputFlushed } from './output/standard-output';
+import { flushUnlessStalled, onOutputError } from './output/standard-output';
 import { processTerminal } from './output/terminal';
 
 /** Entry point of the `grove` command. */
@@ -10,11 +10,17 @@ export function main(): void {
   // Ignore errors on stderr. Otherwise a failed write would kill `grove lock`, and its job would keep running without the lock.
   process.stderr.on('error', () => undefined);
   closeHungUpTerminalAtExit();
-  void run(process.argv.slice(2), process.env, processTerminal()).then(async (code) => {
+  const terminal = processTerminal();
+  let isInterrupted = false;
+  void terminal.interrupted.then(() => (isInterrupted = true));
+  void run(process.argv.slice(2), process.env, terminal).then(async (code) => {
     process.exitCode = code;
+    // A command that had finished must not report success for output that the signal cuts off.
+    const codeIfCutOff = isInterrupted || code !== 0 ? code : 130;
     // Wait only for the output to be flushed before exiting. Other pending work, such as canceling a stream, is abandoned.
-    await outputFlushed();
-    process.exit(code);
+    if (await flushUnlessStalled(terminal.interrupted)()) process.exit(code);
+    terminal.note('grove: the output is incomplete, because it was not being read');
+    process.exit(codeIfCutOff);
   });
 }
 

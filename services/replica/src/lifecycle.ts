@@ -400,7 +400,6 @@ export class Replica {
 
   private fatal(reason: string, error: Error): void {
     this.logger.failure(`fatal: ${reason}`, error);
-    this.logger.flush();
     this.deps.exit(1);
   }
 

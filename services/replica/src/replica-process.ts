@@ -1,5 +1,5 @@
 import { hostname } from 'node:os';
-import { createLogger, type Logger } from '@grove/telemetry';
+import { createLogger, type ProcessLogger } from '@grove/telemetry';
 import { readConfiguration } from './configuration/configuration';
 import { isSpare, runSparePod } from './kubernetes/spare-pod';
 import { preparePodVolume } from './kubernetes/pod-volume';
@@ -35,7 +35,10 @@ export function runReplica(deps: Omit<ReplicaDeps, 'exit'>): void {
   }
   tolerateClosedTerminal();
   const { configuration } = result;
-  const logger = createLogger(configuration.logLevel, { replica: configuration.engine.replica });
+  // Opening `process.stdout` makes a pipe or socket non-blocking.
+  const logger = createLogger(configuration.logLevel, { replica: configuration.engine.replica }, process.stdout.fd);
+  // This runs after `exitNow` has started its watchdog, which ends the process if the write blocks.
+  process.once('exit', () => logger.output.flush());
 
   if (isSpare(configuration)) {
     runSparePod(configuration, logger);
@@ -44,7 +47,6 @@ export function runReplica(deps: Omit<ReplicaDeps, 'exit'>): void {
 
   const fail = (message: string, error: unknown): void => {
     logger.failure(message, error instanceof Error ? error : new Error(String(error)));
-    logger.flush();
     exitNow(1);
   };
   // Exit on an uncaught exception. It was not confined to one connection, so it may have left shared state partially updated.
@@ -82,24 +84,18 @@ function onReady(): void {
   if (process.connected) process.send?.('ready');
 }
 
-function stopOnSignals(replica: Replica, timeoutMs: number, logger: Logger, fail: (message: string, error: unknown) => void): void {
+function stopOnSignals(replica: Replica, timeoutMs: number, logger: ProcessLogger, fail: (message: string, error: unknown) => void): void {
   const onTimeout = (): void => fail('failed to shut down gracefully', new Error(`graceful shutdown timed out after ${timeoutMs} ms`));
   const request = stopRequestHandler({
     logger,
     shutDown: () => {
       replica.stop(onTimeout).then(
-        () => {
-          logger.flush();
-          process.exit(0);
-        },
+        async () => ((await logger.output.drain()) ? process.exit(0) : exitNow(0)),
         (error: unknown) => fail('failed to shut down gracefully', error),
       );
     },
     endQuorumWait: () => replica.endQuorumWait(),
-    exitNow: () => {
-      logger.flush();
-      exitNow(1);
-    },
+    exitNow: () => exitNow(1),
   });
   for (const signal of STOP_SIGNALS) process.on(signal, () => request(signal));
   // Shut down if the supervisor exits, because nothing else would stop this process.

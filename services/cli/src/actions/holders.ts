@@ -71,6 +71,7 @@ async function follow(
       else context.terminal.out(printed.last === '' ? '' : '\n', textOf(queue));
     }
     printed.last = state;
+    await context.terminal.drained();
     await new Promise<void>((resolve) => {
       const timer = setTimeout(resolve, POLL_INTERVAL_MS);
       wake = () => {

@@ -59,6 +59,7 @@ async function listChildren({ terminal, output }: Context, reader: ZnodeReader, 
     // order in which the server returns them (newest first).
     if (isLong && output === 'table' && stat !== null && stat.numChildren > children.length) printLong(terminal, children, widths);
     else for (const child of children) found.push(child);
+    await terminal.drained();
   }
   found.sort(byName);
   if (output === 'json') {

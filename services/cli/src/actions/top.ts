@@ -61,6 +61,7 @@ async function watchTraffic(context: Context, { count, interval = INTERVAL_SECON
     }
     if (sample.reports.length === 0) terminal.note(`grove: ${noTraffic(sample)}; retrying`);
     else printSample(context, sample, count, (fields) => `${JSON.stringify({ time: now.toISOString(), ...fields })}\n`);
+    await terminal.drained();
     await sleep(interval * 1_000, undefined, { signal });
   }
 }

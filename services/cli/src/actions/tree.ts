@@ -101,6 +101,7 @@ export async function tree(context: Context, path = '/', options: TreeOptions): 
       ZNODE_BYTES * (1 + (withChildren ? (stat?.numChildren ?? 0) : 0)) + (withData ? (stat?.dataLength ?? 0) : 0);
     let index = 0;
     for (const batch of batchesOf(siblings, sizeOf, READ_AHEAD_BYTES)) {
+      await terminal.drained();
       for (const entry of await Promise.all(batch.map((znode) => entryOf(reader, znode, withData, withChildren)))) {
         const position = { depth, indent, isFirst: index === 0, isLast: index === siblings.length - 1 };
         index += 1;

@@ -34,7 +34,7 @@ const TIMER_MS_MAX = 2 ** 31 - 1;
 /** Prints events until Ctrl-C, or until `count` events have been printed. */
 export async function watch(context: Context, path: string, options: WatchCommandOptions): Promise<void> {
   checkPath(path);
-  const { terminal, output } = context;
+  const { terminal } = context;
   const stream = watchStream(path, {
     endpoints: context.endpoints,
     recursive: options.recursive === true,
@@ -52,6 +52,10 @@ export async function watch(context: Context, path: string, options: WatchComman
     },
   );
   await unlessTooLate(context, stream);
+  await Promise.race([printEvents(context, stream, options), terminal.interrupted]);
+}
+
+async function printEvents({ terminal, output }: Context, stream: WatchStream, options: WatchCommandOptions): Promise<void> {
   let left = options.count ?? Infinity;
   const widths = [0, 0, words.dataChanged.text.length];
   for await (const event of stream) {
@@ -72,6 +76,7 @@ export async function watch(context: Context, path: string, options: WatchComman
     }
     left--;
     if (left <= 0) break;
+    await terminal.drained();
   }
 }
 

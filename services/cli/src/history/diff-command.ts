@@ -36,6 +36,7 @@ export async function diff(context: Context, path: string, options: DiffCommandO
         terminal.out(colored('yellow', typeOf(difference)), `  ${escapeControlsInLine(difference.path)}\n`);
         if (withData) for (const piece of diffPieces(detailsOf(difference, differ))) terminal.out(piece);
       }
+      await terminal.drained();
       // Let Ctrl-C through.
       await new Promise(setImmediate);
       if (client.closing.aborted) return;

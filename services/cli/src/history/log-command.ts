@@ -56,6 +56,7 @@ export async function log(context: Context, path: string, options: LogOptions): 
         if (withData) for (const piece of diffPieces(detailsOf(change, differ))) terminal.out(piece);
       }
       count += 1;
+      return terminal.drained();
     });
     const { range, hasMore } = list;
     if (isJson) terminal.out(`${count === 0 ? head : '\n'}],${JSON.stringify({ range, hasMore, truncated: isTruncated }).slice(1)}\n`);
@@ -91,9 +92,9 @@ async function isUnreadable(client: GroveClient, path: string): Promise<boolean>
 }
 
 /** Returns true if the history begins after the start of the requested period. */
-async function forEachChange(list: ChangeList, visit: (change: ZnodeChange) => void): Promise<boolean> {
+async function forEachChange(list: ChangeList, visit: (change: ZnodeChange) => Promise<void>): Promise<boolean> {
   try {
-    for await (const change of list) visit(change);
+    for await (const change of list) await visit(change);
     return false;
   } catch (error) {
     if (error instanceof GroveError && error.code === ErrorCode.COMPACTED && error.zxid === list.range?.first.zxid) return true;

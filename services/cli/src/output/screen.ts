@@ -10,7 +10,9 @@ import { textOfBytes, escapeControls, escapeControlsInLine } from './escape-cont
  * The output of a subcommand. A pipe receives the bytes unchanged. At a terminal, control characters are escaped, columns are aligned by
  * display width, and colors are applied.
  */
-export interface Screen extends Omit<Terminal, 'out' | 'note'> {
+export interface Screen extends Omit<Terminal, 'out' | 'note' | 'drained'> {
+  /** See {@link Terminal.drained}. */
+  drained(): Promise<void>;
   out(...content: readonly (Piece | Uint8Array | Table)[]): void;
   /** Writes one line to stderr. */
   note(...line: readonly Piece[]): void;
@@ -40,6 +42,7 @@ export function screenOf(terminal: Terminal): Screen {
     out: (...content) => {
       for (const part of content) terminal.out(terminal.isInteractive ? forTerminal(part) : forPipe(part));
     },
+    drained: terminal.drained ?? (() => Promise.resolve()),
     ...(terminal.requireOutput !== undefined && { requireOutput: terminal.requireOutput }),
     ...(terminal.outRequired !== undefined && { outRequired: terminal.outRequired }),
     ...(terminal.outputFiles !== undefined && { outputFiles: terminal.outputFiles }),

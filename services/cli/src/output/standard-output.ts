@@ -1,6 +1,6 @@
 import { fstatSync, writeFileSync } from 'node:fs';
 
-/** Writes to this process's standard output. An output error ends the process with exit code 1. */
+/** Writes to this process's standard output and standard error. An error on standard output ends the process with exit code 1. */
 
 /**
  * Describes what is lost if the reader closes the stdout pipe, for use in the error message. Null if a closed pipe is harmless, as when a
@@ -9,6 +9,7 @@ import { fstatSync, writeFileSync } from 'node:fs';
 let closedPipeLoss: string | null = null;
 let hangsUp = false;
 let lastWrite: Promise<void> = Promise.resolve();
+let lastNote: Promise<void> = Promise.resolve();
 let isFile: boolean | undefined;
 
 /** Treats a closed stdout pipe as an error from now on. `loss` describes the consequence and is appended to the error message. */
@@ -52,7 +53,31 @@ export function writeOutput(data: string | Uint8Array): void {
   }
 }
 
-/** Resolves after the operating system has accepted everything written so far. */
-export function outputFlushed(): Promise<void> {
-  return lastWrite;
+export function writeNote(text: string): void {
+  lastNote = new Promise((resolve) => process.stderr.write(text, () => resolve()));
+}
+
+/** Resolves after the operating system has accepted all output and all notes written so far. */
+export async function outputFlushed(): Promise<void> {
+  await lastWrite;
+  await lastNote;
+}
+
+/** How long an interrupted command waits for the reader of its output. */
+const INTERRUPTED_FLUSH_MS = 1_000;
+
+/** Returns a function like `outputFlushed`, which resolves with false if the output is still unread shortly after `interrupted`. */
+export function flushUnlessStalled(interrupted: Promise<void>): () => Promise<boolean> {
+  let isInterrupted = false;
+  let startTimer = (): void => undefined;
+  void interrupted.then(() => {
+    isInterrupted = true;
+    startTimer();
+  });
+  return () =>
+    new Promise((resolve) => {
+      startTimer = () => void setTimeout(() => resolve(false), INTERRUPTED_FLUSH_MS).unref();
+      if (isInterrupted) startTimer();
+      void outputFlushed().then(() => resolve(true));
+    });
 }

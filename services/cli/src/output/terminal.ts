@@ -3,11 +3,16 @@ import type { BigIntStats } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { isatty } from 'node:tty';
 import { truncateToWidth } from './text-width';
-import { failOnClosedPipe, hangUpOnClosedPipe, outputFlushed, writeOutput } from './standard-output';
+import { failOnClosedPipe, hangUpOnClosedPipe, outputFlushed, writeNote, writeOutput } from './standard-output';
 
 /** The I/O of a command: the process's standard streams, or fakes in tests. */
 export interface Terminal {
   out(text: string | Uint8Array): void;
+  /**
+   * Resolves after the readers of stdout and stderr have accepted everything written so far. A command that prints as it reads must wait
+   * for this before it reads more, because `out` and `note` buffer without limit. Ctrl-C does not end the wait.
+   */
+  readonly drained?: () => Promise<void>;
   /**
    * Writes to stdout like `out`, but is meant for output that is useless if truncated. Unlike `out`, this function applies backpressure and
    * treats a closed pipe as a failure.
@@ -51,6 +56,7 @@ export function processTerminal(): Terminal {
       clear();
       writeOutput(text);
     },
+    drained: outputFlushed,
     requireOutput: failOnClosedPipe,
     hangUpOnClosedPipe,
     outputFiles: () => ({ out: fstatSync(1, { bigint: true }), err: fstatSync(2, { bigint: true }) }),
@@ -61,7 +67,7 @@ export function processTerminal(): Terminal {
     },
     note: (line) => {
       clear();
-      process.stderr.write(`${line}\n`);
+      writeNote(`${line}\n`);
     },
     progress: (line) => {
       if (!process.stderr.isTTY) return;

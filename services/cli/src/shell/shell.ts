@@ -8,7 +8,7 @@ import type { Context } from '../client/context';
 import { usageError } from '../errors/cli-error';
 import { escapeControlsInLine } from '../output/escape-controls';
 import { screenOf } from '../output/screen';
-import { failOnClosedPipe } from '../output/standard-output';
+import { failOnClosedPipe, flushUnlessStalled } from '../output/standard-output';
 import type { Terminal } from '../output/terminal';
 import { askInShell } from './ask-in-shell';
 import { withoutComment } from './comments';
@@ -116,6 +116,7 @@ export async function shell(terminal: Terminal, context: () => Context, program:
   }
   let exitCode = 0;
   let isLeft = false;
+  const flush = flushUnlessStalled(terminal.interrupted);
   let lineNumber = 0;
   lines.prompt();
   for await (const typed of untilError(lines)) {
@@ -154,6 +155,10 @@ export async function shell(terminal: Terminal, context: () => Context, program:
       exitCode = await program.run(subcommand === 'help' ? [...words.slice(1), '--help'] : words, lineTerminal, state);
       isRunning = false;
       interrupt = () => undefined;
+      if (!isTyped && !(await flush())) {
+        exitCode = 130;
+        break;
+      }
       if (subcommand === 'cd' && exitCode !== 0 && !isTyped) {
         note('grove: the remaining commands were not run, because their relative paths would refer to other znodes');
         break;

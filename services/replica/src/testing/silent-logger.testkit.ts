@@ -22,8 +22,4 @@ export class SilentLogger implements Logger {
     this.log('info', text);
     return true;
   }
-
-  flush(): void {
-    // There is nothing to flush, because this logger does not buffer output.
-  }
 }
