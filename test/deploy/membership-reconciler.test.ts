@@ -39,7 +39,7 @@ describe('the membership reconciler on a leader', () => {
       statefulSet,
       clientAddresses: new ClientAddresses(statefulSet, 'default', null),
       volume: new PodVolume(api.accountDir),
-      logger: { log: () => undefined, failure: () => undefined, writeLines: () => true, flush: () => undefined },
+      logger: { log: () => undefined, failure: () => undefined, writeLines: () => true },
       isReachable: (replica) => Promise.resolve(running.has(replica)),
       restart: () => undefined,
       nowMs: () => performance.now(),
