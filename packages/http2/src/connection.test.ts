@@ -739,6 +739,27 @@ describe('handcrafted frames', () => {
     expect(taken).toBe(64);
   });
 
+  test('P14 reads the heartbeats of a client that is far behind, but only a limited amount', async () => {
+    const client = new BlockedSocket();
+    const received = new CallRecorder();
+    const onCall = (call: ByteCall): CallEvents => {
+      call.sendHeaders(responseHeaders);
+      call.sendMessage(Buffer.alloc(8 * 1024 * 1024));
+      return received;
+    };
+    const connection = new Connection(client, 'server', options, { onCall, onClosed: () => undefined });
+    toClose.push(() => connection.destroy());
+    const open = smallFrame(frameType.settings, 0, 0, Buffer.of(0, setting.initialWindowSize, 0x7f, 0xff, 0xff, 0xff));
+    client.push(Buffer.concat([PREFACE, open, numberFrame(frameType.windowUpdate, 0, 2 ** 31 - 1 - 65_535), call(1)]));
+    const message = Buffer.alloc(1_005);
+    message.writeUInt32BE(1_000, 1);
+    for (let count = 0; count < 200; count += 1) {
+      await new Promise(setImmediate);
+      client.push(smallFrame(frameType.data, 0, 1, message));
+    }
+    expect(received.messages).toHaveLength(65);
+  });
+
   test('shares the connection window round-robin among blocked calls', async () => {
     const echo = new Echo();
     const client = await raw(await echo.listen());

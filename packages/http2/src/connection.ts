@@ -52,6 +52,11 @@ export interface ConnectionOptions {
   /** Interval between keepalive pings. The connection closes if nothing arrives within `keepaliveTimeoutMs` of a ping. */
   readonly keepaliveMs: number;
   readonly keepaliveTimeoutMs: number;
+  /**
+   * The bandwidth of the slowest supported link, in bytes per second. The keepalive timeout is extended by the time that the output ahead
+   * of a ping needs at this rate, because a peer that only receives is silent until the ping arrives. By default, it is not extended.
+   */
+  readonly bandwidthMin?: number;
   /** Scheduler that divides input processing time fairly among untrusted connections. If omitted, all input is processed immediately. */
   readonly turns?: ReadScheduler;
   /**
@@ -75,6 +80,8 @@ const FRAME_BYTES_MAX = 2 ** 24 - 1;
  * a response.
  */
 const UNSENT_BYTES_MAX = 4 * 1024 * 1024;
+/** A server first reads this much more input, so that the heartbeats of a client that reads slowly still arrive. */
+const BACKLOGGED_INPUT_BYTES_MAX = 64 * 1024;
 /** A server refuses new calls while more than this many bytes are blocked by flow control or waiting to be written to the socket. */
 const WAITING_BYTES_MAX = 64 * 1024 * 1024;
 /**
@@ -119,6 +126,8 @@ export class Connection implements FrameEvents, Reader, CallOwner {
   /** Number of active reasons to pause reading: `hold` calls, a full socket buffer, or waiting for the read scheduler. */
   private holds = 0;
   private isWaitingForDrain = false;
+  /** The input that has been processed since the unsent output exceeded `UNSENT_BYTES_MAX`. */
+  private backloggedInputBytes = 0;
   private isReadScheduled = false;
   private isBulkReader = false;
   /**
@@ -163,12 +172,13 @@ export class Connection implements FrameEvents, Reader, CallOwner {
     socket.on('error', (error) => this.closed(error.message));
     socket.on('end', () => this.closed('connection closed by the peer'));
     socket.on('close', () => this.closed('connection closed'));
-    const { keepaliveMs, keepaliveTimeoutMs } = options;
+    const { keepaliveMs, keepaliveTimeoutMs, bandwidthMin = Infinity } = options;
     this.keepalive = new Keepalive(
       keepaliveMs,
       keepaliveTimeoutMs,
       () => this.outbox.push(smallFrame(frameType.ping, 0, 0, Buffer.alloc(PING_BYTES))),
       () => this.closed('keepalive ping timed out'),
+      () => (1_000 * this.outbox.pushedBytes) / bandwidthMin,
     );
   }
 
@@ -318,6 +328,7 @@ export class Connection implements FrameEvents, Reader, CallOwner {
       let unread = this.unread ?? noBytes;
       if (this.prefaceLeft.length > 0) unread = this.takePreface(unread);
       const taken = this.holds === 0 ? this.reader.take(unread, shouldContinue) : 0;
+      this.backloggedInputBytes += taken;
       this.unread = taken < unread.length ? unread.subarray(taken) : null;
     } catch (error) {
       if (error instanceof ProtocolError) {
@@ -328,7 +339,8 @@ export class Connection implements FrameEvents, Reader, CallOwner {
       }
     }
     this.sendUnblocked();
-    if (this.role === 'server' && this.outbox.waitingBytes > UNSENT_BYTES_MAX) this.pauseUntilDrained();
+    if (this.role === 'client' || this.outbox.waitingBytes <= UNSENT_BYTES_MAX) this.backloggedInputBytes = 0;
+    else if (this.backloggedInputBytes > BACKLOGGED_INPUT_BYTES_MAX) this.pauseUntilDrained();
     this.updateReadState();
   }
 

@@ -29,3 +29,17 @@ test('leaves the pings to a peer that sends its own, and still detects its loss'
   keepalive.stop();
   jest.useRealTimers();
 });
+
+test('waits for the output that is ahead of a ping, but not for output that an earlier ping has followed', () => {
+  jest.useFakeTimers();
+  const lost = jest.fn();
+  const keepalive = new Keepalive(20_000, 5_000, jest.fn(), lost, () => 12_000);
+  jest.advanceTimersByTime(36_000);
+  keepalive.onPong();
+  jest.advanceTimersByTime(8_500);
+  expect(lost).not.toHaveBeenCalled();
+  jest.advanceTimersByTime(1_000);
+  expect(lost).toHaveBeenCalledTimes(1);
+  keepalive.stop();
+  jest.useRealTimers();
+});

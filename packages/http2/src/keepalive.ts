@@ -2,6 +2,8 @@
 const YIELD_FACTOR = 1.1;
 /** Pings fall on multiples of this time, so that the connections to one peer wake each process only once. */
 const GRID_MS = 50;
+/** The maximum extension of the timeout for output that may be ahead of a ping. */
+const TRANSFER_MS_MAX = 300_000;
 
 /** Pings the peer periodically, and reports the peer as lost if nothing is received in time. */
 export class Keepalive {
@@ -9,12 +11,17 @@ export class Keepalive {
   hasReceived = false;
   private pingTimer: NodeJS.Timeout;
   private pongTimer: NodeJS.Timeout | null = null;
+  /** The values of `transferMs` at the awaited ping, and at the last acknowledged ping. */
+  private awaitedTransferMs = 0;
+  private acknowledgedTransferMs = 0;
 
   constructor(
     private readonly everyMs: number,
     private readonly timeoutMs: number,
     private readonly ping: () => void,
     private readonly lost: () => void,
+    /** Returns how long a slow link may take to carry all the output so far. Only the growth of this value matters. */
+    private readonly transferMs: () => number = () => 0,
   ) {
     this.pingTimer = setTimeout(this.onDue, everyMs).unref();
   }
@@ -24,7 +31,9 @@ export class Keepalive {
     this.pingTimer = setTimeout(this.onDue, Math.round((nowMs + this.everyMs) / GRID_MS) * GRID_MS - nowMs).unref();
     // Keep pinging while an ACK is outstanding. A peer whose own ping waits behind its data needs to receive something.
     this.ping();
-    if (this.pongTimer === null) this.waitForPong();
+    if (this.pongTimer !== null) return;
+    this.awaitedTransferMs = this.transferMs();
+    this.waitForPong();
   };
 
   /** Postpones the next ping, because the peer's ping and its ACK serve both ends. */
@@ -34,6 +43,7 @@ export class Keepalive {
   }
 
   onPong(): void {
+    this.acknowledgedTransferMs = this.awaitedTransferMs;
     if (this.pongTimer !== null) clearTimeout(this.pongTimer);
     this.pongTimer = null;
   }
@@ -46,10 +56,11 @@ export class Keepalive {
   /** Waits for the ACK of a ping. Any received data extends the timeout, because the ACK may be queued behind a large amount of data. */
   private waitForPong(): void {
     this.hasReceived = false;
+    const extensionMs = Math.min(TRANSFER_MS_MAX, this.awaitedTransferMs - this.acknowledgedTransferMs);
     this.pongTimer = setTimeout(() => {
       if (this.hasReceived) this.waitForPong();
       else this.lost();
-    }, this.timeoutMs);
+    }, this.timeoutMs + extensionMs);
     this.pongTimer.unref();
   }
 }

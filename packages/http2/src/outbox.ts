@@ -20,6 +20,8 @@ let joined = Buffer.allocUnsafeSlow(JOINED_BYTES_MAX);
  * callback returns.
  */
 export class Outbox {
+  /** The total size of everything that has been pushed, in bytes. */
+  pushedBytes = 0;
   private pieces: Buffer[] = [];
   private bytes = 0;
   private written: (() => void)[] = [];
@@ -34,6 +36,7 @@ export class Outbox {
     if (this.isClosed) return;
     this.pieces.push(piece);
     this.bytes += piece.length;
+    this.pushedBytes += piece.length;
     if (written !== undefined) this.written.push(written);
     if (this.isScheduled) return;
     this.isScheduled = true;

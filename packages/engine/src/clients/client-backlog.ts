@@ -50,9 +50,13 @@ export class ClientBacklog {
     this.fullSinceMs = null;
   }
 
-  /** Returns true if reads have been paused for longer than `timeoutMs`. */
+  /**
+   * Returns true if reads have been paused for longer than `timeoutMs`, and other clients need the memory. A long pause alone is no fault:
+   * socket buffers and flow control hide the progress of a slow link for many seconds.
+   */
   isUnreadFor(timeoutMs: number, nowMs: number): boolean {
-    return this.fullSinceMs !== null && nowMs - this.fullSinceMs > timeoutMs;
+    if (this.fullSinceMs === null || nowMs - this.fullSinceMs <= timeoutMs) return false;
+    return (this.sink.backlogOfAllBytes?.() ?? 0) >= this.limits.maxBacklogBytes / 2;
   }
 
   /**

@@ -140,6 +140,7 @@ class SlowClient {
   ended = false;
   unreadBytes = 0;
   peakUnreadBytes = 0;
+  unreadBytesOfOthers = 0;
   private unread: Uint8Array[] = [];
 
   constructor(testCluster: TestCluster, replica: number) {
@@ -152,6 +153,7 @@ class SlowClient {
         this.peakUnreadBytes = Math.max(this.peakUnreadBytes, this.unreadBytes);
       },
       backlogBytes: () => this.unreadBytes,
+      backlogOfAllBytes: () => this.unreadBytes + this.unreadBytesOfOthers,
       end: () => {
         this.ended = true;
       },
@@ -215,7 +217,7 @@ describe('a slow client', () => {
     expect(slow.client.answers.length).toBeLessThan(50);
   });
 
-  test('S58 S28 is disconnected with an error code if it never reads, with bounded memory and no effect on the leader or other clients', () => {
+  test('S58 S28 is disconnected with an error code if it never reads and memory is scarce, with bounded memory and no effect on the leader or other clients', () => {
     const { testCluster, leader, owner } = withLarge();
     const term = testCluster.leader?.engine?.status().term;
     const slow = new SlowClient(testCluster, leader);
@@ -229,6 +231,10 @@ describe('a slow client', () => {
       slow.client.ping();
       testCluster.clock.run(2_000);
     }
+    // So far, it cannot be told from a client on a slow link.
+    expect(slow.ended).toBe(false);
+    slow.unreadBytesOfOthers = 128 * 1024 * 1024;
+    testCluster.clock.run(1_000);
     slow.read();
     expect(slow.client.ended?.code).toBe(ErrorCode.THROTTLEDOP);
     expect(testCluster.leader?.engine?.status().term).toBe(term);

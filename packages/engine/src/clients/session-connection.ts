@@ -29,6 +29,9 @@ import { SessionWrites } from './session-writes';
 /** A frame of up to this size, such as a ping, does not wait for the write window, which one large write can fill for seconds. */
 const PING_FRAME_BYTES_MAX = 24;
 
+/** Empty frames do not count toward the backlog limit, so their rate is limited instead. */
+const ECHO_INTERVAL_MS_MIN = 200;
+
 /** Request ID that stands for "no request". Client request IDs are never negative. */
 const NO_REQUEST = -3;
 
@@ -102,6 +105,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
   /** True if the sink drained during `sink.send`. */
   private wasDrained = false;
   private hasSentSinceKeepalive = false;
+  private echoedAtMs = 0;
   private hasWritten = false;
   private requestsInTurn = 0;
   private requestsInLastTurn = 0;
@@ -193,12 +197,22 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
     if (this.isSending) {
       this.held.push(frame);
       this.host.markDirty(this);
+    } else if (frame.length === 0 && this.isServed) {
+      this.echoEmptyFrame();
     } else if (this.held.length > 0 || (frame.length > PING_FRAME_BYTES_MAX && this.writes.isWindowFull)) {
       this.held.push(frame);
       // If the queued frames use too much memory, process the oldest ones anyway. Admission control then rejects excess requests
       // individually.
       this.takeHeld(() => this.held.bytes > this.host.limits.maxClientBacklogBytes || !this.host.requestMemory.admits(this.held.bytes, 0));
     } else this.take(frame);
+  }
+
+  /** A front end passes in empty frames while a large frame is arriving. The echo stands in for the pongs that this frame delays. */
+  private echoEmptyFrame(): void {
+    const nowMs = this.host.nowMs();
+    if (this.dirty || nowMs - this.echoedAtMs < ECHO_INTERVAL_MS_MIN) return;
+    this.echoedAtMs = nowMs;
+    this.sendBuffered();
   }
 
   /** Processes queued frames, oldest first, while `canTake` returns true. */
@@ -257,7 +271,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
     this.replay?.wake();
   }
 
-  /** Called periodically. Disconnects the client if its reads have been paused for a full session timeout, or if its login has expired. */
+  /** Called periodically. Disconnects the client if its unread responses hold scarce memory, or if its login has expired. */
   checkClient(nowMs: number): void {
     if (this.backlog.isUnreadFor(this.timeoutMs, nowMs)) this.end(ErrorCode.THROTTLEDOP, CLIENT_NOT_READING);
     else this.login.evaluateIfChanged();

@@ -12,6 +12,8 @@ const RECEIVE_WINDOW_BYTES = 256 * 1024;
  * prefixes of many messages.
  */
 const PREALLOCATED_BYTES_MAX = 2_048;
+/** The slowest client link that keepalive pings allow for: 128 kbit/s, in bytes per second. */
+const BANDWIDTH_MIN = 16_000;
 
 /** The server through which client calls arrive. The client connections belong either to this process or to its worker processes. */
 export type ClientPort = Omit<GrpcServer, 'adopt'>;
@@ -39,6 +41,7 @@ export function clientPort(
       callsMax: connectionStreamsMax,
       keepaliveMs,
       keepaliveTimeoutMs,
+      bandwidthMin: BANDWIDTH_MIN,
       onException: reportFault,
     },
     tls,

@@ -10,6 +10,7 @@ import {
 } from '@grove/http2';
 import { GrpcStatus } from '@grove/wire';
 import { encodeStatusMessage } from '../connections/status-message';
+import { bidirectionalMethods } from './client-protocol';
 import { parseGrpcTimeout, type Deadlines, type Expiring } from './deadlines';
 import { encodings, queueDecompression, type Decompressed } from './decompression';
 
@@ -74,6 +75,10 @@ const faults: { readonly [Fault in Exclude<MessageFault, 'too long'>]: CallFailu
 /** Maximum length of client input quoted in an error message. */
 const PATH_LETTERS_MAX = 256;
 
+/** The interval at which a Session stream reports that a message is still arriving. */
+const PROGRESS_INTERVAL_MS = 250;
+const EMPTY_MESSAGE = Buffer.alloc(0);
+
 const noopHandler: CallHandler = { onMessage: () => undefined, onEnd: () => undefined, onClose: () => undefined };
 
 /** Dependencies shared by all calls of a server. */
@@ -90,6 +95,9 @@ export class GrpcCall implements Call, CallEvents, Expiring {
   private handler = noopHandler;
   private hasSentHeaders = false;
   private encoding = 'identity';
+  private isSession = false;
+  /** When the incomplete message of a Session stream began to arrive or was last reported; 0 between messages; null before the first. */
+  private progressAtMs: number | null = null;
   /** Events queued behind a message that is being decompressed, or null if no decompression is in progress. */
   private behind: (() => void)[] | null = null;
 
@@ -111,6 +119,7 @@ export class GrpcCall implements Call, CallEvents, Expiring {
       this.finish(failureFields({ code: GrpcStatus.UNIMPLEMENTED, details }).concat(acceptedEncodings));
     } else {
       this.encoding = encoding;
+      this.isSession = bidirectionalMethods.has(path);
       const handler = method(this);
       if (this.isOver) handler.onClose();
       else this.handler = handler;
@@ -165,13 +174,25 @@ export class GrpcCall implements Call, CallEvents, Expiring {
     this.over();
   }
 
+  /** While a large Session message arrives slowly, passes empty messages to the handler. They renew the session and get a response. */
+  onProgress(): void {
+    if (this.progressAtMs === null || this.behind !== null) return;
+    const nowMs = performance.now();
+    if (this.progressAtMs === 0) this.progressAtMs = nowMs;
+    if (nowMs - this.progressAtMs < PROGRESS_INTERVAL_MS) return;
+    this.progressAtMs = nowMs;
+    this.handler.onMessage(EMPTY_MESSAGE);
+  }
+
   onMessage(message: Buffer): void {
+    if (this.isSession) this.progressAtMs = 0;
     if (this.behind === null) this.handler.onMessage(message);
     else this.behind.push(() => this.onMessage(message));
   }
 
   /** Decompresses a message. Until decompression finishes, later events are queued and reading from the connection is paused. */
   onCompressed(message: Buffer): void {
+    if (this.isSession) this.progressAtMs = 0;
     if (this.behind !== null) {
       this.behind.push(() => this.onCompressed(message));
       return;

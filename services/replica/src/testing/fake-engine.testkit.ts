@@ -43,7 +43,8 @@ export class FakeStream implements SessionStream {
   ) {}
 
   receive(frame: Uint8Array): void {
-    this.frames.push(Buffer.from(frame));
+    // An empty frame only renews the session, and whether a front end sends one depends on timing.
+    if (frame.length > 0) this.frames.push(Buffer.from(frame));
     this.changed();
   }
 

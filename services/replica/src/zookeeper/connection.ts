@@ -42,10 +42,16 @@ export const OUTSTANDING_MAX = 1_000;
 /** Limit on the size of outstanding requests. One request is always admitted, whatever its size. */
 const OUTSTANDING_BYTES_MAX = 4 * 1024 * 1024;
 /**
- * Limit on the total size of unsent responses. Above the limit, the socket is not read. The engine's own limits are not enough, because
+ * Limit on the total size of unsent responses. Above the limit, no request is processed. The engine's own limits are not enough, because
  * they do not cover the responses that this front end generates itself.
  */
 const UNREAD_BYTES_MAX = 1024 * 1024;
+/** While a client reads slowly, up to this much of its input is buffered unprocessed, so that its pings still renew its session. */
+const READ_AHEAD_BYTES_MAX = 1024 * 1024;
+/** The minimum size that a buffered chunk counts as, which covers its object. */
+const CHUNK_BYTES_MIN = 256;
+/** Input that is not processed yet renews the session at most this often. */
+const RENEWAL_INTERVAL_MS = 250;
 /**
  * A partially received packet up to this size is always accepted, even if all connections together have exceeded the memory limit for
  * partial packets.
@@ -102,6 +108,10 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
   /** True once the client has been sent AUTHFAILED. */
   private wasRefused = false;
   private heldBytes = 0;
+  /** The chunks that arrived while earlier packets were waiting, oldest first. */
+  private readonly readAhead: Uint8Array[] = [];
+  private readAheadBytes = 0;
+  private renewedAtMs = -Infinity;
   private isPaused = false;
   /** True if received packets are still waiting to be processed. */
   private isBehind = false;
@@ -162,8 +172,34 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
     // run the command again.
     if (this.phase === 'ended' || this.packets.failed) return;
     this.statistics.all.bytesReceived += piece.length;
-    this.packets.push(piece);
-    this.read();
+    if (this.isBehind) {
+      this.readAhead.push(piece);
+      this.readAheadBytes += Math.max(CHUNK_BYTES_MIN, piece.length);
+      this.hold();
+      this.updateFlowControl();
+    } else {
+      this.packets.push(piece);
+      this.read();
+    }
+    if (this.readAheadBytes > 0 || this.packets.heldBytes > 0) this.renewSession();
+  }
+
+  /** Reports the client as alive, although its pings wait behind other input. */
+  private renewSession(): void {
+    const nowMs = this.host.nowMs();
+    if (this.phase !== 'live' || nowMs - this.renewedAtMs < RENEWAL_INTERVAL_MS) return;
+    this.renewedAtMs = nowMs;
+    this.stream?.receive(new Uint8Array(0));
+  }
+
+  private nextPacket(): boolean {
+    while (!this.packets.next()) {
+      const piece = this.packets.failed ? undefined : this.readAhead.shift();
+      if (piece === undefined) return false;
+      this.readAheadBytes -= Math.max(CHUNK_BYTES_MIN, piece.length);
+      this.packets.push(piece);
+    }
+    return true;
   }
 
   /** Processes packets until the input is exhausted or a flow control limit is reached. */
@@ -179,17 +215,19 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
       this.onInvalidLength();
       return;
     }
-    this.hold(this.packets.heldBytes + (this.isHeld ? this.packets.end - this.packets.start : 0));
+    this.hold();
     this.flush();
     this.updateFlowControl();
   }
 
   /**
-   * Counts this connection's partially received packet against the memory limit that all connections share, and closes the connection if
+   * Counts this connection's unprocessed input against the memory limit that all connections share, and closes the connection if
    * the limit is exceeded.
    */
-  private hold(bytes: number): void {
+  private hold(): void {
+    const { packets } = this;
     const { held, heldBytesMax } = this.host;
+    const bytes = this.isOver ? 0 : packets.heldBytes + this.readAheadBytes + (this.isHeld ? packets.end - packets.start : 0);
     held.bytes += bytes - this.heldBytes;
     this.heldBytes = bytes;
     if (bytes > PARTIAL_PACKET_ALLOWANCE_BYTES && held.bytes > heldBytesMax) this.disconnect();
@@ -228,7 +266,7 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
     const isFull = (): boolean =>
       pending.length >= host.outstandingMax || pending.bytes >= OUTSTANDING_BYTES_MAX || this.isUnread || this.admission.change !== null;
     let full = isFull();
-    while (!full && (this.isHeld || packets.next())) {
+    while (!full && (this.isHeld || this.nextPacket())) {
       const size = packets.end - packets.start;
       isMalformed = !this.requests.begin(packets.buffer, packets.start, packets.end);
       full = !isMalformed && this.waitsForCapacity(nowMs);
@@ -417,7 +455,8 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
     this.clearTimer();
     this.backpressure.end();
     this.packets.abort();
-    this.hold(0);
+    this.readAhead.length = 0;
+    this.hold();
     this.socket.end();
     // Keep reading the socket and discard the input. Closing a socket that has unread input resets the connection, which would lose
     // responses in flight.
@@ -621,10 +660,12 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
       this.willReadOn = true;
       setImmediate(this.readOn);
     }
-    if (this.isBehind && !this.isPaused) {
+    const mayReadAhead = this.backlog.bytes > 0 && this.readAheadBytes < READ_AHEAD_BYTES_MAX && host.held.bytes < host.heldBytesMax / 2;
+    const mustPause = this.isBehind && !mayReadAhead;
+    if (mustPause && !this.isPaused) {
       this.isPaused = true;
       this.socket.pause();
-    } else if (!this.isBehind && this.isPaused) {
+    } else if (!mustPause && this.isPaused) {
       this.isPaused = false;
       this.socket.resume();
     }
@@ -653,7 +694,7 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
     this.phase = 'ended';
     this.clearTimer();
     this.backpressure.end();
-    this.hold(0);
+    this.hold();
     this.backlog.release();
     countSessionStream(-1);
     this.host.closed(this);
