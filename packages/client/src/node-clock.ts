@@ -1,4 +1,6 @@
+import { uptime } from 'node:os';
 import type { ClientClock, ClientRandom } from './session';
+import { sleepAwareClock } from './sleep-aware-clock';
 
 const settled = Promise.resolve();
 
@@ -7,7 +9,12 @@ const settled = Promise.resolve();
  * @internal
  */
 export const nodeClock: ClientClock = {
-  nowMs: () => performance.now(),
+  nowMs: sleepAwareClock({
+    monotonicMs: () => performance.now(),
+    wallMs: () => Date.now(),
+    uptimeMs: () => uptime() * 1_000,
+    uptimeResolutionMs: process.platform === 'linux' || process.platform === 'win32' ? 20 : 1_000,
+  }),
   setTimer: (delayMs, fire) => setTimeout(fire, delayMs),
   clearTimer: (timer) => clearTimeout(timer as NodeJS.Timeout),
   defer: (fire) => {
