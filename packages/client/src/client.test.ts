@@ -145,16 +145,11 @@ describe('an idle watch stream', () => {
     await stream.return();
   });
 
-  test('P7 allows a slow response more time after repeated timeouts, until responses arrive in time again', async () => {
-    const sleep = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
-    const stream = watchStream('/w', { endpoints: [endpoint], silenceMsMax: 200 });
-    while (server.watchRequests.length < 5) await sleep(10);
-    // The fifth call may be silent for 1,600 ms.
-    await sleep(600);
-    expect(server.watchRequests).toHaveLength(5);
-    for (const zxid of [30, 31]) server.sendWatchResponse([], zxid, Uint8Array.of(zxid));
-    await sleep(1_200);
-    expect(server.watchRequests[5]).toMatchObject({ startCursor: Buffer.of(31) });
+  test('P13 keeps the same limit after repeated timeouts', async () => {
+    const stream = watchStream('/w', { endpoints: [endpoint], silenceMsMax: 100 });
+    // If each timeout doubled the limit, these calls would take longer than the test may.
+    while (server.watchRequests.length < 14) await new Promise((resolve) => setTimeout(resolve, 10));
     await stream.return();
-  });
+    expect(server.watchRequests[13]).toMatchObject({ bookmarkIntervalMs: 33, startCursor: Buffer.of(1) });
+  }, 12_000);
 });

@@ -6,6 +6,7 @@ import { parseEndpoint } from './endpoints';
 import { ClusterMismatchError } from './session/cluster-mismatch-error';
 import type { ExpectedCluster } from './session/cluster-mismatch-error';
 import { GroveError } from './session/grove-error';
+import type { SocketMeter } from './socket-meter';
 import { currentCredentials, sniNameFor } from './tls';
 
 /** The maximum size of a received message. It fits a watch event with the new and the previous data at the largest configurable size. */
@@ -30,14 +31,19 @@ const channelOptions: ClientOptions = {
 
 /**
  * Opens a channel to one replica. Throws a TypeError for a malformed address, before dialing. The channel keeps the TLS certificate that is
- * current now, so open a new channel for each attempt.
+ * current now, so open a new channel for each attempt. A channel with a `meter` has no keepalive, because its owner detects silence
+ * itself, and grpc-js would close a slow connection on which the acknowledgement of a ping waits behind data.
  */
-export function openChannel(address: string, channelCredentials: ChannelCredentials | undefined): Client {
+export function openChannel(address: string, channelCredentials: ChannelCredentials | undefined, meter?: SocketMeter): Client {
   const endpoint = parseEndpoint(address);
   const name = sniNameFor(endpoint, channelCredentials);
-  const options = name === undefined ? channelOptions : { ...channelOptions, 'grpc.ssl_target_name_override': name };
+  const options: ClientOptions = {
+    ...channelOptions,
+    ...(name !== undefined && { 'grpc.ssl_target_name_override': name }),
+    ...(meter !== undefined && { 'grpc.keepalive_time_ms': -1 }),
+  };
   const credentials = channelCredentials === undefined ? grpcCredentials.createInsecure() : currentCredentials(channelCredentials);
-  return new Client(endpoint, credentials, options);
+  return new Client(endpoint, meter?.observe(credentials) ?? credentials, options);
 }
 
 /** Waits for the channel to connect. Rejects on the first failure so that the next endpoint can be tried. */
@@ -80,6 +86,7 @@ export function asBuffer(bytes: Uint8Array): Buffer {
 export const methods = {
   session: '/grove.v1.CoordinationService/Session',
   watch: '/grove.v1.CoordinationService/Watch',
+  keepAlive: '/grove.v1.CoordinationService/KeepAlive',
   closeSession: '/grove.v1.CoordinationService/CloseSession',
   serverInfo: '/grove.v1.CoordinationService/GetServerInfo',
   status: '/grove.v1.MaintenanceService/Status',

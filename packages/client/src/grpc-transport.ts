@@ -4,8 +4,10 @@ import type { ChannelCredentials, ServiceError } from '@grpc/grpc-js';
 import { CLUSTER_ID_METADATA } from '@grove/wire';
 import { asBuffer, identity, methods, openChannel, reasonOf, statusDetailsOf } from './grpc-channel';
 import { HedgedConnection } from './hedged-connection';
+import { openKeepAliveConnection } from './keep-alive-connection';
 import type { ClientConnection, ClientTransport, ConnectionEvents } from './session';
 import { SessionStream, hostAndPort } from './session-stream';
+import { SocketMeter } from './socket-meter';
 import { tlsSettingsOf } from './tls';
 
 /**
@@ -35,6 +37,12 @@ export class GrpcTransport implements ClientTransport {
     return this.isHedged ? new HedgedConnection(open, events) : open(events);
   }
 
+  connectForKeepAlive(endpoint: string, events: ConnectionEvents, clusterId?: string): ClientConnection {
+    const metadata = new Metadata();
+    if (clusterId !== undefined) metadata.set(CLUSTER_ID_METADATA, clusterId);
+    return openKeepAliveConnection(endpoint, this.credentials, metadata, events);
+  }
+
   /**
    * Opens the stream with grpc-js. This method is used for the kinds of credentials and endpoints that only grpc-js supports. Each attempt
    * uses a new channel, so that grpc-js's reconnect backoff never delays an attempt.
@@ -42,7 +50,8 @@ export class GrpcTransport implements ClientTransport {
   private openWithGrpcJs(endpoint: string, events: ConnectionEvents, fields: readonly HeaderField[]): ClientConnection {
     const metadata = new Metadata();
     for (const { name, value } of fields) metadata.set(name, value);
-    const channel = openChannel(endpoint, this.credentials);
+    const meter = new SocketMeter();
+    const channel = openChannel(endpoint, this.credentials, meter);
     const call = channel.makeBidiStreamRequest<Buffer, Buffer>(methods.session, identity, identity, metadata, {});
     let isClosed = false;
     const handleClose = (reason: string, foreignClusterId?: string): void => {
@@ -52,6 +61,7 @@ export class GrpcTransport implements ClientTransport {
       events.onClosed(reason, foreignClusterId);
     };
     call.on('data', (frame: Buffer) => {
+      meter.takeProgress();
       if (!isClosed) events.onFrame(frame);
     });
     call.on('error', (error: Error & Partial<ServiceError>) =>
@@ -62,6 +72,7 @@ export class GrpcTransport implements ClientTransport {
       send: (frame) => {
         if (!isClosed) call.write(asBuffer(frame));
       },
+      takeProgress: () => meter.takeProgress(),
       close: () => {
         if (isClosed) return;
         isClosed = true;

@@ -17,6 +17,8 @@ import { clusterIdTypes } from './option-types';
 import { GroveError } from './session';
 import { pinnedCluster } from './session/cluster-mismatch-error';
 import { LEVEL_4_REQUIRED } from './session/grove-error';
+import { unlessSilent } from './silence-probe';
+import { SocketMeter } from './socket-meter';
 import { channelCredentials } from './tls';
 import { exchange } from './unary';
 import type { UnaryOptions } from './unary';
@@ -39,7 +41,10 @@ function writeOf(operation: UnaryWriteInput): UnaryWrite {
 
 /** Options for {@link writeOnce}. */
 export interface WriteOnceOptions extends UnaryOptions {
-  /** The time limit for one attempt before the next replica is tried, in milliseconds. Default: 5,000. */
+  /**
+   * The time limit for one attempt before the next replica is tried, in milliseconds. A replica that sends nothing is left after 2,500 ms
+   * at the latest. Default: 5,000, plus 1,000 for every 50 kB of the request.
+   */
   readonly attemptTimeoutMs?: number;
   /**
    * The request ID, 16 random bytes. To resolve an OUTCOMEUNKNOWN, repeat the call with the same ID while the cluster retains it. Default: a
@@ -72,6 +77,8 @@ const inconclusiveCodes = new Set<number>([
 
 const ADVICE = 'a read cannot rule that out, so repeat the call with the same requestId, or use conditional writes';
 
+const ATTEMPT_MS = 5_000;
+const UPLOAD_BYTES_PER_MS = 50;
 const PAUSE_MS_MIN = 20;
 const PAUSE_MS_MAX = 1_000;
 
@@ -115,11 +122,15 @@ export async function writeOnce(
     for (let attempt = 0; ; attempt += 1) {
       const endpoint = addresses[attempt % addresses.length];
       if (endpoint === undefined) throw new GroveError(ErrorCode.BADARGUMENTS, path, 'no endpoints');
-      const replica = { endpoint, cluster, channel: openChannel(endpoint, credentials) };
+      const meter = new SocketMeter();
+      const replica = { endpoint, cluster, channel: openChannel(endpoint, credentials, meter), meter };
       let isConnected = false;
-      const deadlineMs = Math.min(untilMs, Date.now() + (options.attemptTimeoutMs ?? 5_000));
+      const deadlineMs = Math.min(
+        untilMs,
+        Date.now() + (options.attemptTimeoutMs ?? ATTEMPT_MS + Math.floor(request.length / UPLOAD_BYTES_PER_MS)),
+      );
       try {
-        if (isLevelUnchecked) await requireLevel4(replica, deadlineMs, path, signal);
+        if (isLevelUnchecked) await unlessSilent(requireLevel4(replica, deadlineMs, path, signal), replica, path);
         isLevelUnchecked = false;
         // If the connection fails, so does the call below, with the cause in its message.
         const connecting = (): Promise<boolean> =>
@@ -127,10 +138,10 @@ export async function writeOnce(
             () => true,
             () => false,
           );
-        isConnected = await unlessAborted(signal, connecting);
+        isConnected = await unlessSilent(unlessAborted(signal, connecting), replica, path);
         signal?.throwIfAborted();
         isInFlight = true;
-        return await send(replica, operation.type, request, deadlineMs, path, signal);
+        return await unlessSilent(send(replica, operation.type, request, deadlineMs, path, signal), replica, path);
       } catch (error) {
         if (!(error instanceof GroveError)) throw error;
         if (wasDelivered && inconclusiveCodes.has(error.code)) throw unknownOutcome(path, error);

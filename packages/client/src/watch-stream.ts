@@ -20,15 +20,15 @@ import { ForeignStreak } from './session/foreign-streak';
 import { detachView, detachEvent } from './session/buffer-views';
 import { TIMER_MS_MAX, nodeRandom } from './node-clock';
 import { watchStreamTypes } from './option-types';
+import { probe } from './silence-probe';
+import { SilenceTimer } from './silence-timer';
+import { SocketMeter } from './socket-meter';
 import { channelCredentials } from './tls';
 import type { TlsOptions } from './tls';
 
 /** Leaves 500 ms for resuming on another replica, so that a frozen replica delays events by at most 3 s. */
 const SILENCE_MS_MAX = 2_500;
 const HEARTBEATS_PER_SILENCE = 3;
-const SILENCE_DOUBLINGS_MAX = 5;
-/** A timer that is later than this means that the process was paused or its event loop was blocked. */
-const LATE_TIMER_MS = 250;
 
 /** Options for {@link watchStream}. */
 export interface WatchStreamOptions {
@@ -55,8 +55,8 @@ export interface WatchStreamOptions {
   /** grpc-js channel credentials, as an alternative to `tls`. */
   readonly credentials?: ChannelCredentials;
   /**
-   * Fail over to another replica after this many milliseconds without a message. The replica sends three heartbeats per interval. Repeated
-   * timeouts double the limit, so that a large event can cross a slow link. Default: 2,500.
+   * Fail over to another replica after this many milliseconds without receiving a byte. The replica sends three heartbeats per interval.
+   * Default: 2,500.
    */
   readonly silenceMsMax?: number;
   /** Fail if no replica has been available for this many milliseconds. Default: retry forever. */
@@ -106,8 +106,7 @@ export class WatchStream implements AsyncIterableIterator<StreamEvent>, AsyncDis
   private stopListening = (): void => undefined;
   /** The number of consecutive calls that timed out before their first response. */
   private unansweredCalls = 0;
-  /** The number of calls that timed out after their first response, since a response last arrived within `silenceMsMax` of another. */
-  private stalledCalls = 0;
+  private silence: SilenceTimer | null = null;
   private timer: NodeJS.Timeout | null = null;
   private unusableSinceMs = performance.now();
   private readonly liveWaiters: { resolve: () => void; reject: (error: Error) => void }[] = [];
@@ -238,7 +237,8 @@ export class WatchStream implements AsyncIterableIterator<StreamEvent>, AsyncDis
   private open(credentials: readonly Credential[]): void {
     const endpoint = this.rotation.take();
     const target = { endpoint, cluster: this.cluster };
-    const channel = openChannel(endpoint, this.credentials);
+    const meter = new SocketMeter();
+    const channel = openChannel(endpoint, this.credentials, meter);
     const request = encodeWatchRequest({
       path: this.path,
       recursive: this.options.recursive ?? false,
@@ -263,6 +263,7 @@ export class WatchStream implements AsyncIterableIterator<StreamEvent>, AsyncDis
     this.channel = channel;
     this.call = call;
     call.on('data', (bytes: Buffer) => {
+      meter.takeProgress();
       if (this.call === call) this.onResponse(bytes, endpoint);
     });
     call.on('error', (error: ServiceError) => {
@@ -271,33 +272,29 @@ export class WatchStream implements AsyncIterableIterator<StreamEvent>, AsyncDis
     call.on('end', () => {
       if (this.call === call) this.onLost(new GroveError(ErrorCode.CONNECTIONLOSS, this.path, `${endpoint} closed the stream`));
     });
-    // If no replica responds in time, they may all be slow to authenticate or connect, so allow twice as long.
-    const isSlow = this.unansweredCalls >= this.rotation.size;
-    this.resetIdleTimer(endpoint, Math.min(TIMER_MS_MAX, this.silenceMsMax * (isSlow ? 2 : 1)));
-  }
-
-  /** grpc-js does not report a partly received message, so only a longer limit tells a slow link from a silent replica. */
-  private get silenceLimitMs(): number {
-    const doublings = Math.min(SILENCE_DOUBLINGS_MAX, Math.max(0, this.stalledCalls - 1));
-    return Math.min(TIMER_MS_MAX, this.silenceMsMax * 2 ** doublings);
-  }
-
-  private resetIdleTimer(endpoint: string, delayMs = this.silenceLimitMs, mayExtend = true): void {
-    if (this.timer !== null) clearTimeout(this.timer);
-    const dueMs = performance.now() + delayMs;
-    this.timer = setTimeout(() => {
-      // If events are still unconsumed, the call is paused because the consumer is slow, not because the replica is silent. Restart the
-      // timer instead of failing over.
-      if (this.nextEvent < this.events.length) this.resetIdleTimer(endpoint);
-      // Timers run before sockets are read. If the event loop was blocked, a message may be waiting, so read it first.
-      else if (performance.now() - dueMs > LATE_TIMER_MS) this.resetIdleTimer(endpoint, LATE_TIMER_MS, false);
-      else if (mayExtend) this.resetIdleTimer(endpoint, 1, false);
-      else {
-        if (this.wasAdmitted) this.stalledCalls += 1;
-        else this.unansweredCalls += 1;
-        this.onLost(new GroveError(ErrorCode.CONNECTIONLOSS, this.path, `${endpoint} stopped responding`));
+    // A replica may be slow to start the stream because it checks a password, or because all replicas are busy.
+    const mayStartSlowly = credentials.length > 0 || this.unansweredCalls >= this.rotation.size;
+    let probedAtMs = performance.now();
+    const takeProgress = (): boolean => {
+      const nowMs = performance.now();
+      const hasReceived = meter.takeProgress();
+      if (this.wasAdmitted) {
+        // While events are unconsumed, the call is paused because the consumer is slow, not because the replica is silent.
+        if (!hasReceived && this.nextEvent === this.events.length) return false;
+        this.unusableSinceMs = nowMs;
+        return true;
       }
-    }, delayMs);
+      const hasTime = nowMs - this.unusableSinceMs < (this.options.giveUpAfterMs ?? Infinity);
+      if (mayStartSlowly && hasTime && nowMs - probedAtMs >= this.silenceMsMax / HEARTBEATS_PER_SILENCE) {
+        probedAtMs = nowMs;
+        probe({ ...target, channel, meter }, Math.min(this.silenceMsMax, SILENCE_MS_MAX));
+      }
+      return hasReceived;
+    };
+    this.silence = new SilenceTimer(this.silenceMsMax, takeProgress, () => {
+      if (!this.wasAdmitted) this.unansweredCalls += 1;
+      this.onLost(new GroveError(ErrorCode.CONNECTIONLOSS, this.path, `${endpoint} stopped responding`));
+    });
   }
 
   private onResponse(bytes: Buffer, endpoint: string): void {
@@ -318,9 +315,8 @@ export class WatchStream implements AsyncIterableIterator<StreamEvent>, AsyncDis
     this.rotation.succeeded();
     this.unansweredCalls = 0;
     this.foreignStreak.reset();
-    if (this.wasAdmitted && performance.now() - this.unusableSinceMs < this.silenceMsMax) this.stalledCalls = 0;
     this.unusableSinceMs = performance.now();
-    this.resetIdleTimer(endpoint);
+    this.silence?.restart();
     if (response.zxid > this.currentZxid) this.currentZxid = response.zxid;
     if (response.events.length === 0) {
       // A response without events only reports progress. Adopt its cursor only if all earlier events have been consumed.
@@ -387,6 +383,8 @@ export class WatchStream implements AsyncIterableIterator<StreamEvent>, AsyncDis
   private disconnect(): void {
     if (this.timer !== null) clearTimeout(this.timer);
     this.timer = null;
+    this.silence?.stop();
+    this.silence = null;
     const call = this.call;
     this.call = null;
     call?.cancel();

@@ -1,14 +1,16 @@
 import { defaultSessionOptions } from '@grove/client';
 import { ConnectionAttempt } from '@grove/client/dist/session/connection-attempt';
 import { EndpointRotation } from '@grove/client/dist/session/endpoint-rotation';
+import { livenessLimits } from '@grove/client/dist/session/liveness-limits';
 import { ErrorCode, SessionRequestBuilder, encodeOperation, visitSessionResponse } from '@grove/wire';
 import type { AnswerView, Operation, SessionResponseVisitor, SessionStarted } from '@grove/wire';
 import type { ByteCall } from '@grove/http2';
 import type { MultiplexedConnections } from './multiplexed-connections';
 
 const { sessionTimeoutMs, silenceMsMax, attemptTimeoutMs, backoffMsMin, backoffMsMax } = defaultSessionOptions;
-/** A client that has watches pings after this long without a frame. */
-const PING_INTERVAL_MS = silenceMsMax / 3;
+const limits = livenessLimits(silenceMsMax, sessionTimeoutMs);
+/** A client that has watches pings at this interval. */
+const PING_INTERVAL_MS = limits.activeIntervalMs;
 export const TICK_MS = PING_INTERVAL_MS / 4;
 const random = { next: Math.random };
 const builder = new SessionRequestBuilder();
@@ -27,7 +29,7 @@ class Stream {
 
 /**
  * A minimal session with persistent watches, which counts its events. It pings, drops a slow replica and backs off by the rules and the
- * defaults of the TypeScript client. One process could not run 100,000 instances of that client.
+ * defaults of the TypeScript client. It never renews on a separate connection. One process could not run 100,000 instances of that client.
  */
 export class FleetSession implements SessionResponseVisitor {
   events = 0;
@@ -69,22 +71,19 @@ export class FleetSession implements SessionResponseVisitor {
   tick(nowMs: number, isLate: boolean): number {
     const { attempt } = this;
     if (attempt === null) return nowMs;
-    if (this.isStarted && attempt.pingSentAtMs === null) {
-      // Round to the nearest tick, so that the ticks do not lower the ping rate.
-      const isProbeDue = nowMs + TICK_MS / 2 >= attempt.watchProbeAtMs(silenceMsMax);
-      if (!isProbeDue && !attempt.needsPing(nowMs, sessionTimeoutMs, silenceMsMax, this.unanswered > 0)) return nowMs;
+    // Round to the nearest tick, so that the ticks do not lower the ping rate.
+    if (this.isStarted && nowMs + TICK_MS / 2 >= attempt.pings.nextPingAtMs(limits, true)) {
       this.pings += 1;
-      builder.ping(attempt.startPing(nowMs));
+      builder.ping(attempt.pings.start(nowMs));
       attempt.connection.send(builder.take());
     }
-    const deadlineMs = this.isStarted ? attempt.silentAtMs(silenceMsMax) : attempt.startedAtMs + attempt.limitMs;
+    const deadlineMs = this.isStarted ? attempt.pings.silentAtMs(limits) : attempt.startedAtMs + attempt.limitMs;
     if (!isLate && nowMs >= deadlineMs) {
       this.timeouts += 1;
       if (!this.isStarted) this.rotation.timedOut();
       this.onLost(attempt);
     }
-    // The next ping follows a response, which has not arrived yet.
-    return Math.min(deadlineMs, nowMs + PING_INTERVAL_MS - TICK_MS / 2);
+    return Math.min(deadlineMs, attempt.pings.nextPingAtMs(limits, true) - TICK_MS / 2);
   }
 
   /** Once the session is settled again, it has received the events of all earlier writes. */
@@ -115,8 +114,8 @@ export class FleetSession implements SessionResponseVisitor {
     this.watchedZxid = Math.max(this.watchedZxid, zxid);
   }
 
-  onPong(_id: number, zxid: number): void {
-    if (this.attempt !== null) this.attempt.pingSentAtMs = null;
+  onPong(id: number, zxid: number): void {
+    this.attempt?.pings.takePing(id);
     this.observe(zxid);
   }
 
@@ -150,7 +149,7 @@ export class FleetSession implements SessionResponseVisitor {
 
   private dial(): void {
     const onMessage = (frame: Uint8Array): void => {
-      attempt.lastFrameAtMs = performance.now();
+      attempt.pings.onProgress(performance.now(), frame.length);
       visitSessionResponse(frame, this);
     };
     const onLost = (): void => this.onLost(attempt);

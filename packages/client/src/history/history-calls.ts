@@ -10,7 +10,8 @@ import type { Endpoints } from '../endpoints';
 import { asBuffer, connected, identity, metadataFor, openChannel, toGroveError } from '../grpc-channel';
 import { GroveError } from '../session';
 import type { SessionCore } from '../session';
-import { unlessSilent } from './silence-probe';
+import { unlessSilent } from '../silence-probe';
+import { SocketMeter } from '../socket-meter';
 
 export const HISTORY_SERVICE = '/grove.v1.HistoryService';
 
@@ -177,7 +178,8 @@ export class HistoryCalls {
     const { core, credentials } = this.connection;
     const request = asBuffer(encode(await this.callOptions(signal)));
     const target = { endpoint, cluster: core.cluster };
-    const channel = openChannel(endpoint, credentials);
+    const meter = new SocketMeter();
+    const channel = openChannel(endpoint, credentials, meter);
     let stream: ClientReadableStream<Buffer> | undefined;
     const release = (): void => {
       stream?.cancel();
@@ -196,7 +198,7 @@ export class HistoryCalls {
       const messages = (stream as AsyncIterable<Buffer>)[Symbol.asyncIterator]();
       for (;;) {
         // The probe runs only during this wait, so a slow consumer does not count as silence.
-        const next = await unlessSilent(messages.next(), { ...target, channel }, path);
+        const next = await unlessSilent(messages.next(), { ...target, channel, meter }, path);
         if (next.done === true) break;
         signal.throwIfAborted();
         const response = decode(next.value);

@@ -1,16 +1,24 @@
 import type { ConnectionAttempt } from './connection-attempt';
 import type { EndpointRotation } from './endpoint-rotation';
+import { livenessLimits } from './liveness-limits';
+import type { LivenessLimits } from './liveness-limits';
 import type { PendingRequests } from './pending-requests';
-import type { ClientClock, TimerHandle } from './ports';
+import type { ClientClock, ClientTransport, TimerHandle } from './ports';
 import type { RequestWriter } from './request-writer';
 import type { SessionOptions } from './session-options';
+import { SessionRenewer } from './session-renewer';
+import type { RenewedSession } from './session-renewer';
 import type { Confirmation } from './session-state';
 import type { WatchRegistry } from './watch-registry';
 
 /** A tick that is later than this means that the process was paused or its event loop was blocked. */
 const LATE_TICK_MS = 250;
+/** The maximum time between ticks while the session is renewed on a separate connection. */
+const RENEWAL_TICK_MS = 100;
 
 export interface ConnectionMonitorDeps {
+  readonly session: Omit<RenewedSession, 'onRenewed'>;
+  readonly transport: ClientTransport;
   readonly confirmation: Confirmation;
   readonly rotation: EndpointRotation;
   readonly pending: PendingRequests;
@@ -25,11 +33,12 @@ export interface ConnectionMonitorDeps {
   onLost(reason: string): void;
 }
 
-/** Runs a session's periodic timer, which sends pings and drops a connection that is silent, leaderless or too slow to start. */
+/** Applies the failover rules (docs/reference/failover.md): sends pings, keeps the session confirmed, and drops a faulty connection. */
 export class ConnectionMonitor {
   private tickTimer: TimerHandle | null = null;
   private tickDueMs = 0;
   private isStopped = false;
+  private renewer: SessionRenewer | null = null;
 
   constructor(
     private readonly options: SessionOptions,
@@ -37,8 +46,12 @@ export class ConnectionMonitor {
     private readonly deps: ConnectionMonitorDeps,
   ) {}
 
-  private get silenceMs(): number {
-    return Math.min(this.options.silenceMsMax, this.deps.confirmation.timeoutMs / 3);
+  private get limits(): LivenessLimits {
+    return livenessLimits(this.options.silenceMsMax, this.deps.confirmation.timeoutMs);
+  }
+
+  private get isInUse(): boolean {
+    return !this.deps.watches.isEmpty || this.deps.pending.inFlight > 0;
   }
 
   /** After a late tick, waits a full interval, so that the connection can send and receive before it is checked again. */
@@ -50,10 +63,11 @@ export class ConnectionMonitor {
     const nowMs = clock.nowMs();
     const timeoutMs = this.deps.confirmation.timeoutMs > 0 ? this.deps.confirmation.timeoutMs : 4_000;
     let delayMs = Math.min(500, Math.max(50, timeoutMs / 12));
-    if (!wasLate && attempt?.isStarted === true && !this.deps.watches.isEmpty) {
-      // Do not round a watcher's deadlines up to the next regular tick, which would add up to two intervals to its failover.
-      const dueMs = attempt.pingSentAtMs === null ? attempt.watchProbeAtMs(this.silenceMs) : attempt.silentAtMs(this.silenceMs);
-      delayMs = Math.min(delayMs, Math.max(10, Math.ceil(dueMs - nowMs) + 1));
+    if (!wasLate && attempt?.isStarted === true) {
+      // Do not round deadlines up to the next regular tick, which would add up to two intervals to a failover.
+      const { limits } = this;
+      const dueMs = Math.min(attempt.pings.nextPingAtMs(limits, this.isInUse), attempt.pings.silentAtMs(limits));
+      delayMs = Math.min(delayMs, Math.max(10, Math.ceil(dueMs - nowMs) + 1), this.renewer === null ? Infinity : RENEWAL_TICK_MS);
     }
     this.tickDueMs = nowMs + delayMs;
     this.tickTimer = clock.setTimer(delayMs, () => {
@@ -68,6 +82,31 @@ export class ConnectionMonitor {
     this.isStopped = true;
     if (this.tickTimer !== null) this.clock.clearTimer(this.tickTimer);
     this.tickTimer = null;
+    this.stopRenewing();
+  }
+
+  stopRenewing(): void {
+    this.renewer?.close();
+    this.renewer = null;
+  }
+
+  /** Handles a pong. Returns false if it answers no outstanding ping, or if the connection was dropped because of it. */
+  onPong(attempt: ConnectionAttempt, id: number, confirmedMsAgo: number): boolean {
+    const sentAtMs = attempt.pings.takePing(id);
+    if (sentAtMs === null) return false;
+    if (attempt.isReadOnly) return true;
+    const nowMs = this.clock.nowMs();
+    this.deps.confirmation.confirm(sentAtMs, confirmedMsAgo);
+    if (attempt.pings.isCutOff(sentAtMs, confirmedMsAgo, nowMs, this.limits)) {
+      if (this.renewer !== null) this.deps.rotation.prefer(this.renewer.endpoint);
+      this.deps.onLost(`${attempt.endpoint}: the replica cannot reach the leader`);
+      return false;
+    }
+    if (this.renewer === null && attempt.pings.isUnconfirmed) {
+      this.renewIfNeeded(attempt, nowMs, false);
+      this.scheduleTick();
+    }
+    return true;
   }
 
   /** If the tick is late, data from the replica may be waiting unread, so the connection timeouts are left to the next tick. */
@@ -93,16 +132,39 @@ export class ConnectionMonitor {
       this.deps.onLost(`${attempt.endpoint}: the replica has no leader`);
       return;
     }
-    const { silenceMs } = this;
-    if (attempt.pingSentAtMs !== null) {
-      // The ping or its response may be queued behind a large frame.
-      if (attempt.connection.takeProgress?.() === true) attempt.lastFrameAtMs = nowMs;
-      if (!isLate && nowMs >= attempt.silentAtMs(silenceMs))
-        this.deps.onLost(`${attempt.endpoint}: no response for ${Math.round(silenceMs)} ms`);
+    const { limits } = this;
+    const { pings } = attempt;
+    if (attempt.connection.takeProgress?.() === true) pings.onProgress(nowMs);
+    if (!isLate && nowMs >= pings.silentAtMs(limits)) {
+      this.deps.onLost(`${attempt.endpoint}: no response for ${Math.round(limits.silenceMs)} ms`);
       return;
     }
-    const isProbeDue = !this.deps.watches.isEmpty && nowMs >= attempt.watchProbeAtMs(silenceMs);
-    if (isProbeDue || attempt.needsPing(nowMs, timeoutMs, silenceMs, this.deps.pending.inFlight > 0)) this.deps.writer.ping(attempt, nowMs);
-    else if (this.deps.pending.peekUnsent() !== undefined) this.deps.scheduleFlush();
+    if (!isLate) pings.checkCongestion(nowMs, limits, this.deps.pending.inFlightBytes);
+    this.renewIfNeeded(attempt, nowMs, isLate);
+    if (nowMs >= pings.nextPingAtMs(limits, this.isInUse)) this.deps.writer.ping(attempt, nowMs);
+    if (this.deps.pending.peekUnsent() !== undefined) this.deps.scheduleFlush();
+  }
+
+  /** Renews the session on a separate connection for as long as the stream is congested or its replica gets no confirmations. */
+  private renewIfNeeded(attempt: ConnectionAttempt, nowMs: number, isLate: boolean): void {
+    const { pings, endpoint } = attempt;
+    const { session, rotation, transport, confirmation } = this.deps;
+    if (attempt.isReadOnly || !(pings.isCongested || pings.isUnconfirmed)) {
+      this.stopRenewing();
+      return;
+    }
+    if (this.renewer === null) {
+      const onRenewed = (sentAtMs: number, confirmedMsAgo: number): void => {
+        // A response that was buffered during a process pause must not hide that the session was in doubt.
+        this.deps.updateState();
+        confirmation.confirm(sentAtMs, confirmedMsAgo);
+        pings.onConfirmedElsewhere(sentAtMs - confirmedMsAgo, this.clock.nowMs());
+        this.deps.updateState();
+      };
+      const renewed = { credentials: session.credentials, cluster: session.cluster, onRenewed };
+      const first = pings.isUnconfirmed ? rotation.after(endpoint) : endpoint;
+      this.renewer = new SessionRenewer(first, renewed, rotation, this.limits, { clock: this.clock, transport });
+    }
+    this.renewer.poll(nowMs, isLate);
   }
 }

@@ -34,6 +34,17 @@ export class EndpointRotation {
     return endpoint;
   }
 
+  /** Returns the endpoint that follows `endpoint`, without advancing the rotation. */
+  after(endpoint: string): string {
+    const { endpoints } = this;
+    return endpoints[(endpoints.lastIndexOf(endpoint) + 1) % endpoints.length] ?? '';
+  }
+
+  /** Makes `endpoint` the next one to be taken. */
+  prefer(endpoint: string): void {
+    this.next = this.endpoints.indexOf(endpoint);
+  }
+
   succeeded(): void {
     this.failures = 0;
     this.timeouts = 0;

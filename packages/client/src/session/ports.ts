@@ -11,7 +11,7 @@ export type TimerHandle = object | number;
  * @internal
  */
 export interface ClientClock {
-  /** Returns monotonic time in milliseconds. It keeps advancing while the process is paused. */
+  /** Returns monotonic time in milliseconds. It keeps advancing while the process is paused or the machine sleeps. */
   nowMs(): number;
   setTimer(delayMs: number, fire: () => void): TimerHandle;
   clearTimer(timer: TimerHandle): void;
@@ -73,4 +73,9 @@ export interface ClientTransport {
    * is given, a replica of another cluster rejects the stream.
    */
   connect(endpoint: string, events: ConnectionEvents, clusterId?: string): ClientConnection;
+  /**
+   * Opens a separate connection for KeepAlive calls. Each `send` makes one call with an encoded KeepAliveRequest, `onFrame` receives its
+   * KeepAliveResponse, and `onClosed` reports a failed call or a lost connection. Without this method, only pongs confirm the session.
+   */
+  connectForKeepAlive?(endpoint: string, events: ConnectionEvents, clusterId?: string): ClientConnection;
 }

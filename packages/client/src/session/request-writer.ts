@@ -59,7 +59,7 @@ export class RequestWriter {
         continue;
       }
       if (isOutdated && request.isWrite && request.type !== 'close') {
-        if (attempt.pingSentAtMs === null && nowMs - attempt.lastPingAtMs >= CONFIRMATION_PING_INTERVAL_MS) this.ping(attempt, nowMs);
+        if (!attempt.pings.isWaiting && nowMs - attempt.pings.lastPingAtMs >= CONFIRMATION_PING_INTERVAL_MS) this.ping(attempt, nowMs);
         break;
       }
       // A write that already has a sequence number may have been applied, so it must not be resent to a replica without a leader. Stop
@@ -69,6 +69,7 @@ export class RequestWriter {
       if (builder.byteLength > 0 && builder.byteLength + request.byteLength > FRAME_BYTES_SOFT_MAX) attempt.connection.send(builder.take());
       if (this.acknowledgedSent < pending.acknowledgedSequence) this.acknowledge();
       request.id = this.nextId++;
+      attempt.pings.hasSentRequest = true;
       // Assign a sequence number to a new write, unless the replica is read-only. A read-only replica rejects the write, so the write must
       // not consume a sequence number.
       if (request.isWrite && request.sequence === 0 && !attempt.isReadOnly) request.sequence = ++this.lastSequence;
@@ -81,7 +82,7 @@ export class RequestWriter {
 
   ping(attempt: ConnectionAttempt, nowMs: number): void {
     if (this.acknowledgedSent < this.pending.acknowledgedSequence) this.acknowledge();
-    this.builder.ping(attempt.startPing(nowMs));
+    this.builder.ping(attempt.pings.start(nowMs));
     attempt.connection.send(this.builder.take());
   }
 

@@ -119,8 +119,7 @@ describe('a lost connection', () => {
     expect(transport.last).not.toBe(first);
   });
 
-  // Known failure: the session expires if large events on a slow link delay a pong for a whole timeout.
-  test.failing('keeps sending heartbeats while a pong is queued behind large frames', () => {
+  test('keeps sending heartbeats while a pong is queued behind large frames', () => {
     const { transport, clock, connect } = setUp();
     connect();
     const first = transport.last;

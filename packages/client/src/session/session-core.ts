@@ -113,6 +113,8 @@ export class SessionCore implements SessionResponseVisitor {
       fail: (request, code, message) => this.fail(request, code, message),
     });
     this.monitor = new ConnectionMonitor(options, ports.clock, {
+      session: this,
+      transport: ports.transport,
       confirmation: this.confirmation,
       rotation: this.rotation,
       pending: this.pending,
@@ -326,6 +328,7 @@ export class SessionCore implements SessionResponseVisitor {
     this.attempt = null;
     if (this.sessionId !== 0 && !isForeign && (!attempt.isStarted || attempt.isReadOnly)) this.unansweredAttaches++;
     attempt.connection.close();
+    this.monitor.stopRenewing();
     this.writer.rewind();
     if (this.end !== null) return;
     const nowMs = this.ports.clock.nowMs();
@@ -375,7 +378,7 @@ export class SessionCore implements SessionResponseVisitor {
     const clusterId = clusterIdOf(frame);
     if (clusterId !== null && !this.acceptsCluster(attempt, clusterId)) return;
     const nowMs = this.ports.clock.nowMs();
-    attempt.lastFrameAtMs = nowMs;
+    attempt.pings.onProgress(nowMs, frame.length);
     // Update the session state before processing the frame. A frame that was buffered before a process pause does not show that the session
     // is still alive.
     this.updateState(nowMs);
@@ -483,9 +486,7 @@ export class SessionCore implements SessionResponseVisitor {
     const attempt = this.attempt;
     if (attempt === null) return;
     this.position.observe(zxid);
-    if (id !== attempt.pingId || attempt.pingSentAtMs === null) return;
-    if (!attempt.isReadOnly) this.confirmation.confirm(attempt.pingSentAtMs, confirmedMsAgo);
-    attempt.pingSentAtMs = null;
+    if (!this.monitor.onPong(attempt, id, confirmedMsAgo)) return;
     if (this.pending.size === 0) attempt.hasServed = true;
     this.updateState();
   }

@@ -1,4 +1,11 @@
-import { SessionResponseBuilder, decodeOperation, encodeAnswer, visitSessionRequest, withClusterId } from '@grove/wire';
+import {
+  SessionResponseBuilder,
+  decodeOperation,
+  encodeAnswer,
+  encodeKeepAliveResponse,
+  visitSessionRequest,
+  withClusterId,
+} from '@grove/wire';
 import type { EncodedEventDetails } from '@grove/wire';
 import type { Operation, OperationResult } from '@grove/wire';
 import type { ClientClock, ClientConnection, ClientTransport, ConnectionEvents } from '../session';
@@ -144,8 +151,8 @@ export class FakeConnection {
     return this;
   }
 
-  pong(zxid: number, confirmedMsAgo: number): this {
-    this.builder.pong(this.pings[this.pings.length - 1] ?? 0, zxid, confirmedMsAgo);
+  pong(zxid: number, confirmedMsAgo: number, id = this.pings[this.pings.length - 1] ?? 0): this {
+    this.builder.pong(id, zxid, confirmedMsAgo);
     return this;
   }
 
@@ -175,9 +182,28 @@ export class FakeConnection {
   }
 }
 
+/** The server side of a connection for KeepAlive calls. */
+export class FakeKeepAlive {
+  isCalled = false;
+  isClosed = false;
+
+  constructor(
+    readonly endpoint: string,
+    readonly events: ConnectionEvents,
+  ) {}
+
+  /** Responds to the pending call, if there is one. */
+  respond(confirmedMsAgo: number, zxid = 0): void {
+    if (!this.isCalled) return;
+    this.isCalled = false;
+    this.events.onFrame(encodeKeepAliveResponse({ confirmedMsAgo, timeoutMs: 10_000, zxid }));
+  }
+}
+
 /** A transport that exposes its connections to the test. */
 export class FakeTransport implements ClientTransport {
   readonly connections: FakeConnection[] = [];
+  readonly keepAlives: FakeKeepAlive[] = [];
 
   connect(endpoint: string, events: ConnectionEvents, clusterId?: string): ClientConnection {
     const connection = new FakeConnection(endpoint, events, clusterId);
@@ -187,6 +213,12 @@ export class FakeTransport implements ClientTransport {
       takeProgress: () => connection.isTransferring,
       close: () => (connection.isClosed = true),
     };
+  }
+
+  connectForKeepAlive(endpoint: string, events: ConnectionEvents): ClientConnection {
+    const connection = new FakeKeepAlive(endpoint, events);
+    this.keepAlives.push(connection);
+    return { send: () => (connection.isCalled = true), close: () => (connection.isClosed = true) };
   }
 
   get last(): FakeConnection {

@@ -1,0 +1,134 @@
+import { encodeOperation } from '@grove/wire';
+import type { Operation } from '@grove/wire';
+import { FakeClock, FakeTransport } from '../testing/fake-replica';
+import { SessionCore, defaultSessionOptions } from './index';
+import type { SessionState } from './index';
+
+const STEP_MS = 10;
+
+/** Starts a session with the default options on replica a:1. */
+function setUp() {
+  const clock = new FakeClock();
+  const transport = new FakeTransport();
+  const options = { ...defaultSessionOptions, endpoints: ['a:1', 'b:2', 'c:3'], shuffleEndpoints: false };
+  const core = new SessionCore(options, { clock, transport, random: { next: () => 0.5 } });
+  core.start();
+  const first = transport.last.started({ timeoutMs: 10_000 }).flush();
+  const states: SessionState[] = [];
+  core.onState((state) => states.push(state));
+  /** Runs until the session leaves the replica or `limitMs` have passed, and returns the elapsed time. */
+  const run = (limitMs: number, step: () => void): number => {
+    let elapsedMs = 0;
+    for (; elapsedMs < limitMs && !first.isClosed; elapsedMs += STEP_MS) {
+      clock.advance(STEP_MS);
+      step();
+    }
+    clock.advance(0);
+    return elapsedMs;
+  };
+  let answered = 0;
+  let confirmedAtMs = clock.nowMs();
+  /** Answers new pings like a replica: a pong reports the confirmation of the previous ping. */
+  const answerPings = (reachesLeader: boolean): void => {
+    for (; answered < first.pings.length; answered += 1) {
+      first.pong(10, clock.nowMs() - confirmedAtMs, first.pings[answered]).flush();
+      if (reachesLeader) confirmedAtMs = clock.nowMs();
+    }
+  };
+  const submit = (operation: Operation): void => core.submit(operation.type, true, encodeOperation(operation), 0, 0, () => undefined);
+  const write = (bytes: number): void => submit({ type: 'setData', path: '/a', data: new Uint8Array(bytes), version: null });
+  return { clock, transport, core, first, states, run, answerPings, write };
+}
+
+describe('a slow link', () => {
+  test.each([
+    ['a large frame is arriving', true, 0],
+    ['a large write is being sent', false, 1_000_000],
+  ])('keeps the session confirmed on a second connection while %s', (_name, isDownload, writeBytes) => {
+    const { transport, core, first, states, run, answerPings, write } = setUp();
+    first.isTransferring = isDownload;
+    if (!isDownload) write(writeBytes);
+    run(30_000, () => {
+      if (!isDownload) first.raw(new Uint8Array(0));
+      transport.keepAlives.at(-1)?.respond(500, 99);
+    });
+    expect(states).toEqual([]);
+    expect(transport.keepAlives).toMatchObject([{ endpoint: 'a:1', isClosed: false }]);
+    // The events up to the zxid of a KeepAlive response have not been delivered yet.
+    expect(core.lastZxidSeen).toBeLessThan(99);
+    first.isTransferring = false;
+    run(2_000, () => answerPings(true));
+    expect(transport.keepAlives).toMatchObject([{ isClosed: true }]);
+    expect(first.isClosed).toBe(false);
+  });
+
+  test('dates a late pong from its own ping', () => {
+    const { core, first, run } = setUp();
+    first.isTransferring = true;
+    run(8_000, () => undefined);
+    expect(core.state).toBe('SUSPENDED');
+    first.pong(10, 1_000, first.pings[0]).flush();
+    expect(core.state).toBe('SUSPENDED');
+    first.pong(10, 1_000).flush();
+    expect(core.state).toBe('CONNECTED');
+  });
+
+  test('suspends the session if KeepAlive returns only an old confirmation, and tries the other replicas', () => {
+    const { clock, transport, first, states, run } = setUp();
+    const startMs = clock.nowMs();
+    first.isTransferring = true;
+    run(6_700, () => transport.keepAlives.at(-1)?.respond(clock.nowMs() - startMs));
+    clock.advance(100);
+    expect(states).toEqual(['SUSPENDED']);
+    expect(transport.keepAlives.map(({ endpoint }) => endpoint)).toEqual(['a:1', 'b:2', 'c:3']);
+  });
+
+  test('opens no second connection to a busy replica that sends only empty frames', () => {
+    const { transport, first, run } = setUp();
+    run(6_000, () => first.raw(new Uint8Array(0)));
+    expect(transport.keepAlives).toEqual([]);
+    expect(first.isClosed).toBe(false);
+  });
+});
+
+describe('a replica that cannot reach the leader', () => {
+  test.each([
+    ['a waiting client', true, 2_700],
+    ['an idle client', false, 4_000],
+  ])('is left by %s before its locks are lost', (_name, isWaiting, limitMs) => {
+    const { transport, states, run, answerPings, write } = setUp();
+    if (isWaiting) write(1);
+    run(5_100, () => answerPings(true));
+    expect(transport.keepAlives).toEqual([]);
+    const leftAfterMs = run(10_000, () => {
+      answerPings(false);
+      const last = transport.keepAlives.at(-1);
+      if (last?.endpoint === 'b:2') last.events.onClosed('refused');
+      else last?.respond(0);
+    });
+    expect(leftAfterMs).toBeLessThan(limitMs);
+    expect(transport.last.endpoint).toBe('c:3');
+    expect(transport.keepAlives.every(({ isClosed }) => isClosed)).toBe(true);
+    expect(states).toEqual(['CONNECTING']);
+  });
+
+  test('is kept while no replica gets a confirmation, and after all recover', () => {
+    const { transport, core, first, run, answerPings, write } = setUp();
+    write(1);
+    run(8_000, () => answerPings(false));
+    expect(core.state).toBe('SUSPENDED');
+    expect(transport.keepAlives.length).toBeLessThanOrEqual(3);
+    // A replica confirms the pings that it has received as soon as the leader is back.
+    transport.keepAlives.at(-1)?.respond(0);
+    run(3_000, () => first.pong(10, 100).flush());
+    expect(core.state).toBe('CONNECTED');
+    expect(transport.connections).toHaveLength(1);
+  });
+});
+
+test('P13 leaves a frozen replica within 2.7 s after a request', () => {
+  const { run, answerPings, write } = setUp();
+  run(1_700, () => answerPings(true));
+  write(1);
+  expect(run(10_000, () => undefined)).toBeLessThanOrEqual(2_700);
+});

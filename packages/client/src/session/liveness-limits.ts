@@ -1,0 +1,24 @@
+/** The time limits of the failover rules (docs/reference/failover.md), in milliseconds. */
+export interface LivenessLimits {
+  /** How long a replica may send nothing after a ping. */
+  readonly silenceMs: number;
+  /** The interval between pings while the session is in use. A ping that is unanswered for this long is late. */
+  readonly activeIntervalMs: number;
+  /**
+   * The interval between pings otherwise: a sixth of the session timeout rather than a third. The confirmation in a pong is already up to
+   * one interval old, and it ages by another interval before the next pong arrives.
+   */
+  readonly idleIntervalMs: number;
+  /** How long a replica may take to get a ping confirmed. It reports to the leader every 100 ms. */
+  readonly confirmationMs: number;
+}
+
+export function livenessLimits(silenceMsMax: number, sessionTimeoutMs: number): LivenessLimits {
+  const silenceMs = Math.min(silenceMsMax, sessionTimeoutMs / 3);
+  return {
+    silenceMs,
+    activeIntervalMs: silenceMs / 3,
+    idleIntervalMs: sessionTimeoutMs / 6,
+    confirmationMs: Math.min(1_000, Math.max(250, sessionTimeoutMs / 10)),
+  };
+}
