@@ -1,3 +1,5 @@
+import { isIP } from 'node:net';
+
 /** Replica addresses as `host:port`, in an array or a comma-separated string. */
 export type Endpoints = string | readonly string[];
 
@@ -26,6 +28,12 @@ export function parseEndpoint(endpoint: string): string {
   if (address === undefined || others.length > 0)
     throw new TypeError(`expected one endpoint, not ${JSON.stringify(endpoint)}; pass 'host:port'`);
   return address;
+}
+
+/** Returns the name to look up for a valid endpoint, or null for an IP address or a target in gRPC's own syntax. */
+export function hostnameOf(endpoint: string): string | null {
+  const host = endpoint.replace(/:\d+$/, '');
+  return GRPC_TARGET.test(endpoint) || host.startsWith('[') || isIP(host) !== 0 ? null : host;
 }
 
 function checkAddress(address: string): string {

@@ -1,8 +1,10 @@
 import { Client, Metadata, connectivityState, credentials as grpcCredentials, status as grpcStatus } from '@grpc/grpc-js';
 import type { ChannelCredentials, ClientOptions, ServiceError } from '@grpc/grpc-js';
+import { lookupProblem } from '@grove/http2';
 import { CLUSTER_ID_METADATA, ErrorCode, decodeStatusDetails, errorCodeOf } from '@grove/wire';
 import type { StatusDetails } from '@grove/wire';
-import { parseEndpoint } from './endpoints';
+import { hostnameOf, parseEndpoint } from './endpoints';
+import { resolverOptions } from './grpc-resolver';
 import { ClusterMismatchError } from './session/cluster-mismatch-error';
 import type { ExpectedCluster } from './session/cluster-mismatch-error';
 import { GroveError } from './session/grove-error';
@@ -32,7 +34,8 @@ const channelOptions: ClientOptions = {
 /**
  * Opens a channel to one replica. Throws a TypeError for a malformed address, before dialing. The channel keeps the TLS certificate that is
  * current now, so open a new channel for each attempt. A channel with a `meter` has no keepalive, because its owner detects silence
- * itself, and grpc-js would close a slow connection on which the acknowledgement of a ping waits behind data.
+ * itself, and grpc-js would close a slow connection on which the acknowledgement of a ping waits behind data. Such a channel
+ * also fails instead of waiting for a slow name lookup, so that its owner can try another endpoint.
  */
 export function openChannel(address: string, channelCredentials: ChannelCredentials | undefined, meter?: SocketMeter): Client {
   const endpoint = parseEndpoint(address);
@@ -41,6 +44,7 @@ export function openChannel(address: string, channelCredentials: ChannelCredenti
     ...channelOptions,
     ...(name !== undefined && { 'grpc.ssl_target_name_override': name }),
     ...(meter !== undefined && { 'grpc.keepalive_time_ms': -1 }),
+    ...resolverOptions(endpoint, meter !== undefined),
   };
   const credentials = channelCredentials === undefined ? grpcCredentials.createInsecure() : currentCredentials(channelCredentials);
   return new Client(endpoint, meter?.observe(credentials) ?? credentials, options);
@@ -54,7 +58,8 @@ export function connected(channel: Client, endpoint: string, deadlineMs: number)
       const state = at.getConnectivityState(true);
       if (state === connectivityState.READY) resolve();
       else if (error !== undefined || state === connectivityState.TRANSIENT_FAILURE || state === connectivityState.SHUTDOWN) {
-        reject(new GroveError(ErrorCode.CONNECTIONLOSS, '', `${endpoint} cannot be reached`));
+        const problem = lookupProblem(hostnameOf(endpoint) ?? '');
+        reject(new GroveError(ErrorCode.CONNECTIONLOSS, '', `${endpoint} cannot be reached${problem === null ? '' : `: ${problem}`}`));
       } else at.watchConnectivityState(state, deadlineMs, check);
     };
     check();

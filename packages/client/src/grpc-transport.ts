@@ -1,3 +1,4 @@
+import { dialOptions, resolveHost } from '@grove/http2';
 import type { HeaderField } from '@grove/http2';
 import { Metadata } from '@grpc/grpc-js';
 import type { ChannelCredentials, ServiceError } from '@grpc/grpc-js';
@@ -10,6 +11,9 @@ import { SessionStream, hostAndPort } from './session-stream';
 import { SocketMeter } from './socket-meter';
 import { tlsSettingsOf } from './tls';
 
+/** An attempt does not wait for a slow lookup, because another endpoint may have an address. A later attempt uses the lookup's result. */
+const promptDial = dialOptions((host) => resolveHost(host, { failsIfSlow: true }));
+
 /**
  * Opens Session streams, each on a dedicated connection.
  * @internal
@@ -20,6 +24,8 @@ export class GrpcTransport implements ClientTransport {
    * expired while the client was disconnected.
    */
   token: string | null = null;
+  /** Demotes the address of the last connection. The session dials again only after that connection has failed. */
+  private demoteLast = (): void => undefined;
 
   /** @param isHedged Dial again while a dial gets no response. For a single endpoint, which may be a load balancer. */
   constructor(
@@ -28,12 +34,18 @@ export class GrpcTransport implements ClientTransport {
   ) {}
 
   connect(endpoint: string, events: ConnectionEvents, clusterId?: string): ClientConnection {
+    this.demoteLast();
+    this.demoteLast = () => undefined;
     const address = hostAndPort(endpoint);
     const tls = this.credentials === undefined ? undefined : tlsSettingsOf(this.credentials);
     const metadata = this.token === null ? [] : [{ name: 'authorization', value: `Bearer ${this.token.trim()}` }];
     if (clusterId !== undefined) metadata.push({ name: CLUSTER_ID_METADATA, value: clusterId });
     if (address === null || tls === null) return this.openWithGrpcJs(endpoint, events, metadata);
-    const open = (streamEvents: ConnectionEvents): SessionStream => new SessionStream(endpoint, address, tls, streamEvents, metadata);
+    const open = (streamEvents: ConnectionEvents): SessionStream => {
+      const stream = new SessionStream(endpoint, { ...address, ...promptDial }, tls, streamEvents, metadata);
+      stream.onceConnected(() => (this.demoteLast = stream.demoteAddress));
+      return stream;
+    };
     return this.isHedged ? new HedgedConnection(open, events) : open(events);
   }
 

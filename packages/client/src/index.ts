@@ -11,6 +11,7 @@ export { bytesOf } from './data';
 export type { DataInput, MultiPartInput } from './data';
 export { examine, listSessions, listTraffic, recordBackup } from './diagnostics';
 export type { SessionsFilter } from './diagnostics';
+export { waitForAddress } from './endpoint-names';
 export type { Endpoints } from './endpoints';
 export { GrpcTransport } from './grpc-transport';
 export { GroveHistory, historyInfo } from './history/grove-history';

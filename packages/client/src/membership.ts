@@ -7,6 +7,7 @@ import { checkOptions } from './argument-checks';
 import type { Auth } from './client-options';
 import { checkEndpoints } from './cluster-check';
 import { credentialsWithin } from './credential-deadline';
+import { oncePerAddress, waitForAddress } from './endpoint-names';
 import { parseEndpoints } from './endpoints';
 import type { Endpoints } from './endpoints';
 import { asBuffer, connected, methods, openChannel, toGroveError } from './grpc-channel';
@@ -123,11 +124,13 @@ async function withFailover<T>(
   const addresses = parseEndpoints(endpoints);
   const cluster = pinnedCluster(options.clusterId);
   const { signal } = options;
+  await unlessAborted(signal, () => waitForAddress(addresses, deadlineMs - Date.now()));
   if (cluster === null)
     await unlessAborted(signal, () => checkEndpoints(addresses, channelCredentials(options), null, (deadlineMs - Date.now()) / 4));
   let last = new GroveError(ErrorCode.BADARGUMENTS, '', 'no endpoints');
-  for (const [at, endpoint] of addresses.entries()) {
-    const isLast = at === addresses.length - 1;
+  const attempts = oncePerAddress(addresses);
+  for (const [at, endpoint] of attempts.entries()) {
+    const isLast = at === attempts.length - 1;
     const channel = openChannel(endpoint, channelCredentials(options));
     try {
       await unlessAborted(signal, () => connected(channel, endpoint, Math.min(deadlineMs, Date.now() + CONNECT_TIMEOUT_MS)));

@@ -1,7 +1,7 @@
 import { connect as connectTcp, isIP } from 'node:net';
-import type { Socket } from 'node:net';
+import type { LookupFunction, Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
-import { Connection } from '@grove/http2';
+import { Connection, addressDemoter, dialOptions } from '@grove/http2';
 import type { ByteCall, CallEvents, HeaderField, Headers } from '@grove/http2';
 import { decodeStatusDetails } from '@grove/wire';
 import { KEEPALIVE_MS, KEEPALIVE_TIMEOUT_MS, RECEIVE_BYTES_MAX, RECEIVE_WINDOW_BYTES, methods } from './grpc-channel';
@@ -11,6 +11,11 @@ import type { TlsSettings } from './tls';
 export interface HostAndPort {
   readonly host: string;
   readonly port: number;
+}
+
+/** Where to connect. By default, the dial waits for the lookup of the host. */
+export interface DialTarget extends HostAndPort {
+  readonly lookup?: LookupFunction;
 }
 
 /** Parses `host:port`. Returns null for other gRPC target forms (`dns:`, `unix:`, no port). */
@@ -31,6 +36,8 @@ const ignoredCall: CallEvents = { onMessage: () => undefined, onEnd: () => undef
  * for one frame exceeds the cost of processing all responses in that frame.
  */
 export class SessionStream implements ClientConnection {
+  /** Makes later dials of the same name try this connection's address last. */
+  readonly demoteAddress: () => void;
   private readonly socket: Socket;
   private readonly http2: Connection;
   private readonly call: ByteCall;
@@ -39,13 +46,15 @@ export class SessionStream implements ClientConnection {
 
   constructor(
     endpoint: string,
-    address: HostAndPort,
+    address: DialTarget,
     tls: TlsSettings | undefined,
     private readonly events: ConnectionEvents,
     metadata: readonly HeaderField[] = [],
     method: string = methods.session,
   ) {
-    this.socket = tls === undefined ? connectTcp({ ...address, noDelay: true }) : openTlsSocket(address, tls);
+    const target = { ...dialOptions(), ...address };
+    this.socket = tls === undefined ? connectTcp({ ...target, noDelay: true }) : openTlsSocket(target, tls);
+    this.demoteAddress = addressDemoter(address.host, this.socket);
     this.socket.on('data', () => {
       this.hasPartialInput = true;
     });
@@ -141,7 +150,7 @@ function decodeGrpcMessage(message: string | undefined): string | undefined {
   }
 }
 
-function openTlsSocket(address: HostAndPort, tls: TlsSettings): Socket {
+function openTlsSocket(address: DialTarget, tls: TlsSettings): Socket {
   const socket = connectTls({ ...tls, ...address, ALPNProtocols: ['h2'], ...(isIP(address.host) === 0 && { servername: address.host }) });
   socket.setNoDelay(true);
   return socket;

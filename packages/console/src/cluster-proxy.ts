@@ -1,4 +1,5 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
+import type { LookupFunction } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { jsonOf, type ClusterCall, type ProxiedResponse } from './cluster-call';
 import { forwardStream } from './forward-stream';
@@ -26,6 +27,7 @@ export interface ClusterProxyOptions {
   readonly auth?: readonly Credential[];
   readonly tls?: ReplicaTls;
   readonly clusterId?: string;
+  readonly lookup?: LookupFunction;
 }
 
 /** Proxies RPCs to the replica that responded most recently. If that replica fails, switches to the next one. */
@@ -40,7 +42,7 @@ export class ClusterProxy {
   constructor(options: ClusterProxyOptions) {
     this.endpoints = options.endpoints;
     this.credentials = options.auth ?? [];
-    this.connections = new ReplicaConnections(options.tls, options.clusterId);
+    this.connections = new ReplicaConnections(options.tls, options.clusterId, options.lookup);
     this.history = new HistoryProxy(this.endpoints, this.connections, this.credentials);
     this.members = new MemberRouter({
       endpoints: options.endpoints,

@@ -1,5 +1,6 @@
 import { Agent as PlainAgent, request as plainRequest, type ClientRequest, type IncomingMessage, type RequestOptions } from 'node:http';
 import { Agent as TlsAgent, request as tlsRequest } from 'node:https';
+import type { LookupFunction } from 'node:net';
 
 /** A credential, as given to `--auth`. */
 export interface Credential {
@@ -44,8 +45,10 @@ export class ReplicaConnections {
     private readonly tls: ReplicaTls | undefined,
     /** If set, every request carries this ID, and a replica of another cluster refuses the request. */
     public clusterId?: string,
+    lookup?: LookupFunction,
   ) {
-    this.agent = tls === undefined ? new PlainAgent({ keepAlive: true }) : new TlsAgent({ keepAlive: true });
+    const options = { keepAlive: true, ...(lookup !== undefined && { lookup }) };
+    this.agent = tls === undefined ? new PlainAgent(options) : new TlsAgent(options);
     this.open = tls === undefined ? plainRequest : tlsRequest;
     this.connected = tls === undefined ? 'connect' : 'secureConnect';
   }

@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { createServer } from 'node:http';
+import type { LookupFunction } from 'node:net';
 import type { AddressInfo } from 'node:net';
 import { createRequestHandler } from './request-handler';
 import { ClusterProxy } from './cluster-proxy';
@@ -25,6 +26,8 @@ export interface ConsoleOptions {
   readonly tls?: ReplicaTls;
   /** The ID of the cluster. Replicas of other clusters refuse the console's calls. Default: the first ID that a replica reports. */
   readonly clusterId?: string;
+  /** Resolves the replicas' names. Default: `dns.lookup`. */
+  readonly lookup?: LookupFunction;
 }
 
 export interface RunningConsole {

@@ -169,7 +169,7 @@ export class Connection implements FrameEvents, Reader, CallOwner {
     const more = options.receiveWindowBytes - INITIAL_WINDOW_BYTES;
     if (more > 0) this.outbox.push(numberFrame(frameType.windowUpdate, 0, more));
     socket.on('data', (chunk: Buffer) => this.take(chunk));
-    socket.on('error', (error) => this.closed(error.message));
+    socket.on('error', (error) => this.closed(describeSocketError(error)));
     socket.on('end', () => this.closed('connection closed by the peer'));
     socket.on('close', () => this.closed('connection closed'));
     const { keepaliveMs, keepaliveTimeoutMs, bandwidthMin = Infinity } = options;
@@ -681,6 +681,11 @@ export class Connection implements FrameEvents, Reader, CallOwner {
     this.notifyDrained();
     this.events.onClosed(reason);
   }
+}
+
+/** If every address of a name fails, the socket's error has no message of its own. */
+function describeSocketError(error: Error): string {
+  return 'errors' in error ? (error.errors as Error[]).map(({ message }) => message).join(', ') : error.message;
 }
 
 function fourBytes(payload: Buffer): number {

@@ -8,3 +8,5 @@ export { ReadScheduler } from './read-scheduler';
 export { errorCode, ProtocolError, INVALID_PREFACE } from './protocol-error';
 export { ReassemblyShare, type ReassemblyBudget } from './reassembly-budget';
 export { trustAnchors } from './trust-anchors';
+export { addressDemoter, demoteAddress, dialOptions, knownAddresses, lookupProblem, refreshHost, resolveHost } from './name-cache';
+export { isolateLookups } from './system-lookup';

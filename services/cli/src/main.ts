@@ -1,5 +1,6 @@
 import { closeSync } from 'node:fs';
 import { isatty } from 'node:tty';
+import { isolateLookups } from '@grove/http2';
 import { run } from './program';
 import { flushUnlessStalled, onOutputError } from './output/standard-output';
 import { processTerminal } from './output/terminal';
@@ -10,6 +11,7 @@ export function main(): void {
   // Ignore errors on stderr. Otherwise a failed write would kill `grove lock`, and its job would keep running without the lock.
   process.stderr.on('error', () => undefined);
   closeHungUpTerminalAtExit();
+  isolateLookups();
   const terminal = processTerminal();
   let isInterrupted = false;
   void terminal.interrupted.then(() => (isInterrupted = true));

@@ -1,4 +1,5 @@
 import { hostname } from 'node:os';
+import { isolateLookups } from '@grove/http2';
 import { createLogger, type ProcessLogger } from '@grove/telemetry';
 import { readConfiguration } from './configuration/configuration';
 import { isSpare, runSparePod } from './kubernetes/spare-pod';
@@ -34,6 +35,7 @@ export function runReplica(deps: Omit<ReplicaDeps, 'exit'>): void {
     return;
   }
   tolerateClosedTerminal();
+  isolateLookups();
   const { configuration } = result;
   // Opening `process.stdout` makes a pipe or socket non-blocking.
   const logger = createLogger(configuration.logLevel, { replica: configuration.engine.replica }, process.stdout.fd);

@@ -1,6 +1,6 @@
 import { connect } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { status } from '@grove/client';
+import { status, waitForAddress } from '@grove/client';
 import { CliError } from '../errors/cli-error';
 import type { Context } from './context';
 
@@ -16,6 +16,7 @@ const LOOPBACK_TIMEOUT_MS = 250;
  */
 export async function resolveCluster(baseContext: Context): Promise<Context> {
   const context = { ...baseContext, endpoints: await chooseEndpoints(baseContext) };
+  await Promise.race([waitForAddress(context.endpoints, context.timeoutMs), context.terminal.interrupted]);
   return context.endpoints.length === 1 && context.connection.clusterId === undefined ? context : pinCluster(context);
 }
 

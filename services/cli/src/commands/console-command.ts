@@ -1,6 +1,7 @@
 import { spawn } from 'node:child_process';
 import { currentPems } from '@grove/client';
 import { ConsoleError, startConsole } from '@grove/console';
+import { dialOptions } from '@grove/http2';
 import { InvalidArgumentError, type Command } from 'commander';
 import type { ToAction } from './declaration';
 import type { Context } from '../client/context';
@@ -45,7 +46,8 @@ async function serveConsole(context: Context, { port, open }: ConsoleCommandOpti
   const { endpoints, auth, connection, terminal } = context.connection.clusterId === undefined ? await pinCluster(context) : context;
   const { tls, ...cluster } = connection;
   const currentTls = tls && { tls: () => ({ ...tls, ...currentPems(tls) }) };
-  const running = await startConsole({ port, endpoints, auth, ...cluster, ...currentTls }).catch((error: unknown) => {
+  const { lookup } = dialOptions();
+  const running = await startConsole({ port, endpoints, auth, lookup, ...cluster, ...currentTls }).catch((error: unknown) => {
     throw error instanceof ConsoleError ? new CliError(`${error.message} (use --port to choose another port)`) : error;
   });
   terminal.out(`${running.url}\n`);

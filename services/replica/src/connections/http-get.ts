@@ -1,5 +1,6 @@
 import { request as plainRequest } from 'node:http';
 import { request as tlsRequest, type RequestOptions } from 'node:https';
+import { dialOptions } from '@grove/http2';
 
 export interface Reply {
   readonly code: number;
@@ -13,7 +14,7 @@ export function httpGet(options: RequestOptions, timeoutMs: number, bytesMax: nu
   return new Promise((resolve, reject) => {
     const signal = AbortSignal.timeout(timeoutMs);
     const request = options.protocol === 'http:' ? plainRequest : tlsRequest;
-    const sent = request({ agent: false, ...options, signal }, (response) => {
+    const sent = request({ agent: false, ...dialOptions(), ...options, signal }, (response) => {
       const parts: Buffer[] = [];
       let bytes = 0;
       response.on('data', (part: Buffer) => {

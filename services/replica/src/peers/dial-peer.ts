@@ -1,19 +1,41 @@
-import { lookup } from 'node:dns';
-import { connect, isIP, type LookupFunction, type Socket } from 'node:net';
+import { connect, isIP, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
-import type { PeerResolver, PeerSettings } from '../configuration/configuration';
+import { dialOptions, resolveHost } from '@grove/http2';
+import type { PeerSettings } from '../configuration/configuration';
 import { secureOptions } from '../configuration/tls';
 
-/** Starts connecting to `host:port`. With TLS, the peer's certificate must match the host, however the host was resolved. */
-export function dialPeer(address: string, { tls, resolver }: Pick<PeerSettings, 'tls' | 'resolver'>): Socket {
-  const colon = address.lastIndexOf(':');
-  const host = address.slice(0, colon).replace(/^\[(.*)\]$/, '$1');
-  const port = Number(address.slice(colon + 1));
+/** The error code of a dial to a host that the resolver knows to be down. */
+const NO_POD = 'ENOPOD';
+
+/** Returns true if a dial's error shows that no process runs at the address, as opposed to a failure of the network or of a lookup. */
+export function showsNoProcess(error: NodeJS.ErrnoException): boolean {
+  // A name with several addresses fails with one error for each.
+  const errors = 'errors' in error ? (error.errors as NodeJS.ErrnoException[]) : [error];
+  return errors.every(({ code }) => code === 'ECONNREFUSED' || code === NO_POD);
+}
+
+/** Returns the host of `host:port`, without the brackets of an IPv6 address. */
+export function hostOf(address: string): string {
+  return address.slice(0, address.lastIndexOf(':')).replace(/^\[(.*)\]$/, '$1');
+}
+
+/**
+ * Starts connecting to `host:port`. With TLS, the peer's certificate must match the host, however the host was resolved. A caller that
+ * redials by itself sets `prefersCached`, to connect to the last good addresses while the name is looked up.
+ */
+export function dialPeer(address: string, { tls, resolver }: Pick<PeerSettings, 'tls' | 'resolver'>, prefersCached = false): Socket {
+  const host = hostOf(address);
+  const port = Number(address.slice(address.lastIndexOf(':') + 1));
   // An attempt to connect to an outdated IP address may get no response at all, so end it and let the caller dial again.
-  const abandon = (): void => {
+  const onOutdated = (): void => {
     if (socket.connecting) socket.destroy(new Error(`the IP address of ${host} is outdated`));
   };
-  const target = { host, port, ...(resolver === undefined ? {} : { lookup: lookupWith(resolver, abandon) }) };
+  const resolve = async (): Promise<readonly string[]> => {
+    const found = (await resolver?.resolve(host, onOutdated)) ?? (await resolveHost(host, { prefersCached, onOutdated }));
+    if (found.length === 0) throw Object.assign(new Error(`${host} has no IP address`), { code: NO_POD });
+    return found;
+  };
+  const target = { host, port, ...dialOptions(resolve) };
   const socket: Socket =
     tls === null
       ? connect({ ...target, noDelay: true })
@@ -27,18 +49,10 @@ export function dialPeer(address: string, { tls, resolver }: Pick<PeerSettings, 
   return socket.setNoDelay(true);
 }
 
-function lookupWith(resolver: PeerResolver, onOutdated: () => void): LookupFunction {
-  return (host, options, done) => {
-    void resolver.resolve(host, onOutdated).then((found) => {
-      if (found === null) {
-        lookup(host, options, done);
-        return;
-      }
-      const addresses = found.map((address) => ({ address, family: isIP(address) }));
-      const [first] = addresses;
-      if (first === undefined) done(new Error(`${host} has no IP address`), '');
-      else if (options.all === true) done(null, addresses);
-      else done(null, first.address, first.family);
-    });
-  };
+/**
+ * Calls `onStep` whenever a dial advances: the name is resolved, a handshake completes, or the first bytes arrive. Time limits start again
+ * at each step, because every round trip waits behind the queued data of a congested link.
+ */
+export function onDialStep(socket: Socket, onStep: () => void): void {
+  for (const event of ['lookup', 'connect', 'secureConnect', 'data']) socket.once(event, () => socket.destroyed || onStep());
 }

@@ -1,15 +1,15 @@
-import type { Clock, PeerIdentity } from '@grove/engine';
-import { Connection } from '@grove/http2';
+import type { Clock, PeerIdentity, TimerHandle } from '@grove/engine';
+import { Connection, addressDemoter } from '@grove/http2';
 import { GrpcStatus } from '@grove/wire';
 import type { PeerSettings } from '../configuration/configuration';
 import { availabilityField, parseAvailability, type Availability } from './availability';
-import { dialPeer } from './dial-peer';
+import { dialPeer, hostOf, onDialStep } from './dial-peer';
 import { connectionOptions, decodeHello, encodeHello, identifyPath, identityOf, type PeerHello } from './peer-protocol';
 import { PlaintextFallback, withoutTls } from './plaintext-fallback';
 
 /**
- * Time after which a peer that has not responded to Identify counts as unreachable. It must be shorter than the 2 s dial timeout, because a
- * peer that dials this replica waits for this check.
+ * A peer counts as unreachable if Identify makes no progress for this long. The limit must be shorter than the 2 s dial timeout, because a
+ * peer that dials this replica waits for this check. A lookup that takes longer continues, and serves the next call.
  */
 const TIMEOUT_MS = 1_000;
 /**
@@ -36,9 +36,8 @@ export function identify(
   clock: Clock,
   done: (identity: PeerIdentity | null, availability: Availability | null) => void,
 ): void {
-  const deadlineMs = clock.nowMs() + TIMEOUT_MS;
   const attempt = (number: number): void => {
-    callIdentify(peer, address, hello, settings, clock, deadlineMs, (result) => {
+    callIdentify(peer, address, hello, settings, clock, (result) => {
       const waitMs = retryDelaysMs[number];
       if (result === 'refused' && waitMs !== undefined) clock.setTimer(waitMs, () => attempt(number + 1));
       else if (typeof result === 'string') done(null, null);
@@ -54,7 +53,6 @@ function callIdentify(
   hello: PeerHello,
   settings: PeerSettings,
   clock: Clock,
-  deadlineMs: number,
   done: (result: IdentifyResult) => void,
 ): void {
   let isDone = false;
@@ -64,8 +62,9 @@ function callIdentify(
     isDone = true;
     clock.clearTimer(timer);
     connection.destroy();
+    if (typeof result === 'string' && fallback.reason === null) demoteAddress();
     if (fallback.reason === null) done(result);
-    else callIdentify(peer, address, hello, withoutTls(settings), clock, deadlineMs, done);
+    else callIdentify(peer, address, hello, withoutTls(settings), clock, done);
   };
   const socket = dialPeer(address, settings);
   const fallback = new PlaintextFallback(socket, settings);
@@ -73,7 +72,13 @@ function callIdentify(
     onCall: () => ({ onMessage: () => undefined, onEnd: () => undefined, onLost: () => undefined }),
     onClosed: () => finish('refused'),
   });
-  const timer = clock.setTimer(Math.max(0, deadlineMs - clock.nowMs()), () => finish('nobody'));
+  const demoteAddress = addressDemoter(hostOf(address), socket);
+  const startTimer = (): TimerHandle => clock.setTimer(TIMEOUT_MS, () => finish('nobody'));
+  let timer = startTimer();
+  onDialStep(socket, () => {
+    clock.clearTimer(timer);
+    timer = startTimer();
+  });
   const call = connection.call(identifyPath, address, settings.tls === null ? 'http' : 'https', {
     onHeaders: (headers) => {
       availability = parseAvailability(headers.get(availabilityField));

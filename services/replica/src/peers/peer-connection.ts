@@ -1,9 +1,9 @@
-import type { Socket } from 'node:net';
+import { isIP, type Socket } from 'node:net';
 import type { Clock, PeerChannel, PeerStatus, Random, TimerHandle } from '@grove/engine';
-import { Connection } from '@grove/http2';
+import { Connection, addressDemoter } from '@grove/http2';
 import type { PeerSettings } from '../configuration/configuration';
 import { WriteBacklog } from '../connections/write-backlog';
-import { dialPeer } from './dial-peer';
+import { dialPeer, hostOf, onDialStep, showsNoProcess } from './dial-peer';
 import { connectionOptions, notCountedField, pathOfChannel, processField, parsePeerStatus } from './peer-protocol';
 import { PlaintextFallback, certificateErrorOf, withoutTls } from './plaintext-fallback';
 
@@ -36,6 +36,7 @@ type State =
       readonly backlog: WriteBacklog;
       readonly fallback: PlaintextFallback;
       readonly failedTls: FailedTls | null;
+      readonly demoteAddress: () => void;
     }
   | { readonly type: 'closed' };
 
@@ -45,7 +46,7 @@ type State =
  * delays.
  */
 const redialDelaysMs = [0, 20, 50, 100, 200, 400, 800];
-/** Timeout for a dial that gets no response, for example because packets are dropped. */
+/** How long a dial may make no progress, for example because packets are dropped. A name lookup does not count. */
 const dialTimeoutMs = 2_000;
 /** The backlog may always hold this many of the largest messages, whose size depends on the settings of other replicas. */
 const BACKLOG_MESSAGES_MIN = 4;
@@ -62,6 +63,8 @@ export class PeerConnection {
   private largestBytes = 0;
   /** The peer's process ID on the latest established connection, or empty if the peer did not report one. */
   process = '';
+  /** True if the latest finished dial showed that no process runs at the address, and the peer has not dialed this replica since. */
+  isPeerDown = false;
   private status: PeerStatus = 'counts';
   /** The timer for the dial timeout, or null if no dial is in progress. */
   private dialTimer: TimerHandle = null;
@@ -121,6 +124,7 @@ export class PeerConnection {
   resetBackoff(): void {
     const state = this.state;
     this.failures = 0;
+    this.isPeerDown = false;
     if (state.type === 'dialling' && state.socket.connecting) {
       this.state = { type: 'held' };
       this.discard(state.connection);
@@ -148,7 +152,7 @@ export class PeerConnection {
   private dial(failedTls: FailedTls | null = null): void {
     const settings = failedTls === null ? this.settings : withoutTls(this.settings);
     const { tls } = settings;
-    const socket = dialPeer(this.address, settings);
+    const socket = dialPeer(this.address, settings, true);
     const fallback = new PlaintextFallback(socket, settings);
     const connection: Connection = new Connection(socket, 'client', connectionOptions(this.settings, this.messageBytesMax, 0), {
       onCall: () => ignoredCall,
@@ -166,8 +170,24 @@ export class PeerConnection {
       onLost: lost,
     });
     const backlog = new WriteBacklog({ write: (bytes, written) => call.sendMessage(bytes, written) });
-    this.state = { type: 'dialling', socket, connection, backlog, fallback, failedTls };
-    this.dialTimer = this.clock.setTimer(dialTimeoutMs, lost);
+    const host = hostOf(this.address);
+    const state: State = {
+      type: 'dialling',
+      socket,
+      connection,
+      backlog,
+      fallback,
+      failedTls,
+      demoteAddress: addressDemoter(host, socket),
+    };
+    this.state = state;
+    const restartTimer = (): void => {
+      if (this.state !== state) return;
+      this.clearDialTimer();
+      this.dialTimer = this.clock.setTimer(dialTimeoutMs, lost);
+    };
+    onDialStep(socket, restartTimer);
+    if (isIP(host) !== 0) restartTimer();
     backlog.write(this.hello());
   }
 
@@ -176,6 +196,7 @@ export class PeerConnection {
     if (state.type !== 'dialling' || state.connection !== connection) return;
     this.clearDialTimer();
     this.failures = 0;
+    this.isPeerDown = false;
     this.state = { ...state, type: 'up' };
     this.process = process;
     this.status = status;
@@ -193,6 +214,8 @@ export class PeerConnection {
       this.dial({ reason: state.fallback.reason, certificateError });
       return;
     }
+    if (state.type === 'dialling') state.demoteAddress();
+    this.isPeerDown = state.socket.errored !== null && showsNoProcess(state.socket.errored);
     // If the peer has died, all its streams break one after another. All channels except the control channel therefore skip the shortest
     // redial delays, which leaves time to see whether the control stream breaks too.
     const skipped = this.channel === 'control' ? 0 : 2;

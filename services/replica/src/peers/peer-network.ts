@@ -56,6 +56,7 @@ export class PeerNetwork {
         logger.log('error', "cannot connect to a peer: the peer's certificate failed verification", { peer, address, reason }),
       (peer, address, reason) => logger.log('warn', 'connected to a peer in plaintext, because TLS failed', { peer, address, reason }),
       (peer) => this.server?.receivedBytes(peer) ?? 0,
+      (peer, reason) => logger.log('warn', 'cannot connect to a peer: its name has no address', { peer, reason }),
     );
   }
 
@@ -67,7 +68,7 @@ export class PeerNetwork {
   async listen(host: string, port: number): Promise<{ server: PeerServer; port: number }> {
     const { hello, availability, logger, metrics } = this.deps;
     const self = (): PeerHello & { availability: Availability } => ({ ...hello(), availability: availability() });
-    const peerDialled = (peer: number): void => this.transport.peerDialled(peer);
+    const peerDialled = (peer: number, process: string): void => this.transport.peerDialled(peer, process);
     this.server = new PeerServer(this.events, self, this.settings, messageBytesMax, logger, metrics, peerDialled);
     return { server: this.server, port: await this.server.listen(host, port) };
   }

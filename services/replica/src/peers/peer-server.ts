@@ -84,7 +84,7 @@ export class PeerServer {
     private readonly logger: Logger,
     private readonly metrics: Metrics,
     /** Called after a peer's hello was accepted. */
-    private readonly onDialled: (peer: number) => void = () => undefined,
+    private readonly onDialled: (peer: number, process: string) => void = () => undefined,
   ) {
     this.options = connectionOptions(settings, messageBytesMax, CONNECTION_CALLS_MAX);
     this.refused = metrics.refusalCounter('peer');
@@ -172,7 +172,7 @@ export class PeerServer {
       return;
     }
     stream.setIdentity(hello);
-    this.onDialled(hello.replica);
+    this.onDialled(hello.replica, stream.process);
     this.events.onPeerHello(hello.replica, identityOf(hello), (status) => this.onStatusDecided(stream, status));
   }
 

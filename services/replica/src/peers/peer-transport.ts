@@ -1,7 +1,10 @@
+import { isIP } from 'node:net';
 import type { Clock, PeerChannel, PeerEvents, PeerIdentity, PeerStatus, PeerTransport, Random } from '@grove/engine';
+import { lookupProblem, refreshHost } from '@grove/http2';
 import type { ReplicaId } from '@grove/raft';
 import type { Metrics } from '@grove/telemetry';
 import type { PeerSettings } from '../configuration/configuration';
+import { hostOf } from './dial-peer';
 import { identify } from './identify';
 import { PeerConnection } from './peer-connection';
 import { encodeHello, peerChannels, type PeerHello } from './peer-protocol';
@@ -18,6 +21,10 @@ export class GrpcPeerTransport implements PeerTransport {
   private readonly certificateErrors = new Map<ReplicaId, string>();
   /** The last reason reported for each peer that is connected in plaintext although this replica has peer TLS. */
   private readonly tlsFailures = new Map<ReplicaId, string | null>();
+  /** The last lookup failure reported for each peer. */
+  private readonly lookupProblems = new Map<ReplicaId, string | null>();
+  /** The process that has most recently dialed this replica under each peer's ID. */
+  private readonly dialers = new Map<ReplicaId, string>();
 
   /**
    * `messageBytesMax` is the maximum message size. `hello` is called on every dial to build the first message, which identifies this
@@ -42,6 +49,8 @@ export class GrpcPeerTransport implements PeerTransport {
     private readonly onPlaintext: (peer: ReplicaId, address: string, reason: string) => void = () => undefined,
     /** Incoming streams end at the `PeerServer`, which counts their bytes. */
     readonly receivedBytes: (peer: ReplicaId) => number = () => 0,
+    /** Called if a peer cannot be dialed because its name has no address, unless the previous dial failed for the same reason. */
+    private readonly onUnresolved: (peer: ReplicaId, reason: string) => void = () => undefined,
   ) {}
 
   setPeers(peers: readonly { readonly id: ReplicaId; readonly address: string }[]): void {
@@ -69,10 +78,24 @@ export class GrpcPeerTransport implements PeerTransport {
     this.peers.get(to)?.connections.control.redial();
   }
 
+  isDown(peer: ReplicaId): boolean {
+    return this.peers.get(peer)?.connections.control.isPeerDown ?? false;
+  }
+
   identify(peer: ReplicaId, done: (peerIdentity: PeerIdentity | null) => void): void {
     const address = this.peers.get(peer)?.address;
-    if (address === undefined) done(null);
-    else identify(peer, address, this.hello(), this.settings, this.clock, (peerIdentity) => done(peerIdentity));
+    if (address === undefined) {
+      done(null);
+      return;
+    }
+    const call = (then: typeof done): void => identify(peer, address, this.hello(), this.settings, this.clock, (found) => then(found));
+    const dialer = this.dialers.get(peer);
+    call((found) => {
+      const host = hostOf(address);
+      if (found === null || found.process === dialer || isIP(host) !== 0) done(found);
+      // The name may have moved to the dialer, which exits if it is reported as a copy. That verdict needs the result of the lookup.
+      else void refreshHost(host).then(() => call(done));
+    });
   }
 
   leave(id: ReplicaId, process: string): void {
@@ -86,7 +109,8 @@ export class GrpcPeerTransport implements PeerTransport {
    * Resets the reconnect backoff for a peer that has just dialed this replica, because the incoming connection shows that the peer is
    * running.
    */
-  peerDialled(from: ReplicaId): void {
+  peerDialled(from: ReplicaId, process = ''): void {
+    this.dialers.set(from, process);
     this.peers.get(from)?.connections.control.resetBackoff();
   }
 
@@ -97,6 +121,12 @@ export class GrpcPeerTransport implements PeerTransport {
   private reportTlsFailure(id: ReplicaId, address: string, reason: string | null): void {
     if (reason !== null && this.tlsFailures.get(id) !== reason) this.onPlaintext(id, address, reason);
     this.tlsFailures.set(id, reason);
+  }
+
+  private reportLookupProblem(id: ReplicaId, address: string): void {
+    const reason = lookupProblem(hostOf(address));
+    if (reason !== null && this.lookupProblems.get(id) !== reason) this.onUnresolved(id, reason);
+    this.lookupProblems.set(id, reason);
   }
 
   private drop(id: ReplicaId, peer: Peer): void {
@@ -134,6 +164,7 @@ export class GrpcPeerTransport implements PeerTransport {
               this.certificateErrors.set(id, distrust);
               this.onCertificateRejected(id, address, distrust);
             }
+            if (channel === 'control') this.reportLookupProblem(id, address);
             if (wasUp) this.metrics.peerConnections.dec(labels[channel]);
             this.metrics.peerResetsTotal.add(channel);
             if (counted) this.events.onPeerReset(id);

@@ -2,7 +2,8 @@ import type { PeerChannel, PeerEvents } from '@grove/engine';
 import { PeerProcesses } from '@grove/engine/dist/consensus/peer-processes';
 import { createMetrics, type Metrics } from '@grove/telemetry';
 import type * as nodeDns from 'node:dns';
-import { createServer, type Server as TcpServer, type Socket } from 'node:net';
+import { once } from 'node:events';
+import { connect, createServer, isIP, type AddressInfo, type Server as TcpServer, type Socket } from 'node:net';
 import {
   Client,
   credentials,
@@ -63,7 +64,7 @@ class Shell {
       metrics,
       (reached) => this.server.peerReached(reached),
     );
-    const dialled = (from: number): void => this.transport.peerDialled(from);
+    const dialled = (from: number, dialer: string): void => this.transport.peerDialled(from, dialer);
     this.server = new PeerServer(events ?? engine, () => hello, peer, messageBytesMax, this.logger, metrics, dialled);
   }
 
@@ -284,6 +285,25 @@ describe('peers', () => {
     expect(await a.metrics.registry.metrics()).toContain('grove_peer_messages_dropped_total{channel="control"} 1\n');
   });
 
+  test.each<[string, readonly string[]]>([
+    ['a refused connection', ['127.0.0.1']],
+    ['a refusal at every address', ['127.0.0.1', '127.0.0.2']],
+    ['a pod without an address', []],
+  ])('%s shows that the peer is down, until it connects', async (_name, addresses) => {
+    let found = addresses;
+    const a = new Shell(1, 'grove', null, { ...settings, resolver: { resolve: () => Promise.resolve(found) } });
+    open.push(a);
+    const port = await freePort();
+    a.transport.setPeers([{ id: 2, address: `pod.grove.test:${port}` }]);
+    expect(a.transport.isDown(2)).toBe(false);
+    await a.engine.until(() => a.engine.resets.length >= 1);
+    expect(a.transport.isDown(2)).toBe(true);
+    found = ['127.0.0.1'];
+    await shell(2).server.listen('127.0.0.1', port);
+    await a.engine.until(() => a.engine.connected.length === 3);
+    expect(a.transport.isDown(2)).toBe(false);
+  });
+
   test('redial skips the backoff', async () => {
     const a = shell(1);
     const b = shell(2);
@@ -333,6 +353,7 @@ describe('peers', () => {
     const a = shell(1);
     a.transport.setPeers([{ id: 2, address: 'no-such-host.invalid:7420' }]);
     await a.engine.until(() => a.engine.resets.length >= 2);
+    expect(a.transport.isDown(2)).toBe(false);
   });
 
   test('peers with another cluster name or the same replica ID are rejected', async () => {
@@ -420,6 +441,107 @@ describe('peers', () => {
     } finally {
       lookup.mockRestore();
     }
+  });
+
+  describe('slow lookups and slow links', () => {
+    type Answer = (...addresses: string[]) => void;
+
+    /** Replaces the resolver. `listen` also uses it, for IP addresses. */
+    function stubLookups(onLookup: (answer: Answer) => void): void {
+      const lookup = jest.spyOn(jest.requireActual<typeof nodeDns>('node:dns'), 'lookup');
+      open.push({ close: () => lookup.mockRestore() });
+      const stub = (name: string, options: unknown, done = options as (error: null, ...found: unknown[]) => void): void => {
+        const entryOf = (address: string): nodeDns.LookupAddress => ({ address, family: 4 });
+        if (isIP(name) === 0) onLookup((...addresses) => done(null, addresses.map(entryOf)));
+        else process.nextTick(done, null, ...(done === options ? [name, 4] : [[entryOf(name)]]));
+      };
+      lookup.mockImplementation(stub as unknown as typeof nodeDns.lookup);
+    }
+
+    /** Returns the lookups that are started from now on. Each stays pending until the test answers it. */
+    function holdLookups(): Answer[] {
+      const lookups: Answer[] = [];
+      stubLookups((answer) => lookups.push(answer));
+      return lookups;
+    }
+
+    test('the dial timeout excludes the lookup, and later dials use the last good address', async () => {
+      const lookups = holdLookups();
+      const [a, b] = [shell(1), shell(2)];
+      const setTimer = jest.spyOn(a.clock, 'setTimer');
+      a.transport.setPeers([{ id: 2, address: `slow.grove.test:${await b.server.listen('127.0.0.1', 0)}` }]);
+      await until(() => lookups.length === 1);
+      expect(setTimer.mock.calls.map(([delayMs]) => delayMs)).toEqual([0]);
+      lookups[0]?.('127.0.0.1');
+      await a.engine.until(() => a.engine.connected.length === 3);
+      // The append and snapshot channels have connected while their shared lookup is still pending.
+      expect({ lookups: lookups.length, resets: a.engine.resets }).toEqual({ lookups: 2, resets: [] });
+    });
+
+    test('S52 a replica that has moved is not reported as a copy because of its last good address', async () => {
+      const lookups = holdLookups();
+      const [b, old, moved] = [
+        shell(2),
+        new Shell(1, 'grove', null, settings, 'i1', 'old'),
+        new Shell(1, 'grove', null, settings, 'i1', 'new'),
+      ];
+      open.push(old, moved);
+      const port = await old.server.listen('127.0.0.1', 0);
+      await moved.server.listen('127.0.0.2', port);
+      b.transport.setPeers([{ id: 1, address: `moving.grove.test:${port}` }]);
+      await until(() => lookups.length === 1);
+      lookups[0]?.('127.0.0.1');
+      await b.engine.until(() => b.engine.connected.length === 3);
+      b.transport.peerDialled(1, 'new');
+      const clearTimer = jest.spyOn(b.clock, 'clearTimer');
+      const found = new Promise((resolve) => b.transport.identify(1, resolve));
+      // Identify clears its timer after the lookup, the TCP handshake, the first bytes and the response of the old process.
+      await until(() => clearTimer.mock.calls.length === 4);
+      lookups[1]?.('127.0.0.2');
+      expect(await found).toMatchObject({ process: 'new' });
+    });
+
+    test('a name with several addresses is redialed at the next one if the first leads to another cluster', async () => {
+      stubLookups((answer) => answer('127.0.0.1', '127.0.0.2', '127.0.0.3'));
+      const a = shell(1);
+      const port = await shell(2, 'other').server.listen('127.0.0.1', 0);
+      await shell(2).server.listen('127.0.0.3', port);
+      a.transport.setPeers([{ id: 2, address: `several.grove.test:${port}` }]);
+      await a.engine.until(() => a.engine.connected.length === 3);
+    });
+
+    test('a connection stays up while a message takes many keepalive timeouts to arrive', async () => {
+      jest.useFakeTimers(manualTime);
+      const pinging = { ...settings, keepaliveMs: 2_000 };
+      const [a, b] = [new Shell(1, 'grove', null, pinging), new Shell(2, 'grove', null, pinging)];
+      open.push(a, b);
+      const target = await b.server.listen('127.0.0.1', 0);
+      /** The bytes from `a` that the link has not delivered yet, per connection. */
+      const links: { queued: Buffer; readonly upstream: Socket }[] = [];
+      let isSlow = false;
+      const proxy = createServer((socket) => {
+        const link = { queued: Buffer.alloc(0), upstream: connect(target, '127.0.0.1') };
+        links.push(link);
+        for (const each of [socket, link.upstream]) each.setNoDelay().on('error', () => undefined);
+        link.upstream.pipe(socket);
+        socket.on('data', (chunk: Buffer) => (isSlow ? (link.queued = Buffer.concat([link.queued, chunk])) : link.upstream.write(chunk)));
+      });
+      open.push({ close: () => proxy.close() });
+      await once(proxy.listen(0, '127.0.0.1'), 'listening');
+      a.transport.setPeers([{ id: 2, address: `127.0.0.1:${(proxy.address() as AddressInfo).port}` }]);
+      for (let ms = 0; a.engine.connected.length < 3; ms++) await passTime(ms === 0 ? 1 : 0);
+      isSlow = true;
+      a.transport.send(2, 'append', new Uint8Array(4_000_000));
+      // At 1 Mbit/s, the message and the pings behind it take 32 s.
+      while (b.engine.peerMessages.length === 0 && a.engine.resets.length + b.engine.resets.length === 0) {
+        for (const link of links) {
+          link.upstream.write(link.queued.subarray(0, 31_250));
+          link.queued = link.queued.subarray(31_250);
+        }
+        await passTime(250);
+      }
+      expect([...a.engine.resets, ...b.engine.resets]).toEqual([]);
+    });
   });
 
   test('an incoming connection from a grpc-js client is accepted, or rejected with an error message', async () => {
@@ -510,6 +632,12 @@ async function until(condition: () => boolean): Promise<void> {
   }
 }
 
+/** Advances the fake timers, and then lets the sockets deliver what was sent. */
+async function passTime(ms: number): Promise<void> {
+  jest.advanceTimersByTime(ms);
+  for (let turn = 0; turn < 10; turn++) await new Promise(setImmediate);
+}
+
 function freePort(): Promise<number> {
   return new Promise((resolve) => {
     const server = createServer();
@@ -522,7 +650,6 @@ function freePort(): Promise<number> {
 
 /** A TCP proxy that can be told to stop reading. */
 async function unreadingProxy(): Promise<{ server: TcpServer; port: number; unread: { target: number; pause(): void; end(): void } }> {
-  const { connect } = await import('node:net');
   const sockets: Socket[] = [];
   const unread = {
     target: 0,

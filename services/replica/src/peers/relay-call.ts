@@ -1,8 +1,8 @@
 import type { Clock } from '@grove/engine';
-import { Connection } from '@grove/http2';
+import { Connection, lookupProblem } from '@grove/http2';
 import { GrpcStatus, type RelayFailure } from '@grove/wire';
 import type { PeerSettings } from '../configuration/configuration';
-import { dialPeer } from './dial-peer';
+import { dialPeer, hostOf } from './dial-peer';
 import { connectionOptions, relayPath } from './peer-protocol';
 import { PlaintextFallback, isPlaintextResponse, withoutTls } from './plaintext-fallback';
 
@@ -47,7 +47,9 @@ export function callRelay(
     onCall: () => ({ onMessage: () => undefined, onEnd: () => undefined, onLost: () => undefined }),
     onClosed: () => fail('unreachable', cause),
   });
-  const timer = clock.setTimer(timeoutMs, () => fail('timeout', `no response within ${timeoutMs / 1_000} s`));
+  const timer = clock.setTimer(timeoutMs, () =>
+    fail('timeout', lookupProblem(hostOf(address)) ?? `no response within ${timeoutMs / 1_000} s`),
+  );
   const call = connection.call(path, address, settings.tls === null ? 'http' : 'https', {
     onHeaders: (headers) => {
       const status = Number(headers.get('grpc-status') ?? GrpcStatus.OK);

@@ -6,9 +6,11 @@ import { SNAPSHOTS, clusterIdOf } from '@grove/continuous-backup/dist/format/obj
 import { locationText } from '@grove/continuous-backup/dist/storage/location';
 import { beginRecoveredCluster, readDataDir, savedStateLoader, sequenceMarksOf } from '@grove/engine';
 import type { EnginePorts, PeerTransport, RescuedState, RescuedDataDir, SequenceMarks } from '@grove/engine';
+import { refreshHost } from '@grove/http2';
 import { votersOf } from '@grove/raft';
 import type { Configuration } from '../configuration/configuration';
 import { openStores, type OpenOptions } from '../disk/stores';
+import { hostOf } from '../peers/dial-peer';
 import { identify } from '../peers/identify';
 import { SystemClock } from '../process/clock';
 import { SystemRandom } from '../process/random';
@@ -140,19 +142,18 @@ function describeClusterId(source: string, recovered: string): string {
 async function assertNoMemberRunning({ engine, peer }: Configuration, isForced: boolean, output: RecoveryOutput): Promise<void> {
   const { replica, clusterName, featureLevel, initialMembers } = engine;
   const hello = { replica, cluster: clusterName, featureLevel, incarnation: '', process: randomBytes(8).toString('hex'), joins: true };
+  const others = initialMembers.filter(({ id }) => id !== replica);
+  // A slow lookup must not make a running member count as unreachable.
+  await Promise.all(others.map(({ peerAddress }) => refreshHost(hostOf(peerAddress))));
   const results = await Promise.all(
-    initialMembers
-      .filter(({ id }) => id !== replica)
-      .map(
-        ({ id, peerAddress }) =>
-          new Promise<string | null>((done) => {
-            identify(id, peerAddress, hello, peer, new SystemClock(), (peerIdentity) =>
-              done(
-                peerIdentity === null || peerIdentity.lineage === null ? null : `replica ${id} is running at ${peerAddress} and has data`,
-              ),
-            );
-          }),
-      ),
+    others.map(
+      ({ id, peerAddress }) =>
+        new Promise<string | null>((done) => {
+          identify(id, peerAddress, hello, peer, new SystemClock(), (peerIdentity) =>
+            done(peerIdentity === null || peerIdentity.lineage === null ? null : `replica ${id} is running at ${peerAddress} and has data`),
+          );
+        }),
+    ),
   );
   const alive = results.filter((result) => result !== null);
   if (alive.length === 0) return;
