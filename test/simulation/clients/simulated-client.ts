@@ -262,11 +262,9 @@ export class SimulatedClient implements EventOwner {
           this.link = link;
           return link;
         },
-        ...{
-          connectForKeepAlive: (endpoint: string, events: ConnectionEvents) => {
-            if (this.trace.enabled) this.trace.add(this.name, `connects to ${endpoint} for KeepAlive`);
-            return this.dialer.connectForKeepAlive(this.replicaAt(endpoint), this, events);
-          },
+        connectForKeepAlive: (endpoint, events) => {
+          if (this.trace.enabled) this.trace.add(this.name, `connects to ${endpoint} for KeepAlive`);
+          return this.dialer.connectForKeepAlive(this.replicaAt(endpoint), this, events);
         },
       },
     };

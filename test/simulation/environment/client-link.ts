@@ -15,6 +15,9 @@ export interface LinkObserver {
   onBacklog(replica: SimulatedReplica, backlogBytes: number, frameBytes: number): void;
 }
 
+/** As in `services/replica`, the engine gets an empty frame at this interval while a large request arrives. */
+const UPLOAD_PROGRESS_MS = 250;
+
 const UNOBSERVED: LinkObserver = { onServerSends: () => {}, onServerReceives: () => {}, onBacklog: () => {} };
 
 /** A client's connection to one replica process. It preserves order in both directions until either side or the network closes it. */
@@ -26,6 +29,8 @@ export class ClientLink implements ClientConnection {
   private lastToClientMs = 0;
   private bytesInFlight = 0;
   private hasProgress = false;
+  /** When the incomplete request began to arrive or was last reported, or null between requests. */
+  private uploadReportedAtMs: number | null = null;
   /** If the client sends a frame before this time, the frame is delayed until this time. */
   private toServerHeldUntilMs = 0;
   private toClientHeldUntilMs = 0;
@@ -64,11 +69,12 @@ export class ClientLink implements ClientConnection {
     transmit(this.client.routes.uplink, this, frame.length, (_, isLast) => {
       this.toServer(() => {
         if (isLast) {
+          this.uploadReportedAtMs = null;
           this.observer.onServerReceives(this.replica, frame);
           this.stream?.receive(frame);
-        } else {
-          // The replica's HTTP/2 layer acknowledges the parts of a large request.
-          this.toClient(() => (this.hasProgress = true));
+        } else if (this.queue.nowMs - (this.uploadReportedAtMs ??= this.queue.nowMs) >= UPLOAD_PROGRESS_MS) {
+          this.uploadReportedAtMs = this.queue.nowMs;
+          this.stream?.receive(new Uint8Array(0));
         }
       });
     });

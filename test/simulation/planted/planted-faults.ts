@@ -42,6 +42,7 @@ import {
   skipSnapshotConfirmation,
   skipSnapshotVerification,
 } from './planted-divergence-faults';
+import { waitForPongs } from './planted-timeliness-faults';
 import { wrapJournalEarly, ignoreJournal } from './planted-journal-faults';
 import { changeMembersEarly, forgetJointMajority, raftModuleExporting } from './planted-membership-faults';
 import {
@@ -118,6 +119,7 @@ const PLANTS: Readonly<Partial<Record<PlantedFault, () => void>>> = {
   'snapshot-not-audited': skipSnapshotAudit,
   'copy-is-a-witness': countCopiesAsWitnesses,
   'outvoted-data-deleted': keepNoOutvotedData,
+  'pong-behind-events': waitForPongs,
 };
 
 export function engineFactory(fault: PlantedFault | null): EngineFactory {

@@ -12,6 +12,8 @@ import type { Impairment, TimelinessPlan } from './timeliness-plan';
 type Link = readonly [from: number, to: number];
 
 const LOAD_EVERY_MS = 200;
+/** The client's transport waits this long for a slow lookup, and then dials the addresses that it resolved when it started. */
+const CLIENT_LOOKUP_WAIT_MS = 250;
 /** Allowance for headers, heartbeats and other clients' traffic on a slow link. */
 const TRANSFER_TIME_FACTOR = 1.3;
 
@@ -144,6 +146,7 @@ function restartWithSlowLookups(context: ImpairmentContext): string {
   const { cluster, queue, random, plan, untilMs } = context;
   const durationMs = Math.min(plan.durationMs, random.between(1_000, 5_000));
   cluster.network.slowLookups = { durationMs, untilMs: Infinity };
+  for (const { client } of context.workload.probes) client.lookupMs = CLIENT_LOOKUP_WAIT_MS;
   crashUntil(context, Math.max(queue.nowMs, untilMs - durationMs - random.between(0, 5_000)));
   return `restart with lookups of ${Math.round(durationMs)} ms`;
 }

@@ -25,6 +25,8 @@ export class ProbeClient implements EventOwner {
   readonly unansweredSinceMs: number[] = [];
   /** Number of Session streams that the client has opened. */
   dials = 0;
+  /** How long each new connection waits for its name lookup. */
+  lookupMs = 0;
   private links: ClientLink[] = [];
 
   /** The client tries `replicas` in the given order. */
@@ -94,7 +96,7 @@ export class ProbeClient implements EventOwner {
           this.dials++;
           return this.connect(endpoint, sessionService('ip:10.0.4.1'), events);
         },
-        ...{ connectForKeepAlive: (endpoint: string, events: ConnectionEvents) => this.connect(endpoint, keepAliveService, events) },
+        connectForKeepAlive: (endpoint, events) => this.connect(endpoint, keepAliveService, events),
       },
     };
   }
@@ -108,6 +110,7 @@ export class ProbeClient implements EventOwner {
         `connects to ${endpoint} ${service === keepAliveService ? 'for KeepAlive' : `(${this.core.lastConnectionFailure})`}`,
       );
     const link = new ClientLink(queue, this.random, this, replica, delayMsMax, service, events);
+    link.hold(true, false, this.lookupMs);
     this.links.push(link);
     return link;
   }
