@@ -54,6 +54,7 @@ const kubernetes = '<rootDir>/test/kubernetes/';
 const underLoad = [
   'integration/replication/leader-failure',
   'integration/replication/large-znodes-failover',
+  'integration/replication/timeliness',
   'integration/sessions/ephemerals-100000',
   'integration/recipes/client-calls',
   'integration/server/write-cost',

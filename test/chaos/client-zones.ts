@@ -75,6 +75,12 @@ export class ClientZones {
     return this.proxies.cut(linksBetween(nodes, this.ids));
   }
 
+  /** Limits each direction of the zones' links to `kilobits` per second, until the returned function is called. */
+  throttle(zones: readonly number[], kilobits: number): () => void {
+    const heals = zones.flatMap((zone) => [this.proxies.slow(-zone, kilobits), this.proxies.slowTo(-zone, kilobits)]);
+    return () => heals.forEach((heal) => heal());
+  }
+
   /** Stops the traffic and the timers of the zones' clients until the returned function is called. */
   pause(zones: readonly number[]): () => void {
     const reconnect = this.isolate(zones);

@@ -2,10 +2,12 @@ import type { SeededRandom } from '@grove/test-kit';
 import { pause } from '../cluster/until';
 import { probeLiveness } from './liveness';
 import { clockJump } from './nemeses/clock-jump';
+import { slowClients } from './nemeses/slow-clients';
 import { shuffled, waitVoting, type Fault, type Nemesis, type NemesisContext, type World } from './nemesis';
 import type { Recorder } from './recorder';
 import type { RetryWindow } from './retry-window';
 import type { Settings } from './settings';
+import { startTimelinessCheck, type TimelinessCheck } from './timeliness';
 
 const STAYS_MS = 5_000;
 const STAGGER_MS = 2_000;
@@ -27,7 +29,8 @@ export interface FaultPlanDeps {
 
 /**
  * Injects faults in episodes. The faults of an episode overlap, and start and end independently. The cluster must recover completely after
- * each episode. An episode that spares a majority keeps its faults active until that majority has passed the liveness probe.
+ * each episode. An episode that spares a majority keeps its faults active until that majority has passed the liveness probe, and checks the
+ * clients of an impaired replica from before the first fault until the last one is healed.
  */
 export class FaultPlan {
   /** For each nemesis, how often it ran and its total duration in milliseconds, including recovery. */
@@ -35,6 +38,7 @@ export class FaultPlan {
   livenessProbes = 0;
   /** The nemeses that have not had their turn yet. */
   private turn: Nemesis[] = [];
+  private episodes = 0;
   private isOver = (): boolean => true;
 
   constructor(private readonly deps: FaultPlanDeps) {}
@@ -67,13 +71,18 @@ export class FaultPlan {
     const resumeRetries = mayLogTimeJump ? retryWindow.suspend() : null;
     const episode = { ...world, targets, sparesMajority, faultyDisks: new Set<number>() };
     const hasStopped = healthy.map((id) => world.supervisor.watchStop(id));
+    const timeliness = sparesMajority ? await this.startClients(targets, healthy, nemeses) : null;
     const started = nemeses.map((nemesis) => {
       const context = { ...episode, random: random.fork() };
       return { nemesis, context, injected: this.inject(nemesis, context) };
     });
-    const probed = sparesMajority
-      ? Promise.allSettled(started.map(({ injected }) => injected)).then(() => this.probe(healthy, hasStopped))
-      : null;
+    const violations: string[] = [];
+    const probed =
+      timeliness &&
+      Promise.allSettled(started.map(({ injected }) => injected)).then(async () => {
+        const [violation] = await Promise.all([this.probe(healthy), this.wait(timeliness.observeMs)]);
+        if (violation !== null) violations.push(`liveness: ${violation}`);
+      });
     // Wait for all nemeses even if one fails, so that none is left running.
     const outcomes = await Promise.allSettled([
       probed,
@@ -82,6 +91,9 @@ export class FaultPlan {
         if (fault !== null) await this.keepAndHeal(nemesis, fault, context.random, probed);
       }),
     ]);
+    for (const violation of (await timeliness?.finish()) ?? []) violations.push(`timeliness: ${violation}`);
+    // A replica that was corrupted in an earlier episode can exit at any time. The majority was then not healthy.
+    if (timeliness !== null && !hasStopped.some((check) => check())) this.conclude(violations, healthy);
     for (const outcome of outcomes) if (outcome.status === 'rejected') throw outcome.reason;
     for (const id of cluster.ids) await waitVoting(world, id);
     resumeRetries?.();
@@ -116,16 +128,30 @@ export class FaultPlan {
     this.faults.set(nemesis.name, { times: sum.times + 1, ms: sum.ms + performance.now() - startMs });
   }
 
-  private async probe(healthy: readonly number[], hasStopped: readonly (() => boolean)[]): Promise<void> {
-    const { world, recorder, settings, report } = this.deps;
-    if (this.isOver()) return;
-    const violation = await probeLiveness(world.cluster.endpoints(healthy), recorder, settings);
-    // A replica that was corrupted in an earlier episode can exit at any time. The majority was then not healthy.
-    if (hasStopped.some((check) => check())) return;
+  private startClients(targets: readonly number[], healthy: readonly number[], nemeses: readonly Nemesis[]): Promise<TimelinessCheck> {
+    const { world, random, settings } = this.deps;
+    return startTimelinessCheck({
+      episode: ++this.episodes,
+      endpoints: world.cluster.endpoints([...targets.slice(0, 1), ...shuffled([...targets.slice(1), ...healthy], random)]),
+      healthyEndpoints: world.cluster.endpoints(healthy),
+      settings,
+      hasSlowClient: nemeses.includes(slowClients),
+    });
+  }
+
+  private async probe(healthy: readonly number[]): Promise<string | null> {
+    const { world, recorder, settings } = this.deps;
+    return this.isOver() ? null : await probeLiveness(world.cluster.endpoints(healthy), recorder, settings);
+  }
+
+  private conclude(violations: readonly string[], healthy: readonly number[]): void {
+    const { recorder, log, report } = this.deps;
     this.livenessProbes += 1;
-    if (violation === null) return;
-    recorder.note(`liveness: ${violation}`);
-    report(`liveness: ${violation}, although replicas ${healthy.join(', ')} were healthy and connected`);
+    for (const violation of violations) {
+      recorder.note(violation);
+      log(`    ${violation}`);
+      report(`${violation}, although replicas ${healthy.join(', ')} were healthy and connected`);
+    }
   }
 
   /** Waits for `ms`, or until the round is over. */

@@ -1,7 +1,14 @@
 import { createServer, connect, type Server, type Socket } from 'node:net';
-import { pause } from '../cluster/until';
+import { Bandwidth } from '../cluster/bandwidth';
+import { SEGMENT_BYTES } from '../cluster/ethernet-sockets';
 import { Holds } from './holds';
 import { keyOf, type Link, type Network } from './network';
+
+interface Limit {
+  readonly matches: (from: number, to: number) => boolean;
+  readonly kilobits: number;
+  readonly bandwidth: Bandwidth;
+}
 
 /**
  * TCP proxies between numbered nodes, one per ordered pair. While a link is cut, its proxy delays data, new connections and the closing of
@@ -12,9 +19,8 @@ export class LinkProxies implements Network {
   private readonly cuts = new Holds<string>((_, isCut) => {
     if (!isCut) for (const go of this.waiting.splice(0)) go();
   });
-  private readonly kilobits = new Map<number, number>();
-  /** For each throttled node, the time at which all data sent so far will have been forwarded. */
-  private readonly busyUntilMs = new Map<number, number>();
+  /** In ascending order of bandwidth. */
+  private limits: readonly Limit[] = [];
   private readonly sockets = new Set<Socket>();
   private readonly servers: Server[] = [];
   /** Whether any proxy has accepted a connection. */
@@ -25,11 +31,16 @@ export class LinkProxies implements Network {
   }
 
   slow(id: number, kilobits: number): () => void {
-    this.kilobits.set(id, kilobits);
-    return () => {
-      this.kilobits.delete(id);
-      this.busyUntilMs.delete(id);
-    };
+    return this.throttle((from) => from === id, kilobits);
+  }
+
+  slowTo(id: number, kilobits: number): () => void {
+    return this.throttle((_, to) => to === id, kilobits);
+  }
+
+  /** Limits one direction between two nodes to `kilobits` per second, until the returned function is called. */
+  slowLink(link: Link, kilobits: number): () => void {
+    return this.throttle((from, to) => from === link[0] && to === link[1], kilobits);
   }
 
   async close(): Promise<void> {
@@ -82,11 +93,11 @@ export class LinkProxies implements Network {
     source.on('data', (piece: Buffer) => {
       source.pause();
       inTurn(async () => {
-        await this.open(from, to);
-        await this.transmission(from, piece.length);
-        // Wait for the link again, because it may have been cut during the delay.
-        await this.open(from, to);
-        if (!sink.write(piece) && !sink.destroyed) await new Promise((resolve) => sink.once('drain', resolve).once('close', resolve));
+        for (let rest = piece; rest.length > 0 && !sink.destroyed;) {
+          const segment = await this.transmit(from, to, rest);
+          rest = rest.subarray(segment.length);
+          if (!sink.write(segment) && !sink.destroyed) await new Promise((resolve) => sink.once('drain', resolve).once('close', resolve));
+        }
         source.resume();
       });
     });
@@ -100,12 +111,25 @@ export class LinkProxies implements Network {
     while (this.cuts.has(keyOf([from, to]))) await new Promise<void>((resolve) => this.waiting.push(resolve));
   }
 
-  private async transmission(from: number, bytes: number): Promise<void> {
-    const kilobits = this.kilobits.get(from);
-    if (kilobits === undefined) return;
-    const nowMs = performance.now();
-    const untilMs = Math.max(nowMs, this.busyUntilMs.get(from) ?? 0) + (bytes * 8) / kilobits;
-    this.busyUntilMs.set(from, untilMs);
-    while (this.kilobits.has(from) && performance.now() < untilMs) await pause(Math.min(50, untilMs - performance.now()));
+  /** The matching links share the bandwidth. If limits overlap, the lowest applies. */
+  private throttle(matches: (from: number, to: number) => boolean, kilobits: number): () => void {
+    const limit = { matches, kilobits, bandwidth: new Bandwidth() };
+    limit.bandwidth.limit(kilobits);
+    this.limits = [...this.limits, limit].sort((a, b) => a.kilobits - b.kilobits);
+    return () => {
+      this.limits = this.limits.filter((each) => each !== limit);
+      limit.bandwidth.limit(Infinity);
+    };
+  }
+
+  /** Waits until the start of `data` has crossed the link, and returns that part. */
+  private async transmit(from: number, to: number, data: Buffer): Promise<Buffer> {
+    await this.open(from, to);
+    const bandwidth = this.limits.find(({ matches }) => matches(from, to))?.bandwidth;
+    if (bandwidth === undefined) return data;
+    const segment = await new Promise<Buffer>((resolve) => bandwidth.send(data.subarray(0, SEGMENT_BYTES), resolve, () => undefined));
+    // Wait for the link again, because it may have been cut during the delay.
+    await this.open(from, to);
+    return segment;
   }
 }

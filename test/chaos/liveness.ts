@@ -4,17 +4,15 @@ import type { Operation } from './checker/history';
 import { RecordedClient, type RecordedResponse } from './recorded-client';
 import type { Recorder } from './recorder';
 import type { Settings } from './settings';
+import { recoveryBoundMs, timelinessBoundMs } from './timeliness';
 
 const DEAD_TIMEOUT_MS_MIN = 2_000;
 const PROBE_TIMEOUT_MS = 40_000;
 const POLL_MS = 200;
 
-/**
- * The time within which a write must commit. The slowest case is a leader with a throttled link. It hands over after 5 s or ten election
- * timeouts, and waits twice as long each further time. The bound covers its third handover, plus a margin for an overloaded machine.
- */
-function writeBoundMs({ electionMsMax }: Settings): number {
-  return 15_000 + 4 * Math.max(5_000, 10 * electionMsMax);
+/** The time within which a write must commit: the cluster replaces its leader (P10), and then an up-to-date replica serves the client (P13). */
+function writeBoundMs(settings: Settings): number {
+  return recoveryBoundMs(settings) + timelinessBoundMs(settings);
 }
 
 /**

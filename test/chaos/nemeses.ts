@@ -3,7 +3,6 @@ import { clockJump } from './nemeses/clock-jump';
 import { failedDisk } from './nemeses/failed-disk';
 import { corrupted } from './nemeses/corrupted';
 import { fullDisk } from './nemeses/full-disk';
-import { hungDisk } from './nemeses/hung-disk';
 import { isolatedClients } from './nemeses/isolated-clients';
 import { kill } from './nemeses/kill';
 import { membership } from './nemeses/membership';
@@ -11,7 +10,10 @@ import { partition } from './nemeses/partition';
 import { pause, stall } from './nemeses/pause';
 import { powerLoss } from './nemeses/power-loss';
 import { raisedLevel } from './nemeses/raised-level';
-import { slowNetwork } from './nemeses/slow-network';
+import { slowClients } from './nemeses/slow-clients';
+import { hungDisk, slowDisk } from './nemeses/slow-disk';
+import { slowLookups } from './nemeses/slow-lookups';
+import { slowNetwork, slowReceiver } from './nemeses/slow-network';
 import { transfers } from './nemeses/transfers';
 import { wiped } from './nemeses/wiped';
 import type { Nemesis } from './nemesis';
@@ -23,11 +25,15 @@ export const NEMESES: readonly Nemesis[] = [
   partition,
   isolatedClients,
   slowNetwork,
+  slowReceiver,
+  slowClients,
+  slowLookups,
   fullDisk,
   clockJump,
   allKilled,
   powerLoss,
   hungDisk,
+  slowDisk,
   failedDisk,
   wiped,
   corrupted,

@@ -2,6 +2,7 @@ import type { SeededRandom } from '@grove/test-kit';
 import type { GroveCluster } from '../cluster/grove-cluster';
 import { until } from '../cluster/until';
 import type { ClientZones } from './client-zones';
+import type { NameServer } from './name-server';
 import type { Network } from './network';
 import type { Supervisor } from './supervisor';
 
@@ -14,6 +15,8 @@ export interface World {
   readonly supervisor: Supervisor;
   readonly network: Network;
   readonly zones: ClientZones;
+  /** Null if the replicas know each other by address. */
+  readonly names: NameServer | null;
   /** Whether the shim that tracks and fails fsync calls is preloaded. */
   readonly hasShim: boolean;
   readonly hasClock: boolean;

@@ -10,6 +10,8 @@ export interface Network {
    * implementation can drop packets.
    */
   slow(id: number, kilobits: number, latencyMs: number): () => void;
+  /** Like `slow`, for a replica's incoming traffic. */
+  slowTo(id: number, kilobits: number, latencyMs: number): () => void;
 }
 
 /** Returns the links between two groups of nodes, in both directions. */

@@ -2,6 +2,7 @@ import { watchStream, type WatchEvent, type WatchStream } from '@grove/client';
 import { pause } from '../cluster/until';
 import { textOf } from './checker/text';
 import type { Recorder } from './recorder';
+import { TIMELINESS_ROOT } from './timeliness';
 import { USERS } from './users';
 
 /**
@@ -52,7 +53,7 @@ export class Observer {
 
   private onEvent(event: WatchEvent): void {
     this.lastZxid = event.zxid;
-    if (event.path === CONFIG) return;
+    if (event.path === CONFIG || event.path.startsWith(TIMELINESS_ROOT)) return;
     this.recorder.add({
       type: 'change',
       zxid: event.zxid,

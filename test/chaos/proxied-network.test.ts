@@ -107,16 +107,16 @@ test('no connection is established while one direction is cut', async () => {
   await pair.receives('ab');
 });
 
-test('throttling delays the data that a replica sends', async () => {
+test.each(['slow', 'slowTo'] as const)('%s delays the data that a replica sends or receives', async (method) => {
   const pair = await newPair();
   pair.dial();
   pair.send('a');
   await pair.receives('a');
-  pair.network.slow(1, 400);
+  pair.network[method](1, 400);
   const text = 'x'.repeat(10_000);
   const startMs = performance.now();
   pair.send(text);
   await pair.receives(`a${text}`);
-  // The payload is 80 kbit, which takes 200 ms at 400 kbit/s.
-  expect(performance.now() - startMs).toBeGreaterThan(190);
+  // The payload is 80 kbit, which takes 200 ms at 400 kbit/s, minus the link's burst.
+  expect(performance.now() - startMs).toBeGreaterThan(140);
 });

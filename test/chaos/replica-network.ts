@@ -17,6 +17,10 @@ function macAddress(id: number): string {
   return `02:00:00:00:00:0${id}`;
 }
 
+function tokenBucket(kilobits: number, latencyMs: number): string[] {
+  return ['tbf', 'rate', `${kilobits}kbit`, 'burst', '4kb', 'latency', `${latencyMs}ms`];
+}
+
 function run(command: string, ...args: readonly string[]): void {
   const { status, stderr } = spawnSync(command, args, { encoding: 'utf8' });
   if (status !== 0) throw new Error(`${command} ${args.join(' ')}: ${stderr}`);
@@ -71,9 +75,13 @@ export class ReplicaNetwork implements Network {
   }
 
   slow(id: number, kilobits: number, latencyMs: number): () => void {
-    const limit = ['tbf', 'rate', `${kilobits}kbit`, 'burst', '4kb', 'latency', `${latencyMs}ms`];
-    this.inside(id, 'tc', 'qdisc', 'add', 'dev', 'eth0', 'root', ...limit);
+    this.inside(id, 'tc', 'qdisc', 'add', 'dev', 'eth0', 'root', ...tokenBucket(kilobits, latencyMs));
     return () => this.inside(id, 'tc', 'qdisc', 'del', 'dev', 'eth0', 'root');
+  }
+
+  slowTo(id: number, kilobits: number, latencyMs: number): () => void {
+    run('tc', 'qdisc', 'add', 'dev', `hub${id}`, 'root', ...tokenBucket(kilobits, latencyMs));
+    return () => run('tc', 'qdisc', 'del', 'dev', `hub${id}`, 'root');
   }
 
   async close(): Promise<void> {

@@ -17,6 +17,7 @@ import { FaultPlan } from './fault-plan';
 import { isolationMissing } from './isolation';
 import { Load } from './load';
 import { runLockLoad } from './lock-load';
+import { NameServer, peerNameOf, SLOW_RESOLVER } from './name-server';
 import type { Nemesis, World } from './nemesis';
 import { Observer } from './observer';
 import { RecordedClient } from './recorded-client';
@@ -93,6 +94,10 @@ export async function runRound(options: RoundOptions): Promise<RoundResult> {
   recorder.add({ type: 'run', seed, replicas, text: options.nemeses.map(({ name }) => name).join(','), address });
   const ids = Array.from({ length: replicas }, (_, n) => n + 1);
   const network = isolationMissing() === null ? await ReplicaNetwork.make(ids) : new ProxiedNetwork();
+  const names =
+    network instanceof ReplicaNetwork
+      ? new NameServer(join(directory, 'names.json'), new Map(ids.map((id) => [id, network.hostOf(id).address])))
+      : null;
   const shim = buildShim();
   const clock = buildClockShim();
   const cluster = await GroveCluster.make({
@@ -104,14 +109,15 @@ export async function runRound(options: RoundOptions): Promise<RoundResult> {
       'heartbeat-interval-ms': settings.heartbeatMs,
       'election-timeout-min-ms': settings.electionMsMin,
       'election-timeout-max-ms': settings.electionMsMax,
+      'persist-stall-ms': settings.persistStallMs,
       ...settings.flags,
     },
-    env: { GROVE_TEST_REQUEST_ID_KEPT_MS: String(settings.requestIdKeptMs) },
-    ...(network instanceof ReplicaNetwork && { hostOf: network.hostOf }),
+    env: { ...names?.environment, GROVE_TEST_REQUEST_ID_KEPT_MS: String(settings.requestIdKeptMs) },
+    ...(network instanceof ReplicaNetwork && { hostOf: network.hostOf, peerNameOf }),
     ...((options.preloadsOf !== undefined || retryWindow.isShortened) && { program: REPLICA_MODULES }),
     nodeArgsOf: (id) =>
       [
-        ...(network instanceof ProxiedNetwork ? [PEER_ROUTE] : []),
+        network instanceof ProxiedNetwork ? PEER_ROUTE : SLOW_RESOLVER,
         ...(retryWindow.isShortened ? [SHORT_RETENTION] : []),
         ...(options.preloadsOf?.(id) ?? []),
       ].flatMap((each) => ['--require', each]),
@@ -148,6 +154,7 @@ export async function runRound(options: RoundOptions): Promise<RoundResult> {
       supervisor,
       network,
       zones,
+      names,
       hasShim: shim !== null,
       hasClock: clock !== null,
       smallDisk,

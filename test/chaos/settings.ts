@@ -8,6 +8,7 @@ export interface Settings {
   readonly heartbeatMs: number;
   readonly electionMsMin: number;
   readonly electionMsMax: number;
+  readonly persistStallMs: number;
   /** The session timeout of the workload clients. */
   readonly sessionTimeoutMs: number;
   readonly requestIdKeptMs: number;
@@ -21,6 +22,7 @@ export const DEFAULT_SETTINGS: Settings = {
   heartbeatMs: 50,
   electionMsMin: 300,
   electionMsMax: 450,
+  persistStallMs: 400,
   sessionTimeoutMs: 6_000,
   requestIdKeptMs: REQUEST_ID_KEPT_MS,
   hasLargeWrites: false,
@@ -45,6 +47,7 @@ export function drawSettings(seed: number, replicas: number): Settings {
   return {
     ...DEFAULT_SETTINGS,
     ...random.pick(ELECTIONS),
+    persistStallMs: random.pick([200, 400, 400, 2_000]),
     featureLevel: random.chance(0.3) ? 4 : 'newest',
     sessionTimeoutMs: random.pick([1_000, 2_000, 4_000, 6_000]),
     requestIdKeptMs: isRetentionShort ? SHORT_RETENTION_MS : REQUEST_ID_KEPT_MS,
@@ -58,7 +61,6 @@ export function drawSettings(seed: number, replicas: number): Settings {
       'append-message-max-bytes': 65_536,
       'block-max-bytes': random.pick([4_096, 1024 * 1024]),
       'quick-election-delay-max-ms': random.pick([0, 20]),
-      'persist-stall-ms': random.pick([200, 400, 2_000]),
       'peer-keepalive-ms': 500,
       // A long timeout keeps a connection open across a partition, so that its old messages arrive afterwards.
       'peer-keepalive-timeout-ms': random.pick([1_000, 5_000, 60_000]),

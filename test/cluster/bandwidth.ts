@@ -1,8 +1,8 @@
 import type { Socket } from 'node:net';
 import { SEGMENT_BYTES } from './ethernet-sockets';
 
-/** A link catches up by at most this much after a late timer, so that a busy machine neither lowers the rate nor causes a long burst. */
-const BURST_MS = 50;
+/** The depth of the token bucket. It lets the link make up for a late timer, so that a busy machine does not lower the rate. */
+const BURST_MS = 25;
 const TICK_MS = 5;
 
 interface Segment {
@@ -14,7 +14,7 @@ interface Segment {
 export class Bandwidth {
   private kilobitsPerSecond = Infinity;
   private readonly queue: Segment[] = [];
-  /** The time at which the link finished, or became free to start, its last transmission. */
+  /** The time at which the link became free for the next segment. */
   private freeAtMs = 0;
   private isBusy = false;
   private timer: NodeJS.Timeout | undefined;
@@ -29,7 +29,6 @@ export class Bandwidth {
   /** Passes `data` to `deliver` in segments, each once it has crossed the link. Then calls `done`. A connection makes one call at a time. */
   send(data: Buffer, deliver: (segment: Buffer) => void, done: () => void): void {
     const segment = this.kilobitsPerSecond === Infinity ? data : data.subarray(0, SEGMENT_BYTES);
-    if (!this.isBusy && this.queue.length === 0) this.freeAtMs = performance.now();
     this.queue.push({
       bytes: segment.length,
       deliver: () => {

@@ -53,7 +53,7 @@ describe.each(['toClient', 'toServer'] as const)('a bandwidth limit %s', (direct
     const startMs = performance.now();
     const progress = await transfer(100_000);
     await until('the connection ends', 10_000, () => progress.hasEnded);
-    expect(performance.now() - startMs).toBeGreaterThanOrEqual(200);
+    expect(performance.now() - startMs).toBeGreaterThan(170);
     expect(progress.received).toBe(100_000);
     await until('the proxy forgets the connection', 10_000, () => proxy.connections === 0);
   });

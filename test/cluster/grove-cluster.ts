@@ -64,6 +64,8 @@ export interface GroveClusterOptions {
   readonly hostOf?: (id: number) => { readonly address: string; readonly launcher: readonly string[] };
   /** Called with the peer ports. Returns the host of a proxy for these ports, through which the replicas then reach each other. */
   readonly routePeers?: (ports: readonly number[]) => Promise<string>;
+  /** Returns the host name by which the other replicas know a replica. See slow-resolver.cjs. Default: its address. */
+  readonly peerNameOf?: (id: number) => string;
   /** Whether every replica also serves the ZooKeeper protocol, on a separate port. */
   readonly zooKeeper?: boolean;
   /** Set this if the test does not need a hung leader to be replaced quickly. A busy machine then causes no election. */
@@ -142,7 +144,7 @@ export class GroveCluster {
 
   /** Returns a replica's peer address, as host:port. */
   peerAddress(id: number): string {
-    return `${this.peerHost ?? this.host(id).address}:${this.member(id).peerPort}`;
+    return `${this.options.peerNameOf?.(id) ?? this.peerHost ?? this.host(id).address}:${this.member(id).peerPort}`;
   }
 
   httpUrl(id: number, path: string): string {
@@ -338,7 +340,7 @@ export class GroveCluster {
       'peer-port': peerPort,
       'http-port': httpPort,
       members: members.join(','),
-      ...(this.peerHost !== undefined && { 'listen-host': this.host(id).address }),
+      ...((this.peerHost ?? this.options.peerNameOf) !== undefined && { 'listen-host': this.host(id).address }),
       ...(this.options.stableLeader === true && STABLE_LEADER_FLAGS),
       ...extraFlags,
     };

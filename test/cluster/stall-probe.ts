@@ -1,10 +1,11 @@
 import { connect, GroveError, type GroveClient } from '@grove/client';
 import { LockHolder } from './lock-holder';
-import type { Observations, Sample } from './stalls';
-import { pause } from './until';
+import type { ProbeResult, Sample } from './stalls';
+import { pause, until } from './until';
 
 /** The time between two ticks, and between a response and the next request. It is the resolution of the measurement. */
 export const PROBE_INTERVAL_MS = 25;
+const START_MS = 30_000;
 
 export interface StallProbeOptions {
   /** A path that no other probe uses. Missing parents are created. */
@@ -19,12 +20,7 @@ export interface StallProbeOptions {
   readonly sessionTimeoutMs?: number;
 }
 
-export interface ProbeResult extends Observations {
-  /** For each client that lost its lock, the reason. */
-  readonly locksLost: readonly string[];
-}
-
-/** Records {@link Observations} with the TypeScript client library and its default settings. Each of the three clients holds a lock. */
+/** Records a {@link ProbeResult} with the TypeScript client library and its default settings. Each of the three clients holds a lock. */
 export class StallProbe {
   private readonly ticks: Sample[] = [];
   private readonly writes: Sample[] = [];
@@ -49,9 +45,13 @@ export class StallProbe {
       const nowMs = performance.now();
       probe.events.push({ zxid, sentMs: nowMs, doneMs: nowMs });
     });
-    probe.startTicks(root, Buffer.alloc((bytesPerSecond * PROBE_INTERVAL_MS) / 1000));
+    probe.startTicks(root, bytesPerSecond);
     void probe.repeat(probe.writes, () => writer.client.setData(`${root}/written`, ''));
     void probe.repeat(probe.reads, () => reader.client.getData(`${root}/tick`));
+    await until('the first tick is acknowledged', START_MS, () => probe.ticks.length > 0).catch(async (error: unknown) => {
+      await probe.close();
+      throw error;
+    });
     return probe;
   }
 
@@ -79,9 +79,13 @@ export class StallProbe {
   }
 
   /** Writes at a fixed rate, whether or not earlier writes have been answered. */
-  private startTicks(root: string, load: Buffer): void {
+  private startTicks(root: string, bytesPerSecond: number): void {
+    let lastMs = performance.now();
     this.timer = setInterval(() => {
       const sentMs = performance.now();
+      // Size the load by the elapsed time, so that a late timer does not lower the rate.
+      const load = Buffer.alloc(Math.round((bytesPerSecond * Math.min(1_000, sentMs - lastMs)) / 1000));
+      lastMs = sentMs;
       if (load.length > 0) this.ticker.setData(`${root}/load`, load).catch(ignoreGroveError);
       this.ticker
         .setData(`${root}/tick`, '')

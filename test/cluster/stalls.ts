@@ -1,5 +1,8 @@
 /** Computes how long clients went unserved from what they observed. All times of one record are on one monotonic clock. */
 
+/** P13: with default settings, a client is served by an up-to-date replica again within this time. */
+export const TIMELINESS_MS = 3_000;
+
 /** A response or a watch event. */
 export interface Sample {
   /** The zxid of the last change of the tick znode that the response or event shows. */
@@ -26,6 +29,11 @@ export interface Observations {
   readonly sessionsLost: number;
 }
 
+export interface ProbeResult extends Observations {
+  /** For each client that lost its lock, the reason. */
+  readonly locksLost: readonly string[];
+}
+
 /** The maximum of each delay. */
 export interface Stalls {
   /** From sending a write to its success, including retries. */
@@ -49,6 +57,22 @@ export function stallsOf({ ticks, writes, reads, events, endMs }: Observations):
     eventMs: delayIn(events),
     stalenessMs: maximum(reads.filter(({ zxid }) => zxid > 0).map(staleness)),
   };
+}
+
+/** Checks P13 and P14 for clients that could reach a healthy majority throughout. */
+export function timelinessViolations(result: ProbeResult, boundMs = TIMELINESS_MS): string[] {
+  const { writeMs, readMs, eventMs, stalenessMs } = stallsOf(result);
+  const delays = [
+    ['a write took', writeMs],
+    ['a reader was not served up-to-date data for', readMs],
+    ['a watch event was late by', eventMs],
+    ['a read was stale by', stalenessMs],
+  ] as const;
+  return [
+    ...delays.filter(([, ms]) => ms > boundMs).map(([text, ms]) => `P13: ${text} ${Math.round(ms)} ms (limit: ${boundMs} ms)`),
+    ...(result.sessionsLost > 0 ? [`P14: ${result.sessionsLost} live sessions expired`] : []),
+    ...result.locksLost.map((reason) => `P14: a live client lost its lock: ${reason}`),
+  ];
 }
 
 function maximum(values: readonly number[]): number {
