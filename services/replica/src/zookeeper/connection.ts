@@ -181,7 +181,7 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
       this.packets.push(piece);
       this.read();
     }
-    if (this.readAheadBytes > 0 || this.packets.heldBytes > 0) this.renewSession();
+    if (this.isBehind || this.packets.heldBytes > 0) this.renewSession();
   }
 
   /** Reports the client as alive, although its pings wait behind other input. */
