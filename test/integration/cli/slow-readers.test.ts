@@ -41,7 +41,7 @@ describe('a replica whose log is not read keeps serving, and exits', () => {
   const options = {
     name: 'unread-log',
     replicas: 1,
-    flags: { 'audit-log': 'stdout' },
+    flags: { 'audit-log': 'stdout', 'client-workers': 1 },
     nodeArgs: ['--import', 'data:text/javascript,process.on("SIGUSR2", () => { throw new Error("fatal") })'],
     hostOf: () => ({ address: '127.0.0.1', launcher: intoFullPipe('2>&1') }),
   };

@@ -124,6 +124,7 @@ export class BackupSupervisor {
       const child = new SupervisedChild<ShipperCommand>(this.program, [], {
         execArgv: [`--max-old-space-size=${HEAP_MEGABYTES}`, '--max-semi-space-size=2', '--no-warnings'],
       });
+      child.logStderr(this.logger, 'the backup process');
       void child.ended.then(onEnded);
       this.child = child;
       child.process.on('message', (event: ShipperEvent) => child === this.child && this.onEvent(child, source, event));

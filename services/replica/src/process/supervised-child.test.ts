@@ -9,6 +9,14 @@ test('delivers commands, and reports the exit code', async () => {
   expect(await Promise.all([child.ended, child.closed])).toEqual(['exit code 3', 'exit code 3']);
 });
 
+test('logs what the process writes to standard error', async () => {
+  const log = jest.fn();
+  const child = running('console.error("failed")');
+  child.logStderr({ log }, 'the child');
+  await child.closed;
+  expect(log.mock.calls).toEqual([['error', 'the child wrote to stderr', { output: 'failed\n' }]]);
+});
+
 test('reports a process that cannot start', async () => {
   const child = running('', `${__filename}.missing`);
   child.send({});

@@ -1,4 +1,5 @@
 import { fork, type ChildProcess, type ForkOptions } from 'node:child_process';
+import type { Logger } from '@grove/telemetry';
 
 /** A child process with an IPC channel. Its owner decides whether and when to start another. */
 export class SupervisedChild<Command extends object> {
@@ -10,9 +11,16 @@ export class SupervisedChild<Command extends object> {
   private isUnresponsive = false;
 
   constructor(program: string, args: readonly string[], options: ForkOptions) {
-    this.process = fork(program, args, { stdio: ['ignore', 'ignore', 'inherit', 'ipc'], serialization: 'advanced', ...options });
+    this.process = fork(program, args, { stdio: ['ignore', 'ignore', 'pipe', 'ipc'], serialization: 'advanced', ...options });
     this.ended = this.reasonAfter('exit').finally(() => this.kill());
     this.closed = this.reasonAfter('close');
+  }
+
+  /**
+   * Logs the child's standard error. A child must not inherit it: that makes the pipe blocking, and with it the log's, if they are the same.
+   */
+  logStderr(logger: Pick<Logger, 'log'>, name: string): void {
+    this.process.stderr?.setEncoding('utf8').on('data', (output: string) => logger.log('error', `${name} wrote to stderr`, { output }));
   }
 
   /** Kills the process if it sends no message for more than `silentMax` intervals. Sends `beat`, if given, once per interval. */

@@ -31,7 +31,8 @@ export class WorkerProcess extends SupervisedChild<WorkerCommand> {
     plaintext: PlaintextObserver,
     private readonly refused: CountRefusal,
   ) {
-    super(process.argv[1] ?? '', [WORKER_ARGUMENT], { stdio: ['ignore', 'ignore', 'inherit', 'ipc', 'pipe', 'pipe'] });
+    super(process.argv[1] ?? '', [WORKER_ARGUMENT], { stdio: ['ignore', 'ignore', 'pipe', 'ipc', 'pipe', 'pipe'] });
+    this.logStderr(logger, 'a client worker');
     const child = this.process;
     const calls = new RelayedCalls(child.stdio.at(TO_REPLICA) as Socket, child.stdio.at(FROM_REPLICA) as Socket, methods, turns);
     let plaintextOpen = 0;
