@@ -142,8 +142,8 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
 
   private createReadBarrier(): ReadBarrier {
     return new ReadBarrier(
-      (token) => {
-        this.step({ type: 'readIndex', token });
+      (token, needsNoIndex) => {
+        this.step({ type: 'readIndex', token, needsNoIndex });
       },
       () => this.tree().appliedZxid,
       this.turn.requestFlush,

@@ -103,6 +103,7 @@ export class WritePath implements LogEvents, ApplyEvents {
     this.proposer = new Proposer(
       {
         canPropose: () => this.consensus.raft.canPropose,
+        isDiskOverdue: () => this.consensus.raft.isDiskOverdue,
         undurableBlocks: () => this.consensus.raft.undurableBlocks,
         unappliedBytes: () => this.apply.heldBytes,
         hasUncommitted: () => this.consensus.raft.commitIndex < this.consensus.raft.lastIndex,

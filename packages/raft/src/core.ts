@@ -57,6 +57,8 @@ export interface LeaderState {
   /** When a local pause last postponed the quorum check. */
   postponedAtMs: number;
   transfer: { readonly to: ReplicaId; readonly deadlineMs: number; sent: boolean } | null;
+  /** How often a successor was requested since the commit index last changed, and the earliest time for the next request. */
+  successorRequests: { readonly commitIndex: number; readonly count: number; readonly nextMs: number };
 }
 
 /** A follower's view of its leader. Reset whenever the leader or the term changes. */
@@ -79,6 +81,8 @@ export interface FollowerState {
   leaderEnd: number;
   /** True if an append has arrived since the last heartbeat. */
   appendReceived: boolean;
+  /** The test write that precedes a requested campaign, and the time by which it must be durable. */
+  diskCheck: { readonly token: number; readonly deadlineMs: number } | null;
 }
 
 /** A snapshot being received from the leader. */
@@ -393,6 +397,14 @@ export class Core {
     if (this.hardStateDirty) this.persist([], null);
   }
 
+  /** Writes the unchanged term and vote again, to test the disk. Returns the token of the write. No message waits for it. */
+  rewriteHardState(): number {
+    this.flushHardState();
+    const token = this.persists.issue(this.nowMs, 0, false);
+    this.effects.push({ type: 'persist', token, hardState: { term: this.term, votedFor: this.votedFor }, truncateFrom: null, blocks: [] });
+    return token;
+  }
+
   vote(candidate: ReplicaId): void {
     this.votedFor = candidate;
     this.hardStateDirty = true;
@@ -535,7 +547,7 @@ export class Core {
 }
 
 function newFollowerState(matched: number): FollowerState {
-  return { matched, leaderCommit: 0, leaderDurable: 0, learnedCommit: 0, leaderEnd: 0, appendReceived: false };
+  return { matched, leaderCommit: 0, leaderDurable: 0, learnedCommit: 0, leaderEnd: 0, appendReceived: false, diskCheck: null };
 }
 
 export function configOf(block: Block): ClusterConfig {

@@ -219,23 +219,55 @@ describe('a hung disk', () => {
     expect(old.raft.role).toBe('leader');
     cluster.advance(60);
     expect(old.raft.role).not.toBe('leader');
-    expect(old.notes.join()).toMatch(/disk stalled for 40\d ms; transferring leadership to replica \d/);
+    expect(old.notes.join()).toMatch(/disk stalled for 40\d ms; asking another voter to lead/);
     expect(cluster.leaders.map((leader) => leader.raft.ready)).toEqual([true]);
     // Entries that were durable on a majority survive.
     expect(cluster.leader.appliedBodies).toEqual(['x']);
   });
 
-  it('S24 makes the leader step down if no follower can take over', () => {
+  it.each([
+    ['before the followers have written the block', false],
+    ['just after the followers have written the block', true],
+  ])('P14 causes no election if all disks stall %s', (_, isCommitted) => {
     const cluster = new TestCluster();
-    const old = cluster.elect(1);
+    cluster.elect(1);
+    cluster.advance(500);
+    cluster.hungDisks.add(1);
+    if (isCommitted) {
+      cluster.propose('x', 1);
+      cluster.settle();
+    }
+    for (const id of [2, 3]) cluster.hungDisks.add(id);
+    if (!isCommitted) cluster.propose('x', 1);
+    cluster.advance(6_000);
+    const views = () => [...cluster.replicas.values()].map(({ raft }) => [raft.term, raft.leader]);
+    expect(views()).toEqual([
+      [1, 1],
+      [1, 1],
+      [1, 1],
+    ]);
+    expect(cluster.at(1).notes.filter((note) => note.includes('disk stalled'))).toHaveLength(1);
+    cluster.hungDisks.clear();
+    for (const id of cluster.replicas.keys()) cluster.sync(id);
+    cluster.advance(1_000);
+    expect(views()).toEqual([
+      [1, 1],
+      [1, 1],
+      [1, 1],
+    ]);
+    expect(cluster.leader.appliedBodies).toEqual(['x']);
+  });
+
+  it('S24 makes the leader ask the next follower if the disk of the first is stalled too', () => {
+    const cluster = new TestCluster({ voters: [1, 2, 3, 4, 5] });
+    cluster.elect(1);
     cluster.advance(500);
     cluster.hungDisks.add(1);
     cluster.propose('x', 1);
     cluster.settle();
-    cluster.lose = () => true;
-    cluster.advance(420);
-    expect(old.notes.join()).toContain('stepped down: disk stalled for 400 ms');
-    expect(old.notes.join()).not.toContain('transferring leadership');
+    cluster.hungDisks.add(2);
+    cluster.advance(900);
+    expect([cluster.leader.id, cluster.leader.appliedBodies]).toEqual([3, ['x']]);
   });
 
   describe.each([
@@ -261,7 +293,7 @@ describe('a hung disk', () => {
       expect(cluster.leaders.map((leader) => [leader.id, leader.raft.term, leader.appliedBodies])).toEqual([[1, 1, ['x']]]);
     });
 
-    it('S24 deposes the leader after twice the stall limit', () => {
+    it('S24 makes the leader request a successor after twice the stall limit', () => {
       expect(stalledFor(810).at(1).notes.join()).toContain('disk stalled for 800 ms');
     });
   });

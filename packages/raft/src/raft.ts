@@ -14,7 +14,17 @@ import { retransmitIfDue, onAppendReply, onBlocksLoaded, releaseBlocks, replicat
 import type { LogDistances } from './skipped-ranges';
 import { onChunkStored, onSnapshotChunk, onSnapshotInstalled } from './snapshot-receive';
 import { onChunkLoaded, onSnapshotChunkReply } from './snapshot-send';
-import { checkDisk, diskDeadlineMs, driveTransfer, handOver, requestSuccessor, transferLeadership } from './transfer';
+import {
+  checkDisk,
+  diskCheckDueMs,
+  diskDeadlineMs,
+  driveTransfer,
+  finishDiskCheck,
+  handOver,
+  onTimeoutNow,
+  requestSuccessor,
+  transferLeadership,
+} from './transfer';
 import type {
   BlockSealer,
   ClusterConfig,
@@ -71,7 +81,7 @@ export class Raft {
     if (leading !== null) {
       let due = leading.heartbeatDueMs;
       if (leading.transfer !== null) due = Math.min(due, leading.transfer.deadlineMs);
-      return Math.min(due, Math.max(diskDeadlineMs(core), core.timeoutsSuspendedUntilMs));
+      return Math.min(due, diskCheckDueMs(core, leading));
     }
     let due = core.canCampaign ? core.electionDeadlineMs : Infinity;
     if (core.followerReads.hasOutstanding) due = Math.min(due, core.followerReads.sentMs + core.options.electionTimeoutMsMin);
@@ -127,6 +137,14 @@ export class Raft {
   /** True if `propose` would be accepted: this replica is the leader and is not transferring leadership. */
   get canPropose(): boolean {
     return this.core.leading !== null && this.core.leading.transfer === null;
+  }
+
+  /**
+   * True if this replica is a leader that is looking for a successor because of its disk. The caller should propose nothing meanwhile,
+   * because the successor loses its election if another follower gets ahead of it.
+   */
+  get isDiskOverdue(): boolean {
+    return this.core.leading !== null && this.core.nowMs >= diskDeadlineMs(this.core);
   }
 
   /** The current configuration, which may be uncommitted. */
@@ -219,9 +237,10 @@ export class Raft {
       case 'persisted':
         core.persists.confirm(core.nowMs, input.token);
         onOwnVotePersisted(core);
+        finishDiskCheck(core);
         return;
       case 'readIndex':
-        requestReadIndex(core, input.token);
+        requestReadIndex(core, input.token, input.needsNoIndex === true);
         return;
       case 'transferLeadership':
         transferLeadership(core, input.to);
@@ -283,7 +302,7 @@ export class Raft {
       case 'timeoutNow':
         // Leadership transfer (§3.10): start an election immediately. The leader requested this election, so the other voters may vote even
         // though the leader's lease is still valid.
-        if (this.acceptLeader(from, message)) campaign(core, true);
+        if (this.acceptLeader(from, message)) onTimeoutNow(core, message.checksDisk === true);
         return;
       case 'appendReply':
         if (this.isOfThisTerm(message)) onAppendReply(core, from, message);
@@ -351,9 +370,10 @@ export class Raft {
       if (core.canCampaign && core.nowMs >= core.electionDeadlineMs) campaign(core, false);
       return;
     }
-    if (core.nowMs >= core.timeoutsSuspendedUntilMs) checkDisk(core);
+    const { leading } = core;
+    checkDisk(core, leading);
     checkQuorum(core);
-    if (core.leading !== null && core.nowMs >= core.leading.heartbeatDueMs) beginRound(core, core.leading);
+    if (core.role === 'leader' && core.nowMs >= leading.heartbeatDueMs) beginRound(core, leading);
   }
 
   private snapshotTaken(meta: SnapshotMeta, chunks: number, compactTo: LogPosition): void {

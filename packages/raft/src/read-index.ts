@@ -6,8 +6,8 @@ type ReadIndex = Extract<Message, { type: 'readIndex' }>;
 type ReadIndexReply = Extract<Message, { type: 'readIndexReply' }>;
 
 /** Requests a read index for a local reader: an index that covers every acknowledged write (Raft §6.4). */
-export function requestReadIndex(core: Core, token: number): void {
-  if (core.leading !== null) core.leading.reads.add(0, token);
+export function requestReadIndex(core: Core, token: number, needsNoIndex: boolean): void {
+  if (core.leading !== null) core.leading.reads.add(0, token, needsNoIndex);
   else if (core.leader === null) core.effects.push({ type: 'readReady', token, index: null });
   else core.followerReads.add(token);
 }

@@ -4,6 +4,8 @@ import type { ReplicaId } from './types';
 export interface PendingRead {
   readonly origin: ReplicaId;
   readonly token: number;
+  /** True if the request only needs the leadership confirmed. */
+  readonly needsNoIndex: boolean;
 }
 
 interface ReadBatch {
@@ -31,18 +33,21 @@ export class LeaderReads {
   }
 
   /** Queues a request. A follower's retry of a pending request is ignored. */
-  add(origin: ReplicaId, token: number): void {
+  add(origin: ReplicaId, token: number, needsNoIndex = false): void {
     if (origin !== 0) {
       const same = (read: PendingRead): boolean => read.origin === origin && read.token === token;
       if (this.waiting.some(same) || this.batches.some((batch) => batch.reads.some(same))) return;
     }
-    this.waiting.push({ origin, token });
+    this.waiting.push({ origin, token, needsNoIndex });
   }
 
   /** Attaches the waiting reads to a heartbeat round that starts now. */
   join(round: number, index: number): void {
     if (this.waiting.length === 0) return;
-    this.batches.push({ round, index, reads: this.waiting });
+    for (const needsNoIndex of [true, false]) {
+      const reads = this.waiting.filter((read) => read.needsNoIndex === needsNoIndex);
+      if (reads.length > 0) this.batches.push({ round, index: needsNoIndex ? 0 : index, reads });
+    }
     this.waiting = [];
   }
 
@@ -52,12 +57,12 @@ export class LeaderReads {
    */
   confirm(round: number, commitIndex: number): ConfirmedRead[] {
     const confirmed: ConfirmedRead[] = [];
-    for (;;) {
-      const batch = this.batches[0];
-      if (batch === undefined || batch.round > round || batch.index > commitIndex) return confirmed;
+    this.batches = this.batches.filter((batch) => {
+      if (batch.round > round || batch.index > commitIndex) return true;
       for (const read of batch.reads) confirmed.push({ ...read, index: batch.index });
-      this.batches.shift();
-    }
+      return false;
+    });
+    return confirmed;
   }
 
   takeAll(): PendingRead[] {

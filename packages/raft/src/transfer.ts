@@ -1,5 +1,6 @@
 import type { Core, LeaderState } from './core';
 import type { ReplicaId } from './types';
+import { campaign } from './vote';
 
 /**
  * Starts a leadership transfer (Raft §3.10): the leader stops accepting proposals, waits until the target has caught up, and then asks the
@@ -8,7 +9,7 @@ import type { ReplicaId } from './types';
 export function transferLeadership(core: Core, to: ReplicaId | null): void {
   const { leading } = core;
   if (leading === null) return;
-  const target = to ?? mostCaughtUp(core, leading, core.nowMs - core.options.electionTimeoutMsMax);
+  const target = to ?? byMatchIndex(core, leading, core.nowMs - core.options.electionTimeoutMsMax)[0] ?? null;
   if (target === null || !core.isOtherVoter(target)) {
     core.note(
       `cannot transfer leadership: ${target === null ? 'no other voter is reachable' : `replica ${target} is the current leader or not a voter`}`,
@@ -32,24 +33,50 @@ export function driveTransfer(core: Core, leading: LeaderState): void {
   core.send(transfer.to, { type: 'timeoutNow', term: core.term });
 }
 
-/** Asks the most up-to-date follower, if there is one, to start an election. Returns that follower. */
-export function requestSuccessor(core: Core): ReplicaId | null {
+/**
+ * Asks a follower to take over if its disk works. The leader keeps leading until that election begins, so nothing changes if every disk is
+ * stalled. The most up-to-date follower is asked first, and the others in turn if the request has to be repeated.
+ */
+export function requestSuccessor(core: Core): void {
   const { leading } = core;
-  if (leading === null) return null;
-  const target = mostCaughtUp(core, leading, core.nowMs - core.options.electionTimeoutMsMin);
-  if (target !== null) core.send(target, { type: 'timeoutNow', term: core.term });
-  return target;
-}
-
-/** Requests a successor, and then steps down. */
-export function handOver(core: Core, reason: string): void {
-  if (core.leading === null) return;
-  const target = requestSuccessor(core);
-  core.stepDown(target === null ? reason : `${reason}; transferring leadership to replica ${target}`);
+  if (leading === null) return;
+  const { electionTimeoutMsMin, electionTimeoutMsMax } = core.options;
+  const candidates = byMatchIndex(core, leading, core.nowMs - electionTimeoutMsMin);
+  const { commitIndex } = core;
+  const count = leading.successorRequests.commitIndex === commitIndex ? leading.successorRequests.count : 0;
+  leading.successorRequests = { commitIndex, count: count + 1, nextMs: core.nowMs + electionTimeoutMsMax };
+  const target = candidates[count % candidates.length];
+  if (target !== undefined) core.send(target, { type: 'timeoutNow', term: core.term, checksDisk: true });
 }
 
 /**
- * Returns the time at which the leader gives up because of its disk. If the followers commit without that disk, a successor will do better.
+ * Handles the leader's request to campaign (§3.10). With `checksDisk`, this replica first writes to its disk in the current term. A
+ * candidate whose disk is stalled could not win, but would stop following a leader that still serves reads and confirms sessions.
+ */
+export function onTimeoutNow(core: Core, checksDisk: boolean): void {
+  if (!checksDisk) campaign(core, true);
+  else if (core.canCampaign && !core.diskStalled && core.following.diskCheck === null)
+    core.following.diskCheck = { token: core.rewriteHardState(), deadlineMs: core.nowMs + core.options.electionTimeoutMsMin };
+}
+
+/** Starts the requested election if the test write has completed in time. */
+export function finishDiskCheck(core: Core): void {
+  const { diskCheck } = core.following;
+  if (diskCheck === null || !core.persists.isDurable(diskCheck.token)) return;
+  core.following.diskCheck = null;
+  if (core.nowMs <= diskCheck.deadlineMs) campaign(core, true);
+}
+
+/** Asks the most up-to-date follower, if there is one, to start an election, and then steps down. */
+export function handOver(core: Core, reason: string): void {
+  if (core.leading === null) return;
+  const [target] = byMatchIndex(core, core.leading, core.nowMs - core.options.electionTimeoutMsMin);
+  if (target !== undefined) core.send(target, { type: 'timeoutNow', term: core.term });
+  core.stepDown(target === undefined ? reason : `${reason}; transferring leadership to replica ${target}`);
+}
+
+/**
+ * Returns the time from which the leader looks for a successor because of its disk. If the followers commit without that disk, a successor will do better.
  * Otherwise, they are probably down or equally slow, so the limit doubles. It cannot be lifted, because a healthy follower may be cut off
  * from the leader, or may need blocks that the leader cannot read.
  */
@@ -59,23 +86,23 @@ export function diskDeadlineMs(core: Core): number {
   return core.commitIndex > persists.durableIndex ? diskStallsAtMs : diskStallsAtMs + (diskStallsAtMs - persists.progressMs);
 }
 
-/**
- * Gives up leadership if the disk is stalled. A leader with a stalled disk cannot persist anything, yet its heartbeats would prevent a new
- * election. A sole voter remains the leader because no replica could replace it.
- */
-export function checkDisk(core: Core): void {
-  if (core.leading === null || core.nowMs < diskDeadlineMs(core)) return;
-  handOver(core, `disk stalled for ${Math.round(core.nowMs - core.persists.progressMs)} ms`);
+/** Returns the time at which `checkDisk` must run next. */
+export function diskCheckDueMs(core: Core, leading: LeaderState): number {
+  return Math.max(diskDeadlineMs(core), leading.successorRequests.nextMs, core.timeoutsSuspendedUntilMs);
 }
 
-/** Returns the voter, other than the leader, that has the longest log among the voters that responded after `sinceMs`. */
-function mostCaughtUp(core: Core, leading: LeaderState, sinceMs: number): ReplicaId | null {
-  let best: ReplicaId | null = null;
-  let bestMatch = -1;
-  for (const [id, progress] of leading.peers) {
-    if (!core.isOtherVoter(id) || progress.lastContactMs <= sinceMs || progress.match <= bestMatch) continue;
-    best = id;
-    bestMatch = progress.match;
-  }
-  return best;
+/** Requests a successor while the disk is stalled, because this leader's heartbeats would otherwise prevent an election. */
+export function checkDisk(core: Core, leading: LeaderState): void {
+  if (core.nowMs < diskCheckDueMs(core, leading)) return;
+  if (leading.successorRequests.nextMs <= diskDeadlineMs(core))
+    core.note(`disk stalled for ${Math.round(core.nowMs - core.persists.progressMs)} ms; asking another voter to lead if its disk works`);
+  requestSuccessor(core);
+}
+
+/** Returns the other voters that responded after `sinceMs`, the one with the longest log first. */
+function byMatchIndex(core: Core, leading: LeaderState, sinceMs: number): ReplicaId[] {
+  return [...leading.peers]
+    .filter(([id, { lastContactMs }]) => core.isOtherVoter(id) && lastContactMs > sinceMs)
+    .sort(([, a], [, b]) => b.match - a.match)
+    .map(([id]) => id);
 }

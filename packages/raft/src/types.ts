@@ -157,7 +157,8 @@ export type Message =
   | { readonly type: 'durable'; readonly term: number; readonly index: number }
   | { readonly type: 'readIndex'; readonly term: number; readonly token: number }
   | { readonly type: 'readIndexReply'; readonly term: number; readonly token: number; readonly index: number }
-  | { readonly type: 'timeoutNow'; readonly term: number }
+  /** Asks the recipient to campaign. With `checksDisk`, it does so only if a test write to its disk completes promptly. */
+  | { readonly type: 'timeoutNow'; readonly term: number; readonly checksDisk?: boolean }
   /** A snapshot chunk. The core schedules the chunks, and the caller reads and stores their bytes. */
   | {
       readonly type: 'snapshotChunk';
@@ -197,10 +198,13 @@ export type Input =
   | { readonly type: 'skip'; readonly to: number }
   /** Confirms that the write of the `persist` effect with this token is durable, along with all earlier writes. */
   | { readonly type: 'persisted'; readonly token: number }
-  /** Requests an index that covers all acknowledged writes. The result is a `readReady` effect with the same token. */
-  | { readonly type: 'readIndex'; readonly token: number }
+  /**
+   * Requests an index that covers all acknowledged writes. The result is a `readReady` effect with the same token. With `needsNoIndex`, a
+   * leader only has a quorum confirm its leadership and returns index 0, which does not depend on any disk.
+   */
+  | { readonly type: 'readIndex'; readonly token: number; readonly needsNoIndex?: boolean }
   | { readonly type: 'transferLeadership'; readonly to: ReplicaId | null }
-  /** Asks the most up-to-date follower to campaign without catching up first. The leader keeps leading until that election begins. */
+  /** Asks a follower with a working disk to campaign without catching up first. The leader keeps leading until that election begins. */
   | { readonly type: 'requestSuccessor' }
   /** Proposes a new configuration. Leader only, one change at a time. Use `stepTowards` if more than one voter changes. */
   | { readonly type: 'proposeConfig'; readonly config: ClusterConfig }
@@ -274,7 +278,7 @@ export type Effect =
   | { readonly type: 'installSnapshot'; readonly from: ReplicaId; readonly meta: SnapshotMeta }
   /** Reconnect to this peer immediately, without backoff. */
   | { readonly type: 'redial'; readonly peer: ReplicaId }
-  /** A log message for operators, such as 'stepped down: disk stalled for 400 ms'. */
+  /** A log message for operators, such as 'stepped down: this replica is no longer a voter'. */
   | { readonly type: 'note'; readonly text: string };
 
 /** Timeouts and limits. The defaults are in `defaults.ts`. */
@@ -290,7 +294,7 @@ export interface RaftOptions {
   readonly electionTimeoutMsMax: number;
   /** Upper bound of the random delay before each pre-vote after the connection to the leader has been reset. */
   readonly quickElectionDelayMsMax: number;
-  /** A leader whose disk makes no progress for this long gives up leadership, later if its followers are no further ahead. */
+  /** A leader whose disk makes no progress for this long requests a successor, later if its followers are no further ahead. */
   readonly persistStallMs: number;
   /** Maximum unacknowledged bytes per follower. */
   readonly appendWindowBytes: number;

@@ -30,6 +30,7 @@ function createProposer(blockBytesMax = 1_000_000, waitingBytesMax = 1_000_000):
   const proposer = new Proposer(
     {
       canPropose: () => state.leads,
+      isDiskOverdue: () => false,
       undurableBlocks: () => state.undurable,
       hasUncommitted: () => state.uncommitted || (state.undurable > 0 && !state.diskHangs),
       unappliedBytes: () => state.unapplied,

@@ -6,6 +6,8 @@ import type { LogClock } from './log-clock';
 export interface ProposalTarget {
   /** Returns true if this replica is the leader and accepts proposals. */
   canPropose(): boolean;
+  /** Returns true while the leader's disk is stalled. The groups then wait for the disk or for a successor. */
+  isDiskOverdue(): boolean;
   /** Returns the number of blocks that are not yet on this replica's disk. */
   undurableBlocks(): number;
   /** Returns the bytes of the log that are not yet applied here, whether committed or not. */
@@ -148,6 +150,7 @@ export class Proposer {
     while (
       this.waiting.length > 0 &&
       this.target.canPropose() &&
+      !this.target.isDiskOverdue() &&
       (!this.target.hasUncommitted() || (this.waitingBytes >= this.blockBytesMax && this.target.undurableBlocks() === 0)) &&
       this.target.unappliedBytes() < this.waitingBytesMax &&
       this.clock.canStamp()

@@ -25,7 +25,7 @@ export class ReadBarrier {
   private waiting: Waiting[] = [];
 
   constructor(
-    private readonly requestReadIndex: (token: number) => void,
+    private readonly requestReadIndex: (token: number, needsNoIndex: boolean) => void,
     private readonly appliedZxid: () => number,
     private readonly requestFlush: () => void,
   ) {}
@@ -47,14 +47,19 @@ export class ReadBarrier {
     this.waiting.splice(at, 0, { zxid, waiter });
   }
 
-  /** Requests one read index for the readers of this tick. */
+  /** Requests one read index for the readers of this tick. Waiters that need no state have their own request, which waits for no disk. */
   flush(): void {
     if (this.queued.length === 0) return;
-    const token = this.nextToken;
-    this.nextToken += 1;
-    this.inFlight.set(token, this.queued);
+    const { queued } = this;
     this.queued = [];
-    this.requestReadIndex(token);
+    for (const needsNoState of [true, false]) {
+      const waiters = queued.filter((waiter) => (waiter.needsNoState === true) === needsNoState);
+      if (waiters.length === 0) continue;
+      const token = this.nextToken;
+      this.nextToken += 1;
+      this.inFlight.set(token, waiters);
+      this.requestReadIndex(token, needsNoState);
+    }
   }
 
   /**

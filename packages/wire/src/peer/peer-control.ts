@@ -157,6 +157,7 @@ export function encodeControl(message: ControlMessage): Uint8Array {
       break;
     case 'timeoutNow':
       writer.integerField(1, message.term);
+      writer.booleanField(2, message.checksDisk ?? false);
       break;
     case 'durable':
       writer.integerField(1, message.term);
@@ -449,8 +450,8 @@ function readMember(reader: ByteReader): ControlMessage | null {
       return { type: 'readIndexReply', term, token, index };
     }
     case (8 << 3) | 2: {
-      const [term] = readIntegers(reader);
-      return { type: 'timeoutNow', term };
+      const [term, checksDisk] = readIntegers(reader);
+      return checksDisk === 0 ? { type: 'timeoutNow', term } : { type: 'timeoutNow', term, checksDisk: true };
     }
     case (9 << 3) | 2:
       return readSessionReport(reader);
