@@ -330,6 +330,8 @@ export interface EngineStatus {
   readonly connections: number;
   /** True if the replica has a leader, is caught up and is not being rebuilt. */
   readonly ready: boolean;
+  /** Why the replica sends its clients to other replicas. Absent if it does not. */
+  readonly evictionCause?: string;
   /**
    * True if this replica's state has diverged from the cluster's. The replica then serves no clients, and exits so that a restart rebuilds
    * its state.

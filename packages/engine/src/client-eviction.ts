@@ -1,48 +1,43 @@
-import type { ClientServices } from './client-services';
-import type { Raft } from '@grove/raft';
 import { ErrorCode } from '@grove/wire';
+import type { ClientServices } from './client-services';
+import type { Host } from './ports';
 
 export const REMOVED = 'this replica was removed from the cluster: connect to another replica';
-const RESTORING = 'this replica is receiving a snapshot from the leader: connect to another replica';
-const DISK_HANGS = "this replica's disk is not responding: connect to another replica";
+const RESTORING = 'this replica is receiving a snapshot from the leader';
+const BEHIND = 'this replica is not keeping up with the leader';
+const CUT_OFF = 'this replica has no leader, or cannot reach it';
 
-/** A disk that has confirmed no write for this long is considered hung. */
-const DISK_HANGS_MS = 10_000;
 /** A snapshot transfer is considered abandoned if no chunk has arrived for this long. */
 const CHUNK_GAP_MS = 2_000;
-/**
- * How long the replica may have no leader before it disconnects clients. This is longer than an election takes (P10), so that a normal
- * failover does not disconnect any client.
- */
-const LEADERLESS_MS = 1_000;
-
-export interface EvictionDeps {
-  readonly clients: ClientServices;
-  raft(): Pick<Raft, 'diskWaitingMs' | 'commitIndex' | 'leaderCommit'>;
-  appliedIndex(): number;
-  isInstallingSnapshot(): boolean;
-  leaderlessMs(nowMs: number): number;
-}
 
 /**
- * Disconnects clients if this replica cannot serve them but another replica might. A client that stays connected until its session is
- * suspended loses its locks, whereas a client that is disconnected early attaches to another replica and keeps its locks.
+ * Sends clients away if this replica cannot serve them but another replica might (P13). They then attach elsewhere before their sessions
+ * are suspended, and keep their locks (P14). Clients that allow stale reads may stay.
  */
 export class ClientEviction {
-  /** The reason why new streams are rejected, or null if they are accepted. */
-  streamRefusal: string | null = null;
+  /** Why this replica does not serve clients, or null if it does. */
+  cause: string | null = null;
   private lastChunkMs = -Infinity;
+  private quorumDownMs = -Infinity;
 
-  constructor(private readonly deps: EvictionDeps) {}
+  constructor(
+    private readonly clients: ClientServices,
+    private readonly host: Pick<Host, 'log'>,
+    private readonly snapshots: { readonly isInstalling: boolean },
+  ) {}
+
+  /** True while no stream can start, not even one that allows stale reads. */
+  get isRestoring(): boolean {
+    return this.cause === RESTORING;
+  }
 
   /**
    * Called when this replica is removed from the cluster. A removed replica applies no more entries, so its pending calls would never
    * complete.
    */
   onRemoved(): void {
-    const { clients } = this.deps;
-    clients.endAll(REMOVED);
-    clients.unary.failAll();
+    this.clients.endAll(REMOVED);
+    this.clients.unary.failAll();
   }
 
   onSnapshotChunk(nowMs: number): void {
@@ -51,29 +46,38 @@ export class ClientEviction {
 
   onSnapshotInstalled(): void {
     this.lastChunkMs = -Infinity;
-    this.streamRefusal = null;
   }
 
-  /** Disconnects clients if this replica can no longer serve them. Called periodically. */
+  /** Called periodically and after each heartbeat. */
   check(nowMs: number): void {
-    const { clients } = this.deps;
-    const refusal = this.findRefusal(nowMs);
-    if (refusal !== null && this.streamRefusal === null) clients.endAll(refusal);
-    this.streamRefusal = refusal;
-    if (this.deps.leaderlessMs(nowMs) < LEADERLESS_MS) return;
-    // A session is suspended if the leader has not confirmed it for two thirds of the session timeout. Disconnect the client after one
-    // third of the timeout, so that it has time to attach to another replica.
-    for (const connection of [...clients.sessions.connections.values()]) {
-      if (connection.confirmedMsAgo() * 3 > connection.timeoutMs) connection.end(ErrorCode.CONNECTIONLOSS, 'this replica has no leader');
-    }
+    const { clients } = this;
+    const cause = this.findCause(nowMs);
+    const message = cause === null ? null : `${cause}: connect to another replica`;
+    if (cause !== this.cause) this.onChanged(cause);
+    // If no quorum is running, no other replica can do better, so calls and new sessions wait here until the voters have returned and
+    // have had time to elect a leader.
+    if (cause === CUT_OFF && clients.isQuorumDown()) this.quorumDownMs = nowMs;
+    clients.setRefusal(cause === CUT_OFF && nowMs - this.quorumDownMs < clients.lag.cutOffMs ? null : message);
+    if (message === null) return;
+    if (this.isRestoring) clients.endAll(message);
+    clients.sessions.endHosted(message);
+    clients.watchStreams.endUnlessStaleAllowed(ErrorCode.CONNECTIONLOSS, message);
   }
 
-  private findRefusal(nowMs: number): string | null {
-    if (this.deps.isInstallingSnapshot() || nowMs - this.lastChunkMs < CHUNK_GAP_MS) return RESTORING;
-    const raft = this.deps.raft();
-    // A hung disk is a reason to disconnect clients only if the other replicas are still committing entries. Without a working quorum, the
-    // clients could not attach their sessions anywhere else.
-    const othersCommit = Math.max(raft.commitIndex, raft.leaderCommit) > this.deps.appliedIndex();
-    return othersCommit && raft.diskWaitingMs >= DISK_HANGS_MS ? DISK_HANGS : null;
+  private findCause(nowMs: number): string | null {
+    const { freshness, lag } = this.clients;
+    if (this.snapshots.isInstalling || nowMs - this.lastChunkMs < CHUNK_GAP_MS) return RESTORING;
+    // A replica that has just started lets its clients wait for the first election.
+    if (lag.isCutOff) return freshness.wasFresh ? CUT_OFF : null;
+    return lag.isBehind ? BEHIND : null;
+  }
+
+  private onChanged(cause: string | null): void {
+    this.cause = cause;
+    if (cause === null) this.host.log('info', 'this replica is serving clients again');
+    else if (cause !== RESTORING) {
+      const remedy = cause === BEHIND ? 'check its disk, its CPU and its link to the leader' : 'check the other replicas and the network';
+      this.host.log('warn', `${cause}, so it disconnects its clients; ${remedy}`, { sessions: this.clients.sessions.hostedCount });
+    }
   }
 }

@@ -22,6 +22,7 @@ import { StateImport } from './clients/state-import';
 import { UnaryCalls } from './clients/unary-calls';
 import type { UnaryServices } from './clients/unary-calls';
 import { UnarySessions } from './clients/unary-sessions';
+import { RunningClock } from './consensus/running-clock';
 import type { EventDispatch } from './delivery/event-dispatch';
 import { OutgoingFrames } from './delivery/outgoing-frames';
 import { WatchDelivery } from './delivery/watch-delivery';
@@ -36,6 +37,7 @@ import type { EnginePorts } from './ports';
 import { Freshness } from './reads/freshness';
 import type { ReadBarrier } from './reads/read-barrier';
 import { ReadBudget } from './reads/read-budget';
+import { ReplicaLag } from './reads/replica-lag';
 import { ReportSender } from './report-sender';
 import { TrafficCounts } from './traffic/traffic-counts';
 import { TrafficSampler } from './traffic/traffic-sampler';
@@ -77,6 +79,10 @@ export class ClientServices implements ConnectionHost, UnaryServices {
   readonly fairness: FairScheduler;
   readonly sessionCounts: SessionCounts;
   readonly freshness: Freshness;
+  readonly runningClock: RunningClock;
+  readonly lag: ReplicaLag;
+  /** Why calls and new sessions are rejected unless they allow stale reads, or null if they are accepted. */
+  refusal: string | null = null;
   readonly readTurn: ReadBudget;
   readonly sessions: SessionManager;
   readonly reports: SessionReports;
@@ -95,6 +101,8 @@ export class ClientServices implements ConnectionHost, UnaryServices {
   readonly traffic = new TrafficCounts();
   readonly shares: TrafficSampler;
   private importPhase: ImportPhase;
+  /** The result of `isFresh` in this tick, or null if no session has read yet. */
+  private wasFreshInTurn: boolean | null = null;
 
   constructor(
     options: EngineOptions,
@@ -139,6 +147,8 @@ export class ClientServices implements ConnectionHost, UnaryServices {
     this.sessionCounts.recount();
     this.sessionAdmission = new SessionAdmission(this.admission, this.fairness, this.sessionCounts, ports);
     this.freshness = new Freshness(barrier, SILENT_ELECTION_TIMEOUTS * options.electionTimeoutMsMax);
+    this.runningClock = new RunningClock(ports.clock);
+    this.lag = new ReplicaLag(options, this.runningClock);
     this.readTurn = new ReadBudget(requestFlush);
     this.sessions = this.createSessionManager();
     this.reports = this.sessions.reports;
@@ -175,6 +185,7 @@ export class ClientServices implements ConnectionHost, UnaryServices {
       forwarder: this.forwarder,
       tree: () => this.currentTree,
       nowMs: () => clock.nowMs(),
+      runningClock: this.runningClock,
       defer: (callback) => this.turn.defer(callback),
       sendReport: (report) => this.reporter.sendReport(report),
       barrier: this.barrier,
@@ -261,17 +272,28 @@ export class ClientServices implements ConnectionHost, UnaryServices {
 
   // Methods that serve reads.
 
-  /**
-   * Returns true if reads without a minimum zxid may be served: the replica has caught up since it started and is in contact with the
-   * leader.
-   */
+  /** Returns true if local reads may be served: the replica has caught up, is in contact with the leader and is not lagging. */
   isFresh(): boolean {
-    return this.freshness.isFresh(this.ports.clock.nowMs());
+    return !this.lag.isStale && !this.lag.isCutOff && this.freshness.isFresh(this.ports.clock.nowMs());
   }
 
-  /** Returns true if the replica was caught up earlier but has now been leaderless long enough to serve read-only streams. */
-  isCutOff(): boolean {
-    return this.freshness.wasFresh && this.leader.leaderlessMs(this.nowMs()) >= this.limits.electionTimeoutMsMax;
+  /** Like `isFresh`, but reads the clock only once per tick. */
+  isFreshInTurn(): boolean {
+    if (this.wasFreshInTurn !== null) return this.wasFreshInTurn;
+    this.turn.requestFlush();
+    return (this.wasFreshInTurn = this.isFresh());
+  }
+
+  endTurn(): void {
+    this.wasFreshInTurn = null;
+    this.readTurn.end();
+  }
+
+  /** Returns true if this replica was caught up earlier, and so many voters are known to be down that nothing can be committed anywhere. */
+  isQuorumDown(): boolean {
+    if (!this.freshness.wasFresh || this.leader.leaderlessMs(this.nowMs()) < this.limits.electionTimeoutMsMax) return false;
+    const raft = this.servingReplica.raft();
+    return !raft.isQuorumWith(raft.config.members.map(({ id }) => id).filter((id) => this.ports.transport.isDown?.(id) !== true));
   }
 
   get watches(): WatchTableApi<SessionWatcher> {
@@ -312,8 +334,19 @@ export class ClientServices implements ConnectionHost, UnaryServices {
 
   // Methods that manage connections.
 
-  startsOrReadsOnly(connection: SessionConnection): void {
-    this.sessions.startsOrReadsOnly(connection);
+  starts(connection: SessionConnection, allowsReadOnly: boolean): void {
+    if (this.refusal === null || (allowsReadOnly && !this.leader.isServing)) this.sessions.starts(connection, allowsReadOnly);
+    else connection.end(ErrorCode.CONNECTIONLOSS, this.refusal);
+  }
+
+  /** Sets the reason for which calls and new sessions are rejected, and fails those that are waiting. */
+  setRefusal(refusal: string | null): void {
+    if (refusal === this.refusal) return;
+    this.refusal = refusal;
+    if (refusal === null) return;
+    // Only a replica without a leader serves read-only sessions.
+    this.sessions.endStarting(refusal, !this.leader.isServing);
+    this.unary.failAll(refusal);
   }
 
   hostsReadOnly(connection: SessionConnection): void {

@@ -20,6 +20,7 @@ export const defaultEngineOptions: Omit<EngineOptions, 'replica' | 'initialMembe
   electionTimeoutMsMax: 450,
   quickElectionDelayMsMax: 20,
   persistStallMs: 400,
+  lagMsMax: 1_000,
   preferredLeaders: [],
   sessionTimeoutMsMin: 4_000,
   sessionTimeoutMsMax: 40_000,

@@ -291,7 +291,7 @@ export class Engine implements EngineApi {
   }
 
   call(call: UnaryCall, done: (answer: AnswerBytes) => void): void {
-    const live = this.serving;
+    const live = call.allowReadOnly === true ? this.serving : this.servingCalls;
     if (live !== null) {
       live.periodicTasks.onCall();
       live.clients.unary.call(call, done);
@@ -311,7 +311,7 @@ export class Engine implements EngineApi {
     secret?: Uint8Array,
     credentials?: readonly Credential[],
   ): void {
-    const live = this.serving;
+    const live = this.servingCalls;
     if (live === null) done(this.unavailable());
     else live.clients.unarySessions.openSession(timeoutMs, done, caller, secret, credentials);
   }
@@ -330,13 +330,13 @@ export class Engine implements EngineApi {
     credentials: SessionCredentials,
     done: (result: SessionResult<{ confirmedMsAgo: number; timeoutMs: number; zxid: number }>) => void,
   ): void {
-    const live = this.serving;
+    const live = this.servingCalls;
     if (live === null) done(this.unavailable());
     else live.clients.unarySessions.keepAlive(credentials, done);
   }
 
   closeSession(credentials: SessionCredentials, done: (result: SessionResult<{ zxid: number }>) => void): void {
-    const live = this.serving;
+    const live = this.servingCalls;
     if (live === null) done(this.unavailable());
     else live.clients.unarySessions.closeSession(credentials, done);
   }
@@ -375,9 +375,14 @@ export class Engine implements EngineApi {
     return this.stopping || this.live?.isDiverged === true || this.isLogPaused || this.isRemoved ? null : this.live;
   }
 
+  /** Like `serving`, but also null while this replica sends its clients away. */
+  private get servingCalls(): LiveReplica | null {
+    return this.live?.clients.refusal === null ? this.serving : null;
+  }
+
   /** Like `serving`, but also null while new session and Watch streams are rejected. */
   private get servingStreams(): LiveReplica | null {
-    return this.retiring || this.live?.eviction.streamRefusal !== null ? null : this.serving;
+    return this.retiring || this.live?.eviction.isRestoring !== false ? null : this.serving;
   }
 
   private get isRemoved(): boolean {
@@ -388,7 +393,8 @@ export class Engine implements EngineApi {
     if (this.stopping || this.retiring) return SHUTTING_DOWN;
     if (this.live === null) return NOT_JOINED;
     if (this.isRemoved) return REMOVED;
-    return this.isLogPaused ? DISK_FULL : (this.live.eviction.streamRefusal ?? REBUILDING);
+    if (this.isLogPaused) return DISK_FULL;
+    return this.live.isDiverged ? REBUILDING : (this.live.clients.refusal ?? REBUILDING);
   }
 
   /** True from the time when the disk becomes too full to accept appends until the replica has caught up again. */
@@ -402,7 +408,7 @@ export class Engine implements EngineApi {
 
   openWatch(call: WatchCall, sink: WatchSink): { cancel(): void } {
     const live = this.servingStreams;
-    if (live === null) {
+    if (live === null || (call.allowReadOnly !== true && this.servingCalls === null)) {
       sink.end(ErrorCode.CONNECTIONLOSS, this.unavailableReason, RETRY_AFTER_MS);
       return { cancel: () => undefined };
     }
@@ -539,6 +545,7 @@ export class Engine implements EngineApi {
       sessions: tree.sessionCount,
       connections: this.connections,
       ready: this.isReady,
+      ...(live.eviction.cause !== null && { evictionCause: live.eviction.cause }),
       diverged: live.isDiverged,
       removed: live.membership.isRemoved,
       ...(raft.role === 'leader' && { clusterTimeOffsetMs: live.writes.logClock.errorMs() }),

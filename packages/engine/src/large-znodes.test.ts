@@ -13,8 +13,10 @@ class SlowLinkCluster extends TestCluster {
   readonly copies = new Map<string, number>();
   /** The number of large messages to lose from now on. */
   losses = 0;
-  bytesPerMs = 5 * 1024;
-  private readonly freeAtMs = new Map<string, number>();
+
+  throttleAll(bytesPerMs: number): void {
+    for (const from of this.replicas) for (const to of this.replicas) this.throttle(from.id, to.id, bytesPerMs);
+  }
 
   override send(from: number, to: number, channel: PeerChannel, bytes: Uint8Array, sender?: TestReplica): void {
     const link = `${from}-${to} ${channel}`;
@@ -22,9 +24,7 @@ class SlowLinkCluster extends TestCluster {
       this.copies.set(link, (this.copies.get(link) ?? 0) + 1);
       if (this.losses-- > 0) return;
     }
-    const arrivalMs = Math.max(this.clock.nowMs, this.freeAtMs.get(link) ?? 0) + bytes.length / this.bytesPerMs;
-    this.freeAtMs.set(link, arrivalMs);
-    this.clock.after(arrivalMs - this.clock.nowMs, () => super.send(from, to, channel, bytes, sender));
+    super.send(from, to, channel, bytes, sender);
   }
 }
 
@@ -36,7 +36,9 @@ function start<Cluster extends TestCluster>(cluster: Cluster): { cluster: Cluste
 }
 
 function slowCluster(options: Partial<EngineOptions> = {}): ReturnType<typeof start<SlowLinkCluster>> {
-  return start(new SlowLinkCluster(3, { ...raised, ...options }));
+  const cluster = new SlowLinkCluster(3, { ...raised, ...options });
+  cluster.throttleAll(5 * 1024);
+  return start(cluster);
 }
 
 function session(cluster: TestCluster, replica: number): TestClient {
@@ -106,17 +108,18 @@ describe('10 MiB znodes on slow links', () => {
 
 test.each([
   [100_000, 'near', 2_500],
-  [1_000_000, 'near', 90_000],
-  [1_000_000, 'leader', 90_000],
+  [1_000_000, 'near', 21_000],
+  [1_000_000, 'leader', 11_000],
 ] as const)('a write of %d bytes at the %s replica commits although every link carries only 100 kB/s', (bytes, at, withinMs) => {
   const { cluster, ...replicas } = slowCluster({ sessionTimeoutMsMax: 400_000 });
   const writer = new TestClient(cluster).open(replicas[at], 400_000);
   expect(writer.do(create('/before')).code).toBe(0);
-  cluster.bytesPerMs = 100;
+  const terms = termsOf(cluster);
+  cluster.throttleAll(100);
   const id = writer.add(create('/large', 'x'.repeat(bytes)));
   writer.flush();
   cluster.clock.until(() => writer.answers.some((answer) => answer.id === id), withinMs);
-  expect(writer.answerTo(id).code).toBe(0);
+  expect([writer.answerTo(id).code, termsOf(cluster)]).toEqual([0, terms]);
   // No further copy of the write may delay the next one.
   const answeredMs = cluster.clock.nowMs;
   expect(writer.do(create('/after')).code).toBe(0);

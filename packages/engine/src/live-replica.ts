@@ -109,7 +109,7 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
     this.savedSnapshots = this.createSavedSnapshots(options, snapshots);
     this.recorder = this.createRecorder(options, snapshots);
     this.purge = this.createPurge(snapshots);
-    this.eviction = this.createEviction();
+    this.eviction = new ClientEviction(this.clients, ports.host, this.snapshots);
     this.preference = new LeaderPreference(
       leaderPriorityOf(options.replica, options.preferredLeaders),
       options.electionTimeoutMsMin,
@@ -317,23 +317,13 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
     });
   }
 
-  private createEviction(): ClientEviction {
-    return new ClientEviction({
-      clients: this.clients,
-      raft: () => this.consensus.raft,
-      appliedIndex: () => this.appliedIndex,
-      isInstallingSnapshot: () => this.snapshots.isInstalling,
-      leaderlessMs: (nowMs) => this.leader.leaderlessMs(nowMs),
-    });
-  }
-
   private createPeriodicTasks(options: EngineOptions): PeriodicTasks {
     return new PeriodicTasks(options, this.ports, this.recovered, {
       clients: this.clients,
       writes: this.writes,
       membership: this.membership,
       leader: this.leader,
-      eviction: this.eviction,
+      checkLag: (nowMs) => this.checkLag(nowMs),
       rollbackDetector: this.rollbackDetector,
       recorder: this.recorder,
       integrity: this.integrity,
@@ -423,6 +413,11 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
       isReadyLeader: () => this.leader.isReadyLeader,
       onTransfer: (term) => {
         this.leader.transferTerm = term;
+        this.leader.transferMs = clock.nowMs();
+      },
+      onHeartbeat: (commitIndex, progress) => {
+        this.clients.lag.onHeartbeat(commitIndex, progress);
+        this.checkLag(clock.nowMs());
       },
       onLeaderContact: () => {
         this.leader.lastContactMs = clock.nowMs();
@@ -439,7 +434,7 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
     const nowMs = this.ports.clock.nowMs();
     writes.resend(nowMs);
     clients.fairness.endTick(nowMs);
-    clients.readTurn.end();
+    clients.endTurn();
     clients.forwarder.flush(nowMs);
     if (clients.forwarder.pendingCount > 0) this.periodicTasks.activate();
     barrier.flush();
@@ -454,6 +449,15 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
     clients.watchStreams.flush(nowMs);
     this.consensus.busy.poll();
     clients.traffic.report(this.ports.host.observe, nowMs, clients.forwarder.pendingCount > 0);
+  }
+
+  /** Sends clients away if this replica has stopped keeping up, and accepts them again once it has caught up. */
+  private checkLag(nowMs: number): void {
+    const { forwarder, lag } = this.clients;
+    const { role, commitIndex, leaderCommit } = this.consensus.raft;
+    if (forwarder.pendingCount === 0) lag.onForwardsSettled();
+    lag.evaluate(role === 'leader', Math.max(commitIndex, leaderCommit, this.consensus.progress.peerCommitIndex), this.appliedIndex);
+    this.eviction.check(nowMs);
   }
 
   // Peer events.
@@ -505,6 +509,7 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
     const wasLeader = this.leader.id === this.replica;
     const leaderChanged = leader !== this.leader.id;
     this.leader.id = leader;
+    clients.lag.onRoleChanged(term, leaderChanged);
     this.periodicTasks.activate();
     if (leader !== null) this.rollbackDetector.onLed(leader, term);
     if (isLeader !== wasLeader) writes.proposer.reset();
@@ -633,14 +638,12 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
 
   /** True if the replica has a leader, has caught up with it, and is not being rebuilt. */
   get isReady(): boolean {
-    const { raft } = this.consensus;
     if (this.stopped || this.isDiverged || !this.leader.isServing || this.snapshots.isInstalling) return false;
-    if (this.membership.isRemoved || this.eviction.streamRefusal !== null) return false;
+    if (this.membership.isRemoved || this.eviction.cause !== null) return false;
     // A new cluster's ID commits just after the first leader's no-op entry. Wait for it, so that the first client sees the ID.
     if (this.tree().lastTimeMs === 0 && this.writes.apply.hasUnappliedClusterId) return false;
-    // The limit on replication lag is generous so that a burst of writes does not make the replica unready.
-    const committed = Math.max(raft.commitIndex, raft.leaderCommit);
-    return this.clients.isFresh() && raft.distances.entriesBetween(this.appliedIndex, committed) < 100_000;
+    // A replica that is only as stale as the leader stays ready, because overload would otherwise make all replicas unready.
+    return this.clients.freshness.isFresh(this.ports.clock.nowMs());
   }
 
   get config(): ClusterConfig {

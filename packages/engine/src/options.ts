@@ -22,6 +22,8 @@ export interface EngineOptions {
   readonly electionTimeoutMsMax: number;
   readonly quickElectionDelayMsMax: number;
   readonly persistStallMs: number;
+  /** How long this replica may stay behind the leader's commit index and still serve clients. At least two election timeouts apply. */
+  readonly lagMsMax: number;
   /** The replicas that should lead, most preferred first. */
   readonly preferredLeaders: readonly ReplicaId[];
   readonly sessionTimeoutMsMin: number;

@@ -1,7 +1,7 @@
 import type { Message, ReplicaId } from '@grove/raft';
 import { UNCONFIRMED } from '@grove/storage';
 import { encodeAppend, encodeControl } from '@grove/wire';
-import type { ControlMessage } from '@grove/wire';
+import type { ControlMessage, PeerProgress } from '@grove/wire';
 import type { ClusterPressure } from './admission/cluster-pressure';
 import type { SessionManager } from './clients/session-lifecycle';
 import { isCommitNotice } from './consensus/commit-notices';
@@ -43,6 +43,8 @@ export interface PeerInboxDeps {
   isReadyLeader(): boolean;
   /** Called for each Raft message from the current leader. */
   onLeaderContact(): void;
+  /** Called after a heartbeat of the current leader. */
+  onHeartbeat(commitIndex: number, progress: PeerProgress | undefined): void;
   /** Called if the election for this term is a leadership transfer. */
   onTransfer(term: number): void;
   onMembershipMessage(): void;
@@ -144,6 +146,8 @@ export class PeerInbox {
 
   private takeControl(from: ReplicaId, bytes: Uint8Array, incarnation: string): void {
     const decoded = decodeControlMessage(bytes);
+    const { progress, raft } = this.host.consensus;
+    progress.onControlMessage(from);
     if (decoded === null) this.malformed(from, 'control', 'the message is not a valid ControlRequest');
     else if (decoded.kind === 'raft') {
       if (this.isFromWrongIncarnation(from, decoded.message, incarnation)) return;
@@ -152,7 +156,12 @@ export class PeerInbox {
       // An announced digest can stop this replica, so only a member's counts. A lagging replica compares once it knows the leader.
       const hasDigests = type === 'heartbeatReply' || (type === 'heartbeat' && !isCommitNotice(decoded.message));
       if (hasDigests && this.isMember(from, incarnation)) this.host.integrity.onReport(from, decoded.digests);
-      this.deliver(from, decoded.message);
+      if (decoded.progress !== undefined && (from === raft.leader || this.isMember(from, incarnation)))
+        progress.onReported(from, decoded.progress);
+      const { message } = decoded;
+      this.deliver(from, message);
+      if (message.type === 'heartbeat' && message.round !== 0 && from === raft.leader && message.term === raft.term)
+        this.host.onHeartbeat(message.commitIndex, decoded.progress);
     } else this.onControl(from, decoded.message, incarnation);
   }
 

@@ -1,5 +1,4 @@
 import { PressureFlag, isMigrating } from '@grove/wire';
-import type { ClientEviction } from './client-eviction';
 import type { ClientServices } from './client-services';
 import type { KnownLeader } from './clients/known-leader';
 import { CommitWatchdog } from './consensus/commit-watchdog';
@@ -23,6 +22,11 @@ const ROUNDS_PER_REPORT = 2;
 const LATE_ROUNDS_MAX = 10;
 /** Interval between leadership transfer attempts when the leader's disk is nearly full. Each attempt briefly stalls writes. */
 const HANDOVER_EVERY_MS = 10_000;
+/**
+ * A leader whose slow link holds up other writes looks for a successor, but not for this long after a leadership transfer. If the new
+ * leader is slow too, all links probably are.
+ */
+const SLOW_LINK_RETRY_MS = 60_000;
 /** Number of timer intervals between cleanups, such as dropping abandoned reads. */
 const ROUNDS_PER_CLEANUP = 20;
 /** A replica stays active for this many timer intervals after an event, which covers the grace periods and notices that follow from it. */
@@ -35,13 +39,13 @@ export interface PeriodicTasksDeps {
   readonly writes: WritePath;
   readonly membership: MembershipService;
   readonly leader: KnownLeader;
-  readonly eviction: ClientEviction;
   readonly rollbackDetector: RollbackDetector;
   readonly recorder: HistoryRecorder | null;
   readonly integrity: StateIntegrity;
   readonly preference: LeaderPreference;
   /** Disconnects removed peers whose grace period has ended. */
   checkPeers(nowMs: number): void;
+  checkLag(nowMs: number): void;
   requestFlush(): void;
 }
 
@@ -76,7 +80,12 @@ export class PeriodicTasks {
     const { clients } = deps;
     this.damaged = recovered.damaged;
     this.preferredLeaders = options.preferredLeaders;
-    this.watchdog = new CommitWatchdog(deps.writes.consensus.raft, options.replica, options.electionTimeoutMsMax);
+    this.watchdog = new CommitWatchdog(
+      deps.writes.consensus.raft,
+      deps.writes.consensus.progress,
+      options.replica,
+      options.electionTimeoutMsMax,
+    );
     this.reaper = new Reaper({
       forwarder: clients.forwarder,
       intervalMs: options.reapIntervalMs,
@@ -165,6 +174,7 @@ export class PeriodicTasks {
       this.dueRound.report = round + ROUNDS_PER_REPORT;
       clients.sessions.report(leader.id);
     }
+    this.deps.checkLag(nowMs);
     clients.barrier.retry();
     clients.unary.sweep(nowMs);
     // A unary read or a rejected call is answered at once, so no flush follows that would report it.
@@ -204,10 +214,7 @@ export class PeriodicTasks {
     if (leader.isReadyLeader) this.runLeaderTasks(nowMs);
     // In a late round, the leader's messages may still be unread. A replica that keeps stalling must still act once it has no leader.
     if (!late || leader.id === null) leader.evaluate(nowMs, clients.sessions);
-    if (!late) {
-      this.deps.eviction.check(nowMs);
-      this.transferIfCommitsStall(nowMs);
-    }
+    if (!late) this.transferIfCommitsStall(nowMs);
     writes.proposer.pump();
   }
 
@@ -232,9 +239,10 @@ export class PeriodicTasks {
   }
 
   private transferIfCommitsStall(nowMs: number): void {
-    const { clients, writes } = this.deps;
+    const { clients, leader, writes } = this.deps;
+    const isPatient = !writes.proposer.hasWaitingWrite || nowMs - leader.transferMs < SLOW_LINK_RETRY_MS;
     // If disks are full, the followers refuse appends, and another leader would not help.
-    if (!this.watchdog.isOverdue(nowMs, writes.apply.heldBytes) || (clients.pressure.refused & PressureFlag.disk) !== 0) return;
+    if (!this.watchdog.isOverdue(clients.runningClock.nowMs(), isPatient) || (clients.pressure.refused & PressureFlag.disk) !== 0) return;
     this.ports.host.log(
       'warn',
       'the log is not being committed, so another voter is asked to lead; check the network and the disks of the replicas',

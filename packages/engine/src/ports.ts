@@ -101,6 +101,8 @@ export interface PeerTransport {
    * counter never decreases, and keepalive pings do not increase it.
    */
   receivedBytes?(peer: ReplicaId): number;
+  /** Returns true if the last dial showed that no process runs at the peer's address. A peer that is merely unreachable is not down. */
+  isDown?(peer: ReplicaId): boolean;
 }
 
 /** Callbacks from the transport to the engine. */

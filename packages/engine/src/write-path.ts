@@ -164,6 +164,7 @@ export class WritePath implements LogEvents, ApplyEvents {
     this.consensus.busy.onStep(group.length);
     if (this.leader.id === this.options.replica) return this.accept(group).taken;
     if (this.leader.id === null) return false;
+    this.clients.lag.onForwarded();
     this.ports.transport.send(this.leader.id, 'append', encodeAppend({ type: 'forward', term: this.consensus.raft.term, group }));
     return true;
   }

@@ -36,6 +36,8 @@ export interface ReadingConnection extends SessionWatcher, BufferedConnection {
   readonly identity: string;
   /** True if the client has requested a cursor with every event. */
   readonly hasEventCursors: boolean;
+  /** False for a read-only connection, whose client allows stale reads. */
+  readonly isLive: boolean;
   flush(): void;
   sendBuffered(): void;
   endAfter(id: number): void;

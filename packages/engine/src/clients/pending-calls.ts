@@ -113,11 +113,11 @@ export class PendingCalls implements EntryOwner {
     }
   }
 
-  failAll(): void {
+  failAll(reason: string): void {
     for (const id of [...this.pending.keys()]) {
       const call = this.settle(id);
-      if (call?.applied === NOT_LOGGED) call.failed(ErrorCode.CONNECTIONLOSS, 'this replica has stopped serving: call another replica');
-      else call?.failed(ErrorCode.OUTCOMEUNKNOWN, 'the replica is shutting down; the write may still be applied');
+      if (call?.applied === NOT_LOGGED) call.failed(ErrorCode.CONNECTIONLOSS, reason);
+      else call?.failed(ErrorCode.OUTCOMEUNKNOWN, `${reason}; the write may still be applied`);
     }
   }
 }

@@ -129,10 +129,10 @@ describe.each([4, 5])('P8 at feature level %i', (featureLevel) => {
   test('a delayed write is applied if only older IDs were evicted meanwhile', () => {
     const { testCluster, leader, follower } = started();
     expect(write(testCluster, leader, set(1), id)).toBe(0);
-    testCluster.clock.run(298_000);
+    testCluster.clock.run(299_500);
     testCluster.hold('append', follower);
     const delayed = call(testCluster, follower, set(3), new Uint8Array(16).fill(3));
-    testCluster.clock.run(3_000);
+    testCluster.clock.run(700);
     expect(write(testCluster, leader, set(2), new Uint8Array(0))).toBe(0);
     testCluster.release();
     expect(valueAfterRecovery(testCluster)).toBe(3);

@@ -44,8 +44,8 @@ const DEFAULT_OPTIONS: StreamOptions = {};
 
 /** The shared session services, plus methods for registering and unregistering connections. */
 export interface ConnectionHost extends SessionServices {
-  /** Registers a connection whose session is still starting and whose client accepts read-only service if there is no leader. */
-  startsOrReadsOnly(connection: SessionConnection): void;
+  /** Registers a connection whose session is about to start, or ends it if this replica cannot serve it. */
+  starts(connection: SessionConnection, allowsReadOnly: boolean): void;
   /** Registers a connection that is served read-only until there is a leader. */
   hostsReadOnly(connection: SessionConnection): void;
   /** Registers the connection for its session, and ends any older connection of that session. */
@@ -312,7 +312,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
   private logIn(allowReadOnly: boolean, start: (identities: readonly string[]) => void): void {
     this.login.begin((identities) => {
       this.reader = this.readerOf(0, identities);
-      if (allowReadOnly) this.host.startsOrReadsOnly(this);
+      this.host.starts(this, allowReadOnly);
       start(identities);
     });
   }

@@ -24,13 +24,13 @@ test('an active session does not expire', () => {
   }
 });
 
-test("extends a session's deadline by up to one timeout while its replica is silent", () => {
+test("extends a session's deadline by up to a second while its replica is silent", () => {
   const expiry = expiryOf([1, 4000]);
   expiry.onReport(2, 1000);
   expiry.touch(1, 2, 1000);
   expect(expiry.due(5200)).toEqual([]);
-  expect(expiry.due(8900)).toEqual([]);
-  expect(expiry.due(9300)).toEqual([1]);
+  expect(expiry.due(5900)).toEqual([]);
+  expect(expiry.due(6200)).toEqual([1]);
 });
 
 test('a session that is no longer tracked never expires, but a newly added session does', () => {

@@ -20,6 +20,11 @@ const BUCKET_MS = 100;
 const DEFERRAL_MS_PER_SESSION = 20;
 /** The deferral ends at most this long after the last return. This spans a client's failed connection attempt and its backoff. */
 const DEFERRAL_AHEAD_MS_MAX = 4_000;
+/**
+ * The most time that a session gains if its replica falls silent. The replica may have lost the client's last heartbeat, and a ZooKeeper
+ * client then leaves it only when the timeout has just elapsed.
+ */
+const SILENT_HOST_CREDIT_MS_MAX = 1_000;
 
 /**
  * Tracks session deadlines on the leader in time buckets, like ZooKeeper's expiry queue. `touch` only updates the deadline; a session moves
@@ -119,11 +124,11 @@ export class SessionExpiry {
   /**
    * Returns the extra time, up to one timeout in total, for a session whose client may be alive but unable to reach the leader:
    *
-   * - Its replica has stopped reporting, for example because it is paused or partitioned. The session gets the length of that silence.
+   * - Its replica has stopped reporting, for example because it is paused or partitioned. The session gets up to a second.
    * - Many overdue sessions are still returning. Its request may be waiting behind theirs, in a socket that no replica has read yet.
    */
   private credit(lease: Lease, nowMs: number): number {
-    const hostSilentMs = nowMs - (this.lastReportMs.get(lease.host) ?? nowMs);
+    const hostSilentMs = Math.min(SILENT_HOST_CREDIT_MS_MAX, nowMs - (this.lastReportMs.get(lease.host) ?? nowMs));
     return Math.min(lease.timeoutMs, Math.max(hostSilentMs, this.deferredUntilMs - lease.deadlineMs));
   }
 

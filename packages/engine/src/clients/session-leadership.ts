@@ -1,6 +1,7 @@
 import type { ReplicaId } from '@grove/raft';
 import type { SessionView, TreeApi } from '@grove/tree';
 import { EntryKind, encodeSessionsExpired, isMigrating } from '@grove/wire';
+import type { RunningClock } from '../consensus/running-clock';
 import type { EntryOwner, Forwarder } from '../log/forwarder';
 import type { ReadBarrier } from '../reads/read-barrier';
 import { SessionExpiry } from './session-expiry';
@@ -25,7 +26,8 @@ export interface SessionLeadershipDeps {
   readonly forwarder: Forwarder;
   readonly barrier: ReadBarrier;
   tree(): TreeApi;
-  nowMs(): number;
+  /** A pause of the leader does not count against a session, because its client could not have renewed it. */
+  readonly runningClock: RunningClock;
   countExpired(count: number): void;
 }
 
@@ -44,7 +46,7 @@ export class SessionLeadership {
     private readonly ledger: SilenceLedger,
     private readonly readyIndex: number,
   ) {
-    this.readUpToMs = deps.nowMs();
+    this.readUpToMs = deps.runningClock.nowMs();
     this.expiry = new SessionExpiry(this.readUpToMs);
   }
 
@@ -60,7 +62,7 @@ export class SessionLeadership {
     const session = this.deps.tree().session(sessionId);
     if (this.silence === null || session === undefined || !this.canExpire(session)) return;
     this.silence.remove(sessionId);
-    this.expiry.restart(sessionId, session.timeoutMs, origin, this.deps.nowMs());
+    this.expiry.restart(sessionId, session.timeoutMs, origin, this.deps.runningClock.nowMs());
   }
 
   onEnded(sessionId: number): void {
@@ -84,7 +86,7 @@ export class SessionLeadership {
   takeReport(from: ReplicaId, sessionIds: readonly number[], reply: (refusedIds: readonly number[]) => void): void {
     const silence = this.beginIfUpToDate();
     if (silence === null) return;
-    const nowMs = this.deps.nowMs();
+    const nowMs = this.deps.runningClock.nowMs();
     this.expiry.onReport(from, nowMs);
     const refusedIds = sessionIds.filter((id) => !this.expiry.touch(id, from, nowMs) || !silence.onActive(id));
     // A reply that confirms nothing needs no quorum, but must not overtake an earlier reply.
@@ -109,7 +111,7 @@ export class SessionLeadership {
     const silence = this.beginIfUpToDate();
     if (silence === null) return;
     if (hasReadReports) {
-      this.readUpToMs = this.deps.nowMs();
+      this.readUpToMs = this.deps.runningClock.nowMs();
       this.expire();
     }
     silence.poll(this.readUpToMs);
@@ -120,7 +122,7 @@ export class SessionLeadership {
     const tree = this.deps.tree();
     if (this.silence !== null || tree.appliedZxid < this.readyIndex) return this.silence;
     const silence = new SilenceReporter(this.deps, this.ledger);
-    const nowMs = this.deps.nowMs();
+    const nowMs = this.deps.runningClock.nowMs();
     this.readUpToMs = nowMs;
     tree.forEachSession((session) => {
       if (!this.canExpire(session)) return;

@@ -13,6 +13,7 @@ export interface SessionManagerDeps extends SessionLeadershipDeps {
   readonly replica: ReplicaId;
   /** The number of the first report. It is random, so that a reply to an earlier process matches no report. */
   readonly firstRound: number;
+  nowMs(): number;
   /** Runs the callback at the end of this tick. */
   readonly defer: (callback: () => void) => void;
   /** Sends a session activity report to the leader, if the leader is another replica. */
@@ -28,8 +29,8 @@ export class SessionManager {
   /** Null unless this replica is the leader and has committed its no-op entry. */
   leadership: SessionLeadership | null = null;
   private readonly hosted = new Map<number, SessionConnection>();
-  /** Connections whose session is still starting and whose client accepts read-only service. */
-  private readonly starting = new Set<SessionConnection>();
+  /** Connections whose session is still starting, and whether their client accepts read-only service. */
+  private readonly starting = new Map<SessionConnection, boolean>();
   private readonly readOnly = new Set<SessionConnection>();
 
   constructor(private readonly host: SessionManagerDeps) {
@@ -38,8 +39,8 @@ export class SessionManager {
     this.keepalives = new SessionKeepalives(this.hosted, host);
   }
 
-  startsOrReadsOnly(connection: SessionConnection): void {
-    this.starting.add(connection);
+  starts(connection: SessionConnection, allowsReadOnly: boolean): void {
+    this.starting.set(connection, allowsReadOnly);
   }
 
   hostsReadOnly(connection: SessionConnection): void {
@@ -51,8 +52,8 @@ export class SessionManager {
    * for a while.
    */
   startReadOnly(): void {
-    for (const connection of [...this.starting]) {
-      if (connection.startReadOnly()) this.starting.delete(connection);
+    for (const [connection, allowsReadOnly] of [...this.starting]) {
+      if (allowsReadOnly && connection.startReadOnly()) this.starting.delete(connection);
     }
   }
 
@@ -155,6 +156,17 @@ export class SessionManager {
     for (const connection of [...this.hosted.values(), ...this.readOnly]) if (connection.outstanding > 0) connection.reads.drain();
   }
 
+  /** Ends the connections that have an attached session. */
+  endHosted(message: string): void {
+    for (const connection of [...this.hosted.values()]) connection.end(ErrorCode.CONNECTIONLOSS, message);
+  }
+
+  /** Ends the connections that are waiting for their session to start, unless they can be served read-only. */
+  endStarting(message: string, offersReadOnly: boolean): void {
+    for (const [connection, allowsReadOnly] of [...this.starting])
+      if (!(allowsReadOnly && offersReadOnly)) connection.end(ErrorCode.CONNECTIONLOSS, message);
+  }
+
   endAll(message: string): void {
     for (const connection of this.all()) connection.end(ErrorCode.CONNECTIONLOSS, message);
   }
@@ -165,7 +177,7 @@ export class SessionManager {
   }
 
   private all(): SessionConnection[] {
-    return [...this.hosted.values(), ...this.readOnly, ...this.starting];
+    return [...this.hosted.values(), ...this.readOnly, ...this.starting.keys()];
   }
 }
 

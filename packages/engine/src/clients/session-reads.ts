@@ -61,7 +61,8 @@ export class SessionReads implements WaitingReader {
       this.fail(request.id, refusal, this.host.admission.reason(refusal));
       return;
     }
-    if (field === OperationField.sync || request.consistency === 2) {
+    // A local read at a stale replica waits like a linearizable one, which bounds its staleness (P13).
+    if (field === OperationField.sync || request.consistency === 2 || (!this.host.isFreshInTurn() && this.connection.isLive)) {
       const ticket = this.enqueue(QueuedKind.linearizable, frame, request);
       // Request the read index now, so that this wait overlaps with the wait for earlier writes.
       if (ticket !== null) this.readyWhenLinearizable(ticket);

@@ -4,7 +4,8 @@ import { TestClient, TestCluster, create } from '../testing/test-cluster';
 const TIMEOUT_MS = 4_000;
 
 test('S34 an expired session is not confirmed even if its replica has not applied the expiry (etcd 20615)', () => {
-  const cluster = new TestCluster(3);
+  // The replica would otherwise disconnect its clients first.
+  const cluster = new TestCluster(3, { lagMsMax: 60_000 });
   cluster.start();
   cluster.untilReady();
   const leader = cluster.leader?.id ?? 0;

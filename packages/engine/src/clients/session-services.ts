@@ -44,6 +44,8 @@ export interface SessionServices {
   readonly events: { readonly isPending: boolean; readonly deliveredZxid: number };
   tree(): TreeApi;
   nowMs(): number;
+  /** Returns true if the state is recent enough for local reads. */
+  isFreshInTurn(): boolean;
   /** Returns the session timeout granted for a requested timeout. */
   negotiateTimeoutMs(requestedMs: number): number;
   /** Generates a session secret. */

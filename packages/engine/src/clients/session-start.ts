@@ -65,6 +65,7 @@ export class SessionStart {
   ) {}
 
   open(timeoutMs: number, identities: readonly string[]): void {
+    if (this.connection.isEnded) return;
     this.secret = this.host.newSecret();
     this.requestedTimeoutMs = timeoutMs;
     const payload = encodeSessionOpened({
@@ -111,8 +112,9 @@ export class SessionStart {
       return reason !== null && this.host.tree().sessionSecretMatches(sessionId, secretHash) ? reason : null;
     };
     const isAllowed = refusal() === null;
-    // The request shows that the client is alive, however long its entry has to wait. Reports do not pass through the log.
+    // The request shows that the client is alive, even if it has to wait or was rejected. Reports do not pass through the log.
     if (isAllowed && this.host.tree().sessionSecretMatches(sessionId, secretHash)) this.host.reports.recordActivity(sessionId);
+    if (this.connection.isEnded) return;
     if (isAllowed && lastZxidSeen <= this.host.tree().appliedZxid) {
       this.submitAttach(identities);
       return;

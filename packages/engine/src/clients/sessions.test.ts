@@ -214,7 +214,7 @@ describe('session lifecycle', () => {
     expect(client.do(create('/held', '', 'ephemeral')).code).toBe(0);
     pinging(testCluster, 3000, [client]);
     testCluster.replica(host).pause();
-    testCluster.clock.run(5500);
+    testCluster.clock.run(4500);
     testCluster.replica(host).resume();
     pinging(testCluster, 6000, [client]);
     expect(client.ended).toBeNull();
@@ -370,10 +370,10 @@ describe('read-only mode', () => {
     client.ping();
     testCluster.clock.run(5);
     expect(client.confirmedMsAgo).toBe(client.timeoutMs);
-    // A client that does not accept read-only mode waits for a leader.
+    // A client that does not accept read-only mode is sent to another replica.
     const strict = new TestClient(testCluster).open(host);
     testCluster.clock.run(1000);
-    expect([strict.sessionId, strict.ended]).toEqual([0, null]);
+    expect([strict.sessionId, strict.ended?.code]).toEqual([0, ErrorCode.CONNECTIONLOSS]);
     // A new client is also served, without a session.
     const fresh = new TestClient(testCluster).open(host, 5000, true);
     testCluster.clock.until(() => fresh.readOnly, 2000);

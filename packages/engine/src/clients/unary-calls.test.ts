@@ -81,7 +81,7 @@ function setUp(sessions: { sessionSecretMatches?: () => boolean; session?: () =>
     negotiateTimeoutMs: (requestedMs) => requestedMs,
     newSecret: () => new Uint8Array(16),
     isFresh: () => isFresh,
-    isCutOff: () => false,
+    isQuorumDown: () => false,
     hashSecret: (secret) => secret,
     shares: new TrafficSampler(() => clock.nowMs),
     countReads: () => undefined,

@@ -42,8 +42,8 @@ export interface UnaryServices {
   newSecret(): Uint8Array;
   /** Returns true if reads without a minimum zxid may be served from local state. */
   isFresh(): boolean;
-  /** Returns true if the replica was caught up earlier but has no leader now. */
-  isCutOff(): boolean;
+  /** Returns true if the replica was caught up earlier, and knows that no quorum is running. */
+  isQuorumDown(): boolean;
   hashSecret(secret: Uint8Array): Uint8Array;
   readonly logins: Authenticator;
   readonly shares: TrafficSampler;
@@ -317,13 +317,13 @@ export class UnaryCalls {
    * Runs `callback` once the state is fresh enough. Calls `fail` on timeout or if the cluster has not reached `minZxid`.
    *
    * A read that has a session but no `minZxid` waits until this replica has caught up with the leader, because the session may have seen
-   * newer state on another replica (P4). A replica without a leader serves all other non-linearizable reads from local state.
+   * newer state on another replica (P4). If no quorum is running, all other non-linearizable reads are served from local state.
    */
   whenFresh(consistency: ReadConsistency, fail: Fail, callback: () => void): void {
     const { linearizable, minZxid, allowReadOnly = false } = consistency;
     if (!linearizable && minZxid <= this.host.tree().appliedZxid) {
       const mayBeBehind = consistency.sessionId === 0 || minZxid > 0;
-      const isNow = this.host.isFresh() ? mayBeBehind : allowReadOnly || (mayBeBehind && this.host.isCutOff());
+      const isNow = this.host.isFresh() ? mayBeBehind : allowReadOnly || (mayBeBehind && this.host.isQuorumDown());
       if (isNow) callback();
       else this.whenCaughtUp({ allowReadOnly, mayBeBehind }, fail, callback);
       return;
@@ -387,10 +387,10 @@ export class UnaryCalls {
   sweep(nowMs: number): void {
     this.idempotent.poll(nowMs);
     this.delayed.sweep(nowMs);
-    const isCutOff = this.catchingUp.size > 0 && this.host.isCutOff();
+    const isQuorumDown = this.catchingUp.size > 0 && this.host.isQuorumDown();
     for (const [id, read] of this.catchingUp) {
-      const isAllowed = read.allowReadOnly || (isCutOff && read.mayBeBehind);
-      if (read.deadlineMs > nowMs && !isCutOff) break;
+      const isAllowed = read.allowReadOnly || (isQuorumDown && read.mayBeBehind);
+      if (read.deadlineMs > nowMs && !isQuorumDown) break;
       if (read.deadlineMs > nowMs && !isAllowed) continue;
       this.catchingUp.delete(id);
       if (isAllowed) read.callback();
@@ -400,12 +400,12 @@ export class UnaryCalls {
   }
 
   /** Fails all pending calls when the replica stops serving. */
-  failAll(): void {
+  failAll(reason = 'this replica has stopped serving: call another replica'): void {
     this.delayed.failAll();
     for (const [id, read] of [...this.catchingUp]) {
-      if (this.catchingUp.delete(id)) read.failed(ErrorCode.CONNECTIONLOSS, 'the replica is shutting down');
+      if (this.catchingUp.delete(id)) read.failed(ErrorCode.CONNECTIONLOSS, reason);
     }
-    this.pending.failAll();
+    this.pending.failAll(reason);
   }
 }
 

@@ -19,18 +19,3 @@ test('P10 a leader whose heartbeats arrive but whose appends do not is replaced 
   expect(cluster.clock.nowMs - startMs).toBeLessThan(2_300);
   expect(cluster.leader?.id).not.toBe(leader);
 });
-
-test('if every link is slow, the leaders wait longer until a write is committed', () => {
-  const { cluster, client } = started();
-  const send = cluster.send.bind(cluster);
-  cluster.send = (from, to, channel, bytes) => {
-    if (channel === 'append') cluster.clock.after(6_000, () => send(from, to, channel, bytes));
-    else send(from, to, channel, bytes);
-  };
-  const id = client.add(create('/after'));
-  client.flush();
-  cluster.clock.until(() => client.answers.some((answer) => answer.id === id), 120_000);
-  expect(client.answerTo(id).code).toBe(0);
-  expect(cluster.leader?.engine?.status().term).toBeGreaterThan(1);
-  cluster.assertHealthy();
-});

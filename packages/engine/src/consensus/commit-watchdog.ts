@@ -1,45 +1,45 @@
-import type { Raft } from '@grove/raft';
+import type { Raft, ReplicaId } from '@grove/raft';
+import type { ProgressExchange } from './progress-exchange';
 
-/** A leader must commit its log within this time, or within this many election timeouts if that is longer. */
+/** A leader must make progress within this time, or within this many election timeouts if that is longer. */
 const WAIT_MS_MIN = 1_000;
 const WAIT_ELECTION_TIMEOUTS = 4;
-/** The wait is extended by the time that a link of 1 MiB/s needs for the log. */
-const SLOW_LINK_BYTES_PER_MS = 1024;
-/** Each alarm doubles the wait and quadruples its extension, because every link may be slow. Both are reset after this long without one. */
-const BACKOFF_KEPT_MS = 600_000;
+/** The delivered bytes that count as progress. Less than the smaller amount may be only retransmitted probes. */
+const PROGRESS_BYTES = { patient: 8 * 1024, impatient: 1024 * 1024 };
 
 /**
- * Detects a leader that cannot replicate its log, for example over a slow link. Its heartbeats use another connection and still prevent an
- * election, so it would block a healthy majority indefinitely.
+ * Detects a leader that cannot replicate its log, for example over a broken link. Its heartbeats use another connection and still prevent
+ * an election, so it would block a healthy majority indefinitely. Progress is a commit, or a part of the log arriving at a quorum.
  */
 export class CommitWatchdog {
-  /** The index that must be committed next, and its deadline. */
-  private target: { readonly term: number; readonly index: number; readonly dueMs: number } | null = null;
-  private backoff = { factor: 1, untilMs: 0 };
+  /** The state at the last progress. */
+  private last = { atMs: 0, term: 0, commitIndex: 0, deliveredBytes: new Map<ReplicaId, number>() };
   private readonly waitMs: number;
 
   constructor(
-    private readonly raft: Pick<Raft, 'role' | 'term' | 'commitIndex' | 'lastIndex' | 'config'>,
+    private readonly raft: Pick<Raft, 'role' | 'term' | 'commitIndex' | 'lastIndex' | 'config' | 'isQuorumWith'>,
+    private readonly progress: Pick<ProgressExchange, 'bytesDeliveredTo'>,
     private readonly replica: number,
     electionTimeoutMs: number,
   ) {
     this.waitMs = Math.max(WAIT_MS_MIN, WAIT_ELECTION_TIMEOUTS * electionTimeoutMs);
   }
 
-  /** Returns true if another voter should take over. Called periodically. `logBytes` is the size of the unapplied log. */
-  isOverdue(nowMs: number, logBytes: number): boolean {
-    const { raft, target } = this;
+  /**
+   * Returns true if another voter should take over. Called periodically. If `isPatient` is false, a slow link is no progress either,
+   * because another leader may have a faster one.
+   */
+  isOverdue(nowMs: number, isPatient: boolean): boolean {
+    const { raft, last, progress } = this;
     if (raft.role !== 'leader') return false;
-    const factor = nowMs < this.backoff.untilMs ? this.backoff.factor : 1;
-    const waitMs = factor * (this.waitMs + (factor * logBytes) / SLOW_LINK_BYTES_PER_MS);
-    if (target?.term !== raft.term || target.index <= raft.commitIndex) {
-      this.target = { term: raft.term, index: raft.lastIndex, dueMs: nowMs + waitMs };
-      return false;
-    }
-    if (nowMs < target.dueMs) return false;
-    this.target = null;
-    this.backoff = { factor: 2 * factor, untilMs: nowMs + 2 * waitMs + BACKOFF_KEPT_MS };
+    const others = raft.config.members.filter(({ id, voter }) => voter && id !== this.replica).map(({ id }) => id);
+    const bytesMin = isPatient ? PROGRESS_BYTES.patient : PROGRESS_BYTES.impatient;
+    const receiving = others.filter((id) => progress.bytesDeliveredTo(id) - (last.deliveredBytes.get(id) ?? 0) >= bytesMin);
+    const { term, commitIndex } = raft;
+    const isStuck = term === last.term && commitIndex === last.commitIndex && commitIndex < raft.lastIndex && !raft.isQuorumWith(receiving);
+    if (isStuck && nowMs - last.atMs < this.waitMs) return false;
+    this.last = { atMs: nowMs, term, commitIndex, deliveredBytes: new Map(others.map((id) => [id, progress.bytesDeliveredTo(id)])) };
     // With two voters, every quorum needs this replica's link.
-    return raft.config.members.filter(({ id, voter }) => voter && id !== this.replica).length >= 2;
+    return isStuck && others.length >= 2;
   }
 }

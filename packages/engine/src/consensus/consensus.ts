@@ -2,12 +2,13 @@ import { Raft } from '@grove/raft';
 import type { Block, ClusterConfig, Effect, Input, Message, RaftOptions, RaftStart, ReplicaId, Role, SnapshotMeta } from '@grove/raft';
 import { blockCodec } from '@grove/storage';
 import type { LogStore, Provenance } from '@grove/storage';
-import type { DigestSamples } from '@grove/wire';
+import type { DigestSamples, PeerProgress } from '@grove/wire';
 import type { Clock, Host, PeerTransport, TimerHandle } from '../ports';
 import { BusyHeartbeats } from './busy-heartbeats';
 import { CommitNotices, isCommitNotice } from './commit-notices';
 import { encodeRaftMessage } from './peer-codec';
 import type { DigestReport } from './peer-codec';
+import { ProgressExchange } from './progress-exchange';
 import { SpareFollowers } from './spare-followers';
 
 /** Callbacks from consensus to the write path. A block is a batch of log entries that is replicated as a unit. */
@@ -28,6 +29,7 @@ export interface LogEvents {
 
 /** Consensus callbacks outside the write path. */
 export interface ConsensusEvents {
+  readonly appliedIndex: number;
   onRoleChanged(role: Role, term: number, leader: ReplicaId | null, ready: boolean): void;
   onReadReady(token: number, index: number | null): void;
   onConfigChanged(config: ClusterConfig, index: number, committed: boolean): void;
@@ -67,6 +69,7 @@ export class Consensus {
   /** Caches the last encoded append, because all followers usually receive the same message. */
   private newestAppend: { readonly message: Append; readonly bytes: Uint8Array } | null = null;
   readonly notices = new CommitNotices();
+  readonly progress: ProgressExchange;
   readonly busy: BusyHeartbeats;
   private readonly spares: SpareFollowers;
   /** Timer for the next delayed commit notice, or null if none is pending. */
@@ -85,6 +88,7 @@ export class Consensus {
     private readonly events: ConsensusEvents,
   ) {
     this.raft = new Raft(options, blockCodec, start, clock.nowMs());
+    this.progress = new ProgressExchange(transport);
     this.busy = new BusyHeartbeats(
       this.raft,
       options.heartbeatIntervalMs,
@@ -183,6 +187,7 @@ export class Consensus {
         // Drop pending commit notices, because they belong to the previous term. Followers learn the commit index from the next leader's
         // heartbeat.
         this.notices.clear();
+        if (effect.role !== 'leader') this.progress.endLeading();
         this.events.onRoleChanged(effect.role, effect.term, effect.leader, effect.ready);
         return;
       case 'readReady':
@@ -274,8 +279,16 @@ export class Consensus {
     if (beats) this.busy.onSent(to, message);
     const wallMs = message.type === 'heartbeatReply' || message.type === 'voteReply' ? Math.floor(this.clock.wallMs()) : 0;
     const provenance = message.type === 'snapshotChunk' ? this.events.provenanceOf(message.meta.index) : undefined;
-    const { channel, bytes } = encodeRaftMessage(message, beats ? this.events.digestReport() : undefined, wallMs, provenance);
+    const progress = beats ? this.progressFor(to, message) : undefined;
+    const { channel, bytes } = encodeRaftMessage(message, beats ? this.events.digestReport() : undefined, wallMs, provenance, progress);
     this.transport.send(to, channel, bytes);
+  }
+
+  private progressFor(to: ReplicaId, { type }: Message): PeerProgress {
+    const { progress } = this;
+    return type === 'heartbeat'
+      ? progress.forHeartbeat(to, this.raft, this.events.appliedIndex, this.clock.nowMs())
+      : progress.forReply(to, this.raft.commitIndex);
   }
 
   private sendNoticeNow(to: ReplicaId): void {

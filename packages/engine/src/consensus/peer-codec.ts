@@ -2,7 +2,7 @@ import type { Block, LogPosition, Message } from '@grove/raft';
 import { CONFIRMED, UNCONFIRMED, blockCodec, decodeConfig, openBlock } from '@grove/storage';
 import type { Provenance } from '@grove/storage';
 import { decodeAppend, decodeControl, decodeSnapshot, encodeAppend, encodeControl, encodeSnapshot } from '@grove/wire';
-import type { AppendMessage, ControlMessage, DigestSamples, SnapshotMessage } from '@grove/wire';
+import type { AppendMessage, ControlMessage, DigestSamples, PeerProgress, SnapshotMessage } from '@grove/wire';
 import type { PeerChannel } from '../ports';
 
 /** The digest (checksum) of the replicated state at a zxid. */
@@ -35,6 +35,7 @@ export function encodeRaftMessage(
   { newest, agreed, samples }: DigestReport = NO_DIGESTS,
   wallMs = 0,
   provenance = UNCONFIRMED,
+  progress?: PeerProgress,
 ): EncodedPeerMessage {
   const digestZxid = newest?.zxid ?? 0;
   const digest = newest?.digest ?? '';
@@ -62,12 +63,22 @@ export function encodeRaftMessage(
           agreedZxid: agreed?.zxid ?? 0,
           agreedDigest: agreed?.digest ?? '',
           samples,
+          progress,
         }),
       };
     case 'heartbeatReply':
       return {
         channel: 'control',
-        bytes: encodeControl({ type: 'heartbeatReply', term: message.term, round: message.round, digestZxid, digest, wallMs, samples }),
+        bytes: encodeControl({
+          type: 'heartbeatReply',
+          term: message.term,
+          round: message.round,
+          digestZxid,
+          digest,
+          wallMs,
+          samples,
+          progress,
+        }),
       };
     case 'append':
       return {
@@ -118,7 +129,13 @@ export function encodeRaftMessage(
 
 /** A decoded control message: either a Raft message or one that the engine handles itself. */
 export type DecodedControl =
-  | { readonly kind: 'raft'; readonly message: Message; readonly digests: DigestReport; readonly wallMs?: number | undefined }
+  | {
+      readonly kind: 'raft';
+      readonly message: Message;
+      readonly digests: DigestReport;
+      readonly wallMs?: number | undefined;
+      readonly progress?: PeerProgress | undefined;
+    }
   | { readonly kind: 'other'; readonly message: ControlMessage };
 
 export function decodeControlMessage(bytes: Uint8Array): DecodedControl | null {
@@ -144,6 +161,7 @@ export function decodeControlMessage(bytes: Uint8Array): DecodedControl | null {
           agreed: checkpointOf(message.agreedZxid, message.agreedDigest),
           samples: message.samples,
         },
+        progress: message.progress,
       };
     case 'heartbeatReply':
       return {
@@ -151,6 +169,7 @@ export function decodeControlMessage(bytes: Uint8Array): DecodedControl | null {
         message: { type: 'heartbeatReply', term: message.term, round: message.round },
         digests: { newest: checkpointOf(message.digestZxid, message.digest), agreed: null, samples: message.samples },
         wallMs: message.wallMs,
+        progress: message.progress,
       };
     default:
       return { kind: 'other', message };

@@ -130,14 +130,15 @@ test('S64 a paused follower or leader does not serve its stale state on resuming
   }
 });
 
-test('a partitioned replica serves local reads, except to a session that may have seen newer state', () => {
+test('a replica whose peers are down serves local reads, except to a session that may have seen newer state', () => {
   const testCluster = cluster();
   const cut = (leaderOf(testCluster) % 3) + 1;
   const client = new TestClient(testCluster).open(cut);
   client.do(create('/a'));
   const session = { sessionId: client.sessionId, sessionSecret: client.secret };
   expect(read(testCluster, cut)).toMatchObject([{ code: 0 }]);
-  for (const other of [1, 2, 3]) if (other !== cut) testCluster.partition(cut, other);
+  const others = testCluster.replicas.filter(({ id }) => id !== cut);
+  for (const other of others) other.kill();
   testCluster.clock.run(1_000);
   const responses = [read(testCluster, cut), read(testCluster, cut, session)];
   expect(read(testCluster, cut, { allowReadOnly: true })).toMatchObject([{ code: 0 }]);
@@ -145,7 +146,7 @@ test('a partitioned replica serves local reads, except to a session that may hav
   expect(responses).toMatchObject([[{ code: 0 }], [{ code: ErrorCode.CONNECTIONLOSS }]]);
   expect(read(testCluster, cut)).toMatchObject([{ code: 0 }]);
   expect(read(testCluster, cut, { ...session, minZxid: client.lastZxid })).toMatchObject([{ code: 0 }]);
-  testCluster.heal();
+  for (const other of others) other.start();
   const again = read(testCluster, cut);
   testCluster.clock.until(() => again.length > 0);
   expect(again).toMatchObject([{ code: 0 }]);

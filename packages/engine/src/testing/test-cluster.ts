@@ -13,6 +13,9 @@ import type { AnswerView, EventDetails, Operation, OperationResult } from '@grov
 import { Engine, defaultEngineOptions } from '../index';
 import type { Caller, EngineObserver, EngineOptions, EnginePorts, PeerChannel, SessionStream, SlowRequest } from '../index';
 
+/** A throttled link delivers a message in parts of this size. */
+const SEGMENT_BYTES = 16 * 1024;
+
 interface Due {
   readonly atMs: number;
   readonly order: number;
@@ -82,6 +85,9 @@ export class TestReplica {
   generation = 0;
   /** Skew added to this replica's wall clock. */
   wallOffsetMs = 0;
+  /** The duration of each disk operation, and the time before which none completes. */
+  syncMs = 0.3;
+  stalledUntilMs = 0;
   /** Free disk space, or null if unknown. */
   freeBytes: number | null = 1e12;
   /** The address on which the replica listens for peers. */
@@ -89,6 +95,8 @@ export class TestReplica {
   /** The peer addresses that the engine has set. */
   peers: ReadonlyMap<number, string> = new Map();
   private paused: { timers: (() => void)[]; messages: (() => void)[] } | null = null;
+  /** The bytes received on each peer's append and snapshot channels. */
+  readonly receivedBytes = new Map<number, number>();
   readonly fatal: string[] = [];
   readonly logLines: string[] = [];
   /** Option overrides for this replica, effective from its next start. */
@@ -122,7 +130,7 @@ export class TestReplica {
     const disk = {
       schedule: (_operation: unknown, run: () => void): void => {
         const { generation } = this;
-        cluster.clock.after(0.3, () => {
+        cluster.clock.after(Math.max(this.syncMs, this.stalledUntilMs - cluster.clock.nowMs), () => {
           if (generation === this.generation) this.whenAwake('messages', run);
         });
       },
@@ -171,6 +179,8 @@ export class TestReplica {
         send: (to, channel, bytes) => {
           cluster.send(this.id, to, channel, bytes, this);
         },
+        receivedBytes: (peer) => this.receivedBytes.get(peer) ?? 0,
+        isDown: (peer) => cluster.replicas[peer - 1]?.engine === null && !cluster.isCut(this.id, peer),
         redial: () => undefined,
         identify: () => undefined,
         leave: () => undefined,
@@ -283,6 +293,7 @@ export class TestCluster {
   private readonly duplicates: TestReplica[] = [];
   private readonly generator: SeededRandom;
   private readonly cut = new Set<string>();
+  private readonly links = new Map<string, { readonly bytesPerMs: number; busyUntilMs: number }>();
   /** Messages held back until they are released. */
   private slow: { readonly channel: PeerChannel; readonly from: number; readonly held: (() => void)[] } | null = null;
 
@@ -333,12 +344,46 @@ export class TestCluster {
     const { generation } = receiver;
     const { generation: senderGeneration } = sender;
     const incarnation = sender.engine?.incarnation ?? '';
-    const arrive = (): void => {
-      if (this.cut.has(`${from}-${to}`) || receiver.generation !== generation || sender.generation !== senderGeneration) return;
-      receiver.whenAwake('messages', () => receiver.engine?.onPeerMessage(from, channel, bytes, incarnation));
+    const isLost = (): boolean =>
+      this.isCut(from, to) ||
+      this.cut.has(`${from}-${to}-${channel}`) ||
+      receiver.generation !== generation ||
+      sender.generation !== senderGeneration;
+    const count = (length: number): void => {
+      if (channel !== 'control' && !isLost()) receiver.receivedBytes.set(from, (receiver.receivedBytes.get(from) ?? 0) + length);
     };
-    if (this.slow?.channel === channel && (this.slow.from === 0 || this.slow.from === from)) this.slow.held.push(arrive);
-    else this.clock.after(0.2, arrive);
+    const arrive = (): void => {
+      if (!isLost()) receiver.whenAwake('messages', () => receiver.engine?.onPeerMessage(from, channel, bytes, incarnation));
+    };
+    const arriveAtOnce = (): void => {
+      count(bytes.length);
+      arrive();
+    };
+    const link = channel === 'control' ? undefined : this.links.get(`${from}-${to}`);
+    if (this.slow?.channel === channel && (this.slow.from === 0 || this.slow.from === from)) this.slow.held.push(arriveAtOnce);
+    else if (link === undefined) this.clock.after(0.2, arriveAtOnce);
+    else {
+      for (let left = bytes.length; left > 0; left -= SEGMENT_BYTES) {
+        const length = Math.min(left, SEGMENT_BYTES);
+        link.busyUntilMs = Math.max(link.busyUntilMs, this.clock.nowMs) + length / link.bytesPerMs;
+        this.clock.after(link.busyUntilMs - this.clock.nowMs, () => count(length));
+      }
+      this.clock.after(link.busyUntilMs - this.clock.nowMs, arrive);
+    }
+  }
+
+  /** Limits the bandwidth of the append and snapshot channels in one direction. */
+  throttle(from: number, to: number, bytesPerMs: number): void {
+    this.links.set(`${from}-${to}`, { bytesPerMs, busyUntilMs: 0 });
+  }
+
+  /** Silently drops the messages of one channel in one direction. */
+  cutChannel(from: number, to: number, channel: PeerChannel): void {
+    this.cut.add(`${from}-${to}-${channel}`);
+  }
+
+  isCut(from: number, to: number): boolean {
+    return this.cut.has(`${from}-${to}`);
   }
 
   /** Holds back messages on this channel until they are released. `from` selects one sender; 0 selects all. */

@@ -104,8 +104,6 @@ export class WatchStreams {
   /** No stream has work before this time, unless the state advances past `idleZxid`. */
   private idleUntilMs = 0;
   private idleZxid = -1;
-  /** When this replica stopped being caught up, or null while it is caught up. */
-  private staleSinceMs: number | null = null;
 
   /** Memory used by the open streams in bytes, not counting their unread responses. */
   bytes = 0;
@@ -329,15 +327,10 @@ export class WatchStreams {
   /** Advances all streams at the end of a tick. The streams share the decoded history records and the encoded events. */
   flush(nowMs: number): void {
     if (this.backlog.bytes > 0) this.backlog.recount(nowMs);
-    if (this.streams.size === 0) {
-      this.staleSinceMs = null;
-      return;
-    }
+    if (this.streams.size === 0) return;
     const tree = this.host.tree();
     const isFresh = this.host.isFresh();
-    this.staleSinceMs = isFresh ? null : (this.staleSinceMs ?? nowMs);
     if (isFresh && nowMs < this.idleUntilMs && tree.appliedZxid === this.idleZxid) return;
-    const isLost = this.staleSinceMs !== null && nowMs - this.staleSinceMs >= FRESH_WAIT_MS;
     const history = tree.history;
     const cache = new Map<number, SharedEvents>();
     const recordAt = (position: number): SharedEvents => {
@@ -359,11 +352,6 @@ export class WatchStreams {
       if (stream.position < 0) {
         if (nowMs - stream.lastSentMs >= FRESH_WAIT_MS) this.onStartTimeout(stream, nowMs);
         idleUntilMs = 0;
-        continue;
-      }
-      if (isLost && stream.call.allowReadOnly !== true) {
-        // End the stream. The client can resume from its cursor on a replica that has a leader (P7).
-        this.fail(stream, ErrorCode.CONNECTIONLOSS, NOT_FRESH);
         continue;
       }
       if (!this.authorize(stream)) continue;
@@ -499,6 +487,12 @@ export class WatchStreams {
   /** Ends the streams that have a position in the history. Streams that are still waiting to start have missed nothing. */
   endStarted(code: number, message: string): void {
     for (const stream of [...this.streams]) if (stream.position >= 0) this.fail(stream, code, message);
+  }
+
+  /** Ends the started streams whose clients do not allow stale results. They can resume from their cursors on another replica (P7). */
+  endUnlessStaleAllowed(code: number, message: string): void {
+    for (const stream of [...this.streams])
+      if (stream.position >= 0 && stream.call.allowReadOnly !== true) this.fail(stream, code, message);
   }
 
   /** Ends all streams, for example on shutdown or after a snapshot is installed. Clients resume from their cursors. */

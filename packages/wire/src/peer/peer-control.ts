@@ -2,6 +2,8 @@ import { ByteReader } from '../encoding/byte-reader';
 import { ByteWriter } from '../encoding/byte-writer';
 import { readDigestSamples, writeDigestSamples } from './digest-samples';
 import type { DigestSamples } from './digest-samples';
+import { readPeerProgress, writePeerProgress } from './peer-progress';
+import type { PeerProgress } from './peer-progress';
 import { readRepeatedInteger, writePackedIntegers } from './log-payload';
 import { BOOTSTRAP_LINEAGE } from './peer-message';
 import type { ControlMessage, Lineage, MessageOf, PeerHello, VolumeAge } from './peer-message';
@@ -137,6 +139,7 @@ export function encodeControl(message: ControlMessage): Uint8Array {
       writer.integerField(6, message.agreedZxid);
       writer.stringField(7, message.agreedDigest);
       writeDigestSamples(writer, 8, message.samples);
+      writePeerProgress(writer, 9, message.progress);
       break;
     case 'heartbeatReply':
       writer.integerField(1, message.term);
@@ -145,6 +148,7 @@ export function encodeControl(message: ControlMessage): Uint8Array {
       writer.stringField(4, message.digest);
       writer.integerField(5, message.wallMs ?? 0);
       writeDigestSamples(writer, 6, message.samples);
+      writePeerProgress(writer, 7, message.progress);
       break;
     case 'readIndex':
       writer.integerField(1, message.term);
@@ -262,6 +266,7 @@ function readHeartbeat(reader: ByteReader): MessageOf<ControlMessage, 'heartbeat
   let agreedZxid = 0;
   let agreedDigest = '';
   let samples: DigestSamples | undefined;
+  let progress: PeerProgress | undefined;
   while (reader.next()) {
     if (reader.key === ((1 << 3) | 0)) term = reader.unsigned();
     else if (reader.key === ((2 << 3) | 0)) commitIndex = reader.unsigned();
@@ -271,9 +276,10 @@ function readHeartbeat(reader: ByteReader): MessageOf<ControlMessage, 'heartbeat
     else if (reader.key === ((6 << 3) | 0)) agreedZxid = reader.unsigned();
     else if (reader.key === ((7 << 3) | 2)) agreedDigest = reader.string();
     else if (reader.key === ((8 << 3) | 2)) samples = readDigestSamples(reader);
+    else if (reader.key === ((9 << 3) | 2)) progress = readPeerProgress(reader);
     else reader.skip();
   }
-  return { type: 'heartbeat', term, commitIndex, round, digestZxid, digest, agreedZxid, agreedDigest, samples };
+  return { type: 'heartbeat', term, commitIndex, round, digestZxid, digest, agreedZxid, agreedDigest, samples, progress };
 }
 
 function readHeartbeatReply(reader: ByteReader): MessageOf<ControlMessage, 'heartbeatReply'> {
@@ -283,6 +289,7 @@ function readHeartbeatReply(reader: ByteReader): MessageOf<ControlMessage, 'hear
   let digest = '';
   let wallMs = 0;
   let samples: DigestSamples | undefined;
+  let progress: PeerProgress | undefined;
   while (reader.next()) {
     if (reader.key === ((1 << 3) | 0)) term = reader.unsigned();
     else if (reader.key === ((2 << 3) | 0)) round = reader.unsigned();
@@ -290,10 +297,11 @@ function readHeartbeatReply(reader: ByteReader): MessageOf<ControlMessage, 'hear
     else if (reader.key === ((4 << 3) | 2)) digest = reader.string();
     else if (reader.key === ((5 << 3) | 0)) wallMs = reader.integer();
     else if (reader.key === ((6 << 3) | 2)) samples = readDigestSamples(reader);
+    else if (reader.key === ((7 << 3) | 2)) progress = readPeerProgress(reader);
     else reader.skip();
   }
-  if (wallMs === 0) return { type: 'heartbeatReply', term, round, digestZxid, digest, samples };
-  return { type: 'heartbeatReply', term, round, digestZxid, digest, wallMs, samples };
+  if (wallMs === 0) return { type: 'heartbeatReply', term, round, digestZxid, digest, samples, progress };
+  return { type: 'heartbeatReply', term, round, digestZxid, digest, wallMs, samples, progress };
 }
 
 /** Reads a message of up to three unsigned integer fields. */

@@ -1,4 +1,5 @@
 import type { DigestSamples } from './digest-samples';
+import type { PeerProgress } from './peer-progress';
 
 /**
  * The types of peer messages. See proto/grove/peer/v1/peer.proto for the meaning and unit of each field. Byte fields of decoded messages
@@ -80,6 +81,7 @@ export type ControlMessage =
       readonly agreedZxid: number;
       readonly agreedDigest: string;
       readonly samples?: DigestSamples | undefined;
+      readonly progress?: PeerProgress | undefined;
     }
   | {
       readonly type: 'heartbeatReply';
@@ -89,6 +91,7 @@ export type ControlMessage =
       readonly digest: string;
       readonly wallMs?: number;
       readonly samples?: DigestSamples | undefined;
+      readonly progress?: PeerProgress | undefined;
     }
   | { readonly type: 'readIndex'; readonly term: number; readonly token: number }
   | { readonly type: 'readIndexReply'; readonly term: number; readonly token: number; readonly index: number }

@@ -423,6 +423,7 @@ function engineOptions(values: SettingValues, bootstrap: BootstrapSettings, memo
     electionTimeoutMsMax: values['election-timeout-max-ms'],
     quickElectionDelayMsMax: values['quick-election-delay-max-ms'],
     persistStallMs: values['persist-stall-ms'],
+    lagMsMax: values['lag-max-ms'],
     preferredLeaders: readPreferredLeaders(values['preferred-leaders']),
     sessionTimeoutMsMin: values['session-timeout-min-ms'],
     sessionTimeoutMsMax: values['session-timeout-max-ms'],

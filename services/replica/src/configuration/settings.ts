@@ -223,7 +223,13 @@ export const settingGroups = {
       engine.persistStallMs,
       50,
       600_000,
-      'Time after which a leader whose disk writes make no progress gives up leadership, in milliseconds. A write of more than 4 MiB gets 32 ms more per MiB. The limit is twice as long while the followers cannot commit without the leader.',
+      'Time after which a leader whose disk writes make no progress asks a follower with a working disk to take over, in milliseconds. A write of more than 4 MiB gets 32 ms more per MiB. The limit is twice as long while the followers cannot commit without the leader.',
+    ),
+    'lag-max-ms': number(
+      engine.lagMsMax,
+      100,
+      86_400_000,
+      "Time for which this replica may stay behind the leader's commits before it becomes unready and disconnects its clients, in milliseconds. Raise it on a remote observer. At least twice --election-timeout-max-ms applies.",
     ),
     'append-window-bytes': number(
       engine.appendWindowBytes,

@@ -15,13 +15,21 @@ export interface ReadinessCheck {
 }
 
 /** Returns all readiness checks. The first failure is reported as the reason for not being ready. */
-export function readinessChecks({ ready, diskWaitingMs, diverged, removed, leader, limitation }: EngineStatus): readonly ReadinessCheck[] {
+export function readinessChecks({
+  ready,
+  diskWaitingMs,
+  diverged,
+  removed,
+  leader,
+  limitation,
+  evictionCause,
+}: EngineStatus): readonly ReadinessCheck[] {
   const unless = (passes: boolean, problem: string): string | null => (passes ? null : problem);
   return [
     { name: 'disk', problem: unless(diskWaitingMs < diskHangsMs, 'the disk is not responding'), limitation },
     { name: 'state', problem: unless(ready || !diverged, "rebuilding: this replica's state differed from that of the majority") },
     { name: 'leader', problem: removed === true ? REMOVED : unless(ready || leader !== 0, 'no leader') },
-    { name: 'log', problem: unless(ready || diverged || removed === true || leader === 0, 'catching up') },
+    { name: 'log', problem: unless(ready || diverged || removed === true || leader === 0, evictionCause ?? 'catching up') },
   ];
 }
 

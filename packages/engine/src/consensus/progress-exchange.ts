@@ -1,0 +1,61 @@
+import type { Raft, ReplicaId } from '@grove/raft';
+import type { PeerProgress } from '@grove/wire';
+import type { PeerTransport } from '../ports';
+import { IndexLag } from './index-lag';
+
+/**
+ * Builds the progress that this replica sends with heartbeats and their replies, and keeps what its peers sent. Heartbeats have their own
+ * connection, so they show a follower how far behind it is even if its disk or its other connections are stuck.
+ */
+export class ProgressExchange {
+  /** The highest commit index that a peer has reported. With three voters, a follower can know of a commit before the leader. */
+  peerCommitIndex = 0;
+  private readonly controlMessages = new Map<ReplicaId, number>();
+  private readonly reported = new Map<ReplicaId, PeerProgress>();
+  /** On the leader, how long its blocks take from the append until they are applied. */
+  private writeDelay = new IndexLag();
+  /** The end of the log at the last heartbeat. */
+  private lastIndex = 0;
+
+  constructor(private readonly transport: Pick<PeerTransport, 'receivedBytes'>) {}
+
+  onControlMessage(from: ReplicaId): void {
+    this.controlMessages.set(from, (this.controlMessages.get(from) ?? 0) + 1);
+  }
+
+  onReported(from: ReplicaId, progress: PeerProgress): void {
+    this.reported.set(from, progress);
+    this.peerCommitIndex = Math.max(this.peerCommitIndex, progress.commitIndex);
+  }
+
+  endLeading(): void {
+    this.writeDelay = new IndexLag();
+  }
+
+  /** Returns how many bytes of the log, or of a snapshot, the peer has received from this replica. */
+  bytesDeliveredTo(peer: ReplicaId): number {
+    return this.reported.get(peer)?.receivedBytes ?? 0;
+  }
+
+  forHeartbeat(
+    to: ReplicaId,
+    { commitIndex, lastIndex }: Pick<Raft, 'commitIndex' | 'lastIndex'>,
+    appliedIndex: number,
+    nowMs: number,
+  ): PeerProgress {
+    // A block that was appended and applied between two heartbeats is never sampled.
+    if (lastIndex !== this.lastIndex && lastIndex === appliedIndex) this.writeDelay = new IndexLag();
+    this.lastIndex = lastIndex;
+    const lagMs = this.writeDelay.observe(lastIndex, appliedIndex, nowMs);
+    return {
+      commitIndex: Math.max(commitIndex, this.peerCommitIndex),
+      delayMs: Math.ceil(Math.max(lagMs, this.writeDelay.lastLagMs)),
+      receivedBytes: this.transport.receivedBytes?.(to) ?? 0,
+      receivedMessages: this.controlMessages.get(to) ?? 0,
+    };
+  }
+
+  forReply(to: ReplicaId, commitIndex: number): PeerProgress {
+    return { commitIndex, delayMs: 0, receivedBytes: this.transport.receivedBytes?.(to) ?? 0, receivedMessages: 0 };
+  }
+}

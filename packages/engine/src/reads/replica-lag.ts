@@ -1,0 +1,92 @@
+import type { PeerProgress } from '@grove/wire';
+import { IndexLag } from '../consensus/index-lag';
+import type { RunningClock } from '../consensus/running-clock';
+import type { EngineOptions } from '../options';
+
+/** A replica is cut off after an election timeout plus this long without a round trip to a leader. That is longer than a failover (P10). */
+const CUT_OFF_MS = 1_000;
+
+/**
+ * Decides whether this replica keeps up with the cluster (P13). It measures only effects, so one rule covers a slow or hung disk, a slow
+ * link, a lost connection and a starved process.
+ */
+export class ReplicaLag {
+  /** True while the state is more than `lagMsMax` behind the commit index. Local reads then wait. */
+  isStale = false;
+  /** True while this replica is stale although the leader is not, so that its clients would be better served elsewhere. */
+  isBehind = false;
+  /** True while messages do not get to a leader and back. */
+  isCutOff = false;
+  readonly cutOffMs: number;
+
+  private readonly lag = new IndexLag();
+  private readonly lagMsMax: number;
+  /** From the current leader's last heartbeat. Null without a leader, or if it runs a version that sends no progress. */
+  private leaderProgress: PeerProgress | null = null;
+  /** The end of this replica's log as far as the leader knows, or Infinity if that includes everything committed. */
+  private acknowledgedIndex = Infinity;
+  private roundTripMs: number;
+  /** When this replica first forwarded something after the leader last received any of its bytes. */
+  private unreceivedSinceMs: number | null = null;
+  private areForwardsLost = false;
+  private term = 0;
+
+  constructor(
+    options: Pick<EngineOptions, 'lagMsMax' | 'electionTimeoutMsMax'>,
+    private readonly clock: RunningClock,
+  ) {
+    this.lagMsMax = Math.max(options.lagMsMax, 2 * options.electionTimeoutMsMax);
+    this.cutOffMs = options.electionTimeoutMsMax + CUT_OFF_MS;
+    this.roundTripMs = clock.nowMs();
+  }
+
+  onRoleChanged(term: number, hasLeaderChanged: boolean): void {
+    // A term begins only with the consent of a quorum, so this replica is taking part in an election.
+    if (term > this.term) this.roundTripMs = this.clock.nowMs();
+    this.term = term;
+    if (!hasLeaderChanged) return;
+    this.leaderProgress = null;
+    this.acknowledgedIndex = Infinity;
+    this.onForwardsSettled();
+  }
+
+  /** Handles a heartbeat of the current leader. `cappedCommit` is its commit index, capped at what this replica has acknowledged. */
+  onHeartbeat(cappedCommit: number, progress: PeerProgress | undefined): void {
+    const nowMs = this.clock.nowMs();
+    const previous = this.leaderProgress;
+    if (progress === undefined) {
+      // A busy leader repeats heartbeats without progress, and an older version never sends any.
+      if (previous === null) this.roundTripMs = nowMs;
+      return;
+    }
+    this.leaderProgress = progress;
+    this.acknowledgedIndex = cappedCommit < progress.commitIndex ? cappedCommit : Infinity;
+    if (previous !== null && progress.receivedMessages !== previous.receivedMessages) this.roundTripMs = nowMs;
+    if (progress.receivedBytes !== previous?.receivedBytes || progress.receivedBytes === 0) this.onForwardsSettled();
+    else this.areForwardsLost = nowMs - (this.unreceivedSinceMs ?? nowMs) > this.lagMsMax + progress.delayMs;
+  }
+
+  /** Called when writes are sent to a remote leader. */
+  onForwarded(): void {
+    this.unreceivedSinceMs ??= this.clock.nowMs();
+  }
+
+  /** Called if the leader has received more bytes from this replica, or no forwarded write is pending. */
+  onForwardsSettled(): void {
+    this.unreceivedSinceMs = null;
+    this.areForwardsLost = false;
+  }
+
+  /** Updates the three flags. `commitIndex` is the highest that any replica has reported. Called periodically and after each heartbeat. */
+  evaluate(isLeader: boolean, commitIndex: number, appliedIndex: number): void {
+    const nowMs = this.clock.nowMs();
+    if (isLeader) this.roundTripMs = nowMs;
+    // Acknowledgements share a connection with forwarded writes, so a late acknowledgement means that those writes are late too.
+    const lagMs = this.lag.observe(commitIndex, Math.min(appliedIndex, this.acknowledgedIndex), nowMs);
+    this.isStale = lagMs > this.lagMsMax;
+    // If the whole cluster is slow, so are the leader's own writes. A replica that was behind must first halve its lag.
+    const toleratedMs = (this.isBehind ? this.lagMsMax / 2 : this.lagMsMax) + (this.leaderProgress?.delayMs ?? 0);
+    this.isBehind = !isLeader && lagMs > toleratedMs;
+    this.isCutOff = this.areForwardsLost || nowMs - this.roundTripMs > this.cutOffMs;
+  }
+}

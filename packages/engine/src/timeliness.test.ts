@@ -1,0 +1,222 @@
+import { ErrorCode, answerToUnaryResponse, encodeOperation } from '@grove/wire';
+import { cluster } from './testing/member-commands';
+import { TestClient, create } from './testing/test-cluster';
+import type { TestCluster, TestReplica } from './testing/test-cluster';
+
+const MEGABIT_BYTES_PER_MS = 125;
+const EXISTS = { type: 'exists', path: '/lock', watch: false } as const;
+
+type Cluster = ReturnType<typeof cluster>;
+
+function holderAt(testCluster: TestCluster, replica: TestReplica): TestClient {
+  const client = new TestClient(testCluster).open(replica.id, 10_000);
+  expect(client.do(create('/lock', '', 'ephemeral')).code).toBe(0);
+  return client;
+}
+
+function writerAt(testCluster: TestCluster, replica: TestReplica): TestClient {
+  const client = new TestClient(testCluster).open(replica.id, 10_000);
+  expect(client.do(create('/data')).code).toBe(0);
+  return client;
+}
+
+function write(client: TestClient, bytes = 1): number {
+  const id = client.add({ type: 'setData', path: '/data', data: new Uint8Array(bytes), version: null });
+  client.flush();
+  return id;
+}
+
+/** Runs for `durationMs`, and calls `step` every 100 ms. */
+function runWith(testCluster: TestCluster, durationMs: number, step: () => void): void {
+  for (let elapsedMs = 0; elapsedMs < durationMs; elapsedMs += 100) {
+    step();
+    testCluster.clock.run(100);
+  }
+}
+
+/** Returns the code of a sessionless read, or null if it is still waiting after `waitMs`. */
+function unaryRead(testCluster: TestCluster, replica: TestReplica, allowReadOnly = false, waitMs = 5): number | null {
+  let code: number | null = null;
+  const call = { sessionId: 0, sessionSecret: new Uint8Array(0), linearizable: false, minZxid: 0, allowReadOnly };
+  replica.engine?.call(
+    { ...call, operation: encodeOperation(EXISTS) },
+    (answer) => (code = answerToUnaryResponse('exists', answer)?.code ?? null),
+  );
+  testCluster.clock.run(waitMs);
+  return code;
+}
+
+const terms = ({ replicas }: TestCluster) => replicas.map(({ engine }) => engine?.status().term);
+
+describe.each<[string, (at: Cluster) => void]>([
+  ['its disk hangs', ({ follower }) => (follower.syncMs = 3_600_000)],
+  ['each sync takes 3 s', ({ follower }) => (follower.syncMs = 3_000)],
+  ['the link from the leader is slow', (at) => at.testCluster.throttle(at.leader.id, at.follower.id, MEGABIT_BYTES_PER_MS / 4)],
+  ['the appends are lost', (at) => at.testCluster.cutChannel(at.leader.id, at.follower.id, 'append')],
+  ['its acknowledgements are lost', (at) => at.testCluster.cutChannel(at.follower.id, at.leader.id, 'append')],
+  ['the heartbeats are lost', (at) => at.testCluster.cutChannel(at.leader.id, at.follower.id, 'control')],
+  ['its session reports are lost', (at) => at.testCluster.cutChannel(at.follower.id, at.leader.id, 'control')],
+  ['it is partitioned from the leader', (at) => at.testCluster.partition(at.follower.id, at.leader.id)],
+])('a follower that falls behind because %s', (_, impair) => {
+  test('P13 P14 sends its clients away within 2 s, and serves only stale reads that are allowed', () => {
+    const at = cluster();
+    const { testCluster, leader, follower, other } = at;
+    const holder = holderAt(testCluster, follower);
+    const writer = writerAt(testCluster, other);
+    impair(at);
+    runWith(testCluster, 2_000, () => write(writer, 20_000));
+    expect(holder.ended?.code).toBe(ErrorCode.CONNECTIONLOSS);
+    expect(holder.attach(leader.id).do(EXISTS).code).toBe(0);
+    runWith(testCluster, 5_000, () => {
+      write(writer, 20_000);
+      expect(testCluster.replicas.filter(({ engine }) => engine?.isReady !== true)).toEqual([follower]);
+    });
+    expect(new TestClient(testCluster).open(follower.id).ended?.code).toBe(ErrorCode.CONNECTIONLOSS);
+    expect([unaryRead(testCluster, follower), unaryRead(testCluster, follower, true)]).toEqual([ErrorCode.CONNECTIONLOSS, 0]);
+    expect(writer.ended).toBeNull();
+  });
+});
+
+test('P13 a follower of an idle cluster sends a client away if its write is lost, and recovers with the connection', () => {
+  const { testCluster, leader, follower } = cluster();
+  const writer = writerAt(testCluster, follower);
+  testCluster.clock.run(2_000);
+  testCluster.cutChannel(follower.id, leader.id, 'append');
+  write(writer);
+  testCluster.clock.run(2_000);
+  expect(writer.ended?.code).toBe(ErrorCode.CONNECTIONLOSS);
+  testCluster.heal();
+  testCluster.clock.run(1_000);
+  expect(follower.engine?.isReady).toBe(true);
+});
+
+test('P13 a leader whose disk hangs is replaced, and then sends its clients away', () => {
+  const { testCluster, leader, other } = cluster();
+  const writer = writerAt(testCluster, leader);
+  leader.syncMs = 3_600_000;
+  write(writer);
+  testCluster.clock.run(1_500);
+  expect(writer.ended?.code).toBe(ErrorCode.CONNECTIONLOSS);
+  expect(writer.attach(other.id).do(create('/next')).code).toBe(0);
+});
+
+test('P13 a session does not read from a replica that was paused until it has caught up', () => {
+  const { testCluster, follower, other } = cluster();
+  const reader = holderAt(testCluster, follower);
+  follower.pause();
+  const { zxid } = writerAt(testCluster, other).do(create('/new'));
+  testCluster.clock.run(2_000);
+  const id = reader.add({ type: 'exists', path: '/new', watch: false });
+  reader.flush();
+  follower.resume();
+  expect(reader.answerTo(id)).toMatchObject({ code: 0, zxid });
+});
+
+test('an observer with a raised --lag-max-ms keeps its clients', () => {
+  const { testCluster, follower, other } = cluster();
+  follower.kill();
+  follower.overrides = { lagMsMax: 10_000 };
+  follower.start();
+  testCluster.untilReady();
+  const holder = holderAt(testCluster, follower);
+  const writer = writerAt(testCluster, other);
+  follower.syncMs = 2_000;
+  runWith(testCluster, 8_000, () => {
+    write(writer);
+    holder.ping();
+  });
+  expect([holder.ended, follower.engine?.isReady]).toEqual([null, true]);
+});
+
+test('a replica serves sessionless reads if it knows that no quorum is running', () => {
+  const { testCluster, leader, follower, other } = cluster();
+  holderAt(testCluster, follower);
+  leader.kill();
+  other.kill();
+  testCluster.clock.run(3_000);
+  expect(unaryRead(testCluster, follower)).toBe(0);
+});
+
+describe.each<[string, (testCluster: TestCluster) => void]>([
+  [
+    'all disks stall for 6 s',
+    (testCluster) => testCluster.replicas.forEach((replica) => (replica.stalledUntilMs = testCluster.clock.nowMs + 6_000)),
+  ],
+  ['every sync takes over 2 s', ({ replicas }) => replicas.forEach((replica) => (replica.syncMs = 2_000 + 50 * replica.id))],
+])('if %s', (_, impair) => {
+  test.each(['leader', 'follower'] as const)(
+    'P14 there is no election, and all sessions stay confirmed during writes at the %s',
+    (role) => {
+      const at = cluster();
+      const { testCluster } = at;
+      const idle = testCluster.replicas.map(({ id }) => new TestClient(testCluster).open(id, 10_000));
+      const writer = writerAt(testCluster, at[role]);
+      const termsBefore = terms(testCluster);
+      impair(testCluster);
+      runWith(testCluster, 12_000, () => {
+        write(writer);
+        for (const client of idle) client.ping();
+      });
+      expect([writer, ...idle].map(({ ended }) => ended)).toEqual([null, null, null, null]);
+      expect(terms(testCluster)).toEqual(termsBefore);
+      expect(writer.answers.length).toBeGreaterThan(10);
+    },
+  );
+});
+
+test('P14 confirmations do not wait for the disks', () => {
+  const { testCluster, follower } = cluster();
+  const writer = writerAt(testCluster, follower);
+  for (const replica of testCluster.replicas) if (replica !== testCluster.leader) replica.syncMs = 6_000;
+  write(writer);
+  runWith(testCluster, 5_000, () => writer.ping());
+  expect(writer.confirmedMsAgo).toBeLessThan(500);
+});
+
+test('P14 sessions survive a freeze of all replicas that is longer than their timeout', () => {
+  const { testCluster, follower } = cluster();
+  const holder = holderAt(testCluster, follower);
+  testCluster.clock.run(1_000);
+  for (const replica of testCluster.replicas) replica.pause();
+  testCluster.clock.run(15_000);
+  holder.disconnect();
+  for (const replica of testCluster.replicas) replica.resume();
+  testCluster.clock.run(2_000);
+  expect(holder.attach(follower.id).do(EXISTS).code).toBe(0);
+});
+
+test('a session expires about a timeout after its client has died together with its follower', () => {
+  const { testCluster, leader, follower } = cluster();
+  holderAt(testCluster, follower);
+  follower.kill();
+  testCluster.clock.run(9_900);
+  expect(leader.engine?.status().sessions).toBe(1);
+  testCluster.clock.run(1_400);
+  expect(leader.engine?.status().sessions).toBe(0);
+});
+
+function throttleAll(testCluster: TestCluster, senders = testCluster.replicas): void {
+  for (const from of senders) for (const to of testCluster.replicas) testCluster.throttle(from.id, to.id, MEGABIT_BYTES_PER_MS);
+}
+
+test('a leader whose slow link holds up other writes is replaced', () => {
+  const { testCluster, leader, follower } = cluster();
+  const writer = writerAt(testCluster, follower);
+  throttleAll(testCluster, [leader]);
+  write(writer, 1_000_000);
+  testCluster.clock.run(100);
+  const id = write(writer);
+  testCluster.clock.run(2_500);
+  expect(writer.answers.at(-1)).toMatchObject({ id, code: 0 });
+});
+
+test('if all links are slow, writes behind a large one cost at most one election', () => {
+  const { testCluster, leader } = cluster();
+  const writer = writerAt(testCluster, leader);
+  const [termBefore = 0] = terms(testCluster);
+  throttleAll(testCluster);
+  write(writer, 1_000_000);
+  runWith(testCluster, 30_000, () => (writer.ended === null ? write(writer) : undefined));
+  expect(Math.max(...terms(testCluster).map(Number))).toBeLessThanOrEqual(termBefore + 1);
+  expect(new TestClient(testCluster).open(leader.id).do(create('/after')).code).toBe(0);
+});

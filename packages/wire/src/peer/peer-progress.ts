@@ -1,0 +1,34 @@
+import type { ByteReader } from '../encoding/byte-reader';
+import type { ByteWriter } from '../encoding/byte-writer';
+
+/** The `Progress` message of peer.proto, which heartbeats and their replies carry. */
+export interface PeerProgress {
+  readonly commitIndex: number;
+  readonly delayMs: number;
+  readonly receivedBytes: number;
+  readonly receivedMessages: number;
+}
+
+export function writePeerProgress(writer: ByteWriter, field: number, progress: PeerProgress | undefined): void {
+  if (progress === undefined) return;
+  const begin = writer.beginMessage(field);
+  writer.integerField(1, progress.commitIndex);
+  writer.integerField(2, progress.delayMs);
+  writer.integerField(3, progress.receivedBytes);
+  writer.integerField(4, progress.receivedMessages);
+  writer.endMessage(begin);
+}
+
+export function readPeerProgress(reader: ByteReader): PeerProgress {
+  const progress = { commitIndex: 0, delayMs: 0, receivedBytes: 0, receivedMessages: 0 };
+  const outerEnd = reader.enter();
+  while (reader.next()) {
+    if (reader.key === ((1 << 3) | 0)) progress.commitIndex = reader.unsigned();
+    else if (reader.key === ((2 << 3) | 0)) progress.delayMs = reader.unsigned();
+    else if (reader.key === ((3 << 3) | 0)) progress.receivedBytes = reader.unsigned();
+    else if (reader.key === ((4 << 3) | 0)) progress.receivedMessages = reader.unsigned();
+    else reader.skip();
+  }
+  reader.leave(outerEnd);
+  return progress;
+}
