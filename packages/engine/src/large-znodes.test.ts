@@ -98,6 +98,7 @@ describe('10 MiB znodes on slow links', () => {
     cluster.replica(far).start();
     cluster.untilConverged();
     expect(cluster.copies.get(`${leader}-${far} snapshot`)).toBe(2);
+    cluster.untilReady();
     const reader = session(cluster, far);
     const { result } = reader.do({ type: 'getData', path: '/b', watch: false });
     expect(result?.type === 'getData' && result.data.length).toBe(DATA_BYTES);

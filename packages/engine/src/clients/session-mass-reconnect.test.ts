@@ -1,3 +1,4 @@
+import type { EngineOptions } from '../options';
 import { TestClient, TestCluster } from '../testing/test-cluster';
 
 const TIMEOUT_MS = 4_000;
@@ -6,13 +7,15 @@ let cluster: TestCluster;
 let leader: number;
 let follower: number;
 
-beforeEach(() => {
-  cluster = new TestCluster(3);
+beforeEach(() => start());
+
+function start(options: Partial<EngineOptions> = {}): void {
+  cluster = new TestCluster(3, options);
   cluster.start();
   cluster.untilReady();
   leader = cluster.leader?.id ?? 0;
   follower = leader === 1 ? 2 : 1;
-});
+}
 
 afterEach(() => cluster.assertHealthy());
 
@@ -84,7 +87,7 @@ test('attach requests that cannot be logged renew their sessions, unless the sec
     cluster.clock.run(2_500);
   }
   cluster.release();
-  cluster.clock.run(100);
+  cluster.untilReady();
   reconnect(clients);
   cluster.clock.run(100);
   expect(clients.map(({ ended }) => ended === null)).toEqual(clients.map((_, at) => at < 7));
@@ -137,6 +140,8 @@ test.each([
 });
 
 test('during a backlog of attaches, a connected client gets empty frames for a third of its timeout', () => {
+  // Holding the attaches back stands for a slow cluster, which evicts nobody.
+  start({ lagMsMax: 60_000 });
   const clients = fleet(1_100);
   const connected = new TestClient(cluster).open(follower, 12_000);
   cluster.clock.run(100);

@@ -13,7 +13,7 @@ const PROGRESS_BYTES = { patient: 8 * 1024, impatient: 1024 * 1024 };
  */
 export class CommitWatchdog {
   /** The state at the last progress. */
-  private last = { atMs: 0, term: 0, commitIndex: 0, deliveredBytes: new Map<ReplicaId, number>() };
+  private last = { atMs: 0, term: 0, commitIndex: 0, lastIndex: 0, deliveredBytes: new Map<ReplicaId, number>() };
   private readonly waitMs: number;
 
   constructor(
@@ -35,10 +35,16 @@ export class CommitWatchdog {
     const others = raft.config.members.filter(({ id, voter }) => voter && id !== this.replica).map(({ id }) => id);
     const bytesMin = isPatient ? PROGRESS_BYTES.patient : PROGRESS_BYTES.impatient;
     const receiving = others.filter((id) => progress.bytesDeliveredTo(id) - (last.deliveredBytes.get(id) ?? 0) >= bytesMin);
-    const { term, commitIndex } = raft;
-    const isStuck = term === last.term && commitIndex === last.commitIndex && commitIndex < raft.lastIndex && !raft.isQuorumWith(receiving);
+    const { term, commitIndex, lastIndex } = raft;
+    const isStuck = term === last.term && commitIndex === last.commitIndex && commitIndex < last.lastIndex && !raft.isQuorumWith(receiving);
     if (isStuck && nowMs - last.atMs < this.waitMs) return false;
-    this.last = { atMs: nowMs, term, commitIndex, deliveredBytes: new Map(others.map((id) => [id, progress.bytesDeliveredTo(id)])) };
+    this.last = {
+      atMs: nowMs,
+      term,
+      commitIndex,
+      lastIndex,
+      deliveredBytes: new Map(others.map((id) => [id, progress.bytesDeliveredTo(id)])),
+    };
     // With two voters, every quorum needs this replica's link.
     return isStuck && others.length >= 2;
   }

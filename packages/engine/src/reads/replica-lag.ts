@@ -61,7 +61,7 @@ export class ReplicaLag {
     }
     this.leaderProgress = progress;
     this.acknowledgedIndex = cappedCommit < progress.commitIndex ? cappedCommit : Infinity;
-    if (previous !== null && progress.receivedMessages !== previous.receivedMessages) this.roundTripMs = nowMs;
+    if (progress.receivedMessages !== previous?.receivedMessages) this.roundTripMs = nowMs;
     if (progress.receivedBytes !== previous?.receivedBytes || progress.receivedBytes === 0) this.onForwardsSettled();
     else this.areForwardsLost = nowMs - (this.unreceivedSinceMs ?? nowMs) > this.lagMsMax + progress.delayMs;
   }
