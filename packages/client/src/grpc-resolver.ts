@@ -42,8 +42,12 @@ class CachingResolver implements experimental.Resolver {
     const { host = '', port = DEFAULT_PORT } = experimental.splitHostPort(this.target.path) ?? {};
     const result = await resolveHost(host, { failsIfSlow: this.options[FAILS_IF_SLOW] === 1 }).then(
       (addresses) => experimental.statusOrFromValue(addresses.map((address) => ({ addresses: [{ host: address, port }] }))),
-      ({ message }: Error) =>
-        experimental.statusOrFromError<experimental.Endpoint[]>({ code: status.UNAVAILABLE, details: message, metadata: new Metadata() }),
+      (error: unknown) =>
+        experimental.statusOrFromError<experimental.Endpoint[]>({
+          code: status.UNAVAILABLE,
+          details: (error as Error).message,
+          metadata: new Metadata(),
+        }),
     );
     if (this.timer !== timer) return;
     this.timer = null;

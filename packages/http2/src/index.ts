@@ -9,4 +9,4 @@ export { errorCode, ProtocolError, INVALID_PREFACE } from './protocol-error';
 export { ReassemblyShare, type ReassemblyBudget } from './reassembly-budget';
 export { trustAnchors } from './trust-anchors';
 export { addressDemoter, demoteAddress, dialOptions, knownAddresses, lookupProblem, refreshHost, resolveHost } from './name-cache';
-export { isolateLookups } from './system-lookup';
+export { endLookupHelper, isolateLookups } from './system-lookup';

@@ -39,7 +39,7 @@ async function finish(result: readonly string[] | string, afterMs = 0, name = ho
 }
 
 async function resolveWith(result: readonly string[] | string, afterMs = 0): Promise<readonly string[] | string> {
-  const resolved = resolveHost(host).catch(({ message }: Error) => message);
+  const resolved = resolveHost(host).catch(String);
   await finish(result, afterMs);
   return resolved;
 }
@@ -71,6 +71,9 @@ test.each([
   ['EAI_AGAIN', 0],
 ])('if the late result is %j, a dial to 10.0.0.1 is reported as outdated %d times', async (result, times) => {
   await resolveWith(['10.0.0.1'], 5_000);
+  await resolveHost(host);
+  expect(lookups).toBe(1);
+  await jest.advanceTimersByTimeAsync(2_000);
   const onOutdated = jest.fn();
   // The previous lookup was slow, so this call does not wait.
   expect(await resolveHost(host, { onOutdated })).toEqual(['10.0.0.1']);
@@ -79,7 +82,7 @@ test.each([
 });
 
 test('a lookup that its caller gave up serves the next dial', async () => {
-  const first = resolveHost(host, { failsIfSlow: true }).catch(({ message }: Error) => message);
+  const first = resolveHost(host, { failsIfSlow: true }).catch(String);
   await jest.advanceTimersByTimeAsync(250);
   expect(await first).toContain(`the name lookup of ${host} has not finished`);
   await finish(['10.0.0.1'], 5_000);

@@ -5,6 +5,8 @@ import { systemLookup } from './system-lookup';
 const SLOW_MS = 250;
 /** For this long after a slow lookup, dials do not wait for the next lookup if they have addresses. */
 const SLOW_MEMORY_MS = 10_000;
+/** For this long after a slow lookup, its result is used without another lookup, which would delay the exit of a short program. */
+const REUSE_MS = 2_000;
 /** How long a demoted address is tried last. Afterwards the resolver's order applies again, which may spread the load. */
 const DEMOTED_MS = 60_000;
 const NAMES_MAX = 1_000;
@@ -35,12 +37,13 @@ export interface ResolveOptions {
 }
 
 /**
- * Returns the addresses to dial for `host`. Every call starts a lookup or joins the one in flight. If that lookup is slow or fails
+ * Returns the addresses to dial for `host`. The call starts a lookup or joins the one in flight. If that lookup is slow or fails
  * temporarily, the last good addresses are returned. A lookup outlives its callers, so that its result serves the next dial.
  */
 export async function resolveHost(host: string, options: ResolveOptions = {}): Promise<readonly string[]> {
   if (isIP(host) !== 0) return [host];
   const name = nameOf(host);
+  if (options.prefersCached !== true && name.error === null && performance.now() - name.slowAtMs < REUSE_MS) return name.addresses;
   const { ended, endedOrSlow } = (name.lookup ??= startLookup(host, name));
   if (name.addresses.length === 0) await (options.failsIfSlow === true ? endedOrSlow : ended);
   else if (options.prefersCached !== true && !wasSlow(name)) await endedOrSlow;
@@ -98,7 +101,7 @@ export function dialOptions(resolve: (host: string) => Promise<readonly string[]
         const found = addresses.map((address) => ({ address, family: isIP(address) }));
         process.nextTick(() => (all === true ? done(null, found) : done(null, first, isIP(first))));
       },
-      (error: Error) => process.nextTick(() => done(error, '')),
+      (error: unknown) => process.nextTick(done, error, ''),
     );
   };
   return { lookup, autoSelectFamily: true };

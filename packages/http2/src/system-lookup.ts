@@ -1,4 +1,4 @@
-import { spawn } from 'node:child_process';
+import { spawn, type ChildProcess } from 'node:child_process';
 import { ADDRCONFIG, getDefaultResultOrder, lookup, type LookupAddress } from 'node:dns';
 import { createInterface } from 'node:readline';
 
@@ -34,6 +34,11 @@ export function isolateLookups(): void {
   isIsolated = true;
 }
 
+/** Ends the helper and waits for it. An orphaned helper would remain a zombie in a container whose first process does not reap orphans. */
+export async function endLookupHelper(): Promise<void> {
+  await helper?.kill();
+}
+
 /** Asks the operating system's resolver. Never rejects. The caller must not look up one name twice at the same time. */
 export async function systemLookup(host: string, isExpectedToHang: boolean): Promise<LookupResult> {
   // A preloaded module may have replaced `dns.lookup`, which has no effect on the helper.
@@ -54,7 +59,7 @@ function lookUpInProcess(host: string): Promise<LookupResult> {
     lookup(host, options, (error, found) => (error ? reject(error) : resolve(found))),
   ).then(
     (found) => found.map(({ address }) => address),
-    (error: NodeJS.ErrnoException) => error.code ?? error.message,
+    (error: unknown) => (error as NodeJS.ErrnoException).code ?? String(error),
   );
 }
 
@@ -62,7 +67,7 @@ function lookUpInProcess(host: string): Promise<LookupResult> {
 class HelperProcess {
   isRunning = true;
   private readonly pending = new Map<string, (result: LookupResult | null) => void>();
-  private input: NodeJS.WritableStream | null = null;
+  private child: ChildProcess | null = null;
   private readonly idleTimer = setTimeout(() => (this.pending.size === 0 ? this.stop() : this.idleTimer.refresh()), HELPER_IDLE_MS).unref();
 
   constructor() {
@@ -74,8 +79,10 @@ class HelperProcess {
         detached: true,
         windowsHide: true,
       });
-      child.on('error', () => this.stop()).on('close', () => this.stop());
-      this.input = child.stdin.on('error', () => this.stop());
+      // A signal may be meant for the whole service, whose exit a lookup in this process would then delay.
+      child.on('error', () => this.stop()).on('close', (_code, signal) => this.stop(signal === null ? null : 'ECANCELED'));
+      child.stdin.on('error', () => undefined);
+      this.child = child;
       createInterface({ input: child.stdout }).on('line', (line) => this.onLine(line));
     } catch {
       this.stop();
@@ -86,8 +93,13 @@ class HelperProcess {
   lookUp(host: string): Promise<LookupResult | null> {
     if (!this.isRunning) return Promise.resolve(null);
     this.idleTimer.refresh();
-    this.input?.write(`${host}\n`);
+    this.child?.stdin?.write(`${host}\n`);
     return new Promise((resolve) => this.pending.set(host, resolve));
+  }
+
+  async kill(): Promise<void> {
+    const { child } = this;
+    if (child?.kill('SIGKILL') === true) await new Promise((resolve) => child.once('exit', resolve));
   }
 
   private onLine(line: string): void {
@@ -101,11 +113,11 @@ class HelperProcess {
     }
   }
 
-  private stop(): void {
+  private stop(result: LookupResult | null = null): void {
     this.isRunning = false;
     clearTimeout(this.idleTimer);
-    this.input?.end();
-    for (const resolve of this.pending.values()) resolve(null);
+    this.child?.stdin?.end();
+    for (const resolve of this.pending.values()) resolve(result);
     this.pending.clear();
   }
 }

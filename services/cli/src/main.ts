@@ -1,6 +1,6 @@
 import { closeSync } from 'node:fs';
 import { isatty } from 'node:tty';
-import { isolateLookups } from '@grove/http2';
+import { endLookupHelper, isolateLookups } from '@grove/http2';
 import { run } from './program';
 import { flushUnlessStalled, onOutputError } from './output/standard-output';
 import { processTerminal } from './output/terminal';
@@ -17,6 +17,7 @@ export function main(): void {
   void terminal.interrupted.then(() => (isInterrupted = true));
   void run(process.argv.slice(2), process.env, terminal).then(async (code) => {
     process.exitCode = code;
+    await endLookupHelper();
     // A command that had finished must not report success for output that the signal cuts off.
     const codeIfCutOff = isInterrupted || code !== 0 ? code : 130;
     // Wait only for the output to be flushed before exiting. Other pending work, such as canceling a stream, is abandoned.

@@ -15,8 +15,13 @@ const LOOPBACK_TIMEOUT_MS = 250;
  * known, so that a replica of another cluster refuses every later call.
  */
 export async function resolveCluster(baseContext: Context): Promise<Context> {
-  const context = { ...baseContext, endpoints: await chooseEndpoints(baseContext) };
-  await Promise.race([waitForAddress(context.endpoints, context.timeoutMs), context.terminal.interrupted]);
+  const endpoints = await chooseEndpoints(baseContext);
+  const { timeoutMs, terminal } = baseContext;
+  const startMs = performance.now();
+  const hasAddress = await Promise.race([waitForAddress(endpoints, timeoutMs), terminal.interrupted]);
+  // The whole seconds that failed lookups have taken count toward --timeout.
+  const spentMs = hasAddress === false ? Math.floor((performance.now() - startMs) / 1_000) * 1_000 : 0;
+  const context = { ...baseContext, endpoints, timeoutMs: Math.max(1, timeoutMs - spentMs) };
   return context.endpoints.length === 1 && context.connection.clusterId === undefined ? context : pinCluster(context);
 }
 

@@ -455,7 +455,7 @@ describe('peers', () => {
         if (isIP(name) === 0) onLookup((...addresses) => done(null, addresses.map(entryOf)));
         else process.nextTick(done, null, ...(done === options ? [name, 4] : [[entryOf(name)]]));
       };
-      lookup.mockImplementation(stub as unknown as typeof nodeDns.lookup);
+      lookup.mockImplementation(stub);
     }
 
     /** Returns the lookups that are started from now on. Each stays pending until the test answers it. */
