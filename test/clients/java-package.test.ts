@@ -11,6 +11,7 @@ import { connectRecipes } from '@grove/recipes';
 import { registerProcess, unregisterProcess } from '../cluster/reaper';
 import { repositoryRoot } from '../cluster/repository';
 import { FatalProbeError, pause, until } from '../cluster/until';
+import { recordedFile } from '../compat/release';
 import { guideBlock } from './guide-blocks';
 
 jest.setTimeout(400_000);
@@ -48,6 +49,7 @@ function writeBuild(directory: string): void {
     'application/src/main/resources/application.yaml': spring('yaml').replace(/127\.0\.0\.1:2181\S*/, '127.0.0.1:0'),
     'application/src/main/java/example/Reports.java': spring('java'),
     'application/src/test/java/ReportTest.java': junit('java'),
+    'application/src/test/java/EveryCallTest.java': readFileSync(recordedFile('626f32d8', 'EveryCallTest.java'), 'utf8'),
   };
   for (const [file, text] of Object.entries(files)) {
     mkdirSync(dirname(join(directory, file)), { recursive: true });
@@ -122,10 +124,10 @@ function writeBuild(directory: string): void {
     }
   });
 
-  test("the extension installs and passes its own tests, and the guide's JUnit test passes", async () => {
+  test("the extension installs and passes its own tests, the guide's JUnit test, and a test written for release 626f32d8", async () => {
     await until('Maven exits', 300_000, () => exitCode !== undefined);
     if (exitCode !== 0) throw new Error(`Maven failed:\n${output}`);
-    for (const name of ['GroveCommandTest', 'GroveExtensionTest', 'GroveReplicaTest', 'ReportTest']) {
+    for (const name of ['GroveCommandTest', 'GroveExtensionTest', 'GroveReplicaTest', 'ReportTest', 'EveryCallTest']) {
       expect(output).toMatch(new RegExp(`Failures: 0, Errors: 0, Skipped: 0, .* in \\S*${name}$`, 'm'));
     }
     expect(output).toMatch(/Installing .*grove-junit-[\d.]+\.jar/);
