@@ -19,7 +19,8 @@ type Client struct {
 	config           Config
 	fixedCredentials []*pb.Credential
 	tokens           tokens
-	pool             *pool
+	// pool carries sessions and watches, and control the renewals that must not wait behind their messages.
+	pool, control *pool
 	// main carries all requests that do not concern the ephemeral znodes of a Session.
 	main      *sessionStream
 	hasLevel4 atomic.Bool
@@ -41,7 +42,8 @@ func Connect(ctx context.Context, config Config) (*Client, error) {
 	if err != nil {
 		return nil, err
 	}
-	c := &Client{config: config, fixedCredentials: config.fixedCredentials(), pool: newPool(config)}
+	c := &Client{config: config, fixedCredentials: config.fixedCredentials()}
+	c.pool, c.control = newPools(config)
 	c.ctx, c.cancel = context.WithCancelCause(context.Background())
 	if config.TokenFunc != nil {
 		c.tokens.source = c.fetchToken
@@ -102,6 +104,7 @@ func (c *Client) Close() error {
 	c.mu.Unlock()
 	c.owned.Wait()
 	c.pool.close()
+	c.control.close()
 	return nil
 }
 

@@ -43,8 +43,9 @@ type Config struct {
 	// SessionTimeout is how long sessions, locks and registrations outlive a client that has crashed or is cut off. The
 	// server clamps it, by default to between 4 and 40 s. Default: the server's default, normally 10 s.
 	SessionTimeout time.Duration
-	// RetryTimeout limits how long a request is retried, unless its context ends earlier. Established watches and queued
-	// lock requests are retried without a limit. Default: 30 s.
+	// RetryTimeout limits how long a request is retried, unless its context ends earlier. The time that a slow link
+	// takes to carry messages does not count. Established watches and queued lock requests are retried without a limit.
+	// Default: 30 s.
 	RetryTimeout time.Duration
 	// Logger receives warnings about failures in the background, such as a cache that has lost access. Default:
 	// [slog.Default].

@@ -3,6 +3,7 @@ package grove
 import (
 	"context"
 	"crypto/tls"
+	"net"
 	"net/url"
 	"strings"
 	"sync/atomic"
@@ -11,16 +12,13 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials"
 	"google.golang.org/grpc/credentials/insecure"
+	"google.golang.org/protobuf/proto"
 
 	pb "grovekeeper.example/grove/grovev1"
 )
 
-const (
-	// maxReceiveBytes fits a watch event with the new and the previous data at the largest configurable size.
-	maxReceiveBytes = 130 << 20
-	// shuffleAddresses makes a new connection to a DNS name start with a random address, not with the one that failed.
-	shuffleAddresses = `{"loadBalancingConfig":[{"pick_first":{"shuffleAddressList":true}}]}`
-)
+// maxReceiveBytes fits a watch event with the new and the previous data at the largest configurable size.
+const maxReceiveBytes = 130 << 20
 
 // connection is a gRPC channel on which a replica has responded.
 type connection struct {
@@ -34,24 +32,29 @@ type connection struct {
 	users atomic.Int32
 	// probing is true while pool.probe checks the replica.
 	probing atomic.Bool
-	// authenticated is true after the replica has accepted the client's credentials.
-	authenticated atomic.Bool
+	meter   meter
 }
 
 // dial opens a new connection and waits for the replica's first response. The caller must release the connection.
-func dial(ctx context.Context, endpoint string, tlsConfig *tls.Config) (*connection, *Error) {
+func dial(ctx context.Context, endpoint string, tlsConfig *tls.Config, names *resolver) (*connection, *Error) {
 	transport := insecure.NewCredentials()
 	if tlsConfig != nil {
 		transport = credentials.NewTLS(tlsConfig)
 	}
 	conn := &connection{endpoint: endpoint}
-	channel, err := grpc.NewClient("dns:///"+url.PathEscape(endpoint),
+	channel, err := grpc.NewClient("passthrough:///"+url.PathEscape(endpoint),
 		grpc.WithTransportCredentials(transport),
 		grpc.WithNoProxy(),
 		grpc.WithDisableServiceConfig(),
-		grpc.WithDefaultServiceConfig(shuffleAddresses),
+		grpc.WithContextDialer(func(ctx context.Context, _ string) (net.Conn, error) {
+			socket, err := names.dial(ctx, endpoint)
+			if err != nil {
+				return nil, err
+			}
+			return meteredConn{socket, &conn.meter}, nil
+		}),
 		grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(maxReceiveBytes)),
-		grpc.WithUnaryInterceptor(conn.limitRequestSize))
+		grpc.WithUnaryInterceptor(conn.intercept))
 	if err != nil {
 		return nil, newError(ErrBadArguments, "", "cannot use endpoint %s", endpoint).causedBy(err)
 	}
@@ -68,13 +71,18 @@ func dial(ctx context.Context, endpoint string, tlsConfig *tls.Config) (*connect
 	return conn, nil
 }
 
-// limitRequestSize rejects a request that the replica would reject, before it is sent.
-func (c *connection) limitRequestSize(ctx context.Context, method string, request, response any, channel *grpc.ClientConn,
+// intercept rejects a request that is too large for the replica before it is sent, and reports the response to the meter.
+func (c *connection) intercept(ctx context.Context, method string, request, response any, channel *grpc.ClientConn,
 	invoke grpc.UnaryInvoker, options ...grpc.CallOption) error {
 	if limit := c.info.GetMaxFrameBytes(); limit > 0 {
 		options = append(options, grpc.MaxCallSendMsgSize(int(limit)))
 	}
-	return invoke(ctx, method, request, response, channel, options...)
+	err := invoke(ctx, method, request, response, channel, options...)
+	if err == nil {
+		// The headers and trailers have an overhead of their own.
+		c.meter.delivered(proto.Size(response.(proto.Message)) + messageOverhead)
+	}
+	return err
 }
 
 // isResponsive reports whether the replica responds in time and is in contact with its leader.

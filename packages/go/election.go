@@ -67,7 +67,7 @@ type LeaderObserver struct {
 // ObserveLeader follows the election at path, without taking part, until the observer is closed.
 func (c *Client) ObserveLeader(ctx context.Context, path string) (*LeaderObserver, error) {
 	o := &LeaderObserver{view: newView(c, path)}
-	s := &stream[pb.FollowHoldersResponse]{client: c, path: path, ctx: o.ctx, request: o.request, silence: holdersSilence}
+	s := &stream[pb.FollowHoldersResponse]{client: c, path: path, ctx: o.ctx, request: o.request, silence: holdersSilence, isControl: true}
 	response, err := s.open(ctx, idempotent)
 	if err != nil {
 		o.cancel(err)

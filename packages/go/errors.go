@@ -189,7 +189,7 @@ func contextError(ctx context.Context, path string) *Error {
 		// The result must not match context.Canceled, which callers commonly ignore.
 		e, _ := errors.AsType[*Error](cause)
 		return e
-	case ctx.Err() != context.Canceled:
+	case ctx.Err() != context.Canceled || cause == errRetryTimeout:
 		return newError(ErrOperationTimeout, path, "").causedBy(context.DeadlineExceeded)
 	case errors.Is(cause, context.Canceled):
 		return newError(ErrCanceled, path, "").causedBy(cause)

@@ -2,11 +2,8 @@ package grove
 
 import (
 	"context"
-	"crypto/tls"
-	"slices"
 	"strings"
 	"sync"
-	"sync/atomic"
 	"time"
 )
 
@@ -18,16 +15,14 @@ const (
 
 // pool provides the connection that new calls use, and replaces it after a failure.
 type pool struct {
-	config Config
-	ctx    context.Context
-	cancel context.CancelFunc
-	tls    atomic.Pointer[tls.Config]
+	*dialer
+	// guide is the pool at whose endpoint the first search starts, or nil.
+	guide *pool
 
-	mu        sync.Mutex
-	current   *connection
-	search    *search // the search in progress, or nil
-	first     int     // the index of the endpoint at which the next search starts
-	clusterID string
+	mu      sync.Mutex
+	current *connection
+	search  *search // the search in progress, or nil
+	first   int     // the index after the endpoint that was found last, at which the next search starts
 }
 
 // search is one attempt to find a replica. All calls that need a connection wait for the same search.
@@ -42,11 +37,24 @@ type dialResult struct {
 	err   *Error
 }
 
-func newPool(config Config) *pool {
+// newPools returns the pool for sessions and watches, and the pool for the small calls that keep locks and sessions alive.
+// On one connection, a slow link would queue those calls behind large messages.
+func newPools(config Config) (data, control *pool) {
 	ctx, cancel := context.WithCancel(context.Background())
-	p := &pool{config: config, ctx: ctx, cancel: cancel, clusterID: config.ClusterID}
-	p.tls.Store(config.TLS)
-	return p
+	d := &dialer{config: config, ctx: ctx, cancel: cancel, clusterID: config.ClusterID, names: resolver{ctx: ctx, lookupHost: lookupHost, hosts: map[string]*host{}}}
+	d.tls.Store(config.TLS)
+	data = &pool{dialer: d}
+	return data, &pool{dialer: d, guide: data}
+}
+
+// gauge follows the current connection, if there is one.
+func (p *pool) gauge() gauge {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.current == nil {
+		return gauge{}
+	}
+	return p.current.meter.gauge()
 }
 
 // acquire returns the current connection, which the caller must release.
@@ -97,6 +105,11 @@ func (p *pool) close() {
 }
 
 func (p *pool) run(s *search, first int) {
+	if p.guide != nil && first == 0 {
+		p.guide.mu.Lock()
+		first = max(p.guide.first-1, 0)
+		p.guide.mu.Unlock()
+	}
 	found := p.race(first)
 	p.mu.Lock()
 	if found.conn != nil {
@@ -173,62 +186,6 @@ func summarize(failures []*Error) *Error {
 		messages = append(messages, failure.Message)
 	}
 	return newError(code, "", "%s", strings.Join(messages, "; "))
-}
-
-func (p *pool) dialChecked(ctx context.Context, endpoint string) (*connection, *Error) {
-	conn, err := dial(ctx, endpoint, p.currentTLS())
-	if err != nil {
-		return nil, err
-	}
-	if err := p.checkCluster(endpoint, conn.info.ClusterId); err != nil {
-		conn.release()
-		return nil, err
-	}
-	return conn, nil
-}
-
-// checkCluster compares a replica's cluster ID with the expected ID, or adopts it if it is the first. A replica that
-// has no ID is accepted.
-func (p *pool) checkCluster(endpoint, id string) *Error {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if p.clusterID == "" {
-		p.clusterID = id
-	}
-	if id == "" || id == p.clusterID {
-		return nil
-	}
-	return newError(ErrWrongCluster, "", "%s belongs to cluster %s, not to %s; correct the endpoints or the cluster ID",
-		endpoint, id, p.clusterID)
-}
-
-func (p *pool) expectedCluster() string {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	return p.clusterID
-}
-
-// checkEndpoints reports an endpoint other than the connected one that belongs to another cluster or fails the TLS
-// handshake. It ignores endpoints that do not respond within ctx.
-func (p *pool) checkEndpoints(ctx context.Context, connected string) error {
-	others := slices.DeleteFunc(slices.Clone(p.config.Endpoints), func(e string) bool { return e == connected })
-	failures := make([]*Error, len(others))
-	var dials sync.WaitGroup
-	for i, endpoint := range others {
-		dials.Go(func() {
-			var conn *connection
-			if conn, failures[i] = p.dialChecked(ctx, endpoint); conn != nil {
-				conn.release()
-			}
-		})
-	}
-	dials.Wait()
-	for _, failure := range failures {
-		if failure != nil && (failure.Code == ErrWrongCluster || failure.Code == ErrTLS) {
-			return failure
-		}
-	}
-	return nil
 }
 
 // probe retires the connection if its replica no longer responds. It returns immediately.

@@ -30,13 +30,15 @@ type scripted struct {
 	recipes pb.RecipeServiceServer
 	// loginDelay is how long a login takes. The server answers pings meanwhile.
 	loginDelay time.Duration
+	// startDelay is how long a session takes to start.
+	startDelay time.Duration
 	// hungConnections is how many connections are accepted but never served, as by a load balancer with a hung backend.
 	hungConnections int32
 	// onRequest returns the items that answer a request, or nil for the default answer. An empty list makes the stream hang.
 	onRequest func(context.Context, *pb.Request) []*pb.Item
 	onWatch   func(*pb.WatchRequest, grpc.ServerStreamingServer[pb.WatchResponse]) error
 
-	connections, deletes, listings, logins atomic.Int32
+	connections, deletes, listings, logins, starts atomic.Int32
 }
 
 const scriptedClusterID = "00000000-0000-4000-8000-000000000001"
@@ -74,6 +76,8 @@ func (s *scripted) Session(stream grpc.BidiStreamingServer[pb.SessionRequest, pb
 			return nil
 		}
 		if frame.Start != nil {
+			s.starts.Add(1)
+			time.Sleep(s.startDelay)
 			send(&pb.Item{Item: &pb.Item_Started{Started: &pb.SessionStarted{SessionId: 1, TimeoutMs: 30_000, Zxid: 7}}})
 		}
 		for _, request := range frame.Requests {
@@ -152,7 +156,8 @@ func (l scriptedListener) Accept() (net.Conn, error) {
 	}
 }
 
-func (s *scripted) connect(t *testing.T, config grove.Config) *grove.Client {
+// start returns the endpoint of the server.
+func (s *scripted) start(t *testing.T) string {
 	t.Parallel()
 	listener := must(net.Listen("tcp", "127.0.0.1:0"))
 	server := grpc.NewServer()
@@ -165,7 +170,11 @@ func (s *scripted) connect(t *testing.T, config grove.Config) *grove.Client {
 	}
 	go server.Serve(scriptedListener{listener, t, s})
 	t.Cleanup(server.Stop)
-	config.Endpoints = []string{listener.Addr().String()}
+	return listener.Addr().String()
+}
+
+func (s *scripted) connect(t *testing.T, config grove.Config) *grove.Client {
+	config.Endpoints = []string{s.start(t)}
 	client := must(grove.Connect(t.Context(), config))
 	t.Cleanup(func() { client.Close() })
 	return client
@@ -281,20 +290,6 @@ func TestWatchUsesTheWatchRPCIfEventsHaveNoCursor(t *testing.T) {
 	watcher := must(client.Watch(t.Context(), "/a"))
 	expect(t, client.Delete(t.Context(), "/a"), nil)
 	if event := must(watcher.Next(t.Context())); event.Zxid != 9 || fmt.Sprint(event.Cursor) != "[1 9 5]" {
-		t.Fatalf("got %+v", event)
-	}
-}
-
-func TestWatchRPCReceivesAnEventThatTakesLongerThanTheSilenceLimit(t *testing.T) {
-	server := &scripted{onWatch: func(r *pb.WatchRequest, stream grpc.ServerStreamingServer[pb.WatchResponse]) error {
-		stream.Send(&pb.WatchResponse{Cursor: r.StartCursor})
-		time.Sleep(2 * time.Second)
-		stream.Send(&pb.WatchResponse{Events: []*pb.WatchEvent{{Zxid: 2, Cursor: []byte{1, 2, 0}}}, Cursor: []byte{1, 2, 0}})
-		return hang(stream.Context())
-	}}
-	client := server.connect(t, grove.Config{})
-	watcher := must(client.Watch(t.Context(), "/a", grove.FromCursor(grove.Cursor{1, 1, 0})))
-	if event := must(watcher.Next(within(t, 15*time.Second))); event.Zxid != 2 {
 		t.Fatalf("got %+v", event)
 	}
 }

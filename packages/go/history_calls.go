@@ -89,7 +89,7 @@ func (h History) try(ctx context.Context, endpoint, path string, send historyAtt
 	if failure != nil {
 		return failure
 	}
-	dialCtx, cancelDial := context.WithTimeout(ctx, defaultAttemptTimeout)
+	dialCtx, cancelDial := context.WithTimeout(ctx, dialTimeout/2)
 	conn, failure := c.pool.dialChecked(dialCtx, endpoint)
 	cancelDial()
 	if failure != nil {
@@ -100,7 +100,8 @@ func (h History) try(ctx context.Context, endpoint, path string, send historyAtt
 	defer cancel()
 	go func() {
 		defer cancel()
-		for sleep(ctx, silenceTimeout) && conn.isResponsive(ctx, 2*defaultAttemptTimeout) {
+		// The probe can be stuck behind the responses, which the meter does not subtract here.
+		for progress := conn.meter.gauge(); sleep(ctx, silenceTimeout) && (conn.isResponsive(ctx, 2*defaultSilence) || progress.advanced(progressBytes)); {
 		}
 	}()
 	err := send(ctx, pb.NewHistoryServiceClient(conn.channel), &pb.CallOptions{Credentials: credentials})

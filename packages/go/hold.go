@@ -6,13 +6,15 @@ import (
 	"time"
 
 	pb "grovekeeper.example/grove/grovev1"
+	"grovekeeper.example/grove/internal/clock"
+	"grovekeeper.example/grove/internal/session"
 )
 
 const (
 	// queueWait is how long one Hold request blocks on the server while the caller is queued.
 	queueWait = time.Second
-	// holdAttemptTimeout is how long a replica has to respond, beyond the time that a request may block.
-	holdAttemptTimeout = time.Second
+	// holdSilence is how long a replica has to respond, beyond the time that a request may block.
+	holdSilence = time.Second
 )
 
 // hold is the client's side of one lock node. It is used by one goroutine at a time.
@@ -29,7 +31,7 @@ type hold struct {
 	mayExist bool
 	token    int64
 	znode    string
-	// validity is the length of the last grant, and validUntil its end on the monotonic clock.
+	// validity is the length of the last grant, and validUntil its end according to clock.Now.
 	validity   time.Duration
 	validUntil time.Time
 	// tickets counts the client's requests that preceded the release of a held lock.
@@ -50,14 +52,17 @@ func (h *hold) request(call *pb.CallOptions) *pb.HoldRequest {
 // send creates or renews the lock node, and waits on the server for at most wait.
 func (h *hold) send(ctx context.Context, kind callKind, wait time.Duration) (response *pb.HoldResponse, err error) {
 	var sent time.Time
-	timeout := wait + holdAttemptTimeout
+	limits := call{kind: kind, path: h.path, isControl: true, wait: wait, silence: holdSilence, isUpload: len(h.data) >= session.UploadBytes}
 	if h.validity > 0 {
-		timeout = min(holdAttemptTimeout, h.validity/4)
+		limits.wait, limits.silence = 0, min(holdSilence, h.validity/4)
 	}
-	err = h.client.invoke(ctx, call{kind: kind, path: h.path, attemptTimeout: timeout}, func(ctx context.Context, conn *connection, call *pb.CallOptions) (err error) {
+	if clock.Until(h.validUntil) > 0 {
+		limits.due = h.validUntil
+	}
+	err = h.client.invoke(ctx, limits, func(ctx context.Context, conn *connection, call *pb.CallOptions) (err error) {
 		request := h.request(call)
 		request.WaitMs = max(millis(wait), 1)
-		h.mayExist, sent = true, time.Now()
+		h.mayExist, sent = true, clock.Now()
 		response, err = conn.recipes.Hold(ctx, request)
 		return err
 	})
@@ -86,7 +91,7 @@ func (h *hold) acquire(ctx context.Context, maxWait *time.Duration) error {
 	if maxWait != nil {
 		// The margin lets a replica answer, so that only an outage ends with a timeout instead of ErrLockBusy.
 		var cancel context.CancelFunc
-		ctx, cancel = context.WithDeadline(ctx, start.Add(max(*maxWait, 0)).Add(defaultAttemptTimeout))
+		ctx, cancel = context.WithDeadline(ctx, start.Add(max(*maxWait, 0)).Add(defaultSilence))
 		defer cancel()
 	}
 	// The first request has a time limit, like any other. Once the caller is queued, it waits through outages.
@@ -103,7 +108,7 @@ func (h *hold) acquire(ctx context.Context, maxWait *time.Duration) error {
 		switch response.State {
 		case pb.HoldState_HOLD_STATE_HELD:
 			// A grant that arrives late, for example after a process pause, is renewed before it is used.
-			if time.Until(h.validUntil) > h.validity/3 {
+			if clock.Until(h.validUntil) > h.validity/3 {
 				return nil
 			}
 		case pb.HoldState_HOLD_STATE_LOST:
@@ -131,7 +136,7 @@ func (h *hold) outlastWrites() {
 		if cancel(); isSettled {
 			return
 		}
-		ctx, cancel = context.WithDeadline(c.ctx, h.validUntil)
+		ctx, cancel = context.WithTimeout(c.ctx, clock.Until(h.validUntil))
 		_, err := h.send(ctx, background, 0)
 		if cancel(); err != nil {
 			return
@@ -145,7 +150,7 @@ func (h *hold) release() {
 		return
 	}
 	c := h.client
-	err := c.invoke(c.ctx, call{kind: cleanup, afterTickets: h.tickets, path: h.path, attemptTimeout: holdAttemptTimeout}, func(ctx context.Context, conn *connection, call *pb.CallOptions) error {
+	err := c.invoke(c.ctx, call{kind: cleanup, afterTickets: h.tickets, path: h.path, isControl: true, silence: holdSilence}, func(ctx context.Context, conn *connection, call *pb.CallOptions) error {
 		request := h.request(call)
 		request.Release, request.Data = true, nil
 		_, err := conn.recipes.Hold(ctx, request)

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	pb "grovekeeper.example/grove/grovev1"
+	"grovekeeper.example/grove/internal/clock"
 )
 
 // Lock is a held lock, semaphore permit or leadership. The client renews it until it is released or lost. A lost lock is
@@ -84,7 +85,7 @@ func (c *Client) lock(ctx, parent context.Context, path string, o *options) (*Lo
 	renewing, stop := context.WithCancel(c.ctx)
 	l.stopRenewing = stop
 	l.mu.Lock()
-	l.expiry = time.AfterFunc(time.Until(l.validUntil), func() { l.Err() })
+	l.expiry = time.AfterFunc(l.untilCheck(), l.poll)
 	l.mu.Unlock()
 	go l.keep(renewing, h)
 	return l, nil
@@ -99,7 +100,7 @@ func (l *Lock) Token() int64 { return l.token }
 func (l *Lock) Node() string { return l.znode }
 
 // Err returns nil if the lock is held now, [ErrLockLost] if it was lost, and [ErrClosed] if it was released. It checks the
-// clock, so it is accurate immediately after a process pause.
+// clock, so it is accurate immediately after a process pause or a suspension of the machine.
 func (l *Lock) Err() error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -137,8 +138,19 @@ func (l *Lock) check() {
 	case l.unlocked || l.lost != nil:
 	case l.client.ctx.Err() != nil:
 		l.lose(newError(ErrLockLost, l.path, "").causedBy(context.Cause(l.client.ctx)))
-	case !time.Now().Before(l.validUntil):
+	case !clock.Now().Before(l.validUntil):
 		l.lose(newError(ErrLockLost, l.path, "the lock was not renewed in time; the cluster was unreachable or the process was paused"))
+	}
+}
+
+// untilCheck returns the delay of the expiry timer. It is short because timers stop while the machine is suspended.
+func (l *Lock) untilCheck() time.Duration { return min(clock.Until(l.validUntil), pollInterval) }
+
+func (l *Lock) poll() {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.check(); l.lost == nil && !l.unlocked {
+		l.expiry.Reset(l.untilCheck())
 	}
 }
 
@@ -163,11 +175,11 @@ func (l *Lock) keep(ctx context.Context, h *hold) {
 	letUnlockReturn := sync.OnceFunc(func() { close(l.released) })
 	defer letUnlockReturn()
 	// The grant is counted from when its request was sent, so part of it can already be used up.
-	for sleep(ctx, time.Until(h.validUntil.Add(h.renewalInterval()-h.validity))) {
+	for sleep(ctx, clock.Until(h.validUntil.Add(h.renewalInterval()-h.validity))) {
 		l.renew(ctx, h)
 	}
 	h.tickets = l.client.tickets()
-	defer time.AfterFunc(cleanupTimeout+holdAttemptTimeout, letUnlockReturn).Stop()
+	defer time.AfterFunc(cleanupTimeout+holdSilence, letUnlockReturn).Stop()
 	if codeOf(l.Err()) == ErrClosed {
 		l.verify(h)
 	}
@@ -182,7 +194,7 @@ func (l *Lock) verify(h *hold) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	switch {
-	case !time.Now().Before(l.validUntil):
+	case !clock.Now().Before(l.validUntil):
 		// The lock node may have expired after the call to Unlock.
 	case err == nil && response.State != pb.HoldState_HOLD_STATE_HELD:
 		l.lose(newError(ErrLockLost, l.path, "%s", response.Reason))
@@ -204,7 +216,6 @@ func (l *Lock) renew(ctx context.Context, h *hold) {
 		l.lose(newError(ErrLockLost, l.path, "%s", response.Reason))
 	case l.lost == nil && !l.unlocked && h.validUntil.After(l.validUntil):
 		l.validUntil = h.validUntil
-		l.expiry.Reset(time.Until(l.validUntil))
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	pb "grovekeeper.example/grove/grovev1"
+	"grovekeeper.example/grove/internal/clock"
 	"grovekeeper.example/grove/internal/session"
 )
 
@@ -51,7 +52,9 @@ func (p *Pending[T]) waitRetrying() (result T, err error) {
 			return result, failure
 		}
 		ctx, cancel := p.client.callContext(p.ctx, background)
-		ctx, cancelDeadline := context.WithDeadline(ctx, p.sent.Deadline)
+		var due time.Time
+		p.client.locked(func() { due = p.sent.Due() })
+		ctx, cancelDeadline := context.WithTimeout(ctx, clock.Until(due))
 		if !sleep(ctx, max(backoff(failures), failure.RetryAfter)) {
 			err = timedOut(contextError(ctx, p.path), failure)
 		}
@@ -110,10 +113,6 @@ func (e *exchange) prepare() *Error {
 	if err != nil {
 		return newError(ErrBadArguments, e.path, "cannot encode the request").causedBy(err)
 	}
-	deadline := time.Now().Add(c.config.RetryTimeout)
-	if own, ok := e.ctx.Deadline(); ok && own.Before(deadline) {
-		deadline = own
-	}
 	stream := c.main
 	if o.session != nil {
 		if stream = o.session.stream; stream.client != c {
@@ -122,7 +121,7 @@ func (e *exchange) prepare() *Error {
 	}
 	e.request, e.sent, e.first = nil, &e.first, session.Request{
 		Session: stream.core, Operation: encoded, IsWrite: e.isWrite, Linearizable: o.linearizable, NeedsLeader: o.needsLeader,
-		MinZxid: o.minZxid, Context: e.ctx, Deadline: deadline, Done: e.finish,
+		MinZxid: o.minZxid, Context: e.ctx, Done: e.finish,
 	}
 	if e.needsLevel4 {
 		return c.requireLevel4(e.ctx, e.path)
@@ -131,7 +130,7 @@ func (e *exchange) prepare() *Error {
 }
 
 func (e *exchange) submit() {
-	c := e.client
+	c, called := e.client, clock.Now()
 	token, failure := c.tokens.current(e.ctx)
 	if e.answer, e.err, e.done = nil, failure, nil; failure != nil {
 		return
@@ -143,6 +142,9 @@ func (e *exchange) submit() {
 		c.mu.Unlock()
 		time.Sleep(time.Millisecond)
 		c.mu.Lock()
+	}
+	if e.sent.Deadline.IsZero() {
+		e.sent.Deadline, e.sent.Congestion = called.Add(c.config.RetryTimeout), c.queue.Congestion
 	}
 	e.sent.Session.SetToken(token)
 	c.queue.Submit(e.sent)

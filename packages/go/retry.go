@@ -3,6 +3,7 @@ package grove
 import (
 	"cmp"
 	"context"
+	"errors"
 	"math/rand/v2"
 	"slices"
 	"time"
@@ -10,11 +11,14 @@ import (
 	"google.golang.org/grpc/metadata"
 
 	pb "grovekeeper.example/grove/grovev1"
+	"grovekeeper.example/grove/internal/clock"
 )
 
 const (
-	defaultAttemptTimeout = 2 * time.Second
-	maxAttemptTimeout     = 16 * time.Second
+	// defaultSilence is how long a replica may leave both a call and a probe unanswered.
+	defaultSilence = 2 * time.Second
+	// maxAttempt is how long a call stays at a replica that answers only the probes.
+	maxAttempt = 16 * time.Second
 	// cleanupTimeout limits the release of a lock node or session. After that, it is left to expire.
 	cleanupTimeout = 3 * time.Second
 )
@@ -34,8 +38,14 @@ const (
 type call struct {
 	kind callKind
 	path string
-	// attemptTimeout is how long the first attempt may take before the client fails over. 0 selects the default.
-	attemptTimeout time.Duration
+	// wait is how long the replica may block the request on purpose. silence replaces defaultSilence unless it is 0.
+	wait, silence time.Duration
+	// due is optional. An attempt leaves time for another replica before it, as it does before the context's deadline.
+	due time.Time
+	// isControl selects the control connection.
+	isControl bool
+	// isUpload is true if the request is large.
+	isUpload bool
 	// anonymous is true if the request carries no credentials.
 	anonymous bool
 	// afterTickets makes the request wait until the outcomes of that many of the client's first requests are final.
@@ -50,7 +60,7 @@ type attempt func(ctx context.Context, conn *connection, options *pb.CallOptions
 func (c *Client) invoke(ctx context.Context, call call, send attempt) error {
 	ctx, cancel := c.callContext(ctx, call.kind)
 	defer cancel()
-	r := retrier{client: c, call: call, timeout: cmp.Or(call.attemptTimeout, defaultAttemptTimeout)}
+	r := retrier{client: c, call: call, pool: c.poolFor(call.isControl)}
 	if call.afterTickets > 0 {
 		c.settleWrites(ctx, call.afterTickets)
 	}
@@ -74,6 +84,13 @@ func (c *Client) invoke(ctx context.Context, call call, send attempt) error {
 		sleep(ctx, pause)
 	}
 	return timedOut(contextError(ctx, call.path), last)
+}
+
+func (c *Client) poolFor(isControl bool) *pool {
+	if isControl {
+		return c.control
+	}
+	return c.pool
 }
 
 // timedOut adds the last failure, which can be nil, to an error if it is a timeout.
@@ -109,11 +126,31 @@ func (c *Client) callContext(ctx context.Context, kind callKind) (context.Contex
 	return ctx, func() { cancelTimeout(); cancel() }
 }
 
+// errRetryTimeout is the cause with which a transferContext times out.
+var errRetryTimeout = errors.New("the retry timeout has passed")
+
+// transferContext is like the callContext of an idempotent call, but does not count the time that a slow link takes.
+func (c *Client) transferContext(ctx context.Context) (context.Context, context.CancelFunc) {
+	ctx, unbind := bind(ctx, c.ctx)
+	ctx, cancel := context.WithCancelCause(ctx)
+	congestion := func() (total time.Duration) {
+		c.locked(func() { total = c.queue.Congestion })
+		return total
+	}
+	go func(counted time.Duration) {
+		for left := c.config.RetryTimeout; left > 0 && sleep(ctx, left); counted += left {
+			left = congestion() - counted
+		}
+		cancel(errRetryTimeout)
+	}(congestion())
+	return ctx, func() { cancel(nil); unbind() }
+}
+
 // retrier is the state that the attempts of one call share.
 type retrier struct {
-	client  *Client
-	call    call
-	timeout time.Duration
+	client *Client
+	call   call
+	pool   *pool
 	// renewals counts the tokens that the cluster has rejected.
 	renewals int
 }
@@ -132,18 +169,15 @@ func (r *retrier) try(ctx context.Context, send attempt, failures int) (failure 
 		}
 		return failure, isRetried || hasEnded(ctx)
 	}
-	conn, failure := c.pool.acquire(ctx)
+	conn, failure := r.pool.acquire(ctx)
 	if failure != nil {
 		return failure, failure.Code.isTransient() && r.call.kind != cleanup
 	}
 	defer conn.release()
-	attemptCtx, cancel := r.attemptContext(c.withClusterID(ctx), conn, len(credentials) > 0)
+	attemptCtx, cancel := r.attemptContext(c.withClusterID(ctx), conn)
 	defer cancel()
 	err := send(attemptCtx, conn, &pb.CallOptions{Credentials: credentials, MinZxid: c.Zxid()})
 	if err == nil {
-		if !r.call.anonymous {
-			conn.authenticated.Store(true)
-		}
 		return nil, false
 	}
 	failure = decodeError(err, conn.endpoint, r.call.path)
@@ -152,20 +186,17 @@ func (r *retrier) try(ctx context.Context, send attempt, failures int) (failure 
 	case failure.Code == ErrThrottled:
 		// The shortage may be specific to this replica, but reconnecting every time would add to the load.
 		if failures%4 == 3 {
-			c.pool.retire(conn)
+			r.pool.retire(conn)
 		}
 	case failure.Code == ErrWrongCluster || failure.Code == ErrTLS:
 		// The address now leads elsewhere. The next search decides whether any endpoint is still usable.
-		c.pool.retire(conn)
+		r.pool.retire(conn)
 	case failure.Code.isTransient():
 		if !hasEnded(ctx) {
-			c.pool.retire(conn)
+			r.pool.retire(conn)
 		} else if ctx.Err() != context.Canceled {
 			// Without this check, a caller whose deadlines are shorter than an attempt would never leave a hung replica.
-			c.pool.probe(conn)
-		}
-		if hasEnded(attemptCtx) {
-			r.timeout = min(2*r.timeout, maxAttemptTimeout)
+			r.pool.probe(conn)
 		}
 	case failure.Code == ErrAuthFailed && c.tokens.source != nil && len(credentials) > 0 && r.renewals < maxTokenRenewals:
 		r.renewals++
@@ -177,19 +208,30 @@ func (r *retrier) try(ctx context.Context, send attempt, failures int) (failure 
 	return failure, true
 }
 
-// attemptContext limits one attempt. A busy replica can take seconds to verify a password for the first time, and a
-// failover would only repeat that work elsewhere. Such an attempt therefore continues while the replica is responsive.
-func (r *retrier) attemptContext(ctx context.Context, conn *connection, hasCredentials bool) (context.Context, context.CancelFunc) {
-	if !hasCredentials || conn.authenticated.Load() {
-		return context.WithTimeout(ctx, r.timeout)
+// attemptContext ends an attempt if its replica is unresponsive. A failover would only repeat slow work, such as a
+// password check or a commit, so the attempt continues while its response arrives or the replica answers probes.
+func (r *retrier) attemptContext(ctx context.Context, conn *connection) (context.Context, context.CancelFunc) {
+	silence, limit := cmp.Or(r.call.silence, defaultSilence), maxAttempt
+	if deadline, ok := ctx.Deadline(); ok {
+		limit = min(limit, time.Until(deadline)/2)
 	}
-	ctx, cancel := context.WithTimeout(ctx, maxAttemptTimeout)
-	go func(half time.Duration) {
+	if !r.call.due.IsZero() {
+		limit = min(limit, clock.Until(r.call.due)/2)
+	}
+	ctx, cancel := context.WithCancel(ctx)
+	probing, stopProbing := context.WithTimeout(ctx, max(limit, r.call.wait+silence))
+	timer := time.AfterFunc(r.call.wait+silence/3, func() {
 		defer cancel()
-		for sleep(ctx, half) && conn.isResponsive(ctx, half) {
+		// Large messages on the data connection also delay the control connection, if they fill a queue in the network.
+		own, data := conn.meter.gauge(), r.client.pool.gauge()
+		for conn.isResponsive(probing, silence*2/3) || own.advanced(progressThreshold(r.call.isUpload)) ||
+			(probing.Err() == nil && data.advanced(progressBytes)) {
+			if !sleep(ctx, silence/3) {
+				return
+			}
 		}
-	}(r.timeout / 2)
-	return ctx, cancel
+	})
+	return ctx, func() { timer.Stop(); stopProbing(); cancel() }
 }
 
 func (c *Client) credentials(ctx context.Context) ([]*pb.Credential, *Error) {

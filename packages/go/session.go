@@ -3,9 +3,9 @@ package grove
 import (
 	"context"
 	"errors"
-	"time"
 
 	pb "grovekeeper.example/grove/grovev1"
+	"grovekeeper.example/grove/internal/clock"
 )
 
 // Session owns [Ephemeral] znodes. The client keeps it alive until it is closed. Locks and registrations need no Session.
@@ -19,7 +19,7 @@ func (c *Client) NewSession(ctx context.Context) (*Session, error) {
 	if err := c.own(""); err != nil {
 		return nil, err
 	}
-	ctx, cancel := c.callContext(ctx, idempotent)
+	ctx, cancel := c.transferContext(ctx)
 	defer cancel()
 	s := &Session{stream: c.openSession(c.config.SessionTimeout, false)}
 	select {
@@ -41,7 +41,7 @@ func (s *Session) ID() int64 { return s.id }
 // Valid reports whether the session's ephemeral znodes can be relied on now. It is false while the leader has not
 // confirmed the session for two thirds of its timeout, and after the session has ended.
 func (s *Session) Valid() (isValid bool) {
-	s.stream.client.locked(func() { isValid = s.stream.core.IsValid(time.Now()) })
+	s.stream.client.locked(func() { isValid = s.stream.core.IsValid(clock.Now()) })
 	return isValid && s.Err() == nil
 }
 

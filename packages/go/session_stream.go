@@ -12,6 +12,7 @@ import (
 	"google.golang.org/grpc/metadata"
 
 	pb "grovekeeper.example/grove/grovev1"
+	"grovekeeper.example/grove/internal/clock"
 	"grovekeeper.example/grove/internal/session"
 )
 
@@ -21,8 +22,12 @@ const maxTokenRenewals = 2
 // sessionStream connects one session.Session to the network and the clock.
 type sessionStream struct {
 	client *Client
-	// core and drop require client.mu.
+	// core, progress, isConfirming and drop require client.mu.
 	core *session.Session
+	// progress follows the current connection.
+	progress gauge
+	// isConfirming is true during a KeepAlive call, and until the next one may start.
+	isConfirming bool
 	// drop ends the current connection, if there is one.
 	drop context.CancelCauseFunc
 	// ctx ends when the session does.
@@ -54,21 +59,6 @@ func (c *Client) openSession(timeout time.Duration, isRenewable bool) *sessionSt
 	return s
 }
 
-func (s *sessionStream) tick() {
-	for ticks := time.Tick(session.TickInterval); ; {
-		select {
-		case <-s.ctx.Done():
-			return
-		case <-ticks:
-			s.client.locked(func() {
-				if err := s.core.Tick(time.Now()); err != nil {
-					s.drop(err)
-				}
-			})
-		}
-	}
-}
-
 // run makes one connection after another.
 func (s *sessionStream) run() {
 	c := s.client
@@ -83,7 +73,7 @@ func (s *sessionStream) run() {
 			isFinal = !s.hasOtherToken()
 		}
 		c.locked(func() {
-			now := time.Now()
+			now := clock.Now()
 			switch s.core.Disconnect(failure, now); {
 			case s.ctx.Err() != nil:
 			case failure.Code == ErrSessionExpired && s.core.ID != 0:
@@ -161,14 +151,15 @@ func (s *sessionStream) serve(conn *connection, token string) error {
 	ctx, drop := context.WithCancelCause(c.withClusterID(s.ctx))
 	defer drop(nil)
 	c.locked(func() {
-		s.drop = drop
+		s.drop, s.progress = drop, conn.meter.gauge()
 		if s.core.SetToken(token); token != "" && s.core.ID != 0 {
 			// A session whose token has expired can be resumed only with a new one.
 			ctx = metadata.AppendToOutgoingContext(ctx, "authorization", "Bearer "+token)
 		}
-		s.core.Connect(session.Limits{FrameBytes: int(conn.info.MaxFrameBytes), Requests: int(conn.info.MaxOutstandingRequests)}, time.Now())
+		s.core.Connect(session.Limits{FrameBytes: int(conn.info.MaxFrameBytes), Requests: int(conn.info.MaxOutstandingRequests)}, clock.Now())
 	})
-	rpc, err := conn.tree.Session(ctx, grpc.ForceCodecV2(frameCodec{encoding.GetCodecV2("proto")}))
+	go s.awaitStart(ctx, conn)
+	rpc, err := conn.tree.Session(ctx, grpc.ForceCodecV2(frameCodec{encoding.GetCodecV2("proto"), &conn.meter}))
 	if err == nil {
 		sent := make(chan struct{})
 		go func() {
@@ -187,7 +178,7 @@ func (s *sessionStream) serve(conn *connection, token string) error {
 func (s *sessionStream) send(ctx context.Context, rpc grpc.ClientStream) {
 	for {
 		var frame []byte
-		if s.client.locked(func() { frame = s.core.NextFrame(time.Now()) }); frame != nil {
+		if s.client.locked(func() { frame = s.core.NextFrame(clock.Now()) }); frame != nil {
 			if rpc.SendMsg(frame) != nil {
 				return
 			}
@@ -218,7 +209,7 @@ func (s *sessionStream) receive(conn *connection, rpc grpc.BidiStreamingClient[p
 			}
 		}
 		c.locked(func() {
-			if err = s.core.Receive(frame, time.Now()); s.core.IsReady() && !isClosed(s.ready) {
+			if err = s.core.Receive(frame, clock.Now()); s.core.IsReady() && !isClosed(s.ready) {
 				close(s.ready)
 			}
 		})
@@ -234,11 +225,11 @@ func (s *sessionStream) release() {
 	request := &pb.CloseSessionRequest{}
 	var hasWrites bool
 	c.locked(func() {
-		s.core.End(cause, time.Now())
+		s.core.End(cause, clock.Now())
 		request.SessionId, request.SessionSecret, hasWrites = s.core.ID, s.core.Secret, s.core.HasWrites()
 	})
 	closeSession := func(kind callKind) error {
-		err := c.invoke(c.ctx, call{kind: kind, anonymous: true, attemptTimeout: time.Second}, func(ctx context.Context, conn *connection, _ *pb.CallOptions) error {
+		err := c.invoke(c.ctx, call{kind: kind, anonymous: true, silence: time.Second}, func(ctx context.Context, conn *connection, _ *pb.CallOptions) error {
 			_, err := conn.tree.CloseSession(ctx, request)
 			return err
 		})
@@ -252,7 +243,7 @@ func (s *sessionStream) release() {
 		err = closeSession(cleanup)
 	}
 	if err == nil || !hasWrites {
-		c.locked(func() { s.core.Expire(cause, time.Now()) })
+		c.locked(func() { s.core.Expire(cause, clock.Now()) })
 	}
 	if close(s.released); err == nil {
 		return
@@ -263,14 +254,22 @@ func (s *sessionStream) release() {
 	// The client's later requests wait until the outcome of these writes is final.
 	for hasWrites && sleep(c.ctx, backoff(6)) {
 		if closeSession(background) == nil {
-			c.locked(func() { s.core.Expire(cause, time.Now()) })
+			c.locked(func() { s.core.Expire(cause, clock.Now()) })
 			return
 		}
 	}
 }
 
-// frameCodec sends frames that are already encoded.
-type frameCodec struct{ encoding.CodecV2 }
+// frameCodec sends frames that are already encoded, and reports the received ones to a meter.
+type frameCodec struct {
+	encoding.CodecV2
+	meter *meter
+}
+
+func (c frameCodec) Unmarshal(data mem.BufferSlice, frame any) error {
+	c.meter.delivered(data.Len())
+	return c.CodecV2.Unmarshal(data, frame)
+}
 
 func (frameCodec) Marshal(frame any) (mem.BufferSlice, error) {
 	return mem.BufferSlice{mem.SliceBuffer(frame.([]byte))}, nil

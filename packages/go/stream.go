@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"google.golang.org/grpc"
+	"google.golang.org/protobuf/proto"
 
 	pb "grovekeeper.example/grove/grovev1"
 )
@@ -14,8 +15,6 @@ const (
 	// heartbeatInterval is the shortest interval that the server offers.
 	heartbeatInterval = 500 * time.Millisecond
 	silenceTimeout    = 3 * heartbeatInterval
-	// maxSilenceDoublings bounds how long one large response may take on a slow link.
-	maxSilenceDoublings = 5
 )
 
 // stream is a server stream that reconnects after a transient failure or a silence. It is used by one goroutine.
@@ -26,20 +25,20 @@ type stream[R any] struct {
 	ctx context.Context
 	// request starts the RPC at the position after the last response.
 	request func(context.Context, *connection, *pb.CallOptions) (grpc.ServerStreamingClient[R], error)
+	// isControl selects the control connection.
+	isControl bool
 	// silence returns how long a healthy replica may be silent. Default: silenceTimeout.
 	silence func(*connection) time.Duration
 
 	conn   *connection
 	rpc    grpc.ServerStreamingClient[R]
 	cancel context.CancelFunc
-	// silences counts the timeouts since a response last arrived within the normal limit. From the second on, each doubles the limit.
-	silences int
 }
 
 // open starts the RPC and returns its first response. ctx limits only this call.
 func (s *stream[R]) open(ctx context.Context, kind callKind) (first *R, err error) {
 	c := s.client
-	err = c.invoke(ctx, call{kind: kind, path: s.path}, func(ctx context.Context, conn *connection, call *pb.CallOptions) error {
+	err = c.invoke(ctx, call{kind: kind, path: s.path, isControl: s.isControl}, func(ctx context.Context, conn *connection, call *pb.CallOptions) error {
 		rpcCtx, cancel := context.WithCancel(c.withClusterID(s.ctx))
 		stop := context.AfterFunc(ctx, cancel)
 		rpc, err := s.request(rpcCtx, conn, call)
@@ -66,14 +65,14 @@ func (s *stream[R]) next() (*R, error) {
 	if s.silence != nil {
 		limit = s.silence(conn)
 	}
-	start := time.Now()
-	timer := time.AfterFunc(limit<<min(max(s.silences-1, 0), maxSilenceDoublings), s.cancel)
+	waiting, stop := context.WithCancel(s.ctx)
+	go func(cancel context.CancelFunc) {
+		if conn.meter.awaitSilence(waiting, limit) {
+			cancel()
+		}
+	}(s.cancel)
 	response, err := s.receiveFrom(conn, s.rpc)
-	if !timer.Stop() {
-		s.silences++
-	} else if err == nil && time.Since(start) < limit {
-		s.silences = 0
-	}
+	stop()
 	if err == nil {
 		return response, nil
 	}
@@ -87,7 +86,7 @@ func (s *stream[R]) next() (*R, error) {
 	case failure.Code == ErrAuthFailed && s.client.config.TokenFunc != nil:
 		// The token has expired. If the next token is rejected too, open returns that error.
 	case failure.Code.isTransient() || failure.Code == ErrWrongCluster || failure.Code == ErrTLS:
-		s.client.pool.retire(conn)
+		s.client.poolFor(s.isControl).retire(conn)
 	default:
 		return nil, failure
 	}
@@ -99,6 +98,9 @@ func (s *stream[R]) receiveFrom(conn *connection, rpc grpc.ServerStreamingClient
 	response, err := rpc.Recv()
 	if err == io.EOF {
 		return nil, newError(ErrConnectionLoss, s.path, "%s closed the stream", conn.endpoint)
+	}
+	if message, ok := any(response).(proto.Message); ok && err == nil {
+		conn.meter.delivered(proto.Size(message))
 	}
 	// A replica that was still catching up had no cluster ID to compare when the stream started.
 	if r, ok := any(response).(*pb.WatchResponse); ok && r.GetClusterId() != "" {

@@ -51,15 +51,15 @@ func (f TLSFiles) loadFields() (*tls.Config, error) {
 }
 
 // currentTLS returns the TLS settings for a new connection, or nil for plaintext.
-func (p *pool) currentTLS() *tls.Config {
-	if files := p.config.TLSFiles; files != nil && !slices.ContainsFunc([]string{files.CA, files.Cert, files.Key}, isPipe) {
+func (d *dialer) currentTLS() *tls.Config {
+	if files := d.config.TLSFiles; files != nil && !slices.ContainsFunc([]string{files.CA, files.Cert, files.Key}, isPipe) {
 		if config, err := files.loadFields(); err == nil {
-			p.tls.Store(config)
+			d.tls.Store(config)
 		} else {
-			p.config.Logger.Warn("grove: using the previous content of the TLS files", "error", err)
+			d.config.Logger.Warn("grove: using the previous content of the TLS files", "error", err)
 		}
 	}
-	return p.tls.Load()
+	return d.tls.Load()
 }
 
 // isPipe reports whether a file can be read only once.

@@ -74,7 +74,7 @@ func checkUTF8(path string) error {
 
 func (w *Watcher) start(ctx context.Context) error {
 	c := w.client
-	ctx, cancel := c.callContext(ctx, idempotent)
+	ctx, cancel := c.transferContext(ctx)
 	defer cancel()
 	c.locked(w.subscribe)
 	for isWaiting := len(w.options.cursor) == 0; isWaiting; {

@@ -64,7 +64,7 @@ func (s *Session) NextFrame(now time.Time) []byte {
 		frame = appendNumber(frame, 4, s.acknowledged)
 	}
 	if s.monitor.isPingDue {
-		frame = append(frame, encode(&pb.SessionRequest{Ping: s.monitor.ping(now)})...)
+		frame = append(frame, encode(&pb.SessionRequest{Ping: s.monitor.ping()})...)
 	}
 	return frame
 }

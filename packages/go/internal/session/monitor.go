@@ -1,6 +1,7 @@
 package session
 
 import (
+	"slices"
 	"time"
 
 	pb "grovekeeper.example/grove/grovev1"
@@ -9,68 +10,101 @@ import (
 // TickInterval is the interval at which Session.Tick must be called.
 const TickInterval = 100 * time.Millisecond
 
+// UploadBytes is the size of the requests in flight from which a ping can be stuck behind them.
+const UploadBytes = 8 << 10
+
+// FreshAge is the greatest age of a confirmation from a replica that is in contact with its leader.
+const FreshAge = time.Second
+
 const (
 	// probeAfter is how long a replica that is waited on may be silent before it is pinged.
 	probeAfter = 400 * time.Millisecond
-	// pongTimeout is how long a replica has to answer a ping, in addition to one second per MiB in flight.
+	// activeInterval is the time between the pings of a session that is in use.
+	activeInterval = 600 * time.Millisecond
+	// pongTimeout is how long a replica may be silent after a ping.
 	pongTimeout = time.Second
-	// leaderTimeout limits the start of a session, its time without a confirmation, and its stay at a read-only replica.
+	// leaderTimeout limits the silence while a session starts, and its stay at a read-only replica.
 	leaderTimeout = 2 * time.Second
 	// pauseLimit is the gap between ticks that shows that this process was paused.
 	pauseLimit = 500 * time.Millisecond
 	// jitter allows for the different network delays of two pings.
-	jitter       = 250 * time.Millisecond
-	maxDoublings = 3
+	jitter = 250 * time.Millisecond
 )
 
 // monitor decides when to ping and when to leave a replica, and tracks the leader's confirmations.
 type monitor struct {
 	timeout   time.Duration
 	confirmed time.Time
-	// silences counts the connections that timed out since the last answer. Each doubles the limits, for slow networks.
-	silences int
 
-	connected, lastFrame, lastTick, lastPing time.Time
+	// lastProgress is the time of the last frame, or of a later sign that a frame is on its way.
+	connected, lastFrame, lastProgress, lastTick, lastPing time.Time
 	// unconfirmedPing is the time of the oldest ping for which the leader's confirmation has not been seen.
-	unconfirmedPing      time.Time
-	pingID               int64
-	isPingDue, isPinging bool
+	unconfirmedPing time.Time
+	// isDoubted is true while this replica does not get the session confirmed. confirmedElsewhere is when another one last
+	// did so meanwhile, or zero.
+	isDoubted          bool
+	confirmedElsewhere time.Time
+	// pings holds the times at which the unanswered pings became due. The last one has the ID pingID.
+	pings                           []time.Time
+	pingID                          int64
+	isPingDue, wasPongLate, wasUsed bool
 }
 
 func (m *monitor) isConfirmed(now time.Time) bool { return now.Sub(m.confirmed) < m.timeout*2/3 }
 
+func (m *monitor) pongTimeout() time.Duration { return min(pongTimeout, m.timeout/4) }
+
+// isCongested reports whether pongs are late although bytes arrive.
+func (m *monitor) isCongested(now time.Time) bool {
+	isLate := m.wasPongLate || (len(m.pings) > 0 && now.Sub(m.pings[0]) >= m.pongTimeout())
+	return isLate && now.Sub(m.lastProgress) < m.pongTimeout()
+}
+
 func (m *monitor) connect(now time.Time) {
-	m.connected, m.lastFrame, m.lastTick, m.lastPing, m.unconfirmedPing = now, now, now, now, now
-	m.isPingDue, m.isPinging = false, false
+	m.connected, m.lastFrame, m.lastProgress, m.lastTick, m.lastPing, m.unconfirmedPing = now, now, now, now, now, now
+	m.pings, m.isPingDue, m.wasPongLate, m.isDoubted = nil, false, false, false
 }
 
 func (m *monitor) start(started *pb.SessionStarted) {
 	m.timeout = time.Duration(started.TimeoutMs) * time.Millisecond
 	if !started.ReadOnly {
-		m.confirmed = m.connected
+		m.confirm(m.connected, 0)
 	}
 }
 
-func (m *monitor) ping(now time.Time) *pb.Ping {
-	m.pingID++
-	m.isPingDue, m.lastPing = false, now
+// confirm counts the age of a confirmation from when its request was sent, so the age is never underestimated.
+func (m *monitor) confirm(sent time.Time, age time.Duration) {
+	if at := sent.Add(-age); at.After(m.confirmed) {
+		m.confirmed = at
+	}
+}
+
+func (m *monitor) ping() *pb.Ping {
+	m.isPingDue = false
 	return &pb.Ping{Id: m.pingID}
 }
 
-func (m *monitor) pong(pong *pb.Pong, isReadOnly bool) error {
-	if pong.Id != m.pingID {
+func (m *monitor) pong(pong *pb.Pong, isReadOnly bool, now time.Time) error {
+	index := len(m.pings) - 1 - int(m.pingID-pong.Id)
+	if index < 0 || index >= len(m.pings) {
 		return nil
 	}
-	if m.isPinging = false; isReadOnly {
+	sent := m.pings[index]
+	m.pings, m.wasPongLate = slices.Delete(m.pings, 0, index+1), now.Sub(sent) >= m.pongTimeout()
+	if isReadOnly {
 		return nil
 	}
-	// The age is counted from when the ping was sent, so it is never underestimated.
-	if at := m.lastPing.Add(-time.Duration(pong.ConfirmedMsAgo) * time.Millisecond); at.After(m.confirmed) {
-		m.confirmed = at
-	}
-	if m.confirmed.Add(jitter).After(m.unconfirmedPing) {
-		m.unconfirmedPing = m.lastPing
-	} else if m.lastPing.Sub(m.unconfirmedPing) > min(leaderTimeout, m.timeout/3) {
+	age := time.Duration(pong.ConfirmedMsAgo) * time.Millisecond
+	m.confirm(sent, age)
+	switch {
+	// The ping of a late pong may have reached the replica late too, so an old confirmation is not the replica's fault.
+	case m.wasPongLate || sent.Add(jitter-age).After(m.unconfirmedPing):
+		m.unconfirmedPing, m.isDoubted = sent, false
+	case sent.Sub(m.unconfirmedPing) < min(FreshAge, m.timeout/6):
+	case !m.isDoubted:
+		m.isDoubted, m.confirmedElsewhere = true, time.Time{}
+	// If no replica confirms, a move would only add load. It is still needed in the end, to learn of an expiry.
+	case !m.isConfirmed(now) || (!m.confirmedElsewhere.IsZero() && sent.After(m.confirmedElsewhere)):
 		return lost("the leader does not confirm the session through this replica")
 	}
 	return nil
@@ -79,30 +113,41 @@ func (m *monitor) pong(pong *pb.Pong, isReadOnly bool) error {
 func (m *monitor) tick(l *link, hasInFlight, isWaitedOn bool, now time.Time) error {
 	// After a pause, the replica's frames may still be unread.
 	if now.Sub(m.lastTick) > pauseLimit {
-		m.lastFrame = now
+		m.lastProgress = now
 	}
 	m.lastTick = now
-	silence, doublings := now.Sub(m.lastFrame), min(m.silences, maxDoublings)
+	silence := now.Sub(m.lastProgress)
+	// A replica before version 0.4.0 acknowledges a large request only once per 128 KiB.
+	limit := m.pongTimeout() + time.Duration(min(l.inFlightBytes, 1<<20))*time.Second>>20
 	switch {
 	case !l.isStarted:
-		if silence >= leaderTimeout<<doublings {
-			m.silences++
+		if silence >= leaderTimeout {
 			return lost("the session did not start in time")
 		}
 	case l.isReadOnly && !hasInFlight && now.Sub(m.connected) >= leaderTimeout:
 		return lost("the replica has no leader")
-	case m.isPinging:
-		limit := min(pongTimeout, m.timeout/4)<<doublings + time.Duration(l.inFlightBytes)*time.Second>>20
-		if min(silence, now.Sub(m.lastPing)) >= limit {
-			m.silences++
-			return lost("the replica did not respond in time")
-		}
-	// A confirmation can already be one interval old, so an interval of a third of the timeout would leave no margin.
-	case now.Sub(m.lastPing) >= m.timeout/6, isWaitedOn && silence >= probeAfter, !l.isReadOnly && !m.isConfirmed(now):
-		// The time limit starts now, because flow control can keep the ping from being sent.
-		m.isPingDue, m.isPinging, m.lastPing = true, true, now
-	case !hasInFlight && now.Sub(m.connected) >= leaderTimeout:
-		m.silences = 0
+	case len(m.pings) > 0 && min(silence, now.Sub(m.pings[0])) >= limit:
+		return lost("the replica did not respond in time")
+	case !m.isPingDue && m.needsPing(l, isWaitedOn, now):
+		// The ping counts from now, because flow control can keep it from being sent.
+		m.pingID++
+		m.pings, m.isPingDue, m.lastPing, m.wasUsed = append(m.pings, now), true, now, false
 	}
 	return nil
+}
+
+func (m *monitor) needsPing(l *link, isWaitedOn bool, now time.Time) bool {
+	// A confirmation can already be one interval old, so an interval of a third of the timeout would leave no margin.
+	if now.Sub(m.lastPing) >= m.timeout/6 {
+		return true
+	}
+	switch {
+	case len(m.pings) > 0:
+		return false
+	case !l.isReadOnly && !m.isConfirmed(now), m.isDoubted && m.confirmedElsewhere.After(m.lastPing):
+		return true
+	case isWaitedOn && now.Sub(m.lastFrame) >= probeAfter:
+		return true
+	}
+	return (isWaitedOn || m.wasUsed || m.wasPongLate || m.isDoubted) && now.Sub(m.lastPing) >= activeInterval
 }

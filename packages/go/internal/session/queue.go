@@ -36,6 +36,8 @@ type Request struct {
 	Context context.Context
 	// Deadline is optional.
 	Deadline time.Time
+	// Congestion is the value of Queue.Congestion when Deadline was set. Later congestion postpones the deadline.
+	Congestion time.Duration
 	// Done is called once, with an answer or an error.
 	Done func(*pb.Answer, error)
 
@@ -68,16 +70,31 @@ func (r *Request) Finish(answer *pb.Answer, err error) {
 // isWithdrawn reports whether the request can be dropped without leaving a gap in the sequence numbers.
 func (r *Request) isWithdrawn() bool { return r.isFinished && r.sequence == 0 }
 
+// Due returns the current deadline.
+func (r *Request) Due() time.Time { return r.Deadline.Add(r.Session.queue.Congestion - r.Congestion) }
+
 func (r *Request) expire(now time.Time) {
-	if !r.isFinished && ((!r.Deadline.IsZero() && !now.Before(r.Deadline)) || (r.Context != nil && r.Context.Err() != nil)) {
+	if !r.isFinished && ((!r.Deadline.IsZero() && !now.Before(r.Due())) || r.hasContextEnded()) {
 		r.Finish(nil, ErrAbandoned)
 	}
+}
+
+// hasContextEnded also checks the deadline, because a context's timer runs late after a process pause.
+func (r *Request) hasContextEnded() bool {
+	if r.Context == nil {
+		return false
+	}
+	deadline, ok := r.Context.Deadline()
+	return r.Context.Err() != nil || (ok && time.Until(deadline) <= 0)
 }
 
 // Queue orders the requests of all sessions of one client. Only one session at a time has requests outstanding.
 type Queue struct {
 	// Zxid is the highest zxid that the client has seen. No read is served from an older state.
 	Zxid int64
+	// Congestion is the total time for which a slow link has delayed the answers of a responsive replica.
+	Congestion time.Duration
+	congested  time.Time
 	// waiting holds the requests that have never been sent.
 	waiting []*Request
 	// active is the session that took the last request.
@@ -110,6 +127,12 @@ func (q *Queue) Tickets() int64 { return q.tickets }
 
 // Observe records a zxid that the client has seen.
 func (q *Queue) Observe(zxid int64) { q.Zxid = max(q.Zxid, zxid) }
+
+// noteCongestion counts the tick that ends now, once for all sessions.
+func (q *Queue) noteCongestion(now time.Time) {
+	q.Congestion += min(now.Sub(q.congested), pauseLimit)
+	q.congested = now
+}
 
 // RequireSync makes the next read linearizable. It stands in for Observe if a call reports no zxid.
 func (q *Queue) RequireSync() { q.syncsRequested++ }

@@ -165,21 +165,47 @@ func (s *Session) Tick(now time.Time) error {
 	if s.link == nil {
 		return nil
 	}
-	if s.IsReady() && !s.isBusy() && len(s.queue.waiting) == 0 {
-		// No request needs longer limits, and they would delay the next failover.
-		s.monitor.silences = 0
-	}
 	isWaitedOn := s.isBusy() || len(s.queue.waiting) > 0 || len(s.subscriptions) > 0
 	err := s.monitor.tick(s.link, len(s.inFlight) > 0, isWaitedOn, now)
 	if s.monitor.isPingDue {
 		s.wake()
 	}
+	if err == nil && s.monitor.isCongested(now) {
+		s.queue.noteCongestion(now)
+	}
 	return err
+}
+
+// Progress records a sign that the replica's next frame is on its way, such as a part of it.
+func (s *Session) Progress(now time.Time) { s.monitor.lastProgress = now }
+
+// IsStarted reports whether the replica has opened or attached the session on this connection.
+func (s *Session) IsStarted() bool { return s.link != nil && s.link.isStarted }
+
+// IsUploading reports whether the requests in flight are large enough to delay a ping.
+func (s *Session) IsUploading() bool { return s.link != nil && s.link.inFlightBytes >= UploadBytes }
+
+// NeedsKeepAlive reports whether the session must be renewed by other means, because its connection does not achieve that.
+func (s *Session) NeedsKeepAlive(now time.Time) bool {
+	if s.link == nil || s.ID == 0 || s.ended != nil {
+		return false
+	}
+	return s.monitor.isDoubted || s.monitor.isCongested(now) || (!s.link.isStarted && now.Sub(s.monitor.connected) >= pongTimeout)
+}
+
+// Confirm records the response to a KeepAlive call for the session with that ID.
+func (s *Session) Confirm(id int64, sent time.Time, age time.Duration, now time.Time) {
+	if id != s.ID {
+		return
+	}
+	if s.monitor.confirm(sent, age); age <= FreshAge {
+		s.monitor.confirmedElsewhere = now
+	}
 }
 
 // Receive handles a frame.
 func (s *Session) Receive(frame *pb.SessionResponse, now time.Time) (err error) {
-	s.monitor.lastFrame = now
+	s.monitor.lastFrame, s.monitor.lastProgress = now, now
 	for _, item := range frame.Items {
 		switch item := item.Item.(type) {
 		case *pb.Item_Started:
@@ -192,7 +218,7 @@ func (s *Session) Receive(frame *pb.SessionResponse, now time.Time) (err error) 
 		case *pb.Item_Pong:
 			s.observe(item.Pong.Zxid)
 			s.Watches.advance(item.Pong.Zxid)
-			err = s.monitor.pong(item.Pong, s.link.isReadOnly)
+			err = s.monitor.pong(item.Pong, s.link.isReadOnly, now)
 		case *pb.Item_Bookmark:
 			s.Watches.advance(item.Bookmark.Zxid)
 			if item.Bookmark.AccessChanged {
@@ -249,12 +275,10 @@ func (s *Session) answer(answer *pb.Answer) error {
 	}
 	r := shift(&s.inFlight)
 	s.link.inFlightBytes -= len(r.Operation)
+	s.monitor.wasUsed = true
 	s.acknowledged = max(s.acknowledged, r.sequence)
 	s.observe(answer.Zxid)
 	s.Watches.advance(answer.Zxid)
-	if !r.isControl {
-		s.monitor.silences = 0
-	}
 	if answer.Code != pb.ErrorCode_ERROR_CODE_THROTTLEDOP && answer.Code != pb.ErrorCode_ERROR_CODE_BADARGUMENTS {
 		s.queue.syncsDone = max(s.queue.syncsDone, r.syncs)
 	}

@@ -1,0 +1,100 @@
+package grove_test
+
+// The shared conformance suite tests slow links. These tests cover what it cannot impose on a driver.
+
+import (
+	"context"
+	"errors"
+	"net"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"grovekeeper.example/grove"
+	pb "grovekeeper.example/grove/grovev1"
+	"grovekeeper.example/grove/internal/clock"
+)
+
+// This test is not parallel, because it moves the clock of the whole process.
+func TestLocksAndSessionsAreInvalidAfterASuspension(t *testing.T) {
+	client := must(grove.Connect(t.Context(), grove.Config{Endpoints: replica.Endpoints}))
+	defer client.Close()
+	checked, awaited := must(client.Lock(t.Context(), "/suspension/a")), must(client.Lock(t.Context(), "/suspension/b"))
+	session, done := must(client.NewSession(t.Context())), awaited.Context().Done()
+	clock.Skip(time.Minute)
+	if expect(t, checked.Err(), grove.ErrLockLost); session.Valid() {
+		t.Fatal("the session is still valid")
+	}
+	select {
+	case <-done:
+	case <-time.After(3 * time.Second):
+		t.Fatal("the holder's context was not canceled")
+	}
+}
+
+func TestConnectsThroughAName(t *testing.T) {
+	_, port, _ := net.SplitHostPort(replica.Endpoints[0])
+	// This address accepts connections like a frozen replica. 127.0.0.3 refuses them.
+	if frozen, err := net.Listen("tcp", "127.0.0.2:"+port); err == nil {
+		defer frozen.Close()
+	}
+	for name, test := range map[string]struct {
+		delay     time.Duration
+		addresses []string
+		connects  int
+	}{
+		"whose lookup outlasts a dial":   {5 * time.Second, []string{"127.0.0.1"}, 1},
+		"whose other addresses are dead": {0, []string{"127.0.0.2", "127.0.0.3", "127.0.0.1"}, 4},
+	} {
+		t.Run(name, func(t *testing.T) {
+			var lookups atomic.Int32
+			grove.StubLookup(t, func(context.Context, string) ([]string, error) {
+				lookups.Add(1)
+				time.Sleep(test.delay)
+				return test.addresses, nil
+			})
+			for range test.connects {
+				client := must(grove.Connect(within(t, 9*time.Second), grove.Config{Endpoints: []string{"grove.test:" + port}}))
+				if test.delay > 0 && lookups.Load() > 2 {
+					t.Errorf("%d lookups were started", lookups.Load())
+				}
+				// A lock needs another connection, which must not wait for another lookup.
+				expect(t, must(client.Lock(within(t, 4*time.Second), "/name")).Unlock(), nil)
+				client.Close()
+			}
+		})
+	}
+}
+
+func TestLoginTimeoutIsNotAnAuthenticationFailure(t *testing.T) {
+	endpoint := (&scripted{loginDelay: time.Minute}).start(t)
+	_, err := grove.Connect(t.Context(), grove.Config{Endpoints: []string{endpoint}, Username: "bob", Password: "secret", RetryTimeout: time.Second})
+	if expect(t, err, grove.ErrOperationTimeout); errors.Is(err, grove.ErrAuthFailed) {
+		t.Fatalf("got %v", err)
+	}
+}
+
+func TestSessionWaitsForASlowStartAtAResponsiveReplica(t *testing.T) {
+	server := &scripted{startDelay: 3 * time.Second}
+	server.connect(t, grove.Config{RetryTimeout: 10 * time.Second})
+	if server.starts.Load() != 1 {
+		t.Fatalf("the session was opened %d times", server.starts.Load())
+	}
+}
+
+// slowLock takes longer for a grant than a silent replica would get.
+type slowLock struct {
+	pb.UnimplementedRecipeServiceServer
+}
+
+func (slowLock) Hold(_ context.Context, request *pb.HoldRequest) (*pb.HoldResponse, error) {
+	if request.Token == 0 {
+		time.Sleep(3 * time.Second)
+	}
+	return &pb.HoldResponse{State: pb.HoldState_HOLD_STATE_HELD, Token: 1, ValidMs: 60_000}, nil
+}
+
+func TestLockWaitsForASlowGrantAtAResponsiveReplica(t *testing.T) {
+	client := (&scripted{recipes: slowLock{}}).connect(t, grove.Config{})
+	expect(t, must(client.Lock(within(t, 15*time.Second), "/lock")).Unlock(), nil)
+}
