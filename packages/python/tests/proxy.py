@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 import contextlib
+import math
 import socket
 import threading
+import time
 
 
 class Proxy:
@@ -17,6 +19,8 @@ class Proxy:
         self._muted: set[int] = set()
         self.down = False
         """While True, no data is forwarded in either direction."""
+        self.bytes_per_second = math.inf
+        """Limits each direction of each connection."""
         self.down_after: bytes | None = None
         """Sets `down` when a request contains these bytes."""
         threading.Thread(target=self._accept, daemon=True).start()
@@ -44,7 +48,8 @@ class Proxy:
     def _copy(self, source: socket.socket, target: socket.socket, number: int | None) -> None:
         with contextlib.suppress(OSError):
             target.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-            while data := source.recv(1 << 16):
+            while data := source.recv(1 << 16 if math.isinf(self.bytes_per_second) else 1 << 12):
+                time.sleep(len(data) / self.bytes_per_second)
                 if self.down_after is not None and self.down_after in data:
                     self.down = True
                 if not self.down and number not in self._muted:

@@ -219,7 +219,7 @@ class Tree:
                 written = self.pipeline._put(write, deadline)._repeated()
             except BadVersionError:
                 backoff = min(backoff * 2, 0.25)
-                if now() + 2 * backoff >= deadline:
+                if now() + 2 * backoff >= self._connection.queue.due(deadline):
                     raise
                 sleep(random.uniform(0, backoff))
             else:

@@ -20,6 +20,7 @@ from .credentials import Credentials
 from .exchange import Exchange
 from .link import Link, Metadata
 from .retries import UNAVAILABLE, Retries
+from .route import Route
 from .runtime import Scope, done_within, log, now
 from .session_stream import SessionStream
 
@@ -37,7 +38,7 @@ class Stoppable(Protocol):
 
 
 class Connection:
-    """All calls of a client use one link until a call on it fails. The next link leads to the next endpoint."""
+    """The state that all calls of a client share."""
 
     def __init__(self, settings: Settings) -> None:
         self.settings = settings
@@ -57,32 +58,23 @@ class Connection:
         self._main_task: asyncio.Task[None] | None = None
         self.history_failures: dict[str, float] = {}
         """The endpoints that did not answer their last history call, with the time of that failure."""
-        self._index = 0
-        self._link: Link | None = None
+        self.data = Route(settings)
+        self.control = Route(settings, guide=self.data)
+        """Carries the small calls that keep locks and sessions alive, so that they never wait behind large messages."""
         self._closing: asyncio.Task[None] | None = None
 
     @property
     def endpoint(self) -> str:
-        return self.settings.endpoints[self._index]
+        return self.data.endpoint
 
-    def link(self) -> Link:
+    def link(self, route: Route) -> Link:
         if self._closing is not None and self._closing.done():
             raise errors.ClosedError("the client was closed")
-        if self._link is None:
-            self._link = self.new_link(self.endpoint)
-        return self._link
-
-    def new_link(self, endpoint: str) -> Link:
-        return Link(endpoint, None if self.settings.tls is None else self.settings.tls.current())
+        return route.link()
 
     def abandon(self, link: Link, error: errors.GroveError) -> None:
-        if link is self._link:
-            log.info("leaving %s: %s", link.endpoint, error)
-            if isinstance(error, errors.TlsError) and self.settings.tls is not None:
-                self.settings.tls.report_failure(link.tls)
-            link.retire()
-            self._link = None
-            self._index = (self._index + 1) % len(self.settings.endpoints)
+        self.data.abandon(link, error)
+        self.control.abandon(link, error)
 
     def metadata(self) -> Metadata:
         return () if self.cluster_id is None else (("grove-cluster-id", self.cluster_id),)
@@ -105,7 +97,9 @@ class Connection:
             )
 
     def deadline(self, timeout: float | None = None) -> float:
-        return now() + (self.settings.timeout if timeout is None else checked_duration("timeout", timeout))
+        if timeout is None:
+            return self.queue.default_deadline(now() + self.settings.timeout)
+        return now() + checked_duration("timeout", timeout)
 
     def granted_timeout(self, requested: float) -> float:
         """Returns the session timeout, in seconds, that the server grants for a request."""
@@ -132,7 +126,7 @@ class Connection:
                 await self._compare_endpoints(deadline)
             await self.refresh_info(deadline)
             # A cluster that refuses anonymous clients still lets a session start, so that it can log in.
-            await self.call("WhoAmI", pb.WhoAmIRequest(), pb.WhoAmIResponse, deadline)
+            await self.call("WhoAmI", pb.WhoAmIRequest(), pb.WhoAmIResponse, deadline, is_patient=True)
             self._main_task = asyncio.create_task(self.main.run())
             await self.read(pb.Request(who_am_i=pb.WhoAmIRequest()), "", deadline, needs_leader=False)
         except UNAVAILABLE as error:
@@ -215,28 +209,27 @@ class Connection:
         response_type: type[R],
         deadline: float,
         *,
+        route: Route | None = None,
+        is_patient: bool = False,
         silence: float = SILENCE,
         server_wait: float = 0,
         on_send: Callable[[], None] = lambda: None,
     ) -> R:
-        """Sends an idempotent request until a replica answers it or the deadline passes."""
+        """Sends an idempotent request until a replica answers it or the deadline passes.
+
+        A patient call stays at a responsive replica until the deadline, because a failover would restart its work.
+        """
         retries = Retries(self, deadline)
         path = getattr(request, "path", "")
         while True:
-            encoded, token, link = self.encode(request), self.credentials.token, self.link()
-            timeout = retries.attempt_timeout(server_wait + silence)
+            encoded, token, link = self.encode(request), self.credentials.token, self.link(route or self.data)
+            timeout = retries.attempt_timeout(math.inf if is_patient else server_wait + silence)
             if timeout <= 0:
                 raise errors.OperationTimeoutError("the timeout elapsed before a replica responded", path)
             on_send()
             try:
                 received = await link.unary(
-                    method,
-                    encoded,
-                    self.metadata(),
-                    timeout,
-                    path,
-                    silence=retries.scaled(silence),
-                    server_wait=server_wait,
+                    method, encoded, self.metadata(), timeout, path, silence=silence, server_wait=server_wait
                 )
             except errors.GroveError as error:
                 failure = error
@@ -269,12 +262,12 @@ class Connection:
             log.warning("closed without reaching the cluster; locks and sessions remain until they expire")
             for stop in stops:
                 asyncio.ensure_future(stop).cancel()
-        if self._link is not None:
-            self._link.retire()
+        self.data.close()
+        self.control.close()
 
     async def _compare_endpoints(self, deadline: float) -> None:
         """Checks that the endpoints that respond belong to one cluster, and selects the first of them."""
-        links = [self.new_link(endpoint) for endpoint in self.settings.endpoints]
+        links = [self.data.new_link(endpoint) for endpoint in self.settings.endpoints]
         timeout = min(SILENCE, (deadline - now()) / 2)
 
         async def cluster_of(link: Link) -> str | None:
@@ -293,10 +286,10 @@ class Connection:
             for index, task in enumerate(probes):
                 if task.done() and (cluster_id := task.result()) is not None:
                     self.saw_cluster(cluster_id, links[index].endpoint)
-                    if self._link is None:
-                        self._index, self._link = index, links[index]
+                    if self.data.current is None:
+                        self.data.adopt(index, links[index])
         finally:
             for link, task in zip(links, probes, strict=True):
                 task.cancel()
-                if link is not self._link:
+                if link is not self.data.current:
                     link.retire()

@@ -102,7 +102,7 @@ class Exchange(Request):
             return None
         backoff = min(1.0, 0.05 * 2 ** min(self._retries, 5)) * random.uniform(0.5, 1)
         delay = max(self.answer.retry_after_ms / 1000, backoff)
-        return delay if now() + delay < self.deadline else None
+        return delay if now() + delay < self.session.queue.due(self.deadline) else None
 
     def again(self) -> Exchange:
         """Returns a copy that can be submitted."""

@@ -43,13 +43,13 @@ async def collect(
     on_response: Callable[[R], None] = lambda _: None,
     delivery: _Delivery | None = None,
 ) -> list[R]:
-    """Returns the responses of the first attempt that completes. `timeout` also limits the wait for each response."""
+    """Returns the responses of the first attempt that completes. `timeout` also limits each silence."""
     deadline = now() + timeout
     while True:
         failures: list[errors.GroveError] = []
         endpoints = _endpoints(connection)
         for endpoint in endpoints:
-            token, link = connection.credentials.token, connection.new_link(endpoint)
+            token, link = connection.credentials.token, connection.data.new_link(endpoint)
             connection.history_failures.pop(endpoint, None)
             try:
                 return await _attempt(connection, link, method, request, response_type, timeout, on_response, delivery)
@@ -94,6 +94,7 @@ async def _attempt(
     path = getattr(request, "path", "")
     responses: list[R] = []
     encoded = connection.encode(request)
+    await link.open(min(_PING_TIMEOUT, timeout))
     if delivery is not None:
         # Connect first, so that an unreachable replica cannot make the outcome of the write unknown.
         await link.unary("GetServerInfo", b"", (), min(_PING_TIMEOUT, timeout), path)

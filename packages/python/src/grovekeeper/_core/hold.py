@@ -65,6 +65,7 @@ class _LockNode:
             self.request,
             recipe.HoldResponse,
             deadline,
+            route=self._connection.control,
             silence=self._silence,
             server_wait=wait,
             on_send=self._note_send,

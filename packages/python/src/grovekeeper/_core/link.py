@@ -10,16 +10,19 @@ import asyncio
 import contextlib
 import math
 import queue
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from typing import Any
 
 import grpc
 
-from .._errors import ConnectionLossError, OperationTimeoutError
+from .._errors import ConnectionLossError, GroveError, NotReadOnlyError, OperationTimeoutError
+from .._proto import coordination_pb2 as pb
 from .._settings import LoadedTls
 from .._version import __version__
 from .cooperation import adopt_channel
-from .runtime import close_in_background, done_within, resolve, start_thread
+from .progress import UPLOAD_BYTES, Gauge, Meter
+from .resolver import Resolver
+from .runtime import close_in_background, done_within, now, resolve, start_thread
 from .status import error_of
 
 Metadata = tuple[tuple[str, str], ...]
@@ -29,10 +32,8 @@ _OPTIONS: list[tuple[str, Any]] = [
     ("grpc.max_receive_message_length", 160 << 20),
     # An error repeats its path, of up to 16 KiB, in the message and in the details.
     ("grpc.max_metadata_size", 256 << 10),
-    # A new channel must open a new connection, to any address of a DNS name, without an earlier channel's backoff.
+    # A new channel must open a new connection, without an earlier channel's backoff.
     ("grpc.use_local_subchannel_pool", 1),
-    ("grpc.service_config", '{"loadBalancingConfig":[{"pick_first":{"shuffleAddressList":true}}]}'),
-    ("grpc.service_config_disable_resolution", 1),
     # Replicas are on the internal network.
     ("grpc.enable_http_proxy", 0),
     ("grpc.primary_user_agent", f"grovekeeper-python/{__version__}"),
@@ -40,6 +41,10 @@ _OPTIONS: list[tuple[str, Any]] = [
 
 _PING_LIMIT_AFTER_FAILURE = 0.25
 """Seconds that a replica has to answer a ping after another call on the same link has failed."""
+_PING = pb.SyncRequest(path="/").SerializeToString()
+"""Only a replica that is in contact with its leader, and keeps up with it, answers a sync."""
+_DOWN = (ConnectionLossError, NotReadOnlyError, OperationTimeoutError)
+_POLL_INTERVAL = 0.25
 
 
 _SERVICES = {
@@ -56,7 +61,7 @@ def _method_path(method: str) -> str:
     return f"/grove.v1.{_SERVICES.get(method, 'CoordinationService')}/{method}"
 
 
-async def _first(futures: list[asyncio.Future[None]], seconds: float) -> None:
+async def _first(futures: list[asyncio.Future[Any]], seconds: float) -> None:
     if not any(future.done() for future in futures):
         timeout = None if math.isinf(seconds) else seconds
         await asyncio.wait(futures, timeout=timeout, return_when=asyncio.FIRST_COMPLETED)
@@ -65,20 +70,52 @@ async def _first(futures: list[asyncio.Future[None]], seconds: float) -> None:
 class Link:
     """A channel that is never reused after a failure. It closes when it is retired and its last call has ended."""
 
-    def __init__(self, endpoint: str, tls: LoadedTls | None) -> None:
-        self.endpoint = endpoint
+    def __init__(
+        self,
+        resolver: Resolver,
+        tls: LoadedTls | None,
+        *,
+        follows_timeout: bool = False,
+        neighbour: Callable[[], Link | None] = lambda: None,
+    ) -> None:
+        """`neighbour` returns a link whose large messages can delay this one, by filling a queue in the network."""
+        self.endpoint = resolver.endpoint
         self.tls = tls
-        self._calls = 0
+        self.meter = Meter(Link(resolver, tls) if follows_timeout else None)
+        self._resolver = resolver
+        self._neighbour = neighbour
+        self._calls = self._responses = 0
         self._retired: asyncio.Future[None] = asyncio.get_running_loop().create_future()
-        self._ping: tuple[grpc.Future[bytes], asyncio.Future[None]] | None = None
-        target = f"dns:///{endpoint}"
+        self._ping: asyncio.Task[bool] | None = None
+        self._target: str | None = None
+        self._channel: grpc.Channel
+
+    async def open(self, timeout: float) -> None:
+        """Creates the channel, which needs a name lookup. It must precede `stream` and `exchange`."""
+        if self._target is not None:
+            return
+        with self._in_use(""):
+            target = await self._resolver.target(timeout)
+            if self._target is None:
+                self._channel, self._target = self._new_channel(target), target
+
+    def _new_channel(self, target: str) -> grpc.Channel:
+        tls = self.tls
+        name = ("grpc.default_authority", self.endpoint)
+        if tls is not None and tls.server_name:
+            name = ("grpc.ssl_target_name_override", tls.server_name)
+        options = [*_OPTIONS, name, *self.meter.counter.channel_options]
         if tls is None:
-            self._channel = grpc.insecure_channel(target, _OPTIONS)
+            channel = grpc.insecure_channel(target, options)
         else:
-            name = [("grpc.ssl_target_name_override", tls.server_name)] if tls.server_name else []
-            credentials = grpc.ssl_channel_credentials(tls.ca, tls.key, tls.cert)
-            self._channel = grpc.secure_channel(target, credentials, _OPTIONS + name)
+            channel = grpc.secure_channel(target, grpc.ssl_channel_credentials(tls.ca, tls.key, tls.cert), options)
         adopt_channel()
+        return channel
+
+    def skip_address(self) -> None:
+        """Makes later links to the same name prefer another address."""
+        if self._target is not None:
+            self._resolver.skip(self._target)
 
     def retire(self) -> None:
         if not self._retired.done():
@@ -97,30 +134,79 @@ class Link:
         server_wait: float = 0,
     ) -> bytes:
         """Makes one call. After `server_wait`, it fails early if the replica answers no ping for `silence` seconds."""
+        deadline = now() + timeout
         with self._in_use(path):
-            call, finished = self._start(method, request, metadata, timeout)
+            await self.open(min(timeout, silence))
+            call, finished = self._start(method, request, metadata, None if math.isinf(timeout) else deadline - now())
             try:
-                quiet = server_wait + silence / 3
-                while not finished.done():
-                    await _first([finished] if self._retired.done() else [finished, self._retired], quiet)
-                    if not finished.done() and not await self._responds(finished, silence * 2 / 3):
-                        raise OperationTimeoutError(f"{self.endpoint} did not respond in time", path)
-                    quiet = silence / 3
-                return call.result()
+                await self.supervise(finished, path, silence, server_wait, len(request) >= UPLOAD_BYTES)
+                response = call.result()
             except grpc.RpcError as failure:
                 raise error_of(failure, self.endpoint, path) from None
             finally:
                 call.cancel()
+        # The headers and trailers have an overhead of their own.
+        self.meter.deliver(len(response), parts=2)
+        return response
 
-    async def _responds(self, finished: asyncio.Future[None], limit: float) -> bool:
-        """Tells a slow call, such as a password check, from a hung replica. Concurrent calls share one ping."""
-        if self._ping is None or self._ping[1].done():
-            self._ping = self._start("GetServerInfo", b"", (), None)
-        responses = [finished, self._ping[1]]
-        await _first([*responses, self._retired], limit)
+    async def supervise(
+        self, finished: asyncio.Future[Any], path: str, silence: float, server_wait: float = 0, is_upload: bool = False
+    ) -> None:
+        """Waits for a response for as long as bytes arrive or the replica answers pings.
+
+        A failover would only repeat slow work, such as a password check or a commit.
+        """
+        quiet = server_wait + silence / 3
+        own, neighbour = Gauge(self.meter), self._neighbour()
+        other = None if neighbour is None else Gauge(neighbour.meter)
+
+        def has_advanced() -> bool:
+            return own.advanced(is_upload) | (other is not None and other.advanced())
+
+        while True:
+            await _first([finished] if self._retired.done() else [finished, self._retired], quiet)
+            if finished.done():
+                return
+            had_advanced = has_advanced()
+            # A new connection needs two round trips before its first byte.
+            limit = silence * 2 / 3 if self.meter.delivered else silence
+            if not await self._responds(finished, limit) and not has_advanced() and not had_advanced:
+                raise OperationTimeoutError(f"{self.endpoint} did not respond in time", path)
+            quiet = silence / 3
+
+    async def _responds(self, finished: asyncio.Future[Any], limit: float) -> bool:
+        ping = self.ping()
+        await _first([finished, ping, self._retired], limit)
         if self._retired.done():
-            await _first(responses, _PING_LIMIT_AFTER_FAILURE)
-        return any(response.done() for response in responses)
+            await _first([finished, ping], _PING_LIMIT_AFTER_FAILURE)
+        return finished.done() or (ping.done() and ping.result())
+
+    def ping(self) -> asyncio.Task[bool]:
+        """Returns whether the replica is usable, once it has responded. Concurrent callers share one ping."""
+        if self._ping is None or self._ping.done():
+            self._ping = asyncio.create_task(self._send_ping())
+        return self._ping
+
+    def count_responses(self) -> int:
+        """Keeps a ping in flight, and returns the number of answered ones."""
+        self.ping()
+        return self._responses
+
+    async def _send_ping(self) -> bool:
+        """A ping does not keep the link open, and ends with the channel."""
+        try:
+            await self.open(math.inf)
+            with self._in_use(""):
+                call, finished = self._start("Sync", _PING, (), None)
+        except GroveError:
+            return False
+        await finished
+        failure = None if call.cancelled() else call.exception()
+        if call.cancelled() or (isinstance(failure, grpc.RpcError) and isinstance(error_of(failure, "", ""), _DOWN)):
+            return False
+        self.meter.deliver(0, parts=2)
+        self._responses += 1
+        return True
 
     def _start(
         self, method: str, request: bytes, metadata: Metadata, timeout: float | None
@@ -141,7 +227,7 @@ class Link:
         with self._in_use(path):
             stub: grpc.UnaryStreamMultiCallable[bytes, bytes] = self._channel.unary_stream(_method_path(method))
             call = stub(request, metadata=metadata)
-            stream = Stream(call, self.endpoint, path)
+            stream = Stream(call, self, path)
             try:
                 yield stream
             finally:
@@ -154,7 +240,9 @@ class Link:
 
         def responses() -> Iterator[bytes]:
             try:
-                yield from call
+                for message in call:
+                    self.meter.deliver(len(message))
+                    yield message
             except grpc.RpcError as failure:
                 raise error_of(failure, self.endpoint, "") from None
 
@@ -179,36 +267,58 @@ class Link:
 
     def _close_if_unused(self) -> None:
         if self._retired.done() and self._calls == 0:
-            close_in_background(self._channel)
+            if self._target is not None:
+                close_in_background(self._channel)
+            if self.meter.witness is not None:
+                self.meter.witness.retire()
 
 
 class Stream:
     """Reads a server stream in its own thread, one message per request, so that flow control limits the backlog."""
 
-    def __init__(self, call: Iterator[bytes], endpoint: str, path: str) -> None:
-        self._endpoint = endpoint
+    def __init__(self, call: Iterator[bytes], link: Link, path: str) -> None:
+        self._link = link
+        self._endpoint = link.endpoint
         self._path = path
         self._loop = asyncio.get_running_loop()
         self._requests: queue.SimpleQueue[asyncio.Future[bytes | Exception] | None] = queue.SimpleQueue()
         self._pending: asyncio.Future[bytes | Exception] | None = None
         start_thread(lambda: self._serve(call), "grovekeeper-stream")
 
-    async def read(self, timeout: float) -> bytes | None:
-        """Returns the next message, or None if none arrives in time. Raises the error that ended the stream."""
-        if self._pending is None:
-            self._pending = self._loop.create_future()
-            self._requests.put(self._pending)
-        # If this process was paused, the timer fires before the reader thread has run. The second wait lets it run.
-        if not await done_within(self._pending, timeout) and not await done_within(self._pending, 0.05):
-            return None
-        outcome, self._pending = self._pending.result(), None
+    async def read_first(self, silence: float, limit: float) -> bytes | None:
+        """Like `read`, but also waits for up to `limit` seconds while the replica answers pings."""
+        supervision = asyncio.create_task(self._link.supervise(self._request(), self._path, silence))
+        try:
+            if await done_within(supervision, limit):
+                supervision.result()
+        finally:
+            supervision.cancel()
+        return await self.read(silence)
+
+    async def read(self, silence: float) -> bytes | None:
+        """Returns the next message, or None after `silence` seconds without progress. Raises the stream's error."""
+        pending, gauge, deadline = self._request(), Gauge(self._link.meter), now() + silence
+        while not await done_within(pending, min(_POLL_INTERVAL, deadline - now())):
+            if gauge.advanced():
+                deadline = now() + silence
+            # After a pause of this process, the timer fires before the reader thread has run. This wait lets it run.
+            elif now() >= deadline and not await done_within(pending, 0.05):
+                return None
+        outcome, self._pending = pending.result(), None
         if isinstance(outcome, grpc.RpcError):
             raise error_of(outcome, self._endpoint, self._path)
         if isinstance(outcome, StopIteration):
             raise StreamEndedError(f"{self._endpoint} ended the stream", self._path)
         if isinstance(outcome, Exception):
             raise ConnectionLossError(f"{self._endpoint} ended the stream", self._path)
+        self._link.meter.deliver(len(outcome))
         return outcome
+
+    def _request(self) -> asyncio.Future[bytes | Exception]:
+        if self._pending is None:
+            self._pending = self._loop.create_future()
+            self._requests.put(self._pending)
+        return self._pending
 
     def close(self) -> None:
         self._requests.put(None)

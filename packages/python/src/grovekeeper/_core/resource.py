@@ -42,8 +42,10 @@ class Resource:
     async def start(self, deadline: float) -> None:
         self.connection.resources.add(self)
         self._task = asyncio.create_task(self._run())
-        if not await self.until(lambda: self.ready or self.error is not None, deadline - now()):
-            raise self.start_timed_out()
+        due = self.connection.queue.due
+        while not await self.until(lambda: self.ready or self.error is not None, due(deadline) - now()):
+            if now() >= due(deadline):
+                raise self.start_timed_out()
         if not self.ready:
             self.raise_error()
 

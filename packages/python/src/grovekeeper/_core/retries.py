@@ -13,7 +13,7 @@ from .runtime import now
 if TYPE_CHECKING:
     from .connection import Connection
 
-_SLOW_ATTEMPT = 10.0
+SLOW_ATTEMPT = 16.0
 """Seconds after which a call moves on although its replica answers pings."""
 
 UNAVAILABLE = (
@@ -40,14 +40,10 @@ class Retries:
     def reset(self) -> None:
         self._failures = self._misconfigured = self._renewals = 0
 
-    def scaled(self, seconds: float) -> float:
-        """Doubles a limit after each round of failed attempts, so that calls succeed on a slow network."""
-        return seconds * (1 << min(self._failures // self._round_length, 3))
-
     def attempt_timeout(self, minimum: float) -> float:
         """Returns the limit for one attempt, which leaves time for another replica if possible."""
         remaining = self._deadline - now()
-        return min(remaining, max(minimum, min(self.scaled(_SLOW_ATTEMPT), remaining / 2)))
+        return min(remaining, max(minimum, min(SLOW_ATTEMPT, remaining / 2)))
 
     async def after(self, error: errors.GroveError, link: Link, token: str | None) -> None:
         """Waits until the next attempt is due. Raises `error` if it is final or the deadline has passed."""

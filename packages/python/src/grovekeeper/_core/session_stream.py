@@ -7,19 +7,27 @@ import contextlib
 import math
 import queue
 from collections.abc import Callable, Iterator
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 from .._errors import ConnectionLossError, GroveError, SessionExpiredError
 from .._proto import coordination_pb2 as pb
 from .._session.monitor import TICK_INTERVAL
 from .._session.queue import Request
 from .._session.session import Session
+from .keep_alive import keep_alive
 from .link import Link
+from .progress import UPLOAD_BYTES, Gauge
 from .retries import Retries
-from .runtime import in_thread, now, resolve
+from .runtime import done_within, in_thread, now, resolve
 
 if TYPE_CHECKING:
     from .connection import Connection
+
+_LOOKUP_TIMEOUT = 1.5
+_START_PROBE_INTERVAL = 0.5
+"""Seconds between the pings of a replica at which the session has not started yet."""
+_START_LIMIT = 10.0
+"""Seconds for which a session waits for its start at a responsive replica."""
 
 
 class SessionStream:
@@ -33,6 +41,9 @@ class SessionStream:
         """The endpoint of the current connection."""
         self._wakeups: queue.SimpleQueue[None] = queue.SimpleQueue()
         self._failure: asyncio.Future[GroveError] | None = None
+        self._gauge: Gauge | None = None
+        """Follows the current connection."""
+        self._keep_alive: asyncio.Task[None] | None = None
         self._resumed = asyncio.Event()
         self._is_waiting_for_demand = False
         self._is_used = False
@@ -61,7 +72,7 @@ class SessionStream:
         try:
             while True:
                 await self._await_demand()
-                link, token, started = connection.link(), connection.credentials.token, now()
+                link, token, started = connection.link(connection.data), connection.credentials.token, now()
                 error = await self._serve(link, on_ready)
                 if now() - started > 1:
                     retries.reset()
@@ -77,6 +88,8 @@ class SessionStream:
                     retries.reset()
         finally:
             ticking.cancel()
+            if self._keep_alive is not None:
+                self._keep_alive.cancel()
 
     def end(self, error: GroveError) -> None:
         """Fails all requests. The task of `run` must be cancelled too."""
@@ -117,6 +130,9 @@ class SessionStream:
             if self._is_used:
                 self._is_used = False
                 connection.credentials.refresh()
+            is_uploading = core.bytes_in_flight >= UPLOAD_BYTES
+            if self._gauge is not None and core.monitor.is_overdue(now()) and self._gauge.advanced(is_uploading):
+                core.monitor.last_progress = now()
             try:
                 with connection.mutex:
                     if connection.empty_inbox():
@@ -126,10 +142,29 @@ class SessionStream:
             except GroveError as error:
                 if self._failure is not None:
                     resolve(self._failure, error)
+            else:
+                if (self._keep_alive is None or self._keep_alive.done()) and core.needs_keep_alive(now()):
+                    self._keep_alive = asyncio.create_task(keep_alive(connection, core))
+
+    async def _await_start(self, link: Link, failure: asyncio.Future[GroveError]) -> None:
+        """Keeps the session at a responsive replica until it has started, which takes a commit, however slow."""
+        monitor, deadline = self.core.monitor, now() + _START_LIMIT
+        while not await done_within(failure, _START_PROBE_INTERVAL) and not monitor.is_started and now() < deadline:
+            ping = link.ping()
+            outcomes: list[asyncio.Future[Any]] = [failure, ping]
+            await asyncio.wait(outcomes, return_when=asyncio.FIRST_COMPLETED)
+            if ping.done() and ping.result():
+                monitor.last_progress = now()
 
     async def _serve(self, link: Link, on_ready: Callable[[], None]) -> GroveError:
         """Runs one stream, and returns why it has ended."""
         connection, core, info = self._connection, self.core, self._connection.info
+        try:
+            await link.open(_LOOKUP_TIMEOUT)
+        except GroveError as unresolved:
+            with connection.mutex:
+                core.disconnect(unresolved, now())
+            return unresolved
         metadata, token = connection.metadata(), connection.credentials.token
         if token is not None and core.id and token.isascii() and token.isprintable():
             # A session whose token has expired can be resumed only with a new one.
@@ -184,9 +219,10 @@ class SessionStream:
         error: GroveError = ConnectionLossError("the session was stopped")
         try:
             with link.exchange("Session", frames(), metadata) as messages:
-                self.endpoint = link.endpoint
+                self.endpoint, self._gauge = link.endpoint, Gauge(link.meter)
                 in_thread(lambda: receive(messages))
                 try:
+                    await self._await_start(link, failure)
                     error = await failure
                 finally:
                     # This precedes the cancellation of the call, which would replace the error.
@@ -195,5 +231,5 @@ class SessionStream:
         except GroveError as closed:
             with connection.mutex:
                 fail(error := closed)
-        self.endpoint = None
+        self.endpoint = self._gauge = None
         return error

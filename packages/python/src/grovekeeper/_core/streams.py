@@ -10,13 +10,13 @@ from .._proto import coordination_pb2 as pb
 from .._proto import recipe_pb2 as recipe
 from .connection import Connection
 from .link import Link
-from .retries import Retries
+from .retries import SLOW_ATTEMPT, Retries
+from .route import Route
 from .runtime import now
 
 _HEARTBEAT_MS = 500
 _SILENCE = 1.5
-"""Seconds without a message after which a replica counts as hung. The time that a consumer takes is not counted."""
-_OPEN_TIMEOUT = 1.0
+"""Seconds without progress after which a replica counts as hung. The time that a consumer takes is not counted."""
 _SILENCE_WITHOUT_HEARTBEATS = 15.0
 
 
@@ -38,7 +38,7 @@ async def follow_changes(
         await on_response(response)
         request.start_cursor = response.cursor
 
-    await _follow(connection, "Watch", request, consume, on_interruption)
+    await _follow(connection, connection.data, "Watch", request, consume, on_interruption)
 
 
 async def follow_holders(
@@ -64,11 +64,12 @@ async def follow_holders(
             # Grove 0.1.0 ignores the heartbeat interval, and long lists are sent less often, so ask the replica.
             await link.unary("GetServerInfo", b"", (), 0.5, request.path)
 
-    await _follow(connection, "FollowHolders", request, consume, on_interruption)
+    await _follow(connection, connection.control, "FollowHolders", request, consume, on_interruption)
 
 
 async def _follow(
     connection: Connection,
+    route: Route,
     method: str,
     request: pb.WatchRequest | recipe.FollowHoldersRequest,
     consume: Callable[[Link, bytes | None], Awaitable[None]],
@@ -77,15 +78,16 @@ async def _follow(
     retries = Retries(connection, math.inf)
     while True:
         request.call.min_zxid = connection.queue.zxid
-        encoded, token, link = connection.encode(request), connection.credentials.token, connection.link()
+        encoded, token, link = connection.encode(request), connection.credentials.token, connection.link(route)
         try:
+            await link.open(_SILENCE)
             with link.stream(method, encoded, connection.metadata(), request.path) as stream:
-                message = await stream.read(retries.scaled(_OPEN_TIMEOUT))
+                message = await stream.read_first(_SILENCE, SLOW_ATTEMPT)
                 if message is None:
                     raise _silent(link, request.path)
                 await consume(link, message)
                 while True:
-                    await consume(link, await stream.read(retries.scaled(_SILENCE)))
+                    await consume(link, await stream.read(_SILENCE))
                     retries.reset()
         except GroveError as error:
             failure = error

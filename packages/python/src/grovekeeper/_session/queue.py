@@ -10,9 +10,18 @@ from typing import TYPE_CHECKING
 
 from .._errors import GroveError
 from .._proto import coordination_pb2 as pb
+from .monitor import PAUSE
 
 if TYPE_CHECKING:
     from .session import Session
+
+
+class DefaultDeadline(float):
+    """A deadline that the caller has not chosen. It does not count the time that a slow link takes; see `Queue.due`."""
+
+    __slots__ = ("congestion",)
+    congestion: float
+    """The value of `Queue.congestion` when the deadline was set."""
 
 
 class Request:
@@ -58,7 +67,7 @@ class Request:
 
     def is_withdrawn(self, now: float = -math.inf) -> bool:
         """Gives up an overdue request. Returns True if it can be dropped without a gap in the sequence numbers."""
-        if now >= self.deadline and not self.finished:
+        if now >= self.deadline and not self.finished and now >= self.session.queue.due(self.deadline):
             self.given_up = True
             self.finish(None, self.session.last_error)
         return self.finished and not self.sequence
@@ -93,6 +102,23 @@ class Queue:
         """The session that took the last request."""
         self.syncs_requested = 0
         self.syncs_done = 0
+        self.congestion = 0.0
+        """The total time for which a slow link has delayed the answers of a responsive replica."""
+        self._congested = -math.inf
+
+    def note_congestion(self, now: float) -> None:
+        """Counts the tick that ends now, once for all sessions."""
+        self.congestion += min(now - self._congested, PAUSE)
+        self._congested = now
+
+    def default_deadline(self, time: float) -> float:
+        deadline = DefaultDeadline(time)
+        deadline.congestion = self.congestion
+        return deadline
+
+    def due(self, deadline: float) -> float:
+        """Returns the time at which a deadline currently passes."""
+        return deadline + self.congestion - deadline.congestion if isinstance(deadline, DefaultDeadline) else deadline
 
     def submit(self, request: Request) -> None:
         session, active = request.session, self.active

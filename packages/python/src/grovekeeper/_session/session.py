@@ -76,6 +76,10 @@ class Session:
         """True if the session has sent a write that can still take effect."""
         return any(request.sequence for request in chain(self.in_flight, self.resend))
 
+    @property
+    def bytes_in_flight(self) -> int:
+        return 0 if self._writer is None else self._writer.bytes_in_flight
+
     def resume(self) -> None:
         self.dormant = False
         self.wake()
@@ -170,13 +174,15 @@ class Session:
             self.resend = without_withdrawn(self.resend, now)
             queue.waiting = without_withdrawn(queue.waiting, now)
             queue.peek(None, now)
-        elif self.is_ready:
-            # No request needs longer limits, and they would delay the next failover.
-            self.monitor.silences = 0
         if self._writer is not None:
             self.monitor.tick(self._writer.bytes_in_flight, is_waited_on or self.watches.bytes > 0, now)
             if self.monitor.is_ping_due:
                 self.wake()
+            if self.monitor.is_congested(now):
+                queue.note_congestion(now)
+
+    def needs_keep_alive(self, now: float) -> bool:
+        return self._writer is not None and self.id != 0 and self.ended is None and self.monitor.needs_keep_alive(now)
 
     def receive(self, frame: pb.SessionResponse, now: float) -> None:
         self.monitor.last_frame = now
@@ -193,7 +199,7 @@ class Session:
             elif kind == "pong":
                 self._observe(item.pong.zxid)
                 self.watches.advance(item.pong.zxid)
-                self.monitor.pong(item.pong)
+                self.monitor.pong(item.pong, now)
             elif kind == "bookmark":
                 self.watches.advance(item.bookmark.zxid)
                 if item.bookmark.access_changed:
@@ -262,8 +268,7 @@ class Session:
             self.acknowledged, request.is_settled = request.sequence, True
         elif request.syncs and code not in _NOT_SYNCED:
             self.queue.syncs_done = max(self.queue.syncs_done, request.syncs)
-        if not request.is_control:
-            self.monitor.silences = 0
+        self.monitor.was_used = True
         self._observe(zxid)
         self.watches.advance(zxid)
         request.finish(answer)

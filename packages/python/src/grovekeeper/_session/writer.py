@@ -68,7 +68,7 @@ class Writer:
             self._acknowledged = session.acknowledged
             parts += (_ACKNOWLEDGED, varint(session.acknowledged))
         if session.monitor.is_ping_due:
-            parts.append(pb.SessionRequest(ping=session.monitor.ping(now)).SerializeToString())
+            parts.append(pb.SessionRequest(ping=session.monitor.ping()).SerializeToString())
         return b"".join(parts)
 
     def _next_source(self, now: float) -> deque[Request] | None:

@@ -206,7 +206,8 @@ async def connect(
             every few seconds while the client is in use, and after the cluster has rejected a token.
         auth: Further credentials, such as `"digest:USER:PASSWORD"`.
         tls: TLS settings. Without them, all traffic is unencrypted, including credentials.
-        timeout: Seconds for which a call is retried, unless it has its own `timeout`.
+        timeout: Seconds for which a call is retried, unless it has its own `timeout`. The time that a slow link
+            takes to carry messages does not count.
         connect_timeout: Seconds for which `connect` waits for a replica.
         session_timeout: Seconds without contact after which the client's sessions, locks and registrations expire.
             The server clamps the value, by default to between 4 and 40.

@@ -1,0 +1,62 @@
+"""The choice of the replica for a group of calls."""
+
+from __future__ import annotations
+
+from .._errors import GroveError, OperationTimeoutError, TlsError
+from .._settings import Settings
+from .link import Link
+from .resolver import Resolver
+from .runtime import log
+
+
+class Route:
+    """All calls on a route use one link until a call on it fails. The next link leads to the next endpoint."""
+
+    def __init__(self, settings: Settings, guide: Route | None = None) -> None:
+        """The first link leads to the endpoint that `guide` uses at that time."""
+        self._settings = settings
+        self._guide = guide
+        self._resolvers: dict[str, Resolver] = (
+            {endpoint: Resolver(endpoint) for endpoint in settings.endpoints} if guide is None else guide._resolvers
+        )
+        self._index: int | None = None
+        self._has_timed_out = False
+        self.current: Link | None = None
+
+    @property
+    def endpoint(self) -> str:
+        return self._settings.endpoints[self._index or 0]
+
+    def link(self) -> Link:
+        if self.current is None:
+            if self._index is None and self._guide is not None:
+                self._index = self._guide._index
+            self.current = self.new_link(self.endpoint)
+        return self.current
+
+    def new_link(self, endpoint: str) -> Link:
+        tls, guide = self._settings.tls, self._guide
+        return Link(
+            self._resolvers[endpoint],
+            None if tls is None else tls.current(),
+            follows_timeout=self._has_timed_out,
+            neighbour=lambda: None if guide is None else guide.current,
+        )
+
+    def adopt(self, index: int, link: Link) -> None:
+        self._index, self.current = index, link
+
+    def abandon(self, link: Link, error: GroveError) -> None:
+        if link is self.current:
+            log.info("leaving %s: %s", link.endpoint, error)
+            if isinstance(error, TlsError) and self._settings.tls is not None:
+                self._settings.tls.report_failure(link.tls)
+            link.skip_address()
+            self.close()
+            self._has_timed_out = isinstance(error, OperationTimeoutError)
+            self._index = ((self._index or 0) + 1) % len(self._settings.endpoints)
+
+    def close(self) -> None:
+        if self.current is not None:
+            self.current.retire()
+            self.current = None
