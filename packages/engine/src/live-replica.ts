@@ -413,7 +413,6 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
       isReadyLeader: () => this.leader.isReadyLeader,
       onTransfer: (term) => {
         this.leader.transferTerm = term;
-        this.leader.transferMs = clock.nowMs();
       },
       onHeartbeat: (commitIndex, progress) => {
         this.clients.lag.onHeartbeat(commitIndex, progress);
@@ -456,7 +455,8 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
     const { forwarder, lag } = this.clients;
     const { role, commitIndex, leaderCommit } = this.consensus.raft;
     if (forwarder.pendingCount === 0) lag.onForwardsSettled();
-    lag.evaluate(role === 'leader', Math.max(commitIndex, leaderCommit, this.consensus.progress.peerCommitIndex), this.appliedIndex);
+    const highestCommit = Math.max(commitIndex, leaderCommit, this.consensus.progress.peerCommitIndex);
+    lag.evaluate(role === 'leader', highestCommit, this.appliedIndex, forwarder.queueDelayMs);
     this.eviction.check(nowMs);
   }
 

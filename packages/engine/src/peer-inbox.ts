@@ -111,7 +111,11 @@ export class PeerInbox {
     if (from === this.host.leader()) this.host.onLeaderContact();
     if (message.type === 'timeoutNow') this.host.onTransfer(message.term + 1);
     else if (message.type === 'vote' && message.transfer) this.host.onTransfer(message.term);
-    this.host.consensus.step({ type: 'message', from, message });
+    const { consensus } = this.host;
+    const input = { type: 'message', from, message } as const;
+    const rateToBeat = message.type === 'timeoutNow' ? (message.leaderBytesPerSecond ?? 0) : 0;
+    if (rateToBeat === 0) consensus.step(input);
+    else if (from === this.host.leader()) consensus.linkCheck.start(rateToBeat, () => consensus.step(input));
   }
 
   /**
@@ -171,8 +175,9 @@ export class PeerInbox {
     else if (decoded.kind === 'raft') {
       if (this.hasSpaceFor(decoded.message, bytes.length)) this.toConsensus(from, decoded.message, incarnation);
     } else if (decoded.message.type === 'forward') this.onForward(from, decoded.message.group, incarnation);
-    else if (decoded.message.type === 'forwardReply' && from === this.host.leader() && !decoded.message.refused) {
-      this.host.forwarder.resendFrom(decoded.message.expectedNumber, this.host.nowMs());
+    else if (decoded.message.type === 'forwardReply') {
+      if (from !== this.host.leader()) this.host.consensus.linkCheck.onRejected(from);
+      else if (!decoded.message.refused) this.host.forwarder.resendFrom(decoded.message.expectedNumber, this.host.nowMs());
     }
   }
 

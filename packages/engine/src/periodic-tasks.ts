@@ -22,11 +22,8 @@ const ROUNDS_PER_REPORT = 2;
 const LATE_ROUNDS_MAX = 10;
 /** Interval between leadership transfer attempts when the leader's disk is nearly full. Each attempt briefly stalls writes. */
 const HANDOVER_EVERY_MS = 10_000;
-/**
- * A leader whose slow link holds up other writes looks for a successor, but not for this long after a leadership transfer. If the new
- * leader is slow too, all links probably are.
- */
-const SLOW_LINK_RETRY_MS = 60_000;
+/** The shortest interval between warnings about overdue commits. */
+const WARN_EVERY_MS = 10_000;
 /** Number of timer intervals between cleanups, such as dropping abandoned reads. */
 const ROUNDS_PER_CLEANUP = 20;
 /** A replica stays active for this many timer intervals after an event, which covers the grace periods and notices that follow from it. */
@@ -65,6 +62,7 @@ export class PeriodicTasks {
   private readonly dueRound = { report: ROUNDS_PER_REPORT, housekeeping: 0, cleanup: ROUNDS_PER_CLEANUP };
   private lateRounds = 0;
   private handoverDueMs = 0;
+  private warningDueMs = 0;
   private damaged: boolean;
   private readonly preferredLeaders: readonly number[];
   /** The preferred leaders that were not voters at the last check, comma-separated. */
@@ -239,15 +237,17 @@ export class PeriodicTasks {
   }
 
   private transferIfCommitsStall(nowMs: number): void {
-    const { clients, leader, writes } = this.deps;
-    const isPatient = !writes.proposer.hasWaitingWrite || nowMs - leader.transferMs < SLOW_LINK_RETRY_MS;
+    const { clients, writes } = this.deps;
+    const leaderBytesPerSecond = this.watchdog.poll(clients.runningClock.nowMs());
     // If disks are full, the followers refuse appends, and another leader would not help.
-    if (!this.watchdog.isOverdue(clients.runningClock.nowMs(), isPatient) || (clients.pressure.refused & PressureFlag.disk) !== 0) return;
+    if (leaderBytesPerSecond === null || (clients.pressure.refused & PressureFlag.disk) !== 0) return;
+    writes.consensus.step({ type: 'requestSuccessor', leaderBytesPerSecond });
+    if (nowMs < this.warningDueMs) return;
+    this.warningDueMs = nowMs + WARN_EVERY_MS;
     this.ports.host.log(
       'warn',
-      'the log is not being committed, so another voter is asked to lead; check the network and the disks of the replicas',
+      'the log is not being committed, so another voter is asked to lead if it can do better; check the network and the disks of the replicas',
     );
-    writes.consensus.step({ type: 'requestSuccessor' });
   }
 
   private transferIfPreferred(nowMs: number): void {

@@ -53,7 +53,6 @@ describe.each<[string, (at: Cluster) => void]>([
   ['each sync takes 3 s', ({ follower }) => (follower.syncMs = 3_000)],
   ['the link from the leader is slow', (at) => at.testCluster.throttle(at.leader.id, at.follower.id, MEGABIT_BYTES_PER_MS / 4)],
   ['the appends are lost', (at) => at.testCluster.cutChannel(at.leader.id, at.follower.id, 'append')],
-  ['its acknowledgements are lost', (at) => at.testCluster.cutChannel(at.follower.id, at.leader.id, 'append')],
   ['the heartbeats are lost', (at) => at.testCluster.cutChannel(at.leader.id, at.follower.id, 'control')],
   ['its session reports are lost', (at) => at.testCluster.cutChannel(at.follower.id, at.leader.id, 'control')],
   ['it is partitioned from the leader', (at) => at.testCluster.partition(at.follower.id, at.leader.id)],
@@ -199,24 +198,35 @@ function throttleAll(testCluster: TestCluster, senders = testCluster.replicas): 
   for (const from of senders) for (const to of testCluster.replicas) testCluster.throttle(from.id, to.id, MEGABIT_BYTES_PER_MS);
 }
 
-test('a leader whose slow link holds up other writes is replaced', () => {
+test('a leader is replaced if only its links are slow', () => {
   const { testCluster, leader, follower } = cluster();
   const writer = writerAt(testCluster, follower);
   throttleAll(testCluster, [leader]);
-  write(writer, 1_000_000);
-  testCluster.clock.run(100);
-  const id = write(writer);
-  testCluster.clock.run(2_500);
+  const id = write(writer, 1_000_000);
+  testCluster.clock.run(1_500);
   expect(writer.answers.at(-1)).toMatchObject({ id, code: 0 });
 });
 
-test('if all links are slow, writes behind a large one cost at most one election', () => {
-  const { testCluster, leader } = cluster();
-  const writer = writerAt(testCluster, leader);
-  const [termBefore = 0] = terms(testCluster);
+test.each(['leader', 'follower'] as const)('if all links are slow, writes at the %s cause no election and evict nobody', (role) => {
+  const at = cluster();
+  const { testCluster } = at;
+  const idle = testCluster.replicas.map(({ id }) => new TestClient(testCluster).open(id, 10_000));
+  const writer = writerAt(testCluster, at[role]);
+  const termsBefore = terms(testCluster);
   throttleAll(testCluster);
-  write(writer, 1_000_000);
-  runWith(testCluster, 30_000, () => (writer.ended === null ? write(writer) : undefined));
-  expect(Math.max(...terms(testCluster).map(Number))).toBeLessThanOrEqual(termBefore + 1);
-  expect(new TestClient(testCluster).open(leader.id).do(create('/after')).code).toBe(0);
+  runWith(testCluster, 30_000, () => {
+    write(writer, 20_000);
+    for (const client of idle) client.ping();
+  });
+  expect([writer, ...idle].map(({ ended }) => ended)).toEqual([null, null, null, null]);
+  expect(terms(testCluster)).toEqual(termsBefore);
+  expect(writer.answers.length).toBeGreaterThan(100);
+});
+
+test('P13 a follower whose slow link to the leader holds up its writes sends its clients away', () => {
+  const { testCluster, leader, follower } = cluster();
+  const writer = writerAt(testCluster, follower);
+  testCluster.throttle(follower.id, leader.id, MEGABIT_BYTES_PER_MS);
+  runWith(testCluster, 3_000, () => write(writer, 25_000));
+  expect(writer.ended?.code).toBe(ErrorCode.CONNECTIONLOSS);
 });

@@ -246,7 +246,7 @@ export class Raft {
         transferLeadership(core, input.to);
         return;
       case 'requestSuccessor':
-        requestSuccessor(core);
+        requestSuccessor(core, input.leaderBytesPerSecond);
         return;
       case 'proposeConfig':
         proposeConfig(core, input.config);

@@ -37,7 +37,7 @@ export function driveTransfer(core: Core, leading: LeaderState): void {
  * Asks a follower to take over if its disk works. The leader keeps leading until that election begins, so nothing changes if every disk is
  * stalled. The most up-to-date follower is asked first, and the others in turn if the request has to be repeated.
  */
-export function requestSuccessor(core: Core): void {
+export function requestSuccessor(core: Core, leaderBytesPerSecond = 0): void {
   const { leading } = core;
   if (leading === null) return;
   const { electionTimeoutMsMin, electionTimeoutMsMax } = core.options;
@@ -46,7 +46,7 @@ export function requestSuccessor(core: Core): void {
   const count = leading.successorRequests.commitIndex === commitIndex ? leading.successorRequests.count : 0;
   leading.successorRequests = { commitIndex, count: count + 1, nextMs: core.nowMs + electionTimeoutMsMax };
   const target = candidates[count % candidates.length];
-  if (target !== undefined) core.send(target, { type: 'timeoutNow', term: core.term, checksDisk: true });
+  if (target !== undefined) core.send(target, { type: 'timeoutNow', term: core.term, checksDisk: true, leaderBytesPerSecond });
 }
 
 /**

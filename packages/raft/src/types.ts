@@ -157,8 +157,11 @@ export type Message =
   | { readonly type: 'durable'; readonly term: number; readonly index: number }
   | { readonly type: 'readIndex'; readonly term: number; readonly token: number }
   | { readonly type: 'readIndexReply'; readonly term: number; readonly token: number; readonly index: number }
-  /** Asks the recipient to campaign. With `checksDisk`, it does so only if a test write to its disk completes promptly. */
-  | { readonly type: 'timeoutNow'; readonly term: number; readonly checksDisk?: boolean }
+  /**
+   * Asks the recipient to campaign. With `checksDisk`, it does so only if a test write to its disk completes promptly. With
+   * `leaderBytesPerSecond`, the caller passes the message in only if the recipient's links are faster.
+   */
+  | { readonly type: 'timeoutNow'; readonly term: number; readonly checksDisk?: boolean; readonly leaderBytesPerSecond?: number }
   /** A snapshot chunk. The core schedules the chunks, and the caller reads and stores their bytes. */
   | {
       readonly type: 'snapshotChunk';
@@ -205,7 +208,7 @@ export type Input =
   | { readonly type: 'readIndex'; readonly token: number; readonly needsNoIndex?: boolean }
   | { readonly type: 'transferLeadership'; readonly to: ReplicaId | null }
   /** Asks a follower with a working disk to campaign without catching up first. The leader keeps leading until that election begins. */
-  | { readonly type: 'requestSuccessor' }
+  | { readonly type: 'requestSuccessor'; readonly leaderBytesPerSecond: number }
   /** Proposes a new configuration. Leader only, one change at a time. Use `stepTowards` if more than one voter changes. */
   | { readonly type: 'proposeConfig'; readonly config: ClusterConfig }
   /**

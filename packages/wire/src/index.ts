@@ -18,7 +18,7 @@ export * from './client/error-code';
 export * from './peer/block-body';
 export type { DigestSamples } from './peer/digest-samples';
 export type { PeerProgress } from './peer/peer-progress';
-export { EntryGroupBuilder, EntryKind, firstOperationOf, beginsWithKind, withOriginEpoch, readGroupHeader } from './peer/log-entry';
+export { EntryGroupBuilder, EntryKind, firstOperationOf, withOriginEpoch, readGroupHeader } from './peer/log-entry';
 export type { EntryFields, EntryKindNumber, EntryView, GroupHeader, Origin } from './peer/log-entry';
 export { decodeFeatureLevelRaised, decodeSessionAttached, decodeSessionOpened, decodeSessionsExpired } from './peer/log-payload';
 export { encodeFeatureLevelRaised, encodeSessionAttached, encodeSessionOpened, encodeSessionsExpired } from './peer/log-payload';

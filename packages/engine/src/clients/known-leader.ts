@@ -23,8 +23,6 @@ export class KnownLeader {
   lastContactMs = 0;
   /** The term of the latest election that a leader started in order to transfer leadership. */
   transferTerm = 0;
-  /** When that election began. */
-  transferMs = -Infinity;
   /** When this replica lost its leader, or null while it has one. */
   private leaderlessSinceMs: number | null;
 

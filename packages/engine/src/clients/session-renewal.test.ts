@@ -48,7 +48,8 @@ test('S34 an expired session is not confirmed even if its replica has not applie
 });
 
 test('S34 a session connected to the leader is not confirmed while its expiry entry is uncommitted', () => {
-  const cluster = new TestCluster(3);
+  // With two voters, the leader is not replaced for failing to commit the entry.
+  const cluster = new TestCluster(2);
   cluster.start();
   cluster.untilReady();
   const leader = cluster.leader?.id ?? 0;
@@ -60,7 +61,6 @@ test('S34 a session connected to the leader is not confirmed while its expiry en
   cluster.send = (from, to, channel, bytes) => {
     if (!isCut || channel !== 'append') send(from, to, channel, bytes);
   };
-  // The checks must end before the leader is replaced for not committing the entry.
   for (let passedMs = 0; passedMs < TIMEOUT_MS + 1_000; passedMs += 100) {
     neighbour.ping();
     cluster.clock.run(100);

@@ -1,51 +1,43 @@
 import type { Raft, ReplicaId } from '@grove/raft';
 import type { ProgressExchange } from './progress-exchange';
 
-/** A leader must make progress within this time, or within this many election timeouts if that is longer. */
+/** A leader must commit a block within this time, or within this many election timeouts if that is longer. */
 const WAIT_MS_MIN = 1_000;
-const WAIT_ELECTION_TIMEOUTS = 4;
-/** The delivered bytes that count as progress. Less than the smaller amount may be only retransmitted probes. */
-const PROGRESS_BYTES = { patient: 8 * 1024, impatient: 1024 * 1024 };
+const WAIT_ELECTION_TIMEOUTS = 2;
+/** A leader that exchanges this much with a follower is busy, not impaired. */
+const BUSY_BYTES_PER_MS = 1024;
 
 /**
- * Detects a leader that cannot replicate its log, for example over a broken link. Its heartbeats use another connection and still prevent
- * an election, so it would block a healthy majority indefinitely. Progress is a commit, or a part of the log arriving at a quorum.
+ * Detects a leader that does not get its log committed, for example over a slow link. Its heartbeats use another connection and still
+ * prevent an election, so it would hold up a healthy majority indefinitely.
  */
 export class CommitWatchdog {
-  /** The state at the last progress. */
-  private last = { atMs: 0, term: 0, commitIndex: 0, lastIndex: 0, deliveredBytes: new Map<ReplicaId, number>() };
+  /** The index that must be committed next, and the traffic with each voter when the wait began. */
+  private target = { sinceMs: 0, term: 0, index: 0, traffic: new Map<ReplicaId, number>() };
   private readonly waitMs: number;
 
   constructor(
-    private readonly raft: Pick<Raft, 'role' | 'term' | 'commitIndex' | 'lastIndex' | 'config' | 'isQuorumWith'>,
-    private readonly progress: Pick<ProgressExchange, 'bytesDeliveredTo'>,
+    private readonly raft: Pick<Raft, 'role' | 'term' | 'commitIndex' | 'lastIndex' | 'config'>,
+    private readonly progress: Pick<ProgressExchange, 'trafficWith'>,
     private readonly replica: number,
     electionTimeoutMs: number,
   ) {
     this.waitMs = Math.max(WAIT_MS_MIN, WAIT_ELECTION_TIMEOUTS * electionTimeoutMs);
   }
 
-  /**
-   * Returns true if another voter should take over. Called periodically. If `isPatient` is false, a slow link is no progress either,
-   * because another leader may have a faster one.
-   */
-  isOverdue(nowMs: number, isPatient: boolean): boolean {
-    const { raft, last, progress } = this;
-    if (raft.role !== 'leader') return false;
-    const others = raft.config.members.filter(({ id, voter }) => voter && id !== this.replica).map(({ id }) => id);
-    const bytesMin = isPatient ? PROGRESS_BYTES.patient : PROGRESS_BYTES.impatient;
-    const receiving = others.filter((id) => progress.bytesDeliveredTo(id) - (last.deliveredBytes.get(id) ?? 0) >= bytesMin);
-    const { term, commitIndex, lastIndex } = raft;
-    const isStuck = term === last.term && commitIndex === last.commitIndex && commitIndex < last.lastIndex && !raft.isQuorumWith(receiving);
-    if (isStuck && nowMs - last.atMs < this.waitMs) return false;
-    this.last = {
-      atMs: nowMs,
-      term,
-      commitIndex,
-      lastIndex,
-      deliveredBytes: new Map(others.map((id) => [id, progress.bytesDeliveredTo(id)])),
-    };
+  /** Called periodically. If a commit is overdue, returns the rate in bytes per second that a successor has to beat, and otherwise null. */
+  poll(nowMs: number): number | null {
+    const { raft, target, progress } = this;
+    if (raft.role !== 'leader') return null;
+    const isWaiting = raft.term === target.term && raft.commitIndex < target.index;
+    if (isWaiting && nowMs - target.sinceMs < this.waitMs) return null;
+    const others = raft.config.members.filter(({ id, voter }) => voter && id !== this.replica);
+    const traffic = new Map(others.map(({ id }) => [id, progress.trafficWith(id)]));
+    this.target = { sinceMs: nowMs, term: raft.term, index: raft.lastIndex, traffic };
     // With two voters, every quorum needs this replica's link.
-    return isStuck && others.length >= 2;
+    if (!isWaiting || others.length < 2) return null;
+    const bytes = Math.max(0, ...[...traffic].map(([id, total]) => total - (target.traffic.get(id) ?? total)));
+    const bytesPerMs = bytes / (nowMs - target.sinceMs);
+    return bytesPerMs < BUSY_BYTES_PER_MS ? Math.ceil(1_000 * bytesPerMs) : null;
   }
 }

@@ -6,6 +6,7 @@ import type { DigestSamples, PeerProgress } from '@grove/wire';
 import type { Clock, Host, PeerTransport, TimerHandle } from '../ports';
 import { BusyHeartbeats } from './busy-heartbeats';
 import { CommitNotices, isCommitNotice } from './commit-notices';
+import { LinkCheck } from './link-check';
 import { encodeRaftMessage } from './peer-codec';
 import type { DigestReport } from './peer-codec';
 import { ProgressExchange } from './progress-exchange';
@@ -70,6 +71,7 @@ export class Consensus {
   private newestAppend: { readonly message: Append; readonly bytes: Uint8Array } | null = null;
   readonly notices = new CommitNotices();
   readonly progress: ProgressExchange;
+  readonly linkCheck: LinkCheck;
   readonly busy: BusyHeartbeats;
   private readonly spares: SpareFollowers;
   /** Timer for the next delayed commit notice, or null if none is pending. */
@@ -89,6 +91,7 @@ export class Consensus {
   ) {
     this.raft = new Raft(options, blockCodec, start, clock.nowMs());
     this.progress = new ProgressExchange(transport);
+    this.linkCheck = new LinkCheck(options.id, this.raft, clock, transport, options.electionTimeoutMsMin);
     this.busy = new BusyHeartbeats(
       this.raft,
       options.heartbeatIntervalMs,

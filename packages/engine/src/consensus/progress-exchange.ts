@@ -32,9 +32,9 @@ export class ProgressExchange {
     this.writeDelay = new IndexLag();
   }
 
-  /** Returns how many bytes of the log, or of a snapshot, the peer has received from this replica. */
-  bytesDeliveredTo(peer: ReplicaId): number {
-    return this.reported.get(peer)?.receivedBytes ?? 0;
+  /** Returns how many bytes have crossed the append and snapshot channels between this replica and the peer, in both directions. */
+  trafficWith(peer: ReplicaId): number {
+    return (this.reported.get(peer)?.receivedBytes ?? 0) + (this.transport.receivedBytes?.(peer) ?? 0);
   }
 
   forHeartbeat(

@@ -96,6 +96,7 @@ export class Forwarder {
   /** The entry number from which the leader last requested a resend, or 0 after a full resend or a probe. */
   private resentFrom = 0;
   private lastProgressMs = 0;
+  private lastDelayMs = 0;
   private extensionFactor = 1;
   /** Number of unapplied entries that their owners can withdraw or have already withdrawn. Each such entry is in a group of its own. */
   withdrawablePending = 0;
@@ -152,6 +153,11 @@ export class Forwarder {
   /** Number of unapplied entries. */
   get pendingCount(): number {
     return this.nextNumber - this.firstPending;
+  }
+
+  /** How long the last applied write took, if further writes are waiting, and otherwise 0. */
+  get queueDelayMs(): number {
+    return this.isSending ? this.lastDelayMs : 0;
   }
 
   /** True if entries are queued for the end of this tick. */
@@ -256,6 +262,7 @@ export class Forwarder {
     this.lastGroupEntries = count;
     const firstNumber = this.nextNumber - count;
     const bytes = this.builder.take(this.replica, this.currentEpoch, firstNumber);
+    if (!this.isSending) this.lastDelayMs = 0;
     this.sent.push({ firstNumber, count, bytes, arrivedMs: this.nowMs(), sentMs: 0, by, isWithdrawn: false });
     this.sentBytes += bytes.length;
     this.sendWithinWindow();
@@ -345,7 +352,8 @@ export class Forwarder {
     const owner = this.owners[slot];
     const requestId = this.requestIds[slot] ?? 0;
     const group = this.sent[this.sentHead];
-    if (group !== undefined && group !== null && nowMs - group.arrivedMs >= this.slow.slowMs) {
+    this.lastDelayMs = nowMs - (group?.arrivedMs ?? nowMs);
+    if (group !== undefined && group !== null && this.lastDelayMs >= this.slow.slowMs) {
       const { bytes, arrivedMs, sentMs } = group;
       this.slow.write({ group: bytes, number, zxid, caller: owner?.caller, arrivedMs, sentMs, appliedMs: nowMs });
     }

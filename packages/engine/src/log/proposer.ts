@@ -1,4 +1,4 @@
-import { EntryKind, beginsWithKind, encodeBlockBody, readGroupHeader } from '@grove/wire';
+import { encodeBlockBody, readGroupHeader } from '@grove/wire';
 import type { ReplicaId } from '@grove/raft';
 import type { LogClock } from './log-clock';
 
@@ -75,11 +75,6 @@ export class Proposer {
 
   get bytesWaiting(): number {
     return this.waitingBytes;
-  }
-
-  /** True if a write waits for the next block. A lone no-op is only a forwarder's probe. */
-  get hasWaitingWrite(): boolean {
-    return this.waiting.some(({ bytes, count }) => count > 1 || !beginsWithKind(bytes, EntryKind.noop));
   }
 
   /**

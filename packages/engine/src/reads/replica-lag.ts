@@ -5,6 +5,8 @@ import type { EngineOptions } from '../options';
 
 /** A replica is cut off after an election timeout plus this long without a round trip to a leader. That is longer than a failover (P10). */
 const CUT_OFF_MS = 1_000;
+/** A write that takes less than this is not slow. */
+const PROMPT_MS = 100;
 
 /**
  * Decides whether this replica keeps up with the cluster (P13). It measures only effects, so one rule covers a slow or hung disk, a slow
@@ -78,14 +80,17 @@ export class ReplicaLag {
   }
 
   /** Updates the three flags. `commitIndex` is the highest that any replica has reported. Called periodically and after each heartbeat. */
-  evaluate(isLeader: boolean, commitIndex: number, appliedIndex: number): void {
+  evaluate(isLeader: boolean, commitIndex: number, appliedIndex: number, queueDelayMs: number): void {
     const nowMs = this.clock.nowMs();
     if (isLeader) this.roundTripMs = nowMs;
-    // Acknowledgements share a connection with forwarded writes, so a late acknowledgement means that those writes are late too.
-    const lagMs = this.lag.observe(commitIndex, Math.min(appliedIndex, this.acknowledgedIndex), nowMs);
+    const leaderDelayMs = this.leaderProgress?.delayMs ?? 0;
+    // Acknowledgements share a connection with forwarded writes, so they reveal a slow link to the leader. It counts only once writes have
+    // been slow here but not at the leader. Until then, all links may be equally slow.
+    const isUplinkLimiting = queueDelayMs > PROMPT_MS && leaderDelayMs < PROMPT_MS;
+    const lagMs = this.lag.observe(commitIndex, isUplinkLimiting ? Math.min(appliedIndex, this.acknowledgedIndex) : appliedIndex, nowMs);
     this.isStale = lagMs > this.lagMsMax;
     // If the whole cluster is slow, so are the leader's own writes. A replica that was behind must first halve its lag.
-    const toleratedMs = (this.isBehind ? this.lagMsMax / 2 : this.lagMsMax) + (this.leaderProgress?.delayMs ?? 0);
+    const toleratedMs = (this.isBehind ? this.lagMsMax / 2 : this.lagMsMax) + leaderDelayMs;
     this.isBehind = !isLeader && lagMs > toleratedMs;
     this.isCutOff = this.areForwardsLost || nowMs - this.roundTripMs > this.cutOffMs;
   }

@@ -237,25 +237,16 @@ export function readGroupHeader(bytes: Uint8Array): GroupHeader | null {
 /** Returns a reader for the operation of an EntryGroup's first entry, or null if that entry is not of this kind, which must not be 0. */
 export function firstOperationOf(group: Uint8Array, kind: number): ByteReader | null {
   const reader = new ByteReader(group);
-  if (readFirstKind(reader) !== kind) return null;
+  if (!readHeader(reader, emptyHeader()) || !reader.next()) return null;
+  reader.enter();
+  // `EntryGroupBuilder` writes the kind first.
+  if (!reader.next() || reader.key !== 1 << 3 || reader.int32() !== kind) return null;
   for (; reader.next(); reader.skip()) {
     if (reader.key !== ((8 << 3) | 2)) continue;
     reader.enter();
     return reader;
   }
   return null;
-}
-
-/** Returns true if the first entry of an encoded EntryGroup is of this kind. */
-export function beginsWithKind(group: Uint8Array, kind: number): boolean {
-  return readFirstKind(new ByteReader(group)) === kind;
-}
-
-/** Reads a group up to the kind of its first entry, which `EntryGroupBuilder` writes first. */
-function readFirstKind(reader: ByteReader): number | null {
-  if (!readHeader(reader, emptyHeader()) || !reader.next()) return null;
-  reader.enter();
-  return reader.next() && reader.key === 1 << 3 ? reader.int32() : null;
 }
 
 /**

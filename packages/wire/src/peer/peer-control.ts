@@ -162,6 +162,7 @@ export function encodeControl(message: ControlMessage): Uint8Array {
     case 'timeoutNow':
       writer.integerField(1, message.term);
       writer.booleanField(2, message.checksDisk ?? false);
+      writer.integerField(3, message.leaderBytesPerSecond ?? 0);
       break;
     case 'durable':
       writer.integerField(1, message.term);
@@ -458,8 +459,8 @@ function readMember(reader: ByteReader): ControlMessage | null {
       return { type: 'readIndexReply', term, token, index };
     }
     case (8 << 3) | 2: {
-      const [term, checksDisk] = readIntegers(reader);
-      return checksDisk === 0 ? { type: 'timeoutNow', term } : { type: 'timeoutNow', term, checksDisk: true };
+      const [term, checksDisk, leaderBytesPerSecond] = readIntegers(reader);
+      return checksDisk === 0 ? { type: 'timeoutNow', term } : { type: 'timeoutNow', term, checksDisk: true, leaderBytesPerSecond };
     }
     case (9 << 3) | 2:
       return readSessionReport(reader);

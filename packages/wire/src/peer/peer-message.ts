@@ -95,7 +95,7 @@ export type ControlMessage =
     }
   | { readonly type: 'readIndex'; readonly term: number; readonly token: number }
   | { readonly type: 'readIndexReply'; readonly term: number; readonly token: number; readonly index: number }
-  | { readonly type: 'timeoutNow'; readonly term: number; readonly checksDisk?: boolean }
+  | { readonly type: 'timeoutNow'; readonly term: number; readonly checksDisk?: boolean; readonly leaderBytesPerSecond?: number }
   | { readonly type: 'durable'; readonly term: number; readonly index: number }
   | {
       readonly type: 'sessionReport';
