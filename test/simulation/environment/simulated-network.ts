@@ -269,7 +269,7 @@ export class SimulatedNetwork {
         effect();
         this.identify(process, peer, done);
       },
-      ...{ isDown: (peer: number) => this.connections.get(connectionKey(process, peer, 'control'))?.wasRefused === true },
+      isDown: (peer) => this.connections.get(connectionKey(process, peer, 'control'))?.wasRefused === true,
       receivedBytes: (peer) => this.receivedBytes.get(process)?.[peer] ?? 0,
       leave: (to, peerIdentity) => {
         effect();

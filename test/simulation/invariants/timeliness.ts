@@ -1,3 +1,4 @@
+import { defaultEngineOptions } from '@grove/engine';
 import type { ProbeClient } from '../timeliness/probe-client';
 import type { CommitTimes } from '../timeliness/commit-times';
 import type { Report } from '../violation';
@@ -5,7 +6,7 @@ import type { Report } from '../violation';
 /** P13 with the default settings: a client is served by an up-to-date replica again within this time. */
 export const SERVED_WITHIN_MS = 3_000;
 /** P13 with the default settings: no read is staler than this, unless it allows stale reads. */
-export const STALENESS_MS_MAX = 3_000;
+export const STALENESS_MS_MAX = defaultEngineOptions.lagMsMax + 2 * defaultEngineOptions.electionTimeoutMsMax;
 
 /** What a client may expect under a given impairment. */
 export interface Expectations {
