@@ -7,7 +7,7 @@ import { PRODUCTION_LIMITS, type FixedLimits } from './fixed-limits';
 import { defaultTimeouts, type Timeouts } from './settings';
 
 /** The planted faults that only the timeliness scenario detects. */
-export const PLANTED_IN_TIMELINESS = ['pong-behind-events'] as const;
+export const PLANTED_IN_TIMELINESS = ['bad-disk-tolerated', 'commit-index-capped', 'pong-behind-events', 'cut-off-replica-kept'] as const;
 
 /** Deliberate bugs, used to verify that the simulation detects them. */
 export const PLANTED_FAULTS = [

@@ -9,16 +9,14 @@ import type { ReplicaProcess, SimulatedReplica } from './simulated-replica';
 
 /** Observes each frame on a client connection when it is sent or received. */
 export interface LinkObserver {
-  onServerSends(replica: SimulatedReplica, process: ReplicaProcess, frame: Uint8Array): void;
-  onServerReceives(replica: SimulatedReplica, frame: Uint8Array): void;
+  onServerSends?(replica: SimulatedReplica, process: ReplicaProcess, frame: Uint8Array): void;
+  onServerReceives?(replica: SimulatedReplica, frame: Uint8Array): void;
   /** Reports the connection's backlog. `backlogBytes` is the number of bytes that the replica has sent and the client has not yet read. */
-  onBacklog(replica: SimulatedReplica, backlogBytes: number, frameBytes: number): void;
+  onBacklog?(replica: SimulatedReplica, backlogBytes: number, frameBytes: number): void;
 }
 
 /** As in `services/replica`, the engine gets an empty frame at this interval while a large request arrives. */
 const UPLOAD_PROGRESS_MS = 250;
-
-const UNOBSERVED: LinkObserver = { onServerSends: () => {}, onServerReceives: () => {}, onBacklog: () => {} };
 
 /** A client's connection to one replica process. It preserves order in both directions until either side or the network closes it. */
 export class ClientLink implements ClientConnection {
@@ -43,7 +41,7 @@ export class ClientLink implements ClientConnection {
     private readonly delayMsMax: number,
     service: ClientService,
     private readonly events: ConnectionEvents,
-    private readonly observer: LinkObserver = UNOBSERVED,
+    private readonly observer: LinkObserver = {},
   ) {
     const process = replica.process;
     this.process = process;
@@ -70,7 +68,7 @@ export class ClientLink implements ClientConnection {
       this.toServer(() => {
         if (isLast) {
           this.uploadReportedAtMs = null;
-          this.observer.onServerReceives(this.replica, frame);
+          this.observer.onServerReceives?.(this.replica, frame);
           this.stream?.receive(frame);
         } else if (this.queue.nowMs - (this.uploadReportedAtMs ??= this.queue.nowMs) >= UPLOAD_PROGRESS_MS) {
           this.uploadReportedAtMs = this.queue.nowMs;
@@ -140,9 +138,9 @@ export class ClientLink implements ClientConnection {
     return {
       send: (frame) => {
         process.effect();
-        this.observer.onServerSends(this.replica, process, frame);
+        this.observer.onServerSends?.(this.replica, process, frame);
         this.bytesInFlight += frame.length;
-        this.observer.onBacklog(this.replica, this.bytesInFlight, frame.length);
+        this.observer.onBacklog?.(this.replica, this.bytesInFlight, frame.length);
         transmit(this.client.routes.downlink, this, frame.length, (bytes, isLast) =>
           this.toClient(() => this.onPacket(bytes, isLast ? frame : null)),
         );

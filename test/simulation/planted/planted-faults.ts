@@ -42,7 +42,7 @@ import {
   skipSnapshotConfirmation,
   skipSnapshotVerification,
 } from './planted-divergence-faults';
-import { waitForPongs } from './planted-timeliness-faults';
+import { capCommitIndex, keepCutOffReplicas, tolerateBadDisks, waitForPongs } from './planted-timeliness-faults';
 import { wrapJournalEarly, ignoreJournal } from './planted-journal-faults';
 import { changeMembersEarly, forgetJointMajority, raftModuleExporting } from './planted-membership-faults';
 import {
@@ -119,7 +119,10 @@ const PLANTS: Readonly<Partial<Record<PlantedFault, () => void>>> = {
   'snapshot-not-audited': skipSnapshotAudit,
   'copy-is-a-witness': countCopiesAsWitnesses,
   'outvoted-data-deleted': keepNoOutvotedData,
+  'bad-disk-tolerated': tolerateBadDisks,
+  'commit-index-capped': capCommitIndex,
   'pong-behind-events': waitForPongs,
+  'cut-off-replica-kept': keepCutOffReplicas,
 };
 
 export function engineFactory(fault: PlantedFault | null): EngineFactory {

@@ -27,6 +27,8 @@ export class ProbeClient implements EventOwner {
   dials = 0;
   /** How long each new connection waits for its name lookup. */
   lookupMs = 0;
+  /** When a replica last read a frame from this client. */
+  lastHeardMs = 0;
   private links: ClientLink[] = [];
 
   /** The client tries `replicas` in the given order. */
@@ -109,7 +111,9 @@ export class ProbeClient implements EventOwner {
         this.name,
         `connects to ${endpoint} ${service === keepAliveService ? 'for KeepAlive' : `(${this.core.lastConnectionFailure})`}`,
       );
-    const link = new ClientLink(queue, this.random, this, replica, delayMsMax, service, events);
+    const link = new ClientLink(queue, this.random, this, replica, delayMsMax, service, events, {
+      onServerReceives: () => (this.lastHeardMs = queue.nowMs),
+    });
     link.hold(true, false, this.lookupMs);
     this.links.push(link);
     return link;

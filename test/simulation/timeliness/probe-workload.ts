@@ -85,10 +85,11 @@ export class ProbeWorkload {
     for (const probe of this.probes) {
       const { role, client } = probe;
       if (role === 'idle') queue.after(random.between(0, 2 * plan.durationMs), client, Phase.io, () => this.isStopped || this.read(probe));
-      else if (role !== 'watcher')
+      else if (role !== 'watcher' && (role !== 'writer' || plan.hasOtherWrites))
         this.repeat(plan.thinkMs, () => client.alive && (role === 'writer' ? this.write(probe, 10) : this.read(probe)));
     }
     this.repeat(plan.tickEveryMs, () => {
+      if (!plan.hasOtherWrites) return;
       // A crowd's events are batched only if changes arrive in consecutive ticks.
       const replica = random.pick(writers);
       for (let n = 0; n < (plan.crowd > 0 ? 2 : 1); n++) queue.after(n, null, Phase.io, () => this.change(replica, 10));

@@ -50,6 +50,8 @@ export interface TimelinessPlan {
   readonly tickEveryMs: number;
   /** Mean interval between the requests of a reader or writer. */
   readonly thinkMs: number;
+  /** Whether the workload has writes besides those of the impairment. */
+  readonly hasOtherWrites: boolean;
   readonly sessionTimeoutMs: number;
   /** Number of additional watchers at the impaired replica. */
   readonly crowd: number;
@@ -76,6 +78,7 @@ export function timelinessPlanOf(seed: number): TimelinessPlan {
     bytesPerMs: BYTES_PER_MS_AT_1_MBIT * random.pick([0.5, 1, 1, 2]),
     tickEveryMs: hasCrowd ? 700 : random.pick([200, 200, 700, 4_000]),
     thinkMs: random.pick([200, 500, 2_000]),
+    hasOtherWrites: impairment !== 'largeWrite' || seed % 2 === 0,
     sessionTimeoutMs: random.chance(0.8) ? defaultSessionOptions.sessionTimeoutMs : random.pick([15_000, 30_000]),
     crowd: hasCrowd ? 60 + random.below(40) : 0,
     network: {

@@ -86,7 +86,8 @@ class TimelinessRun {
     const waitMs = Math.max(...workload.probes.map(({ timeliness }) => startMs + timeliness.expected.servedWithinMs - queue.nowMs));
     this.await('recovery', Math.max(0, waitMs) + RECOVERY_MS_MAX, () => cluster.isReady && workload.isSettled);
     this.advance(AFTERMATH_MS);
-    if (plan.impairment === 'largeWrite' && cluster.term !== term)
+    // If other writes wait behind a slow block, the leader hands over once, because another voter may have faster links.
+    if (plan.impairment === 'largeWrite' && cluster.term > term + (plan.hasOtherWrites ? 1 : 0))
       this.report('needless election', `the term went from ${term} to ${cluster.term} although the write made progress`);
   }
 
@@ -123,18 +124,26 @@ class TimelinessRun {
     return victim;
   }
 
-  /** Kills a client, and checks that its session ends after about one timeout, unless the leader changes. */
+  /**
+   * Kills a client, and checks that its session ends about one timeout later, unless the leader changes. A replica that was frozen may read
+   * the client's last ping late, and the timeout then counts from that moment.
+   */
   private awaitExpiry({ client }: Probe, healthy: readonly SimulatedReplica[], term: number): void {
+    const { queue, cluster } = this;
     client.die();
-    const limitMs = this.plan.sessionTimeoutMs + EXPIRY_SLACK_MS;
+    const diedMs = queue.nowMs;
     const hasExpired = (): boolean => healthy.some((replica) => internalsOf(replica)?.live?.tree().session(client.core.id) === undefined);
-    this.await(`expiry of the dead ${client.name}`, limitMs, () => hasExpired() || this.cluster.term !== term, 'expiry liveness');
+    while (this.violation === null && cluster.term === term && !hasExpired()) {
+      if (queue.nowMs > Math.max(diedMs, client.lastHeardMs) + this.plan.sessionTimeoutMs + EXPIRY_SLACK_MS)
+        this.report('expiry liveness', `the session of ${client.name} still exists ${queue.nowMs - diedMs} ms after its client died`);
+      this.advance(POLL_EVERY_MS);
+    }
   }
 
-  private await(description: string, withinMs: number, isReached: () => boolean, invariant = 'liveness'): void {
+  private await(description: string, withinMs: number, isReached: () => boolean): void {
     const deadlineMs = this.queue.nowMs + withinMs;
     while (this.violation === null && !isReached()) {
-      if (this.queue.nowMs >= deadlineMs) this.report(invariant, `no ${description} within ${Math.round(withinMs)} ms`);
+      if (this.queue.nowMs >= deadlineMs) this.report('liveness', `no ${description} within ${Math.round(withinMs)} ms`);
       this.advance(POLL_EVERY_MS);
     }
   }
