@@ -223,6 +223,17 @@ test.each(['leader', 'follower'] as const)('if all links are slow, writes at the
   expect(writer.answers.length).toBeGreaterThan(100);
 });
 
+test('a follower keeps up while its acknowledgements wait behind a large forwarded write', () => {
+  const { testCluster, leader, follower } = cluster();
+  const local = writerAt(testCluster, leader);
+  const remote = new TestClient(testCluster).open(follower.id, 10_000);
+  remote.do(EXISTS);
+  throttleAll(testCluster);
+  write(remote, 1_000_000);
+  runWith(testCluster, 7_000, () => write(local));
+  expect([remote.ended, follower.engine?.isReady]).toEqual([null, true]);
+});
+
 test('P13 a follower whose slow link to the leader holds up its writes sends its clients away', () => {
   const { testCluster, leader, follower } = cluster();
   const writer = writerAt(testCluster, follower);

@@ -310,7 +310,7 @@ export class Raft {
       case 'heartbeatReply':
         if (!this.isOfThisTerm(message)) return;
         onHeartbeatReply(core, from, message);
-        retransmitIfDue(core, from);
+        retransmitIfDue(core, from, message.durableIndex ?? 0);
         return;
       case 'snapshotChunkReply':
         if (this.isOfThisTerm(message)) onSnapshotChunkReply(core, from, message);

@@ -180,7 +180,7 @@ export function onFollowerReset(core: Core, peer: ReplicaId): void {
 const RESENT_BYTES_MAX = 8 * 1024;
 
 /** Retransmits overdue messages after a heartbeat reply has shown that the follower is reachable. */
-export function retransmitIfDue(core: Core, id: ReplicaId): void {
+export function retransmitIfDue(core: Core, id: ReplicaId, followerDurableIndex: number): void {
   const progress = core.leading?.peers.get(id);
   if (progress === undefined) return;
   if (progress.state === 'probe') {
@@ -188,13 +188,14 @@ export function retransmitIfDue(core: Core, id: ReplicaId): void {
   } else if (progress.state === 'replicate') {
     if (!progress.hasInFlight || !progress.shouldRetransmit(core.nowMs)) return;
     const isLarge = progress.inFlightBytes > Math.min(RESENT_BYTES_MAX, core.options.appendMessageBytesMax);
-    const sentEnd = isLarge ? core.log.positionAt(progress.next - 1) : null;
+    // If the follower has more than it has acknowledged, its replies may be queued behind a large forwarded write.
+    const sentEnd = isLarge || followerDurableIndex > progress.match ? core.log.positionAt(progress.next - 1) : null;
     if (sentEnd === null) {
       progress.probeFrom(progress.match + 1);
       progress.emptyProbe = true;
     } else {
-      // This much data may still be on its way over a slow link, and a second copy would delay it further. An empty append follows the data
-      // instead. The follower rejects that append if any of the data was lost.
+      // The data or its acknowledgement may still be on its way over a slow link, so replication continues. An empty append follows the
+      // data. The follower rejects that append if any of the data was lost.
       sendBlocks(core, id, progress, sentEnd, []);
     }
   } else if (progress.snapshot !== null && progress.shouldRetransmit(core.nowMs)) {

@@ -124,9 +124,10 @@ export type Message =
   | { readonly type: 'heartbeat'; readonly term: number; readonly commitIndex: number; readonly round: number }
   /**
    * A reply to a heartbeat. A reply with round 0 shows that the sender is alive but confirms no heartbeat round. A replica replies with
-   * round 0 if it does not consider itself a voter or is in a newer term.
+   * round 0 if it does not consider itself a voter or is in a newer term. The caller may add the sender's `durableIndex`, which affects only
+   * retransmission.
    */
-  | { readonly type: 'heartbeatReply'; readonly term: number; readonly round: number }
+  | { readonly type: 'heartbeatReply'; readonly term: number; readonly round: number; readonly durableIndex?: number }
   | {
       readonly type: 'append';
       readonly term: number;

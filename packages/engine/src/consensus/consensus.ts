@@ -291,7 +291,7 @@ export class Consensus {
     const { progress } = this;
     return type === 'heartbeat'
       ? progress.forHeartbeat(to, this.raft, this.events.appliedIndex, this.clock.nowMs())
-      : progress.forReply(to, this.raft.commitIndex);
+      : progress.forReply(to, this.raft);
   }
 
   private sendNoticeNow(to: ReplicaId): void {

@@ -166,7 +166,7 @@ export function decodeControlMessage(bytes: Uint8Array): DecodedControl | null {
     case 'heartbeatReply':
       return {
         kind: 'raft',
-        message: { type: 'heartbeatReply', term: message.term, round: message.round },
+        message: { type: 'heartbeatReply', term: message.term, round: message.round, durableIndex: message.progress?.durableIndex ?? 0 },
         digests: { newest: checkpointOf(message.digestZxid, message.digest), agreed: null, samples: message.samples },
         wallMs: message.wallMs,
         progress: message.progress,

@@ -52,10 +52,11 @@ export class ProgressExchange {
       delayMs: Math.ceil(Math.max(lagMs, this.writeDelay.lastLagMs)),
       receivedBytes: this.transport.receivedBytes?.(to) ?? 0,
       receivedMessages: this.controlMessages.get(to) ?? 0,
+      durableIndex: 0,
     };
   }
 
-  forReply(to: ReplicaId, commitIndex: number): PeerProgress {
-    return { commitIndex, delayMs: 0, receivedBytes: this.transport.receivedBytes?.(to) ?? 0, receivedMessages: 0 };
+  forReply(to: ReplicaId, { commitIndex, durableIndex }: Pick<Raft, 'commitIndex' | 'durableIndex'>): PeerProgress {
+    return { commitIndex, delayMs: 0, receivedBytes: this.transport.receivedBytes?.(to) ?? 0, receivedMessages: 0, durableIndex };
   }
 }
