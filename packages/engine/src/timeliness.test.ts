@@ -230,7 +230,10 @@ test('a follower keeps up while its acknowledgements wait behind a large forward
   remote.do(EXISTS);
   throttleAll(testCluster);
   write(remote, 1_000_000);
-  runWith(testCluster, 7_000, () => write(local));
+  runWith(testCluster, 3_000, () => write(local));
+  testCluster.clock.run(2_000);
+  write(local);
+  testCluster.clock.run(2_500);
   expect([remote.ended, follower.engine?.isReady]).toEqual([null, true]);
 });
 

@@ -188,8 +188,11 @@ export function retransmitIfDue(core: Core, id: ReplicaId, followerDurableIndex:
   } else if (progress.state === 'replicate') {
     if (!progress.hasInFlight || !progress.shouldRetransmit(core.nowMs)) return;
     const isLarge = progress.inFlightBytes > Math.min(RESENT_BYTES_MAX, core.options.appendMessageBytesMax);
-    // If the follower has more than it has acknowledged, its replies may be queued behind a large forwarded write.
-    const sentEnd = isLarge || followerDurableIndex > progress.match ? core.log.positionAt(progress.next - 1) : null;
+    // If the follower has more than it has acknowledged, its replies may be queued behind a large forwarded write. It learns of commits
+    // only from appends then, so they must not back off.
+    const areRepliesLate = followerDurableIndex > progress.match;
+    if (areRepliesLate) progress.madeProgress(core.nowMs);
+    const sentEnd = isLarge || areRepliesLate ? core.log.positionAt(progress.next - 1) : null;
     if (sentEnd === null) {
       progress.probeFrom(progress.match + 1);
       progress.emptyProbe = true;
