@@ -56,6 +56,13 @@ export const IMPAIR: Readonly<Record<Impairment, (context: ImpairmentContext) =>
     for (const replica of impaired) replica.pause(plan.durationMs);
     return '';
   },
+  starvation: ({ impaired, random, queue, untilMs }) => {
+    const pauseMs = random.between(100, 1_900);
+    const runMs = random.pick([1, 10, 50, 200]);
+    for (let atMs = queue.nowMs; atMs < untilMs; atMs += pauseMs + runMs)
+      queue.at(atMs, null, Phase.io, () => impaired.forEach((replica) => replica.pause(Math.min(pauseMs, untilMs - queue.nowMs))));
+    return `runs for ${runMs} ms after each pause of ${Math.round(pauseMs)} ms`;
+  },
   crash: (context) => crashUntil(context, context.untilMs),
   machineLoss: (context) => {
     // Unlike after a crash, no kernel resets or refuses connections.

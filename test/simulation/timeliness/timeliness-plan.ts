@@ -11,6 +11,7 @@ const OF_A_MINORITY = [
   'lostConnection',
   'partition',
   'freeze',
+  'starvation',
   'crash',
   'machineLoss',
   'slowLookups',
