@@ -233,7 +233,7 @@ function lag({ behind }: ClusterOverview): ClusterFinding[] {
   return behind.map(({ replica, entries }) => ({
     severity: 'warning',
     name: 'replica-behind',
-    problem: `this replica is ${entries} entries behind what the cluster had committed a few seconds ago, so its clients read stale data and it adds no fault tolerance`,
+    problem: `this replica is ${entries} entries behind what the cluster had committed a few seconds ago, so it cannot serve clients and adds no fault tolerance`,
     remedy:
       'check whether the replica is catching up (the APPLIED column of `grove status`). If it is not, its disk, CPU or network is too slow',
     replicas: [replica],

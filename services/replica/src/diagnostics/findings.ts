@@ -119,9 +119,12 @@ function* serving({ status, readiness }: HealthInputs): Iterable<ReplicaFinding>
     yield {
       severity: 'warning',
       name: 'catching-up',
-      problem: `this replica is not serving clients yet: ${behind.problem}`,
+      problem:
+        status.evictionCause === undefined
+          ? `this replica is not serving clients yet: ${behind.problem}`
+          : `${status.evictionCause}, so it sends its clients to other replicas`,
       remedy:
-        "wait for the replica to catch up, and watch the APPLIED column of `grove status`; if the value does not increase, check the replica's log and the network between replicas",
+        "wait for the replica to catch up, and watch the APPLIED column of `grove status`; if the value does not increase, check the replica's disk, its CPU and the network between replicas",
     };
   }
 }
