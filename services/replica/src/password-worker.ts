@@ -2,12 +2,15 @@
 import { scryptSync } from 'node:crypto';
 import { parentPort } from 'node:worker_threads';
 import type { ScryptParameters } from './access/passwords';
+import { lowerThreadPriority } from './thread-priority';
 
-interface ScryptRequest extends ScryptParameters {
+export interface ScryptRequest extends ScryptParameters {
   readonly id: number;
   readonly password: Uint8Array;
+  readonly nice: number;
 }
 
-parentPort?.on('message', ({ id, password, salt, length, cost }: ScryptRequest) =>
-  parentPort?.postMessage({ id, key: scryptSync(password, Buffer.from(salt, 'base64'), length, cost) }),
-);
+parentPort?.on('message', ({ id, password, salt, length, cost, nice }: ScryptRequest) => {
+  lowerThreadPriority(nice);
+  parentPort?.postMessage({ id, key: scryptSync(password, Buffer.from(salt, 'base64'), length, cost) });
+});
