@@ -30,12 +30,13 @@ interface Scene {
   readonly owned: <T extends { close(): unknown }>(resource: T) => T;
 }
 
-async function withScene(body: (scene: Scene) => Promise<void>): Promise<void> {
+/** With `proxied`, the peer connections go through `network`, which runs in this process and so adds its delays to theirs. */
+async function withScene(peers: 'direct' | 'proxied', body: (scene: Scene) => Promise<void>): Promise<void> {
   const network = new ProxiedNetwork();
   const cluster = await GroveCluster.make({
     name: 'timeliness',
     zooKeeper: true,
-    nodeArgs: ['--require', PEER_ROUTE],
+    nodeArgs: peers === 'proxied' ? ['--require', PEER_ROUTE] : [],
     envOf: (dataDir, id) => ({ ...network.environment(id), ...(shim !== null && shimEnvironment(shim, shimFiles(dataDir))) }),
   });
   const resources: { close(): unknown }[] = [];
@@ -100,7 +101,7 @@ async function idleZooKeeperClient(endpoint: string): Promise<{ isConnected(): b
 }
 
 test.concurrent('P14: sessions survive if all replicas freeze for longer than the session timeout', () =>
-  withScene(async ({ cluster, leader, followers, owned }) => {
+  withScene('direct', async ({ cluster, leader, followers, owned }) => {
     const start = async (id: number): Promise<LockHolder> => owned(await LockHolder.start(`/lock-${id}`, [cluster.endpoint(id)]));
     const holders = await Promise.all(cluster.ids.map(start));
     for (const id of cluster.ids) cluster.pause(id);
@@ -115,7 +116,7 @@ test.concurrent('P14: sessions survive if all replicas freeze for longer than th
 );
 
 test.concurrent('a session expires on time if its client dies together with its follower', () =>
-  withScene(async ({ cluster, leader, followers: [follower], owned }) => {
+  withScene('direct', async ({ cluster, leader, followers: [follower], owned }) => {
     const observer = owned(await connect({ endpoints: [cluster.endpoint(leader)] }));
     const proxy = owned(await FaultProxy.start(cluster.endpoint(follower)));
     const client = await connect({ endpoints: [proxy.endpoint] });
@@ -131,7 +132,7 @@ test.concurrent('a session expires on time if its client dies together with its 
 );
 
 test.concurrent('a 1 MB write crosses 1 Mbit/s peer links once, without an election', () =>
-  withScene(async ({ cluster, network, leader, followers, owned }) => {
+  withScene('proxied', async ({ cluster, network, leader, followers, owned }) => {
     const client = owned(await connect({ endpoints: cluster.endpoints([leader, ...followers]), shuffleEndpoints: false }));
     const { term } = await cluster.status(leader);
     for (const link of [...linksBetween([leader], followers), ...linksBetween([followers[0]], [followers[1]])])
@@ -143,7 +144,7 @@ test.concurrent('a 1 MB write crosses 1 Mbit/s peer links once, without an elect
 );
 
 test.concurrent('P13, P14: clients leave a follower that receives 1 Mbit/s while 200 KB/s are written', () =>
-  withScene(async (scene) => {
+  withScene('proxied', async (scene) => {
     const [follower] = scene.followers;
     const probe = await startProbe(scene, follower, 200_000);
     // The follower falls behind by 3 s in 8 s.
@@ -152,7 +153,7 @@ test.concurrent('P13, P14: clients leave a follower that receives 1 Mbit/s while
 );
 
 withShim('P14: idle ZooKeeper clients stay connected, and no client moves, if all disks stall for 6 s (needs a C compiler)', () =>
-  withScene(async (scene) => {
+  withScene('direct', async (scene) => {
     const { cluster, owned } = scene;
     const clients = await Promise.all(cluster.zooKeeperEndpoints().map(async (endpoint) => owned(await idleZooKeeperClient(endpoint))));
     const probe = await startProbe(scene, scene.followers[0]);
@@ -170,7 +171,7 @@ withShim.each([
   ['follower', 'takes 3 s per sync', 3_000],
   ['leader', 'hangs', Infinity],
 ] as const)('P13, P14: clients leave a %s whose disk %s (needs a C compiler)', (role, _, syncMs) =>
-  withScene(async (scene) => {
+  withScene('direct', async (scene) => {
     const impaired = role === 'leader' ? scene.leader : scene.followers[0];
     const probe = await startProbe(scene, impaired);
     await expectClientsToMove(scene, probe, impaired, TIMELINESS_MS + 1_000, scene.slowDisks([impaired], syncMs));
@@ -178,7 +179,7 @@ withShim.each([
 );
 
 withShim('P13, P14: clients leave a follower whose disk hangs before `grove leader transfer` (needs a C compiler)', () =>
-  withScene(async (scene) => {
+  withScene('direct', async (scene) => {
     const [impaired, successor] = scene.followers;
     const probe = await startProbe(scene, impaired);
     const heal = scene.slowDisks([impaired], Infinity);
