@@ -15,6 +15,9 @@ import type { WatchRegistry } from './watch-registry';
 const LATE_TICK_MS = 250;
 /** The maximum time between ticks while the session is renewed on a separate connection. */
 const RENEWAL_TICK_MS = 100;
+/** Enough to include a working replica if three of seven have failed. */
+const CANDIDATES_MAX = 3;
+const NO_RENEWERS: readonly SessionRenewer[] = [];
 
 export interface ConnectionMonitorDeps {
   readonly session: Omit<RenewedSession, 'onRenewed'>;
@@ -38,7 +41,9 @@ export class ConnectionMonitor {
   private tickTimer: TimerHandle | null = null;
   private tickDueMs = 0;
   private isStopped = false;
-  private renewer: SessionRenewer | null = null;
+  private renewers: readonly SessionRenewer[] = NO_RENEWERS;
+  /** The most recent confirmation that a renewer has received. */
+  private renewed: { readonly endpoint: string; readonly atMs: number } | null = null;
 
   constructor(
     private readonly options: SessionOptions,
@@ -67,7 +72,7 @@ export class ConnectionMonitor {
       // Do not round deadlines up to the next regular tick, which would add up to two intervals to a failover.
       const { limits } = this;
       const dueMs = Math.min(attempt.pings.nextPingAtMs(limits, this.isInUse), attempt.pings.silentAtMs(limits));
-      delayMs = Math.min(delayMs, Math.max(10, Math.ceil(dueMs - nowMs) + 1), this.renewer === null ? Infinity : RENEWAL_TICK_MS);
+      delayMs = Math.min(delayMs, Math.max(10, Math.ceil(dueMs - nowMs) + 1), this.renewers.length === 0 ? Infinity : RENEWAL_TICK_MS);
     }
     this.tickDueMs = nowMs + delayMs;
     this.tickTimer = clock.setTimer(delayMs, () => {
@@ -86,8 +91,15 @@ export class ConnectionMonitor {
   }
 
   stopRenewing(): void {
-    this.renewer?.close();
-    this.renewer = null;
+    for (const renewer of this.renewers) renewer.close();
+    this.renewers = NO_RENEWERS;
+    this.renewed = null;
+  }
+
+  /** Drops the connection, and tries next the replica that has confirmed the session most recently. */
+  private leave(attempt: ConnectionAttempt, reason: string): void {
+    if (this.renewed !== null && this.renewed.endpoint !== attempt.endpoint) this.deps.rotation.prefer(this.renewed.endpoint);
+    this.deps.onLost(`${attempt.endpoint}: ${reason}`);
   }
 
   /** Handles a pong. Returns false if it answers no outstanding ping, or if the connection was dropped because of it. */
@@ -98,11 +110,10 @@ export class ConnectionMonitor {
     const nowMs = this.clock.nowMs();
     this.deps.confirmation.confirm(sentAtMs, confirmedMsAgo);
     if (attempt.pings.isCutOff(sentAtMs, confirmedMsAgo, nowMs, this.limits)) {
-      if (this.renewer !== null) this.deps.rotation.prefer(this.renewer.endpoint);
-      this.deps.onLost(`${attempt.endpoint}: the replica cannot reach the leader`);
+      this.leave(attempt, 'the replica cannot reach the leader');
       return false;
     }
-    if (this.renewer === null && attempt.pings.isUnconfirmed) {
+    if (this.renewers.length === 0 && attempt.pings.isUnconfirmed) {
       this.renewIfNeeded(attempt, nowMs, false);
       this.scheduleTick();
     }
@@ -136,7 +147,7 @@ export class ConnectionMonitor {
     const { pings } = attempt;
     if (attempt.connection.takeProgress?.() === true) pings.onProgress(nowMs);
     if (!isLate && nowMs >= pings.silentAtMs(limits)) {
-      this.deps.onLost(`${attempt.endpoint}: no response for ${Math.round(limits.silenceMs)} ms`);
+      this.leave(attempt, `no response for ${Math.round(limits.silenceMs)} ms`);
       return;
     }
     if (!isLate) pings.checkCongestion(nowMs, limits, this.deps.pending.inFlightBytes);
@@ -145,26 +156,38 @@ export class ConnectionMonitor {
     if (this.deps.pending.peekUnsent() !== undefined) this.deps.scheduleFlush();
   }
 
-  /** Renews the session on a separate connection for as long as the stream is congested or its replica gets no confirmations. */
+  /** Renews the session on separate connections for as long as the stream is congested or its replica is suspect. */
   private renewIfNeeded(attempt: ConnectionAttempt, nowMs: number, isLate: boolean): void {
     const { pings, endpoint } = attempt;
-    const { session, rotation, transport, confirmation } = this.deps;
-    if (attempt.isReadOnly || !(pings.isCongested || pings.isUnconfirmed)) {
+    const { session, rotation, transport } = this.deps;
+    const { limits, clock } = this;
+    // If the cluster tolerates several failures, the next endpoint may have failed too, and there is no time to find that out later.
+    const candidates = Math.max(1, Math.min(CANDIDATES_MAX, Math.floor(rotation.size / 2)));
+    const isSuspect = pings.isUnconfirmed || (candidates > 1 && !isLate && nowMs >= pings.silentAtMs(limits) - limits.silenceMs / 2);
+    if (attempt.isReadOnly || !(pings.isCongested || isSuspect)) {
       this.stopRenewing();
       return;
     }
-    if (this.renewer === null) {
-      const onRenewed = (sentAtMs: number, confirmedMsAgo: number): void => {
-        // A response that was buffered during a process pause must not hide that the session was in doubt.
-        this.deps.updateState();
-        confirmation.confirm(sentAtMs, confirmedMsAgo);
-        pings.onConfirmedElsewhere(sentAtMs - confirmedMsAgo, this.clock.nowMs());
-        this.deps.updateState();
-      };
+    const count = isSuspect ? candidates : 1;
+    if (this.renewers.length < count) {
+      const onRenewed: RenewedSession['onRenewed'] = (...response) => this.onRenewed(attempt, ...response);
       const renewed = { credentials: session.credentials, cluster: session.cluster, onRenewed };
-      const first = pings.isUnconfirmed ? rotation.after(endpoint) : endpoint;
-      this.renewer = new SessionRenewer(first, renewed, rotation, this.limits, { clock: this.clock, transport });
+      this.stopRenewing();
+      this.renewers = Array.from({ length: count }, (_, index) => {
+        const first = isSuspect ? rotation.after(endpoint, index + 1) : endpoint;
+        return new SessionRenewer(first, renewed, rotation, limits, { clock, transport });
+      });
     }
-    this.renewer.poll(nowMs, isLate);
+    for (const renewer of this.renewers) renewer.poll(nowMs, isLate);
+  }
+
+  private onRenewed(attempt: ConnectionAttempt, sentAtMs: number, confirmedMsAgo: number, endpoint: string): void {
+    const atMs = sentAtMs - confirmedMsAgo;
+    if (this.renewed === null || atMs > this.renewed.atMs) this.renewed = { endpoint, atMs };
+    attempt.pings.onConfirmedElsewhere(atMs, this.clock.nowMs());
+    // A response that was buffered during a process pause must not hide that the session was in doubt.
+    this.deps.updateState();
+    this.deps.confirmation.confirm(sentAtMs, confirmedMsAgo);
+    this.deps.updateState();
   }
 }

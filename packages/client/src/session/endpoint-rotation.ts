@@ -34,10 +34,10 @@ export class EndpointRotation {
     return endpoint;
   }
 
-  /** Returns the endpoint that follows `endpoint`, without advancing the rotation. */
-  after(endpoint: string): string {
+  /** Returns the endpoint that is `distance` places after `endpoint`, without advancing the rotation. */
+  after(endpoint: string, distance = 1): string {
     const { endpoints } = this;
-    return endpoints[(endpoints.lastIndexOf(endpoint) + 1) % endpoints.length] ?? '';
+    return endpoints[(endpoints.lastIndexOf(endpoint) + distance) % endpoints.length] ?? '';
   }
 
   /** Makes `endpoint` the next one to be taken. */

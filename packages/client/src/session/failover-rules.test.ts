@@ -7,10 +7,10 @@ import type { SessionState } from './index';
 const STEP_MS = 10;
 
 /** Starts a session with the default options on replica a:1. */
-function setUp() {
+function setUp(endpoints = ['a:1', 'b:2', 'c:3']) {
   const clock = new FakeClock();
   const transport = new FakeTransport();
-  const options = { ...defaultSessionOptions, endpoints: ['a:1', 'b:2', 'c:3'], shuffleEndpoints: false };
+  const options = { ...defaultSessionOptions, endpoints, shuffleEndpoints: false };
   const core = new SessionCore(options, { clock, transport, random: { next: () => 0.5 } });
   core.start();
   const first = transport.last.started({ timeoutMs: 10_000 }).flush();
@@ -131,4 +131,12 @@ test('P13 leaves a frozen replica within 2.7 s after a request', () => {
   run(1_700, () => answerPings(true));
   write(1);
   expect(run(10_000, () => undefined)).toBeLessThanOrEqual(2_700);
+});
+
+test('P13 skips a second frozen replica of five', () => {
+  const { transport, run, write } = setUp(['a:1', 'b:2', 'c:3', 'd:4', 'e:5']);
+  write(1);
+  expect(run(10_000, () => transport.keepAlives.find(({ endpoint }) => endpoint === 'c:3')?.respond(0))).toBeLessThanOrEqual(2_700);
+  expect(transport.connections.map(({ endpoint }) => endpoint)).toEqual(['a:1', 'c:3']);
+  expect(transport.keepAlives).toMatchObject([{ isClosed: true }, { isClosed: true }]);
 });

@@ -8,7 +8,7 @@ export interface RenewedSession {
   readonly credentials: { readonly sessionId: number; readonly sessionSecret: Uint8Array };
   readonly cluster: { readonly clusterId: string } | null;
   /** Receives the response to a KeepAlive call that was sent at `sentAtMs`. */
-  onRenewed(sentAtMs: number, confirmedMsAgo: number): void;
+  onRenewed(sentAtMs: number, confirmedMsAgo: number, endpoint: string): void;
 }
 
 /**
@@ -16,8 +16,6 @@ export interface RenewedSession {
  * flight at a time. A failed call never ends the session: only the stream reports that, after the responses that precede it.
  */
 export class SessionRenewer {
-  /** The replica that is being called, or was called last. */
-  endpoint: string;
   private connection: ClientConnection | null = null;
   private sentAtMs: number | null = null;
   private nextCallAtMs = -Infinity;
@@ -28,14 +26,12 @@ export class SessionRenewer {
   private failures = 0;
 
   constructor(
-    firstEndpoint: string,
+    private endpoint: string,
     private readonly session: RenewedSession,
     private readonly rotation: EndpointRotation,
     private readonly limits: LivenessLimits,
     private readonly ports: { readonly clock: ClientClock; readonly transport: ClientTransport },
-  ) {
-    this.endpoint = firstEndpoint;
-  }
+  ) {}
 
   /** Sends a call if one is due. If `isLate`, a response may be waiting unread, so the connection does not time out. */
   poll(nowMs: number, isLate: boolean): void {
@@ -84,7 +80,7 @@ export class SessionRenewer {
       this.progressAtMs = this.ports.clock.nowMs();
       this.confirmedAtMs = confirmedAtMs;
     }
-    this.session.onRenewed(sentAtMs, response.confirmedMsAgo);
+    this.session.onRenewed(sentAtMs, response.confirmedMsAgo, this.endpoint);
   }
 
   /** Moves on to the next endpoint: at once, or after a pause if every endpoint has been tried. */
