@@ -7,10 +7,10 @@ import type { GroveCluster } from '../../cluster/grove-cluster';
 import { pause, until } from '../../cluster/until';
 import { withCluster } from '../../cluster/with-cluster';
 
-const TIMEOUT_MS = 6_000;
+const ZOOKEEPER_TIMEOUT_MS = 6_000;
 const LINK_KBIT_PER_S = 1_000;
-/** Needs longer on the link than the session timeout. */
-const LARGE = Buffer.alloc(900_000, 1);
+/** Needs 8 s on the link, which is longer than a lock is valid with the default session timeout. */
+const LARGE = Buffer.alloc(1_000_000, 1);
 
 /** Runs `work` through a slow link of its own. */
 async function overSlowLink<T>(target: string, work: (proxy: FaultProxy) => Promise<T>): Promise<T> {
@@ -23,7 +23,7 @@ async function overSlowLink<T>(target: string, work: (proxy: FaultProxy) => Prom
 /** Returns the state changes of a session during `work`. */
 function statesDuring(cluster: GroveCluster, work: (client: GroveClient) => Promise<unknown>): Promise<SessionState[]> {
   return overSlowLink(cluster.endpoint(1), async ({ endpoint }) => {
-    await using client = await connect({ endpoints: [endpoint], sessionTimeoutMs: TIMEOUT_MS });
+    await using client = await connect({ endpoints: [endpoint] });
     const states: SessionState[] = [];
     client.onState((state) => states.push(state));
     await work(client);
@@ -38,7 +38,7 @@ function readAsZooKeeperClient(cluster: GroveCluster): Promise<(number | undefin
     const client = new TestConnection((bytes) => socket.write(bytes));
     socket.on('data', (piece: Buffer) => client.take(piece));
     socket.on('error', () => undefined).on('close', () => client.closed());
-    await client.connect({ timeoutMs: TIMEOUT_MS });
+    await client.connect({ timeoutMs: ZOOKEEPER_TIMEOUT_MS });
     const replies = client.requests(Array.from({ length: 20 }, () => ({ type: 'getData', path: '/large', watch: false }) as const));
     for (let second = 0; second < 8; second += 1) {
       await pause(1_000);

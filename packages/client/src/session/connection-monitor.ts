@@ -150,7 +150,8 @@ export class ConnectionMonitor {
       this.leave(attempt, `no response for ${Math.round(limits.silenceMs)} ms`);
       return;
     }
-    if (!isLate) pings.checkCongestion(nowMs, limits, this.deps.pending.inFlightBytes);
+    // Check after a late tick too, because all ticks of a busy application may be late.
+    pings.checkCongestion(nowMs, limits, this.deps.pending.inFlightBytes);
     this.renewIfNeeded(attempt, nowMs, isLate);
     if (nowMs >= pings.nextPingAtMs(limits, this.isInUse)) this.deps.writer.ping(attempt, nowMs);
     if (this.deps.pending.peekUnsent() !== undefined) this.deps.scheduleFlush();

@@ -62,6 +62,16 @@ describe('a slow link', () => {
     expect(first.isClosed).toBe(false);
   });
 
+  test('opens the second connection although every tick is late', () => {
+    const { clock, transport, first } = setUp();
+    first.isTransferring = true;
+    for (let tick = 0; tick < 4; tick += 1) {
+      clock.stop(900);
+      clock.advance(0);
+    }
+    expect(transport.keepAlives).toHaveLength(1);
+  });
+
   test('dates a late pong from its own ping', () => {
     const { core, first, run } = setUp();
     first.isTransferring = true;
