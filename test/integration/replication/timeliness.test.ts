@@ -6,7 +6,7 @@ import { linksBetween } from '../../chaos/network';
 import { PEER_ROUTE, ProxiedNetwork } from '../../chaos/proxied-network';
 import { FaultProxy } from '../../cluster/fault-proxy';
 import { GroveCluster } from '../../cluster/grove-cluster';
-import { grove } from '../../cluster/grove-command';
+import { groveProcess } from '../../cluster/grove-command';
 import { LockHolder } from '../../cluster/lock-holder';
 import { buildShim, clearFault, delaySyncs, shimEnvironment, shimFiles } from '../../cluster/power-loss';
 import { StallProbe } from '../../cluster/stall-probe';
@@ -183,7 +183,7 @@ withShim('P13, P14: clients leave a follower whose disk hangs before `grove lead
     const [impaired, successor] = scene.followers;
     const probe = await startProbe(scene, impaired);
     const heal = scene.slowDisks([impaired], Infinity);
-    const transfer = await grove(scene.cluster.endpoints([scene.leader, successor]), 'leader', 'transfer', String(successor));
+    const transfer = await groveProcess(scene.cluster.endpoints([scene.leader, successor]), 'leader', 'transfer', String(successor));
     expect(transfer).toMatchObject({ code: 0 });
     await expectClientsToMove(scene, probe, impaired, TIMELINESS_MS + 1_000, heal);
   }),
