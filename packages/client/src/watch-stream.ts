@@ -25,6 +25,7 @@ import { SilenceTimer } from './silence-timer';
 import { SocketMeter } from './socket-meter';
 import { channelCredentials } from './tls';
 import type { TlsOptions } from './tls';
+import { serverInfo } from './unary';
 
 /** Leaves 500 ms for resuming on another replica, so that a frozen replica delays events by at most 3 s. */
 const SILENCE_MS_MAX = 2_500;
@@ -275,9 +276,15 @@ export class WatchStream implements AsyncIterableIterator<StreamEvent>, AsyncDis
     // A replica may be slow to start the stream because it checks a password, or because all replicas are busy.
     const mayStartSlowly = credentials.length > 0 || this.unansweredCalls >= this.rotation.size;
     let probedAtMs = performance.now();
-    const takeProgress = (): boolean => {
+    let hasSearched = false;
+    const takeProgress = (silentMs: number): boolean => {
       const nowMs = performance.now();
       const hasReceived = meter.takeProgress();
+      if (silentMs < this.silenceMsMax / 2) hasSearched = false;
+      else if (!hasSearched) {
+        hasSearched = true;
+        this.searchSuccessor(endpoint, call);
+      }
       if (this.wasAdmitted) {
         // While events are unconsumed, the call is paused because the consumer is slow, not because the replica is silent.
         if (!hasReceived && this.nextEvent === this.events.length) return false;
@@ -295,6 +302,21 @@ export class WatchStream implements AsyncIterableIterator<StreamEvent>, AsyncDis
       if (!this.wasAdmitted) this.unansweredCalls += 1;
       this.onLost(new GroveError(ErrorCode.CONNECTIONLOSS, this.path, `${endpoint} stopped responding`));
     });
+  }
+
+  /** If the cluster tolerates several failures, the next endpoint may be frozen too. Makes one that responds the next to be tried. */
+  private searchSuccessor(endpoint: string, call: ClientReadableStream<Buffer>): void {
+    const { rotation, credentials } = this;
+    if (rotation.candidateCount === 1) return;
+    const options = { timeoutMs: SILENCE_MS_MAX, signal: this.closing.signal, ...(credentials !== undefined && { credentials }) };
+    const responses = Array.from({ length: rotation.candidateCount }, (_, index) => {
+      const candidate = rotation.after(endpoint, index + 1);
+      return serverInfo(candidate, options).then(() => candidate);
+    });
+    Promise.any(responses).then(
+      (candidate) => this.call === call && rotation.prefer(candidate),
+      () => undefined,
+    );
   }
 
   private onResponse(bytes: Buffer, endpoint: string): void {

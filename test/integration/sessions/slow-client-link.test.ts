@@ -77,13 +77,22 @@ test('P14 clients keep their sessions while large events, responses and writes c
   });
 });
 
-test('P13 a unary write leaves a frozen replica before its attempt times out', async () => {
+test('P13 a unary write leaves a frozen replica early, and a watch stream skips a second one', async () => {
   await withCluster({ name: 'frozen-unary', replicas: 1, stableLeader: true }, async (cluster) => {
     await overSlowLink(cluster.endpoint(1), async (proxy) => {
+      const second = await FaultProxy.start(cluster.endpoint(1), { toClient: proxy.toClient });
+      const port = cluster.endpoint(1).split(':')[1] ?? '';
+      const endpoints = [proxy.endpoint, second.endpoint, cluster.endpoint(1), `localhost:${port}`];
+      await using stream = watchStream('/a', { endpoints });
+      await stream.live();
       proxy.toClient.limit(0);
       const write = { type: 'put', path: '/a', data: 'x' } as const;
       const result = writeOnce([proxy.endpoint, cluster.endpoint(1)], write, { attemptTimeoutMs: 20_000, timeoutMs: 10_000 });
       await expect(result).resolves.toMatchObject({ result: { type: 'put' } });
+      const writtenAtMs = performance.now();
+      await stream.next().finally(() => second.close());
+      // Both have waited for one frozen replica. An attempt on the second would take another 2.5 s.
+      expect(performance.now() - writtenAtMs).toBeLessThan(1_500);
     });
   });
 });

@@ -15,8 +15,6 @@ import type { WatchRegistry } from './watch-registry';
 const LATE_TICK_MS = 250;
 /** The maximum time between ticks while the session is renewed on a separate connection. */
 const RENEWAL_TICK_MS = 100;
-/** Enough to include a working replica if three of seven have failed. */
-const CANDIDATES_MAX = 3;
 const NO_RENEWERS: readonly SessionRenewer[] = [];
 
 export interface ConnectionMonitorDeps {
@@ -163,7 +161,7 @@ export class ConnectionMonitor {
     const { session, rotation, transport } = this.deps;
     const { limits, clock } = this;
     // If the cluster tolerates several failures, the next endpoint may have failed too, and there is no time to find that out later.
-    const candidates = Math.max(1, Math.min(CANDIDATES_MAX, Math.floor(rotation.size / 2)));
+    const candidates = rotation.candidateCount;
     const isSuspect = pings.isUnconfirmed || (candidates > 1 && !isLate && nowMs >= pings.silentAtMs(limits) - limits.silenceMs / 2);
     if (attempt.isReadOnly || !(pings.isCongested || isSuspect)) {
       this.stopRenewing();

@@ -40,6 +40,11 @@ export class EndpointRotation {
     return endpoints[(endpoints.lastIndexOf(endpoint) + distance) % endpoints.length] ?? '';
   }
 
+  /** The number of endpoints to check if a replica is suspect. At least one of them works if a majority of up to seven replicas does. */
+  get candidateCount(): number {
+    return Math.max(1, Math.min(3, Math.floor(this.size / 2)));
+  }
+
   /** Makes `endpoint` the next one to be taken. */
   prefer(endpoint: string): void {
     this.next = this.endpoints.indexOf(endpoint);
