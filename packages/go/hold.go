@@ -13,8 +13,11 @@ import (
 const (
 	// queueWait is how long one Hold request blocks on the server while the caller is queued.
 	queueWait = time.Second
-	// holdSilence is how long a replica has to respond, beyond the time that a request may block.
-	holdSilence = time.Second
+	// These limit how long a replica may be silent, beyond the time that a request may block. No caller waits for a
+	// renewal, so it has the longest limit, which an overloaded cluster is most likely to meet.
+	releaseSilence = time.Second
+	acquireSilence = 1500 * time.Millisecond
+	renewalSilence = 2 * time.Second
 )
 
 // hold is the client's side of one lock node. It is used by one goroutine at a time.
@@ -52,9 +55,12 @@ func (h *hold) request(call *pb.CallOptions) *pb.HoldRequest {
 // send creates or renews the lock node, and waits on the server for at most wait.
 func (h *hold) send(ctx context.Context, kind callKind, wait time.Duration) (response *pb.HoldResponse, err error) {
 	var sent time.Time
-	limits := call{kind: kind, path: h.path, isControl: true, wait: wait, silence: holdSilence, isUpload: len(h.data) >= session.UploadBytes}
+	limits := call{kind: kind, path: h.path, isControl: true, wait: wait, silence: acquireSilence, isUpload: len(h.data) >= session.UploadBytes}
 	if h.validity > 0 {
-		limits.wait, limits.silence = 0, min(holdSilence, h.validity/4)
+		limits.wait, limits.silence = 0, min(renewalSilence, h.validity*3/10)
+	}
+	if kind == cleanup {
+		limits.silence = min(limits.silence, releaseSilence)
 	}
 	if clock.Until(h.validUntil) > 0 {
 		limits.due = h.validUntil
@@ -150,7 +156,7 @@ func (h *hold) release() {
 		return
 	}
 	c := h.client
-	err := c.invoke(c.ctx, call{kind: cleanup, afterTickets: h.tickets, path: h.path, isControl: true, silence: holdSilence}, func(ctx context.Context, conn *connection, call *pb.CallOptions) error {
+	err := c.invoke(c.ctx, call{kind: cleanup, afterTickets: h.tickets, path: h.path, isControl: true, silence: releaseSilence}, func(ctx context.Context, conn *connection, call *pb.CallOptions) error {
 		request := h.request(call)
 		request.Release, request.Data = true, nil
 		_, err := conn.recipes.Hold(ctx, request)

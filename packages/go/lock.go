@@ -179,7 +179,7 @@ func (l *Lock) keep(ctx context.Context, h *hold) {
 		l.renew(ctx, h)
 	}
 	h.tickets = l.client.tickets()
-	defer time.AfterFunc(cleanupTimeout+holdSilence, letUnlockReturn).Stop()
+	defer time.AfterFunc(cleanupTimeout+releaseSilence, letUnlockReturn).Stop()
 	if codeOf(l.Err()) == ErrClosed {
 		l.verify(h)
 	}

@@ -82,6 +82,15 @@ func TestSessionWaitsForASlowStartAtAResponsiveReplica(t *testing.T) {
 	}
 }
 
+func TestWritesSucceedIfEveryResponseIsSlow(t *testing.T) {
+	server := &scripted{startDelay: 1700 * time.Millisecond}
+	client := server.onDelete(func(context.Context, *pb.Request, int32) []*pb.Item {
+		time.Sleep(server.startDelay)
+		return nil
+	}).connect(t, grove.Config{})
+	expect(t, client.Delete(within(t, 15*time.Second), "/a"), nil)
+}
+
 // slowLock takes longer for a grant than a silent replica would get.
 type slowLock struct {
 	pb.UnimplementedRecipeServiceServer

@@ -5,9 +5,11 @@ from __future__ import annotations
 import math
 import random
 
+import pytest
+
 from grovekeeper import ConnectionLossError, GroveError, SessionExpiredError, UnimplementedError
 from grovekeeper._proto import coordination_pb2 as pb
-from grovekeeper._session.monitor import TICK_INTERVAL
+from grovekeeper._session.monitor import TICK_INTERVAL, Monitor
 from grovekeeper._session.position import Position
 from grovekeeper._session.queue import Queue, Request
 from grovekeeper._session.session import Session
@@ -166,6 +168,24 @@ def run(seed: int) -> list[bool]:
 def test_guarantees_hold_under_seeded_faults() -> None:
     unknown = [is_applied for seed in range(100) for is_applied in run(seed)]
     assert min(unknown.count(True), unknown.count(False)) >= 30
+
+
+def test_the_silence_limit_allows_for_the_last_response_time_but_does_not_grow() -> None:
+    monitor = Monitor()
+
+    def silence_until_leaving(latency: float) -> float:
+        monitor.connect(0)
+        monitor.start(pb.SessionStarted(timeout_ms=10_000), latency)
+        monitor.last_frame = latency
+        for ticks in range(1, 100):
+            try:
+                monitor.tick(0, True, latency + ticks * TICK_INTERVAL)
+            except GroveError:
+                break
+        return ticks * TICK_INTERVAL
+
+    silences = [silence_until_leaving(latency) for latency in (0, 0, 0, 1.7, 0)]
+    assert silences == pytest.approx([1.4, 1.4, 1.4, 2.1, 1.4], abs=0.15)
 
 
 def test_a_write_that_needs_level_4_is_sent_only_once_the_cluster_has_it() -> None:

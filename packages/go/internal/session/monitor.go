@@ -21,7 +21,7 @@ const (
 	probeAfter = 400 * time.Millisecond
 	// activeInterval is the time between the pings of a session that is in use.
 	activeInterval = 600 * time.Millisecond
-	// pongTimeout is how long a replica may be silent after a ping.
+	// pongTimeout is how long a replica may be silent after a ping. Its last response time is added, up to the same again.
 	pongTimeout = time.Second
 	// leaderTimeout limits the silence while a session starts, and its stay at a read-only replica.
 	leaderTimeout = 2 * time.Second
@@ -35,6 +35,8 @@ const (
 type monitor struct {
 	timeout   time.Duration
 	confirmed time.Time
+	// latency is how long the last pong or the start of the session took.
+	latency time.Duration
 
 	// lastProgress is the time of the last frame, or of a later sign that a frame is on its way.
 	connected, lastFrame, lastProgress, lastTick, lastPing time.Time
@@ -65,7 +67,8 @@ func (m *monitor) connect(now time.Time) {
 	m.pings, m.isPingDue, m.wasPongLate, m.isDoubted = nil, false, false, false
 }
 
-func (m *monitor) start(started *pb.SessionStarted) {
+func (m *monitor) start(started *pb.SessionStarted, now time.Time) {
+	m.latency = now.Sub(m.connected)
 	m.timeout = time.Duration(started.TimeoutMs) * time.Millisecond
 	if !started.ReadOnly {
 		m.confirm(m.connected, 0)
@@ -90,6 +93,7 @@ func (m *monitor) pong(pong *pb.Pong, isReadOnly bool, now time.Time) error {
 		return nil
 	}
 	sent := m.pings[index]
+	m.latency = now.Sub(sent)
 	m.pings, m.wasPongLate = slices.Delete(m.pings, 0, index+1), now.Sub(sent) >= m.pongTimeout()
 	if isReadOnly {
 		return nil
@@ -118,7 +122,8 @@ func (m *monitor) tick(l *link, hasInFlight, isWaitedOn bool, now time.Time) err
 	m.lastTick = now
 	silence := now.Sub(m.lastProgress)
 	// A replica before version 0.4.0 acknowledges a large request only once per 128 KiB.
-	limit := m.pongTimeout() + time.Duration(min(l.inFlightBytes, 1<<20))*time.Second>>20
+	upload := time.Duration(l.inFlightBytes) * time.Second >> 20
+	limit := min(m.pongTimeout()+min(m.latency+upload, pongTimeout), m.timeout/3)
 	switch {
 	case !l.isStarted:
 		if silence >= leaderTimeout {

@@ -209,7 +209,7 @@ func (s *Session) Receive(frame *pb.SessionResponse, now time.Time) (err error) 
 	for _, item := range frame.Items {
 		switch item := item.Item.(type) {
 		case *pb.Item_Started:
-			err = s.start(item.Started)
+			err = s.start(item.Started, now)
 		case *pb.Item_Answer:
 			err = s.answer(item.Answer)
 		case *pb.Item_Event:
@@ -242,14 +242,14 @@ func (s *Session) observe(zxid int64) {
 	s.queue.Observe(zxid)
 }
 
-func (s *Session) start(started *pb.SessionStarted) error {
+func (s *Session) start(started *pb.SessionStarted, now time.Time) error {
 	if started.ReadOnly && started.Zxid < s.queue.Zxid {
 		return lost("the replica has no leader, and is behind the state that the client has seen")
 	}
 	s.link.isStarted, s.link.isReadOnly = true, started.ReadOnly
 	s.link.limits.FrameBytes = cmp.Or(int(started.MaxFrameBytes), s.link.limits.FrameBytes)
 	s.observe(started.Zxid)
-	s.monitor.start(started)
+	s.monitor.start(started, now)
 	if !started.ReadOnly {
 		s.failures, s.LastError = 0, nil
 		if s.ID == 0 {

@@ -17,6 +17,9 @@ from .runtime import done_within, log, now
 
 _REGISTER_RETRY = 2.0
 _TRY_TIMEOUT = 2.0
+_RELEASE_SILENCE, _ACQUIRE_SILENCE, _RENEWAL_SILENCE = 1.0, 1.5, 2.0
+"""Seconds for which a replica may be silent. No caller waits for a renewal, so it has the longest limit, which an
+overloaded cluster is most likely to meet."""
 _DISPLACED = "it is no longer first in the queue"
 
 
@@ -32,17 +35,16 @@ class _LockNode:
         self.sent_at = 0.0
         self.answered = False
         self._rejected = False
-        self._silence = min(1.0, self.timeout / 6)
 
     @property
     def renewal_interval(self) -> float:
         return min(1.0, self.timeout / 8)
 
-    async def hold(self, deadline: float, wait: float = 0) -> recipe.HoldResponse:
+    async def hold(self, deadline: float, wait: float = 0, silence: float = _RENEWAL_SILENCE) -> recipe.HoldResponse:
         """Creates or renews the lock node. While it is queued, the server responds after `wait` seconds."""
         self.request.wait_ms = max(1, round(wait * 1000))
         try:
-            response = await self._call(deadline, wait)
+            response = await self._call(deadline, wait, silence)
         except AuthFailedError:
             self._rejected = True
             raise
@@ -57,16 +59,16 @@ class _LockNode:
             return
         self.request.release = True
         self.request.ClearField("data")
-        await self._call(now() + self.timeout, 0)
+        await self._call(now() + self.timeout, 0, _RELEASE_SILENCE)
 
-    async def _call(self, deadline: float, wait: float) -> recipe.HoldResponse:
+    async def _call(self, deadline: float, wait: float, silence: float) -> recipe.HoldResponse:
         return await self._connection.call(
             "Hold",
             self.request,
             recipe.HoldResponse,
             deadline,
             route=self._connection.control,
-            silence=self._silence,
+            silence=min(silence, self.timeout / 5),
             server_wait=wait,
             on_send=self._note_send,
         )
@@ -161,7 +163,8 @@ class LockKeeper(Resource):
         give_up_at = now() + self._wait
         while True:
             node = self._node
-            response = await node.hold(math.inf, min(node.renewal_interval, max(0, give_up_at - now())))
+            wait = min(node.renewal_interval, max(0, give_up_at - now()))
+            response = await node.hold(math.inf, wait, _ACQUIRE_SILENCE)
             if response.state == recipe.HOLD_STATE_LOST:
                 self._node = _LockNode(self.connection, self._template)
                 await asyncio.sleep(0.05)
@@ -194,7 +197,7 @@ class LockKeeper(Resource):
         if now() >= self._verify_until:
             return
         try:
-            response = await self._node.hold(self._verify_until)
+            response = await self._node.hold(self._verify_until, silence=_RELEASE_SILENCE)
         except (*TRANSIENT, ClosedError) as error:
             log.info("could not verify the lock %r before releasing it: %s", self.path, error)
         except GroveError as error:

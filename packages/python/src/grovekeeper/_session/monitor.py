@@ -18,7 +18,7 @@ _PROBE_AFTER = 0.4
 _ACTIVE_INTERVAL = 0.6
 """Seconds between the pings of a session that is in use."""
 _PONG_TIMEOUT = 1.0
-"""Seconds for which a replica may be silent after a ping."""
+"""Seconds for which a replica may be silent after a ping. Its last response time is added, up to the same again."""
 _LEADER_TIMEOUT = 2.0
 """The limit for the silence while a session starts, and for its stay without a leader."""
 _JITTER = 0.25
@@ -34,6 +34,8 @@ class Monitor:
         """True if a request was answered since the last ping."""
         self._confirmed = -math.inf
         self._ping_id = 0
+        self._latency = 0.0
+        """How long the last pong or the start of the session took."""
         self.connect(-math.inf)
 
     def connect(self, now: float) -> None:
@@ -68,7 +70,8 @@ class Monitor:
         is_start_late = not self.is_started and now - self._connected >= _PONG_TIMEOUT
         return self._is_doubted or is_start_late or self.is_congested(now)
 
-    def start(self, started: pb.SessionStarted) -> None:
+    def start(self, started: pb.SessionStarted, now: float) -> None:
+        self._latency = now - self._connected
         self.timeout, self.is_started, self.is_read_only = started.timeout_ms / 1000, True, started.read_only
         if not started.read_only:
             self._confirm(self._connected)
@@ -83,7 +86,8 @@ class Monitor:
             return
         sent = self._pings[index]
         del self._pings[: index + 1]
-        self._was_pong_late = now - sent >= self._pong_timeout
+        self._latency = now - sent
+        self._was_pong_late = self._latency >= self._pong_timeout
         if self.is_read_only:
             return
         # The age is counted from when the ping was sent, so it is never underestimated.
@@ -112,7 +116,8 @@ class Monitor:
         self._last_tick = now
         silence = now - max(self.last_frame, self.last_progress)
         # A replica before version 0.4.0 acknowledges a large request only once per 128 KiB.
-        limit = self._pong_timeout + min(bytes_in_flight / (1 << 20), 1)
+        upload = bytes_in_flight / (1 << 20)
+        limit = min(self._pong_timeout + min(self._latency + upload, _PONG_TIMEOUT), self.timeout / 3)
         if not self.is_started:
             if silence >= _LEADER_TIMEOUT:
                 raise OperationTimeoutError("the session did not start in time")

@@ -205,7 +205,7 @@ class Session:
                 if item.bookmark.access_changed:
                     self.watches.access_changed()
             elif kind == "started":
-                self._start(item.started)
+                self._start(item.started, now)
             elif kind == "ended":
                 # Only this client has the secret, so SESSIONMOVED means that one of its own attaches took effect late.
                 code = item.ended.code if item.ended.code not in (0, *_NOT_EXECUTED) else pb.ERROR_CODE_CONNECTIONLOSS
@@ -218,11 +218,11 @@ class Session:
             self.zxid = zxid
             self.queue.zxid = max(self.queue.zxid, zxid)
 
-    def _start(self, started: pb.SessionStarted) -> None:
+    def _start(self, started: pb.SessionStarted, now: float) -> None:
         if started.read_only and started.zxid < self.queue.zxid:
             raise ConnectionLossError("the replica has no leader, and is behind the state that the client has seen")
         self._observe(started.zxid)
-        self.monitor.start(started)
+        self.monitor.start(started, now)
         if self._writer is not None and started.max_frame_bytes:
             self._writer.max_frame_bytes = started.max_frame_bytes
         if not started.read_only:
