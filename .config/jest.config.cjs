@@ -60,6 +60,7 @@ const underLoad = [
   'integration/server/write-cost',
   'chaos/chaos',
   'clients/conformance/faults',
+  'clients/conformance/timeliness',
 ].map(testFile);
 
 /**
@@ -71,6 +72,7 @@ const long = [
   'archive/release',
   'browser/tree-100000',
   'clients/conformance/ordering-seeds',
+  'clients/conformance/very-slow-links',
   'clients/conformance/zookeeper-locks',
   'clients/conformance/zookeeper-recipes',
   'clients/grpc/grpc',

@@ -1,0 +1,78 @@
+/** Tests every client against the numbered rules of docs/reference/failover.md. Rule 6 needs a fake clock, so each client tests it itself. */
+import { linksBetween } from '../../chaos/network';
+import { buildShim, clearFault, delaySyncs, shimFiles } from '../../cluster/power-loss';
+import { driverPrograms } from './driver-programs';
+import { checkFailover, FAILOVER_MS_MAX } from './timeliness/failover';
+import { slowLinkScenarios } from './timeliness/slow-links';
+import { describeGroups, type Group } from './timeliness/stage';
+
+jest.setTimeout(120_000);
+
+/** Longer than the session timeout. */
+const TRANSFER_MS = 11_000;
+const STALL_MS = 3_000;
+
+const programs = driverPrograms();
+const shim = buildShim();
+if (shim === null) test.skip('a follower with a slow disk (needs Linux and a C compiler)', () => undefined);
+
+const slowDisk: Group = {
+  'P13, P14, rule 3: leaves a follower that falls behind': (scene) => {
+    const { cluster, follower, together, afterwards } = scene;
+    const files = shimFiles(cluster.dataDirectory(follower));
+    return checkFailover(scene, () =>
+      together(() => {
+        delaySyncs(files, 5_000);
+        afterwards(() => clearFault(files));
+      }),
+    );
+  },
+};
+
+const lostConnection: Group = {
+  'P13, P14, rules 2, 8 and 9: leaves a connection that is lost silently': (scene) =>
+    checkFailover(scene, () => {
+      const [proxy] = scene.tenant.proxies;
+      for (const direction of [proxy?.toClient, proxy?.toServer]) direction?.limit(0);
+    }),
+};
+
+describe('client links', () => {
+  describeGroups([slowLinkScenarios(TRANSFER_MS), lostConnection], { programs, replicas: 1, responseMsMax: 3 * TRANSFER_MS });
+});
+
+describe('replicas', () => {
+  describeGroups(
+    [
+      {
+        'P13, P14, rules 2, 8 and 9: leaves a frozen replica': (scene) => {
+          const { cluster, follower, together, afterwards } = scene;
+          return checkFailover(scene, () =>
+            together(() => {
+              cluster.pause(follower);
+              afterwards(() => cluster.resume(follower));
+            }),
+          );
+        },
+      },
+      {
+        'P13, P14, rule 4: leaves a follower that cannot reach the leader': (scene) => {
+          const { peers, leader, follower, together, afterwards } = scene;
+          return checkFailover(scene, () => together(() => afterwards(peers.cut(linksBetween([leader], [follower])))));
+        },
+      },
+      ...(shim === null ? [] : [slowDisk]),
+      {
+        'P14: outlasts a stall of the whole cluster': (scene) => {
+          const { cluster, together } = scene;
+          const stall = (): void => {
+            for (const id of cluster.ids) cluster.pause(id);
+            setTimeout(() => cluster.ids.forEach((id) => cluster.resume(id)), STALL_MS);
+          };
+          return checkFailover(scene, () => together(stall), STALL_MS + FAILOVER_MS_MAX);
+        },
+      },
+    ],
+    { programs, replicas: 3, shim },
+  );
+});
