@@ -19,10 +19,11 @@ describe('a bottleneck', () => {
     const bulk = {};
     send(bulk, 'large', 1_000_000);
     send(bulk, 'behind it', 10);
-    send({}, 'heartbeat', 10);
+    const control = {};
+    for (let n = 0; n < 50; n++) send(control, 'heartbeat', 10);
     run();
     expect([...arrivals.keys()]).toEqual(['heartbeat', 'large', 'behind it']);
-    expect(arrivals.get('heartbeat')).toBeLessThan(20);
+    expect(arrivals.get('heartbeat')).toBeLessThan(25);
     expect(arrivals.get('large')).toBeGreaterThan(8_000);
     expect(arrivals.get('large')).toBeLessThan(8_400);
   });

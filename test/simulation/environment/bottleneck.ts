@@ -4,7 +4,7 @@ const PACKET_BYTES = 2_000;
 /** TCP/IP and HTTP/2 headers. */
 const PACKET_OVERHEAD_BYTES = 60;
 
-/** Called for each packet that has passed, with the size of its payload. `isLast` marks the end of the message. */
+/** Called for each part of a message that has passed, with the size of that part. `isLast` marks the end of the message. */
 export type PacketListener = (bytes: number, isLast: boolean) => void;
 
 interface QueuedMessage {
@@ -50,19 +50,29 @@ export class Bottleneck {
 
   private sendNext(): void {
     const [next] = this.flows;
-    const message = next?.[1][0];
-    this.isSending = message !== undefined;
-    if (next === undefined || message === undefined) return;
+    this.isSending = next !== undefined;
+    if (next === undefined) return;
     const [flow, messages] = next;
-    const bytes = this.freeAtMs >= this.untilMs ? message.leftBytes : Math.min(message.leftBytes, PACKET_BYTES);
-    this.freeAtMs = Math.min(this.untilMs, this.freeAtMs + (bytes + PACKET_OVERHEAD_BYTES) / this.bytesPerMs);
+    // As in TCP, small messages share a packet.
+    const parts: (readonly [QueuedMessage, number])[] = [];
+    const bytesMax = this.freeAtMs >= this.untilMs ? Infinity : PACKET_BYTES;
+    let packetBytes = 0;
+    for (const message of messages) {
+      if (packetBytes === bytesMax) break;
+      const bytes = Math.min(message.leftBytes, bytesMax - packetBytes);
+      parts.push([message, bytes]);
+      packetBytes += bytes;
+    }
+    this.freeAtMs = Math.min(this.untilMs, this.freeAtMs + (packetBytes + PACKET_OVERHEAD_BYTES) / this.bytesPerMs);
     this.queue.at(this.freeAtMs, null, Phase.io, () => {
       if (this.flows.get(flow) === messages) {
-        message.leftBytes -= bytes;
-        if (message.leftBytes === 0) messages.shift();
+        for (const [message, bytes] of parts) {
+          message.leftBytes -= bytes;
+          if (message.leftBytes === 0) messages.shift();
+          message.onPacket(bytes, message.leftBytes === 0);
+        }
         this.flows.delete(flow);
         if (messages.length > 0) this.flows.set(flow, messages);
-        message.onPacket(bytes, message.leftBytes === 0);
       }
       this.sendNext();
     });

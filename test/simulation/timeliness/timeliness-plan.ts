@@ -76,7 +76,7 @@ export function timelinessPlanOf(seed: number): TimelinessPlan {
     impairedReplicas: replicas === 5 && random.chance(0.5) ? 2 : 1,
     impairsLeader: random.chance(0.4),
     durationMs: random.chance(0.7) ? random.between(11_000, 16_000) : random.between(2_000, 8_000),
-    bytesPerMs: BYTES_PER_MS_AT_1_MBIT * random.pick([0.5, 1, 1, 2]),
+    bytesPerMs: BYTES_PER_MS_AT_1_MBIT * random.pick([impairment === 'slowPeerLink' ? 0.1 : 1, 0.5, 1, 2]),
     tickEveryMs: hasCrowd ? 700 : random.pick([200, 200, 700, 4_000]),
     thinkMs: random.pick([200, 500, 2_000]),
     hasOtherWrites: impairment !== 'largeWrite' || seed % 2 === 0,

@@ -89,8 +89,7 @@ class TimelinessRun {
     const waitMs = Math.max(...workload.probes.map(({ timeliness }) => startMs + timeliness.expected.servedWithinMs - queue.nowMs));
     this.await('recovery', Math.max(0, waitMs) + RECOVERY_MS_MAX, () => cluster.isReady && workload.isSettled);
     this.advance(AFTERMATH_MS);
-    // If other writes wait behind a slow block, the leader hands over once, because another voter may have faster links.
-    if (plan.impairment === 'largeWrite' && cluster.term > term + (plan.hasOtherWrites ? 1 : 0))
+    if (plan.impairment === 'largeWrite' && cluster.term !== term)
       this.report('needless election', `the term went from ${term} to ${cluster.term} although the write made progress`);
   }
 
