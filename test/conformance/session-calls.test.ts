@@ -194,15 +194,18 @@ describe('Watch', () => {
   });
 });
 
-describe('a partitioned or stopping replica', () => {
+describe('a leaderless or stopping replica', () => {
   const world = newWorld(3);
   const session = world.session(undefined, 3, 40_000);
-  for (const other of [1, 2]) world.cluster.partition(3, other);
-  world.cluster.clock.run(1_000);
 
   test('OUTCOMEUNKNOWN: OpenSession and CloseSession may still be applied', () => {
-    expect(open(world, 3).code).toBe('OUTCOMEUNKNOWN');
-    expect(close(world, credentials(session), 3).code).toBe('OUTCOMEUNKNOWN');
+    for (const call of [() => open(world, 3), () => close(world, credentials(session), 3)]) {
+      for (const other of [1, 2]) world.cluster.partition(3, other);
+      expect(call().code).toBe('OUTCOMEUNKNOWN');
+      expect(call().code).toBe('CONNECTIONLOSS');
+      world.cluster.heal();
+      world.cluster.untilReady();
+    }
   });
 
   test('all calls fail with CONNECTIONLOSS on a replica that is shutting down', () => {

@@ -338,20 +338,28 @@ describe('without a leader', () => {
   }
 
   const world = cutOff();
+  /** A cluster in which replica 1 knows that the others are down. */
+  const alone = newWorld(3);
+  for (const other of [2, 3]) alone.cluster.replica(other).kill();
+
+  test.each(unaryOperations)('P13 unary: %s at a partitioned replica fails with CONNECTIONLOSS', (_, operation) => {
+    world.cluster.clock.run(2_000);
+    expect(world.unary(encoded(operation, 'u')).code).toBe('CONNECTIONLOSS');
+  });
 
   test.each(unaryOperations.filter(([type]) => isWrite(type)))(
     'unary: %s fails with OUTCOMEUNKNOWN because it may still be applied',
     (_, operation) => {
-      expect(world.unary(encoded(operation, 'u')).code).toBe('OUTCOMEUNKNOWN');
+      expect(alone.unary(encoded(operation, 'u')).code).toBe('OUTCOMEUNKNOWN');
     },
   );
 
   test.each(reading)('unary: linearizable %s fails with OPERATIONTIMEOUT', (_, operation) => {
-    expect(world.unary(encoded(operation, 'u'), { linearizable: true }).code).toBe('OPERATIONTIMEOUT');
+    expect(alone.unary(encoded(operation, 'u'), { linearizable: true }).code).toBe('OPERATIONTIMEOUT');
   });
 
   test.each(reading)('unary: %s with an unreachable minZxid fails with OPERATIONTIMEOUT', (_, operation) => {
-    expect(world.unary(encoded(operation, 'u'), { minZxid: NEVER }).code).toBe('OPERATIONTIMEOUT');
+    expect(alone.unary(encoded(operation, 'u'), { minZxid: NEVER }).code).toBe('OPERATIONTIMEOUT');
   });
 
   test.each(operations)('stream: %s ends the stream with CONNECTIONLOSS before the session can expire', (type, operation) => {

@@ -111,6 +111,24 @@ test('P13 a session does not read from a replica that was paused until it has ca
   expect(reader.answerTo(id)).toMatchObject({ code: 0, zxid });
 });
 
+test.each([
+  ['keeps its clients after one pause', 'follower', [2_500], true],
+  ['sends its clients away after repeated pauses', 'follower', [800, 800], false],
+  ['keeps its clients if all replicas pause repeatedly', 'all', [800, 800, 800, 800], true],
+] as const)('P13 a follower %s', (_, who, pausesMs, staysConnected) => {
+  const { testCluster, follower } = cluster();
+  const holder = holderAt(testCluster, follower);
+  const paused = who === 'all' ? testCluster.replicas : [follower];
+  for (const pauseMs of pausesMs) {
+    for (const replica of paused) replica.pause();
+    testCluster.clock.run(pauseMs);
+    for (const replica of paused) replica.resume();
+    testCluster.clock.run(20);
+  }
+  testCluster.clock.run(1_000);
+  expect([holder.ended === null, follower.engine?.isReady]).toEqual([staysConnected, true]);
+});
+
 test('an observer with a raised --lag-max-ms keeps its clients', () => {
   const { testCluster, follower, other } = cluster();
   follower.kill();

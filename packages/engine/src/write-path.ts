@@ -81,6 +81,7 @@ export class WritePath implements LogEvents, ApplyEvents {
         random: () => ports.random.next(),
       },
       clock,
+      clients.runningClock,
       transport,
       recovered.log,
       host,

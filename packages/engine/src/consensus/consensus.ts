@@ -10,6 +10,7 @@ import { LinkCheck } from './link-check';
 import { encodeRaftMessage } from './peer-codec';
 import type { DigestReport } from './peer-codec';
 import { ProgressExchange } from './progress-exchange';
+import type { RunningClock } from './running-clock';
 import { SpareFollowers } from './spare-followers';
 
 /** Callbacks from consensus to the write path. A block is a batch of log entries that is replicated as a unit. */
@@ -83,6 +84,7 @@ export class Consensus {
     options: RaftOptions,
     start: RaftStart,
     private readonly clock: Clock,
+    runningClock: RunningClock,
     private readonly transport: PeerTransport,
     private readonly log: LogStore,
     private readonly host: Host,
@@ -90,7 +92,7 @@ export class Consensus {
     private readonly events: ConsensusEvents,
   ) {
     this.raft = new Raft(options, blockCodec, start, clock.nowMs());
-    this.progress = new ProgressExchange(transport);
+    this.progress = new ProgressExchange(transport, runningClock);
     this.linkCheck = new LinkCheck(options.id, this.raft, clock, transport, options.electionTimeoutMsMin);
     this.busy = new BusyHeartbeats(
       this.raft,
@@ -289,9 +291,7 @@ export class Consensus {
 
   private progressFor(to: ReplicaId, { type }: Message): PeerProgress {
     const { progress } = this;
-    return type === 'heartbeat'
-      ? progress.forHeartbeat(to, this.raft, this.events.appliedIndex, this.clock.nowMs())
-      : progress.forReply(to, this.raft);
+    return type === 'heartbeat' ? progress.forHeartbeat(to, this.raft, this.events.appliedIndex) : progress.forReply(to, this.raft);
   }
 
   private sendNoticeNow(to: ReplicaId): void {

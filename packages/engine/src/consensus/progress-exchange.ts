@@ -2,6 +2,7 @@ import type { Raft, ReplicaId } from '@grove/raft';
 import type { PeerProgress } from '@grove/wire';
 import type { PeerTransport } from '../ports';
 import { IndexLag } from './index-lag';
+import type { RunningClock } from './running-clock';
 
 /**
  * Builds the progress that this replica sends with heartbeats and their replies, and keeps what its peers sent. Heartbeats have their own
@@ -17,7 +18,10 @@ export class ProgressExchange {
   /** The end of the log at the last heartbeat. */
   private lastIndex = 0;
 
-  constructor(private readonly transport: Pick<PeerTransport, 'receivedBytes'>) {}
+  constructor(
+    private readonly transport: Pick<PeerTransport, 'receivedBytes'>,
+    private readonly clock: RunningClock,
+  ) {}
 
   onControlMessage(from: ReplicaId): void {
     this.controlMessages.set(from, (this.controlMessages.get(from) ?? 0) + 1);
@@ -37,19 +41,14 @@ export class ProgressExchange {
     return (this.reported.get(peer)?.receivedBytes ?? 0) + (this.transport.receivedBytes?.(peer) ?? 0);
   }
 
-  forHeartbeat(
-    to: ReplicaId,
-    { commitIndex, lastIndex }: Pick<Raft, 'commitIndex' | 'lastIndex'>,
-    appliedIndex: number,
-    nowMs: number,
-  ): PeerProgress {
+  forHeartbeat(to: ReplicaId, { commitIndex, lastIndex }: Pick<Raft, 'commitIndex' | 'lastIndex'>, appliedIndex: number): PeerProgress {
     // A block that was appended and applied between two heartbeats is never sampled.
     if (lastIndex !== this.lastIndex && lastIndex === appliedIndex) this.writeDelay = new IndexLag();
     this.lastIndex = lastIndex;
-    const lagMs = this.writeDelay.observe(lastIndex, appliedIndex, nowMs);
+    const lagMs = this.writeDelay.observe(lastIndex, appliedIndex, this.clock.nowMs());
     return {
       commitIndex: Math.max(commitIndex, this.peerCommitIndex),
-      delayMs: Math.ceil(Math.max(lagMs, this.writeDelay.lastLagMs)),
+      delayMs: Math.ceil(Math.max(lagMs, this.writeDelay.lastLagMs, this.clock.recentPauses.totalMs)),
       receivedBytes: this.transport.receivedBytes?.(to) ?? 0,
       receivedMessages: this.controlMessages.get(to) ?? 0,
       durableIndex: 0,

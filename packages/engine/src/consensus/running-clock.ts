@@ -2,6 +2,7 @@ import type { Clock } from '../ports';
 
 /** Periodic tasks read the clock at least every 500 ms, so a longer gap between two readings is a pause of this process. */
 const GAP_MS_MAX = 550;
+const NO_PAUSES = { count: 0, totalMs: 0 };
 
 /**
  * Monotonic time without the pauses of this process. Deadlines that blame another party use it: a replica that was frozen could neither
@@ -10,6 +11,8 @@ const GAP_MS_MAX = 550;
 export class RunningClock {
   private readMs: number;
   private pausedMs = 0;
+  /** The latest pauses that followed each other with little running time in between. */
+  private series = { count: 0, totalMs: 0, endMs: -Infinity };
 
   constructor(private readonly clock: Pick<Clock, 'nowMs'>) {
     this.readMs = clock.nowMs();
@@ -17,8 +20,18 @@ export class RunningClock {
 
   nowMs(): number {
     const nowMs = this.clock.nowMs();
-    this.pausedMs += Math.max(0, nowMs - this.readMs - GAP_MS_MAX);
+    const gapMs = nowMs - this.readMs;
+    if (gapMs > GAP_MS_MAX) {
+      const { count, totalMs } = this.recentPauses;
+      this.series = { count: count + 1, totalMs: totalMs + gapMs, endMs: nowMs };
+      this.pausedMs += gapMs - GAP_MS_MAX;
+    }
     this.readMs = nowMs;
     return nowMs - this.pausedMs;
+  }
+
+  /** The pauses since this process last ran undisturbed, as of the last reading. */
+  get recentPauses(): { readonly count: number; readonly totalMs: number } {
+    return this.readMs - this.series.endMs > GAP_MS_MAX ? NO_PAUSES : this.series;
   }
 }

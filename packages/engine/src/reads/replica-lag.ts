@@ -91,7 +91,9 @@ export class ReplicaLag {
     this.isStale = lagMs > this.lagMsMax;
     // If the whole cluster is slow, so are the leader's own writes. A replica that was behind must first halve its lag.
     const toleratedMs = (this.isBehind ? this.lagMsMax / 2 : this.lagMsMax) + leaderDelayMs;
-    this.isBehind = !isLeader && lagMs > toleratedMs;
+    // A starved process catches up whenever it runs, but its clients wait through every pause. A single pause is no reason to move.
+    const pauses = this.clock.recentPauses;
+    this.isBehind = !isLeader && Math.max(lagMs, pauses.count > 1 ? pauses.totalMs : 0) > toleratedMs;
     this.isCutOff = this.areForwardsLost || nowMs - this.roundTripMs > this.cutOffMs;
   }
 }
