@@ -99,6 +99,14 @@ test('P13 a leader whose disk hangs is replaced, and then sends its clients away
   expect(writer.attach(other.id).do(create('/next')).code).toBe(0);
 });
 
+test('P13 an isolated leader sends its clients away as soon as an isolated follower would', () => {
+  const { testCluster, leader, follower, other } = cluster();
+  const holder = holderAt(testCluster, leader);
+  for (const { id } of [follower, other]) testCluster.partition(leader.id, id);
+  testCluster.clock.run(1_600);
+  expect(holder.ended?.code).toBe(ErrorCode.CONNECTIONLOSS);
+});
+
 test('P13 a session does not read from a replica that was paused until it has caught up', () => {
   const { testCluster, follower, other } = cluster();
   const reader = holderAt(testCluster, follower);

@@ -43,8 +43,8 @@ export class ReplicaLag {
   }
 
   onRoleChanged(term: number, hasLeaderChanged: boolean): void {
-    // A term begins only with the consent of a quorum, so this replica is taking part in an election.
-    if (term > this.term) this.roundTripMs = this.clock.nowMs();
+    // A term begins only with the consent of a quorum, so an election is in progress.
+    if (term > this.term) this.awaitRoundTrip();
     this.term = term;
     if (!hasLeaderChanged) return;
     this.leaderProgress = null;
@@ -63,9 +63,15 @@ export class ReplicaLag {
     }
     this.leaderProgress = progress;
     this.acknowledgedIndex = cappedCommit < progress.commitIndex ? cappedCommit : Infinity;
-    if (progress.receivedMessages !== previous?.receivedMessages) this.roundTripMs = nowMs;
+    if (previous === null) this.awaitRoundTrip();
+    else if (progress.receivedMessages !== previous.receivedMessages) this.roundTripMs = nowMs;
     if (progress.receivedBytes !== previous?.receivedBytes || progress.receivedBytes === 0) this.onForwardsSettled();
     else this.areForwardsLost = nowMs - (this.unreceivedSinceMs ?? nowMs) > this.lagMsMax + progress.delayMs;
+  }
+
+  /** Leaves at least one election timeout for the next round trip. */
+  private awaitRoundTrip(): void {
+    this.roundTripMs = Math.max(this.roundTripMs, this.clock.nowMs() - CUT_OFF_MS);
   }
 
   /** Called when writes are sent to a remote leader. */
@@ -82,7 +88,8 @@ export class ReplicaLag {
   /** Updates the three flags. `commitIndex` is the highest that any replica has reported. Called periodically and after each heartbeat. */
   evaluate(isLeader: boolean, commitIndex: number, appliedIndex: number, queueDelayMs: number): void {
     const nowMs = this.clock.nowMs();
-    if (isLeader) this.roundTripMs = nowMs;
+    // A leader that has not stepped down has heard from a quorum within the last election timeout.
+    if (isLeader) this.roundTripMs = nowMs - (this.cutOffMs - CUT_OFF_MS);
     const leaderDelayMs = this.leaderProgress?.delayMs ?? 0;
     // Acknowledgements share a connection with forwarded writes, so they reveal a slow link to the leader. It counts only once writes have
     // been slow here but not at the leader. Until then, all links may be equally slow.

@@ -400,6 +400,8 @@ test('the engine is not re-entered while it delivers a frame', async () => {
   let id = 0;
   stream.receive = (frame) => {
     if (isSending) throw new Error('a frame within a frame');
+    // An empty frame only renews the session.
+    if (frame.length === 0) return;
     stream.frames.push(Buffer.from(frame));
     isSending = true;
     for (let left = 4; left > 0 && id < 12; left -= 1) answer(stream, (id += 1), 60);
