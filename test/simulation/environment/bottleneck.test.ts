@@ -6,7 +6,9 @@ function setUp(untilMs = Infinity) {
   const bottleneck = new Bottleneck(queue, 125, untilMs);
   const arrivals = new Map<string, number>();
   const send = (flow: object, name: string, bytes: number): void =>
-    bottleneck.transmit(flow, bytes, (_, isLast) => void (isLast && arrivals.set(name, queue.nowMs)));
+    bottleneck.transmit(flow, bytes, (_, isLast) => {
+      if (isLast) arrivals.set(name, queue.nowMs);
+    });
   const run = (): void => {
     while (queue.step(Infinity));
   };

@@ -50,7 +50,9 @@ export class LivenessProbes {
       staysConnected: false,
     };
     const environment = { queue, trace, delayMsMax: plan.network.delayMsMax };
-    const reportUntilStopped: Report = (invariant, message) => void (this.isStopped || report(invariant, message));
+    const reportUntilStopped: Report = (invariant, message) => {
+      if (!this.isStopped) report(invariant, message);
+    };
     this.probes = [READ, writeOf(PATH, 0)].map((operation) => {
       const home = this.random.pick(minority);
       const order = [home, ...replicas.filter((replica) => replica !== home)];
