@@ -20,6 +20,8 @@ const RECOVERY_MS_MAX = 5_000;
 const AFTERMATH_MS = 1_500;
 /** A dead client's session may outlast its timeout by this much. */
 const EXPIRY_SLACK_MS = 1_500;
+/** A healthy follower reports a heartbeat to the leader, and receives the reply, within this time. */
+const REPORTED_WITHIN_MS = 150;
 
 export interface TimelinessResult extends Readonly<CrowdCounts> {
   readonly violation: Violation | null;
@@ -81,7 +83,7 @@ class TimelinessRun {
     const where = plan.scope === 'minority' ? ` of r${impaired.map(({ id }) => id).join(', r')}` : '';
     this.situation = `${plan.impairment}${where} from ${startMs} to ${Math.round(untilMs)} ms under leader r${leader.id}: ${variant}`;
     this.trace.add('world', this.situation);
-    if (victim !== null) this.awaitExpiry(victim, healthy, term);
+    if (victim !== null) this.awaitExpiry(victim, healthy, term, untilMs);
     this.advance(untilMs - queue.nowMs);
 
     this.clientsRescued = workload.probes.filter(({ home, client }) => !healthy.includes(home) && client.dials > 1).length;
@@ -127,16 +129,19 @@ class TimelinessRun {
   }
 
   /**
-   * Kills a client, and checks that its session ends about one timeout later, unless the leader changes. A replica that was frozen may read
-   * the client's last ping late, and the timeout then counts from that moment.
+   * Kills a client, and checks that its session ends about one timeout later, unless the leader changes. If its follower had not yet
+   * reported the last heartbeat and returns in time to do so, the timeout starts again.
    */
-  private awaitExpiry({ client }: Probe, healthy: readonly SimulatedReplica[], term: number): void {
+  private awaitExpiry({ client, home }: Probe, healthy: readonly SimulatedReplica[], term: number, untilMs: number): void {
     const { queue, cluster } = this;
     client.die();
     const diedMs = queue.nowMs;
+    const limitMs = this.plan.sessionTimeoutMs + EXPIRY_SLACK_MS;
+    const hasCrashed = !home.alive;
     const hasExpired = (): boolean => healthy.some((replica) => internalsOf(replica)?.live?.tree().session(client.core.id) === undefined);
     while (this.violation === null && cluster.term === term && !hasExpired()) {
-      if (queue.nowMs > Math.max(diedMs, client.lastHeardMs) + this.plan.sessionTimeoutMs + EXPIRY_SLACK_MS)
+      const holdsHeartbeat = !hasCrashed && client.lastHeardMs > diedMs - REPORTED_WITHIN_MS;
+      if (queue.nowMs > (holdsHeartbeat ? Math.min(untilMs, diedMs + limitMs) : diedMs) + limitMs)
         this.report('expiry liveness', `the session of ${client.name} still exists ${queue.nowMs - diedMs} ms after its client died`);
       this.advance(POLL_EVERY_MS);
     }
