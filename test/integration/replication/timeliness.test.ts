@@ -102,12 +102,17 @@ async function idleZooKeeperClient(endpoint: string): Promise<{ isConnected(): b
 
 test.concurrent('P14: sessions survive if all replicas freeze for longer than the session timeout', () =>
   withScene('direct', async ({ cluster, leader, followers, owned }) => {
-    const start = async (id: number): Promise<LockHolder> => owned(await LockHolder.start(`/lock-${id}`, [cluster.endpoint(id)]));
-    const holders = await Promise.all(cluster.ids.map(start));
+    const proxies = await Promise.all(cluster.endpoints().map(async (endpoint) => owned(await FaultProxy.start(endpoint))));
+    const holders = await Promise.all(proxies.map(async ({ endpoint }, n) => owned(await LockHolder.start(`/lock-${n}`, [endpoint]))));
+    // Keep the clients away until after the freeze, as their reconnect backoff can. Otherwise queued pings would renew the sessions at once.
+    for (const proxy of proxies) proxy.refuse(true);
+    await pause(500);
     for (const id of cluster.ids) cluster.pause(id);
     await pause(1.5 * SESSION_TIMEOUT_MS);
     // The leader wakes up first, so that it is still the leader when its overdue timers run.
     for (const id of [leader, ...followers]) cluster.resume(id);
+    await pause(1_000);
+    for (const proxy of proxies) proxy.refuse(false);
     await until('no session is suspended', WAIT_MS, () => holders.every(({ client }) => client.state !== 'SUSPENDED'));
     // An expiry that was proposed on waking up would commit before these writes.
     for (const { client } of holders) await client.create('/alive-', '', { ephemeral: true, sequential: true });
