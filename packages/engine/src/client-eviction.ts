@@ -49,7 +49,7 @@ export class ClientEviction {
   }
 
   /** Called periodically and after each heartbeat. */
-  check(nowMs: number): void {
+  check(nowMs: number, hasLeader: boolean): void {
     const { clients } = this;
     const cause = this.findCause(nowMs);
     const message = cause === null ? null : `${cause}: connect to another replica`;
@@ -58,9 +58,13 @@ export class ClientEviction {
     // have had time to elect a leader.
     if (cause === CUT_OFF && clients.isQuorumDown()) this.quorumDownMs = nowMs;
     clients.setRefusal(cause === CUT_OFF && nowMs - this.quorumDownMs < clients.lag.cutOffMs ? null : message);
-    if (message === null) return;
+    if (message === null) {
+      if (hasLeader) clients.sessions.endReadOnly();
+      return;
+    }
     if (this.isRestoring) clients.endAll(message);
     clients.sessions.endHosted(message);
+    clients.sessions.startReadOnly();
     clients.watchStreams.endUnlessStaleAllowed(ErrorCode.CONNECTIONLOSS, message);
   }
 

@@ -335,8 +335,9 @@ export class ClientServices implements ConnectionHost, UnaryServices {
   // Methods that manage connections.
 
   starts(connection: SessionConnection, allowsReadOnly: boolean): void {
-    if (this.refusal === null || (allowsReadOnly && !this.leader.isServing)) this.sessions.starts(connection, allowsReadOnly);
+    if (this.refusal === null || allowsReadOnly) this.sessions.starts(connection, allowsReadOnly);
     else connection.end(ErrorCode.CONNECTIONLOSS, this.refusal);
+    if (this.refusal !== null && allowsReadOnly) this.turn.defer(() => this.sessions.startReadOnly());
   }
 
   /** Sets the reason for which calls and new sessions are rejected, and fails those that are waiting. */
@@ -344,8 +345,7 @@ export class ClientServices implements ConnectionHost, UnaryServices {
     if (refusal === this.refusal) return;
     this.refusal = refusal;
     if (refusal === null) return;
-    // Only a replica without a leader serves read-only sessions.
-    this.sessions.endStarting(refusal, !this.leader.isServing);
+    this.sessions.endStarting(refusal);
     this.unary.failAll(refusal);
   }
 

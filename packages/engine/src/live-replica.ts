@@ -455,9 +455,10 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
     const { forwarder, lag } = this.clients;
     const { role, commitIndex, leaderCommit } = this.consensus.raft;
     if (forwarder.pendingCount === 0) lag.onForwardsSettled();
+    if (role === 'leader') lag.onLeading(this.consensus.progress.pendingMs);
     const highestCommit = Math.max(commitIndex, leaderCommit, this.consensus.progress.peerCommitIndex);
     lag.evaluate(role === 'leader', highestCommit, this.appliedIndex, forwarder.queueDelayMs);
-    this.eviction.check(nowMs);
+    this.eviction.check(nowMs, this.leader.isServing);
   }
 
   // Peer events.

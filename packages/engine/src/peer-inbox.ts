@@ -113,9 +113,8 @@ export class PeerInbox {
     else if (message.type === 'vote' && message.transfer) this.host.onTransfer(message.term);
     const { consensus } = this.host;
     const input = { type: 'message', from, message } as const;
-    const rateToBeat = message.type === 'timeoutNow' ? (message.leaderBytesPerSecond ?? 0) : 0;
-    if (rateToBeat === 0) consensus.step(input);
-    else if (from === this.host.leader()) consensus.linkCheck.start(rateToBeat, () => consensus.step(input));
+    if (message.type !== 'timeoutNow' || message.checksDisk !== true || from !== this.host.leader()) consensus.step(input);
+    else consensus.successorCheck.start(message.leaderBytesPerSecond ?? 0, () => consensus.step(input));
   }
 
   /**
@@ -176,7 +175,7 @@ export class PeerInbox {
       if (this.hasSpaceFor(decoded.message, bytes.length)) this.toConsensus(from, decoded.message, incarnation);
     } else if (decoded.message.type === 'forward') this.onForward(from, decoded.message.group, incarnation);
     else if (decoded.message.type === 'forwardReply') {
-      if (from !== this.host.leader()) this.host.consensus.linkCheck.onRejected(from);
+      if (from !== this.host.leader()) this.host.consensus.successorCheck.onRejected(from);
       else if (!decoded.message.refused) this.host.forwarder.resendFrom(decoded.message.expectedNumber, this.host.nowMs());
     }
   }
@@ -192,7 +191,8 @@ export class PeerInbox {
    * recorded in the replicated state. The replaced incarnation must not write any more, because its writes could record a higher epoch.
    */
   private onForward(from: ReplicaId, group: Uint8Array, incarnation: string): void {
-    const { raft } = this.host.consensus;
+    const { raft, successorCheck } = this.host.consensus;
+    if (raft.role !== 'leader' && successorCheck.isDiskSlow) return;
     const member = raft.config.members.find(({ id }) => id === from);
     const isOther = incarnation !== '' && member?.incarnation !== incarnation;
     const verdict = raft.role === 'leader' && isOther ? REJECTED : this.host.accept(group);

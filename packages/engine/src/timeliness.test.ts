@@ -72,6 +72,9 @@ describe.each<[string, (at: Cluster) => void]>([
     });
     expect(new TestClient(testCluster).open(follower.id).ended?.code).toBe(ErrorCode.CONNECTIONLOSS);
     expect([unaryRead(testCluster, follower), unaryRead(testCluster, follower, true)]).toEqual([ErrorCode.CONNECTIONLOSS, 0]);
+    const readOnly = new TestClient(testCluster).open(follower.id, 10_000, true);
+    runWith(testCluster, 500, () => write(writer, 20_000));
+    expect([readOnly.readOnly, readOnly.do(EXISTS).code]).toEqual([true, 0]);
     expect(writer.ended).toBeNull();
   });
 });
@@ -105,6 +108,17 @@ test('P13 an isolated leader sends its clients away as soon as an isolated follo
   for (const { id } of [follower, other]) testCluster.partition(leader.id, id);
   testCluster.clock.run(1_600);
   expect(holder.ended?.code).toBe(ErrorCode.CONNECTIONLOSS);
+});
+
+test('P13 a leader whose write has been pending sends its clients away as soon as it steps down', () => {
+  const { testCluster, leader, follower, other } = cluster();
+  const writer = writerAt(testCluster, leader);
+  testCluster.hold('append');
+  write(writer);
+  testCluster.clock.run(1_500);
+  for (const { id } of [follower, other]) testCluster.partition(leader.id, id);
+  testCluster.clock.run(700);
+  expect(writer.ended?.code).toBe(ErrorCode.CONNECTIONLOSS);
 });
 
 test('P13 a session does not read from a replica that was paused until it has caught up', () => {
@@ -166,6 +180,11 @@ describe.each<[string, (testCluster: TestCluster) => void]>([
   [
     'all disks stall for 6 s',
     (testCluster) => testCluster.replicas.forEach((replica) => (replica.stalledUntilMs = testCluster.clock.nowMs + 6_000)),
+  ],
+  [
+    'the disks of the leader and of one follower are slow',
+    ({ leader, replicas }) =>
+      [leader, replicas.find((replica) => replica !== leader)].forEach((replica) => Object.assign(replica ?? {}, { syncMs: 3_000 })),
   ],
   ['every sync takes over 2 s', ({ replicas }) => replicas.forEach((replica) => (replica.syncMs = 2_000 + 50 * replica.id))],
 ])('if %s', (_, impair) => {

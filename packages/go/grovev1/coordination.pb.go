@@ -902,8 +902,8 @@ type CallOptions struct {
 	// Credentials for this call, in addition to the identities of the session and connection. Invalid
 	// credentials fail with AUTHFAILED.
 	Credentials []*Credential `protobuf:"bytes,6,rep,name=credentials,proto3" json:"credentials,omitempty"`
-	// Allows arbitrarily stale results for local reads and Watch. Without this flag, a replica rejects the call if it has
-	// not caught up since it started. Also, a replica that has no leader rejects Watch and any call that has a session.
+	// Allows arbitrarily stale results for local reads and Watch. Without this flag, a replica that is behind or has no
+	// leader rejects the call, except for a sessionless read while it knows that a majority of the voters is down.
 	AllowReadOnly bool `protobuf:"varint,7,opt,name=allow_read_only,json=allowReadOnly,proto3" json:"allow_read_only,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

@@ -159,8 +159,8 @@ export type Message =
   | { readonly type: 'readIndex'; readonly term: number; readonly token: number }
   | { readonly type: 'readIndexReply'; readonly term: number; readonly token: number; readonly index: number }
   /**
-   * Asks the recipient to campaign. With `checksDisk`, it does so only if a test write to its disk completes promptly. With
-   * `leaderBytesPerSecond`, the caller passes the message in only if the recipient's links are faster.
+   * Asks the recipient to campaign. With `checksDisk`, it does so only if a test write to its disk completes promptly. The
+   * caller first checks the other followers, and that their links beat `leaderBytesPerSecond`.
    */
   | { readonly type: 'timeoutNow'; readonly term: number; readonly checksDisk?: boolean; readonly leaderBytesPerSecond?: number }
   /** A snapshot chunk. The core schedules the chunks, and the caller reads and stores their bytes. */

@@ -71,7 +71,8 @@ export class ConnectionMonitor {
       const { limits } = this;
       const dueMs = Math.min(attempt.pings.nextPingAtMs(limits, this.isInUse), attempt.pings.silentAtMs(limits));
       delayMs = Math.min(delayMs, Math.max(10, Math.ceil(dueMs - nowMs) + 1), this.renewers.length === 0 ? Infinity : RENEWAL_TICK_MS);
-    }
+    } else if (!wasLate && attempt !== null)
+      delayMs = Math.min(delayMs, Math.max(10, Math.ceil(attempt.startedAtMs + attempt.limitMs - nowMs)));
     this.tickDueMs = nowMs + delayMs;
     this.tickTimer = clock.setTimer(delayMs, () => {
       this.tickTimer = null;

@@ -1,5 +1,8 @@
 import type { ClientRandom } from './ports';
 
+/** The share of the usual time limit that an attempt gets if its replica may be the next of several hung ones. */
+const QUICK_ATTEMPT_SHARE = 0.4;
+
 /** Round-robin endpoint selection, with exponential backoff after each full round of failures. */
 export class EndpointRotation {
   private readonly endpoints: readonly string[];
@@ -67,6 +70,9 @@ export class EndpointRotation {
    */
   attemptLimitMs(attemptTimeoutMs: number, sessionTimeoutMs: number): number {
     const { timeouts, endpoints } = this;
+    // A cluster of five or more works with further hung replicas besides the one that the session has left.
+    const furtherFailures = Math.floor((endpoints.length - 1) / 2) - 1;
+    if (sessionTimeoutMs > 0 && timeouts < furtherFailures) return Math.floor(QUICK_ATTEMPT_SHARE * attemptTimeoutMs);
     if (2 * timeouts < endpoints.length || (timeouts + 1) * attemptTimeoutMs < sessionTimeoutMs) return attemptTimeoutMs;
     const longestMs = Math.min(3 * attemptTimeoutMs, (2 * sessionTimeoutMs) / 3);
     return Math.max(attemptTimeoutMs, Math.floor(longestMs * (0.75 + this.random.next() / 4)));

@@ -210,7 +210,7 @@ describe('a lost connection', () => {
     untilNextAttempt();
     expect(untilNextAttempt()).toBeLessThanOrEqual(3_100);
     expect(untilNextAttempt()).toBeLessThanOrEqual(3_100);
-    expect(untilNextAttempt()).toBeGreaterThan(3_500);
+    expect(untilNextAttempt()).toBeGreaterThanOrEqual(3_500);
   });
 
   test('reconnects and keeps the session after a malformed frame, an unexpected response or a sequence gap', () => {

@@ -44,14 +44,13 @@ export class KnownLeader {
     return this.leaderlessSinceMs === null ? 0 : nowMs - this.leaderlessSinceMs;
   }
 
-  /** Re-evaluates whether there is a leader, and starts or ends read-only service accordingly. */
+  /** Re-evaluates whether there is a leader, and starts read-only service if there is none. */
   evaluate(nowMs: number, sessions: SessionManager): void {
     const { id, lastContactMs, electionTimeoutMsMax } = this;
     if (
       id === this.replica ? this.isReadyLeader : id !== null && nowMs - lastContactMs <= SILENT_ELECTION_TIMEOUTS * electionTimeoutMsMax
     ) {
       this.leaderlessSinceMs = null;
-      sessions.endReadOnly();
       return;
     }
     this.leaderlessSinceMs ??= nowMs;

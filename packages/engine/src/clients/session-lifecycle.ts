@@ -48,8 +48,8 @@ export class SessionManager {
   }
 
   /**
-   * Starts read-only service for the waiting connections whose clients accept read-only mode. Called after the replica has had no leader
-   * for a while.
+   * Starts read-only service for the waiting connections whose clients accept read-only mode. Called while the replica is behind, or after it
+   * has had no leader for a while.
    */
   startReadOnly(): void {
     for (const [connection, allowsReadOnly] of [...this.starting]) {
@@ -57,7 +57,7 @@ export class SessionManager {
     }
   }
 
-  /** Ends read-only connections once there is a leader, so that their clients attach normally. */
+  /** Ends read-only connections once there is a leader and the replica has caught up, so that their clients attach normally. */
   endReadOnly(): void {
     for (const connection of [...this.readOnly])
       connection.end(ErrorCode.CONNECTIONLOSS, 'a leader is available again: reconnect to leave read-only mode');
@@ -162,9 +162,8 @@ export class SessionManager {
   }
 
   /** Ends the connections that are waiting for their session to start, unless they can be served read-only. */
-  endStarting(message: string, offersReadOnly: boolean): void {
-    for (const [connection, allowsReadOnly] of [...this.starting])
-      if (!(allowsReadOnly && offersReadOnly)) connection.end(ErrorCode.CONNECTIONLOSS, message);
+  endStarting(message: string): void {
+    for (const [connection, allowsReadOnly] of [...this.starting]) if (!allowsReadOnly) connection.end(ErrorCode.CONNECTIONLOSS, message);
   }
 
   endAll(message: string): void {

@@ -6,12 +6,12 @@ import type { DigestSamples, PeerProgress } from '@grove/wire';
 import type { Clock, Host, PeerTransport, TimerHandle } from '../ports';
 import { BusyHeartbeats } from './busy-heartbeats';
 import { CommitNotices, isCommitNotice } from './commit-notices';
-import { LinkCheck } from './link-check';
 import { encodeRaftMessage } from './peer-codec';
 import type { DigestReport } from './peer-codec';
 import { ProgressExchange } from './progress-exchange';
 import type { RunningClock } from './running-clock';
 import { SpareFollowers } from './spare-followers';
+import { SuccessorCheck } from './successor-check';
 
 /** Callbacks from consensus to the write path. A block is a batch of log entries that is replicated as a unit. */
 export interface LogEvents {
@@ -72,7 +72,7 @@ export class Consensus {
   private newestAppend: { readonly message: Append; readonly bytes: Uint8Array } | null = null;
   readonly notices = new CommitNotices();
   readonly progress: ProgressExchange;
-  readonly linkCheck: LinkCheck;
+  readonly successorCheck: SuccessorCheck;
   readonly busy: BusyHeartbeats;
   private readonly spares: SpareFollowers;
   /** Timer for the next delayed commit notice, or null if none is pending. */
@@ -93,7 +93,7 @@ export class Consensus {
   ) {
     this.raft = new Raft(options, blockCodec, start, clock.nowMs());
     this.progress = new ProgressExchange(transport, runningClock);
-    this.linkCheck = new LinkCheck(options.id, this.raft, clock, transport, options.electionTimeoutMsMin);
+    this.successorCheck = new SuccessorCheck(options.id, this.raft, clock, transport, options.electionTimeoutMsMin);
     this.busy = new BusyHeartbeats(
       this.raft,
       options.heartbeatIntervalMs,
@@ -240,7 +240,9 @@ export class Consensus {
         return;
       }
       if (this.stopped) return;
-      this.host.observe.fsync(this.clock.nowMs() - startMs, bytes);
+      const nowMs = this.clock.nowMs();
+      this.host.observe.fsync(nowMs - startMs, bytes);
+      this.successorCheck.onDiskWrite(nowMs - startMs, nowMs);
       this.durableToken = token;
       this.releaseHeld();
       this.step({ type: 'persisted', token });

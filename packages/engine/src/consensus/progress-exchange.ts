@@ -11,6 +11,8 @@ import type { RunningClock } from './running-clock';
 export class ProgressExchange {
   /** The highest commit index that a peer has reported. With three voters, a follower can know of a commit before the leader. */
   peerCommitIndex = 0;
+  /** On the leader, how long its oldest unapplied block has waited, as of the last heartbeat. */
+  pendingMs = 0;
   private readonly controlMessages = new Map<ReplicaId, number>();
   private readonly reported = new Map<ReplicaId, PeerProgress>();
   /** On the leader, how long its blocks take from the append until they are applied. */
@@ -33,6 +35,7 @@ export class ProgressExchange {
   }
 
   endLeading(): void {
+    this.pendingMs = 0;
     this.writeDelay = new IndexLag();
   }
 
@@ -45,10 +48,10 @@ export class ProgressExchange {
     // A block that was appended and applied between two heartbeats is never sampled.
     if (lastIndex !== this.lastIndex && lastIndex === appliedIndex) this.writeDelay = new IndexLag();
     this.lastIndex = lastIndex;
-    const lagMs = this.writeDelay.observe(lastIndex, appliedIndex, this.clock.nowMs());
+    this.pendingMs = this.writeDelay.observe(lastIndex, appliedIndex, this.clock.nowMs());
     return {
       commitIndex: Math.max(commitIndex, this.peerCommitIndex),
-      delayMs: Math.ceil(Math.max(lagMs, this.writeDelay.lastLagMs, this.clock.recentPauses.totalMs)),
+      delayMs: Math.ceil(Math.max(this.pendingMs, this.writeDelay.lastLagMs, this.clock.recentPauses.totalMs)),
       receivedBytes: this.transport.receivedBytes?.(to) ?? 0,
       receivedMessages: this.controlMessages.get(to) ?? 0,
       durableIndex: 0,

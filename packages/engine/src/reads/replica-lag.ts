@@ -69,6 +69,14 @@ export class ReplicaLag {
     else this.areForwardsLost = nowMs - (this.unreceivedSinceMs ?? nowMs) > this.lagMsMax + progress.delayMs;
   }
 
+  /**
+   * Called periodically on the leader, which has heard from a quorum within the last election timeout. If it is deposed, the time for which
+   * its oldest write has been pending counts as time without a round trip.
+   */
+  onLeading(pendingMs: number): void {
+    this.roundTripMs = this.clock.nowMs() - Math.max(pendingMs, this.cutOffMs - CUT_OFF_MS);
+  }
+
   /** Leaves at least one election timeout for the next round trip. */
   private awaitRoundTrip(): void {
     this.roundTripMs = Math.max(this.roundTripMs, this.clock.nowMs() - CUT_OFF_MS);
@@ -88,8 +96,6 @@ export class ReplicaLag {
   /** Updates the three flags. `commitIndex` is the highest that any replica has reported. Called periodically and after each heartbeat. */
   evaluate(isLeader: boolean, commitIndex: number, appliedIndex: number, queueDelayMs: number): void {
     const nowMs = this.clock.nowMs();
-    // A leader that has not stepped down has heard from a quorum within the last election timeout.
-    if (isLeader) this.roundTripMs = nowMs - (this.cutOffMs - CUT_OFF_MS);
     const leaderDelayMs = this.leaderProgress?.delayMs ?? 0;
     // Acknowledgements share a connection with forwarded writes, so they reveal a slow link to the leader. It counts only once writes have
     // been slow here but not at the leader. Until then, all links may be equally slow.
@@ -101,6 +107,6 @@ export class ReplicaLag {
     // A starved process catches up whenever it runs, but its clients wait through every pause. A single pause is no reason to move.
     const pauses = this.clock.recentPauses;
     this.isBehind = !isLeader && Math.max(lagMs, pauses.count > 1 ? pauses.totalMs : 0) > toleratedMs;
-    this.isCutOff = this.areForwardsLost || nowMs - this.roundTripMs > this.cutOffMs;
+    this.isCutOff = !isLeader && (this.areForwardsLost || nowMs - this.roundTripMs > this.cutOffMs);
   }
 }

@@ -1,0 +1,62 @@
+import type { Raft, ReplicaId } from '@grove/raft';
+import { encodeAppend } from '@grove/wire';
+import type { Clock, PeerTransport } from '../ports';
+
+/** A successor's links must be this many times as fast as the leader's. */
+const SPEEDUP_MIN = 3;
+const PADDING_BYTES_MAX = 1024 * 1024;
+/** A failed check with more padding than this is not repeated for a while, because it competes with the log. */
+const CHEAP_BYTES_MAX = 8 * 1024;
+const RETRY_MS = 10_000;
+
+/**
+ * Tests whether this follower would do better than a leader that has asked for a successor. If most links or disks are slow, an election
+ * would only add to the delay. The test forwards padding to the other followers, which reject it at once unless their disk is slow.
+ */
+export class SuccessorCheck {
+  private running: { readonly term: number; readonly sinceMs: number; readonly replied: ReplicaId[]; onPassed(): void } | null = null;
+  private costly = { term: 0, untilMs: 0 };
+  private slowDiskUntilMs = -Infinity;
+
+  constructor(
+    private readonly replica: ReplicaId,
+    private readonly raft: Pick<Raft, 'term' | 'leader' | 'config' | 'isQuorumWith' | 'diskWaitingMs'>,
+    private readonly clock: Pick<Clock, 'nowMs'>,
+    private readonly transport: Pick<PeerTransport, 'send'>,
+    private readonly limitMs: number,
+  ) {}
+
+  /** True if this replica's disk would hold up an election, so that it must not reply to another follower's test. */
+  get isDiskSlow(): boolean {
+    return this.raft.diskWaitingMs >= this.limitMs || this.clock.nowMs() < this.slowDiskUntilMs;
+  }
+
+  onDiskWrite(durationMs: number, nowMs: number): void {
+    // The next write needs up to an election timeout to show that it is slow too.
+    this.slowDiskUntilMs = durationMs >= this.limitMs ? nowMs + 2 * this.limitMs : -Infinity;
+  }
+
+  /** Calls `onPassed` if a quorum without the leader has working disks and is reachable at several times the leader's rate. */
+  start(leaderBytesPerSecond: number, onPassed: () => void): void {
+    const { raft } = this;
+    const nowMs = this.clock.nowMs();
+    const bytes = Math.min(PADDING_BYTES_MAX, Math.ceil((SPEEDUP_MIN * leaderBytesPerSecond * this.limitMs) / 1_000));
+    if (bytes > CHEAP_BYTES_MAX) {
+      if (this.costly.term === raft.term && nowMs < this.costly.untilMs) return;
+      this.costly = { term: raft.term, untilMs: nowMs + RETRY_MS };
+    }
+    this.running = { term: raft.term, sinceMs: nowMs, replied: [], onPassed };
+    const message = encodeAppend({ type: 'forward', term: raft.term, group: new Uint8Array(bytes + 1) });
+    for (const { id, voter } of raft.config.members)
+      if (voter && id !== this.replica && id !== raft.leader) this.transport.send(id, 'append', message);
+  }
+
+  onRejected(from: ReplicaId): void {
+    const { running } = this;
+    if (running?.term !== this.raft.term || this.clock.nowMs() - running.sinceMs > this.limitMs) return;
+    running.replied.push(from);
+    if (!this.raft.isQuorumWith(running.replied)) return;
+    this.running = null;
+    running.onPassed();
+  }
+}
