@@ -32,6 +32,8 @@ export class ReplicaLag {
   private unreceivedSinceMs: number | null = null;
   private areForwardsLost = false;
   private term = 0;
+  /** How long this replica's oldest write had been pending when it last led, until it has caught up with its successor. */
+  private pendingAsLeaderMs = 0;
 
   constructor(
     options: Pick<EngineOptions, 'lagMsMax' | 'electionTimeoutMsMax'>,
@@ -71,9 +73,10 @@ export class ReplicaLag {
 
   /**
    * Called periodically on the leader, which has heard from a quorum within the last election timeout. If it is deposed, the time for which
-   * its oldest write has been pending counts as time without a round trip.
+   * its oldest write has been pending counts as lag, and as time without a round trip.
    */
   onLeading(pendingMs: number): void {
+    this.pendingAsLeaderMs = pendingMs;
     this.roundTripMs = this.clock.nowMs() - Math.max(pendingMs, this.cutOffMs - CUT_OFF_MS);
   }
 
@@ -104,9 +107,11 @@ export class ReplicaLag {
     this.isStale = lagMs > this.lagMsMax;
     // If the whole cluster is slow, so are the leader's own writes. A replica that was behind must first halve its lag.
     const toleratedMs = (this.isBehind ? this.lagMsMax / 2 : this.lagMsMax) + leaderDelayMs;
+    if (this.leaderProgress !== null && commitIndex <= appliedIndex) this.pendingAsLeaderMs = 0;
+    const waitedMs = commitIndex > appliedIndex ? Math.max(lagMs, this.pendingAsLeaderMs) : lagMs;
     // A starved process catches up whenever it runs, but its clients wait through every pause. A single pause is no reason to move.
     const pauses = this.clock.recentPauses;
-    this.isBehind = !isLeader && Math.max(lagMs, pauses.count > 1 ? pauses.totalMs : 0) > toleratedMs;
+    this.isBehind = !isLeader && Math.max(waitedMs, pauses.count > 1 ? pauses.totalMs : 0) > toleratedMs;
     this.isCutOff = !isLeader && (this.areForwardsLost || nowMs - this.roundTripMs > this.cutOffMs);
   }
 }
