@@ -78,7 +78,8 @@ describe('10 MiB znodes on slow links', () => {
   });
 
   test('a lost forwarded write and lost appends are resent', () => {
-    const { cluster, leader, near } = slowCluster();
+    // The loss can cost the leader its term, and it would then send its client away.
+    const { cluster, leader, near } = slowCluster({ lagMsMax: 60_000 });
     const [remote, local] = [session(cluster, near), session(cluster, leader)];
     cluster.losses = 1;
     expect(remote.do(createLarge('/forwarded')).code).toBe(0);

@@ -57,8 +57,8 @@ export interface LeaderState {
   /** When a local pause last postponed the quorum check. */
   postponedAtMs: number;
   transfer: { readonly to: ReplicaId; readonly deadlineMs: number; sent: boolean } | null;
-  /** How often a successor was requested since the commit index last changed, and the earliest time for the next request. */
-  successorRequests: { readonly commitIndex: number; readonly count: number; readonly nextMs: number };
+  /** The followers that were recently asked to take over, and the earliest time for the next request. */
+  successorRequests: { readonly asked: readonly ReplicaId[]; readonly nextMs: number };
 }
 
 /** A follower's view of its leader. Reset whenever the leader or the term changes. */

@@ -27,7 +27,7 @@ export function becomeLeader(core: Core): void {
     quorumCheckFromMs: core.nowMs + core.options.electionTimeoutMsMax,
     postponedAtMs: -Infinity,
     transfer: null,
-    successorRequests: { commitIndex: 0, count: 0, nextMs: -Infinity },
+    successorRequests: { asked: [], nextMs: -Infinity },
   };
   syncPeers(core, core.leading);
   core.appendAsLeader('noop', 1, new Uint8Array(0));

@@ -2,6 +2,9 @@ import type { Core, LeaderState } from './core';
 import type { ReplicaId } from './types';
 import { campaign } from './vote';
 
+/** For this long, a follower that has not taken over is asked again only after the others. */
+const REQUESTS_KEPT_ELECTION_TIMEOUTS = 10;
+
 /**
  * Starts a leadership transfer (Raft §3.10): the leader stops accepting proposals, waits until the target has caught up, and then asks the
  * target to start an election immediately.
@@ -42,10 +45,11 @@ export function requestSuccessor(core: Core, leaderBytesPerSecond = 0): void {
   if (leading === null) return;
   const { electionTimeoutMsMin, electionTimeoutMsMax } = core.options;
   const candidates = byMatchIndex(core, leading, core.nowMs - electionTimeoutMsMin);
-  const { commitIndex } = core;
-  const count = leading.successorRequests.commitIndex === commitIndex ? leading.successorRequests.count : 0;
-  leading.successorRequests = { commitIndex, count: count + 1, nextMs: core.nowMs + electionTimeoutMsMax };
-  const target = candidates[count % candidates.length];
+  const { asked, nextMs } = leading.successorRequests;
+  const isRepeated = core.nowMs < nextMs + REQUESTS_KEPT_ELECTION_TIMEOUTS * electionTimeoutMsMax;
+  const declined = isRepeated && candidates.some((id) => !asked.includes(id)) ? asked : [];
+  const target = candidates.find((id) => !declined.includes(id));
+  leading.successorRequests = { asked: target === undefined ? [] : [...declined, target], nextMs: core.nowMs + electionTimeoutMsMax };
   if (target !== undefined) core.send(target, { type: 'timeoutNow', term: core.term, checksDisk: true, leaderBytesPerSecond });
 }
 

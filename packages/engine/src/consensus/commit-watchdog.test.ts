@@ -10,12 +10,12 @@ function started(): { cluster: TestCluster; leader: number; client: TestClient }
   return { cluster, leader, client };
 }
 
-test('P10 a leader whose heartbeats arrive but whose appends do not is replaced after a second', () => {
+test('P10 a leader whose heartbeats arrive but whose appends do not is replaced after half a second', () => {
   const { cluster, leader, client } = started();
   cluster.hold('append', leader);
   const startMs = cluster.clock.nowMs;
   expect(client.do(create('/after')).code).toBe(0);
-  expect(cluster.clock.nowMs - startMs).toBeGreaterThan(1_000);
-  expect(cluster.clock.nowMs - startMs).toBeLessThan(1_500);
+  expect(cluster.clock.nowMs - startMs).toBeGreaterThan(500);
+  expect(cluster.clock.nowMs - startMs).toBeLessThan(1_000);
   expect(cluster.leader?.id).not.toBe(leader);
 });

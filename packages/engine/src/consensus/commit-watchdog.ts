@@ -1,9 +1,11 @@
 import type { Raft, ReplicaId } from '@grove/raft';
 import type { ProgressExchange } from './progress-exchange';
 
-/** A leader must commit a block within this time, or within this many election timeouts if that is longer. */
-const WAIT_MS_MIN = 1_000;
-const WAIT_ELECTION_TIMEOUTS = 2;
+/**
+ * A leader must commit a block within this time, or within an election timeout if that is longer. A write can wait for two blocks before
+ * its own, and its client may then have to move, all within 3 s (P13).
+ */
+const WAIT_MS_MIN = 500;
 /** A leader that exchanges this much with a follower is busy, not impaired. */
 const BUSY_BYTES_PER_MS = 1024;
 
@@ -22,7 +24,7 @@ export class CommitWatchdog {
     private readonly replica: number,
     electionTimeoutMs: number,
   ) {
-    this.waitMs = Math.max(WAIT_MS_MIN, WAIT_ELECTION_TIMEOUTS * electionTimeoutMs);
+    this.waitMs = Math.max(WAIT_MS_MIN, electionTimeoutMs);
   }
 
   /** Called periodically. If a commit is overdue, returns the rate in bytes per second that a successor has to beat, and otherwise null. */

@@ -34,6 +34,7 @@ export class ReplicaLag {
   private term = 0;
   /** How long this replica's oldest write had been pending when it last led, until it has caught up with its successor. */
   private pendingAsLeaderMs = 0;
+  private appliedAsLeader = 0;
 
   constructor(
     options: Pick<EngineOptions, 'lagMsMax' | 'electionTimeoutMsMax'>,
@@ -107,8 +108,9 @@ export class ReplicaLag {
     this.isStale = lagMs > this.lagMsMax;
     // If the whole cluster is slow, so are the leader's own writes. A replica that was behind must first halve its lag.
     const toleratedMs = (this.isBehind ? this.lagMsMax / 2 : this.lagMsMax) + leaderDelayMs;
-    if (this.leaderProgress !== null && commitIndex <= appliedIndex) this.pendingAsLeaderMs = 0;
-    const waitedMs = commitIndex > appliedIndex ? Math.max(lagMs, this.pendingAsLeaderMs) : lagMs;
+    if (isLeader) this.appliedAsLeader = appliedIndex;
+    else if (appliedIndex > this.appliedAsLeader && appliedIndex >= commitIndex) this.pendingAsLeaderMs = 0;
+    const waitedMs = commitIndex > appliedIndex ? lagMs + this.pendingAsLeaderMs : lagMs;
     // A starved process catches up whenever it runs, but its clients wait through every pause. A single pause is no reason to move.
     const pauses = this.clock.recentPauses;
     this.isBehind = !isLeader && Math.max(waitedMs, pauses.count > 1 ? pauses.totalMs : 0) > toleratedMs;
