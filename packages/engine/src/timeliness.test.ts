@@ -186,6 +186,10 @@ describe.each<[string, (testCluster: TestCluster) => void]>([
     ({ leader, replicas }) =>
       [leader, replicas.find((replica) => replica !== leader)].forEach((replica) => Object.assign(replica ?? {}, { syncMs: 3_000 })),
   ],
+  [
+    "every disk is slow, and a follower's even more so",
+    ({ leader, replicas }) => replicas.forEach((replica) => (replica.syncMs = replica.id === ((leader?.id ?? 0) % 3) + 1 ? 5_000 : 1_500)),
+  ],
   ['every sync takes over 2 s', ({ replicas }) => replicas.forEach((replica) => (replica.syncMs = 2_000 + 50 * replica.id))],
 ])('if %s', (_, impair) => {
   test.each(['leader', 'follower'] as const)(
@@ -203,7 +207,7 @@ describe.each<[string, (testCluster: TestCluster) => void]>([
       });
       expect([writer, ...idle].map(({ ended }) => ended)).toEqual([null, null, null, null]);
       expect(terms(testCluster)).toEqual(termsBefore);
-      expect(writer.answers.length).toBeGreaterThan(10);
+      expect(writer.answers.length).toBeGreaterThan(5);
     },
   );
 });

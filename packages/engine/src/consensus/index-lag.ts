@@ -6,14 +6,18 @@ const SAMPLES_MAX = 1_024;
 export class IndexLag {
   /** The targets that have not been reached, in ascending order, and when each was first seen. */
   private readonly samples: { index: number; readonly seenMs: number }[] = [];
-  /** How long it took to reach the most recently reached target. */
+  /** How long it took to reach the most recently reached target. It is forgotten after as long again. */
   lastLagMs = 0;
+  private reachedMs = 0;
 
   /** Records both indexes, and returns the lag in milliseconds. */
   observe(target: number, reached: number, nowMs: number): number {
     const { samples } = this;
     const oldest = samples[0];
-    if (oldest !== undefined && oldest.index <= reached) this.lastLagMs = nowMs - oldest.seenMs;
+    if (oldest !== undefined && oldest.index <= reached) {
+      this.lastLagMs = nowMs - oldest.seenMs;
+      this.reachedMs = nowMs;
+    } else if (nowMs - this.reachedMs > this.lastLagMs) this.lastLagMs = 0;
     while ((samples[0]?.index ?? Infinity) <= reached) samples.shift();
     const newest = samples.at(-1);
     if (target > (newest?.index ?? reached)) {

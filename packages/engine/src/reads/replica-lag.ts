@@ -113,7 +113,9 @@ export class ReplicaLag {
     const waitedMs = commitIndex > appliedIndex ? lagMs + this.pendingAsLeaderMs : lagMs;
     // A starved process catches up whenever it runs, but its clients wait through every pause. A single pause is no reason to move.
     const pauses = this.clock.recentPauses;
-    this.isBehind = !isLeader && Math.max(waitedMs, pauses.count > 1 ? pauses.totalMs : 0) > toleratedMs;
+    // Attaching elsewhere takes a write. If that is slow, a client would lose its locks on the way.
+    const canMove = this.isBehind || leaderDelayMs < this.lagMsMax;
+    this.isBehind = !isLeader && canMove && Math.max(waitedMs, pauses.count > 1 ? pauses.totalMs : 0) > toleratedMs;
     this.isCutOff = !isLeader && (this.areForwardsLost || nowMs - this.roundTripMs > this.cutOffMs);
   }
 }
