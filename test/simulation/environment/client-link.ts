@@ -27,6 +27,8 @@ export class ClientLink implements ClientConnection {
   private lastToClientMs = 0;
   private bytesInFlight = 0;
   private hasProgress = false;
+  /** When the client last received a complete frame. */
+  lastFrameMs = 0;
   /** When the incomplete request began to arrive or was last reported, or null between requests. */
   private uploadReportedAtMs: number | null = null;
   /** If the client sends a frame before this time, the frame is delayed until this time. */
@@ -159,7 +161,9 @@ export class ClientLink implements ClientConnection {
     this.bytesInFlight -= bytes;
     if (wasBacklogged && this.bytesInFlight < clientDrainedBytes) this.toServer(() => this.stream?.drained?.());
     this.hasProgress = frame === null;
-    if (frame !== null && !this.closed) this.events.onFrame(frame);
+    if (frame === null || this.closed) return;
+    this.lastFrameMs = this.queue.nowMs;
+    this.events.onFrame(frame);
   }
 
   private arrivalMs(): number {

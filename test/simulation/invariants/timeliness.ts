@@ -1,3 +1,4 @@
+import { defaultSessionOptions } from '@grove/client/dist/session';
 import { defaultEngineOptions } from '@grove/engine';
 import type { ProbeClient } from '../timeliness/probe-client';
 import type { CommitTimes } from '../timeliness/commit-times';
@@ -21,6 +22,9 @@ export interface Expectations {
 
 /** Checks P13 and P14 for one client, as its application sees them. */
 export class Timeliness {
+  /** When the client last heard from a replica that was then paused. */
+  private heardBeforePauseMs = 0;
+
   constructor(
     private readonly client: ProbeClient,
     public expected: Expectations,
@@ -34,6 +38,9 @@ export class Timeliness {
   poll(nowMs: number): void {
     const { client, expected } = this;
     if (!client.alive) return;
+    const { stream } = client;
+    if (stream !== null && (stream.replica.process?.pausedUntilMs ?? 0) > nowMs)
+      this.heardBeforePauseMs = Math.max(this.heardBeforePauseMs, stream.lastFrameMs);
     this.checkSession();
     this.checkWait('a response', client.unansweredSinceMs[0] ?? nowMs, nowMs);
     if (expected.staysConnected && client.dials > 1)
@@ -45,7 +52,9 @@ export class Timeliness {
 
   checkWait(awaited: string, sinceMs: number, nowMs: number): void {
     const { client, expected } = this;
-    if (nowMs - sinceMs <= expected.servedWithinMs) return;
+    // A paused replica stopped keeping up at its last response. This delay is capped, so that pongs alone never excuse an endless wait.
+    const startMs = Math.max(sinceMs, Math.min(this.heardBeforePauseMs, sinceMs + defaultSessionOptions.silenceMsMax));
+    if (nowMs - startMs <= expected.servedWithinMs) return;
     const place = client.core.endpoint ?? `no replica (${client.core.lastConnectionFailure})`;
     this.report('timeliness', `${client.name} has waited ${Math.round(nowMs - sinceMs)} ms for ${awaited}, and is connected to ${place}`);
   }

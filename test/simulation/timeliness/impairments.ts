@@ -100,10 +100,11 @@ export const IMPAIR: Readonly<Record<Impairment, (context: ImpairmentContext) =>
     for (let n = 0; n < writes; n++) workload.write(probe, writeBytes);
     return `${probe.client.name} sends ${writes} writes of ${writeBytes} bytes at ${plan.bytesPerMs} KB/s`;
   },
-  allDisksSlow: (context) => slowSyncs(context, context.cluster.replicas, context.random.between(200, 3_000)),
-  allDisksStall: ({ cluster, untilMs }) => {
-    for (const { disk } of cluster.replicas) disk.hangsUntilMs = untilMs;
-    return '';
+  allDisksSlow: (context) => slowSyncs(context, drawMajority(context), context.random.between(200, 3_000)),
+  allDisksStall: (context) => {
+    const replicas = drawMajority(context);
+    for (const { disk } of replicas) disk.hangsUntilMs = context.untilMs;
+    return `at r${replicas.map(({ id }) => id).join(', r')}`;
   },
   allFreeze: ({ cluster, plan, random, queue }) => {
     // The replicas stop and resume at almost the same time, as when their host is suspended.
@@ -126,7 +127,13 @@ export const IMPAIR: Readonly<Record<Impairment, (context: ImpairmentContext) =>
 
 function slowSyncs({ untilMs }: ImpairmentContext, replicas: readonly SimulatedReplica[], extraMs: number): string {
   for (const { disk } of replicas) disk.slowSyncs = { extraMs, untilMs };
-  return `${Math.round(extraMs)} ms per sync`;
+  return `${Math.round(extraMs)} ms per sync at r${replicas.map(({ id }) => id).join(', r')}`;
+}
+
+/** Returns all replicas, or all but one. Either way, every commit needs one of them. */
+function drawMajority({ cluster: { replicas }, random }: ImpairmentContext): SimulatedReplica[] {
+  const spared = random.chance(0.4) ? random.pick(replicas) : null;
+  return replicas.filter((replica) => replica !== spared);
 }
 
 /** An operator who notices a bad disk may move the leadership. */

@@ -29,6 +29,8 @@ export class ProbeClient implements EventOwner {
   lookupMs = 0;
   /** When a replica last read a frame from this client. */
   lastHeardMs = 0;
+  /** The connection of the latest Session stream. */
+  stream: ClientLink | null = null;
   private links: ClientLink[] = [];
 
   /** The client tries `replicas` in the given order. */
@@ -96,7 +98,8 @@ export class ProbeClient implements EventOwner {
       transport: {
         connect: (endpoint, events) => {
           this.dials++;
-          return this.connect(endpoint, sessionService('ip:10.0.4.1'), events);
+          this.stream = this.connect(endpoint, sessionService('ip:10.0.4.1'), events);
+          return this.stream;
         },
         connectForKeepAlive: (endpoint, events) => this.connect(endpoint, keepAliveService, events),
       },

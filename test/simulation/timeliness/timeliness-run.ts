@@ -176,12 +176,8 @@ class TimelinessRun {
 function expectationsOf({ scope, impairment, durationMs }: TimelinessPlan): Expectations {
   const guaranteed = { servedWithinMs: SERVED_WITHIN_MS, stalenessMsMax: STALENESS_MS_MAX, keepsLocks: true };
   if (scope !== 'all') return { ...guaranteed, staysConnected: scope === 'clients' };
-  // Without a healthy majority, requests may wait until the impairment ends, and sessions may be suspended but must not expire. A client
-  // cannot tell a frozen cluster from a frozen replica, so it moves, as it must after a restart.
-  return {
-    ...guaranteed,
-    servedWithinMs: durationMs + RECOVERY_MS_MAX,
-    keepsLocks: impairment === 'largeWrite',
-    staysConnected: impairment !== 'allFreeze' && impairment !== 'allRestart',
-  };
+  // Without a healthy majority, requests may wait until the impairment ends. Replicas that are not running can neither confirm a session
+  // nor keep its connection.
+  const areRunning = impairment !== 'allFreeze' && impairment !== 'allRestart';
+  return { ...guaranteed, servedWithinMs: durationMs + RECOVERY_MS_MAX, keepsLocks: areRunning, staysConnected: areRunning };
 }
