@@ -35,7 +35,7 @@ const hints: ReadonlyMap<number, string> = new Map([
     'an ACL needs at least one SCHEME:ID:RIGHTS entry with a scheme that the server supports; to use the auth scheme, authenticate with --auth',
   ],
   [ErrorCode.QUOTAEXCEEDED, 'a quota on this subtree is exhausted; see `grove quota list`'],
-  [ErrorCode.NOTREADONLY, 'the replica currently has no leader and serves only reads'],
+  [ErrorCode.NOTREADONLY, 'the replica currently has no leader or is behind, and serves only reads'],
   [ErrorCode.NOTEMPTY, 'the znode has children; use `grove rm -r` to delete the subtree'],
   [ErrorCode.BADVERSION, 'the version does not match; `grove stat` shows the current version'],
   [ErrorCode.NOCHILDRENFOREPHEMERALS, 'the parent is ephemeral and cannot have children'],
@@ -79,6 +79,8 @@ function hintOf(error: GroveError): string | undefined {
   if (hasCode(error, ErrorCode.NOTREADONLY) && error.message.includes('grove migrate')) return undefined;
   // A replica is running, and has named the limit that prevents a new session.
   if (hasCode(error, ErrorCode.CONNECTIONLOSS) && error.message.includes('THROTTLEDOP')) return undefined;
+  if (hasCode(error, ErrorCode.CONNECTIONLOSS) && error.message.includes('connect to another replica'))
+    return 'list all replicas in --endpoints (GROVE_ENDPOINTS); `grove check` shows what is wrong';
   const tlsHint = tlsHints.find(([cause]) => cause.test(error.message))?.[1];
   if (hasCode(error, ErrorCode.CONNECTIONLOSS) && tlsHint !== undefined) return tlsHint;
   if (hasCode(error, ErrorCode.NONODE) && hasWildcard(error.path)) return `the znode or its parent does not exist, and ${WILDCARD_HINT}`;
