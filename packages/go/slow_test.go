@@ -5,6 +5,7 @@ package grove_test
 import (
 	"context"
 	"errors"
+	"io"
 	"net"
 	"sync/atomic"
 	"testing"
@@ -64,6 +65,49 @@ func TestConnectsThroughAName(t *testing.T) {
 			}
 		})
 	}
+}
+
+// freezable discards what is written to it while frozen is true.
+type freezable struct {
+	io.Writer
+	frozen *atomic.Bool
+}
+
+func (f freezable) Write(data []byte) (int, error) {
+	if f.frozen.Load() {
+		return len(data), nil
+	}
+	return f.Writer.Write(data)
+}
+
+// startProxy returns an endpoint that leads to the shared replica, and only accepts connections while frozen is true.
+func startProxy(t *testing.T, frozen *atomic.Bool) string {
+	listener := must(net.Listen("tcp", "127.0.0.1:0"))
+	t.Cleanup(func() { listener.Close() })
+	forward := func(from, to net.Conn) {
+		defer to.Close()
+		io.Copy(freezable{to, frozen}, from)
+	}
+	go func() {
+		for client, err := listener.Accept(); err == nil; client, err = listener.Accept() {
+			server := must(net.Dial("tcp", replica.Endpoints[0]))
+			go forward(client, server)
+			go forward(server, client)
+		}
+	}()
+	return listener.Addr().String()
+}
+
+func TestLockOutlivesSeveralFrozenReplicas(t *testing.T) {
+	t.Parallel()
+	var frozen atomic.Bool
+	endpoints := []string{startProxy(t, &frozen), startProxy(t, &frozen), startProxy(t, &frozen), replica.Endpoints[0]}
+	client := must(grove.Connect(t.Context(), grove.Config{Endpoints: endpoints}))
+	defer client.Close()
+	lock := must(client.Lock(t.Context(), "/frozen"))
+	frozen.Store(true)
+	time.Sleep(7 * time.Second)
+	expect(t, lock.Unlock(), nil)
 }
 
 func TestLoginTimeoutIsNotAnAuthenticationFailure(t *testing.T) {

@@ -69,6 +69,17 @@ def test_the_dead_addresses_of_a_name_are_skipped(grove_replica: Replica, monkey
                 assert remote.exists("/") is not None
 
 
+def test_a_lock_outlives_several_frozen_replicas(grove_replica: Replica) -> None:
+    with contextlib.ExitStack() as stack:
+        proxies = [stack.enter_context(contextlib.closing(Proxy(grove_replica.endpoints[0]))) for _ in range(6)]
+        remote = stack.enter_context(connect([each.endpoint for each in proxies]))
+        with remote.lock("/frozen") as lock:
+            for each in proxies[:-1]:
+                each.down = True
+            time.sleep(7)
+            assert lock.held
+
+
 @pytest.fixture
 def slow_login_endpoint() -> Iterator[str]:
     """A replica that answers everything except WhoAmI."""

@@ -222,6 +222,8 @@ class Connection:
         retries = Retries(self, deadline)
         path = getattr(request, "path", "")
         while True:
+            if route is self.control:
+                await self.control.recover(self.metadata(), deadline)
             encoded, token, link = self.encode(request), self.credentials.token, self.link(route or self.data)
             timeout = retries.attempt_timeout(math.inf if is_patient else server_wait + silence)
             if timeout <= 0:

@@ -28,6 +28,7 @@ async def keep_alive(connection: Connection, session: Session) -> None:
     retries = Retries(connection, deadline)
     with contextlib.suppress(GroveError):
         while True:
+            await connection.control.recover(connection.metadata(), deadline)
             link = connection.link(connection.control)
             try:
                 # A response has the confirmation of earlier activity, so only the second one is certain to be fresh.

@@ -41,7 +41,7 @@ _OPTIONS: list[tuple[str, Any]] = [
 
 _PING_LIMIT_AFTER_FAILURE = 0.25
 """Seconds that a replica has to answer a ping after another call on the same link has failed."""
-_PING = pb.SyncRequest(path="/").SerializeToString()
+PING = pb.SyncRequest(path="/").SerializeToString()
 """Only a replica that is in contact with its leader, and keeps up with it, answers a sync."""
 _DOWN = (ConnectionLossError, NotReadOnlyError, OperationTimeoutError)
 _POLL_INTERVAL = 0.25
@@ -197,7 +197,7 @@ class Link:
         try:
             await self.open(math.inf)
             with self._in_use(""):
-                call, finished = self._start("Sync", _PING, (), None)
+                call, finished = self._start("Sync", PING, (), None)
         except GroveError:
             return False
         await finished

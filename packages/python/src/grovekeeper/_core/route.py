@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
+import asyncio
+
 from .._errors import GroveError, OperationTimeoutError, TlsError
 from .._settings import Settings
-from .link import Link
+from .link import Link, Metadata
 from .resolver import Resolver
-from .runtime import log
+from .runtime import done_within, log, now
+from .search import search
 
 
 class Route:
@@ -21,6 +24,8 @@ class Route:
         )
         self._index: int | None = None
         self._has_timed_out = False
+        self._needs_search = False
+        self._search: asyncio.Task[None] | None = None
         self.current: Link | None = None
 
     @property
@@ -33,6 +38,27 @@ class Route:
                 self._index = self._guide._index
             self.current = self.new_link(self.endpoint)
         return self.current
+
+    async def recover(self, metadata: Metadata, deadline: float) -> None:
+        """After a failure, searches for a usable replica. Concurrent callers share one search.
+
+        A lock does not stay valid long enough to try several frozen replicas in turn. If the search finds no replica,
+        the next link leads to the next endpoint, whose error the caller can report.
+        """
+        if self._needs_search:
+            if self._search is None or self._search.done():
+                self._search = asyncio.create_task(self._move_to_usable_replica(metadata))
+            await done_within(self._search, deadline - now())
+
+    async def _move_to_usable_replica(self, metadata: Metadata) -> None:
+        endpoints, first = self._settings.endpoints, self._index or 0
+        # A single endpoint can lead to several replicas, through a load balancer or a name with several addresses.
+        indexes = [(first + step) % len(endpoints) for step in range(max(3, len(endpoints)))]
+        found = await search(len(indexes), lambda number: self.new_link(endpoints[indexes[number]]), metadata)
+        self._needs_search = False
+        if found is not None:
+            self._retire_link()
+            self.adopt(indexes[found[0]], found[1])
 
     def new_link(self, endpoint: str) -> Link:
         tls, guide = self._settings.tls, self._guide
@@ -52,11 +78,18 @@ class Route:
             if isinstance(error, TlsError) and self._settings.tls is not None:
                 self._settings.tls.report_failure(link.tls)
             link.skip_address()
-            self.close()
+            self._retire_link()
+            self._needs_search = True
             self._has_timed_out = isinstance(error, OperationTimeoutError)
             self._index = ((self._index or 0) + 1) % len(self._settings.endpoints)
 
     def close(self) -> None:
+        self._needs_search = False
+        if self._search is not None:
+            self._search.cancel()
+        self._retire_link()
+
+    def _retire_link(self) -> None:
         if self.current is not None:
             self.current.retire()
             self.current = None
