@@ -5,6 +5,8 @@ import (
 	"crypto/rand"
 	"time"
 
+	"google.golang.org/grpc/status"
+
 	pb "grovekeeper.example/grove/grovev1"
 	"grovekeeper.example/grove/internal/clock"
 	"grovekeeper.example/grove/internal/session"
@@ -39,6 +41,9 @@ type hold struct {
 	validUntil time.Time
 	// tickets counts the client's requests that preceded the release of a held lock.
 	tickets int64
+	// onLateGrant receives the end of a grant that arrives after its attempt was abandoned. It can be nil, and is called
+	// in another goroutine.
+	onLateGrant func(validUntil time.Time)
 }
 
 func newHold(c *Client, path string, o *options) *hold {
@@ -65,11 +70,15 @@ func (h *hold) send(ctx context.Context, kind callKind, wait time.Duration) (res
 	if clock.Until(h.validUntil) > 0 {
 		limits.due = h.validUntil
 	}
-	err = h.client.invoke(ctx, limits, func(ctx context.Context, conn *connection, call *pb.CallOptions) (err error) {
+	err = h.client.invoke(ctx, limits, func(attempt context.Context, conn *connection, call *pb.CallOptions) (err error) {
 		request := h.request(call)
 		request.WaitMs = max(millis(wait), 1)
 		h.mayExist, sent = true, clock.Now()
-		response, err = conn.recipes.Hold(ctx, request)
+		if h.onLateGrant != nil && kind == background {
+			response, err = h.linger(ctx, attempt, conn, request, sent)
+		} else {
+			response, err = conn.recipes.Hold(attempt, request)
+		}
 		return err
 	})
 	if err != nil {
@@ -86,6 +95,35 @@ func (h *hold) send(ctx context.Context, kind callKind, wait time.Duration) (res
 		h.validUntil = sent.Add(h.validity)
 	}
 	return response, nil
+}
+
+// linger sends a renewal that continues after its attempt has ended, because a retry is no faster in a slow cluster.
+func (h *hold) linger(ctx, attempt context.Context, conn *connection, request *pb.HoldRequest, sent time.Time) (*pb.HoldResponse, error) {
+	type result struct {
+		response *pb.HoldResponse
+		err      error
+	}
+	results, onLateGrant := make(chan result), h.onLateGrant
+	ctx, cancel := context.WithTimeout(h.client.withClusterID(ctx), h.validity)
+	conn.retain()
+	go func() {
+		defer conn.release()
+		defer cancel()
+		response, err := conn.recipes.Hold(ctx, request)
+		select {
+		case results <- result{response, err}:
+		case <-attempt.Done():
+			if response.GetState() == pb.HoldState_HOLD_STATE_HELD {
+				onLateGrant(sent.Add(fromMillis(response.ValidMs)))
+			}
+		}
+	}()
+	select {
+	case r := <-results:
+		return r.response, r.err
+	case <-attempt.Done():
+		return nil, status.FromContextError(attempt.Err()).Err()
+	}
 }
 
 // renewalInterval leaves time for several failovers within one grant.

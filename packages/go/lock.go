@@ -87,6 +87,7 @@ func (c *Client) lock(ctx, parent context.Context, path string, o *options) (*Lo
 	l.mu.Lock()
 	l.expiry = time.AfterFunc(l.untilCheck(), l.poll)
 	l.mu.Unlock()
+	h.onLateGrant = l.extend
 	go l.keep(renewing, h)
 	return l, nil
 }
@@ -178,7 +179,12 @@ func (l *Lock) keep(ctx context.Context, h *hold) {
 	for sleep(ctx, clock.Until(h.validUntil.Add(h.renewalInterval()-h.validity))) {
 		l.renew(ctx, h)
 	}
-	h.tickets = l.client.tickets()
+	h.tickets, h.onLateGrant = l.client.tickets(), nil
+	l.mu.Lock()
+	if l.validUntil.After(h.validUntil) {
+		h.validUntil = l.validUntil
+	}
+	l.mu.Unlock()
 	defer time.AfterFunc(cleanupTimeout+releaseSilence, letUnlockReturn).Stop()
 	if codeOf(l.Err()) == ErrClosed {
 		l.verify(h)
@@ -205,6 +211,10 @@ func (l *Lock) verify(h *hold) {
 
 func (l *Lock) renew(ctx context.Context, h *hold) {
 	response, err := h.send(ctx, background, 0)
+	if err == nil && response.State == pb.HoldState_HOLD_STATE_HELD {
+		l.extend(h.validUntil)
+		return
+	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.check()
@@ -212,10 +222,17 @@ func (l *Lock) renew(ctx context.Context, h *hold) {
 	case err != nil && (hasEnded(ctx) || codeOf(err) == ErrClosed):
 	case err != nil:
 		l.lose(newError(ErrLockLost, l.path, "the lock cannot be renewed").causedBy(err))
-	case response.State != pb.HoldState_HOLD_STATE_HELD:
+	default:
 		l.lose(newError(ErrLockLost, l.path, "%s", response.Reason))
-	case l.lost == nil && !l.unlocked && h.validUntil.After(l.validUntil):
-		l.validUntil = h.validUntil
+	}
+}
+
+// extend applies a grant, unless the lock has already ended.
+func (l *Lock) extend(validUntil time.Time) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.check(); l.lost == nil && !l.unlocked && validUntil.After(l.validUntil) {
+		l.validUntil = validUntil
 	}
 }
 

@@ -151,3 +151,22 @@ func TestLockWaitsForASlowGrantAtAResponsiveReplica(t *testing.T) {
 	client := (&scripted{recipes: slowLock{}}).connect(t, grove.Config{})
 	expect(t, must(client.Lock(within(t, 15*time.Second), "/lock")).Unlock(), nil)
 }
+
+// slowRenewals takes longer for every renewal than an attempt may last.
+type slowRenewals struct {
+	pb.UnimplementedRecipeServiceServer
+}
+
+func (slowRenewals) Hold(_ context.Context, request *pb.HoldRequest) (*pb.HoldResponse, error) {
+	if request.Token != 0 && !request.Release {
+		time.Sleep(2 * time.Second)
+	}
+	return &pb.HoldResponse{State: pb.HoldState_HOLD_STATE_HELD, Token: 1, ValidMs: 4500}, nil
+}
+
+func TestLateGrantExtendsALock(t *testing.T) {
+	client := (&scripted{recipes: slowRenewals{}}).connect(t, grove.Config{})
+	lock := must(client.Lock(t.Context(), "/lock"))
+	time.Sleep(4600 * time.Millisecond)
+	expect(t, lock.Err(), nil)
+}

@@ -17,6 +17,7 @@ class Proxy:
         self.connections = 0
         self._sockets: list[socket.socket] = []
         self._muted: set[int] = set()
+        self._stalled_until = 0.0
         self.down = False
         """While True, no data is forwarded in either direction."""
         self.bytes_per_second = math.inf
@@ -28,6 +29,11 @@ class Proxy:
     def drop_responses(self) -> None:
         """Existing connections still deliver requests, but no responses. New connections work."""
         self._muted.update(range(self.connections))
+
+    def stall(self, seconds: float) -> None:
+        """Existing connections pause for this long. New connections get no responses."""
+        self._stalled_until = time.monotonic() + seconds
+        self._muted.update(range(self.connections, self.connections + 1000))
 
     def close(self) -> None:
         for each in [self._listener, *self._sockets]:
@@ -50,6 +56,7 @@ class Proxy:
             target.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
             while data := source.recv(1 << 16 if math.isinf(self.bytes_per_second) else 1 << 12):
                 time.sleep(len(data) / self.bytes_per_second)
+                time.sleep(max(0, self._stalled_until - time.monotonic()))
                 if self.down_after is not None and self.down_after in data:
                     self.down = True
                 if not self.down and number not in self._muted:

@@ -80,6 +80,16 @@ def test_a_lock_outlives_several_frozen_replicas(grove_replica: Replica) -> None
             assert lock.held
 
 
+def test_a_late_grant_extends_a_lock(proxy: Proxy) -> None:
+    with connect(proxy.endpoint) as remote:
+        lock = remote.lock("/late")
+        first_expiry = time.monotonic() + 6.7
+        # The first renewal gets its grant after the client has left the connection.
+        proxy.stall(4.5)
+        time.sleep(first_expiry - time.monotonic())
+        assert lock.held
+
+
 @pytest.fixture
 def slow_login_endpoint() -> Iterator[str]:
     """A replica that answers everything except WhoAmI."""

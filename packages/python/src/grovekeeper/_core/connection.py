@@ -7,6 +7,7 @@ import math
 import threading
 from collections import deque
 from collections.abc import Awaitable, Callable
+from functools import partial
 from typing import Any, Protocol, TypeVar
 
 from google.protobuf.message import Message
@@ -214,13 +215,20 @@ class Connection:
         silence: float = SILENCE,
         server_wait: float = 0,
         on_send: Callable[[], None] = lambda: None,
+        on_response: Callable[[R, float], None] | None = None,
     ) -> R:
         """Sends an idempotent request until a replica answers it or the deadline passes.
 
         A patient call stays at a responsive replica until the deadline, because a failover would restart its work.
+        With `on_response`, abandoned attempts continue until the deadline. It gets each response and its send time.
         """
         retries = Retries(self, deadline)
         path = getattr(request, "path", "")
+
+        def report(sent: float, received: bytes) -> None:
+            if on_response is not None:
+                on_response(response_type.FromString(received), sent)
+
         while True:
             if route is self.control:
                 await self.control.recover(self.metadata(), deadline)
@@ -230,9 +238,13 @@ class Connection:
                 raise errors.OperationTimeoutError("the timeout elapsed before a replica responded", path)
             on_send()
             try:
-                received = await link.unary(
-                    method, encoded, self.metadata(), timeout, path, silence=silence, server_wait=server_wait
-                )
+                arguments = method, encoded, self.metadata(), timeout, path
+                if on_response is None:
+                    received = await link.unary(*arguments, silence=silence, server_wait=server_wait)
+                else:
+                    received = await link.lingering_unary(
+                        *arguments, silence=silence, linger=deadline - now(), on_response=partial(report, now())
+                    )
             except errors.GroveError as error:
                 failure = error
             else:

@@ -53,6 +53,16 @@ class _LockNode:
         self.answered = True
         return response
 
+    async def renew(self, lease: Lease) -> recipe.HoldResponse:
+        """Extends the lease with every grant, including a late one: in a slow cluster, a retry is no faster."""
+
+        def extend(response: recipe.HoldResponse, sent_at: float) -> None:
+            if response.state == recipe.HOLD_STATE_HELD:
+                lease.extend(sent_at + response.valid_ms / 1000)
+
+        self.request.wait_ms = 1
+        return await self._call(lease.valid_until, 0, _RENEWAL_SILENCE, extend)
+
     async def release(self) -> None:
         if self._rejected and not self.answered:
             # The server would reject the release too, after another slow password check.
@@ -61,7 +71,13 @@ class _LockNode:
         self.request.ClearField("data")
         await self._call(now() + self.timeout, 0, _RELEASE_SILENCE)
 
-    async def _call(self, deadline: float, wait: float, silence: float) -> recipe.HoldResponse:
+    async def _call(
+        self,
+        deadline: float,
+        wait: float,
+        silence: float,
+        on_response: Callable[[recipe.HoldResponse, float], None] | None = None,
+    ) -> recipe.HoldResponse:
         return await self._connection.call(
             "Hold",
             self.request,
@@ -71,6 +87,7 @@ class _LockNode:
             silence=min(silence, self.timeout / 5),
             server_wait=wait,
             on_send=self._note_send,
+            on_response=on_response,
         )
 
     def _note_send(self) -> None:
@@ -124,8 +141,6 @@ class LockKeeper(Resource):
         reason = "its renewal was interrupted"
         try:
             reason = await self._renew_until_lost()
-        except TRANSIENT:
-            reason = EXPIRED
         except GroveError as error:
             reason = f"its renewal was rejected ({error})"
         finally:
@@ -184,13 +199,18 @@ class LockKeeper(Resource):
     async def _renew_until_lost(self) -> str:
         node = self._node
         while True:
-            await asyncio.sleep(min(node.renewal_interval, (self._lease.valid_until - now()) / 4))
+            # The interval counts from the last request, so that slow responses do not make renewals rarer.
+            due_in = node.sent_at + node.renewal_interval - now()
+            await asyncio.sleep(min(due_in, (self._lease.valid_until - now()) / 4))
             if not self.held:
                 return EXPIRED
-            response = await node.hold(self._lease.valid_until)
+            try:
+                response = await node.renew(self._lease)
+            except TRANSIENT:
+                # A late grant may have extended the lease beyond the deadline of this call.
+                continue
             if response.state != recipe.HOLD_STATE_HELD:
                 return response.reason or _DISPLACED
-            self._lease.extend(node.sent_at + response.valid_ms / 1000)
 
     async def _verify(self) -> None:
         """Detects a deletion of the lock node since the last renewal, which the release itself does not report."""

@@ -149,6 +149,47 @@ class Link:
         self.meter.deliver(len(response), parts=2)
         return response
 
+    async def lingering_unary(
+        self,
+        method: str,
+        request: bytes,
+        metadata: Metadata,
+        timeout: float,
+        path: str,
+        *,
+        silence: float,
+        linger: float,
+        on_response: Callable[[bytes], None],
+    ) -> bytes:
+        """Like `unary`, but the call lasts for up to `linger` seconds, even after its caller has moved on."""
+        deadline = now() + timeout
+        with self._in_use(path):
+            await self.open(min(timeout, silence))
+            call, finished = self._start(method, request, metadata, linger)
+            in_use = contextlib.ExitStack()
+            in_use.enter_context(self._in_use(path))
+
+        def on_finished(_: object) -> None:
+            with in_use:
+                if not call.cancelled() and call.exception() is None:
+                    self.meter.deliver(len(call.result()), parts=2)
+                    on_response(call.result())
+
+        finished.add_done_callback(on_finished)
+        supervision = asyncio.create_task(self.supervise(finished, path, silence, 0, len(request) >= UPLOAD_BYTES))
+        try:
+            if not await done_within(supervision, deadline - now()):
+                raise OperationTimeoutError(f"{self.endpoint} did not respond in time", path)
+            supervision.result()
+            return call.result()
+        except grpc.RpcError as failure:
+            raise error_of(failure, self.endpoint, path) from None
+        except asyncio.CancelledError:
+            call.cancel()
+            raise
+        finally:
+            supervision.cancel()
+
     async def supervise(
         self, finished: asyncio.Future[Any], path: str, silence: float, server_wait: float = 0, is_upload: bool = False
     ) -> None:
