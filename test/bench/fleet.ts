@@ -74,7 +74,7 @@ async function runFleet(
         record('events lost or repeated', 'events', wrong);
         record('pings before the first fault', 'pings/s', pingRate);
         record('streams that timed out', 'streams', timeouts);
-        record('streams that a replica ended', 'streams', evictions);
+        record('clients sent away by a replica', 'streams', evictions);
         return;
       }
       const metric = report.name === 'open' ? 'time to open' : `time to reconnect after the ${killed?.role} is killed`;

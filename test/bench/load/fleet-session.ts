@@ -39,7 +39,7 @@ export class FleetSession implements SessionResponseVisitor {
   pings = 0;
   /** Streams that the session dropped because the replica did not respond in time. */
   timeouts = 0;
-  /** Established streams that a running replica ended. A killed replica sends no such message. */
+  /** Established streams that a running replica ended in order to send the client away. A killed replica sends no such message. */
   evictions = 0;
   private attempt: ConnectionAttempt | null = null;
   private readonly rotation: EndpointRotation;
@@ -125,7 +125,7 @@ export class FleetSession implements SessionResponseVisitor {
 
   onEnded(code: number): void {
     this.isExpired = code === ErrorCode.SESSIONEXPIRED;
-    if (this.isStarted && !this.isExpired) this.evictions += 1;
+    if (this.isStarted && code === ErrorCode.CONNECTIONLOSS) this.evictions += 1;
   }
 
   private observe(zxid: number): void {
