@@ -1,3 +1,4 @@
+import { ErrorCode } from '@grove/wire';
 import type { EngineOptions } from '../options';
 import { TestClient, TestCluster, create } from '../testing/test-cluster';
 
@@ -64,7 +65,9 @@ test('P12 an isolated leader that keeps pausing confirms no session, and steps d
     const sentAtMs = cluster.clock.nowMs;
     client.ping();
     cluster.clock.run(1);
-    expect(sentAtMs - client.confirmedMsAgo).toBeLessThanOrEqual(cutAtMs);
+    // Once it has stepped down, the replica sends the client away instead of answering.
+    if (pause === 0) expect([client.ended, sentAtMs - client.confirmedMsAgo <= cutAtMs]).toEqual([null, true]);
+    else expect(client.ended?.code).toBe(ErrorCode.CONNECTIONLOSS);
   }
   expect(leader.engine?.status().role).not.toBe('leader');
 });
