@@ -338,3 +338,19 @@ test('P11: an outvoted replica asks its host to set the data aside, and deletes 
   three.expectRepaired(third, 'state diverged from the majority');
   expect(linesWith(third, 'will not vote')).toEqual([]);
 });
+
+// Known failure: the digests are equal again before they are compared, so the replica keeps a history that lacks the rejected write.
+test.failing('P7 P11 a replica is rebuilt if a wrong version made it reject a write, even if the znode is then deleted', () => {
+  const { cluster, second, third } = new Three();
+  const { store } = inside(third).live.tree().state;
+  const row = store.rowOf(encodeUtf8('/k'));
+  store.beginChange(row);
+  store.columns.set(row, Field.version, 64);
+  store.endChange(row);
+  const client = new TestClient(cluster).open(second.id);
+  client.add({ type: 'setData', path: '/k', data: encodeUtf8('next'), version: 0 });
+  client.do({ type: 'delete', path: '/k', version: null });
+  cluster.clock.run(3_000);
+  const changes = (replica: TestReplica): number => inside(replica).live.tree().state.history.nextPosition;
+  expect({ isRebuilt: third.fatal.length > 0, missing: changes(second) - changes(third) }).not.toEqual({ isRebuilt: false, missing: 1 });
+});
