@@ -349,7 +349,9 @@ test.failing('P7 P11 a replica is rebuilt if a wrong version made it reject a wr
   store.endChange(row);
   const client = new TestClient(cluster).open(second.id);
   client.add({ type: 'setData', path: '/k', data: encodeUtf8('next'), version: 0 });
-  client.do({ type: 'delete', path: '/k', version: null });
+  client.add({ type: 'delete', path: '/k', version: null });
+  // Closing the session discards its stored responses, which differ too.
+  client.do({ type: 'close' });
   cluster.clock.run(3_000);
   const changes = (replica: TestReplica): number => inside(replica).live.tree().state.history.nextPosition;
   expect({ isRebuilt: third.fatal.length > 0, missing: changes(second) - changes(third) }).not.toEqual({ isRebuilt: false, missing: 1 });
