@@ -13,7 +13,7 @@ export interface HostAndPort {
   readonly port: number;
 }
 
-/** Where to connect. By default, the dial waits for the lookup of the host. */
+/** The address to connect to. By default, the dial waits for the lookup of the host. */
 export interface DialTarget extends HostAndPort {
   readonly lookup?: LookupFunction;
 }

@@ -289,7 +289,7 @@ export class ClientServices implements ConnectionHost, UnaryServices {
     this.readTurn.end();
   }
 
-  /** Returns true if this replica was caught up earlier, and so many voters are known to be down that nothing can be committed anywhere. */
+  /** Returns true if this replica was caught up earlier, and knows that too few voters are running to form a quorum. */
   isQuorumDown(): boolean {
     if (!this.freshness.wasFresh || this.leader.leaderlessMs(this.nowMs()) < this.limits.electionTimeoutMsMax) return false;
     const raft = this.servingReplica.raft();
