@@ -1,6 +1,7 @@
 import { Field } from '@grove/tree/dist/memory/znode-columns';
 import type { TreeState } from '@grove/tree/dist/state/tree-state';
 import { ErrorCode, decodeControl, decodeSnapshot, encodeControl, encodeSnapshot, encodeUtf8 } from '@grove/wire';
+import type { DigestSamples } from '@grove/wire';
 import type { EngineOptions } from './options';
 import type { PeerChannel } from './ports';
 import type { StateIntegrity } from './state-integrity';
@@ -94,6 +95,14 @@ function damageSnapshots({ snapshots }: TestReplica): void {
     true,
     () => undefined,
   );
+}
+
+function rewriteSamples(three: Three, change: (samples: DigestSamples, from: number) => DigestSamples | undefined): void {
+  three.rewrite((from, channel, bytes) => {
+    const message = channel === 'control' ? decodeControl(bytes) : null;
+    if (message?.type !== 'heartbeat' && message?.type !== 'heartbeatReply') return bytes;
+    return encodeControl({ ...message, samples: message.samples && change(message.samples, from) });
+  });
 }
 
 afterEach(() => jest.restoreAllMocks());
@@ -310,10 +319,7 @@ test('backs off while a replica keeps rejecting snapshots', () => {
 
 test('an idle replica saves a backup although its peers compare only checkpoints', () => {
   const three = new Three();
-  three.rewrite((_, channel, bytes) => {
-    const message = channel === 'control' ? decodeControl(bytes) : null;
-    return message?.type === 'heartbeat' || message?.type === 'heartbeatReply' ? encodeControl({ ...message, samples: undefined }) : bytes;
-  });
+  rewriteSamples(three, () => undefined);
   three.write(1);
   expect([save(three.cluster, three.leader), save(three.cluster, three.second)]).toEqual([ErrorCode.OK, ErrorCode.OK]);
 });
@@ -339,20 +345,93 @@ test('P11: an outvoted replica asks its host to set the data aside, and deletes 
   expect(linesWith(third, 'will not vote')).toEqual([]);
 });
 
-// Known failure: the digests are equal again before they are compared, so the replica keeps a history that lacks the rejected write.
-test.failing('P7 P11 a replica is rebuilt if a wrong version made it reject a write, even if the znode is then deleted', () => {
-  const { cluster, second, third } = new Three();
-  const { store } = inside(third).live.tree().state;
-  const row = store.rowOf(encodeUtf8('/k'));
+const changeCount = (replica: TestReplica): number => inside(replica).live.tree().state.history.nextPosition;
+
+/** Makes a replica reject a write because of a wrong version, and removes every trace from its digest before the next comparison. */
+function loseChange({ cluster, second }: Three, wrong: TestReplica): void {
+  const client = new TestClient(cluster).open(second.id);
+  client.do(create('/lost', ''));
+  cluster.untilConverged();
+  const { store } = inside(wrong).live.tree().state;
+  const row = store.rowOf(encodeUtf8('/lost'));
   store.beginChange(row);
   store.columns.set(row, Field.version, 64);
   store.endChange(row);
-  const client = new TestClient(cluster).open(second.id);
-  client.add({ type: 'setData', path: '/k', data: encodeUtf8('next'), version: 0 });
-  client.add({ type: 'delete', path: '/k', version: null });
+  client.add({ type: 'setData', path: '/lost', data: encodeUtf8('next'), version: 0 });
+  client.add({ type: 'delete', path: '/lost', version: null });
   // Closing the session discards its stored responses, which differ too.
   client.do({ type: 'close' });
-  cluster.clock.run(3_000);
-  const changes = (replica: TestReplica): number => inside(replica).live.tree().state.history.nextPosition;
-  expect({ isRebuilt: third.fatal.length > 0, missing: changes(second) - changes(third) }).not.toEqual({ isRebuilt: false, missing: 1 });
+}
+
+describe('P7 P11: a replica that rejected a write because of a wrong version, in a znode that was then deleted,', () => {
+  function expectHistoryRepaired(three: Three, wrong: TestReplica): void {
+    three.cluster.clock.until(() => wrong.fatal.length > 0, 3_000);
+    expect(wrong.fatal[0]).toMatch(/state diverged from the log .* changes, expected/);
+    three.expectRepaired(wrong, 'state diverged from the log');
+    expect(new Set(three.cluster.replicas.map(changeCount)).size).toBe(1);
+    expect(linesWith(wrong, 'will not vote')).toEqual([]);
+  }
+
+  test.each(['leader', 'third'] as const)('is rebuilt within a second (%s)', (role) => {
+    const three = new Three();
+    loseChange(three, three[role]);
+    three.cluster.clock.run(1_000);
+    expect(three[role].engine?.status().diverged).toBe(true);
+    expectHistoryRepaired(three, three[role]);
+  });
+
+  test.each(['leader', 'third'] as const)('completes no snapshot of its history (%s)', (role) => {
+    const three = new Three();
+    loseChange(three, three[role]);
+    expect(save(three.cluster, three[role])).toBe(ErrorCode.CONNECTIONLOSS);
+    expect(newestIndex(three[role])).toBe(0);
+    expectHistoryRepaired(three, three[role]);
+  });
+
+  test('is rebuilt although only one peer is running', () => {
+    const three = new Three();
+    three.third.crash();
+    loseChange(three, three.leader);
+    three.cluster.clock.until(() => three.leader.fatal.length > 0, 3_000);
+    three.third.start();
+    expectHistoryRepaired(three, three.leader);
+  });
+
+  test('stores no unconfirmed snapshot of its history, even if its peers report no counts', () => {
+    const three = new Three();
+    rewriteSamples(three, () => undefined);
+    loseChange(three, three.third);
+    expect(save(three.cluster, three.third)).toBe(ErrorCode.CONNECTIONLOSS);
+    expectHistoryRepaired(three, three.third);
+  });
+});
+
+test.each([
+  ['reports no change counts', () => 0, 0],
+  ['has inherited another change count', (count: number) => count && count + 1, 2],
+])('P11: a correct leader keeps running and saves backups if a majority %s', (_, change, audits) => {
+  const three = new Three();
+  const { cluster, leader } = three;
+  const begin = jest.spyOn(StateAudit.prototype, 'begin');
+  rewriteSamples(three, (samples, from) => (from === leader.id ? samples : { ...samples, changeCount: change(samples.changeCount) }));
+  three.write(3 * EVERY, 100);
+  expect(save(cluster, leader)).toBe(ErrorCode.OK);
+  expect(begin).toHaveBeenCalledTimes(audits);
+  cluster.assertHealthy();
+});
+
+test('change counts stay equal after a restart and a snapshot transfer', () => {
+  const three = new Three();
+  const { cluster, second, third } = three;
+  third.crash();
+  three.write(3 * EVERY);
+  third.start();
+  cluster.untilReady();
+  second.crash();
+  second.start();
+  cluster.untilReady();
+  cluster.clock.run(2_000);
+  expect(linesWith(third, 'installed a snapshot')).toHaveLength(1);
+  expect(new Set(cluster.replicas.map(changeCount)).size).toBe(1);
+  expect(cluster.replicas.flatMap((replica) => linesWith(replica, 'number of changes'))).toEqual([]);
 });

@@ -6,6 +6,7 @@ import { DigestGuard } from './state/digest-guard';
 import { DigestSampler } from './state/digest-sampler';
 import { Divergence } from './state/divergence';
 import type { DivergenceDeps } from './state/divergence';
+import { HistoryGuard } from './state/history-guard';
 import { MemoryScrubber } from './state/memory-scrubber';
 import { SnapshotConfirmation } from './state/snapshot-confirmation';
 import type { SnapshotSchedule } from './state/snapshot-schedule';
@@ -28,6 +29,7 @@ export class StateIntegrity {
   readonly sampler: DigestSampler;
   readonly confirmation: SnapshotConfirmation;
   readonly divergence: Divergence;
+  private readonly historyGuard: HistoryGuard;
   private readonly scrubber: MemoryScrubber;
   private readonly tieBreaker: TieBreaker;
 
@@ -57,8 +59,10 @@ export class StateIntegrity {
     this.sampler = new DigestSampler(this.guard, { ...deps, nowMs });
     const audit = new StateAudit({ ...deps, snapshots, host, onWrong: (...found) => divergence.onAuditFailed(...found) });
     this.tieBreaker = new TieBreaker({ guard: this.guard, audit, host, nowMs, onUnverifiable: (zxid) => divergence.onUnverifiable(zxid) });
+    this.historyGuard = new HistoryGuard(this.guard, audit, host);
     this.confirmation = new SnapshotConfirmation({
       audit,
+      historyGuard: this.historyGuard,
       tieBreaker: this.tieBreaker,
       guard: this.guard,
       sampler: this.sampler,
@@ -88,6 +92,7 @@ export class StateIntegrity {
 
   /** Handles the digests in a heartbeat or in its reply. */
   onReport(peer: ReplicaId, report: DigestReport): void {
+    if (report.samples !== undefined) this.historyGuard.samples.set(peer, report.samples);
     this.sampler.onReport(peer, report);
     this.confirmation.check();
   }
@@ -102,6 +107,7 @@ export class StateIntegrity {
   poll(): void {
     if (this.divergence.isDiverged) return;
     this.sampler.poll();
+    this.historyGuard.check();
     this.confirmation.poll();
     this.tieBreaker.poll();
   }

@@ -91,7 +91,7 @@ export class DigestGuard {
 
   onBlockEnd(): void {
     const tree = this.host.tree();
-    this.blocks.record(tree.appliedZxid, tree.digest());
+    this.blocks.record(tree.appliedZxid, tree.digest(), tree.history.nextPosition);
   }
 
   /** Recomputes the newest digest, so that corruption shows even if no entry is applied. */
@@ -185,6 +185,11 @@ export class DigestGuard {
     if (zxid < this.loadedZxid) return undefined;
     const checkpoints = this.host.tree().checkpoints();
     return this.blocks.at(zxid) ?? checkpoints.find((checkpoint) => checkpoint.zxid === zxid)?.digest;
+  }
+
+  /** Returns the number of changes that this replica had recorded at a recent block end. */
+  changeCountAt(zxid: number): number | undefined {
+    return this.blocks.changeCountAt(zxid);
   }
 
   /** A confirmation makes a copy a witness of its own, unless it has passed on a later state under the name of its source. */

@@ -59,6 +59,8 @@ export class DigestSampler {
       hasOlderVoter: this.isLeader && this.hasOlderVoter,
       wantedZxid: this.wantedZxid,
       source: this.guard.source,
+      changeCount: this.guard.changeCountAt(this.answeredZxid) ?? 0,
+      agreedChangeCount: this.guard.changeCountAt(agreed?.zxid ?? -1) ?? 0,
     };
   }
 

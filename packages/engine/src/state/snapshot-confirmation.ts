@@ -4,6 +4,7 @@ import type { Provenance } from '@grove/storage';
 import type { DigestCheckpoint } from '../consensus/peer-codec';
 import type { DigestGuard } from './digest-guard';
 import type { DigestSampler } from './digest-sampler';
+import type { HistoryGuard } from './history-guard';
 import type { SnapshotApproval, Snapshots } from './snapshots';
 import type { AuditResult, StateAudit } from './state-audit';
 import type { TieBreaker } from './tie-breaker';
@@ -22,6 +23,7 @@ export interface SnapshotConfirmationDeps {
   readonly guard: DigestGuard;
   readonly sampler: DigestSampler;
   readonly audit: StateAudit;
+  readonly historyGuard: Pick<HistoryGuard, 'check'>;
   readonly tieBreaker: Pick<TieBreaker, 'isDeciding'>;
   readonly snapshots: Pick<Snapshots, 'newest' | 'provenanceOf' | 'confirm'>;
   /** Returns true if a snapshot is needed even if it stays unconfirmed. */
@@ -37,6 +39,7 @@ export interface SnapshotConfirmationDeps {
 }
 
 interface Pending extends DigestCheckpoint {
+  readonly changeCount: number | undefined;
   /** The earliest time for an audit, and the result of the last one. */
   auditMs: number;
   audited: AuditResult | 'running' | null;
@@ -72,6 +75,7 @@ export class SnapshotConfirmation implements SnapshotApproval {
     const pending: Pending = {
       zxid,
       digest,
+      changeCount: guard.changeCountAt(zxid),
       auditMs: this.deps.nowMs() + URGENT_WAIT_MS,
       audited: null,
       soundZxid,
@@ -105,7 +109,8 @@ export class SnapshotConfirmation implements SnapshotApproval {
   /** Completes the pending snapshot if it is confirmed or can wait no longer. Must be called after every report from a peer. */
   check(): void {
     const { pending, deps } = this;
-    if (pending === null) return;
+    // A completed snapshot would become the base of the history's audit, and hide the fault.
+    if (pending === null || deps.historyGuard.check()) return;
     pending.isConfirmed ||= this.isConfirmed(pending);
     if (!pending.isConfirmed && this.isOvertaken(pending)) {
       this.isRetake = true;
@@ -149,6 +154,7 @@ export class SnapshotConfirmation implements SnapshotApproval {
     deps.audit.begin({
       zxid: pending.zxid,
       digest: pending.digest,
+      changeCount: pending.changeCount,
       isNeeded: () => pending === this.pending,
       done: (result) => {
         pending.audited = result;

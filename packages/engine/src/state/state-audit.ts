@@ -15,7 +15,7 @@ export interface StateAuditDeps {
   readonly log: Pick<LogStore, 'logStart' | 'loadBlocks'>;
   readonly treeOptions: TreeOptions;
   readonly host: Pick<Host, 'log'>;
-  /** Called if the log leads to another digest than the state had at `zxid`. The replay began at `soundZxid`. */
+  /** Called if the log leads to another digest or change count than the state had at `zxid`. The replay began at `soundZxid`. */
   onWrong(zxid: number, localDigest: string, rebuilt: string, soundZxid: number): void;
 }
 
@@ -23,6 +23,8 @@ export interface StateAuditDeps {
 export type AuditResult = 'correct' | 'unreadable' | 'interrupted';
 
 export interface AuditRequest extends DigestCheckpoint {
+  /** The number of changes up to `zxid`, if it is known. */
+  readonly changeCount: number | undefined;
   /** The audit is interrupted once this returns false. */
   isNeeded(): boolean;
   /** Not called if the state is wrong. `baseZxid` is the zxid at which the replay was to begin. */
@@ -65,6 +67,8 @@ export class StateAudit {
 
   private replay(replay: LogReplay, request: AuditRequest, baseZxid: number): void {
     const { deps } = this;
+    const { zxid, digest, changeCount } = request;
+    const replayedCount = replay.tree.history.nextPosition;
     if (!this.isNeeded(request)) {
       this.end(request, 'interrupted', baseZxid);
     } else if (!replay.isAtLimit) {
@@ -75,10 +79,12 @@ export class StateAudit {
         else if (blocks.length === 0) this.end(request, 'interrupted', baseZxid);
         else this.replay(replay, request, baseZxid);
       });
-    } else if (replay.tree.digest() === request.digest) {
-      this.end(request, 'correct', baseZxid);
+    } else if (replay.tree.digest() !== digest) {
+      deps.onWrong(zxid, digest, replay.tree.digest(), baseZxid);
+    } else if (changeCount !== undefined && changeCount !== replayedCount) {
+      deps.onWrong(zxid, `${digest} after ${changeCount} changes`, `${digest} after ${replayedCount} changes`, baseZxid);
     } else {
-      deps.onWrong(request.zxid, request.digest, replay.tree.digest(), baseZxid);
+      this.end(request, 'correct', baseZxid);
     }
   }
 

@@ -10,7 +10,7 @@ const REPEAT_MS = 600_000;
 const PEER_AUDIT_MS = 5_000;
 
 export interface TieBreakerDeps {
-  readonly guard: Pick<DigestGuard, 'isDisputed' | 'mismatches' | 'newestBlockEnd' | 'digestAt'>;
+  readonly guard: Pick<DigestGuard, 'isDisputed' | 'mismatches' | 'newestBlockEnd' | 'digestAt' | 'changeCountAt'>;
   readonly audit: StateAudit;
   readonly host: Pick<Host, 'log'>;
   nowMs(): number;
@@ -62,6 +62,7 @@ export class TieBreaker {
     audit.begin({
       zxid,
       digest,
+      changeCount: guard.changeCountAt(zxid),
       isNeeded: () => guard.isDisputed && this.tie === tie,
       done: (result, baseZxid) => this.onAudited(result, zxid, baseZxid),
     });

@@ -10,6 +10,8 @@ export interface DigestSamples {
   readonly hasOlderVoter: boolean;
   readonly wantedZxid: number;
   readonly source: number;
+  readonly changeCount: number;
+  readonly agreedChangeCount: number;
 }
 
 export function writeDigestSamples(writer: ByteWriter, field: number, samples: DigestSamples | undefined): void {
@@ -22,11 +24,23 @@ export function writeDigestSamples(writer: ByteWriter, field: number, samples: D
   writer.booleanField(5, samples.hasOlderVoter);
   writer.integerField(6, samples.wantedZxid);
   writer.integerField(7, samples.source);
+  writer.integerField(8, samples.changeCount);
+  writer.integerField(9, samples.agreedChangeCount);
   writer.endMessage(begin);
 }
 
 export function readDigestSamples(reader: ByteReader): DigestSamples {
-  const samples = { zxid: 0, digest: '', agreedZxid: 0, agreedDigest: '', hasOlderVoter: false, wantedZxid: 0, source: 0 };
+  const samples = {
+    zxid: 0,
+    digest: '',
+    agreedZxid: 0,
+    agreedDigest: '',
+    hasOlderVoter: false,
+    wantedZxid: 0,
+    source: 0,
+    changeCount: 0,
+    agreedChangeCount: 0,
+  };
   const outerEnd = reader.enter();
   while (reader.next()) {
     if (reader.key === ((1 << 3) | 0)) samples.zxid = reader.unsigned();
@@ -36,6 +50,8 @@ export function readDigestSamples(reader: ByteReader): DigestSamples {
     else if (reader.key === ((5 << 3) | 0)) samples.hasOlderVoter = reader.boolean();
     else if (reader.key === ((6 << 3) | 0)) samples.wantedZxid = reader.unsigned();
     else if (reader.key === ((7 << 3) | 0)) samples.source = reader.int32();
+    else if (reader.key === ((8 << 3) | 0)) samples.changeCount = reader.unsigned();
+    else if (reader.key === ((9 << 3) | 0)) samples.agreedChangeCount = reader.unsigned();
     else reader.skip();
   }
   reader.leave(outerEnd);
