@@ -42,6 +42,8 @@ export class ConnectionMonitor {
   private renewers: readonly SessionRenewer[] = NO_RENEWERS;
   /** The most recent confirmation that a renewer has received. */
   private renewed: { readonly endpoint: string; readonly atMs: number } | null = null;
+  /** Why the renewers outlast a lost connection: to renew over a slow link, or only to find a replica that responds. */
+  private purpose: 'renewal' | 'search' = 'renewal';
 
   constructor(
     private readonly options: SessionOptions,
@@ -70,9 +72,10 @@ export class ConnectionMonitor {
       // Do not round deadlines up to the next regular tick, which would add up to two intervals to a failover.
       const { limits } = this;
       const dueMs = Math.min(attempt.pings.nextPingAtMs(limits, this.isInUse), attempt.pings.silentAtMs(limits));
-      delayMs = Math.min(delayMs, Math.max(10, Math.ceil(dueMs - nowMs) + 1), this.renewers.length === 0 ? Infinity : RENEWAL_TICK_MS);
+      delayMs = Math.min(delayMs, Math.max(10, Math.ceil(dueMs - nowMs) + 1));
     } else if (!wasLate && attempt !== null)
       delayMs = Math.min(delayMs, Math.max(10, Math.ceil(attempt.startedAtMs + attempt.limitMs - nowMs)));
+    if (this.renewers.length > 0) delayMs = Math.min(delayMs, RENEWAL_TICK_MS);
     this.tickDueMs = nowMs + delayMs;
     this.tickTimer = clock.setTimer(delayMs, () => {
       this.tickTimer = null;
@@ -89,15 +92,36 @@ export class ConnectionMonitor {
     this.stopRenewing();
   }
 
-  stopRenewing(): void {
+  /** Called when a connection is lost or dropped. The next attempt goes to the replica that has confirmed the session most recently. */
+  onDisconnected(attempt: ConnectionAttempt): void {
+    const { rotation } = this.deps;
+    const { pings, endpoint } = attempt;
+    const nowMs = this.clock.nowMs();
+    const successor = this.renewed?.endpoint ?? endpoint;
+    this.renewed = null;
+    if (successor !== endpoint) rotation.prefer(successor);
+    if (!attempt.isStarted) {
+      if (this.purpose === 'search') this.stopRenewing();
+      return;
+    }
+    // A slow link also delays the next attach. And after a stall, there is no time to find out that the next replica has stalled too.
+    const needsSearch = successor === endpoint && rotation.candidateCount > 1 && pings.hasStalled(nowMs, this.limits);
+    this.purpose = pings.isCongested ? 'renewal' : 'search';
+    if (attempt.isReadOnly || !(pings.isCongested || needsSearch)) this.stopRenewing();
+    else {
+      if (successor === endpoint) this.startRenewers(endpoint, true);
+      for (const renewer of this.renewers) renewer.poll(nowMs, false);
+      this.scheduleTick();
+    }
+  }
+
+  private stopRenewing(): void {
     for (const renewer of this.renewers) renewer.close();
     this.renewers = NO_RENEWERS;
     this.renewed = null;
   }
 
-  /** Drops the connection, and tries next the replica that has confirmed the session most recently. */
   private leave(attempt: ConnectionAttempt, reason: string): void {
-    if (this.renewed !== null && this.renewed.endpoint !== attempt.endpoint) this.deps.rotation.prefer(this.renewed.endpoint);
     this.deps.onLost(`${attempt.endpoint}: ${reason}`);
   }
 
@@ -126,10 +150,8 @@ export class ConnectionMonitor {
     const attempt = this.deps.attempt();
     if (attempt === null || !attempt.isStarted) {
       if (this.deps.giveUpIfOverdue(nowMs)) return;
-      if (attempt !== null && !isLate && nowMs - attempt.startedAtMs >= attempt.limitMs) {
-        this.deps.rotation.timedOut();
-        this.deps.onLost(`${attempt.endpoint}: could not open a session within ${attempt.limitMs} ms`);
-      }
+      for (const renewer of this.renewers) renewer.poll(nowMs, isLate);
+      if (attempt !== null && !isLate) this.checkStart(attempt, nowMs);
       return;
     }
     const timeoutMs = this.deps.confirmation.timeoutMs;
@@ -139,7 +161,7 @@ export class ConnectionMonitor {
       nowMs - attempt.startedAtMs >= Math.max(this.options.attemptTimeoutMs, timeoutMs / 3)
     ) {
       // Drop this connection and try another replica, which may have a leader.
-      this.deps.onLost(`${attempt.endpoint}: the replica has no leader`);
+      this.leave(attempt, 'the replica has no leader');
       return;
     }
     const { limits } = this;
@@ -156,35 +178,47 @@ export class ConnectionMonitor {
     if (this.deps.pending.peekUnsent() !== undefined) this.deps.scheduleFlush();
   }
 
+  /** Drops an attempt that has reached its time limit, or whose replica is slower than another to respond to a search. */
+  private checkStart(attempt: ConnectionAttempt, nowMs: number): void {
+    const responders = this.purpose === 'search' ? this.renewers.flatMap(({ responder }) => responder ?? []) : [];
+    const waitedMs = nowMs - attempt.startedAtMs;
+    if (waitedMs >= attempt.limitMs) {
+      this.deps.rotation.timedOut();
+      this.leave(attempt, `could not open a session within ${attempt.limitMs} ms`);
+    } else if (responders.includes(attempt.endpoint)) this.stopRenewing();
+    else if (responders.length > 0 && waitedMs >= RENEWAL_TICK_MS / 2) this.leave(attempt, 'another replica responded first');
+  }
+
   /** Renews the session on separate connections for as long as the stream is congested or its replica is suspect. */
   private renewIfNeeded(attempt: ConnectionAttempt, nowMs: number, isLate: boolean): void {
     const { pings, endpoint } = attempt;
-    const { session, rotation, transport } = this.deps;
-    const { limits, clock } = this;
+    const { limits } = this;
     // If the cluster tolerates several failures, the next endpoint may have failed too, and there is no time to find that out later.
-    const candidates = rotation.candidateCount;
-    const isSuspect = pings.isUnconfirmed || (candidates > 1 && !isLate && nowMs >= pings.silentAtMs(limits) - limits.silenceMs / 2);
+    const isHalfSilent = !isLate && nowMs >= pings.silentAtMs(limits) - limits.silenceMs / 2;
+    const isUrgent = isHalfSilent || (pings.isCongested && this.deps.confirmation.isAging(nowMs));
+    const isSuspect = pings.isUnconfirmed || (this.deps.rotation.candidateCount > 1 && isUrgent);
     if (attempt.isReadOnly || !(pings.isCongested || isSuspect)) {
       this.stopRenewing();
       return;
     }
-    const count = isSuspect ? candidates : 1;
-    if (this.renewers.length < count) {
-      const onRenewed: RenewedSession['onRenewed'] = (...response) => this.onRenewed(attempt, ...response);
-      const renewed = { credentials: session.credentials, cluster: session.cluster, onRenewed };
-      this.stopRenewing();
-      this.renewers = Array.from({ length: count }, (_, index) => {
-        const first = isSuspect ? rotation.after(endpoint, index + 1) : endpoint;
-        return new SessionRenewer(first, renewed, rotation, limits, { clock, transport });
-      });
-    }
+    if (this.renewers.length < (isSuspect ? this.deps.rotation.candidateCount : 1)) this.startRenewers(endpoint, isSuspect);
     for (const renewer of this.renewers) renewer.poll(nowMs, isLate);
   }
 
-  private onRenewed(attempt: ConnectionAttempt, sentAtMs: number, confirmedMsAgo: number, endpoint: string): void {
+  /** Replaces the renewers with one for `endpoint`, or with one for each of the candidates after it if it is suspect. */
+  private startRenewers(endpoint: string, isSuspect: boolean): void {
+    const { session, rotation, transport } = this.deps;
+    const onRenewed: RenewedSession['onRenewed'] = (...response) => this.onRenewed(...response);
+    const renewed = { credentials: session.credentials, cluster: session.cluster, onRenewed };
+    const firsts = isSuspect ? Array.from({ length: rotation.candidateCount }, (_, at) => rotation.after(endpoint, at + 1)) : [endpoint];
+    this.stopRenewing();
+    this.renewers = firsts.map((first) => new SessionRenewer(first, renewed, rotation, this.limits, { clock: this.clock, transport }));
+  }
+
+  private onRenewed(sentAtMs: number, confirmedMsAgo: number, endpoint: string): void {
     const atMs = sentAtMs - confirmedMsAgo;
     if (this.renewed === null || atMs > this.renewed.atMs) this.renewed = { endpoint, atMs };
-    attempt.pings.onConfirmedElsewhere(atMs, this.clock.nowMs());
+    this.deps.attempt()?.pings.onConfirmedElsewhere(atMs, this.clock.nowMs());
     // A response that was buffered during a process pause must not hide that the session was in doubt.
     this.deps.updateState();
     this.deps.confirmation.confirm(sentAtMs, confirmedMsAgo);

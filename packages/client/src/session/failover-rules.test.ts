@@ -150,3 +150,60 @@ test('P13 skips a second frozen replica of five', () => {
   expect(transport.connections.map(({ endpoint }) => endpoint)).toEqual(['a:1', 'c:3']);
   expect(transport.keepAlives).toMatchObject([{ isClosed: true }, { isClosed: true }]);
 });
+
+describe('two impaired replicas of five', () => {
+  const FIVE = ['a:1', 'b:2', 'c:3', 'd:4', 'e:5'];
+  const respondAt = (transport: FakeTransport, at: string): void => {
+    for (const call of transport.keepAlives) if (call.endpoint === at && !call.isClosed) call.respond(0);
+  };
+
+  /** The replica stalls for too short a time to be suspect, and then disconnects the client. */
+  function evictAfterStall() {
+    const setup = setUp(FIVE);
+    setup.write(1);
+    setup.run(1_200, () => undefined);
+    expect(setup.transport.keepAlives).toEqual([]);
+    setup.first.raw(new Uint8Array(0));
+    setup.first.events.onClosed('not keeping up');
+    setup.clock.advance(STEP_MS);
+    return setup;
+  }
+
+  test('P13 skips a stalled successor within 0.2 s', () => {
+    const { clock, transport } = evictAfterStall();
+    respondAt(transport, 'c:3');
+    clock.advance(190);
+    expect(transport.connections.map(({ endpoint }) => endpoint)).toEqual(['a:1', 'b:2', 'c:3']);
+    expect(transport.keepAlives.every(({ isClosed }) => isClosed)).toBe(true);
+  });
+
+  test('waits for a successor that responds but is slow to start the session', () => {
+    const { clock, transport } = evictAfterStall();
+    respondAt(transport, 'c:3');
+    respondAt(transport, 'b:2');
+    clock.advance(900);
+    expect(transport.connections.map(({ endpoint }) => endpoint)).toEqual(['a:1', 'b:2']);
+    expect(transport.keepAlives).toMatchObject([{ isClosed: true }, { isClosed: true }]);
+  });
+
+  test('opens no further connection after a crash', () => {
+    const { clock, transport, first, run, answerPings } = setUp(FIVE);
+    run(3_000, () => answerPings(true));
+    first.events.onClosed('reset');
+    clock.advance(900);
+    expect(transport.keepAlives).toEqual([]);
+  });
+
+  test('P14 keeps renewing over a slow link while the session reconnects', () => {
+    const { clock, transport, first, states, run } = setUp(FIVE);
+    first.isTransferring = true;
+    run(5_000, () => respondAt(transport, 'c:3'));
+    first.events.onClosed('not keeping up');
+    for (let elapsedMs = 0; elapsedMs < 10_000; elapsedMs += STEP_MS) {
+      clock.advance(STEP_MS);
+      respondAt(transport, 'c:3');
+    }
+    expect(transport.connections[1]?.endpoint).toBe('c:3');
+    expect(states).toEqual(['CONNECTING']);
+  });
+});

@@ -4,6 +4,8 @@ import type { LivenessLimits } from './liveness-limits';
 const TRANSFER_BYTES_MIN = 2_048;
 /** Likewise for the requests that may be ahead of the ping, of which an unknown part has already arrived. */
 const UPLOAD_BYTES_MIN = 16_384;
+/** A replica has stalled if it sends nothing for this long after a ping. */
+const STALL_MS = 300;
 
 /** Tracks the pings of one connection, and derives from their pongs whether the replica is silent, slow to reach, or cut off. */
 export class PingTracker {
@@ -14,6 +16,8 @@ export class PingTracker {
   isCongested = false;
   /** True if the replica responds promptly, but has not got a ping confirmed by the leader in time. */
   isUnconfirmed = false;
+  /** When the replica last resumed after a stall. */
+  private stalledAtMs = -Infinity;
   private lastId = 0;
   private lastProgressAtMs: number;
   /** The send times of the unanswered pings, oldest first. Their IDs are consecutive and end with `lastId`. */
@@ -34,6 +38,10 @@ export class PingTracker {
     return this.unanswered.length > 0;
   }
 
+  private get silentSinceMs(): number {
+    return Math.max(this.unanswered[0] ?? Infinity, this.lastProgressAtMs);
+  }
+
   /** Records that a ping is sent, and returns its ID. */
   start(nowMs: number): number {
     if (!this.isWaiting) this.bytesAhead = 0;
@@ -45,6 +53,7 @@ export class PingTracker {
 
   /** Records a received frame. Without `bytes`, records that a part of a large message has arrived. */
   onProgress(nowMs: number, bytes = TRANSFER_BYTES_MIN): void {
+    if (nowMs - this.silentSinceMs >= STALL_MS) this.stalledAtMs = nowMs;
     this.lastProgressAtMs = nowMs;
     this.bytesAhead += bytes;
   }
@@ -58,7 +67,12 @@ export class PingTracker {
 
   /** Returns the time at which the replica counts as silent, or Infinity if no ping is outstanding. */
   silentAtMs(limits: LivenessLimits): number {
-    return Math.max(this.unanswered[0] ?? Infinity, this.lastProgressAtMs) + limits.silenceMs;
+    return this.silentSinceMs + limits.silenceMs;
+  }
+
+  /** Returns true if the replica has stalled within the silence limit. Little of the time for a failover (P13) is then left. */
+  hasStalled(nowMs: number, limits: LivenessLimits): boolean {
+    return nowMs - this.silentSinceMs >= STALL_MS || nowMs - this.stalledAtMs < limits.silenceMs;
   }
 
   checkCongestion(nowMs: number, limits: LivenessLimits, inFlightBytes: number): void {

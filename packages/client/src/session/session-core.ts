@@ -328,7 +328,7 @@ export class SessionCore implements SessionResponseVisitor {
     this.attempt = null;
     if (this.sessionId !== 0 && !isForeign && (!attempt.isStarted || attempt.isReadOnly)) this.unansweredAttaches++;
     attempt.connection.close();
-    this.monitor.stopRenewing();
+    this.monitor.onDisconnected(attempt);
     this.writer.rewind();
     if (this.end !== null) return;
     const nowMs = this.ports.clock.nowMs();

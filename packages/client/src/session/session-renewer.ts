@@ -33,6 +33,11 @@ export class SessionRenewer {
     private readonly ports: { readonly clock: ClientClock; readonly transport: ClientTransport },
   ) {}
 
+  /** The endpoint that has responded on the current connection, or null. */
+  get responder(): string | null {
+    return this.connection !== null && this.confirmedAtMs !== null ? this.endpoint : null;
+  }
+
   /** Sends a call if one is due. If `isLate`, a response may be waiting unread, so the connection does not time out. */
   poll(nowMs: number, isLate: boolean): void {
     if (this.confirmedAtMs === null && this.connection?.takeProgress?.() === true) this.progressAtMs = nowMs;

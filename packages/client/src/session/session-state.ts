@@ -30,6 +30,11 @@ export class Confirmation {
     if (this.confirmedAtMs === null || atMs > this.confirmedAtMs) this.confirmedAtMs = atMs;
   }
 
+  /** Returns true if half of the time until the session is suspended has passed. */
+  isAging(nowMs: number): boolean {
+    return this.confirmedAtMs !== null && nowMs - this.confirmedAtMs >= this.timeoutMs / 3;
+  }
+
   isSuspended(nowMs: number): boolean {
     return this.confirmedAtMs !== null && nowMs - this.confirmedAtMs >= this.timeoutMs * (2 / 3);
   }
