@@ -146,7 +146,7 @@ export class ClientServices implements ConnectionHost, UnaryServices {
     this.sessionCounts = new SessionCounts(options, () => this.currentTree);
     this.sessionCounts.recount();
     this.sessionAdmission = new SessionAdmission(this.admission, this.fairness, this.sessionCounts, ports);
-    this.freshness = new Freshness(barrier, SILENT_ELECTION_TIMEOUTS * options.electionTimeoutMsMax);
+    this.freshness = new Freshness(barrier, SILENT_ELECTION_TIMEOUTS * options.electionTimeoutMsMax, options.electionTimeoutMsMax);
     this.runningClock = new RunningClock(ports.clock);
     this.lag = new ReplicaLag(options, this.runningClock);
     this.readTurn = new ReadBudget(requestFlush);

@@ -415,12 +415,13 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
         this.leader.transferTerm = term;
       },
       onHeartbeat: (commitIndex, progress) => {
+        const nowMs = clock.nowMs();
+        this.clients.freshness.touch(nowMs);
         this.clients.lag.onHeartbeat(commitIndex, progress);
-        this.checkLag(clock.nowMs());
+        this.checkLag(nowMs);
       },
       onLeaderContact: () => {
         this.leader.lastContactMs = clock.nowMs();
-        this.clients.freshness.touch(this.leader.lastContactMs);
       },
       nowMs: () => clock.nowMs(),
       requestFlush: this.turn.requestFlush,

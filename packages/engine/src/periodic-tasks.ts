@@ -179,7 +179,7 @@ export class PeriodicTasks {
     clients.traffic.report(this.ports.host.observe, nowMs, clients.forwarder.pendingCount > 0);
     if (clients.watchStreams.size > 0) this.deps.requestFlush();
     if (!leader.isReadyLeader) return;
-    clients.freshness.touch(nowMs);
+    clients.freshness.touchAsLeader(nowMs);
     // Skip session expiry after the event loop was blocked, because reports of active sessions may still be waiting to be read. If the
     // timer is always late, expire sessions occasionally anyway.
     this.lateRounds = late ? this.lateRounds + 1 : 0;

@@ -8,8 +8,10 @@ export const FRESH_WAIT_MS = 2_000;
 export const NOT_FRESH = 'this replica has not caught up with the cluster; retry on another replica';
 /** Retry delay suggested when this replica is behind or has no leader. */
 export const RETRY_AFTER_MS = 1_000;
-/** A leader calls `touch` at most every 50 ms, so a shorter gap is no silence, however short the election timeout is. */
+/** A leader calls `touchAsLeader` at most every 50 ms, so a shorter gap is no silence, however short the election timeout is. */
 const SILENCE_MS_MIN = 150;
+/** The timer of an idle leader sleeps for up to an election timeout, and may fire this much later. */
+const TIMER_SLACK_MS = 100;
 
 /**
  * Decides whether reads without a minimum zxid may be served from local state. The state may be arbitrarily stale after a start, a
@@ -25,17 +27,23 @@ export class Freshness {
 
   constructor(
     private readonly barrier: ReadBarrier,
-    /** Maximum time without a message from the leader that still counts as being in contact. */
+    /** Maximum time without a heartbeat from the leader that still counts as being in contact. */
     private readonly silenceMsMax: number,
+    private readonly electionTimeoutMsMax: number,
   ) {}
 
-  /** Records contact with the leader. If this replica is the leader, it calls this method periodically. */
-  touch(nowMs: number): void {
-    const wasSilent = this.isSilent(nowMs);
+  /** Records a heartbeat or a new leader. Appends do not count, because a slow link can deliver old ones without a gap. */
+  touch(nowMs: number, silenceMsMax = this.silenceMsMax): void {
+    const wasSilent = this.isSilent(nowMs, silenceMsMax);
     this.touchedMs = nowMs;
     if (!wasSilent) return;
     this.silences += 1;
     this.verify();
+  }
+
+  /** Called periodically on the leader. After a pause of one election timeout, it may have been replaced without knowing it. */
+  touchAsLeader(nowMs: number): void {
+    this.touch(nowMs, this.electionTimeoutMsMax + TIMER_SLACK_MS);
   }
 
   /** True if the state has been fresh at least once since startup. */
@@ -47,8 +55,8 @@ export class Freshness {
     return this.verifiedSilences === this.silences && !this.isSilent(nowMs);
   }
 
-  private isSilent(nowMs: number): boolean {
-    return nowMs - this.touchedMs > Math.max(this.silenceMsMax, SILENCE_MS_MIN);
+  private isSilent(nowMs: number, silenceMsMax = this.silenceMsMax): boolean {
+    return nowMs - this.touchedMs > Math.max(silenceMsMax, SILENCE_MS_MIN);
   }
 
   private verify(): void {
