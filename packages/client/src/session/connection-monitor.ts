@@ -105,12 +105,15 @@ export class ConnectionMonitor {
       return;
     }
     // A slow link also delays the next attach. And after a stall, there is no time to find out that the next replica has stalled too.
-    const needsSearch = successor === endpoint && rotation.candidateCount > 1 && pings.hasStalled(nowMs, this.limits);
+    const needsSearch = rotation.candidateCount > 1 && pings.hasStalled(nowMs, this.limits);
     this.purpose = pings.isCongested ? 'renewal' : 'search';
     if (attempt.isReadOnly || !(pings.isCongested || needsSearch)) this.stopRenewing();
     else {
       if (successor === endpoint) this.startRenewers(endpoint, true);
-      for (const renewer of this.renewers) renewer.poll(nowMs, false);
+      for (const renewer of this.renewers) {
+        renewer.callAgain();
+        renewer.poll(nowMs, false);
+      }
       this.scheduleTick();
     }
   }

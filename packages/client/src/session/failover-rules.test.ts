@@ -144,9 +144,11 @@ test('P13 leaves a frozen replica within 2.7 s after a request', () => {
 });
 
 test('P13 skips a second frozen replica of five', () => {
-  const { transport, run, write } = setUp(['a:1', 'b:2', 'c:3', 'd:4', 'e:5']);
+  const { clock, transport, run, write } = setUp(['a:1', 'b:2', 'c:3', 'd:4', 'e:5']);
   write(1);
   expect(run(10_000, () => transport.keepAlives.find(({ endpoint }) => endpoint === 'c:3')?.respond(0))).toBeLessThanOrEqual(2_700);
+  transport.keepAlives.find(({ endpoint }) => endpoint === 'c:3')?.respond(0);
+  clock.advance(100);
   expect(transport.connections.map(({ endpoint }) => endpoint)).toEqual(['a:1', 'c:3']);
   expect(transport.keepAlives).toMatchObject([{ isClosed: true }, { isClosed: true }]);
 });

@@ -23,6 +23,7 @@ export class SessionRenewer {
   private progressAtMs = 0;
   /** The date of the latest confirmation on this connection; null before its first response. */
   private confirmedAtMs: number | null = null;
+  private hasResponded = false;
   private failures = 0;
 
   constructor(
@@ -33,9 +34,15 @@ export class SessionRenewer {
     private readonly ports: { readonly clock: ClientClock; readonly transport: ClientTransport },
   ) {}
 
-  /** The endpoint that has responded on the current connection, or null. */
+  /** The endpoint that has responded since the last `callAgain`, or null. */
   get responder(): string | null {
-    return this.connection !== null && this.confirmedAtMs !== null ? this.endpoint : null;
+    return this.connection !== null && this.hasResponded ? this.endpoint : null;
+  }
+
+  /** Makes the next call due, to find out whether the replica is still running. */
+  callAgain(): void {
+    this.hasResponded = false;
+    this.nextCallAtMs = -Infinity;
   }
 
   /** Sends a call if one is due. If `isLate`, a response may be waiting unread, so the connection does not time out. */
@@ -58,6 +65,7 @@ export class SessionRenewer {
   private open(nowMs: number): ClientConnection | null {
     this.progressAtMs = nowMs;
     this.confirmedAtMs = null;
+    this.hasResponded = false;
     const events = {
       onFrame: (response: Uint8Array): void => {
         if (this.connection === connection) this.onResponse(response);
@@ -79,6 +87,7 @@ export class SessionRenewer {
       return;
     }
     this.sentAtMs = null;
+    this.hasResponded = true;
     const confirmedAtMs = sentAtMs - response.confirmedMsAgo;
     // The first response may report old activity. After that, each must cover the activity that this connection has caused.
     if (this.confirmedAtMs === null || confirmedAtMs - this.confirmedAtMs >= this.limits.confirmationMs / 4) {
