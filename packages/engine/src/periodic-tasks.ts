@@ -20,6 +20,8 @@ import type { WritePath } from './write-path';
 const ROUNDS_PER_REPORT = 2;
 /** If the timer fires late this many times in a row, the cause is assumed to be an overloaded machine rather than a single pause. */
 const LATE_ROUNDS_MAX = 10;
+/** A leader checks its commits in every other one of consecutive late rounds, or one that keeps pausing would never step aside. */
+const LATE_ROUNDS_TO_WATCH = 2;
 /** Interval between leadership transfer attempts when the leader's disk is nearly full. Each attempt briefly stalls writes. */
 const HANDOVER_EVERY_MS = 10_000;
 /** The shortest interval between warnings about overdue commits. */
@@ -212,7 +214,7 @@ export class PeriodicTasks {
     if (leader.isReadyLeader) this.runLeaderTasks(nowMs);
     // In a late round, the leader's messages may still be unread. A replica that keeps stalling must still act once it has no leader.
     if (!late || leader.id === null) leader.evaluate(nowMs, clients.sessions);
-    if (!late) this.transferIfCommitsStall(nowMs);
+    if (this.lateRounds % LATE_ROUNDS_TO_WATCH === 0) this.transferIfCommitsStall(nowMs);
     writes.proposer.pump();
   }
 
