@@ -25,6 +25,7 @@ import { UnarySessions } from './clients/unary-sessions';
 import { RunningClock } from './consensus/running-clock';
 import type { EventDispatch } from './delivery/event-dispatch';
 import { OutgoingFrames } from './delivery/outgoing-frames';
+import { ResumeGate } from './delivery/resume-gate';
 import { WatchDelivery } from './delivery/watch-delivery';
 import { FairScheduler } from './fairness/fair-scheduler';
 import { SessionCounts } from './fairness/session-counts';
@@ -81,6 +82,7 @@ export class ClientServices implements ConnectionHost, UnaryServices {
   readonly freshness: Freshness;
   readonly runningClock: RunningClock;
   readonly lag: ReplicaLag;
+  readonly resumeGate = new ResumeGate(this);
   /** Why calls and new sessions are rejected unless they allow stale reads, or null if they are accepted. */
   refusal: string | null = null;
   readonly readTurn: ReadBudget;

@@ -612,7 +612,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
 
   /** Sends the buffered output, and disconnects the client if its backlog exceeds the limit. */
   flush(): void {
-    if (this.builder.byteLength === 0) return;
+    if (this.builder.byteLength === 0 || (this.isLive && this.host.resumeGate.holds(this, this.builder.byteLength))) return;
     this.sendBuffered();
     if (this.phase !== 'ended' && this.backlog.isOverLimit) {
       this.end(ErrorCode.THROTTLEDOP, CLIENT_NOT_READING);

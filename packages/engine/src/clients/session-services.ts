@@ -4,6 +4,7 @@ import type { MissedEventsPort } from '../api';
 import type { Authenticator } from '../authentication/authenticator';
 import type { RequestMemory } from '../admission/request-memory';
 import type { SessionAdmission } from '../admission/session-admission';
+import type { ResumeGate } from '../delivery/resume-gate';
 import type { FairScheduler } from '../fairness/fair-scheduler';
 import type { SessionCounts } from '../fairness/session-counts';
 import type { TrafficSampler } from '../traffic/traffic-sampler';
@@ -33,6 +34,7 @@ export interface SessionServices {
   readonly forwarder: Forwarder;
   readonly slow: SlowRequests;
   readonly barrier: ReadBarrier;
+  readonly resumeGate: ResumeGate;
   readonly readTurn: ReadBudget;
   readonly attaches: AttachQueue;
   readonly reports: SessionReports;
