@@ -78,6 +78,26 @@ describe('fixed seeds', () => {
   });
 });
 
+describe('overlapping impairments', () => {
+  const runScenario = (seed: number): string =>
+    spawnSync(process.execPath, [join(built, 'timeliness', 'timeliness-main.js'), '--from', String(seed)], { encoding: 'utf8' }).stdout;
+
+  it.each([
+    ['P13 serves no stale read while only old appends arrive', 236],
+    ['P13 serves no stale read at a partitioned leader that keeps pausing', 948],
+    ['P13 skips a second replica that has paused since it last responded', 156],
+    ['P13 replaces a leader with slow links that keeps pausing', 5_943],
+    ['P13 keeps no client waiting at a replica that sends events between two pauses', 2_701],
+  ])('%s', (_, seed) => {
+    expect(runScenario(seed)).toContain('1 seeds, 0 violations');
+  });
+
+  // Known failure: a burst of events is too large to be held, so it restarts the client's wait although the replica is cut off.
+  it.failing('P13 keeps no client waiting at a replica that sends 400 KB of events between two pauses', () => {
+    expect(runScenario(3_997)).toContain('1 seeds, 0 violations');
+  });
+});
+
 describe('the simulation', () => {
   it('produces an identical trace for the same seed', async () => {
     const trace = (): Promise<{ stdout: string }> =>

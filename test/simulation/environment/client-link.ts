@@ -27,8 +27,6 @@ export class ClientLink implements ClientConnection {
   private lastToClientMs = 0;
   private bytesInFlight = 0;
   private hasProgress = false;
-  /** When the client last received a complete frame. */
-  lastFrameMs = 0;
   /** When the incomplete request began to arrive or was last reported, or null between requests. */
   private uploadReportedAtMs: number | null = null;
   /** If the client sends a frame before this time, the frame is delayed until this time. */
@@ -122,6 +120,7 @@ export class ClientLink implements ClientConnection {
   private closeAtClient(reason: string): void {
     if (this.closed) return;
     this.closed = true;
+    this.client.routes.uplink?.drop(this);
     this.events.onClosed(reason);
   }
 
@@ -162,7 +161,6 @@ export class ClientLink implements ClientConnection {
     if (wasBacklogged && this.bytesInFlight < clientDrainedBytes) this.toServer(() => this.stream?.drained?.());
     this.hasProgress = frame === null;
     if (frame === null || this.closed) return;
-    this.lastFrameMs = this.queue.nowMs;
     this.events.onFrame(frame);
   }
 

@@ -9,6 +9,9 @@ export const SERVED_WITHIN_MS = 3_000;
 /** P13 with the default settings: no read is staler than this, unless it allows stale reads. */
 export const STALENESS_MS_MAX = defaultEngineOptions.lagMsMax + 2 * defaultEngineOptions.electionTimeoutMsMax;
 
+/** A replica that is at most this far behind is keeping up. */
+const UP_TO_DATE_MS = 250;
+
 /** What a client may expect under a given impairment. */
 export interface Expectations {
   /** The longest wait for a response or an event. */
@@ -22,8 +25,8 @@ export interface Expectations {
 
 /** Checks P13 and P14 for one client, as its application sees them. */
 export class Timeliness {
-  /** When the client last heard from a replica that was then paused. */
-  private heardBeforePauseMs = 0;
+  /** When the client's replica was last up to date and serving it, before it was paused. */
+  private keptUpUntilMs = 0;
 
   constructor(
     private readonly client: ProbeClient,
@@ -38,9 +41,10 @@ export class Timeliness {
   poll(nowMs: number): void {
     const { client, expected } = this;
     if (!client.alive) return;
-    const { stream } = client;
-    if (stream !== null && (stream.replica.process?.pausedUntilMs ?? 0) > nowMs)
-      this.heardBeforePauseMs = Math.max(this.heardBeforePauseMs, stream.lastFrameMs);
+    const { lastSent } = client;
+    if (lastSent !== null && (lastSent.replica.process?.pausedUntilMs ?? 0) > nowMs) {
+      if (this.commits.stalenessMs(lastSent.appliedZxid, lastSent.atMs) <= UP_TO_DATE_MS) this.keptUpUntilMs = lastSent.atMs;
+    }
     this.checkSession();
     this.checkWait('a response', client.unansweredSinceMs[0] ?? nowMs, nowMs);
     if (expected.staysConnected && client.dials > 1)
@@ -52,8 +56,8 @@ export class Timeliness {
 
   checkWait(awaited: string, sinceMs: number, nowMs: number): void {
     const { client, expected } = this;
-    // A paused replica stopped keeping up at its last response. This delay is capped, so that pongs alone never excuse an endless wait.
-    const startMs = Math.max(sinceMs, Math.min(this.heardBeforePauseMs, sinceMs + defaultSessionOptions.silenceMsMax));
+    // P13 counts from when the replica stopped keeping up. The cap keeps a series of pauses from excusing an endless wait.
+    const startMs = Math.max(sinceMs, Math.min(this.keptUpUntilMs, sinceMs + defaultSessionOptions.silenceMsMax));
     if (nowMs - startMs <= expected.servedWithinMs) return;
     const place = client.core.endpoint ?? `no replica (${client.core.lastConnectionFailure})`;
     this.report('timeliness', `${client.name} has waited ${Math.round(nowMs - sinceMs)} ms for ${awaited}, and is connected to ${place}`);

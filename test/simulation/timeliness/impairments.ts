@@ -16,6 +16,8 @@ const LOAD_EVERY_MS = 200;
 const CLIENT_LOOKUP_WAIT_MS = 250;
 /** Allowance for headers, heartbeats and other clients' traffic on a slow link. */
 const TRANSFER_TIME_FACTOR = 1.3;
+/** Requests and events are batched into frames of up to about this size. */
+const FRAME_BYTES = 1024 * 1024;
 
 export interface ImpairmentContext {
   readonly plan: TimelinessPlan;
@@ -83,7 +85,7 @@ export const IMPAIR: Readonly<Record<Impairment, (context: ImpairmentContext) =>
       // Reads of the watched znode are as large as its events, so readers would overload their link for good.
       if (probe.role !== 'watcher') continue;
       probe.client.routes.downlink = new Bottleneck(queue, plan.bytesPerMs, Infinity);
-      allowTransfer(context, probe, events * eventBytes);
+      allowTransfer(context, probe, withRepeats(plan, events * eventBytes));
     }
     const replica = random.pick(healthy);
     for (let n = 0; n < events; n++) workload.change(replica, eventBytes);
@@ -96,7 +98,7 @@ export const IMPAIR: Readonly<Record<Impairment, (context: ImpairmentContext) =>
     const writes = Math.max(1, Math.floor((plan.bytesPerMs * plan.durationMs) / writeBytes));
     const probe = random.pick(workload.probes.filter(({ role }) => role === 'writer'));
     probe.client.routes.uplink = new Bottleneck(queue, plan.bytesPerMs, Infinity);
-    allowTransfer(context, probe, writes * writeBytes);
+    allowTransfer(context, probe, withRepeats(plan, writes * writeBytes));
     for (let n = 0; n < writes; n++) workload.write(probe, writeBytes);
     return `${probe.client.name} sends ${writes} writes of ${writeBytes} bytes at ${plan.bytesPerMs} KB/s`;
   },
@@ -198,6 +200,11 @@ function overload({ workload, cluster, healthy, random, plan, queue, untilMs }: 
   const write = writeOf(UNWATCHED_PATH, Math.floor(bytesPerMs * LOAD_EVERY_MS));
   workload.repeat(LOAD_EVERY_MS, () => queue.nowMs < untilMs && cluster.call(random.pick(healthy), write));
   return `writes of ${Math.round(bytesPerMs)} KB/s`;
+}
+
+/** Adds the bytes that are sent twice: each connection that a client has to leave may end within a frame. */
+function withRepeats({ scope, impairedReplicas }: TimelinessPlan, bytes: number): number {
+  return bytes + (scope === 'minority' ? impairedReplicas * Math.min(bytes, FRAME_BYTES) : 0);
 }
 
 /** Lets a client wait for as long as a slow link needs for `bytes`. */

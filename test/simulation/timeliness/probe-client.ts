@@ -5,6 +5,7 @@ import { encodeOperation, isWrite, type Operation } from '@grove/wire';
 import { ClientLink } from '../environment/client-link';
 import { ClientRoutes } from '../environment/client-routes';
 import { keepAliveService, sessionService, type ClientService } from '../environment/client-services';
+import { internalsOf } from '../environment/engine-internals';
 import { Phase, isSimulatedEvent, type EventOwner, type EventQueue } from '../environment/event-queue';
 import type { SimulatedReplica } from '../environment/simulated-replica';
 import type { Trace } from '../trace';
@@ -29,8 +30,8 @@ export class ProbeClient implements EventOwner {
   lookupMs = 0;
   /** When a replica last read a frame from this client. */
   lastHeardMs = 0;
-  /** The connection of the latest Session stream. */
-  stream: ClientLink | null = null;
+  /** When a replica last sent a frame on the Session stream, and how far it had applied the log. */
+  lastSent: { readonly replica: SimulatedReplica; readonly atMs: number; readonly appliedZxid: number } | null = null;
   private links: ClientLink[] = [];
 
   /** The client tries `replicas` in the given order. */
@@ -98,8 +99,7 @@ export class ProbeClient implements EventOwner {
       transport: {
         connect: (endpoint, events) => {
           this.dials++;
-          this.stream = this.connect(endpoint, sessionService('ip:10.0.4.1'), events);
-          return this.stream;
+          return this.connect(endpoint, sessionService('ip:10.0.4.1'), events);
         },
         connectForKeepAlive: (endpoint, events) => this.connect(endpoint, keepAliveService, events),
       },
@@ -115,6 +115,10 @@ export class ProbeClient implements EventOwner {
         `connects to ${endpoint} ${service === keepAliveService ? 'for KeepAlive' : `(${this.core.lastConnectionFailure})`}`,
       );
     const link = new ClientLink(queue, this.random, this, replica, delayMsMax, service, events, {
+      onServerSends: () => {
+        const appliedZxid = internalsOf(replica)?.live?.tree().appliedZxid ?? 0;
+        if (service !== keepAliveService) this.lastSent = { replica, atMs: queue.nowMs, appliedZxid };
+      },
       onServerReceives: () => (this.lastHeardMs = queue.nowMs),
     });
     link.hold(true, false, this.lookupMs);

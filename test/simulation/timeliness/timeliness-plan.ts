@@ -35,11 +35,16 @@ const DRAWN: readonly Impairment[] = [
   'slowDownlink',
 ];
 
+/** Impairments of a minority that leave its processes running, so that they can be combined with each other. */
+const OF_RUNNING_REPLICAS: readonly Impairment[] = ['hungDisk', 'slowDisk', 'slowPeerLink', 'lostConnection', 'partition', 'starvation'];
+
 export const BYTES_PER_MS_AT_1_MBIT = 125;
 
 /** The parameters that a seed fixes for its timeliness scenario. Replicas and clients have the default settings. */
 export interface TimelinessPlan {
   readonly impairment: Impairment;
+  /** Further impairments that begin at the same time: of the same minority, or of clients' links. */
+  readonly overlapping: readonly Impairment[];
   readonly scope: 'minority' | 'clients' | 'all';
   readonly replicas: number;
   readonly impairedReplicas: number;
@@ -65,15 +70,18 @@ export function timelinessPlanOf(seed: number): TimelinessPlan {
   const impairment = random.pick(DRAWN);
   const isIn = (kinds: readonly Impairment[]): boolean => kinds.includes(impairment);
   const scope = isIn(OF_A_MINORITY) ? 'minority' : isIn(OF_CLIENTS) ? 'clients' : 'all';
-  const replicas = random.chance(1 / 6) ? 5 : 3;
+  const overlapRandom = new SeededRandom(seed, 32);
+  const overlapping = scope === 'minority' && overlapRandom.chance(0.4) ? drawOverlapping(impairment, overlapRandom) : [];
+  const replicas = random.chance(overlapping.length > 0 ? 0.6 : 1 / 6) ? 5 : 3;
   const hasCrowd = random.chance(0.15) && scope === 'minority';
   // A crowd forms a backlog only if its attach requests arrive together.
   const isQuick = random.chance(0.5) || hasCrowd;
   return {
     impairment,
+    overlapping,
     scope,
     replicas,
-    impairedReplicas: replicas === 5 && random.chance(0.5) ? 2 : 1,
+    impairedReplicas: replicas === 5 && random.chance(overlapping.length > 0 ? 0.8 : 0.5) ? 2 : 1,
     impairsLeader: random.chance(0.4),
     durationMs: random.chance(0.7) ? random.between(11_000, 16_000) : random.between(2_000, 8_000),
     bytesPerMs: BYTES_PER_MS_AT_1_MBIT * random.pick([impairment === 'slowPeerLink' ? 0.1 : 1, 0.5, 1, 2]),
@@ -101,4 +109,10 @@ export function timelinessPlanOf(seed: number): TimelinessPlan {
       journalPages: random.chance(0.9) ? 64 : null,
     },
   };
+}
+
+function drawOverlapping(first: Impairment, random: SeededRandom): Impairment[] {
+  const others = OF_RUNNING_REPLICAS.filter((kind) => kind !== first);
+  const ofReplicas = OF_RUNNING_REPLICAS.includes(first) && random.chance(0.8) ? [random.pick(others)] : [];
+  return ofReplicas.length === 0 || random.chance(0.4) ? [...ofReplicas, random.pick(OF_CLIENTS)] : ofReplicas;
 }

@@ -79,7 +79,8 @@ class TimelinessRun {
     const { term } = cluster;
     const startMs = queue.nowMs;
     const untilMs = startMs + plan.durationMs;
-    const variant = IMPAIR[plan.impairment]({ plan, queue, random, cluster, workload, impaired, healthy, leader, untilMs });
+    const context = { plan, queue, random, cluster, workload, impaired, healthy, leader, untilMs };
+    const variant = [IMPAIR[plan.impairment](context), ...plan.overlapping.map((kind) => `${kind}: ${IMPAIR[kind](context)}`)].join('; ');
     const where = plan.scope === 'minority' ? ` of r${impaired.map(({ id }) => id).join(', r')}` : '';
     this.situation = `${plan.impairment}${where} from ${startMs} to ${Math.round(untilMs)} ms under leader r${leader.id}: ${variant}`;
     this.trace.add('world', this.situation);
