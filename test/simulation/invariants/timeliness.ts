@@ -9,8 +9,8 @@ export const SERVED_WITHIN_MS = 3_000;
 /** P13 with the default settings: no read is staler than this, unless it allows stale reads. */
 export const STALENESS_MS_MAX = defaultEngineOptions.lagMsMax + 2 * defaultEngineOptions.electionTimeoutMsMax;
 
-/** A replica that is at most this far behind is keeping up. */
-const UP_TO_DATE_MS = 250;
+/** A replica counts as keeping up until it is this far behind, which is the longest that it may be cut off and still serve clients. */
+const UP_TO_DATE_MS = defaultEngineOptions.electionTimeoutMsMax + 1_000;
 
 /** What a client may expect under a given impairment. */
 export interface Expectations {
@@ -25,7 +25,7 @@ export interface Expectations {
 
 /** Checks P13 and P14 for one client, as its application sees them. */
 export class Timeliness {
-  /** When the client's replica was last up to date and serving it, before it was paused. */
+  /** When the client's replica was last keeping up and serving it, before it was paused. */
   private keptUpUntilMs = 0;
 
   constructor(
