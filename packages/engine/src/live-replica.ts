@@ -453,12 +453,12 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
 
   /** Sends clients away if this replica has stopped keeping up, and accepts them again once it has caught up. */
   private checkLag(nowMs: number): void {
-    const { forwarder, lag } = this.clients;
+    const { forwarder, lag, sessions } = this.clients;
     const { role, commitIndex, leaderCommit } = this.consensus.raft;
     if (forwarder.pendingCount === 0) lag.onForwardsSettled();
     if (role === 'leader') lag.onLeading(this.consensus.progress.pendingMs);
     const highestCommit = Math.max(commitIndex, leaderCommit, this.consensus.progress.peerCommitIndex);
-    lag.evaluate(role === 'leader', highestCommit, this.appliedIndex, forwarder.queueDelayMs);
+    lag.evaluate(role === 'leader', highestCommit, this.appliedIndex, forwarder.queueDelayMs, sessions.hostedCount);
     this.eviction.check(nowMs, this.leader.isServing);
   }
 

@@ -2,6 +2,7 @@ import type { BufferedConnection } from '../clients/connection-roles';
 import type { RunningClock } from '../consensus/running-clock';
 import type { Freshness } from '../reads/freshness';
 import type { ReadBarrier } from '../reads/read-barrier';
+import type { ReplicaLag } from '../reads/replica-lag';
 
 /** More output than this is sent at once, so that the gate holds little memory. */
 const HELD_BYTES_MAX = 16_384;
@@ -10,6 +11,7 @@ export interface ResumeGateHost {
   readonly runningClock: RunningClock;
   readonly barrier: ReadBarrier;
   readonly freshness: Freshness;
+  readonly lag: Pick<ReplicaLag, 'moveMs'>;
   nowMs(): number;
   markDirty(connection: BufferedConnection): void;
 }
@@ -29,7 +31,7 @@ export class ResumeGate {
     const { host } = this;
     if (this.held === null) {
       host.runningClock.nowMs();
-      if (host.runningClock.recentPauses.count === 0 || host.freshness.isFresh(host.nowMs())) return false;
+      if (host.runningClock.recentPauses.totalMs <= host.lag.moveMs || host.freshness.isFresh(host.nowMs())) return false;
       this.held = new Set();
       host.barrier.linearizable({ onBarrier: () => this.open() });
     }

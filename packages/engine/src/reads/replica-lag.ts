@@ -7,6 +7,8 @@ import type { EngineOptions } from '../options';
 const CUT_OFF_MS = 1_000;
 /** A write that takes less than this is not slow. */
 const PROMPT_MS = 100;
+/** Attaching a session to another replica keeps the cluster busy for at least this long. */
+const MOVE_MS_PER_SESSION = 0.05;
 
 /**
  * Decides whether this replica keeps up with the cluster (P13). It measures only effects, so one rule covers a slow or hung disk, a slow
@@ -20,6 +22,8 @@ export class ReplicaLag {
   /** True while messages do not get to a leader and back. */
   isCutOff = false;
   readonly cutOffMs: number;
+  /** How long it would take to move this replica's sessions. A shorter delay is better waited out, so it extends the limits. */
+  moveMs = 0;
 
   private readonly lag = new IndexLag();
   private readonly lagMsMax: number;
@@ -69,7 +73,7 @@ export class ReplicaLag {
     if (previous === null) this.awaitRoundTrip();
     else if (progress.receivedMessages !== previous.receivedMessages) this.roundTripMs = nowMs;
     if (progress.receivedBytes !== previous?.receivedBytes || progress.receivedBytes === 0) this.onForwardsSettled();
-    else this.areForwardsLost = nowMs - (this.unreceivedSinceMs ?? nowMs) > this.lagMsMax + progress.delayMs;
+    else this.areForwardsLost = nowMs - (this.unreceivedSinceMs ?? nowMs) > this.lagMsMax + progress.delayMs + this.moveMs;
   }
 
   /**
@@ -98,8 +102,9 @@ export class ReplicaLag {
   }
 
   /** Updates the three flags. `commitIndex` is the highest that any replica has reported. Called periodically and after each heartbeat. */
-  evaluate(isLeader: boolean, commitIndex: number, appliedIndex: number, queueDelayMs: number): void {
+  evaluate(isLeader: boolean, commitIndex: number, appliedIndex: number, queueDelayMs: number, sessions: number): void {
     const nowMs = this.clock.nowMs();
+    this.moveMs = sessions * MOVE_MS_PER_SESSION;
     const leaderDelayMs = this.leaderProgress?.delayMs ?? 0;
     // Acknowledgements share a connection with forwarded writes, so they reveal a slow link to the leader. It counts only once writes have
     // been slow here but not at the leader. Until then, all links may be equally slow.
@@ -107,7 +112,7 @@ export class ReplicaLag {
     const lagMs = this.lag.observe(commitIndex, isUplinkLimiting ? Math.min(appliedIndex, this.acknowledgedIndex) : appliedIndex, nowMs);
     this.isStale = lagMs > this.lagMsMax;
     // If the whole cluster is slow, so are the leader's own writes. A replica that was behind must first halve its lag.
-    const toleratedMs = (this.isBehind ? this.lagMsMax / 2 : this.lagMsMax) + leaderDelayMs;
+    const toleratedMs = (this.isBehind ? this.lagMsMax / 2 : this.lagMsMax) + leaderDelayMs + this.moveMs;
     if (isLeader) this.appliedAsLeader = appliedIndex;
     else if (appliedIndex > this.appliedAsLeader && appliedIndex >= commitIndex) this.pendingAsLeaderMs = 0;
     const waitedMs = commitIndex > appliedIndex ? lagMs + this.pendingAsLeaderMs : lagMs;
@@ -116,6 +121,6 @@ export class ReplicaLag {
     // Attaching elsewhere takes a write. If that is slow, a client would lose its locks on the way.
     const canMove = this.isBehind || leaderDelayMs < this.lagMsMax;
     this.isBehind = !isLeader && canMove && Math.max(waitedMs, pauses.count > 1 ? pauses.totalMs : 0) > toleratedMs;
-    this.isCutOff = !isLeader && (this.areForwardsLost || nowMs - this.roundTripMs > this.cutOffMs);
+    this.isCutOff = !isLeader && (this.areForwardsLost || nowMs - this.roundTripMs > this.cutOffMs + this.moveMs);
   }
 }

@@ -1,0 +1,22 @@
+import { RunningClock } from '../consensus/running-clock';
+import { defaultEngineOptions } from '../options';
+import { ReplicaLag } from './replica-lag';
+
+/** Returns when a follower first counts as stale, as behind and as cut off, if it neither applies a commit nor hears from the leader. */
+function onsets(sessions: number) {
+  let nowMs = 0;
+  const lag = new ReplicaLag(defaultEngineOptions, new RunningClock({ nowMs: () => nowMs }));
+  const found: Record<string, number> = {};
+  for (; nowMs < 10_000; nowMs += 50) {
+    lag.evaluate(false, 2, 1, 0, sessions);
+    for (const flag of ['isStale', 'isBehind', 'isCutOff'] as const) if (lag[flag]) found[flag] ??= nowMs;
+  }
+  return found;
+}
+
+test.each([
+  [0, { isStale: 1_050, isBehind: 1_050, isCutOff: 1_500 }],
+  [60_000, { isStale: 1_050, isBehind: 4_050, isCutOff: 4_500 }],
+])('P13 a replica with %i sessions waits as long as moving them would take, but stops serving reads on time', (sessions, expected) => {
+  expect(onsets(sessions)).toEqual(expected);
+});
