@@ -32,7 +32,9 @@ type connection struct {
 	users atomic.Int32
 	// probing is true while pool.probe checks the replica.
 	probing atomic.Bool
-	meter   meter
+	// hasServed is true after a session that can write has been ready on this connection.
+	hasServed atomic.Bool
+	meter     meter
 }
 
 // dial opens a new connection and waits for the replica's first response. The caller must release the connection.

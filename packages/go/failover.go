@@ -9,7 +9,12 @@ import (
 
 const (
 	// hedgeDelay is how long a dial may remain unanswered before the next dial starts.
-	hedgeDelay  = 300 * time.Millisecond
+	hedgeDelay = 300 * time.Millisecond
+	// stallHedgeDelay replaces hedgeDelay for the first dial after a stall. A replica that pauses repeatedly has already
+	// cost about 2.5 s.
+	stallHedgeDelay = 100 * time.Millisecond
+	// syncGrace is how long a replica that responds, but answers no Sync, is passed over after a stall.
+	syncGrace   = 600 * time.Millisecond
 	dialTimeout = 4 * time.Second
 )
 
@@ -23,6 +28,8 @@ type pool struct {
 	current *connection
 	search  *search // the search in progress, or nil
 	first   int     // the index after the endpoint that was found last, at which the next search starts
+	// hasStalled is true if the next search follows the stall of a replica, which the next endpoint may share.
+	hasStalled bool
 }
 
 // search is one attempt to find a replica. All calls that need a connection wait for the same search.
@@ -68,7 +75,8 @@ func (p *pool) acquire(ctx context.Context) (*connection, *Error) {
 		}
 		if p.search == nil {
 			p.search = &search{done: make(chan struct{})}
-			go p.run(p.search, p.first)
+			go p.run(p.search, p.first, p.hasStalled)
+			p.hasStalled = false
 		}
 		s := p.search
 		p.mu.Unlock()
@@ -89,6 +97,9 @@ func (p *pool) retire(conn *connection) {
 	wasCurrent := conn != nil && p.current == conn
 	if wasCurrent {
 		p.current = nil
+		// After a crash, all clients reconnect at once and slow the next replica down, so earlier dials would multiply the
+		// connections. With up to three replicas, a second stalled one leaves no majority.
+		p.hasStalled = conn.hasServed.Load() && !conn.meter.isBroken.Load() && len(p.config.Endpoints) > 3
 	}
 	p.mu.Unlock()
 	if wasCurrent {
@@ -104,13 +115,13 @@ func (p *pool) close() {
 	p.retire(conn)
 }
 
-func (p *pool) run(s *search, first int) {
+func (p *pool) run(s *search, first int, afterStall bool) {
 	if p.guide != nil && first == 0 {
 		p.guide.mu.Lock()
 		first = max(p.guide.first-1, 0)
 		p.guide.mu.Unlock()
 	}
-	found := p.race(first)
+	found := p.race(first, afterStall)
 	p.mu.Lock()
 	if found.conn != nil {
 		p.current, p.first = found.conn, found.index+1
@@ -127,7 +138,7 @@ func (p *pool) run(s *search, first int) {
 // race dials the endpoints in order and returns the first that responds. While a dial is unanswered, it keeps starting
 // new dials, also to the same endpoint, because a load balancer can route one connection to a hung replica and the
 // next to a healthy one.
-func (p *pool) race(first int) dialResult {
+func (p *pool) race(first int, afterStall bool) dialResult {
 	ctx, cancel := context.WithTimeout(p.ctx, dialTimeout)
 	defer cancel()
 	endpoints := p.config.Endpoints
@@ -141,6 +152,12 @@ func (p *pool) race(first int) dialResult {
 		started, pending = started+1, pending+1
 		go func() {
 			conn, err := p.dialChecked(ctx, endpoints[index])
+			if conn != nil && afterStall {
+				// A replica also responds between two pauses, but it does not keep up with its leader then.
+				if due := time.Now().Add(syncGrace); !conn.isResponsive(ctx, syncGrace) {
+					sleep(ctx, time.Until(due))
+				}
+			}
 			select {
 			case results <- dialResult{index, conn, err}:
 			case <-returned:
@@ -151,8 +168,12 @@ func (p *pool) race(first int) dialResult {
 		}()
 	}
 	for start(); pending > 0; {
+		delay := hedgeDelay
+		if afterStall && started == 1 {
+			delay = stallHedgeDelay
+		}
 		select {
-		case <-time.After(hedgeDelay):
+		case <-time.After(delay):
 			if ctx.Err() == nil {
 				start()
 			}

@@ -26,7 +26,11 @@ func progressThreshold(isUploading bool) int64 {
 
 // meter counts the bytes that a connection has received for messages that are still incomplete, which gRPC does not show.
 // Complete messages are subtracted: behind a proxy, one stream can be busy while another leads to a hung replica.
-type meter struct{ pending atomic.Int64 }
+type meter struct {
+	pending atomic.Int64
+	// isBroken is true after a read has failed, as it does after a crash of the replica.
+	isBroken atomic.Bool
+}
 
 func (m *meter) delivered(bytes int) { m.pending.Add(-int64(bytes + messageOverhead)) }
 
@@ -39,6 +43,9 @@ type meteredConn struct {
 func (c meteredConn) Read(buffer []byte) (int, error) {
 	n, err := c.Conn.Read(buffer)
 	c.meter.pending.Add(int64(n))
+	if err != nil {
+		c.meter.isBroken.Store(true)
+	}
 	return n, err
 }
 

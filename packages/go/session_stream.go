@@ -209,8 +209,10 @@ func (s *sessionStream) receive(conn *connection, rpc grpc.BidiStreamingClient[p
 			}
 		}
 		c.locked(func() {
-			if err = s.core.Receive(frame, clock.Now()); s.core.IsReady() && !isClosed(s.ready) {
-				close(s.ready)
+			if err = s.core.Receive(frame, clock.Now()); s.core.IsReady() {
+				if conn.hasServed.Store(true); !isClosed(s.ready) {
+					close(s.ready)
+				}
 			}
 		})
 		if err != nil {

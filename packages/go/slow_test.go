@@ -11,6 +11,8 @@ import (
 	"testing"
 	"time"
 
+	"google.golang.org/grpc"
+
 	"grovekeeper.example/grove"
 	pb "grovekeeper.example/grove/grovev1"
 	"grovekeeper.example/grove/internal/clock"
@@ -96,6 +98,43 @@ func startProxy(t *testing.T, frozen *atomic.Bool) string {
 		}
 	}()
 	return listener.Addr().String()
+}
+
+// pausing is a replica that responds to a dial between two pauses, and then to nothing else.
+type pausing struct {
+	pb.UnimplementedCoordinationServiceServer
+	sessions atomic.Int32
+}
+
+func (*pausing) GetServerInfo(context.Context, *pb.GetServerInfoRequest) (*pb.GetServerInfoResponse, error) {
+	return &pb.GetServerInfoResponse{}, nil
+}
+
+func (*pausing) Sync(ctx context.Context, _ *pb.SyncRequest) (*pb.SyncResponse, error) {
+	return nil, hang(ctx)
+}
+
+func (p *pausing) Session(stream grpc.BidiStreamingServer[pb.SessionRequest, pb.SessionResponse]) error {
+	p.sessions.Add(1)
+	return hang(stream.Context())
+}
+
+func TestAStalledSessionSkipsAReplicaThatDoesNotKeepUp(t *testing.T) {
+	t.Parallel()
+	listener, server, next := must(net.Listen("tcp", "127.0.0.1:0")), grpc.NewServer(), &pausing{}
+	pb.RegisterCoordinationServiceServer(server, next)
+	go server.Serve(listener)
+	defer server.Stop()
+	var frozen atomic.Bool
+	endpoints := []string{startProxy(t, &frozen), listener.Addr().String(), replica.Endpoints[0], replica.Endpoints[0]}
+	client := must(grove.Connect(t.Context(), grove.Config{Endpoints: endpoints}))
+	defer client.Close()
+	must(client.Create(t.Context(), "/before-stall", nil))
+	frozen.Store(true)
+	must(client.Create(t.Context(), "/after-stall", nil))
+	if next.sessions.Load() > 0 {
+		t.Fatal("the session moved to the pausing replica")
+	}
 }
 
 func TestLockOutlivesSeveralFrozenReplicas(t *testing.T) {

@@ -80,6 +80,17 @@ def test_a_lock_outlives_several_frozen_replicas(grove_replica: Replica) -> None
             assert lock.held
 
 
+def test_a_crash_costs_one_connection_although_the_next_replica_is_slow(grove_replica: Replica) -> None:
+    with contextlib.ExitStack() as stack:
+        proxies = [stack.enter_context(contextlib.closing(Proxy(grove_replica.endpoints[0]))) for _ in range(5)]
+        remote = stack.enter_context(connect([each.endpoint for each in proxies]))
+        before = [each.connections for each in proxies]
+        proxies[1].bytes_per_second = 2_000
+        proxies[0].close()
+        assert remote.exists("/") is not None
+        assert [each.connections - count for each, count in zip(proxies, before, strict=True)] == [0, 1, 0, 0, 0]
+
+
 def test_a_late_grant_extends_a_lock(proxy: Proxy) -> None:
     with connect(proxy.endpoint) as remote:
         lock = remote.lock("/late")

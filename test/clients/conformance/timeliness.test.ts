@@ -76,3 +76,24 @@ describe('replicas', () => {
     { programs, replicas: 3, shim },
   );
 });
+
+describe('five replicas', () => {
+  describeGroups(
+    [
+      {
+        'P13, P14: skips a next endpoint that is frozen too': (scene) => {
+          const { cluster, follower, next, together, afterwards } = scene;
+          return checkFailover(scene, () =>
+            together(() => {
+              for (const id of [follower, next]) {
+                cluster.pause(id);
+                afterwards(() => cluster.resume(id));
+              }
+            }),
+          );
+        },
+      },
+    ],
+    { programs, replicas: 5 },
+  );
+});

@@ -14,6 +14,8 @@ export interface Scene {
   readonly leader: number;
   /** The replica at which the tenant starts. */
   readonly follower: number;
+  /** The replica at the tenant's next endpoint. With five replicas, it is a follower that the scenario may impair too. */
+  readonly next: number;
   /** A client that avoids the faults of the scenario. */
   readonly admin: GroveClient;
   readonly tenant: Tenant;
@@ -31,7 +33,7 @@ export type Group = Readonly<Record<string, (scene: Scene) => Promise<void>>>;
 export interface StageOptions {
   readonly programs: readonly DriverProgram[];
   /** A single replica plays all roles, which is enough for faults of a client's link. */
-  readonly replicas: 1 | 3;
+  readonly replicas: 1 | 3 | 5;
   /** The library that injects disk faults, if a scenario needs it. */
   readonly shim?: string | null;
   /** The limit for a driver's response. Default: that of `Driver`. */
@@ -67,8 +69,11 @@ export function describeGroups(groups: readonly Group[], { programs, replicas, s
     await cluster.waitReady();
     const leader = await cluster.leader();
     const follower = cluster.ids.find((id) => id !== leader) ?? leader;
-    const others = cluster.endpoints(cluster.ids.filter((id) => id !== follower || id === leader));
-    const admin = await connect({ endpoints: others, sessionTimeoutMs: 40_000 });
+    const otherIds = cluster.ids.filter((id) => id !== follower || id === leader);
+    const next = otherIds.find((id) => replicas < 5 || id !== leader) ?? leader;
+    const healthy = cluster.endpoints(otherIds.filter((id) => replicas < 5 || id !== next));
+    const others = replicas < 5 ? healthy : [cluster.endpoint(next), ...healthy];
+    const admin = await connect({ endpoints: healthy, sessionTimeoutMs: 40_000 });
     const scenarios = Object.values(group);
     const tenants: Tenant[] = [];
     const heals: (() => void)[] = [];
@@ -83,7 +88,7 @@ export function describeGroups(groups: readonly Group[], { programs, replicas, s
           tenants.push(tenant);
           await together(() => admin.create(sharedPath, ''));
           await tenant.client.call('sync', { path: sharedPath });
-          await scenario({ cluster, peers, leader, follower, admin, tenant, sharedPath, together, afterwards });
+          await scenario({ cluster, peers, leader, follower, next, admin, tenant, sharedPath, together, afterwards });
         } finally {
           rendezvous.leave();
         }

@@ -222,7 +222,7 @@ class Connection:
         A patient call stays at a responsive replica until the deadline, because a failover would restart its work.
         With `on_response`, abandoned attempts continue until the deadline. It gets each response and its send time.
         """
-        retries = Retries(self, deadline)
+        route, retries = route or self.data, Retries(self, deadline)
         path = getattr(request, "path", "")
 
         def report(sent: float, received: bytes) -> None:
@@ -230,9 +230,8 @@ class Connection:
                 on_response(response_type.FromString(received), sent)
 
         while True:
-            if route is self.control:
-                await self.control.recover(self.metadata(), deadline)
-            encoded, token, link = self.encode(request), self.credentials.token, self.link(route or self.data)
+            await route.recover(self.metadata(), deadline)
+            encoded, token, link = self.encode(request), self.credentials.token, self.link(route)
             timeout = retries.attempt_timeout(math.inf if is_patient else server_wait + silence)
             if timeout <= 0:
                 raise errors.OperationTimeoutError("the timeout elapsed before a replica responded", path)

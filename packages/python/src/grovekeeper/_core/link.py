@@ -82,6 +82,8 @@ class Link:
         self.endpoint = resolver.endpoint
         self.tls = tls
         self.meter = Meter(Link(resolver, tls) if follows_timeout else None)
+        self.has_served = False
+        """True after a session that can write has been ready on this link."""
         self._resolver = resolver
         self._neighbour = neighbour
         self._calls = self._responses = 0

@@ -10,6 +10,7 @@ from .link import Link, Metadata
 from .resolver import Resolver
 from .runtime import done_within, log, now
 from .search import search
+from .status import BrokenConnectionError
 
 
 class Route:
@@ -19,6 +20,8 @@ class Route:
         """The first link leads to the endpoint that `guide` uses at that time."""
         self._settings = settings
         self._guide = guide
+        self._needs_leader = guide is not None
+        """The control route's renewals need a leader, whereas a replica without one can still serve reads."""
         self._resolvers: dict[str, Resolver] = (
             {endpoint: Resolver(endpoint) for endpoint in settings.endpoints} if guide is None else guide._resolvers
         )
@@ -42,8 +45,8 @@ class Route:
     async def recover(self, metadata: Metadata, deadline: float) -> None:
         """After a failure, searches for a usable replica. Concurrent callers share one search.
 
-        A lock does not stay valid long enough to try several frozen replicas in turn. If the search finds no replica,
-        the next link leads to the next endpoint, whose error the caller can report.
+        Trying several frozen replicas in turn would outlast a lock and the time limit of a failover. If the search
+        finds no replica, the next link leads to the next endpoint, whose error the caller can report.
         """
         if self._needs_search:
             if self._search is None or self._search.done():
@@ -54,7 +57,9 @@ class Route:
         endpoints, first = self._settings.endpoints, self._index or 0
         # A single endpoint can lead to several replicas, through a load balancer or a name with several addresses.
         indexes = [(first + step) % len(endpoints) for step in range(max(3, len(endpoints)))]
-        found = await search(len(indexes), lambda number: self.new_link(endpoints[indexes[number]]), metadata)
+        found = await search(
+            len(indexes), lambda number: self.new_link(endpoints[indexes[number]]), metadata, self._needs_leader
+        )
         self._needs_search = False
         if found is not None:
             self._retire_link()
@@ -79,7 +84,10 @@ class Route:
                 self._settings.tls.report_failure(link.tls)
             link.skip_address()
             self._retire_link()
-            self._needs_search = True
+            # After a crash, all clients reconnect at once and slow the next replica down, so a search by each of them
+            # would multiply the connections. With up to three replicas, a second stalled one leaves no majority.
+            has_stalled = link.has_served and not isinstance(error, BrokenConnectionError)
+            self._needs_search = self._needs_leader or (has_stalled and len(self._settings.endpoints) > 3)
             self._has_timed_out = isinstance(error, OperationTimeoutError)
             self._index = ((self._index or 0) + 1) % len(self._settings.endpoints)
 

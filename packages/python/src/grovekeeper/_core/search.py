@@ -9,23 +9,41 @@ from collections.abc import Callable
 from .._errors import GroveError, TlsError, WrongClusterError
 from .link import PING, Link, Metadata
 from .retries import UNAVAILABLE
-from .runtime import now
+from .runtime import done_within, now
 
 _HEDGE_DELAY = 0.3
 """Seconds for which a probe may remain unanswered before the next one starts."""
+_FIRST_HEDGE_DELAY = 0.1
+"""The same for the data route's first probe. A replica that pauses repeatedly has already cost about 2.5 s."""
+_SYNC_GRACE = 0.6
+"""Seconds for which a replica that responds, but answers no sync, is passed over in favour of later candidates."""
 _SEARCH_TIMEOUT = 4.0
 
 
-async def _is_usable(link: Link, metadata: Metadata) -> bool:
+async def _answers(link: Link, method: str, request: bytes, metadata: Metadata) -> bool:
     try:
-        await link.unary("Sync", PING, metadata, _SEARCH_TIMEOUT, "")
+        await link.unary(method, request, metadata, _SEARCH_TIMEOUT, "")
     except GroveError as error:
         # Any other error, such as a demand for credentials, is the response of a working replica.
         return not isinstance(error, (*UNAVAILABLE, WrongClusterError, TlsError))
     return True
 
 
-async def search(count: int, new_link: Callable[[int], Link], metadata: Metadata) -> tuple[int, Link] | None:
+async def _is_usable(link: Link, metadata: Metadata, needs_leader: bool) -> bool:
+    if needs_leader:
+        return await _answers(link, "Sync", PING, metadata)
+    if not await _answers(link, "GetServerInfo", b"", metadata):
+        return False
+    # A replica also responds between two pauses, but it does not keep up with its leader then.
+    due, ping = now() + _SYNC_GRACE, link.ping()
+    if not (await done_within(ping, _SYNC_GRACE) and ping.result()):
+        await asyncio.sleep(due - now())
+    return True
+
+
+async def search(
+    count: int, new_link: Callable[[int], Link], metadata: Metadata, needs_leader: bool
+) -> tuple[int, Link] | None:
     """Probes `count` candidates in order, and returns the number and the link of the first that is usable.
 
     Each candidate has at most one probe in flight. While any probe is unanswered, the candidates that have failed are
@@ -40,10 +58,10 @@ async def search(count: int, new_link: Callable[[int], Link], metadata: Metadata
                 break
             if candidate not in probes:
                 link = new_link(candidate)
-                probes[candidate] = asyncio.create_task(_is_usable(link, metadata)), link
+                probes[candidate] = asyncio.create_task(_is_usable(link, metadata, needs_leader)), link
             elif len(probes) < count:
                 continue
-            due = now() + _HEDGE_DELAY
+            due = now() + (_HEDGE_DELAY if turn or needs_leader else _FIRST_HEDGE_DELAY)
             while probes and now() < due:
                 tasks = [task for task, _ in probes.values()]
                 await asyncio.wait(tasks, timeout=due - now(), return_when=asyncio.FIRST_COMPLETED)

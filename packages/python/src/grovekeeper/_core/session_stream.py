@@ -72,6 +72,7 @@ class SessionStream:
         try:
             while True:
                 await self._await_demand()
+                await connection.data.recover(connection.metadata(), math.inf)
                 link, token, started = connection.link(connection.data), connection.credentials.token, now()
                 error = await self._serve(link, on_ready)
                 if now() - started > 1:
@@ -209,6 +210,7 @@ class SessionStream:
                             return
                         core.receive(frame, now())
                     if core.is_ready and not was_ready:
+                        link.has_served |= not core.monitor.is_read_only
                         connection.scope.call_soon(on_ready)
             except GroveError as raised:
                 error = raised

@@ -16,6 +16,10 @@ _TLS_FAILURE = re.compile(
 )
 
 
+class BrokenConnectionError(errors.ConnectionLossError):
+    """The connection failed without an error from the replica, as it does after a crash."""
+
+
 def error_of(failure: grpc.RpcError, endpoint: str, path: str) -> errors.GroveError:
     message = failure.details() or ""
     for key, value in failure.trailing_metadata() or ():  # type: ignore[misc]
@@ -39,7 +43,7 @@ def error_of(failure: grpc.RpcError, endpoint: str, path: str) -> errors.GroveEr
             return errors.BadArgumentsError(detail, path)
         case grpc.StatusCode.RESOURCE_EXHAUSTED if "larger than max" in message:
             return errors.DataTooLargeError(detail, path)
-    return errors.ConnectionLossError(detail, path)
+    return BrokenConnectionError(detail, path)
 
 
 def _from_details(status: status_pb2.Status, message: str, path: str) -> errors.GroveError | None:

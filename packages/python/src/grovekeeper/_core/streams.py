@@ -77,6 +77,7 @@ async def _follow(
 ) -> None:
     retries = Retries(connection, math.inf)
     while True:
+        await route.recover(connection.metadata(), math.inf)
         request.call.min_zxid = connection.queue.zxid
         encoded, token, link = connection.encode(request), connection.credentials.token, connection.link(route)
         try:
