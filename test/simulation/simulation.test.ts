@@ -87,6 +87,7 @@ describe('overlapping impairments', () => {
     ['P13 serves no stale read at a partitioned leader that keeps pausing', 948],
     ['P13 skips a second replica that has paused since it last responded', 156],
     ['P13 replaces a leader with slow links that keeps pausing', 5_943],
+    ['P14 replaces a leader that gets acknowledgements but no heartbeat replies', 32_000_168],
     ['P13 keeps no client waiting at a replica that sends events between two pauses', 2_701],
   ])('%s', (_, seed) => {
     expect(runScenario(seed)).toContain('1 seeds, 0 violations');

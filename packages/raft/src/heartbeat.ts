@@ -70,6 +70,7 @@ export function onHeartbeatReply(core: Core, from: ReplicaId, reply: HeartbeatRe
   const progress = core.leading?.peers.get(from);
   if (progress === undefined || reply.term !== core.term) return;
   progress.recordContact(core.nowMs);
+  progress.lastHeartbeatReplyMs = core.nowMs;
   progress.ackedRound = Math.max(progress.ackedRound, reply.round);
 }
 

@@ -36,13 +36,17 @@ export function postponeQuorumCheck(core: Core, leading: LeaderState, delayMs: n
 
 /**
  * Implements check-quorum (Raft §6.2). The leader steps down if it has not received messages from a quorum within an election timeout, so
- * that its clients look for a new leader.
+ * that its clients look for a new leader. Acknowledgements alone count for only two timeouts: they use another connection than heartbeat
+ * replies, without which the leader can confirm neither a read nor a session.
  */
 export function checkQuorum(core: Core): void {
   const { leading } = core;
   if (leading === null || core.nowMs < leading.quorumCheckFromMs) return;
   const since = core.nowMs - core.options.electionTimeoutMsMax;
-  if (core.isQuorum((voter) => isActiveSince(core, voter, since))) return;
-  const activeCount = core.voters.filter((voter) => isActiveSince(core, voter, since)).length;
+  const replySince = since - core.options.electionTimeoutMsMax;
+  const isActive = (voter: ReplicaId): boolean =>
+    isActiveSince(core, voter, since) && (leading.peers.get(voter)?.lastHeartbeatReplyMs ?? Infinity) > replySince;
+  if (core.isQuorum(isActive)) return;
+  const activeCount = core.voters.filter(isActive).length;
   core.stepDown(`only ${activeCount} of ${core.voters.length} voters responded within ${core.options.electionTimeoutMsMax} ms`);
 }

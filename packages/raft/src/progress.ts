@@ -50,6 +50,8 @@ export class Progress {
    * time at which this object was created, so that the follower has time to respond.
    */
   lastContactMs: number;
+  /** Like `lastContactMs`, for heartbeat replies only. */
+  lastHeartbeatReplyMs: number;
   /** True once the follower has responded in this term. */
   hasResponded = false;
   /** The latest heartbeat round that the follower has acknowledged. */
@@ -84,6 +86,7 @@ export class Progress {
   ) {
     this.next = next;
     this.lastContactMs = nowMs;
+    this.lastHeartbeatReplyMs = nowMs;
     this.progressMs = nowMs;
     this.retransmitTimeoutMs = retransmitTimeoutMsMin;
   }
