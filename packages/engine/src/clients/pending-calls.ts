@@ -109,7 +109,10 @@ export class PendingCalls implements EntryOwner {
   sweep(nowMs: number): void {
     for (const [id, { call }] of this.pending) {
       if (call !== null && call.deadlineMs > nowMs) return;
-      this.settle(id)?.failed(ErrorCode.OUTCOMEUNKNOWN, 'timed out waiting for a leader; the write may still be applied');
+      this.settle(id)?.failed(
+        ErrorCode.OUTCOMEUNKNOWN,
+        'timed out because the cluster has no leader, or its disks or links are slow; the write may still be applied',
+      );
     }
   }
 
