@@ -166,7 +166,7 @@ describe('two impaired replicas of five', () => {
     setup.run(1_200, () => undefined);
     expect(setup.transport.keepAlives).toEqual([]);
     setup.first.raw(new Uint8Array(0));
-    setup.first.events.onClosed('not keeping up');
+    setup.first.break('not keeping up');
     setup.clock.advance(STEP_MS);
     return setup;
   }
@@ -191,7 +191,7 @@ describe('two impaired replicas of five', () => {
   test('opens no further connection after a crash', () => {
     const { clock, transport, first, run, answerPings } = setUp(FIVE);
     run(3_000, () => answerPings(true));
-    first.events.onClosed('reset');
+    first.break('reset');
     clock.advance(900);
     expect(transport.keepAlives).toEqual([]);
   });
@@ -200,7 +200,7 @@ describe('two impaired replicas of five', () => {
     const { clock, transport, first, states, run } = setUp(FIVE);
     first.isTransferring = true;
     run(5_000, () => respondAt(transport, 'c:3'));
-    first.events.onClosed('not keeping up');
+    first.break('not keeping up');
     for (let elapsedMs = 0; elapsedMs < 10_000; elapsedMs += STEP_MS) {
       clock.advance(STEP_MS);
       respondAt(transport, 'c:3');

@@ -4,7 +4,6 @@ import type { MissedEventsPort } from '../api';
 import type { Authenticator } from '../authentication/authenticator';
 import type { RequestMemory } from '../admission/request-memory';
 import type { SessionAdmission } from '../admission/session-admission';
-import type { ResumeGate } from '../delivery/resume-gate';
 import type { FairScheduler } from '../fairness/fair-scheduler';
 import type { SessionCounts } from '../fairness/session-counts';
 import type { TrafficSampler } from '../traffic/traffic-sampler';
@@ -14,6 +13,7 @@ import type { ReadBarrier } from '../reads/read-barrier';
 import type { ReadBudget } from '../reads/read-budget';
 import type { WatchBudget } from '../watches/watch-budget';
 import type { BufferedConnection, SessionWatcher } from './connection-roles';
+import type { ResumeGate } from './resume-gate';
 import type { AttachQueue } from './session-attach-queue';
 import type { SessionReports } from './session-reports';
 

@@ -1,8 +1,8 @@
-import type { BufferedConnection } from '../clients/connection-roles';
 import type { RunningClock } from '../consensus/running-clock';
 import type { Freshness } from '../reads/freshness';
 import type { ReadBarrier } from '../reads/read-barrier';
 import type { ReplicaLag } from '../reads/replica-lag';
+import type { BufferedConnection } from './connection-roles';
 
 /** More output than this is sent at once, so that the gate holds little memory. */
 const HELD_BYTES_MAX = 16_384;
