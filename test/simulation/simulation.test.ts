@@ -38,6 +38,7 @@ const regressions: [string, number][] = [
   ['ignores a clock correction that a corrupted leader logs below feature level 4', 9_320_608],
   ['does not count the clock correction of an earlier leader twice', 10_000_613],
   ['P11 does not replay corrupted data as the previous data of an event', 10_000_576],
+  ['P11 notices the wrong reference count that a corrupted ACL ID leaves after its znode is deleted', 33_000_095],
   ['does not corrupt the tree of an ended process a second time', 56_300_945],
   ['P7 P11 rebuilds a replica whose history lacks a change although its digest matches again', 31_001_028],
 ];

@@ -72,6 +72,7 @@ const DERIVED: readonly Case[] = [
     },
   ],
   ['a count of descendants', ({ state }) => state.store.columns.set(1, Field.descendants, 99)],
+  ['the reference count of an ACL', ({ state }) => state.store.acls.retain(1)],
   ['a quota', ({ state }) => Object.assign(state.quotas.get('/a')?.limits ?? {}, { countHard: 11 })],
   ['the change history', ({ state }) => flip(state.history.segmentOf(0).paths, 1)],
 ];

@@ -13,7 +13,8 @@ type Pass = Generator<void, void>;
 
 /**
  * Verifies the state in memory in small steps, between log entries: every item against its cached hash, and the links, indexes and
- * counters that the digest omits. Items may change between two steps, so their sum is checked only if no entry was applied.
+ * counters that the digest omits. Items may change between two steps, so their sum and the reference counts of ACLs are checked only if no
+ * entry was applied.
  */
 export class StateVerifier {
   private readonly items: ItemVerifier;
@@ -23,6 +24,8 @@ export class StateVerifier {
   private pass: Pass | null = null;
   /** The work that the current step may still do. An item is never split, so later steps make up for a large one. */
   private budget = 0;
+  /** The references to each ACL that the current pass has found. */
+  private aclReferences = new Int32Array(0);
 
   constructor(private readonly state: TreeState) {
     this.items = new ItemVerifier(state.store);
@@ -40,7 +43,9 @@ export class StateVerifier {
 
   private *verifyAll(): Pass {
     const { items } = this;
-    const { store, sessions, sum, appliedZxid } = this.state;
+    const { store, sessions, sum, history, appliedZxid } = this.state;
+    const { oldestPosition } = history;
+    this.aclReferences = new Int32Array(store.acls.limit);
     sessions.updateDigest();
     items.expectSum(sum);
     for (let acl = 1; acl < store.acls.limit; acl += 1) {
@@ -59,6 +64,16 @@ export class StateVerifier {
     yield* this.verifyRows();
     if (this.state.appliedZxid === appliedZxid) items.throwUnlessComplete();
     yield* this.verifyHistory();
+    for (let acl = 1; acl < store.acls.limit; acl += 1) {
+      if (this.state.appliedZxid !== appliedZxid || history.oldestPosition !== oldestPosition) return;
+      if (store.acls.refCount(acl) !== this.aclReferences[acl])
+        throw new CorruptedStateError(`the reference count of ACL ${acl} does not match its references`);
+      if (this.spend(LINK_BYTES)) yield;
+    }
+  }
+
+  private countReference(acl = 0): void {
+    if (acl > 0 && acl < this.aclReferences.length) this.aclReferences[acl] = (this.aclReferences[acl] ?? 0) + 1;
   }
 
   private *verifyRequestIds(): Pass {
@@ -85,6 +100,7 @@ export class StateVerifier {
       }
       this.items.row(row);
       this.items.throwIfCorrupted();
+      this.countReference(columns.get(row, Field.acl));
       if (!this.isLinked(row)) throw new CorruptedStateError(`the links of the znode in row ${row} are inconsistent`);
       if (pathLength >= QUOTA_ZNODE_PATH_BYTES_MIN && !quotas.hasLimitsOf(row)) {
         throw new CorruptedStateError(`a quota does not match its limits znode in row ${row}`);
@@ -164,7 +180,10 @@ export class StateVerifier {
       }
       const { count } = segment;
       if (known?.count !== count) this.historyHashes.set(segment, { count, hash: this.hashOf(segment, count) });
-      position = segment.firstPosition + count;
+      for (; position < segment.firstPosition + count; position += 1) {
+        this.countReference(segment.aclRefs[position - segment.firstPosition]);
+        this.countReference(segment.parentAclRefs[position - segment.firstPosition]);
+      }
       if (this.budget <= 0) yield;
     }
   }
