@@ -171,7 +171,7 @@ export class ConnectionMonitor {
     const { pings } = attempt;
     if (attempt.connection.takeProgress?.() === true) pings.onProgress(nowMs);
     if (!isLate && nowMs >= pings.silentAtMs(limits)) {
-      this.leave(attempt, `no response for ${Math.round(limits.silenceMs)} ms`);
+      this.leave(attempt, `no response for ${Math.round(pings.silenceLimitMs(limits))} ms`);
       return;
     }
     // Check after a late tick too, because all ticks of a busy application may be late.
@@ -197,7 +197,7 @@ export class ConnectionMonitor {
     const { pings, endpoint } = attempt;
     const { limits } = this;
     // If the cluster tolerates several failures, the next endpoint may have failed too, and there is no time to find that out later.
-    const isHalfSilent = !isLate && nowMs >= pings.silentAtMs(limits) - limits.silenceMs / 2;
+    const isHalfSilent = !isLate && nowMs >= pings.silentAtMs(limits) - pings.silenceLimitMs(limits) / 2;
     const isUrgent = isHalfSilent || (pings.isCongested && this.deps.confirmation.isAging(nowMs));
     const isSuspect = pings.isUnconfirmed || (this.deps.rotation.candidateCount > 1 && isUrgent);
     if (attempt.isReadOnly || !(pings.isCongested || isSuspect)) {

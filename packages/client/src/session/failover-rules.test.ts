@@ -136,11 +136,19 @@ describe('a replica that cannot reach the leader', () => {
   });
 });
 
-test('P13 leaves a frozen replica within 2.7 s after a request', () => {
+test('waits for the whole silence limit if the replica had already slowed down', () => {
+  const { run, answerPings, write } = setUp();
+  write(1);
+  run(1_100, () => undefined);
+  answerPings(true);
+  expect(run(10_000, () => undefined)).toBeGreaterThan(2_200);
+});
+
+test('P13 leaves a frozen replica within 2.2 s after a request', () => {
   const { run, answerPings, write } = setUp();
   run(1_700, () => answerPings(true));
   write(1);
-  expect(run(10_000, () => undefined)).toBeLessThanOrEqual(2_700);
+  expect(run(10_000, () => undefined)).toBeLessThanOrEqual(2_200);
 });
 
 test('P13 skips a second frozen replica of five', () => {

@@ -6,6 +6,11 @@ const TRANSFER_BYTES_MIN = 2_048;
 const UPLOAD_BYTES_MIN = 16_384;
 /** A replica has stalled if it sends nothing for this long after a ping. */
 const STALL_MS = 300;
+/**
+ * The share of the silence limit that a replica gets if it answered its last ping without a stall. An overloaded replica slows down first,
+ * so sudden silence means a freeze, and leaving sooner leaves more of the 3 s (P13) for the attach.
+ */
+const SUDDEN_SILENCE_SHARE = 0.75;
 
 /** Tracks the pings of one connection, and derives from their pongs whether the replica is silent, slow to reach, or cut off. */
 export class PingTracker {
@@ -18,6 +23,7 @@ export class PingTracker {
   isUnconfirmed = false;
   /** When the replica last resumed after a stall. */
   private stalledAtMs = -Infinity;
+  private wasResponsive = false;
   private lastId = 0;
   private lastProgressAtMs: number;
   /** The send times of the unanswered pings, oldest first. Their IDs are consecutive and end with `lastId`. */
@@ -67,7 +73,11 @@ export class PingTracker {
 
   /** Returns the time at which the replica counts as silent, or Infinity if no ping is outstanding. */
   silentAtMs(limits: LivenessLimits): number {
-    return this.silentSinceMs + limits.silenceMs;
+    return this.silentSinceMs + this.silenceLimitMs(limits);
+  }
+
+  silenceLimitMs(limits: LivenessLimits): number {
+    return limits.silenceMs * (this.wasResponsive ? SUDDEN_SILENCE_SHARE : 1);
   }
 
   /** Returns true if the replica has stalled within the silence limit. Little of the time for a failover (P13) is then left. */
@@ -93,6 +103,7 @@ export class PingTracker {
   /** Evaluates a pong. Returns true if the replica cannot get the session confirmed although another replica can. */
   isCutOff(sentAtMs: number, confirmedMsAgo: number, nowMs: number, limits: LivenessLimits): boolean {
     const isPrompt = nowMs - sentAtMs < limits.activeIntervalMs;
+    this.wasResponsive = nowMs - sentAtMs < STALL_MS;
     if (isPrompt) this.isCongested = false;
     const { awaited } = this;
     // The replica computed the age before `nowMs`, so a slow link can only make the confirmation look more recent here.

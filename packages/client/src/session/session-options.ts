@@ -25,8 +25,8 @@ export interface SessionOptions {
   /** The maximum delay between rounds of connection attempts. Default: 1,000. */
   readonly backoffMsMax: number;
   /**
-   * Switch to another replica if a ping is outstanding and the replica has sent nothing for this long. The value is capped at a third of
-   * the session timeout. Default: 2,000.
+   * Switch to another replica if a ping is outstanding and the replica has sent nothing for this long, or for three quarters of it if the
+   * previous pong was prompt. The value is capped at a third of the session timeout. Default: 2,000.
    */
   readonly silenceMsMax: number;
   /** Close the client with CONNECTIONLOSS if no replica has been available for this long. Default: Infinity. */
