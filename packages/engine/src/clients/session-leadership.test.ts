@@ -50,7 +50,11 @@ test.each([
   expect(client.confirmedMsAgo).toBeGreaterThanOrEqual(800);
 });
 
-test('P12 an isolated leader that keeps pausing confirms no session, and steps down', () => {
+test.each([
+  [500, true],
+  // After a longer pause, the replica holds its pongs until it has caught up.
+  [600, false],
+])('P12 an isolated leader that keeps pausing for %i ms confirms no session, and steps down', (pauseMs, sendsFirstPong) => {
   const cluster = started();
   const leader = cluster.replica(leaderOf(cluster));
   const client = holder(cluster, leader.id, '/lock');
@@ -59,16 +63,17 @@ test('P12 an isolated leader that keeps pausing confirms no session, and steps d
   const cutAtMs = cluster.clock.nowMs;
   for (let pause = 0; pause < 3; pause += 1) {
     leader.pause();
-    cluster.clock.run(600);
+    cluster.clock.run(pauseMs);
     leader.resume();
     cluster.clock.run(120);
     const sentAtMs = cluster.clock.nowMs;
+    client.confirmedMsAgo = Infinity;
     client.ping();
     cluster.clock.run(1);
-    // Once it has stepped down, the replica sends the client away instead of answering.
-    if (pause === 0) expect([client.ended, sentAtMs - client.confirmedMsAgo <= cutAtMs]).toEqual([null, true]);
-    else expect(client.ended?.code).toBe(ErrorCode.CONNECTIONLOSS);
+    expect(sentAtMs - client.confirmedMsAgo).toBeLessThanOrEqual(cutAtMs);
+    if (pause === 0) expect([client.ended, client.confirmedMsAgo < Infinity]).toEqual([null, sendsFirstPong]);
   }
+  expect(client.ended?.code).toBe(ErrorCode.CONNECTIONLOSS);
   expect(leader.engine?.status().role).not.toBe('leader');
 });
 
