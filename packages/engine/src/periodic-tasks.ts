@@ -20,7 +20,7 @@ import type { WritePath } from './write-path';
 const ROUNDS_PER_REPORT = 2;
 /** If the timer fires late this many times in a row, the cause is assumed to be an overloaded machine rather than a single pause. */
 const LATE_ROUNDS_MAX = 10;
-/** A leader checks its commits in every other one of consecutive late rounds, or one that keeps pausing would never step aside. */
+/** If rounds keep running late, the commit watchdog runs in every second one. A leader that keeps pausing must be replaced too. */
 const LATE_ROUNDS_TO_WATCH = 2;
 /** Interval between leadership transfer attempts when the leader's disk is nearly full. Each attempt briefly stalls writes. */
 const HANDOVER_EVERY_MS = 10_000;
