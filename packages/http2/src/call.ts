@@ -6,8 +6,11 @@ import type { ErrorCode } from './protocol-error';
 export interface CallEvents {
   /** Receives the response headers or trailers. Client only. */
   onHeaders?(headers: Headers): void;
-  /** Called whenever `bytes` bytes of the stream's data arrive, before any message that they complete is delivered. */
-  onProgress?(bytes: number): void;
+  /**
+   * Called whenever `bytes` bytes of the stream's data arrive, before any message that they complete is delivered. `isContinuation` is true
+   * if they continue an incomplete message.
+   */
+  onProgress?(bytes: number, isContinuation: boolean): void;
   /** Receives a complete message. The buffer may share memory with other data from the same socket read. */
   onMessage(message: Buffer): void;
   /** Receives a compressed message. If this callback is not set, a compressed message resets the stream. */

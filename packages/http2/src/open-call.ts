@@ -53,7 +53,7 @@ export class OpenCall implements ByteCall, MessageEvents {
   }
 
   take(part: Buffer): void {
-    this.events.onProgress?.(part.length);
+    this.events.onProgress?.(part.length, this.messages.isWithinMessage);
     this.messages.take(part);
   }
 

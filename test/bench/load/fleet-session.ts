@@ -114,8 +114,10 @@ export class FleetSession implements SessionResponseVisitor {
     this.watchedZxid = Math.max(this.watchedZxid, zxid);
   }
 
-  onPong(id: number, zxid: number): void {
-    this.attempt?.pings.takePing(id);
+  onPong(id: number, zxid: number, confirmedMsAgo: number): void {
+    const sentAtMs = this.attempt?.pings.takePing(id) ?? null;
+    // The delay of a pong determines the next silence limit. Without a separate connection, the replica never counts as cut off.
+    if (sentAtMs !== null) this.attempt?.pings.isCutOff(sentAtMs, confirmedMsAgo, performance.now(), limits);
     this.observe(zxid);
   }
 

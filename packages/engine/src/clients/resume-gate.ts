@@ -27,11 +27,11 @@ export class ResumeGate {
   constructor(private readonly host: ResumeGateHost) {}
 
   /** Returns true if the connection must keep its `bytes` of output. It is flushed again when the gate opens. */
-  holds(connection: BufferedConnection, bytes: number): boolean {
+  holds(connection: BufferedConnection, bytes: number, nowMs = this.host.nowMs()): boolean {
     const { host } = this;
     if (this.held === null) {
-      host.runningClock.nowMs();
-      if (host.runningClock.recentPauses.totalMs <= host.lag.moveMs || host.freshness.isFresh(host.nowMs())) return false;
+      host.runningClock.observe(nowMs);
+      if (host.runningClock.recentPauses.totalMs <= host.lag.moveMs || host.freshness.isFresh(nowMs)) return false;
       this.held = new Set();
       host.barrier.linearizable({ onBarrier: () => this.open() });
     }

@@ -354,9 +354,10 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
   onPing(id: number): void {
     if (!this.isServed) return;
     const isAlone = !this.dirty && this.builder.byteLength === 0;
-    this.builder.pong(id, this.replay?.deliveredZxid ?? this.host.events.deliveredZxid, this.confirmedMsAgo());
+    const nowMs = this.host.nowMs();
+    this.builder.pong(id, this.replay?.deliveredZxid ?? this.host.events.deliveredZxid, this.confirmedMsAgo(nowMs));
     // A lone pong skips the queue of outgoing frames, because a long queue pauses the apply loop.
-    if (isAlone && this.requestsInTurn === 0) this.flush();
+    if (isAlone && this.requestsInTurn === 0) this.flush(nowMs);
     else this.host.markDirty(this);
   }
 
@@ -611,8 +612,8 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
   }
 
   /** Sends the buffered output, and disconnects the client if its backlog exceeds the limit. */
-  flush(): void {
-    if (this.builder.byteLength === 0 || (this.isLive && this.host.resumeGate.holds(this, this.builder.byteLength))) return;
+  flush(nowMs?: number): void {
+    if (this.builder.byteLength === 0 || (this.isLive && this.host.resumeGate.holds(this, this.builder.byteLength, nowMs))) return;
     this.sendBuffered();
     if (this.phase !== 'ended' && this.backlog.isOverLimit) {
       this.end(ErrorCode.THROTTLEDOP, CLIENT_NOT_READING);

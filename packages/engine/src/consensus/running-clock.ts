@@ -19,7 +19,12 @@ export class RunningClock {
   }
 
   nowMs(): number {
-    const nowMs = this.clock.nowMs();
+    this.observe(this.clock.nowMs());
+    return this.readMs - this.pausedMs;
+  }
+
+  /** Records a reading of the underlying clock that the caller has just taken. */
+  observe(nowMs: number): void {
     const gapMs = nowMs - this.readMs;
     if (gapMs > GAP_MS_MAX) {
       const { count, totalMs } = this.recentPauses;
@@ -27,7 +32,6 @@ export class RunningClock {
       this.pausedMs += gapMs - GAP_MS_MAX;
     }
     this.readMs = nowMs;
-    return nowMs - this.pausedMs;
   }
 
   /** The pauses since this process last ran undisturbed, as of the last reading. */

@@ -175,8 +175,8 @@ export class GrpcCall implements Call, CallEvents, Expiring {
   }
 
   /** While a large Session message arrives slowly, passes empty messages to the handler. They renew the session and get a response. */
-  onProgress(): void {
-    if (this.progressAtMs === null || this.behind !== null) return;
+  onProgress(_bytes: number, isContinuation: boolean): void {
+    if (!isContinuation || this.progressAtMs === null || this.behind !== null) return;
     const nowMs = performance.now();
     if (this.progressAtMs === 0) this.progressAtMs = nowMs;
     if (nowMs - this.progressAtMs < PROGRESS_INTERVAL_MS) return;
