@@ -246,7 +246,7 @@ export class Raft {
         transferLeadership(core, input.to);
         return;
       case 'requestSuccessor':
-        requestSuccessor(core, input.leaderBytesPerSecond);
+        requestSuccessor(core, input.leaderBytesPerSecond, input.only);
         return;
       case 'proposeConfig':
         proposeConfig(core, input.config);

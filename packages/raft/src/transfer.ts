@@ -40,11 +40,11 @@ export function driveTransfer(core: Core, leading: LeaderState): void {
  * Asks a follower to take over if its disk works. The leader keeps leading until that election begins, so nothing changes if every disk is
  * stalled. The most up-to-date follower is asked first, and the others in turn if the request has to be repeated.
  */
-export function requestSuccessor(core: Core, leaderBytesPerSecond = 0): void {
+export function requestSuccessor(core: Core, leaderBytesPerSecond = 0, only?: ReplicaId): void {
   const { leading } = core;
   if (leading === null) return;
   const { electionTimeoutMsMin, electionTimeoutMsMax } = core.options;
-  const candidates = byMatchIndex(core, leading, core.nowMs - electionTimeoutMsMin);
+  const candidates = byMatchIndex(core, leading, core.nowMs - electionTimeoutMsMin).filter((id) => id === (only ?? id));
   const { asked, nextMs } = leading.successorRequests;
   const isRepeated = core.nowMs < nextMs + REQUESTS_KEPT_ELECTION_TIMEOUTS * electionTimeoutMsMax;
   const declined = isRepeated && candidates.some((id) => !asked.includes(id)) ? asked : [];

@@ -208,8 +208,11 @@ export type Input =
    */
   | { readonly type: 'readIndex'; readonly token: number; readonly needsNoIndex?: boolean }
   | { readonly type: 'transferLeadership'; readonly to: ReplicaId | null }
-  /** Asks a follower with a working disk to campaign without catching up first. The leader keeps leading until that election begins. */
-  | { readonly type: 'requestSuccessor'; readonly leaderBytesPerSecond: number }
+  /**
+   * Asks a follower with a working disk to campaign without catching up first. The leader keeps leading until that election begins. If
+   * `only` is set, no other follower is asked.
+   */
+  | { readonly type: 'requestSuccessor'; readonly leaderBytesPerSecond: number; readonly only?: ReplicaId | undefined }
   /** Proposes a new configuration. Leader only, one change at a time. Use `stepTowards` if more than one voter changes. */
   | { readonly type: 'proposeConfig'; readonly config: ClusterConfig }
   /**
