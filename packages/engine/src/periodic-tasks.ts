@@ -240,15 +240,15 @@ export class PeriodicTasks {
 
   private transferIfCommitsStall(nowMs: number): void {
     const { clients, writes } = this.deps;
-    const leaderBytesPerSecond = this.watchdog.poll(clients.runningClock.nowMs());
+    const request = this.watchdog.poll(clients.runningClock.nowMs());
     // If disks are full, the followers refuse appends, and another leader would not help.
-    if (leaderBytesPerSecond === null || (clients.pressure.refused & PressureFlag.disk) !== 0) return;
-    writes.consensus.step({ type: 'requestSuccessor', leaderBytesPerSecond });
+    if (request === null || (clients.pressure.refused & PressureFlag.disk) !== 0) return;
+    writes.consensus.step({ type: 'requestSuccessor', ...request });
     if (nowMs < this.warningDueMs) return;
     this.warningDueMs = nowMs + WARN_EVERY_MS;
     this.ports.host.log(
       'warn',
-      'the log is not being committed, so another voter is asked to lead if it can do better; check the network and the disks of the replicas',
+      'writes are not being committed, so another voter is asked to lead if it can do better; check the network and the disks of the replicas',
     );
   }
 

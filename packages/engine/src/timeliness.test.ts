@@ -256,6 +256,27 @@ test('a leader is replaced if only its links are slow', () => {
   expect(writer.answers.at(-1)).toMatchObject({ id, code: 0 });
 });
 
+test('P13 a follower takes over if its large write is slow to reach the leader, but not the other follower', () => {
+  const { testCluster, leader, follower } = cluster();
+  const writer = writerAt(testCluster, follower);
+  testCluster.throttle(follower.id, leader.id, MEGABIT_BYTES_PER_MS);
+  const id = write(writer, 1_000_000);
+  testCluster.clock.run(1_500);
+  expect(writer.answers.at(-1)).toMatchObject({ id, code: 0 });
+  expect(testCluster.leader).toBe(follower);
+});
+
+test('a large write causes no election if all links of its follower are slow', () => {
+  const { testCluster, follower } = cluster();
+  const writer = writerAt(testCluster, follower);
+  const termsBefore = terms(testCluster);
+  throttleAll(testCluster, [follower]);
+  const id = write(writer, 1_000_000);
+  runWith(testCluster, 9_000, () => writer.ping());
+  expect(writer.answers.at(-1)).toMatchObject({ id, code: 0 });
+  expect(terms(testCluster)).toEqual(termsBefore);
+});
+
 test.each(['leader', 'follower'] as const)('if all links are slow, writes at the %s cause no election and evict nobody', (role) => {
   const at = cluster();
   const { testCluster } = at;

@@ -9,37 +9,56 @@ const WAIT_MS_MIN = 500;
 /** A leader that exchanges this much with a follower is busy, not impaired. */
 const BUSY_BYTES_PER_MS = 1024;
 
+/** The state of the link to a voter when a wait began. */
+interface Link {
+  readonly id: ReplicaId;
+  readonly traffic: number;
+  readonly message: ReturnType<ProgressExchange['incompleteMessage']>;
+}
+
 /**
- * Detects a leader that does not get its log committed, for example over a slow link. Its heartbeats use another connection and still
- * prevent an election, so it would hold up a healthy majority indefinitely.
+ * Detects a leader that does not get its log committed, or receives forwarded writes too slowly. Its heartbeats use another connection and
+ * still prevent an election, so it would hold up a healthy majority indefinitely.
  */
 export class CommitWatchdog {
-  /** The index that must be committed next, and the traffic with each voter when the wait began. */
-  private target = { sinceMs: 0, term: 0, index: 0, traffic: new Map<ReplicaId, number>() };
+  /** The index that must be committed next. */
+  private target = { sinceMs: 0, term: 0, index: 0, links: [] as readonly Link[] };
   private readonly waitMs: number;
 
   constructor(
     private readonly raft: Pick<Raft, 'role' | 'term' | 'commitIndex' | 'lastIndex' | 'config'>,
-    private readonly progress: Pick<ProgressExchange, 'trafficWith'>,
+    private readonly progress: Pick<ProgressExchange, 'trafficWith' | 'incompleteMessage'>,
     private readonly replica: number,
     electionTimeoutMs: number,
   ) {
     this.waitMs = Math.max(WAIT_MS_MIN, electionTimeoutMs);
   }
 
-  /** Called periodically. If a commit is overdue, returns the rate in bytes per second that a successor has to beat, and otherwise null. */
-  poll(nowMs: number): number | null {
+  /**
+   * Called periodically. If a write is overdue, returns the rate that a successor has to beat, and otherwise null. If the write is still
+   * arriving, only its sender may take over: that replica's own links may be slow, and the write would start again with every new leader.
+   */
+  poll(nowMs: number): { readonly leaderBytesPerSecond: number; readonly only: ReplicaId | undefined } | null {
     const { raft, target, progress } = this;
     if (raft.role !== 'leader') return null;
-    const isWaiting = raft.term === target.term && raft.commitIndex < target.index;
+    const isUncommitted = raft.commitIndex < target.index;
+    const sender = target.links.find((link) => this.isStillArriving(link))?.id;
+    const isWaiting = raft.term === target.term && (isUncommitted || sender !== undefined);
     if (isWaiting && nowMs - target.sinceMs < this.waitMs) return null;
-    const others = raft.config.members.filter(({ id, voter }) => voter && id !== this.replica);
-    const traffic = new Map(others.map(({ id }) => [id, progress.trafficWith(id)]));
-    this.target = { sinceMs: nowMs, term: raft.term, index: raft.lastIndex, traffic };
+    const links = raft.config.members
+      .filter(({ id, voter }) => voter && id !== this.replica)
+      .map(({ id }) => ({ id, traffic: progress.trafficWith(id), message: progress.incompleteMessage(id) }));
+    this.target = { sinceMs: nowMs, term: raft.term, index: raft.lastIndex, links };
     // With two voters, every quorum needs this replica's link.
-    if (!isWaiting || others.length < 2) return null;
-    const bytes = Math.max(0, ...[...traffic].map(([id, total]) => total - (target.traffic.get(id) ?? total)));
+    if (!isWaiting || links.length < 2) return null;
+    const bytes = Math.max(0, ...target.links.map(({ id, traffic }) => progress.trafficWith(id) - traffic));
     const bytesPerMs = bytes / (nowMs - target.sinceMs);
-    return bytesPerMs < BUSY_BYTES_PER_MS ? Math.ceil(1_000 * bytesPerMs) : null;
+    if (bytesPerMs >= BUSY_BYTES_PER_MS) return null;
+    return { leaderBytesPerSecond: Math.ceil(1_000 * bytesPerMs), only: isUncommitted ? undefined : sender };
+  }
+
+  private isStillArriving({ id, message: before }: Link): boolean {
+    const { start, end } = this.progress.incompleteMessage(id);
+    return start === before.start && start < before.end && before.end < end;
   }
 }

@@ -14,6 +14,8 @@ export class ProgressExchange {
   /** On the leader, how long its oldest unapplied block has waited, as of the last heartbeat. */
   pendingMs = 0;
   private readonly controlMessages = new Map<ReplicaId, number>();
+  /** How many bytes had arrived from each peer when its last message on the append or snapshot channel was complete. */
+  private readonly completeBytes = new Map<ReplicaId, number>();
   private readonly reported = new Map<ReplicaId, PeerProgress>();
   /** On the leader, how long its blocks take from the append until they are applied. */
   private writeDelay = new IndexLag();
@@ -27,6 +29,15 @@ export class ProgressExchange {
 
   onControlMessage(from: ReplicaId): void {
     this.controlMessages.set(from, (this.controlMessages.get(from) ?? 0) + 1);
+  }
+
+  onBulkMessage(from: ReplicaId): void {
+    this.completeBytes.set(from, this.transport.receivedBytes?.(from) ?? 0);
+  }
+
+  /** Returns the range of bytes that has arrived of the peer's next message on the append or snapshot channel. It may be empty. */
+  incompleteMessage(from: ReplicaId): { readonly start: number; readonly end: number } {
+    return { start: this.completeBytes.get(from) ?? 0, end: this.transport.receivedBytes?.(from) ?? 0 };
   }
 
   onReported(from: ReplicaId, progress: PeerProgress): void {
