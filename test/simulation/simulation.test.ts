@@ -90,13 +90,6 @@ describe('overlapping impairments', () => {
     ['P13 replaces a leader with slow links that keeps pausing', 5_943],
     ['P14 replaces a leader that gets acknowledgements but no heartbeat replies', 32_000_168],
     ['P13 keeps no client waiting at a replica that sends events between two pauses', 2_701],
-  ])('%s', (_, seed) => {
-    expect(runScenario(seed)).toContain('1 seeds, 0 violations');
-  });
-
-  // Known failures. A burst of events is too large to be held, and restarts the client's wait. And the leader's commits are not overdue
-  // while large writes are still on their way to it, so it asks for a successor too late.
-  it.failing.each([
     ['P13 keeps no client waiting at a replica that sends a burst of events between two pauses', 41_000_423],
     ['P13 replaces a leader in time if 1 MB of forwarded writes waits on its slow link', 40_001_011],
   ])('%s', (_, seed) => {

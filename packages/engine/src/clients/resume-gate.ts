@@ -4,8 +4,8 @@ import type { ReadBarrier } from '../reads/read-barrier';
 import type { ReplicaLag } from '../reads/replica-lag';
 import type { BufferedConnection } from './connection-roles';
 
-/** More output than this is sent at once, so that the gate holds little memory. */
-const HELD_BYTES_MAX = 16_384;
+/** The most output that is held for all sessions together. A session that adds more is sent all of its output. */
+const HELD_BYTES_MAX = 32 * 1024 * 1024;
 
 export interface ResumeGateHost {
   readonly runningClock: RunningClock;
@@ -22,25 +22,26 @@ export interface ResumeGateHost {
  */
 export class ResumeGate {
   /** Null while the gate is open. */
-  private held: Set<BufferedConnection> | null = null;
+  private held: { readonly connections: Set<BufferedConnection>; bytes: number } | null = null;
 
   constructor(private readonly host: ResumeGateHost) {}
 
-  /** Returns true if the connection must keep its `bytes` of output. It is flushed again when the gate opens. */
+  /** Returns true if the connection must keep `bytes` more of its output. It is flushed again when the gate opens. */
   holds(connection: BufferedConnection, bytes: number, nowMs = this.host.nowMs()): boolean {
     const { host } = this;
     if (this.held === null) {
       host.runningClock.observe(nowMs);
       if (host.runningClock.recentPauses.totalMs <= host.lag.moveMs || host.freshness.isFresh(nowMs)) return false;
-      this.held = new Set();
+      this.held = { connections: new Set(), bytes: 0 };
       host.barrier.linearizable({ onBarrier: () => this.open() });
     }
-    this.held.add(connection);
-    return bytes <= HELD_BYTES_MAX;
+    this.held.connections.add(connection);
+    this.held.bytes += bytes;
+    return this.held.bytes <= HELD_BYTES_MAX;
   }
 
   private open(): void {
-    for (const connection of this.held ?? []) this.host.markDirty(connection);
+    for (const connection of this.held?.connections ?? []) this.host.markDirty(connection);
     this.held = null;
   }
 }

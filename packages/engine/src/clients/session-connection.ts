@@ -106,6 +106,8 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
   private wasDrained = false;
   private hasSentSinceKeepalive = false;
   private echoedAtMs = 0;
+  /** Frames that the resume gate holds, oldest first. They precede the output in `builder`. */
+  private gatedFrames: Uint8Array[] | null = null;
   private hasWritten = false;
   private requestsInTurn = 0;
   private requestsInLastTurn = 0;
@@ -606,14 +608,31 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
     }
     this.isSending = true;
     this.hasSentSinceKeepalive = true;
-    this.backlog.onSending(this.builder.byteLength);
-    this.sink.send(this.builder.take());
+    this.sendFrames();
     this.isSending = false;
+  }
+
+  private sendFrames(): void {
+    const wasGated = this.gatedFrames !== null;
+    // Remove the frames one at a time, because the sink may end the stream, which sends the rest.
+    for (let frame = this.gatedFrames?.shift(); frame !== undefined; frame = this.gatedFrames?.shift()) this.sendFrame(frame);
+    this.gatedFrames = null;
+    if (!wasGated || this.builder.byteLength > 0) this.sendFrame(this.builder.take());
+  }
+
+  private sendFrame(frame: Uint8Array): void {
+    this.backlog.onSending(frame.length);
+    this.sink.send(frame);
   }
 
   /** Sends the buffered output, and disconnects the client if its backlog exceeds the limit. */
   flush(nowMs?: number): void {
-    if (this.builder.byteLength === 0 || (this.isLive && this.host.resumeGate.holds(this, this.builder.byteLength, nowMs))) return;
+    const { byteLength } = this.builder;
+    if (byteLength === 0 && this.gatedFrames === null) return;
+    if (this.isLive && this.host.resumeGate.holds(this, byteLength, nowMs)) {
+      if (byteLength > 0) (this.gatedFrames ??= []).push(this.builder.take());
+      return;
+    }
     this.sendBuffered();
     if (this.phase !== 'ended' && this.backlog.isOverLimit) {
       this.end(ErrorCode.THROTTLEDOP, CLIENT_NOT_READING);
@@ -624,6 +643,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
    * Discards the buffered output. Called if this replica's state has diverged, so that clients never see results from the diverged state.
    */
   discardOutput(): void {
+    this.gatedFrames = null;
     if (this.builder.byteLength > 0) this.builder.take();
   }
 
@@ -633,7 +653,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
     this.wasCutOff = this.isLive && code !== 0;
     this.phase = 'ended';
     this.builder.ended(code, message);
-    this.sink.send(this.builder.take());
+    this.sendFrames();
     this.sink.end();
     this.release();
   }
