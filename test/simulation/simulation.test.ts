@@ -91,6 +91,7 @@ describe('overlapping impairments', () => {
     ['P14 replaces a leader that gets acknowledgements but no heartbeat replies', 32_000_168],
     ['P13 keeps no client waiting at a replica that sends events between two pauses', 2_701],
     ['P13 keeps no client waiting at a replica that sends a burst of events between two pauses', 41_000_423],
+    ['P13 moves no client if all links are slow, and a small write is applied late because of a large one', 36_000_256],
     ['P13 replaces a leader in time if 1 MB of forwarded writes waits on its slow link', 40_001_011],
   ])('%s', (_, seed) => {
     expect(runScenario(seed)).toContain('1 seeds, 0 violations');

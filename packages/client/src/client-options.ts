@@ -188,8 +188,8 @@ export interface AddWatchOptions extends AbortOptions {
   /** The event types to report. Default: all types that the watch supports. */
   readonly types?: readonly WatchEventType[];
   /**
-   * Include the new data and Stat in events. If an event is replayed after a reconnect and the server no longer retains its data, the event
-   * has `dataAbsent` set. Default: false.
+   * Include the new data and Stat in events. An event that is replayed after a reconnect has `dataAbsent` set instead if the server no
+   * longer retains its data, or if the replay exceeds `--client-backlog-max-bytes` (16 MiB). Default: false.
    */
   readonly withData?: boolean;
   /** Include the previous data in events. Default: false. */

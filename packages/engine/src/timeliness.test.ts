@@ -277,6 +277,21 @@ test('a large write causes no election if all links of its follower are slow', (
   expect(terms(testCluster)).toEqual(termsBefore);
 });
 
+test('if all links are slow, a large write causes no election although the links of the leader stop for a second', () => {
+  const { testCluster, leader, follower } = cluster();
+  const writer = writerAt(testCluster, follower);
+  const termsBefore = terms(testCluster);
+  throttleAll(testCluster);
+  const id = write(writer, 500_000);
+  testCluster.clock.run(3_500);
+  testCluster.hold('append', leader.id);
+  testCluster.clock.run(1_500);
+  expect(terms(testCluster)).toEqual(termsBefore);
+  testCluster.release();
+  testCluster.clock.run(4_500);
+  expect(writer.answers.at(-1)).toMatchObject({ id, code: 0 });
+});
+
 test.each(['leader', 'follower'] as const)('if all links are slow, writes at the %s cause no election and evict nobody', (role) => {
   const at = cluster();
   const { testCluster } = at;

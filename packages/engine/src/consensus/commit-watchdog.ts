@@ -8,6 +8,8 @@ import type { ProgressExchange } from './progress-exchange';
 const WAIT_MS_MIN = 500;
 /** A leader that exchanges this much with a follower is busy, not impaired. */
 const BUSY_BYTES_PER_MS = 1024;
+/** Packet loss can stop a slow link for a whole wait, so the leader's rate is the highest within this time. */
+const RATES_KEPT_MS = 3_000;
 
 /** The state of the link to a voter when a wait began. */
 interface Link {
@@ -23,6 +25,7 @@ interface Link {
 export class CommitWatchdog {
   /** The index that must be committed next. */
   private target = { sinceMs: 0, term: 0, index: 0, links: [] as readonly Link[] };
+  private rates: { readonly atMs: number; readonly bytesPerMs: number }[] = [];
   private readonly waitMs: number;
 
   constructor(
@@ -54,7 +57,9 @@ export class CommitWatchdog {
     const bytes = Math.max(0, ...target.links.map(({ id, traffic }) => progress.trafficWith(id) - traffic));
     const bytesPerMs = bytes / (nowMs - target.sinceMs);
     if (bytesPerMs >= BUSY_BYTES_PER_MS) return null;
-    return { leaderBytesPerSecond: Math.ceil(1_000 * bytesPerMs), only: isUncommitted ? undefined : sender };
+    this.rates = [...this.rates.filter(({ atMs }) => nowMs - atMs < RATES_KEPT_MS), { atMs: nowMs, bytesPerMs }];
+    const highestRate = Math.max(...this.rates.map((rate) => rate.bytesPerMs));
+    return { leaderBytesPerSecond: Math.ceil(1_000 * highestRate), only: isUncommitted ? undefined : sender };
   }
 
   private isStillArriving({ id, message: before }: Link): boolean {

@@ -23,6 +23,8 @@ interface SentGroup {
   /** When this group of entries was assembled (`arrivedMs`), and when it was last sent to the leader (`sentMs`). */
   readonly arrivedMs: number;
   sentMs: number;
+  /** The size of this group and of the unapplied groups that were ahead of it. */
+  readonly queuedBytes: number;
   /** The party that may withdraw this group of entries. A withdrawn group is replaced by a no-op with the same entry number. */
   readonly by: Withdrawer | null;
   isWithdrawn: boolean;
@@ -42,6 +44,9 @@ const WINDOW_BYTES_MAX = 16 * 1024 * 1024;
 
 /** A group of entries is sent once it reaches this many bytes. */
 const GROUP_BYTES_MAX = 256 * 1024;
+
+/** If less than this was queued with a write, its delay says nothing about the bandwidth to the leader. */
+const QUEUED_BYTES_MIN = 4 * 1024;
 
 /** Placeholder that is used until this process has chosen its epoch. Real epochs are positive. */
 const NO_EPOCH = 0;
@@ -155,7 +160,7 @@ export class Forwarder {
     return this.nextNumber - this.firstPending;
   }
 
-  /** How long the last applied write took, if further writes are waiting, and otherwise 0. */
+  /** How long the last applied write took, if it had to queue and further writes are waiting, and otherwise 0. */
   get queueDelayMs(): number {
     return this.isSending ? this.lastDelayMs : 0;
   }
@@ -263,8 +268,8 @@ export class Forwarder {
     const firstNumber = this.nextNumber - count;
     const bytes = this.builder.take(this.replica, this.currentEpoch, firstNumber);
     if (!this.isSending) this.lastDelayMs = 0;
-    this.sent.push({ firstNumber, count, bytes, arrivedMs: this.nowMs(), sentMs: 0, by, isWithdrawn: false });
     this.sentBytes += bytes.length;
+    this.sent.push({ firstNumber, count, bytes, arrivedMs: this.nowMs(), sentMs: 0, queuedBytes: this.sentBytes, by, isWithdrawn: false });
     this.sendWithinWindow();
   }
 
@@ -352,8 +357,9 @@ export class Forwarder {
     const owner = this.owners[slot];
     const requestId = this.requestIds[slot] ?? 0;
     const group = this.sent[this.sentHead];
-    this.lastDelayMs = nowMs - (group?.arrivedMs ?? nowMs);
-    if (group !== undefined && group !== null && this.lastDelayMs >= this.slow.slowMs) {
+    const delayMs = nowMs - (group?.arrivedMs ?? nowMs);
+    this.lastDelayMs = (group?.queuedBytes ?? 0) >= QUEUED_BYTES_MIN ? delayMs : 0;
+    if (group !== undefined && group !== null && delayMs >= this.slow.slowMs) {
       const { bytes, arrivedMs, sentMs } = group;
       this.slow.write({ group: bytes, number, zxid, caller: owner?.caller, arrivedMs, sentMs, appliedMs: nowMs });
     }
