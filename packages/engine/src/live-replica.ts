@@ -459,6 +459,7 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
     if (role === 'leader') lag.onLeading(this.consensus.progress.pendingMs);
     const highestCommit = Math.max(commitIndex, leaderCommit, this.consensus.progress.peerCommitIndex);
     lag.evaluate(role === 'leader', highestCommit, this.appliedIndex, forwarder.queueDelayMs, sessions.hostedCount);
+    this.consensus.progress.forwardDelayMs = Math.max(0, forwarder.oldestSentMsAgo(nowMs) - lag.explainedMs);
     this.eviction.check(nowMs, this.leader.isServing);
   }
 

@@ -66,8 +66,7 @@ export class PeerInbox {
 
   /** Handles a message from a peer. `incarnation` identifies the sender's data directory, and is empty if the sender does not report it. */
   take(from: ReplicaId, channel: PeerChannel, bytes: Uint8Array, incarnation: string): void {
-    const { busy, progress } = this.host.consensus;
-    if (channel !== 'control') progress.onBulkMessage(from);
+    const { busy } = this.host.consensus;
     busy.onStep(bytes.length);
     this.route(from, channel, bytes, incarnation);
     busy.onStep(bytes.length);

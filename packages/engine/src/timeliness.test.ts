@@ -266,6 +266,22 @@ test('P13 a follower takes over if its large write is slow to reach the leader, 
   expect(testCluster.leader).toBe(follower);
 });
 
+test.each([
+  [25_000, 1],
+  [2_000, 12],
+  [100, 200],
+])('P13 a leader with slow links is replaced if writes of %d bytes queue up at a follower', (bytes, writesPerStep) => {
+  const { testCluster, leader, follower, other } = cluster();
+  const writer = writerAt(testCluster, follower);
+  throttleAll(testCluster, [leader]);
+  for (const { id } of [follower, other]) testCluster.throttle(id, leader.id, MEGABIT_BYTES_PER_MS);
+  let lastId = 0;
+  runWith(testCluster, 3_000, () => {
+    for (let count = 0; count < writesPerStep; count += 1) lastId = write(writer, bytes);
+  });
+  expect(writer.answers.at(-1)).toMatchObject({ id: lastId, code: 0 });
+});
+
 test('a large write causes no election if all links of its follower are slow', () => {
   const { testCluster, follower } = cluster();
   const writer = writerAt(testCluster, follower);
@@ -322,10 +338,10 @@ test('a follower keeps up while its acknowledgements wait behind a large forward
   expect([remote.ended, follower.engine?.isReady]).toEqual([null, true]);
 });
 
-test('P13 a follower whose slow link to the leader holds up its writes sends its clients away', () => {
-  const { testCluster, leader, follower } = cluster();
+test('P13 a follower whose slow links hold up its writes sends its clients away', () => {
+  const { testCluster, follower } = cluster();
   const writer = writerAt(testCluster, follower);
-  testCluster.throttle(follower.id, leader.id, MEGABIT_BYTES_PER_MS);
+  throttleAll(testCluster, [follower]);
   runWith(testCluster, 3_000, () => write(writer, 25_000));
   expect(writer.ended?.code).toBe(ErrorCode.CONNECTIONLOSS);
 });

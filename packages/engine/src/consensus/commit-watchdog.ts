@@ -8,6 +8,9 @@ import type { ProgressExchange } from './progress-exchange';
 const WAIT_MS_MIN = 500;
 /** A leader that exchanges this much with a follower is busy, not impaired. */
 const BUSY_BYTES_PER_MS = 1024;
+/** A follower's writes count as waiting for its link from this delay. The link must also carry this much, or else it is not full. */
+const FORWARD_DELAY_MS_MIN = 100;
+const FORWARDED_BYTES_MIN = 4 * 1024;
 /** Packet loss can stop a slow link for a whole wait, so the leader's rate is the highest within this time. */
 const RATES_KEPT_MS = 3_000;
 
@@ -15,7 +18,7 @@ const RATES_KEPT_MS = 3_000;
 interface Link {
   readonly id: ReplicaId;
   readonly traffic: number;
-  readonly message: ReturnType<ProgressExchange['incompleteMessage']>;
+  readonly forwardedBytes: number;
 }
 
 /**
@@ -30,7 +33,7 @@ export class CommitWatchdog {
 
   constructor(
     private readonly raft: Pick<Raft, 'role' | 'term' | 'commitIndex' | 'lastIndex' | 'config'>,
-    private readonly progress: Pick<ProgressExchange, 'trafficWith' | 'incompleteMessage'>,
+    private readonly progress: Pick<ProgressExchange, 'trafficWith' | 'forwardsOf'>,
     private readonly replica: number,
     electionTimeoutMs: number,
   ) {
@@ -39,21 +42,22 @@ export class CommitWatchdog {
 
   /**
    * Called periodically. If a write is overdue, returns the rate that a successor has to beat, and otherwise null. If the write is still
-   * arriving, only its sender may take over: that replica's own links may be slow, and the write would start again with every new leader.
+   * on its way, only its sender may take over: that replica's own links may be slow, and the write would start again with every new leader.
    */
   poll(nowMs: number): { readonly leaderBytesPerSecond: number; readonly only: ReplicaId | undefined } | null {
     const { raft, target, progress } = this;
     if (raft.role !== 'leader') return null;
     const isUncommitted = raft.commitIndex < target.index;
-    const sender = target.links.find((link) => this.isStillArriving(link))?.id;
-    const isWaiting = raft.term === target.term && (isUncommitted || sender !== undefined);
+    const senders = target.links.filter(({ id }) => progress.forwardsOf(id).delayMs >= FORWARD_DELAY_MS_MIN);
+    const isWaiting = raft.term === target.term && (isUncommitted || senders.length > 0);
     if (isWaiting && nowMs - target.sinceMs < this.waitMs) return null;
     const links = raft.config.members
       .filter(({ id, voter }) => voter && id !== this.replica)
-      .map(({ id }) => ({ id, traffic: progress.trafficWith(id), message: progress.incompleteMessage(id) }));
+      .map(({ id }) => ({ id, traffic: progress.trafficWith(id), forwardedBytes: progress.forwardsOf(id).bytes }));
     this.target = { sinceMs: nowMs, term: raft.term, index: raft.lastIndex, links };
+    const sender = senders.find((link) => this.isForwardOverdue(link))?.id;
     // With two voters, every quorum needs this replica's link.
-    if (!isWaiting || links.length < 2) return null;
+    if (!isWaiting || links.length < 2 || (!isUncommitted && sender === undefined)) return null;
     const bytes = Math.max(0, ...target.links.map(({ id, traffic }) => progress.trafficWith(id) - traffic));
     const bytesPerMs = bytes / (nowMs - target.sinceMs);
     if (bytesPerMs >= BUSY_BYTES_PER_MS) return null;
@@ -62,8 +66,8 @@ export class CommitWatchdog {
     return { leaderBytesPerSecond: Math.ceil(1_000 * highestRate), only: isUncommitted ? undefined : sender };
   }
 
-  private isStillArriving({ id, message: before }: Link): boolean {
-    const { start, end } = this.progress.incompleteMessage(id);
-    return start === before.start && start < before.end && before.end < end;
+  private isForwardOverdue({ id, forwardedBytes }: Link): boolean {
+    const { delayMs, bytes } = this.progress.forwardsOf(id);
+    return delayMs >= this.waitMs && bytes - forwardedBytes >= FORWARDED_BYTES_MIN;
   }
 }

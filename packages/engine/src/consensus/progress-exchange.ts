@@ -13,9 +13,9 @@ export class ProgressExchange {
   peerCommitIndex = 0;
   /** On the leader, how long its oldest unapplied block has waited, as of the last heartbeat. */
   pendingMs = 0;
+  /** On a follower, how long its oldest forwarded write has waited for its link to the leader. */
+  forwardDelayMs = 0;
   private readonly controlMessages = new Map<ReplicaId, number>();
-  /** How many bytes had arrived from each peer when its last message on the append or snapshot channel was complete. */
-  private readonly completeBytes = new Map<ReplicaId, number>();
   private readonly reported = new Map<ReplicaId, PeerProgress>();
   /** On the leader, how long its blocks take from the append until they are applied. */
   private writeDelay = new IndexLag();
@@ -29,15 +29,6 @@ export class ProgressExchange {
 
   onControlMessage(from: ReplicaId): void {
     this.controlMessages.set(from, (this.controlMessages.get(from) ?? 0) + 1);
-  }
-
-  onBulkMessage(from: ReplicaId): void {
-    this.completeBytes.set(from, this.transport.receivedBytes?.(from) ?? 0);
-  }
-
-  /** Returns the range of bytes that has arrived of the peer's next message on the append or snapshot channel. It may be empty. */
-  incompleteMessage(from: ReplicaId): { readonly start: number; readonly end: number } {
-    return { start: this.completeBytes.get(from) ?? 0, end: this.transport.receivedBytes?.(from) ?? 0 };
   }
 
   onReported(from: ReplicaId, progress: PeerProgress): void {
@@ -55,6 +46,11 @@ export class ProgressExchange {
     return (this.reported.get(peer)?.receivedBytes ?? 0) + (this.transport.receivedBytes?.(peer) ?? 0);
   }
 
+  /** Returns how long the follower's forwarded writes take to arrive, as it last reported, and how many bytes have arrived from it. */
+  forwardsOf(peer: ReplicaId): { readonly delayMs: number; readonly bytes: number } {
+    return { delayMs: this.reported.get(peer)?.delayMs ?? 0, bytes: this.transport.receivedBytes?.(peer) ?? 0 };
+  }
+
   forHeartbeat(to: ReplicaId, { commitIndex, lastIndex }: Pick<Raft, 'commitIndex' | 'lastIndex'>, appliedIndex: number): PeerProgress {
     // A block that was appended and applied between two heartbeats is never sampled.
     if (lastIndex !== this.lastIndex && lastIndex === appliedIndex) this.writeDelay = new IndexLag();
@@ -70,6 +66,7 @@ export class ProgressExchange {
   }
 
   forReply(to: ReplicaId, { commitIndex, durableIndex }: Pick<Raft, 'commitIndex' | 'durableIndex'>): PeerProgress {
-    return { commitIndex, delayMs: 0, receivedBytes: this.transport.receivedBytes?.(to) ?? 0, receivedMessages: 0, durableIndex };
+    const delayMs = Math.floor(this.forwardDelayMs);
+    return { commitIndex, delayMs, receivedBytes: this.transport.receivedBytes?.(to) ?? 0, receivedMessages: 0, durableIndex };
   }
 }

@@ -165,6 +165,11 @@ export class Forwarder {
     return this.isSending ? this.lastDelayMs : 0;
   }
 
+  /** Returns how long ago the oldest unapplied write was sent to the leader, or 0 if there is none. */
+  oldestSentMsAgo(nowMs: number): number {
+    return this.inFlightEnd > this.sentHead ? nowMs - (this.sent[this.sentHead]?.sentMs ?? nowMs) : 0;
+  }
+
   /** True if entries are queued for the end of this tick. */
   get isGathering(): boolean {
     return this.builder.byteLength > 0;

@@ -24,6 +24,8 @@ export class ReplicaLag {
   readonly cutOffMs: number;
   /** How long it would take to move this replica's sessions. A shorter delay is better waited out, so it extends the limits. */
   moveMs = 0;
+  /** The part of a forwarded write's delay that the leader's queue and this replica's own lag can explain. */
+  explainedMs = 0;
 
   private readonly lag = new IndexLag();
   private readonly lagMsMax: number;
@@ -118,6 +120,8 @@ export class ReplicaLag {
     const waitedMs = commitIndex > appliedIndex ? lagMs + this.pendingAsLeaderMs : lagMs;
     // A starved process catches up whenever it runs, but its clients wait through every pause. A single pause is no reason to move.
     const pauses = this.clock.recentPauses;
+    // At the leader, a write waits for one block before its own.
+    this.explainedMs = 2 * leaderDelayMs + lagMs + pauses.totalMs;
     // Attaching elsewhere takes a write. If that is slow, a client would lose its locks on the way.
     const canMove = this.isBehind || leaderDelayMs < this.lagMsMax;
     this.isBehind = !isLeader && canMove && Math.max(waitedMs, pauses.count > 1 ? pauses.totalMs : 0) > toleratedMs;
