@@ -453,7 +453,11 @@ export class Core {
   /** Becomes a follower in `term`, which must not be lower than the current term. `leader` is null if unknown. */
   becomeFollower(term: number, leader: ReplicaId | null): void {
     if (term === this.term && leader !== null && leader === this.leader && this.leading === null) return;
+    const { electionTimeoutMsMax } = this.options;
+    const wantedSuccessor = this.nowMs < (this.leading?.successorRequests.nextMs ?? -Infinity) + electionTimeoutMsMax;
     this.leaveRole(term, leader);
+    // If the requested election fails, the other voters try first, because this replica has the longest log and would win again.
+    if (wantedSuccessor) this.electionDeadlineMs += electionTimeoutMsMax;
     this.role = this.selfVotes ? 'follower' : 'learner';
     this.reportRole();
   }

@@ -270,6 +270,19 @@ describe('a hung disk', () => {
     expect([cluster.leader.id, cluster.leader.appliedBodies]).toEqual([3, ['x']]);
   });
 
+  it.each([1, 2, 3, 4, 5, 6, 7, 8])('lets the other voters campaign first if the requested election fails, with seed %d', (seed) => {
+    const cluster = new TestCluster({ voters: [1, 2, 3], seed });
+    cluster.elect(1);
+    cluster.advance(500);
+    cluster.isolate(3);
+    cluster.propose('x', 1);
+    cluster.settle();
+    cluster.heal();
+    cluster.at(1).step({ type: 'requestSuccessor', leaderBytesPerSecond: 0, only: 3 });
+    cluster.advance(1_000);
+    expect(cluster.leader.id).toBe(2);
+  });
+
   describe.each([
     ['all disks are equally slow', (cluster: TestCluster) => [2, 3].forEach((id) => cluster.hungDisks.add(id))],
     ['a follower is down', (cluster: TestCluster) => cluster.crash(3)],
