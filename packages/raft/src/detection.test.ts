@@ -274,11 +274,10 @@ describe('a hung disk', () => {
     const cluster = new TestCluster({ voters: [1, 2, 3], seed });
     cluster.elect(1);
     cluster.advance(500);
-    cluster.isolate(3);
+    cluster.lose = ({ from, to, message }) => from === 1 && to === 3 && message.type === 'append';
     cluster.propose('x', 1);
     cluster.settle();
-    cluster.heal();
-    cluster.at(1).step({ type: 'requestSuccessor', leaderBytesPerSecond: 0, only: 3 });
+    cluster.input(1, { type: 'requestSuccessor', leaderBytesPerSecond: 0, only: 3 });
     cluster.advance(1_000);
     expect(cluster.leader.id).toBe(2);
   });
