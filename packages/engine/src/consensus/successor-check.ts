@@ -5,8 +5,9 @@ import type { Clock, PeerTransport } from '../ports';
 /** A successor's links must be this many times as fast as the leader's. */
 const SPEEDUP_MIN = 3;
 const PADDING_BYTES_MAX = 1024 * 1024;
-/** A failed check with more padding than this is not repeated for a while, because it competes with the log. */
+/** A check with more padding than this competes with the log. It is repeated only after ten times its duration, or after 10 s. */
 const CHEAP_BYTES_MAX = 8 * 1024;
+const RETRY_DURATIONS = 10;
 const RETRY_MS = 10_000;
 
 /**
@@ -53,10 +54,12 @@ export class SuccessorCheck {
 
   onRejected(from: ReplicaId): void {
     const { running } = this;
-    if (running?.term !== this.raft.term || this.clock.nowMs() - running.sinceMs > this.limitMs) return;
+    if (running?.term !== this.raft.term) return;
     running.replied.push(from);
     if (!this.raft.isQuorumWith(running.replied)) return;
     this.running = null;
-    running.onPassed();
+    const durationMs = this.clock.nowMs() - running.sinceMs;
+    this.costly.untilMs = Math.min(this.costly.untilMs, running.sinceMs + RETRY_DURATIONS * durationMs);
+    if (durationMs <= this.limitMs) running.onPassed();
   }
 }

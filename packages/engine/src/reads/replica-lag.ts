@@ -120,8 +120,8 @@ export class ReplicaLag {
     const waitedMs = commitIndex > appliedIndex ? lagMs + this.pendingAsLeaderMs : lagMs;
     // A starved process catches up whenever it runs, but its clients wait through every pause. A single pause is no reason to move.
     const pauses = this.clock.recentPauses;
-    // At the leader, a write waits for one block before its own.
-    this.explainedMs = 2 * leaderDelayMs + lagMs + pauses.totalMs;
+    // At the leader, a write waits for one block before its own. The cap leaves time to replace the leader within 3 s.
+    this.explainedMs = Math.min(2 * leaderDelayMs + lagMs, this.lagMsMax) + pauses.totalMs;
     // Attaching elsewhere takes a write. If that is slow, a client would lose its locks on the way.
     const canMove = this.isBehind || leaderDelayMs < this.lagMsMax;
     this.isBehind = !isLeader && canMove && Math.max(waitedMs, pauses.count > 1 ? pauses.totalMs : 0) > toleratedMs;
