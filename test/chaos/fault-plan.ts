@@ -11,6 +11,11 @@ import { startTimelinessCheck, type TimelinessCheck } from './timeliness';
 
 const STAYS_MS = 5_000;
 const STAGGER_MS = 2_000;
+/**
+ * The faults stay active until the cluster has been probed. The probe waits at most this long for them, because one fault can block another:
+ * a leader refuses a membership change that a partition would leave without a quorum.
+ */
+const INJECTION_MS_MAX = 10_000;
 /** How many nemeses take their turn in one episode. */
 const EPISODE_SIZES = [1, 2, 2, 3, 3, 4];
 const SPARE_MAJORITY_PROBABILITY = 0.4;
@@ -77,9 +82,10 @@ export class FaultPlan {
       return { nemesis, context, injected: this.inject(nemesis, context) };
     });
     const violations: string[] = [];
+    const allInjected = Promise.allSettled(started.map(({ injected }) => injected));
     const probed =
       timeliness &&
-      Promise.allSettled(started.map(({ injected }) => injected)).then(async () => {
+      Promise.race([allInjected, pause(INJECTION_MS_MAX)]).then(async () => {
         const [violation] = await Promise.all([this.probe(healthy), this.wait(timeliness.observeMs)]);
         if (violation !== null) violations.push(`liveness: ${violation}`);
       });
