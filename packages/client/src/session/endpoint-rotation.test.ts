@@ -9,8 +9,8 @@ test.each([
   [3, 0, 2, 2_500],
 ])('with %i endpoints and a timeout of %i ms, %i attempts are short, and later ones get %i ms', (count, timeoutMs, short, limitMs) => {
   const rotation = new EndpointRotation(new Array<string>(count).fill('a:1'), false, { next: () => 0.5 }, 50, 1_000);
-  // With nine replicas, three more may hang besides the one that the client has left.
-  const quick = count === 9 ? 3 : 0;
+  // With nine replicas, three more may hang besides the one that the client has left, and an election may delay another.
+  const quick = count === 9 ? 4 : 0;
   for (let attempt = 0; attempt < short; attempt += 1) {
     expect(rotation.attemptLimitMs(2_500, timeoutMs)).toBe(attempt < quick ? 1_000 : 2_500);
     rotation.timedOut();

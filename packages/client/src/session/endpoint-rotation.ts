@@ -70,9 +70,11 @@ export class EndpointRotation {
    */
   attemptLimitMs(attemptTimeoutMs: number, sessionTimeoutMs: number): number {
     const { timeouts, endpoints } = this;
-    // A cluster of five or more works with further hung replicas besides the one that the session has left.
+    // A cluster of five or more works with further hung replicas besides the one that the session has left. An election can make
+    // one more attempt time out at a healthy replica.
     const furtherFailures = Math.floor((endpoints.length - 1) / 2) - 1;
-    if (sessionTimeoutMs > 0 && timeouts < furtherFailures) return Math.floor(QUICK_ATTEMPT_SHARE * attemptTimeoutMs);
+    if (sessionTimeoutMs > 0 && furtherFailures > 0 && timeouts <= furtherFailures)
+      return Math.floor(QUICK_ATTEMPT_SHARE * attemptTimeoutMs);
     if (2 * timeouts < endpoints.length || (timeouts + 1) * attemptTimeoutMs < sessionTimeoutMs) return attemptTimeoutMs;
     const longestMs = Math.min(3 * attemptTimeoutMs, (2 * sessionTimeoutMs) / 3);
     return Math.max(attemptTimeoutMs, Math.floor(longestMs * (0.75 + this.random.next() / 4)));

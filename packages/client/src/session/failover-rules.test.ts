@@ -187,6 +187,13 @@ describe('two impaired replicas of five', () => {
     expect(transport.keepAlives.every(({ isClosed }) => isClosed)).toBe(true);
   });
 
+  test('P13 skips a hung replica within 3 s after an election has delayed the first attempt', () => {
+    const { clock, transport, first } = setUp(FIVE);
+    first.break('killed');
+    clock.advance(2_200);
+    expect(transport.connections.map(({ endpoint }) => endpoint)).toEqual(['a:1', 'b:2', 'c:3', 'd:4']);
+  });
+
   test('waits for a successor that responds but is slow to start the session', () => {
     const { clock, transport } = evictAfterStall();
     respondAt(transport, 'c:3');
