@@ -4,7 +4,7 @@ import { probeLiveness } from './liveness';
 import { clockJump } from './nemeses/clock-jump';
 import { slowClients } from './nemeses/slow-clients';
 import { slowReceiver } from './nemeses/slow-network';
-import { shuffled, waitVoting, type Fault, type Nemesis, type NemesisContext, type World } from './nemesis';
+import { shuffled, waitCaughtUp, waitVoting, type Fault, type Nemesis, type NemesisContext, type World } from './nemesis';
 import type { Recorder } from './recorder';
 import type { RetryWindow } from './retry-window';
 import type { Settings } from './settings';
@@ -104,6 +104,7 @@ export class FaultPlan {
     if (timeliness !== null && !hasStopped.some((check) => check())) this.conclude(violations, healthy);
     for (const outcome of outcomes) if (outcome.status === 'rejected') throw outcome.reason;
     for (const id of cluster.ids) await waitVoting(world, id);
+    await waitCaughtUp(world);
     resumeRetries?.();
   }
 

@@ -104,6 +104,16 @@ export async function waitVoting({ cluster }: World, id: number): Promise<void> 
   });
 }
 
+/** Waits until every replica has applied what is committed now. A ready replica may be behind for up to `--lag-max-ms`. */
+export async function waitCaughtUp({ cluster }: World): Promise<void> {
+  let commitIndex: number | null = null;
+  await until('all replicas have caught up', RECOVERY_MS, async () => {
+    const statuses = await Promise.all(cluster.ids.map((id) => cluster.status(id)));
+    const index = (commitIndex ??= Math.max(...statuses.map((status) => status.commitIndex)));
+    return statuses.every(({ appliedIndex }) => appliedIndex >= index);
+  });
+}
+
 /** Runs `step` repeatedly. Returns a function that ends the repetition and waits for the current step. */
 export function repeat(step: () => Promise<void>): () => Promise<void> {
   let isOver = false;
