@@ -282,6 +282,20 @@ test.each([
   expect(writer.answers.at(-1)).toMatchObject({ id: lastId, code: 0 });
 });
 
+// Known failure. The former leader accepts clients until it has been behind for a second, so a client can have to move twice.
+test.failing('P13 a leader that was replaced because of its slow links accepts no client', () => {
+  const { testCluster, leader, other } = cluster();
+  const writer = writerAt(testCluster, other);
+  throttleAll(testCluster, [leader]);
+  for (const { id } of testCluster.replicas) testCluster.throttle(id, leader.id, MEGABIT_BYTES_PER_MS);
+  for (let step = 0; step < 30 && [leader, null, undefined].includes(testCluster.leader); step += 1) {
+    write(writer, 25_000);
+    testCluster.clock.run(100);
+  }
+  testCluster.clock.run(200);
+  expect([testCluster.leader === leader, leader.engine?.isReady]).toEqual([false, false]);
+});
+
 test('a large write causes no election if all links of its follower are slow', () => {
   const { testCluster, follower } = cluster();
   const writer = writerAt(testCluster, follower);
