@@ -3,7 +3,6 @@ import { pause } from '../cluster/until';
 import { probeLiveness } from './liveness';
 import { clockJump } from './nemeses/clock-jump';
 import { slowClients } from './nemeses/slow-clients';
-import { slowReceiver } from './nemeses/slow-network';
 import { shuffled, waitCaughtUp, waitVoting, type Fault, type Nemesis, type NemesisContext, type World } from './nemesis';
 import type { Recorder } from './recorder';
 import type { RetryWindow } from './retry-window';
@@ -74,8 +73,7 @@ export class FaultPlan {
     const healthy = cluster.ids.filter((id) => !targets.includes(id));
     log(sparesMajority ? `  episode that spares replicas ${healthy.join(', ')}` : '  episode');
     const mayLogTimeJump = nemeses.includes(clockJump) && (nemeses.length > 1 || retryWindow.isShortened);
-    const mayDelayAttempts = nemeses.includes(slowReceiver) && retryWindow.isShortened;
-    const resumeRetries = mayLogTimeJump || mayDelayAttempts ? retryWindow.suspend() : null;
+    const resumeRetries = mayLogTimeJump ? retryWindow.suspend() : null;
     const episode = { ...world, targets, sparesMajority, faultyDisks: new Set<number>() };
     const hasStopped = healthy.map((id) => world.supervisor.watchStop(id));
     const timeliness = sparesMajority ? await this.startClients(targets, healthy, nemeses) : null;

@@ -26,7 +26,7 @@ export class RetryWindow {
     return firstSentMs >= this.openSinceMs && performance.now() - firstSentMs < this.lengthMs;
   }
 
-  /** Forbids retries while an attempt could arrive after its ID has expired. Returns a function that ends the ban for new writes. */
+  /** Forbids retries while log time may jump, which makes request IDs expire early. Returns a function that ends the ban for new writes. */
   suspend(): () => void {
     this.openSinceMs = Infinity;
     return () => {

@@ -36,7 +36,7 @@ type UnaryOperation = Extract<Operation, { readonly type: UnaryKind }>;
  */
 export class UnaryCaller implements WorkloadClient {
   readonly number: number;
-  private readonly channels: Client[];
+  private readonly channels: readonly Client[];
   /** Plain gRPC clients, used to open, renew and close the session. */
   private readonly unaryClients: readonly UnaryClient[];
   private session: SessionHandle | null = null;
@@ -47,7 +47,7 @@ export class UnaryCaller implements WorkloadClient {
   private heartbeat: NodeJS.Timeout | null = null;
 
   constructor(
-    private readonly endpoints: readonly string[],
+    endpoints: readonly string[],
     private readonly sessionTimeoutMs: number | null,
     private readonly retryWindow: RetryWindow,
     private readonly recorder: Recorder,
@@ -136,19 +136,6 @@ export class UnaryCaller implements WorkloadClient {
       .catch(() => undefined);
   }
 
-  /** Replaces the connection after a timeout, because TCP's backoff could hold a later attempt for longer than its ID is retained. */
-  private async attempt(kind: UnaryKind, request: Buffer): Promise<RecordedResponse> {
-    const channel = this.random.pick(this.channels);
-    const response = await send(channel, kind, request, this.retryWindow.attemptMs);
-    const at = this.channels.indexOf(channel);
-    const endpoint = this.endpoints[at];
-    if (response.code === ErrorCode.OPERATIONTIMEOUT && this.retryWindow.isShortened && endpoint !== undefined && !this.isOver) {
-      this.channels[at] = openChannel(endpoint, undefined);
-      channel.close();
-    }
-    return response;
-  }
-
   private async callWith(
     operation: UnaryOperation,
     options: UnaryOptions,
@@ -186,14 +173,14 @@ export class UnaryCaller implements WorkloadClient {
       for (let isFirst = true; !this.isOver; isFirst = false, await pause(PAUSE_MS)) {
         if (mayRepeat && !isFirst && !mayRetry()) return null;
         attempts++;
-        const response = await this.attempt(operation.type, request);
+        const response = await send(random.pick(this.channels), operation.type, request, this.retryWindow.attemptMs);
         if (REFUSED.includes(response.code)) continue;
         if (!UNDECIDED.includes(response.code)) return response;
         if (!mayRepeat) return null;
       }
       return null;
     };
-    const isTwice = mayRepeat && mayRetry() && random.chance(CONCURRENT_ATTEMPT_PROBABILITY);
+    const isTwice = mayRepeat && random.chance(CONCURRENT_ATTEMPT_PROBABILITY);
     const firstResponse = await (isTwice ? Promise.race([retryUntilResponse(), retryUntilResponse()]) : retryUntilResponse());
     if (firstResponse === null || this.hasEnded) return NEVER;
     if (firstResponse.code === ErrorCode.SESSIONEXPIRED) {
