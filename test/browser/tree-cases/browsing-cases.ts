@@ -1,3 +1,4 @@
+import type { Page } from 'playwright-core';
 import { until } from '../../cluster/until';
 import { button, caseTimeoutMs, markup, type TreeFixture } from './tree-fixture';
 
@@ -28,6 +29,14 @@ export async function expectPaging(fixture: Browsing, parent: string, count: num
   await expectFirst('n001234');
   await page.getByLabel('Filter children by name').fill('N002999');
   await expectFirst('n002999');
+}
+
+/** Delays the page's calls of an RPC until the returned function is called. */
+async function holdCalls(page: Page, method: string): Promise<() => void> {
+  let release = (): void => undefined;
+  const released = new Promise<void>((resolve) => (release = resolve));
+  await page.route(`**/${method}`, (route) => released.then(() => route.continue()));
+  return release;
 }
 
 export function browsingCases(fixture: TreeFixture): void {
@@ -114,6 +123,32 @@ export function browsingCases(fixture: TreeFixture): void {
       await fixture.open('/far/n000300');
       await page.getByRole('link', { name: '← Tree' }).click();
       await page.getByRole('treeitem', { name: 'n000300' }).waitFor();
+    },
+    caseTimeoutMs,
+  );
+
+  test(
+    'a link stays in view if the tree shrinks while it is reloaded',
+    async () => {
+      const { page } = fixture;
+      await fixture.createChildren('/reloaded', 1_000);
+      await fixture.open('/reloaded/n000700');
+      const row = page.getByRole('treeitem', { name: 'n000700', selected: true });
+      // The tree is reloaded when its watch starts.
+      const startWatch = await holdCalls(page, 'Watch');
+      await page.reload();
+      await row.waitFor();
+      const listChildren = await holdCalls(page, 'GetChildren');
+      // Without animation frames, the tree is rendered only because the viewport changes.
+      await page.evaluate('frames_ = []; request_ = requestAnimationFrame; void (requestAnimationFrame = (run) => frames_.push(run))');
+      const reloading = page.waitForRequest('**/GetChildren');
+      startWatch();
+      await reloading;
+      await page.evaluate(`scrolled_ = new Promise((resolve) => addEventListener('scroll', resolve, true)); undefined`);
+      await page.setViewportSize({ width: 1_280, height: 760 });
+      await page.evaluate('scrolled_.then(() => { requestAnimationFrame = request_; for (const run of frames_) run(); })');
+      listChildren();
+      await row.waitFor();
     },
     caseTimeoutMs,
   );

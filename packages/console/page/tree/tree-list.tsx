@@ -107,6 +107,11 @@ export function TreeList({ selected }: { readonly selected: string }) {
     }
     showScrollTarget();
   }, [version]);
+  // Any render can shorten the list, for example while it is reloaded. The browser then scrolls up, which is not the user's doing.
+  useLayoutEffect(() => {
+    const element = frame.current;
+    if (element !== null && placedTop.current > element.scrollHeight - element.clientHeight) placedTop.current = element.scrollTop;
+  });
   useEffect(() => void tree.setVisiblePaths(rows.map(({ path }) => path)), [version, view]);
 
   const move = (index: number): void => {
