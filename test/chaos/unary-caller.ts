@@ -1,4 +1,3 @@
-import { randomBytes } from 'node:crypto';
 import { Metadata, type Client } from '@grpc/grpc-js';
 import { ErrorCode, GroveError } from '@grove/client';
 import { asBuffer, identity, openChannel, toGroveError } from '@grove/client/dist/grpc-channel';
@@ -13,8 +12,8 @@ import { asBytes, asText, bytesOf, textOf } from './checker/text';
 import type { RecordedResponse, UnaryOptions, WorkloadClient } from './recorded-client';
 import type { Recorder } from './recorder';
 import type { RetryWindow } from './retry-window';
+import { newTimedRequestId } from './timed-request-id';
 
-const REQUEST_ID_BYTES = 16;
 const PAUSE_MS = 100;
 /**
  * The first constant is the probability that a completed call is retried with the same request ID. The second is the probability that two
@@ -90,7 +89,7 @@ export class UnaryCaller implements WorkloadClient {
 
   async call(operation: Operation, options: UnaryOptions = {}): Promise<RecordedResponse> {
     if (!isUnary(operation)) throw new Error(`${operation.type} is not a unary operation`);
-    const requestId = isWrite(operation.type) && options.once === true ? textOf(randomBytes(REQUEST_ID_BYTES)) : null;
+    const requestId = isWrite(operation.type) && options.once === true ? textOf(newTimedRequestId()) : null;
     const firstSentMs = performance.now();
     const mayRetry = (): boolean => (requestId === null ? !isWrite(operation.type) : this.retryWindow.allows(firstSentMs));
     const response = await this.callWith(operation, options, requestId, mayRetry);
