@@ -412,6 +412,7 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
       appliedIndex: () => this.appliedIndex,
       isReadyLeader: () => this.leader.isReadyLeader,
       onTransfer: (term) => {
+        this.clients.lag.onTransfer();
         this.leader.transferTerm = term;
       },
       onHeartbeat: (commitIndex, progress) => {

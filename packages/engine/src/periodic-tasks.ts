@@ -244,6 +244,7 @@ export class PeriodicTasks {
     // If disks are full, the followers refuse appends, and another leader would not help.
     if (request === null || (clients.pressure.refused & PressureFlag.disk) !== 0) return;
     writes.consensus.step({ type: 'requestSuccessor', ...request });
+    clients.lag.onSuccessorRequested();
     if (nowMs < this.warningDueMs) return;
     this.warningDueMs = nowMs + WARN_EVERY_MS;
     this.ports.host.log(

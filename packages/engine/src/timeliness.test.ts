@@ -282,18 +282,22 @@ test.each([
   expect(writer.answers.at(-1)).toMatchObject({ id: lastId, code: 0 });
 });
 
-// Known failure. The former leader accepts clients until it has been behind for a second, so a client can have to move twice.
-test.failing('P13 a leader that was replaced because of its slow links accepts no client', () => {
+test('P13 a leader that was replaced because of its slow links accepts no client while they are moving, and recovers', () => {
   const { testCluster, leader, other } = cluster();
   const writer = writerAt(testCluster, other);
+  const holder = holderAt(testCluster, leader);
   throttleAll(testCluster, [leader]);
   for (const { id } of testCluster.replicas) testCluster.throttle(id, leader.id, MEGABIT_BYTES_PER_MS);
-  for (let step = 0; step < 30 && [leader, null, undefined].includes(testCluster.leader); step += 1) {
+  for (let step = 0; step < 30 && testCluster.leader === leader; step += 1) {
     write(writer, 25_000);
     testCluster.clock.run(100);
   }
-  testCluster.clock.run(200);
-  expect([testCluster.leader === leader, leader.engine?.isReady]).toEqual([false, false]);
+  testCluster.clock.run(100);
+  expect(holder.ended?.code).toBe(ErrorCode.CONNECTIONLOSS);
+  runWith(testCluster, 1_700, () => expect(leader.engine?.isReady).toBe(false));
+  expect(holder.attach(other.id).do(EXISTS).code).toBe(0);
+  testCluster.clock.run(4_000);
+  expect([testCluster.leader === leader, leader.engine?.isReady]).toEqual([false, true]);
 });
 
 test('a large write causes no election if all links of its follower are slow', () => {

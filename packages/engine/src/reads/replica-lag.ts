@@ -9,6 +9,11 @@ const CUT_OFF_MS = 1_000;
 const PROMPT_MS = 100;
 /** Attaching a session to another replica keeps the cluster busy for at least this long. */
 const MOVE_MS_PER_SESSION = 0.05;
+/**
+ * A leader that a faster replica has replaced counts as this far behind, for as long. Otherwise it would accept the clients that it has
+ * held up, and they would have to move again once their writes had exposed its slow links.
+ */
+const REPLACED_LAG_MS = 2_000;
 
 /**
  * Decides whether this replica keeps up with the cluster (P13). It measures only effects, so one rule covers a slow or hung disk, a slow
@@ -41,6 +46,8 @@ export class ReplicaLag {
   /** How long this replica's oldest write had been pending when it last led, until it has caught up with its successor. */
   private pendingAsLeaderMs = 0;
   private appliedAsLeader = 0;
+  private successorRequestedMs = -Infinity;
+  private replacedMs = -Infinity;
 
   constructor(
     options: Pick<EngineOptions, 'lagMsMax' | 'electionTimeoutMsMax'>,
@@ -87,6 +94,17 @@ export class ReplicaLag {
     this.roundTripMs = this.clock.nowMs() - Math.max(pendingMs, this.cutOffMs - CUT_OFF_MS);
   }
 
+  /** Called when this replica asks for a successor because its writes are overdue. */
+  onSuccessorRequested(): void {
+    this.successorRequestedMs = this.clock.nowMs();
+  }
+
+  /** Called when a replica campaigns at the leader's request. */
+  onTransfer(): void {
+    const nowMs = this.clock.nowMs();
+    if (nowMs - this.successorRequestedMs < REPLACED_LAG_MS) this.replacedMs = nowMs;
+  }
+
   /** Leaves at least one election timeout for the next round trip. */
   private awaitRoundTrip(): void {
     this.roundTripMs = Math.max(this.roundTripMs, this.clock.nowMs() - CUT_OFF_MS);
@@ -117,7 +135,8 @@ export class ReplicaLag {
     const toleratedMs = (this.isBehind ? this.lagMsMax / 2 : this.lagMsMax) + leaderDelayMs + this.moveMs;
     if (isLeader) this.appliedAsLeader = appliedIndex;
     else if (appliedIndex > this.appliedAsLeader && appliedIndex >= commitIndex) this.pendingAsLeaderMs = 0;
-    const waitedMs = commitIndex > appliedIndex ? lagMs + this.pendingAsLeaderMs : lagMs;
+    const replacedLagMs = nowMs - this.replacedMs < REPLACED_LAG_MS ? REPLACED_LAG_MS : 0;
+    const waitedMs = Math.max(replacedLagMs, commitIndex > appliedIndex ? lagMs + this.pendingAsLeaderMs : lagMs);
     // A starved process catches up whenever it runs, but its clients wait through every pause. A single pause is no reason to move.
     const pauses = this.clock.recentPauses;
     // At the leader, a write waits for one block before its own. The cap leaves time to replace the leader within 3 s.
