@@ -1,3 +1,5 @@
-export { ELECTION_TAG, canSharePath, nameTag, parseLockNode } from './lock-node';
-export type { LockKind, LockNode } from './lock-node';
+export { CURATOR_LEASES, foreignSemaphoreClues, foreignSemaphoreRefusal } from './foreign-semaphore';
+export type { SemaphoreEvidence } from './foreign-semaphore';
+export { ELECTION_TAG, canSharePath, lockTag, nameTag, parseLockNode } from './lock-node';
+export type { LockKind, LockNaming, LockNode } from './lock-node';
 export { LockQueue } from './lock-queue';

@@ -3,6 +3,11 @@
  */
 export type LockKind = 'exclusive' | 'read' | 'write' | 'semaphore' | 'instance';
 
+/**
+ * Whose convention the name of a lock node follows. Grove waits for the nodes of both libraries, but each library waits only for its own.
+ */
+export type LockNaming = 'curator' | 'kazoo';
+
 /** An ephemeral sequential child of a lock path, created by Grove, Curator or kazoo. */
 export interface LockNode {
   readonly name: string;
@@ -26,6 +31,9 @@ export interface LockNode {
  */
 const TAGS = { exclusive: 'lock-', read: '__READ__', write: '__WRIT__', instance: 'instance-' } as const;
 
+/** kazoo has no separate tag for a writer or for a candidate in an election. */
+const KAZOO_TAGS = { exclusive: '__lock__', write: '__lock__', read: '__rlock__' } as const;
+
 const LATCH_TAG = 'latch-';
 
 /**
@@ -40,8 +48,8 @@ const KINDS: Readonly<Record<string, LockKind>> = {
   [TAGS.write]: 'write',
   [TAGS.instance]: 'instance',
   [LATCH_TAG]: 'exclusive',
-  __lock__: 'exclusive',
-  __rlock__: 'read',
+  [KAZOO_TAGS.exclusive]: 'exclusive',
+  [KAZOO_TAGS.read]: 'read',
 };
 
 /**
@@ -55,6 +63,12 @@ export function nameTag(kind: LockKind, permits: number): string {
   return kind === 'semaphore' ? `permits-${permits}-` : TAGS[kind];
 }
 
+/** Returns the tag of a lock node, or of a candidate in an election, that the library named by `naming` waits for. */
+export function lockTag(kind: keyof typeof KAZOO_TAGS | 'election', naming: LockNaming): string {
+  if (naming === 'kazoo') return KAZOO_TAGS[kind === 'election' ? 'exclusive' : kind];
+  return kind === 'election' ? ELECTION_TAG : TAGS[kind];
+}
+
 /** Parses the name of a lock node. Returns null if the name is not a valid lock node name. */
 export function parseLockNode(name: string): LockNode | null {
   const match = NAME.exec(name);
@@ -65,7 +79,7 @@ export function parseLockNode(name: string): LockNode | null {
     kind: KINDS[tag] ?? 'semaphore',
     permits: Number(permits ?? 1),
     sequence: Number(sequence),
-    isKazoo: tag === '__lock__' || tag === '__rlock__',
+    isKazoo: tag === KAZOO_TAGS.exclusive || tag === KAZOO_TAGS.read,
     isLatch: tag === LATCH_TAG,
   };
 }

@@ -1,7 +1,5 @@
+import { foreignSemaphoreClues } from './foreign-semaphore';
 import { parseLockNode, type LockKind, type LockNode } from './lock-node';
-
-/** The parent of the permits of Curator's InterProcessSemaphoreV2, or a permit of kazoo's Semaphore, which is named by a random UUID. */
-const FOREIGN_PERMITS = /^(leases|[0-9a-f]{12}4[0-9a-f]{3}[89ab][0-9a-f]{15})$/;
 
 /**
  * The lock nodes under one path, in arrival order. Determines which nodes hold the lock.
@@ -27,7 +25,7 @@ export class LockQueue {
       return count;
     });
     this.firstLatchIndex = this.nodes.findIndex(({ isLatch }) => isLatch);
-    this.hasForeignPermits = names.some((name) => FOREIGN_PERMITS.test(name));
+    this.hasForeignPermits = foreignSemaphoreClues(names).length > 0;
   }
 
   /**

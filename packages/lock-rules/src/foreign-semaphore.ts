@@ -1,0 +1,33 @@
+/** The child of a lock path under which Curator's InterProcessSemaphoreV2 and InterProcessSemaphoreMutex create their permits. */
+export const CURATOR_LEASES = 'leases';
+
+const CURATOR_PERMIT = /lease-(-\d{9,10}|\d{10})$/;
+/** kazoo's Semaphore names a permit by a random UUID, and stores the number of permits in the path's data. */
+const KAZOO_PERMIT = /^[0-9a-f]{12}4[0-9a-f]{3}[89ab][0-9a-f]{15}$/;
+const KAZOO_PERMIT_COUNT = /^\d{1,10}$/;
+
+/** What must be read to tell a foreign semaphore from an application's own znodes with similar names. */
+export interface SemaphoreEvidence {
+  /** The children of `CURATOR_LEASES`. */
+  readonly leases?: readonly string[];
+  /** The data of the lock path. */
+  readonly pathData?: string;
+}
+
+/** Returns which evidence a lock must read before it is granted, given the children of its path. Usually there is none. */
+export function foreignSemaphoreClues(names: readonly string[]): (keyof SemaphoreEvidence)[] {
+  return [
+    ...(names.includes(CURATOR_LEASES) ? ['leases' as const] : []),
+    ...(names.some((name) => KAZOO_PERMIT.test(name)) ? ['pathData' as const] : []),
+  ];
+}
+
+/** Returns the reason why no lock may be granted, or null. A lock cannot wait for these permits, because their owners ignore its node. */
+export function foreignSemaphoreRefusal({ leases = [], pathData = '' }: SemaphoreEvidence): string | null {
+  if (leases.some((name) => CURATOR_PERMIT.test(name))) {
+    return "the path is in use by Curator's InterProcessSemaphoreMutex or InterProcessSemaphoreV2, which ignore Grove's locks; use another path, or Curator's InterProcessMutex";
+  }
+  return KAZOO_PERMIT_COUNT.test(pathData)
+    ? "the path is in use by kazoo's Semaphore, which ignores Grove's locks; use another path, or kazoo's Lock"
+    : null;
+}
