@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { ErrorCode, GroveError } from '@grove/client';
 import type { DataInput, GroveClient } from '@grove/client';
-import { LockQueue } from '@grove/lock-rules';
+import { CURATOR_LEASES, LockQueue, foreignSemaphoreClues, foreignSemaphoreRefusal } from '@grove/lock-rules';
 import { afterAccessChange } from './access-changes';
 import type { LockType } from './lock-types';
 import { endsSession, hasCode } from './errors';
@@ -15,6 +15,11 @@ import { checkedPath, createWithParents, nameOf, remove } from './znodes';
 export interface HoldOptions extends WaitOptions {
   /** Data stored in the lock node, such as the holder's name or address. Default: none. */
   readonly data?: DataInput;
+  /**
+   * The library that must wait for this lock if it uses the same path. Grove's own locks wait for each other with either value. Semaphores
+   * do not accept `'kazoo'`. Default: `'curator'`.
+   */
+  readonly naming?: 'curator' | 'kazoo';
 }
 
 /**
@@ -26,10 +31,13 @@ export async function acquire(sessions: Sessions, path: string, rule: LockType, 
   checkedPath(path);
   const deadline = new Deadline(path, options, sessions.draining);
   try {
+    const { naming = 'curator', data = null } = options;
+    if (!['curator', 'kazoo'].includes(naming)) throw new TypeError(`naming must be 'curator' or 'kazoo', not ${JSON.stringify(naming)}`);
+    const tag = rule.tag(naming);
     for (;;) {
       const client = await abortable(deadline.signal, sessions.client());
       try {
-        const hold = await new AcquireAttempt(sessions, client, path, rule, deadline).run(options.data ?? null);
+        const hold = await new AcquireAttempt(sessions, client, path, deadline).run(tag, data, naming === 'kazoo');
         if (hold !== null) return hold;
       } catch (error) {
         if (!endsSession(error) || deadline.signal.aborted) throw error;
@@ -44,6 +52,8 @@ export async function acquire(sessions: Sessions, path: string, rule: LockType, 
 const NEARBY_NODES = 8;
 
 interface QueuePosition {
+  /** The children that were read, including those that are not lock nodes. */
+  readonly names: readonly string[];
   readonly queue: LockQueue;
   readonly index: number;
 }
@@ -54,25 +64,28 @@ class AcquireAttempt {
     private readonly sessions: Sessions,
     private readonly client: GroveClient,
     private readonly path: string,
-    private readonly rule: LockType,
     private readonly deadline: Deadline,
   ) {}
 
-  /** Creates the lock node and waits for the lock. Returns null if the lock node was deleted, in which case the caller tries again. */
-  async run(data: DataInput | null): Promise<Hold | null> {
-    const { sessions, client, path, rule } = this;
+  /**
+   * Creates the lock node and waits for the lock. Returns null if the lock node was deleted, in which case the caller tries again. kazoo
+   * needs a persistent path, because it does not expect the deletion of a container.
+   */
+  async run(tag: string, data: DataInput | null, isPathPersistent: boolean): Promise<Hold | null> {
+    const { sessions, client, path } = this;
     // The UUID in the name is only for compatibility with Curator. It is not needed to detect a duplicate create, because the client
     // applies each write exactly once.
-    const created = createWithParents(sessions, client, `${path}/_c_${randomUUID()}-${rule.tag}`, data, {
+    const created = createWithParents(sessions, client, `${path}/_c_${randomUUID()}-${tag}`, data, {
       ephemeral: true,
       sequential: true,
+      ...(isPathPersistent && { parents: true }),
     });
     try {
       const { path: znode, stat } = await this.guarded(created);
       for (;;) {
         const position = (await this.guarded(this.nearbyPosition(znode, stat.czxid))) ?? (await this.positionOf(znode));
         if (position === null) return null;
-        const refusal = position.queue.refusalAt(position.index);
+        const refusal = position.queue.refusalAt(position.index) ?? (await this.guarded(this.foreignSemaphoreRefusal(position.names)));
         if (refusal !== null) throw new GroveError(ErrorCode.BADARGUMENTS, path, refusal);
         if (position.queue.ahead(position.index) > 0) {
           if (this.deadline.isImmediate) throw this.deadline.timeoutError();
@@ -100,9 +113,10 @@ class AcquireAttempt {
     const pages = this.client.getChildrenPages(this.path, { createdUpTo: czxid, pageSize: NEARBY_NODES });
     try {
       const { value: page } = await pages.next();
-      const queue = new LockQueue(page?.children.map(({ name }) => name) ?? []);
+      const names = page?.children.map(({ name }) => name) ?? [];
+      const queue = new LockQueue(names);
       const index = queue.indexOf(nameOf(znode));
-      return index >= 0 && (queue.ahead(index) > 0 || (await pages.next()).done === true) ? { queue, index } : null;
+      return index >= 0 && (queue.ahead(index) > 0 || (await pages.next()).done === true) ? { names, queue, index } : null;
     } catch (error) {
       if (hasCode(error, ErrorCode.NONODE)) return null;
       throw error;
@@ -111,9 +125,25 @@ class AcquireAttempt {
 
   /** Returns the position of `znode` in the lock queue, or null if the znode was deleted. */
   private async positionOf(znode: string): Promise<QueuePosition | null> {
-    const queue = new LockQueue(await this.guarded(listChildNames(this.client, this.path)));
+    const names = await this.guarded(listChildNames(this.client, this.path));
+    const queue = new LockQueue(names);
     const index = queue.indexOf(nameOf(znode));
-    return index < 0 ? null : { queue, index };
+    return index < 0 ? null : { names, queue, index };
+  }
+
+  private async foreignSemaphoreRefusal(names: readonly string[]): Promise<string | null> {
+    const { client, path } = this;
+    const clues = foreignSemaphoreClues(names);
+    try {
+      return foreignSemaphoreRefusal({
+        ...(clues.includes('leases') && { leases: await listChildNames(client, `${path}/${CURATOR_LEASES}`) }),
+        ...(clues.includes('pathData') && { pathData: Buffer.from((await client.getData(path)).data).toString('latin1') }),
+      });
+    } catch (error) {
+      // A lock needs no permission to read the other children of its path.
+      if (hasCode(error, ErrorCode.NONODE, ErrorCode.NOAUTH)) return null;
+      throw error;
+    }
   }
 
   private async waitFor({ queue, index }: QueuePosition, znode: string): Promise<void> {

@@ -11,6 +11,7 @@ export type { Leader } from './elect';
 export { HoldLostError, WaitTimeoutError } from './errors';
 export type { LossReason } from './errors';
 export type { Hold } from './hold';
+export type { LeaderObserver } from './leader-observer';
 export type { PutOptions, Queue, TakeOptions, TakenItem } from './queue';
 export { Recipes } from './recipes';
 export type { Work } from './recipes';

@@ -1,16 +1,22 @@
-import { ELECTION_TAG, nameTag } from '@grove/lock-rules';
+import { lockTag, nameTag } from '@grove/lock-rules';
+import type { LockNaming } from '@grove/lock-rules';
 
 /**
  * The kind of lock to acquire. The kind is encoded in the lock node's name, and `@grove/lock-rules` uses the names to determine which nodes
  * hold the lock.
  */
 export interface LockType {
-  /** The part of the lock node's name that precedes its sequence number. */
-  readonly tag: string;
+  /** Returns the part of the lock node's name that precedes its sequence number. */
+  tag(naming: LockNaming): string;
 }
 
-export const exclusiveLock: LockType = { tag: nameTag('exclusive', 1) };
-export const electionLock: LockType = { tag: ELECTION_TAG };
-export const readLockType: LockType = { tag: nameTag('read', 1) };
-export const writeLockType: LockType = { tag: nameTag('write', 1) };
-export const semaphoreLock = (permits: number): LockType => ({ tag: nameTag('semaphore', permits) });
+export const exclusiveLock: LockType = { tag: (naming) => lockTag('exclusive', naming) };
+export const electionLock: LockType = { tag: (naming) => lockTag('election', naming) };
+export const readLockType: LockType = { tag: (naming) => lockTag('read', naming) };
+export const writeLockType: LockType = { tag: (naming) => lockTag('write', naming) };
+export const semaphoreLock = (permits: number): LockType => ({
+  tag: (naming) => {
+    if (naming === 'kazoo') throw new TypeError("a semaphore cannot share a path with kazoo's Semaphore; omit the option naming");
+    return nameTag('semaphore', permits);
+  },
+});

@@ -15,6 +15,7 @@ import { elect, leaderOf } from './elect';
 import type { Leader } from './elect';
 import { withHold } from './hold';
 import type { Hold } from './hold';
+import { LeaderObserver } from './leader-observer';
 import { once } from './once';
 import { Queue } from './queue';
 import { Registration } from './register';
@@ -128,6 +129,16 @@ export class Recipes implements AsyncDisposable {
   /** Returns the current leader of an election, or null if there is none. */
   leader(path: string, options: WaitOptions = {}): Promise<Leader | null> {
     return boundedCall(path, options, () => leaderOf(this.sessions, path));
+  }
+
+  /** Returns a live view of the leader of an election. `options` apply only to the initial load. */
+  observeLeader(path: string, options: WaitOptions = {}): Promise<LeaderObserver> {
+    return boundedStart(
+      path,
+      options,
+      () => new LeaderObserver(this.sessions, path),
+      (observer) => observer.close(),
+    );
   }
 
   /** Returns a handle to the barrier at `path`. This does not create the barrier's znode. */
