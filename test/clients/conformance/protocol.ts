@@ -23,6 +23,8 @@ export interface AclEntry {
 
 export interface ConnectArguments {
   readonly endpoints: readonly string[];
+  readonly chroot?: string;
+  readonly states?: boolean;
   readonly sessionTimeoutMs?: number;
   readonly connectTimeoutMs?: number;
   readonly clusterId?: string;
@@ -91,14 +93,26 @@ export interface ClientOperations {
   setQuota: [AtPath & { countHard?: number; bytesHard?: number }, object];
   listQuotas: [AtPath, { quotas: { path: string; countHard: number; bytesHard: number; count: number; bytes: number }[] }];
   removeQuota: [AtPath, object];
-  pipeline: [{ operations: PipelinedOperation[]; watch?: number; cache?: number; tasks?: boolean }, { outcomes: PipelineOutcome[] }];
+  pipeline: [
+    { operations: PipelinedOperation[]; watch?: number; cache?: number; tasks?: boolean; close?: boolean },
+    { outcomes: PipelineOutcome[]; closeError?: ErrorReport },
+  ];
   watch: [AtPath & { recursive?: boolean; cursor?: string }, object];
   polledWatch: [AtPath, object];
   cache: [AtPath, object];
   discover: [AtPath, object];
-  lock: [AtPath & { kind?: LockKind; permits?: number; data?: string }, { token: number; znode: string }];
+  lock: [AtPath & { kind?: LockKind; permits?: number; data?: string; naming?: 'kazoo' }, { token: number; znode: string }];
   leader: [AtPath, { leader: { data: string; token: number } | null }];
+  lead: [WithData, object];
+  observeLeader: [AtPath, object];
+  contend: [AtPath & { waiters: number }, { acquired: number; overlaps: number }];
   register: [WithData, object];
+  queuePut: [WithData & { priority?: number; delayMs?: number }, object];
+  queueTake: [AtPath, { data: string; attempt: number }];
+  barrierCreate: [AtPath, object];
+  barrierRemove: [AtPath, object];
+  barrierWait: [AtPath, object];
+  doubleBarrier: [AtPath & { count: number }, object];
 }
 
 /** The result of each operation that takes `handle`. */
@@ -108,6 +122,7 @@ export interface HandleResults {
   held: { held: boolean; token: number };
   stop: object;
   release: object;
+  reject: object;
 }
 
 export interface ErrorReport {
@@ -129,5 +144,8 @@ export interface Change {
 export type Notification =
   | Change
   | { readonly event: 'cacheChange'; readonly path: string; readonly data: string | null }
+  | { readonly event: 'state'; readonly state: string }
+  | { readonly event: 'leading'; readonly token: number }
+  | { readonly event: 'leader'; readonly leader: { readonly data: string; readonly token: number } | null }
   | { readonly event: 'failed'; readonly error: ErrorReport }
   | { readonly event: 'lost' | 'sessionLost' | 'held' | 'interrupted' };

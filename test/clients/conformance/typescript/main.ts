@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { connectRecipes, type Recipes } from '@grove/recipes';
 import type { ConnectArguments, HandleResults } from '../protocol';
+import { coordinationHandlers } from './coordination';
 import { reportOf, send, type Call } from './messages';
 import { pipelineHandlers } from './pipeline';
 import { handles, recipeHandlers } from './recipes';
@@ -23,6 +24,7 @@ const timeouts = new Set<AbortSignal>();
 const handlers: Partial<Record<string, (fields: never, call: Call) => Promise<unknown>>> = {
   ...treeHandlers,
   ...recipeHandlers,
+  ...coordinationHandlers,
   ...pipelineHandlers,
   close: (_, { grove }) => grove.close(),
 };
@@ -35,13 +37,28 @@ function connect({ user, password = '', token, ...options }: ConnectArguments): 
   });
 }
 
+/** Each session has its own client, so the listener is added again after the session has been replaced. */
+function reportStates(handle: number, grove: Recipes): void {
+  const report = (state: string): void => send({ handle, event: 'state', state });
+  let { client } = grove;
+  client.onState(report);
+  grove.onEvent(() => {
+    if (grove.client === client) return;
+    client = grove.client;
+    report(client.state);
+    client.onState(report);
+  });
+}
+
 async function execute(
   { id, op, client = 0, handle = 0, request = 0, timeoutMs, ...fields }: Request,
   cancel: AbortSignal,
 ): Promise<unknown> {
   if (op === 'cancel') return running.get(request)?.abort();
   if (op === 'connect') {
-    const grove = await connect(fields as ConnectArguments);
+    const { states = false, ...options } = fields as ConnectArguments;
+    const grove = await connect(options);
+    if (states) reportStates(id, grove);
     grove.client.onState((state) => {
       if (state === 'EXPIRED') send({ handle: id, event: 'sessionLost' });
     });

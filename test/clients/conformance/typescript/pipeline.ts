@@ -23,7 +23,7 @@ function readCache(handle: number, path: string, grove: Recipes): object {
 }
 
 export const pipelineHandlers: Handlers<'pipeline' | 'polledWatch'> = {
-  pipeline: async ({ operations, watch = 0, cache = 0 }, call) => {
+  pipeline: async ({ operations, watch = 0, cache = 0, close = false }, call) => {
     const observed = (path: string): object => ({ ...readCache(cache, path, call.grove), ...polledWatches.get(watch)?.() });
     const pending = operations.map(({ unobserved = false, ...operation }) => ({
       path: operation.path,
@@ -33,6 +33,7 @@ export const pipelineHandlers: Handlers<'pipeline' | 'polledWatch'> = {
         (error: unknown) => ({ error: reportOf(error, call.grove) }),
       ),
     }));
+    if (close) await call.grove.close();
     const outcomes: object[] = [];
     for (const { path, unobserved, outcome } of pending) outcomes.push({ ...(await outcome), ...(!unobserved && observed(path)) });
     return { outcomes };

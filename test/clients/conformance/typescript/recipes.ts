@@ -19,16 +19,17 @@ async function forwardEvents(handle: number, stream: WatchStream): Promise<void>
 }
 
 function withLock(
-  { path, kind, permits = 0, data = '' }: ClientOperations['lock'][0],
+  { path, kind, permits = 0, data = '', naming }: ClientOperations['lock'][0],
   call: Call,
   work: (hold: Hold) => Promise<void>,
 ): Promise<void> {
   const { grove, signal } = call;
-  if (kind === 'read') return grove.readLock(path, work, { signal });
-  if (kind === 'write') return grove.writeLock(path, work, { signal });
-  if (kind === 'semaphore') return grove.semaphore(path, permits, work, { signal });
-  if (kind === 'leader') return grove.elect(path, work, { signal, data: bytes(data) });
-  return grove.lock(path, work, { signal });
+  const options = { signal, ...(naming !== undefined && { naming }) };
+  if (kind === 'read') return grove.readLock(path, work, options);
+  if (kind === 'write') return grove.writeLock(path, work, options);
+  if (kind === 'semaphore') return grove.semaphore(path, permits, work, options);
+  if (kind === 'leader') return grove.elect(path, work, { ...options, data: bytes(data) });
+  return grove.lock(path, work, options);
 }
 
 export const recipeHandlers: Handlers<'watch' | 'cache' | 'discover' | 'lock' | 'leader' | 'register'> = {

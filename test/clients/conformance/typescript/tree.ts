@@ -1,10 +1,12 @@
 import type { Acl, FreshnessOptions, MultiPartInput } from '@grove/client';
 import type { AclEntry, ClientOperations, MultiPart } from '../protocol';
+import type { coordinationHandlers } from './coordination';
 import { bytes, type Handlers } from './messages';
+import type { recipeHandlers } from './recipes';
 
 type TreeOperation = Exclude<
   keyof ClientOperations,
-  'close' | 'pipeline' | 'watch' | 'polledWatch' | 'cache' | 'discover' | 'lock' | 'leader' | 'register'
+  'close' | 'pipeline' | 'polledWatch' | keyof typeof recipeHandlers | keyof typeof coordinationHandlers
 >;
 
 function freshness({ linearizable, minZxid }: ClientOperations['getData'][0], signal: AbortSignal): FreshnessOptions {
