@@ -70,6 +70,25 @@ test('grove lock serializes commands, gives them increasing fencing tokens, and 
   });
 }, 90_000);
 
+test.each([
+  ['lock', [], /-lock-\d{10}$/],
+  ['lock', ['--naming', 'kazoo'], /__lock__\d{10}$/],
+  ['lock', ['--naming', 'kazoo', '--shared'], /__rlock__\d{10}$/],
+  ['elect', ['--naming', 'kazoo'], /__lock__\d{10}$/],
+])('grove %s %j names its lock node %s', async (command, options, name) => {
+  await withReplica(async (cluster) => {
+    const { code, out } = await grove(cluster, command, '/named', ...options, '--', 'printenv', 'GROVE_LOCK_ZNODE').ended;
+    expect([code, out.trimEnd()]).toEqual([0, expect.stringMatching(name)]);
+  });
+});
+
+test('a semaphore rejects --naming kazoo', async () => {
+  await withReplica(async (cluster) => {
+    const result = await grove(cluster, 'lock', '/named', '--naming', 'kazoo', '--permits', '2', '--', 'echo', 'ran').ended;
+    expect(result).toEqual({ code: 2, out: '', err: expect.stringContaining('--naming kazoo cannot be used with --permits') });
+  });
+});
+
 test('a failed lock attempt names the holder, and Ctrl-C releases the lock to the next waiter immediately', async () => {
   await withReplica(async (cluster) => {
     const log = join(cluster.directory, 'log');

@@ -15,6 +15,7 @@ interface WaitingOptions {
   /** Maximum time to wait for the lock, in seconds. */
   readonly wait?: number;
   readonly name?: string;
+  readonly naming?: NonNullable<HoldOptions['naming']>;
 }
 
 export interface LockOptions extends WaitingOptions {
@@ -39,6 +40,8 @@ type Acquire = (grove: Recipes, options: HoldOptions) => Promise<Hold>;
 export function lock(context: Context, path: string, command: readonly string[], options: LockOptions): Promise<number> {
   const { shared, permits } = options;
   if (shared === true && permits !== undefined) throw usageError('--shared and --permits cannot be used together');
+  if (options.naming === 'kazoo' && permits !== undefined)
+    throw usageError("--naming kazoo cannot be used with --permits, because a semaphore cannot share a path with kazoo's Semaphore");
   return holdAndRun(context, path, command, options, true, (grove, waiting) => {
     if (permits !== undefined) return grove.semaphore(path, permits, waiting);
     return shared === true ? grove.readLock(path, waiting) : grove.lock(path, waiting);
@@ -53,7 +56,7 @@ async function holdAndRun(
   context: Context,
   path: string,
   command: readonly string[],
-  { wait, name }: WaitingOptions,
+  { wait, name, naming }: WaitingOptions,
   isOnce: boolean,
   acquire: Acquire,
 ): Promise<number> {
@@ -66,6 +69,7 @@ async function holdAndRun(
   const waiting: HoldOptions = {
     data: name ?? ownName(),
     signal: stopping.signal,
+    ...(naming !== undefined && { naming }),
     ...(wait !== undefined && { timeoutMs: Math.round(wait * 1000) }),
   };
   try {

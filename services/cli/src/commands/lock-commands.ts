@@ -1,3 +1,4 @@
+import { Option } from 'commander';
 import type { Command } from 'commander';
 import { parsePositiveInteger } from './declaration';
 import type { ToAction } from './declaration';
@@ -41,6 +42,8 @@ Examples:
   grove lock /locks/report --wait 0 -- ./report.sh       in every machine's crontab: only one machine runs the job
   grove lock /locks/migration -- npm run migrate         run migrations on one instance at a time
   grove lock /locks/downloads --permits 5 -- ./fetch.sh  run at most five at a time; all must pass the same --permits
+  grove lock /locks/report --naming kazoo -- ./report.sh
+                                                         share the lock with programs that use kazoo's Lock
 
 A cron job that finishes within a second can run twice, because a machine whose clock is behind may start the job
 after the lock has been released. To prevent this, add a short sleep at the end of the job.`;
@@ -83,7 +86,13 @@ export function addLockCommands(program: Command, toAction: ToAction): void {
         'maximum time to wait before exiting with code 75, such as 30s or 5m; a bare number is seconds, and 0 means do not wait (default: no limit)',
         durationIn({ unit: 's', allowsZero: true }),
       )
-      .option('--name <text>', 'name under which other clients see this holder (default: user@host:pid)');
+      .option('--name <text>', 'name under which other clients see this holder (default: user@host:pid)')
+      .addOption(
+        new Option(
+          '--naming <library>',
+          'name the lock node so that this library waits for it; grove waits for both (default: curator)',
+        ).choices(['curator', 'kazoo']),
+      );
   running('lock', 'run a command while holding a lock')
     .option('--shared', 'acquire a shared (read) lock')
     .option('--permits <number>', 'allow this many concurrent holders (semaphore)', parsePositiveInteger)
