@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { ErrorCode, GroveError } from '@grove/client';
 import type { DataInput, GroveClient } from '@grove/client';
-import { CURATOR_LEASES, LockQueue, foreignSemaphoreClues, foreignSemaphoreRefusal } from '@grove/lock-rules';
+import { CURATOR_LEASES, KAZOO_MUTEX_SUFFIX, LockQueue, foreignSemaphoreClues, foreignSemaphoreRefusal } from '@grove/lock-rules';
 import { afterAccessChange } from './access-changes';
 import type { LockType } from './lock-types';
 import { endsSession, hasCode } from './errors';
@@ -137,7 +137,7 @@ class AcquireAttempt {
     try {
       return foreignSemaphoreRefusal({
         ...(clues.includes('leases') && { leases: await listChildNames(client, `${path}/${CURATOR_LEASES}`) }),
-        ...(clues.includes('pathData') && { pathData: Buffer.from((await client.getData(path)).data).toString('latin1') }),
+        ...(clues.includes('hasKazooMutex') && { hasKazooMutex: (await client.exists(path + KAZOO_MUTEX_SUFFIX)) !== null }),
       });
     } catch (error) {
       // A lock needs no permission to read the other children of its path.
