@@ -175,7 +175,7 @@ export class PeerInbox {
       if (this.hasSpaceFor(decoded.message, bytes.length)) this.toConsensus(from, decoded.message, incarnation);
     } else if (decoded.message.type === 'forward') this.onForward(from, decoded.message.group, incarnation);
     else if (decoded.message.type === 'forwardReply') {
-      if (from !== this.host.leader()) this.host.consensus.successorCheck.onRejected(from);
+      if (from !== this.host.leader()) this.host.consensus.successorCheck.onRejected(from, decoded.message.diskSlow);
       else if (!decoded.message.refused) this.host.forwarder.resendFrom(decoded.message.expectedNumber, this.host.nowMs());
     }
   }
@@ -192,7 +192,6 @@ export class PeerInbox {
    */
   private onForward(from: ReplicaId, group: Uint8Array, incarnation: string): void {
     const { raft, successorCheck } = this.host.consensus;
-    if (raft.role !== 'leader' && successorCheck.isDiskSlow) return;
     const member = raft.config.members.find(({ id }) => id === from);
     const isOther = incarnation !== '' && member?.incarnation !== incarnation;
     const verdict = raft.role === 'leader' && isOther ? REJECTED : this.host.accept(group);
@@ -207,6 +206,7 @@ export class PeerInbox {
       term: this.host.consensus.raft.term,
       expectedNumber: verdict.expected ?? 0,
       refused: verdict.expected === null,
+      diskSlow: raft.role !== 'leader' && successorCheck.isDiskSlow,
     };
     this.host.transport.send(from, 'append', encodeAppend(reply));
   }

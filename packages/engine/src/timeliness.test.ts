@@ -282,6 +282,20 @@ test.each([
   expect(writer.answers.at(-1)).toMatchObject({ id: lastId, code: 0 });
 });
 
+test("P13 a follower whose large write is slow takes over soon after the other follower's disk has recovered", () => {
+  const { testCluster, leader, follower, other } = cluster();
+  const writer = writerAt(testCluster, follower);
+  testCluster.throttle(follower.id, leader.id, MEGABIT_BYTES_PER_MS);
+  other.stalledUntilMs = testCluster.clock.nowMs + 2_000;
+  write(writer);
+  testCluster.clock.run(400);
+  const id = write(writer, 1_000_000);
+  testCluster.clock.run(1_600);
+  expect(testCluster.leader?.id).toBe(leader.id);
+  testCluster.clock.run(2_000);
+  expect(writer.answers.at(-1)).toMatchObject({ id, code: 0 });
+});
+
 test('P13 a leader that was replaced because of its slow links accepts no client while they are moving, and recovers', () => {
   const { testCluster, leader, other } = cluster();
   const writer = writerAt(testCluster, other);

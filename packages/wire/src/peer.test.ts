@@ -113,7 +113,7 @@ const append: readonly AppendMessage[] = [
   { type: 'append', term: 5, prevIndex: 0, prevTerm: 0, prevChain: 0, commitIndex: 0, blocks: [] },
   { type: 'appendReply', term: 5, accepted: true, index: 12, hintTerm: 4, hintChain: 0x80000000, refusedIndex: 13 },
   { type: 'forward', term: 5, group: new Uint8Array(300).fill(1) },
-  { type: 'forwardReply', term: 5, expectedNumber: 2 ** 33, refused: true },
+  { type: 'forwardReply', term: 5, expectedNumber: 2 ** 33, refused: true, diskSlow: true },
 ];
 
 const snapshot: readonly SnapshotMessage[] = [

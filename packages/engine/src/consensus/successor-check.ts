@@ -10,12 +10,21 @@ const CHEAP_BYTES_MAX = 8 * 1024;
 const RETRY_DURATIONS = 10;
 const RETRY_MS = 10_000;
 
+interface Check {
+  readonly term: number;
+  readonly sinceMs: number;
+  readonly replied: ReplicaId[];
+  /** The followers that have replied and whose disks work. */
+  readonly healthy: ReplicaId[];
+  onPassed(): void;
+}
+
 /**
  * Tests whether this follower would do better than a leader that has asked for a successor. If most links or disks are slow, an election
- * would only add to the delay. The test forwards padding to the other followers, which reject it at once unless their disk is slow.
+ * would only add to the delay. The test forwards padding to the other followers, which reject it at once and report a slow disk.
  */
 export class SuccessorCheck {
-  private running: { readonly term: number; readonly sinceMs: number; readonly replied: ReplicaId[]; onPassed(): void } | null = null;
+  private running: Check | null = null;
   private costly = { term: 0, untilMs: 0 };
   private slowDiskUntilMs = -Infinity;
 
@@ -27,7 +36,7 @@ export class SuccessorCheck {
     private readonly limitMs: number,
   ) {}
 
-  /** True if this replica's disk would hold up an election, so that it must not reply to another follower's test. */
+  /** True if this replica's disk would hold up an election. */
   get isDiskSlow(): boolean {
     return this.raft.diskWaitingMs >= this.limitMs || this.clock.nowMs() < this.slowDiskUntilMs;
   }
@@ -46,20 +55,22 @@ export class SuccessorCheck {
       if (this.costly.term === raft.term && nowMs < this.costly.untilMs) return;
       this.costly = { term: raft.term, untilMs: nowMs + RETRY_MS };
     }
-    this.running = { term: raft.term, sinceMs: nowMs, replied: [], onPassed };
+    this.running = { term: raft.term, sinceMs: nowMs, replied: [], healthy: [], onPassed };
     const message = encodeAppend({ type: 'forward', term: raft.term, group: new Uint8Array(bytes + 1) });
     for (const { id, voter } of raft.config.members)
       if (voter && id !== this.replica && id !== raft.leader) this.transport.send(id, 'append', message);
   }
 
-  onRejected(from: ReplicaId): void {
-    const { running } = this;
-    if (running?.term !== this.raft.term) return;
+  onRejected(from: ReplicaId, isDiskSlow: boolean): void {
+    const { running, raft } = this;
+    if (running?.term !== raft.term) return;
     running.replied.push(from);
-    if (!this.raft.isQuorumWith(running.replied)) return;
-    this.running = null;
+    if (!isDiskSlow) running.healthy.push(from);
+    if (!raft.isQuorumWith(running.replied)) return;
     const durationMs = this.clock.nowMs() - running.sinceMs;
     this.costly.untilMs = Math.min(this.costly.untilMs, running.sinceMs + RETRY_DURATIONS * durationMs);
+    if (!raft.isQuorumWith(running.healthy)) return;
+    this.running = null;
     if (durationMs <= this.limitMs) running.onPassed();
   }
 }

@@ -89,6 +89,7 @@ export function encodeAppend(message: AppendMessage): Uint8Array {
       head.integerField(1, message.term);
       head.integerField(2, message.expectedNumber);
       head.booleanField(3, message.refused);
+      head.booleanField(4, message.diskSlow);
       return wrap(5, 0, noTail);
   }
 }
@@ -149,13 +150,15 @@ function readForwardReply(reader: ByteReader): MessageOf<AppendMessage, 'forward
   let term = 0;
   let expectedNumber = 0;
   let refused = false;
+  let diskSlow = false;
   while (reader.next()) {
     if (reader.key === ((1 << 3) | 0)) term = reader.unsigned();
     else if (reader.key === ((2 << 3) | 0)) expectedNumber = reader.unsigned();
     else if (reader.key === ((3 << 3) | 0)) refused = reader.boolean();
+    else if (reader.key === ((4 << 3) | 0)) diskSlow = reader.boolean();
     else reader.skip();
   }
-  return { type: 'forwardReply', term, expectedNumber, refused };
+  return { type: 'forwardReply', term, expectedNumber, refused, diskSlow };
 }
 
 function readAppendMember(reader: ByteReader): AppendMessage | null {

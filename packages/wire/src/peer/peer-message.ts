@@ -199,7 +199,13 @@ export type AppendMessage =
       readonly refusedIndex: number;
     }
   | { readonly type: 'forward'; readonly term: number; readonly group: Uint8Array }
-  | { readonly type: 'forwardReply'; readonly term: number; readonly expectedNumber: number; readonly refused: boolean };
+  | {
+      readonly type: 'forwardReply';
+      readonly term: number;
+      readonly expectedNumber: number;
+      readonly refused: boolean;
+      readonly diskSlow: boolean;
+    };
 
 export type SnapshotMessage =
   | PeerHello
