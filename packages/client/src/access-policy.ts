@@ -8,11 +8,17 @@ import { GroveError } from './session';
 
 const PASSWORD_BYTES_MAX = 512;
 
+function requireRoot({ chroot }: GroveClient): void {
+  if (chroot !== '/')
+    throw new GroveError(ErrorCode.BADARGUMENTS, '', `the access policy is outside the chroot ${chroot}; use a client without a chroot`);
+}
+
 /**
  * Creates the cluster's access policy. Requires a superuser.
  * @throws {@link GroveError} NODEEXISTS if a policy exists, INVALIDACL below feature level 3, or NOAUTH.
  */
 export async function createPolicy(client: GroveClient, policy: AccessPolicy): Promise<void> {
+  requireRoot(client);
   await client.create(POLICY_PATH, encodePolicy(policy), { acl: POLICY_ACL });
 }
 
@@ -21,6 +27,7 @@ export async function createPolicy(client: GroveClient, policy: AccessPolicy): P
  * @throws {@link GroveError} NONODE if there is no policy, or NOAUTH.
  */
 export async function readPolicy(client: GroveClient): Promise<{ readonly policy: AccessPolicy; readonly version: number }> {
+  requireRoot(client);
   const [{ data, stat }, { acl, stat: ofList }] = await Promise.all([
     client.getData(POLICY_PATH, { consistency: 'linearizable' }),
     client.getAcl(POLICY_PATH),

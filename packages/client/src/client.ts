@@ -1,4 +1,4 @@
-import { ErrorCode, isWrite } from '@grove/wire';
+import { ErrorCode, decodeOperation, encodeOperation, isWrite } from '@grove/wire';
 import type {
   Acl,
   Identity,
@@ -107,6 +107,11 @@ export class GroveClient implements AsyncDisposable {
    */
   get clusterId(): string | null {
     return this.core.cluster?.clusterId ?? null;
+  }
+
+  /** The znode that this client treats as `/`, or `/` if it has no chroot. */
+  get chroot(): string {
+    return this.core.chroot?.path ?? '/';
   }
 
   /** The highest zxid received in any response or event. */
@@ -401,9 +406,15 @@ export class GroveClient implements AsyncDisposable {
     });
   }
 
-  /** Returns a {@link WatchStream} that uses this client's endpoints, cluster ID and credentials. The stream is independent of the session. */
-  watchStream(path: string, options: Omit<WatchStreamOptions, 'endpoints' | 'credentials' | 'tls'> = {}): WatchStream {
-    return watchStream(path, { ...this.streamOptions, clusterId: this.clusterId, auth: this.auth.accepted, ...options });
+  /** Returns a {@link WatchStream} that uses this client's endpoints, chroot, cluster ID and credentials. The stream is independent of the session. */
+  watchStream(path: string, options: Omit<WatchStreamOptions, 'endpoints' | 'chroot' | 'credentials' | 'tls'> = {}): WatchStream {
+    return watchStream(path, {
+      ...this.streamOptions,
+      clusterId: this.clusterId,
+      auth: this.auth.accepted,
+      ...options,
+      chroot: this.chroot,
+    });
   }
 
   /**
@@ -478,6 +489,16 @@ export class GroveClient implements AsyncDisposable {
    * @internal
    */
   submit(type: OperationType, operation: Uint8Array, callback: RequestCallback): void {
-    this.core.submit(type, isWrite(type), operation, 0, 0, callback);
+    const { chroot } = this.core;
+    const decoded = chroot && decodeOperation(operation);
+    if (chroot !== null && decoded === null) throw new TypeError('the operation is malformed; encode it with encodeOperation');
+    this.core.submit(
+      type,
+      isWrite(type),
+      chroot && decoded ? encodeOperation(chroot.operationToServer(decoded)) : operation,
+      0,
+      0,
+      callback,
+    );
   }
 }

@@ -4,7 +4,7 @@ import { checkOptions } from './argument-checks';
 import { GroveClient } from './client';
 import type { Auth, ConnectOptions } from './client-options';
 import { checkEndpoints, waitAfter } from './cluster-check';
-import { parseEndpoints } from './endpoints';
+import { splitEndpoints } from './endpoints';
 import { GrpcTransport } from './grpc-transport';
 import { TIMER_MS_MAX, nodeClock, nodeRandom } from './node-clock';
 import { connectTypes } from './option-types';
@@ -26,13 +26,16 @@ export async function connect(options: ConnectOptions): Promise<GroveClient> {
   checkOptions(options, connectTypes);
   const skipsOtherClusters = options.skipOtherClusters ?? false;
   if (skipsOtherClusters && typeof options.clusterId !== 'string') throw new TypeError('skipOtherClusters requires clusterId; set both');
-  const endpoints = parseEndpoints(options.endpoints);
+  const { endpoints, chroot } = splitEndpoints(options.endpoints, options.chroot);
   const startMs = performance.now();
   const credentials = channelCredentials(options);
   const transport = new GrpcTransport(credentials, endpoints.length === 1);
   const ports: SessionPorts = { clock: nodeClock, random: nodeRandom, transport };
   const definedOptions = Object.entries(options).filter(([, value]) => value !== undefined);
-  const core = new SessionCore({ ...defaultSessionOptions, ...Object.fromEntries(definedOptions), endpoints }, ports);
+  const core = new SessionCore(
+    { ...defaultSessionOptions, ...Object.fromEntries(definedOptions), endpoints, chroot: chroot?.path ?? '/' },
+    ports,
+  );
   const connectTimeoutMs = Math.min(options.connectTimeoutMs ?? 10_000, TIMER_MS_MAX);
   const client = new GroveClient(core, { endpoints, ...(credentials !== undefined && { credentials }) }, transport);
   const { signal } = options;

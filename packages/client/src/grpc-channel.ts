@@ -6,6 +6,7 @@ import type { StatusDetails } from '@grove/wire';
 import { hostnameOf, parseEndpoint } from './endpoints';
 import { resolverOptions } from './grpc-resolver';
 import { ClusterMismatchError } from './session/cluster-mismatch-error';
+import type { Chroot } from './session/chroot';
 import type { ExpectedCluster } from './session/cluster-mismatch-error';
 import { GroveError } from './session/grove-error';
 import type { SocketMeter } from './socket-meter';
@@ -68,6 +69,8 @@ export function connected(channel: Client, endpoint: string, deadlineMs: number)
 
 /** The destination of a call. */
 export interface CallTarget {
+  /** Translates the path of an error. */
+  readonly chroot?: Chroot | null;
   readonly endpoint: string;
   /** The cluster that the replica must belong to, or null to accept any cluster. */
   readonly cluster: ExpectedCluster | null;
@@ -136,7 +139,8 @@ export function toGroveError(error: ServiceError, path: string, target?: CallTar
   }
   const code = details === null ? null : errorCodeOf(details.reason);
   if (details !== null && code !== null) {
-    return new GroveError(code, details.path || path, stripErrorPrefix(details), details.zxid, details.retryAfterMs);
+    const reportedPath = target?.chroot ? (target.chroot.toClient(details.path) ?? '') : details.path;
+    return new GroveError(code, reportedPath || path, stripErrorPrefix(details), details.zxid, details.retryAfterMs);
   }
   switch (error.code) {
     case grpcStatus.UNAVAILABLE:

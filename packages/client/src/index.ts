@@ -12,6 +12,7 @@ export type { DataInput, MultiPartInput } from './data';
 export { examine, listSessions, listTraffic, recordBackup } from './diagnostics';
 export type { SessionsFilter } from './diagnostics';
 export { waitForAddress } from './endpoint-names';
+export { splitEndpoints } from './endpoints';
 export type { Endpoints } from './endpoints';
 export { GrpcTransport } from './grpc-transport';
 export { GroveHistory, historyInfo } from './history/grove-history';

@@ -23,9 +23,11 @@ const mzxid: OptionType = {
 const noMzxid: OptionType = { expected: 'omitted, because only put and delete support it', accepts: () => false };
 const consistency = oneOf('local', 'linearizable');
 
+export const chroot: OptionType = { expected: 'a path, such as /app', accepts: (value) => typeof value === 'string' };
 export const clusterIdTypes = { clusterId, signal };
 export const connectTypes: TypesOf<ConnectOptions> = {
   endpoints: unchecked,
+  chroot,
   clusterId,
   skipOtherClusters: flag,
   sessionTimeoutMs: number,
@@ -75,6 +77,7 @@ export const addWatchTypes: TypesOf<AddWatchOptions> = {
 export const removeWatchesTypes: TypesOf<RemoveWatchesOptions> = { type: oneOf(...Object.keys(WatcherTypeNumber)), local: flag, signal };
 export const watchStreamTypes = {
   ...addWatchTypes,
+  chroot,
   clusterId,
   startCursor: bytes,
   minZxid: number,

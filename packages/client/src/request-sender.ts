@@ -70,7 +70,8 @@ export class RequestSender {
       signal?.throwIfAborted();
       const Request = signal ? AbortableRequest : PromisedRequest;
       const request = new Request(type, isWrite(type), options, mode, path, outcome, resolve, reject);
-      encodeOperationInto(resolved, request);
+      const { chroot } = this.core;
+      encodeOperationInto(chroot === null ? resolved : chroot.operationToServer<Operation>(resolved), request);
       if (typeof watch === 'function') request.onResponse = this.oneShotHook(type, path, watch);
       else if (register !== undefined) request.onResponse = this.persistentHook(resolved, register);
       else if (request.isWrite) request.onResponse = this.noteOutcome;

@@ -28,7 +28,7 @@ export class RequestedWatches {
       this.byKey.delete(key);
       if (!entry.isOrphaned || this.core.watches.has(path, type)) return;
       // Ignore the response: the watch may have fired already, or a reconnect may have dropped it.
-      const removal = encodeOperation({ type: 'removeWatches', path, watcherType: type });
+      const removal = encodeOperation({ type: 'removeWatches', path: this.core.chroot?.toServer(path) ?? path, watcherType: type });
       this.core.submit('removeWatches', false, removal, 0, 0, () => undefined);
     };
   }

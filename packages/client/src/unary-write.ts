@@ -8,12 +8,12 @@ import { checkOptions, optionTypes } from './argument-checks';
 import { checkEndpoints } from './cluster-check';
 import { dataOf } from './data';
 import type { MultiPartInput, WithDataInput } from './data';
-import { parseEndpoints } from './endpoints';
+import { splitEndpoints } from './endpoints';
 import type { Endpoints } from './endpoints';
 import { asBuffer, connected, methods, openChannel, toGroveError } from './grpc-channel';
 import type { CallTarget } from './grpc-channel';
 import { multiOperation, needsLevel4 } from './operations';
-import { clusterIdTypes } from './option-types';
+import { chroot as chrootType, clusterIdTypes } from './option-types';
 import { GroveError } from './session';
 import { pinnedCluster } from './session/cluster-mismatch-error';
 import { LEVEL_4_REQUIRED } from './session/grove-error';
@@ -41,6 +41,8 @@ function writeOf(operation: UnaryWriteInput): UnaryWrite {
 
 /** Options for {@link writeOnce}. */
 export interface WriteOnceOptions extends UnaryOptions {
+  /** The znode that paths are relative to, as for {@link connect}. Default: the suffix of the endpoints, or none. */
+  readonly chroot?: string;
   /**
    * The time limit for one attempt before the next replica is tried, in milliseconds. A replica that sends nothing is left after 2,500 ms
    * at the latest. Default: 5,000, plus 1,000 for every 50 kB of the request.
@@ -93,12 +95,13 @@ export async function writeOnce(
   operation: UnaryWriteInput,
   options: WriteOnceOptions = {},
 ): Promise<{ readonly zxid: number; readonly result: OperationResult }> {
-  checkOptions(options, { ...clusterIdTypes, requestId: optionTypes.bytes });
+  checkOptions(options, { ...clusterIdTypes, chroot: chrootType, requestId: optionTypes.bytes });
   const untilMs = Date.now() + (options.timeoutMs ?? 30_000);
   const { signal } = options;
+  const { endpoints: addresses, chroot } = splitEndpoints(endpoints, options.chroot);
   const write = writeOf(operation);
   const request = asBuffer(
-    encodeUnaryRequest(write, {
+    encodeUnaryRequest(chroot?.operationToServer(write) ?? write, {
       sessionId: options.session?.sessionId ?? 0,
       sessionSecret: options.session?.sessionSecret ?? new Uint8Array(0),
       linearizable: false,
@@ -108,7 +111,6 @@ export async function writeOnce(
     }),
   );
   const path = 'path' in operation ? operation.path : '';
-  const addresses = parseEndpoints(endpoints);
   const credentials = channelCredentials(options);
   const cluster = pinnedCluster(options.clusterId);
   if (cluster === null) await unlessAborted(signal, () => checkEndpoints(addresses, credentials, null, (untilMs - Date.now()) / 4));
@@ -123,7 +125,7 @@ export async function writeOnce(
       const endpoint = addresses[attempt % addresses.length];
       if (endpoint === undefined) throw new GroveError(ErrorCode.BADARGUMENTS, path, 'no endpoints');
       const meter = new SocketMeter();
-      const replica = { endpoint, cluster, channel: openChannel(endpoint, credentials, meter), meter };
+      const replica = { endpoint, cluster, chroot, channel: openChannel(endpoint, credentials, meter), meter };
       let isConnected = false;
       const deadlineMs = Math.min(
         untilMs,
@@ -195,5 +197,5 @@ async function send(
   if (!Buffer.isBuffer(response)) throw toGroveError(response, path, replica);
   const decoded = decodeUnaryResponse(kind, response);
   if (decoded === null) throw new GroveError(ErrorCode.MARSHALLINGERROR, path, 'the response could not be decoded');
-  return decoded;
+  return replica.chroot ? { ...decoded, result: replica.chroot.resultToClient(decoded.result) } : decoded;
 }

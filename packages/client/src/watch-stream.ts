@@ -7,11 +7,12 @@ import { isTokenSource } from './client-options';
 import type { Auth } from './client-options';
 import { checkEndpoints } from './cluster-check';
 import { credentialsWithin } from './credential-deadline';
-import { parseEndpoints } from './endpoints';
+import { splitEndpoints } from './endpoints';
 import type { Endpoints } from './endpoints';
 import { asBuffer, identity, metadataFor, methods, openChannel, toGroveError } from './grpc-channel';
 import type { StreamEvent } from './results';
 import { GroveError } from './session';
+import type { Chroot } from './session';
 import { ClusterMismatchError, pinnedCluster } from './session/cluster-mismatch-error';
 import type { ExpectedCluster } from './session/cluster-mismatch-error';
 import { withEventAccessors } from './session/data-accessors';
@@ -35,6 +36,8 @@ const HEARTBEATS_PER_SILENCE = 3;
 export interface WatchStreamOptions {
   /** The `host:port` addresses of one or more replicas, tried in order. */
   readonly endpoints: Endpoints;
+  /** The znode that paths are relative to, as for {@link connect}. Default: the suffix of the endpoints, or none. */
+  readonly chroot?: string;
   /** The ID of the cluster to watch, a UUID. Replicas of other clusters are skipped. Default: the cluster that responds first. */
   readonly clusterId?: string | null;
   /** Also watch all descendants. Default: false. */
@@ -86,6 +89,7 @@ function isTransient(error: GroveError): boolean {
  * A slow consumer applies backpressure through HTTP/2 flow control, so events do not accumulate in the client.
  */
 export class WatchStream implements AsyncIterableIterator<StreamEvent>, AsyncDisposable {
+  private readonly chroot: Chroot | null;
   private readonly rotation: EndpointRotation;
   private readonly credentials: ChannelCredentials | undefined;
   private readonly silenceMsMax: number;
@@ -118,7 +122,8 @@ export class WatchStream implements AsyncIterableIterator<StreamEvent>, AsyncDis
     private readonly options: WatchStreamOptions,
   ) {
     checkOptions(options, watchStreamTypes);
-    const endpoints = parseEndpoints(options.endpoints);
+    const { endpoints, chroot } = splitEndpoints(options.endpoints, options.chroot);
+    this.chroot = chroot;
     this.rotation = new EndpointRotation(endpoints, false, nodeRandom, 50, 1_000);
     this.foreignStreak = new ForeignStreak(endpoints.length);
     this.cluster = pinnedCluster(options.clusterId);
@@ -237,11 +242,11 @@ export class WatchStream implements AsyncIterableIterator<StreamEvent>, AsyncDis
 
   private open(credentials: readonly Credential[]): void {
     const endpoint = this.rotation.take();
-    const target = { endpoint, cluster: this.cluster };
+    const target = { endpoint, cluster: this.cluster, chroot: this.chroot };
     const meter = new SocketMeter();
     const channel = openChannel(endpoint, this.credentials, meter);
     const request = encodeWatchRequest({
-      path: this.path,
+      path: this.chroot?.toServer(this.path) ?? this.path,
       recursive: this.options.recursive ?? false,
       startCursor: this.currentCursor,
       types: this.options.types ?? [],
@@ -340,12 +345,13 @@ export class WatchStream implements AsyncIterableIterator<StreamEvent>, AsyncDis
     this.unusableSinceMs = performance.now();
     this.silence?.restart();
     if (response.zxid > this.currentZxid) this.currentZxid = response.zxid;
-    if (response.events.length === 0) {
+    const events = this.chroot?.itemsToClient(response.events) ?? response.events;
+    if (events.length === 0) {
       // A response without events only reports progress. Adopt its cursor only if all earlier events have been consumed.
       if (this.nextEvent === this.events.length) this.currentCursor = detachView(response.cursor);
     } else {
       // Append the new events to the unconsumed events, and pause the gRPC call until the application has consumed them all.
-      this.events = [...this.events.slice(this.nextEvent), ...response.events];
+      this.events = [...this.events.slice(this.nextEvent), ...events];
       this.nextEvent = 0;
       this.call?.pause();
     }

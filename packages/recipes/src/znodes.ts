@@ -44,11 +44,16 @@ export async function createWithParents(
 
 /**
  * Creates `path` and its missing ancestors as containers. An empty container can be deleted at any time, so callers must be prepared to
- * retry.
+ * retry. A missing chroot is created as a persistent znode, because the client's other calls need it after the recipe has finished.
  */
 export async function createContainers(sessions: Sessions, client: GroveClient, path: string): Promise<void> {
   const acl = sessions.acl !== undefined && { acl: sessions.acl };
-  const names = path.split('/').slice(1);
+  if (client.chroot !== '/' && (await retryThrottled(sessions, () => isChrootMissing(client)))) {
+    await retryThrottled(sessions, () => client.create('/', null, { parents: true, ...acl })).catch((error: unknown) => {
+      if (!hasCode(error, ErrorCode.NODEEXISTS)) throw error;
+    });
+  }
+  const names = path === '/' ? [] : path.split('/').slice(1);
   for (const [at] of names.entries()) {
     const each = `/${names.slice(0, at + 1).join('/')}`;
     try {
@@ -59,6 +64,15 @@ export async function createContainers(sessions: Sessions, client: GroveClient, 
       if (!hasCode(error, ErrorCode.NODEEXISTS, ErrorCode.NOAUTH)) throw error;
       if (hasCode(error, ErrorCode.NOAUTH) && (await client.exists(each)) === null) throw error;
     }
+  }
+}
+
+async function isChrootMissing(client: GroveClient): Promise<boolean> {
+  try {
+    return (await client.exists('/')) === null;
+  } catch (error) {
+    if (hasCode(error, ErrorCode.NOAUTH)) return false;
+    throw error;
   }
 }
 

@@ -73,7 +73,10 @@ export class FailoverChangeList implements ChangeList {
       encode: (options) => {
         // If the limit has been reached, one more change shows whether there are older ones.
         const remaining = limit === Infinity ? 0 : Math.max(1, limit - this.delivered);
-        return encodeListChangesRequest({ ...request, ...this.position, limit: remaining }, options);
+        return encodeListChangesRequest(
+          { ...request, ...this.position, path: this.calls.toServer(request.path), limit: remaining },
+          options,
+        );
       },
       decode: decodeListChangesResponse,
       signal,
@@ -84,7 +87,7 @@ export class FailoverChangeList implements ChangeList {
       source = endpoint;
       ({ first } = response.range);
       this.range = { first, last: this.range?.last ?? response.range.last };
-      for (const change of response.changes) {
+      for (const change of this.calls.pairsToClient(response.changes)) {
         signal?.throwIfAborted();
         if (!isWrittenBy(change, request.writer ?? ''))
           throw new GroveError(ErrorCode.UNIMPLEMENTED, request.path, `${endpoint} is too old to filter by writer; upgrade it`);

@@ -112,7 +112,13 @@ export class GroveHistory {
     checkKnownOptions(options, diffTypes);
     const withData = options.withData ?? true;
     const to = optionalMomentOf(options.to);
-    const request = { path, recursive: options.recursive ?? true, from: momentOf(from), to, withoutData: !withData };
+    const request = {
+      path: this.calls.toServer(path),
+      recursive: options.recursive ?? true,
+      from: momentOf(from),
+      to,
+      withoutData: !withData,
+    };
     const responses = await this.calls.all({
       method: 'Diff',
       path,
@@ -120,7 +126,9 @@ export class GroveHistory {
       decode: decodeDiffResponse,
       signal: options.signal,
     });
-    const differences = responses.flatMap((response) => response.differences.map((each) => withHistoricalZnodes(each, withData)));
+    const differences = responses.flatMap((response) =>
+      this.calls.pairsToClient(response.differences).map((each) => withHistoricalZnodes(each, withData)),
+    );
     return { differences, range: responses[0].range };
   }
 
@@ -138,7 +146,7 @@ export class GroveHistory {
     checkPathType(path);
     checkRestoreOptions(options);
     let request = {
-      path,
+      path: this.calls.toServer(path),
       at: momentOf(at),
       dryRun: options.dryRun ?? false,
       overwrite: options.overwrite ?? false,
@@ -166,8 +174,9 @@ export class GroveHistory {
         const previewedZxid = request.previewedZxid || (request.dryRun ? 0 : range.last.zxid);
         request = { ...request, at: { zxid: range.first.zxid }, previewedZxid };
       }
-      const unreported = response.steps.filter((step) => !reported.has(step.path));
-      for (const step of response.steps) {
+      const received = this.calls.toClient(response.steps);
+      const unreported = received.filter((step) => !reported.has(step.path));
+      for (const step of received) {
         steps.set(step.path, step);
         reported.add(step.path);
       }
@@ -201,7 +210,7 @@ export class GroveHistory {
   private async readAt(path: string, at: HistoryMoment, depth: number, options: PastChildrenOptions): Promise<PastSubtree> {
     checkPathType(path);
     const withData = options.withData ?? true;
-    const request = { path, at: momentOf(at), depth, withoutData: !withData };
+    const request = { path: this.calls.toServer(path), at: momentOf(at), depth, withoutData: !withData };
     const responses = await this.calls.all({
       method: 'ReadAt',
       path,
@@ -209,7 +218,10 @@ export class GroveHistory {
       decode: decodeReadAtResponse,
       signal: options.signal,
     });
-    return { nodes: responses.flatMap(({ znodes }) => znodes.map((znode) => historicalZnode(znode, withData))), at: responses[0].at };
+    return {
+      nodes: responses.flatMap(({ znodes }) => this.calls.toClient(znodes).map((znode) => historicalZnode(znode, withData))),
+      at: responses[0].at,
+    };
   }
 }
 

@@ -1,6 +1,6 @@
 import type { ChannelCredentials, ClientReadableStream, ServiceError } from '@grpc/grpc-js';
 import { ErrorCode } from '@grove/wire';
-import type { CallOptions } from '@grove/wire';
+import type { CallOptions, Change, Difference } from '@grove/wire';
 import { onAbort, pause, unlessAborted } from '../abort-listeners';
 import { abortedWriteError } from '../aborted-write';
 import type { Auth } from '../client-options';
@@ -85,6 +85,25 @@ export interface Received<Response> {
 /** Makes calls to HistoryService as the client's session, and fails over between the replicas. */
 export class HistoryCalls {
   constructor(private readonly connection: HistoryConnection) {}
+
+  /** Returns the cluster's path for a path of the client. */
+  toServer(path: string): string {
+    return this.connection.core.chroot?.toServer(path) ?? path;
+  }
+
+  /** Translates the paths of a response's items to those of the client. */
+  toClient<Item extends { readonly path: string }>(items: readonly Item[]): readonly Item[] {
+    return this.connection.core.chroot?.itemsToClient(items) ?? items;
+  }
+
+  /** Like `toClient`, for changes and differences. */
+  pairsToClient<Item extends Change | Difference>(items: readonly Item[]): readonly Item[] {
+    if (this.connection.core.chroot === null) return items;
+    return this.toClient(items).map((item) => {
+      const { path, before, after } = item;
+      return { ...item, before: before && { ...before, path }, after: after && { ...after, path } };
+    });
+  }
 
   /** Returns the endpoints, starting with the connected one. */
   endpoints(): string[] {
@@ -177,7 +196,7 @@ export class HistoryCalls {
   ): AsyncGenerator<Received<Response>, void, undefined> {
     const { core, credentials } = this.connection;
     const request = asBuffer(encode(await this.callOptions(signal)));
-    const target = { endpoint, cluster: core.cluster };
+    const target = { endpoint, cluster: core.cluster, chroot: core.chroot };
     const meter = new SocketMeter();
     const channel = openChannel(endpoint, credentials, meter);
     let stream: ClientReadableStream<Buffer> | undefined;

@@ -9,6 +9,7 @@ export type { Answer, RequestCallback } from './pending-requests';
 export type { AnswerTaker, ResponseHandler } from './delivery-order';
 export type { PersistentListener, SessionWatchEvent, WatchListener } from './watch-registry';
 export type { ClientClock, ClientConnection, ClientRandom, ClientTransport, ConnectionEvents, TimerHandle } from './ports';
+export { Chroot } from './chroot';
 export { ClusterMismatchError } from './cluster-mismatch-error';
 export type { ExpectedCluster, ReportedCluster } from './cluster-mismatch-error';
 export { GroveError } from './grove-error';

@@ -1,5 +1,6 @@
 import { OperationField, decodeResult, operationTypeOf } from '@grove/wire';
 import type { AnswerView, OperationSlice, OperationResult, OperationType } from '@grove/wire';
+import type { Chroot } from './chroot';
 import type { ResponseHandler } from './delivery-order';
 import { RETAINED_BYTES_MIN } from './buffer-views';
 
@@ -28,10 +29,13 @@ export class Answer {
   private resultStart = 0;
   private resultEnd = 0;
 
+  constructor(private readonly chroot: Chroot | null = null) {}
+
   /** Decodes the result. Returns null if it is absent or malformed. Byte fields are views of the received frame. */
   result(): OperationResult | null {
     const type = operationTypeOf(this.resultField);
-    return type === undefined ? null : decodeResult(type, this.frame, this.resultStart, this.resultEnd);
+    const result = type === undefined ? null : decodeResult(type, this.frame, this.resultStart, this.resultEnd);
+    return this.chroot === null || result === null ? result : this.chroot.resultToClient(result);
   }
 
   /**

@@ -1,6 +1,7 @@
 import { ErrorCode, closeOperation, clusterIdOf, errorName } from '@grove/wire';
 import type { AnswerView, EventDetails, OperationType, SessionResponseVisitor, SessionStarted, WatchEventType } from '@grove/wire';
 import { detachEvent } from './buffer-views';
+import { Chroot } from './chroot';
 import { ClusterMismatchError, describeMismatch, pinnedCluster } from './cluster-mismatch-error';
 import type { ExpectedCluster, ReportedCluster } from './cluster-mismatch-error';
 import { ConnectionAttempt } from './connection-attempt';
@@ -52,6 +53,8 @@ export interface SessionPorts {
  * @internal
  */
 export class SessionCore implements SessionResponseVisitor {
+  /** Results, events and `watches` have the client's paths. Whoever encodes an operation must translate its paths. */
+  readonly chroot: Chroot | null;
   readonly watches = new WatchRegistry();
   /** Listeners that are called whenever the session's permissions may have changed. */
   readonly accessListeners = new Set<() => void>();
@@ -61,7 +64,7 @@ export class SessionCore implements SessionResponseVisitor {
    */
   hasLevel4 = false;
   private readonly pending = new PendingRequests();
-  private readonly response = new Answer();
+  private readonly response: Answer;
   private readonly confirmation = new Confirmation();
   private readonly rotation: EndpointRotation;
   private readonly foreignStreak: ForeignStreak;
@@ -97,6 +100,8 @@ export class SessionCore implements SessionResponseVisitor {
     private readonly options: SessionOptions,
     private readonly ports: SessionPorts,
   ) {
+    this.chroot = Chroot.of(options.chroot);
+    this.response = new Answer(this.chroot);
     this.rotation = new EndpointRotation(
       options.endpoints,
       options.shuffleEndpoints,
@@ -424,7 +429,7 @@ export class SessionCore implements SessionResponseVisitor {
     if (!started.readOnly) this.confirmation.confirm(attempt.startedAtMs, 0);
     // Closing the session needs no identity.
     if (this.closeRequested && this.pending.peekUnsent()?.type === 'close') this.readOnlyLogins.clear();
-    const setWatches = beginWatchReplay(this.watches, this.position, started.zxid, this.ports.clock);
+    const setWatches = beginWatchReplay(this.watches, this.position, started.zxid, this.ports.clock, this.chroot);
     if (setWatches.length > 0) this.pending.pushFirst(setWatches);
     const logins = this.readOnlyLogins.begin(started.readOnly, ({ code }) => this.onLoginRepeated(attempt, code));
     if (logins.length > 0) this.pending.pushFirst(logins);
@@ -470,9 +475,11 @@ export class SessionCore implements SessionResponseVisitor {
     else this.deliver(request, this.response.show(frame, view));
   }
 
-  onEvent(type: WatchEventType, path: string, zxid: number, details?: EventDetails): void {
+  onEvent(type: WatchEventType, serverPath: string, zxid: number, details?: EventDetails): void {
     if (this.attempt === null || this.order.holds(zxid, 'callback')) return;
     this.position.observeEvent(zxid, details?.cursor);
+    const path = this.chroot === null ? serverPath : this.chroot.toClient(serverPath);
+    if (path === null) return;
     const event = { type, path, zxid, ...details };
     const listeners = this.watches.take(event);
     if (listeners.length === 0) return;

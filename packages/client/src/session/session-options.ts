@@ -2,6 +2,11 @@
 export interface SessionOptions {
   /** The `host:port` addresses of one or more replicas. */
   readonly endpoints: readonly string[];
+  /**
+   * The znode that the client treats as `/`. All paths in calls, results, events and errors are relative to it. It can also follow the
+   * endpoints, as in `a:7411,b:7411/app`. Default: none.
+   */
+  readonly chroot?: string;
   /** The ID of the cluster to connect to, a UUID. Default: the cluster of the first replica that accepts the session. */
   readonly clusterId?: string | null;
   /**

@@ -1,4 +1,5 @@
 import { encodeOperation } from '@grove/wire';
+import type { Chroot } from './chroot';
 import { guard } from './listener-errors';
 import { CallbackRequest } from './pending-requests';
 import type { PendingRequest, RequestCallback } from './pending-requests';
@@ -7,7 +8,13 @@ import type { WatchPosition } from './watch-position';
 import type { WatchRegistry } from './watch-registry';
 
 /** Begins to restore the watches on a connection that started at `zxid`. Returns the setWatches requests, which must be sent first. */
-export function beginWatchReplay(watches: WatchRegistry, position: WatchPosition, zxid: number, clock: ClientClock): PendingRequest[] {
+export function beginWatchReplay(
+  watches: WatchRegistry,
+  position: WatchPosition,
+  zxid: number,
+  clock: ClientClock,
+  chroot: Chroot | null,
+): PendingRequest[] {
   const requests = watches.setWatches(position.watchedZxid, position.cursor);
   position.isReplaying = requests.length > 0;
   position.observe(zxid);
@@ -23,6 +30,15 @@ export function beginWatchReplay(watches: WatchRegistry, position: WatchPosition
       const code = response.code;
       for (const listener of watches.lose(request)) guard(clock, () => listener.onLost(code));
     };
-    return new CallbackRequest('setWatches', false, 0, 0, 'callback', encodeOperation(request), callback, true);
+    return new CallbackRequest(
+      'setWatches',
+      false,
+      0,
+      0,
+      'callback',
+      encodeOperation(chroot?.operationToServer(request) ?? request),
+      callback,
+      true,
+    );
   });
 }
