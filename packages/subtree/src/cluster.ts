@@ -1,7 +1,7 @@
 import type { Acl, Identity, MultiPart, Operation, OperationResult, RestoreFields, ResultOf, Stat } from '@grove/wire';
 import { batchesOf, inParallel } from './batches';
 import { ErrorCode } from './codes';
-import { parentOf } from './paths';
+import { isReserved, parentOf } from './paths';
 
 export type Part = MultiPart & RestoreFields;
 type Read = 'exists' | 'getData' | 'getAcl' | 'getChildren' | 'multiRead' | 'whoAmI' | 'sync';
@@ -36,6 +36,8 @@ export interface Connection {
   readonly digests?: readonly Identity[];
   /** If given, ACLs are kept here, and are read again only if a Stat shows a change. */
   readonly aclCache?: Map<string, readonly Acl[]>;
+  /** Identifies the cluster's own znodes if paths are relative to a chroot. Default: /zookeeper and its descendants. */
+  readonly isReserved?: (path: string) => boolean;
   /** Executes a request as the caller. A read must reflect every earlier response. */
   execute(request: Request): Promise<Answer>;
   sleep(ms: number): Promise<void>;
@@ -114,6 +116,10 @@ export class Cluster {
   /** The number of operations in one batch. */
   get partsMax(): number {
     return Math.min(BATCH_PARTS, this.limits.maxMultiParts);
+  }
+
+  isReserved(path: string): boolean {
+    return (this.connection.isReserved ?? isReserved)(path);
   }
 
   has(feature: keyof typeof Level): boolean {

@@ -4,7 +4,7 @@ import { batchesOf } from './batches';
 import { SubtreeError, type Cluster, type Problem } from './cluster';
 import { ErrorCode } from './codes';
 import { counterOf } from './counters';
-import { isReserved, parentOf } from './paths';
+import { parentOf } from './paths';
 import { readOne } from './read';
 import { isSameData, type Znode } from './znode';
 
@@ -104,7 +104,7 @@ export class Planner {
   /** Parents must precede their children, in the same call or an earlier one. */
   async plan(znodes: readonly Znode[]): Promise<Step[]> {
     const { cluster, missing, blocked } = this;
-    const allowed = znodes.filter(({ path }) => !isReserved(path));
+    const allowed = znodes.filter(({ path }) => !cluster.isReserved(path));
     const stats = await this.statsOf(allowed);
     const planned = await cluster.map(allowed, async (znode) => {
       const stat = stats.get(znode.path);

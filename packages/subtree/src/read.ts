@@ -2,7 +2,7 @@ import type { Stat } from '@grove/wire';
 import { batchesOf } from './batches';
 import { SubtreeError, type Cluster } from './cluster';
 import { ErrorCode } from './codes';
-import { absolutePath, isReserved, parentOf, relativePath } from './paths';
+import { absolutePath, parentOf, relativePath } from './paths';
 import { copyOf, type Znode } from './znode';
 
 export interface Listed {
@@ -33,7 +33,7 @@ export async function* walk(cluster: Cluster, root: string, withData: boolean): 
         listings = pages.flatMap(({ path, page }) => (page?.nextPageToken === undefined ? [] : { path, pageToken: page.nextPageToken }));
         const children = pages
           .flatMap(({ path, page }) => (page?.entries ?? []).map((child) => listed(absolutePath(path, `/${child.name}`), child)).reverse())
-          .filter(({ path }) => !isReserved(path));
+          .filter(({ path }) => !cluster.isReserved(path));
         if (children.length > 0) yield* descend(children);
       }
     }

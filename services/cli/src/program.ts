@@ -4,6 +4,7 @@ import { addAccessCommands } from './commands/access-commands';
 import { addAclCommands } from './commands/acl-commands';
 import { addAliasCommands } from './commands/alias-commands';
 import { addBackupCommands } from './commands/backup-commands';
+import { applyChrootRule } from './commands/chroot-rules';
 import { addCopyCommands } from './commands/copy-commands';
 import type { Environment, ToAction } from './commands/declaration';
 import { addGlobalOptions } from './commands/global-options';
@@ -91,8 +92,8 @@ async function invoke(invocation: Omit<Invocation, 'setExitCode'>): Promise<numb
   }
 }
 
-/** Returns the program with all subcommands except aliases, for generating the CLI reference. Runs nothing and ignores the environment. */
-export function describeProgram(): Command {
+/** Returns the declared program, by default without aliases, as the CLI reference shows it. Runs nothing and ignores the environment. */
+export function describeProgram(variant: Pick<Invocation, 'shell' | 'omitsAliases'> = { omitsAliases: true }): Command {
   const ignore = (): void => undefined;
   const terminal: Terminal = {
     out: ignore,
@@ -102,7 +103,7 @@ export function describeProgram(): Command {
     readStdin: () => Promise.resolve(new Uint8Array(0)),
     interrupted: new Promise(ignore),
   };
-  return createProgram({ args: [], environment: {}, terminal, setExitCode: ignore, omitsAliases: true });
+  return createProgram({ args: [], environment: {}, terminal, setExitCode: ignore, ...variant });
 }
 
 function createProgram(invocation: Invocation): Command {
@@ -136,9 +137,11 @@ function addSubcommands(program: Command, invocation: Invocation): void {
   const toAction: ToAction =
     (handler, mode) =>
     async (...received) => {
-      const resolved = mode === 'offline' ? context() : await resolveCluster(context());
+      // Commander passes the arguments, then the options, then the command itself.
+      const name = fullName(received.at(-1) as Command).slice('grove '.length);
+      const allowed = applyChrootRule(name, context(), program.opts<GlobalOptions>());
+      const resolved = mode === 'offline' ? allowed : await resolveCluster(allowed);
       try {
-        // Commander passes the arguments, then the options, then the command itself.
         const code = await handler(resolved, ...(received.slice(0, -1) as never[]));
         if (typeof code === 'number') setExitCode(code);
       } catch (error) {

@@ -1,9 +1,10 @@
 import { posix } from 'node:path';
 import { ErrorCode, GroveError } from '@grove/client';
 import type { Acl, GroveClient } from '@grove/client';
-import { Planner, Transfer, copiedStat, isReserved, missingAncestors, parentOf, readSource, relativePath, walk } from '@grove/subtree';
+import { Planner, Transfer, copiedStat, missingAncestors, parentOf, readSource, relativePath, walk } from '@grove/subtree';
 import type { Cluster, Stage, Step } from '@grove/subtree';
 import { explainFailedCall } from '../client/connection-error';
+import { isReservedIn } from '../client/chroot';
 import { Interrupted, checkPath } from '../client/context';
 import type { Context } from '../client/context';
 import { withCluster } from '../client/subtree-cluster';
@@ -39,18 +40,18 @@ interface Outcome {
 }
 
 export function copy(context: Context, source: string, destination: string, options: CopyOptions): Promise<void> {
-  return run(context, { ...options, ...checkPaths(source, destination), isMove: false });
+  return run(context, { ...options, ...checkPaths(context, source, destination), isMove: false });
 }
 
 export function move(context: Context, source: string, destination: string, options: CopyOptions): Promise<void> {
-  return run(context, { ...options, ...checkPaths(source, destination), recursive: true, isMove: true });
+  return run(context, { ...options, ...checkPaths(context, source, destination), recursive: true, isMove: true });
 }
 
-function checkPaths(source: string, destinationArgument: string): Pick<CopyRequest, 'source' | 'destination'> {
+function checkPaths(context: Context, source: string, destinationArgument: string): Pick<CopyRequest, 'source' | 'destination'> {
   checkPath(source);
   if (source === '/') throw usageError('the root cannot be copied or moved; specify a subtree, or use `grove backup save`');
   const destination = checkPath(destinationArgument.endsWith('/') ? destinationArgument + posix.basename(source) : destinationArgument);
-  const reserved = [source, destination].find(isReserved);
+  const reserved = [source, destination].find((path) => isReservedIn(context, path));
   if (reserved !== undefined) throw usageError(`${reserved} is reserved by Grove; specify a path outside /zookeeper`);
   if (relativePath(source, destination) !== null)
     throw usageError(`${source} cannot be copied or moved into itself; specify a destination outside it`);

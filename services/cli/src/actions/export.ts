@@ -4,7 +4,8 @@ import { ErrorCode, GroveError } from '@grove/client';
 import type { GroveClient } from '@grove/client';
 import { POLICY_PATH } from '@grove/wire';
 import { inParallel } from '@grove/subtree';
-import { checkPath, withClient } from '../client/context';
+import { fullPath } from '../client/chroot';
+import { checkPath, withClient, withWholeTree } from '../client/context';
 import type { Context } from '../client/context';
 import { incompleteExportWarning, isRestrictedByPolicy } from '../client/policy-restriction';
 import { CliError, usageError } from '../errors/cli-error';
@@ -34,8 +35,8 @@ export async function exportDirectory(
     // without a leader cannot sync.
     if (client.state !== 'CONNECTED_READ_ONLY') await client.sync();
     const layout = new ExportLayout(directory);
-    const { folders, files } = await plan(client, path, layout);
-    const mayBeIncomplete = await isRestrictedByPolicy(client);
+    const { folders, files } = await plan(context, client, path, layout);
+    const mayBeIncomplete = await withWholeTree(context, client, isRestrictedByPolicy);
     if (mayBeIncomplete) terminal.note(incompleteExportWarning(path));
     await mkdir(directory, { recursive: true });
     for (const each of folders) await mkdir(join(directory, each), { recursive: true });
@@ -89,12 +90,17 @@ interface ExportedFile {
  * Lists the directories and files to write for the subtree at `path`. Parent directories come first, and the empty path stands for the
  * output directory itself.
  */
-async function plan(client: GroveClient, path: string, layout: ExportLayout): Promise<{ folders: string[]; files: ExportedFile[] }> {
+async function plan(
+  context: Context,
+  client: GroveClient,
+  path: string,
+  layout: ExportLayout,
+): Promise<{ folders: string[]; files: ExportedFile[] }> {
   const directories: string[] = [];
   const files: ExportedFile[] = [];
   await walkTree(client, path, ({ path: each, stat }) => {
     // Skip the access policy, which contains password hashes that do not belong in an export.
-    if (each === POLICY_PATH && stat.numChildren === 0) return;
+    if (fullPath(context, each) === POLICY_PATH && stat.numChildren === 0) return;
     const below = each.slice(path === '/' ? 0 : path.length);
     const znode = below === '/' ? '' : below;
     const kind = znode === '' && stat.dataLength === 0 ? 'folder' : kindOf(stat);

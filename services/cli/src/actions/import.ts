@@ -1,19 +1,13 @@
 import { readFile, stat } from 'node:fs/promises';
-import {
-  Planner,
-  Transfer,
-  absolutePath,
-  countersOfNames,
-  isReserved,
-  missingAncestors,
-  planningBatches,
-  requireNoProblem,
-} from '@grove/subtree';
+import { ErrorCode } from '@grove/client';
+import type { GroveClient } from '@grove/client';
+import { Planner, Transfer, absolutePath, countersOfNames, missingAncestors, planningBatches, requireNoProblem } from '@grove/subtree';
 import type { Cluster, Step, Znode } from '@grove/subtree';
+import { fullPath, isReservedIn } from '../client/chroot';
 import { checkPath } from '../client/context';
 import type { Context } from '../client/context';
 import { withCluster } from '../client/subtree-cluster';
-import { CliError, usageError } from '../errors/cli-error';
+import { CliError, hasCode, usageError } from '../errors/cli-error';
 import { scanDirectory } from '../files/scan-directory';
 import type { ScannedEntry } from '../files/scan-directory';
 import { json } from '../output/format';
@@ -28,12 +22,12 @@ export async function importDirectory(
   path: string,
   { force = false }: { readonly force?: boolean },
 ): Promise<void> {
-  if (isReserved(checkPath(path))) throw usageError(`${path} is reserved by Grove; specify a path outside /zookeeper`);
+  if (isReservedIn(context, checkPath(path))) throw usageError(`${path} is reserved by Grove; specify a path outside /zookeeper`);
   const { terminal } = context;
   const found = await stat(directory).catch(() => null);
   if (found?.isDirectory() !== true) throw usageError(`${directory} is not a directory`);
   const scan = await scanDirectory(directory);
-  const entries = scan.entries.filter((entry) => !isReserved(absolutePath(path, entry.path)));
+  const entries = scan.entries.filter((entry) => !isReservedIn(context, absolutePath(path, entry.path)));
   const skipped = [...scan.skipped, ...(entries.length < scan.entries.length ? ['zookeeper: /zookeeper is reserved by Grove'] : [])];
   for (const line of skipped) terminal.note(`skipped ${line}`);
   const files = entries.filter((entry) => !entry.isDirectory);
@@ -43,10 +37,11 @@ export async function importDirectory(
 
   await withCluster(context, async (cluster, client) => {
     checkSizes(files, cluster.limits.maxDataBytes);
-    const target = force || path === '/' ? null : await client.exists(path);
+    const target = force || fullPath(context, path) === '/' ? null : await client.exists(path);
     if (target !== null && (target.numChildren > 0 || target.dataLength > 0)) {
       throw new CliError(`${path} is not empty; delete it with \`grove rm -r ${path}\`, or use --force to write into it`);
     }
+    if (context.chroot !== '/') await createChroot(client);
     const ancestors = await missingAncestors(cluster, path);
     /** The first pass reads no files. It finds the znodes that cannot be written, so that they cause no partial import. */
     async function* steps(withData: boolean): AsyncGenerator<Step[]> {
@@ -82,6 +77,15 @@ export async function importDirectory(
     terminal.out(
       `imported ${plural(files.length, 'file')} and ${plural(directoryCount, 'directory', 'directories')} (${plural(bytes, 'byte')}) into ${path}\n`,
     );
+}
+
+/** Creates a missing chroot, like any other ancestor. Creating a child needs no permission to read the chroot. */
+async function createChroot(client: GroveClient): Promise<void> {
+  try {
+    if ((await client.exists('/')) === null) await client.create('/', '', { parents: true });
+  } catch (error) {
+    if (!hasCode(error, ErrorCode.NODEEXISTS, ErrorCode.NOAUTH)) throw error;
+  }
 }
 
 function znodesOf(

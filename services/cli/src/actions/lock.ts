@@ -1,7 +1,7 @@
 import { hostname, userInfo } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Hold, HoldOptions, Recipes } from '@grove/recipes';
-import { Interrupted, checkPath } from '../client/context';
+import { Interrupted, checkPath, clientOptions } from '../client/context';
 import type { Context } from '../client/context';
 import { CliError, formatError, usageError } from '../errors/cli-error';
 import { recipesPackage } from '../locks/load-recipes';
@@ -79,6 +79,8 @@ async function holdAndRun(
       stopping.signal.throwIfAborted();
       const code = await runCommand(command, {
         environment: { GROVE_LOCK_PATH: path, GROVE_LOCK_TOKEN: String(hold.token), GROVE_LOCK_ZNODE: hold.znode },
+        // The two paths are relative to the chroot, so a `grove` command in the job must use the same chroot.
+        settings: context.chroot === '/' && context.environment['GROVE_CHROOT'] === undefined ? {} : { GROVE_CHROOT: context.chroot },
         signal: hold.signal,
         // If the session is about to expire, the lock's abort signal fires when a third of the session timeout is left. The command then
         // gets a quarter of the session timeout to exit before it is killed, so it stops before another client can acquire the lock.
@@ -105,13 +107,10 @@ async function holdAndRun(
 
 async function connected(context: Context, stopping: AbortSignal): Promise<Recipes> {
   const { connectRecipes } = await recipesPackage();
-  const { endpoints, timeoutMs, auth, connection } = context;
   const connecting = connectRecipes({
-    endpoints,
+    ...clientOptions(context),
     shuffleEndpoints: false,
-    connectTimeoutMs: Math.min(timeoutMs, 10_000),
-    auth,
-    ...connection,
+    connectTimeoutMs: Math.min(context.timeoutMs, 10_000),
   }).catch(async (error: unknown) => {
     throw await explainNoSession(context, error);
   });

@@ -1,6 +1,6 @@
 import type { Acl } from '@grove/client';
-import { isReserved } from '@grove/subtree';
 import { parseAcl } from '../input/acl-text';
+import { isReservedIn } from '../client/chroot';
 import { checkPath } from '../client/context';
 import type { Context } from '../client/context';
 import { incompleteExportWarning } from '../client/policy-restriction';
@@ -45,7 +45,7 @@ export async function mirror(
   const { terminal } = context;
   const address = parseZooKeeperAddress(url);
   const path = checkPath(grovePath ?? address.path);
-  if (isReserved(path)) throw usageError(`${path} is reserved by Grove; choose another path`);
+  if (isReservedIn(context, path)) throw usageError(`${path} is reserved by Grove; choose another path`);
   const acl: readonly Acl[] | null = options.acl === undefined ? null : parseAcl(options.acl);
   const isImport = security.prefix === '--from';
   const zooKeeper = zooKeeperSides({ address, security, giveUpAfterMs: context.timeoutMs, note: terminal.note });

@@ -1,6 +1,6 @@
 import { ErrorCode, GroveError } from '@grove/client';
 import type { GroveClient } from '@grove/client';
-import { isReserved } from '@grove/subtree';
+import { fullPath, isReservedIn } from '../client/chroot';
 import { checkPath, withClient } from '../client/context';
 import type { Context } from '../client/context';
 import { deleteSubtree } from '../client/delete-subtree';
@@ -29,12 +29,12 @@ interface Deletion {
   readonly undo?: string;
 }
 
-function checkDeletable(path: string): void {
+function checkDeletable(context: Context, path: string): void {
   checkPath(path);
   if (path === '/') throw usageError('the root cannot be deleted; specify a subtree');
   // Reject a reserved path before deleting anything. Otherwise `deleteSubtree` would fall back to deleting the children one by one, and
   // would delete the quotas under the path before it failed on the path itself.
-  if (UNDELETABLE.has(path)) throw usageError(`${path} is reserved by Grove and cannot be deleted`);
+  if (UNDELETABLE.has(fullPath(context, path))) throw usageError(`${path} is reserved by Grove and cannot be deleted`);
 }
 
 /** Returns exit code 1 if any of the paths could not be deleted. */
@@ -45,8 +45,8 @@ export async function remove(context: Context, paths: readonly string[], options
     throw usageError('--version applies to one znode; pass a single path, without --recursive');
   }
   for (const path of paths) {
-    checkDeletable(path);
-    if (isRecursive && isReserved(path)) {
+    checkDeletable(context, path);
+    if (isRecursive && isReservedIn(context, path)) {
       throw usageError(`${path} is reserved by Grove; use \`grove quota remove\` or \`grove access remove\``);
     }
   }
@@ -73,7 +73,7 @@ export async function remove(context: Context, paths: readonly string[], options
 }
 
 export async function deleteAll(context: Context, path: string): Promise<void> {
-  checkDeletable(path);
+  checkDeletable(context, path);
   const deletion = await withDeletions(context, (_client, deleteTree) => deleteTree(path));
   if (context.output === 'json') context.terminal.out(json({ path, ...deletion }));
 }

@@ -1,4 +1,5 @@
-import type { KnownSession } from '@grove/diagnosis';
+import type { KnownSession, ProbedReplica } from '@grove/diagnosis';
+import { fullPath, pathInChroot } from '../client/chroot';
 import { checkPath, unlessInterrupted } from '../client/context';
 import type { Context } from '../client/context';
 import { probeAllReplicas } from '../diagnostics/probe-replicas';
@@ -6,6 +7,7 @@ import { replicaLabel } from '../diagnostics/replica-label';
 import { CliError } from '../errors/cli-error';
 import { json, table } from '../output/format';
 import { knownSessions } from '../diagnostics/list-sessions';
+import type { KnownSessions } from '../diagnostics/list-sessions';
 import { requireSuperuser } from './check';
 
 /** Number of ephemeral znode paths shown for each session in table output. JSON output has up to 100 paths per session. */
@@ -28,13 +30,30 @@ export async function sessions(context: Context, path: string | undefined): Prom
 async function everySession(context: Context, path: string | undefined): ReturnType<typeof knownSessions> {
   const probed = await probeAllReplicas(context);
   requireSuperuser(context, probed);
-  const known = await knownSessions(context, probed, path === undefined ? {} : { owningBelow: path });
+  const known = await sessionsInChroot(context, probed, path);
   if (known.missing.length === probed.length) {
     throw new CliError(
       `could not list sessions from any replica: ${probed.map((each) => `${replicaLabel(each)} (${each.silence?.reason ?? 'no response'})`).join(', ')}`,
     );
   }
   return known;
+}
+
+/** A session belongs to the cluster, so a chroot hides only its ephemeral znodes outside the chroot. */
+async function sessionsInChroot(context: Context, probed: readonly ProbedReplica[], path: string | undefined): Promise<KnownSessions> {
+  const list = (below?: string): Promise<KnownSessions> =>
+    knownSessions(context, probed, below === undefined ? {} : { owningBelow: fullPath(context, below) });
+  const listed = await list(path);
+  if (context.chroot === '/') return listed;
+  const owning = path === undefined ? await list('/') : listed;
+  const owners = new Map(owning.sessions.map((session) => [session.sessionId, session]));
+  return {
+    sessions: listed.sessions.map((session) => {
+      const { ephemerals = 0, paths = [] } = owners.get(session.sessionId) ?? {};
+      return { ...session, ephemerals, paths: paths.flatMap((each) => pathInChroot(context, each) ?? []) };
+    }),
+    missing: [...new Set([...listed.missing, ...owning.missing])],
+  };
 }
 
 const HEAD = ['SESSION', 'ADDRESS', 'REPLICA', 'CLIENT', 'TIMEOUT', 'IDLE', 'PENDING', 'WATCHES', 'EPHEMERALS'];

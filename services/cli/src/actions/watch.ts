@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { watchStream } from '@grove/client';
 import type { WatchStream, WatchEvent } from '@grove/client';
-import { checkPath } from '../client/context';
+import { checkPath, clientOptions } from '../client/context';
 import type { Context } from '../client/context';
 import { CliError } from '../errors/cli-error';
 import { jsonData, megabytes, table } from '../output/format';
@@ -36,13 +36,11 @@ export async function watch(context: Context, path: string, options: WatchComman
   checkPath(path);
   const { terminal } = context;
   const stream = watchStream(path, {
-    endpoints: context.endpoints,
+    ...clientOptions(context),
     recursive: options.recursive === true,
     giveUpAfterMs: context.timeoutMs,
     withData: options.data === true,
     withPreviousData: options.previous === true,
-    auth: context.auth,
-    ...context.connection,
   });
   void terminal.interrupted.then(() => stream.return());
   stream.live().then(

@@ -3,12 +3,15 @@ import { connect, currentPems } from '@grove/client';
 import type { AuthOptions, GroveClient, TlsOptions } from '@grove/client';
 import { cleanSetting, isClusterId } from '@grove/wire';
 import { CliError, formatError, usageError } from '../errors/cli-error';
+import { withoutChroot } from './chroot';
+import type { Chrooted } from './chroot';
 import { explainNoSession } from './connection-error';
 import type { EarlierWrites } from './earlier-writes';
 import type { OutputFormat } from '../output/format';
 import { screenOf } from '../output/screen';
 import type { Screen } from '../output/screen';
 import type { Terminal } from '../output/terminal';
+import { parseEndpoints } from '../input/endpoints';
 import { textOfFile } from '../input/text-file';
 
 export const defaultEndpoints = '127.0.0.1:7411,127.0.0.1:7412,127.0.0.1:7413';
@@ -18,6 +21,7 @@ const defaultReplicaEndpoint = '127.0.0.1:7410';
 /** Options shared by all subcommands. */
 export interface GlobalOptions {
   readonly endpoints: string;
+  readonly chroot?: string;
   readonly clusterId?: string;
   readonly output: OutputFormat;
   readonly json?: boolean;
@@ -38,7 +42,7 @@ export interface GlobalOptions {
 }
 
 /** The parsed global options and the terminal, passed to every subcommand. */
-export interface Context {
+export interface Context extends Chrooted {
   readonly endpoints: readonly string[];
   /** The endpoint to use if nothing listens at `endpoints`. Null if the user chose the endpoints. */
   readonly fallbackEndpoint: string | null;
@@ -47,7 +51,7 @@ export interface Context {
   /** Options for every connection. `tls` is set if any TLS option was given, and `clusterId` if the cluster's ID is known. */
   readonly connection: { readonly tls?: TlsOptions; readonly clusterId?: string };
   readonly auth: readonly (AuthOptions | { readonly scheme: 'bearer'; readonly credential: () => string })[];
-  /** The options that make another command reach the same cluster. They contain file names, but no secrets. */
+  /** The options that make another command reach the same cluster and chroot. They contain file names, but no secrets. */
   readonly connectionArguments: readonly string[];
   readonly allowReadOnly: boolean;
   readonly terminal: Screen;
@@ -56,19 +60,6 @@ export interface Context {
   readonly withShellClient?: <T>(context: Context, work: (client: GroveClient) => Promise<T>) => Promise<T>;
   /** Set only in `grove shell`. */
   readonly earlierWrites?: EarlierWrites;
-}
-
-export function parseEndpoints(text: string): string[] {
-  const endpoints = cleanSetting(text)
-    .split(',')
-    .map((endpoint) => endpoint.trim())
-    .filter((endpoint) => endpoint !== '');
-  if (endpoints.length === 0) throw usageError('--endpoints requires at least one host:port');
-  for (const endpoint of endpoints) {
-    const port = Number(/^(?:\[[0-9a-fA-F:.]+\]|[^:[\]\s]+):(\d{1,5})$/.exec(endpoint)?.[1] ?? 0);
-    if (port < 1 || port > 65_535) throw usageError(`invalid endpoint "${endpoint}"; expected host:port (for example 127.0.0.1:7411)`);
-  }
-  return endpoints;
 }
 
 /** Parses `scheme:credential`, such as `digest:user:password`. Error messages never include the credential. */
@@ -148,6 +139,7 @@ function clusterIdOf({ clusterId }: GlobalOptions): { readonly clusterId?: strin
 function connectionArgumentsOf(options: GlobalOptions, hasDefaultEndpoints: boolean): string[] {
   const values = {
     '--endpoints': hasDefaultEndpoints ? undefined : options.endpoints,
+    '--chroot': options.chroot,
     '--cluster-id': options.clusterId,
     '--auth-file': options.authFile,
     '--token-file': options.tokenFile,
@@ -168,7 +160,7 @@ export function newContext(
 ): Context {
   const tls = tlsOf(options);
   return {
-    endpoints: parseEndpoints(options.endpoints),
+    ...parseEndpoints(options.endpoints, options.chroot),
     fallbackEndpoint: hasDefaultEndpoints ? defaultReplicaEndpoint : null,
     output: options.json === true ? 'json' : options.output,
     timeoutMs: Math.max(1, Math.round(options.timeout * 1000)),
@@ -222,17 +214,30 @@ export async function withClient<T>(
   }
 }
 
+/** Runs `work` on full paths: with `client` if there is no chroot, and otherwise in a second session. The caller handles Ctrl-C. */
+export function withWholeTree<T>(context: Context, client: GroveClient, work: (client: GroveClient) => Promise<T>): Promise<T> {
+  return context.chroot === '/' ? work(client) : withClient(withoutChroot(context), work, 'work');
+}
+
+/** Returns the options that every session and watch stream needs: the cluster, the credentials and the chroot. */
+export function clientOptions({
+  endpoints,
+  chroot,
+  auth,
+  connection,
+}: Context): Pick<Context, 'endpoints' | 'chroot' | 'auth'> & Context['connection'] {
+  return { endpoints, chroot, auth, ...connection };
+}
+
 /** Opens a session that the caller must close. */
 export function openSession(context: Context, onInterrupt: 'stop' | 'work', giveUpAfterMs = context.timeoutMs): Promise<GroveClient> {
   const progressTimer = setTimeout(() => context.terminal.progress('no replica has responded yet; retrying …'), PROGRESS_DELAY_MS);
   const connecting = connect({
-    endpoints: context.endpoints,
+    ...clientOptions(context),
     shuffleEndpoints: false,
     connectTimeoutMs: Math.min(context.timeoutMs, 10_000),
     giveUpAfterMs,
-    auth: context.auth,
     allowReadOnly: context.allowReadOnly,
-    ...context.connection,
   }).catch(async (error: unknown) => {
     throw await explainNoSession(context, error);
   });

@@ -6,7 +6,7 @@ import { retryThrottled } from './retry-throttled';
 
 /**
  * Returns true if the cluster has an access policy and the caller is not a superuser. The cluster never reveals whether the policy actually
- * hides a znode from such a caller.
+ * hides a znode from such a caller. `client` must not have a chroot.
  */
 export async function isRestrictedByPolicy(client: GroveClient): Promise<boolean> {
   try {

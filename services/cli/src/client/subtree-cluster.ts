@@ -4,6 +4,7 @@ import type { GroveClient, Identity, ServerInfo } from '@grove/client';
 import { Cluster, SubtreeError } from '@grove/subtree';
 import type { Answer, Request } from '@grove/subtree';
 import { CliError } from '../errors/cli-error';
+import { isReservedIn } from './chroot';
 import { withClient } from './context';
 import type { Context } from './context';
 
@@ -28,7 +29,8 @@ export async function clusterOf(context: Context, client: GroveClient): Promise<
     );
   const limits = await limitsOf(context, client);
   const digests = digestIdentitiesOf(context.auth);
-  return new Cluster({ limits, concurrency: CONCURRENCY, throttledMsMax: context.timeoutMs, digests, execute, sleep });
+  const isReserved = (path: string): boolean => isReservedIn(context, path);
+  return new Cluster({ limits, concurrency: CONCURRENCY, throttledMsMax: context.timeoutMs, digests, isReserved, execute, sleep });
 }
 
 /** Converts a SubtreeError to the error that the same failure of a client would cause. */

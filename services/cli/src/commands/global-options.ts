@@ -31,6 +31,11 @@ export function addGlobalOptions(program: Command, environment: Environment): vo
       '--endpoints <host:port,...>',
       'replica addresses, tried in order; if none of the defaults is listening, 127.0.0.1:7410 is used (env: GROVE_ENDPOINTS)',
     ).default(environment['GROVE_ENDPOINTS'] || defaultEndpoints),
+    fromEnvironment(
+      '--chroot <path>',
+      'make znode paths relative to this znode; can also follow the endpoints, as in host:port/app',
+      'GROVE_CHROOT',
+    ),
     fromEnvironment('--cluster-id <uuid>', 'refuse replicas that report a different cluster ID', 'GROVE_CLUSTER_ID'),
     new Option('--output <format>', 'output format').choices(['table', 'json']).default('table'),
     new Option('--json', 'shorthand for --output json'),

@@ -17,6 +17,7 @@ Environment variables passed to COMMAND:
                     frozen or whose grove process was suspended.
   GROVE_LOCK_ZNODE  the path of the lock node. Add a "check" operation on this path to \`grove multi\` so that the
                     transaction fails if the lock was lost.
+  GROVE_CHROOT      the chroot, if there is one. Both paths are relative to it.
 
 Processes and signals:
   - The lock is released after COMMAND and all processes that it started have exited. To leave a daemon running,

@@ -58,7 +58,8 @@ Setup:
   zsh    eval "$(grove completion zsh)"         in ~/.zshrc, after compinit
   fish   grove completion fish | source         in ~/.config/fish/config.fish
 
-Znode paths are completed from the cluster given by --endpoints on the command line, or by GROVE_ENDPOINTS.`;
+Znode paths are completed from the cluster given by --endpoints on the command line, or by GROVE_ENDPOINTS,
+and are relative to the chroot.`;
 
 export interface ShellCommandsOptions {
   readonly context: () => Context;

@@ -2,7 +2,7 @@ import { ErrorCode } from '@grove/client';
 import type { GroveClient, HistoryMoment, RestoreOptions, RestoreResult } from '@grove/client';
 import { findEarlierDeletions } from '@grove/diagnosis';
 import type { EarlierDeletions } from '@grove/diagnosis';
-import { isReserved } from '@grove/subtree';
+import { isReservedIn } from '../client/chroot';
 import { checkPath } from '../client/context';
 import type { Context } from '../client/context';
 import { withHistory } from '../client/history-client';
@@ -44,10 +44,10 @@ interface RestoreState {
 /** Implements `grove restore`. Returns exit code 1 if a znode was left unrestored, unless the options ask for that. */
 export async function restore(context: Context, path: string, options: RestoreCommandOptions): Promise<number> {
   checkPath(path);
-  if (isReserved(path)) throw usageError('/zookeeper is reserved by Grove; use `grove quota set` or `grove access`');
+  if (isReservedIn(context, path)) throw usageError('/zookeeper is reserved by Grove; use `grove quota set` or `grove access`');
   const { at, dryRun = false, overwrite = false, deleteNewer = false, missingOnly = false, recursive = true } = options;
   if (missingOnly && (overwrite || deleteNewer)) throw usageError('--missing-only cannot be used with --overwrite or --delete-newer');
-  const to = destinationOf(path, options);
+  const to = destinationOf(context, path, options);
   const acl = options.acl === undefined ? null : parseAcl(options.acl);
   const { terminal } = context;
   const isJson = context.output === 'json';
@@ -113,8 +113,8 @@ export async function restore(context: Context, path: string, options: RestoreCo
   return problems.length === 0 ? 0 : 1;
 }
 
-function destinationOf(path: string, { to = path, acl, deleteNewer }: RestoreCommandOptions): string | null {
-  if (isReserved(checkPath(to))) throw usageError('/zookeeper is reserved by Grove; specify another path with --to');
+function destinationOf(context: Context, path: string, { to = path, acl, deleteNewer }: RestoreCommandOptions): string | null {
+  if (isReservedIn(context, checkPath(to))) throw usageError('/zookeeper is reserved by Grove; specify another path with --to');
   if (to === path && acl !== undefined) throw usageError('--acl requires --to with another path');
   if (to !== path && deleteNewer === true) throw usageError('--delete-newer cannot be used with --to; restore to a new path instead');
   return to === path ? null : to;

@@ -4,7 +4,6 @@ import {
   absolutePath,
   copyOf,
   isMasked,
-  isReserved,
   missingAncestors,
   planAll,
   planningBatches,
@@ -13,6 +12,7 @@ import {
   writeRestored,
 } from '@grove/subtree';
 import type { Step, Znode } from '@grove/subtree';
+import { isReservedIn } from '../client/chroot';
 import type { Context } from '../client/context';
 import { clusterOf, rethrowForUser } from '../client/subtree-cluster';
 import { CliError } from '../errors/cli-error';
@@ -55,7 +55,7 @@ export async function planElsewhere(
   const steps: Step[] = [];
   try {
     const znodes: Znode[] = (await missingAncestors(cluster, options.to)).map((path) => ({ path, data: undefined }));
-    for (const { path: source, stat, data, noData, acl } of past.nodes.filter(({ path }) => !isReserved(path))) {
+    for (const { path: source, stat, data, noData, acl } of past.nodes.filter(({ path }) => !isReservedIn(context, path))) {
       const path = absolutePath(options.to, relativePath(root, source) ?? '');
       if (stat === null) reports.push({ path, action: 'failed', reason: `the caller has no READ permission for ${source}` });
       else if (stat.kind === 'ephemeral') reports.push({ path, action: 'skipEphemeral', reason: '' });

@@ -1,3 +1,4 @@
+import { fullPath } from '../client/chroot';
 import type { Context } from '../client/context';
 import { probeAllReplicas } from '../diagnostics/probe-replicas';
 import type { QueueEntry } from './lock-queue';
@@ -20,7 +21,7 @@ export class HolderAddresses {
     if (!isNew || this.isUnavailable) return this.known;
     try {
       const probed = await probeAllReplicas(this.context);
-      const { sessions, missing } = await knownSessions(this.context, probed, { owningBelow: this.path });
+      const { sessions, missing } = await knownSessions(this.context, probed, { owningBelow: fullPath(this.context, this.path) });
       this.isUnavailable = missing.length === probed.length;
       this.known = new Map(sessions.map(({ sessionId, address }) => [sessionId, address]));
     } catch {

@@ -29,8 +29,10 @@ const TRACK_EVERY_MS = 1_000;
 const QUIET_MS = 1_000;
 
 export interface CommandOptions {
-  /** Environment variables for the command, in addition to those that it inherits from this process. */
+  /** Environment variables for the command, in addition to those that it inherits. They also identify the command's processes. */
   readonly environment: Readonly<Record<string, string>>;
+  /** Further variables. They do not identify the command's processes, which may change them. */
+  readonly settings?: Readonly<Record<string, string>>;
   /** Aborting this signal terminates the command: it is sent SIGTERM, and then SIGKILL after `graceMs`. */
   readonly signal: AbortSignal;
   readonly graceMs: number;
@@ -76,7 +78,11 @@ export async function runCommand(command: readonly string[], options: CommandOpt
   process.on('SIGTSTP', refuseToSuspend);
   const watchdog = startWatchdog(graceMs, isAtTerminal ? environment : null);
   try {
-    const child = spawn(file, args, { stdio: 'inherit', env: { ...process.env, ...environment }, detached: !isAtTerminal });
+    const child = spawn(file, args, {
+      stdio: 'inherit',
+      env: { ...process.env, ...options.settings, ...environment },
+      detached: !isAtTerminal,
+    });
     if (child.pid === undefined) {
       const [error] = (await once(child, 'error')) as [NodeJS.ErrnoException];
       note(`grove: ${file}: ${error.code === 'ENOENT' ? 'command not found' : formatError(error)}`);

@@ -1,8 +1,10 @@
 import { ErrorCode, GroveError, connect } from '@grove/client';
 import type { Acl, GroveClient, Identity } from '@grove/client';
-import { absolutePath, counterOf, isReserved, relativePath, raisingParts } from '@grove/subtree';
+import { absolutePath, counterOf, relativePath, raisingParts } from '@grove/subtree';
 import { digestIdentitiesOf } from '../client/subtree-cluster';
 import { tryAdvanceSequence } from '../client/advance-sequence';
+import { fullPath, isReservedIn } from '../client/chroot';
+import { clientOptions, withWholeTree } from '../client/context';
 import type { Context } from '../client/context';
 import { isRestrictedByPolicy } from '../client/policy-restriction';
 import { CliError, hasCode } from '../errors/cli-error';
@@ -19,12 +21,10 @@ export function groveSides(context: Context, root: string): OpenSide {
   let previous: GroveClient | null = null;
   return async () => {
     const client = await connect({
-      endpoints: context.endpoints,
+      ...clientOptions(context),
       shuffleEndpoints: false,
       connectTimeoutMs: context.timeoutMs,
       giveUpAfterMs: context.timeoutMs,
-      auth: context.auth,
-      ...context.connection,
       ...(clusterId !== null && { clusterId, skipOtherClusters: true }),
     });
     clusterId = client.clusterId;
@@ -32,7 +32,7 @@ export function groveSides(context: Context, root: string): OpenSide {
     if (previous !== null) await client.supersede(previous);
     previous = client;
     await client.sync();
-    return new GroveSide(client, root, digestIdentitiesOf(context.auth));
+    return new GroveSide(context, client, root);
   };
 }
 
@@ -45,11 +45,11 @@ export class GroveSide implements MirrorSide {
   private readonly stopListening: () => void;
 
   constructor(
+    private readonly context: Context,
     private readonly client: GroveClient,
     readonly root: string,
-    private readonly digests: readonly Identity[] = [],
   ) {
-    this.location = `grove://${client.clusterId ?? ''}${root}`;
+    this.location = `grove://${client.clusterId ?? ''}${fullPath(context, root)}`;
     this.stopListening = client.onState((state) => {
       if (state === 'EXPIRED' || state === 'CLOSED') this.onLost(new SessionLostError(`the Grove session is ${state.toLowerCase()}`));
     });
@@ -57,7 +57,7 @@ export class GroveSide implements MirrorSide {
 
   async identities(): Promise<readonly Identity[]> {
     try {
-      return [...(await retryThrottled(() => this.client.whoAmI(), this.client)), ...this.digests];
+      return [...(await retryThrottled(() => this.client.whoAmI(), this.client)), ...digestIdentitiesOf(this.context.auth)];
     } catch (error) {
       throw lostOr(error);
     }
@@ -65,7 +65,7 @@ export class GroveSide implements MirrorSide {
 
   async isRestricted(): Promise<boolean> {
     try {
-      return await isRestrictedByPolicy(this.client);
+      return await withWholeTree(this.context, this.client, isRestrictedByPolicy);
     } catch (error) {
       throw lostOr(error);
     }
@@ -158,10 +158,15 @@ export class GroveSide implements MirrorSide {
   }
 
   async makeParents(): Promise<boolean> {
+    const root = fullPath(this.context, this.root);
     const results: WriteOutcome[] = [];
-    for (let end = this.root.indexOf('/', 1); end > 0; end = this.root.indexOf('/', end + 1)) {
-      results.push(await this.write(() => this.client.create(this.root.slice(0, end), NO_DATA)));
-    }
+    await withWholeTree(this.context, this.client, async (client) => {
+      for (let end = root.indexOf('/', 1); end > 0; end = root.indexOf('/', end + 1)) {
+        results.push(await this.write(() => client.create(root.slice(0, end), NO_DATA)));
+      }
+    }).catch((error: unknown) => {
+      throw lostOr(error);
+    });
     return !results.includes('denied');
   }
 
@@ -195,7 +200,7 @@ export class GroveSide implements MirrorSide {
   }
 
   isReserved(path: string): boolean {
-    return isReserved(absolutePath(this.root, path));
+    return isReservedIn(this.context, absolutePath(this.root, path));
   }
 
   async close(): Promise<void> {

@@ -1,5 +1,6 @@
 import { connect } from '@grove/client';
 import type { GroveClient } from '@grove/client';
+import { clientOptions } from '../client/context';
 import type { Context } from '../client/context';
 import { chooseEndpoints } from '../client/resolve-cluster';
 import type { Completer } from './completer';
@@ -57,14 +58,12 @@ export class ZnodePaths implements AsyncDisposable {
 
   private async connect(): Promise<GroveClient> {
     const context = this.context();
-    const { auth, connection } = context;
     return connect({
+      ...clientOptions(context),
       endpoints: await chooseEndpoints(context),
-      auth,
       connectTimeoutMs: COMPLETION_TIMEOUT_MS,
       giveUpAfterMs: COMPLETION_TIMEOUT_MS,
       allowReadOnly: true,
-      ...connection,
     });
   }
 }
