@@ -31,7 +31,7 @@ type Client struct {
 	// mu guards queue, its sessions and the watchers. It also orders additions to owned before the wait in Close.
 	mu    sync.Mutex
 	queue session.Queue
-	// owned counts the lock nodes and sessions that have not been released yet.
+	// owned counts the sessions that have not been released yet.
 	owned sync.WaitGroup
 }
 
@@ -88,7 +88,7 @@ func (c *Client) handshake(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	// The session owns no znodes. It lasts as long as a request is retried, so that the request's outcome stays known.
+	// Until the session owns a znode, it lasts as long as a request is retried, so that the request's outcome stays known.
 	c.owned.Add(1)
 	c.main = c.openSession(max(c.config.RetryTimeout, cmp.Or(c.config.SessionTimeout, 10*time.Second)), true)
 	_, err = c.WhoAmI(ctx)
@@ -194,6 +194,5 @@ func (c *Client) locked(fn func()) {
 
 func (c *Client) observe(zxid int64) { c.locked(func() { c.queue.Observe(zxid) }) }
 
-// requireSync makes the next read linearizable, after a call that reports no zxid. Otherwise a read after a lock grant
-// could miss the previous holder's writes.
+// requireSync makes the next read linearizable, after a call that reports no zxid.
 func (c *Client) requireSync() { c.locked(c.queue.RequireSync) }

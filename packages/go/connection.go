@@ -25,7 +25,6 @@ type connection struct {
 	endpoint string
 	channel  *grpc.ClientConn
 	tree     pb.CoordinationServiceClient
-	recipes  pb.RecipeServiceClient
 	// info is the replica's description at the time of the dial.
 	info *pb.GetServerInfoResponse
 	// users counts the calls in progress, plus one while this is the pool's current connection.
@@ -60,7 +59,7 @@ func dial(ctx context.Context, endpoint string, tlsConfig *tls.Config, names *re
 	if err != nil {
 		return nil, newError(ErrBadArguments, "", "cannot use endpoint %s", endpoint).causedBy(err)
 	}
-	conn.channel, conn.tree, conn.recipes = channel, pb.NewCoordinationServiceClient(channel), pb.NewRecipeServiceClient(channel)
+	conn.channel, conn.tree = channel, pb.NewCoordinationServiceClient(channel)
 	conn.users.Store(1)
 	if conn.info, err = conn.tree.GetServerInfo(ctx, &pb.GetServerInfoRequest{}); err != nil {
 		conn.release()

@@ -3,12 +3,9 @@ package grove
 import (
 	"bytes"
 	"context"
-	"strings"
-	"time"
+	"slices"
 
-	"google.golang.org/grpc"
-
-	pb "grovekeeper.example/grove/grovev1"
+	"grovekeeper.example/grove/internal/lockrules"
 )
 
 // Leader describes the leader of an election.
@@ -21,16 +18,22 @@ type Leader struct {
 
 // Campaign waits until the caller is the leader of the election at path. data describes the caller to observers. Resign
 // with [Lock.Unlock].
-func (c *Client) Campaign(ctx context.Context, path string, data []byte) (*Lock, error) {
-	return c.lock(ctx, context.WithoutCancel(ctx), path, &options{holderData: bytes.Clone(data), isElection: true})
+func (c *Client) Campaign(ctx context.Context, path string, data []byte, opts ...ElectionOption) (*Lock, error) {
+	return c.lock(ctx, context.WithoutCancel(ctx), path, electionOptions(data, opts))
+}
+
+func electionOptions(data []byte, opts []ElectionOption) *options {
+	o := collect(opts)
+	o.lockKind, o.holderData = lockrules.Election, data
+	return o
 }
 
 // Lead campaigns, calls fn as the leader, resigns, and returns the result of fn. The context that fn receives is canceled
 // when ctx ends or the leadership is lost. After a loss, Lead waits for fn to return, logs its result, and campaigns
 // again, also through an outage.
-func (c *Client) Lead(ctx context.Context, path string, data []byte, fn func(context.Context, *Lock) error) error {
+func (c *Client) Lead(ctx context.Context, path string, data []byte, fn func(context.Context, *Lock) error, opts ...ElectionOption) error {
 	for {
-		l, err := c.lock(ctx, ctx, path, &options{holderData: data, isElection: true})
+		l, err := c.lock(ctx, ctx, path, electionOptions(data, opts))
 		if codeOf(err) == ErrOperationTimeout && !hasEnded(ctx) {
 			c.config.Logger.Warn("grove: still campaigning", "path", path, "error", err)
 			continue
@@ -50,12 +53,25 @@ func (c *Client) Leader(ctx context.Context, path string) (*Leader, error) {
 	if err := c.Sync(ctx); err != nil {
 		return nil, err
 	}
-	observer, err := c.ObserveLeader(ctx, path)
-	if err != nil {
-		return nil, err
+	return c.readLeader(ctx, path, nil)
+}
+
+func (c *Client) readLeader(ctx context.Context, path string, option ReadOption) (*Leader, error) {
+	for {
+		children, err := c.Children(ctx, path, option)
+		queue := lockrules.Queue(children)
+		first := slices.IndexFunc(queue, func(node lockrules.Node) bool { return node.Kind != lockrules.Instance })
+		if first < 0 {
+			return nil, ignoring(err, ErrNoNode)
+		}
+		node, err := c.Get(ctx, childPrefix(path)+queue[first].Name, option)
+		if err == nil {
+			return &Leader{Data: node.Data, Token: node.Stat.Czxid}, nil
+		}
+		if codeOf(err) != ErrNoNode {
+			return nil, err
+		}
 	}
-	defer observer.Close()
-	return observer.Leader(), nil
 }
 
 // LeaderObserver follows the leader of an election. It can skip a leader whose term is very short.
@@ -66,26 +82,25 @@ type LeaderObserver struct {
 
 // ObserveLeader follows the election at path, without taking part, until the observer is closed.
 func (c *Client) ObserveLeader(ctx context.Context, path string) (*LeaderObserver, error) {
-	o := &LeaderObserver{view: newView(c, path)}
-	s := &stream[pb.FollowHoldersResponse]{client: c, path: path, ctx: o.ctx, request: o.request, silence: holdersSilence, isControl: true}
-	response, err := s.open(ctx, idempotent)
-	if err != nil {
-		o.cancel(err)
+	if err := checkRecipePath(path); err != nil {
 		return nil, err
 	}
-	o.apply(response)
+	t := c.newTrigger(path, true, anyEvent)
+	leader, err := c.readLeader(ctx, path, nil)
+	if err != nil {
+		t.stop()
+		return nil, err
+	}
+	o := &LeaderObserver{view: newView(c, path), leader: leader}
 	go func() {
-		defer s.close()
-		for o.ctx.Err() == nil {
-			if err == nil {
-				response, err = s.next()
+		defer t.stop()
+		for t.wait(o.ctx) == nil {
+			if leader, err := c.readLeader(o.ctx, path, inBackground); err == nil {
+				o.apply(leader)
 			} else {
 				o.report(err, func() { o.leader = nil })
 				sleep(o.ctx, recoveryInterval)
-				response, err = s.open(o.ctx, background)
-			}
-			if err == nil {
-				o.apply(response)
+				signal(t.fired)
 			}
 		}
 	}()
@@ -99,24 +114,7 @@ func (o *LeaderObserver) Leader() *Leader {
 	return o.leader
 }
 
-func (o *LeaderObserver) request(ctx context.Context, conn *connection, call *pb.CallOptions) (grpc.ServerStreamingClient[pb.FollowHoldersResponse], error) {
-	return conn.recipes.FollowHolders(ctx, &pb.FollowHoldersRequest{Path: o.path, Limit: 1, HeartbeatIntervalMs: millis(heartbeatInterval), Call: call})
-}
-
-// holdersSilence allows for Grove 0.1, which ignores the requested interval and repeats the list every 5 s.
-func holdersSilence(conn *connection) time.Duration {
-	if strings.HasPrefix(conn.info.Version, "0.1.") {
-		return 15 * time.Second
-	}
-	return silenceTimeout
-}
-
-func (o *LeaderObserver) apply(response *pb.FollowHoldersResponse) {
-	o.client.observe(response.Zxid)
-	var leader *Leader
-	if holders := response.Holders; len(holders) > 0 && holders[0].Holds {
-		leader = &Leader{Data: holders[0].Data, Token: holders[0].Token}
-	}
+func (o *LeaderObserver) apply(leader *Leader) {
 	o.update(func() bool {
 		old := o.leader
 		o.leader = leader

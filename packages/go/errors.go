@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -167,6 +168,21 @@ func codeOf(err error) Code {
 		return e.Code
 	}
 	return 0
+}
+
+// ignoring returns nil if err has one of the codes, and otherwise err.
+func ignoring(err error, ignored ...Code) error {
+	if slices.Contains(ignored, codeOf(err)) {
+		return nil
+	}
+	return err
+}
+
+// atPath returns a copy of an error that names the path of a recipe instead of one of its znodes.
+func atPath(err error, path string) *Error {
+	failure := *decodeError(err, "", path)
+	failure.Path = path
+	return &failure
 }
 
 // isTransient reports whether another attempt, possibly on another replica, can succeed.

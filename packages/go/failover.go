@@ -44,7 +44,7 @@ type dialResult struct {
 	err   *Error
 }
 
-// newPools returns the pool for sessions and watches, and the pool for the small calls that keep locks and sessions alive.
+// newPools returns the pool for sessions and watches, and the pool for the small calls that keep sessions alive.
 // On one connection, a slow link would queue those calls behind large messages.
 func newPools(config Config) (data, control *pool) {
 	ctx, cancel := context.WithCancel(context.Background())

@@ -27,7 +27,6 @@ import (
 type scripted struct {
 	pb.UnimplementedCoordinationServiceServer
 	history pb.HistoryServiceServer
-	recipes pb.RecipeServiceServer
 	// loginDelay is how long a login takes. The server answers pings meanwhile.
 	loginDelay time.Duration
 	// startDelay is how long a session takes to start.
@@ -164,9 +163,6 @@ func (s *scripted) start(t *testing.T) string {
 	pb.RegisterCoordinationServiceServer(server, s)
 	if s.history != nil {
 		pb.RegisterHistoryServiceServer(server, s.history)
-	}
-	if s.recipes != nil {
-		pb.RegisterRecipeServiceServer(server, s.recipes)
 	}
 	go server.Serve(scriptedListener{listener, t, s})
 	t.Cleanup(server.Stop)
@@ -343,31 +339,4 @@ func TestTLSFailureIsNotRetried(t *testing.T) {
 	if expect(t, err, grove.ErrTLS); errors.Is(err, context.DeadlineExceeded) {
 		t.Fatalf("got %v", err)
 	}
-}
-
-// deletedLock grants a lock, ignores the first renewal, and then reports that the lock node was deleted.
-type deletedLock struct {
-	pb.UnimplementedRecipeServiceServer
-	calls atomic.Int32
-}
-
-func (d *deletedLock) Hold(ctx context.Context, _ *pb.HoldRequest) (*pb.HoldResponse, error) {
-	switch d.calls.Add(1) {
-	case 1:
-		return &pb.HoldResponse{State: pb.HoldState_HOLD_STATE_HELD, Token: 1, ValidMs: 60_000}, nil
-	case 2:
-		return nil, hang(ctx)
-	}
-	return &pb.HoldResponse{State: pb.HoldState_HOLD_STATE_LOST}, nil
-}
-
-func TestUnlockReportsADeletedLockNodeAcrossAFailoverAndClose(t *testing.T) {
-	server := &deletedLock{}
-	client := (&scripted{recipes: server}).connect(t, grove.Config{})
-	lock := must(client.Lock(t.Context(), "/lock"))
-	go func() {
-		poll(func() bool { return server.calls.Load() > 1 })
-		client.Close()
-	}()
-	expect(t, lock.Unlock(), grove.ErrLockLost)
 }

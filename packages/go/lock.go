@@ -6,27 +6,26 @@ import (
 	"sync"
 	"time"
 
-	pb "grovekeeper.example/grove/grovev1"
 	"grovekeeper.example/grove/internal/clock"
 )
 
-// Lock is a held lock, semaphore permit or leadership. The client renews it until it is released or lost. A lost lock is
-// never restored.
-type Lock struct {
-	client *Client
-	path   string
-	token  int64
-	znode  string
-	// ctx is the holder's context.
-	ctx    context.Context
-	cancel context.CancelCauseFunc
-	// stopRenewing makes the renewing goroutine release the lock node and then close released.
-	stopRenewing context.CancelFunc
-	released     chan struct{}
+// watchDelay postpones the watch on a holder's own lock node, so that a short hold needs none. The release reports a loss too.
+const watchDelay = 20 * time.Millisecond
 
+var errSuspended = errors.New("the session was not confirmed in time; the cluster was unreachable or the process was paused")
+
+// Lock is a held lock, semaphore permit or leadership. It lasts until it is released or lost. A lost lock is never restored.
+type Lock struct {
+	node *ownedNode
+	path string
+	// ctx is the holder's context.
+	ctx     context.Context
+	cancel  context.CancelCauseFunc
+	release sync.Once
+
+	// mu is taken with client.mu held, because requests check the holder's context. The reverse would deadlock.
 	mu         sync.Mutex
-	validUntil time.Time
-	expiry     *time.Timer
+	startWatch *time.Timer
 	// lost is the ErrLockLost that ended the lock, or nil.
 	lost error
 	// unlocked is true if Unlock was called.
@@ -65,40 +64,51 @@ func (l *Lock) run(fn func(context.Context, *Lock) error) (err error) {
 	return fn(l.Context(), l)
 }
 
-// lock acquires a lock within ctx. The holder's context is derived from parent.
-func (c *Client) lock(ctx, parent context.Context, path string, o *options) (*Lock, error) {
-	if err := o.validate(path); err != nil {
-		return nil, err
+// hold turns a node that has been granted into a Lock. If the session is suspended, the grant may be stale, so hold only
+// waits for the next state. It returns no lock then, or if the session has ended.
+func (n *ownedNode) hold(ctx, parent context.Context, path string) (l *Lock, err error) {
+	var changed chan struct{}
+	n.client.locked(func() {
+		main, now := n.client.main, clock.Now()
+		main.refresh(now)
+		if changed = main.stateChanged; n.ctx.Err() != nil || !main.core.IsValid(now) {
+			return
+		}
+		l = &Lock{node: n, path: path}
+		l.ctx, l.cancel = context.WithCancelCause(parent)
+		l.mu.Lock()
+		defer l.mu.Unlock()
+		l.startWatch, n.onLoss = time.AfterFunc(watchDelay, l.watch), l.lose
+	})
+	if l == nil {
+		select {
+		case <-changed:
+		case <-n.ctx.Done():
+		case <-ctx.Done():
+			err = contextError(ctx, path)
+		}
 	}
-	if err := c.own(path); err != nil {
-		return nil, err
+	return l, err
+}
+
+// watch ends the lock if its node is deleted or becomes unreadable.
+func (l *Lock) watch() {
+	n := l.node
+	if err := n.client.awaitDeletion(n.ctx, n.path); err == nil {
+		n.isDeleted.Store(true)
+		l.lose(errors.New("the lock node was deleted"))
+	} else if n.ctx.Err() == nil {
+		l.lose(err)
 	}
-	h := newHold(c, path, o)
-	if err := h.acquire(ctx, o.maxWait); err != nil {
-		defer c.owned.Done()
-		h.release()
-		return nil, err
-	}
-	c.requireSync()
-	l := &Lock{client: c, path: path, token: h.token, znode: h.znode, validUntil: h.validUntil, released: make(chan struct{})}
-	l.ctx, l.cancel = context.WithCancelCause(parent)
-	renewing, stop := context.WithCancel(c.ctx)
-	l.stopRenewing = stop
-	l.mu.Lock()
-	l.expiry = time.AfterFunc(l.untilCheck(), l.poll)
-	l.mu.Unlock()
-	h.onLateGrant = l.extend
-	go l.keep(renewing, h)
-	return l, nil
 }
 
 // Token returns the fencing token, which is greater for each later holder. Send it with every write to the protected
 // resource, and make the resource reject smaller tokens than it has seen.
-func (l *Lock) Token() int64 { return l.token }
+func (l *Lock) Token() int64 { return l.node.stat.Czxid }
 
 // Node returns the path of the lock node. A [Client.Multi] with [OpCheck] on this path applies only while the lock node
 // exists.
-func (l *Lock) Node() string { return l.znode }
+func (l *Lock) Node() string { return l.node.path }
 
 // Err returns nil if the lock is held now, [ErrLockLost] if it was lost, and [ErrClosed] if it was released. It checks the
 // clock, so it is accurate immediately after a process pause or a suspension of the machine.
@@ -116,16 +126,24 @@ func (l *Lock) Err() error {
 func (l *Lock) Context() context.Context { return lockContext{l.ctx, l} }
 
 // Unlock releases the lock. It returns [ErrLockLost] if the lock was lost before the call, and otherwise nil. The lock
-// passes on only after the client's earlier writes are settled; if that takes more than a few seconds, the release
-// continues in the background. If the cluster is unreachable, the lock node is left to expire, and its deletion since
-// the last renewal goes unnoticed. Further calls return the same result.
+// passes on after the client's earlier writes. If that takes more than 3 s, the release continues in the background, and
+// a recent deletion of the lock node goes unnoticed. Further calls return the same result.
 func (l *Lock) Unlock() error {
-	l.mu.Lock()
-	l.check()
-	l.unlocked = true
-	l.end(l.releasedError())
-	l.mu.Unlock()
-	<-l.released
+	l.release.Do(func() {
+		l.mu.Lock()
+		l.check()
+		wasHeld, validUntil := l.lost == nil, *l.node.client.main.validUntil.Load()
+		l.unlocked = true
+		l.end(l.releasedError())
+		l.mu.Unlock()
+		err := l.node.awaitRemoval()
+		// After validUntil, the session may have expired since the call.
+		if wasHeld && (errors.Is(err, ErrNoNode) || (errors.Is(err, ErrSessionExpired) && clock.Until(validUntil) > 0)) {
+			l.mu.Lock()
+			defer l.mu.Unlock()
+			l.lost = newError(ErrLockLost, l.path, "the lock node was deleted, or its session has ended")
+		}
+	})
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.lost
@@ -135,108 +153,34 @@ func (l *Lock) releasedError() error { return newError(ErrClosed, l.path, "the l
 
 // check ends the lock if it is no longer valid. It requires l.mu.
 func (l *Lock) check() {
-	switch {
-	case l.unlocked || l.lost != nil:
-	case l.client.ctx.Err() != nil:
-		l.lose(newError(ErrLockLost, l.path, "").causedBy(context.Cause(l.client.ctx)))
-	case !clock.Now().Before(l.validUntil):
-		l.lose(newError(ErrLockLost, l.path, "the lock was not renewed in time; the cluster was unreachable or the process was paused"))
+	if c := l.node.client; c.ctx.Err() != nil {
+		l.loseLocked(context.Cause(c.ctx))
+	} else if clock.Until(*c.main.validUntil.Load()) <= 0 {
+		l.loseLocked(errSuspended)
 	}
 }
 
-// untilCheck returns the delay of the expiry timer. It is short because timers stop while the machine is suspended.
-func (l *Lock) untilCheck() time.Duration { return min(clock.Until(l.validUntil), pollInterval) }
-
-func (l *Lock) poll() {
+func (l *Lock) lose(reason error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.check(); l.lost == nil && !l.unlocked {
-		l.expiry.Reset(l.untilCheck())
+	l.loseLocked(reason)
+}
+
+func (l *Lock) loseLocked(reason error) {
+	if l.lost == nil && !l.unlocked {
+		l.lost = newError(ErrLockLost, l.path, "").causedBy(reason)
+		l.end(l.lost)
 	}
 }
 
-// lose requires l.mu.
-func (l *Lock) lose(err error) {
-	if l.lost == nil {
-		l.lost = err
-		l.end(err)
-	}
-}
-
-// end stops the holder before the lock node is released. It requires l.mu.
+// end stops the holder before the lock node is deleted. It requires l.mu.
 func (l *Lock) end(cause error) {
-	l.expiry.Stop()
+	l.startWatch.Stop()
 	l.cancel(cause)
-	l.stopRenewing()
+	l.node.startRemoval()
 }
 
-// keep renews the lock until ctx ends, and then releases it.
-func (l *Lock) keep(ctx context.Context, h *hold) {
-	defer l.client.owned.Done()
-	letUnlockReturn := sync.OnceFunc(func() { close(l.released) })
-	defer letUnlockReturn()
-	// The grant is counted from when its request was sent, so part of it can already be used up.
-	for sleep(ctx, clock.Until(h.validUntil.Add(h.renewalInterval()-h.validity))) {
-		l.renew(ctx, h)
-	}
-	h.tickets, h.onLateGrant = l.client.tickets(), nil
-	l.mu.Lock()
-	if l.validUntil.After(h.validUntil) {
-		h.validUntil = l.validUntil
-	}
-	l.mu.Unlock()
-	defer time.AfterFunc(cleanupTimeout+releaseSilence, letUnlockReturn).Stop()
-	if codeOf(l.Err()) == ErrClosed {
-		l.verify(h)
-	}
-	h.outlastWrites()
-	h.release()
-}
-
-// verify renews once more, because a release does not report that the lock node had been deleted. Closing the client does
-// not interrupt it.
-func (l *Lock) verify(h *hold) {
-	response, err := h.send(context.Background(), cleanup, 0)
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	switch {
-	case !clock.Now().Before(l.validUntil):
-		// The lock node may have expired after the call to Unlock.
-	case err == nil && response.State != pb.HoldState_HOLD_STATE_HELD:
-		l.lose(newError(ErrLockLost, l.path, "%s", response.Reason))
-	case err != nil && !codeOf(err).isTransient():
-		l.lose(newError(ErrLockLost, l.path, "the lock cannot be renewed").causedBy(err))
-	}
-}
-
-func (l *Lock) renew(ctx context.Context, h *hold) {
-	response, err := h.send(ctx, background, 0)
-	if err == nil && response.State == pb.HoldState_HOLD_STATE_HELD {
-		l.extend(h.validUntil)
-		return
-	}
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	l.check()
-	switch {
-	case err != nil && (hasEnded(ctx) || codeOf(err) == ErrClosed):
-	case err != nil:
-		l.lose(newError(ErrLockLost, l.path, "the lock cannot be renewed").causedBy(err))
-	default:
-		l.lose(newError(ErrLockLost, l.path, "%s", response.Reason))
-	}
-}
-
-// extend applies a grant, unless the lock has already ended.
-func (l *Lock) extend(validUntil time.Time) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if l.check(); l.lost == nil && !l.unlocked && validUntil.After(l.validUntil) {
-		l.validUntil = validUntil
-	}
-}
-
-// lockContext checks the lock whenever it is asked, because the expiry timer runs late after a process pause.
+// lockContext checks the lock whenever it is asked, because the session's timer runs late after a process pause.
 type lockContext struct {
 	context.Context
 	lock *Lock

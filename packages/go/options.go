@@ -1,10 +1,12 @@
 package grove
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
 	pb "grovekeeper.example/grove/grovev1"
+	"grovekeeper.example/grove/internal/lockrules"
 )
 
 // Each operation has its own option type, so that an option that does not apply is a compile error.
@@ -44,6 +46,11 @@ type (
 		option
 		lock()
 	}
+	// ElectionOption configures [Client.Campaign] and [Client.Lead], and also [Client.Lock].
+	ElectionOption interface {
+		LockOption
+		election()
+	}
 	// NewNodeOption configures a znode that [Client.Create], [Client.Put] or [Client.Update] creates.
 	NewNodeOption interface {
 		CreateOption
@@ -79,6 +86,7 @@ func (setter) read()              {}
 func (setter) watch()             {}
 func (setter) cache()             {}
 func (setter) lock()              {}
+func (setter) election()          {}
 func (setter) version()           {}
 
 type options struct {
@@ -105,8 +113,13 @@ type options struct {
 	types                      []pb.EventType
 	onChange                   func(Change)
 
-	holdKind   pb.HoldKind
-	isElection bool
+	// isBackground lifts the retry timeout, for the requests of a recipe that waits through outages.
+	isBackground bool
+	// sessionID makes a request fail if that session has ended.
+	sessionID int64
+
+	lockKind   lockrules.Kind
+	isKazoo    bool
 	permits    int32
 	holderData []byte
 	maxWait    *time.Duration
@@ -123,7 +136,12 @@ func collect[O option](list []O) *options {
 	return o
 }
 
-var defaultOptions = &options{}
+var (
+	defaultOptions = &options{}
+	// inBackground is the option for the reads of recipes.
+	inBackground      ReadOption = setter(func(o *options) { o.isBackground, o.needsLeader = true, true })
+	backgroundOptions            = collect([]ReadOption{inBackground})
+)
 
 // readOnlyOptions is like collect, for a caller that does not modify the result. Most calls have no options, and allocate none.
 func readOnlyOptions[O option](list []O) *options {
@@ -147,11 +165,13 @@ func (o *options) setNodeKind(kind pb.NodeKind) {
 	o.nodeKind = kind
 }
 
-func (o *options) setHoldKind(kind pb.HoldKind) {
-	if o.holdKind != 0 {
+func (o *options) kindOfLock() lockrules.Kind { return cmp.Or(o.lockKind, lockrules.Exclusive) }
+
+func (o *options) setLockKind(kind lockrules.Kind) {
+	if o.lockKind != "" {
 		o.problem = "use only one of ForReading, ForWriting and Permits"
 	}
-	o.holdKind = kind
+	o.lockKind = kind
 }
 
 // Ephemeral creates a znode that is deleted when the session ends.
@@ -239,18 +259,27 @@ func OnChange(fn func(Change)) CacheOption { return setter(func(o *options) { o.
 
 // ForReading acquires the shared side of a read-write lock.
 func ForReading() LockOption {
-	return setter(func(o *options) { o.setHoldKind(pb.HoldKind_HOLD_KIND_READ) })
+	return setter(func(o *options) { o.setLockKind(lockrules.Read) })
 }
 
 // ForWriting acquires the exclusive side of a read-write lock.
 func ForWriting() LockOption {
-	return setter(func(o *options) { o.setHoldKind(pb.HoldKind_HOLD_KIND_WRITE) })
+	return setter(func(o *options) { o.setLockKind(lockrules.Write) })
 }
 
 // Permits acquires one permit of a semaphore that admits this many holders. All callers should pass the same number.
 func Permits(permits int32) LockOption {
-	return setter(func(o *options) { o.setHoldKind(pb.HoldKind_HOLD_KIND_SEMAPHORE); o.permits = permits })
+	return setter(func(o *options) {
+		o.setLockKind(lockrules.Semaphore)
+		if o.permits = permits; permits < 1 {
+			o.problem = "Permits must be at least 1"
+		}
+	})
 }
+
+// KazooNaming names the lock node so that kazoo waits for it, whereas Curator does by default. Grove's own locks wait for
+// each other with either naming. Missing parents become persistent znodes. It cannot be combined with [Permits].
+func KazooNaming() ElectionOption { return setter(func(o *options) { o.isKazoo = true }) }
 
 // HolderData stores data that describes the caller, such as its host name, in the lock node.
 func HolderData(data []byte) LockOption {

@@ -52,9 +52,11 @@ func (p *Pending[T]) waitRetrying() (result T, err error) {
 			return result, failure
 		}
 		ctx, cancel := p.client.callContext(p.ctx, background)
-		var due time.Time
-		p.client.locked(func() { due = p.sent.Due() })
-		ctx, cancelDeadline := context.WithTimeout(ctx, clock.Until(due))
+		left := time.Hour
+		if !p.options.isBackground {
+			p.client.locked(func() { left = clock.Until(p.sent.Due()) })
+		}
+		ctx, cancelDeadline := context.WithTimeout(ctx, left)
 		if !sleep(ctx, max(backoff(failures), failure.RetryAfter)) {
 			err = timedOut(contextError(ctx, p.path), failure)
 		}
@@ -80,6 +82,8 @@ type operation struct {
 	allowsMissing bool
 	// parts are the operations of a multi.
 	parts []Op
+	// onLateAnswer is session.Request.Late. It is called with client.mu held.
+	onLateAnswer func(*pb.Answer)
 }
 
 // exchange is an operation in progress. The fields after done are set before it is closed.
@@ -121,7 +125,7 @@ func (e *exchange) prepare() *Error {
 	}
 	e.request, e.sent, e.first = nil, &e.first, session.Request{
 		Session: stream.core, Operation: encoded, IsWrite: e.isWrite, Linearizable: o.linearizable, NeedsLeader: o.needsLeader,
-		MinZxid: o.minZxid, Context: e.ctx, Done: e.finish,
+		MinZxid: o.minZxid, SessionID: o.sessionID, Context: e.ctx, Done: e.finish, Late: e.onLateAnswer,
 	}
 	if e.needsLevel4 {
 		return c.requireLevel4(e.ctx, e.path)
@@ -131,7 +135,12 @@ func (e *exchange) prepare() *Error {
 
 func (e *exchange) submit() {
 	c, called := e.client, clock.Now()
-	token, failure := c.tokens.current(e.ctx)
+	var token string
+	var failure *Error
+	// A token source that has worked before can recover, and a lock should survive that.
+	if !e.options.isBackground {
+		token, failure = c.tokens.current(e.ctx)
+	}
 	if e.answer, e.err, e.done = nil, failure, nil; failure != nil {
 		return
 	}
@@ -143,10 +152,12 @@ func (e *exchange) submit() {
 		time.Sleep(time.Millisecond)
 		c.mu.Lock()
 	}
-	if e.sent.Deadline.IsZero() {
+	if e.sent.Deadline.IsZero() && !e.options.isBackground {
 		e.sent.Deadline, e.sent.Congestion = called.Add(c.config.RetryTimeout), c.queue.Congestion
 	}
-	e.sent.Session.SetToken(token)
+	if token != "" {
+		e.sent.Session.SetToken(token)
+	}
 	c.queue.Submit(e.sent)
 }
 

@@ -1,11 +1,11 @@
 package grove
 
 import (
-	"cmp"
+	"bytes"
 	"context"
 	"time"
 
-	pb "grovekeeper.example/grove/grovev1"
+	"grovekeeper.example/grove/internal/lockrules"
 )
 
 // Registration keeps a service instance registered. If the instance's znode expires or is deleted, the client registers
@@ -15,6 +15,9 @@ type Registration struct {
 	znode    string
 	updates  chan registrationUpdate
 	released chan struct{}
+	// Only keep uses node and deletion, which watches node.
+	node     *ownedNode
+	deletion *trigger
 }
 
 type registrationUpdate struct {
@@ -25,17 +28,12 @@ type registrationUpdate struct {
 
 // Register adds an instance with data, such as its address, to the service at path, until the registration is closed.
 func (c *Client) Register(ctx context.Context, path string, data []byte) (*Registration, error) {
-	if err := c.own(path); err != nil {
+	r := &Registration{view: newView(c, path), updates: make(chan registrationUpdate), released: make(chan struct{})}
+	if err := r.create(ctx, data, defaultOptions); err != nil {
+		r.cancel(err)
 		return nil, err
 	}
-	h := newHold(c, path, &options{holdKind: pb.HoldKind_HOLD_KIND_INSTANCE, holderData: append([]byte{}, data...)})
-	if err := h.acquire(ctx, nil); err != nil {
-		defer c.owned.Done()
-		h.release()
-		return nil, err
-	}
-	r := &Registration{view: newView(c, path), znode: h.znode, updates: make(chan registrationUpdate), released: make(chan struct{})}
-	go r.keep(h)
+	go r.keep(bytes.Clone(data))
 	return r, nil
 }
 
@@ -61,54 +59,73 @@ func (r *Registration) Update(ctx context.Context, data []byte) error {
 	}
 }
 
-// Close removes the instance. If the cluster is unreachable, its znode is left to expire. It always returns nil.
+// Close removes the instance. If that takes more than 3 s, it continues in the background. It always returns nil.
 func (r *Registration) Close() error {
 	r.view.Close()
 	<-r.released
 	return nil
 }
 
-func (r *Registration) keep(h *hold) {
-	defer r.client.owned.Done()
+func (r *Registration) keep(data []byte) {
 	defer close(r.released)
-	defer h.release()
-	for {
+	for r.ctx.Err() == nil {
+		var retry <-chan time.Time
+		var sessionEnded <-chan struct{}
+		if err := r.reconcile(r.ctx, data); err != nil {
+			r.report(err, func() {})
+			retry = time.After(recoveryInterval)
+		} else {
+			sessionEnded = r.node.ctx.Done()
+		}
 		select {
 		case <-r.ctx.Done():
-			return
+		case <-retry:
+		case <-sessionEnded:
+		case <-r.deletion.fired:
+			r.deletion.arm()
 		case update := <-r.updates:
-			previous := h.data
-			h.data = update.data
-			err := r.renew(update.ctx, h)
-			if err != nil {
-				h.data = previous
+			err := r.reconcile(update.ctx, update.data)
+			if err == nil {
+				data = update.data
 			}
-			r.client.requireSync()
 			update.result <- err
-		case <-time.After(cmp.Or(h.renewalInterval(), recoveryInterval)):
-			if err := r.renew(r.ctx, h); err != nil {
-				r.report(err, func() {})
+		}
+	}
+	r.deletion.stop()
+	r.node.remove()
+}
+
+// reconcile makes sure that the instance has a znode with this data.
+func (r *Registration) reconcile(ctx context.Context, data []byte) error {
+	for {
+		node, err := r.client.Get(ctx, r.node.path, inBackground)
+		if err == nil && !bytes.Equal(node.Data, data) {
+			_, err = r.client.Set(ctx, r.node.path, data)
+		}
+		if codeOf(err) != ErrNoNode && r.node.ctx.Err() == nil {
+			if err == nil {
+				r.update(func() bool { return false })
 			}
+			return err
+		}
+		r.deletion.stop()
+		r.node.isDeleted.Store(true)
+		r.node.startRemoval()
+		if err := r.create(ctx, data, backgroundOptions); err != nil {
+			return err
 		}
 	}
 }
 
-// renew renews the instance's znode, or creates a new one if it is gone.
-func (r *Registration) renew(ctx context.Context, h *hold) error {
-	for losses := 0; ; losses++ {
-		response, err := h.send(ctx, background, 0)
-		if err != nil {
-			return err
-		}
-		if response.State == pb.HoldState_HOLD_STATE_HELD {
-			r.update(func() bool {
-				isNew := r.znode != h.znode
-				r.znode = h.znode
-				return isNew
-			})
-			return nil
-		}
-		h.renewID()
-		sleep(ctx, backoff(losses))
+func (r *Registration) create(ctx context.Context, data []byte, o *options) error {
+	node, err := r.client.createChild(ctx, r.path, protectedName(lockrules.Tag(lockrules.Instance, 0, false)), data, o, nil)
+	if err != nil {
+		return err
 	}
+	r.node, r.deletion = node, r.client.newTrigger(node.path, false, isDeletion)
+	r.update(func() bool {
+		r.znode = node.path
+		return true
+	})
+	return nil
 }

@@ -11,7 +11,6 @@ import (
 	"google.golang.org/grpc/metadata"
 
 	pb "grovekeeper.example/grove/grovev1"
-	"grovekeeper.example/grove/internal/clock"
 )
 
 const (
@@ -19,7 +18,7 @@ const (
 	defaultSilence = 2 * time.Second
 	// maxAttempt is how long a call stays at a replica that answers only the probes.
 	maxAttempt = 16 * time.Second
-	// cleanupTimeout limits the release of a lock node or session. After that, it is left to expire.
+	// cleanupTimeout limits the wait for the deletion of a lock node, and for the close of a session.
 	cleanupTimeout = 3 * time.Second
 )
 
@@ -38,18 +37,12 @@ const (
 type call struct {
 	kind callKind
 	path string
-	// wait is how long the replica may block the request on purpose. silence replaces defaultSilence unless it is 0.
-	wait, silence time.Duration
-	// due is optional. An attempt leaves time for another replica before it, as it does before the context's deadline.
-	due time.Time
+	// silence replaces defaultSilence unless it is 0.
+	silence time.Duration
 	// isControl selects the control connection.
 	isControl bool
-	// isUpload is true if the request is large.
-	isUpload bool
 	// anonymous is true if the request carries no credentials.
 	anonymous bool
-	// afterTickets makes the request wait until the outcomes of that many of the client's first requests are final.
-	afterTickets int64
 }
 
 // attempt sends a request once. options contains the credentials and the client's latest zxid.
@@ -60,9 +53,9 @@ type attempt func(ctx context.Context, conn *connection, options *pb.CallOptions
 func (c *Client) invoke(ctx context.Context, call call, send attempt) error {
 	ctx, cancel := c.callContext(ctx, call.kind)
 	defer cancel()
-	r := retrier{client: c, call: call, pool: c.poolFor(call.isControl)}
-	if call.afterTickets > 0 {
-		c.settleWrites(ctx, call.afterTickets)
+	r := retrier{client: c, call: call, pool: c.pool}
+	if call.isControl {
+		r.pool = c.control
 	}
 	var last *Error
 	for failures := 0; !hasEnded(ctx); failures++ {
@@ -84,13 +77,6 @@ func (c *Client) invoke(ctx context.Context, call call, send attempt) error {
 		sleep(ctx, pause)
 	}
 	return timedOut(contextError(ctx, call.path), last)
-}
-
-func (c *Client) poolFor(isControl bool) *pool {
-	if isControl {
-		return c.control
-	}
-	return c.pool
 }
 
 // timedOut adds the last failure, which can be nil, to an error if it is a timeout.
@@ -162,8 +148,8 @@ func (r *retrier) try(ctx context.Context, send attempt, failures int) (failure 
 		credentials, failure = c.credentials(ctx)
 	}
 	if failure != nil {
-		// A token source that has worked before can recover, and a lock or watch should survive that.
-		isRetried := r.call.kind == background || r.call.kind == cleanup
+		// A token source that has worked before can recover, and a watch should survive that.
+		isRetried := r.call.kind == background
 		if isRetried && !hasEnded(ctx) {
 			c.config.Logger.Warn("grove: retrying after the token source failed", "error", failure)
 		}
@@ -215,16 +201,13 @@ func (r *retrier) attemptContext(ctx context.Context, conn *connection) (context
 	if deadline, ok := ctx.Deadline(); ok {
 		limit = min(limit, time.Until(deadline)/2)
 	}
-	if !r.call.due.IsZero() {
-		limit = min(limit, clock.Until(r.call.due)/2)
-	}
 	ctx, cancel := context.WithCancel(ctx)
-	probing, stopProbing := context.WithTimeout(ctx, max(limit, r.call.wait+silence))
-	timer := time.AfterFunc(r.call.wait+silence/3, func() {
+	probing, stopProbing := context.WithTimeout(ctx, max(limit, silence))
+	timer := time.AfterFunc(silence/3, func() {
 		defer cancel()
 		// Large messages on the data connection also delay the control connection, if they fill a queue in the network.
 		own, data := conn.meter.gauge(), r.client.pool.gauge()
-		for conn.isResponsive(probing, silence*2/3) || own.advanced(progressThreshold(r.call.isUpload)) ||
+		for conn.isResponsive(probing, silence*2/3) || own.advanced(progressBytes) ||
 			(probing.Err() == nil && data.advanced(progressBytes)) {
 			if !sleep(ctx, silence/3) {
 				return

@@ -33,6 +33,7 @@ func (s *sessionStream) tick() {
 // check requires client.mu.
 func (s *sessionStream) check() {
 	now := clock.Now()
+	s.refresh(now)
 	if s.progress.advanced(progressThreshold(s.core.IsUploading())) {
 		s.core.Progress(now)
 	}
@@ -59,7 +60,11 @@ func (s *sessionStream) confirm(request *pb.KeepAliveRequest, timeout time.Durat
 				return err
 			}
 			age := fromMillis(response.ConfirmedMsAgo)
-			if c.locked(func() { s.core.Confirm(request.SessionId, sent, age, clock.Now()) }); age <= min(session.FreshAge, timeout/4) {
+			c.locked(func() {
+				s.core.Confirm(request.SessionId, sent, age, clock.Now())
+				s.refresh(clock.Now())
+			})
+			if age <= min(session.FreshAge, timeout/4) {
 				return nil
 			}
 			sleep(ctx, reportDelay)

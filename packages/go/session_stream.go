@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"sync/atomic"
 	"time"
 
 	"google.golang.org/grpc"
@@ -18,6 +19,9 @@ import (
 
 // maxTokenRenewals limits how many new tokens are tried in a row after the cluster has rejected one.
 const maxTokenRenewals = 2
+
+// errReplaced ends the connection of a retired session.
+var errReplaced = newError(ErrSessionExpired, "", "the client has replaced its session")
 
 // sessionStream connects one session.Session to the network and the clock.
 type sessionStream struct {
@@ -39,6 +43,17 @@ type sessionStream struct {
 	isRenewable     bool
 	// token is the bearer token with which the last connection started. Only run uses it.
 	token string
+	// validUntil is core.ValidUntil, for readers that cannot take client.mu.
+	validUntil atomic.Pointer[time.Time]
+
+	// The remaining fields require client.mu. nodes holds the znodes that recipes are creating or using.
+	nodes map[*ownedNode]struct{}
+	// ownership ends with the current session, whereas ctx outlasts the sessions of a renewable stream.
+	ownership    context.Context
+	endOwnership context.CancelFunc
+	// setback is StateExpired or StateAuthFailed until the next login, and otherwise empty.
+	state, setback State
+	stateChanged   chan struct{}
 }
 
 // openSession starts a session in the background. The caller must have called c.own.
@@ -46,8 +61,11 @@ func (c *Client) openSession(timeout time.Duration, isRenewable bool) *sessionSt
 	s := &sessionStream{
 		client: c, isRenewable: isRenewable, drop: func(error) {},
 		wakeup: make(chan struct{}, 1), ready: make(chan struct{}), released: make(chan struct{}),
+		nodes: map[*ownedNode]struct{}{}, stateChanged: make(chan struct{}),
 	}
 	s.ctx, s.cancel = context.WithCancelCause(c.ctx)
+	s.ownership, s.endOwnership = context.WithCancel(s.ctx)
+	s.validUntil.Store(&time.Time{})
 	wake := func() { signal(s.wakeup) }
 	s.core = session.New(&c.queue, session.Options{Timeout: timeout, Credentials: c.fixedCredentials, Renewable: isRenewable, Wake: wake})
 	go s.tick()
@@ -65,6 +83,13 @@ func (s *sessionStream) run() {
 	for failures, renewals := 0, 0; s.awaitDemand(); failures++ {
 		start := time.Now()
 		failure, isFinal := s.connect(failures)
+		if failure == errReplaced {
+			c.locked(func() {
+				s.core.Disconnect(nil, clock.Now())
+				s.replaceIfRetired()
+			})
+			continue
+		}
 		if time.Since(start) > time.Second && failure.Code != ErrAuthFailed {
 			failures, renewals = 0, 0
 		}
@@ -77,11 +102,13 @@ func (s *sessionStream) run() {
 			switch s.core.Disconnect(failure, now); {
 			case s.ctx.Err() != nil:
 			case failure.Code == ErrSessionExpired && s.core.ID != 0:
+				s.disown(failure)
 				s.core.Expire(failure, now)
-				isFinal = true
+				s.setback, isFinal = StateExpired, true
 			case isFinal:
-				s.core.Fail(failure, now)
+				s.fail(failure, now)
 			}
+			s.refresh(now)
 		})
 		if isFinal && !s.isRenewable {
 			s.cancel(failure)
@@ -90,6 +117,29 @@ func (s *sessionStream) run() {
 			renewals = 0
 		}
 		sleep(s.ctx, max(backoff(failures), failure.RetryAfter))
+	}
+}
+
+// fail makes the session dormant. Its znodes cannot be deleted then, so a session that has any is closed. It requires
+// client.mu.
+func (s *sessionStream) fail(failure *Error, now time.Time) {
+	if failure.Code == ErrAuthFailed {
+		s.setback = StateAuthFailed
+	}
+	if s.core.Fail(failure, now); len(s.nodes) > 0 {
+		s.core.Retire()
+		s.disown(failure)
+		s.replaceIfRetired()
+	}
+}
+
+// replaceIfRetired requires client.mu, and that there is no connection.
+func (s *sessionStream) replaceIfRetired() {
+	if s.core.IsReplaceable() {
+		request := &pb.CloseSessionRequest{SessionId: s.core.ID, SessionSecret: s.core.Secret}
+		s.disown(errReplaced)
+		s.core.Expire(errReplaced, clock.Now())
+		s.client.owned.Go(func() { s.client.closeSession(cleanup, request) })
 	}
 }
 
@@ -169,6 +219,9 @@ func (s *sessionStream) serve(conn *connection, token string) error {
 		defer func() { drop(nil); <-sent }()
 		err = s.receive(conn, rpc)
 	}
+	if context.Cause(ctx) == errReplaced {
+		return errReplaced
+	}
 	if cause, ok := errors.AsType[*session.Failure](context.Cause(ctx)); ok {
 		return cause
 	}
@@ -178,7 +231,14 @@ func (s *sessionStream) serve(conn *connection, token string) error {
 func (s *sessionStream) send(ctx context.Context, rpc grpc.ClientStream) {
 	for {
 		var frame []byte
-		if s.client.locked(func() { frame = s.core.NextFrame(clock.Now()) }); frame != nil {
+		s.client.locked(func() {
+			if s.core.IsReplaceable() {
+				s.drop(errReplaced)
+			} else {
+				frame = s.core.NextFrame(clock.Now())
+			}
+		})
+		if frame != nil {
 			if rpc.SendMsg(frame) != nil {
 				return
 			}
@@ -209,7 +269,9 @@ func (s *sessionStream) receive(conn *connection, rpc grpc.BidiStreamingClient[p
 			}
 		}
 		c.locked(func() {
-			if err = s.core.Receive(frame, clock.Now()); s.core.IsReady() {
+			now := clock.Now()
+			err = s.core.Receive(frame, now)
+			if s.refresh(now); s.core.IsReady() {
 				if conn.hasServed.Store(true); !isClosed(s.ready) {
 					close(s.ready)
 				}
@@ -225,24 +287,18 @@ func (s *sessionStream) receive(conn *connection, rpc grpc.BidiStreamingClient[p
 func (s *sessionStream) release() {
 	c, cause := s.client, context.Cause(s.ctx)
 	request := &pb.CloseSessionRequest{}
-	var hasWrites bool
+	var hasWrites, hasNodes bool
 	c.locked(func() {
+		hasNodes = !s.isRenewable || len(s.nodes) > 0
+		// Holders must stop before the cluster passes their locks on.
+		s.disown(cause)
 		s.core.End(cause, clock.Now())
+		s.refresh(clock.Now())
 		request.SessionId, request.SessionSecret, hasWrites = s.core.ID, s.core.Secret, s.core.HasWrites()
 	})
-	closeSession := func(kind callKind) error {
-		err := c.invoke(c.ctx, call{kind: kind, anonymous: true, silence: time.Second}, func(ctx context.Context, conn *connection, _ *pb.CallOptions) error {
-			_, err := conn.tree.CloseSession(ctx, request)
-			return err
-		})
-		if codeOf(err) == ErrSessionExpired {
-			return nil
-		}
-		return err
-	}
 	var err error
 	if request.SessionId != 0 && codeOf(cause) != ErrSessionExpired {
-		err = closeSession(cleanup)
+		err = c.closeSession(cleanup, request)
 	}
 	if err == nil || !hasWrites {
 		c.locked(func() { s.core.Expire(cause, clock.Now()) })
@@ -250,16 +306,24 @@ func (s *sessionStream) release() {
 	if close(s.released); err == nil {
 		return
 	}
-	if !s.isRenewable || hasWrites {
+	if hasNodes || hasWrites {
 		c.config.Logger.Warn("grove: could not close a session, which will expire instead", "error", err)
 	}
 	// The client's later requests wait until the outcome of these writes is final.
 	for hasWrites && sleep(c.ctx, backoff(6)) {
-		if closeSession(background) == nil {
+		if c.closeSession(background, request) == nil {
 			c.locked(func() { s.core.Expire(cause, clock.Now()) })
 			return
 		}
 	}
+}
+
+func (c *Client) closeSession(kind callKind, request *pb.CloseSessionRequest) error {
+	err := c.invoke(c.ctx, call{kind: kind, anonymous: true, silence: time.Second}, func(ctx context.Context, conn *connection, _ *pb.CallOptions) error {
+		_, err := conn.tree.CloseSession(ctx, request)
+		return err
+	})
+	return ignoring(err, ErrSessionExpired)
 }
 
 // frameCodec sends frames that are already encoded, and reports the received ones to a meter.

@@ -61,7 +61,7 @@ func TestConnectsThroughAName(t *testing.T) {
 				if test.delay > 0 && lookups.Load() > 2 {
 					t.Errorf("%d lookups were started", lookups.Load())
 				}
-				// A lock needs another connection, which must not wait for another lookup.
+				// The first lock replaces the session, which must not wait for another lookup.
 				expect(t, must(client.Lock(within(t, 4*time.Second), "/name")).Unlock(), nil)
 				client.Close()
 			}
@@ -172,40 +172,4 @@ func TestWritesSucceedIfEveryResponseIsSlow(t *testing.T) {
 		return nil
 	}).connect(t, grove.Config{})
 	expect(t, client.Delete(within(t, 15*time.Second), "/a"), nil)
-}
-
-// slowLock takes longer for a grant than a silent replica would get.
-type slowLock struct {
-	pb.UnimplementedRecipeServiceServer
-}
-
-func (slowLock) Hold(_ context.Context, request *pb.HoldRequest) (*pb.HoldResponse, error) {
-	if request.Token == 0 {
-		time.Sleep(3 * time.Second)
-	}
-	return &pb.HoldResponse{State: pb.HoldState_HOLD_STATE_HELD, Token: 1, ValidMs: 60_000}, nil
-}
-
-func TestLockWaitsForASlowGrantAtAResponsiveReplica(t *testing.T) {
-	client := (&scripted{recipes: slowLock{}}).connect(t, grove.Config{})
-	expect(t, must(client.Lock(within(t, 15*time.Second), "/lock")).Unlock(), nil)
-}
-
-// slowRenewals takes longer for every renewal than an attempt may last.
-type slowRenewals struct {
-	pb.UnimplementedRecipeServiceServer
-}
-
-func (slowRenewals) Hold(_ context.Context, request *pb.HoldRequest) (*pb.HoldResponse, error) {
-	if request.Token != 0 && !request.Release {
-		time.Sleep(2 * time.Second)
-	}
-	return &pb.HoldResponse{State: pb.HoldState_HOLD_STATE_HELD, Token: 1, ValidMs: 4500}, nil
-}
-
-func TestLateGrantExtendsALock(t *testing.T) {
-	client := (&scripted{recipes: slowRenewals{}}).connect(t, grove.Config{})
-	lock := must(client.Lock(t.Context(), "/lock"))
-	time.Sleep(4600 * time.Millisecond)
-	expect(t, lock.Err(), nil)
 }

@@ -25,10 +25,6 @@ type stream[R any] struct {
 	ctx context.Context
 	// request starts the RPC at the position after the last response.
 	request func(context.Context, *connection, *pb.CallOptions) (grpc.ServerStreamingClient[R], error)
-	// isControl selects the control connection.
-	isControl bool
-	// silence returns how long a healthy replica may be silent. Default: silenceTimeout.
-	silence func(*connection) time.Duration
 
 	conn   *connection
 	rpc    grpc.ServerStreamingClient[R]
@@ -38,7 +34,7 @@ type stream[R any] struct {
 // open starts the RPC and returns its first response. ctx limits only this call.
 func (s *stream[R]) open(ctx context.Context, kind callKind) (first *R, err error) {
 	c := s.client
-	err = c.invoke(ctx, call{kind: kind, path: s.path, isControl: s.isControl}, func(ctx context.Context, conn *connection, call *pb.CallOptions) error {
+	err = c.invoke(ctx, call{kind: kind, path: s.path}, func(ctx context.Context, conn *connection, call *pb.CallOptions) error {
 		rpcCtx, cancel := context.WithCancel(c.withClusterID(s.ctx))
 		stop := context.AfterFunc(ctx, cancel)
 		rpc, err := s.request(rpcCtx, conn, call)
@@ -61,13 +57,10 @@ func (s *stream[R]) open(ctx context.Context, kind callKind) (first *R, err erro
 
 // next returns the next response. The silence timer runs only during this call, so a slow consumer causes no failover.
 func (s *stream[R]) next() (*R, error) {
-	conn, limit := s.conn, silenceTimeout
-	if s.silence != nil {
-		limit = s.silence(conn)
-	}
+	conn := s.conn
 	waiting, stop := context.WithCancel(s.ctx)
 	go func(cancel context.CancelFunc) {
-		if conn.meter.awaitSilence(waiting, limit) {
+		if conn.meter.awaitSilence(waiting, silenceTimeout) {
 			cancel()
 		}
 	}(s.cancel)
@@ -86,7 +79,7 @@ func (s *stream[R]) next() (*R, error) {
 	case failure.Code == ErrAuthFailed && s.client.config.TokenFunc != nil:
 		// The token has expired. If the next token is rejected too, open returns that error.
 	case failure.Code.isTransient() || failure.Code == ErrWrongCluster || failure.Code == ErrTLS:
-		s.client.poolFor(s.isControl).retire(conn)
+		s.client.pool.retire(conn)
 	default:
 		return nil, failure
 	}

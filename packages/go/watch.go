@@ -112,16 +112,20 @@ func (w *Watcher) start(ctx context.Context) error {
 func (w *Watcher) subscribe() {
 	o, core := w.options, w.client.main.core
 	request := &pb.AddWatchRequest{
-		Path: w.path, Mode: pb.WatchMode_WATCH_MODE_PERSISTENT, Types: o.types, WithData: o.withData, WithPreviousData: o.withPreviousData,
-	}
-	if o.recursive {
-		request.Mode = pb.WatchMode_WATCH_MODE_PERSISTENT_RECURSIVE
+		Path: w.path, Mode: watchMode(o.recursive), Types: o.types, WithData: o.withData, WithPreviousData: o.withPreviousData,
 	}
 	w.subscription = &session.Subscription{
 		Request: request, OnStart: w.onStart, OnEvent: w.onEvent, OnEnd: w.onEnd,
 		OnAccessChange: func() { core.Authorize(w.subscription) },
 	}
 	core.Subscribe(w.subscription)
+}
+
+func watchMode(isRecursive bool) pb.WatchMode {
+	if isRecursive {
+		return pb.WatchMode_WATCH_MODE_PERSISTENT_RECURSIVE
+	}
+	return pb.WatchMode_WATCH_MODE_PERSISTENT
 }
 
 func (w *Watcher) unsubscribe() {

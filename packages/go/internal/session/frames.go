@@ -73,6 +73,7 @@ func (s *Session) startFrame() []byte {
 	frame := &pb.SessionRequest{EventCursors: true}
 	readOnly := s.options.Renewable && s.failures >= readOnlyAfter
 	if s.ID == 0 {
+		s.isRetired = false
 		timeoutMs := int32(min(s.options.Timeout.Milliseconds(), math.MaxInt32))
 		frame.Start = &pb.SessionRequest_Open{Open: &pb.OpenSession{TimeoutMs: timeoutMs, AllowReadOnly: readOnly}}
 	} else {
@@ -93,7 +94,7 @@ func (s *Session) nextList(now time.Time) *[]*Request {
 		return nil
 	}
 	list, r := &s.resend, firstUsable(&s.resend, now)
-	if r == nil {
+	if r == nil && (!s.isRetired || s.ID == 0) {
 		list, r = &s.queue.waiting, s.queue.peek(s, now)
 	}
 	switch {

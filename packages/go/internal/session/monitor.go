@@ -52,7 +52,9 @@ type monitor struct {
 	isPingDue, wasPongLate, wasUsed bool
 }
 
-func (m *monitor) isConfirmed(now time.Time) bool { return now.Sub(m.confirmed) < m.timeout*2/3 }
+func (m *monitor) validUntil() time.Time { return m.confirmed.Add(m.timeout * 2 / 3) }
+
+func (m *monitor) isConfirmed(now time.Time) bool { return now.Before(m.validUntil()) }
 
 func (m *monitor) pongTimeout() time.Duration { return min(pongTimeout, m.timeout/4) }
 

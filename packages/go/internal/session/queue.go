@@ -32,6 +32,8 @@ type Request struct {
 	// NeedsLeader keeps a read from being served by a replica that has no leader.
 	NeedsLeader bool
 	MinZxid     int64
+	// SessionID is optional. If that session has ended, the request fails instead of moving to the next one.
+	SessionID int64
 	// Context is optional. The request is not sent or resent after it has ended.
 	Context context.Context
 	// Deadline is optional.
@@ -40,6 +42,9 @@ type Request struct {
 	Congestion time.Duration
 	// Done is called once, with an answer or an error.
 	Done func(*pb.Answer, error)
+	// Late is optional. If Done has reported an error for a write that was sent, Late receives the write's final answer, or
+	// nil if the session ends first.
+	Late func(*pb.Answer)
 
 	ticket, id, sequence int64
 	// syncs is the value of Queue.syncsRequested when the read was sent.
@@ -76,6 +81,14 @@ func (r *Request) Due() time.Time { return r.Deadline.Add(r.Session.queue.Conges
 func (r *Request) expire(now time.Time) {
 	if !r.isFinished && ((!r.Deadline.IsZero() && !now.Before(r.Due())) || r.hasContextEnded()) {
 		r.Finish(nil, ErrAbandoned)
+	} else if r.SessionID != 0 && r.SessionID != r.Session.ID {
+		r.Finish(nil, &Failure{Code: pb.ErrorCode_ERROR_CODE_SESSIONEXPIRED})
+	}
+}
+
+func (r *Request) finishLate(answer *pb.Answer) {
+	if r.Late != nil && r.MayHaveApplied() {
+		r.Late(answer)
 	}
 }
 

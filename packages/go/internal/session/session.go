@@ -45,7 +45,9 @@ type Session struct {
 	// failures counts the connections since the last one whose replica had a leader.
 	failures int
 	dormant  bool
-	ended    error
+	// isRetired is true if the session takes no new requests, and is replaced once the others are answered.
+	isRetired bool
+	ended     error
 }
 
 // link is the state of one connection.
@@ -76,6 +78,36 @@ func (s *Session) Timeout() time.Duration { return s.monitor.timeout }
 // IsValid reports whether the leader has confirmed the session within two thirds of its timeout.
 func (s *Session) IsValid(now time.Time) bool { return s.ended == nil && s.monitor.isConfirmed(now) }
 
+// ValidUntil returns when IsValid becomes false, unless the leader confirms the session again.
+func (s *Session) ValidUntil() time.Time { return s.monitor.validUntil() }
+
+// Owns reports whether the ephemeral znodes of the session with an ID are still kept alive.
+func (s *Session) Owns(id int64) bool { return id != 0 && id == s.ID && !s.isRetired && s.ended == nil }
+
+// SetTimeout makes the requests that have not been sent yet use a session with this timeout.
+func (s *Session) SetTimeout(timeout time.Duration) {
+	if timeout != s.options.Timeout {
+		s.options.Timeout = timeout
+		s.Retire()
+	}
+}
+
+// Retire makes the requests that have not been sent yet use a new session. It requires Options.Renewable.
+func (s *Session) Retire() {
+	s.isRetired = true
+	s.wake()
+}
+
+// IsReplaceable reports whether the session is retired and has no unanswered requests. The caller must then disconnect,
+// call Expire, and close the old session.
+func (s *Session) IsReplaceable() bool { return s.isRetired && s.ID != 0 && !s.isBusy() }
+
+// IsConnected reports whether no connection has failed since the last one whose replica had a leader.
+func (s *Session) IsConnected() bool { return s.failures == 0 }
+
+// IsReadOnly reports whether the session is connected to a replica without a leader.
+func (s *Session) IsReadOnly() bool { return s.link != nil && s.link.isReadOnly }
+
 // IsDormant reports whether the session needs no connection, because it has failed and has had no request since.
 func (s *Session) IsDormant() bool { return s.dormant }
 
@@ -105,9 +137,12 @@ func (s *Session) Connect(limits Limits, now time.Time) {
 }
 
 // Disconnect ends a connection, or reports that none could be made. Unanswered requests are resent on the next one.
+// err is nil if the connection has not failed.
 func (s *Session) Disconnect(err error, now time.Time) {
-	s.link, s.LastError = nil, err
-	s.failures++
+	if s.link = nil; err != nil {
+		s.LastError = err
+		s.failures++
+	}
 	s.resend = slices.DeleteFunc(append(s.inFlight, s.resend...), func(r *Request) bool { return r.isControl || r.isWithdrawn() })
 	s.inFlight = nil
 	s.queue.advance(now)
@@ -140,6 +175,7 @@ func (s *Session) Expire(err error, now time.Time) {
 	s.resend = slices.DeleteFunc(s.resend, func(r *Request) bool {
 		if r.MayHaveApplied() {
 			r.Finish(nil, err)
+			r.finishLate(nil)
 		}
 		return r.isFinished
 	})
@@ -190,7 +226,8 @@ func (s *Session) NeedsKeepAlive(now time.Time) bool {
 	if s.link == nil || s.ID == 0 || s.ended != nil {
 		return false
 	}
-	return s.monitor.isDoubted || s.monitor.isCongested(now) || (!s.link.isStarted && now.Sub(s.monitor.connected) >= pongTimeout)
+	return s.monitor.isDoubted || s.monitor.isCongested(now) || (s.link.isReadOnly && s.monitor.isConfirmed(now)) ||
+		(!s.link.isStarted && now.Sub(s.monitor.connected) >= pongTimeout)
 }
 
 // Confirm records the response to a KeepAlive call for the session with that ID.
@@ -281,6 +318,9 @@ func (s *Session) answer(answer *pb.Answer) error {
 	s.Watches.advance(answer.Zxid)
 	if answer.Code != pb.ErrorCode_ERROR_CODE_THROTTLEDOP && answer.Code != pb.ErrorCode_ERROR_CODE_BADARGUMENTS {
 		s.queue.syncsDone = max(s.queue.syncsDone, r.syncs)
+	}
+	if r.isFinished {
+		r.finishLate(answer)
 	}
 	r.Finish(answer, nil)
 	return s.link.failure

@@ -1,0 +1,198 @@
+package grove
+
+import (
+	"context"
+	"encoding/binary"
+	"math"
+	"time"
+
+	pb "grovekeeper.example/grove/grovev1"
+	"grovekeeper.example/grove/internal/lockrules"
+	"grovekeeper.example/grove/internal/session"
+)
+
+// nearbyNodes is the number of lock nodes that a waiter reads first, starting with its own.
+const nearbyNodes = 8
+
+// waiter is one attempt to acquire a lock, with one lock node in one session.
+type waiter struct {
+	*ownedNode
+	lockPath string
+	// busyAt is when MaxWait ends, or zero.
+	busyAt time.Time
+	// nearby is the page of children that was read together with the create, until it is used.
+	nearby *pb.GetChildrenResponse
+}
+
+// lock acquires a lock within ctx. The holder's context is derived from parent.
+func (c *Client) lock(ctx, parent context.Context, path string, o *options) (*Lock, error) {
+	if o.lockKind == lockrules.Semaphore && o.isKazoo {
+		o.problem = "kazoo's Semaphore cannot share a path with Grove; use KazooNaming without Permits"
+	}
+	if err := o.validate(path); err != nil {
+		return nil, err
+	}
+	var busyAt time.Time
+	if o.maxWait != nil {
+		// The margin lets a replica answer, so that only an outage ends with a timeout instead of ErrLockBusy.
+		var cancel context.CancelFunc
+		busyAt = time.Now().Add(max(*o.maxWait, 0))
+		ctx, cancel = context.WithDeadline(ctx, busyAt.Add(defaultSilence))
+		defer cancel()
+	}
+	for losses := 0; ; losses++ {
+		// The first request has a time limit, like any other. Once the caller has been queued, it waits through outages.
+		// kazoo needs a persistent path, because it does not expect the deletion of a container.
+		creating := &options{parents: o.isKazoo, isBackground: losses > 0, needsLeader: true}
+		var first *Pending[*pb.GetChildrenResponse]
+		name := protectedName(lockrules.Tag(o.kindOfLock(), o.permits, o.isKazoo))
+		node, err := c.createChild(ctx, path, name, o.holderData, creating, func() { first = c.startNearby(ctx, path, nil, creating) })
+		if err != nil {
+			return nil, err
+		}
+		w := &waiter{ownedNode: node, lockPath: path, busyAt: busyAt}
+		w.nearby, _ = first.Wait()
+		l, err := w.await(ctx, parent)
+		if l != nil {
+			return l, nil
+		}
+		hasSessionEnded := node.ctx.Err() != nil && !hasEnded(ctx)
+		if node.remove(); codeOf(err) == ErrLockBusy {
+			return nil, newError(ErrLockBusy, path, "others still hold the lock after %v", *o.maxWait)
+		}
+		if err != nil && !hasSessionEnded {
+			return nil, atPath(err, path)
+		}
+		// The caller has not used the lock yet, so it can safely join the queue again.
+		sleep(ctx, backoff(losses))
+	}
+}
+
+// startNearby reads the newest children, from a page token if there is one.
+func (c *Client) startNearby(ctx context.Context, path string, token []byte, o *options) *Pending[*pb.GetChildrenResponse] {
+	request := &pb.GetChildrenRequest{Path: path, PageSize: nearbyNodes, PageToken: token}
+	return start(ctx, c, operation{path: path, request: request, options: o, allowsMissing: true}, (*pb.Answer).GetGetChildren)
+}
+
+// childrenUpTo returns a page token that skips the children created after a zxid. Every released replica accepts it.
+func childrenUpTo(zxid int64) []byte {
+	return append(binary.AppendUvarint([]byte{1}, uint64(zxid+1)), 0, 0, 0)
+}
+
+// await waits for the lock. It returns neither a lock nor an error if the lock node is gone.
+func (w *waiter) await(ctx, parent context.Context) (*Lock, error) {
+	for w.ctx.Err() == nil {
+		position, children, err := w.position(ctx)
+		if err != nil || position == nil {
+			return nil, err
+		}
+		if position.Refusal == "" {
+			position.Refusal, err = w.foreignSemaphoreRefusal(ctx, children)
+		}
+		switch {
+		case err != nil:
+		case position.Refusal != "":
+			err = newError(ErrBadArguments, w.lockPath, "%s", position.Refusal)
+		case position.Ahead == 0:
+			var l *Lock
+			if l, err = w.hold(ctx, parent, w.lockPath); l != nil {
+				return l, nil
+			}
+		case !w.busyAt.IsZero() && !time.Now().Before(w.busyAt):
+			err = newError(ErrLockBusy, w.lockPath, "")
+		default:
+			err = w.awaitTurn(ctx, position.Blocker)
+		}
+		if err != nil {
+			return nil, err
+		}
+	}
+	return nil, nil
+}
+
+// position returns nil if the lock node is gone. The nearest predecessors decide if one of them blocks the node or if there
+// are no others, so a waiter in a long queue does not read the whole queue.
+func (w *waiter) position(ctx context.Context) (*lockrules.Position, []string, error) {
+	page := w.nearby
+	w.nearby = nil
+	for isOwnPage := false; ; isOwnPage = true {
+		if p, ok := lockrules.PositionOf(page.GetChildren(), w.name()); ok && (p.Ahead > 0 || len(page.NextPageToken) == 0) {
+			return &p, page.Children, nil
+		}
+		if isOwnPage {
+			return w.positionAmongAll(ctx)
+		}
+		var err error
+		if page, err = w.client.startNearby(ctx, w.lockPath, childrenUpTo(w.stat.Czxid), backgroundOptions).waitRetrying(); err != nil {
+			return nil, nil, err
+		}
+	}
+}
+
+func (w *waiter) positionAmongAll(ctx context.Context) (*lockrules.Position, []string, error) {
+	children, err := w.client.Children(ctx, w.lockPath, inBackground)
+	if p, ok := lockrules.PositionOf(children, w.name()); ok {
+		return &p, children, nil
+	}
+	return nil, nil, ignoring(err, ErrNoNode)
+}
+
+func (w *waiter) foreignSemaphoreRefusal(ctx context.Context, children []string) (refusal string, err error) {
+	var leases []string
+	var node Node
+	needsLeases, needsData := lockrules.ForeignSemaphoreClues(children)
+	if needsLeases {
+		leases, err = w.client.Children(ctx, childPrefix(w.lockPath)+lockrules.CuratorLeases, inBackground)
+	}
+	if needsData && err == nil {
+		node, err = w.client.Get(ctx, w.lockPath, inBackground)
+	}
+	// A lock needs no permission to read the other children of its path.
+	return lockrules.ForeignSemaphoreRefusal(leases, node.Data), ignoring(err, ErrNoNode, ErrNoAuth)
+}
+
+// awaitTurn waits until the position may have changed, the session has ended, or MaxWait has passed.
+func (w *waiter) awaitTurn(ctx context.Context, blocker string) (err error) {
+	waiting, cancel := bind(ctx, w.ctx)
+	defer cancel()
+	if !w.busyAt.IsZero() {
+		waiting, cancel = context.WithDeadline(waiting, w.busyAt)
+		defer cancel()
+	}
+	if blocker == "" {
+		err = w.awaitPermit(waiting)
+	} else if err = w.client.awaitDeletion(waiting, childPrefix(w.lockPath)+blocker); codeOf(err) == ErrNoAuth {
+		// The deletion of an unreadable lock node has no event.
+		sleep(waiting, recoveryInterval)
+		return nil
+	}
+	if hasEnded(waiting) && !hasEnded(ctx) {
+		return nil
+	}
+	return err
+}
+
+// awaitPermit counts the deletions of earlier nodes, so that the queue is read again only once a permit can be free.
+func (w *waiter) awaitPermit(ctx context.Context) error {
+	own, _ := lockrules.Parse(w.name())
+	deleted, needed := 0, math.MaxInt
+	t := w.client.newTrigger(w.lockPath, true, func(event *pb.WatchEvent) bool {
+		if !isDeletion(event) || session.ParentOf(event.Path) != w.lockPath {
+			return false
+		}
+		if node, ok := lockrules.Parse(nameOf(event.Path)); ok && lockrules.Compare(node, own) < 0 {
+			deleted++
+		}
+		return deleted >= needed || event.Path == w.path
+	})
+	defer t.stop()
+	position, _, err := w.positionAmongAll(ctx)
+	if position == nil {
+		return err
+	}
+	var isFree bool
+	if w.client.locked(func() { needed, isFree = position.Ahead, deleted >= position.Ahead }); isFree {
+		return nil
+	}
+	return t.wait(ctx)
+}

@@ -1,0 +1,124 @@
+package grove_test
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+
+	"grovekeeper.example/grove"
+)
+
+func TestManyWaitersAllAcquireWhileAnotherLockStaysHeld(t *testing.T) {
+	ctx, client, root := setUpAlone(t)
+	other := must(client.Lock(ctx, root+"/other"))
+	for name, test := range map[string]struct{ waiters, permits int32 }{"mutex": {300, 1}, "semaphore": {40, 3}} {
+		var holders, acquired atomic.Int32
+		var waiters sync.WaitGroup
+		var option grove.LockOption
+		if test.permits > 1 {
+			option = grove.Permits(test.permits)
+		}
+		for range test.waiters {
+			waiters.Go(func() {
+				client.WithLock(ctx, root+"/"+name, func(ctx context.Context, lock *grove.Lock) error {
+					defer holders.Add(-1)
+					if holders.Add(1) <= test.permits && errorOf(client.Get(ctx, lock.Node())) == nil {
+						acquired.Add(1)
+					}
+					return nil
+				}, option)
+			})
+		}
+		if waiters.Wait(); acquired.Load() != test.waiters {
+			t.Fatalf("%s: %d of %d waiters acquired it in turn", name, acquired.Load(), test.waiters)
+		}
+	}
+	expect(t, other.Unlock(), nil)
+}
+
+func TestNextHoldersCacheShowsThePreviousHoldersMulti(t *testing.T) {
+	ctx, first, root := setUpAlone(t)
+	second := replica.Connect(t)
+	for i := range 200 {
+		first.Pipeline().Create(ctx, fmt.Sprint(root, "/data/", i), nil, grove.Parents())
+	}
+	cache := must(second.Cache(ctx, root+"/data"))
+	for round := range byte(5) {
+		held, seen := must(first.Lock(ctx, root+"/lock")), make(chan grove.Node)
+		go second.WithLock(ctx, root+"/lock", func(context.Context, *grove.Lock) error {
+			node, _ := cache.Get(root + "/data/199")
+			seen <- node
+			return nil
+		})
+		eventually(t, func() bool { return len(must(first.Children(ctx, root+"/lock"))) == 2 })
+		ops := make([]grove.Op, 200)
+		for i := range ops {
+			ops[i] = grove.OpSet(fmt.Sprint(root, "/data/", i), append([]byte{round}, make([]byte, 4000)...))
+		}
+		first.Pipeline().Multi(ctx, ops...)
+		expect(t, held.Unlock(), nil)
+		if node := <-seen; len(node.Data) == 0 || node.Data[0] != round {
+			t.Fatalf("round %d: the cache shows version %d", round, node.Stat.Version)
+		}
+	}
+}
+
+func TestFirstLockReplacesTheSessionWithoutLosingWritesOrEvents(t *testing.T) {
+	ctx, client, root := setUp(t)
+	watcher := must(client.Watch(ctx, root, grove.OnlyTypes(grove.EventDataChanged)))
+	var writes []*grove.Pending[grove.Stat]
+	for range 200 {
+		writes = append(writes, client.Pipeline().Set(ctx, root, nil))
+	}
+	lock := must(client.Lock(ctx, root))
+	writes = append(writes, client.Pipeline().Set(ctx, root, nil))
+	for _, write := range writes {
+		if stat, event := must(write.Wait()), must(watcher.Next(ctx)); event.Zxid != stat.Mzxid {
+			t.Fatalf("got %+v for %+v", event, stat)
+		}
+	}
+	// A session's ID is the zxid of its creation.
+	if owner := must(client.Get(ctx, lock.Node())).Stat.OwnerSessionID; owner < must(writes[0].Wait()).Mzxid-200 {
+		t.Fatalf("the lock belongs to the first session, %d", owner)
+	}
+}
+
+func TestKazooNaming(t *testing.T) {
+	ctx, client, root := setUp(t)
+	for tag, lock := range map[string]*grove.Lock{
+		"/a/_c_ __lock__":  must(client.Lock(ctx, root+"/a", grove.KazooNaming())),
+		"/b/_c_ __rlock__": must(client.Lock(ctx, root+"/b", grove.KazooNaming(), grove.ForReading())),
+		"/c/_c_ __lock__":  must(client.Campaign(ctx, root+"/c", nil, grove.KazooNaming())),
+	} {
+		prefix, suffix, _ := strings.Cut(tag, " ")
+		if !strings.HasPrefix(lock.Node(), root+prefix) || !strings.HasSuffix(lock.Node(), suffix+"0000000000") ||
+			must(client.Get(ctx, root+prefix[:2])).Stat.Kind != grove.KindPersistent {
+			t.Errorf("got %s", lock.Node())
+		}
+	}
+	expect(t, errorOf(client.Lock(ctx, root+"/a", grove.MaxWait(0))), grove.ErrLockBusy)
+	expect(t, errorOf(client.Lock(ctx, root+"/d", grove.KazooNaming(), grove.Permits(2))), grove.ErrBadArguments)
+}
+
+func TestLockIsRefusedBesideAForeignSemaphore(t *testing.T) {
+	ctx, client, root := setUp(t)
+	must(client.Create(ctx, root+"/curator/leases/_c_x-lease-", nil, grove.Parents(), grove.Sequential()))
+	must(client.Create(ctx, root+"/kazoo", []byte("2")))
+	must(client.Create(ctx, root+"/kazoo/0123456789ab4def8123456789abcdef", nil))
+	for _, path := range []string{root + "/curator", root + "/kazoo"} {
+		if expect(t, errorOf(client.Lock(ctx, path)), grove.ErrBadArguments); len(must(client.Children(ctx, path))) != 1 {
+			t.Fatalf("a lock node is left in %s", path)
+		}
+	}
+}
+
+func TestLockIsReleasedWithoutThePermissionToDelete(t *testing.T) {
+	ctx, client, root := setUp(t)
+	must(client.SetACL(ctx, root, []grove.ACL{{Scheme: "world", ID: "anyone", Permissions: grove.PermRead | grove.PermCreate}}))
+	for range 2 {
+		expect(t, must(client.Lock(ctx, root)).Unlock(), nil)
+	}
+}

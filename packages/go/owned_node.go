@@ -1,0 +1,196 @@
+package grove
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	pb "grovekeeper.example/grove/grovev1"
+	"grovekeeper.example/grove/internal/session"
+)
+
+// ownedNode is an ephemeral znode that a recipe has created in the client's main session.
+type ownedNode struct {
+	client *Client
+	path   string
+	stat   Stat
+	// ctx ends with the session, or when the removal starts.
+	ctx    context.Context
+	cancel context.CancelFunc
+	// onLoss is nil or is called, with client.mu held, if the session is suspended or has ended.
+	onLoss func(reason error)
+	// isDeleted is true if the znode is known to be gone. Its name may then belong to another session.
+	isDeleted atomic.Bool
+
+	removal sync.Once
+	// removed is closed after the first attempt to delete the znode, whose result is removalErr.
+	removed    chan struct{}
+	removalErr error
+}
+
+func (n *ownedNode) name() string { return nameOf(n.path) }
+
+func nameOf(path string) string { return path[strings.LastIndexByte(path, '/')+1:] }
+
+// checkRecipePath rejects the paths whose children would have valid paths, or cannot be watched.
+func checkRecipePath(path string) error {
+	if !strings.HasPrefix(path, "/") || (path != "/" && strings.HasSuffix(path, "/")) {
+		return newError(ErrBadArguments, path, "the path must start with / and not end with /, for example /locks/report")
+	}
+	return checkUTF8(path)
+}
+
+// protectedName returns a name in the style of Curator's protected znodes.
+func protectedName(tag string) string {
+	var id [16]byte
+	rand.Read(id[:])
+	id[6], id[8] = id[6]&0x0f|0x40, id[8]&0x3f|0x80
+	return fmt.Sprintf("_c_%x-%x-%x-%x-%x-%s", id[:4], id[4:6], id[6:8], id[8:10], id[10:], tag)
+}
+
+// createChild creates an ephemeral sequential child of path. Missing parents become containers, unless o.parents is set.
+// afterSend is nil, or is called after each attempt is submitted, so that a read can share its round trip.
+func (c *Client) createChild(ctx context.Context, path, name string, data []byte, o *options, afterSend func()) (*ownedNode, error) {
+	if err := checkRecipePath(path); err != nil {
+		return nil, err
+	}
+	for {
+		request := &pb.CreateRequest{Path: childPrefix(path) + name, Data: data, Kind: pb.NodeKind_NODE_KIND_EPHEMERAL, Sequential: true, Parents: o.parents}
+		n, err := c.createOwned(ctx, operation{path: path, request: request, options: o}, afterSend)
+		if codeOf(err) == ErrNoNode {
+			err = c.createContainers(ctx, path, o)
+		}
+		if err = ignoring(err, ErrSessionExpired); n != nil || err != nil {
+			return n, err
+		}
+	}
+}
+
+// createContainers creates a path and its missing ancestors. An empty container can be deleted at any time, so the caller
+// must be prepared to try again.
+func (c *Client) createContainers(ctx context.Context, path string, o *options) error {
+	request := &pb.CreateRequest{Path: path, Kind: pb.NodeKind_NODE_KIND_CONTAINER}
+	for hasParent := false; ; hasParent = true {
+		_, err := start(ctx, c, operation{path: path, request: request, options: o, isWrite: true}, keepAnswer).waitRetrying()
+		if codeOf(err) != ErrNoNode || hasParent {
+			return ignoring(withoutOutcome(err), ErrNodeExists, ErrNoNode, ErrSessionExpired)
+		}
+		if err := c.createContainers(ctx, session.ParentOf(path), o); err != nil {
+			return err
+		}
+	}
+}
+
+// withoutOutcome returns the reason of an unknown outcome, for a write whose outcome does not concern the caller.
+func withoutOutcome(err error) error {
+	if codeOf(err) == ErrOutcomeUnknown {
+		return errors.Unwrap(err)
+	}
+	return err
+}
+
+// createOwned sends an ephemeral create, or a multi that starts with one. If it fails, no znode remains.
+func (c *Client) createOwned(ctx context.Context, op operation, afterSend func()) (*ownedNode, error) {
+	n, main := &ownedNode{client: c, removed: make(chan struct{})}, c.main
+	c.locked(func() {
+		main.core.SetTimeout(c.config.SessionTimeout)
+		main.nodes[n] = struct{}{}
+	})
+	op.isWrite, op.onLateAnswer = true, func(answer *pb.Answer) {
+		n.adopt(answer)
+		n.startRemoval()
+	}
+	pending := start(ctx, c, op, keepAnswer)
+	if afterSend != nil {
+		afterSend()
+	}
+	answer, err := pending.waitRetrying()
+	switch {
+	case err == nil:
+		c.locked(func() { n.adopt(answer) })
+		return n, nil
+	case codeOf(err) == ErrOutcomeUnknown:
+		n.awaitRemoval()
+	default:
+		c.locked(func() { delete(main.nodes, n) })
+	}
+	return nil, withoutOutcome(err)
+}
+
+// adopt applies the answer to the create, which can be nil or a failure. It requires client.mu.
+func (n *ownedNode) adopt(answer *pb.Answer) {
+	created, main := answer.GetCreate(), n.client.main
+	if results := answer.GetMulti().GetResults(); len(results) > 0 && answer.Code == 0 {
+		created = results[0].GetCreate()
+	}
+	n.path, n.stat = created.GetPath(), decodeStat(created.GetStat())
+	if n.ctx, n.cancel = context.WithCancel(main.ownership); !main.core.Owns(n.stat.OwnerSessionID) {
+		n.cancel()
+	}
+}
+
+// startRemoval deletes the znode in the background, after the client's earlier requests. It does not use client.mu.
+func (n *ownedNode) startRemoval() {
+	n.removal.Do(func() {
+		n.cancel()
+		go n.delete()
+	})
+}
+
+// remove is startRemoval and awaitRemoval.
+func (n *ownedNode) remove() error {
+	n.startRemoval()
+	return n.awaitRemoval()
+}
+
+// awaitRemoval returns the result of the deletion, or nil if that takes too long.
+func (n *ownedNode) awaitRemoval() error {
+	limit := time.NewTimer(cleanupTimeout)
+	defer limit.Stop()
+	select {
+	case <-n.removed:
+		return n.removalErr
+	case <-limit.C:
+	case <-n.client.main.released:
+	}
+	return nil
+}
+
+// delete retries for as long as the session lasts, because a leftover lock node would block all later waiters.
+func (n *ownedNode) delete() {
+	c, main, id := n.client, n.client.main, n.stat.OwnerSessionID
+	for failures := 0; ; failures++ {
+		var isOwned bool
+		c.locked(func() {
+			delete(main.nodes, n)
+			if isOwned = main.core.Owns(id); isOwned && failures > 0 && len(main.nodes) == 0 {
+				// Closing the session deletes the znode, and needs no permission.
+				main.core.Retire()
+			}
+		})
+		var err error = ErrSessionExpired
+		if n.isDeleted.Load() {
+			err = nil
+		} else if isOwned {
+			op := operation{path: n.path, request: &pb.DeleteRequest{Path: n.path}, options: &options{isBackground: true, sessionID: id}, isWrite: true}
+			_, err = start(context.Background(), c, op, keepAnswer).waitRetrying()
+		}
+		if failures == 0 {
+			n.removalErr = err
+			close(n.removed)
+		}
+		if err == nil || errors.Is(err, ErrNoNode) || errors.Is(err, ErrSessionExpired) || c.ctx.Err() != nil {
+			return
+		}
+		if failures == 0 {
+			c.config.Logger.Warn("grove: retrying the deletion of an ephemeral znode", "path", n.path, "error", err)
+		} else if !sleep(c.ctx, recoveryInterval) {
+			return
+		}
+	}
+}
