@@ -62,7 +62,10 @@ function goDriver(name: string): DriverProgram | { readonly missing: string } {
   const missing = runBuildCommand('go', ['mod', 'download'], join(HERE, 'go'));
   if (missing !== null) return { missing };
   const file = join(OUTPUT, 'go-driver');
-  const failure = runBuildCommand('go', ['build', '-buildvcs=false', '-o', file, '.'], join(HERE, 'go'));
+  const hasCgo = spawnSync('go', ['env', 'CGO_ENABLED'], { encoding: 'utf8' }).stdout.trim() === '1';
+  if (!hasCgo) test.skip("Go's race detector (it requires a C compiler)", () => undefined);
+  const failure = runBuildCommand('go', ['build', `-race=${hasCgo}`, '-buildvcs=false', '-o', file, '.'], join(HERE, 'go'));
   if (failure !== null) throw new Error(failure);
-  return { name, file, args: [] };
+  // A data race ends the driver, so its requests fail with the report.
+  return { name, file, args: [], env: { GORACE: 'halt_on_error=1 atexit_sleep_ms=0' } };
 }
