@@ -30,7 +30,7 @@ test.each(commands.filter(([name]) => typeof chrootRules.get(name) === 'object')
   expect(await cli.run([...name.split(' '), ...values, '--chroot', '/app'])).toEqual({
     code: 2,
     out: '',
-    err: expect.stringContaining(`grove ${name} cannot run under the chroot /app, because`),
+    err: expect.stringContaining(`grove ${name} cannot run under the chroot /app, because`) as string,
   });
 });
 

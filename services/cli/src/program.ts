@@ -17,6 +17,7 @@ import { addConsoleCommand } from './commands/console-command';
 import { explainFailedCall } from './client/connection-error';
 import { Interrupted, newContext } from './client/context';
 import type { Context, GlobalOptions } from './client/context';
+import { explainMissingChroot } from './client/missing-chroot';
 import { resolveCluster } from './client/resolve-cluster';
 import { addDiagnosisCommands } from './commands/diagnosis-commands';
 import { CliError, formatErrorLines } from './errors/cli-error';
@@ -145,7 +146,7 @@ function addSubcommands(program: Command, invocation: Invocation): void {
         const code = await handler(resolved, ...(received.slice(0, -1) as never[]));
         if (typeof code === 'number') setExitCode(code);
       } catch (error) {
-        throw mode === 'offline' ? error : await explainFailedCall(resolved, error);
+        throw mode === 'offline' ? error : await explainFailedCall(resolved, await explainMissingChroot(resolved, error));
       }
     };
 

@@ -167,6 +167,23 @@ test('the undo command of a large delete keeps the chroot', async () => {
   expect(output).toMatch(/grove restore \/large --at \d+ .*--chroot \/tenant\/app\n/);
 });
 
+test('an error names a missing chroot, and its remedy works', async () => {
+  const err = expect.stringMatching(/NONODE: the chroot \/new\/empty does not exist; .*`grove create -p \/`/) as string;
+  expect(await under('/new/empty', 'create /a')).toEqual({ code: 1, out: '', err });
+  expect(await under('/new/empty', 'create -p /')).toMatchObject({ code: 0 });
+  expect(await under('/new/empty', 'create /a')).toMatchObject({ code: 0 });
+});
+
+test.each([
+  ['', '/a'],
+  [' --to /b', '/b'],
+])('grove restore%s recreates a deleted chroot', async (option, path) => {
+  const { zxid } = await client.put('/deleted/app/a', 'restored', { parents: true });
+  await client.delete('/deleted', { subtree: true });
+  expect(await under('/deleted/app', `restore /a --at ${zxid}${option}`)).toMatchObject({ code: 0 });
+  expect(await dataOf(`/deleted/app${path}`)).toBe('restored');
+});
+
 test('an import creates a missing chroot', async () => {
   expect(await under('/new/files', 'import DIR/files /')).toMatchObject({ code: 0 });
   expect(await dataOf('/new/files/zookeeper/file')).toBe('imported');
@@ -181,13 +198,13 @@ test('the chroot applies to the Grove side of a copy from or to ZooKeeper', asyn
 });
 
 test.each(['status', 'check', 'member list', 'leader', 'history status'])('grove %s ignores a chroot', async (line) => {
-  expect(await under('/missing', line)).toMatchObject({ code: (await under('', line)).code, out: expect.stringMatching(/./) });
+  expect(await under('/missing', line)).toMatchObject({ code: (await under('', line)).code, out: expect.stringMatching(/./) as string });
 });
 
 test('an export under a chroot warns if the access policy can hide znodes', async () => {
   expect(await under('', 'access init')).toMatchObject({ code: 0 });
   const directory = join(cluster.directory, 'restricted');
   const result = await grove(cluster.endpoints(), '--chroot', CHROOT, 'export', '/a', directory);
-  expect(result).toMatchObject({ code: 0, err: expect.stringContaining('the export may be incomplete') });
+  expect(result).toMatchObject({ code: 0, err: expect.stringContaining('the export may be incomplete') as string });
   expect(readdirSync(directory).sort()).toEqual(['b', 'inside']);
 });

@@ -85,7 +85,7 @@ test.each([
 test('a semaphore rejects --naming kazoo', async () => {
   await withReplica(async (cluster) => {
     const result = await grove(cluster, 'lock', '/named', '--naming', 'kazoo', '--permits', '2', '--', 'echo', 'ran').ended;
-    expect(result).toEqual({ code: 2, out: '', err: expect.stringContaining('--naming kazoo cannot be used with --permits') });
+    expect(result).toEqual({ code: 2, out: '', err: expect.stringContaining('--naming kazoo cannot be used with --permits') as string });
   });
 });
 

@@ -1,13 +1,12 @@
 import { readFile, stat } from 'node:fs/promises';
-import { ErrorCode } from '@grove/client';
-import type { GroveClient } from '@grove/client';
 import { Planner, Transfer, absolutePath, countersOfNames, missingAncestors, planningBatches, requireNoProblem } from '@grove/subtree';
 import type { Cluster, Step, Znode } from '@grove/subtree';
 import { fullPath, isReservedIn } from '../client/chroot';
 import { checkPath } from '../client/context';
 import type { Context } from '../client/context';
+import { createChroot } from '../client/missing-chroot';
 import { withCluster } from '../client/subtree-cluster';
-import { CliError, hasCode, usageError } from '../errors/cli-error';
+import { CliError, usageError } from '../errors/cli-error';
 import { scanDirectory } from '../files/scan-directory';
 import type { ScannedEntry } from '../files/scan-directory';
 import { json } from '../output/format';
@@ -41,7 +40,7 @@ export async function importDirectory(
     if (target !== null && (target.numChildren > 0 || target.dataLength > 0)) {
       throw new CliError(`${path} is not empty; delete it with \`grove rm -r ${path}\`, or use --force to write into it`);
     }
-    if (context.chroot !== '/') await createChroot(client);
+    await createChroot(client);
     const ancestors = await missingAncestors(cluster, path);
     /** The first pass reads no files. It finds the znodes that cannot be written, so that they cause no partial import. */
     async function* steps(withData: boolean): AsyncGenerator<Step[]> {
@@ -77,15 +76,6 @@ export async function importDirectory(
     terminal.out(
       `imported ${plural(files.length, 'file')} and ${plural(directoryCount, 'directory', 'directories')} (${plural(bytes, 'byte')}) into ${path}\n`,
     );
-}
-
-/** Creates a missing chroot, like any other ancestor. Creating a child needs no permission to read the chroot. */
-async function createChroot(client: GroveClient): Promise<void> {
-  try {
-    if ((await client.exists('/')) === null) await client.create('/', '', { parents: true });
-  } catch (error) {
-    if (!hasCode(error, ErrorCode.NODEEXISTS, ErrorCode.NOAUTH)) throw error;
-  }
 }
 
 function znodesOf(

@@ -14,6 +14,7 @@ import {
 import type { Step, Znode } from '@grove/subtree';
 import { isReservedIn } from '../client/chroot';
 import type { Context } from '../client/context';
+import { createChroot } from '../client/missing-chroot';
 import { clusterOf, rethrowForUser } from '../client/subtree-cluster';
 import { CliError } from '../errors/cli-error';
 
@@ -72,6 +73,7 @@ export async function planElsewhere(
     return { steps: all, counts, range };
   };
   const write = async (onProgress: Parameters<RestorePlan['run']>[0]): Promise<RestoreResult> => {
+    await createChroot(client);
     const done: RestoreStep[] = [];
     // The user has not confirmed overwriting a znode that was created after the preview.
     for await (const results of writeRestored(

@@ -22,5 +22,7 @@ test.each([
   ['a:1', '', '--chroot is empty'],
   ['a:1', 'app', '"app" is not a valid chroot'],
 ])('--endpoints %j with --chroot %j is a usage error', (text, option, message) => {
-  expect(() => parseEndpoints(text, option)).toThrow(expect.objectContaining({ exitCode: 2, message: expect.stringContaining(message) }));
+  expect(() => parseEndpoints(text, option)).toThrow(
+    expect.objectContaining({ exitCode: 2, message: expect.stringContaining(message) as string }) as Error,
+  );
 });

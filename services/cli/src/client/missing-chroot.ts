@@ -1,0 +1,27 @@
+import { ErrorCode } from '@grove/client';
+import type { GroveClient } from '@grove/client';
+import { CliError, hasCode } from '../errors/cli-error';
+import { withClient } from './context';
+import type { Context } from './context';
+
+const CHECK_TIMEOUT_MS = 2_000;
+
+/** Creates the client's chroot if it is missing, like any other ancestor. Creating a child needs no permission to read the chroot. */
+export async function createChroot(client: GroveClient): Promise<void> {
+  try {
+    if (client.chroot !== '/' && (await client.exists('/')) === null) await client.create('/', '', { parents: true });
+  } catch (error) {
+    if (!hasCode(error, ErrorCode.NODEEXISTS, ErrorCode.NOAUTH)) throw error;
+  }
+}
+
+/** Replaces NONODE with a more specific error if the chroot itself is missing. */
+export async function explainMissingChroot(context: Context, error: unknown): Promise<unknown> {
+  if (context.chroot === '/' || !hasCode(error, ErrorCode.NONODE)) return error;
+  const timeoutMs = Math.min(context.timeoutMs, CHECK_TIMEOUT_MS);
+  const root = await withClient({ ...context, timeoutMs }, (client) => client.exists('/')).catch(() => 'unknown');
+  if (root !== null) return error;
+  return new CliError(
+    `NONODE: the chroot ${context.chroot} does not exist; correct it, or create it by running \`grove create -p /\` under it`,
+  );
+}
