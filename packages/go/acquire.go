@@ -71,7 +71,7 @@ func (c *Client) lock(ctx, parent context.Context, path string, o *options) (*Lo
 // startNearby reads the newest children, from a page token if there is one.
 func (c *Client) startNearby(ctx context.Context, path string, token []byte, o *options) *Pending[*pb.GetChildrenResponse] {
 	request := &pb.GetChildrenRequest{Path: path, PageSize: nearbyNodes, PageToken: token}
-	return start(ctx, c, operation{path: path, request: request, options: o, allowsMissing: true}, (*pb.Answer).GetGetChildren)
+	return start(ctx, c.blocking(), operation{path: path, request: request, options: o, allowsMissing: true}, (*pb.Answer).GetGetChildren)
 }
 
 // childrenUpTo returns a page token that skips the children created after a zxid. Every released replica accepts it.
@@ -139,16 +139,16 @@ func (w *waiter) positionAmongAll(ctx context.Context) (*lockrules.Position, []s
 
 func (w *waiter) foreignSemaphoreRefusal(ctx context.Context, children []string) (refusal string, err error) {
 	var leases []string
-	var node Node
-	needsLeases, needsData := lockrules.ForeignSemaphoreClues(children)
+	var mutex *Stat
+	needsLeases, needsMutex := lockrules.ForeignSemaphoreClues(children)
 	if needsLeases {
 		leases, err = w.client.Children(ctx, childPrefix(w.lockPath)+lockrules.CuratorLeases, inBackground)
 	}
-	if needsData && err == nil {
-		node, err = w.client.Get(ctx, w.lockPath, inBackground)
+	if needsMutex && err == nil {
+		mutex, err = w.client.Exists(ctx, w.lockPath+lockrules.KazooMutexSuffix, inBackground)
 	}
 	// A lock needs no permission to read the other children of its path.
-	return lockrules.ForeignSemaphoreRefusal(leases, node.Data), ignoring(err, ErrNoNode, ErrNoAuth)
+	return lockrules.ForeignSemaphoreRefusal(leases, mutex != nil), ignoring(err, ErrNoNode, ErrNoAuth)
 }
 
 // awaitTurn waits until the position may have changed, the session has ended, or MaxWait has passed.

@@ -202,7 +202,7 @@ func (c *Cache) subscribe() {
 			signal(c.stale)
 		},
 	}
-	c.client.main.core.Subscribe(c.subscription)
+	c.client.subscribe(c.subscription)
 }
 
 func (c *Cache) unsubscribe() {

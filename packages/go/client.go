@@ -19,6 +19,7 @@ type Client struct {
 	config           Config
 	fixedCredentials []*pb.Credential
 	tokens           tokens
+	root             chroot
 	// pool carries sessions and watches, and control the renewals that must not wait behind their messages.
 	pool, control *pool
 	// main carries all requests that do not concern the ephemeral znodes of a Session.
@@ -33,6 +34,13 @@ type Client struct {
 	queue session.Queue
 	// owned counts the sessions that have not been released yet.
 	owned sync.WaitGroup
+	// isClosing, dropped and listeners require mu.
+	isClosing bool
+	dropped   droppedWrites
+	listeners stateListeners
+
+	closing  sync.Once
+	closeErr error
 }
 
 // Connect connects to a cluster and verifies the credentials. If no replica is available, it retries until ctx ends or
@@ -42,7 +50,7 @@ func Connect(ctx context.Context, config Config) (*Client, error) {
 	if err != nil {
 		return nil, err
 	}
-	c := &Client{config: config, fixedCredentials: config.fixedCredentials()}
+	c := &Client{config: config, root: chroot(config.Chroot), fixedCredentials: config.fixedCredentials()}
 	c.pool, c.control = newPools(config)
 	c.ctx, c.cancel = context.WithCancelCause(context.Background())
 	if config.TokenFunc != nil {
@@ -93,19 +101,6 @@ func (c *Client) handshake(ctx context.Context) error {
 	c.main = c.openSession(max(c.config.RetryTimeout, cmp.Or(c.config.SessionTimeout, 10*time.Second)), true)
 	_, err = c.WhoAmI(ctx)
 	return err
-}
-
-// Close ends all calls, watches and caches with [ErrClosed], and releases all locks, registrations and sessions. Holders
-// lose their locks immediately, so wait for running work and pipelined requests first. If the cluster is unreachable, Close returns within a
-// few seconds, and the lock nodes and sessions expire. It always returns nil.
-func (c *Client) Close() error {
-	c.mu.Lock()
-	c.cancel(newError(ErrClosed, "", clientClosed))
-	c.mu.Unlock()
-	c.owned.Wait()
-	c.pool.close()
-	c.control.close()
-	return nil
 }
 
 // own makes Close wait until the caller has called c.owned.Done. It fails if the client is closed.
@@ -161,29 +156,6 @@ func (c *Client) requireLevel4(ctx context.Context, path string) *Error {
 	}
 	c.hasLevel4.Store(true)
 	return nil
-}
-
-// tickets returns the number of requests that the client has submitted.
-func (c *Client) tickets() int64 {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	return c.queue.Tickets()
-}
-
-// settleWrites waits until none of the client's first `tickets` requests is a write that can still take effect. It
-// returns false if ctx ends first.
-func (c *Client) settleWrites(ctx context.Context, tickets int64) bool {
-	for pause := time.Millisecond; ; pause = min(2*pause, 50*time.Millisecond) {
-		var hasWrites bool
-		c.locked(func() {
-			if hasWrites = c.queue.HasWrites(tickets); hasWrites && c.main.core.IsDormant() {
-				c.main.core.Resume()
-			}
-		})
-		if !hasWrites || !sleep(ctx, pause) {
-			return !hasWrites
-		}
-	}
 }
 
 func (c *Client) locked(fn func()) {

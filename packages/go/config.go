@@ -5,7 +5,6 @@ import (
 	"context"
 	"crypto/tls"
 	"log/slog"
-	"math"
 	"net"
 	"net/netip"
 	"regexp"
@@ -19,13 +18,17 @@ import (
 // Config configures a [Client]. The zero value connects to the cluster that the environment describes.
 type Config struct {
 	// Endpoints lists replicas as host:port, in the order in which they are tried. An entry can be a comma-separated
-	// list. One endpoint is enough if it is a load balancer or a DNS name for all replicas.
+	// list. One endpoint is enough if it is a load balancer or a DNS name for all replicas. A suffix, as in
+	// a:7411,b:7411/app, sets Chroot.
 	//
 	// If Endpoints is nil, the client reads the same environment variables as the grove command: GROVE_ENDPOINTS
-	// (default: ports 7411 to 7413 of 127.0.0.1), GROVE_CLUSTER_ID, GROVE_AUTH, GROVE_AUTH_FILE, GROVE_TOKEN_FILE,
-	// GROVE_TLS_CA, GROVE_TLS_CERT, GROVE_TLS_KEY and GROVE_TLS_SERVER_NAME. A cluster ID, TLS settings or credentials
-	// in Config take precedence. If Endpoints is set, the environment is ignored.
+	// (default: ports 7411 to 7413 of 127.0.0.1), GROVE_CHROOT, GROVE_CLUSTER_ID, GROVE_AUTH, GROVE_AUTH_FILE,
+	// GROVE_TOKEN_FILE, GROVE_TLS_CA, GROVE_TLS_CERT, GROVE_TLS_KEY and GROVE_TLS_SERVER_NAME. A chroot, cluster ID, TLS
+	// settings or credentials in Config take precedence. If Endpoints is set, the environment is ignored.
 	Endpoints []string
+	// Chroot is the znode that the client sees as its root, such as /app. It need not exist: [Parents] and the recipes create
+	// it. Default: none.
+	Chroot string
 	// ClusterID is the UUID of the expected cluster. Default: the cluster that the client reaches first.
 	ClusterID string
 	// TLS or TLSFiles enables TLS. Only TLSFiles follows renewed certificates. Default: plaintext, also for credentials.
@@ -75,7 +78,11 @@ func (c Config) resolve(getenv func(string) string) (Config, error) {
 			return c, err
 		}
 	}
-	if c.Endpoints, err = parseEndpoints(c.Endpoints); err != nil {
+	var suffixes []string
+	if c.Endpoints, suffixes, err = parseEndpoints(c.Endpoints); err != nil {
+		return c, err
+	}
+	if c.Chroot, err = resolveChroot(append(suffixes, c.Chroot)); err != nil {
 		return c, err
 	}
 	c.ClusterID = strings.ToLower(c.ClusterID)
@@ -124,27 +131,24 @@ func (c Config) fixedCredentials() []*pb.Credential {
 	return all
 }
 
-func parseEndpoints(entries []string) ([]string, error) {
-	var endpoints []string
-	for endpoint := range strings.SplitSeq(strings.Join(entries, ","), ",") {
-		if endpoint = strings.TrimSpace(endpoint); endpoint == "" {
+func parseEndpoints(entries []string) (endpoints, suffixes []string, err error) {
+	for entry := range strings.SplitSeq(strings.Join(entries, ","), ",") {
+		if entry = strings.TrimSpace(entry); entry == "" {
 			continue
 		}
+		endpoint, suffix, _ := strings.Cut(entry, "/")
 		host, port, splitErr := net.SplitHostPort(endpoint)
 		number, portErr := strconv.ParseUint(port, 10, 16)
 		_, ipErr := netip.ParseAddr(host)
 		if splitErr != nil || portErr != nil || number == 0 || (ipErr != nil && !hostPattern.MatchString(host)) {
-			return nil, newError(ErrBadArguments, "", "invalid endpoint %q; use host:port, for example 127.0.0.1:7411", endpoint)
+			return nil, nil, newError(ErrBadArguments, "", "invalid endpoint %q; use host:port, for example 127.0.0.1:7411", entry)
 		}
-		endpoints = append(endpoints, endpoint)
+		endpoints, suffixes = append(endpoints, endpoint), append(suffixes, "/"+suffix)
 	}
 	if len(endpoints) == 0 {
-		return nil, newError(ErrBadArguments, "", "the list of endpoints is empty; add at least one host:port")
+		return nil, nil, newError(ErrBadArguments, "", "the list of endpoints is empty; add at least one host:port")
 	}
-	return endpoints, nil
+	return endpoints, suffixes, nil
 }
-
-// millis converts a duration for a 32-bit field of the protocol.
-func millis(d time.Duration) int32 { return int32(min(d.Milliseconds(), math.MaxInt32)) }
 
 func fromMillis[T int32 | int64](ms T) time.Duration { return time.Duration(ms) * time.Millisecond }

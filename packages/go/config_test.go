@@ -31,6 +31,11 @@ func TestInvalidSettingsAreRejected(t *testing.T) {
 		"no host":              {config: Config{Endpoints: []string{":7411"}}},
 		"port out of range":    {config: Config{Endpoints: []string{"host:65536"}}},
 		"URL":                  {config: Config{Endpoints: []string{"http://host:7411"}}},
+		"relative chroot":      {config: Config{Chroot: "app"}},
+		"chroot with ..":       {config: Config{Endpoints: []string{"a:1/app/.."}}},
+		"trailing slash":       {environment: map[string]string{"GROVE_CHROOT": "/app/"}},
+		"different suffixes":   {config: Config{Endpoints: []string{"a:1/x", "b:1/y"}}},
+		"suffix and option":    {config: Config{Endpoints: []string{"a:1/x"}, Chroot: "/y"}},
 		"cluster ID":           {config: Config{ClusterID: "production"}},
 		"no password":          {config: Config{Username: "bob"}},
 		"timeout without unit": {config: Config{SessionTimeout: 10000}},
@@ -48,7 +53,7 @@ func TestInvalidSettingsAreRejected(t *testing.T) {
 
 func TestEnvironmentAppliesOnlyWithoutEndpoints(t *testing.T) {
 	environment := map[string]string{
-		"GROVE_ENDPOINTS":       "a:1, [::1]:2,",
+		"GROVE_ENDPOINTS":       "a:1, [::1]:2/app,",
 		"GROVE_AUTH":            "digest:a:b",
 		"GROVE_AUTH_FILE":       fileWith(t, "\ufeffpassword:bob:two words\r\n\r\n"),
 		"GROVE_TOKEN_FILE":      fileWith(t, "\"token\"\n"),
@@ -59,8 +64,8 @@ func TestEnvironmentAppliesOnlyWithoutEndpoints(t *testing.T) {
 		t.Fatal(err)
 	}
 	token, _ := config.TokenFunc(t.Context())
-	got := slices.Concat(config.Endpoints, config.Credentials, []string{token, config.TLS.ServerName})
-	if want := []string{"a:1", "[::1]:2", "digest:a:b", "password:bob:two words", "token", "grove"}; !slices.Equal(got, want) {
+	got := slices.Concat(config.Endpoints, config.Credentials, []string{token, config.TLS.ServerName, config.Chroot})
+	if want := []string{"a:1", "[::1]:2", "digest:a:b", "password:bob:two words", "token", "grove", "/app"}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 	config, err = resolveWith(Config{Endpoints: []string{"b:1"}}, environment)

@@ -16,6 +16,7 @@ const defaultEndpoints = "127.0.0.1:7411,127.0.0.1:7412,127.0.0.1:7413"
 func (c Config) withEnvironment(lookup func(string) string) (Config, error) {
 	getenv := func(name string) string { return unquote(lookup(name)) }
 	c.Endpoints = []string{cmp.Or(getenv("GROVE_ENDPOINTS"), defaultEndpoints)}
+	c.Chroot = cmp.Or(c.Chroot, getenv("GROVE_CHROOT"))
 	c.ClusterID = cmp.Or(c.ClusterID, getenv("GROVE_CLUSTER_ID"))
 	files := TLSFiles{getenv("GROVE_TLS_CA"), getenv("GROVE_TLS_CERT"), getenv("GROVE_TLS_KEY"), getenv("GROVE_TLS_SERVER_NAME")}
 	if c.TLS == nil && files != (TLSFiles{}) {

@@ -84,12 +84,16 @@ const (
 	ErrLockBusy
 	// ErrTLS means that the TLS handshake failed.
 	ErrTLS
+	// ErrReadOvertaken means that a pipelined read was unanswered when the connection was lost, and a later write had already
+	// been applied. The error also matches [ErrConnectionLoss].
+	ErrReadOvertaken
 )
 
 const codePrefix = "ERROR_CODE_"
 
 var clientCodeNames = map[Code]string{
 	ErrClosed: "CLOSED", ErrCanceled: "CANCELED", ErrLockLost: "LOCKLOST", ErrLockBusy: "LOCKBUSY", ErrTLS: "TLS",
+	ErrReadOvertaken: "OVERTAKEN",
 }
 
 // explanations are the messages of errors that a replica reports without one.
@@ -147,8 +151,10 @@ func (e *Error) Error() string {
 	return text
 }
 
-// Is reports whether target is the error's code.
-func (e *Error) Is(target error) bool { return target == e.Code }
+// Is reports whether target is the error's code, or a more general one.
+func (e *Error) Is(target error) bool {
+	return target == e.Code || (target == ErrConnectionLoss && e.Code == ErrReadOvertaken)
+}
 
 // Unwrap returns the underlying error.
 func (e *Error) Unwrap() error { return e.Err }

@@ -7,7 +7,9 @@ import (
 	"crypto/tls"
 	"errors"
 	"fmt"
+	"log/slog"
 	"net"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -101,6 +103,8 @@ func (s *scripted) execute(ctx context.Context, request *pb.Request) []*pb.Item 
 	switch {
 	case request.GetAddAuth() != nil:
 		s.logins.Add(1)
+	case request.GetCreate() != nil:
+		answer.Result = &pb.Answer_Create{Create: &pb.CreateResponse{Path: request.GetCreate().Path, Stat: &pb.Stat{OwnerSessionId: 1}}}
 	case request.GetDelete() != nil:
 		s.deletes.Add(1)
 	case request.GetGetSubtree() != nil:
@@ -338,5 +342,40 @@ func TestTLSFailureIsNotRetried(t *testing.T) {
 	_, err := grove.Connect(t.Context(), grove.Config{Endpoints: []string{listener.Addr().String()}, TLS: &tls.Config{}})
 	if expect(t, err, grove.ErrTLS); errors.Is(err, context.DeadlineExceeded) {
 		t.Fatalf("got %v", err)
+	}
+}
+
+func TestCloseReportsIncompletePipelinedWrites(t *testing.T) {
+	server := (&scripted{}).onDelete(func(context.Context, *pb.Request, int32) []*pb.Item { return []*pb.Item{} })
+	client := server.connect(t, grove.Config{Logger: slog.New(slog.DiscardHandler)})
+	ctx, cancel := context.WithCancel(t.Context())
+	client.Pipeline().Delete(ctx, "/sent")
+	eventually(t, func() bool { return server.deletes.Load() > 0 })
+	cancel()
+	client.Pipeline().Delete(ctx, "/unsent")
+	client.Pipeline().Delete(ctx, "/unsent")
+	client.Pipeline().Delete(ctx, "/reported").Wait()
+	start, err := time.Now(), client.Close()
+	if expect(t, err, grove.ErrOutcomeUnknown); !strings.Contains(err.Error(), "1 with an unknown outcome, and 2 never") || time.Since(start) > 10*time.Second {
+		t.Fatalf("got %v after %v", err, time.Since(start))
+	}
+}
+
+func TestStateListenersSeeAnExpiryButNotThePlannedReplacement(t *testing.T) {
+	server := (&scripted{}).onDelete(func(context.Context, *pb.Request, int32) []*pb.Item {
+		return []*pb.Item{ended(grove.ErrSessionExpired)}
+	})
+	c, states := server.connect(t, grove.Config{Logger: slog.New(slog.DiscardHandler)}), make(chan string, 10)
+	c.OnState(func(grove.State, grove.State) { panic("failure") })
+	c.OnState(func(state, previous grove.State) { states <- string(previous + ">" + state) })
+	c.OnState(func(grove.State, grove.State) { t.Error("a removed listener was called") })()
+	if must(c.Register(t.Context(), "/service", nil)); server.starts.Load() != 2 {
+		t.Fatalf("%d sessions were started", server.starts.Load())
+	}
+	c.Delete(t.Context(), "/a")
+	got := <-states + " " + <-states
+	c.Close()
+	if got += " " + <-states; got != "CONNECTED>EXPIRED EXPIRED>CONNECTED CONNECTED>CLOSED" || c.State() != grove.StateClosed {
+		t.Fatal(got)
 	}
 }

@@ -65,13 +65,13 @@ func (h History) Changes(ctx context.Context, path string, o ChangesOptions) (Ch
 	err := h.invoke(ctx, path, func(ctx context.Context, service pb.HistoryServiceClient, call *pb.CallOptions) error {
 		page = ChangePage{}
 		rpc, err := service.ListChanges(ctx, &pb.ListChangesRequest{
-			Path: path, Recursive: o.Recursive, Since: o.Since.moment, Until: o.Until.moment, BeforeCursor: o.Before, Call: call,
+			Path: h.client.root.absolute(path), Recursive: o.Recursive, Since: o.Since.moment, Until: o.Until.moment, BeforeCursor: o.Before, Call: call,
 			Limit: int32(min(max(cmp.Or(o.Limit, defaultChangesLimit), 0), math.MaxInt32)), Writer: o.Writer,
 		})
 		if err != nil {
 			return err
 		}
-		return receiveAll(rpc, func(r *pb.ListChangesResponse) error {
+		return receiveAll(h.client.root, rpc, func(r *pb.ListChangesResponse) error {
 			if first := r.Range.GetFirst(); o.Since.isBefore(first) {
 				return newError(ErrCompacted, path, "the history begins at %s (zxid %d); omit Since to list the retained changes",
 					time.UnixMilli(first.TimeMs).UTC().Format("2006-01-02T15:04:05.000Z"), first.Zxid)
@@ -139,11 +139,11 @@ func (h History) Subtree(ctx context.Context, path string, at Moment) ([]PastNod
 func (h History) read(ctx context.Context, path string, at Moment, depth int32) (nodes []PastNode, err error) {
 	err = h.invoke(ctx, path, func(ctx context.Context, service pb.HistoryServiceClient, call *pb.CallOptions) error {
 		nodes = nil
-		rpc, err := service.ReadAt(ctx, &pb.ReadAtRequest{Path: path, At: at.moment, Depth: depth, Call: call})
+		rpc, err := service.ReadAt(ctx, &pb.ReadAtRequest{Path: h.client.root.absolute(path), At: at.moment, Depth: depth, Call: call})
 		if err != nil {
 			return err
 		}
-		return receiveAll(rpc, func(r *pb.ReadAtResponse) error {
+		return receiveAll(h.client.root, rpc, func(r *pb.ReadAtResponse) error {
 			for _, node := range r.Znodes {
 				nodes = append(nodes, *decodePastNode(node))
 			}
@@ -163,11 +163,11 @@ func (h History) read(ctx context.Context, path string, at Moment, depth int32) 
 func (h History) Diff(ctx context.Context, path string, from, to Moment) (differences []Difference, err error) {
 	err = h.invoke(ctx, path, func(ctx context.Context, service pb.HistoryServiceClient, call *pb.CallOptions) error {
 		differences = nil
-		rpc, err := service.Diff(ctx, &pb.DiffRequest{Path: path, Recursive: true, From: from.moment, To: to.moment, Call: call})
+		rpc, err := service.Diff(ctx, &pb.DiffRequest{Path: h.client.root.absolute(path), Recursive: true, From: from.moment, To: to.moment, Call: call})
 		if err != nil {
 			return err
 		}
-		return receiveAll(rpc, func(r *pb.DiffResponse) error {
+		return receiveAll(h.client.root, rpc, func(r *pb.DiffResponse) error {
 			for _, d := range r.Differences {
 				differences = append(differences, Difference{d.Path, decodePastNode(d.Before), decodePastNode(d.After), d.DataDiffers, d.AclDiffers})
 			}
@@ -209,13 +209,13 @@ func (h History) Restore(ctx context.Context, path string, at Moment, o RestoreO
 			at, o.PreviewedZxid = AtZxid(result.Range.First.Zxid), cmp.Or(o.PreviewedZxid, result.Range.Last.Zxid)
 		}
 		rpc, err := service.Restore(ctx, &pb.RestoreRequest{
-			Path: path, At: at.moment, DryRun: o.DryRun, Overwrite: o.Overwrite, DeleteNewer: o.DeleteNewer,
+			Path: h.client.root.absolute(path), At: at.moment, DryRun: o.DryRun, Overwrite: o.Overwrite, DeleteNewer: o.DeleteNewer,
 			PreviewedZxid: o.PreviewedZxid, Call: call,
 		})
 		if err != nil {
 			return err
 		}
-		return receiveAll(rpc, func(r *pb.RestoreResponse) error {
+		return receiveAll(h.client.root, rpc, func(r *pb.RestoreResponse) error {
 			if indexes == nil {
 				result.Range, indexes = decodeRange(r.Range), map[string]int{}
 			}
@@ -236,8 +236,12 @@ func (h History) Restore(ctx context.Context, path string, at Moment, o RestoreO
 	return result, err
 }
 
-// Purge irreversibly deletes the history on every replica, and returns the zxid of the purge.
+// Purge irreversibly deletes the history on every replica, and returns the zxid of the purge. It fails with
+// [ErrBadArguments] if the client has a chroot.
 func (h History) Purge(ctx context.Context) (zxid int64, err error) {
+	if h.client.root != "" {
+		return 0, newError(ErrBadArguments, "", "a purge deletes the history of the whole tree; use a client without a chroot")
+	}
 	err = h.write(ctx, "", func() bool { return false }, func(ctx context.Context, service pb.HistoryServiceClient, call *pb.CallOptions) error {
 		r, err := service.PurgeHistory(ctx, &pb.PurgeHistoryRequest{Call: call})
 		zxid = r.GetZxid()

@@ -7,8 +7,10 @@ import (
 	"time"
 
 	"google.golang.org/grpc"
+	"google.golang.org/protobuf/proto"
 
 	pb "grovekeeper.example/grove/grovev1"
+	"grovekeeper.example/grove/internal/session"
 )
 
 const historyRetryPause = 250 * time.Millisecond
@@ -62,10 +64,8 @@ func (h History) invoke(ctx context.Context, path string, send historyAttempt) e
 // write is like invoke, for a call that changes the tree or the history and is safe to repeat. It fails with
 // ErrOutcomeUnknown unless every attempt that was sent was refused before its first response.
 func (h History) write(ctx context.Context, path string, hasResponded func() bool, send historyAttempt) error {
-	settling, cancel := h.client.callContext(ctx, idempotent)
-	defer cancel()
-	if !h.client.settleWrites(settling, h.client.tickets()) {
-		return contextError(settling, path)
+	if err := h.client.settle(ctx, (*session.Request).PrecedesOtherCalls); err != nil {
+		return atPath(err, path)
 	}
 	mayHaveApplied := false
 	err := h.invoke(ctx, path, func(ctx context.Context, service pb.HistoryServiceClient, call *pb.CallOptions) error {
@@ -111,17 +111,18 @@ func (h History) try(ctx context.Context, endpoint, path string, send historyAtt
 	case hasEnded(ctx):
 		return newError(ErrConnectionLoss, path, "%s did not respond", endpoint)
 	}
-	return decodeError(err, endpoint, path)
+	return c.root.decodeError(err, endpoint, path)
 }
 
 // receiveAll passes each response of a stream to consume.
-func receiveAll[R any](rpc grpc.ServerStreamingClient[R], consume func(*R) error) error {
+func receiveAll[R any](root chroot, rpc grpc.ServerStreamingClient[R], consume func(*R) error) error {
 	for {
 		response, err := rpc.Recv()
 		if err == io.EOF {
 			return nil
 		}
 		if err == nil {
+			root.incoming(any(response).(proto.Message))
 			err = consume(response)
 		}
 		if err != nil {

@@ -106,8 +106,8 @@ func TestKazooNaming(t *testing.T) {
 func TestLockIsRefusedBesideAForeignSemaphore(t *testing.T) {
 	ctx, client, root := setUp(t)
 	must(client.Create(ctx, root+"/curator/leases/_c_x-lease-", nil, grove.Parents(), grove.Sequential()))
-	must(client.Create(ctx, root+"/kazoo", []byte("2")))
-	must(client.Create(ctx, root+"/kazoo/0123456789ab4def8123456789abcdef", nil))
+	must(client.Create(ctx, root+"/kazoo-__lock__", nil))
+	must(client.Create(ctx, root+"/kazoo/0123456789ab4def8123456789abcdef", nil, grove.Parents()))
 	for _, path := range []string{root + "/curator", root + "/kazoo"} {
 		if expect(t, errorOf(client.Lock(ctx, path)), grove.ErrBadArguments); len(must(client.Children(ctx, path))) != 1 {
 			t.Fatalf("a lock node is left in %s", path)

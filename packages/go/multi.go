@@ -76,7 +76,7 @@ func OpStat(path string) Op {
 // Multi applies all operations in order, or none, and returns one result for each. If an operation fails, [Error.Part]
 // is its index.
 func (c *Client) Multi(ctx context.Context, ops ...Op) ([]Result, error) {
-	return c.Pipeline().Multi(ctx, ops...).waitRetrying()
+	return c.blocking().Multi(ctx, ops...).waitRetrying()
 }
 
 // Multi starts [Client.Multi].
@@ -98,9 +98,10 @@ func (p Pipeline) Multi(ctx context.Context, ops ...Op) *Pending[[]Result] {
 			break
 		}
 		multi.Parts[i], o.session = op.part, cmp.Or(own, o.session)
+		o.sessionID = cmp.Or(op.options.sessionID, o.sessionID)
 		combined.needsLevel4 = combined.needsLevel4 || op.options.mzxid != nil
 	}
-	return start(ctx, p.client, combined, func(answer *pb.Answer) []Result {
+	return start(ctx, p, combined, func(answer *pb.Answer) []Result {
 		results := make([]Result, len(ops))
 		for i, part := range answer.GetMulti().GetResults() {
 			results[i] = decodeRead(combined.parts[i].path, part)

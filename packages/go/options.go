@@ -51,6 +51,16 @@ type (
 		LockOption
 		election()
 	}
+	// ItemOption configures [Queue.Put].
+	ItemOption interface {
+		option
+		item()
+	}
+	// TakeOption configures [Queue.Take].
+	TakeOption interface {
+		option
+		take()
+	}
 	// NewNodeOption configures a znode that [Client.Create], [Client.Put] or [Client.Update] creates.
 	NewNodeOption interface {
 		CreateOption
@@ -87,6 +97,8 @@ func (setter) watch()             {}
 func (setter) cache()             {}
 func (setter) lock()              {}
 func (setter) election()          {}
+func (setter) item()              {}
+func (setter) take()              {}
 func (setter) version()           {}
 
 type options struct {
@@ -123,6 +135,9 @@ type options struct {
 	permits    int32
 	holderData []byte
 	maxWait    *time.Duration
+
+	priority        int
+	delay, maxDelay time.Duration
 }
 
 // collect applies a list of options. A nil option has no effect, so that a caller can set an option conditionally.
@@ -290,3 +305,25 @@ func HolderData(data []byte) LockOption {
 // If the cluster does not respond, the call fails with [ErrOperationTimeout] up to 5 s after d, which includes the
 // attempt to leave the queue.
 func MaxWait(d time.Duration) LockOption { return setter(func(o *options) { o.maxWait = &d }) }
+
+// Priority sets the priority of an item, from 0 to 999. Lower values are taken first. Default: 100.
+func Priority(priority int) ItemOption {
+	return setter(func(o *options) {
+		if o.priority = priority; priority < 0 || priority > 999 {
+			o.problem = "Priority must be from 0 to 999"
+		}
+	})
+}
+
+// Delay makes an item available only after d, by the leader's clock.
+func Delay(d time.Duration) ItemOption { return setter(func(o *options) { o.delay = d }) }
+
+// RetryDelay sets the backoff after an item's second failure, which doubles up to limit. The first retry has no backoff.
+// Default: 100 ms and 1 minute.
+func RetryDelay(first, limit time.Duration) TakeOption {
+	return setter(func(o *options) {
+		if o.delay, o.maxDelay = first, limit; min(first, limit) < 0 {
+			o.problem = "RetryDelay must not be negative"
+		}
+	})
+}

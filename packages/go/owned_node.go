@@ -75,9 +75,13 @@ func (c *Client) createChild(ctx context.Context, path, name string, data []byte
 // must be prepared to try again.
 func (c *Client) createContainers(ctx context.Context, path string, o *options) error {
 	request := &pb.CreateRequest{Path: path, Kind: pb.NodeKind_NODE_KIND_CONTAINER}
+	if path == "/" {
+		// Only a chroot can be missing.
+		request = &pb.CreateRequest{Path: path, Parents: true}
+	}
 	for hasParent := false; ; hasParent = true {
-		_, err := start(ctx, c, operation{path: path, request: request, options: o, isWrite: true}, keepAnswer).waitRetrying()
-		if codeOf(err) != ErrNoNode || hasParent {
+		_, err := start(ctx, c.blocking(), operation{path: path, request: request, options: o, isWrite: true}, keepAnswer).waitRetrying()
+		if codeOf(err) != ErrNoNode || hasParent || path == "/" {
 			return ignoring(withoutOutcome(err), ErrNodeExists, ErrNoNode, ErrSessionExpired)
 		}
 		if err := c.createContainers(ctx, session.ParentOf(path), o); err != nil {
@@ -105,7 +109,7 @@ func (c *Client) createOwned(ctx context.Context, op operation, afterSend func()
 		n.adopt(answer)
 		n.startRemoval()
 	}
-	pending := start(ctx, c, op, keepAnswer)
+	pending := start(ctx, c.blocking(), op, keepAnswer)
 	if afterSend != nil {
 		afterSend()
 	}
@@ -178,7 +182,7 @@ func (n *ownedNode) delete() {
 			err = nil
 		} else if isOwned {
 			op := operation{path: n.path, request: &pb.DeleteRequest{Path: n.path}, options: &options{isBackground: true, sessionID: id}, isWrite: true}
-			_, err = start(context.Background(), c, op, keepAnswer).waitRetrying()
+			_, err = start(context.Background(), c.blocking(), op, keepAnswer).waitRetrying()
 		}
 		if failures == 0 {
 			n.removalErr = err

@@ -21,11 +21,18 @@ const maxQueued = 10_000
 // goroutine can have thousands of requests in flight. A method waits only while 10,000 requests are still unsent.
 //
 // All requests of a client take effect in the order of their calls. A request that fails does not stop the later ones.
-// A pipelined request is not repeated after [ErrThrottled], because it would then follow the later ones.
-type Pipeline struct{ client *Client }
+// A pipelined request is not repeated after [ErrThrottled], because it would then follow the later ones. A read that a
+// later write has overtaken during a failover fails with [ErrReadOvertaken], unless its znode is unchanged.
+type Pipeline struct {
+	client *Client
+	// isBlocking is true if the caller waits for each result, so that no request is ordered after a pending one.
+	isBlocking bool
+}
 
 // Pipeline returns the methods that do not wait for their results.
-func (c *Client) Pipeline() Pipeline { return Pipeline{c} }
+func (c *Client) Pipeline() Pipeline { return Pipeline{client: c} }
+
+func (c *Client) blocking() Pipeline { return Pipeline{client: c, isBlocking: true} }
 
 // Pending is the future result of a call of a [Pipeline].
 type Pending[T any] struct {
@@ -36,6 +43,12 @@ type Pending[T any] struct {
 // Wait returns the result. The context of the call limits the wait.
 func (p *Pending[T]) Wait() (result T, err error) {
 	if failure := p.wait(); failure != nil {
+		p.client.locked(func() {
+			if p.isDropped && !p.client.isClosing {
+				p.isDropped = false
+				p.client.dropped.add(p.sent, -1)
+			}
+		})
 		return result, failure
 	}
 	return p.decode(p.answer), nil
@@ -78,6 +91,8 @@ type operation struct {
 	isWrite bool
 	// needsLevel4 is true if an older replica would ignore a condition, or refuse the write without its sequence number.
 	needsLevel4 bool
+	// isPipelined and isUnstamped are described in session.Request.
+	isPipelined, isUnstamped bool
 	// allowsMissing makes NONODE a result instead of an error.
 	allowsMissing bool
 	// parts are the operations of a multi.
@@ -94,16 +109,22 @@ type exchange struct {
 	// sent is the latest attempt. The first one is stored inline, which saves an allocation.
 	sent  *session.Request
 	first session.Request
+	// isDropped is true while the write counts in client.dropped. It requires client.mu.
+	isDropped bool
 
 	done   chan struct{}
 	answer *pb.Answer
 	err    *Error
 }
 
-func start[T any](ctx context.Context, c *Client, op operation, decode func(*pb.Answer) T) *Pending[T] {
-	p := &Pending[T]{exchange{operation: op, client: c, ctx: ctx}, decode}
-	if p.err = p.prepare(); p.err == nil {
+func start[T any](ctx context.Context, pipeline Pipeline, op operation, decode func(*pb.Answer) T) *Pending[T] {
+	op.isPipelined = !pipeline.isBlocking
+	p := &Pending[T]{exchange{operation: op, client: pipeline.client, ctx: ctx}, decode}
+	if p.sent, p.err = &p.first, p.prepare(); p.err == nil {
 		p.submit()
+	}
+	if p.done == nil {
+		p.client.locked(p.noteDropped)
 	}
 	return p
 }
@@ -113,7 +134,7 @@ func (e *exchange) prepare() *Error {
 	if o.problem != "" {
 		return newError(ErrBadArguments, e.path, "%s", o.problem)
 	}
-	encoded, err := session.EncodeOperation(e.request)
+	encoded, err := session.EncodeOperation(c.root.outgoing(e.request))
 	if err != nil {
 		return newError(ErrBadArguments, e.path, "cannot encode the request").causedBy(err)
 	}
@@ -123,9 +144,16 @@ func (e *exchange) prepare() *Error {
 			return newError(ErrBadArguments, e.path, "the session belongs to another client; open one with this client")
 		}
 	}
-	e.request, e.sent, e.first = nil, &e.first, session.Request{
+	e.request, e.first = nil, session.Request{
 		Session: stream.core, Operation: encoded, IsWrite: e.isWrite, Linearizable: o.linearizable, NeedsLeader: o.needsLeader,
-		MinZxid: o.minZxid, SessionID: o.sessionID, Context: e.ctx, Done: e.finish, Late: e.onLateAnswer,
+		MinZxid: o.minZxid, SessionID: o.sessionID, Context: e.ctx, Done: e.finish,
+		IsPipelined: e.isPipelined, IsUnstamped: e.isUnstamped,
+	}
+	if e.onLateAnswer != nil {
+		e.first.Late = func(answer *pb.Answer) {
+			c.root.incoming(answer)
+			e.onLateAnswer(answer)
+		}
 	}
 	if e.needsLevel4 {
 		return c.requireLevel4(e.ctx, e.path)
@@ -155,6 +183,10 @@ func (e *exchange) submit() {
 	if e.sent.Deadline.IsZero() && !e.options.isBackground {
 		e.sent.Deadline, e.sent.Congestion = called.Add(c.config.RetryTimeout), c.queue.Congestion
 	}
+	if c.isClosing && e.isPipelined && e.isWrite {
+		e.sent.Finish(nil, newError(ErrClosed, "", clientClosed))
+		return
+	}
 	if token != "" {
 		e.sent.Session.SetToken(token)
 	}
@@ -163,12 +195,21 @@ func (e *exchange) submit() {
 
 // finish requires client.mu.
 func (e *exchange) finish(answer *pb.Answer, err error) {
+	e.client.root.incoming(answer)
 	if e.answer = answer; err != nil {
 		e.err = e.explain(err)
+		e.noteDropped()
 	} else if code := Code(answer.Code); code != 0 && (code != ErrNoNode || !e.allowsMissing) {
 		e.err = e.refusal(answer)
 	}
 	close(e.done)
+}
+
+// noteDropped records a failure without an answer. It requires client.mu.
+func (e *exchange) noteDropped() {
+	if e.isDropped = e.isPipelined && e.isWrite; e.isDropped {
+		e.client.dropped.add(e.sent, 1)
+	}
 }
 
 func (e *exchange) wait() *Error {
@@ -193,9 +234,10 @@ func (e *exchange) explain(err error) *Error {
 	if errors.Is(err, session.ErrAbandoned) {
 		last, _ := errors.AsType[*Error](e.sent.Session.LastError)
 		failure = timedOut(contextError(e.ctx, e.path), last)
+	} else if err == session.ErrOvertaken {
+		failure = newError(ErrReadOvertaken, e.path, "%v", err)
 	} else {
-		failure = new(*decodeError(err, "", e.path))
-		failure.Path = e.path
+		failure = atPath(err, e.path)
 	}
 	if !e.sent.MayHaveApplied() {
 		return failure
@@ -215,6 +257,9 @@ func (e *exchange) refusal(answer *pb.Answer) *Error {
 		RetryAfter: fromMillis(answer.RetryAfterMs),
 		Part:       slices.IndexFunc(answer.GetMulti().GetResults(), func(part *pb.MultiPartResult) bool { return part.Code != 0 }),
 	}
+	if code == ErrNoNode && e.client.root != "" {
+		failure.Message += " (paths are relative to the chroot " + string(e.client.root) + ", which must exist)"
+	}
 	if failure.Part >= 0 && failure.Part < len(e.parts) {
 		failure.Path = e.parts[failure.Part].path
 	}
@@ -223,12 +268,12 @@ func (e *exchange) refusal(answer *pb.Answer) *Error {
 
 // read sends a request and waits for its answer.
 func (c *Client) read(ctx context.Context, path string, o *options, request proto.Message) (*pb.Answer, error) {
-	return start(ctx, c, operation{path: path, options: o, request: request}, keepAnswer).waitRetrying()
+	return start(ctx, c.blocking(), operation{path: path, options: o, request: request}, keepAnswer).waitRetrying()
 }
 
 func (c *Client) write(ctx context.Context, op operation) (*pb.Answer, error) {
 	op.isWrite, op.options = true, &options{}
-	return start(ctx, c, op, keepAnswer).waitRetrying()
+	return start(ctx, c.blocking(), op, keepAnswer).waitRetrying()
 }
 
 func keepAnswer(answer *pb.Answer) *pb.Answer { return answer }

@@ -14,26 +14,26 @@ const defaultPageSize = 10_000
 
 // Get returns a znode. It fails with [ErrNoNode] if the znode does not exist.
 func (c *Client) Get(ctx context.Context, path string, opts ...ReadOption) (Node, error) {
-	return c.Pipeline().Get(ctx, path, opts...).waitRetrying()
+	return c.blocking().Get(ctx, path, opts...).waitRetrying()
 }
 
 // Get starts [Client.Get].
 func (p Pipeline) Get(ctx context.Context, path string, opts ...ReadOption) *Pending[Node] {
 	request := &pb.GetDataRequest{Path: path}
-	return start(ctx, p.client, operation{path: path, request: request, options: readOnlyOptions(opts)}, func(answer *pb.Answer) Node {
+	return start(ctx, p, operation{path: path, request: request, options: readOnlyOptions(opts)}, func(answer *pb.Answer) Node {
 		return decodeNode(path, answer.GetGetData().GetData(), answer.GetGetData().GetStat())
 	})
 }
 
 // Exists returns the Stat of a znode, or nil if the znode does not exist.
 func (c *Client) Exists(ctx context.Context, path string, opts ...ReadOption) (*Stat, error) {
-	return c.Pipeline().Exists(ctx, path, opts...).waitRetrying()
+	return c.blocking().Exists(ctx, path, opts...).waitRetrying()
 }
 
 // Exists starts [Client.Exists].
 func (p Pipeline) Exists(ctx context.Context, path string, opts ...ReadOption) *Pending[*Stat] {
 	request := &pb.ExistsRequest{Path: path}
-	return start(ctx, p.client, operation{path: path, request: request, options: readOnlyOptions(opts), allowsMissing: true}, func(answer *pb.Answer) *Stat {
+	return start(ctx, p, operation{path: path, request: request, options: readOnlyOptions(opts), allowsMissing: true}, func(answer *pb.Answer) *Stat {
 		if answer.Code != 0 {
 			return nil
 		}

@@ -315,3 +315,68 @@ func TestPipelineRespectsASmallFrameLimit(t *testing.T) {
 		t.Fatalf("got version %d", stat.Version)
 	}
 }
+
+func TestCloseWaitsForPipelinedWrites(t *testing.T) {
+	ctx, client, root := setUpAlone(t)
+	for range 3000 {
+		client.Pipeline().Set(ctx, root, nil)
+	}
+	expect(t, client.Close(), nil)
+	if version := must(replica.Connect(t).Get(ctx, root)).Stat.Version; version != 3000 {
+		t.Fatalf("%d writes were applied", version)
+	}
+}
+
+func TestChrootTranslatesEveryPath(t *testing.T) {
+	ctx, outer, root := setUp(t)
+	must(outer.Create(ctx, root+"/apple", nil))
+	expect(t, outer.SetQuota(ctx, root, grove.Quota{CountHard: 100}), nil)
+	client := must(grove.Connect(ctx, grove.Config{Endpoints: replica.Endpoints, Chroot: root + "/app"}))
+	defer client.Close()
+	expect(t, errorOf(client.Create(ctx, "/a", nil)), grove.ErrNoNode)
+	expect(t, errorOf(client.Get(ctx, "le")), grove.ErrBadArguments)
+	expect(t, errorOf(client.History().Purge(ctx)), grove.ErrBadArguments)
+	watcher, cache := must(client.Watch(ctx, "/", grove.Recursive())), must(client.Cache(ctx, "/"))
+	resumed := must(client.Watch(ctx, "/", grove.Recursive(), grove.FromCursor(watcher.Cursor())))
+	lock, session := must(client.Lock(ctx, "/lock")), must(client.NewSession(ctx))
+	op := grove.OpCreate("/", nil, grove.Sequential(), grove.Ephemeral(session))
+	_, err := client.History().Get(ctx, "/missing", grove.AtZxid(client.Zxid()))
+	failure, _ := errors.AsType[*grove.Error](err)
+	got := slices.Concat([]string{
+		must(watcher.Next(ctx)).Path, must(resumed.Next(ctx)).Path, cache.Children("/")[0].Path, lock.Node()[:9], failure.Path,
+		must(client.Multi(ctx, op))[0].Path, must(client.Multi(ctx, op))[0].Path, must(client.GetSubtree(ctx, "/lock")).Nodes[0].Path,
+		must(client.History().Changes(ctx, "/lock", grove.ChangesOptions{})).Changes[0].After.Path,
+		fmt.Sprint(len(must(client.ListQuotas(ctx, "/")))),
+	}, slices.Sorted(slices.Values(must(session.Ephemerals(ctx, "")))))
+	want := []string{"/", "/", "/lock", "/lock/_c_", "/missing", "/0000000001", "/0000000002", "/lock", "/lock", "0", "/0000000001", "/0000000002"}
+	if !slices.Equal(got, want) || len(must(outer.Children(ctx, root))) != 2 {
+		t.Fatalf("got %q", got)
+	}
+}
+
+func TestQueueOrdersDelaysAndRetriesItems(t *testing.T) {
+	ctx, client, root := setUp(t)
+	queue, failure := client.Queue(root), errors.New("failure")
+	expect(t, errors.Join(queue.Put(ctx, []byte("a")), queue.Put(ctx, []byte("b")), queue.Put(ctx, []byte("bad"), grove.Priority(1))), nil)
+	var got []string
+	take := func() error {
+		return queue.Take(ctx, func(_ context.Context, item grove.Item) error {
+			if got = append(got, fmt.Sprint(string(item.Data), item.Attempt)); string(item.Data) == "bad" && item.Attempt < 3 {
+				return failure
+			}
+			return nil
+		}, grove.RetryDelay(300*time.Millisecond, time.Minute))
+	}
+	start := time.Now()
+	for _, want := range []error{failure, nil, failure, nil, nil} {
+		expect(t, take(), want)
+	}
+	backoff, start := time.Since(start), time.Now()
+	expect(t, queue.Put(ctx, []byte("late"), grove.Delay(300*time.Millisecond)), nil)
+	size := must(queue.Size(ctx))
+	expect(t, take(), nil)
+	if fmt.Sprint(got) != "[bad1 a1 bad2 b1 bad3 late1]" || size != 1 || min(backoff, time.Since(start)) < 290*time.Millisecond ||
+		must(client.CountDescendants(ctx, root+"/attempts"))+int64(must(queue.Size(ctx))) != 0 {
+		t.Fatalf("got %v after %v and %v", got, backoff, time.Since(start))
+	}
+}

@@ -166,7 +166,7 @@ func (r *retrier) try(ctx context.Context, send attempt, failures int) (failure 
 	if err == nil {
 		return nil, false
 	}
-	failure = decodeError(err, conn.endpoint, r.call.path)
+	failure = c.root.decodeError(err, conn.endpoint, r.call.path)
 	c.observe(failure.Zxid)
 	switch {
 	case failure.Code == ErrThrottled:

@@ -6,6 +6,7 @@ import (
 
 	pb "grovekeeper.example/grove/grovev1"
 	"grovekeeper.example/grove/internal/clock"
+	"grovekeeper.example/grove/internal/session"
 )
 
 // Session owns [Ephemeral] znodes. The client keeps it alive until it is closed. Locks and registrations need no Session.
@@ -59,9 +60,10 @@ func (s *Session) Ephemerals(ctx context.Context, prefix string) ([]string, erro
 	return answer.GetGetEphemerals().GetPaths(), err
 }
 
-// Close ends the session and deletes its ephemeral znodes. If the cluster is unreachable, the session is left to expire.
-// It always returns nil.
+// Close waits for the session's pipelined writes like [Client.Close], which reports those that fail. It then ends the
+// session and deletes its ephemeral znodes. If the cluster is unreachable, the session is left to expire. It always returns nil.
 func (s *Session) Close() error {
+	s.stream.client.settle(s.stream.ctx, func(r *session.Request) bool { return r.Session == s.stream.core && r.IsPendingPipelinedWrite() })
 	s.stream.cancel(newError(ErrClosed, "", "the session was closed"))
 	<-s.stream.released
 	return nil

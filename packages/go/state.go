@@ -2,7 +2,11 @@ package grove
 
 import (
 	"context"
+	"runtime/debug"
+	"slices"
 	"time"
+
+	"grovekeeper.example/grove/internal/clock"
 )
 
 // State is the state of a client's session.
@@ -26,6 +30,57 @@ const (
 	// StateClosed means that the client was closed.
 	StateClosed State = "CLOSED"
 )
+
+// State returns the current state of the session that carries the client's requests, watches and locks.
+func (c *Client) State() State {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.main.refresh(clock.Now())
+	return c.main.state
+}
+
+// OnState calls listener after each later change of [Client.State], and returns a function that removes it. The calls of
+// all listeners are sequential, in a goroutine of their own. A panic in a listener is logged.
+func (c *Client) OnState(listener func(state, previous State)) (remove func()) {
+	c.locked(func() { c.listeners.all = append(c.listeners.all, &listener) })
+	return func() {
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		c.listeners.all = slices.DeleteFunc(c.listeners.all, func(other *func(State, State)) bool { return other == &listener })
+	}
+}
+
+type stateListeners struct {
+	all []*func(state, previous State)
+	// notified is closed once the last change has been reported. It is nil before the first one.
+	notified chan struct{}
+}
+
+// announce requires c.mu.
+func (c *Client) announce(state, previous State) {
+	listeners, earlier, notified := slices.Clone(c.listeners.all), c.listeners.notified, make(chan struct{})
+	c.listeners.notified = notified
+	notify := func(listener *func(State, State)) {
+		defer func() {
+			if value := recover(); value != nil {
+				c.config.Logger.Error("grove: a state listener panicked", "panic", value, "stack", string(debug.Stack()))
+			}
+		}()
+		var isPresent bool
+		if c.locked(func() { isPresent = slices.Contains(c.listeners.all, listener) }); isPresent {
+			(*listener)(state, previous)
+		}
+	}
+	go func() {
+		defer close(notified)
+		if earlier != nil {
+			<-earlier
+		}
+		for _, listener := range listeners {
+			notify(listener)
+		}
+	}()
+}
 
 // refresh publishes the session's validity and state. It requires client.mu.
 func (s *sessionStream) refresh(now time.Time) {
@@ -53,6 +108,9 @@ func (s *sessionStream) refresh(now time.Time) {
 	}
 	if state == StateSuspended || state == StateConnectedReadOnly {
 		s.loseLocks(errSuspended)
+	}
+	if s.isRenewable {
+		s.client.announce(state, s.state)
 	}
 	s.state = state
 	close(s.stateChanged)

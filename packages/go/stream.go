@@ -70,7 +70,7 @@ func (s *stream[R]) next() (*R, error) {
 		return response, nil
 	}
 	s.close()
-	failure := decodeError(err, conn.endpoint, s.path)
+	failure := s.client.root.decodeError(err, conn.endpoint, s.path)
 	switch {
 	case s.ctx.Err() != nil:
 		return nil, contextError(s.ctx, s.path)
@@ -94,6 +94,7 @@ func (s *stream[R]) receiveFrom(conn *connection, rpc grpc.ServerStreamingClient
 	}
 	if message, ok := any(response).(proto.Message); ok && err == nil {
 		conn.meter.delivered(proto.Size(message))
+		s.client.root.incoming(message)
 	}
 	// A replica that was still catching up had no cluster ID to compare when the stream started.
 	if r, ok := any(response).(*pb.WatchResponse); ok && r.GetClusterId() != "" {

@@ -54,7 +54,7 @@ func (t *trigger) arm() {
 			time.AfterFunc(recoveryInterval, fire)
 		},
 	}
-	t.client.main.core.Subscribe(t.subscription)
+	t.client.subscribe(t.subscription)
 }
 
 // wait returns nil after the trigger has fired.

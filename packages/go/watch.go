@@ -118,7 +118,7 @@ func (w *Watcher) subscribe() {
 		Request: request, OnStart: w.onStart, OnEvent: w.onEvent, OnEnd: w.onEnd,
 		OnAccessChange: func() { core.Authorize(w.subscription) },
 	}
-	core.Subscribe(w.subscription)
+	w.client.subscribe(w.subscription)
 }
 
 func watchMode(isRecursive bool) pb.WatchMode {
@@ -171,10 +171,10 @@ func (w *Watcher) onEnd(err error) {
 		w.position = w.position.Max(w.client.main.core.Position())
 	}
 	w.unsubscribe()
-	if failure := new(*decodeError(err, "", w.path)); failure.Code == ErrThrottled {
+	if failure := atPath(err, w.path); failure.Code == ErrThrottled {
 		w.isStandalone = true
 	} else if failure.Code != ErrCompacted {
-		failure.Path, w.failure = w.path, failure
+		w.failure = failure
 	}
 }
 
@@ -205,8 +205,8 @@ func (w *Watcher) stream(cursor Cursor) *stream[pb.WatchResponse] {
 			}
 		})
 		return conn.tree.Watch(ctx, &pb.WatchRequest{
-			Path: w.path, Recursive: o.recursive, StartCursor: cursor, Types: o.types, WithData: o.withData,
-			WithPreviousData: o.withPreviousData, BookmarkIntervalMs: millis(heartbeatInterval), Call: call,
+			Path: w.client.root.absolute(w.path), Recursive: o.recursive, StartCursor: cursor, Types: o.types, WithData: o.withData,
+			WithPreviousData: o.withPreviousData, BookmarkIntervalMs: int32(heartbeatInterval.Milliseconds()), Call: call,
 		})
 	}
 	return &stream[pb.WatchResponse]{client: w.client, path: w.path, ctx: w.ctx, request: request}

@@ -9,14 +9,14 @@ import (
 // Create creates a znode and returns it. The returned path includes the suffix of a [Sequential] znode. It fails with
 // [ErrNodeExists] if the znode exists, and with [ErrNoNode] if its parent does not; see [Parents].
 func (c *Client) Create(ctx context.Context, path string, data []byte, opts ...CreateOption) (Node, error) {
-	return c.Pipeline().Create(ctx, path, data, opts...).waitRetrying()
+	return c.blocking().Create(ctx, path, data, opts...).waitRetrying()
 }
 
 // Create starts [Client.Create].
 func (p Pipeline) Create(ctx context.Context, path string, data []byte, opts ...CreateOption) *Pending[Node] {
 	o := readOnlyOptions(opts)
 	request := createRequest(path, data, o)
-	return start(ctx, p.client, operation{path: path, request: request, options: o, isWrite: true}, func(answer *pb.Answer) Node {
+	return start(ctx, p, operation{path: path, request: request, options: o, isWrite: true}, func(answer *pb.Answer) Node {
 		return decodeNode(answer.GetCreate().GetPath(), data, answer.GetCreate().GetStat())
 	})
 }
@@ -29,14 +29,14 @@ func createRequest(path string, data []byte, o *options) *pb.CreateRequest {
 
 // Set replaces the data of an existing znode and returns its new Stat.
 func (c *Client) Set(ctx context.Context, path string, data []byte, opts ...VersionOption) (Stat, error) {
-	return c.Pipeline().Set(ctx, path, data, opts...).waitRetrying()
+	return c.blocking().Set(ctx, path, data, opts...).waitRetrying()
 }
 
 // Set starts [Client.Set].
 func (p Pipeline) Set(ctx context.Context, path string, data []byte, opts ...VersionOption) *Pending[Stat] {
 	o := readOnlyOptions(opts)
 	request := &pb.SetDataRequest{Path: path, Data: data, Version: o.version}
-	return start(ctx, p.client, operation{path: path, request: request, options: o, isWrite: true}, func(answer *pb.Answer) Stat {
+	return start(ctx, p, operation{path: path, request: request, options: o, isWrite: true}, func(answer *pb.Answer) Stat {
 		return decodeStat(answer.GetSetData().GetStat())
 	})
 }
@@ -51,7 +51,7 @@ type PutResult struct {
 
 // Put replaces the data of a znode, or creates a persistent znode, in one write. It requires feature level 4.
 func (c *Client) Put(ctx context.Context, path string, data []byte, opts ...PutOption) (PutResult, error) {
-	return c.Pipeline().Put(ctx, path, data, opts...).waitRetrying()
+	return c.blocking().Put(ctx, path, data, opts...).waitRetrying()
 }
 
 // Put starts [Client.Put].
@@ -62,7 +62,7 @@ func (p Pipeline) Put(ctx context.Context, path string, data []byte, opts ...Put
 func (p Pipeline) put(ctx context.Context, path string, data []byte, o *options) *Pending[PutResult] {
 	put := &pb.PutRequest{Path: path, Data: data, Acl: o.acl, Parents: o.parents, ExpectedMzxid: o.mzxid}
 	op := operation{path: path, request: put, options: o, isWrite: true, needsLevel4: true}
-	return start(ctx, p.client, op, func(answer *pb.Answer) PutResult {
+	return start(ctx, p, op, func(answer *pb.Answer) PutResult {
 		return PutResult{Stat: decodeStat(answer.GetPut().GetStat()), Created: answer.GetPut().GetCreated()}
 	})
 }
@@ -87,7 +87,7 @@ func (c *Client) Update(ctx context.Context, path string, fn func(current []byte
 		if err != nil {
 			return Node{}, err
 		}
-		result, err := c.Pipeline().put(ctx, path, data, o).waitRetrying()
+		result, err := c.blocking().put(ctx, path, data, o).waitRetrying()
 		if err == nil {
 			return Node{Path: path, Data: data, Stat: result.Stat}, nil
 		}
@@ -101,7 +101,7 @@ func (c *Client) Update(ctx context.Context, path string, fn func(current []byte
 // Delete deletes a znode. It fails with [ErrNotEmpty] if the znode has children, unless it is [Recursive]. A recursive
 // delete is atomic, and limited to 10,000 znodes.
 func (c *Client) Delete(ctx context.Context, path string, opts ...DeleteOption) error {
-	_, err := c.Pipeline().Delete(ctx, path, opts...).waitRetrying()
+	_, err := c.blocking().Delete(ctx, path, opts...).waitRetrying()
 	return err
 }
 
@@ -110,7 +110,7 @@ func (p Pipeline) Delete(ctx context.Context, path string, opts ...DeleteOption)
 	o := readOnlyOptions(opts)
 	request := deleteRequest(path, o)
 	op := operation{path: path, request: request, options: o, isWrite: true, needsLevel4: o.mzxid != nil}
-	return start(ctx, p.client, op, func(answer *pb.Answer) int { return int(answer.GetDelete().GetDeleted()) })
+	return start(ctx, p, op, func(answer *pb.Answer) int { return int(answer.GetDelete().GetDeleted()) })
 }
 
 func deleteRequest(path string, o *options) *pb.DeleteRequest {
@@ -120,6 +120,6 @@ func deleteRequest(path string, o *options) *pb.DeleteRequest {
 // AdvanceSequence raises the number that the znode's next sequential child gets. It requires ADMIN and feature level 4.
 func (c *Client) AdvanceSequence(ctx context.Context, path string, next int32) (Stat, error) {
 	request := &pb.AdvanceSequenceRequest{Path: path, Next: next}
-	answer, err := c.write(ctx, operation{path: path, request: request, needsLevel4: true})
+	answer, err := c.write(ctx, operation{path: path, request: request, needsLevel4: true, isUnstamped: true})
 	return decodeStat(answer.GetAdvanceSequence().GetStat()), err
 }

@@ -25,6 +25,9 @@ const (
 // CuratorLeases is the child of a lock path under which Curator's semaphores create their permits.
 const CuratorLeases = "leases"
 
+// KazooMutexSuffix follows the path of kazoo's Semaphore in the name of its internal lock, which kazoo never deletes.
+const KazooMutexSuffix = "-__lock__"
+
 const (
 	latchTag = "latch-"
 	// sequencePattern matches an int32, which wraps around, in at least ten characters.
@@ -45,10 +48,9 @@ var (
 		Semaphore: {Exclusive, Read, Write},
 	}
 
-	nodePattern      = regexp.MustCompile(`(lock-|latch-|__lock__|__READ__|__rlock__|__WRIT__|instance-|permits-(\d{1,10})-)` + sequencePattern)
-	curatorPermit    = regexp.MustCompile(`lease-` + sequencePattern)
-	kazooPermit      = regexp.MustCompile(`^[0-9a-f]{12}4[0-9a-f]{3}[89ab][0-9a-f]{15}$`)
-	kazooPermitCount = regexp.MustCompile(`^\d{1,10}$`)
+	nodePattern   = regexp.MustCompile(`(lock-|latch-|__lock__|__READ__|__rlock__|__WRIT__|instance-|permits-(\d{1,10})-)` + sequencePattern)
+	curatorPermit = regexp.MustCompile(`lease-` + sequencePattern)
+	kazooPermit   = regexp.MustCompile(`^[0-9a-f]{12}4[0-9a-f]{3}[89ab][0-9a-f]{15}$`)
 )
 
 // maxSuffix is the length of the longest match of nodePattern.
@@ -125,7 +127,7 @@ func PositionOf(children []string, name string) (p Position, ok bool) {
 	if own.Kind == Semaphore && own.Permits == 1 {
 		own.Kind = Exclusive
 	}
-	if needsLeases, needsData := ForeignSemaphoreClues(children); queue[index].Kind == Semaphore && (needsLeases || needsData) {
+	if needsLeases, needsMutex := ForeignSemaphoreClues(children); queue[index].Kind == Semaphore && (needsLeases || needsMutex) {
 		p.Refusal = "the path is in use by a semaphore of Curator or kazoo, which does not count Grove's permits; use another path"
 	}
 	for _, earlier := range queue[:index] {
@@ -143,19 +145,19 @@ func PositionOf(children []string, name string) (p Position, ok bool) {
 	return p, true
 }
 
-// ForeignSemaphoreClues reports whether a lock must read the children of CuratorLeases, and the data of its path, to tell
+// ForeignSemaphoreClues reports whether a lock must read the children of CuratorLeases, and look for kazoo's mutex, to tell
 // another library's semaphore from an application's own znodes.
-func ForeignSemaphoreClues(children []string) (needsLeases, needsData bool) {
+func ForeignSemaphoreClues(children []string) (needsLeases, needsMutex bool) {
 	return slices.Contains(children, CuratorLeases), slices.ContainsFunc(children, kazooPermit.MatchString)
 }
 
 // ForeignSemaphoreRefusal returns the reason why no lock may be granted, or an empty string.
-func ForeignSemaphoreRefusal(leases []string, pathData []byte) string {
+func ForeignSemaphoreRefusal(leases []string, hasKazooMutex bool) string {
 	switch {
 	case slices.ContainsFunc(leases, curatorPermit.MatchString):
 		return "the path is in use by Curator's InterProcessSemaphoreMutex or InterProcessSemaphoreV2, which ignore Grove's locks; " +
 			"use another path, or Curator's InterProcessMutex"
-	case kazooPermitCount.Match(pathData):
+	case hasKazooMutex:
 		return "the path is in use by kazoo's Semaphore, which ignores Grove's locks; use another path, or kazoo's Lock"
 	}
 	return ""

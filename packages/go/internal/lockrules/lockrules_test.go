@@ -29,7 +29,8 @@ type cases struct {
 		}
 	}
 	ForeignSemaphores []struct {
-		Name, PathData, Refusal string
+		Name, Refusal           string
+		HasKazooMutex           bool
 		Children, Reads, Leases []string
 	}
 }
@@ -86,10 +87,10 @@ func TestQueues(t *testing.T) {
 
 func TestForeignSemaphores(t *testing.T) {
 	for _, c := range load(t).ForeignSemaphores {
-		needsLeases, needsData := lockrules.ForeignSemaphoreClues(c.Children)
-		refusal := lockrules.ForeignSemaphoreRefusal(c.Leases, []byte(c.PathData))
-		if needsLeases != slices.Contains(c.Reads, "leases") || needsData != slices.Contains(c.Reads, "pathData") || !isRefusalLike(refusal, c.Refusal) {
-			t.Errorf("%s: got %v, %v, %q", c.Name, needsLeases, needsData, refusal)
+		needsLeases, needsMutex := lockrules.ForeignSemaphoreClues(c.Children)
+		refusal := lockrules.ForeignSemaphoreRefusal(c.Leases, c.HasKazooMutex)
+		if needsLeases != slices.Contains(c.Reads, "leases") || needsMutex != slices.Contains(c.Reads, "hasKazooMutex") || !isRefusalLike(refusal, c.Refusal) {
+			t.Errorf("%s: got %v, %v, %q", c.Name, needsLeases, needsMutex, refusal)
 		}
 	}
 }

@@ -37,10 +37,12 @@ func (c *cluster) append(value int) int64 {
 	return int64(len(c.log) - 1)
 }
 
-func (c *cluster) valueAt(zxid int64) int {
+func (c *cluster) valueAt(zxid int64) int { return c.log[c.mzxidAt(zxid)] }
+
+func (c *cluster) mzxidAt(zxid int64) int64 {
 	for ; zxid > 0 && c.log[zxid] == 0; zxid-- {
 	}
-	return c.log[zxid]
+	return zxid
 }
 
 func (s *stream) send(item *pb.Item) {
@@ -87,7 +89,7 @@ func (c *cluster) readFrame(s *stream) {
 	case frame.Start != nil:
 		own.generation++
 		s.generation, s.zxid = own.generation, c.append(0)
-		s.send(&pb.Item{Item: &pb.Item_Started{Started: &pb.SessionStarted{SessionId: s.id, TimeoutMs: timeoutMs, Zxid: s.zxid}}})
+		s.send(&pb.Item{Item: &pb.Item_Started{Started: &pb.SessionStarted{SessionId: s.id, TimeoutMs: timeoutMs, Zxid: s.zxid, LastSequence: own.sequence}}})
 	case s.generation != own.generation:
 		s.end(pb.ErrorCode_ERROR_CODE_SESSIONMOVED)
 		return
@@ -136,7 +138,9 @@ func (c *cluster) execute(s *stream, own *serverSession, request *pb.Request) *p
 		}
 	}
 	s.isWatching = s.isWatching || request.GetSetWatches() != nil || request.GetAddWatch() != nil
-	return &pb.Answer{Zxid: s.zxid, Result: &pb.Answer_GetData{GetData: &pb.GetDataResponse{Data: encodeValue(c.valueAt(s.zxid))}}}
+	mzxid := c.mzxidAt(s.zxid)
+	read := &pb.GetDataResponse{Data: encodeValue(c.log[mzxid]), Stat: &pb.Stat{Mzxid: mzxid}}
+	return &pb.Answer{Zxid: s.zxid, Result: &pb.Answer_GetData{GetData: read}}
 }
 
 func encodeValue(value int) []byte { return strconv.AppendInt(nil, int64(value), 10) }

@@ -29,6 +29,10 @@ type Request struct {
 	Operation    []byte
 	IsWrite      bool
 	Linearizable bool
+	// IsPipelined is true if the caller can have submitted later requests before this one is answered.
+	IsPipelined bool
+	// IsUnstamped is true for a write that changes a Stat but none of its zxids.
+	IsUnstamped bool
 	// NeedsLeader keeps a read from being served by a replica that has no leader.
 	NeedsLeader bool
 	MinZxid     int64
@@ -51,6 +55,10 @@ type Request struct {
 	syncs int64
 	// isControl marks a request that belongs to one connection, and is not resent.
 	isControl, isFinished bool
+	// isOvertaken is true if a later write may have been applied before the read is resent. safeZxid precedes that write, and
+	// isUnverifiable is true if the read's Stat would not show it.
+	isOvertaken, isUnverifiable bool
+	safeZxid                    int64
 }
 
 // Clone returns a copy that can be submitted.
@@ -74,6 +82,13 @@ func (r *Request) Finish(answer *pb.Answer, err error) {
 
 // isWithdrawn reports whether the request can be dropped without leaving a gap in the sequence numbers.
 func (r *Request) isWithdrawn() bool { return r.isFinished && r.sequence == 0 }
+
+// IsPendingPipelinedWrite reports whether the request is a pipelined write that has no result yet.
+func (r *Request) IsPendingPipelinedWrite() bool { return r.IsPipelined && r.IsWrite && !r.isFinished }
+
+// PrecedesOtherCalls reports whether a write outside the session must wait for the request: a write that can still take
+// effect, or a pipelined read.
+func (r *Request) PrecedesOtherCalls() bool { return (r.IsWrite || r.IsPipelined) && !r.isWithdrawn() }
 
 // Due returns the current deadline.
 func (r *Request) Due() time.Time { return r.Deadline.Add(r.Session.queue.Congestion - r.Congestion) }
@@ -150,9 +165,9 @@ func (q *Queue) noteCongestion(now time.Time) {
 // RequireSync makes the next read linearizable. It stands in for Observe if a call reports no zxid.
 func (q *Queue) RequireSync() { q.syncsRequested++ }
 
-// HasWrites reports whether one of the first `tickets` requests is a write that can still take effect.
-func (q *Queue) HasWrites(tickets int64) bool {
-	matches := func(r *Request) bool { return r.IsWrite && r.ticket <= tickets && !r.isWithdrawn() }
+// Has reports whether one of the first `tickets` requests is unanswered and satisfies a condition.
+func (q *Queue) Has(tickets int64, condition func(*Request) bool) bool {
+	matches := func(r *Request) bool { return r.ticket <= tickets && condition(r) }
 	return slices.ContainsFunc(q.waiting, matches) ||
 		(q.active != nil && (slices.ContainsFunc(q.active.inFlight, matches) || slices.ContainsFunc(q.active.resend, matches)))
 }

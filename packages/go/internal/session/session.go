@@ -40,8 +40,8 @@ type Session struct {
 	inFlight, resend []*Request
 	// sequence is the number of the last write sent, and acknowledged that of the last write answered.
 	sequence, acknowledged int64
-	// zxid is the highest zxid that this session has seen.
-	zxid int64
+	// zxid is the highest zxid that this session has seen, and writtenZxid that of the last successful write.
+	zxid, writtenZxid int64
 	// failures counts the connections since the last one whose replica had a leader.
 	failures int
 	dormant  bool
@@ -145,6 +145,7 @@ func (s *Session) Disconnect(err error, now time.Time) {
 	}
 	s.resend = slices.DeleteFunc(append(s.inFlight, s.resend...), func(r *Request) bool { return r.isControl || r.isWithdrawn() })
 	s.inFlight = nil
+	s.noteLostReads()
 	s.queue.advance(now)
 }
 
@@ -172,6 +173,7 @@ func (s *Session) End(err error, now time.Time) {
 // Expire records that the cluster has ended the session, so none of its writes can take effect any more. It requires that
 // there is no connection.
 func (s *Session) Expire(err error, now time.Time) {
+	s.markOvertaken(s.sequence)
 	s.resend = slices.DeleteFunc(s.resend, func(r *Request) bool {
 		if r.MayHaveApplied() {
 			r.Finish(nil, err)
@@ -285,6 +287,11 @@ func (s *Session) start(started *pb.SessionStarted, now time.Time) error {
 	}
 	s.link.isStarted, s.link.isReadOnly = true, started.ReadOnly
 	s.link.limits.FrameBytes = cmp.Or(int(started.MaxFrameBytes), s.link.limits.FrameBytes)
+	if started.ReadOnly {
+		// Nothing has fenced the earlier connection.
+		s.markOvertaken(s.sequence)
+	}
+	s.markOvertaken(started.LastSequence)
 	s.observe(started.Zxid)
 	s.monitor.start(started, now)
 	if !started.ReadOnly {
@@ -319,10 +326,17 @@ func (s *Session) answer(answer *pb.Answer) error {
 	if answer.Code != pb.ErrorCode_ERROR_CODE_THROTTLEDOP && answer.Code != pb.ErrorCode_ERROR_CODE_BADARGUMENTS {
 		s.queue.syncsDone = max(s.queue.syncsDone, r.syncs)
 	}
-	if r.isFinished {
-		r.finishLate(answer)
+	if r.MayHaveApplied() && answer.Code == 0 {
+		s.writtenZxid = answer.Zxid
 	}
-	r.Finish(answer, nil)
+	switch {
+	case r.isFinished:
+		r.finishLate(answer)
+	case s.showsLaterWrite(r, answer):
+		r.Finish(nil, ErrOvertaken)
+	default:
+		r.Finish(answer, nil)
+	}
 	return s.link.failure
 }
 

@@ -70,7 +70,7 @@ func (w *world) submit(e *end, isWrite bool, timeout time.Duration) {
 		operation.Operation = &pb.Request_SetData{SetData: &pb.SetDataRequest{Data: encodeValue(c.number)}}
 	}
 	encoded, _ := proto.Marshal(operation)
-	c.request = &session.Request{Session: e.Session, Operation: encoded, IsWrite: isWrite, Deadline: w.now.Add(timeout)}
+	c.request = &session.Request{Session: e.Session, Operation: encoded, IsWrite: isWrite, IsPipelined: true, Deadline: w.now.Add(timeout)}
 	c.request.Done = func(answer *pb.Answer, _ error) {
 		if c.isDone || answer.GetCode() != 0 {
 			w.Fatalf("request %d was completed twice, or with %v", c.number, answer)
@@ -84,6 +84,9 @@ func (w *world) submit(e *end, isWrite bool, timeout time.Duration) {
 		if c.valueRead = decodeValue(answer.GetGetData().GetData()); !isWrite {
 			if c.valueRead < w.lastRead {
 				w.Fatalf("request %d read %d after %d", c.number, c.valueRead, w.lastRead)
+			}
+			if c.valueRead > c.number {
+				w.Fatalf("request %d read the later write %d", c.number, c.valueRead)
 			}
 			w.lastRead = c.valueRead
 		}
@@ -106,6 +109,10 @@ func (w *world) disconnect(e *end, err error) {
 func (w *world) step() {
 	e := w.ends[w.random.IntN(2)]
 	switch choice := w.random.IntN(20); {
+	case e.stream != nil && e.isWoken && e.IsReplaceable():
+		delete(w.sessions, e.ID)
+		w.disconnect(e, nil)
+		e.Expire(nil, w.now)
 	case e.stream == nil:
 		e.stream, e.isWoken = &stream{}, true
 		w.streams = append(w.streams, e.stream)
@@ -146,6 +153,8 @@ func (w *world) fault() {
 		w.disconnect(e, errors.New("cut"))
 	case choice == 3:
 		delete(w.sessions, e.ID)
+	case choice == 5 && e == w.ends[0]:
+		e.Retire()
 	case choice == 4:
 		w.now = w.now.Add(time.Duration(w.random.IntN(5000)) * time.Millisecond)
 	case len(w.streams) > 0:

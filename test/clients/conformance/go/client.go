@@ -19,7 +19,7 @@ type client struct {
 
 func open(ctx context.Context, r *request) (*grove.Client, error) {
 	config := grove.Config{
-		Endpoints: r.Endpoints, ClusterID: r.ClusterID, Username: r.User, Password: r.Password, Token: r.Token,
+		Endpoints: r.Endpoints, Chroot: r.Chroot, ClusterID: r.ClusterID, Username: r.User, Password: r.Password, Token: r.Token,
 		SessionTimeout: time.Duration(r.SessionTimeoutMs) * time.Millisecond,
 	}
 	if r.TLS != nil {
@@ -34,6 +34,9 @@ func connect(ctx context.Context, r *request) (object, error) {
 		return nil, err
 	}
 	handles.Store(r.ID, &client{Client: c, id: r.ID})
+	if r.States {
+		c.OnState(func(state, _ grove.State) { emit(object{"handle": r.ID, "event": "state", "state": state}) })
+	}
 	if c.ClusterID() == "" {
 		return object{"clusterId": nil}, nil
 	}

@@ -23,6 +23,12 @@ func (c *client) pipeline(ctx context.Context, r *request) (object, error) {
 			return nil, err
 		}
 	}
+	result := object{}
+	if r.Close {
+		if err := c.Close(); err != nil {
+			result["closeError"] = encodeError(err)
+		}
+	}
 	watch, _ := handles.Load(r.Watch)
 	cache, _ := handles.Load(r.Cache)
 	outcomes := make([]object, len(waits))
@@ -41,7 +47,8 @@ func (c *client) pipeline(ctx context.Context, r *request) (object, error) {
 			poll(ctx, watch.(*grove.Watcher), outcomes[i])
 		}
 	}
-	return object{"outcomes": outcomes}, nil
+	result["outcomes"] = outcomes
+	return result, nil
 }
 
 // start sends an operation, and returns a function that waits for its outcome.

@@ -14,16 +14,18 @@ type object = map[string]any
 type request struct {
 	ID, Client, Request, Watch, Cache             int64
 	Handle                                        *int64
-	Op, Path, Prefix, Kind                        string
+	Op, Path, Prefix, Kind, Chroot, Naming        string
 	TimeoutMs, ConnectTimeoutMs, SessionTimeoutMs int64
 	Endpoints                                     []string
 	ClusterID, User, Password, Token              string
 	TLS                                           *struct{ CAFile, CertFile, KeyFile, ServerName string }
 	Data, Cursor                                  []byte
 	Linearizable, Sequential, Parents             bool
-	Subtree, Recursive, Unobserved                bool
-	MinZxid, TTLMs, CountHard, BytesHard          int64
+	Subtree, Recursive, Unobserved, States, Close bool
+	MinZxid, TTLMs, DelayMs, CountHard, BytesHard int64
 	PageSize, Permits                             int32
+	Waiters, Count                                int
+	Priority                                      *int
 	Version, Aversion                             *int32
 	ExpectedMzxid                                 *int64
 	ACL                                           []grove.ACL

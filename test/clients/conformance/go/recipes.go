@@ -2,18 +2,11 @@ package main
 
 import (
 	"context"
-	"errors"
 	"io"
-	"sync"
 	"sync/atomic"
 
 	"grovekeeper.example/grove"
 )
-
-type heldLock struct {
-	*grove.Lock
-	release func() error
-}
 
 func (c *client) recipe(ctx context.Context, r *request) (object, error) {
 	var handle any
@@ -31,24 +24,6 @@ func (c *client) recipe(ctx context.Context, r *request) (object, error) {
 		handle, err = c.Discover(ctx, r.Path)
 	case "register":
 		handle, err = c.Register(ctx, r.Path, r.Data)
-	case "lock":
-		held, err := c.lock(ctx, r)
-		if err != nil {
-			return nil, err
-		}
-		handles.Store(r.ID, held)
-		context.AfterFunc(held.Context(), func() {
-			if errors.Is(context.Cause(held.Context()), grove.ErrLockLost) {
-				emit(object{"handle": r.ID, "event": "lost"})
-			}
-		})
-		return object{"token": held.Token(), "znode": held.Node()}, nil
-	case "leader":
-		leader, err := c.Leader(ctx, r.Path)
-		if leader == nil {
-			return object{"leader": nil}, err
-		}
-		return object{"leader": object{"data": encodeData(leader.Data), "token": leader.Token}}, nil
 	default:
 		return nil, errUnknownOp
 	}
@@ -68,11 +43,10 @@ func useHandle(handle any, r *request) (object, error) {
 		instances := handle.(*grove.Discovery).Instances()
 		return object{"instances": each(instances, func(node grove.Node) string { return encodeData(node.Data) })}, nil
 	case "held":
-		return object{"held": handle.(heldLock).Err() == nil, "token": handle.(heldLock).Token()}, nil
+		return object{"held": handle.(*block).lock.Err() == nil, "token": handle.(*block).lock.Token()}, nil
+	case "reject":
+		return nil, handle.(*block).reject()
 	case "release", "stop":
-		if held, ok := handle.(heldLock); ok {
-			return nil, held.release()
-		}
 		return nil, handle.(io.Closer).Close()
 	}
 	return nil, errUnknownOp
@@ -124,34 +98,4 @@ func (c *client) cache(ctx context.Context, r *request) (*grove.Cache, error) {
 			emit(notification)
 		}
 	}))
-}
-
-// lock stays inside WithLock until the lock's release function is called.
-func (c *client) lock(ctx context.Context, r *request) (heldLock, error) {
-	if r.Kind == "leader" {
-		leadership, err := c.Campaign(ctx, r.Path, r.Data)
-		return heldLock{leadership, leadership.Unlock}, err
-	}
-	var options []grove.LockOption
-	when(&options, r.Kind == "read", grove.ForReading())
-	when(&options, r.Kind == "write", grove.ForWriting())
-	when(&options, r.Kind == "semaphore", grove.Permits(r.Permits))
-	// The request's context limits only the wait.
-	holding, cancel := context.WithCancelCause(context.Background())
-	detach := context.AfterFunc(ctx, func() { cancel(ctx.Err()) })
-	acquired, leave, result := make(chan *grove.Lock), make(chan struct{}), make(chan error, 1)
-	go func() {
-		result <- c.WithLock(holding, r.Path, func(_ context.Context, lock *grove.Lock) error {
-			detach()
-			acquired <- lock
-			<-leave
-			return nil
-		}, options...)
-	}()
-	select {
-	case err := <-result:
-		return heldLock{}, err
-	case lock := <-acquired:
-		return heldLock{lock, sync.OnceValue(func() error { close(leave); return <-result })}, nil
-	}
 }

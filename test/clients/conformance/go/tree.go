@@ -12,7 +12,7 @@ import (
 )
 
 func (c *client) call(ctx context.Context, r *request) (object, error) {
-	for _, group := range []func(context.Context, *request) (object, error){c.read, c.write, c.recipe} {
+	for _, group := range []func(context.Context, *request) (object, error){c.read, c.write, c.recipe, c.coordinate} {
 		if result, err := group(ctx, r); err != errUnknownOp {
 			return result, err
 		}
