@@ -71,7 +71,10 @@ func (m *monitor) connect(now time.Time) {
 
 func (m *monitor) start(started *pb.SessionStarted, now time.Time) {
 	m.latency = now.Sub(m.connected)
-	m.timeout = time.Duration(started.TimeoutMs) * time.Millisecond
+	// A replica without a leader may not know the session, and must not change how long its locks are valid.
+	if !started.ReadOnly || m.timeout == 0 {
+		m.timeout = time.Duration(started.TimeoutMs) * time.Millisecond
+	}
 	if !started.ReadOnly {
 		m.confirm(m.connected, 0)
 	}
