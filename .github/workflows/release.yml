@@ -29,3 +29,13 @@ jobs:
           name: grove-${{ github.ref_name }}
           path: dist/release
           if-no-files-found: error
+  # Go looks up the version of a module in a subdirectory under a tag with that prefix.
+  tag-go-module:
+    needs: build
+    runs-on: ubuntu-24.04
+    timeout-minutes: 5
+    permissions:
+      contents: write
+    steps:
+      - uses: actions/checkout@v5
+      - run: git push origin "HEAD:refs/tags/packages/go/$GITHUB_REF_NAME"

@@ -22,7 +22,7 @@ type Client struct {
 	root             chroot
 	// pool carries sessions and watches, and control the renewals that must not wait behind their messages.
 	pool, control *pool
-	// main carries all requests that do not concern the ephemeral znodes of a Session.
+	// main carries the recipes, and all requests that do not concern the ephemeral znodes of a Session.
 	main      *sessionStream
 	hasLevel4 atomic.Bool
 	// ctx ends when Close is called.

@@ -17,9 +17,10 @@ jest.setTimeout(300_000);
 const SOURCE = join(repositoryRoot, 'packages', 'go');
 const MODULE = 'grovekeeper.example/grove';
 
-const examples = parseExamples(readFileSync(join(repositoryRoot, 'docs', 'guides', 'go.md'), 'utf8')).filter(
-  ({ language }) => language === 'go',
-);
+const guide = readFileSync(join(repositoryRoot, 'docs', 'guides', 'go.md'), 'utf8');
+const examples = parseExamples(guide).filter(({ language }) => language === 'go');
+/** The module paths that the guide gives for git repositories, with its placeholders. */
+const [gitHubModule = '', otherHostModule = ''] = [...guide.matchAll(/-replace=\S+?=(\S+)@main/g)].map(([, module = '']) => module);
 const service = examples.find(({ code }) => code.startsWith('package main'))?.code ?? '';
 const testFile = examples.find(({ code }) => code.startsWith('package app'))?.code ?? '';
 const snippets = examples.filter(({ code }) => !code.startsWith('package '));
@@ -118,11 +119,29 @@ const missing = missingPrerequisite();
     });
   });
 
+  test('installs a version from GitHub once the release workflow has tagged the module', async () => {
+    const project = await newProject('tagged', { 'main.go': service });
+    const [repository, name, version] = [join(directory, 'repository'), 'github.com/grove-example/grove', `v0.0.1-test${commit}`];
+    // Go knows GitHub's URLs without asking, and git rewrites this one to a file URL.
+    await run(project, ['git', 'config', '--global', '--add', `url.${pathToFileURL(repository).href}/.insteadOf`, `https://${name}`]);
+    const workflow = readFileSync(join(repositoryRoot, '.github', 'workflows', 'release.yml'), 'utf8');
+    const [push = 'false'] = /git push origin .*/.exec(workflow) ?? [];
+    await run(repository, ['git', 'remote', 'add', 'origin', '.']);
+    await run(repository, ['sh', '-c', push], { GITHUB_REF_NAME: version });
+    const module = gitHubModule.replace('github.com/OWNER/REPO', name);
+    for (const revision of [version, 'main']) {
+      await run(project, ['go', 'mod', 'edit', `-replace=${MODULE}=${module}@${revision}`]);
+      const list = ['go', 'list', '-mod=mod', '-f', '{{.Module.Replace.Version}}', MODULE];
+      expect(await run(project, list, { GOPRIVATE: name })).toBe(version);
+    }
+  });
+
   test("installs from a git URL, and runs the guide's service until Ctrl-C", async () => {
     const project = await newProject('cloned', { 'main.go': service });
+    const module = otherHostModule.replace('HOST/REPO', 'git.example/grove');
     const url = pathToFileURL(join(directory, 'repository')).href;
     await run(project, ['git', 'config', '--global', `url.${url}.insteadOf`, 'https://git.example/grove']);
-    await run(project, ['go', 'mod', 'edit', `-replace=${MODULE}=git.example/grove.git/packages/go@main`]);
+    await run(project, ['go', 'mod', 'edit', `-replace=${MODULE}=${module}@main`]);
     // Go regards https as insecure because GIT_ALLOW_PROTOCOL omits it. Git rewrites that URL to a file URL.
     await run(project, ['go', 'build', '-mod=mod', '-o', 'service', '.'], { GOPRIVATE: 'git.example', GOINSECURE: 'git.example' });
     await withCluster({ name: 'go-service', replicas: 1 }, async (cluster) => {
