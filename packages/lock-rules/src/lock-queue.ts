@@ -9,9 +9,10 @@ import { parseLockNode, type LockKind, type LockNode } from './lock-node';
  */
 export class LockQueue {
   readonly nodes: readonly LockNode[];
+  /** True if some children are named like those of Curator's or kazoo's semaphore. */
+  readonly hasForeignPermits: boolean;
   private readonly aheadCounts: readonly number[];
   private readonly firstLatchIndex: number;
-  private readonly hasForeignPermits: boolean;
 
   /** Builds the queue from the names of the lock path's children. Children that are not lock nodes are ignored. */
   constructor(names: readonly string[]) {

@@ -9,6 +9,7 @@ import { childOf, type PathQueue, type QueueListener } from './path-queue';
 import type { QueueView } from './path-queues';
 import { deriveLockNodeKeys, type LockNodeKeys } from './lock-node-keys';
 import type { QueueSnapshot } from './queue-snapshot';
+import { checkForeignSemaphores } from './semaphore-check';
 import { asAuthenticated, type Failure, type Result, type CallerAuth } from './ports';
 
 type CallOutcome = Pick<UnaryAnswer<'exists'>, 'code' | 'message' | 'retryAfterMs'>;
@@ -122,7 +123,9 @@ export class HoldCall implements QueueListener {
     const done = this.onSuccess((created: CreatedLockNode | IdAlreadyUsed) =>
       'lockNode' in created ? this.onCreated(created) : this.findExistingNode(created, ID_ALREADY_USED),
     );
-    deps.nodeCreator.make({ request, keys, auth, exists: order.exists, isNeeded: () => !this.isDone, done });
+    const create = (): void => deps.nodeCreator.make({ request, keys, auth, exists: order.exists, isNeeded: () => !this.isDone, done });
+    if (kind === 'instance' || !order.hasForeignPermits) create();
+    else checkForeignSemaphores(deps.calls, request.path, order.zxid, auth, this.onSuccess(create));
   }
 
   private onCreated({ lockNode, confirmation }: CreatedLockNode): void {
@@ -262,13 +265,19 @@ export class HoldCall implements QueueListener {
     );
   }
 
-  private waitForLock(lockNode: LockNodeRef): void {
+  private waitForLock(lockNode: LockNodeRef, isChecked = this.request.token !== 0): void {
     if (this.holds || parseLockNode(lockNode.znode)?.kind === 'instance') {
       this.holds = true;
       this.respondIfReady();
       return;
     }
     this.readQueue(lockNode.token, ({ queue, order }) => {
+      if (!isChecked && order.hasForeignPermits) {
+        // A permit may have been created between the first check and the lock node.
+        const next = this.onSuccess(() => this.waitForLock(lockNode, true));
+        checkForeignSemaphores(this.deps.calls, this.request.path, lockNode.token, this.auth, next);
+        return;
+      }
       this.onOrder(order);
       if (this.isDone || this.holds) return;
       this.queue = queue;

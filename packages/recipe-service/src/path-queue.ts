@@ -26,7 +26,7 @@ type ReadCallback = (result: Result<QueueSnapshot>) => void;
  * that it listed.
  */
 const CHILDREN_PER_PAUSE_MS = 200;
-const PAGE_CHILDREN = 10_000;
+export const PAGE_CHILDREN = 10_000;
 /** How long the watch is kept after the last waiter unsubscribes. The watch is kept because waiters usually call again immediately. */
 const WATCH_KEPT_MS = 2_000;
 const RELIST_INTERVAL_MS = 5_000;

@@ -125,3 +125,50 @@ test("P12 refuses a path that Curator's LeaderLatch leads, also if the latch arr
   expect(world.refused({ id: idOf('b'), election: true })).toMatchObject(refusal);
   expect(world.children('/lock')).toEqual(expect.arrayContaining([expect.stringMatching(/-latch--lock-0000000001$/)]));
 });
+
+describe.each([
+  { recipe: 'InterProcessSemaphoreMutex', parent: '/lock/leases', permit: '/lock/leases/_c_x-lease-0000000000' },
+  { recipe: "kazoo's Semaphore", parent: '/lock-__lock__', permit: '/lock/0123456789ab4def8123456789abcdef' },
+])('P12 beside $recipe', ({ recipe, parent, permit }) => {
+  const refusal = { code: ErrorCode.BADARGUMENTS, message: expect.stringContaining(recipe) as string };
+  let world: RecipeTestCluster;
+  const create = (path: string): unknown => world.do({ type: 'create', path, data: NO_BYTES, kind: 'persistent', sequential: false });
+
+  beforeEach(() => {
+    world = new RecipeTestCluster();
+    create('/lock');
+    create(parent);
+  });
+
+  test('refuses every kind of lock until the permit is returned, and creates no lock node', () => {
+    create(permit);
+    for (const kind of ['exclusive', 'read', 'write'] as const) expect(world.refused({ kind })).toMatchObject(refusal);
+    expect(world.children('/lock')).toHaveLength(1);
+    expect(world.held(1, { id: idOf('b'), kind: 'instance' }).state).toBe('held');
+    world.held(1, { id: idOf('b'), kind: 'instance', release: true });
+    world.do({ type: 'delete', path: permit, version: null });
+    expect(world.held(1, {}).state).toBe('held');
+  });
+
+  test('refuses a first call that the permit overtakes, and its retry', () => {
+    const racing = world.hold(1, {});
+    create(permit);
+    expect(world.answerOf(racing)).toMatchObject(refusal);
+    expect(world.children('/lock')).toHaveLength(2);
+    expect(world.answerOf(world.hold(2, {}))).toMatchObject(refusal);
+  });
+
+  test('keeps a lock that was granted before the permit, on every replica', () => {
+    const token = tokenOf(world.held(1, {}));
+    create(permit);
+    expect([world.held(2, { token }).state, world.held(3, {}).state]).toEqual(['held', 'held']);
+  });
+});
+
+test("grants a lock beside an application's own znodes that resemble a semaphore's", () => {
+  const world = new RecipeTestCluster();
+  for (const path of ['/lock', '/lock/leases', '/lock/leases/host-a', '/lock/0123456789ab4def8123456789abcdef']) {
+    world.do({ type: 'create', path, data: NO_BYTES, kind: 'persistent', sequential: false });
+  }
+  expect(world.held(1, {}).state).toBe('held');
+});

@@ -1,0 +1,41 @@
+import { CURATOR_LEASES, KAZOO_MUTEX_SUFFIX, foreignSemaphoreClues, foreignSemaphoreRefusal } from '@grove/lock-rules';
+import { ErrorCode, childrenTokenUpTo, type UnaryAnswer } from '@grove/wire';
+import { PAGE_CHILDREN, childOf } from './path-queue';
+import type { CallerAuth, Result } from './ports';
+import type { TreeCalls } from './tree-calls';
+
+/**
+ * Fails with BADARGUMENTS if a semaphore of Curator or kazoo has a permit on `path` that was created up to `zxid`. Later permits do not
+ * count, so a lock node that has passed this check passes it again on every replica.
+ */
+export function checkForeignSemaphores(
+  calls: TreeCalls,
+  path: string,
+  zxid: number,
+  auth: CallerAuth,
+  done: (result: Result<null>) => void,
+): void {
+  // A lock needs no permission to read other znodes, so an unreadable znode counts as absent.
+  const orAbsent =
+    <T>(next: (result: T | null) => void) =>
+    ({ code, message, retryAfterMs, result }: Omit<UnaryAnswer<'exists'>, 'result'> & { readonly result: T | null }): void => {
+      if (code === ErrorCode.OK || code === ErrorCode.NONODE || code === ErrorCode.NOAUTH) next(result);
+      else done({ ok: false, code, message, retryAfterMs });
+    };
+  const list = (parent: string, next: (names: readonly string[]) => void): void => {
+    const page = { pageSize: PAGE_CHILDREN, pageToken: childrenTokenUpTo(zxid) };
+    const onListed = orAbsent<{ readonly children: readonly string[] }>((result) => next(result?.children ?? []));
+    calls.do({ type: 'getChildren', path: parent, watch: false, ...page }, auth, onListed);
+  };
+  list(path, (names) =>
+    list(childOf(path, CURATOR_LEASES), (leases) => {
+      const decide = (hasKazooMutex: boolean): void => {
+        const message = foreignSemaphoreRefusal({ leases, hasKazooMutex });
+        done(message === null ? { ok: true, value: null } : { ok: false, code: ErrorCode.BADARGUMENTS, message });
+      };
+      const onMutexRead = orAbsent<unknown>((result) => decide(result !== null));
+      if (!foreignSemaphoreClues(names).includes('hasKazooMutex')) decide(false);
+      else calls.do({ type: 'exists', path: path + KAZOO_MUTEX_SUFFIX, watch: false }, auth, onMutexRead);
+    }),
+  );
+}
