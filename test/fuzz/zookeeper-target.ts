@@ -227,6 +227,7 @@ export const zooKeeperTarget: Target = {
           isRehearsal: false,
           sessionIds: new ShownSessionIds(engine),
           kerberos: null,
+          ignoredLocks: null,
           packetBytesMax: PACKET_BYTES_MAX,
           outstandingMax: 4,
           startMs: 1_000,

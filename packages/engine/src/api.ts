@@ -377,6 +377,11 @@ export interface DiagnosisApi {
   caughtUpMembers(): readonly ReplicaId[];
   /** Returns all quotas and their usage. */
   quotas(): readonly QuotaUse[];
+  /**
+   * Returns the names of up to `limit` children that were created up to `zxid`, newest first, or null if the znode does not exist. No
+   * permission is checked.
+   */
+  newestChildren(path: string, zxid: number, limit: number): readonly string[] | null;
   /** Returns the highest watch count of any session on this replica. */
   largestWatchCount(): number;
   /** Returns true if no access policy keeps anonymous clients from creating znodes under the root. False until the state is loaded. */

@@ -1,7 +1,7 @@
 import type { ReplicaId } from '@grove/raft';
 import type { ReadOutcome, TreeApi } from '@grove/tree';
-import { ErrorCode, decodeUnaryAnswer, encodeOperation } from '@grove/wire';
-import type { QuotaUse, SessionsPage, SessionsQuery, Traffic, TrafficShare } from '@grove/wire';
+import { ErrorCode, childrenTokenUpTo, decodeUnaryAnswer, encodeOperation } from '@grove/wire';
+import type { Operation, QuotaUse, SessionsPage, SessionsQuery, Traffic, TrafficShare } from '@grove/wire';
 import { sha256 } from '@noble/hashes/sha2';
 import { CallerIdentities, SUPER_IDENTITY } from './authentication/caller';
 import { listSessions } from './clients/session-list';
@@ -81,7 +81,15 @@ export class Diagnosis implements DiagnosisApi {
 
   quotas(): readonly QuotaUse[] {
     const tree = this.live()?.tree();
-    return tree === undefined ? [] : allQuotas(tree);
+    if (tree === undefined) return [];
+    return decodeUnaryAnswer('listQuotas', readAsSuperuser(tree, { type: 'listQuotas', path: '' }))?.result?.quotas ?? [];
+  }
+
+  newestChildren(path: string, zxid: number, limit: number): readonly string[] | null {
+    const tree = this.live()?.tree();
+    if (tree === undefined) return null;
+    const answer = readAsSuperuser(tree, { type: 'getChildren', path, watch: false, pageSize: limit, pageToken: childrenTokenUpTo(zxid) });
+    return decodeUnaryAnswer('getChildren', answer)?.result?.children ?? null;
   }
 
   allowsAnonymousWrites(): boolean {
@@ -100,9 +108,9 @@ export class Diagnosis implements DiagnosisApi {
   }
 }
 
-function allQuotas(tree: TreeApi): readonly QuotaUse[] {
-  const operation = encodeOperation({ type: 'listQuotas', path: '' });
+function readAsSuperuser(tree: TreeApi, request: Operation): Uint8Array {
+  const operation = encodeOperation(request);
   const outcome: ReadOutcome = { code: 0, answer: operation, rows: 0, watch: null };
   tree.read(operation, 0, operation.length, outcome, { sessionId: 0, identities: [SUPER_IDENTITY] });
-  return decodeUnaryAnswer('listQuotas', outcome.answer)?.result?.quotas ?? [];
+  return outcome.answer;
 }

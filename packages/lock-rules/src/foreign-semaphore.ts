@@ -7,9 +7,9 @@ export const CURATOR_LEASES = 'leases';
  */
 export const KAZOO_MUTEX_SUFFIX = '-__lock__';
 
-const CURATOR_PERMIT = /lease-(-\d{9,10}|\d{10})$/;
+export const CURATOR_PERMIT = /lease-(-\d{9,10}|\d{10})$/;
 /** kazoo's Semaphore names a permit by a random UUID. */
-const KAZOO_PERMIT = /^[0-9a-f]{12}4[0-9a-f]{3}[89ab][0-9a-f]{15}$/;
+export const KAZOO_PERMIT = /^[0-9a-f]{12}4[0-9a-f]{3}[89ab][0-9a-f]{15}$/;
 
 /** What must be read to tell a foreign semaphore from an application's own znodes with similar names. */
 export interface SemaphoreEvidence {

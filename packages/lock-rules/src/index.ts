@@ -1,3 +1,5 @@
+export { recipeOfName, recognizes } from './foreign-recipe';
+export type { ForeignRecipe } from './foreign-recipe';
 export { CURATOR_LEASES, KAZOO_MUTEX_SUFFIX, foreignSemaphoreClues, foreignSemaphoreRefusal } from './foreign-semaphore';
 export type { SemaphoreEvidence } from './foreign-semaphore';
 export { ELECTION_TAG, canSharePath, lockTag, nameTag, parseLockNode } from './lock-node';

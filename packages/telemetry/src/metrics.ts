@@ -1,6 +1,7 @@
 import { collectDefaultMetrics, Gauge, type Registry } from 'prom-client';
 import { declareBackupMetrics } from './backup-metrics';
 import { EventLoopLagMonitor } from './event-loop-lag';
+import { ignoredLocksCounter } from './lock-metrics';
 import { plaintextMetrics } from './plaintext-metrics';
 import { refusalCounters } from './refusal-metrics';
 import { SlicedRegistry } from './sliced-registry';
@@ -178,6 +179,7 @@ export function createMetrics(gauges: () => ReplicaGauges | null) {
 
     refusalCounter: refusalCounters(registers),
     ...plaintextMetrics(registers),
+    ignoredLocksTotal: ignoredLocksCounter(registers),
     backup: declareBackupMetrics(registers),
 
     peerMessagesSentTotal: peerCounter(

@@ -96,7 +96,7 @@ export class ClientFrontEnds {
       this.configuration,
       clientPort,
       logger,
-      metrics.refusalCounter,
+      metrics,
       new PlaintextConnections('zookeeper', metrics, logger),
       kerberos,
     );

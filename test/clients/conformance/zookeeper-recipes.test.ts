@@ -1,79 +1,48 @@
-/** Checks which recipes of Curator and kazoo can share a path with Grove's, as docs/guides/recipes.md describes. */
-import { spawn } from 'node:child_process';
-import { join } from 'node:path';
-import { createInterface } from 'node:readline';
+/** Checks who excludes whom among Grove, Curator, kazoo and go-zookeeper, against the table in docs/guides/sharing-locks.md. */
 import { GroveCluster } from '../../cluster/grove-cluster';
-import { repositoryRoot } from '../../cluster/repository';
-import { FatalProbeError, pause, until } from '../../cluster/until';
-import { fetchedZooKeeper } from '../../cluster/zookeeper-jars';
-import { pythonWith } from '../python-environment';
+import { ignoredLockCount, ignoredLockFindings, ignoredLockLog } from '../../cluster/ignored-locks';
+import { pause, until } from '../../cluster/until';
+import { participantCommands, startLibrary, type Acquire, type Library } from '../zookeeper/participants';
+import { sharingRows } from '../zookeeper/sharing-table';
 import { Driver, EVENTUALLY_MS, type Client, type Lock, type Pending } from './driver';
 import { driverPrograms } from './driver-programs';
 
 jest.setTimeout(120_000);
 
-const PARTICIPANTS = join(repositoryRoot, 'test', 'clients', 'zookeeper');
 /** How long a queued participant is observed in order to conclude that it waits. */
 const WAITING_MS = 500;
-/** Includes the start of a JVM on a busy machine. */
-const RESPONSE_MS = 60_000;
+/** Exceeds the time after which a replica reports a client that does not wait. */
+const REPORT_MS = 2_500;
+
+const KAZOO_NAMED = 'Lock, election or write lock with kazoo naming';
+/** Grove's side of each cell. `grove check` names ten paths, which is enough for one row. */
+const HOLDERS = [
+  { column: 'Lock', request: { kind: 'exclusive' } },
+  { column: 'Election', request: { kind: 'leader' } },
+  { column: 'Write lock', request: { kind: 'write' } },
+  { column: 'Read lock', request: { kind: 'read' } },
+  { column: 'Semaphore', request: { kind: 'semaphore', permits: 1 } },
+  { column: KAZOO_NAMED, request: { kind: 'exclusive', naming: 'kazoo' } },
+  { column: KAZOO_NAMED, request: { kind: 'leader', naming: 'kazoo' } },
+  { column: KAZOO_NAMED, request: { kind: 'write', naming: 'kazoo' } },
+  { column: 'Read lock with kazoo naming', request: { kind: 'read', naming: 'kazoo' } },
+] as const;
 
 const programs = driverPrograms();
-const python = pythonWith(join(PARTICIPANTS, 'requirements.txt'));
-const jars = fetchedZooKeeper();
-const commands = {
-  kazoo: 'missing' in python ? python : [python.python, join(PARTICIPANTS, 'kazoo_participant.py')],
-  Curator: 'missing' in jars ? jars : ['java', '-cp', jars.classPath, join(PARTICIPANTS, 'java', 'curator-participant.java')],
-};
-
-/** A lock, permit or leadership that Curator or kazoo has requested. */
-interface Participant {
-  hasHeld(): boolean;
-  held(): Promise<unknown>;
-  release(): Promise<unknown>;
-}
-
-type Acquire = (recipe: string, path: string) => Participant;
+const commands = participantCommands();
 
 let cluster: GroveCluster;
 let lastPath = 0;
 
 const newPath = (): string => `/shared-${++lastPath}`;
 
-/** Starts a library's program, which runs until the cluster is closed. */
-function startLibrary([file = '', ...args]: readonly string[]): Acquire {
-  const child = spawn(file, [...args, cluster.zooKeeperEndpoints().join(',')], { stdio: ['pipe', 'pipe', 'inherit'] });
-  cluster.closed.addEventListener('abort', () => child.kill('SIGKILL'));
-  child.stdin.on('error', () => undefined);
-  const lines = new Set<string>();
-  createInterface({ input: child.stdout }).on('line', (line) => lines.add(line));
-  let lastId = 0;
-  return (recipe, path) => {
-    const id = ++lastId;
-    const reported = (state: string): Promise<unknown> =>
-      until(`${recipe} reports "${state}"`, RESPONSE_MS, () => {
-        if (child.exitCode !== null) throw new FatalProbeError(`${file} exited with code ${child.exitCode}`);
-        return lines.has(`${state} ${id}`);
-      });
-    child.stdin.write(`acquire ${id} ${recipe} ${path}\n`);
-    return {
-      hasHeld: () => lines.has(`held ${id}`),
-      held: () => reported('held'),
-      release: () => {
-        child.stdin.write(`release ${id}\n`);
-        return reported('released');
-      },
-    };
-  };
-}
-
-const libraries: Partial<Record<keyof typeof commands, Acquire>> = {};
+const libraries: Partial<Record<Library, Acquire>> = {};
 
 /** Declares a test that needs a library. All tests share the library's process. */
-function testWith(library: keyof typeof commands, name: string, body: (acquire: Acquire) => Promise<void>): void {
+function testWith(library: Library, name: string, body: (acquire: Acquire) => Promise<void>): void {
   const command = commands[library];
   if ('missing' in command) test.skip(`${name} (${command.missing})`, () => undefined);
-  else test(name, () => body((libraries[library] ??= startLibrary(command))));
+  else test(name, () => body((libraries[library] ??= startLibrary(cluster, command))));
 }
 
 beforeAll(async () => {
@@ -113,14 +82,11 @@ for (const program of programs) {
       await until('the lock node is gone', EVENTUALLY_MS, async () => (await children(path)).every((name) => before.includes(name)));
     }
 
-    testWith('Curator', 'refuses elections and locks while the path has a LeaderLatch', async (acquire) => {
+    testWith('Curator', 'refuses an election only while the path has a LeaderLatch', async (acquire) => {
       const path = newPath();
       const latch = acquire('LeaderLatch', path);
       await latch.held();
       await expectRefusal(path, 'LeaderLatch', () => elect(path));
-      for (const kind of ['exclusive', 'read', 'write'] as const) {
-        await expectRefusal(path, 'LeaderLatch', () => client.open('lock', { path, kind }));
-      }
       await latch.release();
       // Curator deletes the latch's znode in the background.
       await until('the latch is gone', EVENTUALLY_MS, async () => {
@@ -170,16 +136,73 @@ for (const program of programs) {
       });
     }
 
-    for (const [library, recipe] of [
-      ['Curator', 'InterProcessSemaphoreV2'],
-      ['kazoo', 'Semaphore'],
-    ] as const) {
-      testWith(library, `refuses a permit on the path of ${library}'s ${recipe}`, async (acquire) => {
-        const path = newPath();
-        const permit = acquire(recipe, path);
-        await permit.held();
-        await expectRefusal(path, 'semaphore of Curator or kazoo', () => client.open('lock', { path, kind: 'semaphore', permits: 2 }));
-        await permit.release();
+    for (const { library, recipe, patterns, cells } of sharingRows()) {
+      const name = `${library}'s ${recipe}${patterns.length > 0 ? ' with patterns' : ''}`;
+      const isSemaphore = recipe.includes('Semaphore');
+      const newCases = (): { path: string; cell: string; request: (typeof HOLDERS)[number]['request'] }[] =>
+        HOLDERS.map(({ column, request }) => ({ path: newPath(), cell: cells[column] ?? '', request }));
+
+      testWith(library, `P12 ${name} arrives after Grove`, async (acquire) => {
+        const countBefore = await ignoredLockCount(cluster, 'confirmed');
+        const cases = await Promise.all(
+          newCases().map(async ({ path, cell, request }) => {
+            // kazoo's Semaphore raises AttributeError if its path has null data.
+            if (isSemaphore) await client.call('create', { path, data: '' });
+            const lock = await client.open('lock', { path, ...request });
+            const other = acquire(recipe, path, patterns);
+            if (cell === 'both' || cell === 'shares') await other.held();
+            else await until(`${name} has joined ${path}`, 60_000, async () => (await children(path)).length === 2);
+            return { path, cell, request, lock, other };
+          }),
+        );
+        await pause(REPORT_MS);
+        const outcomes = cases.map(({ request, other }) => [request, other.hasHeld() ? 'holds' : other.hasFailed() ? 'fails' : 'waits']);
+        expect(outcomes).toEqual(cases.map(({ request, cell }) => [request, cell === 'both' || cell === 'shares' ? 'holds' : cell]));
+
+        const reported = cases.filter(({ cell }) => cell === 'both' || cell === 'fails').map(({ path }) => path);
+        const count = async (): Promise<number> => (await ignoredLockCount(cluster, 'confirmed')) - countBefore;
+        await until('the ignored locks are counted', EVENTUALLY_MS, async () => (await count()) >= reported.length);
+        const findings = (await ignoredLockFindings(cluster)).filter((each) => cases.some(({ path }) => each.endsWith(` ${path}`)));
+        expect(findings).toEqual(reported.map((path) => `warning lock-ignored ${path}`).sort());
+        // The log is rate-limited, so its entry for this library can be from an earlier test.
+        const log = ignoredLockLog(cluster);
+        expect(log.filter(({ path }) => cases.some((each) => each.path === path) && !reported.includes(path))).toEqual([]);
+        expect(reported.length === 0 || log.some(({ level, cause }) => level === 'warn' && cause.includes(library))).toBe(true);
+
+        await Promise.all(
+          cases.map(async ({ cell, lock, other }) => {
+            expect(await lock.ask('held')).toMatchObject({ held: true });
+            await lock.ask('release');
+            if (cell === 'waits') await other.held();
+            await other.release();
+          }),
+        );
+        expect([await count(), await ignoredLockCount(cluster, 'possible')]).toEqual([reported.length, 0]);
+      });
+
+      testWith(library, `P12 Grove arrives after ${name}`, async (acquire) => {
+        await Promise.all(
+          newCases().map(async ({ path, cell, request }) => {
+            // kazoo's Semaphore does not record its permits in a path that already exists.
+            await client.call('create', { path, data: '' });
+            const other = acquire(recipe, path, patterns);
+            await other.held();
+            const open = (): Pending<Lock> => client.open('lock', { path, ...request });
+            if (cells['Grove arrives second'] === 'refuses') {
+              await expectRefusal(path, isSemaphore && request.kind === 'semaphore' ? library : recipe, open);
+              await other.release();
+              return;
+            }
+            const lock = open();
+            if (cell === 'shares') await lock;
+            else {
+              await queued(path, 2);
+              expect([request, driver.isPending(lock) ? 'waits' : 'holds']).toEqual([request, cells['Grove arrives second']]);
+            }
+            await other.release();
+            await (await lock).ask('release');
+          }),
+        );
       });
     }
   });

@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { cpSync, readdirSync } from 'node:fs';
+import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { repositoryRoot } from '../../cluster/repository';
 import { fetchedJars, fetchedZooKeeper, installedZooKeeper } from '../../cluster/zookeeper-jars';
@@ -117,7 +117,7 @@ function nodeClient(): ReturnType<ForeignClient['prepare']> {
 
 function goClient(): ReturnType<ForeignClient['prepare']> {
   const source = join(HERE, 'go');
-  const files = readdirSync(source).map((file) => join(source, file));
+  const files = ['go.mod', 'go.sum', 'main.go'].map((file) => join(source, file));
   const kept = cachedBuild('go-client', files, (directory) =>
     runBuildCommand('go', ['build', '-o', join(directory, 'recipes'), '.'], source),
   );

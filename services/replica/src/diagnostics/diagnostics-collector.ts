@@ -9,6 +9,7 @@ import { readinessChecks } from '../process/readiness';
 import { statusReport } from '../process/status-report';
 import { evaluateFindings, type HealthInputs } from './findings';
 import { buildFigures } from './figures';
+import type { IgnoredLocks } from './ignored-locks';
 import { runEvery } from '../process/poll-timer';
 import { OutageTimer } from './outage-timer';
 import { CountHistory } from './recent-counts';
@@ -17,6 +18,7 @@ import { reportedSettings } from './reported-settings';
 /** What the ZooKeeper front end contributes to the diagnostics. */
 export interface ZooKeeperFacts {
   readonly unboundPorts: readonly number[];
+  readonly ignoredLocks: IgnoredLocks;
   readonly refusedClients: number;
   readonly kerberosPrincipals: readonly string[];
 }
@@ -148,6 +150,7 @@ export class DiagnosticsCollector {
       diskReserveBytes,
       certificates: this.certificates(),
       unboundZooKeeperPorts: this.zooKeeper()?.unboundPorts ?? [],
+      ignoredLocks: this.zooKeeper()?.ignoredLocks.findings() ?? [],
       exposures: exposuresOf(configuration, engine.diagnosis.allowsAnonymousWrites()),
       quotas: engine.diagnosis.quotas(),
       largestWatchCount: engine.diagnosis.largestWatchCount(),

@@ -233,6 +233,7 @@ export class FakeEngine implements EngineApi {
     }),
     caughtUpMembers: () => [],
     quotas: () => [],
+    newestChildren: () => null,
     largestWatchCount: () => 0,
     allowsAnonymousWrites: () => true,
   };

@@ -1,5 +1,6 @@
 import type { EngineApi } from '@grove/engine';
 import type { TotalBacklog } from '../connections/write-backlog';
+import type { IgnoredLocks } from '../diagnostics/ignored-locks';
 import type { KerberosService } from '../kerberos/kerberos-service';
 import type { ConnectionHandle } from './connection-handle';
 import type { ShownSessionIds } from './shown-session-ids';
@@ -12,6 +13,7 @@ export interface ConnectionServices {
   readonly sessionIds: ShownSessionIds;
   /** Null unless a keytab is configured. */
   readonly kerberos: KerberosService | null;
+  readonly ignoredLocks: IgnoredLocks | null;
   readonly packetBytesMax: number;
   /** If omitted, oversized requests are not logged. */
   /** Logs a request above the size limit, whose client only sees its connection close. */

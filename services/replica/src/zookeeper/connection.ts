@@ -22,6 +22,7 @@ import { inActiveScope } from '../process/fault-scope';
 import { countSessionStream } from '../process/v8-settings';
 import type { ConnectionHandle } from './connection-handle';
 import type { ConnectionServices } from './connection-services';
+import { LockObserver } from './lock-observer';
 import { ReplySource, PendingReplies } from './pending-replies';
 import { writeChange } from './reconfig';
 import { ReplyTranslation, isSessionGone, type AnswerHead, type FrameListener, type StartedSession } from './reply-translation';
@@ -87,6 +88,7 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
   private readonly requests: RequestTranslation;
   private readonly pending = new PendingReplies();
   private readonly admission: RequestAdmission;
+  private readonly locks: LockObserver;
   private readonly writer = new JuteWriter();
   private readonly replies: ReplyTranslation;
   private readonly backlog: WriteBacklog;
@@ -134,7 +136,8 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
     this.statistics = statistics;
     this.packets = new PacketStream(host.packetBytesMax);
     this.requests = new RequestTranslation(host.knowsClientBuffer ? host.responseBytesMax - GET_DATA_OVERHEAD_BYTES : undefined);
-    this.admission = new RequestAdmission(this.requests, this.pending, caller, host);
+    this.locks = new LockObserver(host.engine.diagnosis, (ignored) => host.ignoredLocks?.record(ignored, caller.address ?? ''));
+    this.admission = new RequestAdmission(this.requests, this.pending, caller, host, this.locks);
     this.backpressure = new CapacityWait(this.readOn, () => this.disconnect());
     const configOf = (version: number, data: Uint8Array): Uint8Array => host.configText(version, data);
     const dataResponseBytesMax = host.knowsClientBuffer ? host.responseBytesMax : Infinity;
@@ -515,6 +518,7 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
     const note = pending.headNote();
     this.statistics.answered(xid, type, response.zxid, this.nowMs - pending.headAtMs());
     pending.pop();
+    this.locks.onAnswer(xid, type, response.code, response.zxid);
     if ((type === OpCode.auth || type === OpCode.sasl) && response.code !== 0 && response.code !== ErrorCode.AUTHFAILED) {
       // Clients treat any result except AUTHFAILED as successful authentication. For other errors, disconnect instead of replying, so that
       // the client retries.
@@ -696,6 +700,7 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
     this.backpressure.end();
     this.hold();
     this.backlog.release();
+    this.locks.close();
     countSessionStream(-1);
     this.host.closed(this);
   }

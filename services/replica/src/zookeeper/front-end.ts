@@ -2,6 +2,7 @@ import type { EngineApi } from '@grove/engine';
 import type { Logger, Metrics } from '@grove/telemetry';
 import type { Configuration } from '../configuration/configuration';
 import type { PlaintextObserver } from '../connections/plaintext-connections';
+import { IgnoredLocks } from '../diagnostics/ignored-locks';
 import type { KerberosService } from '../kerberos/kerberos-service';
 import { AdminCommands } from './admin-commands';
 import { AdminServer } from './admin-http';
@@ -12,6 +13,7 @@ import { ZooKeeperServer } from './server';
 /** The listeners that stand in for a ZooKeeper server. They are bound only while the migration gate is open. */
 export class ZooKeeperFrontEnd {
   readonly commands: AdminCommands;
+  readonly ignoredLocks: IgnoredLocks;
   private readonly server: ZooKeeperServer;
   /** Null unless `--zookeeper-rehearsal-port` is set. */
   private readonly rehearsal: { readonly server: ZooKeeperServer; readonly port: number } | null;
@@ -25,11 +27,22 @@ export class ZooKeeperFrontEnd {
     /** The gRPC client port. */
     clientPort: number,
     private readonly logger: Pick<Logger, 'log'>,
-    refusalCounter: Metrics['refusalCounter'],
+    { refusalCounter, ignoredLocksTotal }: Metrics,
     plaintextObserver: PlaintextObserver,
     private readonly kerberos: KerberosService | null = null,
   ) {
-    this.server = new ZooKeeperServer(engine, configuration, clientPort, refusalCounter('zookeeper'), plaintextObserver, kerberos, logger);
+    this.ignoredLocks = new IgnoredLocks(logger, ignoredLocksTotal);
+    this.server = new ZooKeeperServer(
+      engine,
+      configuration,
+      clientPort,
+      refusalCounter('zookeeper'),
+      plaintextObserver,
+      kerberos,
+      logger,
+      false,
+      this.ignoredLocks,
+    );
     const { rehearsalPort: port } = configuration.zooKeeper;
     // A rehearsal's connections stay out of the series that describe the real clients.
     this.rehearsal =

@@ -9,6 +9,7 @@ import { callerOf } from '../connections/caller-identity';
 import { ConnectionAcceptor, type AcceptorOptions } from '../connections/connection-acceptor';
 import type { PlaintextObserver } from '../connections/plaintext-connections';
 import type { TotalBacklog } from '../connections/write-backlog';
+import type { IgnoredLocks } from '../diagnostics/ignored-locks';
 import type { KerberosService } from '../kerberos/kerberos-service';
 import { RefusalLog } from '../process/refusal-log';
 import { parseMembers, zooKeeperConfig } from './config-text';
@@ -52,6 +53,7 @@ export class ZooKeeperServer {
     logger: Pick<Logger, 'log'> = { log: () => undefined },
     /** True for the server of `--zookeeper-rehearsal-port`. */
     isRehearsal = false,
+    ignoredLocks: IgnoredLocks | null = null,
   ) {
     this.statistics = new ServerStatistics((reason) => {
       if (reason in zooKeeperReasons && reason !== 'tls_abandoned') this.refusedClients += 1;
@@ -80,6 +82,7 @@ export class ZooKeeperServer {
       isRehearsal,
       sessionIds,
       kerberos,
+      ignoredLocks,
       packetBytesMax,
       reportOversized: (bytes, address) =>
         oversized.warn('closed a ZooKeeper connection because a request is too large', {

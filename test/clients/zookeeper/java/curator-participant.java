@@ -8,7 +8,10 @@ import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.framework.recipes.leader.LeaderLatch;
 import org.apache.curator.framework.recipes.leader.LeaderSelector;
 import org.apache.curator.framework.recipes.leader.LeaderSelectorListenerAdapter;
+import org.apache.curator.framework.recipes.locks.InterProcessLock;
 import org.apache.curator.framework.recipes.locks.InterProcessMutex;
+import org.apache.curator.framework.recipes.locks.InterProcessReadWriteLock;
+import org.apache.curator.framework.recipes.locks.InterProcessSemaphoreMutex;
 import org.apache.curator.framework.recipes.locks.InterProcessSemaphoreV2;
 import org.apache.curator.framework.recipes.locks.Lease;
 import org.apache.curator.retry.ExponentialBackoffRetry;
@@ -49,6 +52,12 @@ final class CuratorParticipant {
         }
     }
 
+    private static void hold(InterProcessLock lock, Work work) throws Exception {
+        lock.acquire();
+        work.run();
+        lock.release();
+    }
+
     private static void hold(CuratorFramework client, String recipe, String path, Work work) throws Exception {
         switch (recipe) {
             case "LeaderLatch" -> {
@@ -70,12 +79,10 @@ final class CuratorParticipant {
                 selector.start();
                 done.await();
             }
-            case "InterProcessMutex" -> {
-                InterProcessMutex mutex = new InterProcessMutex(client, path);
-                mutex.acquire();
-                work.run();
-                mutex.release();
-            }
+            case "InterProcessMutex" -> hold(new InterProcessMutex(client, path), work);
+            case "InterProcessReadWriteLock.readLock" -> hold(new InterProcessReadWriteLock(client, path).readLock(), work);
+            case "InterProcessReadWriteLock.writeLock" -> hold(new InterProcessReadWriteLock(client, path).writeLock(), work);
+            case "InterProcessSemaphoreMutex" -> hold(new InterProcessSemaphoreMutex(client, path), work);
             case "InterProcessSemaphoreV2" -> {
                 try (Lease lease = new InterProcessSemaphoreV2(client, path, 2).acquire()) {
                     work.run();
