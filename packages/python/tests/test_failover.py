@@ -8,7 +8,6 @@ import pytest
 
 import grovekeeper
 from grovekeeper import Client, connect
-from grovekeeper._proto import recipe_pb2 as recipe
 from grovekeeper.testing import Replica
 
 from proxy import Proxy
@@ -98,17 +97,6 @@ def test_a_slow_consumer_has_a_bounded_buffer_and_keeps_its_connection(client: C
         assert len(watch._resource._events) <= 15
         assert [watch.next(5).zxid for _ in zxids] == zxids
         assert proxy.connections == 1
-
-
-def test_a_slow_call_stays_with_a_replica_that_responds(client: Client, proxy: Proxy) -> None:
-    holder = client.lock("/l")
-    with connect(proxy.endpoint) as remote:
-        request = remote._hold_request("/l", recipe.HOLD_KIND_EXCLUSIVE, "")
-        request.id, request.wait_ms = uuid.uuid4().hex, 2000
-        call = remote._connection.call("Hold", request, recipe.HoldResponse, remote._connection.deadline())
-        assert remote._scope.submit(call).result().state == recipe.HOLD_STATE_QUEUED
-        assert proxy.connections == 1
-    holder.release()
 
 
 def test_another_cluster_is_refused(grove_replica: Replica) -> None:

@@ -122,23 +122,6 @@ RELEASING_PROGRAMS = {
             assert sys.getprofile() is None
         assert time.monotonic() - started < 4
         """,
-    "signal handler whose release completes while it checks for a loss": """
-        owner = Owner()
-
-        def delay(frame, event, _):
-            if event == "call" and frame.f_code.co_name == "end_reason":
-                sys.setprofile(None)
-                resume.set()
-                while owner.lock.held:
-                    time.sleep(0.001)
-
-        resume = threading.Event()
-        owner.lock._scope.call_soon(resume.wait)
-        grovekeeper._blocking._bridge.may_wait = lambda: False
-        sys.setprofile(delay)
-        owner.lock.release()
-        assert resume.is_set()
-        """,
     "asynchronous generator at the end of asyncio.run": """
         async def start():
             global generator

@@ -91,16 +91,6 @@ def test_a_crash_costs_one_connection_although_the_next_replica_is_slow(grove_re
         assert [each.connections - count for each, count in zip(proxies, before, strict=True)] == [0, 1, 0, 0, 0]
 
 
-def test_a_late_grant_extends_a_lock(proxy: Proxy) -> None:
-    with connect(proxy.endpoint) as remote:
-        lock = remote.lock("/late")
-        first_expiry = time.monotonic() + 6.7
-        # The first renewal gets its grant after the client has left the connection.
-        proxy.stall(4.5)
-        time.sleep(first_expiry - time.monotonic())
-        assert lock.held
-
-
 @pytest.fixture
 def slow_login_endpoint() -> Iterator[str]:
     """A replica that answers everything except WhoAmI."""

@@ -13,6 +13,9 @@ Data = str | bytes | bytearray | memoryview
 EventType = Literal["created", "deleted", "changed", "children"]
 """The type of a change. Only a watch that is not recursive reports `children`."""
 
+LockNaming = Literal["curator", "kazoo"]
+"""The library that must wait for a lock if it uses the same path. Grove's own locks wait for either."""
+
 NodeKind = Literal["persistent", "ephemeral", "container", "ttl"]
 
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import concurrent.futures
+import math
 import threading
 import time
 from collections.abc import Callable
@@ -10,8 +11,8 @@ from typing import TypeVar
 
 from .._core.connection import Connection
 from .._core.exchange import Exchange
-from .._core.hold import LockKeeper
-from .._core.runtime import check_running, finish_before_exit, is_cleanup_overdue, may_wait
+from .._core.runtime import CLEANUP_LIMIT, check_running, finish_before_exit, is_cleanup_overdue, may_wait, now
+from .._recipes.recipe import HoldKeeper
 from .._types import Data
 
 T = TypeVar("T")
@@ -22,15 +23,25 @@ _SIGNAL_CHECK_INTERVAL = 0.2
 _MAX_UNSENT = 10_000
 
 
-def _await_done(future: concurrent.futures.Future[T], gives_up: Callable[[], bool] = lambda: False) -> bool:
+def _check_interval() -> float:
+    """An unlimited wait misses Ctrl-C on Windows, or if the signal is delivered to another thread.
+
+    Other threads receive no signals, and thousands of them may be waiting.
+    """
+    return _SIGNAL_CHECK_INTERVAL if threading.get_ident() == threading.main_thread().ident else CLEANUP_LIMIT
+
+
+def _await_done(
+    future: concurrent.futures.Future[T], gives_up: Callable[[], bool] = lambda: False, limit: float = math.inf
+) -> bool:
     """Waits outside the future's own code, so that a signal handler can wait for a cleanup (see `may_wait`)."""
     done = threading.Lock()
     done.acquire()
     future.add_done_callback(lambda _: done.release())
-    # An unlimited wait misses Ctrl-C on Windows, or if the signal is delivered to another thread.
-    while not done.acquire(timeout=_SIGNAL_CHECK_INTERVAL):
+    deadline = now() + limit
+    while not done.acquire(timeout=max(0, min(_check_interval(), deadline - now()))):
         check_running()
-        if gives_up():
+        if gives_up() or now() >= deadline:
             return False
     return True
 
@@ -50,6 +61,14 @@ def wait_for_cleanup(future: concurrent.futures.Future[None]) -> None:
         future.result()
 
 
+def wait_directly(future: concurrent.futures.Future[None], limit: float) -> bool:
+    """Waits without the background loop. Returns False at once if the caller must not wait."""
+    if not may_wait():
+        return False
+    _await_done(future, limit=limit)
+    return True
+
+
 def finish(exchange: Exchange) -> None:
     finished = threading.Lock()
     finished.acquire()
@@ -57,7 +76,7 @@ def finish(exchange: Exchange) -> None:
     try:
         while not exchange.finished:
             check_running()
-            finished.acquire(timeout=_SIGNAL_CHECK_INTERVAL)
+            finished.acquire(timeout=_check_interval())
     except BaseException:
         exchange.give_up()
         raise
@@ -89,7 +108,7 @@ def opener(function: T) -> T:
 class BodyGuard:
     """Does nothing, because a thread cannot be interrupted safely. The body calls `Lock.check` instead."""
 
-    def __init__(self, keeper: LockKeeper) -> None:
+    def __init__(self, keeper: HoldKeeper) -> None:
         pass
 
     def finish(self, error: BaseException | None) -> bool:

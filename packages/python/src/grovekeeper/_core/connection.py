@@ -7,7 +7,6 @@ import math
 import threading
 from collections import deque
 from collections.abc import Awaitable, Callable
-from functools import partial
 from typing import Any, Protocol, TypeVar
 
 from google.protobuf.message import Message
@@ -20,6 +19,7 @@ from .._settings import Settings
 from .credentials import Credentials
 from .exchange import Exchange
 from .link import Link, Metadata
+from .owned_node import OwnedNode
 from .retries import UNAVAILABLE, Retries
 from .route import Route
 from .runtime import Scope, done_within, log, now
@@ -54,14 +54,19 @@ class Connection:
         self.inbox: deque[Request] = deque()
         """The requests that other threads have submitted, on their way to `queue`."""
         self.last_submitted: Request | None = None
-        # The session owns no znodes. It lasts as long as a request is retried, so that the outcome stays known.
+        self.owned: set[OwnedNode] = set()
+        """The ephemeral znodes of the main session. Requires the mutex."""
+        self.deferred: deque[Callable[[], None]] = deque()
+        """Work for the next tick. Any thread may add to it without waking the background loop."""
+        # Until it owns a znode, the session lasts as long as a request is retried, so that the outcome stays known.
         self.main = SessionStream(self, min(max(settings.timeout, settings.session_timeout), 3600), renewable=True)
+        self.main.core.on_loss = self._on_session_loss
         self._main_task: asyncio.Task[None] | None = None
         self.history_failures: dict[str, float] = {}
         """The endpoints that did not answer their last history call, with the time of that failure."""
         self.data = Route(settings)
         self.control = Route(settings, guide=self.data)
-        """Carries the small calls that keep locks and sessions alive, so that they never wait behind large messages."""
+        """Carries the calls that keep a session alive while its own stream is stuck behind large messages."""
         self._closing: asyncio.Task[None] | None = None
 
     @property
@@ -77,6 +82,18 @@ class Connection:
         self.data.abandon(link, error)
         self.control.abandon(link, error)
 
+    def tick(self) -> None:
+        while self.deferred:
+            self.deferred.popleft()()
+        if now() >= self.main.core.monitor.valid_until:
+            with self.mutex:
+                for node in self.owned:
+                    node.end_reason()
+
+    def _on_session_loss(self, error: errors.GroveError) -> None:
+        for node in list(self.owned):
+            node.on_session_end(error)
+
     def metadata(self) -> Metadata:
         return () if self.cluster_id is None else (("grove-cluster-id", self.cluster_id),)
 
@@ -84,8 +101,7 @@ class Connection:
         with self.mutex:
             self.queue.zxid = max(self.queue.zxid, zxid)
 
-    def saw_grant(self) -> None:
-        """Makes the next read linearizable. A grant has no zxid, yet reads must see the previous holder's writes."""
+    def require_sync(self) -> None:
         with self.mutex:
             self.queue.require_sync()
 
@@ -177,8 +193,17 @@ class Connection:
         """Reads on behalf of the background loop."""
         exchange = self.new_read(request, path, deadline, linearizable)
         exchange.needs_leader = needs_leader
+        return await self._send(exchange)
+
+    async def write(self, request: pb.Request, path: str, deadline: float, node: OwnedNode | None = None) -> pb.Answer:
+        """Writes on behalf of the background loop. With `node`, the write is sent only in that node's session."""
+        exchange = self.new_write(request, path, deadline)
+        exchange.parts = [path] * len(request.multi.parts)
+        return await self._send(exchange, node)
+
+    async def _send(self, exchange: Exchange, node: OwnedNode | None = None) -> pb.Answer:
         while True:
-            self.main.submit(exchange)
+            self.main.submit(exchange if node is None else node.bind(exchange))
             try:
                 await exchange.future()
             except asyncio.CancelledError:
@@ -210,40 +235,22 @@ class Connection:
         response_type: type[R],
         deadline: float,
         *,
-        route: Route | None = None,
         is_patient: bool = False,
         silence: float = SILENCE,
-        server_wait: float = 0,
-        on_send: Callable[[], None] = lambda: None,
-        on_response: Callable[[R, float], None] | None = None,
     ) -> R:
         """Sends an idempotent request until a replica answers it or the deadline passes.
 
         A patient call stays at a responsive replica until the deadline, because a failover would restart its work.
-        With `on_response`, abandoned attempts continue until the deadline. It gets each response and its send time.
         """
-        route, retries = route or self.data, Retries(self, deadline)
-        path = getattr(request, "path", "")
-
-        def report(sent: float, received: bytes) -> None:
-            if on_response is not None:
-                on_response(response_type.FromString(received), sent)
-
+        retries = Retries(self, deadline)
         while True:
-            await route.recover(self.metadata(), deadline)
-            encoded, token, link = self.encode(request), self.credentials.token, self.link(route)
-            timeout = retries.attempt_timeout(math.inf if is_patient else server_wait + silence)
+            await self.data.recover(self.metadata(), deadline)
+            encoded, token, link = self.encode(request), self.credentials.token, self.link(self.data)
+            timeout = retries.attempt_timeout(math.inf if is_patient else silence)
             if timeout <= 0:
-                raise errors.OperationTimeoutError("the timeout elapsed before a replica responded", path)
-            on_send()
+                raise errors.OperationTimeoutError("the timeout elapsed before a replica responded")
             try:
-                arguments = method, encoded, self.metadata(), timeout, path
-                if on_response is None:
-                    received = await link.unary(*arguments, silence=silence, server_wait=server_wait)
-                else:
-                    received = await link.lingering_unary(
-                        *arguments, silence=silence, linger=deadline - now(), on_response=partial(report, now())
-                    )
+                received = await link.unary(method, encoded, self.metadata(), timeout, "", silence=silence)
             except errors.GroveError as error:
                 failure = error
             else:

@@ -54,7 +54,7 @@ class Exchange(Request):
     """The paths of the operations of a multi."""
     allows_missing = False
     """Makes NONODE a result instead of an error."""
-    _retries = 0
+    retries = 0
 
     def __init__(self, stream: SessionStream, operation: pb.Request, path: str, is_write: bool, deadline: float):
         self.session = stream.core
@@ -100,7 +100,7 @@ class Exchange(Request):
         """Returns when to repeat a request that the replica has refused for now, or None if it is not repeated."""
         if self.answer is None or self.answer.code not in _RETRIED:
             return None
-        backoff = min(1.0, 0.05 * 2 ** min(self._retries, 5)) * random.uniform(0.5, 1)
+        backoff = min(1.0, 0.05 * 2 ** min(self.retries, 5)) * random.uniform(0.5, 1)
         delay = max(self.answer.retry_after_ms / 1000, backoff)
         return delay if now() + delay < self.session.queue.due(self.deadline) else None
 
@@ -108,7 +108,7 @@ class Exchange(Request):
         """Returns a copy that can be submitted."""
         repeated = copy.copy(self)
         repeated.finished, repeated.is_settled, repeated.answer, repeated.on_finish = False, False, None, None
-        repeated.sequence, repeated._retries = 0, self._retries + 1
+        repeated.sequence, repeated.retries = 0, self.retries + 1
         return repeated
 
     def _failure(self) -> errors.GroveError:

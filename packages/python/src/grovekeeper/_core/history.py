@@ -191,4 +191,4 @@ async def write(
         raise
     finally:
         # The responses have no zxid, so the next read must be linearizable in order to see the writes.
-        connection.saw_grant()
+        connection.require_sync()

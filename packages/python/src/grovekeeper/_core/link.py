@@ -47,10 +47,7 @@ _DOWN = (ConnectionLossError, NotReadOnlyError, OperationTimeoutError)
 _POLL_INTERVAL = 0.25
 
 
-_SERVICES = {
-    **dict.fromkeys(("Hold", "FollowHolders"), "RecipeService"),
-    **dict.fromkeys(("GetHistoryInfo", "ListChanges", "ReadAt", "Diff", "Restore", "PurgeHistory"), "HistoryService"),
-}
+_HISTORY_METHODS = ("GetHistoryInfo", "ListChanges", "ReadAt", "Diff", "Restore", "PurgeHistory")
 
 
 class StreamEndedError(ConnectionLossError):
@@ -58,7 +55,7 @@ class StreamEndedError(ConnectionLossError):
 
 
 def _method_path(method: str) -> str:
-    return f"/grove.v1.{_SERVICES.get(method, 'CoordinationService')}/{method}"
+    return f"/grove.v1.{'History' if method in _HISTORY_METHODS else 'Coordination'}Service/{method}"
 
 
 async def _first(futures: list[asyncio.Future[Any]], seconds: float) -> None:
@@ -133,15 +130,14 @@ class Link:
         path: str,
         *,
         silence: float = math.inf,
-        server_wait: float = 0,
     ) -> bytes:
-        """Makes one call. After `server_wait`, it fails early if the replica answers no ping for `silence` seconds."""
+        """Makes one call. It fails early if the replica answers no ping for `silence` seconds."""
         deadline = now() + timeout
         with self._in_use(path):
             await self.open(min(timeout, silence))
             call, finished = self._start(method, request, metadata, None if math.isinf(timeout) else deadline - now())
             try:
-                await self.supervise(finished, path, silence, server_wait, len(request) >= UPLOAD_BYTES)
+                await self.supervise(finished, path, silence, len(request) >= UPLOAD_BYTES)
                 response = call.result()
             except grpc.RpcError as failure:
                 raise error_of(failure, self.endpoint, path) from None
@@ -151,55 +147,13 @@ class Link:
         self.meter.deliver(len(response), parts=2)
         return response
 
-    async def lingering_unary(
-        self,
-        method: str,
-        request: bytes,
-        metadata: Metadata,
-        timeout: float,
-        path: str,
-        *,
-        silence: float,
-        linger: float,
-        on_response: Callable[[bytes], None],
-    ) -> bytes:
-        """Like `unary`, but the call lasts for up to `linger` seconds, even after its caller has moved on."""
-        deadline = now() + timeout
-        with self._in_use(path):
-            await self.open(min(timeout, silence))
-            call, finished = self._start(method, request, metadata, linger)
-            in_use = contextlib.ExitStack()
-            in_use.enter_context(self._in_use(path))
-
-        def on_finished(_: object) -> None:
-            with in_use:
-                if not call.cancelled() and call.exception() is None:
-                    self.meter.deliver(len(call.result()), parts=2)
-                    on_response(call.result())
-
-        finished.add_done_callback(on_finished)
-        supervision = asyncio.create_task(self.supervise(finished, path, silence, 0, len(request) >= UPLOAD_BYTES))
-        try:
-            if not await done_within(supervision, deadline - now()):
-                raise OperationTimeoutError(f"{self.endpoint} did not respond in time", path)
-            supervision.result()
-            return call.result()
-        except grpc.RpcError as failure:
-            raise error_of(failure, self.endpoint, path) from None
-        except asyncio.CancelledError:
-            call.cancel()
-            raise
-        finally:
-            supervision.cancel()
-
     async def supervise(
-        self, finished: asyncio.Future[Any], path: str, silence: float, server_wait: float = 0, is_upload: bool = False
+        self, finished: asyncio.Future[Any], path: str, silence: float, is_upload: bool = False
     ) -> None:
         """Waits for a response for as long as bytes arrive or the replica answers pings.
 
         A failover would only repeat slow work, such as a password check or a commit.
         """
-        quiet = server_wait + silence / 3
         own, neighbour = Gauge(self.meter), self._neighbour()
         other = None if neighbour is None else Gauge(neighbour.meter)
 
@@ -207,7 +161,7 @@ class Link:
             return own.advanced(is_upload) | (other is not None and other.advanced())
 
         while True:
-            await _first([finished] if self._retired.done() else [finished, self._retired], quiet)
+            await _first([finished] if self._retired.done() else [finished, self._retired], silence / 3)
             if finished.done():
                 return
             had_advanced = has_advanced()
@@ -215,7 +169,6 @@ class Link:
             limit = silence * 2 / 3 if self.meter.delivered else silence
             if not await self._responds(finished, limit) and not has_advanced() and not had_advanced:
                 raise OperationTimeoutError(f"{self.endpoint} did not respond in time", path)
-            quiet = silence / 3
 
     async def _responds(self, finished: asyncio.Future[Any], limit: float) -> bool:
         ping = self.ping()

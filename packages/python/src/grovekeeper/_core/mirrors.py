@@ -1,16 +1,13 @@
-"""Local copies of cluster state that follow its changes, and the copy of the holders of a path."""
+"""Local copies of cluster state that follow its changes."""
 
 from __future__ import annotations
 
 import asyncio
 
 from .._errors import GroveError
-from .._proto import recipe_pb2 as recipe
-from .._types import Holder
 from .connection import Connection
 from .resource import Resource
 from .runtime import log
-from .streams import follow_holders
 
 _RETRY_INTERVAL = 2.0
 
@@ -46,28 +43,9 @@ class Mirror(Resource):
     def on_stop(self, reason: str) -> None:
         self._is_live = False
 
-    def interrupted(self) -> None:
-        self._is_live = False
-
     def publish(self, changed: bool) -> None:
         self._is_live = True
         if changed or not self.ready or self.error is not None:
             self.ready, self.error = True, None
             self.revision += 1
             self.notify()
-
-
-class HolderMirror(Mirror):
-    def __init__(self, connection: Connection, path: str, limit: int) -> None:
-        super().__init__(connection, path)
-        self._limit = limit
-        self.holders: list[Holder] = []
-
-    async def follow(self) -> None:
-        request = recipe.FollowHoldersRequest(path=self.path, limit=self._limit)
-        await follow_holders(self.connection, request, self._replace, self.interrupted)
-
-    def _replace(self, response: recipe.FollowHoldersResponse) -> None:
-        holders = [Holder(holder.znode, holder.token, holder.data) for holder in response.holders if holder.holds]
-        changed, self.holders = holders != self.holders, holders
-        self.publish(changed)

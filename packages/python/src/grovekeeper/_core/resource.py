@@ -39,9 +39,12 @@ class Resource:
     def start_timed_out(self) -> GroveError:
         return OperationTimeoutError("no replica responded in time; check that the cluster is available", self.path)
 
-    async def start(self, deadline: float) -> None:
+    def launch(self) -> None:
         self.connection.resources.add(self)
         self._task = asyncio.create_task(self._run())
+
+    async def start(self, deadline: float) -> None:
+        self.launch()
         due = self.connection.queue.due
         while not await self.until(lambda: self.ready or self.error is not None, due(deadline) - now()):
             if now() >= due(deadline):
@@ -115,7 +118,7 @@ class Resource:
         try:
             if self._task is not None:
                 await done_within(self._task, math.inf)
-                await self.clean_up()
+            await self.clean_up()
         except GroveError as error:
             log.info("the cleanup of %r failed, so it is left to expire: %s", self.path, error)
         finally:

@@ -43,7 +43,7 @@ _closing_channels: set[grpc.Channel] = set()
 
 CLEANUP_LIMIT = 5.0
 """Seconds after which a wait for a cleanup ends. Cleanups return sooner, unless the waiting thread blocks them."""
-_CRITICAL_MODULES = (f"{__package__}.", "grpc._channel", "concurrent.futures._base")
+_CRITICAL_MODULES = (f"{__package__}.", "grovekeeper._recipes.", "grpc._channel", "concurrent.futures._base")
 """The modules that run in the background threads, or hold mutexes that those threads need."""
 
 

@@ -13,7 +13,7 @@ from .._errors import ConnectionLossError, GroveError, SessionExpiredError
 from .._proto import coordination_pb2 as pb
 from .._session.monitor import TICK_INTERVAL
 from .._session.queue import Request
-from .._session.session import Session
+from .._session.session import RetirementError, Session
 from .keep_alive import keep_alive
 from .link import Link
 from .progress import UPLOAD_BYTES, Gauge
@@ -44,6 +44,7 @@ class SessionStream:
         self._gauge: Gauge | None = None
         """Follows the current connection."""
         self._keep_alive: asyncio.Task[None] | None = None
+        self._retirement: asyncio.Task[None] | None = None
         self._resumed = asyncio.Event()
         self._is_waiting_for_demand = False
         self._is_used = False
@@ -75,6 +76,8 @@ class SessionStream:
                 await connection.data.recover(connection.metadata(), math.inf)
                 link, token, started = connection.link(connection.data), connection.credentials.token, now()
                 error = await self._serve(link, on_ready)
+                if isinstance(error, RetirementError):
+                    continue
                 if now() - started > 1:
                     retries.reset()
                 try:
@@ -106,12 +109,22 @@ class SessionStream:
             if core.id and not isinstance(core.ended, SessionExpiredError):
                 request = pb.CloseSessionRequest(session_id=core.id, session_secret=core.secret)
                 # The client's later requests wait until the outcome of these writes is final.
-                deadline = math.inf if core.has_writes else now() + (1 if self._renewable else core.monitor.timeout)
-                with contextlib.suppress(SessionExpiredError):
-                    await connection.call("CloseSession", request, pb.CloseSessionResponse, deadline, silence=1)
+                limit = core.monitor.timeout if core.owns_znodes or not self._renewable else 1
+                await self._close_session(request, math.inf if core.has_writes else now() + limit)
+            if self._retirement is not None:
+                await self._retirement
         finally:
             with connection.mutex:
                 core.expire(core.ended, now())
+
+    async def _close_session(self, request: pb.CloseSessionRequest, deadline: float) -> None:
+        with contextlib.suppress(SessionExpiredError):
+            await self._connection.call("CloseSession", request, pb.CloseSessionResponse, deadline, silence=1)
+
+    async def _close_replaced(self, request: pb.CloseSessionRequest) -> None:
+        """After a failure, the session expires instead."""
+        with contextlib.suppress(GroveError):
+            await self._close_session(request, now() + 2)
 
     async def _await_demand(self) -> None:
         self._is_waiting_for_demand = True
@@ -128,6 +141,8 @@ class SessionStream:
         connection, core = self._connection, self.core
         while True:
             await asyncio.sleep(TICK_INTERVAL)
+            if self._renewable:
+                connection.tick()
             if self._is_used:
                 self._is_used = False
                 connection.credentials.refresh()
@@ -174,7 +189,9 @@ class SessionStream:
         with connection.mutex:
             wakeups = self._wakeups = queue.SimpleQueue()
             core.set_token(token)
-            core.connect(info.max_frame_bytes, info.max_outstanding_requests, now())
+            replaced = core.connect(info.max_frame_bytes, info.max_outstanding_requests, now())
+        if replaced is not None:
+            self._retirement = asyncio.create_task(self._close_replaced(replaced))
 
         def fail(error: GroveError) -> None:
             """Requires the mutex. Later frames of this stream are ignored."""

@@ -35,6 +35,8 @@ class Request:
     """True if an older replica would ignore a condition, or refuse the write without using its sequence number."""
     is_control = False
     """Marks a request that belongs to one connection, and is not resent."""
+    is_release = False
+    """Marks the deletion of a lock node, whose answer shows whether the lock was lost."""
     on_finish: Callable[[], object] | None = None
     finished = False
     answer: pb.Answer | None = None

@@ -19,6 +19,10 @@ _READ_ONLY_AFTER = 2
 """The number of failed connections after which a replica without a leader is accepted."""
 
 
+class RetirementError(ConnectionLossError):
+    """Ends the connection of a session that is due to be replaced. The replica is not at fault."""
+
+
 class Session:
     """A connection lasts from `connect` to `disconnect`. An error from `receive` or `tick` requires a `disconnect`."""
 
@@ -54,7 +58,10 @@ class Session:
         """The logins on this connection that have no answer. Other requests wait for them."""
         self.is_ready = False
         """True if the session is connected to a replica that has a leader, and has logged in."""
-        self._timeout = timeout
+        self.on_loss: Callable[[GroveError], None] = lambda _: None
+        """Called when the session's ephemeral znodes can no longer be relied on."""
+        self._timeout = self._opened_timeout = timeout
+        self.owns_znodes = self._is_retired = False
         self._credentials = list(credentials)
         self._missing = list(self._credentials)
         """The credentials that the session has not logged in with yet. The cluster keeps accepted identities."""
@@ -80,6 +87,20 @@ class Session:
     def bytes_in_flight(self) -> int:
         return 0 if self._writer is None else self._writer.bytes_in_flight
 
+    @property
+    def is_retiring(self) -> bool:
+        """True if the session takes no more requests, and is replaced as soon as all earlier ones are answered."""
+        return self._is_retired or self._timeout < self._opened_timeout
+
+    def prepare_to_own(self, timeout: float) -> None:
+        """Makes later requests use a session with at most this timeout. Safe in any thread."""
+        self.owns_znodes, self._timeout = True, min(self._timeout, timeout)
+
+    def retire(self, reason: GroveError) -> None:
+        self._is_retired = True
+        self.on_loss(reason)
+        self.wake()
+
     def resume(self) -> None:
         self.dormant = False
         self.wake()
@@ -93,7 +114,12 @@ class Session:
         if self._writer is not None and self.monitor.is_started:
             self._log_in(("bearer", token))
 
-    def connect(self, max_frame_bytes: int, max_requests: int, now: float) -> None:
+    def connect(self, max_frame_bytes: int, max_requests: int, now: float) -> pb.CloseSessionRequest | None:
+        """Returns the request that closes the previous session, if the new connection replaces it."""
+        closing = None
+        if self.id and self.is_retiring and not self.is_busy:
+            closing = pb.CloseSessionRequest(session_id=self.id, session_secret=self.secret)
+            self._start_over()
         start = pb.SessionRequest(event_cursors=True)
         read_only = self._renewable and self._failures >= _READ_ONLY_AFTER
         if self.id:
@@ -106,13 +132,18 @@ class Session:
                 )
             )
         else:
-            start.open.CopyFrom(pb.OpenSession(timeout_ms=round(self._timeout * 1000), allow_read_only=read_only))
+            self._opened_timeout, self._is_retired = self._timeout, False
+            timeout_ms = round(self._opened_timeout * 1000)
+            start.open.CopyFrom(pb.OpenSession(timeout_ms=timeout_ms, allow_read_only=read_only))
         self._writer = Writer(self, start.SerializeToString(), max_frame_bytes, max_requests)
         self.monitor.connect(now)
         self.pending_logins = 0
+        return closing
 
     def next_frame(self, now: float) -> bytes:
         """Returns the next encoded `pb.SessionRequest`. Call it until the result is empty."""
+        if self.is_retiring and self.monitor.is_started and not self.is_busy:
+            raise RetirementError("the session is being replaced")
         return b"" if self._writer is None else self._writer.next_frame(now)
 
     def send_control(self, operation: pb.Request, on_answer: Callable[[pb.Answer], None] | None = None) -> None:
@@ -128,7 +159,7 @@ class Session:
     def disconnect(self, error: GroveError, now: float) -> None:
         self._writer, self.last_error = None, error
         self.is_ready = self._is_restore_sent = self.watches.is_restored = False
-        self._failures += 1
+        self._failures += not isinstance(error, RetirementError)
         unanswered = chain(self.in_flight, self.resend)
         self.resend = deque(request for request in unanswered if not request.is_control and not request.is_withdrawn())
         self.in_flight = deque()
@@ -136,6 +167,9 @@ class Session:
 
     def fail(self, error: GroveError, now: float) -> None:
         """Completes all requests and watches of the session with an error, and makes it dormant."""
+        if self.owns_znodes:
+            # Nothing renews the session from now on, and a create without an answer may have left a znode.
+            self.retire(error)
         self.watches.end_all(error)
         for request in [*self.in_flight, *self.resend, *self.queue.waiting]:
             if request.session is self and not request.is_control:
@@ -151,14 +185,14 @@ class Session:
 
     def expire(self, error: GroveError, now: float) -> None:
         """Records that the cluster has ended the session, which must be disconnected. None of its writes can follow."""
+        self.on_loss(error)
         for request in self.resend:
             if request.sequence:
                 request.finish(None, error)
                 request.is_settled = True
         self.resend = deque(request for request in self.resend if not request.finished)
         if self._renewable:
-            self.id, self.secret, self.sequence, self.acknowledged = 0, b"", 0, 0
-            self._missing = self._credentials + ([] if self.token is None else [("bearer", self.token)])
+            self._start_over()
         else:
             self.end(error, now)
         # The next read must see the writes that did take effect.
@@ -210,8 +244,12 @@ class Session:
                 # Only this client has the secret, so SESSIONMOVED means that one of its own attaches took effect late.
                 code = item.ended.code if item.ended.code not in (0, *_NOT_EXECUTED) else pb.ERROR_CODE_CONNECTIONLOSS
                 raise error_for_number(code, item.ended.message)
-        if self.resend or self.queue.waiting:
+        if self.resend or self.queue.waiting or self.is_retiring:
             self.wake()
+
+    def _start_over(self) -> None:
+        self.id, self.secret, self.sequence, self.acknowledged = 0, b"", 0, 0
+        self._missing = self._credentials + ([] if self.token is None else [("bearer", self.token)])
 
     def _observe(self, zxid: int) -> None:
         if zxid > self.zxid:

@@ -83,7 +83,7 @@ class Writer:
         source = session.resend
         if not source or (request := first_usable(source, now)) is None:
             source, request = queue.waiting, queue.peek(session, now)
-            if request is None:
+            if request is None or session.is_retiring:
                 return None
         if session.monitor.is_read_only:
             is_local = not (request.is_write or request.needs_leader or self._is_linearizable(request))

@@ -14,9 +14,9 @@ from typing import Any, Generic, ParamSpec, TypeVar
 
 from .._core.connection import Connection
 from .._core.exchange import Exchange
-from .._core.hold import LockKeeper
 from .._core.runtime import CLEANUP_LIMIT, check_running, done_within, finish_before_exit, may_wait
 from .._core.runtime import resolve as resolve_future
+from .._recipes.recipe import HoldKeeper
 from .._types import Data
 
 P = ParamSpec("P")
@@ -55,6 +55,14 @@ async def wait_for_cleanup(future: concurrent.futures.Future[None]) -> None:
         return
     if await done_within(_completion(future), CLEANUP_LIMIT):
         future.result()
+
+
+async def wait_directly(future: concurrent.futures.Future[None], limit: float) -> bool:
+    """Waits without the background loop. Returns False at once if the caller must not wait."""
+    if asyncio._get_running_loop() is None or not may_wait():
+        return False
+    await done_within(_completion(future), limit)
+    return True
 
 
 async def finish(exchange: Exchange) -> None:
@@ -124,7 +132,7 @@ def opener(function: Callable[P, Coroutine[Any, Any, H]]) -> Callable[P, Opening
 class BodyGuard:
     """Cancels the current task when a lock is lost, until `finish` is called."""
 
-    def __init__(self, keeper: LockKeeper) -> None:
+    def __init__(self, keeper: HoldKeeper) -> None:
         task = asyncio.current_task()
         assert task is not None
         self._task = task

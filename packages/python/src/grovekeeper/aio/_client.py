@@ -5,21 +5,22 @@ from __future__ import annotations
 from collections.abc import Iterable
 from types import TracebackType
 
-from .._arguments import checked_data, checked_duration, checked_path, checked_wait
+from .._arguments import checked_data, checked_duration, checked_int, checked_path, checked_wait
 from .._conversion import encode_event_types
 from .._core.cache import SubtreeMirror
 from .._core.connection import Connection
-from .._core.hold import InstanceKeeper, LockKeeper
-from .._core.mirrors import HolderMirror
-from .._core.runtime import now
 from .._core.session import SessionKeeper
 from .._core.watch import EventBuffer
+from .._errors import BadArgumentsError
 from .._proto import coordination_pb2 as pb
-from .._proto import recipe_pb2 as recipe
+from .._recipes.leader import LeaderMirror
+from .._recipes.lock import LockKeeper
+from .._recipes.lock_rules import lock_tag, semaphore_tag
+from .._recipes.registration import InstanceKeeper
 from .._settings import Tls, Token, resolve_settings
-from .._types import Data, EventType, Holder
-from ._bridge import opener, wait, wait_for_cleanup
-from ._handles import Lock, Registration, Session, Watch
+from .._types import Data, EventType, Holder, LockNaming
+from ._bridge import finish, opener, wait, wait_for_cleanup
+from ._handles import ABORT_WAIT, Lock, Registration, Session, Watch
 from ._history import History
 from ._tree import Tree
 from ._views import Cache, Discovery, Observer
@@ -96,50 +97,59 @@ class Client(Tree):
         return await Cache(mirror)._start(self._connection.deadline(timeout))
 
     @opener
-    async def lock(self, path: str, *, data: Data = b"", timeout: float | None = None) -> Lock:
+    async def lock(
+        self, path: str, *, data: Data = b"", naming: LockNaming = "curator", timeout: float | None = None
+    ) -> Lock:
         """Acquires an exclusive lock, which is not reentrant. Callers are served in order.
+
+        Raises BadArgumentsError if the path is in use by a recipe of another library that would ignore this lock.
 
         Args:
             data: Describes this caller to others.
+            naming: The library whose locks on the same path must wait for this one.
             timeout: Raise WaitTimeoutError after this many seconds; 0 tries once. Default: wait without a limit.
                 If the cluster does not respond, the error can take up to 3 s longer.
         """
-        return await self._acquire(self._hold_request(path, recipe.HOLD_KIND_EXCLUSIVE, data), timeout)
+        return await self._acquire(path, lock_tag("exclusive", naming), data, naming, timeout)
 
     @opener
-    async def read_lock(self, path: str, *, data: Data = b"", timeout: float | None = None) -> Lock:
+    async def read_lock(
+        self, path: str, *, data: Data = b"", naming: LockNaming = "curator", timeout: float | None = None
+    ) -> Lock:
         """Acquires a lock that is shared with other readers and excludes `write_lock`. See `lock`."""
-        return await self._acquire(self._hold_request(path, recipe.HOLD_KIND_READ, data), timeout)
+        return await self._acquire(path, lock_tag("read", naming), data, naming, timeout)
 
     @opener
-    async def write_lock(self, path: str, *, data: Data = b"", timeout: float | None = None) -> Lock:
+    async def write_lock(
+        self, path: str, *, data: Data = b"", naming: LockNaming = "curator", timeout: float | None = None
+    ) -> Lock:
         """Acquires a lock that excludes readers and other writers. See `lock`."""
-        return await self._acquire(self._hold_request(path, recipe.HOLD_KIND_WRITE, data), timeout)
+        return await self._acquire(path, lock_tag("write", naming), data, naming, timeout)
 
     @opener
     async def semaphore(self, path: str, permits: int, *, data: Data = b"", timeout: float | None = None) -> Lock:
         """Acquires one of `permits` permits. All callers should pass the same number. See `lock`."""
-        request = self._hold_request(path, recipe.HOLD_KIND_SEMAPHORE, data)
-        request.permits = permits
-        return await self._acquire(request, timeout)
+        if not 0 < checked_int("permits", permits) < 2**31:
+            raise BadArgumentsError(f"permits must be from 1 to {2**31 - 1}, not {permits}", path)
+        return await self._acquire(path, semaphore_tag(permits), data, "curator", timeout)
 
     @opener
-    async def campaign(self, path: str, data: Data = b"", *, timeout: float | None = None) -> Lock:
+    async def campaign(
+        self, path: str, data: Data = b"", *, naming: LockNaming = "curator", timeout: float | None = None
+    ) -> Lock:
         """Waits until this caller is the leader of an election. Observers see `data`. See `lock`."""
-        request = self._hold_request(path, recipe.HOLD_KIND_EXCLUSIVE, data)
-        request.election = True
-        return await self._acquire(request, timeout)
+        return await self._acquire(path, lock_tag("election", naming), data, naming, timeout)
 
     @opener
     async def observe(self, path: str, *, timeout: float | None = None) -> Observer:
         """Follows the leader of an election without taking part in it."""
-        mirror = HolderMirror(self._connection, checked_path(path), limit=1)
+        mirror = LeaderMirror(self._connection, checked_path(path))
         return await Observer(mirror)._start(self._connection.deadline(timeout))
 
     async def leader(self, path: str, *, timeout: float | None = None) -> Holder | None:
         """Returns the current leader of an election, or None if there is none."""
         deadline = self._connection.deadline(timeout)
-        mirror = HolderMirror(self._connection, checked_path(path), limit=1)
+        mirror = LeaderMirror(self._connection, checked_path(path))
         await self.sync(timeout=timeout)
         async with await Observer(mirror)._start(deadline) as observer:
             return observer.leader
@@ -150,7 +160,7 @@ class Client(Tree):
 
         If the cluster does not respond, the error can take about a second longer than `timeout`.
         """
-        keeper = InstanceKeeper(self._connection, self._hold_request(path, recipe.HOLD_KIND_INSTANCE, data))
+        keeper = InstanceKeeper(self._connection, checked_path(path), checked_data(data))
         return await Registration(keeper)._start(self._connection.deadline(timeout))
 
     @opener
@@ -172,13 +182,19 @@ class Client(Tree):
     ) -> None:
         await self.close()
 
-    def _hold_request(self, path: str, kind: recipe.HoldKind, data: Data) -> recipe.HoldRequest:
-        timeout_ms = round(self._connection.granted_timeout(self._connection.settings.session_timeout) * 1000)
-        return recipe.HoldRequest(path=checked_path(path), kind=kind, data=checked_data(data), timeout_ms=timeout_ms)
-
-    async def _acquire(self, request: recipe.HoldRequest, timeout: float | None) -> Lock:
-        keeper = LockKeeper(self._connection, request, checked_wait(timeout))
-        return await Lock(keeper)._start(now() + keeper.start_timeout)
+    async def _acquire(self, path: str, tag: str, data: Data, naming: LockNaming, timeout: float | None) -> Lock:
+        wait_limit, is_persistent = checked_wait(timeout), naming == "kazoo"
+        keeper = LockKeeper(self._connection, checked_path(path), wait_limit, tag, checked_data(data), is_persistent)
+        lock = Lock(keeper)
+        self._scope.check_usable()
+        try:
+            await finish(keeper.enqueue())
+            if keeper.grant_if_alone():
+                return lock
+        except BaseException:
+            await lock._close(ABORT_WAIT)
+            raise
+        return await lock._start(keeper.deadline)
 
 
 @opener

@@ -7,7 +7,6 @@ from typing import Any, Generic, TypeVar
 
 from .._arguments import checked_data, checked_wait
 from .._core.exchange import Exchange
-from .._core.hold import InstanceKeeper, LockKeeper
 from .._core.resource import Resource
 from .._core.runtime import now
 from .._core.session import SessionKeeper
@@ -15,8 +14,10 @@ from .._core.session_stream import SessionStream
 from .._core.watch import EventBuffer
 from .._errors import ClosedError, GroveError, LockLostError
 from .._proto import coordination_pb2 as pb
+from .._recipes.recipe import HoldKeeper
+from .._recipes.registration import InstanceKeeper
 from .._types import Data, Event
-from ._bridge import BodyGuard, finish, wait, wait_for_cleanup
+from ._bridge import BodyGuard, finish, wait, wait_directly, wait_for_cleanup
 
 R = TypeVar("R", bound=Resource)
 H = TypeVar("H", bound="Handle[Any]")
@@ -135,8 +136,8 @@ class Watch(Handle[EventBuffer]):
             raise StopAsyncIteration from None
 
 
-class Lock(Handle[LockKeeper]):
-    """A lock, semaphore permit or leadership that has been acquired. It is renewed in the background.
+class Lock(Handle[HoldKeeper]):
+    """A lock, semaphore permit or leadership that has been acquired. It is valid while the client's session is.
 
     Leaving its block releases it, and raises LockLostError if it was lost. With asyncio, a loss also cancels the block.
     A lost lock is never restored.
@@ -152,12 +153,12 @@ class Lock(Handle[LockKeeper]):
     @property
     def token(self) -> int:
         """The fencing token. Send it with every write to the protected resource, which must reject smaller tokens."""
-        return self._resource.token
+        return self._resource.node.token
 
     @property
     def znode(self) -> str:
         """The lock node. A `multi` that includes `op.check(lock.znode)` is applied only while the lock exists."""
-        return self._resource.znode
+        return self._resource.node.znode
 
     @property
     def held(self) -> bool:
@@ -173,25 +174,25 @@ class Lock(Handle[LockKeeper]):
         """Waits until the lock is no longer held. Returns False if it is still held after `timeout` seconds."""
         keeper, limit = self._resource, checked_wait(timeout)
         try:
-            return await wait(self._scope.submit(keeper.until(lambda: not keeper.held, limit)))
+            return await wait(self._scope.submit(keeper.await_end(limit)))
         except ClosedError:
             return True
 
     async def release(self) -> None:
         """Releases the lock. Raises LockLostError if it was lost. If the cluster is unreachable, the lock expires."""
-        await self._release(verify=True)
+        await self._release(CLOSE_WAIT)
         if (loss := self._resource.loss()) is not None:
             raise loss
 
     async def close(self) -> None:
         """Releases the lock like `release`, but does not report a loss."""
-        await self._release(verify=False)
+        await self._release(ABORT_WAIT)
 
-    async def _release(self, verify: bool) -> None:
+    async def _release(self, limit: float) -> None:
         if not self._scope.detached:
-            await wait_for_cleanup(
-                self._scope.shielded(self._resource.release(verify, CLOSE_WAIT if verify else ABORT_WAIT))
-            )
+            self._resource.node.remove()
+            if not await wait_directly(self._resource.node.removed, limit):
+                await self._close(limit)
 
     async def __aenter__(self) -> Lock:
         if self._guard is not None:
@@ -203,7 +204,7 @@ class Lock(Handle[LockKeeper]):
         self, kind: type[BaseException] | None, error: BaseException | None, traceback: TracebackType | None
     ) -> None:
         ended_by_loss = self._guard is not None and self._guard.finish(error)
-        await self._release(verify=error is None)
+        await self._release(CLOSE_WAIT if error is None else ABORT_WAIT)
         loss = self._resource.loss()
         if loss is None or isinstance(error, LockLostError):
             return

@@ -8,9 +8,10 @@ from typing import Generic, TypeVar
 from .._arguments import checked_path, checked_wait
 from .._core.cache import SubtreeMirror
 from .._core.change_feed import ChangeFeed
-from .._core.mirrors import HolderMirror, Mirror
+from .._core.mirrors import Mirror
 from .._core.runtime import now
 from .._errors import ClosedError, GroveError
+from .._recipes.leader import LeaderMirror
 from .._types import CacheChange, Holder, Znode
 from ._bridge import wait
 from ._handles import Handle
@@ -134,13 +135,13 @@ class Discovery(View[SubtreeMirror, list[Holder]]):
         return self.instances
 
 
-class Observer(View[HolderMirror, Holder | None]):
+class Observer(View[LeaderMirror, Holder | None]):
     """The state of an election, whose value is `leader`. Returned by `Client.observe`."""
 
     @property
     def leader(self) -> Holder | None:
         """The current leader, or None if there is none."""
-        return next(iter(self._readable().holders), None)
+        return self._readable().leader
 
     def _value(self) -> Holder | None:
         return self.leader

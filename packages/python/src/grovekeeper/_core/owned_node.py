@@ -1,0 +1,152 @@
+"""An ephemeral znode of the main session, from its creation to its certain deletion."""
+
+from __future__ import annotations
+
+import asyncio
+import concurrent.futures
+import math
+import threading
+from collections.abc import Callable
+from typing import TYPE_CHECKING
+
+from .._errors import ClosedError, GroveError, NoAuthError, SessionExpiredError
+from .._proto import coordination_pb2 as pb
+from .exchange import Exchange
+from .runtime import log, now
+
+if TYPE_CHECKING:
+    from .connection import Connection
+
+RELEASED = "it was released"
+DELETED = "its lock node was deleted"
+_UNCONFIRMED = "the cluster did not confirm it in time, because it was unreachable or this process was paused"
+_MAX_REMOVAL_PAUSE = 10.0
+
+
+class OwnedNode:
+    """Unless a method says otherwise, it is safe in any thread and in a signal handler, because it takes no lock."""
+
+    def __init__(self, connection: Connection, request: pb.Request, path: str, on_end: Callable[[], None]) -> None:
+        """`request` is a create, or a multi that starts with one. `on_end` must be safe in any thread."""
+        self._connection = connection
+        self._session = connection.main.core
+        self._on_end = on_end
+        self.znode = ""
+        self.token = 0
+        self.is_granted = False
+        """True once the node stands for a lock, which ends as soon as the session is suspended."""
+        self.late_loss: str | None = None
+        """The reason for a loss that was detected only during the release."""
+        self.removed: concurrent.futures.Future[None] = concurrent.futures.Future()
+        self.removed.set_running_or_notify_cancel()
+        self._end: str | None = None
+        self._is_unwanted = self._is_gone = False
+        self._first_removal = threading.Lock()
+        self._write: Exchange | None = None
+        # A create that was sent is never given up, because only its answer has the name of the znode.
+        self.creation = connection.new_write(request, path, math.inf)
+        self.creation.on_finish = self._on_created
+
+    def create(self) -> None:
+        self._session.prepare_to_own(self._connection.settings.session_timeout)
+        self._connection.main.submit(self.creation)
+
+    def end_reason(self) -> str | None:
+        """Returns why the node no longer counts, or None. After it has returned a reason, it always does."""
+        if self._connection.scope.inherited:
+            return "it belongs to the parent process"
+        if self.is_granted and now() >= self._session.monitor.valid_until:
+            self._set_end(_UNCONFIRMED)
+        # This is read last, because it is set before the next session can raise `valid_until`.
+        return self._end
+
+    def end(self, reason: str) -> None:
+        if self.end_reason() is None:
+            self._set_end(reason)
+
+    def remove(self) -> None:
+        """Deletes the znode after the client's earlier writes, and keeps trying for as long as the session lasts."""
+        self.end(RELEASED)
+        self._is_unwanted = True
+        if not self.znode:
+            self._connection.scope.call_soon(self._withdraw)
+        elif self._first_removal.acquire(blocking=False):
+            self._delete(0.125)
+
+    def bind(self, write: Exchange) -> Exchange:
+        """Keeps a write from being sent in a later session, where the path can belong to another client."""
+        self._write = write
+        if self._is_gone:
+            write.finish(None, SessionExpiredError())
+        return write
+
+    def forget(self, reason: str) -> None:
+        """Records that the znode does not exist. Requires the mutex."""
+        if not self._is_gone:
+            self._is_gone = True
+            self.end(reason)
+            self._connection.owned.discard(self)
+            if self._write is not None:
+                self._write.finish(None, SessionExpiredError())
+            self.removed.set_result(None)
+
+    def on_session_end(self, error: GroveError) -> None:
+        """Requires the mutex."""
+        reason = error.detail if isinstance(error, ClosedError) else f"its session has ended ({error})"
+        # After the validity has ended, a missing session proves nothing about the time of the release.
+        if isinstance(error, SessionExpiredError) and now() < self._session.monitor.valid_until:
+            self.late_loss = reason
+        self.forget(reason)
+
+    def _set_end(self, reason: str) -> None:
+        if self._end is None:
+            self._end = reason
+            self._on_end()
+
+    def _on_created(self) -> None:
+        answer = self.creation.answer
+        if answer is None or answer.code or self._session.is_retiring:
+            self.forget("it was not created")
+            return
+        created = answer.multi.results[0].create if answer.HasField("multi") else answer.create
+        self._connection.owned.add(self)
+        self.token, self.znode = created.stat.czxid, created.path
+        if self._is_unwanted:
+            self._connection.scope.call_soon(self.remove)
+
+    def _withdraw(self) -> None:
+        with self._connection.mutex:
+            if not self.creation.sequence:
+                self.creation.finish(None)
+
+    def _delete(self, pause: float) -> None:
+        request = pb.Request()
+        request.delete.path = self.znode
+        deletion = self._connection.new_write(request, self.znode, math.inf)
+        deletion.is_release = True
+
+        def on_finish() -> None:
+            if (answer := deletion.answer) is None:
+                return
+            if answer.code == pb.ERROR_CODE_NONODE:
+                self.late_loss = DELETED
+            if answer.code in (0, pb.ERROR_CODE_NONODE):
+                self.forget(RELEASED)
+            else:
+                self._connection.scope.call_soon(lambda: self._retry_deletion(answer, pause))
+
+        deletion.on_finish = on_finish
+        if not self.bind(deletion).finished:
+            self._connection.main.submit(deletion)
+
+    def _retry_deletion(self, refusal: pb.Answer, pause: float) -> None:
+        if refusal.code == pb.ERROR_CODE_NOAUTH:
+            with self._connection.mutex:
+                # Closing the session needs no permission. Waiters and registrations continue in the next one.
+                if all(node._is_unwanted or not node.is_granted for node in self._connection.owned):
+                    if not self._is_gone:
+                        self._session.retire(NoAuthError("a lock node could not be deleted", self.znode))
+                    return
+            log.warning("cannot delete %r, and will retry; grant DELETE on its parent", self.znode)
+        delay = max(pause, refusal.retry_after_ms / 1000)
+        asyncio.get_running_loop().call_later(delay, self._delete, min(2 * pause, _MAX_REMOVAL_PAUSE))

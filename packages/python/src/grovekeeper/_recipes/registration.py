@@ -1,0 +1,79 @@
+"""The registration of a service instance."""
+
+from __future__ import annotations
+
+import asyncio
+import math
+
+from .._core.connection import Connection
+from .._core.owned_node import DELETED, OwnedNode
+from .._core.resource import Resource
+from .._core.runtime import log, now
+from .._errors import DataTooLargeError, GroveError, NoNodeError
+from .._proto import coordination_pb2 as pb
+from .lock_rules import INSTANCE_TAG
+from .recipe import Recipe
+from .znodes import is_session_end
+
+_RETRY_INTERVAL = 2.0
+
+
+class InstanceKeeper(Recipe):
+    """Keeps a service instance registered, and registers it again whenever its znode is lost."""
+
+    start_timed_out = Resource.start_timed_out
+
+    def __init__(self, connection: Connection, path: str, data: bytes) -> None:
+        super().__init__(connection, path)
+        self._data = data
+        self._requested = self._stored = 0
+
+    @property
+    def znode(self) -> str | None:
+        node = self.node
+        return None if node is None or node.end_reason() is not None else node.znode or None
+
+    async def run(self) -> None:
+        while True:
+            try:
+                if (node := await self._store()) is not None:
+                    self.error, self.ready = None, True
+                    self.notify()
+                    await self.watch_node(node, lambda: self._stored < self._requested)
+            except GroveError as error:
+                if is_session_end(error):
+                    continue
+                if not self.ready:
+                    raise
+                if self.error is None:
+                    log.warning("cannot keep the instance of %r registered, and will retry: %s", self.path, error)
+                self.error = error
+                self.notify()
+                await asyncio.sleep(_RETRY_INTERVAL)
+
+    async def update(self, data: bytes, deadline: float) -> None:
+        if self.stopped:
+            self.raise_error()
+        if len(data) > self.connection.info.max_data_bytes:
+            raise DataTooLargeError("", self.path)
+        self._data = data
+        self._requested += 1
+        requested = self._requested
+        self.notify()
+        await self.wait(lambda: self._stored >= requested, deadline - now())
+
+    async def _store(self) -> OwnedNode | None:
+        """Returns the node once it has the latest data, or None in order to be called again."""
+        node, requested = self.node, self._requested
+        if node is None or self.znode is None:
+            if not await self.is_created(node := self.start_sequential_node(INSTANCE_TAG, self._data)):
+                return None
+        elif self._stored < requested:
+            request = pb.Request(set_data=pb.SetDataRequest(path=node.znode, data=self._data))
+            try:
+                await self.connection.write(request, self.path, math.inf)
+            except NoNodeError:
+                node.end(DELETED)
+                return None
+        self._stored = requested
+        return node

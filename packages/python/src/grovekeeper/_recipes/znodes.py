@@ -1,0 +1,72 @@
+"""Reads and writes that several recipes need."""
+
+from __future__ import annotations
+
+import contextlib
+import math
+
+from .._core.connection import Connection
+from .._errors import GroveError, NodeExistsError, NoNodeError, SessionExpiredError
+from .._proto import coordination_pb2 as pb
+from .._session.watches import parent_of
+
+PAGE_SIZE = 5000
+
+
+def child_of(path: str, name: str) -> str:
+    return f"/{name}" if path == "/" else f"{path}/{name}"
+
+
+def name_of(path: str) -> str:
+    return path.rpartition("/")[2]
+
+
+def is_session_end(error: GroveError) -> bool:
+    return isinstance(error, SessionExpiredError) or isinstance(error.__cause__, SessionExpiredError)
+
+
+async def read_znode(connection: Connection, path: str) -> pb.GetDataResponse | None:
+    try:
+        return (await connection.read(pb.Request(get_data=pb.GetDataRequest(path=path)), path, math.inf)).get_data
+    except NoNodeError:
+        return None
+
+
+async def read_stat(connection: Connection, path: str, linearizable: bool = False) -> pb.Stat | None:
+    request = pb.Request(exists=pb.ExistsRequest(path=path))
+    try:
+        return (await connection.read(request, path, math.inf, linearizable=linearizable)).exists.stat
+    except NoNodeError:
+        return None
+
+
+async def list_children(connection: Connection, path: str, with_data: bool = False) -> pb.GetChildrenResponse:
+    """Merges all pages. The result is empty if the znode does not exist."""
+    listing = pb.GetChildrenRequest(path=path, page_size=PAGE_SIZE, with_data=with_data, with_stat=with_data)
+    request, merged = pb.Request(get_children=listing), pb.GetChildrenResponse()
+    with contextlib.suppress(NoNodeError):
+        while True:
+            page = (await connection.read(request, path, math.inf)).get_children
+            merged.MergeFrom(page)
+            if not page.next_page_token:
+                break
+            request.get_children.page_token = page.next_page_token
+    return merged
+
+
+async def create_containers(connection: Connection, path: str, deadline: float = math.inf) -> None:
+    """Creates a path and its missing ancestors. An empty container can be deleted at any time, so callers retry."""
+    missing = [path]
+    while missing:
+        # The root can be missing under a chroot, and must then stay.
+        is_root = missing[-1] == "/"
+        kind = pb.NODE_KIND_PERSISTENT if is_root else pb.NODE_KIND_CONTAINER
+        request = pb.Request(create=pb.CreateRequest(path=missing[-1], kind=kind, parents=is_root))
+        try:
+            with contextlib.suppress(NodeExistsError):
+                await connection.write(request, path, deadline)
+            missing.pop()
+        except NoNodeError:
+            if is_root:
+                raise
+            missing.append(parent_of(missing[-1]))

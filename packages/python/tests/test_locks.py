@@ -1,0 +1,112 @@
+"""Locks on the client's session. The shared conformance suite has the scenarios that apply to every language."""
+
+from __future__ import annotations
+
+import asyncio
+import threading
+import time
+from concurrent.futures import ThreadPoolExecutor
+
+import pytest
+
+import grovekeeper
+from grovekeeper import Acl, Client, Permission, aio, connect, op
+from grovekeeper.testing import Replica
+
+from proxy import Proxy
+from waiting import eventually
+
+
+def test_kazoo_naming_creates_a_persistent_path(client: Client) -> None:
+    with client.lock("/k/l", naming="kazoo") as lock, client.lock("/c/l") as default:
+        assert (lock.znode[-18:-10], default.znode[-15:-10]) == ("__lock__", "lock-")
+        assert [client.get(path).stat.kind for path in ("/k/l", "/c/l")] == ["persistent", "container"]
+        with pytest.raises(grovekeeper.WaitTimeoutError):
+            client.lock("/k/l", timeout=0)
+    with pytest.raises(ValueError, match="naming"):
+        client.lock("/l", naming="Kazoo")  # type: ignore[arg-type]
+
+
+def test_a_lock_is_refused_beside_a_foreign_semaphore(client: Client) -> None:
+    client.create("/curator/leases/_c_x-lease-", sequential=True, parents=True)
+    client.create("/kazoo/0123456789ab4def8123456789abcdef", parents=True)
+    client.create("/kazoo-__lock__")
+    for path in ("/curator", "/kazoo"):
+        with pytest.raises(grovekeeper.BadArgumentsError, match="Semaphore"):
+            client.lock(path)
+        assert len(client.children(path)) == 1
+
+
+def test_the_first_lock_shortens_the_session_and_keeps_order_and_watches(client: Client, proxy: Proxy) -> None:
+    client.create("/n")
+    with connect(proxy.endpoint, timeout=40, session_timeout=2) as remote, remote.watch("/n") as watch:
+        writes = [remote.pipeline.set("/n", "") for _ in range(300)]
+        lock = remote.lock("/l")
+        assert [write.result().zxid for write in writes] == [watch.next(5).zxid for _ in writes]
+        assert writes[-1].result().zxid < lock.token
+        proxy.down = True
+        client.lock("/l", timeout=20).release()
+        assert not lock.held
+        proxy.down = False
+
+
+def test_a_release_needs_no_permission_to_delete(client: Client) -> None:
+    client.create("/l", acl=[Acl("world", "anyone", Permission.READ | Permission.CREATE)])
+    for _ in range(2):
+        client.lock("/l", timeout=10).release()
+    eventually(lambda: not client.children("/l"), 5)
+
+
+def test_a_lost_lock_passes_on_without_a_release(client: Client, monkeypatch: pytest.MonkeyPatch) -> None:
+    lock = client.lock("/l")
+    with monkeypatch.context() as patch:
+        patch.setattr("grovekeeper._core.owned_node.now", lambda: float("inf"))
+        assert not lock.held
+    assert client.lock("/l", timeout=10).token > lock.token
+    assert not lock.held
+
+
+def test_a_grant_follows_the_previous_holders_writes(client: Client, grove_replica: Replica) -> None:
+    client.multi([op.create("/d"), *(op.create(f"/d/{n}") for n in range(500))])
+    with connect(grove_replica.endpoints) as other, other.cache("/d") as cache, ThreadPoolExecutor() as pool:
+
+        def read_as_holder() -> set[str]:
+            with other.lock("/l"):
+                return {node.text for node in cache.children()}
+
+        for turn in range(3):
+            with client.lock("/l"):
+                seen = pool.submit(read_as_holder)
+                eventually(lambda: len(client.children("/l")) == 2)
+                client.pipeline.multi([op.set(f"/d/{n}", str(turn) * 1000) for n in range(500)])
+            assert seen.result() == {str(turn) * 1000}
+
+
+def test_idle_locks_send_no_requests_and_need_no_threads(client: Client) -> None:
+    client.lock("/first")
+    threads, session = threading.active_count(), client._connection.main.core
+    locks = [client.lock(f"/l{n}") for n in range(30)]
+    eventually(lambda: sum(each.is_started for each in session.watches._all()) == 31 and not session.is_busy)
+    assert session._writer is not None
+    requests = session._writer._last_id
+    time.sleep(1.2)
+    assert (session._writer._last_id, all(lock.held for lock in locks)) == (requests, True)
+    assert threading.active_count() <= threads + 2
+
+
+def test_waiters_for_permits_never_exceed_them(client: Client, grove_replica: Replica) -> None:
+    holders: list[int] = [0]
+
+    async def hold(other: aio.Client) -> None:
+        async with other.semaphore("/s", 12):
+            holders.append(holders[-1] + 1)
+            while len(holders) <= 12:
+                await asyncio.sleep(0.01)
+            holders.append(holders[-1] - 1)
+
+    async def main() -> None:
+        async with aio.connect(grove_replica.endpoints) as other:
+            await asyncio.wait_for(asyncio.gather(*(hold(other) for _ in range(60))), 30)
+
+    asyncio.run(main())
+    assert (max(holders), len(holders)) == (12, 121)
