@@ -59,7 +59,9 @@ class Cluster:
         if session is not None and frame.HasField("start"):
             stream.generation = session.generation = session.generation + 1
             stream.zxid = self._append(0)
-            started = pb.SessionStarted(session_id=stream.id, timeout_ms=4000, zxid=stream.zxid)
+            started = pb.SessionStarted(
+                session_id=stream.id, timeout_ms=4000, zxid=stream.zxid, last_sequence=session.sequence
+            )
             stream.responses.append(pb.Item(started=started))
         if session is None or session.generation != stream.generation:
             code = pb.ERROR_CODE_SESSIONEXPIRED if session is None else pb.ERROR_CODE_SESSIONMOVED
@@ -102,4 +104,6 @@ class Cluster:
             for zxid in range(position_of(cursor)[0] if cursor else request.set_watches.relative_zxid, stream.zxid):
                 self._send_event(stream, zxid + 1)
         stream.is_watching |= kind in ("set_watches", "add_watch")
-        return pb.Answer(zxid=stream.zxid, get_data=pb.GetDataResponse(data=b"%d" % self.value_at(stream.zxid)))
+        value = self.value_at(stream.zxid)
+        found = pb.GetDataResponse(data=b"%d" % value, stat=pb.Stat(mzxid=self.log.index(value)))
+        return pb.Answer(zxid=stream.zxid, get_data=found)

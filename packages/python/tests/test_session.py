@@ -72,7 +72,7 @@ class World(Cluster):
                     assert shown >= self.last_read
                     self.last_read = shown
 
-        request.on_finish = on_finish
+        request.on_finish, request.is_ordered = on_finish, True
         self.calls.append(request)
         self.queue.submit(request)
         end.session.wake()
@@ -156,7 +156,7 @@ def run(seed: int) -> list[bool]:
         is_applied = number in writes
         assert call.finished, f"seed {seed}"
         if not call.is_write:
-            assert call.answer is None or int(call.answer.get_data.data) >= latest, f"seed {seed}"
+            assert call.answer is None or int(call.answer.get_data.data) == latest, f"seed {seed}"
         elif call.answer is None and call.sequence:
             unknown.append(is_applied)
         else:

@@ -34,6 +34,10 @@ class ConnectionLossError(GroveError):
     code = "CONNECTIONLOSS"
 
 
+class ReadOvertakenError(ConnectionLossError):
+    """The connection was lost before the read was answered, and a later write of this client was already applied."""
+
+
 class OperationTimeoutError(GroveError):
     """No replica responded in time. The call changed nothing."""
 

@@ -19,6 +19,9 @@ T = TypeVar("T")
 
 UpdatedData = Data
 
+CALLS_OVERLAP = False
+"""No other call is ordered after a call that still blocks."""
+
 _SIGNAL_CHECK_INTERVAL = 0.2
 _MAX_UNSENT = 10_000
 
@@ -54,9 +57,9 @@ def wait(future: concurrent.futures.Future[T]) -> T:
         future.cancel()
 
 
-def wait_for_cleanup(future: concurrent.futures.Future[None]) -> None:
+def wait_for_cleanup(future: concurrent.futures.Future[None], extra: float = 0) -> None:
     """If the wait is impossible or interrupted, the cleanup continues in the background."""
-    finish_before_exit(future)
+    finish_before_exit(future, CLEANUP_LIMIT + extra)
     if may_wait() and _await_done(future, is_cleanup_overdue):
         future.result()
 
@@ -86,11 +89,6 @@ def wait_for_capacity(connection: Connection) -> None:
     while len(connection.inbox) + len(connection.queue.waiting) >= _MAX_UNSENT and not connection.scope.closed:
         connection.scope.check_usable()
         time.sleep(0.001)
-
-
-def may_repeat(connection: Connection, exchange: Exchange) -> bool:
-    """No other call is ordered after a call that still blocks."""
-    return True
 
 
 def sleep(seconds: float) -> None:

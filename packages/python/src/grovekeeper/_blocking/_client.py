@@ -10,6 +10,7 @@ from .._arguments import checked_data, checked_duration, checked_int, checked_pa
 from .._conversion import encode_event_types
 from .._core.cache import SubtreeMirror
 from .._core.connection import Connection
+from .._core.runtime import is_interrupting, may_wait
 from .._core.session import SessionKeeper
 from .._core.watch import EventBuffer
 from .._errors import BadArgumentsError
@@ -171,9 +172,14 @@ class Client(Tree):
         return Discovery(mirror)._start(self._connection.deadline(timeout))
 
     def close(self) -> None:
-        """Ends every call and wait, and releases all locks, registrations and sessions. Waits at most 3 s."""
+        """Waits for pipelined writes, ends every other call, and releases all locks, registrations and sessions.
+
+        Raises OutcomeUnknownError if pipelined writes do not complete within the `timeout` of `connect`. While an
+        exception is being handled, and in a finalizer or a signal handler, it waits 1 s for them and logs a warning
+        instead. The rest takes at most 3 s.
+        """
         if not self._scope.detached:
-            wait_for_cleanup(self._scope.shielded(self._connection.close()))
+            self._close(is_interrupting() or not may_wait())
 
     def __enter__(self) -> Client:
         return self
@@ -181,7 +187,18 @@ class Client(Tree):
     def __exit__(
         self, kind: type[BaseException] | None, error: BaseException | None, traceback: TracebackType | None
     ) -> None:
-        self.close()
+        if not self._scope.detached:
+            self._close(error is not None)
+
+    def _close(self, is_hurried: bool) -> None:
+        connection = self._connection
+        if is_hurried:
+            connection.drain.hurry()
+        try:
+            wait_for_cleanup(self._scope.shielded(connection.close()), 0 if is_hurried else connection.settings.timeout)
+        finally:
+            # If the wait was interrupted, no caller is left to receive an error.
+            connection.drain.hurry()
 
     def _acquire(self, path: str, tag: str, data: Data, naming: LockNaming, timeout: float | None) -> Lock:
         wait_limit, is_persistent = checked_wait(timeout), naming == "kazoo"

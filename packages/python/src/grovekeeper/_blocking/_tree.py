@@ -209,7 +209,7 @@ class Tree:
         backoff = 0.004
         while True:
             try:
-                found = (self._read(read, path, deadline, linearizable=True)).get_data
+                found = (self._read(read, path, deadline, linearizable=True, is_ordered=False)).get_data
                 current = Znode(path, found.data, stat_of(found.stat))
             except NoNodeError:
                 current = None
@@ -264,7 +264,7 @@ class Tree:
     def sync(self, *, timeout: float | None = None) -> int:
         """Makes later reads see every write that has completed so far. Returns the zxid of that state."""
         request = pb.Request(sync=pb.SyncRequest(path="/"))
-        return (self._read(request, "", self._connection.deadline(timeout), linearizable=True)).zxid
+        return (self._read(request, "", self._connection.deadline(timeout), True, is_ordered=False)).zxid
 
     def get_acl(
         self, path: str, *, linearizable: bool = False, min_zxid: int = 0, timeout: float | None = None
@@ -308,7 +308,8 @@ class Tree:
 
     def who_am_i(self, *, timeout: float | None = None) -> list[Identity]:
         """Returns the identities with which the cluster authorizes this client."""
-        answer = self._read(pb.Request(who_am_i=pb.WhoAmIRequest()), "", self._connection.deadline(timeout))
+        request = pb.Request(who_am_i=pb.WhoAmIRequest())
+        answer = self._read(request, "", self._connection.deadline(timeout), is_ordered=False)
         return [Identity(identity.scheme, identity.id) for identity in answer.who_am_i.identities]
 
     def server_info(self, *, timeout: float | None = None) -> ServerInfo:
@@ -317,14 +318,23 @@ class Tree:
         return server_info_of(wait(self._scope.submit(self._connection.refresh_info(deadline))))
 
     def _read(
-        self, request: pb.Request, path: str, deadline: float, linearizable: bool = False, min_zxid: int = 0
+        self,
+        request: pb.Request,
+        path: str,
+        deadline: float,
+        linearizable: bool = False,
+        min_zxid: int = 0,
+        is_ordered: bool = True,
     ) -> pb.Answer:
-        return self._send(self._connection.new_read(request, path, deadline, linearizable, min_zxid))
+        # A later page follows the calls that were made in the meantime anyway.
+        is_ordered = is_ordered and not (request.get_children.page_token or request.get_subtree.page_token)
+        return self._send(self._connection.new_read(request, path, deadline, linearizable, min_zxid), is_ordered)
 
     def _write(self, request: pb.Request, path: str, timeout: float | None, needs_level_4: bool = False) -> pb.Answer:
         exchange = self._connection.new_write(request, path, self._connection.deadline(timeout))
         exchange.needs_level_4 = needs_level_4
+        exchange.hides_change = request.WhichOneof("operation") in ("set_acl", "advance_sequence")
         return self._send(exchange)
 
-    def _send(self, exchange: Exchange) -> pb.Answer:
-        return Pending(self._connection, exchange, lambda answer: answer)._repeated()
+    def _send(self, exchange: Exchange, is_ordered: bool = True) -> pb.Answer:
+        return Pending(self._connection, exchange, lambda answer: answer, is_ordered)._repeated()

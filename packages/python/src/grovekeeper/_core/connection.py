@@ -17,6 +17,7 @@ from .._proto import coordination_pb2 as pb
 from .._session.queue import Queue, Request
 from .._settings import Settings
 from .credentials import Credentials
+from .drain import Drain
 from .exchange import Exchange
 from .link import Link, Metadata
 from .owned_node import OwnedNode
@@ -32,6 +33,7 @@ SILENCE = 1.5
 _PROBE_GRACE = 0.25
 """Seconds that `open` waits for the other endpoints after the first one has responded."""
 _CLOSE_TIMEOUT = 3.0
+_CLOSED = "the client was closed"
 
 
 class Stoppable(Protocol):
@@ -67,6 +69,7 @@ class Connection:
         self.data = Route(settings)
         self.control = Route(settings, guide=self.data)
         """Carries the calls that keep a session alive while its own stream is stuck behind large messages."""
+        self.drain = Drain(settings.timeout)
         self._closing: asyncio.Task[None] | None = None
 
     @property
@@ -75,7 +78,7 @@ class Connection:
 
     def link(self, route: Route) -> Link:
         if self._closing is not None and self._closing.done():
-            raise errors.ClosedError("the client was closed")
+            raise errors.ClosedError(_CLOSED)
         return route.link()
 
     def abandon(self, link: Link, error: errors.GroveError) -> None:
@@ -178,7 +181,10 @@ class Connection:
         """Safe in any thread."""
         self.scope.check_usable()
         self.last_submitted = exchange
-        exchange.stream.submit(exchange)
+        if self.scope.closed:
+            exchange.finish(None, errors.ClosedError(_CLOSED))
+        else:
+            exchange.stream.submit(exchange)
 
     def empty_inbox(self) -> bool:
         """Requires the mutex. Returns True if there was a request."""
@@ -264,11 +270,9 @@ class Connection:
     async def close(self) -> None:
         if self._closing is None:
             self.scope.close()
-            stops = [resource.stop("the client was closed") for resource in list(self.resources)]
-            self.main.end(errors.ClosedError("the client was closed"))
-            stops.append(asyncio.create_task(self._close_main()))
-            self._closing = asyncio.create_task(self._finish_closing(stops))
+            self._closing = asyncio.create_task(self._close())
         await done_within(self._closing, math.inf)
+        self.drain.report()
 
     async def _close_main(self) -> None:
         if self._main_task is not None:
@@ -276,7 +280,17 @@ class Connection:
             await done_within(self._main_task, math.inf)
             await self.main.close()
 
-    async def _finish_closing(self, stops: list[Awaitable[None]]) -> None:
+    async def _close(self) -> None:
+        with self.mutex:
+            self.empty_inbox()
+            writes = self.queue.unsettled_writes()
+            for node in self.owned:
+                if node.is_granted:
+                    node.end(_CLOSED)
+        await self.drain.wait(writes)
+        self.main.end(errors.ClosedError(_CLOSED))
+        stops = [resource.stop(_CLOSED) for resource in list(self.resources)]
+        stops.append(asyncio.create_task(self._close_main()))
         stopping = asyncio.gather(*stops, return_exceptions=True)
         if not await done_within(stopping, _CLOSE_TIMEOUT):
             log.warning("closed without reaching the cluster; locks and sessions remain until they expire")

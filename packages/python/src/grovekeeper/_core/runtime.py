@@ -9,9 +9,12 @@ import contextlib
 import logging
 import math
 import os
+import signal
 import sys
 import threading
 import time
+import traceback
+import weakref
 from collections.abc import Callable, Coroutine
 from types import FrameType
 from typing import Any, TypeVar
@@ -142,9 +145,17 @@ def may_wait() -> bool:
     return not is_in_hub()
 
 
-def finish_before_exit(cleanup: concurrent.futures.Future[None]) -> None:
+def is_interrupting() -> bool:
+    """Returns True while an exception is being handled, and in a finalizer or a signal handler."""
+    handlers = [*map(signal.getsignal, signal.valid_signals()), weakref.finalize.__call__]
+    codes = {getattr(getattr(handler, "func", handler), "__code__", None) for handler in handlers}
+    stack = (frame.f_code for frame, _ in traceback.walk_stack(sys._getframe()))
+    return sys.exc_info()[1] is not None or any(code in codes or code.co_name == "__del__" for code in stack)
+
+
+def finish_before_exit(cleanup: concurrent.futures.Future[None], limit: float) -> None:
     """Delays the exit of the interpreter for a cleanup that its caller cannot wait for."""
-    _cleanup_deadlines[cleanup] = now() + CLEANUP_LIMIT
+    _cleanup_deadlines[cleanup] = now() + limit
     cleanup.add_done_callback(lambda _: _cleanup_deadlines.pop(cleanup, None))
 
 

@@ -6,15 +6,20 @@ from collections import deque
 from collections.abc import Callable, Iterable
 from itertools import chain
 
-from .._errors import ConnectionLossError, GroveError, error_for_number
+from .._errors import ConnectionLossError, GroveError, ReadOvertakenError, error_for_number
 from .._proto import coordination_pb2 as pb
 from .monitor import Monitor
+from .overtaking import is_unchanged_since, mark_overtaken
 from .queue import Queue, Request, without_withdrawn
 from .watches import Watches
 from .writer import Writer
 
 _NOT_EXECUTED = (pb.ERROR_CODE_GAP, pb.ERROR_CODE_SESSIONMOVED, pb.ERROR_CODE_CONNECTIONLOSS)
 _NOT_SYNCED = (pb.ERROR_CODE_THROTTLEDOP, pb.ERROR_CODE_BADARGUMENTS)
+_OVERTAKEN = (
+    "the connection was lost before the read was answered, and a later write was already applied, so the value from "
+    "before that write is no longer available; to be sure to get it, wait for the read before you write"
+)
 _READ_ONLY_AFTER = 2
 """The number of failed connections after which a replica without a leader is accepted."""
 
@@ -50,7 +55,7 @@ class Session:
         """The requests that an earlier connection has left unanswered."""
         self.sequence = self.acknowledged = 0
         """The numbers of the last write that was sent, and of the last one that was answered."""
-        self.zxid = 0
+        self.zxid = self._last_write_zxid = 0
         self.monitor = Monitor()
         self.watches = Watches(self)
         self.token: str | None = None
@@ -160,6 +165,9 @@ class Session:
         self._writer, self.last_error = None, error
         self.is_ready = self._is_restore_sent = self.watches.is_restored = False
         self._failures += not isinstance(error, RetirementError)
+        for request in self.in_flight:
+            if not request.is_overtaken:
+                request.preceding_zxid = self.zxid
         unanswered = chain(self.in_flight, self.resend)
         self.resend = deque(request for request in unanswered if not request.is_control and not request.is_withdrawn())
         self.in_flight = deque()
@@ -186,6 +194,7 @@ class Session:
     def expire(self, error: GroveError, now: float) -> None:
         """Records that the cluster has ended the session, which must be disconnected. None of its writes can follow."""
         self.on_loss(error)
+        mark_overtaken(self.resend, self.sequence)
         for request in self.resend:
             if request.sequence:
                 request.finish(None, error)
@@ -265,6 +274,7 @@ class Session:
             self._writer.max_frame_bytes = started.max_frame_bytes
         if not started.read_only:
             self._failures, self.last_error = 0, None
+            mark_overtaken(self.resend, started.last_sequence)
             if not self.id:
                 self.id, self.secret = started.session_id, started.session_secret
         for credential in self._missing:
@@ -304,9 +314,16 @@ class Session:
         self._writer.bytes_in_flight -= len(request.operation)
         if request.sequence:
             self.acknowledged, request.is_settled = request.sequence, True
+            self._last_write_zxid = self._last_write_zxid if code else zxid
         elif request.syncs and code not in _NOT_SYNCED:
             self.queue.syncs_done = max(self.queue.syncs_done, request.syncs)
         self.monitor.was_used = True
         self._observe(zxid)
         self.watches.advance(zxid)
+        if request.is_overtaken and request.is_ordered and not self._predates_later_writes(request, answer):
+            request.finish(None, ReadOvertakenError(_OVERTAKEN))
         request.finish(answer)
+
+    def _predates_later_writes(self, read: Request, answer: pb.Answer) -> bool:
+        # Answers arrive in order, so every write that has been answered was issued before the read.
+        return not read.hides_change and is_unchanged_since(answer, max(read.preceding_zxid, self._last_write_zxid))

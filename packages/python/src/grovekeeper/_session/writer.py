@@ -87,6 +87,8 @@ class Writer:
                 return None
         if session.monitor.is_read_only:
             is_local = not (request.is_write or request.needs_leader or self._is_linearizable(request))
+            # This replica does not know which writes have been applied, so it could show a later one.
+            is_local = is_local and not (request.is_ordered and session.has_writes)
             return source if is_local and max(request.min_zxid, queue.zxid) <= session.zxid else None
         if request.is_write and not request.sequence:
             if now >= session.monitor.valid_until:

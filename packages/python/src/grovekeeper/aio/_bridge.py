@@ -25,6 +25,9 @@ H = TypeVar("H", bound=AbstractAsyncContextManager[Any, None])
 
 UpdatedData = Data | Coroutine[Any, Any, Data]
 
+CALLS_OVERLAP = True
+"""Tasks are ordered by their start, so a call that is awaited can be followed by others."""
+
 
 def _completion(future: concurrent.futures.Future[T]) -> asyncio.Future[None]:
     """Unlike `asyncio.wrap_future`, this logs no error if the application's loop is closed first."""
@@ -47,13 +50,13 @@ async def wait(future: concurrent.futures.Future[T]) -> T:
         future.cancel()
 
 
-async def wait_for_cleanup(future: concurrent.futures.Future[None]) -> None:
+async def wait_for_cleanup(future: concurrent.futures.Future[None], extra: float = 0) -> None:
     """If the wait is impossible or interrupted, the cleanup continues in the background."""
-    finish_before_exit(future)
+    finish_before_exit(future, CLEANUP_LIMIT + extra)
     # A coroutine that is finalized outside an event loop must not suspend.
     if asyncio._get_running_loop() is None or not may_wait():
         return
-    if await done_within(_completion(future), CLEANUP_LIMIT):
+    if await done_within(_completion(future), CLEANUP_LIMIT + extra):
         future.result()
 
 
@@ -76,11 +79,6 @@ async def finish(exchange: Exchange) -> None:
 
 def wait_for_capacity(connection: Connection) -> None:
     """Does nothing, because the event loop must not block."""
-
-
-def may_repeat(connection: Connection, exchange: Exchange) -> bool:
-    """Tasks are ordered by their start, so a request may be repeated only while it is the latest."""
-    return connection.last_submitted is exchange
 
 
 async def sleep(seconds: float) -> None:

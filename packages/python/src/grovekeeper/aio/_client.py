@@ -9,6 +9,7 @@ from .._arguments import checked_data, checked_duration, checked_int, checked_pa
 from .._conversion import encode_event_types
 from .._core.cache import SubtreeMirror
 from .._core.connection import Connection
+from .._core.runtime import is_interrupting, may_wait
 from .._core.session import SessionKeeper
 from .._core.watch import EventBuffer
 from .._errors import BadArgumentsError
@@ -170,9 +171,14 @@ class Client(Tree):
         return await Discovery(mirror)._start(self._connection.deadline(timeout))
 
     async def close(self) -> None:
-        """Ends every call and wait, and releases all locks, registrations and sessions. Waits at most 3 s."""
+        """Waits for pipelined writes, ends every other call, and releases all locks, registrations and sessions.
+
+        Raises OutcomeUnknownError if pipelined writes do not complete within the `timeout` of `connect`. While an
+        exception is being handled, and in a finalizer or a signal handler, it waits 1 s for them and logs a warning
+        instead. The rest takes at most 3 s.
+        """
         if not self._scope.detached:
-            await wait_for_cleanup(self._scope.shielded(self._connection.close()))
+            await self._close(is_interrupting() or not may_wait())
 
     async def __aenter__(self) -> Client:
         return self
@@ -180,7 +186,20 @@ class Client(Tree):
     async def __aexit__(
         self, kind: type[BaseException] | None, error: BaseException | None, traceback: TracebackType | None
     ) -> None:
-        await self.close()
+        if not self._scope.detached:
+            await self._close(error is not None)
+
+    async def _close(self, is_hurried: bool) -> None:
+        connection = self._connection
+        if is_hurried:
+            connection.drain.hurry()
+        try:
+            await wait_for_cleanup(
+                self._scope.shielded(connection.close()), 0 if is_hurried else connection.settings.timeout
+            )
+        finally:
+            # If the wait was interrupted, no caller is left to receive an error.
+            connection.drain.hurry()
 
     async def _acquire(self, path: str, tag: str, data: Data, naming: LockNaming, timeout: float | None) -> Lock:
         wait_limit, is_persistent = checked_wait(timeout), naming == "kazoo"

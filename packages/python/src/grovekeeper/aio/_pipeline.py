@@ -13,7 +13,7 @@ from .._core.exchange import Exchange
 from .._proto import coordination_pb2 as pb
 from .._transactions import checked_operations, result_of, session_of
 from .._types import Acl, Data, PutResult, Stat, WriteResult, Znode
-from ._bridge import finish, may_repeat, sleep, wait_for_capacity
+from ._bridge import CALLS_OVERLAP, finish, sleep, wait_for_capacity
 from ._handles import Session
 
 T = TypeVar("T")
@@ -22,7 +22,10 @@ T = TypeVar("T")
 class Pending(Generic[T]):
     """The future result of a call of a `Pipeline`."""
 
-    def __init__(self, connection: Connection, exchange: Exchange, decode: Callable[[pb.Answer], T]) -> None:
+    def __init__(
+        self, connection: Connection, exchange: Exchange, decode: Callable[[pb.Answer], T], _is_ordered: bool = True
+    ) -> None:
+        exchange.is_ordered = _is_ordered
         self._connection = connection
         self._exchange = exchange
         self._decode = decode
@@ -37,18 +40,22 @@ class Pending(Generic[T]):
 
     async def _repeated(self) -> T:
         """Like `result`, but repeats a throttled request, provided that it then overtakes no later one."""
+        self._exchange.is_ordered &= CALLS_OVERLAP
         while True:
             exchange = self._exchange
             if not exchange.finished:
                 await finish(exchange)
-            if (delay := exchange.retry_delay()) is None or not may_repeat(self._connection, exchange):
+            if (delay := exchange.retry_delay()) is None or not self._may_repeat():
                 break
             await sleep(delay)
-            if not may_repeat(self._connection, exchange):
+            if not self._may_repeat():
                 break
             self._exchange = exchange.again()
             self._connection.submit(self._exchange)
         return self._decode(exchange.outcome())
+
+    def _may_repeat(self) -> bool:
+        return not CALLS_OVERLAP or self._connection.last_submitted is self._exchange
 
 
 def _stat_if_exists(answer: pb.Answer) -> Stat | None:
@@ -60,6 +67,7 @@ class Pipeline:
 
     All requests of a client take effect in the order of their calls. A request that fails does not stop the later ones.
     A pipelined request is not repeated after ThrottledError, because it would then follow the later ones.
+    A read raises ReadOvertakenError instead of returning the effect of a later write, which a failover can cause.
     """
 
     def __init__(self, connection: Connection) -> None:

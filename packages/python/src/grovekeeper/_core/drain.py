@@ -1,0 +1,47 @@
+"""Lets the writes that the application has not waited for finish before the client closes."""
+
+from __future__ import annotations
+
+import asyncio
+import math
+
+from .._errors import OutcomeUnknownError
+from .._session.queue import Request
+from .runtime import log, now
+
+_BRIEF_WAIT = 1.0
+"""Seconds that a close waits for writes if it is hurried."""
+_RELEASE_WAIT = 2.0
+"""Seconds that a normal close waits for the releases in progress, whose answers can report a lost lock."""
+
+
+class Drain:
+    def __init__(self, timeout: float) -> None:
+        self._timeout = timeout
+        self._hurried_until = math.inf
+        self._writes: list[Request] = []
+
+    def hurry(self) -> None:
+        """Ends the wait soon, and makes `report` log instead of raise. Safe in any thread."""
+        self._hurried_until = min(self._hurried_until, now() + _BRIEF_WAIT)
+
+    async def wait(self, writes: list[Request]) -> None:
+        self._writes = [write for write in writes if write.is_ordered and not write.finished]
+        started = now()
+        for write in [*self._writes, *(write for write in writes if write.is_release)]:
+            deadline = started + (_RELEASE_WAIT if write.is_release else self._timeout)
+            while not write.finished and now() < min(deadline, self._hurried_until):
+                await asyncio.sleep(0.005)
+
+    def report(self) -> None:
+        """Reports the writes that have no answer, once. It must follow the end of all sessions."""
+        failed, self._writes = [write for write in self._writes if write.answer is None], []
+        unknown = sum(write.sequence > 0 for write in failed)
+        detail = (
+            f"the client was closed before {len(failed)} of its pipelined writes had completed: {unknown} have an "
+            f"unknown outcome, and {len(failed) - unknown} were never sent"
+        )
+        if failed and math.isinf(self._hurried_until):
+            raise OutcomeUnknownError(detail)
+        if failed:
+            log.warning("%s", detail)

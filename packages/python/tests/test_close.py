@@ -1,0 +1,96 @@
+"""What happens to pipelined requests at a close and at a failover."""
+
+from __future__ import annotations
+
+import asyncio
+import signal
+import time
+import weakref
+from collections.abc import Callable
+
+import pytest
+
+from grovekeeper import Client, OutcomeUnknownError, ReadOvertakenError, aio, connect
+from grovekeeper.testing import Replica
+
+from proxy import Proxy
+from waiting import eventually
+
+
+def test_a_normal_close_waits_for_pipelined_writes(client: Client, grove_replica: Replica) -> None:
+    async def write() -> None:
+        async with aio.connect(grove_replica.endpoints) as other:
+            for _ in range(2500):
+                other.pipeline.set("/n", "")
+
+    client.create("/n")
+    with connect(grove_replica.endpoints) as other:
+        for _ in range(2500):
+            other.pipeline.set("/n", "")
+    asyncio.run(write())
+    assert client.get("/n", linearizable=True).stat.version == 5000
+
+
+def test_a_normal_close_counts_the_writes_that_it_could_not_complete(proxy: Proxy) -> None:
+    remote = connect(proxy.endpoint, timeout=1)
+    proxy.down = True
+    writes = [remote.pipeline.set("/", "") for _ in range(2100)]
+    with pytest.raises(OutcomeUnknownError, match="2000 have an unknown outcome, and 100 were never sent"):
+        remote.close()
+    remote.close()
+    with pytest.raises(OutcomeUnknownError):
+        writes[0].result()
+
+
+def close_by_exception(client: Client) -> None:
+    with pytest.raises(KeyError), client:
+        raise KeyError
+
+
+def close_in_finally(client: Client) -> None:
+    with pytest.raises(KeyboardInterrupt):  # noqa: PT012
+        try:
+            raise KeyboardInterrupt
+        finally:
+            client.close()
+
+
+def close_by_signal(client: Client) -> None:
+    previous = signal.signal(signal.SIGTERM, lambda *_: client.close())
+    signal.raise_signal(signal.SIGTERM)
+    signal.signal(signal.SIGTERM, previous)
+
+
+def close_by_finalizer(client: Client) -> None:
+    weakref.finalize(lambda: None, client.close)
+
+
+@pytest.mark.parametrize("close", [close_by_exception, close_in_finally, close_by_signal, close_by_finalizer])
+def test_an_interrupting_close_is_prompt_and_logs(
+    close: Callable[[Client], None], proxy: Proxy, caplog: pytest.LogCaptureFixture, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("grovekeeper._core.drain._BRIEF_WAIT", 0.1)
+    monkeypatch.setattr("grovekeeper._core.connection._CLOSE_TIMEOUT", 0.1)
+    remote, started = connect(proxy.endpoint), time.monotonic()
+    proxy.down = True
+    remote.pipeline.set("/", "")
+    close(remote)
+    assert time.monotonic() - started < 15
+    assert "before 1 of its pipelined writes had completed" in caplog.text
+
+
+def test_a_resent_read_never_shows_a_later_write(client: Client, proxy: Proxy) -> None:
+    for path in ("/deleted", "/changed", "/kept"):
+        client.create(path, "old")
+    with connect(proxy.endpoint) as remote:
+        proxy.drop_responses()
+        calls = remote.pipeline
+        calls.set("/kept", "earlier")
+        deleted, changed, kept = calls.get("/deleted"), calls.get("/changed"), calls.get("/kept")
+        writes = calls.delete("/deleted"), calls.set("/changed", "new")
+        later = calls.get("/changed")
+        eventually(lambda: client.get("/changed").text == "new")
+        for read in (deleted, changed):
+            with pytest.raises(ReadOvertakenError, match="later write was already applied"):
+                read.result()
+        assert (kept.result().text, writes[0].result(), later.result().text) == ("earlier", 1, "new")
