@@ -21,6 +21,7 @@ BLOCKING_REWRITES = [
     (r"\basync (def|with|for)\b", r"\1"),
     (r"\bawait ", ""),
     (r"__a(enter|exit|iter|next)__", r"__\1__"),
+    (r"\bAwaitable\[(\w+)\]", r"\1"),
     (r"\bAsyncIterator\b", "Iterator"),
     (r"\bStopAsyncIteration\b", "StopIteration"),
 ]
@@ -72,7 +73,7 @@ def blocking_modules() -> dict[Path, str]:
         for pattern, replacement in BLOCKING_REWRITES:
             text = re.sub(pattern, replacement, text)
         target = PACKAGE / "_blocking" / source.name
-        text = ruff(["check", "--select", "I", "--fix"], target, HEADER.format(f"aio/{source.name}") + text)
+        text = ruff(["check", "--select", "I,F401", "--fix"], target, HEADER.format(f"aio/{source.name}") + text)
         generated[target] = ruff(["format"], target, text)
     return generated
 

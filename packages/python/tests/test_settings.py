@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from grovekeeper._settings import Settings, parse_endpoints, resolve_settings
+from grovekeeper._settings import Settings, resolve_settings
 
 
 @pytest.fixture(autouse=True)
@@ -23,11 +23,11 @@ def settings(endpoints: str | None = None) -> Settings:
 )
 def test_malformed_endpoints_are_rejected(text: str) -> None:
     with pytest.raises(ValueError, match="host:port"):
-        parse_endpoints(text)
+        resolve_settings(text, timeout=1, session_timeout=1)
 
 
 def test_endpoints_are_split_and_trimmed() -> None:
-    assert parse_endpoints(["a:1, [::1]:2,", "a:1"]) == ["a:1", "[::1]:2"]
+    assert resolve_settings(["a:1, [::1]:2,", "a:1"], timeout=1, session_timeout=1).endpoints == ["a:1", "[::1]:2"]
 
 
 @pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16"])

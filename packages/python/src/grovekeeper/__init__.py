@@ -9,6 +9,7 @@ This module has the blocking API, the result types and the exceptions. `grovekee
 
 from . import aio, op
 from ._blocking._client import Client, connect
+from ._blocking._coordination import Barrier, Membership, Queue, QueueItem
 from ._blocking._handles import Lock, Registration, Session, Watch
 from ._blocking._history import History
 from ._blocking._pipeline import Pending, Pipeline
@@ -75,6 +76,7 @@ from ._types import (
     QuotaUsage,
     ServerInfo,
     Stat,
+    State,
     Subtree,
     WriteResult,
     Znode,
@@ -87,6 +89,7 @@ __all__ = [
     "AuthFailedError",
     "BadArgumentsError",
     "BadVersionError",
+    "Barrier",
     "Cache",
     "CacheChange",
     "Change",
@@ -116,6 +119,7 @@ __all__ = [
     "LockLostError",
     "LockNaming",
     "MarshallingError",
+    "Membership",
     "Moment",
     "NoAuthError",
     "NoChildrenForEphemeralsError",
@@ -131,6 +135,8 @@ __all__ = [
     "Permission",
     "Pipeline",
     "PutResult",
+    "Queue",
+    "QueueItem",
     "Quota",
     "QuotaExceededError",
     "QuotaUsage",
@@ -143,6 +149,7 @@ __all__ = [
     "Session",
     "SessionExpiredError",
     "Stat",
+    "State",
     "Subtree",
     "ThrottledError",
     "Tls",

@@ -11,12 +11,14 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 from ._arguments import checked_duration
+from ._chroot import Chroot
 
 File = str | os.PathLike[str]
 Token = str | Callable[[], str]
 
 _DEFAULT_ENDPOINTS = "127.0.0.1:7411,127.0.0.1:7412,127.0.0.1:7413"
 _ENDPOINT = re.compile(r"(?:\[[0-9a-fA-F:.]+\]|(?!\d+:)[\w.-]+):(\d{1,5})", re.ASCII)
+_CHROOT = re.compile(r"(/(?!\.\.?(/|\Z))[^/\x00-\x1f\x7f-\x9f\ud800-\uf8ff\ufff0-\U0010ffff]+)+")
 _UUID = re.compile(r"[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}")
 _CREDENTIAL = re.compile(r"(?:password|digest):[^:]+:.*|bearer:.+", re.DOTALL)
 
@@ -76,6 +78,7 @@ class TlsSource:
 @dataclass(frozen=True)
 class Settings:
     endpoints: list[str]
+    chroot: Chroot | None
     cluster_id: str | None
     credentials: list[tuple[str, str]] = field(repr=False)
     """Pairs of a scheme and a secret."""
@@ -88,6 +91,7 @@ class Settings:
 def resolve_settings(
     endpoints: str | Iterable[str] | None,
     *,
+    chroot: str | None = None,
     cluster_id: str | None = None,
     user: str | None = None,
     password: str | None = None,
@@ -111,10 +115,12 @@ def resolve_settings(
     if not entries and token_source is None:
         entries, token_source = _credentials_from(environment)
     tls = _tls_from(environment) if tls is None else tls
+    addresses, suffixes = _parse_endpoints(
+        environment.get("GROVE_ENDPOINTS", _DEFAULT_ENDPOINTS) if endpoints is None else endpoints
+    )
     return Settings(
-        endpoints=parse_endpoints(
-            environment.get("GROVE_ENDPOINTS", _DEFAULT_ENDPOINTS) if endpoints is None else endpoints
-        ),
+        endpoints=addresses,
+        chroot=_parse_chroot([environment.get("GROVE_CHROOT", "") if chroot is None else chroot, *suffixes]),
         cluster_id=_parse_cluster_id(environment.get("GROVE_CLUSTER_ID") if cluster_id is None else cluster_id),
         credentials=[_parse_credential(entry) for entry in entries],
         token_source=token_source,
@@ -124,18 +130,34 @@ def resolve_settings(
     )
 
 
-def parse_endpoints(endpoints: str | Iterable[str]) -> list[str]:
+def _parse_endpoints(endpoints: str | Iterable[str]) -> tuple[list[str], list[str]]:
+    """Returns the addresses, and the paths that follow them."""
     entries = [endpoints] if isinstance(endpoints, str) else list(endpoints)
     if not all(isinstance(entry, str) for entry in entries):
         raise TypeError("endpoints must be 'host:port' strings")
-    addresses = [address.strip() for entry in entries for address in entry.split(",") if address.strip()]
-    if not addresses:
+    parts = [part.strip() for entry in entries for part in entry.split(",") if part.strip()]
+    if not parts:
         raise ValueError("endpoints is empty; pass at least one host:port")
-    for address in addresses:
+    addresses, suffixes = [], []
+    for part in parts:
+        address, slash, path = part.partition("/")
         match = _ENDPOINT.fullmatch(address)
         if match is None or not 0 < int(match[1]) < 65536:
-            raise ValueError(f"{address!r} is not a valid endpoint; use host:port, for example 127.0.0.1:7411")
-    return list(dict.fromkeys(addresses))
+            raise ValueError(f"{part!r} is not a valid endpoint; use host:port, for example 127.0.0.1:7411")
+        addresses.append(address)
+        suffixes.append(slash + path)
+    return list(dict.fromkeys(addresses)), suffixes
+
+
+def _parse_chroot(candidates: list[str]) -> Chroot | None:
+    if not isinstance(candidates[0], str):
+        raise TypeError(f"chroot must be a str, not {type(candidates[0]).__name__}")
+    roots = sorted(set(candidates) - {"", "/"})
+    if len(roots) > 1:
+        raise ValueError(f"the chroots {' and '.join(roots)} conflict; give one, as `chroot` or after the endpoints")
+    if roots and not _CHROOT.fullmatch(roots[0]):
+        raise ValueError(f"the chroot {roots[0]!r} is not a valid path; use a path such as /app, without a final /")
+    return Chroot(roots[0]) if roots else None
 
 
 def _parse_cluster_id(cluster_id: str | None) -> str | None:

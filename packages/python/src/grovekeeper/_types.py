@@ -16,6 +16,9 @@ EventType = Literal["created", "deleted", "changed", "children"]
 LockNaming = Literal["curator", "kazoo"]
 """The library that must wait for a lock if it uses the same path. Grove's own locks wait for either."""
 
+State = Literal["CONNECTING", "CONNECTED", "CONNECTED_READ_ONLY", "SUSPENDED", "EXPIRED", "AUTH_FAILED", "CLOSED"]
+"""The state of a client's session. See `Client.state`."""
+
 NodeKind = Literal["persistent", "ephemeral", "container", "ttl"]
 
 

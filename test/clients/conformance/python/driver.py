@@ -18,7 +18,17 @@ import grovekeeper
 
 import messages
 from messages import Json, data_of, emit, encode, result_json, seconds, stat_json
-from styles import Asyncio, Blocking, Granted
+from styles import Asyncio, Blocking, Granted, Tally
+
+
+class RejectedError(Exception):
+    """The failure of a queue item's work."""
+
+
+@dataclass
+class Candidacy:
+    campaigns: asyncio.Task[None]
+    stop: Granted
 
 
 @dataclass
@@ -26,6 +36,24 @@ class HeldLock:
     lock: Any
     block: asyncio.Task[None]
     release: Granted
+
+
+def _acquirer(client: Any, request: Json) -> Any:
+    """Returns the call that acquires a lock, a queue item or a place in a group."""
+    path = request["path"]
+    if request["op"] == "queueTake":
+        return client.queue(path).take
+    if request["op"] == "doubleBarrier":
+        return functools.partial(client.double_barrier, path, request["count"])
+    method = {
+        "exclusive": client.lock,
+        "read": client.read_lock,
+        "write": client.write_lock,
+        "semaphore": functools.partial(client.semaphore, permits=request.get("permits")),
+        "leader": client.campaign,
+    }[request.get("kind", "exclusive")]
+    naming = {"naming": request["naming"]} if "naming" in request else {}
+    return functools.partial(method, path, data=data_of(request), **naming)
 
 
 class Driver:
@@ -65,6 +93,10 @@ class Driver:
             case "connect":
                 client = await self._call(self._style.connect, **messages.connect_options(request))
                 self._clients[request["id"]] = client
+                if request.get("states", False):
+                    client.add_state_listener(
+                        lambda state: emit({"handle": request["id"], "event": "state", "state": state})
+                    )
                 return {"clusterId": client.cluster_id}
             case "cancel":
                 if request["request"] in self._requests:
@@ -76,8 +108,15 @@ class Driver:
             case "pipeline":
                 watch, cache = (self._handles.get(request.get(name, 0)) for name in ("watch", "cache"))
                 outcomes = pipeline.run(self._style, self._clients[request["client"]], request, watch, cache)
-                return {"outcomes": await self._style.run_alone(outcomes)}
-            case "watch" | "polledWatch" | "cache" | "discover" | "register" | "lock":
+                return dict(await self._style.run_alone(outcomes))
+            case "contend":
+                client, tally = self._clients[request["client"]], Tally()
+                waiters = (self._style.contend(client, request["path"], tally) for _ in range(request["waiters"]))
+                await asyncio.gather(*map(self._style.run_alone, waiters))
+                return {"acquired": len(tally.tokens), "overlaps": len(tally.overlaps)}
+            case "lock" | "queueTake" | "doubleBarrier":
+                return await self._hold(self._clients[request["client"]], request)
+            case "watch" | "polledWatch" | "cache" | "discover" | "register" | "lead" | "observeLeader":
                 return await self._open(self._clients[request["client"]], request)
         if "handle" in request:
             return await self._use(self._handles[request["handle"]], request["op"])
@@ -161,8 +200,16 @@ class Driver:
             case "removeQuota":
                 await call(client.remove_quota, path)
             case "leader":
-                leader = await call(client.leader, path)
-                return {"leader": leader and {"data": encode(leader.data), "token": leader.token}}
+                return messages.leader_json(await call(client.leader, path))
+            case "queuePut":
+                options = {"priority": request.get("priority", 100), "delay": seconds(request, "delayMs") or 0}
+                await call(client.queue(path).put, data_of(request), **options)
+            case "barrierCreate":
+                await call(client.barrier(path).create)
+            case "barrierRemove":
+                await call(client.barrier(path).remove)
+            case "barrierWait":
+                await call(client.barrier(path).wait)
             case other:
                 raise ValueError(f"unknown operation {other}")
         return {}
@@ -184,20 +231,22 @@ class Driver:
                 self._handles[number] = await call(client.discover, path)
             case "register":
                 self._handles[number] = await call(client.register, path, data_of(request))
-            case _:
-                return await self._lock(client, request)
+            case "lead":
+                stop: Granted = concurrent.futures.Future()
+                campaigns = self._spawn(self._style.lead(number, client, path, data_of(request), stop))
+                self._handles[number] = Candidacy(campaigns, stop)
+            case "observeLeader":
+                self._handles[number] = observer = await call(client.observe, path)
+                self._spawn(
+                    self._style.each(
+                        observer,
+                        lambda leader: emit({"handle": number, "event": "leader", **messages.leader_json(leader)}),
+                    )
+                )
         return {}
 
-    async def _lock(self, client: Any, request: Json) -> Json:
-        kind = request.get("kind", "exclusive")
-        method = {
-            "exclusive": client.lock,
-            "read": client.read_lock,
-            "write": client.write_lock,
-            "semaphore": functools.partial(client.semaphore, permits=request.get("permits")),
-            "leader": client.campaign,
-        }[kind]
-        acquire = functools.partial(method, request["path"], data=data_of(request), timeout=seconds(request))
+    async def _hold(self, client: Any, request: Json) -> Json:
+        acquire = functools.partial(_acquirer(client, request), timeout=seconds(request))
         granted: Granted = concurrent.futures.Future()
         release: Granted = concurrent.futures.Future()
         block = self._spawn(self._style.hold(request["id"], acquire, granted, release))
@@ -211,7 +260,8 @@ class Driver:
             await block
         lock = granted.result()
         self._handles[request["id"]] = HeldLock(lock, block, release)
-        return {"token": lock.token, "znode": lock.znode}
+        item = {"data": encode(lock.data), "attempt": lock.attempt} if request["op"] == "queueTake" else {}
+        return {"token": lock.token, "znode": lock.znode, **item}
 
     async def _use(self, handle: Any, operation: str) -> Json:
         match operation:
@@ -225,6 +275,14 @@ class Driver:
                 if not handle.release.done():
                     handle.release.set_result(None)
                 await handle.block
+            case "reject":
+                handle.release.set_exception(RejectedError())
+                with contextlib.suppress(RejectedError):
+                    await handle.block
+            case "stop" if isinstance(handle, Candidacy):
+                # A candidate that is still waiting resigns as soon as it is elected.
+                handle.stop.set_result(None)
+                await handle.campaigns
             case "release" | "stop":
                 await self._call(handle.close)
             case _:

@@ -38,6 +38,7 @@ def connect_options(request: Json) -> Json:
     files = request.get("tls")
     options = {
         "endpoints": request["endpoints"],
+        "chroot": request.get("chroot"),
         "session_timeout": seconds(request, "sessionTimeoutMs"),
         "connect_timeout": seconds(request, "connectTimeoutMs"),
         "cluster_id": request.get("clusterId"),
@@ -115,15 +116,17 @@ def result_json(result: op.Result) -> Json:
 def error_json(error: BaseException) -> Json:
     if not isinstance(error, grovekeeper.GroveError):
         return {"name": "OTHER", "message": repr(error)}
-    described: Json = {
-        "name": "OTHER" if isinstance(error, grovekeeper.TlsError) else type(error).code,
-        "message": str(error),
-    }
+    names = {grovekeeper.TlsError: "OTHER", grovekeeper.ReadOvertakenError: "OVERTAKEN"}
+    described: Json = {"name": names.get(type(error), type(error).code), "message": str(error)}
     if error.path:
         described["path"] = error.path
     if error.part is not None:
         described["part"] = error.part
     return described
+
+
+def leader_json(leader: grovekeeper.Holder | None) -> Json:
+    return {"leader": leader and {"data": encode(leader.data), "token": leader.token}}
 
 
 def quota_json(usage: grovekeeper.QuotaUsage) -> Json:

@@ -56,12 +56,21 @@ async def _poll(style: Blocking | Asyncio, watch: Any) -> Json:
         return {"events": events, "watchError": messages.error_json(error)}
 
 
-async def run(style: Blocking | Asyncio, client: Any, request: Json, watch: Any, cache: Any) -> list[Json]:
+async def run(style: Blocking | Asyncio, client: Any, request: Json, watch: Any, cache: Any) -> Json:
     operations = request["operations"]
     as_tasks = isinstance(style, Asyncio) and request.get("tasks", False)
     started = [
         asyncio.create_task(_start(client, each)) if as_tasks else _start(client.pipeline, each) for each in operations
     ]
+    closing: Json = {}
+    if request.get("close", False):
+        if as_tasks:
+            # A task starts only when this one yields.
+            await asyncio.sleep(0)
+        try:
+            await style.direct(client.close())
+        except grovekeeper.GroveError as error:
+            closing["closeError"] = messages.error_json(error)
     outcomes = []
     for operation, pending in zip(operations, started, strict=True):
         try:
@@ -77,4 +86,4 @@ async def run(style: Blocking | Asyncio, client: Any, request: Json, watch: Any,
         if observed and watch is not None:
             outcome |= await _poll(style, watch)
         outcomes.append(outcome)
-    return outcomes
+    return {"outcomes": outcomes, **closing}

@@ -4,9 +4,10 @@ from __future__ import annotations
 
 import asyncio
 import concurrent.futures
+import contextlib
 import threading
 import time
-from collections.abc import Callable, Coroutine
+from collections.abc import Callable, Coroutine, Iterator
 from typing import Any
 
 import grovekeeper
@@ -14,6 +15,24 @@ import grovekeeper
 from messages import Json, emit
 
 Granted = concurrent.futures.Future[Any]
+
+
+class Tally:
+    """Counts the grants of one lock."""
+
+    def __init__(self) -> None:
+        self.tokens: list[int] = []
+        self.overlaps: list[int] = []
+        self._holders: set[int] = set()
+
+    @contextlib.contextmanager
+    def holding(self, token: int) -> Iterator[None]:
+        self._holders.add(token)
+        if len(self._holders) > 1 or (self.tokens and token <= self.tokens[-1]):
+            self.overlaps.append(token)
+        self.tokens.append(token)
+        yield
+        self._holders.discard(token)
 
 
 class Blocking:
@@ -63,8 +82,23 @@ class Blocking:
                     if lock.wait_lost(0.02):
                         emit({"handle": handle, "event": "lost"})
                         release.result()
+                release.result()
 
         await self.call(block)
+
+    async def lead(self, handle: int, client: Any, path: str, data: bytes, stop: Granted) -> None:
+        def work(leadership: grovekeeper.Lock) -> None:
+            emit({"handle": handle, "event": "leading", "token": leadership.token})
+            while not stop.done():
+                if leadership.wait_lost(0.02):
+                    emit({"handle": handle, "event": "lost"})
+                    return
+
+        await self.call(client.lead, path, work, data)
+
+    async def contend(self, client: Any, path: str, tally: Tally) -> None:
+        with client.lock(path) as lock, tally.holding(lock.token):
+            time.sleep(0)
 
     def hold_until_interrupted(self, options: Json, path: str) -> None:
         with grovekeeper.connect(**options) as client, client.lock(path):
@@ -98,6 +132,23 @@ class Asyncio:
                 if not lock.held:
                     emit({"handle": handle, "event": "lost"})
                 raise
+
+    async def lead(self, handle: int, client: Any, path: str, data: bytes, stop: Granted) -> None:
+        async def work(leadership: grovekeeper.aio.Lock) -> None:
+            emit({"handle": handle, "event": "leading", "token": leadership.token})
+            try:
+                await asyncio.shield(asyncio.wrap_future(stop))
+            except asyncio.CancelledError:
+                if not leadership.held:
+                    emit({"handle": handle, "event": "lost"})
+                raise
+
+        await client.lead(path, work, data)
+
+    async def contend(self, client: Any, path: str, tally: Tally) -> None:
+        async with client.lock(path) as lock:
+            with tally.holding(lock.token):
+                await asyncio.sleep(0)
 
     def hold_until_interrupted(self, options: Json, path: str) -> None:
         async def main() -> None:

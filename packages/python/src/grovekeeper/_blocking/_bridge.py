@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import concurrent.futures
 import math
+import queue
 import threading
 import time
 from collections.abc import Callable
@@ -13,7 +14,7 @@ from .._core.connection import Connection
 from .._core.exchange import Exchange
 from .._core.runtime import CLEANUP_LIMIT, check_running, finish_before_exit, is_cleanup_overdue, may_wait, now
 from .._recipes.recipe import HoldKeeper
-from .._types import Data
+from .._types import Data, State
 
 T = TypeVar("T")
 
@@ -111,3 +112,17 @@ class BodyGuard:
 
     def finish(self, error: BaseException | None) -> bool:
         return False
+
+
+def state_reporter(listener: Callable[[State], object]) -> Callable[[State | None], None]:
+    """Returns a function that schedules a call of the listener in a thread of its own. None ends the reports."""
+    states: queue.SimpleQueue[State | None] = queue.SimpleQueue()
+
+    def deliver() -> None:
+        while (state := states.get()) is not None:
+            listener(state)
+            if state == "CLOSED":
+                return
+
+    threading.Thread(target=deliver, name="grovekeeper-listener", daemon=True).start()
+    return states.put

@@ -7,7 +7,6 @@ from types import TracebackType
 from typing import Any, Generic, TypeVar
 
 from .._arguments import checked_data, checked_wait
-from .._core.exchange import Exchange
 from .._core.resource import Resource
 from .._core.runtime import now
 from .._core.session import SessionKeeper
@@ -22,6 +21,7 @@ from ._bridge import BodyGuard, finish, wait, wait_directly, wait_for_cleanup
 
 R = TypeVar("R", bound=Resource)
 H = TypeVar("H", bound="Handle[Any]")
+L = TypeVar("L", bound="Lock")
 
 CLOSE_WAIT = 3.0
 """Seconds that closing waits for the cluster. The cleanup then continues in the background."""
@@ -96,7 +96,7 @@ class Session(Handle[SessionKeeper]):
         """Returns the sorted paths of the session's ephemeral znodes that start with `prefix`."""
         connection = self._resource.connection
         request = pb.Request(get_ephemerals=pb.GetEphemeralsRequest(prefix=prefix))
-        exchange = Exchange(self._stream(), request, "", False, connection.deadline(timeout))
+        exchange = connection.new_exchange(self._stream(), request, "", False, connection.deadline(timeout))
         connection.submit(exchange)
         finish(exchange)
         return sorted(exchange.outcome().get_ephemerals.paths)
@@ -181,21 +181,22 @@ class Lock(Handle[HoldKeeper]):
 
     def release(self) -> None:
         """Releases the lock. Raises LockLostError if it was lost. If the cluster is unreachable, the lock expires."""
-        self._release(CLOSE_WAIT)
+        self._release(succeeded=True)
         if (loss := self._resource.loss()) is not None:
             raise loss
 
     def close(self) -> None:
         """Releases the lock like `release`, but does not report a loss."""
-        self._release(ABORT_WAIT)
+        self._release(succeeded=False)
 
-    def _release(self, limit: float) -> None:
+    def _release(self, succeeded: bool) -> None:
         if not self._scope.detached:
+            limit = CLOSE_WAIT if succeeded else ABORT_WAIT
             self._resource.node.remove()
             if not wait_directly(self._resource.node.removed, limit):
                 self._close(limit)
 
-    def __enter__(self) -> Lock:
+    def __enter__(self: L) -> L:
         if self._guard is not None:
             raise RuntimeError("a Lock can be entered only once; acquire a new one from the client")
         self._guard = BodyGuard(self._resource)
@@ -205,7 +206,7 @@ class Lock(Handle[HoldKeeper]):
         self, kind: type[BaseException] | None, error: BaseException | None, traceback: TracebackType | None
     ) -> None:
         ended_by_loss = self._guard is not None and self._guard.finish(error)
-        self._release(CLOSE_WAIT if error is None else ABORT_WAIT)
+        self._release(succeeded=error is None)
         loss = self._resource.loss()
         if loss is None or isinstance(error, LockLostError):
             return

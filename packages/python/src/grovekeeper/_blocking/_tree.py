@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import random
 from collections.abc import Callable, Iterable, Iterator
+from typing import Any
 
 from .. import op
 from .._arguments import checked_condition, checked_data, checked_flag, checked_path
@@ -13,7 +14,7 @@ from .._core.connection import Connection
 from .._core.exchange import Exchange
 from .._core.runtime import now
 from .._core.subtree import SubtreePages
-from .._errors import BadVersionError, GroveError, NoNodeError
+from .._errors import BadVersionError, NoNodeError
 from .._proto import coordination_pb2 as pb
 from .._transactions import checked_operations, read_part, read_result_of
 from .._types import (
@@ -243,8 +244,11 @@ class Tree:
         )
         return pending._repeated()
 
-    def multi(self, operations: Iterable[op.Operation], *, timeout: float | None = None) -> list[op.Result]:
-        """Applies all operations or none, and returns their results. An error's `part` is the index that failed."""
+    def multi(self, operations: Iterable[op.Operation], *, timeout: float | None = None) -> list[Any]:
+        """Applies all operations or none, and returns their results. An error's `part` is the index that failed.
+
+        Each result is an `op.Result` whose type depends on its operation, so type checkers see it as `Any`.
+        """
         return self.pipeline.multi(operations, timeout=timeout)._repeated()
 
     def multi_read(
@@ -254,8 +258,8 @@ class Tree:
         linearizable: bool = False,
         min_zxid: int = 0,
         timeout: float | None = None,
-    ) -> list[op.Result | GroveError]:
-        """Performs several reads against the same state. A read that fails has its error in the list."""
+    ) -> list[Any]:
+        """Performs several reads against the same state. A read that fails has its error in the list; see `multi`."""
         parts = checked_operations(operations)
         request = pb.Request(multi_read=pb.MultiReadRequest(parts=map(read_part, parts)))
         answer = self._read(request, "", self._connection.deadline(timeout), linearizable, min_zxid)

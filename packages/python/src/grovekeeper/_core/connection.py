@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 import asyncio
+import contextlib
 import math
 import threading
 from collections import deque
-from collections.abc import Awaitable, Callable
+from collections.abc import Awaitable, Callable, Iterator
+from functools import partial
 from typing import Any, Protocol, TypeVar
 
 from google.protobuf.message import Message
@@ -18,8 +20,8 @@ from .._session.queue import Queue, Request
 from .._settings import Settings
 from .credentials import Credentials
 from .drain import Drain
-from .exchange import Exchange
-from .link import Link, Metadata
+from .exchange import Exchange, RootedExchange
+from .link import Link, Metadata, Stream
 from .owned_node import OwnedNode
 from .retries import UNAVAILABLE, Retries
 from .route import Route
@@ -45,6 +47,8 @@ class Connection:
 
     def __init__(self, settings: Settings) -> None:
         self.settings = settings
+        self.chroot = settings.chroot
+        self.new_exchange = Exchange if self.chroot is None else partial(RootedExchange, self.chroot)
         self.scope = Scope()
         self.credentials = Credentials(settings)
         self.cluster_id = settings.cluster_id
@@ -62,6 +66,7 @@ class Connection:
         """Work for the next tick. Any thread may add to it without waking the background loop."""
         # Until it owns a znode, the session lasts as long as a request is retried, so that the outcome stays known.
         self.main = SessionStream(self, min(max(settings.timeout, settings.session_timeout), 3600), renewable=True)
+        self.main.core.watches.chroot = self.chroot
         self.main.core.on_loss = self._on_session_loss
         self._main_task: asyncio.Task[None] | None = None
         self.history_failures: dict[str, float] = {}
@@ -130,13 +135,32 @@ class Connection:
         if hasattr(request, "call"):
             del request.call.credentials[:]
             request.call.credentials.extend(self.credentials.messages())
-        encoded: bytes = request.SerializeToString()
+        encoded: bytes = (request if self.chroot is None else self.chroot.request(request)).SerializeToString()
         if 0 < self.info.max_frame_bytes < len(encoded):
             raise errors.DataTooLargeError(
                 f"the request has {len(encoded)} bytes, but the limit is {self.info.max_frame_bytes}; send less data",
                 getattr(request, "path", ""),
             )
         return encoded
+
+    def decode(self, response_type: type[R], received: bytes) -> R:
+        response = response_type.FromString(received)
+        if self.chroot is not None:
+            self.chroot.response(response)
+        return response
+
+    @contextlib.contextmanager
+    def stream(self, link: Link, method: str, encoded: bytes, path: str) -> Iterator[Stream]:
+        """Starts a server stream, and translates the path of its error."""
+        chroot = self.chroot
+        try:
+            with link.stream(method, encoded, self.metadata(), "") as stream:
+                yield stream
+        except errors.GroveError as error:
+            if chroot is not None:
+                error.path = chroot.to_client(error.path)
+            error.path = error.path or path
+            raise
 
     async def open(self, timeout: float) -> None:
         deadline = now() + timeout
@@ -164,7 +188,7 @@ class Connection:
     def new_read(
         self, request: pb.Request, path: str, deadline: float, linearizable: bool = False, min_zxid: int = 0
     ) -> Exchange:
-        exchange = Exchange(self.main, request, path, False, deadline)
+        exchange = self.new_exchange(self.main, request, path, False, deadline)
         if linearizable is not False or min_zxid != 0:
             exchange.linearizable = checked_flag("linearizable", linearizable)
             exchange.min_zxid = checked_int("min_zxid", min_zxid or 0)
@@ -175,7 +199,7 @@ class Connection:
     ) -> Exchange:
         if owner is not None and owner.core.queue is not self.queue:
             raise ValueError("the session belongs to another client; open one with this client")
-        return Exchange(owner or self.main, request, path, True, deadline)
+        return self.new_exchange(owner or self.main, request, path, True, deadline)
 
     def submit(self, exchange: Exchange) -> None:
         """Safe in any thread."""

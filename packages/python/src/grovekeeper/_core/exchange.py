@@ -13,6 +13,7 @@ from collections.abc import Callable, Sequence
 from typing import TYPE_CHECKING
 
 from .. import _errors as errors
+from .._chroot import Chroot
 from .._proto import coordination_pb2 as pb
 from .._session.queue import Request
 from .retries import UNAVAILABLE
@@ -126,3 +127,18 @@ class Exchange(Request):
         unknown = errors.OutcomeUnknownError(f"the outcome of the write is unknown ({cause}); {advice}", self.path)
         unknown.__cause__ = error
         return unknown
+
+
+class RootedExchange(Exchange):
+    """The exchange of a client with a chroot."""
+
+    def __init__(
+        self, chroot: Chroot, stream: SessionStream, operation: pb.Request, path: str, is_write: bool, deadline: float
+    ) -> None:
+        super().__init__(stream, chroot.request(operation), path, is_write, deadline)
+        self._chroot = chroot
+
+    def finish(self, answer: pb.Answer | None, error: errors.GroveError | None = None) -> None:
+        if answer is not None:
+            self._chroot.response(answer)
+        super().finish(answer, error)

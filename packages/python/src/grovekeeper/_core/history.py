@@ -99,7 +99,7 @@ async def _attempt(
         # Connect first, so that an unreachable replica cannot make the outcome of the write unknown.
         await link.unary("GetServerInfo", b"", (), min(_PING_TIMEOUT, timeout), path)
         delivery.unrefused += 1
-    with link.stream(method, encoded, connection.metadata(), path) as stream:
+    with connection.stream(link, method, encoded, path) as stream:
         deadline = now() + timeout
         while now() < deadline:
             try:
@@ -111,12 +111,12 @@ async def _attempt(
                     delivery.unrefused -= 1
                 raise
             if message is not None:
-                responses.append(response_type.FromString(message))
+                responses.append(connection.decode(response_type, message))
                 on_response(responses[-1])
                 deadline = now() + timeout
             elif now() < deadline:
                 # A query can take seconds, so ask whether the replica is still running.
-                await link.unary("GetServerInfo", b"", (), min(_PING_TIMEOUT, deadline - now()), path)
+                await link.unary("GetServerInfo", b"", (), min(_PING_TIMEOUT, deadline - now()), "")
     raise errors.OperationTimeoutError(f"{link.endpoint} did not respond in time", path)
 
 
@@ -127,13 +127,13 @@ async def list_changes(
 
     def check(response: pb.ListChangesResponse) -> None:
         if not all(_is_written_by(change, request.writer) for change in response.changes):
-            raise errors.UnimplementedError("the replica is too old to filter by writer; upgrade it", request.path)
+            raise errors.UnimplementedError("the replica is too old to filter by writer; upgrade it")
         first, since = response.range.first, request.since
         field = since.WhichOneof("moment")
         if field is not None and first.zxid > 0 and getattr(first, field) > getattr(since, field):
             time = range_of(response.range).first.time.isoformat(timespec="milliseconds")
             detail = f"the history begins at {time} (zxid {first.zxid}); omit `since` to list the retained changes"
-            raise errors.CompactedError(detail, request.path)
+            raise errors.CompactedError(detail)
 
     return await collect(connection, "ListChanges", request, pb.ListChangesResponse, timeout, check)
 

@@ -25,8 +25,8 @@ async def follow_changes(
 
     async def consume(link: Link, message: bytes | None) -> None:
         if message is None:
-            raise OperationTimeoutError(f"{link.endpoint} sent no message in time", request.path)
-        response = pb.WatchResponse.FromString(message)
+            raise OperationTimeoutError(f"{link.endpoint} sent no message in time")
+        response = connection.decode(pb.WatchResponse, message)
         connection.saw_cluster(response.cluster_id, link.endpoint)
         connection.saw(max(response.zxid, response.events[-1].zxid if response.events else 0))
         await on_response(response)
@@ -38,7 +38,7 @@ async def follow_changes(
         encoded, token, link = connection.encode(request), connection.credentials.token, connection.link(route)
         try:
             await link.open(_SILENCE)
-            with link.stream("Watch", encoded, connection.metadata(), request.path) as stream:
+            with connection.stream(link, "Watch", encoded, request.path) as stream:
                 await consume(link, await stream.read_first(_SILENCE, SLOW_ATTEMPT))
                 while True:
                     await consume(link, await stream.read(_SILENCE))

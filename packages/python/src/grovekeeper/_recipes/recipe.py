@@ -30,7 +30,7 @@ class Recipe(Resource):
     def __init__(self, connection: Connection, path: str, wait: float = math.inf) -> None:
         super().__init__(connection, path)
         self.node: OwnedNode | None = None
-        self._wait = wait
+        self.wait_limit = wait
         self.give_up_at = now() + wait
         self.deadline = now() + max(wait + 0.25, _TRY_TIMEOUT)
         """The limit for `start`."""
@@ -39,7 +39,7 @@ class Recipe(Resource):
 
     def start_timed_out(self) -> GroveError:
         cause = self.obstacle if self.is_blocked else "no replica responded"
-        return WaitTimeoutError(f"{self.goal} within {self._wait:g} s, because {cause}", self.path)
+        return WaitTimeoutError(f"{self.goal} within {self.wait_limit:g} s, because {cause}", self.path)
 
     def on_stop(self, reason: str) -> None:
         if self.node is not None:
@@ -76,11 +76,16 @@ class Recipe(Resource):
         if not await self.until(has_changed, min(timeout, self.give_up_at - now())):
             self.note_blocked()
 
-    def start_node(self, request: pb.Request) -> OwnedNode:
-        """Safe in any thread."""
+    def drop_node(self) -> None:
         if self.node is not None:
             self.node.remove()
+            self.node = None
+
+    def start_node(self, request: pb.Request) -> OwnedNode:
+        """Safe in any thread."""
+        self.drop_node()
         self.node = node = OwnedNode(self.connection, request, self.path, self.on_node_end)
+        node.creation.parts = [self.path] * len(request.multi.parts)
         node.create()
         return node
 

@@ -6,8 +6,16 @@ from collections import deque
 from collections.abc import Callable, Iterable
 from itertools import chain
 
-from .._errors import ConnectionLossError, GroveError, ReadOvertakenError, error_for_number
+from .._errors import (
+    AuthFailedError,
+    ConnectionLossError,
+    GroveError,
+    ReadOvertakenError,
+    SessionExpiredError,
+    error_for_number,
+)
 from .._proto import coordination_pb2 as pb
+from .._types import State
 from .monitor import Monitor
 from .overtaking import is_unchanged_since, mark_overtaken
 from .queue import Queue, Request, without_withdrawn
@@ -65,6 +73,10 @@ class Session:
         """True if the session is connected to a replica that has a leader, and has logged in."""
         self.on_loss: Callable[[GroveError], None] = lambda _: None
         """Called when the session's ephemeral znodes can no longer be relied on."""
+        self.listeners: dict[Callable[[State], object], None] = {}
+        """Called after each change of the state. They must return at once. Any thread may change the dictionary."""
+        self._reported: State = "CONNECTING"
+        self._has_expired = False
         self._timeout = self._opened_timeout = timeout
         self.owns_znodes = self._is_retired = False
         self._credentials = list(credentials)
@@ -96,6 +108,27 @@ class Session:
     def is_retiring(self) -> bool:
         """True if the session takes no more requests, and is replaced as soon as all earlier ones are answered."""
         return self._is_retired or self._timeout < self._opened_timeout
+
+    def state(self, now: float) -> State:
+        """Safe in any thread."""
+        if self.ended is not None:
+            return "CLOSED"
+        if self.dormant and isinstance(self.last_error, AuthFailedError):
+            return "AUTH_FAILED"
+        if self._has_expired:
+            return "EXPIRED"
+        if self._writer is not None and self.monitor.is_read_only:
+            return "CONNECTED_READ_ONLY"
+        if self.monitor.timeout and now >= self.monitor.valid_until:
+            return "SUSPENDED"
+        # A planned replacement is not reported.
+        return "CONNECTED" if self.has_leader or isinstance(self.last_error, RetirementError) else "CONNECTING"
+
+    def _report_state(self, now: float) -> None:
+        if (state := self.state(now)) != self._reported:
+            self._reported = state
+            for listener in list(self.listeners):
+                listener(state)
 
     def prepare_to_own(self, timeout: float) -> None:
         """Makes later requests use a session with at most this timeout. Safe in any thread."""
@@ -172,6 +205,8 @@ class Session:
         self.resend = deque(request for request in unanswered if not request.is_control and not request.is_withdrawn())
         self.in_flight = deque()
         self.queue.peek(None, now)
+        if not isinstance(error, SessionExpiredError):
+            self._report_state(now)
 
     def fail(self, error: GroveError, now: float) -> None:
         """Completes all requests and watches of the session with an error, and makes it dormant."""
@@ -184,6 +219,7 @@ class Session:
                 request.finish(None, error)
         self.resend = without_withdrawn(self.resend, now)
         self.dormant = True
+        self._report_state(now)
         self.queue.peek(None, now)
 
     def end(self, error: GroveError, now: float) -> None:
@@ -204,12 +240,15 @@ class Session:
             self._start_over()
         else:
             self.end(error, now)
+        self._has_expired = True
+        self._report_state(now)
         # The next read must see the writes that did take effect.
         self.queue.require_sync()
         self.queue.peek(None, now)
 
     def tick(self, now: float) -> None:
         """Gives up overdue requests, and checks the connection. It must be called about every TICK_INTERVAL."""
+        self._report_state(now)
         queue = self.queue
         is_waited_on = self.is_busy or bool(queue.waiting)
         if is_waited_on:
@@ -273,10 +312,11 @@ class Session:
         if self._writer is not None and started.max_frame_bytes:
             self._writer.max_frame_bytes = started.max_frame_bytes
         if not started.read_only:
-            self._failures, self.last_error = 0, None
+            self._failures, self.last_error, self._has_expired = 0, None, False
             mark_overtaken(self.resend, started.last_sequence)
             if not self.id:
                 self.id, self.secret = started.session_id, started.session_secret
+        self._report_state(now)
         for credential in self._missing:
             self._log_in(credential)
         self._restore_if_logged_in()

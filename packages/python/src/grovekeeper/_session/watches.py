@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Protocol
 
+from .._chroot import Chroot
 from .._errors import CompactedError, GroveError, ThrottledError, error_for_number
 from .._proto import coordination_pb2 as pb
 from .position import Position, after, cursor_of, position_of
@@ -50,6 +51,8 @@ class Watches:
     def __init__(self, session: Session) -> None:
         self._session = session
         self._by_key: dict[tuple[str, bool], tuple[Subscription, ...]] = {}
+        self.chroot: Chroot | None = None
+        """Applies to the messages. Subscriptions have the application's paths."""
         self.bytes = 0
         self.position = after(0)
         """The position up to which the started subscriptions have received their events."""
@@ -59,6 +62,7 @@ class Watches:
 
     def subscribe(self, subscription: Subscription) -> None:
         """Sets the watch, in order with the other requests."""
+        subscription.bytes += 0 if self.chroot is None else len(self.chroot.root.encode())
         if self.bytes + subscription.bytes > _MAX_BYTES:
             subscription.subscriber.on_end(ThrottledError("the paths of the client's watches are too long in total"))
             return
@@ -82,7 +86,7 @@ class Watches:
                 subscription.is_started = True
                 subscription.subscriber.on_start(after(answer.zxid))
 
-        request = Request(self._session, pb.Request(add_watch=subscription.request).SerializeToString())
+        request = Request(self._session, self._rooted(pb.Request(add_watch=subscription.request)).SerializeToString())
         subscription.adding, request.needs_leader, request.on_finish = request, True, on_finish
         self._session.queue.submit(request)
         self._session.wake()
@@ -100,7 +104,8 @@ class Watches:
         elif self._session.has_leader:
             # A later connection starts without the watch. A later addWatch is sent after this request.
             kind = pb.WATCHER_TYPE_PERSISTENT_RECURSIVE if recursive else pb.WATCHER_TYPE_PERSISTENT
-            self._session.send_control(pb.Request(remove_watches=pb.RemoveWatchesRequest(path=path, type=kind)))
+            removal = pb.Request(remove_watches=pb.RemoveWatchesRequest(path=path, type=kind))
+            self._session.send_control(self._rooted(removal))
 
     def end_all(self, error: GroveError) -> None:
         for subscription in self._all():
@@ -135,7 +140,7 @@ class Watches:
             if self._is_access_change_due:
                 self.access_changed()
 
-        self._session.send_control(pb.Request(set_watches=request), on_answer)
+        self._session.send_control(self._rooted(pb.Request(set_watches=request)), on_answer)
 
     def advance(self, zxid: int) -> None:
         """Records that the replica has sent all events up to a zxid."""
@@ -143,6 +148,8 @@ class Watches:
             self.position = after(zxid)
 
     def dispatch(self, event: pb.WatchEvent) -> None:
+        if self.chroot is not None:
+            event.path = self.chroot.to_client(event.path)
         path = event.path
         matches = self._by_key.get((path, False), ())
         while event.type != pb.EVENT_TYPE_NODE_CHILDREN_CHANGED:
@@ -155,6 +162,9 @@ class Watches:
                 subscription.subscriber.on_event(event)
         # A replica before version 0.3.0 omits most cursors. More events of this zxid may then follow.
         self.position = max(self.position, position_of(event.cursor) if event.cursor else after(event.zxid - 1))
+
+    def _rooted(self, request: pb.Request) -> pb.Request:
+        return request if self.chroot is None else self.chroot.request(request)
 
     def _all(self) -> list[Subscription]:
         return [subscription for subscriptions in self._by_key.values() for subscription in subscriptions]

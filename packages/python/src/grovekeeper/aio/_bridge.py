@@ -17,7 +17,7 @@ from .._core.exchange import Exchange
 from .._core.runtime import CLEANUP_LIMIT, check_running, done_within, finish_before_exit, may_wait
 from .._core.runtime import resolve as resolve_future
 from .._recipes.recipe import HoldKeeper
-from .._types import Data
+from .._types import Data, State
 
 P = ParamSpec("P")
 T = TypeVar("T")
@@ -159,3 +159,16 @@ class BodyGuard:
     def _cancel(self) -> None:
         if self._active and not self._cancelled:
             self._cancelled = self._task.cancel()
+
+
+def state_reporter(listener: Callable[[State], object]) -> Callable[[State | None], None]:
+    """Returns a function that schedules a call of the listener on the running loop. None ends the reports."""
+    loop = asyncio.get_running_loop()
+
+    def report(state: State | None) -> None:
+        # The application's loop may be closed already.
+        with contextlib.suppress(RuntimeError):
+            if state is not None:
+                loop.call_soon_threadsafe(listener, state)
+
+    return report

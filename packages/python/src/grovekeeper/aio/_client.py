@@ -2,29 +2,35 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+import inspect
+from collections.abc import Awaitable, Callable, Iterable
 from types import TracebackType
+from typing import TypeVar
 
 from .._arguments import checked_data, checked_duration, checked_int, checked_path, checked_wait
 from .._conversion import encode_event_types
 from .._core.cache import SubtreeMirror
 from .._core.connection import Connection
-from .._core.runtime import is_interrupting, may_wait
+from .._core.runtime import is_interrupting, log, may_wait, now
 from .._core.session import SessionKeeper
 from .._core.watch import EventBuffer
-from .._errors import BadArgumentsError
+from .._errors import BadArgumentsError, LockLostError
 from .._proto import coordination_pb2 as pb
+from .._recipes.barriers import MemberKeeper
 from .._recipes.leader import LeaderMirror
 from .._recipes.lock import LockKeeper
 from .._recipes.lock_rules import lock_tag, semaphore_tag
 from .._recipes.registration import InstanceKeeper
 from .._settings import Tls, Token, resolve_settings
-from .._types import Data, EventType, Holder, LockNaming
-from ._bridge import finish, opener, wait, wait_for_cleanup
+from .._types import Data, EventType, Holder, LockNaming, State
+from ._bridge import finish, opener, state_reporter, wait, wait_for_cleanup
+from ._coordination import Barrier, Membership, Queue
 from ._handles import ABORT_WAIT, Lock, Registration, Session, Watch
 from ._history import History
 from ._tree import Tree
 from ._views import Cache, Discovery, Observer
+
+T = TypeVar("T")
 
 
 class Client(Tree):
@@ -47,6 +53,46 @@ class Client(Tree):
     def endpoint(self) -> str:
         """The endpoint that the next call uses."""
         return self._connection.main.endpoint or self._connection.endpoint
+
+    @property
+    def state(self) -> State:
+        """The state of the session that carries the client's requests, watches, locks and registrations.
+
+        - `CONNECTED`: connected, and the leader has confirmed the session recently.
+        - `CONNECTING`: between two replicas. Locks are still valid.
+        - `SUSPENDED`: the session has not been confirmed for two thirds of its timeout. All locks are lost.
+        - `CONNECTED_READ_ONLY`: connected to a replica without a leader. Reads may be stale, and writes wait.
+        - `EXPIRED`: the session has ended. `CONNECTED` follows once the client has replaced it.
+        - `AUTH_FAILED`: the cluster has rejected the credentials. The next call tries again.
+        - `CLOSED`: the client was closed.
+        """
+        return self._connection.main.core.state(now())
+
+    def add_state_listener(self, listener: Callable[[State], object]) -> Callable[[], None]:
+        """Calls `listener` with each new `state`, in order. Returns a function that removes the listener.
+
+        The blocking API calls it in a thread of its own, and the asyncio API on the current event loop. Its exceptions
+        are logged.
+        """
+        if not callable(listener) or inspect.iscoroutinefunction(listener):
+            raise TypeError("the listener must be a plain function that takes the new state")
+        listeners = self._connection.main.core.listeners
+
+        def call(state: State) -> None:
+            try:
+                if report in listeners:
+                    listener(state)
+            except Exception:
+                log.exception("a state listener has failed")
+
+        def remove() -> None:
+            listeners.pop(report, None)
+            report(None)
+
+        listeners[report := state_reporter(call)] = None
+        if self.state == "CLOSED":
+            report(None)
+        return remove
 
     @property
     def history(self) -> History:
@@ -141,6 +187,31 @@ class Client(Tree):
         """Waits until this caller is the leader of an election. Observers see `data`. See `lock`."""
         return await self._acquire(path, lock_tag("election", naming), data, naming, timeout)
 
+    async def lead(
+        self,
+        path: str,
+        function: Callable[[Lock], Awaitable[T]],
+        data: Data = b"",
+        *,
+        naming: LockNaming = "curator",
+        timeout: float | None = None,
+    ) -> T:
+        """Campaigns, and calls `function` with the leadership. Resigns when it returns, and returns its result.
+
+        If the leadership is lost first, `function` must stop, and is called again after a new campaign. With asyncio,
+        the loss cancels it. `timeout` applies to each campaign.
+        """
+        if not callable(function):
+            raise TypeError("pass the function that does the leader's work after the path, and then the data")
+        while True:
+            leadership = await self.campaign(path, data, naming=naming, timeout=timeout)
+            try:
+                async with leadership:
+                    return await function(leadership)
+            except LockLostError:
+                if leadership._resource.loss() is None:
+                    raise
+
     @opener
     async def observe(self, path: str, *, timeout: float | None = None) -> Observer:
         """Follows the leader of an election without taking part in it."""
@@ -169,6 +240,25 @@ class Client(Tree):
         """Loads the instances of the service at `path`, and keeps the list up to date."""
         mirror = SubtreeMirror(self._connection, checked_path(path), children_only=True)
         return await Discovery(mirror)._start(self._connection.deadline(timeout))
+
+    def queue(self, path: str) -> Queue:
+        """Returns the work queue at a path, which need not exist."""
+        return Queue(self._connection, checked_path(path))
+
+    def barrier(self, path: str) -> Barrier:
+        """Returns the barrier at a path."""
+        return Barrier(self._connection, checked_path(path))
+
+    @opener
+    async def double_barrier(self, path: str, members: int, *, timeout: float | None = None) -> Membership:
+        """Waits until `members` callers have arrived. Leaving the block waits until all of them have left theirs.
+
+        A member that crashes counts as having left. `timeout` applies to each of the two waits; see `lock`.
+        """
+        if checked_int("members", members) < 1:
+            raise ValueError(f"members must be at least 1, not {members}")
+        keeper = MemberKeeper(self._connection, checked_path(path), checked_wait(timeout), members)
+        return await Membership(keeper)._start(keeper.deadline)
 
     async def close(self) -> None:
         """Waits for pipelined writes, ends every other call, and releases all locks, registrations and sessions.
@@ -220,6 +310,7 @@ class Client(Tree):
 async def connect(
     endpoints: str | Iterable[str] | None = None,
     *,
+    chroot: str | None = None,
     cluster_id: str | None = None,
     user: str | None = None,
     password: str | None = None,
@@ -233,8 +324,9 @@ async def connect(
     """Connects to a cluster, and verifies the cluster ID and the credentials.
 
     Args:
-        endpoints: `host:port` addresses, as a list or separated by commas. If omitted, the endpoints, cluster ID,
-            credentials and TLS settings default to the `GROVE_*` variables of the `grove` command.
+        endpoints: `host:port` addresses, as a list or separated by commas. If omitted, the endpoints, chroot,
+            cluster ID, credentials and TLS settings default to the `GROVE_*` variables of the `grove` command.
+        chroot: The znode that this client sees as `/`. It can also follow the endpoints: `a:7411,b:7411/app`.
         cluster_id: Refuse replicas of any other cluster. Default: the cluster that responds first.
         user: The user name that goes with `password`.
         token: A bearer token, or a function that returns the current one. The function runs in a background thread,
@@ -253,6 +345,7 @@ async def connect(
     checked_duration("connect_timeout", connect_timeout)
     settings = resolve_settings(
         endpoints,
+        chroot=chroot,
         cluster_id=cluster_id,
         user=user,
         password=password,

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable
-from typing import Generic, TypeVar
+from typing import Any, Generic, TypeVar
 
 from .. import op
 from .._arguments import checked_condition, checked_data, checked_flag, checked_path
@@ -180,7 +180,7 @@ class Pipeline:
         exchange.needs_level_4 = expected_mzxid is not None
         return Pending(self._connection, exchange, lambda answer: answer.delete.deleted)
 
-    def multi(self, operations: Iterable[op.Operation], *, timeout: float | None = None) -> Pending[list[op.Result]]:
+    def multi(self, operations: Iterable[op.Operation], *, timeout: float | None = None) -> Pending[list[Any]]:
         """Starts `Client.multi`."""
         parts, connection = checked_operations(operations), self._connection
         request = pb.Request(multi=pb.MultiRequest(parts=[part._part for part in parts]))

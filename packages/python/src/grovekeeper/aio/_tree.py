@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import random
 from collections.abc import AsyncIterator, Callable, Iterable
+from typing import Any
 
 from .. import op
 from .._arguments import checked_condition, checked_data, checked_flag, checked_path
@@ -12,7 +13,7 @@ from .._core.connection import Connection
 from .._core.exchange import Exchange
 from .._core.runtime import now
 from .._core.subtree import SubtreePages
-from .._errors import BadVersionError, GroveError, NoNodeError
+from .._errors import BadVersionError, NoNodeError
 from .._proto import coordination_pb2 as pb
 from .._transactions import checked_operations, read_part, read_result_of
 from .._types import (
@@ -246,8 +247,11 @@ class Tree:
         )
         return await pending._repeated()
 
-    async def multi(self, operations: Iterable[op.Operation], *, timeout: float | None = None) -> list[op.Result]:
-        """Applies all operations or none, and returns their results. An error's `part` is the index that failed."""
+    async def multi(self, operations: Iterable[op.Operation], *, timeout: float | None = None) -> list[Any]:
+        """Applies all operations or none, and returns their results. An error's `part` is the index that failed.
+
+        Each result is an `op.Result` whose type depends on its operation, so type checkers see it as `Any`.
+        """
         return await self.pipeline.multi(operations, timeout=timeout)._repeated()
 
     async def multi_read(
@@ -257,8 +261,8 @@ class Tree:
         linearizable: bool = False,
         min_zxid: int = 0,
         timeout: float | None = None,
-    ) -> list[op.Result | GroveError]:
-        """Performs several reads against the same state. A read that fails has its error in the list."""
+    ) -> list[Any]:
+        """Performs several reads against the same state. A read that fails has its error in the list; see `multi`."""
         parts = checked_operations(operations)
         request = pb.Request(multi_read=pb.MultiReadRequest(parts=map(read_part, parts)))
         answer = await self._read(request, "", self._connection.deadline(timeout), linearizable, min_zxid)

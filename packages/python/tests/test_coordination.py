@@ -1,0 +1,131 @@
+"""States, elections, queues and barriers. The shared conformance suite tests them together with the other clients."""
+
+from __future__ import annotations
+
+import asyncio
+import time
+from concurrent.futures import ThreadPoolExecutor
+
+import pytest
+
+import grovekeeper
+from grovekeeper import Client, LockLostError, State, WaitTimeoutError, aio, connect
+from grovekeeper.testing import Replica
+
+from proxy import Proxy
+from waiting import eventually
+
+
+def test_a_listener_follows_an_expiry_although_it_fails(client: Client, proxy: Proxy) -> None:
+    states: list[State] = []
+    removed: list[State] = []
+
+    def listener(state: State) -> None:
+        states.append(state)
+        raise RuntimeError
+
+    with connect(proxy.endpoint, session_timeout=2) as remote:
+        remote.add_state_listener(listener)
+        remote.add_state_listener(removed.append)()
+        lock = remote.lock("/l")
+        assert (remote.state, states) == ("CONNECTED", [])
+        proxy.down = True
+        eventually(lambda: client.exists(lock.znode) is None)
+        proxy.down = False
+        eventually(lambda: states[-2:] == ["EXPIRED", "CONNECTED"])
+    eventually(lambda: states[-1] == "CLOSED")
+    assert ("SUSPENDED" in states, removed) == (True, [])
+
+
+def test_lead_campaigns_again_after_a_loss(client: Client, grove_replica: Replica) -> None:
+    tokens: list[int] = []
+
+    async def work(leadership: aio.Lock) -> str:
+        tokens.append(leadership.token)
+        if len(tokens) == 1:
+            client.delete(leadership.znode)
+            await asyncio.sleep(30)
+        return "done"
+
+    async def main() -> str:
+        async with aio.connect(grove_replica.endpoints) as other:
+            return await other.lead("/e", work, "a")
+
+    def lose_another_lock(_: grovekeeper.Lock) -> None:
+        with client.lock("/l") as lock:
+            client.delete(lock.znode)
+
+    assert (asyncio.run(main()), len(set(tokens)), client.leader("/e")) == ("done", 2, None)
+    with pytest.raises(LockLostError, match="/l"):
+        client.lead("/e", lose_another_lock)
+
+
+def test_a_queue_orders_delays_and_retries_its_items(client: Client) -> None:
+    queue, taken = client.queue("/q"), []
+    started = time.monotonic()
+    queue.put("delayed", delay=0.5)
+    with queue.take(timeout=20) as item:
+        assert (item.text, time.monotonic() - started >= 0.49) == ("delayed", True)
+    for data, priority in [("a", 100), ("b", 100), ("failing", 1)]:
+        queue.put(data, priority=priority)
+    assert queue.size() == 3
+    for _ in range(4):
+        item = queue.take(timeout=0, retry_delay=60)
+        taken.append((item.text, item.attempt))
+        item.close() if item.text == "failing" else item.release()
+    assert taken == [("failing", 1), ("a", 1), ("failing", 2), ("b", 1)]
+    with pytest.raises(WaitTimeoutError, match="none is available"):
+        queue.take(timeout=0.1)
+    assert (queue.size(), client.children("/q/taken"), len(client.children("/q/attempts"))) == (1, [], 1)
+
+
+def test_an_item_stays_in_the_queue_if_its_claim_is_lost(client: Client) -> None:
+    queue = client.queue("/q")
+    queue.put("a")
+    with pytest.raises(LockLostError), queue.take() as item:
+        client.delete(item.znode)
+    with queue.take(timeout=10) as item:
+        assert (item.text, item.attempt) == ("a", 2)
+
+
+def test_concurrent_workers_take_each_item_once(client: Client) -> None:
+    def work(_: int) -> str:
+        with client.queue("/q").take(timeout=30) as item:
+            return item.text
+
+    with ThreadPoolExecutor(5) as pool:
+        results = pool.map(work, range(15))
+        for number in range(15):
+            client.queue("/q").put(str(number))
+        assert sorted(map(int, results)) == list(range(15))
+
+
+def test_a_barrier_blocks_until_it_is_removed(client: Client) -> None:
+    barrier = client.barrier("/b/start")
+    barrier.create()
+    barrier.create()
+    with pytest.raises(WaitTimeoutError):
+        barrier.wait(0)
+    with ThreadPoolExecutor() as pool:
+        waiting = pool.submit(barrier.wait)
+        barrier.remove()
+        waiting.result(10)
+    barrier.remove()
+
+
+def test_a_double_barrier_starts_and_ends_together(client: Client) -> None:
+    steps: list[str] = []
+
+    def member(pause: float) -> None:
+        time.sleep(pause)
+        steps.append("arrived")
+        with client.double_barrier("/d", 3, timeout=30):
+            time.sleep(pause)
+            steps.append("worked")
+        steps.append("left")
+
+    with pytest.raises(WaitTimeoutError, match="too few"):
+        client.double_barrier("/d", 3, timeout=0)
+    with ThreadPoolExecutor() as pool:
+        list(pool.map(member, (0, 0, 0.2)))
+    assert steps == ["arrived"] * 3 + ["worked"] * 3 + ["left"] * 3
