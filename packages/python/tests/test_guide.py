@@ -2,7 +2,10 @@
 
 from __future__ import annotations
 
+import importlib.util
 import re
+import subprocess
+import sys
 from pathlib import Path
 from typing import Any
 
@@ -36,3 +39,29 @@ def test_example(example: str, client: grovekeeper.Client, capsys: pytest.Captur
     for test in [value for name, value in names.items() if name.startswith("test_")]:
         test(client)
     assert capsys.readouterr().out.splitlines() == re.findall(r"# prints: (.*)", example)
+
+
+MULTI_RESULTS = """
+created, node, names = client.multi([op.create("/a"), op.get("/a"), op.children("/")])
+print(created.path, node.text, names[0], client.pipeline.multi([op.set("/a", "")]).result()[0].stat.version)
+print(client.multi_read([op.get("/a"), op.exists("/a")])[0].json())
+
+
+async def read(client: grovekeeper.aio.Client) -> None:
+    print((await client.multi([op.get("/a"), op.delete("/a")]))[0].text)
+"""
+
+
+@pytest.mark.parametrize("checker", ["mypy", "pyright"])
+def test_the_examples_and_multi_results_pass_type_checks(checker: str, tmp_path: Path) -> None:
+    prelude = "import grovekeeper\nfrom grovekeeper import op\nclient = grovekeeper.connect()\n"
+    for number, example in enumerate([SERVICE, *(prelude + each for each in [*EXAMPLES, MULTI_RESULTS])]):
+        (tmp_path / f"example_{number}.py").write_text(example, "utf-8")
+    command = [sys.executable, "-m", "mypy", "--strict"]
+    if checker == "pyright":
+        # The package's own launcher would look for updates.
+        package = importlib.util.find_spec("pyright")
+        assert package is not None
+        command = ["node", str(Path(str(package.origin)).parent / "dist" / "index.js"), "--pythonpath", sys.executable]
+    done = subprocess.run([*command, "."], cwd=tmp_path, capture_output=True, text=True)
+    assert done.returncode == 0, done.stdout + done.stderr

@@ -2,8 +2,12 @@
 
 from __future__ import annotations
 
+import base64
+import contextlib
+import hashlib
 import os
 import queue
+import secrets
 import shlex
 import shutil
 import socket
@@ -14,10 +18,14 @@ from collections import deque
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 
+from . import Acl, BadArgumentsError, Client, GroveError, NoNodeError, Permission, connect
+
 __all__ = ["Replica", "start_replica"]
 
 _CLIENT_PORT_OFFSET = 11
 _PORT_ATTEMPTS = 5
+_SUPERUSER = "grovekeeper-testing"
+_OPEN_ACL = [Acl("world", "anyone", Permission.ALL)]
 
 
 class Replica:
@@ -32,12 +40,33 @@ class Replica:
         self.output: deque[str] = deque(maxlen=200)
         """The last lines that the replica has logged."""
         options = ["--replicas", "1", "--no-zookeeper", "--no-console", "--base-port", str(port - _CLIENT_PORT_OFFSET)]
+        self._command = [*command, "start", *options]
+        self._auth = [f"digest:{_SUPERUSER}:{secrets.token_hex(16)}"]
+        digest = base64.b64encode(hashlib.sha1(self._auth[0].removeprefix("digest:").encode()).digest()).decode()
+        self._environment = {"GROVE_SUPERUSER_DIGEST": f"{_SUPERUSER}:{digest}", **environment}
+        self._spawn()
+
+    def reset(self) -> None:
+        """Deletes all znodes, quotas and the access policy, whatever their ACLs.
+
+        If that is denied, because the settings name another superuser, it replaces the cluster with a new one.
+        """
+        try:
+            with connect(self.endpoints, auth=self._auth) as client:
+                _empty_tree(client)
+        except GroveError as error:
+            self.stop()
+            self._spawn()
+            if not self._started.get():
+                raise RuntimeError("the replica did not restart:\n" + "\n".join(self.output)) from error
+
+    def _spawn(self) -> None:
         self._process = subprocess.Popen(
-            [sys.executable, "-I", str(Path(__file__).with_name("_supervisor.py")), *command, "start", *options],
+            [sys.executable, "-I", str(Path(__file__).with_name("_supervisor.py")), *self._command],
             stdin=subprocess.PIPE,
             stdout=subprocess.PIPE,
             stderr=subprocess.STDOUT,
-            env=environment,
+            env=self._environment,
             encoding="utf-8",
             errors="replace",
             start_new_session=True,
@@ -60,12 +89,33 @@ class Replica:
 
     def _read_output(self) -> None:
         assert self._process.stdout is not None
+        started = self._started
         with self._process.stdout as lines:
             for line in lines:
                 self.output.append(line.rstrip())
                 if line.startswith("Grove is ready"):
-                    self._started.put(True)
-        self._started.put(False)
+                    started.put(True)
+        started.put(False)
+
+
+def _empty_tree(client: Client) -> None:
+    for usage in client.list_quotas():
+        client.remove_quota(usage.path)
+    if client.get_acl("/").acl != _OPEN_ACL:
+        client.set_acl("/", _OPEN_ACL)
+    if client.get("/").data:
+        client.set("/", b"")
+    reserved = [f"/zookeeper/{name}" for name in client.children("/zookeeper") if name not in ("config", "quota")]
+    for path in reserved + [f"/{name}" for name in client.children("/") if name != "zookeeper"]:
+        with contextlib.suppress(NoNodeError):
+            try:
+                client.delete(path, subtree=True)
+            except BadArgumentsError:
+                # The subtree is too large for one write.
+                paths = reversed(client.get_subtree(path, with_data=False).nodes)
+                for deletion in [client.pipeline.delete(each, subtree=True) for each in paths]:
+                    with contextlib.suppress(NoNodeError):
+                        deletion.result()
 
 
 def start_replica(

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import contextlib
 from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
@@ -30,15 +29,11 @@ def grove_replica(grove_settings: dict[str, str | int]) -> Iterator[Replica]:
 
 @pytest.fixture
 def grove_client(grove_replica: Replica) -> Iterator[Client]:
-    """A blocking client for `grove_replica`. After the test, it is closed and all znodes and quotas are deleted."""
-    from grovekeeper import NoNodeError, connect
+    """A blocking client for `grove_replica`. After the test, it is closed and the replica's tree is emptied."""
+    from grovekeeper import connect
 
-    with connect(grove_replica.endpoints) as client:
-        yield client
-    with connect(grove_replica.endpoints) as cleaner:
-        for usage in cleaner.list_quotas():
-            cleaner.remove_quota(usage.path)
-        for name in cleaner.children("/"):
-            if name != "zookeeper":
-                with contextlib.suppress(NoNodeError):
-                    cleaner.delete(f"/{name}", subtree=True)
+    try:
+        with connect(grove_replica.endpoints) as client:
+            yield client
+    finally:
+        grove_replica.reset()

@@ -1,0 +1,29 @@
+from __future__ import annotations
+
+from grovekeeper import Acl, Client, Permission, Quota, connect, op
+from grovekeeper.testing import Replica, start_replica
+
+PRIVATE = [Acl("digest", "someone:AAAAAAAAAAAAAAAAAAAAAAAAAAA=", Permission.ALL)]
+
+
+def test_a_reset_empties_the_tree_and_keeps_other_clients(client: Client, grove_replica: Replica) -> None:
+    reserved = client.children("/zookeeper")
+    client.create("/large")
+    for batch in range(client.server_info().max_subtree_deletions // 500 + 1):
+        client.pipeline.multi([op.create(f"/large/{batch}-{number}") for number in range(500)])
+    client.create("/private/child", parents=True, acl=PRIVATE)
+    client.set_quota("/large", Quota(count_hard=1))
+    client.set("/", "data")
+    client.set_acl("/", PRIVATE)
+    grove_replica.reset()
+    assert (client.children("/", linearizable=True), client.children("/zookeeper")) == (["zookeeper"], reserved)
+    assert (client.get("/").data, client.list_quotas()) == (b"", [])
+
+
+def test_a_reset_works_if_the_settings_name_another_superuser() -> None:
+    with start_replica(settings={"superuser-digest": PRIVATE[0].id}) as replica:
+        with connect(replica.endpoints) as client:
+            client.create("/private/child", parents=True, acl=PRIVATE)
+        replica.reset()
+        with connect(replica.endpoints) as client:
+            assert client.children("/") == ["zookeeper"]
