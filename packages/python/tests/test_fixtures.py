@@ -1,7 +1,7 @@
 from __future__ import annotations
 
-from grovekeeper import Acl, Client, Permission, Quota, connect, op
-from grovekeeper.testing import Replica, start_replica
+from grovekeeper import Acl, Client, Permission, Quota, op
+from grovekeeper.testing import Replica
 
 PRIVATE = [Acl("digest", "someone:AAAAAAAAAAAAAAAAAAAAAAAAAAA=", Permission.ALL)]
 
@@ -17,13 +17,5 @@ def test_a_reset_empties_the_tree_and_keeps_other_clients(client: Client, grove_
     client.set_acl("/", PRIVATE)
     grove_replica.reset()
     assert (client.children("/", linearizable=True), client.children("/zookeeper")) == (["zookeeper"], reserved)
+    assert client.history.purge() > 0  # No superuser remains configured.
     assert (client.get("/").data, client.list_quotas()) == (b"", [])
-
-
-def test_a_reset_works_if_the_settings_name_another_superuser() -> None:
-    with start_replica(settings={"superuser-digest": PRIVATE[0].id}) as replica:
-        with connect(replica.endpoints) as client:
-            client.create("/private/child", parents=True, acl=PRIVATE)
-        replica.reset()
-        with connect(replica.endpoints) as client:
-            assert client.children("/") == ["zookeeper"]

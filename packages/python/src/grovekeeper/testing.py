@@ -18,7 +18,7 @@ from collections import deque
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 
-from . import Acl, BadArgumentsError, Client, GroveError, NoNodeError, Permission, connect
+from . import Acl, AuthFailedError, BadArgumentsError, Client, NoAuthError, NoNodeError, Permission, connect
 
 __all__ = ["Replica", "start_replica"]
 
@@ -40,33 +40,12 @@ class Replica:
         self.output: deque[str] = deque(maxlen=200)
         """The last lines that the replica has logged."""
         options = ["--replicas", "1", "--no-zookeeper", "--no-console", "--base-port", str(port - _CLIENT_PORT_OFFSET)]
-        self._command = [*command, "start", *options]
-        self._auth = [f"digest:{_SUPERUSER}:{secrets.token_hex(16)}"]
-        digest = base64.b64encode(hashlib.sha1(self._auth[0].removeprefix("digest:").encode()).digest()).decode()
-        self._environment = {"GROVE_SUPERUSER_DIGEST": f"{_SUPERUSER}:{digest}", **environment}
-        self._spawn()
-
-    def reset(self) -> None:
-        """Deletes all znodes, quotas and the access policy, whatever their ACLs.
-
-        If that is denied, because the settings name another superuser, it replaces the cluster with a new one.
-        """
-        try:
-            with connect(self.endpoints, auth=self._auth) as client:
-                _empty_tree(client)
-        except GroveError as error:
-            self.stop()
-            self._spawn()
-            if not self._started.get():
-                raise RuntimeError("the replica did not restart:\n" + "\n".join(self.output)) from error
-
-    def _spawn(self) -> None:
         self._process = subprocess.Popen(
-            [sys.executable, "-I", str(Path(__file__).with_name("_supervisor.py")), *self._command],
+            [sys.executable, "-I", str(Path(__file__).with_name("_supervisor.py")), *command, "start", *options],
             stdin=subprocess.PIPE,
             stdout=subprocess.PIPE,
             stderr=subprocess.STDOUT,
-            env=self._environment,
+            env=environment,
             encoding="utf-8",
             errors="replace",
             start_new_session=True,
@@ -81,24 +60,46 @@ class Replica:
         self._process.stdin.close()
         self._process.wait()
 
+    def reset(self) -> None:
+        """Deletes all znodes, quotas and the access policy. If permissions prevent that, it takes two restarts."""
+        with contextlib.suppress(NoAuthError, AuthFailedError), connect(self.endpoints) as client:
+            return _empty_tree(client)
+        # A permanent superuser would change what the tests' own clients may do.
+        credential = f"{_SUPERUSER}:{secrets.token_hex(16)}"
+        self._restart(f"{_SUPERUSER}:{base64.b64encode(hashlib.sha1(credential.encode()).digest()).decode()}")
+        try:
+            with connect(self.endpoints, auth=[f"digest:{credential}"]) as client:
+                _empty_tree(client)
+        finally:
+            self._restart("")
+
     def __enter__(self) -> Replica:
         return self
 
     def __exit__(self, *_: object) -> None:
         self.stop()
 
+    def _restart(self, superuser_digest: str) -> None:
+        assert self._process.stdin is not None
+        self._process.stdin.write(f"{superuser_digest}\n")
+        self._process.stdin.flush()
+        if not self._started.get():
+            raise RuntimeError("\n".join(["the replica did not restart:", *self.output]))
+
     def _read_output(self) -> None:
         assert self._process.stdout is not None
-        started = self._started
         with self._process.stdout as lines:
             for line in lines:
                 self.output.append(line.rstrip())
                 if line.startswith("Grove is ready"):
-                    started.put(True)
-        started.put(False)
+                    self._started.put(True)
+        self._started.put(False)
 
 
 def _empty_tree(client: Client) -> None:
+    # The policy comes first, because it can hide znodes.
+    with contextlib.suppress(NoNodeError):
+        client.delete("/zookeeper/access")
     for usage in client.list_quotas():
         client.remove_quota(usage.path)
     if client.get_acl("/").acl != _OPEN_ACL:
