@@ -10,7 +10,7 @@ from collections.abc import Callable
 
 import pytest
 
-from grovekeeper import Client, OutcomeUnknownError, ReadOvertakenError, aio, connect
+from grovekeeper import Client, OutcomeUnknownError, ReadOvertakenError, aio, connect, op
 from grovekeeper.testing import Replica
 
 from proxy import Proxy
@@ -29,6 +29,14 @@ def test_a_normal_close_waits_for_pipelined_writes(client: Client, grove_replica
             other.pipeline.set("/n", "")
     asyncio.run(write())
     assert client.get("/n", linearizable=True).stat.version == 5000
+
+
+def test_closing_a_session_waits_for_its_pipelined_writes(client: Client) -> None:
+    client.create("/n")
+    with client.session() as session:
+        for _ in range(500):
+            client.pipeline.multi([op.create("/e", ephemeral=session, sequential=True), op.set("/n", "")])
+    assert client.get("/n").stat.version == 500
 
 
 def test_a_normal_close_counts_the_writes_that_it_could_not_complete(proxy: Proxy) -> None:
@@ -76,7 +84,7 @@ def test_an_interrupting_close_is_prompt_and_logs(
     remote.pipeline.set("/", "")
     close(remote)
     assert time.monotonic() - started < 15
-    assert "before 1 of its pipelined writes had completed" in caplog.text
+    assert "1 pipelined writes did not complete" in caplog.text
 
 
 def test_a_resent_read_never_shows_a_later_write(client: Client, proxy: Proxy) -> None:

@@ -60,6 +60,16 @@ def test_lead_campaigns_again_after_a_loss(client: Client, grove_replica: Replic
         client.lead("/e", lose_another_lock)
 
 
+def test_an_observer_follows_the_leaders_of_a_new_election(client: Client) -> None:
+    with client.observe("/new/e") as observer, ThreadPoolExecutor() as pool:
+        with client.campaign("/new/e", "a"):
+            observer.wait_for(lambda leader: leader and leader.text == "a", 10)
+            successor = pool.submit(client.campaign, "/new/e", "b")
+        with successor.result(10) as second:
+            observer.wait_for(lambda leader: leader and (leader.text, leader.token) == ("b", second.token), 10)
+        observer.wait_for(lambda leader: leader is None, 10)
+
+
 def test_a_queue_orders_delays_and_retries_its_items(client: Client) -> None:
     queue, taken = client.queue("/q"), []
     started = time.monotonic()

@@ -25,6 +25,7 @@ __all__ = ["Replica", "start_replica"]
 _CLIENT_PORT_OFFSET = 11
 _PORT_ATTEMPTS = 5
 _SUPERUSER = "grovekeeper-testing"
+_POLICY = "/zookeeper/access"
 _OPEN_ACL = [Acl("world", "anyone", Permission.ALL)]
 
 
@@ -99,7 +100,7 @@ class Replica:
 def _empty_tree(client: Client) -> None:
     # The policy comes first, because it can hide znodes.
     with contextlib.suppress(NoNodeError):
-        client.delete("/zookeeper/access")
+        client.delete(_POLICY, version=client.get(_POLICY).stat.version)
     for usage in client.list_quotas():
         client.remove_quota(usage.path)
     if client.get_acl("/").acl != _OPEN_ACL:

@@ -12,7 +12,7 @@ from .._arguments import checked_data, checked_duration, checked_int, checked_pa
 from .._conversion import encode_event_types
 from .._core.cache import SubtreeMirror
 from .._core.connection import Connection
-from .._core.runtime import is_interrupting, log, may_wait, now
+from .._core.runtime import is_interrupting, log, now
 from .._core.session import SessionKeeper
 from .._core.watch import EventBuffer
 from .._errors import BadArgumentsError, LockLostError
@@ -24,9 +24,9 @@ from .._recipes.lock_rules import lock_tag, semaphore_tag
 from .._recipes.registration import InstanceKeeper
 from .._settings import Tls, Token, resolve_settings
 from .._types import Data, EventType, Holder, LockNaming, State
-from ._bridge import finish, opener, state_reporter, wait, wait_for_cleanup
+from ._bridge import finish, opener, state_reporter, wait
 from ._coordination import Barrier, Membership, Queue
-from ._handles import ABORT_WAIT, Lock, Registration, Session, Watch
+from ._handles import ABORT_WAIT, Lock, Registration, Session, Watch, close_after_writes
 from ._history import History
 from ._tree import Tree
 from ._views import Cache, Discovery, Observer
@@ -269,7 +269,7 @@ class Client(Tree):
         instead. The rest takes at most 3 s.
         """
         if not self._scope.detached:
-            self._close(is_interrupting() or not may_wait())
+            self._close(is_interrupting())
 
     def __enter__(self) -> Client:
         return self
@@ -281,14 +281,7 @@ class Client(Tree):
             self._close(error is not None)
 
     def _close(self, is_hurried: bool) -> None:
-        connection = self._connection
-        if is_hurried:
-            connection.drain.hurry()
-        try:
-            wait_for_cleanup(self._scope.shielded(connection.close()), 0 if is_hurried else connection.settings.timeout)
-        finally:
-            # If the wait was interrupted, no caller is left to receive an error.
-            connection.drain.hurry()
+        close_after_writes(self._scope, self._connection.drain, self._connection.close, is_hurried)
 
     def _acquire(self, path: str, tag: str, data: Data, naming: LockNaming, timeout: float | None) -> Lock:
         wait_limit, is_persistent = checked_wait(timeout), naming == "kazoo"

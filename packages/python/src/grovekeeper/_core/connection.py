@@ -244,12 +244,14 @@ class Connection:
             await asyncio.sleep(delay)
             exchange = exchange.again()
 
-    async def settle_writes(self, deadline: float = math.inf) -> None:
-        """Waits until none of the client's writes so far can still take effect."""
+    def unsettled_writes(self) -> list[Request]:
         with self.mutex:
             self.empty_inbox()
-            writes = self.queue.unsettled_writes()
-        pause = 0.001
+            return self.queue.unsettled_writes()
+
+    async def settle_writes(self, deadline: float = math.inf) -> None:
+        """Waits until none of the client's writes so far can still take effect."""
+        writes, pause = self.unsettled_writes(), 0.001
         while writes := [write for write in writes if not write.is_settled and (write.sequence or not write.finished)]:
             if now() >= deadline:
                 raise errors.OperationTimeoutError("the outcome of an earlier write is still unknown")
@@ -306,12 +308,10 @@ class Connection:
 
     async def _close(self) -> None:
         with self.mutex:
-            self.empty_inbox()
-            writes = self.queue.unsettled_writes()
             for node in self.owned:
                 if node.is_granted:
                     node.end(_CLOSED)
-        await self.drain.wait(writes)
+        await self.drain.wait(self.unsettled_writes())
         self.main.end(errors.ClosedError(_CLOSED))
         stops = [resource.stop(_CLOSED) for resource in list(self.resources)]
         stops.append(asyncio.create_task(self._close_main()))

@@ -1,4 +1,4 @@
-"""Lets the writes that the application has not waited for finish before the client closes."""
+"""Lets the writes that the application has not waited for finish before their session closes."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ _RELEASE_WAIT = 2.0
 
 class Drain:
     def __init__(self, timeout: float) -> None:
-        self._timeout = timeout
+        self.timeout = timeout
         self._hurried_until = math.inf
         self._writes: list[Request] = []
 
@@ -29,16 +29,16 @@ class Drain:
         self._writes = [write for write in writes if write.is_ordered and not write.finished]
         started = now()
         for write in [*self._writes, *(write for write in writes if write.is_release)]:
-            deadline = started + (_RELEASE_WAIT if write.is_release else self._timeout)
+            deadline = started + (_RELEASE_WAIT if write.is_release else self.timeout)
             while not write.finished and now() < min(deadline, self._hurried_until):
                 await asyncio.sleep(0.005)
 
     def report(self) -> None:
-        """Reports the writes that have no answer, once. It must follow the end of all sessions."""
+        """Reports the writes that have no answer, once. It must follow the end of their sessions."""
         failed, self._writes = [write for write in self._writes if write.answer is None], []
         unknown = sum(write.sequence > 0 for write in failed)
         detail = (
-            f"the client was closed before {len(failed)} of its pipelined writes had completed: {unknown} have an "
+            f"{len(failed)} pipelined writes did not complete before the close: {unknown} have an "
             f"unknown outcome, and {len(failed) - unknown} were never sent"
         )
         if failed and math.isinf(self._hurried_until):

@@ -135,10 +135,16 @@ def may_wait() -> bool:
 
 def is_interrupting() -> bool:
     """Returns True while an exception is being handled, and in a finalizer or a signal handler."""
-    handlers = [*map(signal.getsignal, signal.valid_signals()), weakref.finalize.__call__]
+    handlers = map(signal.getsignal, signal.valid_signals())
     codes = {getattr(getattr(handler, "func", handler), "__code__", None) for handler in handlers}
-    stack = (frame.f_code for frame, _ in traceback.walk_stack(sys._getframe()))
-    return sys.exc_info()[1] is not None or any(code in codes or code.co_name == "__del__" for code in stack)
+    for frame, _ in traceback.walk_stack(sys._getframe()):
+        if frame.f_code.co_name == "__del__" or frame.f_code is weakref.finalize.__call__.__code__:
+            return True
+        # The application can also call its handler, but only a signal passes it the interrupted frame.
+        for value in frame.f_locals.values() if frame.f_code in codes else ():
+            if any(each is frame.f_back for each in (value if isinstance(value, tuple) else [value])):
+                return True
+    return sys.exc_info()[1] is not None
 
 
 def finish_before_exit(cleanup: concurrent.futures.Future[None], limit: float) -> None:

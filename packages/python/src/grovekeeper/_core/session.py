@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from .._errors import ClosedError, GroveError
 from .connection import Connection
+from .drain import Drain
 from .resource import Resource
 from .runtime import log, now
 from .session_stream import SessionStream
@@ -13,6 +14,7 @@ class SessionKeeper(Resource):
     def __init__(self, connection: Connection, timeout: float) -> None:
         super().__init__(connection, "")
         self.stream = SessionStream(connection, connection.granted_timeout(timeout), renewable=False)
+        self.drain = Drain(connection.settings.timeout)
 
     @property
     def alive(self) -> bool:
@@ -29,6 +31,11 @@ class SessionKeeper(Resource):
             self.error = error
             self.notify()
             await self.stream.close()
+
+    async def close(self, wait: float) -> None:
+        await self.drain.wait([each for each in self.connection.unsettled_writes() if each.session is self.stream.core])
+        await super().close(wait)
+        self.drain.report()
 
     def on_stop(self, reason: str) -> None:
         self.stream.end(ClosedError(reason))

@@ -11,6 +11,8 @@ from .._session.position import Position
 from .._session.watches import Subscription
 
 DELETIONS = (pb.EVENT_TYPE_NODE_DELETED,)
+POLL_INTERVAL = 1.0
+"""Seconds between the reads that replace a watch which the cluster has refused."""
 
 
 class Changes:

@@ -2,28 +2,37 @@
 
 from __future__ import annotations
 
-from .._core.cache import Changes, SubtreeMirror
-from .._core.connection import Connection
-from .._types import Holder, Znode
-from .lock_rules import parse_lock_node
+import math
+
+from .._core.mirrors import Mirror
+from .._proto import coordination_pb2 as pb
+from .._types import Holder
+from .changes import POLL_INTERVAL, Changes
+from .lock_rules import first_candidate
+from .znodes import child_of, list_children, read_znode
 
 
-def _is_candidate(znode: Znode) -> bool:
-    return (node := parse_lock_node(znode.name)) is not None and node.kind != "instance"
+class LeaderMirror(Mirror):
+    """While there is a leader, only its lock node is watched, so other candidates cost nothing."""
 
+    leader: Holder | None = None
 
-class LeaderMirror(SubtreeMirror):
-    """Only a change of the leader or of its data counts as a change."""
+    @property
+    def live(self) -> bool:
+        return super().live and self.connection.main.core.watches.is_restored
 
-    def __init__(self, connection: Connection, path: str) -> None:
-        super().__init__(connection, path, children_only=True)
-        self.leader: Holder | None = None
+    async def follow(self) -> None:
+        with Changes(self, self.path, (pb.EVENT_TYPE_NODE_CHILDREN_CHANGED,)) as arrivals:
+            if (name := first_candidate((await list_children(self.connection, self.path)).children)) is None:
+                await self._show(None, arrivals)
+                return
+        znode = child_of(self.path, name)
+        with Changes(self, znode, (pb.EVENT_TYPE_NODE_DELETED, pb.EVENT_TYPE_NODE_DATA_CHANGED)) as changes:
+            if (found := await read_znode(self.connection, znode)) is not None:
+                await self._show(Holder(znode, found.stat.czxid, found.data), changes)
 
-    def _store_all(self, changes: Changes) -> bool:
-        super()._store_all(changes)
-        previous = self.leader
-        if previous is None or any(path == previous.znode for path, _ in changes):
-            oldest_first = sorted(self.children(self.path), key=lambda znode: znode.stat.czxid)
-            first = next(filter(_is_candidate, oldest_first), None)
-            self.leader = None if first is None else Holder(first.path, first.stat.czxid, first.data)
-        return self.leader != previous
+    async def _show(self, leader: Holder | None, changes: Changes) -> None:
+        """Publishes the leader, and waits for the next change."""
+        changed, self.leader = leader != self.leader, leader
+        self.publish(changed)
+        await self.until(lambda: changes.has_fired, POLL_INTERVAL if changes.is_refused else math.inf)

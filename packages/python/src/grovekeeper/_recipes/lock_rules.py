@@ -70,6 +70,12 @@ def sequence_distance(sequence: int, origin: int) -> int:
     return (sequence - origin + 2**31) % 2**32 - 2**31
 
 
+def first_candidate(names: Sequence[str]) -> str | None:
+    """Returns the name of the leader's lock node."""
+    nodes = [node for node in map(parse_lock_node, names) if node is not None and node.kind != "instance"]
+    return min(nodes, key=lambda node: sequence_distance(node.sequence, nodes[0].sequence)).name if nodes else None
+
+
 class Position:
     """The position of one lock node among the children of its path. Only earlier nodes can block it."""
 

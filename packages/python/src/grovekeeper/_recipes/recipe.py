@@ -13,13 +13,11 @@ from .._core.resource import Resource
 from .._core.runtime import done_within, log, now
 from .._errors import GroveError, LockLostError, NoNodeError, WaitTimeoutError
 from .._proto import coordination_pb2 as pb
-from .changes import Changes
+from .changes import POLL_INTERVAL, Changes
 from .znodes import child_of, create_containers, is_session_end, read_stat
 
 _TRY_TIMEOUT = 2.0
 """Seconds that the cluster has to respond, however short the wait for other clients is."""
-_POLL_INTERVAL = 1.0
-"""Seconds between the reads that replace a watch which the cluster has refused."""
 
 
 class Recipe(Resource):
@@ -64,7 +62,7 @@ class Recipe(Resource):
         self, changes: Changes, timeout: float = math.inf, is_due: Callable[[], bool] = lambda: False
     ) -> None:
         """Also returns if the recipe's node has ended. Before the recipe is ready, its time limit applies."""
-        node, timeout = self.node, min(timeout, _POLL_INTERVAL if changes.is_refused else math.inf)
+        node, timeout = self.node, min(timeout, POLL_INTERVAL if changes.is_refused else math.inf)
 
         def has_changed() -> bool:
             return changes.has_fired or is_due() or (node is not None and node.end_reason() is not None)

@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable, Coroutine
 from types import TracebackType
 from typing import Any, Generic, TypeVar
 
 from .._arguments import checked_data, checked_wait
+from .._core.drain import Drain
 from .._core.resource import Resource
-from .._core.runtime import now
+from .._core.runtime import Scope, is_interrupting, may_wait, now
 from .._core.session import SessionKeeper
 from .._core.session_stream import SessionStream
 from .._core.watch import EventBuffer
@@ -26,6 +28,18 @@ CLOSE_WAIT = 3.0
 """Seconds that closing waits for the cluster. The cleanup then continues in the background."""
 ABORT_WAIT = 1.0
 """The same limit while an error or an interruption is on its way to the caller."""
+
+
+async def close_after_writes(
+    scope: Scope, drain: Drain, close: Callable[[], Coroutine[Any, Any, None]], is_hurried: bool
+) -> None:
+    if is_hurried := is_hurried or not may_wait():
+        drain.hurry()
+    try:
+        await wait_for_cleanup(scope.shielded(close()), 0 if is_hurried else drain.timeout)
+    finally:
+        # If the wait was interrupted, no caller is left to receive an error.
+        drain.hurry()
 
 
 class Handle(Generic[R]):
@@ -99,6 +113,16 @@ class Session(Handle[SessionKeeper]):
         connection.submit(exchange)
         await finish(exchange)
         return sorted(exchange.outcome().get_ephemerals.paths)
+
+    async def close(self) -> None:
+        """Waits for the pipelined writes that use this session, like `Client.close`, and then ends the session."""
+        if not self._scope.detached:
+            await self._close(ABORT_WAIT if is_interrupting() else CLOSE_WAIT)
+
+    async def _close(self, limit: float) -> None:
+        keeper = self._resource
+        if not self._scope.detached:
+            await close_after_writes(self._scope, keeper.drain, lambda: keeper.close(limit), limit == ABORT_WAIT)
 
     def _stream(self) -> SessionStream:
         return self._resource.stream
