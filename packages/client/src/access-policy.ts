@@ -29,8 +29,8 @@ export async function createPolicy(client: GroveClient, policy: AccessPolicy): P
 export async function readPolicy(client: GroveClient): Promise<{ readonly policy: AccessPolicy; readonly version: number }> {
   requireRoot(client);
   const [{ data, stat }, { acl, stat: ofList }] = await Promise.all([
-    client.getData(POLICY_PATH, { consistency: 'linearizable' }),
-    client.getAcl(POLICY_PATH),
+    client.unordered.getData(POLICY_PATH, { consistency: 'linearizable' }),
+    client.unordered.getAcl(POLICY_PATH),
   ]);
   const [{ rights, identity } = { rights: 0, identity: null }] = acl;
   const hasPolicyAcl = POLICY_ACL.every(

@@ -50,15 +50,21 @@ const transientErrors = new Set(['CONNECTIONLOSS', 'OPERATIONTIMEOUT', 'OUTCOMEU
  *
  * Operations can be pipelined: they take effect in call order, and each write is applied exactly once, even across reconnects. They reject
  * with a {@link GroveError}, or with a TypeError for an argument of the wrong type. Besides the errors listed for each method, any
- * operation can fail with BADARGUMENTS, THROTTLEDOP, SESSIONEXPIRED or CONNECTIONLOSS, and a write with OUTCOMEUNKNOWN. Every operation
- * accepts a `signal`; see {@link AbortOptions}.
+ * operation can fail with BADARGUMENTS, THROTTLEDOP, SESSIONEXPIRED or CONNECTIONLOSS, a write with OUTCOMEUNKNOWN, and a
+ * read that is followed by a write with {@link ReadOvertakenError}. Every operation accepts a `signal`; see {@link AbortOptions}.
  */
 export class GroveClient implements AsyncDisposable {
-  private readonly closeRequest = new AbortController();
+  private readonly closeRequest: AbortController;
   /** A signal that is aborted as soon as `close` is called, before the cluster deletes the session's ephemeral znodes. */
-  readonly closing: AbortSignal = this.closeRequest.signal;
+  readonly closing: AbortSignal;
   /** Lists past changes, reads past states and restores them. */
   readonly history: GroveHistory;
+  /**
+   * The same session for Grove's own readers, which do not rely on the order between a read and a later write. Its reads are simply resent
+   * after a reconnect, and never fail with {@link ReadOvertakenError}.
+   * @internal
+   */
+  readonly unordered: GroveClient;
   private readonly sender: RequestSender;
   private readonly auth: SessionAuth;
 
@@ -70,10 +76,15 @@ export class GroveClient implements AsyncDisposable {
     private readonly core: SessionCore,
     private readonly streamOptions: Pick<WatchStreamOptions, 'endpoints' | 'credentials'>,
     transport: Pick<GrpcTransport, 'token'> = { token: null },
+    ordered?: GroveClient,
   ) {
-    this.sender = new RequestSender(core);
-    this.auth = new SessionAuth(core, this.sender, transport);
-    this.history = new GroveHistory(new HistoryCalls({ ...streamOptions, core, auth: this.auth.accepted, closing: this.closing }));
+    this.closeRequest = ordered?.closeRequest ?? new AbortController();
+    this.closing = this.closeRequest.signal;
+    this.sender = new RequestSender(core, ordered?.sender);
+    this.auth = ordered?.auth ?? new SessionAuth(core, this.sender, transport);
+    this.history =
+      ordered?.history ?? new GroveHistory(new HistoryCalls({ ...streamOptions, core, auth: this.auth.accepted, closing: this.closing }));
+    this.unordered = ordered === undefined ? new GroveClient(core, streamOptions, transport, this) : this;
   }
 
   /** The current session state, recomputed from the clock on every read. Check it before acting as a lock holder. */
@@ -193,7 +204,7 @@ export class GroveClient implements AsyncDisposable {
    * @throws {@link GroveError} The errors of `getData` and `put`, except BADVERSION.
    */
   update(path: string, change: Updater, options: UpdateOptions = {}): Promise<UpdateResult> {
-    return update(this, this.sender, path, change, options);
+    return update(this.unordered, this.sender, path, change, options);
   }
 
   /**
@@ -232,7 +243,7 @@ export class GroveClient implements AsyncDisposable {
    * @throws {@link GroveError} NONODE or NOAUTH.
    */
   getChildrenPages(path: string, options: ChildrenOptions = {}): AsyncGenerator<ChildrenPage, void, undefined> {
-    return childrenPages(this.sender, path, options);
+    return childrenPages(this.unordered.sender, path, options);
   }
 
   /** Iterates over a znode's children individually, with the guarantees and errors of {@link GroveClient.getChildrenPages}. */
@@ -246,12 +257,12 @@ export class GroveClient implements AsyncDisposable {
    * @throws {@link GroveError} NOAUTH if the root is unreadable, or UNIMPLEMENTED if the replica runs Grove 0.1.0.
    */
   getSubtree(path: string, options: SubtreeOptions = {}): Promise<Subtree> {
-    return wholeSubtree(this.getSubtreePages(path, options));
+    return wholeSubtree(subtreePages(this.unordered.sender, path, options, this.sender));
   }
 
   /** Like {@link GroveClient.getSubtree}, but yields one page at a time. A page may be empty. Every page has the same cursor. */
   getSubtreePages(path: string, options: SubtreeOptions = {}): AsyncGenerator<Subtree, void, undefined> {
-    return subtreePages(this.sender, path, options);
+    return subtreePages(this.unordered.sender, path, options);
   }
 
   /**
@@ -445,7 +456,7 @@ export class GroveClient implements AsyncDisposable {
   get hasAbandonedWrites(): boolean {
     const code = this.core.ending?.code;
     // The cluster refuses the writes of a connection whose session has expired or moved.
-    return this.sender.hasUnknownOutcome && code !== undefined && code !== ErrorCode.SESSIONEXPIRED && code !== ErrorCode.SESSIONMOVED;
+    return this.sender.writeOutcome.isUnknown && code !== undefined && code !== ErrorCode.SESSIONEXPIRED && code !== ErrorCode.SESSIONMOVED;
   }
 
   /**

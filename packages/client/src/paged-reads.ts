@@ -55,10 +55,12 @@ export async function* childrenPages(
   } while (pageToken !== undefined);
 }
 
+/** `firstSender` sends the request for the first page, the only one that can precede the caller's next write. */
 export async function* subtreePages(
   sender: RequestSender,
   path: string,
   options: SubtreeOptions,
+  firstSender = sender,
 ): AsyncGenerator<Subtree, void, undefined> {
   checkKnownOptions(options, subtreeTypes);
   const withoutData = !(options.withData ?? true);
@@ -72,7 +74,13 @@ export async function* subtreePages(
       withoutData,
       ...(pageToken !== undefined && { pageToken }),
     };
-    const { result, zxid } = await sender.call<'getSubtree', Page<'getSubtree'>>(operation, path, options, page, 'generator');
+    const { result, zxid } = await (pageToken === undefined ? firstSender : sender).call<'getSubtree', Page<'getSubtree'>>(
+      operation,
+      path,
+      options,
+      page,
+      'generator',
+    );
     pageToken = keptToken(result.nextPageToken);
     const nodes: SubtreeZnode[] = [];
     const unreadable: string[] = [];

@@ -5,7 +5,7 @@ import { abortedWriteError } from './aborted-write';
 import type { ReadOptions } from './client-options';
 import { detachResult } from './data';
 import { MultiError } from './multi-error';
-import { GroveError, PendingRequest } from './session';
+import { GroveError, PendingRequest, ReadOvertakenError } from './session';
 import type { Answer, ResponseHandler, SessionCore } from './session';
 
 /** Maps a response to the value returned to the caller. */
@@ -60,11 +60,20 @@ export class PromisedRequest<Type extends OperationType, Value> extends PendingR
     this.resolve(this.outcome.of(result as ResultOf<Type>, response.zxid, this.path));
   }
 
+  override discarded({ code }: Answer): void {
+    this.onResponse?.(code, true);
+    this.onResponse = null;
+  }
+
   protected isAborted(): boolean {
     return false;
   }
 
   private failed(response: Answer): void {
+    if (response.isOvertaken) {
+      this.reject(new ReadOvertakenError(this.path));
+      return;
+    }
     const { unless } = this.outcome;
     if (unless?.code === response.code) {
       this.resolve(unless.value);

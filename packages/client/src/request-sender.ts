@@ -33,14 +33,21 @@ export function signalOf(options: unknown): ReadOptions {
 /** Turns operations into requests of a session, and their responses into promises. */
 export class RequestSender {
   readonly requestedWatches: RequestedWatches;
-  /** True once a write has failed with OUTCOMEUNKNOWN for another reason than an abort. */
-  hasUnknownOutcome = false;
+  /** `isUnknown` is true once a write has failed with OUTCOMEUNKNOWN for another reason than an abort. */
+  readonly writeOutcome: { isUnknown: boolean };
+  private readonly isOrdered: boolean;
   private readonly noteOutcome: ResponseHook = (code) => {
-    if (code === ErrorCode.OUTCOMEUNKNOWN) this.hasUnknownOutcome = true;
+    if (code === ErrorCode.OUTCOMEUNKNOWN) this.writeOutcome.isUnknown = true;
   };
 
-  constructor(private readonly core: SessionCore) {
-    this.requestedWatches = new RequestedWatches(core);
+  /** With `ordered`, builds the counterpart of that sender whose reads are unordered. */
+  constructor(
+    private readonly core: SessionCore,
+    ordered?: RequestSender,
+  ) {
+    this.requestedWatches = ordered?.requestedWatches ?? new RequestedWatches(core);
+    this.writeOutcome = ordered?.writeOutcome ?? { isUnknown: false };
+    this.isOrdered = ordered === undefined;
   }
 
   /**
@@ -70,6 +77,7 @@ export class RequestSender {
       signal?.throwIfAborted();
       const Request = signal ? AbortableRequest : PromisedRequest;
       const request = new Request(type, isWrite(type), options, mode, path, outcome, resolve, reject);
+      request.isOrdered = this.isOrdered;
       const { chroot } = this.core;
       encodeOperationInto(chroot === null ? resolved : chroot.operationToServer<Operation>(resolved), request);
       if (typeof watch === 'function') request.onResponse = this.oneShotHook(type, path, watch);

@@ -67,10 +67,13 @@ export class Sessions {
     return this.current;
   }
 
-  /** Returns a client whose session is not known to have ended, opening a new session if necessary. */
+  /**
+   * Returns a client whose session is not known to have ended, opening a new session if necessary. Its reads are unordered, because
+   * the recipes share the session with each other and with the application, whose writes must not make them fail.
+   */
   client(): Promise<GroveClient> {
     if (this.isClosed) return Promise.reject(closedError());
-    if (!isSessionEnded(this.current.state)) return Promise.resolve(this.current);
+    if (!isSessionEnded(this.current.state)) return Promise.resolve(this.current.unordered);
     this.opening ??= this.renew().finally(() => (this.opening = null));
     return this.opening;
   }
@@ -104,7 +107,7 @@ export class Sessions {
 
   /** Resolves once the current session has no holds or has ended, or after the timeout or abort. */
   private untilReleased(timeoutMs: number, signal: AbortSignal | undefined): Promise<void> {
-    const client = this.current;
+    const client = this.current.unordered;
     return new Promise((resolve) => {
       const finish = (): void => {
         clearTimeout(timer);
@@ -133,7 +136,7 @@ export class Sessions {
         if (previous.hasAbandonedWrites) await this.supersede(client, previous);
         this.current = client;
         this.notify({ type: 'renewed', sessionId: client.sessionId, previousSessionId: previous.sessionId });
-        return client;
+        return client.unordered;
       } catch (error) {
         if (client !== this.current) void client?.close();
         if (this.isClosed || !endsSession(error)) throw error;
@@ -144,7 +147,7 @@ export class Sessions {
 
   /** Closes the previous session. That deletes its lock nodes, so its holders first get up to a session timeout to stop. */
   private async supersede(client: GroveClient, previous: GroveClient): Promise<void> {
-    for (let waitedMs = 0; this.holds.countOf(previous) > 0 && waitedMs < previous.sessionTimeoutMs; waitedMs += RETRY_MS_MIN) {
+    for (let waitedMs = 0; this.holds.countOf(previous.unordered) > 0 && waitedMs < previous.sessionTimeoutMs; waitedMs += RETRY_MS_MIN) {
       this.closed.throwIfAborted();
       await this.sleep(RETRY_MS_MIN);
     }

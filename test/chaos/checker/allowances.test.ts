@@ -68,16 +68,21 @@ const read = (path: string, watch = false): Operation => ({ type: 'getData', pat
 
 describe('reconnecting to another replica', () => {
   test.each([
-    ['a resent write may complete after reads that already show it', true, []],
-    ['without a reconnect, a write must complete before reads that show it', false, ['session order']],
-  ] as const)('%s', (_, hasMoved, broken) => {
+    ['a resent read must not show a later write', read('/r'), true, 21, ['session order']],
+    ['a resent read must not show a later write at the zxid of that write', read('/r'), true, 20, ['session order']],
+    ['a resent sync may have a higher zxid than a later write', { type: 'sync', path: '/' }, true, 21, []],
+    ['without a reconnect, a sync must precede a later write', { type: 'sync', path: '/' }, false, 21, ['session order']],
+  ] as const)('%s', (_, operation, hasMoved, zxid, broken) => {
     const script = new Script().withRoot();
-    const before = script.call(1, read('/r'));
+    const before = script.call(1, operation);
     const write = script.call(1, set('/r', 'a'));
     if (hasMoved) script.state(1, 'dialling');
     script.change(20, 'dataChanged', '/r', 'a').change(21, 'created', '/other');
     script.lines.push({ type: 'call', client: 2, id: 99, operation: create('/other'), linearizable: false, minZxid: 0, atMs: 0 });
-    script.answer(2, 99, 21).answer(1, before, 21, { data: 'a' }).answer(1, write, 20);
+    script
+      .answer(2, 99, 21)
+      .answer(1, before, zxid, operation.type === 'sync' ? {} : { data: 'a' })
+      .answer(1, write, 20);
     expect(script.broken).toEqual(broken);
   });
 

@@ -1,5 +1,6 @@
 import { SessionCore, defaultSessionOptions } from '@grove/client/dist/session';
 import type { Answer, ConnectionEvents, SessionPorts } from '@grove/client/dist/session';
+import { CallbackRequest } from '@grove/client/dist/session/pending-requests';
 import { ErrorCode, encodeOperation, isWrite } from '@grove/wire';
 import type { Operation, SessionStarted } from '@grove/wire';
 import type { ClientLink } from '../environment/client-link';
@@ -370,11 +371,25 @@ export class SimulatedClient implements EventOwner {
     this.history.requests.push(record);
     clientSession.unanswered++;
     const { type } = operation;
-    clientSession.core.submit(type, write, encodeOperation(operation), record.linearizable ? 2 : 0, record.minZxid, (response) => {
-      clientSession.unanswered--;
-      this.onResponse(clientSession, record, response);
-      if (response.code === 0) succeeded?.();
-    });
+    const request = new CallbackRequest(
+      type,
+      write,
+      record.linearizable ? 2 : 0,
+      record.minZxid,
+      'callback',
+      encodeOperation(operation),
+      (response) => {
+        clientSession.unanswered--;
+        this.onResponse(clientSession, record, response);
+        if (response.code === 0) succeeded?.();
+      },
+    );
+    request.discarded = ({ code, zxid }) => {
+      const answer = { zxid, code, result: null, atMs: this.queue.nowMs };
+      clientSession.record?.entries.push({ type: 'discarded', request: record, answer, seenZxid: clientSession.core.lastZxidSeen });
+      clientSession.watches.onAnswer(operation, code);
+    };
+    clientSession.core.request(request);
   }
 
   private onResponse(clientSession: ClientSession, record: RequestRecord, response: Answer): void {
@@ -389,6 +404,10 @@ export class SimulatedClient implements EventOwner {
     }
     if (code === ErrorCode.GAP || code === ErrorCode.SESSIONMOVED || code === ErrorCode.OUTCOMEUNKNOWN) {
       this.report('exactly once', `${this.name}: a ${operation.type} in session ${record.sessionId} returned code ${code}`);
+      return;
+    }
+    if (response.isOvertaken) {
+      record.abandoned = true;
       return;
     }
     // A replica without a leader adds an identity to the connection only, without a log entry.

@@ -5,33 +5,34 @@ import type { Report } from '../violation';
 /** Name prefix of the clients that make unary calls. */
 const UNARY_CALLER = 'u';
 
+/** Requests that return nothing of the tree. If they are resent, they are executed again, at the current zxid. */
+const STATELESS: readonly string[] = ['sync', 'addWatch', 'removeWatches', 'checkWatches', 'whoAmI'];
+
 /**
- * Checks that within a session, across all of its connections, zxids never decrease (P2, P4), write zxids strictly increase, and no write
+ * Checks that within a session, across all of its connections, zxids never decrease (P2, P4), no response shows a later write, and no write
  * follows the end of the session.
  */
 export function checkSessionOrder(history: History, replayed: ReplayResult, report: Report): void {
   for (const { id, entries } of history.sessions) {
     let zxid = 0;
-    let writeZxid = 0;
+    let shownZxid = 0;
     let startZxid = 0;
     const endZxid = replayed.sessionEnds.get(id)?.zxid ?? Infinity;
     for (const entry of entries) {
       if (entry.type === 'started') startZxid = entry.zxid;
       if (entry.type !== 'answer') continue;
-      const { isWrite } = entry.request;
+      const { isWrite, operation } = entry.request;
       const { answer } = entry;
-      // Detect a resent write that was applied before this connection started. Its response has the original zxid, which may be lower than
-      // the zxids of the responses that precede it on this connection.
-      const isRepeat = isWrite && answer.zxid <= startZxid;
-      if (isWrite && answer.zxid <= writeZxid) {
-        report('session order', `session ${id}: a write at zxid ${answer.zxid} followed a write at zxid ${writeZxid}`);
-      } else if (answer.zxid < zxid && !isRepeat) {
-        report('session order', `session ${id}: a response at zxid ${answer.zxid} followed a response at zxid ${zxid}`);
+      const floorZxid = answer.zxid <= startZxid ? shownZxid : zxid;
+      if (isWrite && answer.zxid <= shownZxid) {
+        report('session order', `session ${id}: a write at zxid ${answer.zxid} followed a read or write at zxid ${shownZxid}`);
+      } else if (answer.zxid < floorZxid) {
+        report('session order', `session ${id}: a response at zxid ${answer.zxid} followed a response at zxid ${floorZxid}`);
       } else if (isWrite && answer.zxid > endZxid) {
         report('session order', `session ${id} ended at zxid ${endZxid} but wrote at zxid ${answer.zxid}`);
       } else {
         zxid = Math.max(zxid, answer.zxid);
-        if (isWrite) writeZxid = answer.zxid;
+        if (!STATELESS.includes(operation.type)) shownZxid = answer.zxid;
         continue;
       }
       return;

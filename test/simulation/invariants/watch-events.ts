@@ -100,7 +100,7 @@ function checkPersistent(session: SessionRecord, watch: 'recursive' | 'persisten
 }
 
 /** Whether this response confirms the removal of the watch. */
-function removes({ request, answer }: Extract<SessionEntry, { type: 'answer' }>, watch: WatchName, path: string): boolean {
+function removes({ request, answer }: Extract<SessionEntry, { type: 'answer' | 'discarded' }>, watch: WatchName, path: string): boolean {
   const { operation } = request;
   if (operation.type !== 'removeWatches' || operation.path !== path || answer.code !== 0) return false;
   return KINDS_OF[operation.watcherType ?? 'any'].includes(watch);
@@ -146,7 +146,7 @@ function checkOneShot(session: SessionRecord, changes: readonly ReferenceChange[
         return `a one-shot watch (${key}) reported ${show(entry)}; expected ${watch?.due === undefined ? 'none' : show(watch.due)}`;
       }
       armed.delete(key);
-    } else if (entry.type === 'answer') {
+    } else if (entry.type !== 'lost') {
       for (const [key, watch] of armed) {
         if (watch.isRestoring) skipUndoneCreation(watch, entry.seenZxid, changes);
         watch.isRestoring = false;
@@ -163,7 +163,7 @@ function checkOneShot(session: SessionRecord, changes: readonly ReferenceChange[
 }
 
 function arm(
-  entry: Extract<SessionEntry, { type: 'answer' }>,
+  entry: Extract<SessionEntry, { type: 'answer' | 'discarded' }>,
   armed: Map<string, OneShotWatch>,
   changes: readonly ReferenceChange[],
 ): void {

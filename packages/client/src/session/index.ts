@@ -13,6 +13,7 @@ export { Chroot } from './chroot';
 export { ClusterMismatchError } from './cluster-mismatch-error';
 export type { ExpectedCluster, ReportedCluster } from './cluster-mismatch-error';
 export { GroveError } from './grove-error';
+export { ReadOvertakenError } from './read-overtaken-error';
 export { DataFormatError, decodeJson, withAccessors } from './data-accessors';
 export type { DataAccessors, EventAccessors } from './data-accessors';
 export { internalListener } from './internal-listeners';

@@ -3,6 +3,7 @@ import type { AnswerView, OperationSlice, OperationResult, OperationType } from 
 import type { Chroot } from './chroot';
 import type { ResponseHandler } from './delivery-order';
 import { RETAINED_BYTES_MIN } from './buffer-views';
+import { READ_OVERTAKEN } from './read-overtaken-error';
 
 const noBytes: Uint8Array = new Uint8Array(0);
 /** The maximum size of a result that is decoded from a shared copy of the frame, in bytes. */
@@ -30,6 +31,11 @@ export class Answer {
   private resultEnd = 0;
 
   constructor(private readonly chroot: Chroot | null = null) {}
+
+  /** True for the client-side failure of a read that a later write has overtaken. */
+  get isOvertaken(): boolean {
+    return this.message === READ_OVERTAKEN;
+  }
 
   /** Decodes the result. Returns null if it is absent or malformed. Byte fields are views of the received frame. */
   result(): OperationResult | null {
@@ -106,6 +112,8 @@ export abstract class PendingRequest implements OperationSlice {
   sequence = 0;
   /** True if the request must fail locally unless the cluster is known to be at feature level 4. */
   needsLevel4 = false;
+  /** False for a read that may return the effect of a later write after a reconnect. */
+  isOrdered = true;
 
   constructor(
     readonly type: OperationType,
@@ -136,6 +144,11 @@ export abstract class PendingRequest implements OperationSlice {
   /** Called instead of `answered` if the request is dropped. */
   dropped(): void {
     // Only requests that can be withdrawn have something to release.
+  }
+
+  /** Called with a response that the session replaces by a failure, before `answered`. */
+  discarded(_response: Answer): void {
+    // Only requests that set a watch have something to undo.
   }
 
   /** Called once, with the response or a client-side failure. Must not retain `response`. */
@@ -270,7 +283,7 @@ export class PendingRequests {
     return all;
   }
 
-  private unanswered(): PendingRequest[] {
+  unanswered(): PendingRequest[] {
     return this.list.filter((request) => request !== undefined);
   }
 }

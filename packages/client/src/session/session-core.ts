@@ -14,10 +14,12 @@ import { EndpointRotation } from './endpoint-rotation';
 import { ForeignStreak } from './foreign-streak';
 import { needsAccessors, reachesApplication } from './internal-listeners';
 import { guard, throwLater } from './listener-errors';
+import { OvertakenReads } from './overtaken-reads';
 import { Answer, CallbackRequest, PendingRequests } from './pending-requests';
 import type { PendingRequest, RequestCallback } from './pending-requests';
 import type { ClientClock, ClientConnection, ClientRandom, ClientTransport, ConnectionEvents, TimerHandle } from './ports';
 import { ReadOnlyLogins } from './read-only-logins';
+import { READ_OVERTAKEN } from './read-overtaken-error';
 import { operationBytesMax } from './request-size';
 import { RequestWriter } from './request-writer';
 import type { SessionOptions } from './session-options';
@@ -45,7 +47,7 @@ export interface SessionPorts {
  *
  * - Requests are sent and completed in submission order, batched per event loop iteration (P2).
  * - After a lost connection, outstanding requests are resent in the same order. Writes keep their sequence numbers, so each write takes
- *   effect once (P8).
+ *   effect once (P8). A resent read never shows a later write (P2).
  * - Every attach request (which resumes the session on a new connection) carries `lastZxidSeen`, so the session never sees an older state
  *   (P4).
  * - After a reconnect, watches are restored before any other request is sent (P6, P7).
@@ -65,6 +67,7 @@ export class SessionCore implements SessionResponseVisitor {
   hasLevel4 = false;
   private readonly pending = new PendingRequests();
   private readonly response: Answer;
+  private readonly overtaken = new OvertakenReads();
   private readonly confirmation = new Confirmation();
   private readonly rotation: EndpointRotation;
   private readonly foreignStreak: ForeignStreak;
@@ -429,6 +432,7 @@ export class SessionCore implements SessionResponseVisitor {
     if (!started.readOnly) this.confirmation.confirm(attempt.startedAtMs, 0);
     // Closing the session needs no identity.
     if (this.closeRequested && this.pending.peekUnsent()?.type === 'close') this.readOnlyLogins.clear();
+    this.overtaken.onStarted(this.pending.unanswered(), started, this.position.lastZxid);
     const setWatches = beginWatchReplay(this.watches, this.position, started.zxid, this.ports.clock, this.chroot);
     if (setWatches.length > 0) this.pending.pushFirst(setWatches);
     const logins = this.readOnlyLogins.begin(started.readOnly, ({ code }) => this.onLoginRepeated(attempt, code));
@@ -472,7 +476,19 @@ export class SessionCore implements SessionResponseVisitor {
     if (request.responseHandler !== 'callback') this.order.markDelivered(view.zxid, request.responseHandler === 'promise');
     if (view.code === ErrorCode.BADARGUMENTS && request.byteLength > attempt.operationBytesMax)
       this.writer.failAsTooLarge(request, attempt);
-    else this.deliver(request, this.response.show(frame, view));
+    else if (this.overtaken.isEmpty) this.deliver(request, this.response.show(frame, view));
+    else this.deliverUnlessOvertaken(request, this.response.show(frame, view));
+  }
+
+  private deliverUnlessOvertaken(request: PendingRequest, response: Answer): void {
+    const zxid = this.overtaken.zxidOf(request, response);
+    if (zxid === null) {
+      request.discarded(response);
+      this.fail(request, ErrorCode.CONNECTIONLOSS, READ_OVERTAKEN);
+    } else {
+      response.zxid = zxid;
+      this.deliver(request, response);
+    }
   }
 
   onEvent(type: WatchEventType, serverPath: string, zxid: number, details?: EventDetails): void {

@@ -2,13 +2,15 @@ import { describe, isWrite, type Call, type History } from '../history';
 import { writeStatusOf } from '../outcome';
 import type { Report } from '../report';
 
+/** Requests that return nothing of the tree. */
+const STATELESS: readonly string[] = ['sync', 'addWatch', 'removeWatches', 'checkWatches', 'whoAmI'];
+
 /**
  * Rule "session order": responses arrive in request order, and their zxids never decrease, even after a reconnect. A session's writes have
- * increasing zxids and are visible to its later reads.
+ * increasing zxids and are visible to its later reads, but not to its earlier ones.
  *
- * There is one exception. A write that is resent after a reconnect may already have been applied, at an older zxid. Its response still
- * arrives after the responses to the reads that were resent before it. Such a write is therefore compared only with the responses received
- * before it was first sent.
+ * A stateless request that is resent after a reconnect is executed again, at the current zxid. The requests that were resent after it are
+ * therefore not compared with it.
  */
 export function checkSessionOrder(history: History, report: Report): void {
   for (const { calls, states } of history.clients.values()) {
@@ -31,9 +33,12 @@ export function checkSessionOrder(history: History, report: Report): void {
       }
       const { zxid } = answer;
       if (writeStatusOf(call) !== 'applied' || zxid === 0) continue;
-      const isAgain = isWrite(call.operation) && states.some(({ position }) => position > call.position && position < answer.position);
-      const shown = isAgain ? completed.filter((other) => (other.answer?.position ?? 0) < call.position) : completed;
-      const newer = shown.find((other) => (other.answer?.zxid ?? 0) > zxid);
+      const isAgain = states.some(({ position }) => position > call.position && position < answer.position);
+      const shown = isAgain
+        ? completed.filter((other) => !STATELESS.includes(other.operation.type) || (other.answer?.position ?? 0) < call.position)
+        : completed;
+      // A read at the zxid of a write has seen that write.
+      const newer = shown.find((other) => (other.answer?.zxid ?? 0) > zxid - Number(isWrite(call.operation) && !isWrite(other.operation)));
       if (newer !== undefined) report('session order', `zxid decreased: ${describe(call)} followed ${describe(newer)}`);
       if (isWrite(call.operation)) {
         if (zxid <= lastWriteZxid)

@@ -1,0 +1,116 @@
+import { ErrorCode } from '@grove/wire';
+import type { OperationResult, Stat } from '@grove/wire';
+import { GroveClient, ReadOvertakenError, SessionCore, defaultSessionOptions } from './index';
+import { FakeClock, FakeTransport } from './testing/fake-replica';
+import type { FakeConnection } from './testing/fake-replica';
+
+const times = { czxid: 5, mzxid: 5, pzxid: 5, ctimeMs: 0, mtimeMs: 0, version: 0, cversion: 0, aversion: 0 };
+const stat: Stat = { ...times, kind: 'persistent', ownerSessionId: 0, ttlMs: 0, dataLength: 0, numChildren: 0 };
+const data = (changes: Partial<Stat> = {}): OperationResult => ({
+  type: 'getData',
+  data: new Uint8Array(0),
+  stat: { ...stat, ...changes },
+});
+
+/** Opens a session at zxid 10. */
+function setUp() {
+  const clock = new FakeClock();
+  const transport = new FakeTransport();
+  const core = new SessionCore({ ...defaultSessionOptions, endpoints: ['a:1', 'b:2'] }, { clock, transport, random: { next: () => 0.5 } });
+  core.start();
+  transport.last.started({ zxid: 10 }).flush();
+  /** Sends the queued requests, loses the connection, and sends them again on a connection that starts at zxid 30. */
+  const reconnect = (lastSequence: number, readOnly = false): FakeConnection => {
+    clock.runDeferred();
+    transport.last.break();
+    clock.advance(100);
+    transport.last.started({ zxid: 30, lastSequence, readOnly }).flush();
+    clock.runDeferred();
+    return transport.last;
+  };
+  return { clock, client: new GroveClient(core, { endpoints: [] }), reconnect };
+}
+
+const outcomeOf = (read: Promise<{ readonly zxid: number } | null>): Promise<unknown> =>
+  read.then(
+    (result) => result?.zxid,
+    (error: unknown) => (error instanceof ReadOvertakenError ? 'overtaken' : (error as Error).name),
+  );
+
+test.each<[string, number, OperationResult | undefined, number | string]>([
+  ['an unchanged znode, at a zxid from before the write', 1, data(), 10],
+  ['no changed data', 1, data({ mzxid: 11 }), 'overtaken'],
+  ['no changed children', 1, data({ pzxid: 11 }), 'overtaken'],
+  ['no znode whose ACL may have changed', 1, data({ aversion: 1 }), 'overtaken'],
+  ['no missing znode', 1, undefined, 'overtaken'],
+  ['any state if the write was not applied', 0, data({ mzxid: 11 }), 30],
+  ['NONODE if the write was not applied', 0, undefined, 'NONODE'],
+])('P2: a read that is resent before a write returns %s', async (_, lastSequence, result, expected) => {
+  const { client, reconnect } = setUp();
+  const read = outcomeOf(client.getData('/a'));
+  void client.delete('/a');
+  const replica = reconnect(lastSequence);
+  replica.answer(replica.requests[0], 30, result, result === undefined ? ErrorCode.NONODE : 0).flush();
+  expect(await read).toBe(expected);
+});
+
+test('P2: a second reconnect proves nothing more, but the response to an earlier write does', async () => {
+  const { client, reconnect } = setUp();
+  void client.setData('/a', '');
+  const reads = [client.getData('/a'), client.getData('/b'), client.getData('/a', { consistency: 'linearizable' })].map(outcomeOf);
+  void client.setData('/b', '');
+  reads.push(outcomeOf(client.getData('/b')));
+  reconnect(2);
+  const replica = reconnect(2);
+  const results: [number, OperationResult][] = [
+    [15, { type: 'setData', stat }],
+    [30, data({ mzxid: 15 })],
+    [30, data({ mzxid: 16 })],
+    [30, data({ mzxid: 15 })],
+    [16, { type: 'setData', stat }],
+    [30, data({ mzxid: 16 })],
+  ];
+  for (const [at, [zxid, result]] of results.entries()) replica.answer(replica.requests[at], zxid, result);
+  replica.flush();
+  expect(await Promise.all(reads)).toEqual([15, 'overtaken', 'overtaken', 30]);
+});
+
+test('P2: a replica without a leader may apply the write after the connection has started', async () => {
+  const { client, reconnect } = setUp();
+  const reads = [client.getData('/a'), client.getData('/a')].map(outcomeOf);
+  void client.delete('/a');
+  const replica = reconnect(0, true);
+  replica
+    .answer(replica.requests[0], 30, data({ mzxid: 29 }))
+    .answer(replica.requests[1], 31, undefined, ErrorCode.NONODE)
+    .flush();
+  expect(await Promise.all(reads)).toEqual([30, 'overtaken']);
+});
+
+test('an overtaken read is a connection loss, and leaves no watch', async () => {
+  const { client, clock, reconnect } = setUp();
+  const watch = jest.fn();
+  const read = client.exists('/a', { watch });
+  void client.delete('/a');
+  const replica = reconnect(1);
+  replica.answer(replica.requests[0], 30, undefined, ErrorCode.NONODE).event(1, '/a', 31).flush();
+  await expect(read).rejects.toMatchObject({ name: 'CONNECTIONLOSS', code: ErrorCode.CONNECTIONLOSS, path: '/a' });
+  clock.runDeferred();
+  expect(replica.requests.at(-1)?.operation.type).toBe('removeWatches');
+  expect(watch).not.toHaveBeenCalled();
+});
+
+test.each<[string, (client: GroveClient) => Promise<unknown>, string]>([
+  ['getSubtree', (client) => client.getSubtree('/a'), 'overtaken'],
+  ['an unordered read', (client) => client.unordered.getData('/a'), 'NONODE'],
+  ['an iterator', (client) => client.children('/a').next(), 'NONODE'],
+  ['update', (client) => client.update('/a', () => Promise.reject(new RangeError())), 'RangeError'],
+])('%s reports a later write only if it is ordered', async (_, call, expected) => {
+  const { client, reconnect } = setUp();
+  const read = outcomeOf(call(client).then(() => null));
+  void client.delete('/a');
+  const replica = reconnect(1);
+  expect(replica.requests.at(-1)?.operation.type).toBe('delete');
+  replica.answer(replica.requests[0], 30, undefined, ErrorCode.NONODE).flush();
+  expect(await read).toBe(expected);
+});
