@@ -238,9 +238,12 @@ export function openSession(context: Context, onInterrupt: 'stop' | 'work', give
     connectTimeoutMs: Math.min(context.timeoutMs, 10_000),
     giveUpAfterMs,
     allowReadOnly: context.allowReadOnly,
-  }).catch(async (error: unknown) => {
-    throw await explainNoSession(context, error);
-  });
+  }).then(
+    (client) => client.unordered,
+    async (error: unknown) => {
+      throw await explainNoSession(context, error);
+    },
+  );
   return (onInterrupt === 'work' ? connecting : unlessInterrupted(context.terminal, connecting))
     .catch((error: unknown) => {
       // If the connection attempt succeeds after Ctrl-C, close the new session.

@@ -32,7 +32,7 @@ export function groveSides(context: Context, root: string): OpenSide {
     if (previous !== null) await client.supersede(previous);
     previous = client;
     await client.sync();
-    return new GroveSide(context, client, root);
+    return new GroveSide(context, client.unordered, root);
   };
 }
 

@@ -10,6 +10,8 @@ import { matchesWatch, watcherOf } from '../watchers';
 export function checkHeldWatches(history: History, report: Report): void {
   for (const client of history.clients.values()) {
     const held = new Set<Call>();
+    /** The watches of overtaken reads, which the replica may have set although the read failed. */
+    const orphaned = new Set<string>();
     const byId = new Map(client.calls.map((call) => [call.id, call] as const));
     for (const { call, kind } of inOrder(client, byId)) {
       const { operation, answer } = call;
@@ -21,11 +23,17 @@ export function checkHeldWatches(history: History, report: Report): void {
       } else if (operation.type === 'checkWatches' || operation.type === 'removeWatches') {
         const found = [...held].filter((each) => matchesWatch(operation, each));
         const isFound = answer?.code === 0;
-        if ((isFound || answer?.code === ErrorCode.NOWATCHER) && isFound !== found.length > 0) {
+        const { path, watcherType = 'any' } = operation;
+        const keys = (watcherType === 'any' ? ['data', 'children'] : [watcherType]).map((type) => `${type} ${path}`);
+        const mayBeOrphan = isFound && keys.some((key) => orphaned.has(key));
+        if (!isFound || operation.type === 'removeWatches') for (const key of keys) orphaned.delete(key);
+        if ((isFound || answer?.code === ErrorCode.NOWATCHER) && isFound !== found.length > 0 && !mayBeOrphan) {
           report('held watches', `${describe(call)}: the session has ${found.length} matching watches`);
         }
         if (isFound && operation.type === 'removeWatches') for (const each of found) held.delete(each);
       } else if (watcherOf(call) !== null) held.add(call);
+      else if ('watch' in operation && operation.watch && answer?.code === ErrorCode.CONNECTIONLOSS)
+        orphaned.add(`${operation.type === 'getChildren' ? 'children' : 'data'} ${operation.path}`);
     }
   }
 }
