@@ -9,6 +9,7 @@ import { appendFileSync, cpSync, mkdirSync, readdirSync, readFileSync, rmSync, w
 import { createRequire } from 'node:module';
 import { dirname, join, relative } from 'node:path';
 import { bundleOptions, bundleReplica } from './bundle.mjs';
+import { libraryOptions } from './library/options.mjs';
 import { buildPage } from './page.mjs';
 import { ensureCompiled, ensureInstalled, repositoryRoot as root, SetupError } from './setup.mjs';
 import { nativeLibraries, nativeNotice } from './native-libraries.mjs';
@@ -40,6 +41,7 @@ async function main() {
     return Object.keys(metafile.inputs);
   };
   const exporting = (...statements) => ({
+    ...libraryOptions,
     stdin: { contents: statements.map((statement) => statement((name) => `@grove/${name}`)).join(''), resolveDir: root, loader: 'ts' },
   });
   const from = (...path) => ({ entryPoints: [join(root, ...path)] });

@@ -39,7 +39,10 @@ export async function unlessAborted<T>(signal: AbortSignal | undefined, work: ()
   }).finally(stop);
 }
 
-/** Waits for `ms` milliseconds, or rejects with the signal's reason. */
+/**
+ * Waits for `ms` milliseconds, or rejects with the signal's reason.
+ * @internal
+ */
 export function pause(ms: number, signal: AbortSignal | undefined): Promise<void> {
   let timer: NodeJS.Timeout | undefined;
   const wait = (): Promise<void> => new Promise((resolve) => (timer = setTimeout(resolve, ms)));

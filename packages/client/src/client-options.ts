@@ -75,7 +75,7 @@ export interface AbortOptions {
 
 /** Options for {@link GroveClient.close}. */
 export interface CloseOptions {
-  /** How long to wait for the cluster, in milliseconds. Default: 5,000. */
+  /** How long to wait for the cluster, in milliseconds. Default: until the cluster has answered no write for 5 s. */
   readonly timeoutMs?: number;
   /** Stops waiting for the cluster, as the timeout does. */
   readonly signal?: AbortSignal;

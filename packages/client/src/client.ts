@@ -42,6 +42,7 @@ import { watchStream } from './watch-stream';
 import type { WatchStream, WatchStreamOptions } from './watch-stream';
 
 const CLOSE_TIMEOUT_MS = 5_000;
+const CLOSE_CHECKS = 10;
 const SUPERSEDE_RETRY_MS = 100;
 const transientErrors = new Set(['CONNECTIONLOSS', 'OPERATIONTIMEOUT', 'OUTCOMEUNKNOWN', 'THROTTLEDOP', 'NOTREADONLY', 'WRONGCLUSTER']);
 
@@ -430,23 +431,38 @@ export class GroveClient implements AsyncDisposable {
 
   /**
    * Waits for the earlier operations and closes the session, which deletes its ephemeral znodes. If no replica responds in time, the
-   * session is left to expire, and a write in flight can take effect until then. A number stands for `timeoutMs`. Never rejects.
+   * session is left to expire. The writes in flight then reject with OUTCOMEUNKNOWN, and those never sent with CONNECTIONLOSS; each message
+   * has both numbers. A number stands for `timeoutMs`. Never rejects.
    */
   close(options: CloseOptions | number = {}): Promise<void> {
     const isObject = typeof options === 'object';
-    const timeoutMs = isObject ? ((options as CloseOptions | null)?.timeoutMs ?? CLOSE_TIMEOUT_MS) : options;
+    const timeoutMs = isObject ? ((options as CloseOptions | null)?.timeoutMs ?? null) : options;
     const { signal } = signalOf(options);
     this.closeRequest.abort();
     return new Promise((resolve) => {
       const abandon = (): void => this.core.abandon();
-      const timer = setTimeout(abandon, signal?.aborted === true ? 0 : Math.min(timeoutMs, TIMER_MS_MAX));
+      let timer: NodeJS.Timeout;
+      if (signal?.aborted === true) timer = setTimeout(abandon, 0);
+      else if (timeoutMs !== null) timer = setTimeout(abandon, Math.min(timeoutMs, TIMER_MS_MAX));
+      else timer = this.whenStalled(abandon);
       const stopListening = signal && onAbort(signal, abandon);
       this.core.close(() => {
-        clearTimeout(timer);
+        clearInterval(timer);
         stopListening?.();
         resolve();
       });
     });
+  }
+
+  /** Calls `onStalled` once no write has been answered for `CLOSE_TIMEOUT_MS`. Counts checks, so that a paused process is not stalled. */
+  private whenStalled(onStalled: () => void): NodeJS.Timeout {
+    let sequence = this.core.acknowledgedSequence;
+    let idleChecks = 0;
+    return setInterval(() => {
+      idleChecks = sequence === this.core.acknowledgedSequence ? idleChecks + 1 : 0;
+      sequence = this.core.acknowledgedSequence;
+      if (idleChecks === CLOSE_CHECKS) onStalled();
+    }, CLOSE_TIMEOUT_MS / CLOSE_CHECKS);
   }
 
   /**

@@ -1,3 +1,4 @@
+export { pause } from './abort-listeners';
 export { changePolicy, createPolicy, newUser, readPolicy } from './access-policy';
 export { checkFunction, checkOptions, optionTypes } from './argument-checks';
 export { GroveClient } from './client';

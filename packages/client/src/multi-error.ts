@@ -1,6 +1,7 @@
 import { ErrorCode } from '@grove/wire';
 import type { MultiPartResult } from '@grove/wire';
 import { GroveError } from './session';
+import { brandError } from './session/error-brand';
 
 /**
  * The error of a failed {@link GroveClient.multi}. Its `code` is the error code of the operation that failed. None of the operations was
@@ -24,3 +25,4 @@ export class MultiError extends GroveError {
     );
   }
 }
+brandError(MultiError, 'MultiError');

@@ -22,6 +22,7 @@ import type { SessionsFilter } from './diagnostics';
 import { methods } from './grpc-channel';
 import type { MembershipOptions } from './membership';
 import { GroveError } from './session';
+import { brandError } from './session/error-brand';
 
 const RELAY_METHOD = '/grove.v1.DiagnosticsService/Relay';
 
@@ -48,6 +49,7 @@ export interface ReplicaCalls {
  * OPERATIONTIMEOUT if it did not respond in time, and UNIMPLEMENTED if the request cannot be relayed to it.
  */
 export class RelayError extends GroveError {}
+brandError(RelayError, 'RelayError');
 
 const failureCodes = {
   unreachable: ErrorCode.CONNECTIONLOSS,

@@ -1,5 +1,4 @@
 import { resolve } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { addressesOf, replicaNumbers, portsOf } from './addresses';
 import { readClusterLayout, deleteClusterData, writeClusterLayout } from './data-directory';
 import { claimFreePorts, claimPorts, type ClaimedPorts } from './free-ports';
@@ -112,7 +111,7 @@ class RunningCluster implements LocalCluster, ClusterContext {
       const latest = Math.max(...terms);
       const leader = this.replicas[terms.indexOf(latest)];
       if (latest > 0 && leader !== undefined) return leader;
-      await sleep(leaderPollMs);
+      await new Promise((resolve) => setTimeout(resolve, leaderPollMs));
     }
     throw new StartError(`no leader was elected within ${this.startTimeoutMs} ms: check that a majority of the replicas is running`);
   }

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { ErrorCode, GroveError } from '@grove/client';
+import { ErrorCode, GroveError, checkOptions, optionTypes } from '@grove/client';
 import type { DataInput, GroveClient } from '@grove/client';
 import { CURATOR_LEASES, KAZOO_MUTEX_SUFFIX, LockQueue, foreignSemaphoreClues, foreignSemaphoreRefusal } from '@grove/lock-rules';
 import { afterAccessChange } from './access-changes';
@@ -31,7 +31,10 @@ export async function acquire(sessions: Sessions, path: string, rule: LockType, 
   checkedPath(path);
   const deadline = new Deadline(path, options, sessions.draining);
   try {
-    const { naming = 'curator', data = null } = options;
+    // If a misspelling of `naming` were ignored, kazoo would not wait for the lock.
+    checkOptions(options, { naming: optionTypes.unchecked });
+    const naming = options.naming ?? 'curator';
+    const data = options.data ?? null;
     if (!['curator', 'kazoo'].includes(naming)) throw new TypeError(`naming must be 'curator' or 'kazoo', not ${JSON.stringify(naming)}`);
     const tag = rule.tag(naming);
     for (;;) {

@@ -1,4 +1,5 @@
 import { ErrorCode } from '@grove/client';
+import type { GroveClient } from '@grove/client';
 import { boundedCall } from './bounded-call';
 import { endsSession, hasCode } from './errors';
 import type { Sessions } from './sessions';
@@ -23,9 +24,7 @@ export class Barrier {
   /** Raises the barrier, if it is not raised already. The znode is persistent and outlives this process. */
   async create(options: WaitOptions = {}): Promise<void> {
     try {
-      await boundedCall(this.path, options, async (signal) =>
-        createWithParents(this.sessions, await abortable(signal, this.sessions.client()), this.path, null),
-      );
+      await this.write(options, (client) => createWithParents(this.sessions, client, this.path, null));
     } catch (error) {
       if (!hasCode(error, ErrorCode.NODEEXISTS)) throw error;
     }
@@ -34,10 +33,7 @@ export class Barrier {
   /** Removes the barrier, if it exists, which releases all waiters. */
   async remove(options: WaitOptions = {}): Promise<void> {
     try {
-      await boundedCall(this.path, options, async (signal) => {
-        const client = await abortable(signal, this.sessions.client());
-        await retryThrottled(this.sessions, () => client.delete(this.path));
-      });
+      await this.write(options, (client) => retryThrottled(this.sessions, () => client.delete(this.path)));
     } catch (error) {
       if (!hasCode(error, ErrorCode.NONODE)) throw error;
     }
@@ -66,5 +62,10 @@ export class Barrier {
     } finally {
       deadline.end();
     }
+  }
+
+  private write(options: WaitOptions, call: (client: GroveClient) => Promise<unknown>): Promise<unknown> {
+    const { sessions } = this;
+    return sessions.writes.track(boundedCall(this.path, options, async (signal) => call(await abortable(signal, sessions.client()))));
   }
 }

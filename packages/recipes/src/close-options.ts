@@ -7,7 +7,7 @@ export interface RecipesCloseOptions {
    * released. Calls that wait for one of those reject immediately. Default: 0.
    */
   readonly waitForHoldersMs?: number;
-  /** Stops waiting for holders, as `waitForHoldersMs` does. The session is still closed. */
+  /** Stops waiting for holders, and for the calls of queues, counters and barriers. The session is still closed. */
   readonly signal?: AbortSignal;
 }
 

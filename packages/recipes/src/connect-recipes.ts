@@ -1,5 +1,4 @@
-import { setTimeout as sleep } from 'node:timers/promises';
-import { connect } from '@grove/client';
+import { connect, pause } from '@grove/client';
 import type { Acl, ConnectOptions } from '@grove/client';
 import { Recipes } from './recipes';
 import { Sessions } from './sessions';
@@ -26,7 +25,7 @@ export async function connectRecipes(options: RecipesOptions): Promise<Recipes> 
         ...(signal !== undefined && { signal }),
       });
     },
-    sleep: (ms, signal) => sleep(ms, undefined, { signal }).catch(() => undefined),
+    sleep: (ms, signal) => pause(ms, signal).catch(() => undefined),
   };
   const sessions: Sessions = new Sessions(await connect(clientOptions), ports, acl);
   return new Recipes(sessions);

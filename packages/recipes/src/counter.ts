@@ -37,7 +37,7 @@ export class Counter {
    */
   async add(difference = 1, options: WaitOptions = {}): Promise<number> {
     if (typeof (difference as unknown) !== 'number') throw new TypeError(`difference must be a number, not ${typeof difference}`);
-    return boundedCall(this.path, options, (signal) => this.addUnlessAborted(difference, signal));
+    return this.sessions.writes.track(boundedCall(this.path, options, (signal) => this.addUnlessAborted(difference, signal)));
   }
 
   private async addUnlessAborted(difference: number, signal: AbortSignal): Promise<number> {

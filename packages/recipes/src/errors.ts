@@ -1,4 +1,4 @@
-import { ErrorCode, GroveError } from '@grove/client';
+import { ErrorCode, GroveError, brandError } from '@grove/client';
 import type { GroveClient } from '@grove/client';
 
 /**
@@ -41,6 +41,7 @@ export class HoldLostError extends Error {
     super(`${path} is no longer held: ${explanation}`);
   }
 }
+brandError(HoldLostError, 'HoldLostError');
 
 /** Reports that a recipe's `timeoutMs` elapsed. */
 export class WaitTimeoutError extends Error {
@@ -57,6 +58,7 @@ export class WaitTimeoutError extends Error {
     super(`${path}: timed out after ${timeoutMs} ms`);
   }
 }
+brandError(WaitTimeoutError, 'WaitTimeoutError');
 
 const CLIENT_CLOSED = 'the client was closed';
 

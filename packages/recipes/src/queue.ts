@@ -107,11 +107,12 @@ export class Queue {
     const { priority = 100, delayMs = 0 } = options;
     const prefix = entryPrefix(priority);
     const path = delayMs === 0 ? `${this.entries}/${prefix}` : `${this.delayed}/${prefix}${Math.ceil(delayMs)}ms-`;
-    await this.run(options, async (call) => {
+    const added = this.run(options, async (call) => {
       const client = await call.client();
       await call.wait(ensureDirectories(this.sessions, client, this.path));
       await call.wait(createWithParents(this.sessions, client, path, data, { sequential: true, parents: true }));
     });
+    await this.sessions.writes.track(added);
   }
 
   /** Returns the number of items, including claimed and delayed ones. */

@@ -54,8 +54,9 @@ export class Recipes implements AsyncDisposable {
   }
 
   /**
-   * Closes the session, which releases all locks, permits and leaderships and removes all service registrations. By default, running
-   * holders lose their locks immediately; set `waitForHoldersMs` to let them finish first. If the cluster is unreachable, resolves after a
+   * Waits for the pending writes of the client, queues, counters and barriers. Then closes the session, which releases all locks, permits
+   * and leaderships and removes all service registrations. By default, it does not wait for running
+   * holders; set `waitForHoldersMs` to let them finish first. If the cluster is unreachable, resolves after a
    * further 5 s; the cluster then releases everything when the session expires.
    */
   async close(options?: RecipesCloseOptions): Promise<void> {

@@ -5,6 +5,7 @@ import type { RecipesCloseOptions } from './close-options';
 import { closedError, endsSession } from './errors';
 import { abortable } from './abortable';
 import { OpenHolds } from './open-holds';
+import { OpenWrites } from './open-writes';
 
 /**
  * The I/O dependencies of {@link Sessions}. The simulator provides its own implementation.
@@ -27,6 +28,8 @@ export type RecipeEvent =
   /** A registration or cache could not be restored. The recipe tries again every second. */
   | { readonly type: 'failed'; readonly path: string; readonly error: unknown };
 
+/** `close` waits for writing calls until none has ended for this long. */
+const WRITES_IDLE_MS = 5_000;
 const RETRY_MS_MIN = 50;
 const RETRY_MS_MAX = 2_000;
 /** The maximum delay that `setTimeout` supports. */
@@ -49,6 +52,7 @@ export class Sessions {
   /** A signal that is aborted when `close` is called. It ends the waits for locks and queue items. */
   readonly draining: AbortSignal = this.closeRequest.signal;
   readonly holds = new OpenHolds();
+  readonly writes = new OpenWrites();
   /** A signal that is aborted when `close` has stopped waiting for holders. */
   readonly closed: AbortSignal = this.closing.signal;
   private readonly listeners = new Set<(event: RecipeEvent) => void>();
@@ -100,9 +104,17 @@ export class Sessions {
   async close({ waitForHoldersMs = 0, signal }: RecipesCloseOptions = {}): Promise<void> {
     this.closeRequest.abort(closedError());
     if (waitForHoldersMs > 0 && signal?.aborted !== true) await this.untilReleased(waitForHoldersMs, signal);
+    const isStalled = !this.writes.isEmpty && !(await this.untilWritten(signal));
     this.isClosed = true;
     this.closing.abort(closedError());
-    await this.current.close();
+    // Do not wait a second time for a cluster that is unreachable.
+    await this.current.close(isStalled && this.current.state !== 'CONNECTED' ? 0 : {});
+  }
+
+  /** Waits for the calls that are writing. Returns false if they have stalled. */
+  private async untilWritten(signal = new AbortController().signal): Promise<boolean> {
+    const finished = this.writes.finished((stop) => this.ports.sleep(WRITES_IDLE_MS, stop));
+    return abortable(signal, finished).catch(() => true);
   }
 
   /** Resolves once the current session has no holds or has ended, or after the timeout or abort. */

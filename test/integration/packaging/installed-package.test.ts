@@ -1,7 +1,8 @@
 import { spawn, spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { buildSync } from 'esbuild';
 import { freePorts } from '../../cluster/ports';
 import { repositoryRoot } from '../../cluster/repository';
 import { until } from '../../cluster/until';
@@ -11,7 +12,8 @@ const project = mkdtempSync(join(tmpdir(), 'grove-package-'));
 const minutes = 60_000;
 
 function run(command: string, args: readonly string[], cwd = project): string {
-  const { status, stdout, stderr } = spawnSync(command, args, { cwd, encoding: 'utf8', env: { ...process.env, NODE_OPTIONS: '' } });
+  const env = { ...process.env, NODE_OPTIONS: '', JEST_WORKER_ID: undefined };
+  const { status, stdout, stderr } = spawnSync(command, args, { cwd, encoding: 'utf8', env, timeout: 2 * minutes });
   if (status !== 0) throw new Error(`${[command, ...args].join(' ')} exited with ${status}: ${stdout}${stderr}`);
   return stdout;
 }
@@ -21,6 +23,7 @@ beforeAll(() => {
   for (const directory of ['.', './dist/client'])
     run('npm', ['pack', directory, '--ignore-scripts', '--pack-destination', project], repositoryRoot);
   writeFileSync(join(project, 'package.json'), '{ "private": true }');
+  cpSync(join(repositoryRoot, 'test', 'integration', 'packaging', 'programs'), project, { recursive: true });
   const packed = readdirSync(project).filter((name) => name.endsWith('.tgz'));
   expect(packed).toHaveLength(2);
   run('npm', ['install', '--ignore-scripts', '--prefer-offline', '--no-audit', '--no-fund', ...packed.map((name) => `./${name}`)]);
@@ -54,6 +57,34 @@ test.each(['mts', 'cts'])(
     const types = ['--ignoreConfig', '--types', 'node', '--typeRoots', join(repositoryRoot, 'node_modules', '@types')];
     run(process.execPath, [compiler, '--strict', '--module', 'node16', '--target', 'es2022', ...types, `program.${kind}`]);
     expect(run(process.execPath, [`program.${kind.replace('ts', 'js')}`])).toBe('written /app -101\n');
+  },
+  minutes,
+);
+
+test(
+  'the client works in an ES module bundle, and its errors are instances of the classes of both packages',
+  () => {
+    const outfile = join(project, 'bundle.mjs');
+    buildSync({ entryPoints: [join(project, 'bundled.mjs')], bundle: true, platform: 'node', format: 'esm', outfile });
+    expect(run(process.execPath, ['two-copies.mjs'])).toBe('ok\n');
+  },
+  minutes,
+);
+
+test(
+  "Jest's fake timers neither stop the client nor expire its session",
+  () => {
+    const jestProgram = join(repositoryRoot, 'node_modules', 'jest', 'bin', 'jest.js');
+    const config = { transform: {}, testMatch: ['**/jest-timers.cjs'] };
+    expect(run(process.execPath, [jestProgram, '--config', JSON.stringify(config), '--json'])).toContain('"numPassedTests":4');
+  },
+  minutes,
+);
+
+test.each(['before', 'after'])(
+  'fake timers in the main context, as Vitest installs them %s the import, do not stop the client',
+  (order) => {
+    expect(run(process.execPath, ['main-context-timers.cjs', require.resolve('@sinonjs/fake-timers'), order])).toBe('ok\n');
   },
   minutes,
 );

@@ -1,5 +1,6 @@
 import { ErrorCode } from '@grove/wire';
 import { GroveError } from './grove-error';
+import { brandError } from './error-brand';
 
 /** The cluster that a client expects. */
 export interface ExpectedCluster {
@@ -44,3 +45,4 @@ export class ClusterMismatchError extends GroveError {
     this.actual = actual;
   }
 }
+brandError(ClusterMismatchError, 'ClusterMismatchError');

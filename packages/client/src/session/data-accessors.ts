@@ -1,3 +1,5 @@
+import { brandError } from './error-brand';
+
 /** The `text` and `json` accessors of results. They are not enumerable, so results still compare, spread and serialize as plain data. */
 
 /** Decodes the `data` of a result. The accessors decode on every use, and ignore a leading byte order mark. */
@@ -44,6 +46,7 @@ export class DataFormatError extends Error {
     super(`the data of ${path} ${problem}`, options);
   }
 }
+brandError(DataFormatError, 'DataFormatError');
 
 const utf8 = new TextDecoder('utf-8', { fatal: true });
 

@@ -1,4 +1,5 @@
 import { errorName } from '@grove/wire';
+import { brandError } from './error-brand';
 
 const PATH_CHARS_SHOWN = 1_024;
 
@@ -34,3 +35,4 @@ export class GroveError extends Error {
     this.retryAfterMs = retryAfterMs;
   }
 }
+brandError(GroveError, 'GroveError');

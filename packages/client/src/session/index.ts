@@ -12,6 +12,7 @@ export type { ClientClock, ClientConnection, ClientRandom, ClientTransport, Conn
 export { Chroot } from './chroot';
 export { ClusterMismatchError } from './cluster-mismatch-error';
 export type { ExpectedCluster, ReportedCluster } from './cluster-mismatch-error';
+export { brandError } from './error-brand';
 export { GroveError } from './grove-error';
 export { ReadOvertakenError } from './read-overtaken-error';
 export { DataFormatError, decodeJson, withAccessors } from './data-accessors';

@@ -1,5 +1,6 @@
 import { ErrorCode } from '@grove/wire';
 import { GroveError } from './grove-error';
+import { brandError } from './error-brand';
 
 export const READ_OVERTAKEN =
   'the connection was lost before this read was answered, and a later write of this client was already applied, so the value from before that write is no longer available; read again for the current value, or await the read before the write';
@@ -14,3 +15,4 @@ export class ReadOvertakenError extends GroveError {
     super(ErrorCode.CONNECTIONLOSS, path, READ_OVERTAKEN);
   }
 }
+brandError(ReadOvertakenError, 'ReadOvertakenError');

@@ -154,6 +154,11 @@ export class SessionCore implements SessionResponseVisitor {
     return this.position.lastZxid;
   }
 
+  /** The sequence number of the last write that was answered. */
+  get acknowledgedSequence(): number {
+    return this.pending.acknowledgedSequence;
+  }
+
   get id(): number {
     return this.sessionId;
   }
@@ -255,7 +260,10 @@ export class SessionCore implements SessionResponseVisitor {
 
   /** Disconnects without closing the session, which stays alive until its timeout. */
   abandon(): void {
-    const message = this.closeRequested ? `${CLOSED_MESSAGE} before the cluster responded` : 'the client was stopped';
+    const writes = this.pending.unanswered().filter((request) => request.isWrite && request.type !== 'close' && !request.isWithdrawn());
+    const sent = writes.filter(({ sequence }) => sequence !== 0).length;
+    const counts = writes.length === 0 ? '' : ` (writes with an unknown outcome: ${sent}; never sent: ${writes.length - sent})`;
+    const message = (this.closeRequested ? `${CLOSED_MESSAGE} before the cluster responded` : 'the client was stopped') + counts;
     this.finish('CLOSED', ErrorCode.CONNECTIONLOSS, message);
   }
 

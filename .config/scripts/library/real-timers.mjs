@@ -1,0 +1,25 @@
+/**
+ * The timers and clocks of the process, even if a test has installed fake ones. esbuild substitutes these exports for the globals of the
+ * same names in the npm packages' entry points: a session runs in real time, because the cluster does.
+ */
+import { performance } from 'node:perf_hooks';
+import { runInThisContext } from 'node:vm';
+
+/** Jest runs tests in a separate context, and fakes only the globals of that context. */
+const main = runInThisContext('globalThis');
+
+/** Vitest and Sinon fake the main context. Each fake refers to its clock, which keeps the original. */
+const original = (owner, name) => owner[name].clock?.[`_${name}`] ?? owner[name];
+
+const setTimeout = original(main, 'setTimeout');
+const clearTimeout = original(main, 'clearTimeout');
+const setInterval = original(main, 'setInterval');
+const clearInterval = original(main, 'clearInterval');
+const setImmediate = original(main, 'setImmediate');
+const clearImmediate = original(main, 'clearImmediate');
+const queueMicrotask = original(main, 'queueMicrotask');
+const Date = original(main, 'Date');
+const nextTick = original(main.process, 'nextTick');
+
+export { setTimeout, clearTimeout, setInterval, clearInterval, setImmediate, clearImmediate, queueMicrotask, Date, performance };
+export { nextTick as 'process.nextTick' };

@@ -1,0 +1,3 @@
+import * as api from 'grovekeeper-client';
+
+export default api;
