@@ -2,7 +2,6 @@
  * The timers and clocks of the process, even if a test has installed fake ones. esbuild substitutes these exports for the globals of the
  * same names in the npm packages' entry points: a session runs in real time, because the cluster does.
  */
-import { performance } from 'node:perf_hooks';
 import { runInThisContext } from 'node:vm';
 
 /** Jest runs tests in a separate context, and fakes only the globals of that context. */
@@ -20,6 +19,16 @@ const clearImmediate = original(main, 'clearImmediate');
 const queueMicrotask = original(main, 'queueMicrotask');
 const Date = original(main, 'Date');
 const nextTick = original(main.process, 'nextTick');
+const hrtime = original(main.process, 'hrtime');
+
+function monotonicMs() {
+  const time = hrtime();
+  return time[0] * 1e3 + time[1] / 1e6;
+}
+
+/** Even the real `performance.now` follows a fake `process.hrtime` in Node.js 20. */
+const originMs = monotonicMs() - main.process.uptime() * 1e3;
+const performance = { now: () => monotonicMs() - originMs };
 
 export { setTimeout, clearTimeout, setInterval, clearInterval, setImmediate, clearImmediate, queueMicrotask, Date, performance };
 export { nextTick as 'process.nextTick' };
