@@ -112,7 +112,8 @@ export class SimulatedProcess {
         stop();
         const client = new GroveClient(core, { endpoints: [] });
         if (this.run.neverSuspends) {
-          Object.defineProperty(client, 'state', { get: () => (core.state === 'SUSPENDED' ? 'CONNECTED' : core.state) });
+          for (const view of [client, client.unordered])
+            Object.defineProperty(view, 'state', { get: () => (core.state === 'SUSPENDED' ? 'CONNECTED' : core.state) });
         }
         resolve(client);
       });
