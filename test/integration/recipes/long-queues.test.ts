@@ -42,7 +42,7 @@ test('createdUpTo lists the children up to a zxid, newest first, even if the chi
 });
 
 test('waiters get a lock in order without reading the whole queue, and one that leaves does not admit its successor', async () => {
-  const fullListings = jest.spyOn(grove.client, 'getChildren');
+  const fullListings = jest.spyOn(grove.client.unordered, 'getChildren');
   const first = await grove.lock('/line');
   const leaving = new AbortController();
   const order: number[] = [];

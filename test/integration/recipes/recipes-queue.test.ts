@@ -184,7 +184,7 @@ test('if take() is aborted while claiming an item, the item remains available to
   await queue.put('a');
   const controller = new AbortController();
   const getData = grove.client.getData.bind(grove.client);
-  const spy = jest.spyOn(grove.client, 'getData').mockImplementation((path, options) => {
+  const spy = jest.spyOn(grove.client.unordered, 'getData').mockImplementation((path, options) => {
     if (path.startsWith('/aborted/entries/')) controller.abort(new Error('aborted by the test'));
     return getData(path, options);
   });

@@ -118,7 +118,7 @@ test('a release wakes one waiter, not all', async () => {
   // After this round trip, the waiters have received the responses to their creates, and list the queue.
   await other.client.sync();
   await sleep(100);
-  const list = jest.spyOn(other.client, 'getChildrenPages');
+  const list = jest.spyOn(other.client.unordered, 'getChildrenPages');
   await hold.release();
   await Promise.race(waiting);
   await sleep(100);
@@ -435,7 +435,7 @@ test('once() runs the work in only one caller and returns the result to all call
 
 test('once() continues if its session ends during the first read', async () => {
   const read = jest
-    .spyOn(one.client, 'getData')
+    .spyOn(one.client.unordered, 'getData')
     .mockRejectedValueOnce(new GroveError(ErrorCode.SESSIONEXPIRED, '', 'the session has expired'));
   expect(await one.once('/once/renewed', () => 'done')).toBe('done');
   read.mockRestore();

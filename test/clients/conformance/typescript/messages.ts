@@ -1,4 +1,4 @@
-import { GroveError, MultiError, ErrorCode } from '@grove/client';
+import { GroveError, MultiError, ErrorCode, ReadOvertakenError } from '@grove/client';
 import { HoldLostError, WaitTimeoutError, type Recipes } from '@grove/recipes';
 import type { ClientOperations, ErrorReport } from '../protocol';
 
@@ -36,6 +36,7 @@ export function reportOf(error: unknown, grove?: Recipes): ErrorReport {
   if (error instanceof WaitTimeoutError || error.name === 'TimeoutError') return { name: 'TIMEOUT', message };
   if (error.name === 'AbortError') return { name: 'CANCELLED', message };
   if (!(error instanceof GroveError)) return { name: 'OTHER', message };
+  if (error instanceof ReadOvertakenError) return { name: 'OVERTAKEN', message, path: error.path };
   if (grove?.closing.aborted === true) return { name: 'CLOSED', message };
   const part = error instanceof MultiError && {
     part: error.results.findIndex(({ code }) => code !== 0 && code !== ErrorCode.RUNTIMEINCONSISTENCY),
