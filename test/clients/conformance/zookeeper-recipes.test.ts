@@ -46,7 +46,8 @@ function testWith(library: Library, name: string, body: (acquire: Acquire) => Pr
 }
 
 beforeAll(async () => {
-  cluster = await GroveCluster.start({ name: 'zookeeper-recipes', zooKeeper: true });
+  // With several replicas, an election on a busy machine would fail `grove check` and make Curator give up its leaderships.
+  cluster = await GroveCluster.start({ name: 'zookeeper-recipes', replicas: 1, zooKeeper: true });
 });
 
 afterAll(() => cluster.close());
