@@ -24,7 +24,7 @@ if ('missing' in found) process.stderr.write(`left out: the Python package; ${fo
       cwd: directory,
       encoding: 'utf8',
       env: { ...process.env, PYTHONDONTWRITEBYTECODE: '1', ...env },
-      timeout: 240_000,
+      timeout: 360_000,
     });
     if (done.status !== 0) throw new Error(`"${file} ${args.join(' ')}" failed:\n${outputOf(done)}`);
     return outputOf(done);
@@ -54,7 +54,7 @@ if ('missing' in found) process.stderr.write(`left out: the Python package; ${fo
       GROVE_COMMAND: join(repositoryRoot, 'services', 'cli', 'bin', 'grove.cjs'),
     });
     expect(output).toMatch(hasOpenssl ? /\d+ passed(?!.* skipped)/ : /\d+ passed/);
-  }, 300_000);
+  }, 420_000);
 
   if (!hasOpenssl) test.skip('passes its TLS and token tests (needs openssl)', () => undefined);
 

@@ -18,17 +18,11 @@ import grovekeeper
 
 import messages
 from messages import Json, data_of, emit, encode, result_json, seconds, stat_json
-from styles import Asyncio, Blocking, Granted, Tally
+from styles import Asyncio, Blocking, Candidacy, Granted, Tally
 
 
 class RejectedError(Exception):
     """The failure of a queue item's work."""
-
-
-@dataclass
-class Candidacy:
-    campaigns: asyncio.Task[None]
-    stop: Granted
 
 
 @dataclass
@@ -232,9 +226,8 @@ class Driver:
             case "register":
                 self._handles[number] = await call(client.register, path, data_of(request))
             case "lead":
-                stop: Granted = concurrent.futures.Future()
-                campaigns = self._spawn(self._style.lead(number, client, path, data_of(request), stop))
-                self._handles[number] = Candidacy(campaigns, stop)
+                self._handles[number] = candidacy = Candidacy()
+                candidacy.campaigns = self._spawn(self._style.lead(number, client, path, data_of(request), candidacy))
             case "observeLeader":
                 self._handles[number] = observer = await call(client.observe, path)
                 self._spawn(
@@ -280,9 +273,8 @@ class Driver:
                 with contextlib.suppress(RejectedError):
                     await handle.block
             case "stop" if isinstance(handle, Candidacy):
-                # A candidate that is still waiting resigns as soon as it is elected.
-                handle.stop.set_result(None)
-                await handle.campaigns
+                handle.is_stopped = True
+                await self._style.resign(handle)
             case "release" | "stop":
                 await self._call(handle.close)
             case _:

@@ -17,6 +17,11 @@ from messages import Json, emit
 Granted = concurrent.futures.Future[Any]
 
 
+class Candidacy:
+    campaigns: asyncio.Task[None]
+    is_leading = is_stopped = False
+
+
 class Tally:
     """Counts the grants of one lock."""
 
@@ -86,15 +91,23 @@ class Blocking:
 
         await self.call(block)
 
-    async def lead(self, handle: int, client: Any, path: str, data: bytes, stop: Granted) -> None:
+    async def lead(self, handle: int, client: Any, path: str, data: bytes, candidacy: Candidacy) -> None:
         def work(leadership: grovekeeper.Lock) -> None:
-            emit({"handle": handle, "event": "leading", "token": leadership.token})
-            while not stop.done():
+            candidacy.is_leading = True
+            if not candidacy.is_stopped:
+                emit({"handle": handle, "event": "leading", "token": leadership.token})
+            while not candidacy.is_stopped:
                 if leadership.wait_lost(0.02):
+                    candidacy.is_leading = False
                     emit({"handle": handle, "event": "lost"})
                     return
 
         await self.call(client.lead, path, work, data)
+
+    async def resign(self, candidacy: Candidacy) -> None:
+        """A thread cannot be cancelled, so a candidate that is still waiting resigns as soon as it is elected."""
+        if candidacy.is_leading:
+            await candidacy.campaigns
 
     async def contend(self, client: Any, path: str, tally: Tally) -> None:
         with client.lock(path) as lock, tally.holding(lock.token):
@@ -133,17 +146,21 @@ class Asyncio:
                     emit({"handle": handle, "event": "lost"})
                 raise
 
-    async def lead(self, handle: int, client: Any, path: str, data: bytes, stop: Granted) -> None:
+    async def lead(self, handle: int, client: Any, path: str, data: bytes, candidacy: Candidacy) -> None:
         async def work(leadership: grovekeeper.aio.Lock) -> None:
             emit({"handle": handle, "event": "leading", "token": leadership.token})
             try:
-                await asyncio.shield(asyncio.wrap_future(stop))
+                await asyncio.Event().wait()
             except asyncio.CancelledError:
                 if not leadership.held:
                     emit({"handle": handle, "event": "lost"})
                 raise
 
         await client.lead(path, work, data)
+
+    async def resign(self, candidacy: Candidacy) -> None:
+        candidacy.campaigns.cancel()
+        await asyncio.wait([candidacy.campaigns])
 
     async def contend(self, client: Any, path: str, tally: Tally) -> None:
         async with client.lock(path) as lock:
