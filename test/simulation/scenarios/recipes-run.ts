@@ -1,3 +1,4 @@
+import { ReadOvertakenError } from '@grove/client';
 import { TestCluster } from '@grove/engine/dist/testing/test-cluster';
 import type { Cache, Hold, Recipes } from '@grove/recipes';
 import { ProcessHost, SimulatedProcess } from '../environment/simulated-process';
@@ -22,6 +23,11 @@ export interface RecipesRunStats {
 }
 
 type Kind = 'lock' | 'reader' | 'writer' | 'permit' | 'leader';
+
+/** A recipe's write can overtake the application's own reads. The recipes themselves must never report that error. */
+function ignoreOvertaken(error: unknown): void {
+  if (!(error instanceof ReadOvertakenError)) throw error;
+}
 
 class RecipesProcess extends SimulatedProcess {
   readonly held = new Map<Kind, Hold>();
@@ -110,7 +116,7 @@ export class RecipesRun {
       again(() => recipes.elect('/leader', work('leader'))),
       again(() => (this.cluster.random() < 0.3 ? recipes.writeLock('/rw', work('writer')) : recipes.readLock('/rw', work('reader')))),
       again(() => recipes.semaphore('/permits', PERMITS, work('permit'))),
-      again(() => recipes.lock('/write', () => this.write(recipes))),
+      again(() => recipes.lock('/write', () => this.write(recipes).catch(ignoreOvertaken))),
       ...this.coordination.stepsOf(process.name, recipes).map(again),
     ]);
   }

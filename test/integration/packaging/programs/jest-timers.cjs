@@ -1,3 +1,4 @@
+/* global jest */
 const { afterEach, test } = require('@jest/globals');
 const useClient = require('./use-client.cjs');
 
