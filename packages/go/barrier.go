@@ -81,7 +81,7 @@ func (c *Client) WithDoubleBarrier(ctx context.Context, path string, members int
 func (n *ownedNode) joinGroup(parent context.Context, path string, members int) (membership *Lock, group []string, err error) {
 	ctx, cancel := bind(parent, n.ctx)
 	defer cancel()
-	t := n.client.newTrigger(n.path, false, anyEvent)
+	t := n.client.newTrigger(n.path, false, func(*pb.WatchEvent) bool { return true })
 	defer t.stop()
 	for membership == nil && err == nil {
 		var own Node

@@ -5,6 +5,7 @@ import (
 	"context"
 	"slices"
 
+	pb "grovekeeper.example/grove/grovev1"
 	"grovekeeper.example/grove/internal/lockrules"
 )
 
@@ -53,23 +54,25 @@ func (c *Client) Leader(ctx context.Context, path string) (*Leader, error) {
 	if err := c.Sync(ctx); err != nil {
 		return nil, err
 	}
-	return c.readLeader(ctx, path, nil)
+	leader, _, err := c.readLeader(ctx, path, nil)
+	return leader, err
 }
 
-func (c *Client) readLeader(ctx context.Context, path string, option ReadOption) (*Leader, error) {
+// readLeader also returns the path of the leader's lock node.
+func (c *Client) readLeader(ctx context.Context, path string, option ReadOption) (*Leader, string, error) {
 	for {
 		children, err := c.Children(ctx, path, option)
 		queue := lockrules.Queue(children)
 		first := slices.IndexFunc(queue, func(node lockrules.Node) bool { return node.Kind != lockrules.Instance })
 		if first < 0 {
-			return nil, ignoring(err, ErrNoNode)
+			return nil, "", ignoring(err, ErrNoNode)
 		}
 		node, err := c.Get(ctx, childPrefix(path)+queue[first].Name, option)
 		if err == nil {
-			return &Leader{Data: node.Data, Token: node.Stat.Czxid}, nil
+			return &Leader{Data: node.Data, Token: node.Stat.Czxid}, node.Path, nil
 		}
 		if codeOf(err) != ErrNoNode {
-			return nil, err
+			return nil, "", err
 		}
 	}
 }
@@ -85,8 +88,16 @@ func (c *Client) ObserveLeader(ctx context.Context, path string) (*LeaderObserve
 	if err := checkRecipePath(path); err != nil {
 		return nil, err
 	}
-	t := c.newTrigger(path, true, anyEvent)
-	leader, err := c.readLeader(ctx, path, nil)
+	// Other candidates can come and go without a read. leaderNode requires c.mu, and is empty during a read.
+	var leaderNode string
+	t := c.newTrigger(path, true, func(event *pb.WatchEvent) bool { return leaderNode == "" || event.Path == leaderNode })
+	read := func(ctx context.Context, option ReadOption) (*Leader, error) {
+		c.locked(func() { leaderNode = "" })
+		leader, node, err := c.readLeader(ctx, path, option)
+		c.locked(func() { leaderNode = node })
+		return leader, err
+	}
+	leader, err := read(ctx, nil)
 	if err != nil {
 		t.stop()
 		return nil, err
@@ -95,7 +106,7 @@ func (c *Client) ObserveLeader(ctx context.Context, path string) (*LeaderObserve
 	go func() {
 		defer t.stop()
 		for t.wait(o.ctx) == nil {
-			if leader, err := c.readLeader(o.ctx, path, inBackground); err == nil {
+			if leader, err := read(o.ctx, inBackground); err == nil {
 				o.apply(leader)
 			} else {
 				o.report(err, func() { o.leader = nil })

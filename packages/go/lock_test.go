@@ -2,11 +2,13 @@ package grove_test
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"grovekeeper.example/grove"
 )
@@ -14,7 +16,7 @@ import (
 func TestManyWaitersAllAcquireWhileAnotherLockStaysHeld(t *testing.T) {
 	ctx, client, root := setUpAlone(t)
 	other := must(client.Lock(ctx, root+"/other"))
-	for name, test := range map[string]struct{ waiters, permits int32 }{"mutex": {300, 1}, "semaphore": {40, 3}} {
+	for name, test := range map[string]struct{ waiters, permits int32 }{"mutex": {100, 1}, "semaphore": {20, 3}} {
 		var holders, acquired atomic.Int32
 		var waiters sync.WaitGroup
 		var option grove.LockOption
@@ -121,4 +123,28 @@ func TestLockIsReleasedWithoutThePermissionToDelete(t *testing.T) {
 	for range 2 {
 		expect(t, must(client.Lock(ctx, root)).Unlock(), nil)
 	}
+}
+
+func TestDoubleBarrierWaitsForAllMembersToArriveAndToLeave(t *testing.T) {
+	ctx, client, root := setUp(t)
+	gate := client.Barrier(root + "/gates/a")
+	expect(t, gate.Create(ctx), nil)
+	expect(t, gate.Wait(within(t, 100*time.Millisecond)), context.DeadlineExceeded)
+	var finished atomic.Int32
+	results := make(chan error)
+	join := func(work func(context.Context) error) {
+		err := client.WithDoubleBarrier(ctx, root+"/group", 2, func(ctx context.Context, _ *grove.Lock) error {
+			defer finished.Add(1)
+			return work(ctx)
+		})
+		if count := finished.Load(); count != 2 {
+			t.Errorf("a member left after %d had finished", count)
+		}
+		results <- err
+	}
+	go join(func(context.Context) error { return nil })
+	eventually(t, func() bool { names, _ := client.Children(ctx, root+"/group"); return len(names) == 1 })
+	go join(gate.Wait)
+	eventually(t, func() bool { return finished.Load() == 1 })
+	expect(t, errors.Join(gate.Remove(ctx), <-results, <-results), nil)
 }

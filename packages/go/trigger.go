@@ -28,8 +28,6 @@ func (c *Client) newTrigger(path string, isRecursive bool, matches func(*pb.Watc
 	return t
 }
 
-func anyEvent(*pb.WatchEvent) bool { return true }
-
 func isDeletion(event *pb.WatchEvent) bool { return EventType(event.Type) == EventDeleted }
 
 // arm sets the watch, unless it is set.
