@@ -9,7 +9,7 @@ import { Hold } from './hold';
 import type { Sessions } from './sessions';
 import { Deadline, nextChange, untilConfirmed, abortable, whileAlive } from './waiting';
 import type { WaitOptions } from './waiting';
-import { checkedPath, createWithParents, nameOf, remove } from './znodes';
+import { afterThrottling, checkedPath, createWithParents, nameOf, remove } from './znodes';
 
 /** Options for acquiring a lock, permit or leadership. */
 export interface HoldOptions extends WaitOptions {
@@ -86,25 +86,37 @@ class AcquireAttempt {
     try {
       const { path: znode, stat } = await this.guarded(created);
       for (;;) {
-        const position = (await this.guarded(this.nearbyPosition(znode, stat.czxid))) ?? (await this.positionOf(znode));
-        if (position === null) return null;
-        const refusal = position.queue.refusalAt(position.index) ?? (await this.guarded(this.foreignSemaphoreRefusal(position.names)));
-        if (refusal !== null) throw new GroveError(ErrorCode.BADARGUMENTS, path, refusal);
-        if (position.queue.ahead(position.index) > 0) {
-          if (this.deadline.isImmediate) throw this.deadline.timeoutError();
-          await this.waitFor(position, znode);
-        } else if (client.state === 'CONNECTED' || client.state === 'CONNECTING') {
-          return new Hold(sessions, client, path, znode, stat.czxid);
-        } else {
-          // This process may have been paused for a long time since it listed the children, so wait until the leader confirms that the
-          // session is still alive.
-          await this.guarded(untilConfirmed(client));
+        try {
+          return await this.waitForTurn(znode, stat.czxid);
+        } catch (error) {
+          // A burst of waiters can exceed the session's read limits. A throttled waiter keeps its place, and reads again.
+          await this.guarded(afterThrottling(sessions, error));
         }
       }
     } catch (error) {
       // Delete the lock node on failure, even if its create is still in flight.
       created.then(({ path: znode }) => remove(sessions, client, znode)).catch(() => undefined);
       throw error;
+    }
+  }
+
+  private async waitForTurn(znode: string, czxid: number): Promise<Hold | null> {
+    const { sessions, client, path } = this;
+    for (;;) {
+      const position = (await this.guarded(this.nearbyPosition(znode, czxid))) ?? (await this.positionOf(znode));
+      if (position === null) return null;
+      const refusal = position.queue.refusalAt(position.index) ?? (await this.guarded(this.foreignSemaphoreRefusal(position.names)));
+      if (refusal !== null) throw new GroveError(ErrorCode.BADARGUMENTS, path, refusal);
+      if (position.queue.ahead(position.index) > 0) {
+        if (this.deadline.isImmediate) throw this.deadline.timeoutError();
+        await this.waitFor(position, znode);
+      } else if (client.state === 'CONNECTED' || client.state === 'CONNECTING') {
+        return new Hold(sessions, client, path, znode, czxid);
+      } else {
+        // This process may have been paused for a long time since it listed the children, so wait until the leader confirms that the
+        // session is still alive.
+        await this.guarded(untilConfirmed(client));
+      }
     }
   }
 

@@ -7,7 +7,7 @@ import { isSessionEnded } from './sessions';
 import type { Sessions } from './sessions';
 import { readAndWatch } from './waiting';
 import type { WaitOptions } from './waiting';
-import { remove } from './znodes';
+import { afterThrottling, remove } from './znodes';
 
 /**
  * A lock, semaphore permit or leadership that this process holds. It is held until `release` is called, its `await using` block exits, or
@@ -127,8 +127,10 @@ export class Hold implements AsyncDisposable {
   private async watchDeletion(): Promise<void> {
     try {
       while (!this.isLost) {
-        const { changed } = await readAndWatch(this.client, this.znode, () => this.lose('access revoked'));
-        if ((await changed) === 'deleted') this.lose('deleted');
+        const read = await readAndWatch(this.client, this.znode, () => this.lose('access revoked')).catch((error: unknown) =>
+          afterThrottling(this.sessions, error),
+        );
+        if ((await read?.changed) === 'deleted') this.lose('deleted');
       }
     } catch {
       // Stop watching, because the lock node is unreadable or the session has ended. The session state listener still detects the loss of

@@ -11,14 +11,19 @@ export interface Created {
   readonly stat: Stat;
 }
 
+/** Waits for the retry delay of a THROTTLEDOP. Rethrows any other error. */
+export function afterThrottling(sessions: Sessions, error: unknown): Promise<void> {
+  if (!hasCode(error, ErrorCode.THROTTLEDOP)) throw error;
+  return sessions.sleep(Math.max(10, (error as { readonly retryAfterMs?: number }).retryAfterMs ?? 0));
+}
+
 /** Retries `operation` for as long as it fails with THROTTLEDOP. */
 export async function retryThrottled<T>(sessions: Sessions, operation: () => Promise<T>): Promise<T> {
   for (;;) {
     try {
       return await operation();
     } catch (error) {
-      if (!hasCode(error, ErrorCode.THROTTLEDOP)) throw error;
-      await sessions.sleep(Math.max(10, (error as { readonly retryAfterMs?: number }).retryAfterMs ?? 0));
+      await afterThrottling(sessions, error);
     }
   }
 }
