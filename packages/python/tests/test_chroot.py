@@ -55,3 +55,5 @@ def test_the_history_is_translated(client: Client, grove_replica: Replica) -> No
         with pytest.raises(grovekeeper.NoNodeError) as raised:
             app.history.get("/missing", at=before)
         assert raised.value.path == "/missing"
+        with pytest.raises(ValueError, match="without a chroot"):
+            app.history.purge()

@@ -86,6 +86,7 @@ test('watch streams, history and writeOnce use the chroot, and calls about the c
 
   await client.delete('/a');
   const { history } = client;
+  await expect(history.purge()).rejects.toThrow('without a chroot');
   for await (const change of history.changes('/a', { limit: 1 })) expect(change).toMatchObject({ path: '/a', before: { path: '/a' } });
   expect(pathsOf((await history.subtree('/', zxid)).nodes)).toEqual(['/', '/a']);
   expect(pathsOf((await history.diff('/', zxid)).differences)).toEqual(['/a']);

@@ -193,9 +193,12 @@ export class GroveHistory {
    * completed the purge once its `purgedZxid` is at least that zxid. Backups are not affected.
    * @throws {@link GroveError} NOAUTH if the cluster has a superuser or an access policy, and the caller is not a superuser,
    * OUTCOMEUNKNOWN if the call is interrupted after it was sent, or NOTEMPTY, with the zxid, if the replica still has `dataCopies`.
+   * A client with a chroot is refused with BADARGUMENTS.
    */
   async purge(options: AbortOptions = {}): Promise<{ readonly zxid: number }> {
     checkKnownOptions(options, abortTypes);
+    if (this.calls.hasChroot)
+      throw new GroveError(ErrorCode.BADARGUMENTS, '', 'a purge deletes the history of the whole tree; use a client without a chroot');
     const [response] = await this.calls.all({
       method: 'PurgeHistory',
       path: '',

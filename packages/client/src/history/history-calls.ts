@@ -86,6 +86,10 @@ export interface Received<Response> {
 export class HistoryCalls {
   constructor(private readonly connection: HistoryConnection) {}
 
+  get hasChroot(): boolean {
+    return this.connection.core.chroot !== null;
+  }
+
   /** Returns the cluster's path for a path of the client. */
   toServer(path: string): string {
     return this.connection.core.chroot?.toServer(path) ?? path;

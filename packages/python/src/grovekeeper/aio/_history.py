@@ -149,6 +149,8 @@ class History:
 
     async def purge(self, *, timeout: float | None = None) -> int:
         """Irreversibly deletes the history on every replica. Returns the zxid of the purge."""
+        if self._connection.chroot is not None:
+            raise ValueError("a purge deletes the history of the whole tree; use a client without a chroot")
         request, limit = pb.PurgeHistoryRequest(), self._limit(timeout)
         call = history.write(self._connection, "PurgeHistory", request, pb.PurgeHistoryResponse, limit)
         return (await wait(self._scope.submit(call)))[0].zxid
