@@ -20,12 +20,16 @@ const WORKLOADS = [
   { name: 'write, 1,000 in flight', operation: 'write', count: 1_000 },
   { name: 'read, one at a time', operation: 'read', count: 1 },
   { name: '1,000 idle watches', operation: 'watch', count: 1_000 },
+  { name: 'lock and release, one at a time', operation: 'lock', count: 1 },
+  { name: '300 idle locks', operation: 'idle-lock', count: 300 },
 ] as const;
 type Workload = (typeof WORKLOADS)[number];
 
+const isIdle = ({ name }: Workload): boolean => name.includes('idle');
+
 interface Library {
   readonly name: string;
-  /** The library with which this one is compared, under load and for single reads. */
+  /** The library with which this one is compared, and the one for single reads. */
   readonly peers?: readonly [string, string];
   /** The names of the workloads that it runs contain one of these texts. */
   readonly workloads: readonly string[];
@@ -47,10 +51,11 @@ export const librariesSuite: Suite = {
     try {
       const client = await connect({ endpoints: cluster.endpoints() });
       await client.create(PATH, new Uint8Array(100)).finally(() => client.close());
-      const run = async (library: Library, { operation, count }: Workload): Promise<number[]> => {
+      const run = async (library: Library, workload: Workload): Promise<number[]> => {
+        const { operation, count } = workload;
         const leader = await cluster.leader();
         const endpoint = (library.usesZooKeeperPort === true ? cluster.zooKeeperEndpoints() : cluster.endpoints())[leader - 1];
-        const seconds = operation === 'watch' ? IDLE_SECONDS : (context.seconds ?? SECONDS);
+        const seconds = isIdle(workload) ? IDLE_SECONDS : (context.seconds ?? SECONDS);
         const [file, ...first] = library.command;
         const args = [...first, endpoint, operation, count, seconds, PATH, ...(library.last === undefined ? [] : [library.last])];
         const PYTHONPATH = join(library.checkout ?? repositoryRoot, 'packages', 'python', 'src');
@@ -60,7 +65,7 @@ export const librariesSuite: Suite = {
       for (const workload of WORKLOADS.filter(({ name }) => name.includes(context.only))) {
         const own = libraries.filter(({ workloads }) => workloads.some((text) => workload.name.includes(text)));
         // The first round warms up the replicas.
-        for (let round = workload.operation === 'watch' ? 0 : -1; round < (context.rounds ?? (context.quick ? 1 : ROUNDS)); round++) {
+        for (let round = isIdle(workload) ? 0 : -1; round < (context.rounds ?? (context.quick ? 1 : ROUNDS)); round++) {
           const results = new Map<string, number[]>();
           for (const library of own) results.set(library.name, await run(library, workload));
           if (round >= 0) for (const library of own) record(figures, workload, library, results);
@@ -75,14 +80,15 @@ export const librariesSuite: Suite = {
 
 function record(figures: Figures, workload: Workload, { name, peers }: Library, results: ReadonlyMap<string, readonly number[]>): void {
   const [first = NaN, second = NaN] = results.get(name) ?? [];
-  const [peerFirst, peerSecond = NaN] = results.get(peers?.[workload.count === 1 ? 1 : 0] ?? '') ?? [];
+  const isSingleRead = workload.operation === 'read' && workload.count === 1;
+  const [peerFirst, peerSecond = NaN] = results.get(peers?.[isSingleRead ? 1 : 0] ?? '') ?? [];
   const note = (metric: string, unit: string, value: number): void => figures.record(workload.name, name, metric, unit, value);
-  if (workload.operation === 'watch') {
+  if (isIdle(workload)) {
     note('client cpu', '% of a core', first);
     note('threads', '', second);
   } else if (workload.count === 1) {
     note('latency', 'us', 1e6 / first);
-    if (peerFirst !== undefined) note('latency / baseline', 'x', peerFirst / first);
+    if (peerFirst !== undefined) note(isSingleRead ? 'latency / baseline' : 'latency / peer', 'x', peerFirst / first);
   } else {
     note('throughput', 'op/s', first);
     note('client cpu', 'us/op', second);
@@ -103,10 +109,17 @@ function pythonLibraries(log: (line: string) => void): Library[] {
   return [
     { name: 'Python', peers, workloads: [''], command, last: 'blocking' },
     { name: 'asyncio', peers, workloads: ['in flight'], command, last: 'asyncio' },
-    { name: 'kazoo', workloads: ['in flight', 'at a time'], usesZooKeeperPort: true, command, last: 'kazoo' },
+    { name: 'kazoo', workloads: ['in flight', 'at a time', 'idle locks'], usesZooKeeperPort: true, command, last: 'kazoo' },
     ...(BASELINE_CHECKOUT === ''
       ? []
-      : [{ name: 'Python baseline', workloads: ['at a time'], command: commandIn(BASELINE_CHECKOUT), checkout: BASELINE_CHECKOUT }]),
+      : [
+          {
+            name: 'Python baseline',
+            workloads: ['read, one at a time'],
+            command: commandIn(BASELINE_CHECKOUT),
+            checkout: BASELINE_CHECKOUT,
+          },
+        ]),
   ];
 }
 
@@ -122,9 +135,9 @@ function goLibraries(log: (line: string) => void): Library[] {
   return [
     { name: 'Go', peers, workloads: [''], command, last: 'goroutines' },
     { name: 'Go pipeline', peers, workloads: ['in flight'], command, last: 'pipeline' },
-    { name: 'go-zookeeper', workloads: ['in flight', 'at a time'], usesZooKeeperPort: true, command, last: 'go-zookeeper' },
+    { name: 'go-zookeeper', workloads: ['in flight', 'at a time', 'idle locks'], usesZooKeeperPort: true, command, last: 'go-zookeeper' },
     ...(baseline !== null && 'program' in baseline
-      ? [{ name: 'Go baseline', workloads: ['at a time'], command: [baseline.program] as const }]
+      ? [{ name: 'Go baseline', workloads: ['read, one at a time'], command: [baseline.program] as const }]
       : []),
   ];
 }
