@@ -71,6 +71,7 @@ const long = [
   'archive/archives',
   'archive/release',
   'browser/tree-100000',
+  'clients/conformance/many-waiters',
   'clients/conformance/ordering-seeds',
   'clients/conformance/very-slow-links',
   'clients/conformance/zookeeper-locks',

@@ -3,8 +3,11 @@ import { TestSigner } from '../../../services/replica/src/testing/signer.testkit
 import type { Scenarios } from './scenario';
 import { describeScenarios } from './scenario-runner';
 import { accessScenarios } from './scenarios/access';
+import { chrootScenarios } from './scenarios/chroot';
+import { coordinationScenarios } from './scenarios/coordination';
 import { failoverScenarios } from './scenarios/failover';
 import { interoperationScenarios } from './scenarios/interoperation';
+import { lockSessionScenarios } from './scenarios/lock-sessions';
 import { lockScenarios } from './scenarios/locks';
 import { orderScenarios } from './scenarios/order';
 import { sessionScenarios } from './scenarios/sessions';
@@ -22,6 +25,9 @@ const table: Scenarios = {
   ...watchScenarios,
   ...orderScenarios,
   ...lockScenarios,
+  ...lockSessionScenarios,
+  ...coordinationScenarios,
+  ...chrootScenarios,
   ...interoperationScenarios,
   ...failoverScenarios,
 };

@@ -94,18 +94,13 @@ function checkAgainstEarlierCalls(effects: readonly Effect[]): void {
   }
 }
 
-/**
- * A read must not see a state that includes a later write of its client, unless the read was resent (P2). After the end of a session, a
- * client resends the read but not the write, whose outcome is then unknown.
- */
+/** A read must not see a state that includes a later write of its client, even if that write has an unknown outcome (P2). */
 function checkAgainstLaterWrites(effects: readonly Effect[]): void {
-  let nextAcknowledgedZxid = Infinity;
+  let nextWriteZxid = Infinity;
   for (const { call, change, report } of [...effects].reverse()) {
     if (change === undefined) continue;
-    if (call.value !== undefined) {
-      if (call.outcome.type === 'written') nextAcknowledgedZxid = Math.min(nextAcknowledgedZxid, change.zxid);
-    } else if (call.overlapsResend !== true && change.zxid >= nextAcknowledgedZxid)
-      report('read of a later write', `a later write was applied at ${nextAcknowledgedZxid}`);
+    if (call.value !== undefined) nextWriteZxid = Math.min(nextWriteZxid, change.zxid);
+    else if (change.zxid >= nextWriteZxid) report('read of a later write', `a later write was applied at ${nextWriteZxid}`);
   }
 }
 

@@ -24,8 +24,6 @@ export interface CallRecord {
   /** The value to write. Absent for a read. */
   readonly value?: string;
   readonly outcome: Outcome;
-  /** True if the client resent requests while this call was in progress. */
-  readonly overlapsResend?: boolean;
   /** The value of the first path in the cache when the outcome was delivered, or null if the path was missing. Absent if not read. */
   readonly cached?: string | null;
   /** True if the cache had not yet reloaded after the end of its session. */

@@ -102,10 +102,9 @@ export class PipelineWorker {
     const [resentBefore, startMs] = [this.resends.count, performance.now()];
     const { outcomes } = await this.client.call('pipeline', { operations, watch, cache: this.cache, tasks: this.random.chance(0.5) });
     this.longestBatchMs = Math.max(this.longestBatchMs, Math.round(performance.now() - startMs));
-    const overlapsResend = this.resends.count > resentBefore;
     if (outcomes.some(({ result }) => result !== undefined)) this.servedBatches += 1;
-    if (overlapsResend) this.batchesWithResends += 1;
-    const calls = operations.map((operation, index) => ({ ...this.record(operation, outcomes[index] ?? {}), overlapsResend }));
+    if (this.resends.count > resentBefore) this.batchesWithResends += 1;
+    const calls = operations.map((operation, index) => this.record(operation, outcomes[index] ?? {}));
     this.history.calls.push(...calls);
     return calls;
   }

@@ -47,6 +47,44 @@ export const orderScenarios: Scenarios = {
     await watch.remove();
   },
 
+  'P2: after a reconnect, a read fails instead of seeing a later write': async ({ admin, connect, network, root }) => {
+    const proxies = await network();
+    const client = await connect({ endpoints: proxies.endpoints });
+    const [path, unchanged] = [`${root}/payload`, `${root}/unchanged`];
+    await client.call('create', { path: unchanged, data: 'same' });
+    for (const tasks of [false, true]) {
+      await client.call('create', { path, data: 'payload' });
+      void proxies.loseResponseTo('first request');
+      const operations: PipelinedOperation[] = [
+        { op: 'setData', path: root, data: 'first request' },
+        { op: 'getData', path },
+        { op: 'exists', path },
+        { op: 'getData', path: unchanged },
+        { op: 'delete', path },
+        { op: 'exists', path },
+      ];
+      const request = client.call('pipeline', { operations, tasks });
+      await eventually(() => admin.exists(path, { consistency: 'linearizable' }), null);
+      proxies.cut();
+      expect((await request).outcomes).toMatchObject([
+        { result: {} },
+        { error: { name: 'OVERTAKEN', path } },
+        { error: { name: 'OVERTAKEN', path } },
+        { result: { data: 'same' } },
+        { result: {} },
+        { result: { stat: null } },
+      ]);
+    }
+  },
+
+  'a normal close waits for pipelined writes': async ({ admin, connect, root: path }) => {
+    const client = await connect();
+    const operations = upTo(5_000).map((number): PipelinedOperation => ({ op: 'setData', path, data: String(number) }));
+    const { outcomes, closeError } = await client.call('pipeline', { operations, close: true });
+    expect([closeError, outcomes.find(({ error }) => error !== undefined)]).toEqual([undefined, undefined]);
+    expect(await admin.getData(path, { consistency: 'linearizable' })).toMatchObject({ text: '5000', stat: { version: 5_000 } });
+  },
+
   'P8: a write that has timed out never overwrites a later write': async ({ admin, connect, network, root: path }) => {
     const proxies = await network();
     const client = await connect({ endpoints: proxies.endpoints });

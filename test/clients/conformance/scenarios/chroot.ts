@@ -1,0 +1,44 @@
+import { fromBase64 } from '../driver';
+import { eventually, failure, type Scenarios } from '../scenario';
+
+export const chrootScenarios: Scenarios = {
+  'a chroot applies to requests, results and errors': async ({ admin, connect, root }) => {
+    await admin.create(`${root}/apple`, 'outside');
+    const client = await connect({ chroot: `${root}/app` });
+    await failure(client.call('create', { path: '/a', data: '' }), 'NONODE');
+    expect(await client.call('create', { path: '/a', data: '1', parents: true })).toMatchObject({ path: '/a' });
+    expect(await admin.getData(`${root}/app/a`, { consistency: 'linearizable' })).toMatchObject({ text: '1' });
+    const { path } = await client.call('create', { path: '/a/n-', data: '', sequential: true, kind: 'ephemeral' });
+    expect(path).toMatch(/^\/a\/n-\d{10}$/);
+    expect(await client.call('getEphemerals', { prefix: '/' })).toMatchObject({ paths: [path] });
+    expect(await client.call('multi', { parts: [{ op: 'create', path: '/b', data: '' }] })).toMatchObject({ results: [{ path: '/b' }] });
+    expect([...(await client.call('getChildren', { path: '/' })).children].sort()).toEqual(['a', 'b']);
+    const { nodes } = await client.call('getSubtree', { path: '/', pageSize: 2 });
+    expect(nodes.map((node) => node.path).sort()).toEqual(['/', '/a', path, '/b']);
+    expect(await failure(client.call('getData', { path: '/missing' }), 'NONODE')).toMatchObject({ path: '/missing' });
+    await failure(client.call('getData', { path: '/../apple' }), 'BADARGUMENTS', 'OTHER');
+    await failure(client.call('getData', { path: 'le' }), 'BADARGUMENTS', 'OTHER');
+  },
+
+  'a suffix of the endpoints is a chroot for watches, caches and recipes': async ({ admin, clusters, connect, root }) => {
+    const endpoints = clusters.main.endpoints().map((endpoint, at, all) => (at === all.length - 1 ? `${endpoint}${root}/app` : endpoint));
+    await admin.create(`${root}/app`, '');
+    const client = await connect({ endpoints });
+    const [watch, cache] = [await client.open('watch', { path: '/', recursive: true }), await client.open('cache', { path: '/' })];
+    await admin.create(`${root}/apple`, 'outside');
+    await admin.create(`${root}/app/a`, '1');
+    expect(await watch.awaitEvents('change')).toMatchObject([{ type: 'created', path: '/a', data: '1' }]);
+    await eventually(async () => Object.keys((await cache.ask('cached')).nodes).sort(), ['/', '/a']);
+    const lock = await client.open('lock', { path: '/lock' });
+    expect(lock.result.znode).toMatch(/^\/lock\//);
+    expect(await admin.exists(`${root}/app${lock.result.znode}`, { consistency: 'linearizable' })).toMatchObject({
+      czxid: lock.result.token,
+    });
+    await client.open('register', { path: '/service', data: 'host-a' });
+    const discovery = await client.open('discover', { path: '/service' });
+    expect((await discovery.ask('instances')).instances.map(fromBase64)).toEqual(['host-a']);
+    await client.call('queuePut', { path: '/queue', data: 'item' });
+    expect(await admin.exists(`${root}/app/queue/entries`, { consistency: 'linearizable' })).toMatchObject({ numChildren: 1 });
+    expect((await failure(connect({ endpoints, chroot: '/other' }), 'BADARGUMENTS', 'OTHER')).message).toContain('chroot');
+  },
+};
