@@ -130,7 +130,8 @@ export class Hold implements AsyncDisposable {
         const read = await readAndWatch(this.client, this.znode, () => this.lose('access revoked')).catch((error: unknown) =>
           afterThrottling(this.sessions, error),
         );
-        if ((await read?.changed) === 'deleted') this.lose('deleted');
+        const isReplaced = (read?.node?.stat.czxid ?? this.token) !== this.token;
+        if (isReplaced || (await read?.changed) === 'deleted') this.lose('deleted');
       }
     } catch {
       // Stop watching, because the lock node is unreadable or the session has ended. The session state listener still detects the loss of

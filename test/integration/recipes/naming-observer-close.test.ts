@@ -24,7 +24,30 @@ test('a wrong or misspelled naming is rejected before anything is created, as is
   await expect(grove.lock('/wrong', { naming: 'Kazoo' } as unknown as HoldOptions)).rejects.toThrow("must be 'curator' or 'kazoo'");
   await expect(grove.lock('/wrong', { nameing: 'kazoo' } as HoldOptions)).rejects.toThrow('did you mean naming');
   await expect(grove.semaphore('/wrong', 2, { naming: 'kazoo' })).rejects.toThrow("kazoo's Semaphore");
+  await expect(connectRecipes({ endpoints, ...{ naming: 'kazoo' } })).rejects.toThrow('an option of each lock');
   expect(await grove.client.exists('/wrong')).toBeNull();
+});
+
+test('a lock is lost if its node is replaced before the holder has set its watch', async () => {
+  const { client } = grove;
+  let replaced: Promise<unknown> | undefined;
+  // The event precedes the grant, and the multi is ordered before the holder's read.
+  const watch = await client.addWatch(
+    '/replaced',
+    ({ path }) => {
+      if (!path.includes('lock-')) return;
+      replaced ??= client.multi([
+        { type: 'delete', path },
+        { type: 'create', path, data: '', kind: 'ephemeral' },
+      ]);
+    },
+    { recursive: true },
+  );
+  await using hold = await grove.lock('/replaced');
+  await replaced;
+  await until('the lock is lost', 5_000, () => !hold.isHeld);
+  expect(hold.signal.reason).toMatchObject({ lost: 'deleted' });
+  await watch.remove();
 });
 
 test("a lock with kazoo's naming has a persistent path, and excludes a lock with the default naming", async () => {
