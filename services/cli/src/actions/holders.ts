@@ -1,5 +1,6 @@
 import { ErrorCode, GroveError } from '@grove/client';
 import type { GroveClient } from '@grove/client';
+import { parseLockNode } from '@grove/lock-rules';
 import { checkPath, withClient } from '../client/context';
 import type { Context } from '../client/context';
 import { json, table } from '../output/format';
@@ -23,6 +24,7 @@ export async function holders(context: Context, path: string, options: { readonl
     const queue = await withClient(context, (client) => readHolders(client, path, addresses));
     if (context.output === 'json') context.terminal.out(json(queue.map(jsonHolder)));
     else context.terminal.out(textOf(queue));
+    noteKazoo(context, queue);
     return;
   }
   const printed = { last: '' };
@@ -69,6 +71,7 @@ async function follow(
     if (state !== printed.last) {
       if (context.output === 'json') context.terminal.out(`${state}\n`);
       else context.terminal.out(printed.last === '' ? '' : '\n', textOf(queue));
+      noteKazoo(context, queue);
     }
     printed.last = state;
     await context.terminal.drained();
@@ -81,6 +84,16 @@ async function follow(
       if (hasChanged) wake();
     });
   }
+}
+
+/** The states follow from the order of the lock nodes, but kazoo ignores the nodes of other libraries by default. */
+function noteKazoo({ terminal }: Context, queue: readonly Holder[]): void {
+  const isKazoo = ({ znode }: Holder): boolean => parseLockNode(znode)?.isKazoo === true;
+  const firstKazoo = queue.find(isKazoo);
+  if (firstKazoo?.holds !== false) return;
+  terminal.note(
+    `${firstKazoo.znode} has kazoo's naming, and the holder does not. If it belongs to kazoo without extra_lock_patterns, it holds the lock too; run \`grove check\``,
+  );
 }
 
 function textOf(queue: readonly Holder[]): string | Table {

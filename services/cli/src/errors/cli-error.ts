@@ -84,6 +84,8 @@ function hintOf(error: GroveError): string | undefined {
   const tlsHint = tlsHints.find(([cause]) => cause.test(error.message))?.[1];
   if (hasCode(error, ErrorCode.CONNECTIONLOSS) && tlsHint !== undefined) return tlsHint;
   if (hasCode(error, ErrorCode.NONODE) && hasWildcard(error.path)) return `the znode or its parent does not exist, and ${WILDCARD_HINT}`;
+  // The path is valid, but another library's recipe uses it.
+  if (hasCode(error, ErrorCode.BADARGUMENTS) && error.message.includes('the path is in use by')) return undefined;
   const character = hasCode(error, ErrorCode.BADARGUMENTS) ? forbiddenPathCharacter(error.path) : null;
   return character === null ? hints.get(error.code) : `the path contains ${character}; ${PATH_CHARACTER_RULE}`;
 }
