@@ -47,7 +47,8 @@ module.exports = {
       name: 'no-unresolved',
       comment: 'The import cannot be resolved.',
       severity: 'error',
-      from: {},
+      // These programs run in a directory where the packed packages are installed.
+      from: { pathNot: '^test/integration/packaging/programs/' },
       to: { couldNotResolve: true },
     },
     {

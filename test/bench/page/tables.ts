@@ -69,6 +69,11 @@ const TABLES: Readonly<Record<string, TableSpec>> = {
     only: 'watches',
     columns: ['Python', 'Go'].flatMap((name) => [column(`${name}, CPU`, name, 'client cpu'), column(`${name}, threads`, name, 'threads')]),
   },
+  'library-locks': {
+    suite: 'libraries',
+    only: 'idle locks',
+    columns: ['Python', 'kazoo', 'Go', 'go-zookeeper'].map((name) => column(name, name, 'client cpu')),
+  },
   features: {
     suite: 'compare',
     columns: [
