@@ -296,22 +296,37 @@ test("P13 a follower whose large write is slow takes over soon after the other f
   expect(writer.answers.at(-1)).toMatchObject({ id, code: 0 });
 });
 
-test('P13 a leader that was replaced because of its slow links accepts no client while they are moving, and recovers', () => {
-  const { testCluster, leader, other } = cluster();
-  const writer = writerAt(testCluster, other);
-  const holder = holderAt(testCluster, leader);
-  throttleAll(testCluster, [leader]);
-  for (const { id } of testCluster.replicas) testCluster.throttle(id, leader.id, MEGABIT_BYTES_PER_MS);
-  for (let step = 0; step < 30 && testCluster.leader === leader; step += 1) {
-    write(writer, 25_000);
-    testCluster.clock.run(100);
+describe('a leader that was replaced because of its slow links', () => {
+  function replacedLeader(): Cluster & { holder: TestClient; writer: TestClient } {
+    const at = cluster();
+    const { testCluster, leader, other } = at;
+    const [writer, holder] = [writerAt(testCluster, other), holderAt(testCluster, leader)];
+    throttleAll(testCluster, [leader]);
+    for (const { id } of testCluster.replicas) testCluster.throttle(id, leader.id, MEGABIT_BYTES_PER_MS);
+    for (let step = 0; step < 30 && [leader, null, undefined].includes(testCluster.leader); step += 1) {
+      write(writer, 25_000);
+      testCluster.clock.run(100);
+    }
+    expect(testCluster.leader?.id ?? leader.id).not.toBe(leader.id);
+    return { ...at, holder, writer };
   }
-  testCluster.clock.run(100);
-  expect(holder.ended?.code).toBe(ErrorCode.CONNECTIONLOSS);
-  runWith(testCluster, 1_700, () => expect(leader.engine?.isReady).toBe(false));
-  expect(holder.attach(other.id).do(EXISTS).code).toBe(0);
-  testCluster.clock.run(4_000);
-  expect([testCluster.leader === leader, leader.engine?.isReady]).toEqual([false, true]);
+
+  test('P13 sends its clients away within half a second, accepts none while they are moving, and recovers', () => {
+    const { testCluster, leader, other, holder } = replacedLeader();
+    testCluster.clock.run(500);
+    expect(holder.ended?.code).toBe(ErrorCode.CONNECTIONLOSS);
+    runWith(testCluster, 1_000, () => expect(leader.engine?.isReady).toBe(false));
+    expect(holder.attach(other.id).do(EXISTS).code).toBe(0);
+    testCluster.clock.run(4_000);
+    expect(leader.engine?.isReady).toBe(true);
+  });
+
+  test('keeps its clients if its links have recovered meanwhile', () => {
+    const { testCluster, holder, writer } = replacedLeader();
+    for (const from of testCluster.replicas) for (const to of testCluster.replicas) testCluster.throttle(from.id, to.id, Infinity);
+    runWith(testCluster, 3_000, () => write(writer, 25_000));
+    expect(holder.ended).toBeNull();
+  });
 });
 
 test('a large write causes no election if all links of its follower are slow', () => {

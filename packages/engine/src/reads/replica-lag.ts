@@ -10,10 +10,19 @@ const PROMPT_MS = 100;
 /** Attaching a session to another replica keeps the cluster busy for at least this long. */
 const MOVE_MS_PER_SESSION = 0.05;
 /**
- * A leader that a faster replica has replaced counts as this far behind, for as long. Otherwise it would accept the clients that it has
- * held up, and they would have to move again once their writes had exposed its slow links.
+ * For this long after a faster replica has replaced it, a former leader counts as this far behind from its first delay of
+ * `REPLACED_DELAY_MS`. Otherwise it would hold up its clients for another second. Without a delay, its links have probably recovered.
  */
 const REPLACED_LAG_MS = 2_000;
+const REPLACED_DELAY_MS = 250;
+
+/** How long this replica's forwarded writes take, in milliseconds. */
+export interface ForwardDelays {
+  /** The delay of the last write that was applied, or 0 if none is pending. */
+  readonly lastMs: number;
+  /** The age of the oldest pending write. */
+  readonly oldestMs: number;
+}
 
 /**
  * Decides whether this replica keeps up with the cluster (P13). It measures only effects, so one rule covers a slow or hung disk, a slow
@@ -48,6 +57,8 @@ export class ReplicaLag {
   private appliedAsLeader = 0;
   private successorRequestedMs = -Infinity;
   private replacedMs = -Infinity;
+  /** When the current leader's first heartbeat arrived. */
+  private followingSinceMs = Infinity;
 
   constructor(
     options: Pick<EngineOptions, 'lagMsMax' | 'electionTimeoutMsMax'>,
@@ -64,6 +75,7 @@ export class ReplicaLag {
     this.term = term;
     if (!hasLeaderChanged) return;
     this.leaderProgress = null;
+    this.followingSinceMs = Infinity;
     this.acknowledgedIndex = Infinity;
     this.onForwardsSettled();
   }
@@ -78,6 +90,7 @@ export class ReplicaLag {
       return;
     }
     this.leaderProgress = progress;
+    this.followingSinceMs = Math.min(this.followingSinceMs, nowMs);
     this.acknowledgedIndex = cappedCommit < progress.commitIndex ? cappedCommit : Infinity;
     if (previous === null) this.awaitRoundTrip();
     else if (progress.receivedMessages !== previous.receivedMessages) this.roundTripMs = nowMs;
@@ -122,20 +135,21 @@ export class ReplicaLag {
   }
 
   /** Updates the three flags. `commitIndex` is the highest that any replica has reported. Called periodically and after each heartbeat. */
-  evaluate(isLeader: boolean, commitIndex: number, appliedIndex: number, queueDelayMs: number, sessions: number): void {
+  evaluate(isLeader: boolean, commitIndex: number, appliedIndex: number, forwards: ForwardDelays, sessions: number): void {
     const nowMs = this.clock.nowMs();
     this.moveMs = sessions * MOVE_MS_PER_SESSION;
     const leaderDelayMs = this.leaderProgress?.delayMs ?? 0;
     // Acknowledgements share a connection with forwarded writes, so they reveal a slow link to the leader. It counts only once writes have
     // been slow here but not at the leader. Until then, all links may be equally slow.
-    const isUplinkLimiting = queueDelayMs > PROMPT_MS && leaderDelayMs < PROMPT_MS;
+    const isUplinkLimiting = forwards.lastMs > PROMPT_MS && leaderDelayMs < PROMPT_MS;
     const lagMs = this.lag.observe(commitIndex, isUplinkLimiting ? Math.min(appliedIndex, this.acknowledgedIndex) : appliedIndex, nowMs);
     this.isStale = lagMs > this.lagMsMax;
     // If the whole cluster is slow, so are the leader's own writes. A replica that was behind must first halve its lag.
     const toleratedMs = (this.isBehind ? this.lagMsMax / 2 : this.lagMsMax) + leaderDelayMs + this.moveMs;
     if (isLeader) this.appliedAsLeader = appliedIndex;
     else if (appliedIndex > this.appliedAsLeader && appliedIndex >= commitIndex) this.pendingAsLeaderMs = 0;
-    const replacedLagMs = nowMs - this.replacedMs < REPLACED_LAG_MS ? REPLACED_LAG_MS : 0;
+    const isDelayed = Math.min(Math.max(lagMs, forwards.oldestMs), nowMs - this.followingSinceMs) > REPLACED_DELAY_MS + leaderDelayMs;
+    const replacedLagMs = nowMs - this.replacedMs < REPLACED_LAG_MS && (isDelayed || this.isBehind) ? REPLACED_LAG_MS : 0;
     const waitedMs = Math.max(replacedLagMs, commitIndex > appliedIndex ? lagMs + this.pendingAsLeaderMs : lagMs);
     // A starved process catches up whenever it runs, but its clients wait through every pause. A single pause is no reason to move.
     const pauses = this.clock.recentPauses;
