@@ -21,6 +21,8 @@ export interface RequestRecord {
    * is rejected for lack of a leader does not consume a number.
    */
   sequence: number;
+  /** For an answered read on a session stream: the number of writes that the session sent before it. */
+  precedingWrites?: number;
   /** The request ID as text, or an empty string if the request has no ID. */
   readonly requestId: string;
   readonly isWrite: boolean;

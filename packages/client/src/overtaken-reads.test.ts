@@ -17,6 +17,7 @@ function setUp() {
   const clock = new FakeClock();
   const transport = new FakeTransport();
   const core = new SessionCore({ ...defaultSessionOptions, endpoints: ['a:1', 'b:2'] }, { clock, transport, random: { next: () => 0.5 } });
+  core.hasLevel4 = true;
   core.start();
   transport.last.started({ zxid: 10 }).flush();
   /** Sends the queued requests, loses the connection, and sends them again on a connection that starts at zxid 30. */
@@ -38,10 +39,10 @@ const outcomeOf = (read: Promise<{ readonly zxid: number } | null>): Promise<unk
   );
 
 test.each<[string, number, OperationResult | undefined, number | string]>([
-  ['an unchanged znode, at a zxid from before the write', 1, data(), 10],
+  ['an unchanged znode, at the zxid at which it was read', 1, data(), 30],
   ['no changed data', 1, data({ mzxid: 11 }), 'overtaken'],
   ['no changed children', 1, data({ pzxid: 11 }), 'overtaken'],
-  ['no znode whose ACL may have changed', 1, data({ aversion: 1 }), 'overtaken'],
+  ['a znode whose ACL was replaced earlier', 1, data({ aversion: 1 }), 30],
   ['no missing znode', 1, undefined, 'overtaken'],
   ['any state if the write was not applied', 0, data({ mzxid: 11 }), 30],
   ['NONODE if the write was not applied', 0, undefined, 'NONODE'],
@@ -52,6 +53,51 @@ test.each<[string, number, OperationResult | undefined, number | string]>([
   const replica = reconnect(lastSequence);
   replica.answer(replica.requests[0], 30, result, result === undefined ? ErrorCode.NONODE : 0).flush();
   expect(await read).toBe(expected);
+});
+
+type Call = (client: GroveClient) => Promise<unknown>;
+const get: Call = (client) => client.getData('/a/b');
+const ephemerals: Call = (client) => client.getEphemerals('/a/b');
+const noPaths: OperationResult = { type: 'getEphemerals', paths: [] };
+const quotas: Call = (client) => client.listQuotas('/a/b');
+const quota = { countHard: 1, countSoft: -1, bytesHard: -1, bytesSoft: -1 };
+const quotaOnParent: OperationResult = { type: 'listQuotas', quotas: [{ path: '/a', quota, count: 0, bytes: 0 }] };
+const both: Call = (client) => client.multiRead(['/a/b', '/c'].map((path) => ({ type: 'getData', path })));
+const secondMissing = {
+  type: 'multiRead',
+  results: [
+    { code: 0, result: data() },
+    { code: ErrorCode.NONODE, result: null },
+  ],
+} as OperationResult;
+
+test.each<[string, Call, OperationResult | undefined, Call, boolean]>([
+  ['NONODE, write to a sibling', get, undefined, (client) => client.delete('/a/bc'), true],
+  ['NONODE, write to an ancestor', get, undefined, (client) => client.delete('/a'), false],
+  ['NONODE, write to a descendant', get, undefined, (client) => client.create('/a/b/c', ''), false],
+  ['NONODE, delete in a multi', get, undefined, (client) => client.multi([{ type: 'delete', path: '/a/b' }]), false],
+  ['NONODE, check in a multi', get, undefined, (client) => client.multi([{ type: 'checkNotExists', path: '/a/b' }]), true],
+  ['NONODE, sequential create that may match', get, undefined, (client) => client.create('/a/', '', { sequential: true }), false],
+  ['NONODE, other sequential create', get, undefined, (client) => client.create('/a/n-', '', { sequential: true }), true],
+  ['old Stat, write to an ancestor', get, data(), (client) => client.setData('/a', ''), true],
+  ['new Stat, only a check', get, data({ mzxid: 11 }), (client) => client.multi([{ type: 'checkNotExists', path: '/c' }]), false],
+  ['old Stat, related setAcl', get, data(), (client) => client.setAcl('/a/b', []), false],
+  ['old Stat, other setAcl', get, data(), (client) => client.setAcl('/c', []), true],
+  ['old Stat, related advanceSequence', get, data(), (client) => client.advanceSequence('/a/b', 9), false],
+  ['old Stat, new access policy', get, data(), (client) => client.setData('/zookeeper/access', ''), false],
+  ['ephemerals, delete with the prefix', ephemerals, noPaths, (client) => client.delete('/a/bc'), false],
+  ['ephemerals, setData with the prefix', ephemerals, noPaths, (client) => client.setData('/a/bc', ''), true],
+  ['quotas, write that a listed quota counts', quotas, quotaOnParent, (client) => client.delete('/a/c'), false],
+  ['quotas, other write', quotas, quotaOnParent, (client) => client.delete('/c'), true],
+  ['multiRead, write to the missing part', both, secondMissing, (client) => client.delete('/c'), false],
+  ['multiRead, write above the part with a Stat', both, secondMissing, (client) => client.setData('/a', ''), true],
+])('P2: an overtaken read fails only if the write may have changed it: %s', async (_, call, result, write, isDelivered) => {
+  const { client, reconnect } = setUp();
+  const read = outcomeOf(call(client).then(() => null));
+  void write(client);
+  const replica = reconnect(1);
+  replica.answer(replica.requests[0], 30, result, result === undefined ? ErrorCode.NONODE : 0).flush();
+  expect(await read).toBe(isDelivered ? (result === undefined ? 'NONODE' : undefined) : 'overtaken');
 });
 
 test('P2: a second reconnect proves nothing more, but the response to an earlier write does', async () => {
@@ -72,7 +118,7 @@ test('P2: a second reconnect proves nothing more, but the response to an earlier
   ];
   for (const [at, [zxid, result]] of results.entries()) replica.answer(replica.requests[at], zxid, result);
   replica.flush();
-  expect(await Promise.all(reads)).toEqual([15, 'overtaken', 'overtaken', 30]);
+  expect(await Promise.all(reads)).toEqual([30, 'overtaken', 30, 30]);
 });
 
 test('P2: a replica without a leader may apply the write after the connection has started', async () => {

@@ -1,4 +1,4 @@
-import { ErrorCode, Right } from '@grove/wire';
+import { ErrorCode, Right, type Stat } from '@grove/wire';
 import { plain, sequential } from '../workload';
 import { check } from './check';
 import { History, type EventType, type Line, type Operation, type Outcome } from './history';
@@ -83,6 +83,25 @@ describe('reconnecting to another replica', () => {
       .answer(2, 99, 21)
       .answer(1, before, zxid, operation.type === 'sync' ? {} : { data: 'a' })
       .answer(1, write, 20);
+    expect(script.broken).toEqual(broken);
+  });
+
+  const remove: Operation = { type: 'delete', path: '/r', version: null };
+  const newStat = { mzxid: 21, pzxid: 10 } as Stat;
+  test.each<[string, Operation, Operation, Outcome, number, Rule[]]>([
+    ['must not return NONODE after its own later delete', remove, create('/b'), {}, ErrorCode.NONODE, ['session order']],
+    ['must not return a Stat that is newer than its own later write', create('/b'), set('/r', ''), { stat: newStat }, 0, ['session order']],
+    ['may return an unchanged znode', create('/b'), create('/c'), { data: '' }, 0, []],
+    ["may return NONODE after another client's delete", create('/b'), remove, {}, ErrorCode.NONODE, []],
+  ])('a resent read %s', (_, own, other, outcome, code, broken) => {
+    const script = new Script().withRoot();
+    const [before, write] = [script.call(1, read('/r')), script.call(1, own)];
+    script.state(1, 'dialling');
+    for (const [at, operation] of [own, other].entries()) {
+      const event = operation.type === 'create' ? 'created' : operation.type === 'delete' ? 'deleted' : 'dataChanged';
+      if ('path' in operation) script.change(20 + at, event, operation.path);
+    }
+    script.done(2, other, 21).answer(1, before, 21, outcome, code).answer(1, write, 20);
     expect(script.broken).toEqual(broken);
   });
 

@@ -1,7 +1,8 @@
 import { ErrorCode } from '@grove/wire';
 import { isValidCredential } from './credentials';
 import { describe, isWrite, type Call, type History, type Write } from './history';
-import { Model, type Caller, type ModelChange } from './model';
+import { observeReads, readsOvertakenBy } from './later-writes';
+import { Model, type Caller, type ModelChange, type ModelResponse } from './model';
 import { difference, writeStatusOf, isAnsweredRead } from './outcome';
 import { pageDifference } from './page';
 import { UnknownWrites } from './unknown-writes';
@@ -109,8 +110,17 @@ class Replay {
       this.sessionEnds.set(session, { zxid, isExpiry: false });
       return;
     }
-    const expected = this.model.apply(operation, zxid, this.callerOf(call));
+    const expected = this.apply(call, zxid);
     this.compare(call, expected.code, difference(expected.outcome, call.answer?.outcome ?? {}), 'total order');
+  }
+
+  /** Applies a write to the model, and checks that no earlier read of its session shows it. */
+  private apply(write: Call, zxid: number): ModelResponse {
+    const caller = this.callerOf(write);
+    const readsShowingWrite = observeReads(this.model, readsOvertakenBy(this.history, write, zxid), caller, zxid);
+    const response = this.model.apply(write.operation as Exclude<Write, { type: 'close' }>, zxid, caller);
+    for (const read of readsShowingWrite()) this.report('session order', `${describe(read)} shows the later ${describe(write)}`);
+    return response;
   }
 
   private compareRead(call: Call): void {
@@ -147,7 +157,7 @@ class Replay {
    */
   private applyUnanswered(zxid: number, observed: readonly ObservedChange[]): void {
     const calls = this.unknown.take(observed, (client) => !this.sessionEnds.has(this.sessionOf.get(client) ?? 0));
-    for (const call of calls) this.model.apply(call.operation as Exclude<Write, { type: 'close' }>, zxid, this.callerOf(call));
+    for (const call of calls) this.apply(call, zxid);
     if (calls.length > 0) return;
     const [first] = observed;
     if (first === undefined || observed.some(({ event }) => event !== 'deleted')) {

@@ -425,6 +425,7 @@ export class SimulatedClient implements EventOwner {
     if (clientSession.isReadOnly) this.history.readOnlyReads++;
     record.sessionId = clientSession.core.id;
     if (record.isWrite) record.sequence = ++clientSession.writesAnswered;
+    else record.precedingWrites = clientSession.writesAnswered;
     const seen = { zxid, code, result: response.result(), atMs: this.queue.nowMs };
     this.history.answered(record, seen);
     clientSession.record?.entries.push({ type: 'answer', request: record, answer: seen, seenZxid: clientSession.core.lastZxidSeen });

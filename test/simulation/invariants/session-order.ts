@@ -1,38 +1,40 @@
 import type { History, RequestRecord } from '../history';
 import type { ReplayResult } from '../replay';
 import type { Report } from '../violation';
+import { describe } from './acknowledged-writes';
 
 /** Name prefix of the clients that make unary calls. */
 const UNARY_CALLER = 'u';
 
-/** Requests that return nothing of the tree. If they are resent, they are executed again, at the current zxid. */
-const STATELESS: readonly string[] = ['sync', 'addWatch', 'removeWatches', 'checkWatches', 'whoAmI'];
-
 /**
- * Checks that within a session, across all of its connections, zxids never decrease (P2, P4), no response shows a later write, and no write
+ * Checks that within a session, across all of its connections, zxids never decrease (P2, P4), no read shows a later write, and no write
  * follows the end of the session.
  */
 export function checkSessionOrder(history: History, replayed: ReplayResult, report: Report): void {
+  for (const { read, writeZxid } of replayed.shownWrites.slice(0, 1)) {
+    report('session order', `session ${read.sessionId}: a read (${describe(read)}) shows the session's later write at zxid ${writeZxid}`);
+  }
   for (const { id, entries } of history.sessions) {
     let zxid = 0;
-    let shownZxid = 0;
+    let writeZxid = 0;
     let startZxid = 0;
     const endZxid = replayed.sessionEnds.get(id)?.zxid ?? Infinity;
     for (const entry of entries) {
       if (entry.type === 'started') startZxid = entry.zxid;
       if (entry.type !== 'answer') continue;
-      const { isWrite, operation } = entry.request;
+      const { isWrite } = entry.request;
       const { answer } = entry;
-      const floorZxid = answer.zxid <= startZxid ? shownZxid : zxid;
-      if (isWrite && answer.zxid <= shownZxid) {
-        report('session order', `session ${id}: a write at zxid ${answer.zxid} followed a read or write at zxid ${shownZxid}`);
-      } else if (answer.zxid < floorZxid) {
-        report('session order', `session ${id}: a response at zxid ${answer.zxid} followed a response at zxid ${floorZxid}`);
+      // A resent write that was applied before this connection started keeps its zxid, so the reads before it can have a higher one.
+      const isRepeat = isWrite && answer.zxid <= startZxid;
+      if (isWrite && answer.zxid <= writeZxid) {
+        report('session order', `session ${id}: a write at zxid ${answer.zxid} followed a write at zxid ${writeZxid}`);
+      } else if (answer.zxid < zxid + Number(isWrite) && !isRepeat) {
+        report('session order', `session ${id}: a response at zxid ${answer.zxid} followed a response at zxid ${zxid}`);
       } else if (isWrite && answer.zxid > endZxid) {
         report('session order', `session ${id} ended at zxid ${endZxid} but wrote at zxid ${answer.zxid}`);
       } else {
         zxid = Math.max(zxid, answer.zxid);
-        if (!STATELESS.includes(operation.type)) shownZxid = answer.zxid;
+        if (isWrite) writeZxid = answer.zxid;
         continue;
       }
       return;

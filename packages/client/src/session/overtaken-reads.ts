@@ -1,22 +1,32 @@
-import type { OperationResult, OperationType, SessionStarted, Stat } from '@grove/wire';
+import { decodeOperation } from '@grove/wire';
+import type { Operation, OperationResult, OperationType, ReadPart, SessionStarted, Stat } from '@grove/wire';
+import type { Chroot } from './chroot';
 import type { Answer, PendingRequest } from './pending-requests';
+import { effectsOf, overlap, prefixOf } from './write-effects';
+import type { WriteEffect } from './write-effects';
 
 /** The requests that return nothing of the tree, and so cannot show a later write. */
 const STATELESS: ReadonlySet<OperationType> = new Set(['sync', 'addWatch', 'removeWatches', 'checkWatches', 'setWatches', 'whoAmI']);
 
+/** The znodes below this path report quota usage, which any write can change without setting their zxids. */
+const QUOTA_PREFIX = '/zookeeper/quota/';
+
 interface OvertakenRead {
-  /** A zxid that is known to precede the later write. */
+  /** A zxid that is known to precede the later writes. */
   readonly precedingZxid: number;
-  /** False if a later write may have changed a Stat without setting one of its zxids. */
-  readonly hasReliableStats: boolean;
+  /** The number of leading entries of `effects` that belong to later writes. */
+  readonly effectCount: number;
 }
 
 /**
  * Keeps a read that is resent after a reconnect from returning the effect of a later write of its session (P2). The replica cannot read
- * the earlier state again, so the response is usable only if it proves that nothing has changed since before that write.
+ * the earlier state again. A result with a Stat is therefore usable if the Stat proves that nothing has changed since before that write.
+ * A result without one is usable if no such write could have changed it.
  */
 export class OvertakenReads {
   private reads = new Map<PendingRequest, OvertakenRead>();
+  /** The effects of the outstanding writes that may have been applied, latest write first. The paths are the cluster's. */
+  private effects: WriteEffect[] = [];
   /** The zxid of the latest write that was answered while there were overtaken reads. It precedes those that are still outstanding. */
   private answeredWriteZxid = 0;
 
@@ -28,39 +38,60 @@ export class OvertakenReads {
   onStarted(outstanding: readonly PendingRequest[], started: SessionStarted, seenZxid: number): void {
     const earlier = this.reads;
     this.reads = new Map();
-    // Only an attach through the log stops the writes of earlier connections. A replica without a leader may still apply them.
-    let mayBeApplied = false;
+    this.effects = [];
     let isApplied = false;
-    let hasReliableStats = true;
+    let mayBeApplied = false;
     for (const request of [...outstanding].reverse()) {
       if (request.sequence !== 0) {
         isApplied ||= request.sequence <= started.lastSequence;
+        // Only an attach through the log stops the writes of earlier connections. A replica without a leader may still apply them.
         mayBeApplied = isApplied || started.readOnly;
-        if (mayBeApplied && request.type === 'advanceSequence') hasReliableStats = false;
+        if (mayBeApplied) for (const effect of effectsOf(operationOf(request))) this.effects.push(effect);
       } else if (mayBeApplied && !request.isWrite && request.isOrdered && !STATELESS.has(request.type)) {
         // For a read that was already overtaken, `seenZxid` includes states from after the write.
         const precedingZxid = isApplied ? (earlier.get(request)?.precedingZxid ?? seenZxid) : started.zxid;
-        this.reads.set(request, { precedingZxid, hasReliableStats });
+        this.reads.set(request, { precedingZxid, effectCount: this.effects.length });
       }
     }
   }
 
-  /** Returns the zxid to report for a response, or null if the response may show a later write. */
-  zxidOf(request: PendingRequest, response: Answer): number | null {
+  /** Returns false if the response may show a later write. Must be called for every response, in order, unless `isEmpty`. */
+  accepts(request: PendingRequest, response: Answer, chroot: Chroot | null): boolean {
     const read = this.reads.get(request);
     if (read === undefined) {
       if (request.sequence !== 0) this.answeredWriteZxid = Math.max(this.answeredWriteZxid, response.zxid);
-      return response.zxid;
+      return true;
     }
     this.reads.delete(request);
     const zxid = Math.max(read.precedingZxid, this.answeredWriteZxid);
-    if (response.zxid <= zxid) return response.zxid;
-    // A linearizable read must report a zxid that covers the writes of all clients, and no such zxid is known to precede the write.
-    if (response.code !== 0 || !read.hasReliableStats || request.consistency === 2 || request.minZxid > zxid) return null;
-    // A Stat has no zxid for the ACL, so only an ACL that was never replaced is known to be the same.
-    const isUnchanged = (stat: Stat | null): boolean => stat !== null && stat.mzxid <= zxid && stat.pzxid <= zxid && stat.aversion === 0;
-    return statsOf(response.result()).every(isUnchanged) ? zxid : null;
+    if (response.zxid <= zxid) return true;
+    const effects = this.effects.slice(0, read.effectCount);
+    const isUsable = (operation: Operation | ReadPart | null, result: OperationResult | null): boolean => {
+      if (operation?.type === 'multiRead') {
+        return operation.parts.every((part, at) =>
+          isUsable(part, result?.type === 'multiRead' ? (result.results[at]?.result ?? null) : null),
+        );
+      }
+      if (operation?.type === 'getEphemerals')
+        return !effects.some((each) => each.createsOrDeletes && overlap(each.prefix, operation.prefix));
+      if (operation === null || !('path' in operation)) return false;
+      const prefix = prefixOf(operation.path);
+      if (prefix !== '/' && overlap(prefix, QUOTA_PREFIX)) return false;
+      const stats = statsOf(result);
+      if (stats.some((stat) => stat !== null && (stat.mzxid > zxid || stat.pzxid > zxid))) return false;
+      // A later page of a subtree lacks the parents whose Stats would show a deletion.
+      const isDated = !stats.includes(null) && !(operation.type === 'getSubtree' && operation.pageToken !== undefined);
+      // A quota on an ancestor also counts the znodes outside the path that was read.
+      const quotas = result?.type === 'listQuotas' ? result.quotas : [];
+      const prefixes = [prefix, ...quotas.map(({ path }) => prefixOf(chroot?.toServer(path) ?? path))];
+      return !effects.some((effect) => (effect.isUndated || !isDated) && prefixes.some((each) => overlap(each, effect.prefix)));
+    };
+    return isUsable(operationOf(request), response.code === 0 ? response.result() : null);
   }
+}
+
+function operationOf({ buffer, start, end }: PendingRequest): Operation | null {
+  return decodeOperation(buffer, start, end);
 }
 
 /** Returns the Stats that cover everything in a result. Null stands for a part that has none. */
@@ -72,8 +103,6 @@ function statsOf(result: OperationResult | null): readonly (Stat | null)[] {
       return [result.stat];
     case 'getChildren':
       return [result.stat, ...(result.entries ?? []).map(({ stat }) => stat)];
-    case 'multiRead':
-      return result.results.flatMap((part) => statsOf(part.result));
     case 'getSubtree':
       return result.nodes.length === 0 ? [null] : result.nodes.map(({ stat }) => stat);
     default:

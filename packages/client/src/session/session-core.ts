@@ -489,13 +489,10 @@ export class SessionCore implements SessionResponseVisitor {
   }
 
   private deliverUnlessOvertaken(request: PendingRequest, response: Answer): void {
-    const zxid = this.overtaken.zxidOf(request, response);
-    if (zxid === null) {
+    if (this.overtaken.accepts(request, response, this.chroot)) this.deliver(request, response);
+    else {
       request.discarded(response);
       this.fail(request, ErrorCode.CONNECTIONLOSS, READ_OVERTAKEN);
-    } else {
-      response.zxid = zxid;
-      this.deliver(request, response);
     }
   }
 

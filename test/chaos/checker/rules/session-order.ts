@@ -2,15 +2,12 @@ import { describe, isWrite, type Call, type History } from '../history';
 import { writeStatusOf } from '../outcome';
 import type { Report } from '../report';
 
-/** Requests that return nothing of the tree. */
-const STATELESS: readonly string[] = ['sync', 'addWatch', 'removeWatches', 'checkWatches', 'whoAmI'];
-
 /**
  * Rule "session order": responses arrive in request order, and their zxids never decrease, even after a reconnect. A session's writes have
- * increasing zxids and are visible to its later reads, but not to its earlier ones.
+ * increasing zxids and are visible to its later reads. The replay checks that they are not visible to its earlier reads.
  *
- * A stateless request that is resent after a reconnect is executed again, at the current zxid. The requests that were resent after it are
- * therefore not compared with it.
+ * A write that is resent after a reconnect may already have been applied, and keeps its zxid. The reads that were resent before it can have
+ * a higher one, so it is compared only with the responses received before it was first sent.
  */
 export function checkSessionOrder(history: History, report: Report): void {
   for (const { calls, states } of history.clients.values()) {
@@ -33,10 +30,8 @@ export function checkSessionOrder(history: History, report: Report): void {
       }
       const { zxid } = answer;
       if (writeStatusOf(call) !== 'applied' || zxid === 0) continue;
-      const isAgain = states.some(({ position }) => position > call.position && position < answer.position);
-      const shown = isAgain
-        ? completed.filter((other) => !STATELESS.includes(other.operation.type) || (other.answer?.position ?? 0) < call.position)
-        : completed;
+      const isAgain = isWrite(call.operation) && states.some(({ position }) => position > call.position && position < answer.position);
+      const shown = isAgain ? completed.filter((other) => (other.answer?.position ?? 0) < call.position) : completed;
       // A read at the zxid of a write has seen that write.
       const newer = shown.find((other) => (other.answer?.zxid ?? 0) > zxid - Number(isWrite(call.operation) && !isWrite(other.operation)));
       if (newer !== undefined) report('session order', `zxid decreased: ${describe(call)} followed ${describe(newer)}`);
