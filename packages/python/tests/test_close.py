@@ -95,10 +95,12 @@ def test_a_resent_read_never_shows_a_later_write(client: Client, proxy: Proxy) -
         calls = remote.pipeline
         calls.set("/kept", "earlier")
         deleted, changed, kept = calls.get("/deleted"), calls.get("/changed"), calls.get("/kept")
+        absent = calls.exists("/change")
         writes = calls.delete("/deleted"), calls.set("/changed", "new")
         later = calls.get("/changed")
         eventually(lambda: client.get("/changed").text == "new")
         for read in (deleted, changed):
             with pytest.raises(ReadOvertakenError, match="later write was already applied"):
                 read.result()
+        assert absent.result() is None
         assert (kept.result().text, writes[0].result(), later.result().text) == ("earlier", 1, "new")

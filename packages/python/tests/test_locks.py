@@ -57,6 +57,70 @@ def test_a_release_needs_no_permission_to_delete(client: Client) -> None:
     eventually(lambda: not client.children("/l"), 5)
 
 
+@pytest.mark.parametrize("other", ["lock", "register"])
+def test_a_denied_release_is_reported_and_completes_with_the_last_other_node(client: Client, other: str) -> None:
+    for path in ("/l", "/m", "/n"):
+        client.create(path, acl=[Acl("world", "anyone", Permission.READ | Permission.CREATE)])
+    with getattr(client, other)("/other") as kept:
+        znode = kept.znode
+        with pytest.raises(grovekeeper.NoAuthError, match="DELETE"):
+            client.lock("/l").release()
+        with pytest.raises(grovekeeper.NoAuthError, match="DELETE"), client.lock("/m"):
+            pass
+        with pytest.raises(KeyError), client.lock("/n"):
+            raise KeyError
+        assert client.exists(znode) is not None
+        assert len(client.children("/l")) == 1
+    eventually(lambda: not any(client.children(path) for path in ("/l", "/m", "/n")), 5)
+
+
+def test_a_denied_release_completes_once_it_is_permitted(client: Client) -> None:
+    client.create("/l", acl=[Acl("world", "anyone", Permission.READ | Permission.CREATE | Permission.ADMIN)])
+    with client.lock("/other"):
+        with pytest.raises(grovekeeper.NoAuthError):
+            client.lock("/l").release()
+        client.set_acl("/l", [Acl("world", "anyone", Permission.ALL)])
+        client.lock("/l", timeout=20).release()
+
+
+@pytest.mark.parametrize("is_watched", [False, True])
+def test_a_holder_that_may_no_longer_read_the_path_loses_the_lock(client: Client, is_watched: bool) -> None:
+    client.create("/l")
+    lock = client.lock("/l")
+    if is_watched:
+        client.set_acl("/l", [Acl("world", "anyone", Permission.READ | Permission.ADMIN)])
+        assert not lock.wait_lost(0.5)
+    client.set_acl("/l", [Acl("world", "anyone", Permission.ADMIN)])
+    assert lock.wait_lost(10)
+    client.set_acl("/l", [Acl("world", "anyone", Permission.ALL)])
+
+
+@pytest.mark.parametrize("is_watched", [False, True])
+def test_a_lock_node_that_is_replaced_before_its_watch_is_set_is_lost(
+    client: Client, is_watched: bool, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(client._connection, "tick", lambda: None)
+    lock, rewritten = client.lock("/l"), client.lock("/m")
+    client.multi([op.delete(lock.znode), op.create(lock.znode), op.set(rewritten.znode, "new")])
+    if is_watched:
+        assert lock.wait_lost(10)
+    with pytest.raises(grovekeeper.LockLostError, match="deleted"):
+        lock.release()
+    rewritten.release()
+    assert (client.exists(lock.znode) is not None, client.exists(rewritten.znode)) == (True, None)
+
+
+def test_the_blocking_lead_rejects_async_functions(client: Client) -> None:
+    async def work(leadership: grovekeeper.Lock) -> None:
+        pass
+
+    with client.campaign("/e"), pytest.raises(TypeError, match="async"):
+        _ = client.lead("/e", work, timeout=0)
+    with pytest.raises(TypeError, match="async"):
+        _ = client.lead("/e", lambda leadership: work(leadership))
+    assert client.leader("/e") is None
+
+
 def test_a_lost_lock_passes_on_without_a_release(client: Client, monkeypatch: pytest.MonkeyPatch) -> None:
     lock = client.lock("/l")
     with monkeypatch.context() as patch:
@@ -86,7 +150,7 @@ def test_idle_locks_send_no_requests_and_need_no_threads(client: Client) -> None
     client.lock("/first")
     threads, session = threading.active_count(), client._connection.main.core
     locks = [client.lock(f"/l{n}") for n in range(30)]
-    eventually(lambda: sum(each.is_started for each in session.watches._all()) == 31 and not session.is_busy)
+    eventually(lambda: sum(each.is_started for each in session.watches._all()) == 62 and not session.is_busy)
     assert session._writer is not None
     requests = session._writer._last_id
     time.sleep(1.2)

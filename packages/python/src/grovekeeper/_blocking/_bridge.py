@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import concurrent.futures
+import inspect
 import math
 import queue
 import threading
@@ -16,6 +17,7 @@ from .._core.runtime import CLEANUP_LIMIT, check_running, finish_before_exit, is
 from .._recipes.recipe import HoldKeeper
 from .._types import Data, State
 
+A = TypeVar("A")
 T = TypeVar("T")
 
 UpdatedData = Data
@@ -98,6 +100,21 @@ def sleep(seconds: float) -> None:
 
 def resolve(value: UpdatedData) -> Data:
     return value
+
+
+def checked_work(function: Callable[[A], T]) -> Callable[[A], T]:
+    """Rejects a callback whose body would never run, because nothing awaits it."""
+    refusal = "the blocking client cannot run an async function; pass a plain function, or use grovekeeper.aio"
+    if inspect.iscoroutinefunction(function):
+        raise TypeError(refusal)
+
+    def work(argument: A) -> T:
+        if inspect.iscoroutine(result := function(argument)):
+            result.close()
+            raise TypeError(refusal)
+        return result
+
+    return work
 
 
 def opener(function: T) -> T:

@@ -337,7 +337,6 @@ class Tree:
     def _write(self, request: pb.Request, path: str, timeout: float | None, needs_level_4: bool = False) -> pb.Answer:
         exchange = self._connection.new_write(request, path, self._connection.deadline(timeout))
         exchange.needs_level_4 = needs_level_4
-        exchange.hides_change = request.WhichOneof("operation") in ("set_acl", "advance_sequence")
         return self._send(exchange)
 
     def _send(self, exchange: Exchange, is_ordered: bool = True) -> pb.Answer:

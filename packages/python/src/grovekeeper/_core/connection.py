@@ -62,6 +62,8 @@ class Connection:
         self.last_submitted: Request | None = None
         self.owned: set[OwnedNode] = set()
         """The ephemeral znodes of the main session. Requires the mutex."""
+        self.undeletable: set[OwnedNode] = set()
+        """The nodes in `owned` whose deletion was denied. Requires the mutex."""
         self.deferred: deque[Callable[[], None]] = deque()
         """Work for the next tick. Any thread may add to it without waking the background loop."""
         # Until it owns a znode, the session lasts as long as a request is retried, so that the outcome stays known.

@@ -37,8 +37,11 @@ class OwnedNode:
         """True once the node stands for a lock, which ends as soon as the session is suspended."""
         self.late_loss: str | None = None
         """The reason for a loss that was detected only during the release."""
-        self.removed: concurrent.futures.Future[None] = concurrent.futures.Future()
-        self.removed.set_running_or_notify_cancel()
+        self.is_denied = False
+        """True while the node remains because the client may not delete it."""
+        self.settled: concurrent.futures.Future[None] = concurrent.futures.Future()
+        """Done once the node is gone, or `is_denied`."""
+        self.settled.set_running_or_notify_cancel()
         self._end: str | None = None
         self._is_unwanted = self._is_gone = False
         self._first_removal = threading.Lock()
@@ -71,7 +74,14 @@ class OwnedNode:
         if not self.znode:
             self._connection.scope.call_soon(self._withdraw)
         elif self._first_removal.acquire(blocking=False):
-            self._delete(0.125)
+            self._delete(0.125, self.is_granted and self._connection.queue.has_level_4)
+
+    def denial(self) -> NoAuthError:
+        return NoAuthError(
+            "the znode cannot be deleted without the DELETE permission on its parent; it remains until that is "
+            "granted, or until this client has no other lock, waiter or registration",
+            self.znode,
+        )
 
     def bind(self, write: Exchange) -> Exchange:
         """Keeps a write from being sent in a later session, where the path can belong to another client."""
@@ -83,12 +93,16 @@ class OwnedNode:
     def forget(self, reason: str) -> None:
         """Records that the znode does not exist. Requires the mutex."""
         if not self._is_gone:
-            self._is_gone = True
+            self._is_gone, self.is_denied = True, False
             self.end(reason)
             self._connection.owned.discard(self)
             if self._write is not None:
                 self._write.finish(None, SessionExpiredError())
-            self.removed.set_result(None)
+            if not self.settled.done():
+                self.settled.set_result(None)
+            self._connection.undeletable.discard(self)
+            for node in self._connection.undeletable:
+                self._connection.scope.call_soon(node._replace_session_if_unused)
 
     def on_session_end(self, error: GroveError) -> None:
         """Requires the mutex."""
@@ -119,9 +133,11 @@ class OwnedNode:
             if not self.creation.sequence:
                 self.creation.finish(None)
 
-    def _delete(self, pause: float) -> None:
+    def _delete(self, pause: float, is_conditional: bool = False) -> None:
         request = pb.Request()
         request.delete.path = self.znode
+        if is_conditional:
+            request.delete.expected_mzxid = self.token
         deletion = self._connection.new_write(request, self.znode, math.inf)
         deletion.is_release = True
 
@@ -132,6 +148,8 @@ class OwnedNode:
                 self.late_loss = DELETED
             if answer.code in (0, pb.ERROR_CODE_NONODE):
                 self.forget(RELEASED)
+            elif answer.code == pb.ERROR_CODE_BADVERSION:
+                self._connection.scope.call_soon(lambda: self._delete_unless_replaced(pause))
             else:
                 self._connection.scope.call_soon(lambda: self._retry_deletion(answer, pause))
 
@@ -139,14 +157,40 @@ class OwnedNode:
         if not self.bind(deletion).finished:
             self._connection.main.submit(deletion)
 
+    def _delete_unless_replaced(self, pause: float) -> None:
+        """The znode has new data, or another client has deleted it and created one with the same name."""
+        read = self._connection.new_read(pb.Request(exists=pb.ExistsRequest(path=self.znode)), self.znode, math.inf)
+
+        def on_finish() -> None:
+            if (answer := read.answer) is not None and not answer.code and answer.exists.stat.czxid != self.token:
+                self.late_loss = DELETED
+                self.forget(RELEASED)
+            else:
+                self._connection.scope.call_soon(lambda: self._delete(pause))
+
+        read.on_finish = on_finish
+        self._connection.main.submit(read)
+
     def _retry_deletion(self, refusal: pb.Answer, pause: float) -> None:
         if refusal.code == pb.ERROR_CODE_NOAUTH:
+            self._replace_session_if_unused()
             with self._connection.mutex:
-                # Closing the session needs no permission. Waiters and registrations continue in the next one.
-                if all(node._is_unwanted or not node.is_granted for node in self._connection.owned):
-                    if not self._is_gone:
-                        self._session.retire(NoAuthError("a lock node could not be deleted", self.znode))
+                if self._is_gone:
                     return
-            log.warning("cannot delete %r, and will retry; grant DELETE on its parent", self.znode)
+                is_first = not self.settled.done()
+                if is_first:
+                    self._connection.undeletable.add(self)
+                    self.is_denied = True
+                    self.settled.set_result(None)
+            if is_first:
+                log.warning("%s", self.denial())
+                # The last other node may have gone in the meantime.
+                self._replace_session_if_unused()
         delay = max(pause, refusal.retry_after_ms / 1000)
         asyncio.get_running_loop().call_later(delay, self._delete, min(2 * pause, _MAX_REMOVAL_PAUSE))
+
+    def _replace_session_if_unused(self) -> None:
+        """Closing the session needs no permission, but would also delete its locks, waiters and registrations."""
+        with self._connection.mutex:
+            if not self._is_gone and all(node._is_unwanted for node in self._connection.owned):
+                self._session.retire(self.denial())

@@ -4,9 +4,11 @@ from __future__ import annotations
 
 import contextlib
 import math
+from collections.abc import Callable
 
 from .._core.connection import Connection
 from .._core.exchange import Exchange
+from .._core.owned_node import OwnedNode
 from .._errors import BadArgumentsError, NoAuthError, NoNodeError
 from .._proto import coordination_pb2 as pb
 from .._session.position import varint
@@ -81,6 +83,13 @@ class LockKeeper(HoldKeeper):
             await self._await_turn(position)
             page = None
         return False
+
+    async def watch_node(self, node: OwnedNode, is_due: Callable[[], bool] = lambda: False) -> None:
+        """Also raises NoAuthError once the client may no longer read the path of the lock."""
+        # The lock node has an ACL of its own, and the cluster reports ACL changes only for znodes with a watch.
+        with Changes(self, self.path) as access:
+            await read_stat(self.connection, self.path)
+            await super().watch_node(node, lambda: access.has_fired or is_due())
 
     async def _await_turn(self, position: Position) -> None:
         if position.blocker is not None:

@@ -115,7 +115,7 @@ class ClaimKeeper(HoldKeeper):
         except errors.NoNodeError:
             self.node.late_loss = DELETED
         except errors.GroveError as error:
-            if not self.node.removed.done():
+            if not self.node.settled.done():
                 raise
             self.node.late_loss = f"its session has ended ({error})"
         finally:

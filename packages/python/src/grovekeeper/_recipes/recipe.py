@@ -46,7 +46,7 @@ class Recipe(Resource):
 
     async def clean_up(self) -> None:
         if self.node is not None:
-            await done_within(asyncio.wrap_future(self.node.removed), math.inf)
+            await done_within(asyncio.wrap_future(self.node.settled), math.inf)
 
     def on_node_end(self) -> None:
         """Runs in any thread."""
@@ -115,7 +115,8 @@ class Recipe(Resource):
     async def watch_node(self, node: OwnedNode, is_due: Callable[[], bool] = lambda: False) -> None:
         """Ends the node if it has been deleted. Otherwise waits until that must be checked again."""
         with Changes(self, node.znode) as changes:
-            if await read_stat(self.connection, node.znode) is not None:
+            # Another client may have created a znode with the same name before the watch was set.
+            if (stat := await read_stat(self.connection, node.znode)) is not None and stat.czxid == node.token:
                 await self.await_change(changes, is_due=is_due)
                 if not changes.count:
                     return
@@ -187,7 +188,7 @@ class HoldKeeper(Recipe):
             while self.held:
                 await self.watch_node(node)
         except GroveError as error:
-            node.end(f"its lock node cannot be read ({error})")
+            node.end(f"its path or lock node cannot be read ({error})")
         self.connection.resources.discard(self)
         if (reason := node.end_reason()) != RELEASED and not self.connection.scope.closed:
             log.warning("the lock %r was lost: %s", self.path, reason)

@@ -37,12 +37,10 @@ class Request:
     """Marks a request that belongs to one connection, and is not resent."""
     is_ordered = False
     """True if the caller may issue further requests before this one has finished, and relies on their order."""
-    hides_change = False
-    """Marks a write that changes a Stat without raising any of its zxids, and a read that it has overtaken."""
     preceding_zxid = 0
     """For a read that is resent: a zxid that precedes all later writes of the client."""
-    is_overtaken = False
-    """True if a later write may have been applied before this read is resent."""
+    overtaken_by: tuple[tuple[str, str], ...] = ()
+    """For an ordered read that is resent: the kinds and path prefixes of later writes that may have been applied."""
     is_release = False
     """Marks the deletion of a lock node, whose answer shows whether the lock was lost."""
     on_finish: Callable[[], object] | None = None

@@ -17,7 +17,7 @@ from .._errors import (
 from .._proto import coordination_pb2 as pb
 from .._types import State
 from .monitor import Monitor
-from .overtaking import is_unchanged_since, mark_overtaken
+from .overtaking import mark_overtaken, predates_later_writes
 from .queue import Queue, Request, without_withdrawn
 from .watches import Watches
 from .writer import Writer
@@ -199,7 +199,7 @@ class Session:
         self.is_ready = self._is_restore_sent = self.watches.is_restored = False
         self._failures += not isinstance(error, RetirementError)
         for request in self.in_flight:
-            if not request.is_overtaken:
+            if not request.overtaken_by:
                 request.preceding_zxid = self.zxid
         unanswered = chain(self.in_flight, self.resend)
         self.resend = deque(request for request in unanswered if not request.is_control and not request.is_withdrawn())
@@ -360,10 +360,10 @@ class Session:
         self.monitor.was_used = True
         self._observe(zxid)
         self.watches.advance(zxid)
-        if request.is_overtaken and request.is_ordered and not self._predates_later_writes(request, answer):
+        if request.overtaken_by and request.is_ordered and not self._predates_later_writes(request, answer):
             request.finish(None, ReadOvertakenError(_OVERTAKEN))
         request.finish(answer)
 
     def _predates_later_writes(self, read: Request, answer: pb.Answer) -> bool:
         # Answers arrive in order, so every write that has been answered was issued before the read.
-        return not read.hides_change and is_unchanged_since(answer, max(read.preceding_zxid, self._last_write_zxid))
+        return predates_later_writes(read, answer, max(read.preceding_zxid, self._last_write_zxid))

@@ -90,6 +90,10 @@ async def resolve(value: UpdatedData) -> Data:
     return await value if isinstance(value, Coroutine) else value
 
 
+def checked_work(function: T) -> T:
+    return function
+
+
 class Opening(Coroutine[Any, Any, H], Generic[H]):
     """A coroutine that returns a closable object, and that also works directly with `async with`."""
 

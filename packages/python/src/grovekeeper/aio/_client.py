@@ -23,7 +23,7 @@ from .._recipes.lock_rules import lock_tag, semaphore_tag
 from .._recipes.registration import InstanceKeeper
 from .._settings import Tls, Token, resolve_settings
 from .._types import Data, EventType, Holder, LockNaming, State
-from ._bridge import finish, opener, state_reporter, wait
+from ._bridge import checked_work, finish, opener, state_reporter, wait
 from ._coordination import Barrier, Membership, Queue
 from ._handles import ABORT_WAIT, Lock, Registration, Session, Watch, close_after_writes
 from ._history import History
@@ -203,11 +203,12 @@ class Client(Tree):
         """
         if not callable(function):
             raise TypeError("pass the function that does the leader's work after the path, and then the data")
+        work = checked_work(function)
         while True:
             leadership = await self.campaign(path, data, naming=naming, timeout=timeout)
             try:
                 async with leadership:
-                    return await function(leadership)
+                    return await work(leadership)
             except LockLostError:
                 if leadership._resource.loss() is None:
                     raise
@@ -328,7 +329,9 @@ async def connect(
             takes to carry messages does not count.
         connect_timeout: Seconds for which `connect` waits for a replica.
         session_timeout: Seconds without contact after which the client's sessions, locks and registrations expire.
-            The server clamps the value, by default to between 4 and 40.
+            The server clamps the value, by default to between 4 and 40. From its first lock or registration on,
+            the session that carries the client's requests has this timeout too, so a write that is cut off for longer
+            raises OutcomeUnknownError, even if `timeout` has not elapsed.
 
     Raises:
         ConnectionLossError, AuthFailedError, TlsError or WrongClusterError. RuntimeError under eventlet.

@@ -18,7 +18,7 @@ from .._proto import coordination_pb2 as pb
 from .._recipes.recipe import HoldKeeper
 from .._recipes.registration import InstanceKeeper
 from .._types import Data, Event
-from ._bridge import BodyGuard, finish, wait, wait_directly, wait_for_cleanup
+from ._bridge import CALLS_OVERLAP, BodyGuard, finish, wait, wait_directly, wait_for_cleanup
 
 R = TypeVar("R", bound=Resource)
 H = TypeVar("H", bound="Handle[Any]")
@@ -110,6 +110,7 @@ class Session(Handle[SessionKeeper]):
         connection = self._resource.connection
         request = pb.Request(get_ephemerals=pb.GetEphemeralsRequest(prefix=prefix))
         exchange = connection.new_exchange(self._stream(), request, "", False, connection.deadline(timeout))
+        exchange.is_ordered = CALLS_OVERLAP
         connection.submit(exchange)
         await finish(exchange)
         return sorted(exchange.outcome().get_ephemerals.paths)
@@ -203,20 +204,31 @@ class Lock(Handle[HoldKeeper]):
             return True
 
     async def release(self) -> None:
-        """Releases the lock. Raises LockLostError if it was lost. If the cluster is unreachable, the lock expires."""
+        """Releases the lock. Raises LockLostError if it was lost. If the cluster is unreachable, the lock expires.
+
+        Raises NoAuthError if the client lacks DELETE on the path and has other locks, waiters or registrations. The
+        lock node then remains until the permission is granted or the last of those has ended.
+        """
         await self._release(succeeded=True)
         if (loss := self._resource.loss()) is not None:
             raise loss
+        self._check_deleted()
 
     async def close(self) -> None:
-        """Releases the lock like `release`, but does not report a loss."""
+        """Releases the lock like `release`, but reports no loss, and no error while an exception is being handled."""
         await self._release(succeeded=False)
+        if not is_interrupting():
+            self._check_deleted()
+
+    def _check_deleted(self) -> None:
+        if self._resource.node.is_denied and not self._scope.detached:
+            raise self._resource.node.denial()
 
     async def _release(self, succeeded: bool) -> None:
         if not self._scope.detached:
             limit = CLOSE_WAIT if succeeded else ABORT_WAIT
             self._resource.node.remove()
-            if not await wait_directly(self._resource.node.removed, limit):
+            if not await wait_directly(self._resource.node.settled, limit):
                 await self._close(limit)
 
     async def __aenter__(self: L) -> L:
@@ -231,6 +243,8 @@ class Lock(Handle[HoldKeeper]):
         ended_by_loss = self._guard is not None and self._guard.finish(error)
         await self._release(succeeded=error is None)
         loss = self._resource.loss()
+        if loss is None and error is None:
+            self._check_deleted()
         if loss is None or isinstance(error, LockLostError):
             return
         # KeyboardInterrupt, SystemExit and the application's own cancellations take precedence over the loss.

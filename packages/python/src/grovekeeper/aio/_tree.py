@@ -342,7 +342,6 @@ class Tree:
     ) -> pb.Answer:
         exchange = self._connection.new_write(request, path, self._connection.deadline(timeout))
         exchange.needs_level_4 = needs_level_4
-        exchange.hides_change = request.WhichOneof("operation") in ("set_acl", "advance_sequence")
         return await self._send(exchange)
 
     async def _send(self, exchange: Exchange, is_ordered: bool = True) -> pb.Answer:
