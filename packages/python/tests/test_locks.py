@@ -99,6 +99,8 @@ def test_a_holder_that_may_no_longer_read_the_path_loses_the_lock(client: Client
 def test_a_lock_node_that_is_replaced_before_its_watch_is_set_is_lost(
     client: Client, is_watched: bool, monkeypatch: pytest.MonkeyPatch
 ) -> None:
+    # A free lock on an existing path sets its watch at the next tick.
+    client.multi([op.create("/l"), op.create("/m")])
     monkeypatch.setattr(client._connection, "tick", lambda: None)
     lock, rewritten = client.lock("/l"), client.lock("/m")
     client.multi([op.delete(lock.znode), op.create(lock.znode), op.set(rewritten.znode, "new")])
