@@ -66,7 +66,7 @@ func (c *Client) GetACL(ctx context.Context, path string, opts ...ReadOption) ([
 // SetACL replaces the ACL of a znode. [IfVersion] refers to [Stat.Aversion].
 func (c *Client) SetACL(ctx context.Context, path string, acl []ACL, opts ...VersionOption) (Stat, error) {
 	request := &pb.SetAclRequest{Path: path, Acl: encodeACL(acl), Aversion: collect(opts).version}
-	answer, err := c.write(ctx, operation{path: path, request: request, isUnstamped: true})
+	answer, err := c.write(ctx, operation{path: path, request: request})
 	return decodeStat(answer.GetSetAcl().GetStat()), err
 }
 

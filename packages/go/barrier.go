@@ -85,7 +85,7 @@ func (n *ownedNode) joinGroup(parent context.Context, path string, members int) 
 	defer t.stop()
 	for membership == nil && err == nil {
 		var own Node
-		switch own, err = n.client.Get(ctx, n.path, inBackground); {
+		switch own, err = n.read(ctx); {
 		case err != nil:
 		case len(own.Data) == 0:
 			var isComplete bool

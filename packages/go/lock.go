@@ -1,12 +1,15 @@
 package grove
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"sync"
 	"time"
 
+	pb "grovekeeper.example/grove/grovev1"
 	"grovekeeper.example/grove/internal/clock"
+	"grovekeeper.example/grove/internal/session"
 )
 
 // watchDelay postpones the watch on a holder's own lock node, so that a short hold needs none. The release reports a loss too.
@@ -28,6 +31,8 @@ type Lock struct {
 	startWatch *time.Timer
 	// lost is the ErrLockLost that ended the lock, or nil.
 	lost error
+	// denied is the ErrNoAuth that has kept Unlock from deleting the lock node, or nil.
+	denied error
 	// unlocked is true if Unlock was called.
 	unlocked bool
 }
@@ -41,7 +46,7 @@ func (c *Client) Lock(ctx context.Context, path string, opts ...LockOption) (*Lo
 
 // WithLock acquires a lock like [Client.Lock], calls fn, and releases the lock after fn has returned. The context that fn
 // receives is canceled when ctx ends or the lock is lost. If the lock was lost, the result matches [ErrLockLost], even
-// if fn returned nil.
+// if fn returned nil. A denied release is reported as by [Lock.Unlock].
 func (c *Client) WithLock(ctx context.Context, path string, fn func(context.Context, *Lock) error, opts ...LockOption) error {
 	l, err := c.lock(ctx, ctx, path, collect(opts))
 	if err != nil {
@@ -52,13 +57,13 @@ func (c *Client) WithLock(ctx context.Context, path string, fn func(context.Cont
 
 func (l *Lock) run(fn func(context.Context, *Lock) error) (err error) {
 	defer func() {
-		switch lost := l.Unlock(); {
-		case lost == nil:
+		switch failure := l.Unlock(); {
+		case failure == nil:
 		case err == nil || errors.Is(err, context.Canceled) && !errors.Is(err, ErrOutcomeUnknown):
 			// The cancellation is only a symptom, and callers commonly ignore context.Canceled.
-			err = lost
-		case !errors.Is(err, lost):
-			err = errors.Join(lost, err)
+			err = failure
+		case !errors.Is(err, failure):
+			err = errors.Join(failure, err)
 		}
 	}()
 	return fn(l.Context(), l)
@@ -91,10 +96,27 @@ func (n *ownedNode) hold(ctx, parent context.Context, path string) (l *Lock, err
 	return l, err
 }
 
-// watch ends the lock if its node is deleted or becomes unreadable.
+// watch ends the lock if its node is deleted, or if the node or the lock's path becomes unreadable.
 func (l *Lock) watch() {
 	n := l.node
-	if err := n.client.awaitDeletion(n.ctx, n.path); err == nil {
+	c, parent := n.client, session.ParentOf(n.path)
+	// The watch on the parent makes the replica report changes of its ACL, which fire every trigger of the session.
+	own, access := c.newTrigger(n.path, false, isDeletion), c.newTrigger(parent, false, isDeletion, pb.EventType(EventDeleted))
+	defer own.stop()
+	defer access.stop()
+	var err error
+	for err == nil {
+		access.arm()
+		// Both reads share a round trip with the watches.
+		path := c.blocking().Exists(n.ctx, parent, inBackground)
+		if _, err = n.read(n.ctx); err == nil {
+			_, err = path.waitRetrying()
+		}
+		if err == nil {
+			err = own.wait(n.ctx)
+		}
+	}
+	if codeOf(err) == ErrNoNode {
 		n.isDeleted.Store(true)
 		l.lose(errors.New("the lock node was deleted"))
 	} else if n.ctx.Err() == nil {
@@ -125,9 +147,13 @@ func (l *Lock) Err() error {
 // [ErrLockLost].
 func (l *Lock) Context() context.Context { return lockContext{l.ctx, l} }
 
-// Unlock releases the lock. It returns [ErrLockLost] if the lock was lost before the call, and otherwise nil. The lock
-// passes on after the client's earlier writes. If that takes more than 3 s, the release continues in the background, and
-// a recent deletion of the lock node goes unnoticed. Further calls return the same result.
+// Unlock releases the lock. It returns [ErrLockLost] if the lock was lost before the call. The lock passes on after the
+// client's earlier writes. If that takes more than 3 s, the release continues in the background, and a recent deletion of
+// the lock node goes unnoticed. Further calls return the same result.
+//
+// Without [PermDelete] on the lock's path, the client releases the lock by replacing its session. If it has other locks
+// or registrations, Unlock returns [ErrNoAuth] instead, and the lock passes on once they have ended or the permission is
+// granted.
 func (l *Lock) Unlock() error {
 	l.release.Do(func() {
 		l.mu.Lock()
@@ -137,16 +163,23 @@ func (l *Lock) Unlock() error {
 		l.end(l.releasedError())
 		l.mu.Unlock()
 		err := l.node.awaitRemoval()
+		l.mu.Lock()
+		defer l.mu.Unlock()
+		if codeOf(err) == ErrNoAuth {
+			l.denied = newError(ErrNoAuth, l.path, "cannot delete the lock node without the DELETE permission on %s; it remains until "+
+				"that is granted, or the client's other locks and registrations have ended", session.ParentOf(l.node.path))
+		}
 		// After validUntil, the session may have expired since the call.
 		if wasHeld && (errors.Is(err, ErrNoNode) || (errors.Is(err, ErrSessionExpired) && clock.Until(validUntil) > 0)) {
-			l.mu.Lock()
-			defer l.mu.Unlock()
 			l.lost = newError(ErrLockLost, l.path, "the lock node was deleted, or its session has ended")
 		}
 	})
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return l.lost
+	if l.lost != nil && l.denied != nil {
+		return errors.Join(l.lost, l.denied)
+	}
+	return cmp.Or(l.lost, l.denied)
 }
 
 func (l *Lock) releasedError() error { return newError(ErrClosed, l.path, "the lock was released") }

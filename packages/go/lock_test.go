@@ -2,6 +2,8 @@ package grove_test
 
 import (
 	"context"
+	"crypto/sha1"
+	"encoding/base64"
 	"errors"
 	"fmt"
 	"strings"
@@ -11,6 +13,7 @@ import (
 	"time"
 
 	"grovekeeper.example/grove"
+	"grovekeeper.example/grove/grovetest"
 )
 
 func TestManyWaitersAllAcquireWhileAnotherLockStaysHeld(t *testing.T) {
@@ -117,11 +120,82 @@ func TestLockIsRefusedBesideAForeignSemaphore(t *testing.T) {
 	}
 }
 
+func anyone(permissions grove.Permissions) []grove.ACL {
+	return []grove.ACL{{Scheme: "world", ID: "anyone", Permissions: permissions}}
+}
+
 func TestLockIsReleasedWithoutThePermissionToDelete(t *testing.T) {
 	ctx, client, root := setUp(t)
-	must(client.SetACL(ctx, root, []grove.ACL{{Scheme: "world", ID: "anyone", Permissions: grove.PermRead | grove.PermCreate}}))
+	must(client.SetACL(ctx, root, anyone(grove.PermRead|grove.PermCreate)))
 	for range 2 {
 		expect(t, must(client.Lock(ctx, root)).Unlock(), nil)
+	}
+}
+
+func TestDeniedReleaseIsReportedWhileTheSessionOwnsOtherNodes(t *testing.T) {
+	ctx, client, root := setUp(t)
+	registration, other := must(client.Register(ctx, root+"/service", nil)), must(client.Lock(ctx, root+"/other"))
+	instance := registration.Node()
+	work := func(context.Context, *grove.Lock) error { return nil }
+	for path, use := range map[string]func(string) error{
+		root + "/a": func(path string) error { return must(client.Lock(ctx, path)).Unlock() },
+		root + "/b": func(path string) error { return client.WithLock(ctx, path, work) },
+		root + "/c": func(path string) error { return client.Lead(ctx, path, nil, work) },
+	} {
+		must(client.Create(ctx, path, nil))
+		must(client.SetACL(ctx, path, anyone(grove.PermAll&^grove.PermDelete)))
+		if err := use(path); !errors.Is(err, grove.ErrNoAuth) || !strings.Contains(err.Error(), "DELETE permission on "+path) {
+			t.Fatalf("%s: got %v", path, err)
+		}
+	}
+	must(client.SetACL(ctx, root+"/a", anyone(grove.PermAll)))
+	eventually(t, func() bool { return len(must(client.Children(ctx, root+"/a"))) == 0 })
+	expect(t, errorOf(client.Get(ctx, instance)), nil)
+	registration.Close()
+	expect(t, other.Unlock(), nil)
+	eventually(t, func() bool { return len(must(client.Children(ctx, root+"/b"))) == 0 })
+}
+
+func TestReplacedLockNodeIsALossAndIsNotDeleted(t *testing.T) {
+	ctx, client, root := setUp(t)
+	for name, waits := range map[string]bool{"/watched": true, "/released": false} {
+		lock := must(client.Lock(ctx, root+name))
+		// The pipeline puts the replacement before the holder's first read and before the release.
+		client.Pipeline().Multi(ctx, grove.OpDelete(lock.Node()), grove.OpCreate(lock.Node(), nil))
+		if waits {
+			eventually(t, func() bool { return lock.Err() != nil })
+		}
+		expect(t, lock.Unlock(), grove.ErrLockLost)
+		expect(t, errorOf(client.Get(ctx, lock.Node())), nil)
+	}
+	edited := must(client.Lock(ctx, root+"/edited"))
+	must(client.Set(ctx, edited.Node(), []byte("note")))
+	expect(t, edited.Unlock(), nil)
+	expect(t, errorOf(client.Get(ctx, edited.Node())), grove.ErrNoNode)
+}
+
+func TestHolderLosesTheLockWithItsPermissions(t *testing.T) {
+	t.Parallel()
+	ctx, hash := within(t, time.Minute), sha1.Sum([]byte("super:secret"))
+	own := grovetest.Start(t, grovetest.Options{Settings: map[string]string{"superuser-digest": "super:" + base64.StdEncoding.EncodeToString(hash[:])}})
+	admin := must(grove.Connect(ctx, grove.Config{Endpoints: own.Endpoints, Credentials: []string{"digest:super:secret"}}))
+	defer admin.Close()
+	client := own.Connect(t)
+	for _, revoke := range []func(path string) error{
+		func(path string) error { return errorOf(admin.SetACL(ctx, path, anyone(grove.PermWrite))) },
+		func(string) error {
+			policy := `{"anonymous": true, "roles": [{"name": "admin", "members": ["oidc:operator"]}]}`
+			return errorOf(admin.Create(ctx, "/zookeeper/access", []byte(policy), grove.WithACL(grove.ACL{Scheme: "role", ID: "admin", Permissions: grove.PermAll})))
+		},
+	} {
+		path := must(client.Create(ctx, "/lock-", nil, grove.Sequential())).Path
+		lock := must(client.Lock(ctx, path))
+		// The holder's first reads must not be what finds the change.
+		time.Sleep(300 * time.Millisecond)
+		expect(t, errors.Join(lock.Err(), revoke(path)), nil)
+		eventually(t, func() bool { return lock.Err() != nil })
+		expect(t, lock.Unlock(), grove.ErrLockLost, grove.ErrNoAuth)
+		eventually(t, func() bool { return len(must(admin.Children(ctx, path))) == 0 })
 	}
 }
 

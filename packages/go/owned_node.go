@@ -10,6 +10,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"google.golang.org/protobuf/proto"
+
 	pb "grovekeeper.example/grove/grovev1"
 	"grovekeeper.example/grove/internal/session"
 )
@@ -28,7 +30,8 @@ type ownedNode struct {
 	isDeleted atomic.Bool
 
 	removal sync.Once
-	// removed is closed after the first attempt to delete the znode, whose result is removalErr.
+	// removed is closed after the first attempt to delete the znode, whose result is removalErr. That is nil if the
+	// session is closed instead.
 	removed    chan struct{}
 	removalErr error
 }
@@ -121,7 +124,7 @@ func (c *Client) createOwned(ctx context.Context, op operation, afterSend func()
 	case codeOf(err) == ErrOutcomeUnknown:
 		n.awaitRemoval()
 	default:
-		c.locked(func() { delete(main.nodes, n) })
+		c.locked(func() { main.forget(n) })
 	}
 	return nil, withoutOutcome(err)
 }
@@ -167,34 +170,77 @@ func (n *ownedNode) awaitRemoval() error {
 
 // delete retries for as long as the session lasts, because a leftover lock node would block all later waiters.
 func (n *ownedNode) delete() {
-	c, main, id := n.client, n.client.main, n.stat.OwnerSessionID
-	for failures := 0; ; failures++ {
-		var isOwned bool
-		c.locked(func() {
-			delete(main.nodes, n)
-			if isOwned = main.core.Owns(id); isOwned && failures > 0 && len(main.nodes) == 0 {
-				// Closing the session deletes the znode, and needs no permission.
-				main.core.Retire()
-			}
-		})
-		var err error = ErrSessionExpired
-		if n.isDeleted.Load() {
-			err = nil
-		} else if isOwned {
-			op := operation{path: n.path, request: &pb.DeleteRequest{Path: n.path}, options: &options{isBackground: true, sessionID: id}, isWrite: true}
-			_, err = start(context.Background(), c.blocking(), op, keepAnswer).waitRetrying()
+	c, main := n.client, n.client.main
+	isFinal := func(err error) bool {
+		return err == nil || errors.Is(err, ErrNoNode) || errors.Is(err, ErrSessionExpired) || c.ctx.Err() != nil
+	}
+	err := n.tryDelete()
+	isLeftOver := !isFinal(err)
+	n.removalErr = err
+	c.locked(func() {
+		if isLeftOver {
+			main.leftovers[n] = struct{}{}
 		}
-		if failures == 0 {
-			n.removalErr = err
-			close(n.removed)
+		if main.forget(n); isLeftOver && !main.core.Owns(n.stat.OwnerSessionID) {
+			n.removalErr, isLeftOver = nil, false
+			delete(main.leftovers, n)
 		}
-		if err == nil || errors.Is(err, ErrNoNode) || errors.Is(err, ErrSessionExpired) || c.ctx.Err() != nil {
-			return
-		}
-		if failures == 0 {
-			c.config.Logger.Warn("grove: retrying the deletion of an ephemeral znode", "path", n.path, "error", err)
-		} else if !sleep(c.ctx, recoveryInterval) {
-			return
+	})
+	if close(n.removed); !isLeftOver {
+		return
+	}
+	c.config.Logger.Warn("grove: retrying the deletion of an ephemeral znode", "path", n.path, "error", err)
+	for !isFinal(err) && sleep(c.ctx, recoveryInterval) {
+		err = n.tryDelete()
+	}
+	c.locked(func() { delete(main.leftovers, n) })
+}
+
+// tryDelete fails with ErrNoNode if the znode is gone, also if another one has taken its name.
+func (n *ownedNode) tryDelete() error {
+	c, o := n.client, &options{isBackground: true, linearizable: true, sessionID: n.stat.OwnerSessionID}
+	if n.isDeleted.Load() {
+		return nil
+	}
+	var isOwned bool
+	if c.locked(func() { isOwned = c.main.core.Owns(o.sessionID) }); !isOwned {
+		return newError(ErrSessionExpired, n.path, "")
+	}
+	send := func(request proto.Message, isWrite bool) (*pb.Answer, error) {
+		return start(context.Background(), c.blocking(), operation{path: n.path, request: request, options: o, isWrite: isWrite}, keepAnswer).waitRetrying()
+	}
+	if c.hasLevel4.Load() {
+		// The condition saves the read, unless the data has changed or may not be read.
+		_, err := send(&pb.DeleteRequest{Path: n.path, ExpectedMzxid: &n.stat.Mzxid}, true)
+		if code := codeOf(err); code != ErrBadVersion && code != ErrNoAuth {
+			return err
 		}
 	}
+	if answer, err := send(&pb.ExistsRequest{Path: n.path}, false); err == nil && answer.GetExists().GetStat().GetCzxid() != n.stat.Czxid {
+		return newError(ErrNoNode, n.path, "")
+	}
+	_, err := send(&pb.DeleteRequest{Path: n.path}, true)
+	return err
+}
+
+// forget records that a znode is no longer in use. If only leftovers remain, it retires the session, because closing a
+// session deletes its znodes and needs no permission. It requires client.mu.
+func (s *sessionStream) forget(n *ownedNode) {
+	if delete(s.nodes, n); len(s.nodes) > 0 {
+		return
+	}
+	for leftover := range s.leftovers {
+		if s.core.Owns(leftover.stat.OwnerSessionID) {
+			s.core.Retire()
+		}
+	}
+}
+
+// read fails with ErrNoNode if the znode is gone, also if another one has taken its name.
+func (n *ownedNode) read(ctx context.Context) (Node, error) {
+	node, err := n.client.Get(ctx, n.path, inBackground)
+	if err == nil && node.Stat.Czxid != n.stat.Czxid {
+		return Node{}, newError(ErrNoNode, n.path, "")
+	}
+	return node, err
 }

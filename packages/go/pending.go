@@ -22,7 +22,7 @@ const maxQueued = 10_000
 //
 // All requests of a client take effect in the order of their calls. A request that fails does not stop the later ones.
 // A pipelined request is not repeated after [ErrThrottled], because it would then follow the later ones. A read that a
-// later write has overtaken during a failover fails with [ErrReadOvertaken], unless its znode is unchanged.
+// later write has overtaken during a failover fails with [ErrReadOvertaken] if its result could show that write.
 type Pipeline struct {
 	client *Client
 	// isBlocking is true if the caller waits for each result, so that no request is ordered after a pending one.
@@ -91,8 +91,8 @@ type operation struct {
 	isWrite bool
 	// needsLevel4 is true if an older replica would ignore a condition, or refuse the write without its sequence number.
 	needsLevel4 bool
-	// isPipelined and isUnstamped are described in session.Request.
-	isPipelined, isUnstamped bool
+	// isPipelined is described in session.Request.
+	isPipelined bool
 	// allowsMissing makes NONODE a result instead of an error.
 	allowsMissing bool
 	// parts are the operations of a multi.
@@ -147,7 +147,7 @@ func (e *exchange) prepare() *Error {
 	e.request, e.first = nil, session.Request{
 		Session: stream.core, Operation: encoded, IsWrite: e.isWrite, Linearizable: o.linearizable, NeedsLeader: o.needsLeader,
 		MinZxid: o.minZxid, SessionID: o.sessionID, Context: e.ctx, Done: e.finish,
-		IsPipelined: e.isPipelined, IsUnstamped: e.isUnstamped,
+		IsPipelined: e.isPipelined,
 	}
 	if e.onLateAnswer != nil {
 		e.first.Late = func(answer *pb.Answer) {

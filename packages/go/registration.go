@@ -98,7 +98,7 @@ func (r *Registration) keep(data []byte) {
 // reconcile makes sure that the instance has a znode with this data.
 func (r *Registration) reconcile(ctx context.Context, data []byte) error {
 	for {
-		node, err := r.client.Get(ctx, r.node.path, inBackground)
+		node, err := r.node.read(ctx)
 		if err == nil && !bytes.Equal(node.Data, data) {
 			_, err = r.client.Set(ctx, r.node.path, data)
 		}

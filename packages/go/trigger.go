@@ -21,9 +21,10 @@ type trigger struct {
 	hasMatched   bool
 }
 
-// newTrigger watches a znode, or its subtree. The caller must call stop.
-func (c *Client) newTrigger(path string, isRecursive bool, matches func(*pb.WatchEvent) bool) *trigger {
-	t := &trigger{client: c, request: &pb.AddWatchRequest{Path: path, Mode: watchMode(isRecursive)}, matches: matches, fired: make(chan struct{}, 1)}
+// newTrigger watches a znode, or its subtree, for some types of events or all. The caller must call stop.
+func (c *Client) newTrigger(path string, isRecursive bool, matches func(*pb.WatchEvent) bool, types ...pb.EventType) *trigger {
+	request := &pb.AddWatchRequest{Path: path, Mode: watchMode(isRecursive), Types: types}
+	t := &trigger{client: c, request: request, matches: matches, fired: make(chan struct{}, 1)}
 	t.arm()
 	return t
 }

@@ -120,6 +120,6 @@ func deleteRequest(path string, o *options) *pb.DeleteRequest {
 // AdvanceSequence raises the number that the znode's next sequential child gets. It requires ADMIN and feature level 4.
 func (c *Client) AdvanceSequence(ctx context.Context, path string, next int32) (Stat, error) {
 	request := &pb.AdvanceSequenceRequest{Path: path, Next: next}
-	answer, err := c.write(ctx, operation{path: path, request: request, needsLevel4: true, isUnstamped: true})
+	answer, err := c.write(ctx, operation{path: path, request: request, needsLevel4: true})
 	return decodeStat(answer.GetAdvanceSequence().GetStat()), err
 }

@@ -31,8 +31,6 @@ type Request struct {
 	Linearizable bool
 	// IsPipelined is true if the caller can have submitted later requests before this one is answered.
 	IsPipelined bool
-	// IsUnstamped is true for a write that changes a Stat but none of its zxids.
-	IsUnstamped bool
 	// NeedsLeader keeps a read from being served by a replica that has no leader.
 	NeedsLeader bool
 	MinZxid     int64
@@ -55,10 +53,10 @@ type Request struct {
 	syncs int64
 	// isControl marks a request that belongs to one connection, and is not resent.
 	isControl, isFinished bool
-	// isOvertaken is true if a later write may have been applied before the read is resent. safeZxid precedes that write, and
-	// isUnverifiable is true if the read's Stat would not show it.
-	isOvertaken, isUnverifiable bool
-	safeZxid                    int64
+	// isOvertaken is true if a later write may have been applied before the read is resent. safeZxid precedes that write.
+	// isAffected is true if such a write can change the read's result, and isUnverifiable if a Stat would not show that.
+	isOvertaken, isAffected, isUnverifiable bool
+	safeZxid                                int64
 }
 
 // Clone returns a copy that can be submitted.
