@@ -3,11 +3,13 @@ from __future__ import annotations
 import time
 from concurrent.futures import ThreadPoolExecutor
 from datetime import datetime, timedelta, timezone
+from unittest import mock
 
 import pytest
 
 import grovekeeper
 from grovekeeper import Acl, Client, Permission, connect
+from grovekeeper._core import history
 from grovekeeper._core.connection import Connection
 from grovekeeper._proto.history_pb2 import ListChangesRequest
 from grovekeeper.testing import Replica
@@ -94,9 +96,10 @@ def test_calls_fail_over_and_honour_their_timeout(client: Client, grove_replica:
         assert both.history.get("/failover", zxid).text == "1"
         with pytest.raises((grovekeeper.OperationTimeoutError, grovekeeper.ConnectionLossError)):
             one.history.get("/failover", zxid)
-        connections = proxy.connections
-        assert both.history.get("/failover", zxid).text == "1"
-        assert proxy.connections == connections
+        # The proxy's count of connections would include those of the sessions, which reconnect in the background.
+        with mock.patch.object(history, "_attempt", wraps=history._attempt) as attempt:
+            assert both.history.get("/failover", zxid).text == "1"
+        assert [call.args[1].endpoint for call in attempt.call_args_list] == grove_replica.endpoints
         with pytest.raises((grovekeeper.OperationTimeoutError, grovekeeper.ConnectionLossError)):
             one.history.restore("/failover", zxid)
         proxy.close()
