@@ -19,7 +19,12 @@ type Leader struct {
 
 // Campaign waits until the caller is the leader of the election at path. data describes the caller to observers. Resign
 // with [Lock.Unlock].
-func (c *Client) Campaign(ctx context.Context, path string, data []byte, opts ...ElectionOption) (*Lock, error) {
+func (c *Client) Campaign(ctx context.Context, path string, data []byte) (*Lock, error) {
+	return c.CampaignWith(ctx, path, data)
+}
+
+// CampaignWith is [Client.Campaign] with options.
+func (c *Client) CampaignWith(ctx context.Context, path string, data []byte, opts ...ElectionOption) (*Lock, error) {
 	return c.lock(ctx, context.WithoutCancel(ctx), path, electionOptions(data, opts))
 }
 
@@ -32,7 +37,12 @@ func electionOptions(data []byte, opts []ElectionOption) *options {
 // Lead campaigns, calls fn as the leader, resigns, and returns the result of fn. The context that fn receives is canceled
 // when ctx ends or the leadership is lost. After a loss, Lead waits for fn to return, logs its result, and campaigns
 // again, also through an outage. A denied release ends it with the error of [Lock.Unlock].
-func (c *Client) Lead(ctx context.Context, path string, data []byte, fn func(context.Context, *Lock) error, opts ...ElectionOption) error {
+func (c *Client) Lead(ctx context.Context, path string, data []byte, fn func(context.Context, *Lock) error) error {
+	return c.LeadWith(ctx, path, data, fn)
+}
+
+// LeadWith is [Client.Lead] with options.
+func (c *Client) LeadWith(ctx context.Context, path string, data []byte, fn func(context.Context, *Lock) error, opts ...ElectionOption) error {
 	for {
 		l, err := c.lock(ctx, ctx, path, electionOptions(data, opts))
 		if codeOf(err) == ErrOperationTimeout && !hasEnded(ctx) {

@@ -96,7 +96,7 @@ func TestKazooNaming(t *testing.T) {
 	for tag, lock := range map[string]*grove.Lock{
 		"/a/_c_ __lock__":  must(client.Lock(ctx, root+"/a", grove.KazooNaming())),
 		"/b/_c_ __rlock__": must(client.Lock(ctx, root+"/b", grove.KazooNaming(), grove.ForReading())),
-		"/c/_c_ __lock__":  must(client.Campaign(ctx, root+"/c", nil, grove.KazooNaming())),
+		"/c/_c_ __lock__":  must(client.CampaignWith(ctx, root+"/c", nil, grove.KazooNaming())),
 	} {
 		prefix, suffix, _ := strings.Cut(tag, " ")
 		if !strings.HasPrefix(lock.Node(), root+prefix) || !strings.HasSuffix(lock.Node(), suffix+"0000000000") ||

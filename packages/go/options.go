@@ -46,7 +46,7 @@ type (
 		option
 		lock()
 	}
-	// ElectionOption configures [Client.Campaign] and [Client.Lead], and also [Client.Lock].
+	// ElectionOption configures [Client.CampaignWith] and [Client.LeadWith], and also [Client.Lock].
 	ElectionOption interface {
 		LockOption
 		election()

@@ -128,7 +128,7 @@ func (c *client) lock(ctx context.Context, r *request) (object, error) {
 		if r.Kind != "leader" {
 			return c.WithLock(ctx, r.Path, b.hold, options...)
 		}
-		leadership, err := c.Campaign(ctx, r.Path, r.Data, naming)
+		leadership, err := c.CampaignWith(ctx, r.Path, r.Data, naming)
 		if err != nil {
 			return err
 		}
