@@ -2,11 +2,12 @@ import type { SeededRandom } from '@grove/test-kit';
 import { pause } from '../cluster/until';
 import { probeLiveness } from './liveness';
 import { clockJump } from './nemeses/clock-jump';
+import { partition } from './nemeses/partition';
 import { slowClients } from './nemeses/slow-clients';
 import { shuffled, waitCaughtUp, waitVoting, type Fault, type Nemesis, type NemesisContext, type World } from './nemesis';
 import type { Recorder } from './recorder';
 import type { RetryWindow } from './retry-window';
-import type { Settings } from './settings';
+import { LONG_KEEPALIVE_TIMEOUT_MS, type Settings } from './settings';
 import { startTimelinessCheck, type TimelinessCheck } from './timeliness';
 
 const STAYS_MS = 5_000;
@@ -44,6 +45,8 @@ export class FaultPlan {
   /** The nemeses that have not had their turn yet. */
   private turn: Nemesis[] = [];
   private episodes = 0;
+  /** Until then, a peer connection may still be waiting for TCP to retransmit after a partition. */
+  private backoffEndMs = 0;
   private isOver = (): boolean => true;
 
   constructor(private readonly deps: FaultPlanDeps) {}
@@ -70,6 +73,7 @@ export class FaultPlan {
     const { cluster } = world;
     const targets = await this.drawTargets();
     const sparesMajority = random.chance(SPARE_MAJORITY_PROBABILITY) && targets.length > 0;
+    if (sparesMajority) await pause(Math.max(0, this.backoffEndMs - performance.now()));
     const healthy = cluster.ids.filter((id) => !targets.includes(id));
     log(sparesMajority ? `  episode that spares replicas ${healthy.join(', ')}` : '  episode');
     const mayLogTimeJump = nemeses.includes(clockJump) && (nemeses.length > 1 || retryWindow.isShortened);
@@ -131,6 +135,9 @@ export class FaultPlan {
     await Promise.allSettled([this.wait(random.between(500, nemesis.longestMs ?? STAYS_MS)), probed]);
     await fault.heal();
     this.deps.recorder.note(`healed: ${fault.description}`);
+    // TCP doubles its delay, so the next retransmission can be as far off as the partition was long. The default timeout ends that wait.
+    if (nemesis === partition && this.deps.settings.flags['peer-keepalive-timeout-ms'] === LONG_KEEPALIVE_TIMEOUT_MS)
+      this.backoffEndMs = 2 * performance.now() - startMs;
     const sum = this.faults.get(nemesis.name) ?? { times: 0, ms: 0 };
     this.faults.set(nemesis.name, { times: sum.times + 1, ms: sum.ms + performance.now() - startMs });
   }

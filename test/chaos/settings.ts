@@ -38,6 +38,8 @@ const ELECTIONS = [
   { heartbeatMs: 100, electionMsMin: 1_500, electionMsMax: 2_500 },
 ] as const;
 const SHORT_RETENTION_MS = 6_000;
+/** Keeps a peer connection open across a partition, so that its old messages arrive afterwards. */
+export const LONG_KEEPALIVE_TIMEOUT_MS = 60_000;
 const SETTINGS_STREAM = 1;
 
 /** Draws a round's settings. The limits are small, so that a round includes snapshots, snapshot transfers and log truncation. */
@@ -62,8 +64,7 @@ export function drawSettings(seed: number, replicas: number): Settings {
       'block-max-bytes': random.pick([4_096, 1024 * 1024]),
       'quick-election-delay-max-ms': random.pick([0, 20]),
       'peer-keepalive-ms': 500,
-      // A long timeout keeps a connection open across a partition, so that its old messages arrive afterwards.
-      'peer-keepalive-timeout-ms': random.pick([1_000, 5_000, 60_000]),
+      'peer-keepalive-timeout-ms': random.pick([1_000, 5_000, LONG_KEEPALIVE_TIMEOUT_MS]),
       'client-workers': !isRetentionShort && random.chance(0.4) ? 1 : 0,
       ...(random.chance(0.4) && { 'preferred-leaders': 1 + random.below(replicas) }),
     },
