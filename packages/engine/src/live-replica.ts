@@ -459,9 +459,8 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
     if (forwarder.pendingCount === 0) lag.onForwardsSettled();
     if (role === 'leader') lag.onLeading(this.consensus.progress.pendingMs);
     const highestCommit = Math.max(commitIndex, leaderCommit, this.consensus.progress.peerCommitIndex);
-    const forwards = { lastMs: forwarder.queueDelayMs, oldestMs: forwarder.oldestSentMsAgo(nowMs) };
-    lag.evaluate(role === 'leader', highestCommit, this.appliedIndex, forwards, sessions.hostedCount);
-    this.consensus.progress.forwardDelayMs = Math.max(0, forwards.oldestMs - lag.explainedMs);
+    lag.evaluate(role === 'leader', highestCommit, this.appliedIndex, forwarder.queueDelayMs, sessions.hostedCount);
+    this.consensus.progress.forwardDelayMs = Math.max(0, forwarder.oldestSentMsAgo(nowMs) - lag.explainedMs);
     this.eviction.check(nowMs, this.leader.isServing);
   }
 

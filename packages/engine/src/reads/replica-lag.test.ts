@@ -8,7 +8,7 @@ function onsets(sessions: number) {
   const lag = new ReplicaLag(defaultEngineOptions, new RunningClock({ nowMs: () => nowMs }));
   const found: Record<string, number> = {};
   for (; nowMs < 10_000; nowMs += 50) {
-    lag.evaluate(false, 2, 1, { lastMs: 0, oldestMs: 0 }, sessions);
+    lag.evaluate(false, 2, 1, 0, sessions);
     for (const flag of ['isStale', 'isBehind', 'isCutOff'] as const) if (lag[flag]) found[flag] ??= nowMs;
   }
   return found;

@@ -10,19 +10,11 @@ const PROMPT_MS = 100;
 /** Attaching a session to another replica keeps the cluster busy for at least this long. */
 const MOVE_MS_PER_SESSION = 0.05;
 /**
- * For this long after a faster replica has replaced it, a former leader counts as this far behind from its first delay of
+ * For this long after a faster replica has replaced it, a former leader counts as this far behind once its lag reaches
  * `REPLACED_DELAY_MS`. Otherwise it would hold up its clients for another second. Without a delay, its links have probably recovered.
  */
 const REPLACED_LAG_MS = 2_000;
 const REPLACED_DELAY_MS = 250;
-
-/** How long this replica's forwarded writes take, in milliseconds. */
-export interface ForwardDelays {
-  /** The delay of the last write that was applied, or 0 if none is pending. */
-  readonly lastMs: number;
-  /** The age of the oldest pending write. */
-  readonly oldestMs: number;
-}
 
 /**
  * Decides whether this replica keeps up with the cluster (P13). It measures only effects, so one rule covers a slow or hung disk, a slow
@@ -135,21 +127,22 @@ export class ReplicaLag {
   }
 
   /** Updates the three flags. `commitIndex` is the highest that any replica has reported. Called periodically and after each heartbeat. */
-  evaluate(isLeader: boolean, commitIndex: number, appliedIndex: number, forwards: ForwardDelays, sessions: number): void {
+  evaluate(isLeader: boolean, commitIndex: number, appliedIndex: number, queueDelayMs: number, sessions: number): void {
     const nowMs = this.clock.nowMs();
     this.moveMs = sessions * MOVE_MS_PER_SESSION;
     const leaderDelayMs = this.leaderProgress?.delayMs ?? 0;
     // Acknowledgements share a connection with forwarded writes, so they reveal a slow link to the leader. It counts only once writes have
     // been slow here but not at the leader. Until then, all links may be equally slow.
-    const isUplinkLimiting = forwards.lastMs > PROMPT_MS && leaderDelayMs < PROMPT_MS;
+    const wasReplaced = nowMs - this.replacedMs < REPLACED_LAG_MS;
+    const isUplinkLimiting = (wasReplaced || queueDelayMs > PROMPT_MS) && leaderDelayMs < PROMPT_MS;
     const lagMs = this.lag.observe(commitIndex, isUplinkLimiting ? Math.min(appliedIndex, this.acknowledgedIndex) : appliedIndex, nowMs);
     this.isStale = lagMs > this.lagMsMax;
     // If the whole cluster is slow, so are the leader's own writes. A replica that was behind must first halve its lag.
     const toleratedMs = (this.isBehind ? this.lagMsMax / 2 : this.lagMsMax) + leaderDelayMs + this.moveMs;
     if (isLeader) this.appliedAsLeader = appliedIndex;
     else if (appliedIndex > this.appliedAsLeader && appliedIndex >= commitIndex) this.pendingAsLeaderMs = 0;
-    const isDelayed = Math.min(Math.max(lagMs, forwards.oldestMs), nowMs - this.followingSinceMs) > REPLACED_DELAY_MS + leaderDelayMs;
-    const replacedLagMs = nowMs - this.replacedMs < REPLACED_LAG_MS && (isDelayed || this.isBehind) ? REPLACED_LAG_MS : 0;
+    const isDelayed = Math.min(lagMs, nowMs - this.followingSinceMs) > REPLACED_DELAY_MS + leaderDelayMs;
+    const replacedLagMs = wasReplaced && (isDelayed || this.isBehind) ? REPLACED_LAG_MS : 0;
     const waitedMs = Math.max(replacedLagMs, commitIndex > appliedIndex ? lagMs + this.pendingAsLeaderMs : lagMs);
     // A starved process catches up whenever it runs, but its clients wait through every pause. A single pause is no reason to move.
     const pauses = this.clock.recentPauses;
