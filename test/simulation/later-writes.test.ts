@@ -17,7 +17,13 @@ test.each<[string, Operation, Operation | null, boolean]>([
   const operation: Operation = { type: 'getData', path: '/a', watch: false };
   const run = (tree: ReferenceTree, laterWrites: LaterWrites): void => {
     const write = (zxid: number, sessionId: number, operation: Operation | null): unknown =>
-      tree.write(zxid, 0, { sessionId, generation: 0, sequence: 0, acknowledgedSequence: 0, operation });
+      tree.write(zxid, 0, {
+        sessionId,
+        generation: tree.sessions.get(sessionId)?.generation ?? 0,
+        sequence: sessionId,
+        acknowledgedSequence: 0,
+        operation,
+      });
     tree.open(1, 0);
     write(2, 0, create('/a'));
     laterWrites.around(1, 1, 3, () => write(3, 1, own));

@@ -35,6 +35,8 @@ export class LaterWrites {
     );
     const before = overtaken.map((read) => this.evaluate(read));
     const result = apply();
+    // A copy from an earlier connection can be logged and refused. The write then takes effect only when it is sent again.
+    if ((this.tree.sessions.get(sessionId)?.lastSequence ?? sequence) < sequence) return result;
     for (const [at, read] of overtaken.entries()) {
       if (hasStatSince(read.answer?.result, writeZxid) || !sameValue(before[at], this.evaluate(read))) this.shown.push({ read, writeZxid });
     }
