@@ -140,7 +140,9 @@ class SessionStream:
     async def _tick(self) -> None:
         connection, core = self._connection, self.core
         while True:
-            await asyncio.sleep(TICK_INTERVAL)
+            # The ticks are most of an idle client's CPU time.
+            is_idle = core.monitor.is_quiet and not core.is_busy and not connection.queue.waiting
+            await asyncio.sleep(2 * TICK_INTERVAL if is_idle else TICK_INTERVAL)
             if self._renewable:
                 connection.tick()
             if self._is_used:

@@ -56,6 +56,11 @@ class Monitor:
     def _pong_timeout(self) -> float:
         return min(_PONG_TIMEOUT, self.timeout / 4)
 
+    @property
+    def is_quiet(self) -> bool:
+        """True if no pong is awaited, and the session's timeout leaves room to skip a tick."""
+        return self.is_started and not self._pings and self.timeout >= 30 * TICK_INTERVAL
+
     def is_overdue(self, now: float) -> bool:
         """Returns whether the replica has owed a frame for a tick, so that signs of progress matter."""
         return (bool(self._pings) or not self.is_started) and now - self.last_frame >= TICK_INTERVAL
