@@ -11,8 +11,8 @@ from .runtime import log, now
 
 _BRIEF_WAIT = 1.0
 """Seconds that a close waits for writes if it is hurried."""
-_RELEASE_WAIT = 2.0
-"""Seconds that a normal close waits for the releases in progress, whose answers can report a lost lock."""
+_RELEASE_WAIT = 3.0
+"""Seconds that a normal close waits for releases, whose answers can report a lost lock. It covers a failover."""
 
 
 class Drain:
