@@ -3,7 +3,7 @@ import type { MultiPart, Operation } from '@grove/wire';
 /** Holds the access policy and the quotas, which apply to other paths. */
 const SYSTEM_PREFIX = '/zookeeper/';
 
-/** What a write may have changed, judged by its request alone. */
+/** The possible effect of a write, derived from its request without its result. */
 export interface WriteEffect {
   /** The paths that it concerns; see `prefixOf`. */
   readonly prefix: string;
