@@ -33,6 +33,8 @@ const NONE: PressureDecision = { flags: 0, shortReplicas: [] };
 
 /** Members report at least twice per second. A member that is silent for this long counts as down, regardless of its free space. */
 const SILENT_MS = 5_000;
+/** Time for a decision to reach the members, in the replies to their reports. */
+const ANNOUNCE_MS = 500;
 
 /**
  * Tracks memory and disk pressure across the cluster. Members report their state to the leader, which replies with the cluster-wide
@@ -55,6 +57,7 @@ export class ClusterPressure {
   /** The resource pressure that the previous leader announced. It stays in effect until the members have reported to this leader. */
   private inherited = NONE;
   private leaderSinceMs: number | null = null;
+  private changedMs = -Infinity;
 
   constructor(private readonly deps: ClusterPressureDeps) {
     this.intake = new LogIntake({ ...deps, isClusterLowOnDisk: () => (this.refused & PressureFlag.disk) !== 0 });
@@ -134,7 +137,8 @@ export class ClusterPressure {
   /** If this leader is low on disk space, returns the most up-to-date voter that has space. Otherwise returns null. */
   successor(progressOf: (id: ReplicaId) => number): ReplicaId | null {
     const { config, disk, nowMs, replica } = this.deps;
-    if (!disk.isReached) return null;
+    // A successor that has not received the decision cannot inherit it, and would let writes in again.
+    if (!disk.isReached || nowMs() - this.changedMs < ANNOUNCE_MS) return null;
     const able = config().members.filter(({ id, voter }) => {
       const reported = voter && id !== replica ? this.reportOf(id, nowMs()) : null;
       return reported !== null && (reported & PressureFlag.disk) === 0;
@@ -153,6 +157,7 @@ export class ClusterPressure {
     if (refused === this.refused) return;
     const grew = refused > this.refused;
     this.refused = refused;
+    this.changedMs = this.deps.nowMs();
     if (refused === 0) log('info', 'resource pressure cleared; accepting all writes again');
     else log(grew ? 'error' : 'warn', this.reason, { replicas: this.shortReplicas.join(', ') });
   }

@@ -82,6 +82,24 @@ test('S08 a leader that is low on disk space transfers leadership to a voter wit
   expect(testCluster.leader?.engine?.status().term).toBe(term);
 });
 
+test.each([0, 50])('S08 writes stay rejected while a leader hands over, if its disk fills after %i ms', (delayMs) => {
+  const testCluster = cluster();
+  const first = leaderId(testCluster);
+  const [full = 0, free = 0] = [1, 2, 3].filter((id) => id !== first);
+  fill(testCluster, [full]);
+  testCluster.clock.run(delayMs);
+  testCluster.replica(first).freeBytes = RESERVE - 1;
+  const refusing = new Set<number>();
+  const client = new TestClient(testCluster).open(first);
+  for (let elapsedMs = 0; elapsedMs < 4_000; elapsedMs++) {
+    if (elapsedMs % 200 === 0 && refusing.size === 0) client.do(create(`/n${elapsedMs}`));
+    testCluster.clock.run(1);
+    for (const id of [1, 2, 3]) if (refuses(testCluster, id)) refusing.add(id);
+    expect([...refusing].filter((id) => !refuses(testCluster, id))).toEqual([]);
+  }
+  expect([refusing.size, testCluster.leader?.id]).toEqual([3, free]);
+});
+
 test('S08 a single replica below the disk reserve blocks no writes, including those of its own clients', () => {
   const testCluster = cluster();
   const leader = leaderId(testCluster);
