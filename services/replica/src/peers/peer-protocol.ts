@@ -26,6 +26,8 @@ export const missedEventsPath = '/grove.peer.v1.PeerService/ReadMissedEvents';
  */
 export const processField = 'grove-process';
 export const notCountedField = 'grove-not-counted';
+/** The response header with the replica ID of the listening process. Older versions omit it. */
+export const replicaField = 'grove-replica';
 
 export const channelOfPath: ReadonlyMap<string, PeerChannel> = new Map(peerChannels.map((channel) => [pathOfChannel[channel], channel]));
 

@@ -15,9 +15,10 @@ export interface ConnectionServices {
   readonly kerberos: KerberosService | null;
   readonly ignoredLocks: IgnoredLocks | null;
   readonly packetBytesMax: number;
-  /** If omitted, oversized requests are not logged. */
   /** Logs a request above the size limit, whose client only sees its connection close. */
   readonly reportOversized?: (bytes: number, address: string) => void;
+  /** Logs a client that is refused because it has seen a zxid that the cluster has not reached. */
+  readonly reportAhead?: (lastZxidSeen: number, address: string) => void;
   readonly outstandingMax: number;
   /** Time allowed for a new connection to send its connect request. */
   readonly startMs: number;
