@@ -60,6 +60,8 @@ export interface GroveClusterOptions {
   readonly nodeArgsOf?: (id: number) => readonly string[];
   /** The program to run. Default: `REPLICA_PROGRAM`. */
   readonly program?: string;
+  /** An installed `grove-replica` command to run instead of Node.js with `program`. */
+  readonly command?: string;
   /** Returns a replica's listen address and command prefix (for example, to enter a network namespace). Default: loopback. */
   readonly hostOf?: (id: number) => { readonly address: string; readonly launcher: readonly string[] };
   /** Called with the peer ports. Returns the host of a proxy for these ports, through which the replicas then reach each other. */
@@ -182,13 +184,10 @@ export class GroveCluster {
     if (reason !== null) throw new Error(reason);
     const member = this.member(id);
     mkdirSync(this.dataDirectory(id), { recursive: true });
+    const nodeArgs = [...NODE_ARGS, ...(this.options.nodeArgs ?? []), ...(this.options.nodeArgsOf?.(id) ?? [])];
     const [file = process.execPath, ...args] = [
       ...this.host(id).launcher,
-      process.execPath,
-      ...NODE_ARGS,
-      ...(this.options.nodeArgs ?? []),
-      ...(this.options.nodeArgsOf?.(id) ?? []),
-      program,
+      ...(this.options.command === undefined ? [process.execPath, ...nodeArgs, program] : [this.options.command]),
       ...this.flags(member, extraFlags),
     ];
     member.process = new ServerProcess({
