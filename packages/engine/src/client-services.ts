@@ -34,7 +34,7 @@ import type { ApplyLoop } from './log/apply-loop';
 import type { Forwarder } from './log/forwarder';
 import type { SlowRequests } from './log/slow-requests';
 import type { EngineOptions } from './options';
-import type { EnginePorts } from './ports';
+import type { EngineObserver, EnginePorts } from './ports';
 import { Freshness } from './reads/freshness';
 import type { ReadBarrier } from './reads/read-barrier';
 import { ReadBudget } from './reads/read-budget';
@@ -102,6 +102,7 @@ export class ClientServices implements ConnectionHost, UnaryServices {
   readonly frames = new OutgoingFrames();
   readonly traffic = new TrafficCounts();
   readonly shares: TrafficSampler;
+  readonly observe: EngineObserver;
   private importPhase: ImportPhase;
   /** The result of `isFresh` in this tick, or null if no session has read yet. */
   private wasFreshInTurn: boolean | null = null;
@@ -120,6 +121,7 @@ export class ClientServices implements ConnectionHost, UnaryServices {
     const { requestFlush } = turn;
     this.replica = options.replica;
     this.shares = new TrafficSampler(this.nowMsOfClock);
+    this.observe = ports.host.observe;
     this.limits = options;
     this.missedEvents = ports.missedEvents;
     this.callers = new CallerIdentities(options);

@@ -22,10 +22,20 @@ export interface Inspection {
   readonly configZxid: number;
   /** Members that are reachable and caught up. Empty unless this replica is the leader. */
   readonly inStep: readonly ReplicaId[];
+  /** Members that respond to this replica, including those that are still catching up. Empty unless this replica is the leader. */
+  readonly connected: readonly ReplicaId[];
 }
 
 /** The inspection result that is returned before the replica has joined a cluster. */
-export const EMPTY_INSPECTION: Inspection = { sessions: [], ephemerals: [], watches: [], watchCount: 0, configZxid: 0, inStep: [] };
+export const EMPTY_INSPECTION: Inspection = {
+  sessions: [],
+  ephemerals: [],
+  watches: [],
+  watchCount: 0,
+  configZxid: 0,
+  inStep: [],
+  connected: [],
+};
 
 /** Lists the sessions in the cluster. With `withPaths`, also lists ephemeral znodes and watches. */
 export function inspect(
@@ -46,7 +56,16 @@ export function inspect(
   if (withPaths) {
     table.forEach((path, { sessionId }, ofZnode) => (ofZnode ? watches.push({ sessionId, path }) : watches.length) < INSPECTED_MAX);
   }
-  return { sessions, ephemerals, watches, watchCount: table.sizeInZooKeeper, configZxid: versionOf(tree), inStep: caughtUpMembers(raft) };
+  const connected = raft.config.members.flatMap(({ id }) => (raft.isPeerActive(id) ? [id] : []));
+  return {
+    sessions,
+    ephemerals,
+    watches,
+    watchCount: table.sizeInZooKeeper,
+    configZxid: versionOf(tree),
+    inStep: caughtUpMembers(raft),
+    connected,
+  };
 }
 
 /** Returns the members that are reachable and caught up, or an empty list if this replica is not the leader. */

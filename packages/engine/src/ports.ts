@@ -154,6 +154,12 @@ export interface EngineObserver {
   writesReceived(count: number): void;
   /** Reports the number of local clients' writes that were answered in one batch, and the latency of the oldest one. */
   writesAnswered(count: number, oldestMs: number): void;
+  /** Reports whether a stream's session was opened or attached. `code` is an ErrorCode value. */
+  sessionStarted?(protocol: 'zookeeper' | undefined, code: number): void;
+  /** Reports the result of one request on a session stream. `field` is an OperationField value. This runs for every request. */
+  sessionRequestEnded?(protocol: 'zookeeper' | undefined, field: number, code: number): void;
+  /** Reports a number of answered reads on a session stream, and the latency of one of them. */
+  sessionReadsAnswered?(count: number, sampleMs: number): void;
   /** Reports the size of a block of log entries that this replica proposed as leader. */
   proposed(entries: number, bytes: number): void;
   applied(entries: number, durationMs: number): void;

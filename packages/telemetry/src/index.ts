@@ -2,6 +2,7 @@ export type { BackupMetrics, ScheduledBackupAge } from './backup-metrics';
 export { declareCertificateExpiry, type CertificateExpiry } from './certificate-metrics';
 export { declareHistoryUsage, type HistoryUsage } from './history-metrics';
 export { createMetrics, type Metrics, type ReplicaGauges } from './metrics';
+export type { RequestCount } from './request-counter';
 export { zooKeeperReasons, type ConnectionRefusal, type CountRefusal } from './refusal-metrics';
 export { createLogger, type Logger, type LogFields, type LogLevelName, type ProcessLogger } from './logger';
 export { EventLoopLagMonitor, type EventLoopLag } from './event-loop-lag';

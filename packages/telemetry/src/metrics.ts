@@ -4,6 +4,7 @@ import { EventLoopLagMonitor } from './event-loop-lag';
 import { ignoredLocksCounter } from './lock-metrics';
 import { plaintextMetrics } from './plaintext-metrics';
 import { refusalCounters } from './refusal-metrics';
+import { RequestCounter } from './request-counter';
 import { SlicedRegistry } from './sliced-registry';
 import { SumCounter } from './sum-counter';
 import { CallCounter } from './call-counter';
@@ -42,6 +43,8 @@ export interface ReplicaGauges {
 
 /** Latency buckets for requests, from 0.5 ms to 10 s. */
 const requestSeconds = [0.0005, 0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10];
+/** A local read takes well under 0.5 ms. */
+const readSeconds = [0.00005, 0.0001, 0.00025, ...requestSeconds];
 /** Histogram buckets for fsync latency. An fsync takes about 0.25 ms on a healthy disk and seconds on a failing disk. */
 const fsyncSeconds = [0.0001, 0.00025, 0.0005, 0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.25, 0.5, 1, 2.5];
 /** Histogram buckets for the time spent applying log entries. Applying blocks the event loop, so one run should take well under 50 ms. */
@@ -99,7 +102,20 @@ export function createMetrics(gauges: () => ReplicaGauges | null) {
   return {
     registry,
 
+    buildInfo: new Gauge({
+      name: 'grove_build_info',
+      help: "Always 1. The label `version` is this replica's Grove version.",
+      labelNames: ['version'] as const,
+      registers,
+    }),
+
+    requestsTotal: new RequestCounter(registers),
     readsTotal: counter('grove_reads_total', "Number of reads served to this replica's clients."),
+    readLatencySeconds: histogram(
+      'grove_read_latency_seconds',
+      'Time from receiving a read to responding, in seconds. In a session, one read at a time is measured, and its latency is also recorded for the reads that overlap it.',
+      readSeconds,
+    ),
     writesReceivedTotal: counter('grove_writes_received_total', "Number of writes received from this replica's clients."),
     writesTotal: counter('grove_writes_total', 'Number of client writes that this replica has responded to.'),
     writeLatencySeconds: histogram(

@@ -16,7 +16,9 @@ import { withNodesApi } from './nodes-api/nodes-front-end';
 import type { PeerServer } from './peers/peer-server';
 import type { CertificateManager } from './process/certificates';
 import type { SystemClock } from './process/clock';
+import { takeRequestCounts } from './process/request-counts';
 import { recipeMethods } from './recipes/recipe-methods';
+import { version } from './version';
 import { WorkerPool } from './workers/worker-pool';
 import { ZooKeeperFrontEnd } from './zookeeper/front-end';
 
@@ -48,6 +50,8 @@ export class ClientFrontEnds {
     private readonly deps: ClientFrontEndDeps,
   ) {
     const { engine, historyService, peerServer, certificates, clock, metrics, logger } = deps;
+    metrics.buildInfo.set({ version }, 1);
+    metrics.requestsTotal.source = takeRequestCounts;
     const frontEndEngine = withScopedCallbacks(engine);
     this.frontEndEngine = frontEndEngine;
     const plaintextClients = new PlaintextConnections('client', metrics, logger);

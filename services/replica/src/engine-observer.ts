@@ -1,9 +1,22 @@
 import type { EngineObserver, SlowRequest } from '@grove/engine';
 import type { Metrics } from '@grove/telemetry';
+import { byOperationField, rpcNameOf } from '@grove/wire';
+import { countsOf, UNKNOWN_OPERATION, type OperationCounts, type RequestProtocol } from './process/request-counts';
+
+function countsByField(protocol: RequestProtocol): readonly OperationCounts[] {
+  return byOperationField(({ type }) => countsOf(protocol, rpcNameOf(type)), countsOf(protocol, UNKNOWN_OPERATION));
+}
 
 /** Returns an observer that records the engine's measurements as metrics and passes slow requests to `onSlow`. */
 export function engineObserver(metrics: Metrics, onSlow: (request: SlowRequest) => void): EngineObserver {
+  const [ofSessions, ofZooKeeper] = [countsByField('session'), countsByField('zookeeper')];
   return {
+    sessionStarted: (protocol, code) => countsOf(protocol ?? 'session', 'Session').add(code),
+    sessionRequestEnded: (protocol, field, code) => {
+      const counts = protocol === undefined ? ofSessions : ofZooKeeper;
+      (counts[field] ?? counts[0])?.add(code);
+    },
+    sessionReadsAnswered: (count, sampleMs) => metrics.readLatencySeconds.observeMany(sampleMs / 1_000, count),
     reads: (count) => metrics.readsTotal.inc(count),
     writesReceived: (count) => metrics.writesReceivedTotal.inc(count),
     writesAnswered: (count, oldestMs) => {

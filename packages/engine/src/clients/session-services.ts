@@ -9,6 +9,7 @@ import type { SessionCounts } from '../fairness/session-counts';
 import type { TrafficSampler } from '../traffic/traffic-sampler';
 import type { Forwarder } from '../log/forwarder';
 import type { SlowRequests } from '../log/slow-requests';
+import type { EngineObserver } from '../ports';
 import type { ReadBarrier } from '../reads/read-barrier';
 import type { ReadBudget } from '../reads/read-budget';
 import type { WatchBudget } from '../watches/watch-budget';
@@ -66,6 +67,7 @@ export interface SessionServices {
   /** Sends the gathered writes now, instead of at the end of this tick. */
   forwardNow(): void;
   readonly shares: TrafficSampler;
+  readonly observe: EngineObserver;
   countReads(count: number): void;
   countWrite(): void;
   /** Counts one response to a write. Each call corresponds to an earlier `countWrite` call. */

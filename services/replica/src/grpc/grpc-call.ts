@@ -10,6 +10,7 @@ import {
 } from '@grove/http2';
 import { GrpcStatus } from '@grove/wire';
 import { encodeStatusMessage } from '../connections/status-message';
+import { callCountsOf, type CallCounts } from './call-counts';
 import { bidirectionalMethods } from './client-protocol';
 import { parseGrpcTimeout, type Deadlines, type Expiring } from './deadlines';
 import { encodings, queueDecompression, type Decompressed } from './decompression';
@@ -81,6 +82,8 @@ const EMPTY_MESSAGE = Buffer.alloc(0);
 
 const noopHandler: CallHandler = { onMessage: () => undefined, onEnd: () => undefined, onClose: () => undefined };
 
+const unknownCalls = callCountsOf('grpc', '');
+
 /** Dependencies shared by all calls of a server. */
 export interface CallDeps {
   readonly messageBytesMax: number;
@@ -93,6 +96,8 @@ export class GrpcCall implements Call, CallEvents, Expiring {
   deadlineMs = Infinity;
   private deadlineSlot = 0;
   private handler = noopHandler;
+  /** Null once the call's result has been counted. */
+  private counts: CallCounts | null = unknownCalls;
   private hasSentHeaders = false;
   private encoding = 'identity';
   private isSession = false;
@@ -109,6 +114,7 @@ export class GrpcCall implements Call, CallEvents, Expiring {
 
   /** Dispatches the call to `method`, which is undefined for an unknown path. */
   begin(method: Method | undefined, path: string, headers: Headers): void {
+    if (method !== undefined) this.counts = callCountsOf('grpc', path);
     const encoding = headers.get('grpc-encoding') ?? 'identity';
     const timeout = headers.get('grpc-timeout');
     if (timeout !== undefined && !this.applyDeadline(timeout)) return;
@@ -116,7 +122,7 @@ export class GrpcCall implements Call, CallEvents, Expiring {
       this.fail({ code: GrpcStatus.UNIMPLEMENTED, details: `the server does not implement the method ${path.slice(0, PATH_LETTERS_MAX)}` });
     } else if (!encodings.has(encoding)) {
       const details = `unsupported message encoding ${encoding.slice(0, PATH_LETTERS_MAX)}`;
-      this.finish(failureFields({ code: GrpcStatus.UNIMPLEMENTED, details }).concat(acceptedEncodings));
+      this.fail({ code: GrpcStatus.UNIMPLEMENTED, details }, [acceptedEncodings]);
     } else {
       this.encoding = encoding;
       this.isSession = bidirectionalMethods.has(path);
@@ -161,11 +167,13 @@ export class GrpcCall implements Call, CallEvents, Expiring {
   }
 
   end(): void {
+    this.counts?.succeeded();
     this.finish(okFields);
   }
 
-  fail(failure: CallFailure): void {
-    this.finish(failureFields(failure));
+  fail(failure: CallFailure, fields: readonly HeaderField[] = []): void {
+    this.counts?.failed(failure);
+    this.finish(failureFields(failure).concat(fields));
   }
 
   abort(): void {
@@ -245,6 +253,7 @@ export class GrpcCall implements Call, CallEvents, Expiring {
 
   private finish(trailers: readonly HeaderField[]): void {
     if (this.isOver) return;
+    this.counts = null;
     const fields = this.hasSentHeaders ? trailers : responseHeaders.concat(trailers);
     this.hasSentHeaders = true;
     this.call.end(fields, () => this.over());
@@ -253,6 +262,8 @@ export class GrpcCall implements Call, CallEvents, Expiring {
   private over(): void {
     if (this.isOver) return;
     this.isOver = true;
+    this.counts?.cancelled();
+    this.counts = null;
     this.deps.deadlines.release(this, this.deadlineSlot);
     const { handler } = this;
     this.handler = noopHandler;

@@ -1,9 +1,13 @@
 import type { Caller, Clock, PartSink } from '@grove/engine';
 import type { Metrics } from '@grove/telemetry';
-import { ErrorCode } from '@grove/wire';
+import { ErrorCode, OperationField, operationSpecs, rpcNameOf } from '@grove/wire';
 import { callFailure, type FailureDetails } from './call-failure';
 import { singleRequest, type Method } from './grpc-call';
 import { PartStream } from './part-stream';
+
+const readMethods: ReadonlySet<string> = new Set(
+  operationSpecs.filter(({ field }) => field >= OperationField.exists).map(({ type }) => rpcNameOf(type)),
+);
 
 /** Responds to a unary call. The handler must call exactly one of these methods, exactly once. */
 export interface UnaryReply {
@@ -20,13 +24,16 @@ export type UnaryHandler = (request: Buffer, reply: UnaryReply, caller: Caller) 
 
 /** Creates a method that takes one request. It enforces the size limit, records metrics, and converts failures to gRPC statuses. */
 export function unaryMethod(name: string, handler: UnaryHandler, messageBytesMax: number, clock: Clock, metrics: Metrics): Method {
+  const isRead = readMethods.has(name);
   return singleRequest((request, call) => {
     const startMs = clock.nowMs();
     let stream: PartStream | null = null;
     const countCall = (code: number): void => metrics.unaryCallsTotal.add(name, code);
     const count = (code: number): void => {
       countCall(code);
-      metrics.unaryCallSeconds.observeMany((clock.nowMs() - startMs) / 1_000, 1);
+      const seconds = (clock.nowMs() - startMs) / 1_000;
+      metrics.unaryCallSeconds.observeMany(seconds, 1);
+      if (isRead) metrics.readLatencySeconds.observeMany(seconds, 1);
     };
     const reply: UnaryReply = {
       ok: (response) => {

@@ -1,6 +1,7 @@
 import type { Caller } from '@grove/engine';
 import { errorCode, type ByteCall, type CallEvents, type MessageFault } from '@grove/http2';
 import { GrpcStatus } from '@grove/wire';
+import type { CallCounts } from '../grpc/call-counts';
 import { clientServices } from '../grpc/client-protocol';
 import type { Deadlines, Expiring } from '../grpc/deadlines';
 import { encodings, queueDecompression } from '../grpc/decompression';
@@ -8,7 +9,7 @@ import type { Call, CallFailure, CallHandler, Method } from '../grpc/grpc-call';
 import type { JsonThread } from '../json-thread';
 import { FaultScope } from '../process/fault-scope';
 import type { ResponseWriter } from './response-formats';
-import { connectError, type ConnectError } from './connect-error';
+import { connectError } from './connect-error';
 
 /** Dependencies shared by all calls. */
 export interface ConnectDeps {
@@ -72,6 +73,7 @@ export class ConnectCall implements Call, CallEvents, Expiring {
     private readonly request: ConnectRequest,
     private readonly responseWriter: ResponseWriter,
     private readonly deps: ConnectDeps,
+    private readonly counts: CallCounts,
   ) {}
 
   /** Dispatches the call to `method`, which is undefined for an unknown path. */
@@ -237,13 +239,15 @@ export class ConnectCall implements Call, CallEvents, Expiring {
     const { status } = failure;
     const needsDetails = status !== undefined && this.request.hasJsonErrors;
     const details = needsDetails ? await this.deps.thread.convert('details', '', status, this.isActive) : null;
-    this.endResponse(connectError(failure, details !== null && 'bytes' in details ? details.bytes.toString() : undefined));
+    this.endResponse(failure, details !== null && 'bytes' in details ? details.bytes.toString() : undefined);
   }
 
-  private endResponse(error: ConnectError | null): void {
+  private endResponse(failure: CallFailure | null, details?: string): void {
     if (this.isOver || this.hasEnded) return;
     this.hasEnded = true;
-    this.responseWriter.end(error, this.over);
+    if (failure === null) this.counts.succeeded();
+    else this.counts.failed(failure);
+    this.responseWriter.end(failure === null ? null : connectError(failure, details), this.over);
   }
 
   /** Queues `send` after all earlier output. */
@@ -260,6 +264,7 @@ export class ConnectCall implements Call, CallEvents, Expiring {
   private readonly over = (): void => {
     if (this.isOver) return;
     this.isOver = true;
+    if (!this.hasEnded) this.counts.cancelled();
     const { handler } = this;
     this.handler = noopHandler;
     handler.onClose();

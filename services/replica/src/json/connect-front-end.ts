@@ -1,5 +1,6 @@
 import type { ByteCall, CallEvents, HeaderField, Headers, MessageFault } from '@grove/http2';
 import { GrpcStatus } from '@grove/wire';
+import { callCountsOf, type CallCounts } from '../grpc/call-counts';
 import { streamingMethods, bidirectionalMethods } from '../grpc/client-protocol';
 import { Deadlines, parseGrpcTimeout } from '../grpc/deadlines';
 import type { NonGrpcRequest } from '../grpc/grpc-server';
@@ -81,23 +82,30 @@ export class ConnectFrontEnd {
 
   /** Handles a non-gRPC request. */
   readonly take = (request: NonGrpcRequest): CallEvents => {
-    const { call, headers, isCut } = request;
-    if (isCut) return new StaticResponse(call, 431, 'text/plain', 'the request headers are too large');
+    const { call, headers, isCut, methodOf } = request;
+    const path = (headers.get(':path') ?? '').split('?', 1)[0] ?? '';
+    const counts = callCountsOf('connect', methodOf(path) === undefined ? '' : path);
+    if (isCut) {
+      const details = 'the request headers are too large';
+      counts.failed({ code: GrpcStatus.RESOURCE_EXHAUSTED, details });
+      return new StaticResponse(call, 431, 'text/plain', details);
+    }
     const origin = headers.get('origin');
     const refusal = originRefusal(origin, this.origins);
     const method = headers.get(':method');
     if (refusal !== null && method === 'HEAD') return new StaticResponse(call, 403, '', '');
-    if (refusal !== null) return errorResponse(call, GrpcStatus.PERMISSION_DENIED, refusal);
+    if (refusal !== null) return errorResponse(call, counts, GrpcStatus.PERMISSION_DENIED, refusal);
     const fields = origin === undefined ? [] : corsHeaders(origin, corsRules);
     if (method === 'OPTIONS' && origin !== undefined)
       return new StaticResponse(call, 204, '', '', [...fields, ...preflightHeaders(headers, corsRules)]);
     if (method !== 'POST') {
       const withAllow = [...fields, { name: 'allow', value: 'POST' }];
       if (method === 'OPTIONS') return new StaticResponse(call, 204, '', '', withAllow);
+      counts.failed({ code: GrpcStatus.UNIMPLEMENTED, details: '' });
       if (method === 'HEAD') return new StaticResponse(call, 405, '', '', withAllow);
       return new StaticResponse(call, 405, 'text/plain', usageText(headers), withAllow);
     }
-    return this.open(request, fields);
+    return this.open(request, path, counts, fields);
   };
 
   /** Terminates the conversion worker. */
@@ -105,8 +113,12 @@ export class ConnectFrontEnd {
     this.deps.thread.close();
   }
 
-  private open({ call, headers, isHttp1, caller, messageBytesMax, methodOf }: NonGrpcRequest, fields: readonly HeaderField[]): CallEvents {
-    const path = (headers.get(':path') ?? '').split('?', 1)[0] ?? '';
+  private open(
+    { call, headers, isHttp1, caller, messageBytesMax, methodOf }: NonGrpcRequest,
+    path: string,
+    counts: CallCounts,
+    fields: readonly HeaderField[],
+  ): CallEvents {
     const type = (headers.get('content-type') ?? '').split(';', 1)[0]?.trim().toLowerCase() ?? '';
     const isStream = streamingMethods.has(path);
     const form = isStream && type === 'application/json' ? lineForm : forms.get(type);
@@ -114,16 +126,17 @@ export class ConnectFrontEnd {
       const others = isStream ? 'application/connect+json and application/connect+proto are' : 'application/proto is';
       const description = type === '' ? 'a request without a content type' : `the content type ${type.slice(0, LETTERS_MAX)}`;
       const details = `${description} is not supported; use "Content-Type: application/json" (${others} also supported)`;
-      return errorResponse(call, GrpcStatus.INVALID_ARGUMENT, details, 415, fields);
+      return errorResponse(call, counts, GrpcStatus.INVALID_ARGUMENT, details, 415, fields);
     }
     if (isHttp1 && !form.isSingleMessage && bidirectionalMethods.has(path)) {
-      return errorResponse(call, GrpcStatus.UNIMPLEMENTED, `${path} is a bidirectional stream, which requires HTTP/2`, 505, fields);
+      return errorResponse(call, counts, GrpcStatus.UNIMPLEMENTED, `${path} is a bidirectional stream, which requires HTTP/2`, 505, fields);
     }
     const timeout = headers.get(form.timeout);
     const timeoutMs = timeout === undefined ? null : form.answer === grpcWeb ? parseGrpcTimeout(timeout) : connectTimeoutMsOf(timeout);
     if (timeout !== undefined && timeoutMs === null) {
       return errorResponse(
         call,
+        counts,
         GrpcStatus.INVALID_ARGUMENT,
         `${form.timeout}: '${timeout.slice(0, LETTERS_MAX)}' is not a valid timeout`,
         400,
@@ -133,7 +146,7 @@ export class ConnectFrontEnd {
     const compression = (headers.get(form.compression) ?? 'identity').slice(0, LETTERS_MAX);
     const { isJson, isSingleMessage, hasJsonErrors, answer } = form;
     const request = { path: path.slice(0, LETTERS_MAX), isJson, isSingleMessage, hasJsonErrors, compression, timeoutMs, messageBytesMax };
-    const connectCall = new ConnectCall(call, caller, request, answer(call, fields), this.deps);
+    const connectCall = new ConnectCall(call, caller, request, answer(call, fields), this.deps, counts);
     connectCall.begin(methodOf(path));
     return connectCall;
   }
@@ -149,7 +162,15 @@ function usageText(headers: Headers): string {
   return `To read a znode, use GET ${host}/v1/nodes/PATH. To call a method, use POST, for example: curl -H 'Content-Type: application/json' --data '{"path":"/"}' ${host}/grove.v1.CoordinationService/GetChildren`;
 }
 
-function errorResponse(call: ByteCall, code: number, details: string, status?: number, fields?: readonly HeaderField[]): StaticResponse {
+function errorResponse(
+  call: ByteCall,
+  counts: CallCounts,
+  code: number,
+  details: string,
+  status?: number,
+  fields?: readonly HeaderField[],
+): StaticResponse {
+  counts.failed({ code, details });
   const { httpStatus, json } = connectError({ code, details });
   return new StaticResponse(call, status ?? httpStatus, 'application/json', json, fields);
 }

@@ -2,6 +2,7 @@ import { errorCode, type CallEvents, type HeaderField, type MessageFault } from 
 import { asBuffer } from '../connections/as-buffer';
 import type { NonGrpcRequest } from '../grpc/grpc-server';
 import { FaultScope } from '../process/fault-scope';
+import { countsOf, UNKNOWN_OPERATION } from '../process/request-counts';
 import { claimsToBeBrowser } from './browser-reads';
 import { badRequest, dataTooLarge, HttpError, refusal } from './http-error';
 import { MethodCaller } from './method-caller';
@@ -33,12 +34,15 @@ const inertHeaders = {
 
 const NO_BODY = Buffer.alloc(0);
 
+const COUNTED_METHODS: readonly string[] = ['GET', 'HEAD', 'PUT', 'DELETE', 'OPTIONS'];
+
 /** One request: receives the body, runs the handler and writes the reply. */
 export class NodesCall implements CallEvents {
   private readonly methods: MethodCaller;
-  private readonly scope = new FaultScope(() => this.abort());
+  private readonly scope = new FaultScope(() => this.abort('INTERNAL'));
   private hasBegun = false;
   private isLost = false;
+  private isCounted = false;
   private hasRequestEnded = false;
   /** Ends the wait for the end of the request. */
   private stopLingering: (() => void) | null = null;
@@ -82,6 +86,7 @@ export class NodesCall implements CallEvents {
   }
 
   onLost(): void {
+    this.count('CANCELLED');
     this.isLost = true;
     this.methods.close();
     this.resume?.();
@@ -110,6 +115,7 @@ export class NodesCall implements CallEvents {
     const { status, body = NO_BODY } = reply;
     const isHead = headers.get(':method') === 'HEAD';
     if (!(Symbol.asyncIterator in body)) {
+      this.count(reply.headers['grove-error'] ?? 'OK');
       const length = status === 204 || status === 304 ? [] : [{ name: 'content-length', value: String(body.length) }];
       call.sendHeaders([...this.fieldsOf(reply), ...length]);
       if (!isHead && body.length > 0) call.sendBytes(asBuffer(body));
@@ -121,8 +127,7 @@ export class NodesCall implements CallEvents {
       await this.send(errorReply(refusal(505, 'LISTTOOLONG', message)));
     } else {
       call.sendHeaders(this.fieldsOf(reply));
-      if (isHead) call.end();
-      else await this.stream(body);
+      await this.stream(isHead ? [] : body);
     }
   }
 
@@ -134,21 +139,22 @@ export class NodesCall implements CallEvents {
   }
 
   /** Sends one part at a time. After a failure, the response is aborted instead of ended, so that the client sees it as incomplete. */
-  private async stream(parts: AsyncIterable<Uint8Array>): Promise<void> {
+  private async stream(parts: AsyncIterable<Uint8Array> | readonly Uint8Array[]): Promise<void> {
     try {
       for await (const part of parts) {
         if (this.isLost) return;
         await this.write(part);
       }
+      this.count('OK');
       if (!this.isLost) this.request.call.end();
     } catch (error) {
       if (!(error instanceof HttpError)) throw error;
-      this.abort();
+      this.abort(error.reason);
     }
   }
 
   private async write(part: Uint8Array): Promise<void> {
-    const timer = setTimeout(() => this.abort(), UNREAD_MS_MAX).unref();
+    const timer = setTimeout(() => this.abort('CANCELLED'), UNREAD_MS_MAX).unref();
     await new Promise<void>((resolve) => {
       this.resume = resolve;
       this.request.call.sendBytes(asBuffer(part), resolve);
@@ -164,7 +170,15 @@ export class NodesCall implements CallEvents {
     return [...Object.entries(all).map(([name, value]) => ({ name, value })), ...this.corsFields];
   }
 
-  private abort(): void {
+  private count(result: string): void {
+    if (this.isCounted) return;
+    this.isCounted = true;
+    const method = this.request.headers.get(':method') ?? '';
+    countsOf('http', COUNTED_METHODS.includes(method) ? method : UNKNOWN_OPERATION).add(result);
+  }
+
+  private abort(result: string): void {
+    this.count(result);
     if (!this.isLost) this.request.call.cancel(errorCode.internalError);
     this.onLost();
   }

@@ -214,7 +214,7 @@ export class FakeEngine implements EngineApi {
     done(this.membership);
   }
 
-  inspection: Inspection = { sessions: [], ephemerals: [], watches: [], watchCount: 0, configZxid: 0, inStep: [] };
+  inspection: Inspection = { sessions: [], ephemerals: [], watches: [], watchCount: 0, configZxid: 0, inStep: [], connected: [] };
   inspect(_withPaths: boolean): Inspection {
     return this.inspection;
   }

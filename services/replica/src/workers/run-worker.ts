@@ -5,6 +5,7 @@ import { ConnectFrontEnd, queueBytesMax } from '../json/connect-front-end';
 import { withNodesApi } from '../nodes-api/nodes-front-end';
 import { tolerateClosedTerminal } from '../process/closed-terminal';
 import { onContainedFault } from '../process/fault-scope';
+import { takeRequestCounts } from '../process/request-counts';
 import { STOP_SIGNALS } from '../process/stop-signals';
 import { CallRelay } from './call-relay';
 import { HEARTBEAT_MS, FROM_REPLICA, SILENT_BEATS_MAX, TO_REPLICA, type WorkerCommand, type WorkerEvent } from './worker-protocol';
@@ -44,7 +45,10 @@ function serve({ settings, paths }: Extract<WorkerCommand, { type: 'start' }>): 
   new Socket({ fd: FROM_REPLICA, writable: false }).on('data', (chunk: Buffer) => relay.take(chunk)).on('error', () => process.exit(0));
 
   let silentBeats = 0;
-  setInterval(() => (++silentBeats > SILENT_BEATS_MAX ? process.exit(1) : report({ type: 'beat' })), HEARTBEAT_MS);
+  setInterval(
+    () => (++silentBeats > SILENT_BEATS_MAX ? process.exit(1) : report({ type: 'beat', requests: takeRequestCounts() })),
+    HEARTBEAT_MS,
+  );
   process.on('message', (order: WorkerCommand, socket: unknown) => {
     silentBeats = 0;
     if (order.type === 'connection') {

@@ -4,6 +4,7 @@ import type { CountRefusal, Logger } from '@grove/telemetry';
 import type { PlaintextObserver } from '../connections/plaintext-connections';
 import type { Method } from '../grpc/grpc-call';
 import { reportFault } from '../process/fault-scope';
+import { countsOf } from '../process/request-counts';
 import { SupervisedChild } from '../process/supervised-child';
 import { RelayedCalls } from './relayed-calls';
 import {
@@ -38,6 +39,8 @@ export class WorkerProcess extends SupervisedChild<WorkerCommand> {
     let plaintextOpen = 0;
     this.expectHeartbeats(HEARTBEAT_MS, SILENT_BEATS_MAX, { type: 'beat' });
     child.on('message', (report: WorkerEvent) => {
+      if (report.type === 'beat')
+        for (const { protocol, operation, result, count } of report.requests) countsOf(protocol, operation).add(result, count);
       if (report.type === 'connectionClosed') this.onClosed(report.id);
       if (report.type === 'plaintextOpened') {
         plaintextOpen += 1;

@@ -1,6 +1,7 @@
-import type { ConnectionRefusal } from '@grove/telemetry';
+import type { ConnectionRefusal, RequestCount } from '@grove/telemetry';
 import type { Tls } from '../configuration/tls';
 import type { ClientPortSettings } from '../grpc/client-port';
+import type { RequestProtocol } from '../process/request-counts';
 
 /** If this is the first command-line argument, the replica executable runs as a worker. */
 export const WORKER_ARGUMENT = 'client-worker';
@@ -25,7 +26,8 @@ export type WorkerCommand =
   | { readonly type: 'open' | 'leave' | 'beat' };
 
 export type WorkerEvent =
-  | { readonly type: 'started' | 'drained' | 'plaintextClosed' | 'beat' }
+  | { readonly type: 'started' | 'drained' | 'plaintextClosed' }
+  | { readonly type: 'beat'; readonly requests: readonly RequestCount<RequestProtocol>[] }
   | { readonly type: 'connectionClosed'; readonly id: number }
   | { readonly type: 'refused'; readonly reason: ConnectionRefusal }
   | { readonly type: 'plaintextOpened'; readonly address: string }

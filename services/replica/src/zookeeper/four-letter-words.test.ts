@@ -72,6 +72,7 @@ describe('four-letter words', () => {
       watchCount: 3,
       configZxid: 0x2c,
       inStep: [2],
+      connected: [2],
     };
     await connectWithSession();
     expect(await runCommand('ruok')).toBe('imok');

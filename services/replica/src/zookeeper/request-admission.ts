@@ -7,6 +7,7 @@ import { DigestMd5 } from './digest-md5';
 import type { LockObserver } from './lock-observer';
 import { ReplySource, type PendingReplies } from './pending-replies';
 import { membershipChangeOf } from './reconfig';
+import { countLocalRequest } from './request-counting';
 import type { RequestTranslation } from './request-translation';
 
 /**
@@ -77,12 +78,12 @@ export class RequestAdmission {
     if (view.type === OpCode.closeSession && !hasSession) {
       // The client has no session, so reply locally and close the connection. Do not forward the request: closing a session is a write,
       // which a read-only replica rejects.
-      pending.push(view.xid, view.type, ReplySource.hereAtLast, 0, size, nowMs, null);
+      this.replyHere(ReplySource.hereAtLast, 0, size, nowMs);
       return true;
     }
     if (this.host.isRehearsal && view.type !== OpCode.closeSession && (WRITES.has(view.type) || view.type === OpCode.reconfig)) {
       // The tree rejects writes only until the switch, and this replica may not have applied the switch yet.
-      pending.push(view.xid, view.type, ReplySource.here, ErrorCode.NOTREADONLY, size, nowMs, null);
+      this.replyHere(ReplySource.here, ErrorCode.NOTREADONLY, size, nowMs);
       return true;
     }
     const start = writer.byteLength;
@@ -100,8 +101,15 @@ export class RequestAdmission {
     writer.truncate(start);
     // As in ZooKeeper, an unknown request type closes the connection.
     const source = error === ErrorCode.UNIMPLEMENTED ? ReplySource.hereAtLast : ReplySource.here;
-    pending.push(view.xid, view.type, source, error, size, nowMs, null);
+    this.replyHere(source, error, size, nowMs);
     return true;
+  }
+
+  /** Queues a local reply to the current request. */
+  private replyHere(source: number, error: number, size: number, nowMs: number): void {
+    const { xid, type } = this.requests.view;
+    this.pending.push(xid, type, source, error, size, nowMs, null);
+    if (!this.host.isRehearsal) countLocalRequest(type, error);
   }
 
   /**
@@ -115,7 +123,7 @@ export class RequestAdmission {
       reconfigRequest === null ? null : membershipChangeOf(reconfigRequest, distance, this.host.engine.status().config.members);
     if (change === null || typeof change === 'string' || isReadOnly) {
       const error = reconfigRequest === null ? ErrorCode.MARSHALLINGERROR : isReadOnly ? ErrorCode.NOTREADONLY : ErrorCode.BADARGUMENTS;
-      pending.push(requests.view.xid, OpCode.reconfig, ReplySource.here, error, size, nowMs, null);
+      this.replyHere(ReplySource.here, error, size, nowMs);
       return;
     }
     this.change = change;
@@ -136,8 +144,8 @@ export class RequestAdmission {
       pending.push(xid, OpCode.sasl, ReplySource.engine, 0, size, nowMs, null);
     } else if (isWellFormed && data.start === data.end && this.host.engine.policyZxid !== 0) {
       this.sasl = new DigestMd5();
-      pending.push(xid, OpCode.sasl, ReplySource.here, 0, size, nowMs, null);
-    } else pending.push(xid, OpCode.sasl, ReplySource.hereAtLast, ErrorCode.AUTHFAILED, size, nowMs, null);
+      this.replyHere(ReplySource.here, 0, size, nowMs);
+    } else this.replyHere(ReplySource.hereAtLast, ErrorCode.AUTHFAILED, size, nowMs);
   }
 
   /**
@@ -156,8 +164,8 @@ export class RequestAdmission {
     }
     const isAuthenticated =
       (scheme === 'ip' || scheme === 'x509') && this.caller.identities.some((identity) => identity.startsWith(`${scheme}:`));
-    if (isAuthenticated) pending.push(xid, OpCode.auth, ReplySource.here, 0, size, nowMs, null);
-    else pending.push(xid, OpCode.auth, ReplySource.hereAtLast, ErrorCode.AUTHFAILED, size, nowMs, null);
+    if (isAuthenticated) this.replyHere(ReplySource.here, 0, size, nowMs);
+    else this.replyHere(ReplySource.hereAtLast, ErrorCode.AUTHFAILED, size, nowMs);
     return true;
   }
 }

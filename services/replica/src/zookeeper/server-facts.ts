@@ -56,7 +56,7 @@ export class ServerFacts {
     const { latency } = statistics;
     const status = this.engine.status();
     const { connections } = this.state();
-    const { sessions, inStep, watchCount } = this.engine.inspect(false);
+    const { sessions, inStep, connected, watchCount } = this.engine.inspect(false);
     const { members } = status.config;
     const files = fileDescriptors();
     const voters = votersOf(status.config);
@@ -93,7 +93,7 @@ export class ServerFacts {
       ...(members.length > 1 ? ([['quorum_size', voters.length]] satisfies [string, number][]) : []),
       ...(status.role === 'leader'
         ? ([
-            ['learners', members.length - 1],
+            ['learners', connected.length],
             ['synced_followers', inStepVoters.length],
             ['synced_observers', inStepMembers.length - inStepVoters.length],
           ] satisfies [string, number][])
