@@ -247,9 +247,10 @@ export class PeriodicTasks {
     clients.lag.onSuccessorRequested();
     if (nowMs < this.warningDueMs) return;
     this.warningDueMs = nowMs + WARN_EVERY_MS;
+    const problem = request.only === undefined ? 'writes are not being committed' : `writes from replica ${request.only} arrive slowly`;
     this.ports.host.log(
       'warn',
-      'writes are not being committed, so another voter is asked to lead if it can do better; check the network and the disks of the replicas',
+      `${problem}, so another voter is asked to lead if it can do better; check the network and the disks of the replicas`,
     );
   }
 
