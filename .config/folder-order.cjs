@@ -50,7 +50,7 @@ exports.layouts = [
       'shutdown',
     ],
     // These modules locate files relative to their own path, so they must be at the same directory depth as the bundle that contains them.
-    shared: ['version', 'native-binding', 'reflection-thread', 'json-thread', 'kerberos-thread'],
+    shared: ['version', 'native-binding', 'proto-files', 'json-thread', 'kerberos-thread'],
   },
   {
     source: 'services/cli',

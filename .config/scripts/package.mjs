@@ -50,7 +50,7 @@ async function main() {
   const clientInputs = await bundle(join(clientTarget, 'index.js'), exporting(exportClient));
   await bundle(join(target, 'cli', 'dist', 'main.js'), from('services', 'cli', 'src', 'main.ts'));
   for (const path of await bundleReplica(join(target, 'replica', 'dist', 'replica.js'))) inputs.add(path);
-  for (const thread of ['reflection-worker', 'json-worker', 'kerberos-worker', 'password-worker', 'backup-program']) {
+  for (const thread of ['json-worker', 'kerberos-worker', 'password-worker', 'backup-program']) {
     await bundle(join(target, 'replica', 'dist', `${thread}.js`), from('services', 'replica', 'src', `${thread}.ts`));
   }
   await bundle(join(target, 'replica', 'rocksdb', 'index.js'), from('node_modules', 'rocksdb', 'leveldown.js'));

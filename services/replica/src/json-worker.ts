@@ -12,7 +12,7 @@ import {
 } from '@bufbuild/protobuf';
 import { FileDescriptorProtoSchema, FileDescriptorSetSchema } from '@bufbuild/protobuf/wkt';
 import { parentPort } from 'node:worker_threads';
-import { errorDetailFiles } from './grpc/error-details';
+import { errorDetailFiles } from './grpc/standard-descriptors';
 import { validateValues } from './json/strict-values';
 import { clientDescriptors } from './proto-files';
 import { lowerThreadPriority } from './thread-priority';

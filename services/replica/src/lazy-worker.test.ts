@@ -26,3 +26,32 @@ test("only the request that exhausts the worker's memory fails, with the reason"
   expect(seen).toEqual(['one0', true, 'two2', true, 'three4']);
   expect(lost).toEqual([expect.stringContaining('memory'), expect.stringContaining('memory')]);
 });
+
+function workerThat(name: string, source: string, idleTimeoutMs = 60_000): LazyWorker<object, { id: number; threadId: number }> {
+  const file = join(directory, `${name}.js`);
+  if (source !== '') writeFileSync(file, `const { parentPort, threadId } = require('node:worker_threads');\n${source}`);
+  return new LazyWorker({ file, idleTimeoutMs, heapMegabytesMax: 16 });
+}
+
+test.each([
+  ['is missing', '', 'Cannot find module'],
+  ['throws', "throw new Error('no protocol files')", 'no protocol files'],
+  ['throws on a request', "parentPort.on('message', () => { throw new Error('broken') })", 'broken'],
+  ['exits on a request', "parentPort.on('message', () => process.exit(3))", 'exited with code 3'],
+])('a request fails if the script %s, and the next request starts a new worker', async (name, source, reason) => {
+  const thread = workerThat(name, source);
+  await expect(thread.request({}, 'bytes', Uint8Array.of())).rejects.toMatchObject({ message: expect.stringContaining(reason) as string });
+  workerThat(name, "parentPort.on('message', ({ id }) => parentPort.postMessage({ id }));");
+  expect(await thread.request({}, 'bytes', Uint8Array.of())).toEqual({ id: 2 });
+  thread.close();
+});
+
+test('an idle worker stops, and the next request starts a new one', async () => {
+  const thread = workerThat('idle', "parentPort.on('message', ({ id }) => parentPort.postMessage({ id, threadId }));", 0);
+  const first = await thread.request({}, 'bytes', Uint8Array.of());
+  // The idle timer was set earlier than this timer, so it fires first.
+  await new Promise((resolve) => setTimeout(resolve, 2));
+  const second = await thread.request({}, 'bytes', Uint8Array.of());
+  thread.close();
+  expect(second.threadId).not.toBe(first.threadId);
+});

@@ -24,7 +24,7 @@ function sourceFiles(checkout: string): readonly string[] {
 }
 
 /** The replica loads these worker threads and child processes from its own directory. */
-const WORKERS = ['reflection-worker', 'json-worker', 'password-worker', 'backup-program'];
+const WORKERS = ['json-worker', 'password-worker', 'backup-program'];
 
 /** Bundles each program of an installed checkout into one unminified file. Returns the bundles and the files that they need. */
 export async function bundlePrograms(checkout: string): Promise<Files> {

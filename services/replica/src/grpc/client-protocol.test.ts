@@ -1,6 +1,7 @@
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
 import { loadSync } from '@grpc/proto-loader';
 import { defaultEngineOptions, type EngineOptions } from '@grove/engine';
-import { loadClientProtocol } from '../proto-files';
 import { FakeEngine } from '../testing/fake-engine.testkit';
 import { clientServices, methodPath, streamingMethods } from './client-protocol';
 import { maintenanceCalls } from './maintenance';
@@ -33,7 +34,9 @@ test('the served methods and their streaming modes match the .proto files', () =
   };
   const streamed = Object.entries(streams).flatMap(([service, methods]) => methods.map(({ name }) => methodPath(service, name)));
   expect([...streamingMethods]).toEqual(streamed);
-  const protocol = loadClientProtocol(loadSync);
+  const root = join(__dirname, '..', '..', '..', '..', 'proto');
+  const files = readdirSync(join(root, 'grove', 'v1')).flatMap((name) => (name.endsWith('.proto') ? `grove/v1/${name}` : []));
+  const protocol = loadSync(files, { includeDirs: [root] });
   for (const service of clientServices) {
     const inOrder = (methods: { path: string; requestStream: boolean; responseStream: boolean }[]) =>
       methods

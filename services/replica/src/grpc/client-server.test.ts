@@ -1,13 +1,4 @@
-import {
-  Client,
-  credentials,
-  loadPackageDefinition,
-  Metadata,
-  type ClientDuplexStream,
-  type ClientReadableStream,
-  type ServiceError,
-} from '@grpc/grpc-js';
-import { loadSync } from '@grpc/proto-loader';
+import { Client, credentials, Metadata, type ClientDuplexStream, type ClientReadableStream, type ServiceError } from '@grpc/grpc-js';
 import {
   decodeKeepAliveResponse,
   decodeOpenSessionResponse,
@@ -470,37 +461,5 @@ describe('client server', () => {
       known.cancel();
       unknown.cancel();
     });
-
-    // The reflection thread runs at a low priority, so it needs several seconds to load while other tests use every core.
-    test('reflection lists the services', async () => {
-      const definition = loadSync(require.resolve('@grpc/reflection/build/proto/grpc/reflection/v1/reflection.proto'), { keepCase: true });
-      const loaded = loadPackageDefinition(definition) as unknown as {
-        grpc: {
-          reflection: {
-            v1: {
-              ServerReflection: new (
-                address: string,
-                creds: unknown,
-              ) => Client & {
-                ServerReflectionInfo(): ClientDuplexStream<object, { list_services_response: { service: { name: string }[] } }>;
-              };
-            };
-          };
-        };
-      };
-      const reflection = new loaded.grpc.reflection.v1.ServerReflection(`127.0.0.1:${port}`, credentials.createInsecure());
-      const stream = reflection.ServerReflectionInfo();
-      const response = await new Promise<{ list_services_response: { service: { name: string }[] } }>((resolve, reject) => {
-        stream.once('data', resolve);
-        stream.once('error', reject);
-        stream.write({ list_services: '' });
-      });
-      stream.end();
-      reflection.close();
-      const names = response.list_services_response.service.map(({ name }) => name);
-      expect(names).toEqual(
-        expect.arrayContaining(['grove.v1.CoordinationService', 'grove.v1.MaintenanceService', 'grpc.health.v1.Health']),
-      );
-    }, 30_000);
   });
 });

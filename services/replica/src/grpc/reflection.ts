@@ -1,9 +1,10 @@
 import { GrpcStatus } from '@grove/wire';
-import { reportFault } from '../process/fault-scope';
-import { ReflectionThread } from '../reflection-thread';
+import { clientDescriptors } from '../proto-files';
 import { methodPath } from './client-protocol';
 import type { Call, CallHandler } from './grpc-call';
 import type { GrpcServer } from './grpc-server';
+import { ReflectionIndex } from './reflection-index';
+import { errorDetailFiles, healthFile } from './standard-descriptors';
 import { StreamLimit } from './stream-limit';
 
 const METHOD = 'ServerReflectionInfo';
@@ -20,36 +21,28 @@ const REQUEST_COST_BYTES = 128;
 /** Maximum total size of the queued requests of one stream, in bytes. */
 const WAITING_BYTES_MAX = 256 * 1024;
 
-/**
- * Implements gRPC server reflection. Reflection is rarely used and needs a slow .proto parser, so requests are handled in a worker thread
- * that starts on the first request. This class only forwards bytes to and from the worker.
- */
+/** Implements gRPC server reflection. The descriptors are read on the first request. */
 export class ReflectionService {
   private readonly limit = new StreamLimit(STREAMS_MAX);
   private readonly streams = new Set<ReflectionStream>();
+  private index: ReflectionIndex | null = null;
   private closed = false;
 
-  constructor(
-    server: Pick<GrpcServer, 'add'>,
-    private readonly thread = new ReflectionThread(),
-  ) {
-    for (const service of services) {
-      server.add(methodPath(service, METHOD), (call) => this.open(service, call));
-    }
+  constructor(server: Pick<GrpcServer, 'add'>) {
+    for (const service of services) server.add(methodPath(service, METHOD), (call) => this.open(call));
   }
 
-  /** Ends all streams and the worker immediately, so that pending requests do not delay shutdown. */
+  /** Ends all streams immediately, so that they do not delay shutdown. */
   close(): void {
     this.closed = true;
     for (const stream of this.streams) stream.shutDown();
-    this.thread.close();
   }
 
-  private open(service: string, call: Call): CallHandler {
+  private open(call: Call): CallHandler {
     const release = this.limit.tryAcquire(call.caller);
     const stream = new ReflectionStream(
       call,
-      (request) => this.thread.handle(service, request),
+      (request) => (this.index ??= new ReflectionIndex(clientDescriptors(), [healthFile(), ...errorDetailFiles()])).respond(request),
       () => {
         release?.();
         this.streams.delete(stream);
@@ -62,18 +55,18 @@ export class ReflectionService {
   }
 }
 
-/** One reflection stream. Its requests are handled sequentially. */
+/** One reflection stream. A request waits until the previous response has been sent, because responses are much larger than requests. */
 class ReflectionStream implements CallHandler {
   private isOver = false;
-  private isRequestInFlight = false;
+  private isWriting = false;
   private hasEnded = false;
   private waiting: Buffer[] = [];
   private waitingBytes = 0;
 
-  /** `left` is called once, after the stream has released all its resources. */
+  /** `respond` returns null for a malformed request. `left` is called once, when the stream is over. */
   constructor(
     private readonly call: Call,
-    private readonly handleRequest: (request: Buffer) => Promise<Uint8Array | null>,
+    private readonly respond: (request: Buffer) => Uint8Array | null,
     private readonly left: () => void,
   ) {}
 
@@ -110,44 +103,29 @@ class ReflectionStream implements CallHandler {
   }
 
   private next(): void {
-    if (this.isOver || this.isRequestInFlight) return;
+    if (this.isOver || this.isWriting) return;
     const request = this.waiting.shift();
     if (request === undefined) {
       if (this.hasEnded) this.finish();
       return;
     }
     this.waitingBytes -= request.length + REQUEST_COST_BYTES;
-    this.isRequestInFlight = true;
-    this.handleRequest(request)
-      .then(
-        (response) => this.settled(() => this.onResponse(response)),
-        (error: unknown) => {
-          const reason = error instanceof Error ? error.message : String(error);
-          this.settled(() => this.fail(GrpcStatus.UNAVAILABLE, `reflection failed: ${reason}`));
-        },
-      )
-      .catch((error: unknown) => {
-        reportFault(error);
-        this.call.abort();
-      });
-  }
-
-  /**
-   * Runs when a request completes. If the stream ended while the request was in progress, the stream's resources are released only now,
-   * because the request was still using memory.
-   */
-  private settled(goOn: () => void): void {
-    this.isRequestInFlight = false;
-    if (this.isOver) this.left();
-    else goOn();
-  }
-
-  private onResponse(response: Uint8Array | null): void {
+    let response: Uint8Array | null;
+    try {
+      response = this.respond(request);
+    } catch (error) {
+      this.fail(GrpcStatus.UNAVAILABLE, `reflection failed: ${error instanceof Error ? error.message : String(error)}`);
+      return;
+    }
     if (response === null) {
       this.fail(GrpcStatus.INVALID_ARGUMENT, 'malformed ServerReflectionRequest');
       return;
     }
-    this.call.write(response, () => this.next());
+    this.isWriting = true;
+    this.call.write(response, () => {
+      this.isWriting = false;
+      this.next();
+    });
   }
 
   private finish(): void {
@@ -159,6 +137,6 @@ class ReflectionStream implements CallHandler {
     if (this.isOver) return;
     this.isOver = true;
     this.waiting = [];
-    if (!this.isRequestInFlight) this.left();
+    this.left();
   }
 }
