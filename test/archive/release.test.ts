@@ -65,6 +65,7 @@ const hasTools = spawnSync('sh', ['-c', 'git version && go version && helm versi
   test("has an SBOM with each artifact's checksum and libraries", () => {
     const { components, dependencies } = JSON.parse(read(release, `grove-${version}.cdx.json`)) as Sbom;
     for (const component of components) expect(component).toHaveProperty('licenses.0.expression');
+    expect(components.find(({ name }) => name === 'node')).toHaveProperty('cpe', expect.stringMatching(/^cpe:2.3:a:nodejs:node.js:\d/));
     const sums = components.flatMap(({ name, hashes = [] }) => hashes.map(({ content }) => `${content}  ${name}`));
     expect(sums.sort()).toEqual(
       read(release, 'SHA256SUMS')

@@ -3,6 +3,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { repositoryRoot } from '../cluster/repository';
 import { withScript } from './build-script';
 import { repositoryFiles } from './repository-files';
@@ -109,6 +110,17 @@ test('the SBOM lists each library once, by its package URL', () => {
       { ref: 'grove', dependsOn: ['a.tgz'] },
       { ref: 'a.tgz', dependsOn: ['pkg:generic/libc%2B%2B', 'pkg:npm/%40scope/name@1.0.0'] },
     ],
+  });
+});
+
+test('the SBOM gives Node.js the CPE that vulnerability scanners look up', () => {
+  const code = `import { nodeDependency } from ${JSON.stringify(pathToFileURL(join(repositoryRoot, '.config/scripts/archives/node-runtime.mjs')))};
+    const artifacts = [{ file: 'a.tar.gz', sha256: '00', dependencies: [nodeDependency] }];
+    console.log(JSON.stringify(script.createSbom(artifacts, { id: 'abc', time: new Date(0) }, {}).components[1]))`;
+  const shipped = /BASE_IMAGE=node:([\d.]+)/.exec(read(repositoryRoot, 'deploy', 'Dockerfile'))?.[1];
+  expect(JSON.parse(withScript('release/sbom.mjs', code, work).stdout)).toMatchObject({
+    purl: `pkg:generic/node@${shipped}`,
+    cpe: `cpe:2.3:a:nodejs:node.js:${shipped}:*:*:*:*:*:*:*`,
   });
 });
 

@@ -18,6 +18,18 @@ const integrity = {
   arm64: 'sha512-pxQg6NSyNSbDkc/kp1M+AiVWL5piml+GwA7qVlho/cwdJ/7EHbxWGlyM4rnaDtsSN6opRIRQb3mt0tzoslDotQ==',
 };
 
+/**
+ * Describes the runtime in the SBOM. Vulnerability databases know Node.js only by its CPE, not by a package URL.
+ * @type {import('../release/sbom.mjs').Dependency}
+ */
+export const nodeDependency = {
+  ecosystem: 'generic',
+  name: 'node',
+  version: nodeVersion,
+  license: 'MIT',
+  cpe: `cpe:2.3:a:nodejs:node.js:${nodeVersion}:*:*:*:*:*:*:*`,
+};
+
 export const architectures = Object.keys(integrity);
 
 /**

@@ -2,7 +2,7 @@
 import { cpSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { buildArchives } from '../archives/build.mjs';
-import { nodeVersion } from '../archives/node-runtime.mjs';
+import { nodeDependency } from '../archives/node-runtime.mjs';
 import { sha256 } from '../archives/output-directory.mjs';
 import { run } from '../archives/run.mjs';
 import { writeTarball } from '../archives/tarball.mjs';
@@ -95,10 +95,9 @@ async function packWheel(output, workDir, modified) {
 
 /** @type {(output: string, workDir: string, modified: Date) => Promise<Artifact[]>} */
 async function packArchives(output, workDir, modified) {
-  const node = { ecosystem: 'generic', name: 'node', version: nodeVersion, license: 'MIT' };
   return (await buildArchives(output, workDir, modified)).map(({ file, koffi }) => ({
     file,
-    dependencies: [node, ...bundledLibraries('grove'), ...[...runtimeDependencies(), koffi].map(readLibrary)],
+    dependencies: [nodeDependency, ...bundledLibraries('grove'), ...[...runtimeDependencies(), koffi].map(readLibrary)],
   }));
 }
 

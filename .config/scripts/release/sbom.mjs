@@ -8,6 +8,7 @@ import { rootPackage } from '../install-package.mjs';
  * @property {string} [ecosystem] The type of its package URL. Default: npm.
  * @property {string} [version] Absent if pip selects it, or if another library vendors the code.
  * @property {string} license An SPDX expression.
+ * @property {string} [cpe] Its name in the National Vulnerability Database, if scanners cannot use its package URL.
  */
 /** @typedef {{ file: string, dependencies: Dependency[] }} Artifact */
 
@@ -37,12 +38,13 @@ export function createSbom(artifacts, commit, tools) {
         licenses,
         hashes: [{ alg: 'SHA-256', content: sha256 }],
       })),
-      ...[...libraries].map(([purl, { name, version, license }]) => ({
+      ...[...libraries].map(([purl, { name, version, license, cpe }]) => ({
         type: 'library',
         'bom-ref': purl,
         name,
         version,
         purl,
+        cpe,
         licenses: [{ expression: license }],
       })),
     ],
