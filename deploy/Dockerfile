@@ -35,6 +35,8 @@ RUN node /usr/local/lib/node_modules/grovekeeper/dist/grove/replica/check-native
 WORKDIR /var/lib/grove
 # A numeric user lets Kubernetes verify runAsNonRoot. The replica writes only to the volume.
 USER 1000:1000
+# Fail the build, instead of the first start, if this user cannot run the programs.
+RUN grove-replica --version && grove --help >/dev/null
 VOLUME /var/lib/grove
 # Port 2181 is used only with --zookeeper.
 EXPOSE 7410 7420 7430 2181

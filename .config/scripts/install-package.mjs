@@ -2,11 +2,13 @@
  * Installs the built package into a directory, with the dependency versions in package-lock.json. The container image and the archives use
  * this instead of `npm install`, which ignores the lockfile of a package that it installs.
  *
- * Run `node .config/scripts/install-package.mjs PREFIX` after `npm run prepare`. The layout is that of `npm install --global --prefix PREFIX`.
+ * Run `node .config/scripts/install-package.mjs PREFIX` after `npm run prepare`, with a new directory as PREFIX. The layout is that of
+ * `npm install --global --prefix PREFIX`.
  */
-import { chmodSync, cpSync, mkdirSync, readFileSync, realpathSync, symlinkSync } from 'node:fs';
+import { cpSync, mkdirSync, readFileSync, realpathSync, symlinkSync } from 'node:fs';
 import { basename, join, posix } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { normalizeModes } from './file-modes.mjs';
 import { repositoryRoot } from './setup.mjs';
 
 const readJson = (/** @type {string} */ name) => JSON.parse(readFileSync(join(repositoryRoot, name), 'utf8'));
@@ -63,15 +65,17 @@ export function koffiBinary(platform, architecture) {
 
 /** @param {string} prefix */
 function installGlobally(prefix) {
+  // This fails for an existing directory, whose other files must keep their modes.
+  mkdirSync(prefix);
   const directory = join('lib', 'node_modules', rootPackage.name);
   copyPackage(join(prefix, directory));
   const koffi = koffiBinary(process.platform, process.arch).path;
   cpSync(join(repositoryRoot, koffi), join(prefix, directory, koffi), { recursive: true });
-  mkdirSync(join(prefix, 'bin'), { recursive: true });
+  mkdirSync(join(prefix, 'bin'));
   for (const [command, script] of Object.entries(rootPackage.bin)) {
-    chmodSync(join(prefix, directory, script), 0o755);
     symlinkSync(join('..', directory, script), join(prefix, 'bin', command));
   }
+  normalizeModes(prefix);
 }
 
 if (process.argv[1] !== undefined && realpathSync(process.argv[1]) === fileURLToPath(import.meta.url)) {

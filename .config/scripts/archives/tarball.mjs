@@ -1,11 +1,10 @@
 /** Writes a .tar.gz file whose bytes do not depend on the user, the umask, the time of the build or the order of directory entries. */
-import { chmodSync, createReadStream, createWriteStream, readdirSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
+import { createReadStream, createWriteStream, readdirSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { createGzip } from 'node:zlib';
+import { normalizeModes } from '../file-modes.mjs';
 import { interruption, run } from './run.mjs';
-
-const executables = /^[^/]+\/(bin|libexec)\/|\/recover\.sh$/;
 
 /**
  * Packs the directory `parent/name` into `file`.
@@ -17,11 +16,8 @@ const executables = /^[^/]+\/(bin|libexec)\/|\/recover\.sh$/;
  */
 export async function writeTarball(file, parent, name, modified) {
   const entries = [name, ...readdirSync(join(parent, name), { recursive: true }).map((entry) => join(name, entry))].sort();
-  for (const entry of entries) {
-    const path = join(parent, entry);
-    chmodSync(path, statSync(path).isDirectory() || executables.test(entry) ? 0o755 : 0o644);
-    utimesSync(path, modified, modified);
-  }
+  normalizeModes(join(parent, name));
+  for (const entry of entries) utimesSync(join(parent, entry), modified, modified);
   const list = join(parent, `${name}.list`);
   const tar = join(parent, `${name}.tar`);
   writeFileSync(list, `${entries.join('\n')}\n`);
