@@ -1,12 +1,17 @@
 import { execFileSync, spawn, spawnSync, type ChildProcess, type SpawnSyncReturns } from 'node:child_process';
 import { once } from 'node:events';
-import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { freePorts } from '../cluster/ports';
 import { registerProcess, unregisterProcess } from '../cluster/reaper';
 import { repositoryRoot } from '../cluster/repository';
 import { FatalProbeError, until } from '../cluster/until';
+import { repositoryFiles } from '../repository/repository-files';
+import { createRepository } from '../repository/scratch-repository';
+import { inaccessibleEntries } from '../smoke/inaccessible-entries';
+import { testShippedFeatures } from '../smoke/shipped-features';
 import { BareRoot, canRun, type Architecture } from './bare-root';
 
 const minutes = 60_000;
@@ -14,6 +19,7 @@ const architectures: readonly Architecture[] = ['arm64', 'x64'];
 const { version } = JSON.parse(readFileSync(join(repositoryRoot, 'package.json'), 'utf8')) as { readonly version: string };
 /** Outside the repository, so that the build cannot use the repository's node_modules. */
 const work = mkdtempSync(join(tmpdir(), 'grove-archives-'));
+const origin = join(work, 'origin');
 const clone = join(work, 'fresh clone');
 const output = join(clone, 'dist', 'archives');
 const fileName = (architecture: Architecture): string => `grove-${version}-linux-${architecture}.tar.gz`;
@@ -34,12 +40,15 @@ function start(program: string, args: readonly string[]): { child: ChildProcess;
   return { child, printed: () => text };
 }
 
+/** Runs a command with a umask that hides new files from other users. */
+function withStrictUmask(cwd: string, ...command: readonly string[]): void {
+  execFileSync('sh', ['-c', 'umask 027 && exec "$@"', 'sh', ...command], { cwd, stdio: 'pipe' });
+}
+
 beforeAll(() => {
-  const files = execFileSync('git', ['ls-files', '--cached', '--others', '--exclude-standard'], { cwd: repositoryRoot, encoding: 'utf8' });
-  for (const file of files.split('\n')) {
-    if (file !== '' && existsSync(join(repositoryRoot, file))) cpSync(join(repositoryRoot, file), join(clone, file));
-  }
-  execFileSync('npm', ['run', 'archives'], { cwd: clone, stdio: 'pipe' });
+  createRepository(origin, repositoryFiles());
+  withStrictUmask(work, 'git', 'clone', origin, clone);
+  withStrictUmask(clone, 'npm', 'run', 'archives');
 }, 10 * minutes);
 afterEach(() => running.forEach((child) => child.kill('SIGKILL')));
 afterAll(() => rmSync(work, { recursive: true, force: true }), minutes);
@@ -47,6 +56,33 @@ afterAll(() => rmSync(work, { recursive: true, force: true }), minutes);
 test('a fresh clone builds both archives and their checksums', () => {
   const checked = execFileSync('sha256sum', ['--check', 'SHA256SUMS'], { cwd: output, encoding: 'utf8' });
   expect(checked).toBe(architectures.map((architecture) => `${fileName(architecture)}: OK\n`).join(''));
+});
+
+test(
+  "every user can use the image's files and the npm package, although the clone has umask 027",
+  () => {
+    withStrictUmask(clone, process.execPath, '.config/scripts/install-package.mjs', join(work, 'image'));
+    expect(inaccessibleEntries(join(work, 'image'))).toEqual([]);
+    withStrictUmask(clone, 'npm', 'pack', '--ignore-scripts', '--pack-destination', work);
+    const install = `umask 022 && npm install --global --prefix global --prefer-offline --no-audit ./grovekeeper-${version}.tgz`;
+    execFileSync('sh', ['-c', install], { cwd: work, stdio: 'pipe' });
+    // npm makes every file readable, but only the commands executable.
+    expect(inaccessibleEntries(join(work, 'global')).filter((entry) => !entry.endsWith('/recover.sh'))).toEqual([]);
+  },
+  5 * minutes,
+);
+
+describe('an install from a git URL', () => {
+  const project = join(work, 'project');
+
+  beforeAll(() => {
+    mkdirSync(project);
+    writeFileSync(join(project, 'package.json'), '{ "private": true }');
+    const url = `git+${pathToFileURL(origin).href}`;
+    execFileSync('npm', ['install', '--prefer-offline', '--no-audit', url], { cwd: project, stdio: 'pipe' });
+  }, 10 * minutes);
+
+  testShippedFeatures(() => ({ bin: join(project, 'node_modules', '.bin'), node: process.execPath }));
 });
 
 test(
@@ -67,12 +103,14 @@ describe.each(architectures)('the %s archive', (architecture) => {
   const archive = join(output, fileName(architecture));
 
   it(
-    "includes the licenses, the systemd unit and koffi's native module",
+    "includes the licenses, the systemd unit and koffi's native module, readable by every user",
     () => {
       const paths = ['LICENSE', 'licenses/node.txt', 'licenses/rocksdb.txt', 'licenses/dependencies.txt', 'systemd/grove.service'];
       paths.push(`lib/grovekeeper/node_modules/@koromix/koffi-linux-${architecture}/linux_${architecture}/koffi.node`);
       const entries = execFileSync('tar', ['-tzf', archive], { encoding: 'utf8' }).split('\n');
       expect(entries).toEqual(expect.arrayContaining(paths.map((path) => `grove-${version}-linux-${architecture}/${path}`)));
+      const modes = execFileSync('tar', ['-tvzf', archive], { encoding: 'utf8' }).match(/^\S+/gm);
+      expect(new Set(modes)).toEqual(new Set(['drwxr-xr-x', '-rw-r--r--', '-rwxr-xr-x']));
     },
     minutes,
   );

@@ -18,16 +18,26 @@ export async function buildArchives(output, workDir, modified) {
   report('building the package');
   await run(process.execPath, [join(repositoryRoot, '.config', 'scripts', 'package.mjs')]);
   const archives = [];
-  for (const architecture of architectures) {
-    const name = `grove-${rootPackage.version}-linux-${architecture}`;
-    const file = `${name}.tar.gz`;
-    report(`downloading Node.js ${nodeVersion} for ${architecture}`);
-    const node = await downloadNode(architecture, workDir);
-    const koffi = await downloadPackage(koffiBinary('linux', architecture), workDir);
-    report(`packing ${file}`);
-    assemble(join(workDir, name), architecture, node, koffi);
-    await writeTarball(join(output, file), workDir, name, modified);
-    archives.push({ file, koffi });
-  }
+  for (const architecture of architectures) archives.push(await buildArchive(architecture, output, workDir, modified));
   return archives;
+}
+
+/**
+ * Builds one archive from the package that package.mjs has built.
+ * @param {string} architecture
+ * @param {string} output
+ * @param {string} workDir
+ * @param {Date} modified
+ * @returns {Promise<{ file: string, koffi: string }>}
+ */
+export async function buildArchive(architecture, output, workDir, modified) {
+  const name = `grove-${rootPackage.version}-linux-${architecture}`;
+  const file = `${name}.tar.gz`;
+  report(`downloading Node.js ${nodeVersion} for ${architecture}`);
+  const node = await downloadNode(architecture, workDir);
+  const koffi = await downloadPackage(koffiBinary('linux', architecture), workDir);
+  report(`packing ${file}`);
+  assemble(join(workDir, name), architecture, node, koffi);
+  await writeTarball(join(output, file), workDir, name, modified);
+  return { file, koffi };
 }

@@ -1,11 +1,12 @@
-import { spawn, spawnSync } from 'node:child_process';
-import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import { cpSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { buildSync } from 'esbuild';
-import { freePorts } from '../../cluster/ports';
 import { repositoryRoot } from '../../cluster/repository';
-import { until } from '../../cluster/until';
+import { withScript } from '../../repository/build-script';
+import { inaccessibleEntries } from '../../smoke/inaccessible-entries';
+import { testShippedFeatures } from '../../smoke/shipped-features';
 
 /** A user's project outside the repository, into which the output of `npm pack` is installed. */
 const project = mkdtempSync(join(tmpdir(), 'grove-package-'));
@@ -18,8 +19,13 @@ function run(command: string, args: readonly string[], cwd = project): string {
   return stdout;
 }
 
+/** Runs a script of .config/scripts with a umask that hides new files from other users. */
+function runScript(name: string, ...args: readonly string[]): void {
+  run('sh', ['-c', 'umask 027 && exec "$@"', 'sh', process.execPath, join('.config', 'scripts', name), ...args], repositoryRoot);
+}
+
 beforeAll(() => {
-  run(process.execPath, [join('.config', 'scripts', 'package.mjs')], repositoryRoot);
+  runScript('package.mjs');
   for (const directory of ['.', './dist/client'])
     run('npm', ['pack', directory, '--ignore-scripts', '--pack-destination', project], repositoryRoot);
   writeFileSync(join(project, 'package.json'), '{ "private": true }');
@@ -49,16 +55,17 @@ async function main(): Promise<void> {
 void main();
 `;
 
-test.each(['mts', 'cts'])(
-  'a strict TypeScript program (.%s) can start a replica, write and watch',
-  (kind) => {
-    writeFileSync(join(project, `program.${kind}`), program);
+test(
+  'a strict TypeScript program can start a replica, write and watch, as an ES module and as CommonJS',
+  () => {
+    const sources = ['program.mts', 'program.cts'];
+    for (const source of sources) writeFileSync(join(project, source), program);
     const compiler = join(repositoryRoot, 'node_modules', 'typescript', 'bin', 'tsc');
     const types = ['--ignoreConfig', '--types', 'node', '--typeRoots', join(repositoryRoot, 'node_modules', '@types')];
-    run(process.execPath, [compiler, '--strict', '--module', 'node16', '--target', 'es2022', ...types, `program.${kind}`]);
-    expect(run(process.execPath, [`program.${kind.replace('ts', 'js')}`])).toBe('written /app -101\n');
+    run(process.execPath, [compiler, '--strict', '--module', 'node16', '--target', 'es2022', ...types, ...sources]);
+    for (const compiled of ['program.mjs', 'program.cjs']) expect(run(process.execPath, [compiled])).toBe('written /app -101\n');
   },
-  minutes,
+  2 * minutes,
 );
 
 test(
@@ -89,53 +96,32 @@ test.each(['before', 'after'])(
   minutes,
 );
 
-test(
-  'the installed replica loads Kerberos when a keytab is set, or names the missing library',
-  async () => {
-    // A keytab whose only record is a deleted entry of one byte.
-    writeFileSync(join(project, 'keytab'), Uint8Array.of(5, 2, 255, 255, 255, 255, 0));
-    writeFileSync(join(project, 'krb5.conf'), '[libdefaults]\ndns_lookup_kdc = false\ndns_lookup_realm = false\n');
-    const [peerPort = 0] = await freePorts(1);
-    const ports = ['client', 'http', 'zookeeper'].flatMap((name) => [`--${name}-port`, '0']);
-    const member = ['--replica', '1', '--members', `1=127.0.0.1:${peerPort}`, '--peer-port', String(peerPort), '--data-dir', 'kerberos'];
-    const args = [...member, ...ports, '--zookeeper', '--kerberos-keytab', 'keytab'];
-    const options = { cwd: project, env: { ...process.env, KRB5_CONFIG: 'krb5.conf' }, encoding: 'utf8', timeout: minutes } as const;
-    const { status, stdout } = spawnSync(join(project, 'node_modules', '.bin', 'grove-replica'), args, options);
-    expect(stdout).toMatch(/has no keys|install libgssapi-krb5-2/);
-    expect(status).toBe(1);
-  },
-  minutes,
-);
+(process.platform === 'linux' ? describe : describe.skip)('the shipped files (needs Linux)', () => {
+  // Not inside the project, whose node_modules would make up for a dependency that the archive lacks.
+  let work: string;
+  const archive = (...path: readonly string[]): string => join(work, 'with space', ...path);
 
-test(
-  'the installed commands can start a cluster, write and read',
-  async () => {
-    const bin = (name: string): string => join(project, 'node_modules', '.bin', name);
-    expect(run(bin('grove-replica'), ['--version'])).toMatch(/^\d+\.\d+\.\d+/);
-    const [port = 0] = await freePorts(40);
-    const directory = join(project, 'data');
-    mkdirSync(directory);
-    const ports = ['--base-port', String(port - 11), '--console-port', String(port + 39)];
-    const args = ['start', '--replicas', '1', '--no-zookeeper', ...ports, '--data', directory];
-    const cluster = spawn(bin('grove'), args, { cwd: project, stdio: ['ignore', 'pipe', 'inherit'] });
-    let output = '';
-    cluster.stdout.on('data', (piece: Buffer) => (output += piece.toString()));
-    try {
-      await until('the ready line is printed', 30_000, () => output.includes('Grove is ready'));
-      const endpoint = ['--endpoints', `127.0.0.1:${port}`];
-      run(bin('grove'), [...endpoint, 'create', '/a', 'hello']);
-      expect(run(bin('grove'), [...endpoint, 'get', '/a'])).toContain('hello');
-      const url = `http://127.0.0.1:${port}/grove.v1.CoordinationService/GetData`;
-      const read = await fetch(url, { method: 'POST', headers: { 'content-type': 'application/json' }, body: '{"path": "/a"}' });
-      expect(await read.json()).toMatchObject({ data: Buffer.from('hello').toString('base64') });
-      const page = await fetch(`http://127.0.0.1:${port + 39}/main.js`);
-      expect([page.status, page.headers.get('content-type')]).toEqual([200, 'text/javascript; charset=utf-8']);
-    } finally {
-      cluster.kill('SIGINT');
-      await until('the cluster exits', 20_000, () => cluster.exitCode !== null);
-    }
-    expect(cluster.exitCode).toBe(0);
-    expect(existsSync(join(directory, 'replica-1'))).toBe(true);
-  },
-  minutes,
-);
+  beforeAll(() => {
+    work = mkdtempSync(join(tmpdir(), 'grove-archive-'));
+    const code = `process.umask(0o027); console.log((await script.buildArchive(process.arch, process.cwd(), process.cwd(), new Date())).file)`;
+    const built = withScript('archives/build.mjs', code, work);
+    if (built.status !== 0) throw new Error(built.stderr);
+    mkdirSync(archive());
+    run('tar', ['-xpzf', join(work, built.stdout.trim()), '--strip-components=1', '-C', archive()]);
+  }, 3 * minutes);
+  afterAll(() => rmSync(work, { recursive: true, force: true }));
+
+  test("every user can use the archive and the image's files, although they were built with umask 027", () => {
+    runScript('install-package.mjs', join(work, 'image'));
+    expect(inaccessibleEntries(join(work, 'image'))).toEqual([]);
+    expect(inaccessibleEntries(archive()).filter((entry) => entry !== '.')).toEqual([]);
+  });
+
+  describe('the installed package', () => {
+    testShippedFeatures(() => ({ bin: join(project, 'node_modules', '.bin'), node: archive('libexec', 'node') }));
+  });
+
+  describe('the archive', () => {
+    testShippedFeatures(() => ({ bin: archive('bin'), node: archive('libexec', 'node') }));
+  });
+});
