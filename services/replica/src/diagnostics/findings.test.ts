@@ -21,7 +21,7 @@ const healthy: HealthInputs = {
   readiness: [],
   missingInitialMembers: [],
   nowMs,
-  recent: { syncs: 40_000, slowSyncs: 12, syncP99Ms: 20, leaderChanges: 9, leaderTransfers: 6, sessionsExpired: 10 },
+  recent: { syncs: 40_000, slowSyncs: 12, stalledSyncs: 0, syncP99Ms: 20, leaderChanges: 9, leaderTransfers: 6, sessionsExpired: 10 },
   differences: 0,
   loopLateMs: 40,
   openFiles: 2_100,
@@ -62,6 +62,8 @@ test('a healthy replica under load has no findings', () => {
 test.each<[string, Changes]>([
   ['warning bootstrap-waiting', { missingInitialMembers: [{ id: 3, peerAddress: 'h3:7420' }] }],
   ['problem disk-hangs', { status: { diskWaitingMs: 5_000 } }],
+  ['warning disk-slow', { recent: { ...healthy.recent, slowSyncs: 1, stalledSyncs: 1 } }],
+  ['warning disk-slow', { status: { diskWaitingMs: 1_500 } }],
   ['warning disk-slow', { recent: { ...healthy.recent, syncs: 400, slowSyncs: 5 } }],
   ['warning leader-unstable', { recent: { ...healthy.recent, leaderChanges: 10 } }],
   ['note sessions-expired', { recent: { ...healthy.recent, sessionsExpired: 11 } }],
@@ -124,7 +126,7 @@ test('recent counts are differences between samples, not totals since startup', 
     leaderTransfers: 0,
     sessionsExpired,
   });
-  const none = { syncs: 0, slowSyncs: 0, syncP99Ms: 0, leaderChanges: 0, leaderTransfers: 0, sessionsExpired: 0 };
+  const none = { syncs: 0, slowSyncs: 0, stalledSyncs: 0, syncP99Ms: 0, leaderChanges: 0, leaderTransfers: 0, sessionsExpired: 0 };
   expect(countsBetween(counts(0, 0), counts(0, 0))).toEqual(none);
   const before = counts(5, 7, 990, 995, 1_000, 1_000);
   expect(countsBetween(counts(5, 7), before)).toEqual({ ...none, syncs: 1_000, slowSyncs: 5, syncP99Ms: 10 });
@@ -133,6 +135,7 @@ test('recent counts are differences between samples, not totals since startup', 
     ...none,
     syncs: 20,
     slowSyncs: 15,
+    stalledSyncs: 10,
     syncP99Ms: 1_000,
     leaderChanges: 1,
     sessionsExpired: 2,

@@ -8,7 +8,7 @@ import type { Exposure } from '../process/exposure';
 import { sharesOf } from '../process/open-files';
 import type { ReadinessCheck } from '../process/readiness';
 import { staleBackup } from './backup-finding';
-import type { Buckets, RecentCounts } from './recent-counts';
+import { stalledSeconds, type Buckets, type RecentCounts } from './recent-counts';
 
 /** The inputs to a replica's health checks. */
 export interface HealthInputs {
@@ -169,8 +169,17 @@ function* clusterTime({ status: { clusterTimeOffsetMs: offsetMs = 0, featureLeve
   };
 }
 
+/** A disk that needs seconds per fsync completes few of them, so one is enough, even if it has not finished. */
+function describeSlowSyncs({ syncs, slowSyncs, stalledSyncs }: RecentCounts, waitingMs: number): string | null {
+  if (stalledSyncs > 0) return `${stalledSyncs} of ${syncs} log fsyncs took over ${stalledSeconds} s in the last five minutes`;
+  if (waitingMs > 1_000 * stalledSeconds) return `a log fsync has been running for over ${stalledSeconds} s`;
+  if (slowSyncs < slowSyncsMin || slowSyncs <= slowShare * syncs) return null;
+  return `${slowSyncs} of ${syncs} log fsyncs took over 100 ms in the last five minutes`;
+}
+
 function* disk({ status, recent, diskReserveBytes }: HealthInputs): Iterable<ReplicaFinding> {
   const { diskWaitingMs, diskFreeBytes, diskLow, memoryBytes } = status;
+  const slowness = describeSlowSyncs(recent, diskWaitingMs);
   if (diskWaitingMs >= diskHangsMs) {
     yield {
       severity: 'problem',
@@ -178,11 +187,11 @@ function* disk({ status, recent, diskReserveBytes }: HealthInputs): Iterable<Rep
       problem: `disk writes have been stalled for ${Math.round(diskWaitingMs / 1_000)} s; this replica cannot acknowledge writes`,
       remedy: `check the disk and the kernel log (\`dmesg\`)${diskWaitingMs < diskLostMs ? '' : ', or move the replica to another disk (see `grove member move --help`)'}`,
     };
-  } else if (recent.slowSyncs >= slowSyncsMin && recent.slowSyncs > slowShare * recent.syncs) {
+  } else if (slowness !== null) {
     yield {
       severity: 'warning',
       name: 'disk-slow',
-      problem: `${recent.slowSyncs} of ${recent.syncs} log fsyncs took over 100 ms in the last five minutes; every write waits for an fsync on a majority of replicas`,
+      problem: `${slowness}; every write waits for an fsync on a majority of replicas`,
       remedy: 'check for other load on the disk (`iostat -x 1`), or use a faster disk',
     };
   }

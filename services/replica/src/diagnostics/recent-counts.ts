@@ -15,6 +15,8 @@ export interface RecentCounts {
   readonly syncs: number;
   /** Number of log fsyncs that took longer than `slowSeconds`. */
   readonly slowSyncs: number;
+  /** Number of log fsyncs that took longer than `stalledSeconds`. */
+  readonly stalledSyncs: number;
   /** The p99 fsync latency, rounded up to a bucket boundary, or 0 if there were no fsyncs. */
   readonly syncP99Ms: number;
   readonly leaderChanges: number;
@@ -24,6 +26,8 @@ export interface RecentCounts {
 
 /** Threshold for a slow fsync. It must be a bucket boundary of the histogram. */
 export const slowSeconds = 0.1;
+/** Threshold for an fsync that is reported even if it is the only one. It must be a bucket boundary too. */
+export const stalledSeconds = 1;
 
 const sampleIntervalMs = 60_000;
 const samplesKept = 5;
@@ -64,10 +68,10 @@ export function countsBetween(before: Counts, after: Counts): RecentCounts {
     return Number.isNaN(bound) ? [] : [{ bound, count: value - (before.syncs.find(({ labels }) => labels.le === le)?.value ?? 0) }];
   });
   const syncs = since[since.length - 1]?.count ?? 0;
-  if (syncs === 0) return { ...others, syncs: 0, slowSyncs: 0, syncP99Ms: 0 };
-  const quick = since.find(({ bound }) => bound === slowSeconds)?.count ?? syncs;
+  if (syncs === 0) return { ...others, syncs: 0, slowSyncs: 0, stalledSyncs: 0, syncP99Ms: 0 };
+  const slowerThan = (seconds: number): number => syncs - (since.find(({ bound }) => bound === seconds)?.count ?? syncs);
   const finite = since.filter(({ bound }) => Number.isFinite(bound));
   const reached = since.find(({ count }) => count >= 0.99 * syncs)?.bound ?? Infinity;
   const syncP99Ms = 1_000 * Math.min(reached, finite[finite.length - 1]?.bound ?? 0);
-  return { ...others, syncs, slowSyncs: syncs - quick, syncP99Ms };
+  return { ...others, syncs, slowSyncs: slowerThan(slowSeconds), stalledSyncs: slowerThan(stalledSeconds), syncP99Ms };
 }
