@@ -12,6 +12,7 @@ import { ScheduledBackupTimer } from './backup/scheduled-backup-timer';
 import { ClientFrontEnds } from './client-front-ends';
 import type { Configuration } from './configuration/configuration';
 import { usableHost } from './configuration/listen-host';
+import { monitorDataDirectory } from './disk/data-directory-monitor';
 import { diskSpace } from './disk/disk-space';
 import type { OpenOptions, Stores } from './disk/stores';
 import { markSuperseded, refuseIfSuperseded } from './disk/superseded-marker';
@@ -127,6 +128,7 @@ export class Replica {
   private isStopRequested = false;
   private stage: Stage = 'starting';
   private stopReadinessPolls = (): void => undefined;
+  private stopDiskChecks = (): void => undefined;
   private served = false;
   /** The time at which the client port started to accept connections without serving them, or null if connections are not being delayed. */
   private heldSinceMs: number | null = null;
@@ -181,6 +183,8 @@ export class Replica {
     this.backup = await BackupSupervisor.start(configuration.backup, backupProgramPath, metrics.backup, logger);
     const options = (await this.reconciler?.bootstrapOptions(configuration.engine)) ?? configuration.engine;
     const stores = await this.deps.openStores(configuration.dataDir, (error) => this.fatal('disk failure', error));
+    if (stores.files !== undefined)
+      this.stopDiskChecks = monitorDataDirectory(stores.files, (error) => this.fatal('data directory lost', error));
     this.scheduledBackup = await ScheduledBackupTimer.start(configuration.dataDir, configuration.scheduledBackupMaxAgeMs, logger);
     const history = await HistoryRecording.open(configuration, stores.retainedLog, logger);
     this.history = history;
@@ -309,6 +313,7 @@ export class Replica {
       await new Promise<void>((resolve) => engine.stop(resolve));
     }
     await Promise.all([this.frontEnds?.grpc.close(callGraceMs), this.frontEnds?.zooKeeper?.close(callGraceMs)]);
+    this.stopDiskChecks();
     this.certificates.stop();
     this.tokens?.stop();
     await Promise.all([this.scheduledBackup?.stop(), this.audit?.close(), this.history?.close()]);

@@ -120,6 +120,13 @@ export class RocksDbStore implements KeyValueStore {
     this.background = new BackgroundErrorMonitor(this.database, directory, (error) => this.recordError(error));
   }
 
+  /** Returns true if the table file, such as `000012.sst`, holds current data. RocksDB deletes a table only after it no longer does. */
+  usesTable(name: string): boolean {
+    if (this.isClosing) return false;
+    // Each table is listed as ` NUMBER:BYTES[...]`.
+    return this.database.getProperty('rocksdb.sstables').includes(`\n ${Number.parseInt(name, 10)}:`);
+  }
+
   batch(ops: readonly KeyValueOp[], sync: boolean, done: Done): void {
     // Keys and values are passed without copying, because the binding copies them before its `batch` call returns.
     this.enqueueWrite((end) => {

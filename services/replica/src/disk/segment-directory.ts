@@ -1,6 +1,7 @@
 import { existsSync, readdirSync, rm, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { SegmentDirectory } from '@grove/storage';
+import type { ExpectedFiles } from './expected-files';
 import type { RetainedLog } from './retained-log/retained-log';
 import { RetainedSegment } from './retained-segment';
 import { openRocksDb } from './rocksdb-store';
@@ -18,6 +19,7 @@ export function openSegmentDirectory(
   log: string,
   writeBufferSize: number,
   retained: RetainedLog,
+  files: ExpectedFiles,
   onFailure: (error: Error) => void,
 ): SegmentDirectory {
   const pathOf = (number: number): string => join(log, `stretch-${number}`);
@@ -27,6 +29,7 @@ export function openSegmentDirectory(
     // Delete a partially created or partially removed segment, because it might fail to open.
     else rmSync(pathOf(number), RECURSIVE);
   }
+  for (const number of numbers) files.addDatabase(pathOf(number));
   return {
     numbers,
     open(number, done) {
@@ -34,6 +37,7 @@ export function openSegmentDirectory(
       retained.beforeOpen(pathOf(number));
       openRocksDb(pathOf(number), { writeBufferSize }, onFailure, (error, database) => {
         const store = database === null ? null : new RetainedSegment(database, pathOf(number), writeBufferSize, retained);
+        if (store !== null) files.addDatabase(pathOf(number));
         if (store !== null) syncDirectory(log, (syncError) => done(syncError, syncError === null ? store : null));
         else if (isNew && RESOURCE_EXHAUSTED.test(error?.message ?? '')) rm(pathOf(number), RECURSIVE, () => done(null, null));
         else done(error, null);
@@ -48,6 +52,7 @@ export function openSegmentDirectory(
       });
     },
     remove(number, done) {
+      files.removeDatabase(pathOf(number));
       void retained.whenCopied().then(() => rm(pathOf(number), RECURSIVE, (error) => done(error ?? null)));
     },
   };

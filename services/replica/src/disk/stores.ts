@@ -5,6 +5,7 @@ import { Feature } from '@grove/tree';
 import { ensureNativeBinding } from '../native-binding';
 import { probeForCrash } from './crash-probe';
 import { markDiverged, setDivergedDataAside } from './diverged-data';
+import { ExpectedFiles } from './expected-files';
 import { JOURNAL_IS_SUPPORTED, JOURNAL_PAGES, openJournalFile, type FileJournal } from './journal-file';
 import { OpeningMarker } from './opening-marker';
 import { RetainedLog } from './retained-log/retained-log';
@@ -27,6 +28,7 @@ export interface Stores {
   readonly snapshots: KeyValueStore;
   readonly witness: TailMarkerFile;
   readonly journal?: JournalFile;
+  readonly files?: ExpectedFiles;
   /** Keeps the log's blocks for the history. */
   readonly retainedLog?: RetainedLog;
   /**
@@ -77,19 +79,21 @@ export async function openStores(
   };
   const retainedLog = new RetainedLog(dataDir);
   retainedLog.beforeOpen(join(dataDir, 'log'));
+  const files = new ExpectedFiles();
   // Open all stores concurrently, so that each store replays its write-ahead log on its own thread. If any store fails to open, the process
   // exits, so the other stores need no cleanup.
   const [log, snapshots, witness, journal] = await Promise.all([
-    openOrQuarantine(dataDir, 'log', logMarker, { ...options, onFailure }, (first, directory, onError) =>
-      openLog(first, directory, snapshotEveryBytes / SEGMENTS_PER_SNAPSHOT, retainedLog, onError),
+    openOrQuarantine(dataDir, 'log', logMarker, files, { ...options, onFailure }, (first, directory, onError) =>
+      openLog(first, directory, snapshotEveryBytes / SEGMENTS_PER_SNAPSHOT, retainedLog, files, onError),
     ),
-    openOrQuarantine(dataDir, 'snapshots', snapshotsMarker, { ...options, onFailure }, (store) => Promise.resolve(store)),
+    openOrQuarantine(dataDir, 'snapshots', snapshotsMarker, files, { ...options, onFailure }, (store) => Promise.resolve(store)),
     openTailMarker(dataDir),
     JOURNAL_IS_SUPPORTED ? openJournal(dataDir) : null,
   ]);
   retainedLog.resume();
+  for (const name of journal === null ? ['witness'] : ['witness', 'journal']) files.addOpenFile(join(dataDir, name));
   const setAside = (reason: string): void => markDiverged(dataDir, reason);
-  return { witness, log, snapshots, retainedLog, markStarted, setAside, ...(journal === null ? {} : { journal }) };
+  return { witness, log, snapshots, files, retainedLog, markStarted, setAside, ...(journal === null ? {} : { journal }) };
 }
 
 function openTailMarker(dataDir: string): Promise<FileTailMarker> {
@@ -119,6 +123,7 @@ async function openOrQuarantine(
   dataDir: string,
   use: StoreUse,
   marker: OpeningMarker,
+  files: ExpectedFiles,
   { onFailure, onSetAside, alwaysProbe = false }: OpenOptions & { readonly onFailure: (error: Error) => void },
   wrap: (first: RocksDbStore, directory: string, onError: (error: Error) => void) => Promise<KeyValueStore>,
 ): Promise<KeyValueStore> {
@@ -131,6 +136,8 @@ async function openOrQuarantine(
   const open = async (): Promise<KeyValueStore> => {
     const first = await openOne(directory, use, onError);
     first.onClose = () => marker.clear();
+    files.addOpenFile(join(directory, 'LOCK'));
+    files.addDatabase(directory, (name) => first.usesTable(name));
     return wrap(first, directory, onError);
   };
   const setAside = (reason: string): void => {
@@ -178,13 +185,14 @@ function openLog(
   directory: string,
   bytesMax: number,
   retained: RetainedLog,
+  files: ExpectedFiles,
   onFailure: (error: Error) => void,
 ): Promise<KeyValueStore> {
   const writeBufferBytes = logWriteBufferBytes(directory);
   const first = new RetainedSegment(database, directory, writeBufferBytes, retained);
   // Limit a log segment to half of its RocksDB write buffer, so that the segment is closed before the buffer fills and has to be flushed.
   const segmentBytes = Math.ceil(Math.min(SEGMENT_BYTES_MAX, bytesMax, writeBufferBytes / 2));
-  const segments = openSegmentDirectory(directory, 2 * segmentBytes, retained, onFailure);
+  const segments = openSegmentDirectory(directory, 2 * segmentBytes, retained, files, onFailure);
   return new Promise((resolve, reject) => {
     SegmentedStore.open(first, segments, { segmentBytes, level: Feature.logStretches, onFailure }, (error, store) =>
       store === null ? first.close(() => reject(error ?? new Error('failed to open the log store'))) : resolve(store),
