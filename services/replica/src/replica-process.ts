@@ -1,6 +1,7 @@
 import { hostname } from 'node:os';
 import { isolateLookups } from '@grove/http2';
 import { createLogger, type ProcessLogger } from '@grove/telemetry';
+import { ignoredVariables } from '@grove/wire/dist/encoding/environment-variables';
 import { readConfiguration } from './configuration/configuration';
 import { isSpare, runSparePod } from './kubernetes/spare-pod';
 import { preparePodVolume } from './kubernetes/pod-volume';
@@ -23,7 +24,9 @@ export function runReplica(deps: Omit<ReplicaDeps, 'exit'>): void {
     process.stdout.write(result.text);
     return;
   }
+  const ignored = ignoredVariables(process.env, 'grove-replica');
   if (result.type === 'mistake') {
+    for (const { message } of ignored) process.stderr.write(`grove-replica: ${message}\n`);
     process.stderr.write(`grove-replica: ${result.message} (see --help)\n`);
     process.exitCode = 2;
     return;
@@ -41,6 +44,7 @@ export function runReplica(deps: Omit<ReplicaDeps, 'exit'>): void {
   const logger = createLogger(configuration.logLevel, { replica: configuration.engine.replica }, process.stdout.fd);
   // This runs after `exitNow` has started its watchdog, which ends the process if the write blocks.
   process.once('exit', () => logger.output.flush());
+  for (const { variable, message } of ignored) logger.log('warn', message, { variable });
 
   if (isSpare(configuration)) {
     runSparePod(configuration, logger);
