@@ -106,6 +106,7 @@ export class Engine implements EngineApi {
       replica: options.replica,
       isPod: options.isPod === true,
       address: () => (this.isRemoved ? null : (this.live?.config.members.find(({ id }) => id === options.replica)?.peerAddress ?? null)),
+      isJoining: () => this.bootstrap !== null,
       nowMs: () => clock.nowMs(),
       log: (level, message, fields) => {
         host.log(level, message, fields);

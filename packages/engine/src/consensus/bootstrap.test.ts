@@ -118,3 +118,15 @@ test('--form is ignored with a warning if data exists or other members are liste
   expect(ignored.map((line) => line.includes('already belongs to a cluster'))).toEqual([false, true]);
   cluster.assertHealthy();
 });
+
+test('a peer with other initial members is logged once, and the wait for the missing ones ever more rarely', () => {
+  const cluster = new TestCluster(3);
+  const first = cluster.replica(1);
+  cluster.replica(2).overrides = { initialMembers: [member(1), member(2, 'elsewhere'), member(3)] };
+  first.start();
+  cluster.replica(2).start();
+  cluster.clock.run(100_000);
+  const linesWith = (text: string): string[] => first.logLines.filter((line) => line.includes(text));
+  expect(linesWith('a different --members')).toEqual([expect.stringContaining('at elsewhere:7420, but this replica lists it at r2:7420')]);
+  expect(linesWith('peers not seen yet: 3')).toHaveLength(4);
+});

@@ -10,8 +10,9 @@ type ProbeReply = Extract<ControlMessage, { type: 'probeReply' }>;
 
 /** Interval at which a replica without a cluster probes its peers. */
 const PROBE_INTERVAL_MS = 50;
-/** Interval at which a replica without a cluster logs the peers that it is waiting for. */
-const LOG_INTERVAL_MS = 5_000;
+/** A replica without a cluster logs the peers that it is waiting for. The interval doubles, so that the cause does not scroll away. */
+const LOG_INTERVAL_MS_MIN = 5_000;
+const LOG_INTERVAL_MS_MAX = 5 * 60_000;
 /**
  * How long a replica that is the only initial member waits before it bootstraps a cluster. The replica may have lost its data and belong to
  * a cluster that has since grown, but it knows no peer to probe. The wait gives such a cluster time to contact the replica: the leader
@@ -42,6 +43,9 @@ export class Bootstrap {
   private version = 0;
   private startedMs = 0;
   private lastLoggedMs = 0;
+  private logIntervalMs = LOG_INTERVAL_MS_MIN;
+  /** The peers whose settings have been reported as different. */
+  private readonly disagreeing = new Set<ReplicaId>();
 
   constructor(
     private readonly options: EngineOptions,
@@ -117,13 +121,16 @@ export class Bootstrap {
       );
     }
     const nowMs = this.clock.nowMs();
-    if (nowMs - this.lastLoggedMs >= LOG_INTERVAL_MS) {
+    if (nowMs - this.lastLoggedMs >= this.logIntervalMs) {
+      this.logIntervalMs = Math.min(2 * this.logIntervalMs, LOG_INTERVAL_MS_MAX);
       this.lastLoggedMs = nowMs;
       const missing = this.unseenMembers().map((member) => `${member.id} (${member.peerAddress})`);
       const advice =
         this.options.isPod === true
           ? 'a new cluster needs all of its pods, and an existing cluster needs a leader to admit this pod'
-          : 'to join an existing cluster, this replica must be a member and run at its registered address; see grove member add and grove member move';
+          : this.mayBootstrap
+            ? 'a new cluster needs every replica in --members to run with that same list; to join an existing cluster instead, see grove member add'
+            : 'to join an existing cluster, this replica must be a member and run at its registered address; see grove member add and grove member move';
       this.host.log('info', `waiting to bootstrap or join a cluster; peers not seen yet: ${missing.join(', ') || 'none'} (${advice})`);
     }
     this.timer = this.clock.setTimer(PROBE_INTERVAL_MS, () => {
@@ -133,6 +140,7 @@ export class Bootstrap {
 
   onProbe(from: ReplicaId, probe: Probe): void {
     if (probe.replica !== from) return;
+    this.warnIfDisagreeing(probe);
     this.levels.set(from, probe.featureLevel);
     this.recordMember({
       id: from,
@@ -140,6 +148,17 @@ export class Bootstrap {
       voter: true,
       peerAddress: probe.peerAddress,
       clientAddress: probe.clientAddress,
+    });
+  }
+
+  private warnIfDisagreeing({ replica: peer, peerAddress: address }: Probe): void {
+    const listed = this.options.initialMembers.find(({ id }) => id === peer)?.peerAddress;
+    if (!this.mayBootstrap || this.options.isPod === true || listed === address || this.disagreeing.has(peer)) return;
+    this.disagreeing.add(peer);
+    this.host.log('warn', 'a peer was started with a different --members', {
+      peer,
+      reason: `it lists itself at ${address}, but this replica ${listed === undefined ? 'does not list it' : `lists it at ${listed}`}`,
+      remedy: 'give all initial members the same --members, and each its own --replica',
     });
   }
 

@@ -7,6 +7,8 @@ export interface OwnStatusDeps extends Pick<Host, 'log' | 'fatal' | 'markSuperse
   readonly isPod?: boolean;
   /** Returns this replica's address in the membership, or null if it is not a member. */
   address(): string | null;
+  /** Returns true while this replica waits to bootstrap or join a cluster. */
+  isJoining?(): boolean;
   nowMs(): number;
 }
 
@@ -16,11 +18,14 @@ const WARN_AFTER_MS = 3_000;
 const UNREACHED_POD =
   "a peer is ignoring this replica because it cannot reach this pod yet, usually because DNS still returns the pod's previous IP address; if this lasts longer than the DNS cache, check the headless Service and the network policies";
 
+const UNREACHED_JOINING =
+  "a peer accepts this replica's connections but does not connect back; that peer's log says why. If it says nothing, the peer does not list this replica: give all initial members the same --members or, if the cluster exists, run grove member add";
+
 const warnings: { readonly [Status in PeerStatus]?: string } = {
   other:
     'another process with a different data directory is running at the registered address of this replica; stop one of the two processes. If the stopped process should rejoin the cluster, empty its data directory first',
   unreached:
-    'a peer is ignoring this replica because it cannot reach this replica at its registered address; run the replica at that address, or update the address with grove member move',
+    'a peer is ignoring this replica because it cannot reach this replica at its registered address; run the replica at that address, or update the address with grove member move. If most members have new addresses, see --previous-members',
   superseded:
     'a peer was started from recovered data, although this cluster still has a quorum; stop that peer and restart it with an empty data directory',
   foreign:
@@ -69,7 +74,12 @@ export class OwnStatusMonitor {
         `this data directory is a copy: replica ${this.host.replica} is already running ${address === null ? 'at its address' : `at ${address}`}, according to replica ${peer}; exiting`,
         null,
       );
-    } else if (address !== null && !report.isLogged && nowMs - report.sinceMs >= WARN_AFTER_MS) {
+    } else if (report.isLogged || nowMs - report.sinceMs < WARN_AFTER_MS) {
+      return;
+    } else if (status === 'unreached' && this.host.isPod !== true && this.host.isJoining?.() === true) {
+      report.isLogged = true;
+      this.host.log('warn', UNREACHED_JOINING, { peer });
+    } else if (address !== null) {
       report.isLogged = true;
       this.host.log(
         'warn',
