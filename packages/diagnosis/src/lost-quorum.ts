@@ -37,7 +37,10 @@ export function explainNoLeader(cluster: ClusterOverview): { readonly problem: s
   }
   if (up.length - empty.length >= needed) {
     const addresses = members.map(({ peerAddress }) => peerAddress).join(', ');
-    return { problem, remedy: `the replicas cannot reach each other; check the network and firewalls between ${addresses}` };
+    return {
+      problem,
+      remedy: `the replicas cannot reach each other, and their logs say why; check the network and firewalls between ${addresses}. If those addresses are outdated, see --previous-members in \`grove-replica --help\``,
+    };
   }
   const outageMs = Math.min(...responding.flatMap(({ examination }) => examination?.figures['leaderless-ms'] ?? []));
   const restart = 'start the missing voters, or wait if they are restarting. If they are running, check the network between the replicas';

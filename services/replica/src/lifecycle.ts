@@ -29,6 +29,7 @@ import { PodResolver } from './kubernetes/pod-resolver';
 import { PodVolume } from './kubernetes/pod-volume';
 import type { Availability } from './peers/availability';
 import { identify } from './peers/identify';
+import { MemberAddresses } from './peers/member-addresses';
 import { PeerNetwork } from './peers/peer-network';
 import type { PeerHello } from './peers/peer-protocol';
 import { CertificateManager } from './process/certificates';
@@ -129,6 +130,7 @@ export class Replica {
   private stage: Stage = 'starting';
   private stopReadinessPolls = (): void => undefined;
   private stopDiskChecks = (): void => undefined;
+  private stopAddressPolls = (): void => undefined;
   private served = false;
   /** The time at which the client port started to accept connections without serving them, or null if connections are not being delayed. */
   private heldSinceMs: number | null = null;
@@ -266,6 +268,10 @@ export class Replica {
     this.stage = 'running';
     this.quorumGuard = this.createQuorumGuard(engine);
     this.reconciler?.start(engine);
+    if (this.reconciler === null) {
+      const addresses = new MemberAddresses(engine, configuration, logger);
+      this.stopAddressPolls = runEvery(1_000, () => addresses.poll());
+    }
     const timer = setInterval(() => this.updateReadiness(), openingEveryMs);
     this.stopReadinessPolls = () => clearInterval(timer);
     this.releaseHeldConnections(this.whyNotReady() === null, 0);
@@ -291,6 +297,7 @@ export class Replica {
     this.stage = 'stopping';
     this.logger.log('info', 'stopping');
     this.stopReadinessPolls();
+    this.stopAddressPolls();
     this.frontEnds?.grpc.setServing(false);
     this.frontEnds?.grpc.disableKeepAlive();
     // Give load balancers time to notice that this replica is not ready.

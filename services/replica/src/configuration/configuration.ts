@@ -3,6 +3,7 @@ import { isIP } from 'node:net';
 import { defaultEngineOptions, type EngineOptions } from '@grove/engine';
 import type { LogLevelName } from '@grove/telemetry';
 import { cleanSetting } from '@grove/wire';
+import { isServiceLink } from '@grove/wire/dist/encoding/environment-variables';
 import { auditSettings, tokenSettings, type AuditSettings, type TokenSettings } from './access';
 import { backupSettings, type BackupSettings } from './backup-settings';
 import { parseAllowedHosts } from './allowed-hosts';
@@ -68,6 +69,8 @@ export interface PeerSettings {
   readonly tls: Tls | null;
   /** Whether plaintext connections are accepted, and dialed if TLS fails, although `tls` is set. Default: false. */
   readonly allowsPlaintext?: boolean;
+  /** From `--previous-members`: a member whose stored peer address is `from` is dialed at `to`. */
+  readonly moves?: readonly { readonly id: number; readonly from: string; readonly to: string }[];
   /** Resolves the hostnames of peers before DNS is tried. */
   readonly resolver?: PeerResolver;
 }
@@ -235,6 +238,8 @@ function addEnvironment(command: Command, environment: Readonly<Record<string, s
     const envValue = environment[environmentName(flag)];
     // Treat an empty variable as unset, because a deployment manifest cannot omit a variable conditionally.
     if (envValue === undefined || envValue === '' || command.getOptionValueSource(flag) === 'cli') continue;
+    // For a Service named grove-client, Kubernetes sets GROVE_CLIENT_PORT=tcp://HOST:PORT.
+    if (isServiceLink(environmentName(flag), envValue)) continue;
     command.setOptionValueWithSource(flag, parseFromEnvironment(flag, setting, envValue), 'env');
   }
 }
@@ -304,7 +309,7 @@ function buildConfiguration(
     backup: backupSettings(values, environment),
     scheduledBackupMaxAgeMs: values['scheduled-backup-max-age-hours'] * 3_600_000,
     zooKeeper,
-    peer: peerSettings(values, peerTls),
+    peer: { ...peerSettings(values, peerTls), ...parseMoves(values, bootstrap.initialMembers) },
     client: clientSettings(values, clientTls),
     statefulSet,
     shutdownPauseMs: values['shutdown-pause-ms'],
@@ -325,7 +330,7 @@ function parseBootstrapSettings(
   hostname: string,
 ): BootstrapSettings & { readonly self: EngineOptions['initialMembers'][number] } {
   const replica = statefulSet === null ? parseReplica(values.replica, hostname) : Math.min(statefulSet.ordinal + 1, PODS_MAX);
-  const initialMembers = statefulSet === null ? parseMembers(values.members) : seedPods(statefulSet, replica);
+  const initialMembers = statefulSet === null ? parseMembers(values.members, '--members') : seedPods(statefulSet, replica);
   const self = initialMembers.find((member) => member.id === replica);
   if (self === undefined) throw new ConfigurationError(`--members must include this replica (${replica}).`);
   if (values.join && initialMembers.length === 1) {
@@ -584,11 +589,11 @@ function parseReplica(value: string, hostname: string): number {
 }
 
 /** Parses a member list such as `1=host:7420/host:7410,2=…`. */
-function parseMembers(list: string): EngineOptions['initialMembers'] {
+function parseMembers(list: string, flag: string): EngineOptions['initialMembers'] {
   const items = splitList(list);
   if (items.length === 0)
     throw new ConfigurationError(
-      '--members (GROVE_MEMBERS) is required: set it to a comma-separated list of N=HOST:PEERPORT[/HOST:CLIENTPORT], where N is a replica ID.',
+      `${flag} (${environmentName(flag.slice(2))}) is required: set it to a comma-separated list of N=HOST:PEERPORT[/HOST:CLIENTPORT], where N is a replica ID.`,
     );
   const members = items.map((item) => {
     const match = /^([1-9])=([^/,]+)(?:\/([^/,]+))?$/.exec(item);
@@ -596,19 +601,31 @@ function parseMembers(list: string): EngineOptions['initialMembers'] {
     const client = match?.[3] === undefined ? peer && { host: peer.host, port: peer.port - 10 } : parseAddress(match[3]);
     if (match === null || !peer || !client || client.port < 1) {
       throw new ConfigurationError(
-        `--members: '${item}' is invalid; expected N=HOST:PEERPORT[/HOST:CLIENTPORT], where N is a replica ID from 1 to 9.`,
+        `${flag}: '${item}' is invalid; expected N=HOST:PEERPORT[/HOST:CLIENTPORT], where N is a replica ID from 1 to 9.`,
       );
     }
     return { id: Number(match[1]), peerAddress: `${peer.host}:${peer.port}`, clientAddress: `${client.host}:${client.port}` };
   });
   for (const [index, member] of members.entries()) {
     if (members.findIndex((other) => other.id === member.id) !== index)
-      throw new ConfigurationError(`--members lists replica ${member.id} twice.`);
+      throw new ConfigurationError(`${flag} lists replica ${member.id} twice.`);
     if (members.findIndex((other) => other.peerAddress === member.peerAddress) !== index) {
-      throw new ConfigurationError(`--members assigns ${member.peerAddress} to two replicas.`);
+      throw new ConfigurationError(`${flag} assigns ${member.peerAddress} to two replicas.`);
     }
   }
   return members;
+}
+
+function parseMoves(values: SettingValues, members: EngineOptions['initialMembers']): Pick<PeerSettings, 'moves'> {
+  if (values['previous-members'] === '') return {};
+  if (values.members === '') throw new ConfigurationError('--previous-members requires --members, with the new addresses.');
+  const moves = parseMembers(values['previous-members'], '--previous-members').map(({ id, peerAddress: from }) => {
+    const to = members.find((member) => member.id === id)?.peerAddress;
+    if (to === undefined)
+      throw new ConfigurationError(`--previous-members lists replica ${id}, so --members must have its current address.`);
+    return { id, from, to };
+  });
+  return { moves };
 }
 
 /** Parses HOST:PORT. An IPv6 host must be in brackets. Returns null if the address is invalid. */

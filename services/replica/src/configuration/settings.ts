@@ -59,7 +59,12 @@ export const settingGroups = {
     members: text(
       '',
       'LIST',
-      'Initial members of the cluster, including this replica, as a comma-separated list of N=HOST:PEERPORT[/HOST:CLIENTPORT], where N is the replica ID. If the client address is omitted, it has the same host, and its port is the peer port minus 10. To join an existing cluster, list its members and this replica. After bootstrap, change membership with `grove member`. Required unless --kubernetes-service is set.',
+      'Initial members of the cluster, including this replica, as a comma-separated list of N=HOST:PEERPORT[/HOST:CLIENTPORT], where N is the replica ID. If the client address is omitted, it has the same host, and its port is the peer port minus 10. To join an existing cluster, list its members and this replica. After bootstrap, the stored membership takes precedence: change it with `grove member`, or with --previous-members. Required unless --kubernetes-service is set.',
+    ),
+    'previous-members': text(
+      '',
+      'LIST',
+      'The former value of --members, after several members have moved to new addresses with their data. Set it on all replicas. They then connect to the addresses in --members instead, and store them in the membership.',
     ),
     join: {
       kind: 'switch',

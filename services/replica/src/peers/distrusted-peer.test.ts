@@ -26,7 +26,7 @@ test('an expired peer certificate is reported once, and the peer connects after 
   };
   const engine = new FakeEngine();
   const server = new PeerServer(engine, () => helloOf(2), { ...settings, tls }, 1_000_000, new SilentLogger(), metrics);
-  const notifications: [number, string][] = [];
+  const logger = new SilentLogger();
   const transport = new GrpcPeerTransport(
     engine,
     () => helloOf(1),
@@ -36,15 +36,16 @@ test('an expired peer certificate is reported once, and the peer connects after 
     new SystemRandom(),
     metrics,
     () => undefined,
-    (peer, _address, reason) => notifications.push([peer, reason]),
+    logger,
   );
   try {
     transport.setPeers([{ id: 2, address: `127.0.0.1:${await server.listen('127.0.0.1', 0)}` }]);
     await engine.until(() => engine.resets.length >= 5);
-    expect([notifications, engine.connected]).toEqual([[[2, 'CERT_HAS_EXPIRED']], []]);
+    expect(logger.lines).toMatchObject([{ level: 'error', fields: { peer: 2, reason: 'CERT_HAS_EXPIRED' } }]);
+    expect(engine.connected).toEqual([]);
     shown.tls = authority.issue('CN=two');
     await engine.until(() => engine.connected.length === 3);
-    expect(notifications).toHaveLength(1);
+    expect(logger.lines).toHaveLength(1);
   } finally {
     transport.close();
     server.close();

@@ -1,22 +1,25 @@
 import { isIP, type Socket } from 'node:net';
 import type { Clock, PeerChannel, PeerStatus, Random, TimerHandle } from '@grove/engine';
-import { Connection, addressDemoter } from '@grove/http2';
+import { Connection, addressDemoter, type Headers } from '@grove/http2';
 import type { PeerSettings } from '../configuration/configuration';
 import { WriteBacklog } from '../connections/write-backlog';
+import { DialTrace, type DialFailure } from './dial-failure';
 import { dialPeer, hostOf, onDialStep, showsNoProcess } from './dial-peer';
-import { connectionOptions, notCountedField, pathOfChannel, processField, parsePeerStatus } from './peer-protocol';
+import { connectionOptions, notCountedField, pathOfChannel, processField, parsePeerStatus, replicaField } from './peer-protocol';
 import { PlaintextFallback, certificateErrorOf, withoutTls } from './plaintext-fallback';
 
 /** Connection state notifications. */
 export interface PeerConnectionEvents {
-  /** `tlsFailure` is the reason why the connection fell back to plaintext, or null if it did not. */
-  onUp(status: PeerStatus, tlsFailure: string | null): void;
+  /**
+   * `tlsFailure` is the reason why the connection fell back to plaintext, or null if it did not. `listener` is the ID of the replica that
+   * accepted the connection, which older versions do not report.
+   */
+  onUp(status: PeerStatus, tlsFailure: string | null, listener: number | undefined): void;
   /**
    * Called when an established connection breaks or a dial fails. `counted` is false if the connection was up but the peer did not
-   * recognize this process as a member. `distrust` is the Node.js error code if the peer's certificate failed verification, and null
-   * otherwise.
+   * recognize this process as a member. `failure` is null if the connection was up.
    */
-  onDown(wasUp: boolean, counted: boolean, distrust: string | null): void;
+  onDown(counted: boolean, failure: DialFailure | null): void;
 }
 
 /** A TLS dial that failed and is being repeated in plaintext. */
@@ -35,6 +38,7 @@ type State =
       readonly connection: Connection;
       readonly backlog: WriteBacklog;
       readonly fallback: PlaintextFallback;
+      readonly trace: DialTrace;
       readonly failedTls: FailedTls | null;
       readonly demoteAddress: () => void;
     }
@@ -154,6 +158,8 @@ export class PeerConnection {
     const { tls } = settings;
     const socket = dialPeer(this.address, settings, true);
     const fallback = new PlaintextFallback(socket, settings);
+    const host = hostOf(this.address);
+    const trace = new DialTrace(socket, host);
     const connection: Connection = new Connection(socket, 'client', connectionOptions(this.settings, this.messageBytesMax, 0), {
       onCall: () => ignoredCall,
       onClosed: () => this.lost(connection),
@@ -162,21 +168,23 @@ export class PeerConnection {
     const call = connection.call(pathOfChannel[this.channel], this.address, tls === null ? 'http' : 'https', {
       // A rejection is a trailers-only response, so its status is in the headers.
       onHeaders: (headers) => {
-        if (headers.has('grpc-status') || headers.get(':status') !== '200') lost();
-        else this.accepted(connection, headers.get(processField) ?? '', parsePeerStatus(headers.get(notCountedField)));
+        if (headers.has('grpc-status') || headers.get(':status') !== '200') {
+          trace.rejection = headers;
+          lost();
+        } else this.accepted(connection, headers);
       },
       onMessage: () => undefined,
       onEnd: lost,
       onLost: lost,
     });
     const backlog = new WriteBacklog({ write: (bytes, written) => call.sendMessage(bytes, written) });
-    const host = hostOf(this.address);
     const state: State = {
       type: 'dialling',
       socket,
       connection,
       backlog,
       fallback,
+      trace,
       failedTls,
       demoteAddress: addressDemoter(host, socket),
     };
@@ -184,26 +192,26 @@ export class PeerConnection {
     const restartTimer = (): void => {
       if (this.state !== state) return;
       this.clearDialTimer();
-      this.dialTimer = this.clock.setTimer(dialTimeoutMs, lost);
+      this.dialTimer = this.clock.setTimer(dialTimeoutMs, () => this.lost(connection, true));
     };
     onDialStep(socket, restartTimer);
     if (isIP(host) !== 0) restartTimer();
     backlog.write(this.hello());
   }
 
-  private accepted(connection: Connection, process: string, status: PeerStatus): void {
+  private accepted(connection: Connection, headers: Headers): void {
     const state = this.state;
     if (state.type !== 'dialling' || state.connection !== connection) return;
     this.clearDialTimer();
     this.failures = 0;
     this.isPeerDown = false;
     this.state = { ...state, type: 'up' };
-    this.process = process;
-    this.status = status;
-    this.events.onUp(status, state.failedTls?.reason ?? null);
+    this.process = headers.get(processField) ?? '';
+    this.status = parsePeerStatus(headers.get(notCountedField));
+    this.events.onUp(this.status, state.failedTls?.reason ?? null, Number(headers.get(replicaField)) || undefined);
   }
 
-  private lost(connection: Connection): void {
+  private lost(connection: Connection, hasTimedOut = false): void {
     const state = this.state;
     if ((state.type !== 'dialling' && state.type !== 'up') || state.connection !== connection) return;
     const certificateError = state.failedTls?.certificateError ?? certificateErrorOf(state.socket);
@@ -215,6 +223,7 @@ export class PeerConnection {
       return;
     }
     if (state.type === 'dialling') state.demoteAddress();
+    const failure = state.type === 'up' ? null : state.trace.failure(certificateError, hasTimedOut);
     this.isPeerDown = state.socket.errored !== null && showsNoProcess(state.socket.errored);
     // If the peer has died, all its streams break one after another. All channels except the control channel therefore skip the shortest
     // redial delays, which leaves time to see whether the control stream breaks too.
@@ -224,7 +233,7 @@ export class PeerConnection {
     const jittered = Math.min(delayMs, this.settings.redialMsMax) * (0.5 + this.random.next() / 2);
     this.state = this.scheduleDial(jittered);
     this.discard(connection);
-    this.events.onDown(state.type === 'up', state.type !== 'up' || this.status === 'counts', certificateError);
+    this.events.onDown(state.type !== 'up' || this.status === 'counts', failure);
   }
 
   private discard(connection: Connection): void {

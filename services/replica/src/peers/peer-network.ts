@@ -52,11 +52,8 @@ export class PeerNetwork {
       random,
       metrics,
       (peer) => this.server?.peerReached(peer),
-      (peer, address, reason) =>
-        logger.log('error', "cannot connect to a peer: the peer's certificate failed verification", { peer, address, reason }),
-      (peer, address, reason) => logger.log('warn', 'connected to a peer in plaintext, because TLS failed', { peer, address, reason }),
+      logger,
       (peer) => this.server?.receivedBytes(peer) ?? 0,
-      (peer, reason) => logger.log('warn', 'cannot connect to a peer: its name has no address', { peer, reason }),
     );
   }
 

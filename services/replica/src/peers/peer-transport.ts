@@ -1,9 +1,10 @@
 import { isIP } from 'node:net';
 import type { Clock, PeerChannel, PeerEvents, PeerIdentity, PeerStatus, PeerTransport, Random } from '@grove/engine';
-import { lookupProblem, refreshHost } from '@grove/http2';
+import { refreshHost } from '@grove/http2';
 import type { ReplicaId } from '@grove/raft';
-import type { Metrics } from '@grove/telemetry';
+import type { Logger, Metrics } from '@grove/telemetry';
 import type { PeerSettings } from '../configuration/configuration';
+import { DialLog } from './dial-log';
 import { hostOf } from './dial-peer';
 import { identify } from './identify';
 import { PeerConnection } from './peer-connection';
@@ -17,12 +18,6 @@ interface Peer {
 /** Sends messages to the other replicas, over one connection per peer and channel. See DESIGN.md. */
 export class GrpcPeerTransport implements PeerTransport {
   private readonly peers = new Map<ReplicaId, Peer>();
-  /** The last certificate error reported for each peer. */
-  private readonly certificateErrors = new Map<ReplicaId, string>();
-  /** The last reason reported for each peer that is connected in plaintext although this replica has peer TLS. */
-  private readonly tlsFailures = new Map<ReplicaId, string | null>();
-  /** The last lookup failure reported for each peer. */
-  private readonly lookupProblems = new Map<ReplicaId, string | null>();
   /** The process that has most recently dialed this replica under each peer's ID. */
   private readonly dialers = new Map<ReplicaId, string>();
 
@@ -40,21 +35,16 @@ export class GrpcPeerTransport implements PeerTransport {
     private readonly metrics: Metrics,
     /** Called when the control connection to a peer is established. */
     private readonly onReached: (peer: ReplicaId) => void = () => undefined,
-    /**
-     * Called when a peer's certificate fails verification. Repeated failures are reported only if the reason has changed or a connection
-     * has succeeded in the meantime.
-     */
-    private readonly onCertificateRejected: (peer: ReplicaId, address: string, reason: string) => void = () => undefined,
-    /** Called when the control connection to a peer has fallen back to plaintext, unless the previous one did so for the same reason. */
-    private readonly onPlaintext: (peer: ReplicaId, address: string, reason: string) => void = () => undefined,
+    private readonly logger: Pick<Logger, 'log'> = { log: () => undefined },
     /** Incoming streams end at the `PeerServer`, which counts their bytes. */
     readonly receivedBytes: (peer: ReplicaId) => number = () => 0,
-    /** Called if a peer cannot be dialed because its name has no address, unless the previous dial failed for the same reason. */
-    private readonly onUnresolved: (peer: ReplicaId, reason: string) => void = () => undefined,
   ) {}
 
   setPeers(peers: readonly { readonly id: ReplicaId; readonly address: string }[]): void {
-    const desired = new Map(peers.map((peer) => [peer.id, peer.address]));
+    const { moves = [] } = this.settings;
+    const desired = new Map(
+      peers.map(({ id, address }) => [id, moves.find((move) => move.id === id && move.from === address)?.to ?? address]),
+    );
     for (const [id, peer] of this.peers) {
       if (desired.get(id) !== peer.address) this.drop(id, peer);
     }
@@ -80,6 +70,10 @@ export class GrpcPeerTransport implements PeerTransport {
 
   isDown(peer: ReplicaId): boolean {
     return this.peers.get(peer)?.connections.control.isPeerDown ?? false;
+  }
+
+  isUp(peer: ReplicaId): boolean {
+    return this.peers.get(peer)?.connections.control.isUp ?? false;
   }
 
   identify(peer: ReplicaId, done: (peerIdentity: PeerIdentity | null) => void): void {
@@ -118,17 +112,6 @@ export class GrpcPeerTransport implements PeerTransport {
     for (const [id, peer] of this.peers) this.drop(id, peer);
   }
 
-  private reportTlsFailure(id: ReplicaId, address: string, reason: string | null): void {
-    if (reason !== null && this.tlsFailures.get(id) !== reason) this.onPlaintext(id, address, reason);
-    this.tlsFailures.set(id, reason);
-  }
-
-  private reportLookupProblem(id: ReplicaId, address: string): void {
-    const reason = lookupProblem(hostOf(address));
-    if (reason !== null && this.lookupProblems.get(id) !== reason) this.onUnresolved(id, reason);
-    this.lookupProblems.set(id, reason);
-  }
-
   private drop(id: ReplicaId, peer: Peer): void {
     this.peers.delete(id);
     for (const channel of peerChannels) {
@@ -142,6 +125,7 @@ export class GrpcPeerTransport implements PeerTransport {
    * be refused too, and each attempt wastes milliseconds of CPU time that an election may need.
    */
   private connect(id: ReplicaId, address: string): Peer {
+    const log = new DialLog(id, address, this.logger, this.clock);
     const open = (channel: PeerChannel, onUp: (peerStatus: PeerStatus) => void, mayDial: () => boolean): PeerConnection =>
       new PeerConnection(
         address,
@@ -152,20 +136,15 @@ export class GrpcPeerTransport implements PeerTransport {
         this.clock,
         this.random,
         {
-          onUp: (peerStatus, tlsFailure) => {
-            if (channel === 'control') this.reportTlsFailure(id, address, tlsFailure);
+          onUp: (peerStatus, tlsFailure, listener) => {
+            if (channel === 'control') log.onConnected(tlsFailure, listener);
             this.metrics.peerConnections.inc(labels[channel]);
-            this.certificateErrors.delete(id);
             onUp(peerStatus);
             this.events.onPeerConnected(id, channel, peerStatus);
           },
-          onDown: (wasUp, counted, distrust) => {
-            if (distrust !== null && this.certificateErrors.get(id) !== distrust) {
-              this.certificateErrors.set(id, distrust);
-              this.onCertificateRejected(id, address, distrust);
-            }
-            if (channel === 'control') this.reportLookupProblem(id, address);
-            if (wasUp) this.metrics.peerConnections.dec(labels[channel]);
+          onDown: (counted, failure) => {
+            if (failure === null) this.metrics.peerConnections.dec(labels[channel]);
+            else if (channel === 'control') log.onFailed(failure);
             this.metrics.peerResetsTotal.add(channel);
             if (counted) this.events.onPeerReset(id);
           },

@@ -56,24 +56,13 @@ test.each<[string, PeerSettings, PeerSettings, 'tls' | 'plaintext' | 'unreachabl
   );
   server.serveRelay((_request, respond, _reject, isTls) => respond(Buffer.from(isTls ? 'tls' : 'plaintext')));
   const address = `127.0.0.1:${await server.listen('127.0.0.1', 0)}`;
-  const reasons: string[] = [];
-  const report = (_peer: number, _address: string, reason: string): void => void reasons.push(reason);
-  const transport = new GrpcPeerTransport(
-    events,
-    () => helloOf(1),
-    dialer,
-    10_000,
-    clock,
-    new SystemRandom(),
-    metrics,
-    undefined,
-    undefined,
-    report,
-  );
+  const logger = new SilentLogger();
+  const transport = new GrpcPeerTransport(events, () => helloOf(1), dialer, 10_000, clock, new SystemRandom(), metrics, undefined, logger);
   try {
     transport.setPeers([{ id: 2, address }]);
     // A reset makes the engine suspect that the peer has died, so a successful fallback must not cause one.
     expect(await new Promise((resolve) => (firstEvent = resolve))).toBe(expected === 'unreachable' ? 'reset' : 'connected');
+    const reasons = logger.lines.filter(({ message }) => message.includes('in plaintext')).map(({ fields }) => fields['reason']);
     expect(reasons).toEqual(reason === null ? [] : [expect.stringContaining(reason)]);
     const identity = await new Promise((resolve) => identify(2, address, helloOf(1), dialer, clock, resolve));
     expect(identity === null).toBe(expected === 'unreachable');

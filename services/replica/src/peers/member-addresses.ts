@@ -1,0 +1,101 @@
+import type { EngineApi, EngineOptions, MembershipCall } from '@grove/engine';
+import type { Logger } from '@grove/telemetry';
+import type { Configuration } from '../configuration/configuration';
+
+type Member = EngineOptions['initialMembers'][number];
+
+/** Time for a replica to catch up, before its settings are compared with a membership that may be outdated. */
+const SETTLE_POLLS = 3;
+/** Moves wait for each other, so only this many refusals in a row are logged. */
+const REFUSALS_BEFORE_WARNING = 10;
+
+/** The move needs no superuser, because the replica's own settings request it. */
+const OWN_CALL: MembershipCall = { sessionId: 0, sessionSecret: new Uint8Array(0), linearizable: false, minZxid: 0, isOwn: true };
+
+/**
+ * Compares `--members` with the stored membership, which takes precedence. Warns once if they differ, and stores this replica's new address
+ * if `--previous-members` has its stored one.
+ */
+export class MemberAddresses {
+  private polls = 0;
+  private isCompared = false;
+  private isMoving = false;
+  private refusals = 0;
+
+  constructor(
+    private readonly engine: Pick<EngineApi, 'status' | 'changeMembers'>,
+    private readonly configuration: Pick<Configuration, 'engine' | 'peer' | 'peerPort'>,
+    private readonly logger: Pick<Logger, 'log'>,
+  ) {}
+
+  /** Must be called every second. */
+  poll(): void {
+    const { moves = [] } = this.configuration.peer;
+    if (this.isCompared && moves.length === 0) return;
+    const { replica, ready, leader, config } = this.engine.status();
+    const listed = this.configuration.engine.initialMembers.find(({ id }) => id === replica);
+    if (listed === undefined) return;
+    this.polls += 1;
+    if (this.polls === SETTLE_POLLS && !ready) this.checkOwnPort(listed);
+    const isMoving = ({ id, peerAddress }: Member): boolean => moves.some((move) => move.id === id && move.from === peerAddress);
+    if (!this.isCompared && config.members.length > 0 && (ready || (leader === 0 && this.polls >= SETTLE_POLLS)))
+      this.compare(config.members, isMoving);
+    const stored = config.members.find(({ id }) => id === replica);
+    if (ready && !this.isMoving && stored !== undefined && isMoving(stored) && textOf(stored) !== textOf(listed)) this.move(listed);
+  }
+
+  private checkOwnPort({ peerAddress }: Member): void {
+    const { peerPort } = this.configuration;
+    if (peerPort === 0 || peerAddress.endsWith(`:${peerPort}`)) return;
+    this.logger.log('warn', "this replica's port in --members is not its --peer-port, so the other replicas may be unable to connect", {
+      address: peerAddress,
+      peerPort,
+      remedy: 'unless the port is forwarded, correct --members on all replicas, or --peer-port or --replica on this one',
+    });
+  }
+
+  private compare(stored: readonly Member[], isMoving: (member: Member) => boolean): void {
+    this.isCompared = true;
+    const listed = this.configuration.engine.initialMembers;
+    const isReaddressed = stored.some(
+      (member) => !isMoving(member) && listed.some((each) => each.id === member.id && textOf(each) !== textOf(member)),
+    );
+    if (!isReaddressed && idsOf(listed) === idsOf(stored)) return;
+    const storedText = stored.map(textOf).join(',');
+    this.logger.log('warn', '--members is ignored, because the cluster already exists and has stored different members', {
+      members: listed.map(textOf).join(','),
+      stored: storedText,
+      remedy: isReaddressed
+        ? `if --members has the right addresses, restart all replicas with the same --members and with --previous-members ${storedText}. Otherwise, set --members to the stored list`
+        : 'add or remove members with `grove member add` or `grove member remove`, or set --members to the stored list',
+    });
+  }
+
+  private move({ id: replica, peerAddress, clientAddress }: Member): void {
+    this.isMoving = true;
+    const change = { version: null, joining: [{ replica, peerAddress, clientAddress }], leaving: [], members: null };
+    this.engine.changeMembers(OWN_CALL, change, (result) => {
+      this.isMoving = false;
+      if (result.ok) this.logger.log('info', "stored this replica's new address in the membership", { peerAddress, clientAddress });
+      else if (++this.refusals === REFUSALS_BEFORE_WARNING) {
+        this.logger.log('warn', "cannot store this replica's new address yet; retrying", {
+          reason: result.message,
+          remedy:
+            'keep --previous-members, and start all voters: the others must form a quorum without this one. If two members have swapped addresses, move one to an unused port first',
+        });
+      }
+    });
+  }
+}
+
+/** Formats a member as in `--members`. */
+function textOf({ id, peerAddress, clientAddress }: Member): string {
+  return `${id}=${peerAddress}/${clientAddress}`;
+}
+
+function idsOf(members: readonly Member[]): string {
+  return members
+    .map(({ id }) => id)
+    .sort()
+    .join();
+}

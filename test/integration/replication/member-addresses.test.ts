@@ -1,0 +1,55 @@
+import { GroveCluster } from '../../cluster/grove-cluster';
+import { grove } from '../../cluster/grove-command';
+import { freePorts } from '../../cluster/ports';
+import { until } from '../../cluster/until';
+import { withCluster } from '../../cluster/with-cluster';
+
+const WAIT_MS = 40_000;
+
+function logged(cluster: GroveCluster, id: number, pattern: RegExp): Promise<RegExpExecArray> {
+  return until(`replica ${id} logs ${pattern}`, WAIT_MS, () => pattern.exec(cluster.readLog(id)));
+}
+
+test('after all members get new addresses, the log names --previous-members, which moves the cluster without losing a write', async () => {
+  await withCluster({ name: 'new-addresses' }, async (old) => {
+    expect((await grove(old.endpoints(), 'create', '/everywhere', 'one')).code).toBe(0);
+    await old.kill(1);
+    expect((await grove(old.endpoints([2, 3]), 'create', '/on-two', 'two')).code).toBe(0);
+    const moved = await GroveCluster.make({ name: 'new-addresses', directory: old.directory });
+    await old.killAll();
+    try {
+      moved.startReplica(1);
+      const [, previous = ''] = await logged(moved, 1, /--previous-members (\S+)\. .*--members is ignored/);
+      await moved.kill(1);
+      for (const id of moved.ids) moved.startReplica(id, undefined, { 'previous-members': previous });
+      await until('all replicas have stored the new addresses', WAIT_MS, async () => {
+        const statuses = await Promise.all(moved.ids.map((id) => moved.status(id)));
+        return statuses.every(({ members }) =>
+          members.every(({ id, voter, clientAddress }) => voter && clientAddress === moved.endpoint(id)),
+        );
+      });
+      await moved.killAll();
+      moved.startAll();
+      await moved.waitReady();
+      expect((await grove(moved.endpoints([1]), 'get', '/on-two')).out).toContain('two');
+      expect((await grove(moved.endpoints([1]), 'set', '/everywhere', 'three')).code).toBe(0);
+      await moved.waitSameDigest();
+    } finally {
+      await moved.close();
+    }
+  });
+}, 180_000);
+
+test("a replica that lists another replica's client, metrics or ZooKeeper port says so", async () => {
+  await withCluster({ name: 'wrong-ports', replicas: 2, initialMemberCount: 1, zooKeeper: true }, async (cluster) => {
+    const [unused] = await freePorts(1);
+    const http = new URL(cluster.httpUrl(1, '/')).host;
+    const members = `1=${cluster.endpoint(1)},2=127.0.0.1:${unused},3=${http},4=${cluster.zooKeeperEndpoints()[0]},5=${cluster.peerAddress(1)}`;
+    cluster.startReplica(2, undefined, { members });
+    await logged(cluster, 2, /"peer":1,.*--peer-port.*the address is a client port/);
+    await logged(cluster, 2, /port in --members is not its --peer-port/);
+    await logged(cluster, 2, /"peer":3,.*--peer-port.*--http-port/);
+    await logged(cluster, 2, /"peer":4,.*--peer-port.*ZooKeeper's/);
+    await logged(cluster, 2, /"peer":5,.*does not connect back.*same --members/);
+  });
+}, 90_000);
