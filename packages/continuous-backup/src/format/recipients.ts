@@ -7,7 +7,7 @@ const SOFTWARE_KINDS = ['age', 'age1pq'];
 const HARDWARE_KINDS = ['age1tag', 'age1tagpq'];
 
 /**
- * Parses `--backup-recipients`, and throws a SettingError unless Grove could decrypt the backup. `encrypterFor` verifies the keys
+ * Parses `--backup-recipients`, and throws a SettingError unless Grove can encrypt to every key. `encrypterFor` verifies the keys
  * themselves. No message contains the value, because it may be a secret key.
  */
 export function parseRecipients(text: string): string[] {
@@ -18,12 +18,18 @@ export function parseRecipients(text: string): string[] {
       '--backup-recipients must be a comma-separated list of age public keys (age1…). To print the public key of an identity file, run age-keygen -y FILE',
     );
   }
-  // In Bech32, the last 1 ends the prefix.
-  const kinds = recipients.map((recipient) => recipient.slice(0, recipient.lastIndexOf('1')));
-  const unknown = kinds.findIndex((kind) => !SOFTWARE_KINDS.includes(kind) && !HARDWARE_KINDS.includes(kind));
+  const unknown = recipients.map(kindOf).findIndex((kind) => !SOFTWARE_KINDS.includes(kind) && !HARDWARE_KINDS.includes(kind));
   if (unknown >= 0)
     throw new SettingError(`key ${unknown + 1} of --backup-recipients is mistyped or needs an age plugin. Use a key from age-keygen`);
-  if (!kinds.some((kind) => SOFTWARE_KINDS.includes(kind)))
-    throw new SettingError('--backup-recipients has only hardware keys, with which Grove cannot decrypt. Add a key from age-keygen');
   return recipients;
+}
+
+/** Returns true if only the `age` program, with a plugin, can decrypt the backup. */
+export function hasOnlyHardwareKeys(recipients: readonly string[]): boolean {
+  return recipients.length > 0 && recipients.every((recipient) => HARDWARE_KINDS.includes(kindOf(recipient)));
+}
+
+/** In Bech32, the last 1 ends the prefix. */
+function kindOf(recipient: string): string {
+  return recipient.slice(0, recipient.lastIndexOf('1'));
 }

@@ -247,12 +247,12 @@ describe('credentials', () => {
 
 describe('a proxy', () => {
   /** Starts a proxy that requires a login, forwards only to the fake, and refuses tunnels. Returns its address and its requests. */
-  async function startProxy(): Promise<{ readonly address: string; readonly requests: string[] }> {
+  async function startProxy(failure = 407): Promise<{ readonly address: string; readonly requests: string[] }> {
     const requests: string[] = [];
     const server = createServer((request, response) => {
       const { method = '', url = '', headers } = request;
       requests.push(`${method} ${url.replace(/\?.*/, '')}`);
-      if (headers['proxy-authorization'] !== `Basic ${btoa('ann:a@b')}` || !url.startsWith(s3.endpoint)) response.writeHead(407).end();
+      if (headers['proxy-authorization'] !== `Basic ${btoa('ann:a@b')}` || !url.startsWith(s3.endpoint)) response.writeHead(failure).end();
       else request.pipe(forward(url, { method, headers }, (reply) => reply.pipe(response.writeHead(reply.statusCode ?? 0, reply.headers))));
     }).on('connect', ({ url = '' }, socket) => {
       requests.push(`CONNECT ${url}`);
@@ -273,6 +273,14 @@ describe('a proxy', () => {
     process.env['NO_PROXY'] = '127.0.0.0/8';
     expect(await read(storage, 'b')).toEqual(DATA);
     expect(requests).toEqual(['a', 'b'].map((name) => `PUT ${s3.endpoint}/backups/p/${name}`));
+  });
+
+  test('that cannot reach the server is bypassed, as in 0.2.0, and is not asked again', async () => {
+    const { address, requests } = await startProxy(502);
+    process.env['HTTP_PROXY'] = `http://${address}`;
+    const storage = open('writer');
+    await storage.put('a', DATA);
+    expect([await read(storage, 'a'), requests.length]).toEqual([DATA, 1]);
   });
 
   test('in HTTPS_PROXY is asked for a tunnel, and its refusal is reported', async () => {

@@ -6,7 +6,11 @@ import { NodeHttpHandler } from '@smithy/node-http-handler';
 import { HttpsProxyAgent } from 'https-proxy-agent';
 
 const TIMEOUTS = { connectionTimeout: 5_000, socketTimeout: 15_000 };
+const LOGIN_REQUIRED = 407;
+/** The statuses with which a proxy reports that it may not or cannot reach a server. */
+const PROXY_ERRORS: readonly number[] = [403, 502, 503, 504];
 
+type Refusal = Error & { readonly $metadata: { readonly httpStatusCode: number } };
 type Handle = NodeHttpHandler['handle'];
 type Request = Parameters<Handle>[0];
 type TunnelOptions = Parameters<HttpsProxyAgent<string>['connect']>[1];
@@ -16,23 +20,50 @@ export class S3Transport {
   private readonly direct = new NodeHttpHandler(TIMEOUTS);
   /** By the proxy's URL. */
   private readonly tunnels = new Map<string, NodeHttpHandler>();
+  /** The route on which each origin has responded. */
+  private readonly routes = new Map<string, 'proxy' | 'direct'>();
 
+  /**
+   * The proxy variables may be meant only for other hosts, such as a token issuer, as they were in Grove 0.2.0. An origin that the proxy has
+   * never reached is therefore also tried directly.
+   */
   async handle(request: Request, options?: Parameters<Handle>[1]): ReturnType<Handle> {
     const { protocol, hostname, port } = request;
     const url = new URL(`${protocol}//${hostname}${port === undefined ? '' : `:${port}`}`);
-    const proxy = proxyFor(url, process.env);
-    if (proxy === null) return this.direct.handle(request, options);
+    const directly = async (): ReturnType<Handle> => {
+      const result = await this.direct.handle(request, options);
+      this.routes.set(url.origin, 'direct');
+      return result;
+    };
+    if (this.routes.get(url.origin) === 'direct') return directly();
+    try {
+      const proxy = proxyFor(url, process.env);
+      if (proxy !== null) return await this.throughProxy(request, options, url, proxy);
+    } catch (error) {
+      if (this.routes.get(url.origin) === 'proxy' || (error as Partial<Refusal>).$metadata?.httpStatusCode === LOGIN_REQUIRED) throw error;
+      return directly().catch(() => Promise.reject(error as Error));
+    }
+    return this.direct.handle(request, options);
+  }
+
+  private async throughProxy(request: Request, options: Parameters<Handle>[1], url: URL, proxy: URL): ReturnType<Handle> {
     try {
       // Most proxies allow tunnels only to port 443, so plain HTTP is forwarded instead.
-      const isForwarded = protocol === 'http:' && proxy.protocol === 'http:';
+      const isForwarded = url.protocol === 'http:' && proxy.protocol === 'http:';
       const result = await (isForwarded
         ? this.direct.handle(forwarded(request, url, proxy), options)
         : this.tunnel(proxy).handle(request, options));
-      if (result.response.statusCode !== 407) return result;
+      const { statusCode, headers } = result.response;
+      // S3 and STS describe their own errors in XML.
+      const isProxyError = isForwarded && PROXY_ERRORS.includes(statusCode) && headers['content-type']?.includes('xml') !== true;
+      if (statusCode !== LOGIN_REQUIRED && (!isProxyError || this.routes.get(url.origin) === 'proxy')) {
+        this.routes.set(url.origin, 'proxy');
+        return result;
+      }
       (result.response.body as IncomingMessage).destroy();
-      throw refusal(407);
+      throw refusal(statusCode);
     } catch (error) {
-      if (error instanceof Error) error.message += ` (through the proxy ${proxy.host}; to bypass it, add ${hostname} to NO_PROXY)`;
+      if (error instanceof Error) error.message += ` (through the proxy ${proxy.host}; to bypass it, add ${request.hostname} to NO_PROXY)`;
       throw error;
     }
   }
@@ -63,7 +94,7 @@ function forwarded(request: Request, url: URL, { hostname, port, username, passw
 }
 
 /** The SDK decides by the status whether to retry. */
-function refusal(httpStatusCode: number): Error {
+function refusal(httpStatusCode: number): Refusal {
   return Object.assign(new Error(`the proxy refused the request with HTTP status ${httpStatusCode}`), { $metadata: { httpStatusCode } });
 }
 

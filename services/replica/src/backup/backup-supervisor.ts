@@ -53,12 +53,13 @@ export class BackupSupervisor {
 
   /** Returns null if continuous backup is disabled. Throws if a public key is invalid. Does not contact the storage. */
   static async start(
-    { location, ...settings }: BackupSettings,
+    { location, warnings, ...settings }: BackupSettings,
     program: string,
     metrics: BackupMetrics,
     logger: Logger,
   ): Promise<BackupSupervisor | null> {
     if (location === null) return null;
+    for (const warning of warnings) logger.log('warn', warning);
     const supervisor = new BackupSupervisor({ ...settings, location, version }, program, metrics, logger);
     const isEncrypted = settings.recipients.length > 0;
     supervisor.spawn();

@@ -23,6 +23,17 @@ test.each([
   expect(read(['--backup-url', url])).toMatchObject({ configuration: { backup: { location } } });
 });
 
+test.each([
+  [['--backup-url', 'backups'], [`the new directory ${resolve('backups')}.`]],
+  [['--backup-url', 'backup.d/prod'], [`the new directory ${resolve('backup.d/prod')}.`]],
+  [['--backup-url', './backups'], []],
+  [['--backup-url', 's3://backups', '--backup-recipients', `${key('age1tag')},${key('age1tagpq')}`], ['only hardware keys']],
+  [['--backup-url', 's3://backups', '--backup-recipients', `${key('age1tag')},${key('age')}`], []],
+])('accepts %j, as 0.2.0 did, with the warnings %j', (args, texts) => {
+  const warnings = texts.map((text): unknown => expect.stringContaining(text));
+  expect(read(args)).toMatchObject({ configuration: { backup: { warnings } } });
+});
+
 test('the S3 endpoint and region default to the AWS variables', () => {
   const environment = { AWS_ENDPOINT_URL: 'http://127.0.0.1:9000', AWS_REGION: 'eu-west-1' };
   expect(read(['--backup-url', 's3://backups'], environment)).toMatchObject({
@@ -49,11 +60,11 @@ test.each([[['age']], [['age1pq']], [['age1tag', 'age']], [['age1pq', 'age1tagpq
 });
 
 test.each([
-  ...['backups/prod', 'backups', 's3.example.com/backups', 'minio:9000/backups', '~/backups', '"s3://backups'].map(
-    (url): [string[], string] => [['--backup-url', url], 'is neither an S3 URL nor an existing directory'],
-  ),
+  ...['s3.example.com/backups', 'minio:9000/backups', '~/backups', '"s3://backups'].map((url): [string[], string] => [
+    ['--backup-url', url],
+    'is neither an S3 URL nor an existing directory',
+  ]),
   [['--backup-url', '/mnt/backup\n/mnt/other'], 'must be a directory or s3://'],
-  [['--backup-url', 's3://backups', '--backup-recipients', `${key('age1tag')},${key('age1tagpq')}`], 'only hardware keys'],
   [['--backup-url', 's3://backups', '--backup-recipients', `${key('age')},${key('age1yubikey')}`], 'key 2 of --backup-recipients'],
   [['--backup-url', 's3://backups', '--backup-recipients', 'ssh-ed25519 AAAA'], 'age public keys'],
   [['--backup-url', 's3://backups', '--backup-recipients', ','], 'age public keys'],

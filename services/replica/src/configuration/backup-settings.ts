@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { isAbsolute, relative, resolve } from 'node:path';
-import { parseRecipients } from '@grove/continuous-backup/dist/format/recipients';
+import { hasOnlyHardwareKeys, parseRecipients } from '@grove/continuous-backup/dist/format/recipients';
 import { parseLocation, s3Options, SettingError } from '@grove/continuous-backup/dist/storage/location';
 import type { Location, S3Options } from '@grove/continuous-backup/dist/storage/location';
 import { cleanSetting } from '@grove/wire';
@@ -17,7 +17,12 @@ export interface BackupSettings {
   readonly retentionMs: number;
   /** The age public keys to encrypt to. Empty if encryption is disabled. */
   readonly recipients: readonly string[];
+  /** The causes and remedies of settings that work, but may not be what the operator meant. */
+  readonly warnings: readonly string[];
 }
+
+/** Matches the start of a URL without its scheme, or of a path that a shell was meant to process. */
+const NOT_A_PATH = /^(?:[~"']|s3[.-][^/]*\.|[^/\\]*:)/;
 
 export function backupSettings(values: SettingValues, environment: Readonly<Record<string, string | undefined>>): BackupSettings {
   const url = cleanSetting(values['backup-url']);
@@ -33,7 +38,8 @@ export function backupSettings(values: SettingValues, environment: Readonly<Reco
       validateDirectory(url, location.path, dataDir);
     }
     const s3 = s3Options(overrides, location?.type === 's3' ? environment : {}, '--backup-s3');
-    return { location, s3, dataDir, intervalMs: values['backup-interval-ms'], retentionMs: values['backup-retention-ms'], recipients };
+    const times = { intervalMs: values['backup-interval-ms'], retentionMs: values['backup-retention-ms'] };
+    return { location, s3, dataDir, ...times, recipients, warnings: warningsAbout(url, location, recipients) };
   } catch (error) {
     throw error instanceof SettingError ? new ConfigurationError(`${error.message}.`) : error;
   }
@@ -43,10 +49,25 @@ function validateDirectory(url: string, path: string, dataDir: string): void {
   const fromData = relative(dataDir, path);
   if (!isAbsolute(fromData) && !/^\.\.($|[\\/])/.test(fromData))
     throw new SettingError('--backup-url is inside --data-dir, so both would be lost together. Use a directory on another disk');
-  // A relative path looks like BUCKET/PREFIX or HOST/BUCKET, unless it starts at an existing directory such as `.`.
-  if (!isAbsolute(url) && !url.startsWith('file:///') && !existsSync(url.replace(/[\\/].*/, ''))) {
+  if (isNewRelativePath(url) && NOT_A_PATH.test(url)) {
     throw new SettingError(
       '--backup-url is neither an S3 URL nor an existing directory. Use s3://BUCKET/PREFIX, or a path that starts with / or ./',
     );
   }
+}
+
+/** Such a path looks like BUCKET/PREFIX, unlike one that starts at an existing directory such as `.`. */
+function isNewRelativePath(url: string): boolean {
+  return !isAbsolute(url) && !url.startsWith('file:///') && !existsSync(url.replace(/[\\/].*/, ''));
+}
+
+function warningsAbout(url: string, location: Location | null, recipients: readonly string[]): string[] {
+  const warnings: string[] = [];
+  if (location?.type === 'directory' && isNewRelativePath(url))
+    warnings.push(
+      `--backup-url is a relative path, so the backup goes to the new directory ${location.path}. For a bucket, use s3://BUCKET/PREFIX`,
+    );
+  if (hasOnlyHardwareKeys(recipients))
+    warnings.push('--backup-recipients has only hardware keys, with which Grove cannot decrypt the backup. Add a key from age-keygen');
+  return warnings;
 }
