@@ -131,16 +131,16 @@ describe('with a shared replica', () => {
     60_000,
   );
 
-  test('a script cannot empty a znode by omitting the data', () => {
+  test('a script that omits the data empties the znode with a warning, as in 0.2.0, but a comment is no data', () => {
     const home = mkdtempSync(join(tmpdir(), 'grove-shell-'));
     const { status, stdout, stderr } = spawnSync(process.execPath, [GROVE, 'shell'], {
       env: { ...process.env, HOME: home, GROVE_ENDPOINTS: replica.endpoints.join(',') },
-      input: 'put /kept keep\nset /kept\nget /kept\nset /kept # note\nget /kept\n',
+      input: 'put /kept keep\nget /kept\nset /kept\nget /kept\nset /kept # note\nget /kept\n',
       encoding: 'utf8',
     });
     rmSync(home, { recursive: true });
     expect([status, stdout]).toEqual([2, 'keep']);
-    expect(stderr).toMatch(/no data was given; pass it[^]*# could begin.*line 4/);
+    expect(stderr).toMatch(/warning: no data was given, so \/kept is emptied[^]*# could begin.*line 5/);
   }, 60_000);
 
   test('a path that ends with . or .. is never deleted or moved', () => {

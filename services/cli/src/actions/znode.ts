@@ -45,11 +45,11 @@ export async function set(
 ): Promise<void> {
   checkPath(path);
   if (argument === undefined && options.file === undefined && context.terminal.hasInput === true) {
-    throw usageError(
-      context.withShellClient !== undefined
-        ? `no data was given; pass it as an argument ('' for empty data) or with --file`
-        : `no data was given, but standard input is a pipe or a file; pass "-" to read the data from it, or '' to set empty data`,
-    );
+    if (context.withShellClient === undefined)
+      throw usageError(
+        `no data was given, but standard input is a pipe or a file; pass "-" to read the data from it, or '' to set empty data`,
+      );
+    context.terminal.note(`warning: no data was given, so ${path} is emptied; pass '' to confirm that`);
   }
   const data = await dataFrom(context, argument, options.file);
   const { stat, zxid } = await withClient(context, (client) => client.setData(path, data, versionOption(options.version)));
