@@ -11,8 +11,13 @@ import { sendFourLetterWord } from '../cluster/zookeeper-server';
 const START_MS = 120_000;
 const STOP_MS = 15_000;
 const SUPERVISOR_MS = 500;
+const SAMPLE_CONFIG = ['tickTime=2000', 'initLimit=10', 'syncLimit=5'];
+const TEST_CONFIG = [
+  ...['tickTime=500', 'initLimit=40', 'syncLimit=20', 'maxSessionTimeout=600000'],
+  ...['forceSync=no', 'maxClientCnxns=0', '4lw.commands.whitelist=*'],
+];
 
-export const ZOOKEEPER_VERSIONS = ['3.9', '3.8', '3.5', '3.4'] as const;
+export const ZOOKEEPER_VERSIONS = ['3.9', '3.8', '3.6', '3.5', '3.4'] as const;
 export type ZooKeeperVersion = (typeof ZOOKEEPER_VERSIONS)[number];
 
 /** 3.8 is Debian's package, and the others come from Maven Central. */
@@ -26,6 +31,8 @@ export interface EnsembleOptions {
   readonly classPath: string;
   /** The number of voters. One server is standalone. Default: 3. */
   readonly size?: number;
+  /** Whether to set nothing but the addresses, the directories and what ZooKeeper's sample zoo.cfg has. Default: no. */
+  readonly hasDefaults?: boolean;
   /** Additional lines of zoo.cfg, which override the defaults. */
   readonly config?: readonly string[];
   /** Returns a server's additional JVM options. */
@@ -44,7 +51,7 @@ export interface EnsembleMember {
   readonly dataLogDir: string;
 }
 
-/** Real ZooKeeper servers on loopback, with TTL znodes enabled and without fsync. */
+/** Real ZooKeeper servers on loopback. Unless they have the defaults, TTL znodes are enabled and fsync is disabled. */
 export class ZooKeeperEnsemble {
   private readonly processes = new Map<EnsembleMember, ServerProcess>();
   private supervisor: NodeJS.Timeout | undefined;
@@ -67,8 +74,8 @@ export class ZooKeeperEnsemble {
       const dataLogDir = options.separatesLogs?.(id) === true ? join(directory, `zk${id}`, 'logs') : dataDir;
       const configFile = join(directory, `zk${id}`, 'zoo.cfg');
       const config = [
-        ...['tickTime=500', 'initLimit=40', 'syncLimit=20', 'maxSessionTimeout=600000', 'forceSync=no', 'maxClientCnxns=0'],
-        ...['admin.enableServer=false', '4lw.commands.whitelist=*', 'clientPortAddress=127.0.0.1', `clientPort=${address(id, 0)}`],
+        ...(options.hasDefaults === true ? SAMPLE_CONFIG : TEST_CONFIG),
+        ...['admin.enableServer=false', 'clientPortAddress=127.0.0.1', `clientPort=${address(id, 0)}`],
         `dataDir=${dataDir}`,
         ...(dataLogDir === dataDir ? [] : [`dataLogDir=${dataLogDir}`]),
         ...(size === 1 ? [] : ids.map((peer) => `server.${peer}=127.0.0.1:${address(peer, 1)}:${address(peer, 2)}`)),
@@ -99,7 +106,8 @@ export class ZooKeeperEnsemble {
     if (this.processes.has(member)) return;
     const args = [
       ...['-Xmx256m', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1', '-Xshare:auto', '-Dfile.encoding=UTF-8'],
-      ...['-Dzookeeper.extendedTypesEnabled=true', '-Dzookeeper.jmx.log4j.disable=true'],
+      ...(this.options.hasDefaults === true ? [] : ['-Dzookeeper.extendedTypesEnabled=true']),
+      '-Dzookeeper.jmx.log4j.disable=true',
       ...(this.options.jvmOptions?.(member.id) ?? []),
       ...['-cp', this.options.classPath, 'org.apache.zookeeper.server.quorum.QuorumPeerMain', member.configFile],
     ];

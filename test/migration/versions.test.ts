@@ -1,3 +1,4 @@
+import { DefaultRoundTrip, expectRoundTrip } from './default-round-trip';
 import { ZOOKEEPER_VERSIONS, zooKeeperOf } from './ensemble';
 import { Histories } from './histories/history';
 
@@ -23,6 +24,29 @@ describe.each(ZOOKEEPER_VERSIONS)('ZooKeeper %s', (version) => {
         keepData = false;
       } finally {
         await histories.ensemble.close({ keepData });
+      }
+    },
+    900_000,
+  );
+
+  run(
+    `a round trip with the default settings leaves Grove's tree on every server${'missing' in found ? ` (${found.missing})` : ''}`,
+    async () => {
+      if ('missing' in found) return;
+      const trip = await DefaultRoundTrip.start(found.classPath);
+      const ttlSetting = 'extendedTypesEnabled=true\n';
+      try {
+        await expectRoundTrip(trip, '/first');
+        // 3.4 ignores the setting, and the first return must not make its files look like those of a later release.
+        if (version === '3.4') return await expectRoundTrip(trip, '/second', ttlSetting);
+        // The servers lack a setting that the command has seen, so the leader deletes the TTL znode.
+        await trip.useGrove('/second');
+        const outcomes = [await trip.goBack(ttlSetting), await trip.resume()];
+        const { endpoint } = await trip.ensemble.untilServing();
+        const failure = { code: 1, text: expect.stringContaining(`${endpoint}: /second/ttl: missing in ZooKeeper`) as unknown };
+        expect(outcomes).toMatchObject([failure, failure]);
+      } finally {
+        await trip.close();
       }
     },
     900_000,

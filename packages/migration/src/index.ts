@@ -1,12 +1,14 @@
 export { isQuorum, membershipOf } from './ensemble/membership';
 export type { Member, Membership } from './ensemble/membership';
-export { newFenceName } from './files/file-names';
+export { isFenceName, newFenceName } from './files/file-names';
 export { localServerFiles } from './local-server-files';
 export type { LocalDirectories } from './local-server-files';
 export { MigrationError } from './migration-error';
 export type { MigrationErrorCode } from './migration-error';
 export type { LoadProgress } from './progress';
 export type { ServerFile, ServerFiles } from './server-files';
+export { configZnode, releaseOf } from './writing/config-znode';
+export type { Release } from './writing/config-znode';
 export { listDirectories, snapshotZxidFor } from './writing/directory-listing';
 export type { DirectoryListing } from './writing/directory-listing';
 export { ServerDirectories } from './writing/server-directories';

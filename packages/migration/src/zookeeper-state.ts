@@ -203,10 +203,12 @@ export class ZooKeeperState {
     return this.replay.tree.takeChanges();
   }
 
-  /** Returns the labels of the servers whose log or epochs have changed since `finalRead`. Rejects if one of its servers cannot be read. */
+  /** Returns the labels of the servers whose log, newest snapshot or epochs have changed since `finalRead`. Rejects if one of its servers cannot be read. */
   async changedSinceFinalRead(signal?: AbortSignal): Promise<string[]> {
     if (this.finalViews === null) throw new Error('finalRead has not succeeded');
-    const summary = (view: ServerView): string => [view.currentEpoch, view.acceptedEpoch, view.lastZxid, view.lastRecord?.zxid].join();
+    // A standalone server has no epochs, and may log nothing, but since 3.5 it writes a snapshot when it starts.
+    const summary = (view: ServerView): string =>
+      [view.currentEpoch, view.acceptedEpoch, view.lastZxid, view.lastRecord?.zxid, view.snapshots.at(-1)?.zxid].join();
     const changed = [...this.finalViews].map(async ([{ server }, view]) =>
       summary(await scanSteadily(server, { signal, checksPadding: false })) === summary(view) ? [] : [server.files.label],
     );

@@ -8,18 +8,9 @@ import { OPEN_ACL_NUMBER, SNAPSHOT_MAGIC } from '../files/snapshot-file';
 const PIECE_BYTES = 2 * 1024 * 1024;
 const NO_DATABASE_ID = -1;
 
-/** ZooKeeper creates this znode only in a new tree. A server of an ensemble sets its data at startup. */
-const CONFIG_ZNODE: ImportedZnode = {
-  path: '/zookeeper/config',
-  data: new Uint8Array(0),
-  acl: [{ rights: 1, identity: { scheme: 'world', id: 'anyone' } }],
-  ...{ kind: 'persistent', owner: 0n, ttlMs: 0, czxid: 0, mzxid: 0, pzxid: 0, ctimeMs: 0, mtimeMs: 0 },
-  ...{ version: 0, creations: 0, aversion: -1 },
-};
-
 export interface SnapshotState {
   sessions(): readonly ImportedSession[];
-  /** Yields parents before their children, and omits /zookeeper/config. It is called twice. */
+  /** Yields parents before their children. It is called twice. */
   znodes(): Iterable<ImportedZnode>;
 }
 
@@ -44,7 +35,7 @@ export function* encodeSnapshot(state: SnapshotState): Generator<Uint8Array> {
 
   const numbers = new Map<string, number>();
   const countAt = writer.reserveInt32();
-  for (const { acl } of withConfig(state.znodes())) {
+  for (const { acl } of state.znodes()) {
     if (acl.length === 0 || numbers.has(keyOf(acl))) continue;
     numbers.set(keyOf(acl), numbers.size + 1);
     writer.integer(numbers.size);
@@ -55,7 +46,7 @@ export function* encodeSnapshot(state: SnapshotState): Generator<Uint8Array> {
   }
   writer.putInt32(countAt, numbers.size);
 
-  for (const znode of withConfig(state.znodes())) {
+  for (const znode of state.znodes()) {
     writeZnode(writer, znode, znode.acl.length === 0 ? OPEN_ACL_NUMBER : (numbers.get(keyOf(znode.acl)) ?? 0));
     if (writer.position >= PIECE_BYTES) yield takePiece();
   }
@@ -64,11 +55,6 @@ export function* encodeSnapshot(state: SnapshotState): Generator<Uint8Array> {
   writer.integer(checksum);
   writer.string('/');
   yield writer.take();
-}
-
-function* withConfig(znodes: Iterable<ImportedZnode>): Iterable<ImportedZnode> {
-  yield* znodes;
-  yield CONFIG_ZNODE;
 }
 
 function keyOf(acl: readonly Acl[]): string {

@@ -2,6 +2,7 @@ import type { Context } from '../client/context';
 import { CliError, formatError } from '../errors/cli-error';
 import { checkBackOptions } from './back/back-options';
 import type { BackOptions } from './back/back-options';
+import { capabilitiesOf } from './back/capabilities';
 import { Destination, listAll } from './back/destination';
 import { ExportedState } from './back/exported-state';
 import { checkReturn, handOver } from './back/handover';
@@ -17,7 +18,7 @@ import { interruptibly } from './interruption';
 import { Confirmation } from './run/confirmation';
 import { RunReport } from './run/run-report';
 import { foreignFence, listFences, removeFences } from './source/fences';
-import { parseServerNames, withSource } from './source/source';
+import { loadState, parseServerNames, withSource } from './source/source';
 import type { Source } from './source/source';
 import { counted, hexZxid } from './wording';
 
@@ -80,8 +81,10 @@ async function goBack(deps: BackDeps, source: Source): Promise<void> {
     signal,
   );
   report.stage = 'returned';
-  if (handedOver === null)
-    return report.event('returned', {}, 'Returned: ZooKeeper is authoritative, and serves clients. This run has not compared the trees.');
+  if (handedOver === null) {
+    report.event('returned', {}, 'Returned: ZooKeeper is authoritative, and serves clients.');
+    return verifyThroughPort(deps, destination, options, null, await loadState(deps.context, source, true, signal));
+  }
   const { state, zxid } = handedOver;
   const startedMs = performance.now();
   const pauseMs = Math.round(startedMs - instructedMs);
@@ -91,8 +94,9 @@ async function goBack(deps: BackDeps, source: Source): Promise<void> {
     { znodes: state.size, sessions: sessions.length, zxid, pauseMs },
     `Returned: ZooKeeper is authoritative, with ${counted(state.size, 'znode')} and ${counted(sessions.length, 'imported session')}. New zxids continue above ${hexZxid(zxid)}. Writes paused for about ${pauseMs} ms.`,
   );
-  await verifyThroughPort(deps, destination, options, handedOver);
-  await reportReturnedSessions({ ...deps, source }, sessions, { unfencedMs, startedMs }, options.watchSessions * 1000);
+  const files = await loadState(deps.context, source, true, signal);
+  await verifyThroughPort(deps, destination, options, handedOver, files);
+  await reportReturnedSessions(deps, files, sessions, { unfencedMs, startedMs }, options.watchSessions * 1000);
 }
 
 /** Returns null if ZooKeeper already has the state. The downloaded state is released, because the handover reads it again. */
@@ -122,7 +126,8 @@ async function checkCluster(deps: BackDeps, destination: Destination): Promise<H
     throw new CliError(
       'ZooKeeper has no plaintext client port, through which its tree could be compared; pass the --to-tls options, or --allow client-port',
     );
-  const handoverDeps = { ...deps, destination, allowed, isRepeated: lost !== null };
+  const capabilities = await capabilitiesOf(context, destination.source, signal);
+  const handoverDeps = { ...deps, destination, capabilities, allowed, isRepeated: lost !== null };
   await checkReturn(handoverDeps, new ExportedState(tree), readMs);
   return handoverDeps;
 }

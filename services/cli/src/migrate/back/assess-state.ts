@@ -4,31 +4,27 @@ import type { Assessment } from '../check/assessment';
 import { Tally } from '../check/data-survey';
 import { eachZnode } from '../source/each-znode';
 import { counted } from '../wording';
+import type { Capabilities } from './capabilities';
 import type { ExportedState } from './exported-state';
 
 const ZOOKEEPER_SCHEMES: readonly string[] = ['world', 'digest', 'ip', 'x509', 'sasl'];
 
-/** What every ZooKeeper server's configuration is known to support. */
-export interface Capabilities {
-  readonly dataBytesMax: number;
-  readonly hasTtl: boolean;
-}
-
 /** Lists what ZooKeeper cannot represent. */
 export async function assessState(
   state: ExportedState,
-  { dataBytesMax, hasTtl }: Capabilities,
+  { dataBytesMax, release, hasTtl }: Capabilities,
   result: Assessment,
   terminal: Pick<Terminal, 'progress'>,
   signal: AbortSignal,
 ): Promise<void> {
   const { tree, ownSessions } = state;
   const ownIds = new Set(ownSessions.map(({ id }) => BigInt(id)));
-  const [large, ttl, foreignAcls, ownEphemerals] = [new Tally(), new Tally(), new Tally(), new Tally()];
+  const [large, ttl, containers, foreignAcls, ownEphemerals] = [new Tally(), new Tally(), new Tally(), new Tally(), new Tally()];
   await eachZnode(state.znodes(), new Progress(terminal, 'checking znodes:', { total: state.size }), signal, (znode): undefined => {
     const { path, data, kind, owner, acl } = znode;
     if ((data?.length ?? 0) > dataBytesMax) large.add(path);
     if (kind === 'ttl' && !hasTtl) ttl.add(path);
+    if (kind === 'container' && release !== '3.5+') containers.add(path);
     if (kind === 'ephemeral' && ownIds.has(owner)) ownEphemerals.add(path);
     const foreign = acl.find(({ identity }) => !ZOOKEEPER_SCHEMES.includes(identity.scheme));
     if (foreign !== undefined) foreignAcls.add(`${path} (${foreign.identity.scheme})`);
@@ -42,7 +38,19 @@ export async function assessState(
     `ZooKeeper cannot load a znode of more than ${dataBytesMax} bytes`,
     "Set jute.maxbuffer in every server's JVM options",
   );
-  block('ttl', ttl, 'TTL znodes never expire unless ZooKeeper has extendedTypesEnabled=true', 'Set it in every zoo.cfg');
+  const oldRelease = release === '3.4' ? 'these are the files of ZooKeeper 3.4' : 'the files do not show that ZooKeeper is 3.5 or later';
+  block(
+    'ttl',
+    ttl,
+    `TTL znodes become persistent, and never expire, because ${release === '3.5+' ? 'a zoo.cfg lacks extendedTypesEnabled=true' : oldRelease}`,
+    release === '3.5+' ? 'Set it in every zoo.cfg, even if it is a JVM option' : 'Delete them, unless they may stay',
+  );
+  if (containers.count > 0)
+    result.find(
+      'warning',
+      'containers',
+      `Containers become persistent, and stay when they are empty, because ${oldRelease}: ${containers.text}`,
+    );
   block(
     'acl-schemes',
     foreignAcls,

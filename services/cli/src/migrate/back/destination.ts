@@ -5,15 +5,11 @@ import type { Context } from '../../client/context';
 import { CliError, formatError } from '../../errors/cli-error';
 import type { Assessment } from '../check/assessment';
 import { holdsOtherEnsemble } from '../cluster/same-ensemble';
-import { valueOf } from '../config/zoo-config';
 import { StopEvidence } from '../run/stop-evidence';
 import { foreignFence, listFences, whyUnwritable } from '../source/fences';
 import { loadState } from '../source/source';
 import type { Source } from '../source/source';
 import { hexZxid } from '../wording';
-import type { Capabilities } from './assess-state';
-
-const JUTE_MAXBUFFER_DEFAULT = 0xfffff;
 
 /** The ZooKeeper servers that get the cluster's state. */
 export class Destination {
@@ -33,15 +29,6 @@ export class Destination {
     if (source.servers.some(({ config }) => (config ?? source.sharedConfig) === null))
       throw new CliError("the ensemble's members and ports are unknown; specify each server's zoo.cfg, or pass one with --config");
     return new Destination(source, await listAll(source, signal), checksPorts);
-  }
-
-  get capabilities(): Capabilities {
-    const configs = this.source.servers.map(({ config }) => config ?? this.source.sharedConfig);
-    // ZooKeeper reads jute.maxbuffer only from its JVM options, which a stopped server does not show.
-    return {
-      dataBytesMax: JUTE_MAXBUFFER_DEFAULT,
-      hasTtl: configs.every((config) => valueOf(config, 'extendedTypesEnabled')?.toLowerCase() === 'true'),
-    };
   }
 
   /** Finds what would make the servers lose data, or serve anything but the cluster's state. */

@@ -2,7 +2,7 @@ import type { TreeApi } from '@grove/tree';
 import type { ImportedSession, ImportedZnode } from '@grove/wire';
 import type { Content } from '../source/selection';
 
-/** The cluster's state as ZooKeeper gets it. */
+/** The cluster's state as ZooKeeper's clients are to read it. */
 export class ExportedState implements Content {
   /** The sessions that were opened on Grove. ZooKeeper does not accept their passwords. */
   readonly ownSessions: { readonly id: number; readonly timeoutMs: number; readonly ephemeralCount: number }[] = [];

@@ -16,6 +16,8 @@ import { changeAll, listFences, newFence, removeFences } from '../source/fences'
 import { counted, hexZxid } from '../wording';
 import { assessState } from './assess-state';
 import { ALLOWABLE_BACK_TOPICS } from './back-options';
+import { supportedZnodes } from './capabilities';
+import type { Capabilities } from './capabilities';
 import type { Destination } from './destination';
 import { ExportedState } from './exported-state';
 
@@ -30,6 +32,7 @@ export interface HandoverDeps {
   /** True if an earlier return has been lost, and the operator wants the cluster's state written again. */
   readonly isRepeated: boolean;
   readonly destination: Destination;
+  readonly capabilities: Capabilities;
   readonly run: ImportRun;
   readonly report: RunReport;
   readonly signal: AbortSignal;
@@ -47,7 +50,7 @@ export async function checkReturn(deps: HandoverDeps, state: ExportedState, read
   const result = new Assessment();
   await destination.assess(context, clusterId, state.tree.imports, result, signal);
   const startMs = performance.now();
-  await assessState(state, destination.capabilities, result, context.terminal, signal);
+  await assessState(state, deps.capabilities, result, context.terminal, signal);
   const bytes = await writeSnapshot(deps, state, () => nextTurn());
   const pauseMs = Math.round(readMs + performance.now() - startMs);
   const sessions = state.tree.imports.sessions();
@@ -82,7 +85,7 @@ export async function handOver(deps: HandoverDeps): Promise<HandedOver> {
   const { tree, zxid: groveZxid } = await downloadState(context, signal);
   const state = new ExportedState(tree);
   const result = new Assessment();
-  await assessState(state, destination.capabilities, result, context.terminal, signal);
+  await assessState(state, deps.capabilities, result, context.terminal, signal);
   for (const finding of blockersAmong(result.findings, allowed)) report.finding(finding, allowed);
   requireNoBlockers(result.findings, allowed);
   const hash = createHash('sha256');
@@ -119,12 +122,12 @@ async function fenceAndFreeze({ destination: { source }, isRepeated, run, report
 
 /** Passes the pieces of the snapshot to `write`, one at a time. Returns the size. */
 async function writeSnapshot(
-  { context, signal }: HandoverDeps,
+  { context, capabilities, signal }: HandoverDeps,
   state: ExportedState,
   write: (bytes: Uint8Array, offset: number) => Promise<void>,
 ): Promise<number> {
   const progress = new Progress(context.terminal, 'preparing the snapshot:', { amount: megabytes });
-  for (const piece of encodeSnapshot(state)) {
+  for (const piece of encodeSnapshot({ sessions: () => state.sessions(), znodes: () => supportedZnodes(state, capabilities) })) {
     signal.throwIfAborted();
     await write(piece, progress.done);
     progress.advance(piece.length);

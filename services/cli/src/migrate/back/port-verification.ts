@@ -1,3 +1,4 @@
+import type { ZooKeeperState } from '@grove/migration';
 import type { Context } from '../../client/context';
 import { CliError } from '../../errors/cli-error';
 import { portAccessOf } from '../client-port/port-access';
@@ -5,6 +6,7 @@ import type { PortAccess } from '../client-port/port-access';
 import { compareThroughPort, describePortComparison } from '../client-port/port-comparison';
 import { PortUnusable } from '../client-port/port-session';
 import type { RunReport } from '../run/run-report';
+import { Selection } from '../source/selection';
 import type { BackOptions } from './back-options';
 import type { Destination } from './destination';
 import type { HandedOver } from './handover';
@@ -14,24 +16,50 @@ export function accessTo(context: Context, { source, listings }: Destination, { 
   return portAccessOf(context, source, { membership: source.membership, servers: listings }, clientPort);
 }
 
-/** Compares what ZooKeeper's clients read with the state that it was given. Throws if they differ. */
+/**
+ * Compares what clients read on each server with the state that the servers were given, and throws if any differs. A resumed run no longer
+ * has that state, so it compares them with `files`, ZooKeeper's state according to its snapshot and logs.
+ */
 export async function verifyThroughPort(
   { context, report, signal }: { readonly context: Context; readonly report: RunReport; readonly signal: AbortSignal },
   destination: Destination,
   options: BackOptions,
-  { state, zxid }: HandedOver,
+  handedOver: HandedOver | null,
+  files: ZooKeeperState,
 ): Promise<void> {
   const access = accessTo(context, destination, options);
-  try {
-    const result = await compareThroughPort(state, zxid, { access, terminal: context.terminal, signal, total: state.size });
-    const { examples, ...counts } = result;
-    for (const { subject, message } of examples) report.warn(`${subject}: ${message}`);
-    if (result.differences > 0) throw new CliError(`${describePortComparison(result)} Keep the replicas' data directories`);
-    report.event('verified-port', counts, describePortComparison(result));
-  } catch (error) {
-    if (!(error instanceof PortUnusable)) throw error;
-    const message = `ZooKeeper's tree could not be compared with Grove's. ${error.message}`;
-    if (options.allow?.includes('client-port') !== true) throw new CliError(message);
-    report.warn(message);
+  const logged = new Selection(files, false);
+  const catchUp = (): Promise<Selection> => files.poll(signal).then(() => logged);
+  const differing: string[] = [];
+  const unusable: PortUnusable[] = [];
+  let compared = 0;
+  // Without any address, one attempt reports that.
+  for (const addresses of access.addresses.length === 0 ? [[]] : access.addresses.map((address) => [address])) {
+    const { state, zxid } = handedOver ?? { state: logged, zxid: files.lastZxid };
+    const deps = { access: { ...access, addresses }, terminal: context.terminal, signal, total: state.size, catchUp };
+    try {
+      const result = await compareThroughPort(state, zxid, deps);
+      const { examples, ...counts } = result;
+      compared += 1;
+      for (const { subject, message } of examples) report.warn(`${result.server}: ${subject}: ${message}`);
+      if (result.differences > 0) differing.push(describePortComparison(result));
+      else report.event('verified-port', counts, describePortComparison(result));
+    } catch (error) {
+      if (!(error instanceof PortUnusable)) throw error;
+      unusable.push(error);
+    }
   }
+  if (differing.length > 0)
+    throw new CliError(`${differing.join(' ')} Stop ZooKeeper, see its log, and keep the replicas' data directories, which have the state`);
+  for (const { message, hasOtherTree } of unusable) {
+    const text = `ZooKeeper's tree could not be compared with Grove's. ${message}`;
+    const isFatal = hasOtherTree || (compared === 0 && handedOver !== null);
+    if (isFatal && options.allow?.includes('client-port') !== true) throw new CliError(text);
+    report.warn(text);
+  }
+  const { length } = destination.source.servers;
+  if (compared > 0 && compared < length)
+    report.warn(
+      `only ${compared} of ${length} servers were compared. To compare the others, run the command again with their addresses in --to`,
+    );
 }

@@ -1,10 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { ZooKeeperState } from '@grove/migration';
 import type { ImportedSession } from '@grove/wire';
 import type { Context } from '../../client/context';
 import { CliError } from '../../errors/cli-error';
 import type { RunReport } from '../run/run-report';
-import { loadState } from '../source/source';
-import type { Source } from '../source/source';
 import { counted } from '../wording';
 
 /** ZooKeeper expires sessions once per tick, and the shortest timeout is two ticks by default. */
@@ -16,7 +15,8 @@ const POLL_MS = 250;
  * closed before it could expire, must have had one. Throws if sessions were watched and none is left.
  */
 export async function reportReturnedSessions(
-  { context, source, report, signal }: { context: Context; source: Source; report: RunReport; signal: AbortSignal },
+  { context, report, signal }: { context: Context; report: RunReport; signal: AbortSignal },
+  state: ZooKeeperState,
   sessions: readonly ImportedSession[],
   { unfencedMs, startedMs }: { readonly unfencedMs: number; readonly startedMs: number },
   limitMs: number,
@@ -24,7 +24,6 @@ export async function reportReturnedSessions(
   const watched = sessions.filter(({ timeoutMs }) => EXPIRY_FACTOR * timeoutMs <= limitMs);
   if (watched.length === 0) return;
   const endMs = startedMs + EXPIRY_FACTOR * watched.reduce((longest, { timeoutMs }) => Math.max(longest, timeoutMs), 0);
-  const state = await loadState(context, source, true, signal);
   const closedEarly = new Set<bigint>();
   for (let isLast = false; !isLast;) {
     const leftSeconds = Math.max(0, Math.ceil((endMs - performance.now()) / 1000));

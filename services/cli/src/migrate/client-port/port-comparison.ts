@@ -5,7 +5,7 @@ import type { Terminal } from '../../output/terminal';
 import type { Content } from '../source/selection';
 import { counted } from '../wording';
 import type { PortAccess } from './port-access';
-import { mayBeDeleted, read, statOf, unusable } from './port-reads';
+import { OtherTree, mayBeDeleted, read, statOf } from './port-reads';
 import type { PortSession } from './port-reads';
 import { withPortSession } from './port-session';
 
@@ -63,7 +63,7 @@ export function compareThroughPort(content: Content, zxid: number, deps: PortCom
     const later = await deps.catchUp();
     // A restored copy of the ensemble has the same znodes, but does not log to these files.
     if (deps.access.logsSessions && later.sessions().every(({ id }) => id !== session.sessionId)) {
-      lost = unusable(session, 'it is another ensemble, or the files are copies, because its sessions do not appear in the logs');
+      lost = new OtherTree(session, 'or the files are copies, because its sessions do not appear in the logs');
       throw lost;
     }
     comparer.recheck(later);

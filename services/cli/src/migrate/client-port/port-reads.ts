@@ -15,6 +15,13 @@ export function unusable({ server }: PortSession, cause: string): ConnectionLost
   return new ConnectionLost(`ZooKeeper at ${server}: ${cause}`);
 }
 
+/** The server responds, but does not have the expected tree. */
+export class OtherTree extends ConnectionLost {
+  constructor({ server }: PortSession, evidence: string) {
+    super(`ZooKeeper at ${server}: it is another ensemble, ${evidence}`);
+  }
+}
+
 export async function read<T extends ReadType>(session: PortSession, type: T, path: string): Promise<Read<ZooKeeperResult & { type: T }>> {
   const request: ZooKeeperRequest = type === 'getAcl' ? { type: 'getAcl', path } : { type, path, watch: false };
   const { error, result } = await session.request(request);

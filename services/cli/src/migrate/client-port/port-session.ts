@@ -8,7 +8,7 @@ import type { Address } from '../config/member-address';
 import type { Content } from '../source/selection';
 import { hexZxid } from '../wording';
 import type { PortAccess } from './port-access';
-import { mayBeDeleted, statOf, unusable } from './port-reads';
+import { OtherTree, mayBeDeleted, statOf, unusable } from './port-reads';
 import type { PortSession } from './port-reads';
 
 const SYNC_ATTEMPTS = 10;
@@ -19,7 +19,11 @@ const SRVR_BYTES_MAX = 4_096;
 
 /** ZooKeeper's client port cannot be reached, or does not belong to the ensemble. It says nothing about the conversion. */
 export class PortUnusable extends CliError {
-  constructor(cause: string, { security: { prefix } }: PortAccess) {
+  constructor(
+    cause: string,
+    { security: { prefix } }: PortAccess,
+    readonly hasOtherTree: boolean,
+  ) {
     super(
       `ZooKeeper's client port cannot be used for the comparison (${cause}). Name a reachable address with ${prefix} HOST:PORT, and pass the ${prefix}-tls, ${prefix}-auth or ${prefix}-sasl options that its clients need`,
     );
@@ -38,7 +42,7 @@ export async function withPortSession<T>(
   signal: AbortSignal,
   work: (session: PortSession) => Promise<T>,
 ): Promise<T> {
-  const causes: string[] = [];
+  const causes: ConnectionLost[] = [];
   for (const address of access.addresses) {
     let connection: ZooKeeperConnection | undefined;
     const close = (): void => void connection?.close();
@@ -62,13 +66,18 @@ export async function withPortSession<T>(
     } catch (error) {
       signal.throwIfAborted();
       if (!(error instanceof ConnectionLost)) throw error;
-      causes.push(error.message);
+      causes.push(error);
     } finally {
       signal.removeEventListener('abort', close);
       await connection?.close();
     }
   }
-  throw new PortUnusable(causes.join('; ') || "the servers' configuration names no plaintext port", access);
+  const cause = causes.map(({ message }) => message).join('; ') || "the servers' configuration names no plaintext port";
+  throw new PortUnusable(
+    cause,
+    access,
+    causes.some((error) => error instanceof OtherTree),
+  );
 }
 
 /** Opens and closes a session on the first server that accepts one, which makes an idle ensemble write to its logs. Ignores failures. */
@@ -112,8 +121,7 @@ async function synchronize(session: PortSession, zxid: number, signal: AbortSign
     const reply = await session.request({ type: 'sync', path: '/' });
     if (reply.error !== 0) throw unusable(session, `it refuses requests with ${errorName(reply.error)}`);
     if (reply.zxid >= zxid) return;
-    if (attempt === SYNC_ATTEMPTS)
-      throw unusable(session, `it is another ensemble, because its zxid ${hexZxid(reply.zxid)} is below ${hexZxid(zxid)}`);
+    if (attempt === SYNC_ATTEMPTS) throw new OtherTree(session, `because its zxid ${hexZxid(reply.zxid)} is below ${hexZxid(zxid)}`);
     await sleep(SYNC_PAUSE_MS, undefined, { signal });
   }
 }
@@ -130,5 +138,5 @@ async function identify(session: PortSession, content: Content, zxid: number): P
     isContradicted ||= stat === null ? !(await mayBeDeleted(session, path, zxid)) : stat.czxid <= zxid;
     if (++sampled === SAMPLE_ZNODES) break;
   }
-  if (isContradicted) throw unusable(session, "it is another ensemble, because it has none of these servers' oldest znodes");
+  if (isContradicted) throw new OtherTree(session, "because it has none of these servers' oldest znodes");
 }
