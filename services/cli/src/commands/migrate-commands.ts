@@ -32,6 +32,9 @@ Requires a new, empty cluster and its superuser. The command imports ZooKeeper's
 "Ready to switch". After you type "switch", it fences ZooKeeper, and runs --stop-command or waits for you to stop it.
 Grove accepts writes only after the servers' ports refuse connections and their logs no longer change.
 
+In a script that passes neither --fence nor --allow, a blocker that only suspects harm is a warning. The command then
+fails if ZooKeeper restarts or the sessions do not return.
+
 Exits with code 0 only after the switch. To resume an interrupted run, run the command again. With --json, each line
 of the output is an event, such as "ready" or "finished".
 
@@ -49,7 +52,8 @@ const backHelp = `${serversHelp}
 
 Requires the superuser, and write access to ZooKeeper's directories. The command lists what ZooKeeper cannot represent.
 After you type "switch", it freezes Grove, writes its state as ZooKeeper's snapshot, removes the fence, and runs
---start-command or waits for you to start ZooKeeper. Imported sessions continue; sessions opened on Grove expire.
+--start-command or waits for you to start ZooKeeper. Imported sessions continue; sessions opened on Grove expire. It then
+compares the tree on every server.
 
 To resume an interrupted run, run the command again.
 

@@ -2,9 +2,10 @@ import type { Context } from '../client/context';
 import { json, megabytes, table } from '../output/format';
 import { colored } from '../output/piece';
 import { assess } from './check/assess';
-import { SEVERITY_COLORS } from './check/assessment';
-import type { Setting } from './check/assessment';
+import { SEVERITIES, SEVERITY_COLORS } from './check/assessment';
+import type { Finding, Setting } from './check/assessment';
 import { surveyData } from './check/data-survey';
+import { isReleasedForm, isSuspicion } from './check/released-form';
 import { interruptibly } from './interruption';
 import { listFences } from './source/fences';
 import { Selection } from './source/selection';
@@ -19,7 +20,8 @@ export function checkMigration(context: Context, servers: readonly string[], opt
     withSource(context, servers, options, signal, async (source) => {
       const state = await loadState(context, source, false, signal);
       const survey = await surveyData(new Selection(state, false), terminal, signal);
-      const { settings, findings } = await assess(source, state, survey);
+      const { settings, findings: assessed } = await assess(source, state, survey);
+      const findings = isReleasedForm(terminal) ? withSuspicionsAsWarnings(assessed) : assessed;
       const [placed] = await listFences(source);
       if (placed !== undefined) {
         const message = `${placed.server.files.label} is fenced for the Grove cluster ${placed.fence.clusterId}, so it cannot start or elect a leader. Unless Grove has taken over, run \`grove migrate unfence\``;
@@ -46,6 +48,17 @@ export function checkMigration(context: Context, servers: readonly string[], opt
       return blockers === 0 ? 0 : 1;
     }),
   );
+}
+
+function withSuspicionsAsWarnings(findings: readonly Finding[]): Finding[] {
+  const asWarning = ({ topic, message }: Finding): Finding => ({
+    severity: 'warning',
+    topic,
+    message: `${message}. This blocks a switch with --fence or at a terminal, unless it is run with --allow ${topic}`,
+  });
+  return findings
+    .map((finding) => (isSuspicion(finding) ? asWarning(finding) : finding))
+    .sort((one, other) => SEVERITIES.indexOf(one.severity) - SEVERITIES.indexOf(other.severity));
 }
 
 /** Quotes the value, so that the setting can be pasted into a shell. */

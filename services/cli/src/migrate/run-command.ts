@@ -1,5 +1,6 @@
 import type { Context } from '../client/context';
 import { CliError, formatError } from '../errors/cli-error';
+import { isReleasedForm } from './check/released-form';
 import { Superseded } from './cluster/import-run';
 import type { Switched } from './run/client-check';
 import { Confirmation } from './run/confirmation';
@@ -11,9 +12,15 @@ import { withImport } from './run/with-import';
 /** Implements `grove migrate run`. */
 export function runMigration(context: Context, servers: readonly string[], options: RunOptions): Promise<void> {
   checkRunOptions(options, context.terminal);
-  return withImport(context, servers, options, false, async (migration) => {
-    await migration.confirmSwitch(await (options.offline === true ? migration.switchOver() : switchWhenInstructed(migration)));
-  });
+  return withImport(
+    context,
+    servers,
+    { ...options, isReleasedForm: isReleasedForm(context.terminal, options) },
+    false,
+    async (migration) => {
+      await migration.confirmSwitch(await (options.offline === true ? migration.switchOver() : switchWhenInstructed(migration)));
+    },
+  );
 }
 
 async function switchWhenInstructed(migration: Migration): Promise<Switched> {

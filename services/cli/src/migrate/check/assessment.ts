@@ -16,10 +16,12 @@ export interface Finding {
   readonly severity: (typeof SEVERITIES)[number];
   readonly topic: string;
   readonly message: string;
+  /** True if the harm is certain, although other findings of this topic only suspect it. See released-form.ts. */
+  readonly isProven?: boolean;
 }
 
 /** The topics of the checks that compare the cluster with what ZooKeeper's clients need. */
-const CLIENT_TOPICS = [
+export const CLIENT_TOPICS = [
   ...['unchecked-replica', 'await-migration', 'zookeeper-port', 'listen-host', 'client-tls', 'kerberos', 'sasl-users'],
   ...['superusers', 'required-auth', 'client-limits', 'enforce-quota', 'lost-sessions'],
 ] as const;

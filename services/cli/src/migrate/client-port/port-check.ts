@@ -10,7 +10,7 @@ import { PortUnusable, withPortSession } from './port-session';
 
 export interface PortCheckDeps {
   readonly context: Context;
-  readonly options: { readonly clientPort: PortOptions; readonly allow?: readonly string[] };
+  readonly options: { readonly clientPort: PortOptions; readonly allow?: readonly string[]; readonly isReleasedForm?: boolean };
   readonly source: Source;
   readonly state: ZooKeeperState;
   readonly report: { warn(message: string): void; event(event: string, fields: object, text: string): void };
@@ -52,7 +52,8 @@ export class PortCheck {
   }
 
   private get isOptional(): boolean {
-    return this.deps.options.allow?.includes('client-port') === true;
+    const { allow, isReleasedForm, clientPort } = this.deps.options;
+    return allow?.includes('client-port') === true || (isReleasedForm === true && clientPort.addresses === null);
   }
 
   private get access(): PortAccess {

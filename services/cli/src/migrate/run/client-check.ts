@@ -1,6 +1,7 @@
 import type { ZooKeeperState } from '@grove/migration';
 import type { Context } from '../../client/context';
 import { CliError } from '../../errors/cli-error';
+import { CLIENT_TOPICS } from '../check/assessment';
 import type { Finding } from '../check/assessment';
 import type { DataSurvey } from '../check/data-survey';
 import { formatAddress } from '../config/member-address';
@@ -60,7 +61,7 @@ export class ClientCheck {
   }
 
   /** Reports how many sessions came back, and throws if their clients evidently cannot use the cluster. `cancel` ends it silently. */
-  async confirmSessions({ stoppedMs, finishedZxid }: Switched, cancel: AbortSignal): Promise<void> {
+  async confirmSessions({ stoppedMs, finishedZxid }: Switched, waived: ReadonlySet<string>, cancel: AbortSignal): Promise<void> {
     const { context, options, state, report, signal } = this.deps;
     if (options.offline === true) return;
     const timeoutsMs = state.sessions().map(({ timeoutMs }) => timeoutMs);
@@ -73,7 +74,8 @@ export class ClientCheck {
     const { expired, pending } = sessions.counts;
     if (pending > 0) signal.throwIfAborted();
     if (!waits || expired + pending === 0) return;
-    const reason = whyClientsAreLost(sessions, { refusedClients, closedAddresses: await this.closedAddresses() });
+    const suspicions = CLIENT_TOPICS.filter((topic) => waived.has(topic));
+    const reason = whyClientsAreLost(sessions, { refusedClients, closedAddresses: await this.closedAddresses(), suspicions });
     if (reason === null) return;
     const message = `${counted(expired + pending, 'session')} did not come back, and ${reason}`;
     if (options.allow?.includes('lost-sessions') !== true) throw new CliError(message);

@@ -1,7 +1,9 @@
 import { digestFingerprint, type AccessPolicy } from '@grove/wire';
 import { assessConfig } from '../check/assess-config';
 import { ALLOWABLE_TOPICS, Assessment } from '../check/assessment';
+import type { Finding } from '../check/assessment';
 import { DataSurvey } from '../check/data-survey';
+import { isSuspicion } from '../check/released-form';
 import type { ServerNeeds } from './client-needs';
 import { targetFindings, type Target } from './replica-settings';
 
@@ -29,7 +31,7 @@ interface Case {
   readonly policy?: Partial<AccessPolicy>;
 }
 
-function findingsOf({ servers = [''], replicas = [''], server, saslNames, sessions = 1, unread = [], policy }: Case): string[] {
+function assessCase({ servers = [''], replicas = [''], server, saslNames, sessions = 1, unread = [], policy }: Case): Finding[] {
   const needs = servers.map((text, at): ServerNeeds => {
     const values = parse(`tickTime=2000 clientPort=2181 ${text}`);
     const assessment = new Assessment();
@@ -45,12 +47,14 @@ function findingsOf({ servers = [''], replicas = [''], server, saslNames, sessio
     unread,
     policy: policy === undefined ? null : { anonymous: true, users: [], roles: [], rules: [], ...policy },
   };
-  return targetFindings({ servers: needs, data: { saslNames: new Set(saslNames), sessions } }, target).map(
-    ({ severity, topic, message }) => {
-      if (severity === 'blocker') expect(ALLOWABLE_TOPICS).toContain(topic);
-      return `${severity} ${topic} ${message}`;
-    },
-  );
+  return targetFindings({ servers: needs, data: { aclSchemes: new Set(), saslNames: new Set(saslNames), sessions } }, target);
+}
+
+function findingsOf(given: Case): string[] {
+  return assessCase(given).map(({ severity, topic, message }) => {
+    if (severity === 'blocker') expect(ALLOWABLE_TOPICS).toContain(topic);
+    return `${severity} ${topic} ${message}`;
+  });
 }
 
 const user = (name: string): AccessPolicy['users'][number] => ({ name, id: '', password: '', sasl: 'hash' });
@@ -132,4 +136,19 @@ test.each<[Case, RegExp]>([
   [{ servers: ['maxSessionTimeout=60000'] }, /^warning session-timeouts .*--session-timeout-max-ms 60000$/],
 ])('%#: a mismatch is found: %j', (overrides, expected) => {
   expect(findingsOf(overrides)).toEqual([expect.stringMatching(expected)]);
+});
+
+test.each<[string, Case, boolean]>([
+  ['another port, which a proxy may forward,', { replicas: ['zookeeper-port=2182'] }, true],
+  ['a replica without the protocol', { replicas: ['zookeeper='] }, false],
+  ['too few connections', { sessions: 101 }, false],
+  ['a cluster that is open, unlike ZooKeeper,', { servers: ['sessionRequireClientSASLAuth=true'] }, false],
+  ['other Kerberos names without sasl ACLs', { servers: [SHORT], replicas: [KEYTAB], server: kerberos('zookeeper/zk1@R') }, true],
+  [
+    'other Kerberos names with sasl ACLs',
+    { servers: [SHORT], replicas: [KEYTAB], server: kerberos('zookeeper/zk1@R'), saslNames: ['ann'] },
+    false,
+  ],
+])('whether %s is only a suspicion', (_name, given, expected) => {
+  expect(new Set(assessCase(given).map(isSuspicion))).toEqual(new Set([expected]));
 });

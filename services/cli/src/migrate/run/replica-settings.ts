@@ -31,7 +31,8 @@ export function targetFindings(needs: ClientNeeds, { replicas, unread, policy }:
   const lacking = replicas.filter(({ settings }) => settings['zookeeper'] === undefined).map(({ endpoint }) => endpoint);
   if (lacking.length > 0) {
     const problem = "ZooKeeper's protocol is not enabled, so its clients could not reconnect";
-    findings.push(blocker('zookeeper-port', `${lacking.join(', ')}: ${problem}; restart with --zookeeper and --zookeeper-await-migration`));
+    const message = `${lacking.join(', ')}: ${problem}; restart with --zookeeper and --zookeeper-await-migration`;
+    findings.push({ ...blocker('zookeeper-port', message), isProven: true });
   }
   const serving = replicas.filter(({ endpoint }) => !lacking.includes(endpoint));
   if (serving.length === 0) return findings;
@@ -44,7 +45,7 @@ export function targetFindings(needs: ClientNeeds, { replicas, unread, policy }:
   const connectionsMax = settings.reduce((sum, each) => sum + Number(each['client-connections-max']), 0);
   if (unread.length === 0 && connectionsMax < needs.data.sessions) {
     const problem = `ZooKeeper has ${needs.data.sessions} sessions, and the replicas accept ${connectionsMax} connections`;
-    findings.push(blocker('client-limits', `${problem}; restart them with a higher --client-connections-max`));
+    findings.push({ ...blocker('client-limits', `${problem}; restart them with a higher --client-connections-max`), isProven: true });
   }
   return [...findings, ...policyFindings(needs, settings, policy)];
 }
@@ -99,7 +100,8 @@ function settingFindings(
       if (problem !== null) endpoints.set(problem, [...(endpoints.get(problem) ?? []), replica.endpoint]);
     }
     const { severity = 'blocker', topic } = rule;
-    return [...endpoints].map(([problem, names]) => ({ severity, topic, message: `${names.join(', ')}: ${problem}` }));
+    const isProven = rule.isProven?.(needs) === true;
+    return [...endpoints].map(([problem, names]) => ({ severity, topic, isProven, message: `${names.join(', ')}: ${problem}` }));
   });
 }
 

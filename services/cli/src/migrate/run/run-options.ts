@@ -18,6 +18,8 @@ export interface RunOptions extends SourceOptions {
   readonly fence?: boolean;
   readonly force?: boolean;
   readonly allow?: readonly string[];
+  /** Not a command-line option; see released-form.ts. */
+  readonly isReleasedForm?: boolean;
 }
 
 export function checkRunOptions(options: RunOptions, terminal: Pick<Terminal, 'readLines'>): void {

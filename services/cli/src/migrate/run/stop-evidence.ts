@@ -58,6 +58,20 @@ export class StopEvidence {
     return combine([...(await Promise.all(probes)), ...(await this.observeWriters())]);
   }
 
+  /** Like `observeAfterSwitch`, but also asks the client ports, because a standalone server has no election port and may write no log. */
+  async observeRestart(): Promise<Observation> {
+    const queries = this.source.servers.map(async (server, at): Promise<Observation> => {
+      const address = this.plaintextPort(at);
+      try {
+        if (address === null || !(await server.servesZooKeeper(address))) return STOPPED;
+        return { state: 'running', reason: `ZooKeeper serves clients at ${formatAddress(address)}` };
+      } catch (error) {
+        return { state: 'unknown', reason: formatError(error) };
+      }
+    });
+    return combine(await Promise.all([this.observeAfterSwitch(), ...queries]));
+  }
+
   /** Returns true if the server at this position has a plaintext client port that is checked. */
   canQuery(at: number): boolean {
     return this.plaintextPort(at) !== null;

@@ -13,6 +13,7 @@ const SILENT: PortState = { state: 'unknown', reason: 'no response' };
 interface World {
   ports?: Record<string, PortState>;
   writerOn?: number;
+  servingOn?: number;
   disconnected?: number;
   unproven?: boolean;
   checksPorts?: boolean;
@@ -32,6 +33,7 @@ function depsOf(world: World): SwitchDeps & { readonly evidence: StopEvidence; r
       logWriters: () => reached(world.writerOn === id ? [{ pid: 7, properties: [] }] : []),
       probe: ({ host, port }) => reached(world.ports?.[`${host}:${port}`] ?? { state: 'refused' }),
       servedZxid: () => reached(null),
+      servesZooKeeper: () => reached(world.servingOn === id),
       fences: () => reached([]),
       whyUnwritable: () => reached(null),
       apply: () => reached(undefined),
@@ -122,5 +124,6 @@ test('a finish without a response forbids starting ZooKeeper', async () => {
 test.each<[World, string | null]>([
   [{ ports: { 'zk1:2181': OPEN } }, null],
   [{ ports: { 'zk1:3888': OPEN } }, 'zk1:3888 accepts connections'],
+  [{ servingOn: 2 }, 'ZooKeeper serves clients at zk2:2181'],
   [{ changed: ['zk2'] }, 'the files of zk2 have changed'],
 ])('after the switch, %j is the sign of a restart %s', async (world, sign) => expect(await watchForRestart(depsOf(world), 5)).toBe(sign));

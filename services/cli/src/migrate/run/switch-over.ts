@@ -14,7 +14,7 @@ const RESTART_POLL_MS = 500;
 
 export interface SwitchDeps {
   readonly state: Pick<ZooKeeperState, 'finalRead' | 'changedSinceFinalRead' | 'lastZxid'>;
-  readonly evidence: Pick<StopEvidence, 'observe' | 'observePorts' | 'observeAfterSwitch'>;
+  readonly evidence: Pick<StopEvidence, 'observe' | 'observePorts' | 'observeAfterSwitch' | 'observeRestart'>;
   readonly follower: Pick<Follower, 'followUntil' | 'send'>;
   readonly run: Pick<ImportRun, 'finish'>;
   /** Returns the reason why the servers, as last read, may lack acknowledged writes. */
@@ -79,7 +79,7 @@ export async function watchForRestart({ state, evidence, report, signal }: Switc
   for (const endMs = performance.now() + durationMs; performance.now() < endMs;) {
     await sleep(Math.min(RESTART_POLL_MS, durationMs), undefined, { signal }).catch(() => undefined);
     if (isInterrupted()) return null;
-    const observed = await evidence.observeAfterSwitch();
+    const observed = await evidence.observeRestart();
     if (observed.state === 'running') return observed.reason;
     if (observed.state === 'unknown') blindBecause = observed.reason;
     try {

@@ -9,6 +9,8 @@ import type { ServerPaths } from './server-name';
  */
 
 export const GREETING = 'grove-migrate-serve 1\n';
+/** The error with which every release answers a request that a later one has added. */
+export const UNKNOWN_REQUEST = 'unknown request; install the same version of Grove on both hosts';
 export const READ_BYTES_MAX = 16 * 1024 * 1024;
 const PREFIX_BYTES = 8;
 /** A login script may print this much before the greeting. */
@@ -18,7 +20,7 @@ export type FileRequest =
   | ({ readonly type: 'open' } & ServerPaths)
   | { readonly type: 'list' | 'logWriters' | 'fences' | 'whyUnwritable' }
   | { readonly type: 'read'; readonly name: string; readonly offset: number; readonly length: number }
-  | { readonly type: 'probe' | 'servedZxid'; readonly address: Address }
+  | { readonly type: 'probe' | 'servedZxid' | 'servesZooKeeper'; readonly address: Address }
   /** The bytes of an upload are in `base64`. */
   | { readonly type: 'apply'; readonly change: DirectoryChange; readonly base64?: string };
 

@@ -1,5 +1,5 @@
 import { formatError } from '../../errors/cli-error';
-import { GREETING, READ_BYTES_MAX, encodeReply } from './file-protocol';
+import { GREETING, READ_BYTES_MAX, UNKNOWN_REQUEST, encodeReply } from './file-protocol';
 import type { FileRequest, OpenedServer } from './file-protocol';
 import { openLocalServer } from './local-server';
 import type { SourceServer } from './source-server';
@@ -67,6 +67,8 @@ async function answer(server: SourceServer, request: FileRequest, isWritable: bo
       return { result: await server.probe(request.address) };
     case 'servedZxid':
       return { result: await server.servedZxid(request.address) };
+    case 'servesZooKeeper':
+      return { result: await server.servesZooKeeper(request.address) };
     case 'fences':
       return { result: await server.fences() };
     case 'whyUnwritable':
@@ -78,6 +80,6 @@ async function answer(server: SourceServer, request: FileRequest, isWritable: bo
       return { result: null };
     }
     default:
-      throw new Error('unknown request; install the same version of Grove on both hosts');
+      throw new Error(UNKNOWN_REQUEST);
   }
 }

@@ -6,7 +6,7 @@ import { readZooConfig, valueOf } from '../config/zoo-config';
 import type { ZooConfig } from '../config/zoo-config';
 import { findLogWriters } from './log-writers';
 import { probePort } from './probe-port';
-import { queryServedZxid } from './served-zxid';
+import { queryServedZxid, servesZooKeeper } from './served-zxid';
 import type { ServerPaths } from './server-name';
 import type { SourceServer } from './source-server';
 
@@ -27,6 +27,7 @@ export async function openLocalServer({ path, logDirectory }: ServerPaths): Prom
     logWriters: () => Promise.resolve(findLogWriters(dataLogDir)),
     probe: probePort,
     servedZxid: queryServedZxid,
+    servesZooKeeper,
     fences: () => directories.fences(),
     whyUnwritable: () => directories.whyUnwritable(),
     apply: (change) => directories.apply(change),

@@ -1,5 +1,7 @@
+import { isFenceName } from '@grove/migration';
 import type { Fence, ServerFile } from '@grove/migration';
 import { CliError } from '../../errors/cli-error';
+import { UNKNOWN_REQUEST } from './file-protocol';
 import type { FileRequest, OpenedServer, Reply } from './file-protocol';
 import { ConnectionLost, ServeProcess } from './serve-process';
 import type { ServerName } from './server-name';
@@ -50,6 +52,20 @@ export async function openRemoteServer(name: ServerName, host: string, options: 
     }
   };
 
+  /** For a request that Grove 0.2.0 lacks. */
+  const callOr = async <T>(request: FileRequest, otherwise: () => T | Promise<T>): Promise<T> => {
+    try {
+      return (await call(request)).result as T;
+    } catch (error) {
+      if (error instanceof CliError && error.message.endsWith(UNKNOWN_REQUEST)) return otherwise();
+      throw error;
+    }
+  };
+  const list = async (): Promise<ServerFile[]> => (await call({ type: 'list' })).result as ServerFile[];
+  // That version takes a fence for a log.
+  const listedFences = async (): Promise<Fence[]> =>
+    (await list()).filter((file) => isFenceName(file.name)).map((file) => ({ name: file.name, clusterId: 'unknown' }));
+
   let opened: OpenedServer;
   try {
     opened = checked(await connection.call(open)).result as OpenedServer;
@@ -67,7 +83,7 @@ export async function openRemoteServer(name: ServerName, host: string, options: 
         if (file === 'myid') return `${host}:${locations.myid}`;
         return `${host}:${(file.startsWith('log.') ? locations.log : locations.snapshot).replace(/[a-z]+\.0$/, () => file)}`;
       },
-      list: async () => (await call({ type: 'list' })).result as ServerFile[],
+      list,
       read: async (file, offset, length) => {
         const { result, bytes } = await call({ type: 'read', name: file, offset, length });
         return result === true ? bytes : null;
@@ -76,8 +92,9 @@ export async function openRemoteServer(name: ServerName, host: string, options: 
     config: config === null ? null : { ...config, file: `${host}:${config.file}` },
     logWriters: async () => (await call({ type: 'logWriters' })).result as LogWriter[],
     probe: async (address) => (await call({ type: 'probe', address })).result as PortState,
-    servedZxid: async (address) => (await call({ type: 'servedZxid', address })).result as number | null,
-    fences: async () => (await call({ type: 'fences' })).result as Fence[],
+    servedZxid: (address) => callOr<number | null>({ type: 'servedZxid', address }, () => null),
+    servesZooKeeper: (address) => call({ type: 'servesZooKeeper', address }).then(({ result }) => result === true),
+    fences: () => callOr({ type: 'fences' }, listedFences),
     whyUnwritable: async () => {
       const reason = (await call({ type: 'whyUnwritable' })).result as string | null;
       return reason === null ? null : `${host}:${reason}`;

@@ -27,6 +27,8 @@ export interface SourceServer {
   probe(address: Address): Promise<PortState>;
   /** Returns the last zxid of the server at a client port, or null if none serves there. */
   servedZxid(address: Address): Promise<number | null>;
+  /** Returns true if ZooKeeper, and not Grove, serves at a client port. */
+  servesZooKeeper(address: Address): Promise<boolean>;
   fences(): Promise<Fence[]>;
   /** Returns the cause and the remedy if `apply` would fail. */
   whyUnwritable(): Promise<string | null>;
