@@ -223,6 +223,7 @@ export class PeerInbox {
       case 'sessionReport': {
         if (!this.host.isReadyLeader() || !this.isMember(from, incarnation)) return;
         this.host.levels.recordReport(from, message.featureLevel);
+        this.host.membership.recordConnections(from, message.connectedMembers ?? 0);
         this.host.preference.onReport(from, message.leaderPriority ?? 0, this.host.nowMs());
         this.host.consensus.notices.onReport(from, message.commitsUnhurried);
         if (message.valuesWanted) this.host.values.activate();

@@ -103,6 +103,8 @@ export interface PeerTransport {
   receivedBytes?(peer: ReplicaId): number;
   /** Returns true if the last dial showed that no process runs at the peer's address. A peer that is merely unreachable is not down. */
   isDown?(peer: ReplicaId): boolean;
+  /** Returns true if the control connection to the peer is established. */
+  isUp?(peer: ReplicaId): boolean;
 }
 
 /** Callbacks from the transport to the engine. */

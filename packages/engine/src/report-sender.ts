@@ -41,8 +41,18 @@ export class ReportSender {
       featureLevel,
       shortage: this.resources.pressure.own,
       leaderPriority: mayLead ? leaderPriorityOf(options.replica, options.preferredLeaders) : 0,
+      connectedMembers: this.connectedMembers(),
     });
     this.transport.send(leader.id, 'control', message);
+  }
+
+  /** Returns 0 if the transport does not know the state of its connections. */
+  private connectedMembers(): number {
+    const { transport } = this;
+    if (transport.isUp === undefined) return 0;
+    let members = 1 << this.options.replica;
+    for (const { id } of this.state.raft().config.members) if (transport.isUp(id)) members |= 1 << id;
+    return members;
   }
 
   announceValueInterest(): void {

@@ -63,6 +63,7 @@ const control: readonly ControlMessage[] = [
     valuesWanted: false,
     commitsUnhurried: true,
     leaderPriority: 9,
+    connectedMembers: 0b1010,
     featureLevel: 2,
     shortage: 0,
   },

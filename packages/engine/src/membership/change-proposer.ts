@@ -1,4 +1,4 @@
-import { completed, stepTowards } from '@grove/raft';
+import { completed, electorateOf, isQuorum, stepTowards } from '@grove/raft';
 import type { ClusterConfig, ConfigRejection, Input, Raft, ReplicaId } from '@grove/raft';
 import type { TreeApi } from '@grove/tree';
 import { ErrorCode, encodeMembership } from '@grove/wire';
@@ -9,6 +9,12 @@ import type { LevelBlocker } from './feature-levels';
 export type MembershipReply = Extract<ControlMessage, { type: 'membershipChangeReply' }>;
 
 type ReplyBuilder = (code: number, message: string, index?: number, entryTerm?: number) => MembershipReply;
+
+interface Verdict {
+  /** Null if the change is expected to succeed. */
+  readonly refusal: ConfigRejection | null;
+  readonly successors: readonly ReplicaId[];
+}
 
 export interface ChangeProposerDeps {
   readonly replica: ReplicaId;
@@ -37,6 +43,9 @@ const NO_QUORUM_POLLS = 3;
  */
 const NO_REPORT_POLLS = 20;
 
+const NO_SUCCESSOR =
+  'the change affects the leader and requires a leadership transfer, but no other voter can take over; run `grove check`, or change the other members first';
+
 /** The leader's side of a membership change: validates each request and proposes it at most once. */
 export class ChangeProposer {
   /** Replies sent in this term, keyed by requester and request token, so that a retry after a lost reply is idempotent. */
@@ -47,6 +56,8 @@ export class ChangeProposer {
   /** Requests that currently lack a reachable quorum, each with the number of the poll at which it was first blocked. */
   private readonly blockedSince = new Map<string, number>();
   private polls = 0;
+  /** The `connectedMembers` of each member's latest session report in this term. */
+  readonly connections = new Map<ReplicaId, number>();
 
   constructor(private readonly host: ChangeProposerDeps) {}
 
@@ -55,6 +66,7 @@ export class ChangeProposer {
     this.replies.clear();
     this.declined.clear();
     this.blockedSince.clear();
+    this.connections.clear();
   }
 
   /**
@@ -81,11 +93,12 @@ export class ChangeProposer {
     });
     // The latest configuration must be applied before its version can be read from the tree.
     const current = raft.blockerOf(raft.config);
-    if (current?.kind === 'inProgress') return buildReply(ErrorCode.RECONFIGINPROGRESS, 'another membership change is in progress');
+    if (current?.kind === 'inProgress')
+      return buildReply(ErrorCode.RECONFIGINPROGRESS, 'another membership change is in progress; retry after it has finished');
     if (current?.kind === 'handingOver' || host.appliedIndex() < raft.configIndex) return null;
     const version = versionOf(host.tree());
     if (change.version !== null && change.version !== version) {
-      return buildReply(ErrorCode.BADVERSION, `version mismatch: the current membership version is ${version}`);
+      return buildReply(ErrorCode.BADVERSION, `version mismatch: the current membership version is ${version}; check the members again`);
     }
     if (change.featureLevel !== undefined) return this.raise(change, key, buildReply);
     const requested = applyChange(raft.config, change, hasJoint(host.tree()));
@@ -95,34 +108,48 @@ export class ChangeProposer {
     const rejection = raft.blockerOf(config);
     if (rejection?.kind === 'notLeading' || rejection?.kind === 'settling') return null;
     if (rejection?.kind === 'noQuorum' && !this.hasPersisted(key)) return null;
-    if (change.dryRun === true) return { ...buildReply(0, ''), dryRun: this.encodeDryRun(requested, rejection) };
-    const mustStepDown = isDisplaced(host.replica, raft.config, requested);
-    if (rejection !== null) {
-      // The missing quorum may be due to this leader's own links, so a successor decides. It must be one that will not hand the request on.
-      const canDecide = (id: ReplicaId): boolean => raft.isPeerActive(id) && !isDisplaced(id, raft.config, requested);
-      const to = rejection.kind === 'noQuorum' && mustStepDown ? this.successor(raft, canDecide) : null;
-      if (to === null) return buildReply(codeOf(rejection), rejection.text);
-      host.step({ type: 'transferLeadership', to });
-      return null;
-    }
-    this.blockedSince.delete(key);
-    if (mustStepDown) {
+    const { refusal, successors } = this.judge(requested, config, rejection);
+    if (change.dryRun === true) return { ...buildReply(0, ''), dryRun: this.encodeDryRun(requested, refusal) };
+    if (rejection === null) this.blockedSince.delete(key);
+    if (successors.length > 0) {
       // A leader does not remove itself. It transfers leadership and the next leader handles the request, so the cluster has a leader
       // throughout.
-      const to = this.successor(raft, (id) => requested.members.some((member) => member.id === id && member.voter));
-      if (to === null)
-        return buildReply(
-          ErrorCode.NEWCONFIGNOQUORUM,
-          'the change affects the leader and requires a leadership transfer, but no other voter has become leader',
-        );
+      const to = this.successor(raft, successors);
+      if (to === null) return buildReply(ErrorCode.NEWCONFIGNOQUORUM, refusal?.text ?? NO_SUCCESSOR);
       host.step({ type: 'transferLeadership', to });
       return null;
     }
+    if (refusal !== null) return buildReply(codeOf(refusal), refusal.text);
     host.step({ type: 'proposeConfig', config });
     // Raft validates the change again when it is proposed, and may reject it if this process was paused since the first validation. The
     // requester then retries.
     if (raft.config !== config) return null;
     return this.remember(key, buildReply(0, '', raft.configIndex, raft.term));
+  }
+
+  /**
+   * Decides a change, for a dry run and for the real request alike. `config` is the first step towards `requested`, and `rejection` is
+   * Raft's verdict on it. If the change displaces this leader, `successors` are the voters that may take over and handle it.
+   */
+  private judge(requested: ClusterConfig, config: ClusterConfig, rejection: ConfigRejection | null): Verdict {
+    const { replica } = this.host;
+    const raft = this.host.raft();
+    const isOwnDecision = !isDisplaced(replica, raft.config, requested) || (rejection !== null && rejection.kind !== 'noQuorum');
+    if (isOwnDecision) return { refusal: withRemedy(rejection), successors: [] };
+    const others = raft.config.members.filter(({ id, voter }) => voter && id !== replica).map(({ id }) => id);
+    if (rejection === null) {
+      const successors = others.filter((id) => requested.members.some((member) => member.id === id && member.voter));
+      return { refusal: successors.length > 0 ? null : { kind: 'noQuorum', text: NO_SUCCESSOR }, successors };
+    }
+    // The missing quorum may be due to this leader's own links, so a successor decides. It must be one that will not hand the request on.
+    const able = others.filter((id) => raft.isPeerActive(id) && !isDisplaced(id, raft.config, requested));
+    const connectionsOf = (id: ReplicaId): number => this.connections.get(id) ?? 0;
+    const connected = able.filter((id) =>
+      isQuorum(electorateOf(config), (peer) => (connectionsOf(id) & (1 << peer)) !== 0 && !isMoved(peer, raft.config, config)),
+    );
+    if (connected.length > 0) return { refusal: null, successors: connected };
+    // An older version does not report its connections, so only a transfer shows whether it can reach the quorum.
+    return { refusal: withRemedy(rejection), successors: able.filter((id) => connectionsOf(id) === 0) };
   }
 
   /** Encodes the result of a dry run: the membership that the change would produce, and each member's replication lag. */
@@ -195,14 +222,11 @@ export class ChangeProposer {
    * Returns the next voter to try as the new leader. Of the eligible voters, the one with the longest log is preferred. Each voter is
    * tried once, because writes stall during a transfer. After all voters have been tried, returns null, and the next call starts over.
    */
-  private successor(raft: Raft, isEligible: (id: ReplicaId) => boolean): ReplicaId | null {
-    const left = raft.config.members.filter(
-      ({ id, voter }) => voter && id !== this.host.replica && isEligible(id) && !this.declined.has(id),
-    );
-    const [next] = left.sort((a, b) => raft.matchIndexOf(b.id) - raft.matchIndexOf(a.id));
+  private successor(raft: Raft, eligible: readonly ReplicaId[]): ReplicaId | null {
+    const [next] = eligible.filter((id) => !this.declined.has(id)).sort((a, b) => raft.matchIndexOf(b) - raft.matchIndexOf(a));
     if (next === undefined) this.declined.clear();
-    else this.declined.add(next.id);
-    return next?.id ?? null;
+    else this.declined.add(next);
+    return next ?? null;
   }
 }
 
@@ -215,6 +239,16 @@ function isDisplaced(replica: ReplicaId, before: ClusterConfig, after: ClusterCo
   const next = after.members.find(({ id }) => id === replica);
   if (present === undefined || before.members.every(({ id, voter }) => id === replica || !voter)) return false;
   return next?.peerAddress !== present.peerAddress || (present.voter && !next.voter);
+}
+
+function isMoved(replica: ReplicaId, before: ClusterConfig, after: ClusterConfig): boolean {
+  const addressIn = ({ members }: ClusterConfig): string | undefined => members.find(({ id }) => id === replica)?.peerAddress;
+  return addressIn(before) !== addressIn(after);
+}
+
+function withRemedy(rejection: ConfigRejection | null): ConfigRejection | null {
+  if (rejection?.kind !== 'noQuorum') return rejection;
+  return { ...rejection, text: `${rejection.text}; start or reconnect the other voters, or remove the unreachable ones first` };
 }
 
 function codeOf(rejection: ConfigRejection): number {

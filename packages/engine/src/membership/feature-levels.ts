@@ -71,12 +71,18 @@ export class FeatureLevels {
   blockerOf(level: number): LevelBlocker | null {
     const { host } = this;
     if (level > host.supported) {
-      return { text: `the leader, replica ${host.replica}, supports feature levels up to ${host.supported}`, mayPass: false };
+      return {
+        text: `the leader, replica ${host.replica}, supports feature levels up to ${host.supported}; choose a lower level, or upgrade all replicas`,
+        mayPass: false,
+      };
     }
     for (const { id } of host.config().members) {
       const supports = this.levelOf(id);
       if (supports === null) {
-        return { text: `replica ${id} is unreachable; every member must report support for feature level ${level}`, mayPass: true };
+        return {
+          text: `replica ${id} is unreachable; every member must report support for feature level ${level}, so start it or remove it`,
+          mayPass: true,
+        };
       }
       if (supports < level) {
         return {

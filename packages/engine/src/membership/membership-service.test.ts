@@ -135,24 +135,35 @@ test('a leader asked to remove itself transfers leadership first, and writes con
   testCluster.assertHealthy();
 });
 
-test('a leader that has lost its link to one follower can be removed', () => {
+test('a leader that has lost its link to one follower can be removed, as a dry run predicts', () => {
   const { testCluster, leader, follower, other } = cluster();
   testCluster.partition(leader.id, other.id);
   testCluster.clock.run(2_000);
+  expect(awaitSuccess(testCluster, requestChange(follower, { leaving: [leader.id], dryRun: true })).dryRun?.code).toBe(0);
   expect(testCluster.leader).toBe(leader);
   const remaining = membersOf(awaitSuccess(testCluster, requestChange(follower, { leaving: [leader.id] })));
   expect(remaining).toEqual([follower.id, other.id].sort());
   expect(new TestClient(testCluster).open(other.id).do(create('/on')).code).toBe(0);
 });
 
-test('removing the leader is refused after one leadership transfer if a follower is down', () => {
+test('removing the leader is refused without a leadership transfer if a follower is down, as a dry run predicts', () => {
   const { testCluster, leader, follower, other } = cluster();
   other.crash();
   testCluster.clock.run(2_000);
   const term = leader.engine?.status().term ?? 0;
-  expect(codeOf(testCluster, requestChange(follower, { leaving: [leader.id] }))).toBe(ErrorCode.NEWCONFIGNOQUORUM);
-  expect(follower.engine?.status()).toMatchObject({ leader: follower.id, term: term + 1 });
+  const { code, message } = awaitSuccess(testCluster, requestChange(follower, { leaving: [leader.id], dryRun: true })).dryRun ?? {};
+  expect(code).toBe(ErrorCode.NEWCONFIGNOQUORUM);
+  expect(outcome(testCluster, requestChange(follower, { leaving: [leader.id] }))).toMatchObject({ code, message });
+  expect(follower.engine?.status()).toMatchObject({ leader: leader.id, term });
   expect(seenBy(follower)).toEqual([1, 2, 3]);
+});
+
+test('a dry run and the real change both fail if no other voter could take over from the leader', () => {
+  const { testCluster, leader, follower, other } = cluster();
+  const edit = { leaving: [follower.id, other.id], joining: [address(leader.id, 'elsewhere')] };
+  const { code, message } = awaitSuccess(testCluster, requestChange(leader, { ...edit, dryRun: true })).dryRun ?? {};
+  expect(code).toBe(ErrorCode.NEWCONFIGNOQUORUM);
+  expect(outcome(testCluster, requestChange(leader, edit))).toMatchObject({ code, message });
 });
 
 /** Makes the replica ignore requests to take over leadership. */

@@ -215,6 +215,11 @@ export class MembershipService {
     }
   }
 
+  /** Leader only: records the `connectedMembers` of a member's session report. */
+  recordConnections(from: ReplicaId, members: number): void {
+    this.proposer.connections.set(from, members);
+  }
+
   /** Handles a request to admit a member that has a new data directory. */
   onProbe(probe: Probe): void {
     this.replacement.take(probe);

@@ -181,6 +181,7 @@ export class TestReplica {
         },
         receivedBytes: (peer) => this.receivedBytes.get(peer) ?? 0,
         isDown: (peer) => cluster.replicas[peer - 1]?.engine === null && !cluster.isCut(this.id, peer),
+        isUp: (peer) => (cluster.replicas[peer - 1]?.engine ?? null) !== null && !cluster.isCut(this.id, peer),
         redial: () => undefined,
         identify: () => undefined,
         leave: () => undefined,

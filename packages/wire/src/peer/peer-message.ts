@@ -115,6 +115,8 @@ export type ControlMessage =
       readonly shortage: number;
       /** The sending replica's priority for leadership. Absent if it is not preferred. */
       readonly leaderPriority?: number;
+      /** The sending replica and the members that it is connected to, as the bits `1 << ID`. Absent if unknown. */
+      readonly connectedMembers?: number;
     }
   | {
       readonly type: 'sessionReportReply';

@@ -39,12 +39,16 @@ function describeDryRun(
   const voters = members.filter(({ voter }) => voter);
   const votersUp = voters.filter(({ replica }) => states.some((state) => state.replica === replica && state.heard)).length;
   const spare = votersUp - majorityOf(voters);
-  const lines = [`the change would be accepted: ${voters.length} voters, a quorum of ${majorityOf(voters)}, and ${votersUp} voters up`];
-  lines.push(
-    spare > 0
-      ? `the cluster could tolerate ${spare} more failure${spare === 1 ? '' : 's'}`
-      : 'WARNING: the cluster could not tolerate another failure',
-  );
+  const accepted = `the change would be accepted: ${voters.length} voters, a quorum of ${majorityOf(voters)}`;
+  const lines =
+    spare < 0
+      ? [accepted, 'the leader cannot reach that quorum, but would transfer leadership to a voter that can']
+      : [
+          `${accepted}, and ${votersUp} voters up`,
+          spare > 0
+            ? `the cluster could tolerate ${spare} more failure${spare === 1 ? '' : 's'}`
+            : 'WARNING: the cluster could not tolerate another failure',
+        ];
   const learners = members.filter(({ voter, observer }) => !voter && observer !== true);
   if (learners.length === 0) return { lines, isSafe: true };
   const later = members.filter(({ observer, replaced }) => observer !== true && replaced !== true);
