@@ -34,6 +34,10 @@ export interface AuthenticatorState {
 
 /** Authenticates credentials, and detects expired or revoked logins. All checks run before anything is written to the Raft log. */
 export class Authenticator {
+  /** The sessions whose streams this replica has ended because they stayed anonymous. */
+  private readonly overdue = new Set<number>();
+  private overdueMax = 0;
+
   constructor(
     private readonly callers: CallerIdentities,
     private readonly ports: Pick<EnginePorts, 'clock' | 'verifier' | 'audit'>,
@@ -113,7 +117,17 @@ export class Authenticator {
    * attaching to the session.
    */
   renewalRefusalOf(sessionId: number, identities: readonly string[] = NO_IDENTITIES): string | null {
-    return this.expiryReasonOf(this.state.tree().callers.principalOf({ sessionId, identities }));
+    const principal = this.state.tree().callers.principalOf({ sessionId, identities });
+    return this.expiryReasonOf(principal) ?? (!principal.isAdmitted && this.overdue.has(sessionId) ? ANONYMOUS : null);
+  }
+
+  /** Records that a session has used up its time to authenticate. Otherwise, its client could keep it alive by reconnecting. */
+  markOverdue(sessionId: number): void {
+    if (this.overdue.size >= this.overdueMax) {
+      for (const id of this.overdue) if (this.state.tree().session(id) === undefined) this.overdue.delete(id);
+      this.overdueMax = 2 * this.overdue.size;
+    }
+    this.overdue.add(sessionId);
   }
 
   /** If the caller must be rejected with AUTHFAILED, writes an audit record and returns the reason. Otherwise returns null. */

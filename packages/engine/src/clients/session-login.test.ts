@@ -131,6 +131,19 @@ test('ends a stream that does not authenticate if anonymous access is disabled',
   expect(client.ended?.message).toContain('anonymous access is disabled');
 });
 
+test('an anonymous session cannot outlive its grace period by reconnecting, unless anonymous access is enabled again', () => {
+  const { cluster, root } = closed([]);
+  const client = new TestClient(cluster).open(1, 40_000);
+  cluster.clock.until(() => client.ended !== null, 13_000);
+  client.attach(1);
+  cluster.clock.run(500);
+  expect(client.ended).toMatchObject({ code: ErrorCode.AUTHFAILED });
+  root.do(set(POLICY_PATH, encodePolicy({ anonymous: true, users: [], roles: [{ name: 'admin', members: ['oidc:boss'] }], rules: [] })));
+  client.attach(1);
+  cluster.clock.run(500);
+  expect(client.ended).toBeNull();
+});
+
 test('S47 a child hidden by the access policy neither fires nor consumes a watch on its parent, live or in setWatches', () => {
   const { root, bearer } = closed([ALL, HIDDEN]);
   const [live, moved] = [bearer(), bearer()];

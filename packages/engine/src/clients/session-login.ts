@@ -92,6 +92,7 @@ export class SessionLogin {
     const isOverdue = this.anonymousSinceMs !== null && !this.isChecking && host.nowMs() - this.anonymousSinceMs > ANONYMOUS_MS_MAX;
     const refusal = host.logins.expiryReasonOf(principal) ?? (isOverdue ? ANONYMOUS : null);
     if (refusal === null) return;
+    if (isOverdue) host.logins.markOverdue(connection.reader.sessionId);
     host.logins.record('login', connection.reader, ErrorCode.AUTHFAILED);
     connection.end(ErrorCode.AUTHFAILED, refusal);
   }

@@ -611,7 +611,7 @@ test("P12 holds all output while the leader's last confirmation is older than a 
 
 test.each([
   ['discards held output when the replica ends the stream', ErrorCode.CONNECTIONLOSS, 0],
-  ['replaces held output with the failure when credentials expire', ErrorCode.AUTHFAILED, 20],
+  ['discards held output when the credentials of an idle client expire', ErrorCode.AUTHFAILED, 0],
   ['sends held output when the client has closed its session', 0, 34],
 ])('P12 %s', async (_, code, bytes) => {
   const { client, stream } = await connectWithSession();
@@ -622,6 +622,23 @@ test.each([
   sendFromEngine(stream, (builder) => builder.event(1, '/a', 50));
   isHeld = false;
   sendFromEngine(stream, (builder) => builder.ended(code, ''));
+  stream.sink.end();
+  await closed;
+  expect(client.socket.bytesRead - sentBefore).toBe(bytes);
+});
+
+test.each([
+  ['an idle client, because kazoo cannot handle an unsolicited reply', false, 0],
+  ['a client that waits for a reply', true, 20],
+])('a refused session ends with AUTHFAILED only as a reply: %s', async (_, isWaiting, bytes) => {
+  const { client, stream } = await connectWithSession();
+  const sentBefore = client.socket.bytesRead;
+  const closed = new Promise((resolve) => client.socket.once('close', resolve));
+  if (isWaiting) {
+    void client.request({ type: 'whoAmI' }).catch(() => undefined);
+    await engine.until(() => describeRequests(stream).some((request) => request.startsWith('whoAmI')));
+  }
+  sendFromEngine(stream, (builder) => builder.ended(ErrorCode.AUTHFAILED, ''));
   stream.sink.end();
   await closed;
   expect(client.socket.bytesRead - sentBefore).toBe(bytes);

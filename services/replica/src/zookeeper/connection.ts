@@ -473,6 +473,7 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
     if (this.lastZxidSeen > session.zxid) {
       // The client has seen a zxid that is newer than this replica's, either in another cluster or in data that has since been lost.
       // Disconnect the client, as ZooKeeper does, and close the session.
+      this.host.reportAhead?.(this.lastZxidSeen, this.socket.remoteAddress ?? '');
       const { stream } = this;
       this.stream = null;
       this.refuse('session');
@@ -553,11 +554,17 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
     if (this.phase === 'starting') this.statistics.all.refused(code === ErrorCode.CONNECTIONLOSS ? 'unavailable' : 'session');
     // A client that has closed its session no longer relies on it.
     if (code === 0) this.awaitsConfirmation = false;
-    if (this.phase === 'starting' && isSessionGone(code)) writeSessionExpired(this.writer, this.knowsReadOnly);
-    // The session's credentials have expired, so send an AUTHFAILED auth reply. Clients accept such a reply at any time, and then report
-    // AUTH_FAILED instead of reconnecting forever.
-    else if (code === ErrorCode.AUTHFAILED && !this.wasRefused) writeBareReply(this.writer, Xid.auth, 0, code);
-    this.wasRefused ||= code === ErrorCode.AUTHFAILED;
+    const isRefused = code === ErrorCode.AUTHFAILED;
+    if (this.phase === 'starting') {
+      if (code === ErrorCode.BADARGUMENTS) this.host.reportAhead?.(this.lastZxidSeen, this.socket.remoteAddress ?? '');
+      // A session that may not be renewed is lost to its client, and expiry is the only refusal that a connect response can express.
+      if (isSessionGone(code) || (isRefused && this.resumedId !== 0n)) writeSessionExpired(this.writer, this.knowsReadOnly);
+    } else if (isRefused && !this.wasRefused && this.pending.length > 0) {
+      // The reply makes clients report AUTH_FAILED. It needs a pending request, because an unsolicited reply kills kazoo's connection
+      // thread. An idle client is disconnected instead, and its session is reported as expired when it reconnects.
+      writeBareReply(this.writer, Xid.auth, 0, code);
+      this.wasRefused = true;
+    }
   }
 
   /** Sends the locally generated replies at the head of the queue. */

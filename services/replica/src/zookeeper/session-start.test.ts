@@ -53,19 +53,22 @@ describe('a connect request', () => {
     expect([response.sessionId, [...response.password]]).toEqual([77n, [...SECRET]]);
   });
 
-  test('a connect request for an expired session gets a timeout of 0, and the connection closes', async () => {
-    const client = await dial();
-    const connected = client.connect({ sessionId: 77n, password: SECRET });
-    const { sink } = await streamOf(0);
-    const builder = new SessionResponseBuilder();
-    builder.ended(ErrorCode.SESSIONEXPIRED, 'gone');
-    sink.send(builder.take());
-    sink.end();
-    const response = await connected;
-    expect([response.timeoutMs, response.sessionId, [...response.password]]).toEqual([0, 0n, new Array(16).fill(0)]);
-    expect(refused).toEqual(['session']);
-    await client.until(({ kind }) => kind === 'closed');
-  });
+  test.each(['SESSIONEXPIRED', 'AUTHFAILED'] as const)(
+    'a resume that fails with %s gets a timeout of 0, and the connection closes',
+    async (name) => {
+      const client = await dial();
+      const connected = client.connect({ sessionId: 77n, password: SECRET });
+      const { sink } = await streamOf(0);
+      const builder = new SessionResponseBuilder();
+      builder.ended(ErrorCode[name], 'gone');
+      sink.send(builder.take());
+      sink.end();
+      const response = await connected;
+      expect([response.timeoutMs, response.sessionId, [...response.password]]).toEqual([0, 0n, new Array(16).fill(0)]);
+      expect(refused).toEqual(['session']);
+      await client.until(({ kind }) => kind === 'closed');
+    },
+  );
 
   test.each([
     ['a 64-bit ZooKeeper session ID', { sessionId: 0x1000_0000_0000_0001n, password: SECRET }],
