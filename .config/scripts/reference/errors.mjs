@@ -11,7 +11,9 @@ export function errorsPage(load, read) {
   return page(
     'Errors',
     'A failed operation has one of these codes. In TypeScript, they are the `name` and `code` of a `GroveError`. A unary call also fails with ' +
-      'the gRPC status shown; the [gRPC guide](../guides/grpc.md) explains how to read the code from it.',
+      'the gRPC status shown; the [gRPC guide](../guides/grpc.md) explains how to read the code from it. ' +
+      'Most codes have several causes. If an error has a message (`detail` in TypeScript and Python, `Message` in Go), it names the ' +
+      'cause and the remedy, and takes precedence over this table. Test the code in programs, because messages may be reworded.',
     [table(['Name', 'Code', 'gRPC status', 'Meaning'], rows)],
   );
 }

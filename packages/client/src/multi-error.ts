@@ -8,6 +8,9 @@ import { brandError } from './session/error-brand';
  * applied.
  */
 export class MultiError extends GroveError {
+  /** The cause and the remedy of the operation that failed, without its position. */
+  override readonly detail: string;
+
   /**
    * Only the client constructs this error.
    * @internal
@@ -17,12 +20,9 @@ export class MultiError extends GroveError {
     /** One result per operation. Operations before the one that failed have code 0, and operations after it have RUNTIMEINCONSISTENCY. */
     readonly results: readonly MultiPartResult[],
   ) {
-    super(
-      error.code,
-      '',
-      `operation ${results.findIndex((part) => part.code !== 0 && part.code !== ErrorCode.RUNTIMEINCONSISTENCY)} of ${results.length}`,
-      error.zxid,
-    );
+    const part = results.findIndex(({ code }) => code !== 0 && code !== ErrorCode.RUNTIMEINCONSISTENCY);
+    super(error.code, '', `operation ${part} of ${results.length}${error.detail === '' ? '' : `: ${error.detail}`}`, error.zxid);
+    this.detail = error.detail;
   }
 }
 brandError(MultiError, 'MultiError');

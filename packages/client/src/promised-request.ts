@@ -1,4 +1,4 @@
-import { ErrorCode } from '@grove/wire';
+import { ErrorCode, OperationField, withRemedy } from '@grove/wire';
 import type { OperationType, ResultOf } from '@grove/wire';
 import { onAbort } from './abort-listeners';
 import { abortedWriteError } from './aborted-write';
@@ -83,7 +83,7 @@ export class PromisedRequest<Type extends OperationType, Value> extends PendingR
     const error = new GroveError(
       response.code,
       this.path,
-      isUnknown ? SUBTREE_UNSUPPORTED : response.message,
+      isUnknown ? SUBTREE_UNSUPPORTED : withRemedy(response.code, response.message, OperationField[this.type]),
       response.zxid,
       response.retryAfterMs,
     );

@@ -32,20 +32,26 @@ export function Bytes({ count }: { readonly count: Figure }) {
   return <span title={`${formatCount(Number(count))} bytes`}>{bytes(Number(count))}</span>;
 }
 
-/** Explanations of common errors. */
-const errorExplanations: Readonly<Record<string, string>> = {
+/** Headlines for the errors that arrive with only a name and a path. Any other error states its own cause. */
+const bareErrorMeanings: Readonly<Record<string, string>> = {
   NONODE: 'This znode does not exist.',
-  NOAUTH: 'Permission denied.',
   BADVERSION: 'Another client modified this znode in the meantime.',
   NODEEXISTS: 'A znode with this name already exists.',
   NOTEMPTY: 'This znode has children.',
   NOCHILDRENFOREPHEMERALS: 'An ephemeral znode cannot have children.',
   QUOTAEXCEEDED: 'The quota on this subtree is exhausted.',
-  DATATOOLARGE: 'The data exceeds the maximum znode size.',
-  CONNECTIONLOSS: 'No replica is reachable.',
-  OUTCOMEUNKNOWN: 'The write may have been applied, or may be applied later, even if a reload shows no change.',
-  THROTTLEDOP: 'The cluster is overloaded. Try again shortly.',
 };
+
+/** Headlines that hold for every cause of their error. */
+const errorMeanings: Readonly<Record<string, string>> = {
+  NOAUTH: 'Permission denied.',
+  OUTCOMEUNKNOWN: 'The write may have been applied, or may be applied later, even if a reload shows no change.',
+};
+
+function meaningOf({ reason, message }: CallError): string | undefined {
+  const isBare = /^[A-Z]+(?:: \/(?!.*: ).*)?$/.test(message);
+  return (isBare ? bareErrorMeanings[reason] : undefined) ?? errorMeanings[reason];
+}
 
 /** Remedies, which follow the error's own message because that names the cause. */
 const errorRemedies: Readonly<Record<string, string>> = {
@@ -55,7 +61,7 @@ const errorRemedies: Readonly<Record<string, string>> = {
 /** Renders an error with its explanation, or nothing if there is no error. */
 export function ErrorNote({ error }: { readonly error: unknown }) {
   if (error === null || error === undefined) return null;
-  const meaning = error instanceof CallError ? errorExplanations[error.reason] : undefined;
+  const meaning = error instanceof CallError ? meaningOf(error) : undefined;
   const remedy = error instanceof CallError ? errorRemedies[error.reason] : undefined;
   const message = error instanceof Error ? error.message : 'unknown error';
   return (

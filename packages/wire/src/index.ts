@@ -15,6 +15,7 @@ export * from './maintenance/numbered-request';
 export { pathOfOperation } from './client/operation-path';
 export * from './maintenance/traffic';
 export * from './client/error-code';
+export * from './client/remedies';
 export * from './peer/block-body';
 export type { DigestSamples } from './peer/digest-samples';
 export type { PeerProgress } from './peer/peer-progress';

@@ -9,7 +9,31 @@ test.each([
   ["Hostname/IP does not match certificate's altnames", '--tls-server-name'],
   ['connect ECONNREFUSED', 'grove start'],
 ])('the hint for the connection error %j names %s', (message, remedy) => {
-  expect(formatError(Object.assign(new GroveError(ErrorCode.CONNECTIONLOSS, ''), { message }))).toContain(remedy);
+  expect(formatError(new GroveError(ErrorCode.CONNECTIONLOSS, '', message))).toContain(remedy);
+});
+
+test.each<[keyof typeof ErrorCode, string]>([
+  ['BADARGUMENTS', 'replica 3 does not support feature level 5; upgrade it first'],
+  ['BADVERSION', 'version mismatch: the current membership version is 7'],
+  ['THROTTLEDOP', 'the disk is nearly full (replica 1): writes that add data are rejected; delete data, or free up disk space'],
+  ['NONODE', 'the znode did not exist at zxid 5'],
+  ['NOTREADONLY', 'the import has not finished'],
+  ['AUTHFAILED', 'token authentication is not configured on this replica; set --token-issuer or --token-kubernetes'],
+  ['SESSIONEXPIRED', 'the session was closed'],
+  ['COMPACTED', 'this replica does not retain zxid 5; query another replica'],
+  ['CONNECTIONLOSS', 'this replica is no longer a member of the cluster; use another replica'],
+])('%s: %s gets no hint of another cause', (name, detail) => {
+  expect(formatError(new GroveError(ErrorCode[name], '', detail))).toBe(`${name}: ${detail}`);
+});
+
+test.each([
+  ['quotas cannot be nested: an ancestor or descendant already has a quota', 'grove quota list'],
+  ['a quota stands above or below', 'grove quota list'],
+  ['invalid path', 'a path must be absolute'],
+])('the message %j of an older replica gets its own remedy, once', (message, remedy) => {
+  const error = new GroveError(ErrorCode.BADARGUMENTS, '/a', message);
+  expect(formatError(error).split(remedy)).toHaveLength(2);
+  expect(formatError(new GroveError(error.code, error.path, error.detail))).toBe(formatError(error));
 });
 
 test('a refusal distinguishes a wrong superuser credential from a missing one', () => {

@@ -1,4 +1,4 @@
-import { errorName } from '@grove/wire';
+import { errorName, withRemedy } from '@grove/wire';
 import { brandError } from './error-brand';
 
 const PATH_CHARS_SHOWN = 1_024;
@@ -19,6 +19,8 @@ export class GroveError extends Error {
   readonly code: number;
   /** The path of the operation that failed; empty if the operation has no path. */
   readonly path: string;
+  /** The cause and the remedy: the message without the name and the path. Empty if the name says all that is known. */
+  readonly detail: string;
   /** The zxid of the failed write or of the state that was read; 0 if unknown. */
   readonly zxid: number;
   /** The delay before the operation should be retried, in milliseconds. It is 0 for every error except THROTTLEDOP. */
@@ -27,10 +29,12 @@ export class GroveError extends Error {
   /** Builds an error whose message joins the code's name, the path and `detail`. */
   constructor(code: number, path: string, detail = '', zxid = 0, retryAfterMs = 0) {
     const name = errorName(code);
-    super([name, abbreviated(path), detail].filter((part) => part !== '').join(': '));
+    const explanation = withRemedy(code, detail);
+    super([name, abbreviated(path), explanation].filter((part) => part !== '').join(': '));
     this.name = name;
     this.code = code;
     this.path = path;
+    this.detail = explanation;
     this.zxid = zxid;
     this.retryAfterMs = retryAfterMs;
   }

@@ -1,6 +1,6 @@
 import { ByteWriter, ErrorCode, OperationField, PressureFlag, encodeOperation } from '@grove/wire';
 import type { CreateOperation, Operation, SetDataOperation } from '@grove/wire';
-import { Admission } from './admission';
+import { Admission, type Refusal } from './admission';
 
 const limits = {
   maxDataBytes: 1000,
@@ -22,9 +22,11 @@ const admission = new Admission(
   () => 4,
 );
 
+const codeOf = (refused: Refusal | null): number => refused?.code ?? 0;
+
 function refusal(operation: Operation, outstanding = 0): number {
   const bytes = encodeOperation(operation);
-  return admission.refusal(OperationField[operation.type], bytes, 0, bytes.length, outstanding);
+  return codeOf(admission.refusal(OperationField[operation.type], bytes, 0, bytes.length, outstanding));
 }
 
 const setData = (length: number): SetDataOperation => ({ type: 'setData', path: '/a', data: new Uint8Array(length), version: null });
@@ -79,7 +81,7 @@ test('limits the number of ACL entries', () => {
     [257, ErrorCode.INVALIDACL],
   ] as const) {
     const bytes = listOf(count);
-    expect(admission.refusal(OperationField.setAcl, bytes, 0, bytes.length, 0)).toBe(code);
+    expect(codeOf(admission.refusal(OperationField.setAcl, bytes, 0, bytes.length, 0))).toBe(code);
   }
 });
 
@@ -98,7 +100,7 @@ test('rejects unary call options in any position that would be written to the lo
     writer.endMessage(call);
   };
   const single = operation(OperationField.delete, deletion);
-  expect(admission.refusal(OperationField.delete, single, 0, single.length, 0)).toBe(ErrorCode.BADARGUMENTS);
+  expect(codeOf(admission.refusal(OperationField.delete, single, 0, single.length, 0))).toBe(ErrorCode.BADARGUMENTS);
   const multi = operation(OperationField.multi, (writer) => {
     const part = writer.beginMessage(1);
     const content = writer.beginMessage(2);
@@ -106,7 +108,7 @@ test('rejects unary call options in any position that would be written to the lo
     writer.endMessage(content);
     writer.endMessage(part);
   });
-  expect(admission.refusal(OperationField.multi, multi, 0, multi.length, 0)).toBe(ErrorCode.BADARGUMENTS);
+  expect(codeOf(admission.refusal(OperationField.multi, multi, 0, multi.length, 0))).toBe(ErrorCode.BADARGUMENTS);
 });
 
 test('limits pending requests by count and size, and increases the retry delay with the load', () => {
@@ -123,12 +125,11 @@ test('rejects writes that add data under resource pressure, with a non-retryable
   const remove: Operation = { type: 'delete', path: '/a', version: null };
   const waiting = (operation: Operation): number => {
     const bytes = encodeOperation(operation);
-    return admission.refusal(OperationField[operation.type], bytes, 0, bytes.length, 0, true);
+    return codeOf(admission.refusal(OperationField[operation.type], bytes, 0, bytes.length, 0, true));
   };
   pressure.refused = PressureFlag.memory;
   expect(refusal(creating(1))).toBe(ErrorCode.THROTTLEDOP);
   expect(waiting(creating(1))).toBe(ErrorCode.QUOTAEXCEEDED);
-  expect(admission.reason(ErrorCode.THROTTLEDOP)).toBe('short');
   expect(admission.retryAfterMs()).toBe(5000);
   expect(refusal(setData(100))).toBe(0);
   expect(refusal(setData(101))).toBe(ErrorCode.THROTTLEDOP);
@@ -158,25 +159,48 @@ test('rejects a new session but not an attach when the pending queue is full', (
 
 test('admits a malformed operation so that it fails when applied', () => {
   const bytes = encodeOperation(setData(2000)).slice(0, 1500);
-  expect([0, ErrorCode.DATATOOLARGE]).toContain(admission.refusal(OperationField.setData, bytes, 0, bytes.length, 0));
+  expect([0, ErrorCode.DATATOOLARGE]).toContain(codeOf(admission.refusal(OperationField.setData, bytes, 0, bytes.length, 0)));
   const noise = new Uint8Array(3000).fill(0xff);
-  expect(admission.refusal(OperationField.create, noise, 0, noise.length, 0)).toBe(0);
+  expect(codeOf(admission.refusal(OperationField.create, noise, 0, noise.length, 0))).toBe(0);
 });
 
 test('applies the same part limit to a multiRead', () => {
   const reading = (count: number): number => {
     const parts = Array.from({ length: count }, () => ({ type: 'exists', path: '/a' }) as const);
     const bytes = encodeOperation({ type: 'multiRead', parts });
-    return admission.readRefusal(OperationField.multiRead, bytes, 0, bytes.length);
+    return codeOf(admission.readRefusal(OperationField.multiRead, bytes, 0, bytes.length));
   };
   expect(reading(20)).toBe(0);
   expect(reading(21)).toBe(ErrorCode.BADARGUMENTS);
   const getData = encodeOperation({ type: 'getData', path: '/a'.repeat(100), watch: false });
-  expect(admission.readRefusal(OperationField.getData, getData, 0, getData.length)).toBe(0);
+  expect(admission.readRefusal(OperationField.getData, getData, 0, getData.length)).toBeNull();
 });
 
 test('allows attaching but not opening a session at exactly the pending-bytes limit', () => {
   state.pendingBytes = limits.maxPendingBytes;
   expect(admission.startRefusal('open')).toMatch('waiting for the leader');
   expect(admission.startRefusal('attach')).toBeNull();
+});
+
+test('each cause has its own message, also under resource pressure', () => {
+  const messageOf = (operation: Operation, outstanding = 0): string | undefined => {
+    const bytes = encodeOperation(operation);
+    return admission.refusal(OperationField[operation.type], bytes, 0, bytes.length, outstanding)?.message;
+  };
+  expect([
+    messageOf({ ...creating(0), path: '/a'.repeat(501) }),
+    messageOf({ type: 'multi', parts: Array.from({ length: 21 }, () => setData(0)) }),
+    messageOf(setData(1001)),
+    messageOf(setData(100_000)),
+  ]).toEqual([
+    'the path has 1002 bytes, but the limit is 1000; use a shorter path, or raise --path-max-bytes',
+    'a multi can have at most 20 operations; split it, or raise --multi-max-parts',
+    'the data has 1001 bytes, but the limit is 1000; store less per znode, or raise --data-max-bytes',
+    expect.stringMatching(/^the request has \d+ bytes, but the limit is 100000; send less/),
+  ]);
+  pressure.refused = PressureFlag.memory;
+  expect(messageOf(creating(1))).toBe('short');
+  expect(messageOf(setData(1), 5)).toMatch(/^too many outstanding requests: the limit per session is 5 /);
+  state.pendingBytes = 10_000;
+  expect(messageOf(setData(1))).toMatch(/^too many writes are waiting for the leader/);
 });

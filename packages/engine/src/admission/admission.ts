@@ -1,5 +1,5 @@
 import { Feature, OPERATION_LEVELS } from '@grove/tree';
-import { ByteReader, ErrorCode, OperationField, byOperationField, decodeUtf8, operationSpecs, operationTable } from '@grove/wire';
+import { ByteReader, ErrorCode, OperationField, byOperationField, decodeUtf8, operationTable } from '@grove/wire';
 import { fixedLimits } from '../defaults';
 import type { Forwarder } from '../log/forwarder';
 import type { EngineOptions } from '../options';
@@ -11,6 +11,12 @@ export type AdmissionLimits = Pick<
   'maxDataBytes' | 'maxFrameBytes' | 'maxPathBytes' | 'maxMultiParts' | 'maxOutstandingRequests' | 'maxPendingBytes' | 'maxSessions'
 >;
 
+/** Why a request was rejected before it was logged or executed. The message states the cause, and then the remedy. */
+export interface Refusal {
+  readonly code: number;
+  readonly message: string;
+}
+
 /** Operations with a field number below this value are writes; the rest are reads. */
 const FIRST_READ_FIELD = OperationField.exists;
 
@@ -21,13 +27,23 @@ const RETRY_AFTER_MS_MAX = 1000;
 const STARTS_PENDING_MIN = 1_000;
 /** Retry delay under memory or disk pressure. It is longer because such pressure clears more slowly than a full queue. */
 const RETRY_AFTER_PRESSURE_MS = 5000;
-const TOO_MANY_OUTSTANDING = 'too many outstanding requests';
-const LEVEL_TOO_LOW = [
-  `put, expected_mzxid and advanceSequence require feature level ${Feature.put}`,
-  `next_sequence, expected_aversion and expected_czxid require level ${Feature.restoreFields}`,
-  ...operationSpecs.flatMap(({ type, featureLevel = 0 }) => (featureLevel > Feature.put ? `${type} requires level ${featureLevel}` : [])),
-  'upgrade all replicas, then run grove member raise',
-].join('; ');
+
+const CALL_OPTIONS = invalid(
+  'only a unary call accepts `call` options; remove them from stream requests and from the operations of a multi',
+);
+const TOO_MANY_ACL_ENTRIES: Refusal = {
+  code: ErrorCode.INVALIDACL,
+  message: `an ACL can have at most ${fixedLimits.maxAclEntries} entries; use a role of the access policy for many identities`,
+};
+/** The queue of forwarded writes is full. */
+const TOO_MANY_PENDING =
+  'too many writes are waiting for the leader (--pending-max-bytes); retry later, or run `grove check` if this persists';
+/** The message for a request that `RequestMemory` does not admit. */
+export const REQUEST_MEMORY_FULL = 'the requests that are queued on this replica use too much memory; retry later or on another replica';
+/** The message for a unary call that finds too many others waiting. */
+export const TOO_MANY_CALLS = 'too many calls are waiting on this replica (--outstanding-max-requests); send fewer calls at a time';
+
+const OPERATION_NAMES = byOperationField(({ type }): string => type, '');
 
 /** The field number of a check in MultiPart. No operation has this number. */
 const CHECK_PART = 4;
@@ -37,15 +53,15 @@ const Field = {
   sequential: operationTable.create.request.sequential[0],
   parts: 1,
 } as const;
-/** The feature levels of the varint fields that an earlier level ignores, by operation and field number. */
-const FIELD_LEVELS: Readonly<Record<number, Readonly<Record<number, number>>>> = {
-  [OperationField.create]: { [operationTable.create.request.nextSequence[0]]: Feature.restoreFields },
+/** The names and feature levels of the varint fields that an earlier level ignores, by operation and field number. */
+const FIELD_LEVELS: Readonly<Record<number, Readonly<Record<number, readonly [name: string, level: number]>>>> = {
+  [OperationField.create]: { [operationTable.create.request.nextSequence[0]]: ['next_sequence', Feature.restoreFields] },
   [OperationField.delete]: {
-    [operationTable.delete.request.expectedMzxid[0]]: Feature.expectedMzxid,
-    [operationTable.delete.request.expectedAversion[0]]: Feature.restoreFields,
+    [operationTable.delete.request.expectedMzxid[0]]: ['expected_mzxid', Feature.expectedMzxid],
+    [operationTable.delete.request.expectedAversion[0]]: ['expected_aversion', Feature.restoreFields],
   },
-  [OperationField.setAcl]: { [operationTable.setAcl.request.expectedCzxid[0]]: Feature.restoreFields },
-  [CHECK_PART]: { 3: Feature.restoreFields, 4: Feature.restoreFields },
+  [OperationField.setAcl]: { [operationTable.setAcl.request.expectedCzxid[0]]: ['expected_czxid', Feature.restoreFields] },
+  [CHECK_PART]: { 3: ['expected_aversion', Feature.restoreFields], 4: ['expected_czxid', Feature.restoreFields] },
 };
 /** The field numbers of each operation's data and ACL entries, or 0 if the operation has no such field. */
 const DATA_FIELDS = byOperationField(({ request }) => request?.['data']?.[0], 0);
@@ -70,6 +86,8 @@ export function isWrite(field: number): boolean {
  */
 export class Admission {
   private readonly reader = new ByteReader();
+  /** The message for a request of a session that has too many unanswered requests. */
+  readonly tooManyOutstanding: string;
 
   constructor(
     readonly limits: AdmissionLimits,
@@ -79,7 +97,9 @@ export class Admission {
     private readonly dataSizeOf: (path: string) => number,
     private readonly exists: (path: string) => boolean,
     private readonly featureLevel: () => number,
-  ) {}
+  ) {
+    this.tooManyOutstanding = `too many outstanding requests: the limit per session is ${limits.maxOutstandingRequests} (--outstanding-max-requests); wait for responses before sending more`;
+  }
 
   /** True if the queue of writes that are forwarded to the leader has capacity for another write. */
   get hasCapacity(): boolean {
@@ -87,7 +107,7 @@ export class Admission {
   }
 
   /**
-   * Checks a write before it is logged. Returns an error code to reject the write, or 0 to admit it. The operation is buffer[start, end),
+   * Checks a write before it is logged. Returns null to admit the write. The operation is buffer[start, end),
    * including its tag. Malformed operations are admitted and fail when applied. `outstanding` counts the session's unanswered requests.
    *
    * `waits` is set for front ends that use backpressure (`waitsForCapacity`). Under resource pressure these front ends get QUOTAEXCEEDED,
@@ -96,20 +116,30 @@ export class Admission {
    * A stream request or an operation inside a multi is rejected with BADARGUMENTS if it has `call` options. These options contain secrets,
    * and an admitted operation is written to the log verbatim.
    */
-  refusal(field: number, buffer: Uint8Array, start: number, end: number, outstanding: number, waits = false): number {
+  refusal(field: number, buffer: Uint8Array, start: number, end: number, outstanding: number, waits = false): Refusal | null {
     const { limits, pressure } = this;
     const level = OPERATION_LEVELS[field] ?? 0;
-    if (level !== 0 && this.featureLevel() < level) return ErrorCode.UNIMPLEMENTED;
-    if (outstanding >= limits.maxOutstandingRequests || !(waits || this.hasCapacity)) return ErrorCode.THROTTLEDOP;
+    if (level !== 0 && this.featureLevel() < level) return this.levelTooLow(OPERATION_NAMES[field] ?? '', level);
+    if (outstanding >= limits.maxOutstandingRequests) return throttled(this.tooManyOutstanding);
+    if (!(waits || this.hasCapacity)) return throttled(TOO_MANY_PENDING);
     if (pressure.refused !== 0 && grows(pressure.refused, field, buffer.subarray(start, end), this.dataSizeOf, this.exists))
-      return waits ? ErrorCode.QUOTAEXCEEDED : ErrorCode.THROTTLEDOP;
-    if (end - start > limits.maxFrameBytes) return ErrorCode.DATATOOLARGE;
+      return { code: waits ? ErrorCode.QUOTAEXCEEDED : ErrorCode.THROTTLEDOP, message: pressure.reason };
+    if (end - start > limits.maxFrameBytes)
+      return tooLarge(
+        `the request has ${end - start} bytes, but the limit is ${limits.maxFrameBytes}; send less at a time, or raise --frame-max-bytes`,
+      );
     const reader = this.reader.reset(buffer, start, end);
-    if (!reader.next() || (reader.key & 7) !== WIRE_BYTES) return 0;
+    if (!reader.next() || (reader.key & 7) !== WIRE_BYTES) return null;
     reader.enter();
-    const code = field === OperationField.multi ? this.multiRefusal(reader) : this.contentRefusal(field, reader);
+    const refusal = field === OperationField.multi ? this.multiRefusal(reader) : this.contentRefusal(field, reader);
     reader.reset(EMPTY);
-    return code;
+    return refusal;
+  }
+
+  /** Returns the reason why an import batch cannot be logged now, or null if it can. */
+  importRefusal(addsData: boolean): string | null {
+    if (!this.hasCapacity) return TOO_MANY_PENDING;
+    return addsData && this.pressure.refused !== 0 ? this.pressure.reason : null;
   }
 
   /**
@@ -127,30 +157,30 @@ export class Admission {
     return null;
   }
 
-  /** Returns an error code to reject a read, or 0 to admit it. Only multiRead is subject to a limit. */
-  readRefusal(field: number, buffer: Uint8Array, start: number, end: number): number {
-    if (field !== OperationField.multiRead || end - start <= 2 * this.limits.maxMultiParts) return 0;
+  /** Returns null to admit a read. Only multiRead is subject to a limit. */
+  readRefusal(field: number, buffer: Uint8Array, start: number, end: number): Refusal | null {
+    if (field !== OperationField.multiRead || end - start <= 2 * this.limits.maxMultiParts) return null;
     const reader = this.reader.reset(buffer, start, end);
-    if (!reader.next() || (reader.key & 7) !== 2) return 0;
+    if (!reader.next() || (reader.key & 7) !== 2) return null;
     reader.enter();
     let parts = 0;
     for (; parts <= this.limits.maxMultiParts && reader.next(); reader.skip()) {
       if (reader.key === Field.parts * 8 + 2) parts += 1;
     }
     reader.reset(EMPTY);
-    return parts > this.limits.maxMultiParts ? ErrorCode.BADARGUMENTS : 0;
+    return parts > this.limits.maxMultiParts ? this.tooManyParts() : null;
   }
 
-  private multiRefusal(reader: ByteReader): number {
+  private multiRefusal(reader: ByteReader): Refusal | null {
     let parts = 0;
     while (reader.next()) {
-      if (reader.key === CALL_OPTIONS_KEY) return ErrorCode.BADARGUMENTS;
+      if (reader.key === CALL_OPTIONS_KEY) return CALL_OPTIONS;
       if (reader.key !== Field.parts * 8 + 2) {
         reader.skip();
         continue;
       }
       parts += 1;
-      if (parts > this.limits.maxMultiParts) return ErrorCode.BADARGUMENTS;
+      if (parts > this.limits.maxMultiParts) return this.tooManyParts();
       const partEnd = reader.enter();
       while (reader.next()) {
         if ((reader.key & 7) !== WIRE_BYTES) {
@@ -159,16 +189,17 @@ export class Admission {
         }
         const field = reader.key >>> 3 === CHECK_PART ? CHECK_PART : (PART_OPERATIONS[reader.key >>> 3] ?? 0);
         const contentEnd = reader.enter();
-        const code = this.contentRefusal(field, reader);
-        if (code !== 0) return code;
+        const refusal = this.contentRefusal(field, reader);
+        if (refusal !== null) return refusal;
         reader.leave(contentEnd);
       }
       reader.leave(partEnd);
     }
-    return 0;
+    return null;
   }
 
-  private contentRefusal(field: number, reader: ByteReader): number {
+  private contentRefusal(field: number, reader: ByteReader): Refusal | null {
+    const { maxDataBytes, maxPathBytes } = this.limits;
     const mayCreate = field === OperationField.create || field === OperationField.put;
     const dataField = DATA_FIELDS[field] ?? 0;
     const aclField = ACL_FIELDS[field] ?? 0;
@@ -177,10 +208,13 @@ export class Admission {
     let pathEnd = 0;
     let sequential = false;
     while (reader.next()) {
-      if (reader.key === CALL_OPTIONS_KEY) return ErrorCode.BADARGUMENTS;
+      if (reader.key === CALL_OPTIONS_KEY) return CALL_OPTIONS;
       if (dataField !== 0 && reader.key === dataField * 8 + 2) {
         const length = reader.length();
-        if (length > this.limits.maxDataBytes) return ErrorCode.DATATOOLARGE;
+        if (length > maxDataBytes)
+          return tooLarge(
+            `the data has ${length} bytes, but the limit is ${maxDataBytes}; store less per znode, or raise --data-max-bytes`,
+          );
         reader.position += length;
         continue;
       }
@@ -195,38 +229,29 @@ export class Admission {
         sequential = reader.boolean();
         continue;
       }
-      if ((reader.key & 7) === 0 && this.featureLevel() < (FIELD_LEVELS[field]?.[reader.key >>> 3] ?? 0)) {
-        return ErrorCode.UNIMPLEMENTED;
-      }
+      const gated = (reader.key & 7) === 0 ? FIELD_LEVELS[field]?.[reader.key >>> 3] : undefined;
+      if (gated !== undefined && this.featureLevel() < gated[1]) return this.levelTooLow(...gated);
       if (aclField !== 0 && reader.key === aclField * 8 + 2) {
         aclEntries += 1;
-        if (aclEntries > fixedLimits.maxAclEntries) return ErrorCode.INVALIDACL;
+        if (aclEntries > fixedLimits.maxAclEntries) return TOO_MANY_ACL_ENTRIES;
       }
       reader.skip();
     }
-    if (pathEnd - pathStart + (sequential ? SEQUENCE_BYTES : 0) <= this.limits.maxPathBytes) return 0;
+    const pathBytes = pathEnd - pathStart + (sequential ? SEQUENCE_BYTES : 0);
+    if (pathBytes <= maxPathBytes) return null;
     // The path is too long. If the znode already exists, admit the write anyway: a create fails with NODEEXISTS, and a put updates the
     // znode. Any parents that the write adds have shorter paths, so they need no check.
-    return !sequential && this.exists(decodeUtf8(reader.buffer, pathStart, pathEnd) ?? '') ? 0 : ErrorCode.BADARGUMENTS;
+    if (!sequential && this.exists(decodeUtf8(reader.buffer, pathStart, pathEnd) ?? '')) return null;
+    return invalid(`the path has ${pathBytes} bytes, but the limit is ${maxPathBytes}; use a shorter path, or raise --path-max-bytes`);
   }
 
-  /** Returns the error message for an admission error code, or an empty string for other codes. */
-  reason(code: number): string {
-    const { limits } = this;
-    switch (code) {
-      case ErrorCode.DATATOOLARGE:
-        return `the request is too large: the limits are ${limits.maxDataBytes} bytes of data and ${limits.maxFrameBytes} bytes per request; send less data, or raise --data-max-bytes`;
-      case ErrorCode.BADARGUMENTS:
-        return `the request exceeds a limit: a new path can have at most ${limits.maxPathBytes} bytes (--path-max-bytes), a multi can have at most ${limits.maxMultiParts} operations (--multi-max-parts), and only unary calls accept \`call\` options`;
-      case ErrorCode.INVALIDACL:
-        return `an ACL can have at most ${fixedLimits.maxAclEntries} entries`;
-      case ErrorCode.UNIMPLEMENTED:
-        return LEVEL_TOO_LOW;
-      case ErrorCode.THROTTLEDOP:
-        return this.pressure.refused === 0 ? TOO_MANY_OUTSTANDING : this.pressure.reason;
-      default:
-        return '';
-    }
+  private tooManyParts(): Refusal {
+    return invalid(`a multi can have at most ${this.limits.maxMultiParts} operations; split it, or raise --multi-max-parts`);
+  }
+
+  private levelTooLow(name: string, level: number): Refusal {
+    const message = `${name} requires feature level ${level}; upgrade all replicas, then run grove member raise`;
+    return { code: ErrorCode.UNIMPLEMENTED, message };
   }
 
   /** Returns how long a throttled client should wait before retrying. The delay grows with the pending queue and is never 0. */
@@ -235,6 +260,18 @@ export class Admission {
     const full = Math.min(1, this.forwarder.pendingBytes / Math.max(1, this.limits.maxPendingBytes));
     return Math.round(RETRY_AFTER_MS_MIN + full * (RETRY_AFTER_MS_MAX - RETRY_AFTER_MS_MIN));
   }
+}
+
+function invalid(message: string): Refusal {
+  return { code: ErrorCode.BADARGUMENTS, message };
+}
+
+function tooLarge(message: string): Refusal {
+  return { code: ErrorCode.DATATOOLARGE, message };
+}
+
+export function throttled(message: string): Refusal {
+  return { code: ErrorCode.THROTTLEDOP, message };
 }
 
 const EMPTY = new Uint8Array(0);

@@ -1,6 +1,7 @@
 import type { ReadCaller } from '@grove/tree';
-import { EntryKind, ErrorCode, encodeSessionAuthenticated } from '@grove/wire';
+import { EntryKind, ErrorCode, encodeSessionAuthenticated, withRemedy } from '@grove/wire';
 import type { RequestView } from '@grove/wire';
+import type { Refusal } from '../admission/admission';
 import { mergeIdentities } from '../authentication/authenticator';
 import type { CallerResult } from '../authentication/caller';
 import { fixedLimits } from '../defaults';
@@ -19,14 +20,14 @@ export interface AddAuthConnection {
   readonly reads: Pick<SessionReads, 'fail'>;
   reader: ReadCaller;
   onIdentities(): void;
-  forward(kind: number, refusal: number, request: RequestView, buffer: Uint8Array, start: number, end: number): void;
+  forward(kind: number, refusal: Refusal | null, request: RequestView, buffer: Uint8Array, start: number, end: number): void;
 }
 
 /** Verifies the credentials of one stream's addAuth requests, and adds the resulting identities to its session. */
 export class AddAuthRequests {
   /** ID of the request whose credential was rejected. The response to that request ends the stream. */
   rejectedId: number | null = null;
-  /** The reason why the latest login failed, or an empty string. */
+  /** The reason why that credential was rejected, or an empty string. */
   failure = '';
 
   constructor(
@@ -48,7 +49,7 @@ export class AddAuthRequests {
       if (!result.ok && result.code === ErrorCode.AUTHFAILED) {
         this.rejectedId = request.id;
         this.failure = result.message;
-      } else this.failure = overLimit ?? '';
+      }
       if (!this.connection.isLive) this.addLocalIdentities(request, result);
       // A step in the middle of a handshake adds no identity, so it needs no log entry.
       else if (result.ok && result.identities.length === 0) this.connection.reads.fail(request.id, ErrorCode.OK, '');
@@ -69,7 +70,8 @@ export class AddAuthRequests {
     const fits = identities.length <= fixedLimits.maxIdentities;
     if (fits) this.connection.reader = { ...this.connection.reader, identities };
     this.connection.onIdentities();
-    this.connection.reads.fail(request.id, !result.ok ? result.code : fits ? ErrorCode.OK : ErrorCode.BADARGUMENTS, '');
+    const code = !result.ok ? result.code : fits ? ErrorCode.OK : ErrorCode.BADARGUMENTS;
+    this.connection.reads.fail(request.id, code, result.ok ? withRemedy(code, '', request.operationField) : result.message);
   }
 
   /**
@@ -80,7 +82,7 @@ export class AddAuthRequests {
     const payload = encodeSessionAuthenticated({ identities: result.ok ? result.identities : [] });
     const refusal = result.ok
       ? this.host.admission.refusal(request.operationField, payload, 0, 0, this.connection.outstanding, this.connection.waits)
-      : result.code;
+      : result;
     this.connection.forward(EntryKind.sessionAuth, refusal, request, payload, 0, payload.length);
   }
 }

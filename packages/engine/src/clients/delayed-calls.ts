@@ -1,4 +1,5 @@
 import { ErrorCode } from '@grove/wire';
+import { REQUEST_MEMORY_FULL, TOO_MANY_CALLS } from '../admission/admission';
 import type { Admission } from '../admission/admission';
 import type { RequestMemory } from '../admission/request-memory';
 import { rateLimitMessage } from '../fairness/fair-scheduler';
@@ -26,10 +27,11 @@ export class DelayedCalls {
     const { admission, requestMemory } = this.host;
     const { share, isWrite, bytes } = call;
     const isOverRate = share.waitingCalls >= share.rate;
-    if (isOverRate || share.waitingCalls >= admission.limits.maxOutstandingRequests || !requestMemory.admits(Infinity, bytes)) {
+    const isQueueFull = share.waitingCalls >= admission.limits.maxOutstandingRequests;
+    if (isOverRate || isQueueFull || !requestMemory.admits(Infinity, bytes)) {
       share.count('rejected');
       if (isOverRate) call.fail(ErrorCode.THROTTLEDOP, rateLimitMessage(share), RETRY_AFTER_MS);
-      else call.fail(ErrorCode.THROTTLEDOP, admission.reason(ErrorCode.THROTTLEDOP), admission.retryAfterMs());
+      else call.fail(ErrorCode.THROTTLEDOP, isQueueFull ? TOO_MANY_CALLS : REQUEST_MEMORY_FULL, admission.retryAfterMs());
       return;
     }
     const waiter: ShareWaiter = {

@@ -1,5 +1,5 @@
 import type { ReadOutcome } from '@grove/tree';
-import { ErrorCode, OperationField, END_OF_ZXID, encodeCursor } from '@grove/wire';
+import { ErrorCode, OperationField, END_OF_ZXID, encodeCursor, withRemedy } from '@grove/wire';
 import type { SessionResponseBuilder } from '@grove/wire';
 import { readWork } from '../reads/read-budget';
 import { Replay } from '../watches/replay-limits';
@@ -7,6 +7,7 @@ import type { Emit } from '../watches/change-events';
 import type { AlreadyReplayed } from '../watches/missed-changes';
 import type { ReadingConnection, SessionWatcher } from './connection-roles';
 import { emptyAnswer } from './empty-answer';
+import { explained } from './failed-answer';
 import type { SessionServices } from './session-services';
 import { OVER_BUDGET, changeWatches, hasCapacityFor, isWatchOperation, setWatches } from './watch-operations';
 import type { WatchContext } from './watch-operations';
@@ -48,7 +49,7 @@ export class ReadExecutor {
       work = readWork(outcome.rows, outcome.answer.length);
       const watch = outcome.watch;
       if (watch === null || (outcome.code !== 0 && (watch.kind !== 'exists' || outcome.code !== ErrorCode.NONODE))) {
-        this.builder.answer(id, outcome.answer);
+        this.builder.answer(id, explained(outcome, field));
       } else if (!hasCapacityFor(watch.kind, watch.path, watcher, host.watches, host.limits.maxWatchesPerSession, host.watchBudget)) {
         this.refuseWatch(id);
       } else {
@@ -157,7 +158,7 @@ export class ReadExecutor {
     const { appliedZxid } = this.host.tree();
     if (code === 0) this.builder.answer(id, emptyAnswer(appliedZxid, field));
     else if (code === ErrorCode.THROTTLEDOP) this.refuseWatch(id);
-    else this.builder.failure(id, appliedZxid, code, '', 0);
+    else this.builder.failure(id, appliedZxid, code, withRemedy(code, '', field), 0);
   }
 
   private countRefusal(): string {

@@ -1,5 +1,6 @@
 import { ErrorCode, OperationField } from '@grove/wire';
 import type { RequestView } from '@grove/wire';
+import { rateLimitMessage } from '../fairness/fair-scheduler';
 import { isWrite } from '../admission/admission';
 import type { IdentityShare, ShareWaiter } from '../fairness/identity-share';
 import type { ClientConnection } from './connection-roles';
@@ -51,6 +52,12 @@ export class RequestGate implements ShareWaiter {
 
   get length(): number {
     return this.waiting.length - this.head;
+  }
+
+  /** The message for a request that the gate has rejected. */
+  get refusal(): string {
+    const share = this.identity;
+    return share === null || share.rate === Infinity ? this.host.admission.tooManyOutstanding : rateLimitMessage(share);
   }
 
   /** Always false under a rate limit, which could delay the pings in undecoded frames until the session is suspended. */
@@ -116,7 +123,7 @@ export class RequestGate implements ShareWaiter {
     const isRejected = this.length + this.connection.outstanding >= limits.maxOutstandingRequests || (moreBytes > 0 && !fits());
     // Clients do not report a failure to restore one-shot watches, and a credential cannot be skipped.
     if (isRejected && (request.operationField === OperationField.setWatches || request.operationField === OperationField.addAuth)) {
-      this.connection.end(ErrorCode.THROTTLEDOP, this.host.admission.reason(ErrorCode.THROTTLEDOP));
+      this.connection.end(ErrorCode.THROTTLEDOP, this.refusal);
       return;
     }
     share.count(isRejected ? 'rejected' : 'delayed');

@@ -1,3 +1,5 @@
+import type { Refusal } from '../admission/admission';
+
 /** The kind of request in a queue slot. */
 export const QueuedKind = { write: 0, read: 1, linearizable: 2, failure: 3 } as const;
 export type QueuedKindNumber = (typeof QueuedKind)[keyof typeof QueuedKind];
@@ -30,7 +32,7 @@ const NO_FRAMES: (Uint8Array | null)[] = [];
  * A session's unanswered requests in the order they were sent. The queue uses ring buffers to avoid allocating an object per request, and
  * creates the buffers only when the first request has to wait.
  *
- * Each request has a `detail` value: the minimum zxid for a read, or the error code for a failure. For a write, the `end` value holds the
+ * Each request has a `detail` value: the minimum zxid for a read. For a write, the `end` value holds the
  * length of the operation.
  */
 export class RequestQueue {
@@ -44,6 +46,8 @@ export class RequestQueue {
   frameBytes = 0;
   /** Ticket (queue position) of the newest request that references a frame. */
   private lastOwner = -1;
+  /** The refusals of the rejected requests, by ticket. Null if there are none. */
+  private refusals: Map<number, Refusal> | null = null;
 
   /** `total` is a counter shared by all sessions. It holds the total size of the frames that their queues retain. */
   constructor(private readonly total: { bytes: number }) {}
@@ -100,6 +104,16 @@ export class RequestQueue {
     return (this.headWord(0) & READY) !== 0;
   }
 
+  /** Returns null unless the request was rejected. */
+  headRefusal(): Refusal | null {
+    return this.refusals?.get(this.head) ?? null;
+  }
+
+  /** Records why a request was rejected, until it is the request's turn to be answered. */
+  refuse(ticket: number, refusal: Refusal): void {
+    (this.refusals ??= new Map()).set(ticket, refusal);
+  }
+
   /** Marks a request as ready to run. Tickets of removed requests are ignored. */
   markReady(ticket: number): void {
     if (ticket < this.head || ticket >= this.tail) return;
@@ -110,6 +124,7 @@ export class RequestQueue {
   pop(): void {
     if ((this.headWord(0) & OWNS_FRAME) !== 0) this.count(-(this.headFrame()?.length ?? 0));
     this.frames[this.slot()] = null;
+    if (this.refusals?.delete(this.head) === true && this.refusals.size === 0) this.refusals = null;
     this.head += 1;
   }
 
@@ -118,6 +133,7 @@ export class RequestQueue {
     this.words = NO_WORDS;
     this.numbers = NO_NUMBERS;
     this.frames = NO_FRAMES;
+    this.refusals = null;
     this.slots = 0;
     this.head = this.tail;
   }

@@ -1,8 +1,8 @@
 import { zxidOfPreviousPage } from '@grove/tree';
 import type { Outcome, ReadCaller } from '@grove/tree';
-import { EntryKind, ErrorCode, OperationField, SessionResponseBuilder, visitSessionRequest } from '@grove/wire';
+import { EntryKind, ErrorCode, OperationField, visitSessionRequest } from '@grove/wire';
 import type { RequestView, SessionRequestVisitor } from '@grove/wire';
-import { isWrite } from '../admission/admission';
+import { isWrite, throttled, type Refusal } from '../admission/admission';
 import { withoutUnsetLimits } from '../admission/quota-limits';
 import { withSessionIdentities } from '../fairness/identity-name';
 import type { EntryOwner } from '../log/forwarder';
@@ -11,7 +11,9 @@ import type { SharedEvent } from '../watches/encoded-events';
 import { AddAuthRequests } from './add-auth-requests';
 import { ClientBacklog } from './client-backlog';
 import type { AuthenticatingConnection, ReadingConnection } from './connection-roles';
+import { CountedResponses } from './counted-responses';
 import { zxidOf } from './empty-answer';
+import { THROTTLED_EARLIER, TOO_MANY_STORED_ANSWERS, explained } from './failed-answer';
 import { HeldFrames } from './held-frames';
 import { FRAME_BYTES_MAX } from './read-executor';
 import { RequestGate, wasRejected } from './request-gate';
@@ -73,7 +75,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
   private phase: 'new' | 'starting' | 'live' | 'readOnly' | 'ended' = 'new';
   /** Null until the session is live. */
   private activity: Activity | null = null;
-  private readonly builder = new SessionResponseBuilder();
+  private readonly builder: CountedResponses;
   readonly queue: RequestQueue;
   private readonly gate: RequestGate;
   private readonly writes: SessionWrites;
@@ -123,6 +125,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
     readonly caller?: Caller,
     private readonly options: StreamOptions = DEFAULT_OPTIONS,
   ) {
+    this.builder = new CountedResponses(host, caller?.protocol);
     this.queue = new RequestQueue(host.requestMemory);
     this.held = new HeldFrames(host.requestMemory);
     this.reader = this.readerOf(0, NO_IDENTITIES);
@@ -180,7 +183,10 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
   receive(frame: Uint8Array): void {
     if (this.phase === 'ended') return;
     if (frame.length > this.host.limits.maxFrameBytes) {
-      this.end(ErrorCode.BADARGUMENTS, `the frame has ${frame.length} bytes, which exceeds the limit of ${this.host.limits.maxFrameBytes}`);
+      this.end(
+        ErrorCode.BADARGUMENTS,
+        `the frame has ${frame.length} bytes, which exceeds the limit of ${this.host.limits.maxFrameBytes} (--frame-max-bytes)`,
+      );
       return;
     }
     if (this.phase === 'starting') {
@@ -385,6 +391,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
     }
     if (!this.isServed) return;
     this.requestsInTurn += 1;
+    this.builder.expect(request.operationField);
     if (this.queue.length + this.gate.length >= 2 * this.host.limits.maxOutstandingRequests) {
       this.end(ErrorCode.THROTTLEDOP, `too many outstanding requests: the limit is ${2 * this.host.limits.maxOutstandingRequests}`);
       return;
@@ -406,8 +413,9 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
       return;
     }
     if (wasRejected(frame)) {
-      if (this.isLive && isWrite(request.operationField)) this.forward(EntryKind.command, ErrorCode.THROTTLEDOP, request, frame, 0, 0);
-      else this.reads.fail(request.id, ErrorCode.THROTTLEDOP, this.host.admission.reason(ErrorCode.THROTTLEDOP));
+      const refusal = throttled(this.gate.refusal);
+      if (this.isLive && isWrite(request.operationField)) this.forward(EntryKind.command, refusal, request, frame, 0, 0);
+      else this.reads.fail(request.id, refusal.code, refusal.message);
       return;
     }
     this.host.shares.count(request.operationField, frame, request.operationStart, request.operationEnd, this.sessionId, this.caller);
@@ -453,17 +461,17 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
   private takeWrite(frame: Uint8Array, request: RequestView): void {
     const { operationField: field, operationStart: start, operationEnd: end } = request;
     const refusal = this.host.admission.refusal(field, frame, start, end, this.queue.length, this.waits);
-    if (field === OperationField.close && refusal === 0) this.closeRequestId = request.id;
+    if (field === OperationField.close && refusal === null) this.closeRequestId = request.id;
     if (field === OperationField.setQuota) {
       const operation = withoutUnsetLimits(frame.subarray(start, end));
       this.forward(EntryKind.command, refusal, request, operation, 0, operation.length);
     } else this.forward(EntryKind.command, refusal, request, frame, start, end);
   }
 
-  forward(kind: number, refusal: number, request: RequestView, buffer: Uint8Array, start: number, end: number): void {
+  forward(kind: number, refusal: Refusal | null, request: RequestView, buffer: Uint8Array, start: number, end: number): void {
     this.hasWritten = true;
     this.host.countWrite();
-    if (refusal !== 0 && request.sequence === 0) this.reads.fail(request.id, refusal, this.host.admission.reason(refusal));
+    if (refusal !== null && request.sequence === 0) this.reads.fail(request.id, refusal.code, refusal.message);
     else this.writes.forward(kind, refusal, request, buffer, start, end);
   }
 
@@ -492,28 +500,21 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
         `session ${this.sessionId}: expected a write at the head of the queue for the response to request ${requestId}, but found none`,
       );
     }
-    const isLogin = this.queue.headField() === OperationField.addAuth;
-    if (isLogin) this.onIdentities();
-    // A write that was rejected at admission has no payload.
-    const wasRefused = this.queue.headEnd() === 0;
+    const field = this.queue.headField();
+    if (field === OperationField.addAuth) this.onIdentities();
+    const refusal = this.queue.headRefusal();
     this.writes.popApplied();
     this.host.countAnswer();
     // An empty response means that the client retried a write whose response it had already acknowledged, so the response is no longer
     // stored.
     if (outcome.answer.length === 0)
       this.builder.failure(requestId, zxid, ErrorCode.OUTCOMEUNKNOWN, 'the response was already acknowledged and is no longer stored', 0);
-    else if (outcome.code === ErrorCode.THROTTLEDOP) {
-      const { admission } = this.host;
-      // If the request is a retry, report the zxid of the original rejection.
-      const refusedAt = outcome.repeated ? zxidOf(outcome.answer) : zxid;
-      const loginFailure = isLogin ? (this.addAuth?.failure ?? '') : '';
-      const message = loginFailure === '' ? admission.reason(outcome.code) : loginFailure;
-      this.builder.failure(requestId, refusedAt, outcome.code, message, admission.retryAfterMs());
-    } else if (outcome.code === ErrorCode.AUTHFAILED)
-      this.builder.failure(requestId, zxidOf(outcome.answer), outcome.code, this.addAuth?.failure ?? '', 0);
-    else if (wasRefused && (outcome.code === ErrorCode.BADARGUMENTS || outcome.code === ErrorCode.UNIMPLEMENTED))
-      this.builder.failure(requestId, zxidOf(outcome.answer), outcome.code, this.host.admission.reason(outcome.code), 0);
-    else this.builder.answer(requestId, outcome.answer);
+    else if (outcome.code === refusal?.code || outcome.code === ErrorCode.THROTTLEDOP) {
+      // The log entry of a rejected write has only the code. If the request is a retry, the response is that of the first attempt.
+      const message = outcome.code === refusal?.code ? refusal.message : outcome.repeated ? THROTTLED_EARLIER : TOO_MANY_STORED_ANSWERS;
+      const retryAfterMs = outcome.code === ErrorCode.THROTTLEDOP ? this.host.admission.retryAfterMs() : 0;
+      this.builder.failure(requestId, zxidOf(outcome.answer), outcome.code, message, retryAfterMs);
+    } else this.builder.answer(requestId, explained(outcome, field));
     this.host.markDirty(this);
     if (requestId === this.addAuth?.rejectedId) {
       this.endAfter(requestId);
@@ -660,6 +661,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
 
   private release(): void {
     this.phase = 'ended';
+    this.builder.abandon(ErrorCode.CONNECTIONLOSS);
     this.onReleased?.();
     this.onReleased = null;
     this.start.withdraw();

@@ -1,5 +1,6 @@
 import { ErrorCode, OperationField } from '@grove/wire';
 import type { RequestView, SessionResponseBuilder } from '@grove/wire';
+import { REQUEST_MEMORY_FULL } from '../admission/admission';
 import { BLOCKING_WORK_PER_TURN, BlockingReadAllowance } from '../reads/read-budget';
 import type { WaitingReader } from '../reads/read-budget';
 import type { AlreadyReplayed } from '../watches/missed-changes';
@@ -51,14 +52,14 @@ export class SessionReads implements WaitingReader {
       return;
     }
     if (this.queue.length >= this.host.limits.maxOutstandingRequests) {
-      this.fail(request.id, ErrorCode.THROTTLEDOP, this.host.admission.reason(ErrorCode.THROTTLEDOP));
+      this.fail(request.id, ErrorCode.THROTTLEDOP, this.host.admission.tooManyOutstanding);
       return;
     }
     const start = request.operationStart;
     const end = request.operationEnd;
     const refusal = this.host.admission.readRefusal(field, frame, start, end);
-    if (refusal !== 0) {
-      this.fail(request.id, refusal, this.host.admission.reason(refusal));
+    if (refusal !== null) {
+      this.fail(request.id, refusal.code, refusal.message);
       return;
     }
     // A local read at a stale replica waits like a linearizable one, which bounds its staleness (P13).
@@ -85,15 +86,15 @@ export class SessionReads implements WaitingReader {
   /** Queues a read and returns its ticket, or returns null if it was rejected because queued requests use too much memory. */
   private enqueue(kind: QueuedKindNumber, frame: Uint8Array, request: RequestView): number | null {
     const { queue } = this;
-    const { requestMemory, admission } = this.host;
+    const { requestMemory } = this.host;
     const { id, minZxid, operationField: field, operationStart: start, operationEnd: end } = request;
     const sharesFrame =
       queue.keeps(frame) ||
       (queue.frameBytes + frame.length <= SHARED_FRAME_BYTES_MAX && requestMemory.admits(queue.frameBytes, frame.length));
     if (!sharesFrame && !requestMemory.admits(queue.frameBytes, end - start)) {
       // If setWatches is rejected, end the stream, because clients do not report a failure to restore one-shot watches to the application.
-      if (field === OperationField.setWatches) this.connection.end(ErrorCode.THROTTLEDOP, admission.reason(ErrorCode.THROTTLEDOP));
-      else this.fail(id, ErrorCode.THROTTLEDOP, admission.reason(ErrorCode.THROTTLEDOP));
+      if (field === OperationField.setWatches) this.connection.end(ErrorCode.THROTTLEDOP, REQUEST_MEMORY_FULL);
+      else this.fail(id, ErrorCode.THROTTLEDOP, REQUEST_MEMORY_FULL);
       return null;
     }
     this.beginWaiting();
@@ -147,9 +148,10 @@ export class SessionReads implements WaitingReader {
       if (kind === QueuedKind.write) break;
       const id = this.queue.headId();
       const detail = this.queue.headDetail();
-      if (kind === QueuedKind.failure) {
+      const refusal = this.queue.headRefusal();
+      if (refusal !== null) {
         this.queue.pop();
-        this.sendFailure(id, detail, '');
+        this.sendFailure(id, refusal.code, refusal.message);
         continue;
       }
       // Pause if the client's backlog is full, unless a write of this session is about to be applied: the read must run first so that it
@@ -252,8 +254,7 @@ export class SessionReads implements WaitingReader {
    */
   fail(id: number, code: number, message: string): void {
     if (this.queue.length === 0 && !this.host.events.isPending) this.sendFailure(id, code, message);
-    // A queued failure keeps only its code, not its message.
-    else this.queue.push(QueuedKind.failure, id, code, null, 0, 0, 0);
+    else this.queue.refuse(this.queue.push(QueuedKind.failure, id, 0, null, 0, 0, 0), { code, message });
   }
 
   private sendFailure(id: number, code: number, message: string): void {

@@ -1,5 +1,6 @@
 import { EntryKind } from '@grove/wire';
 import type { RequestView } from '@grove/wire';
+import type { Refusal } from '../admission/admission';
 import { slotsOf } from '../fairness/identity-share';
 import type { EntryOwner } from '../log/forwarder';
 import type { ClientConnection } from './connection-roles';
@@ -44,28 +45,29 @@ export class SessionWrites {
   }
 
   /** Forwards a write. A write rejected at admission is logged as a no-op so that it still consumes its sequence number (P8). */
-  forward(kind: number, refusal: number, request: RequestView, buffer: Uint8Array, start: number, end: number): void {
+  forward(kind: number, refusal: Refusal | null, request: RequestView, buffer: Uint8Array, start: number, end: number): void {
     const { owner } = this;
     // A rejected write has no payload.
-    const bytes = refusal === 0 ? end - start : 0;
+    const bytes = refusal === null ? end - start : 0;
     this.inFlightBytes += bytes;
     this.gate.onWriteForwarded(slotsOf(bytes));
-    this.queue.push(QueuedKind.write, request.id, 0, null, request.operationField, 0, bytes);
+    const ticket = this.queue.push(QueuedKind.write, request.id, 0, null, request.operationField, 0, bytes);
+    if (refusal !== null) this.queue.refuse(ticket, refusal);
     this.host.forwarder.add(
       owner,
       request.id,
       {
-        kind: refusal === 0 ? kind : EntryKind.noop,
+        kind: refusal === null ? kind : EntryKind.noop,
         sessionId: owner.sessionId,
         generation: owner.generation,
         sequence: request.sequence,
         acknowledgedSequence: Math.min(this.acknowledgedSequence, Math.max(0, request.sequence - 1)),
-        refusalCode: refusal,
+        refusalCode: refusal?.code ?? 0,
         quotaWarnsOnly: this.quotaWarnsOnly,
       },
       buffer,
       start,
-      refusal === 0 ? end : start,
+      refusal === null ? end : start,
     );
   }
 

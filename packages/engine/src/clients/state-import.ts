@@ -3,7 +3,6 @@ import type { Outcome, ReadCaller, TreeApi } from '@grove/tree';
 import { EntryKind, ErrorCode, IMPORT_SOURCE_ZXID_MAX, encodeImportBatch, encodeUtf8 } from '@grove/wire';
 import type { ImportBatch, ImportedZnode } from '@grove/wire';
 import type { Admission } from '../admission/admission';
-import type { ClusterPressure } from '../admission/cluster-pressure';
 import type { MembershipCall, SessionResult } from '../api';
 import { skipFor } from '../log/index-skip';
 import { messageOf } from './empty-answer';
@@ -13,7 +12,6 @@ import type { UnaryCalls } from './unary-calls';
 export interface StateImportDeps {
   readonly unary: Pick<UnaryCalls, 'resolveCaller' | 'permitsSuperuser' | 'whenFresh' | 'pending'>;
   readonly admission: Admission;
-  readonly pressure: Pick<ClusterPressure, 'refused'>;
   tree(): TreeApi;
 }
 
@@ -77,7 +75,7 @@ export class StateImport {
   }
 
   private refusalOf(batch: PreparedBatch): ImportResult | null {
-    const { admission, pressure } = this.host;
+    const { admission } = this.host;
     const tree = this.host.tree();
     if (tree.featureLevel < Feature.zookeeperImport) return refused(ErrorCode.UNIMPLEMENTED, LEVEL_REQUIRED);
     if (batch.exportStep !== undefined) {
@@ -96,9 +94,8 @@ export class StateImport {
     const closed = skipFor(batch.sourceZxid, tree.appliedZxid) === null ? null : tree.imports.whyClosed();
     if (closed !== null) return refused(ErrorCode.BADARGUMENTS, closed);
     if (batch.limitRefusal !== null) return batch.limitRefusal;
-    if (admission.hasCapacity && (pressure.refused === 0 || !batch.addsData)) return null;
-    const code = ErrorCode.THROTTLEDOP;
-    return { ok: false, code, message: admission.reason(code), retryAfterMs: admission.retryAfterMs() };
+    const message = admission.importRefusal(batch.addsData);
+    return message === null ? null : { ok: false, code: ErrorCode.THROTTLEDOP, message, retryAfterMs: admission.retryAfterMs() };
   }
 
   private limitRefusalOf({ path, data }: ImportedZnode): ImportResult | null {

@@ -1,7 +1,7 @@
 import { zxidOfPreviousPage } from '@grove/tree';
 import type { ReadCaller, ReadOutcome, TreeApi } from '@grove/tree';
-import { ByteWriter, EntryKind, ErrorCode, OperationField, pooledCopy, unaryKinds } from '@grove/wire';
-import { isWrite } from '../admission/admission';
+import { EntryKind, ErrorCode, OperationField, pooledCopy, unaryKinds } from '@grove/wire';
+import { REQUEST_MEMORY_FULL, TOO_MANY_CALLS, isWrite } from '../admission/admission';
 import type { TrafficSampler } from '../traffic/traffic-sampler';
 import type { Admission } from '../admission/admission';
 import type { Authenticator } from '../authentication/authenticator';
@@ -21,6 +21,7 @@ import { readWork } from '../reads/read-budget';
 import type { ReadBudget } from '../reads/read-budget';
 import { DelayedCalls } from './delayed-calls';
 import { emptyAnswer } from './empty-answer';
+import { explained, failedAnswer } from './failed-answer';
 import { IdempotentWrites } from './idempotent-writes';
 import { CALL_TIMEOUT_MS, NOT_LOGGED, PendingCalls } from './pending-calls';
 import type { Applied, Fail } from './pending-calls';
@@ -111,8 +112,7 @@ export class UnaryCalls {
         done(answer);
       });
     } else {
-      const code = ErrorCode.THROTTLEDOP;
-      done(failedAnswer(this.host.tree().appliedZxid, code, admission.reason(code), admission.retryAfterMs()));
+      done(failedAnswer(this.host.tree().appliedZxid, ErrorCode.THROTTLEDOP, REQUEST_MEMORY_FULL, admission.retryAfterMs()));
     }
   }
 
@@ -217,8 +217,8 @@ export class UnaryCalls {
     }
     if (readFields.has(field)) {
       const refusal = host.admission.readRefusal(field, call.operation, 0, call.operation.length);
-      if (refusal !== 0) {
-        fail(refusal, host.admission.reason(refusal));
+      if (refusal !== null) {
+        fail(refusal.code, refusal.message);
         return;
       }
       // The previous page of a subtree may have been read on a replica that is ahead of this one.
@@ -236,7 +236,7 @@ export class UnaryCalls {
           host.tree().read(call.operation, 0, call.operation.length, readOutcome, caller);
           host.readTurn.spend(readWork(readOutcome.rows, readOutcome.answer.length));
           host.countReads(1);
-          done(pooledCopy(readOutcome.answer));
+          done(pooledCopy(explained(readOutcome, field)));
         });
       });
       return;
@@ -261,13 +261,13 @@ export class UnaryCalls {
   ): void {
     const { host } = this;
     const refusal = host.admission.refusal(field, call.operation, 0, call.operation.length, 0);
-    if (refusal === ErrorCode.UNIMPLEMENTED && !isCaughtUp) {
+    if (refusal?.code === ErrorCode.UNIMPLEMENTED && !isCaughtUp) {
       // A replica that has just started or is lagging may not have applied the cluster's feature level yet.
       this.whenFresh(LINEARIZABLE, fail, () => this.write(call, field, sinceZxid, identities, done, fail, true));
       return;
     }
-    if (refusal !== 0) {
-      fail(refusal, host.admission.reason(refusal), refusal === ErrorCode.THROTTLEDOP ? host.admission.retryAfterMs() : 0);
+    if (refusal !== null) {
+      fail(refusal.code, refusal.message, refusal.code === ErrorCode.THROTTLEDOP ? host.admission.retryAfterMs() : 0);
       return;
     }
     host.countWrite();
@@ -280,7 +280,7 @@ export class UnaryCalls {
     };
     const applied: Applied = (_zxid, outcome) => {
       host.countAnswer();
-      done(pooledCopy(outcome.answer));
+      done(pooledCopy(explained(outcome, field)));
     };
     if (submission.requestId.length === 0) this.pending.submit(submission, applied, fail);
     else this.idempotent.submit(submission, sinceZxid, applied, fail);
@@ -294,7 +294,7 @@ export class UnaryCalls {
       return;
     }
     if (this.waitingReads >= admission.limits.maxOutstandingRequests) {
-      fail(ErrorCode.THROTTLEDOP, admission.reason(ErrorCode.THROTTLEDOP), admission.retryAfterMs());
+      fail(ErrorCode.THROTTLEDOP, TOO_MANY_CALLS, admission.retryAfterMs());
       return;
     }
     this.waitingReads += 1;
@@ -414,15 +414,6 @@ function fieldOf(operation: Uint8Array): number {
   const first = operation[0] ?? 0;
   if (first < 0x80) return first >> 3;
   return ((first & 0x7f) | ((operation[1] ?? 0) << 7)) >> 3;
-}
-
-function failedAnswer(zxid: number, code: number, message: string, retryAfterMs: number): Uint8Array {
-  const writer = new ByteWriter(64);
-  writer.integerField(2, zxid);
-  writer.integerField(3, code);
-  writer.stringField(4, message);
-  writer.integerField(5, retryAfterMs);
-  return writer.take();
 }
 
 const NO_BYTES = new Uint8Array(0);

@@ -1,6 +1,6 @@
 import { RequestedValues, textBytes } from '@grove/tree';
 import type { ChangeRecord, ReadCaller, TreeApi } from '@grove/tree';
-import { ByteWriter, ErrorCode, END_OF_ZXID, decodeCursor, encodeCursor } from '@grove/wire';
+import { ByteWriter, ErrorCode, END_OF_ZXID, decodeCursor, encodeCursor, withRemedy } from '@grove/wire';
 import type { CallerResult } from '../authentication/caller';
 import type { Authenticator } from '../authentication/authenticator';
 import type { MissedEventsPort, MissedWatch, WatchCall, WatchSink } from '../api';
@@ -481,7 +481,7 @@ export class WatchStreams {
   private fail(stream: Stream, code: number, message: string, retryAfterMs?: number): void {
     this.remove(stream);
     this.backlog.onEnded(stream.sink, this.host.nowMs());
-    stream.sink.end(code, message, retryAfterMs);
+    stream.sink.end(code, withRemedy(code, message), retryAfterMs);
   }
 
   /** Ends the streams that have a position in the history. Streams that are still waiting to start have missed nothing. */

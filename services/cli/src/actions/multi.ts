@@ -103,8 +103,8 @@ export async function multi(context: Context, file: string): Promise<void> {
   } catch (error) {
     if (!(error instanceof MultiError)) throw error;
     const failing = error.results.findIndex((part) => errorName(part.code) === error.name);
-    throw new CliError(
-      `${error.name}: ${parts[failing]?.path ?? ''}: operation ${failing + 1} of ${parts.length} failed; nothing was changed`,
-    );
+    const outcome = `operation ${failing + 1} of ${parts.length} failed; nothing was changed`;
+    const cause = error.detail === '' ? '' : ` (${error.detail})`;
+    throw new CliError(`${error.name}: ${parts[failing]?.path ?? ''}: ${outcome}${cause}`);
   }
 }

@@ -3,7 +3,6 @@ import { ErrorCode, GroveError, MultiError, digestIdentity, serverInfo } from '@
 import type { GroveClient, Identity, ServerInfo } from '@grove/client';
 import { Cluster, SubtreeError } from '@grove/subtree';
 import type { Answer, Request } from '@grove/subtree';
-import { CliError } from '../errors/cli-error';
 import { isReservedIn } from './chroot';
 import { withClient } from './context';
 import type { Context } from './context';
@@ -23,8 +22,7 @@ export async function clusterOf(context: Context, client: GroveClient): Promise<
       (error: unknown) => {
         if (!(error instanceof GroveError)) throw error;
         const result = error instanceof MultiError ? ({ type: 'multi', results: error.results } as const) : null;
-        const message = result === null ? error.message.slice(`${error.name}: `.length) : '';
-        return { code: error.code, zxid: error.zxid, message, retryAfterMs: error.retryAfterMs, result };
+        return { code: error.code, zxid: error.zxid, message: error.detail, retryAfterMs: error.retryAfterMs, result };
       },
     );
   const limits = await limitsOf(context, client);
@@ -36,9 +34,7 @@ export async function clusterOf(context: Context, client: GroveClient): Promise<
 /** Converts a SubtreeError to the error that the same failure of a client would cause. */
 export function rethrowForUser(error: unknown): never {
   if (!(error instanceof SubtreeError)) throw error;
-  const converted = new GroveError(error.code, error.path, error.detail);
-  // These errors name their remedy, so the general hint for their codes would mislead.
-  throw error.code === ErrorCode.NODEEXISTS || error.code === ErrorCode.INVALIDACL ? new CliError(converted.message) : converted;
+  throw new GroveError(error.code, error.path, error.detail);
 }
 
 /** Returns the identities of the `digest` credentials, whose hashes servers do not report. */

@@ -21,50 +21,66 @@ export function hasCode(error: unknown, ...codes: readonly number[]): boolean {
   return error instanceof GroveError && codes.includes(error.code);
 }
 
-/** Hints on how to fix an error, by error code. A hint is appended to the server's error message. */
-const hints: ReadonlyMap<number, string> = new Map([
+const IDENTITY_HINT = 'check your identity with `grove whoami`';
+const LOGIN_HINT = 'authenticate with --auth password:USER:PASSWORD, --auth-file, --token-file or --auth digest:USER:PASSWORD';
+const NO_REPLICA_HINT = 'check that a replica is running at --endpoints (GROVE_ENDPOINTS), or start a local cluster with `grove start`';
+
+/** The meanings of the errors that arrive with only a code. An error that has its own message never gets one of these. */
+const meanings: ReadonlyMap<number, string> = new Map([
   [ErrorCode.NONODE, 'the znode or its parent does not exist; list znodes with `grove ls`'],
   [ErrorCode.NODEEXISTS, 'the znode already exists; use `grove put` to replace its data'],
   [
     ErrorCode.NOAUTH,
-    'permission denied; check your identity with `grove whoami` and the permissions with `grove acl get` and `grove access show`, or authenticate with --auth',
+    `permission denied; ${IDENTITY_HINT} and the permissions with \`grove acl get\` (of the parent, to create or delete) and \`grove access show\`, or authenticate with --auth`,
   ],
-  [ErrorCode.AUTHFAILED, 'authenticate with --auth password:USER:PASSWORD, --auth-file, --token-file or --auth digest:USER:PASSWORD'],
-  [
-    ErrorCode.INVALIDACL,
-    'an ACL needs at least one SCHEME:ID:RIGHTS entry with a scheme that the server supports; to use the auth scheme, authenticate with --auth',
-  ],
+  [ErrorCode.AUTHFAILED, LOGIN_HINT],
   [ErrorCode.QUOTAEXCEEDED, 'a quota on this subtree is exhausted; see `grove quota list`'],
-  [ErrorCode.NOTREADONLY, 'the replica currently has no leader or is behind, and serves only reads'],
   [ErrorCode.NOTEMPTY, 'the znode has children; use `grove rm -r` to delete the subtree'],
   [ErrorCode.BADVERSION, 'the version does not match; `grove stat` shows the current version'],
-  [ErrorCode.NOCHILDRENFOREPHEMERALS, 'the parent is ephemeral and cannot have children'],
-  [
-    ErrorCode.BADARGUMENTS,
-    'a path must be absolute and must not contain control characters or empty, "." or ".." segments; /zookeeper cannot be deleted',
-  ],
-  [
-    ErrorCode.CONNECTIONLOSS,
-    'check that a replica is running at --endpoints (GROVE_ENDPOINTS), or start a local cluster with `grove start`',
-  ],
-  [ErrorCode.OUTCOMEUNKNOWN, 'the change may have been applied, or may be applied later, so a read that shows no change is not final'],
-  [ErrorCode.SESSIONEXPIRED, 'the cluster received no heartbeat within the session timeout; try again'],
-  [
-    ErrorCode.DATATOOLARGE,
-    "the data exceeds the server's size limit, which is 1 MiB minus 1 byte by default; raise it with the replicas' --data-max-bytes",
-  ],
-  [ErrorCode.LISTTOOLONG, 'the znode has too many children for one response'],
-  [ErrorCode.THROTTLEDOP, 'try again when the server has capacity'],
+  [ErrorCode.NOCHILDRENFOREPHEMERALS, 'the parent is ephemeral and cannot have children; choose another parent'],
+  [ErrorCode.CONNECTIONLOSS, NO_REPLICA_HINT],
+  [ErrorCode.SESSIONEXPIRED, 'the session has expired or was closed; try again'],
+  [ErrorCode.LISTTOOLONG, 'the result is too large for one response; list a smaller subtree'],
   [ErrorCode.COMPACTED, 'the server no longer has the requested change history; read the current state again'],
+  // Only replicas up to version 0.3.0 send these codes without a message.
+  [ErrorCode.DATATOOLARGE, "the data exceeds the server's size limit; store less per znode, or raise the replicas' --data-max-bytes"],
+  [ErrorCode.THROTTLEDOP, 'the server is busy or has reached a limit; try again later'],
 ]);
 
-/** Hints for a failed TLS handshake. The gRPC library reports the cause only as text. */
-const tlsHints: readonly (readonly [RegExp, string])[] = [
+/**
+ * Remedies that only the command line can name, because they are its options and commands. Each belongs to the cause that its pattern
+ * finds in the message, and the first match wins. `undefined` means that the message is complete.
+ */
+const remedies: readonly (readonly [code: number, cause: RegExp, remedy: string | undefined])[] = [
+  [ErrorCode.CONNECTIONLOSS, /THROTTLEDOP/, undefined],
   [
+    ErrorCode.CONNECTIONLOSS,
+    /connect to another replica/,
+    'list all replicas in --endpoints (GROVE_ENDPOINTS); `grove check` shows what is wrong',
+  ],
+  // The gRPC library reports the cause of a failed connection only as text.
+  [
+    ErrorCode.CONNECTIONLOSS,
     /unable to verify the first certificate|unable to get (?:local )?issuer certificate|self.signed certificate|certificate signature failure/,
     "the replica's certificate is not trusted; pass the CA that issued it with --tls-ca (GROVE_TLS_CA)",
   ],
-  [/does not match certificate's altnames/, "use a name from the replica's certificate in --endpoints or --tls-server-name"],
+  [
+    ErrorCode.CONNECTIONLOSS,
+    /does not match certificate's altnames/,
+    "use a name from the replica's certificate in --endpoints or --tls-server-name",
+  ],
+  [ErrorCode.CONNECTIONLOSS, /ECONNREFUSED|connection refused|cannot be reached$/i, NO_REPLICA_HINT],
+  [
+    ErrorCode.CONNECTIONLOSS,
+    /ETIMEDOUT|E(?:HOST|NET)UNREACH|no response|not respond/,
+    'check --endpoints (GROVE_ENDPOINTS), the network and the replicas',
+  ],
+  [ErrorCode.AUTHFAILED, /anonymous/, LOGIN_HINT],
+  [ErrorCode.AUTHFAILED, /invalid user name or password/, 'check --auth, --auth-file or GROVE_AUTH'],
+  [ErrorCode.NOAUTH, /./, `${IDENTITY_HINT}, or authenticate with --auth`],
+  [ErrorCode.NOTREADONLY, /has no leader/, 'it serves only reads; `grove check` shows what is missing'],
+  [ErrorCode.OUTCOMEUNKNOWN, /was applied|was done|already acknowledged|do not retry/, undefined],
+  [ErrorCode.OUTCOMEUNKNOWN, /^/, 'the change may have been applied, or may be applied later, so a read that shows no change is not final'],
 ];
 
 export const WILDCARD_HINT = 'wildcards are not expanded; list znodes with `grove ls` and pass each path';
@@ -74,20 +90,13 @@ export function hasWildcard(path: string): boolean {
   return /[*?[]/.test(path);
 }
 
-function hintOf(error: GroveError): string | undefined {
-  // An unfinished migration has the same error code as a missing leader, and its message already names the remedy.
-  if (hasCode(error, ErrorCode.NOTREADONLY) && error.message.includes('grove migrate')) return undefined;
-  // A replica is running, and has named the limit that prevents a new session.
-  if (hasCode(error, ErrorCode.CONNECTIONLOSS) && error.message.includes('THROTTLEDOP')) return undefined;
-  if (hasCode(error, ErrorCode.CONNECTIONLOSS) && error.message.includes('connect to another replica'))
-    return 'list all replicas in --endpoints (GROVE_ENDPOINTS); `grove check` shows what is wrong';
-  const tlsHint = tlsHints.find(([cause]) => cause.test(error.message))?.[1];
-  if (hasCode(error, ErrorCode.CONNECTIONLOSS) && tlsHint !== undefined) return tlsHint;
-  if (hasCode(error, ErrorCode.NONODE) && hasWildcard(error.path)) return `the znode or its parent does not exist, and ${WILDCARD_HINT}`;
-  // The path is valid, but another library's recipe uses it.
-  if (hasCode(error, ErrorCode.BADARGUMENTS) && error.message.includes('the path is in use by')) return undefined;
-  const character = hasCode(error, ErrorCode.BADARGUMENTS) ? forbiddenPathCharacter(error.path) : null;
-  return character === null ? hints.get(error.code) : `the path contains ${character}; ${PATH_CHARACTER_RULE}`;
+function hintOf({ code, path, detail }: GroveError): string | undefined {
+  const character = code === ErrorCode.BADARGUMENTS && /valid path|path is invalid/.test(detail) ? forbiddenPathCharacter(path) : null;
+  if (character !== null) return `the path contains ${character}; ${PATH_CHARACTER_RULE}`;
+  if (code === ErrorCode.NONODE && hasWildcard(path))
+    return detail === '' ? `the znode or its parent does not exist, and ${WILDCARD_HINT}` : WILDCARD_HINT;
+  const remedy = remedies.find(([each, cause]) => each === code && cause.test(detail));
+  return remedy === undefined && detail === '' ? meanings.get(code) : remedy?.[2];
 }
 
 /** Formats an error as one line, for use within another message or a table. */

@@ -13,17 +13,20 @@ const statuses: ReadonlyMap<string, number> = new Map<ErrorName, number>([
   ['QUOTAEXCEEDED', 507],
 ]);
 
-/** The cause and the remedy, for errors whose message from the method may be only a name and a path. */
-const hints: ReadonlyMap<string, string> = new Map<ErrorName, string>([
+/** The cause and the remedy of the errors that arrive with only a name and a path. */
+const meanings: ReadonlyMap<string, string> = new Map<ErrorName, string>([
   ['NOAUTH', 'permission denied; authenticate as a user who has access, or check `grove acl get` and `grove access show`'],
-  ['AUTHFAILED', "send a valid password (curl's -u USER:PASSWORD) or an Authorization: Bearer token"],
   ['NOTEMPTY', 'the znode has children; add ?recursive to delete them too'],
   ['NOCHILDRENFOREPHEMERALS', 'the parent is ephemeral and cannot have children; choose another parent'],
   ['QUOTAEXCEEDED', 'a quota on this subtree is exhausted; delete data, or raise the quota that `grove quota list` shows'],
+]);
+
+/** How to authenticate or retry over HTTP. Each entry holds for every cause of its error. */
+const httpAdvice: ReadonlyMap<string, string> = new Map<ErrorName, string>([
+  ['AUTHFAILED', "credentials go in the Authorization header: a password (curl's -u USER:PASSWORD) or a Bearer token"],
   ['WRONGCLUSTER', 'check the URL and the Grove-Cluster-Id header'],
-  ['NOTREADONLY', 'the replica serves only reads; retry later or on another replica'],
   ['CONNECTIONLOSS', 'retry, on another replica if possible; keep the Idempotency-Key of a write'],
-  ['THROTTLEDOP', 'retry after the time in the Retry-After header'],
+  ['THROTTLEDOP', 'do not retry before the time in the Retry-After header'],
   [
     'OUTCOMEUNKNOWN',
     'a write may have been applied, or may be applied even after a later read; retry with the same Idempotency-Key or If-Match',
@@ -73,7 +76,8 @@ export function httpErrorOf(failure: CallFailure): HttpError {
   const { reason, zxid, retryAfterMs } = details;
   if (reason === 'BADARGUMENTS' && failure.details.endsWith(REQUEST_ID_REUSED))
     return refusal(422, reason, 'the Idempotency-Key was already used for a different request; use a new key');
-  const hint = failure.details.endsWith(REQUEST_ID_FORGOTTEN) ? undefined : hints.get(reason);
+  const meaning = failure.details === reason || failure.details === `${reason}: ${details.path}` ? meanings.get(reason) : undefined;
+  const hint = meaning ?? (failure.details.endsWith(REQUEST_ID_FORGOTTEN) ? undefined : httpAdvice.get(reason));
   const message = hint === undefined ? failure.details : `${failure.details} (${hint})`;
   return new HttpError(statuses.get(reason) ?? httpStatus, reason, message, zxid, retryAfterMs);
 }
