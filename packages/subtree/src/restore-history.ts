@@ -12,12 +12,19 @@ import { copyOf } from './znode';
 export type Diff = (request: DiffRequest) => AsyncIterable<DiffResponse>;
 
 const CHANGED_SINCE_PREVIEW = 'it was changed after the preview';
+const HIDDEN_CHILDREN = 'the access policy hides a child path from the caller; restore it as a superuser';
 
 /**
  * Implements HistoryService.Restore. It compares the past state with the current one, and undoes each difference with a write that is
- * conditional on the compared state. Ending the iteration cancels the restore.
+ * conditional on the compared state. Ending the iteration cancels the restore. `hidesChildrenOf` depends only on the policy's rules, so a
+ * report based on it does not reveal whether a hidden znode existed.
  */
-export async function* restoreHistory(cluster: Cluster, diff: Diff, request: RestoreRequest): AsyncGenerator<RestoreResponse> {
+export async function* restoreHistory(
+  cluster: Cluster,
+  diff: Diff,
+  request: RestoreRequest,
+  hidesChildrenOf: (path: string) => boolean = () => false,
+): AsyncGenerator<RestoreResponse> {
   const { path: root, at, dryRun } = request;
   if (at === null) throw new SubtreeError(ErrorCode.BADARGUMENTS, '', 'a restore needs a moment: set `at`');
   if (isReserved(root)) {
@@ -45,6 +52,8 @@ export async function* restoreHistory(cluster: Cluster, diff: Diff, request: Res
         if (!('znode' in decision)) reports.push({ path, ...decision });
         else if (dryRun) reports.push(...stepsOf([decision]));
         else steps.push(decision);
+        if (decision.action === 'create' && comparison.recursive && relativePath(root, path) !== null && hidesChildrenOf(path))
+          reports.push({ path: `${path}/*`, action: 'failed', reason: HIDDEN_CHILDREN });
         for (let parent = parentOf(path); newer.has(parent) && !kept.has(parent); parent = parentOf(parent)) kept.add(parent);
       }
     }

@@ -6,6 +6,7 @@ import { changePolicy, connect, createPolicy, digestIdentity, newUser, watchStre
 import type { Acl, ConnectOptions, GroveClient, WatchEvent, ZnodeChange } from '@grove/client';
 import { FaultProxy } from '../../cluster/fault-proxy';
 import { GroveCluster } from '../../cluster/grove-cluster';
+import { grove, type CommandResult } from '../../cluster/grove-command';
 import { superuser } from '../../cluster/superuser';
 import { pause, until } from '../../cluster/until';
 import { isAlive, linesOf, queryProcessOf, startCall } from './history-calls';
@@ -139,6 +140,26 @@ describe('permissions', () => {
     expect((await history.subtree('/policy', zxid)).nodes.map(({ path }) => path)).toEqual(['/policy']);
     expect((await all(history.changes('/policy', { recursive: true }))).map(({ path }) => path)).toEqual(['/policy']);
     await expect(history.getData('/zookeeper/access', zxid)).rejects.toMatchObject({ name: 'NOAUTH' });
+  });
+
+  test('a restore by a restricted user warns, and fails if it recreates the parent of a hidden path', async () => {
+    const { zxid } = await admin.create('/policy/shown', '');
+    const restore = (...auth: readonly string[]): Promise<CommandResult> =>
+      grove(cluster.endpoints(), ...auth, 'restore', '/policy', '--at', String(zxid), '--yes', '--json');
+    const ann = ['--auth', 'password:ann:password'];
+    for (const name of ['shown', 'hidden']) await admin.delete(`/policy/${name}`);
+    const warned = await restore(...ann);
+    expect(warned).toMatchObject({ code: 0, err: expect.stringContaining('warning: the restore may be incomplete') as string });
+    expect(JSON.parse(warned.out)).toMatchObject({ mayBeIncomplete: true, counts: { create: 1 } });
+
+    await admin.delete('/policy', { subtree: true });
+    const failed = await restore(...ann);
+    expect(failed).toMatchObject({ code: 1, err: expect.stringContaining('the access policy hides a child path') as string });
+    expect(JSON.parse(failed.out)).toMatchObject({ complete: false, counts: { create: 2, failed: 1 } });
+
+    const completed = await restore(...superuser.args);
+    expect(completed).toMatchObject({ code: 0, err: expect.not.stringContaining('warning') as string });
+    expect(JSON.parse(completed.out)).toMatchObject({ complete: true, steps: [{ path: '/policy/hidden', action: 'create' }] });
   });
 
   test('a restore brings back an ACL whose hash no response contains, not even for a superuser', async () => {

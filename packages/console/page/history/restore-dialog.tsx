@@ -3,6 +3,7 @@ import { useEffect, useRef, useState } from 'preact/hooks';
 import { countText } from '../count-text';
 import { Dialog } from '../dialog';
 import { formatCount } from '../human';
+import { MAY_BE_INCOMPLETE } from '../tree/policy-restriction';
 import { PathText } from '../user-text';
 import { EarlierMoment } from './earlier-deletions';
 import { HistoryError } from './history-error';
@@ -73,6 +74,7 @@ export function RestoreDialog({ target: chosen, onClose }: Props): JSX.Element {
           {timeMs !== undefined && [' (', <LocalTime ms={timeMs} />, ')']}.
         </p>
         {earlier !== null && <EarlierMoment earlier={earlier} onChoose={previewAt} />}
+        {preview?.report.mayBeIncomplete === true && <p class="warning">{MAY_BE_INCOMPLETE}</p>}
         {run === null ? (
           <>
             <Scope target={target} />

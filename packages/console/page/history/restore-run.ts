@@ -1,5 +1,6 @@
 import type { EarlierDeletions } from '@grove/diagnosis';
 import { ancestorsOf } from '../tree/paths';
+import { isRestrictedByPolicy } from '../tree/policy-restriction';
 import { readEarlierDeletions } from './earlier-deletions';
 import { readHistory, type HistoryRange } from './history-calls';
 import type { RestoreTarget } from './restore-target';
@@ -31,6 +32,8 @@ export class RestoreReport {
   readonly comparedZxids = new Map<string, string | undefined>();
   /** The deletions just before the state to restore, which remain in effect. */
   earlier: EarlierDeletions | null = null;
+  /** True if the access policy can hide a part of the subtrees from the user. */
+  mayBeIncomplete = false;
   total = 0;
   private readonly groups = new Map<string, { count: number; readonly kept: RestoreStep[] }>();
 
@@ -85,6 +88,7 @@ export function startRestore(
   const ancestors = new Set(roots.flatMap(({ path }) => ancestorsOf(path)));
   const reportedAncestors = new Set<string>();
   const restoreAll = async (): Promise<void> => {
+    report.mayBeIncomplete = preview?.mayBeIncomplete ?? (withDescendants && (await isRestrictedByPolicy(ending.signal)));
     for (const { path, isSubtree } of roots) {
       ending.signal.throwIfAborted();
       const mode = preview === null ? { dryRun: true } : { previewedZxid: preview.comparedZxids.get(path) };

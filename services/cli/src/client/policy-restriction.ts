@@ -18,9 +18,9 @@ export async function isRestrictedByPolicy(client: GroveClient): Promise<boolean
   return !(await retryThrottled(() => client.whoAmI(), client)).some(({ scheme }) => scheme === 'super');
 }
 
-export function incompleteExportWarning(path: string): string {
+export function incompleteExportWarning(path: string, action: 'export' | 'restore' | 'copy' = 'export'): string {
   return (
-    `warning: the export may be incomplete. The access policy can hide znodes under ${path} from you, and hidden znodes are omitted ` +
-    'without an error. For a complete export, authenticate as a superuser with --auth'
+    `warning: the ${action} may be incomplete. The access policy can hide znodes under ${path} from you, and hidden znodes are omitted ` +
+    `without an error. For a complete ${action}, authenticate as a superuser with --auth`
   );
 }

@@ -3,9 +3,10 @@ import type { GroveClient, HistoryMoment, RestoreOptions, RestoreResult } from '
 import { findEarlierDeletions } from '@grove/diagnosis';
 import type { EarlierDeletions } from '@grove/diagnosis';
 import { isReservedIn } from '../client/chroot';
-import { checkPath } from '../client/context';
+import { checkPath, withWholeTree } from '../client/context';
 import type { Context } from '../client/context';
 import { withHistory } from '../client/history-client';
+import { incompleteExportWarning, isRestrictedByPolicy } from '../client/policy-restriction';
 import { suggestedCommand } from '../client/suggested-command';
 import { hasCode, usageError } from '../errors/cli-error';
 import { parseAcl } from '../input/acl-text';
@@ -38,6 +39,8 @@ interface RestoreState {
   earlier: EarlierDeletions | null;
   /** True if the user wants the given moment, even in the middle of a recursive deletion. */
   isExact: boolean;
+  /** True if the access policy can hide a part of the subtree from the user. */
+  mayBeIncomplete: boolean;
   writing: { readonly zxid: number; readonly progress: Progress } | null;
 }
 
@@ -54,7 +57,7 @@ export async function restore(context: Context, path: string, options: RestoreCo
   const subject = to === null ? path : `${path} to ${to}`;
   const mode = { overwrite, deleteNewer, recursive };
   const print = (lines: readonly string[]): void => terminal.out(lines.map((line) => `${line}\n`).join(''));
-  const state: RestoreState = { earlier: null, isExact: options.exact === true, writing: null };
+  const state: RestoreState = { earlier: null, isExact: options.exact === true, mayBeIncomplete: false, writing: null };
   /** Prints the plan for a moment, and the deletions that it leaves in place. */
   const planFor = async (client: GroveClient, moment: HistoryMoment): Promise<RestorePlan> => {
     terminal.progress('comparing …');
@@ -74,6 +77,8 @@ export async function restore(context: Context, path: string, options: RestoreCo
   };
   const result = await withHistory(context, async (client) => {
     let planned = await planFor(client, at);
+    state.mayBeIncomplete = recursive && (await withWholeTree(context, client, isRestrictedByPolicy));
+    if (state.mayBeIncomplete) terminal.note(incompleteExportWarning(path, 'restore'));
     while (splitsBurst(state.earlier) && !state.isExact && !dryRun && options.yes !== true && terminal.ask !== undefined) {
       const { zxid } = state.earlier;
       if (await choose(context, `Plan for zxid ${zxid} instead, to undo the whole deletion?`)) planned = await planFor(client, zxid);
@@ -97,15 +102,15 @@ export async function restore(context: Context, path: string, options: RestoreCo
   });
   terminal.progress('');
   const problems = problemsOf(result, missingOnly);
-  const { earlier } = state;
+  const { earlier, mayBeIncomplete } = state;
   if (splitsBurst(earlier) && !state.isExact) {
     const missing = plural(earlier.paths.length, 'znode was', 'znodes were');
     const command = repeatCommand(context, path, earlier.zxid, options);
     problems.push(`the undo is incomplete: ${missing} deleted just before this moment. Pass --exact to accept that, or run:\n  ${command}`);
   }
   const { range, counts, steps } = result;
-  if (isJson)
-    terminal.out(json({ path, ...(to !== null && { to }), range, dryRun, complete: problems.length === 0, counts, steps, earlier }));
+  const completeness = { complete: problems.length === 0, ...(mayBeIncomplete && { mayBeIncomplete }) };
+  if (isJson) terminal.out(json({ path, ...(to !== null && { to }), range, dryRun, ...completeness, counts, steps, earlier }));
   else if (dryRun) print(['nothing was changed (--dry-run)']);
   else print(state.writing === null ? ['nothing was changed'] : resultLines(result));
   if (dryRun) return 0;

@@ -3,6 +3,7 @@ import type { EngineApi, HistoryAccess, MembershipCall } from '@grove/engine';
 import { HistoryError } from '@grove/history';
 import { Cluster, SubtreeError, restoreHistory } from '@grove/subtree';
 import type { Answer, Diff, Limits, Request } from '@grove/subtree';
+import { PastAccess } from '@grove/tree';
 import { decodeDiffResponse, decodeUnaryAnswer, encodeOperation, encodeRestoreResponse } from '@grove/wire';
 import type { RestoreRequest } from '@grove/wire';
 import type { RunQuery } from './query-call';
@@ -42,8 +43,10 @@ export async function* restoreResponses(
   const diff: Diff = async function* (comparison) {
     for await (const part of run({ type: 'diffForRestore', request: comparison })) yield decoded(decodeDiffResponse(part));
   };
+  const access = view.policy === null ? null : new PastAccess(view.identities, view.policy);
+  const hidesChildrenOf = (path: string): boolean => access?.hidesChildrenOf(path) === true;
   try {
-    for await (const response of restoreHistory(cluster, diff, request)) yield encodeRestoreResponse(response);
+    for await (const response of restoreHistory(cluster, diff, request, hidesChildrenOf)) yield encodeRestoreResponse(response);
   } catch (error) {
     throw error instanceof SubtreeError ? new HistoryError(error.code, error.message) : error;
   }

@@ -1,8 +1,8 @@
 import { Planner, Transfer, checkDeletable, missingAncestors, planAll, readSource, requireNoProblem } from '@grove/subtree';
 import type { Cluster, Source, Step, Znode } from '@grove/subtree';
-import { CallError } from '../../calls';
 import { isWithin } from '../../tree-relations';
 import { callInOrder } from '../in-order';
+import { MAY_BE_INCOMPLETE, isRestrictedByPolicy } from '../policy-restriction';
 import type { Notice } from './apply-preview';
 import type { Task } from './task';
 import { checkLimits, dataBytesOf } from './znode-record';
@@ -90,23 +90,9 @@ export async function readSubtree(cluster: Cluster, source: Source, task: Task):
     checkLimits(source.source, znodes.length, (dataBytes += dataBytesOf(batch)));
     task.report({ label: 'Reading znodes', done: znodes.length, total: 0 });
   }
-  const hidden = {
-    text: 'The result may be incomplete, because the access policy can hide znodes from you. A superuser sees all znodes.',
-    isWarning: true,
-  };
-  const isRestricted = await isRestrictedByPolicy(cluster, task);
+  const hidden = { text: MAY_BE_INCOMPLETE, isWarning: true };
+  const isRestricted = await isRestrictedByPolicy(task.signal);
   return { znodes, omissions: [{ text: 'Ephemeral znodes are skipped', paths: ephemerals }, ...(isRestricted ? [hidden] : [])] };
-}
-
-/** Returns true if the cluster has an access policy and the caller is not a superuser. The cluster never reveals what the policy hides. */
-async function isRestrictedByPolicy(cluster: Cluster, { signal }: Task): Promise<boolean> {
-  try {
-    await callInOrder('Exists', { path: '/zookeeper/access' }, signal);
-  } catch (error) {
-    if (!(error instanceof CallError && (error.reason === 'NONODE' || error.reason === 'NOAUTH'))) throw error;
-    if (error.reason === 'NONODE') return false;
-  }
-  return !(await cluster.caller()).some(({ scheme }) => scheme === 'super');
 }
 
 interface QuotaList {
