@@ -1,4 +1,5 @@
-import type { DiffRequest, DiffResponse, ListChangesRequest, ListChangesResponse, ReadAtRequest, ReadAtResponse } from '@grove/wire';
+import type { DiffRequest, DiffResponse, ImportPhase, ListChangesRequest, ListChangesResponse } from '@grove/wire';
+import type { ReadAtRequest, ReadAtResponse } from '@grove/wire';
 
 /** The caller of a query and the state that it sees, as plain data that can be sent to another process. */
 export interface QueryContext {
@@ -10,6 +11,8 @@ export interface QueryContext {
   readonly policy: Uint8Array | null;
   /** True if the cluster began with a recovery. Default: false. */
   readonly isRecovered?: boolean;
+  /** The current phase of the import from ZooKeeper. Default: `none`. */
+  readonly importPhase?: ImportPhase;
   /** A query that would hold more memory than this fails with LISTTOOLONG. */
   readonly memoryMaxBytes: number;
 }

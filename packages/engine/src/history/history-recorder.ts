@@ -23,7 +23,7 @@ const HEADROOM_FACTOR = 2;
 const HEADROOM_BYTES_MIN = 32 * 1024 * 1024;
 
 const LEVEL_TOO_LOW = `the history requires feature level ${Feature.history}; raise the level with grove member raise`;
-const IMPORTING = 'the history begins after the migration from ZooKeeper has finished';
+const IMPORTING = 'ZooKeeper is authoritative, and Grove records history only after a migration from ZooKeeper has finished';
 
 export interface HistoryRecorderDeps extends Pick<BaseCopierDeps, 'snapshots' | 'schedule'> {
   readonly store: HistoryStore;
@@ -117,6 +117,8 @@ export class HistoryRecorder implements ApplyObserver, HistorySupplier {
   onBlockApplied(block: Block): void {
     const { pending } = this;
     if (pending !== null) {
+      // The range must end before a handover to ZooKeeper. Otherwise its last state would stand for all later times.
+      if (this.obstacle !== null) pending.isBroken = true;
       pending.onBlockApplied(block);
       if (pending.isBroken || !this.deps.store.isRecording) this.detach();
       else if (this.waiters.length > 0) this.appendBatch();

@@ -252,7 +252,7 @@ describe('after a restart', () => {
     const [older, newer] = changes.ranges;
     expect([await pathsOf(changes, older), (await pathsOf(changes, newer)).at(-1)]).toEqual([['/before'], '/after']);
     expect(await znodesInBase(changes, newer?.first.zxid ?? 0)).toBeGreaterThan(25);
-    const moments = new Moments(changes, { nowZxid: newer?.last.zxid ?? 0 });
+    const moments = await Moments.of(changes, { nowZxid: newer?.last.zxid ?? 0 });
     expect(await moments.zxidOf({ timeMs: (newer?.first.timeMs ?? 0) - 1 })).toBeNull();
     await expect(changes.blockOf(missed)).rejects.toMatchObject({ code: ErrorCode.COMPACTED });
     await expect(changesOf(changes, older && newer && { first: older.first, last: newer.last })).rejects.toMatchObject({

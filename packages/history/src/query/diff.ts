@@ -26,10 +26,10 @@ export async function* diff(
   const scope = PathScope.of(request.path, request.recursive ? Infinity : 0);
   const query = new QueryState(source, context, true);
   query.authorize(audience === 'restore' ? new PathScope(scope.root, 0) : scope);
-  const moments = new Moments(source.changes, context);
+  const moments = await Moments.of(source.changes, context);
   const range = { first: await moments.pointOf(request.from), last: await moments.pointOf(request.to) };
   if (range.first.zxid > range.last.zxid) throw badArguments('the first moment is after the second; swap them');
-  moments.requireContinuous(range.first.zxid, range.last.zxid);
+  await moments.requireContinuous(range.first.zxid, range.last.zxid);
 
   const replayed = audience === 'restore' ? scope.withAncestors() : scope;
   await listChangedPaths(query, scope, range);

@@ -38,7 +38,7 @@ export async function* listChanges(
   const scope = PathScope.of(request.path, request.recursive ? Infinity : 0);
   let query = new QueryState(source, context, !withoutData);
   query.authorize(scope);
-  const period = await periodOf(new Moments(source.changes, context), request);
+  const period = await periodOf(await Moments.of(source.changes, context), request);
   const { range } = period;
   let { upTo } = period;
   const pages = new ResponsePages<Change>();

@@ -25,9 +25,9 @@ export async function* missedEvents(
   context: QueryContext,
 ): AsyncIterable<MissedEvents> {
   const { after, watches } = request;
-  const moments = new Moments(source.changes, context);
+  const moments = await Moments.of(source.changes, context);
   await moments.zxidOf({ zxid: after.zxid });
-  moments.requireContinuous(after.ordinal === END_OF_ZXID ? after.zxid : after.zxid - 1, context.nowZxid);
+  await moments.requireContinuous(after.ordinal === END_OF_ZXID ? after.zxid : after.zxid - 1, context.nowZxid);
   const events = new EventReplay(source, context, new WatchMatcher(watches), after);
   yield* watches.some(({ withData, withPreviousData }) => withData || withPreviousData) ? events.withValues() : events.withoutValues();
 }

@@ -20,7 +20,7 @@ export async function* readAt(source: HistorySource, request: ReadAtRequest, con
   const query = new QueryState(source, context, !withoutData);
   const { paths } = query;
   query.authorize(scope);
-  const at = await new Moments(source.changes, context).pointOf(request.at);
+  const at = await (await Moments.of(source.changes, context)).pointOf(request.at);
   const { base } = await Replay.at(query, at.zxid, scope, 'scope');
 
   const mayList = (path: number): boolean => !hidesDescendants(query, paths.stateOf(path));

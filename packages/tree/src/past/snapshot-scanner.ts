@@ -54,6 +54,7 @@ export class SnapshotScanner {
   isComplete = false;
   /** Valid after the first chunk. */
   sequenceFloor = 0;
+  imports: StateLoader['imports'] = { phase: 'none', finishedZxid: 0 };
   private readonly numbers = new Float64Array(ZNODE_VARINTS);
 
   constructor(private readonly visitor: SnapshotVisitor) {}
@@ -92,6 +93,7 @@ export class SnapshotScanner {
           const loader = new StateLoader(READ_ONLY_OPTIONS);
           reader.position = loader.addPart(chunk, reader.position - 1, 1);
           this.sequenceFloor = loader.sequenceFloor;
+          this.imports = loader.imports;
           break;
         }
         case RecordType.end:

@@ -9,7 +9,7 @@ import { QUOTA_ZNODE_PATH_BYTES_MIN } from '../state/quota-znodes';
 import { ReapableZnodes } from '../state/reapable-znodes';
 import { REQUEST_ID_BYTES } from '../state/request-ids';
 import { RESERVED_PATHS, ROOT_ROW, TreeState } from '../state/tree-state';
-import type { TreeOptions } from '../types';
+import type { ImportsApi, TreeOptions } from '../types';
 import { RecordType, NO_DATA_FLAG, SnapshotFormat, readSummary } from './snapshot-format';
 
 /**
@@ -188,6 +188,11 @@ export class StateLoader {
   /** Valid after the header has been added. */
   get sequenceFloor(): number {
     return this.state.store.sequenceFloor;
+  }
+
+  /** Valid after the header has been added. */
+  get imports(): Pick<ImportsApi, 'phase' | 'finishedZxid'> {
+    return this.state.imports;
   }
 
   private readHeader(reader: RecordReader): Header {

@@ -154,10 +154,10 @@ export class HistoryService {
       const admit: CallPlan['admit'] = (done) =>
         engine.admitHistoryCall(call, (result) => {
           const message = this.whyUnavailable(engine);
-          const isRecovered = (engine.lineage?.clusterId ?? '') !== '';
+          const origin = { isRecovered: (engine.lineage?.clusterId ?? '') !== '', importPhase: engine.importPhase };
           if (!result.ok) done(result);
           else if (message !== null) done({ ok: false, code: ErrorCode.UNIMPLEMENTED, message });
-          else done({ ok: true, value: { ...result.value, view: { ...result.value.view, isRecovered } } });
+          else done({ ok: true, value: { ...result.value, view: { ...result.value.view, ...origin } } });
         });
       reply.parts((sink) => {
         const query = new QueryCall(this.deps, { operation, path: request.path, admit, responses: responses(request, call) }, sink);
