@@ -19,7 +19,15 @@ export interface ObjectStorage {
 }
 
 /** The storage failed or refused a request. This says nothing about the objects in it. */
-export class StorageError extends Error {}
+export class StorageError extends Error {
+  /** `isRefusal` is true if the caller lacks the permission, or the key is not a directory. */
+  constructor(
+    message: string,
+    readonly isRefusal = false,
+  ) {
+    super(message);
+  }
+}
 
 /** A request made no progress. It cannot be canceled, and may still hold resources. */
 export class StalledError extends StorageError {}

@@ -56,6 +56,12 @@ async function until(isDone: () => boolean): Promise<void> {
   while (!isDone()) await pause(5);
 }
 
+test('an endpoint that contains the bucket, or has the wrong scheme, is named as the mistake', async () => {
+  const list = (endpoint: string): Promise<string[]> => collect(open('writer', { endpoint }).list(''));
+  await expect(list(`${s3.endpoint}/backups`)).rejects.toThrow(`the S3 endpoint contains the bucket; use ${s3.endpoint}`);
+  await expect(list(s3.endpoint.replace('http', 'https'))).rejects.toThrow('the server does not use TLS; use http://');
+});
+
 describe('a versioned bucket', () => {
   beforeEach(() => (s3.isVersioned = true));
 

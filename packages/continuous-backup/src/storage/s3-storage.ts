@@ -30,7 +30,8 @@ interface BucketPrefix {
 
 export function openS3Storage(location: BucketPrefix, options: S3Options, writer: WriterOptions | null, stallMs: number): ObjectStorage {
   const storage = new S3Storage(location, options, writer);
-  return isDirectoryBucket(location.bucket) ? new SortingStorage(storage, stallMs) : new GuardedStorage(storage, stallMs);
+  const Guard = isDirectoryBucket(location.bucket) ? SortingStorage : GuardedStorage;
+  return new Guard(storage, stallMs, { bucket: location.bucket, endpoint: options.endpoint });
 }
 
 /** Stores objects under a prefix of a bucket. Credentials come from the SDK's standard sources. */
