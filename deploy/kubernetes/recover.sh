@@ -20,6 +20,7 @@ Options:
   --identity FILE        with --from-url: the age identity file on this machine, if the backup is encrypted
   --new-volume           restore to a new volume, because the first pod's volume is lost or its node is gone
   --new-cluster-id       give the restored cluster its own ID, because it is a copy of a cluster that still runs
+  --keep-sequences       do not advance the sequence counters; sequential names of lost writes are issued again
   --replicas N           number of replicas to start (default: the current number)
   --yes                  do not ask for confirmation
 
@@ -36,7 +37,7 @@ field() { k get "$1" --output "jsonpath=$2"; }
 VOLUME=/var/lib/grove
 UUID='[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}'
 
-namespace='' name='' replicas='' source='' value='' new_volume='' new_id='' confirmed='' at='' identity=''
+namespace='' name='' replicas='' source='' value='' new_volume='' new_id='' keep_sequences='' confirmed='' at='' identity=''
 # Changes that `on_exit` must undo or report.
 helper_pods='' stage=planning
 
@@ -46,6 +47,7 @@ parse_arguments() {
       -h | --help) usage; exit ;;
       --new-volume) new_volume=1 ;;
       --new-cluster-id) new_id=1 ;;
+      --keep-sequences) keep_sequences=1 ;;
       --yes) confirmed=1 ;;
       --*=*) set -- "$1" "${1%%=*}" "${1#*=}" "${@:2}" ;;
       -n | --namespace | --name | --replicas | --at | --identity | --from-pod | --from-backup | --from-file | --from-url)
@@ -233,9 +235,9 @@ recover() {
   stage=recovering
   # Exit code 9 tells a failed recovery, which changes nothing, from a lost connection, after which the outcome is unknown.
   if [ "$source" = url ]; then
-    with_keys '"$@" || exit 9' grove-replica recover --from "$value" ${at:+--at "$at"} ${identity:+--identity /dev/stdin} ${new_id:+--new-cluster-id} || status=$?
+    with_keys '"$@" || exit 9' grove-replica recover --from "$value" ${at:+--at "$at"} ${identity:+--identity /dev/stdin} ${new_id:+--new-cluster-id} ${keep_sequences:+--keep-sequences} || status=$?
   else
-    k exec "$pod" -- sh -c "trap 'rm -f $copy' EXIT; grove-replica recover ${copy:+--from $copy} ${new_id:+--new-cluster-id} || exit 9" || status=$?
+    k exec "$pod" -- sh -c "trap 'rm -f $copy' EXIT; grove-replica recover ${copy:+--from $copy} ${new_id:+--new-cluster-id} ${keep_sequences:+--keep-sequences} || exit 9" || status=$?
   fi
   [ "$status" != 9 ] || stage=stopped
   [ "$status" = 0 ] || fail 'the recovery did not complete, and no other volume was deleted'

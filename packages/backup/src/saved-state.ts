@@ -5,6 +5,7 @@ import type { Acl, Operation, OperationResult, ResultOf, Stat } from '@grove/wir
 import { BackupError } from './backup-error';
 import type { BackupHeader } from './backup-header';
 import type { OpenedBackup } from './open-backup';
+import { whyOutdated } from './outdated-state';
 
 /**
  * Options for the tree into which a backup is loaded. `historyMaxBytes` is large enough for a snapshot's entire change history; a lower
@@ -53,6 +54,11 @@ export class SavedState {
       header,
       loading(() => loader.finish(header.zxid, header.digest)),
     );
+  }
+
+  /** Why this state is not what clients saw at its time, or null. */
+  get whyOutdated(): string | null {
+    return whyOutdated(this.tree);
   }
 
   /** Returns the stat of a znode, or null if the znode does not exist. */

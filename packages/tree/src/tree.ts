@@ -250,16 +250,11 @@ export class Tree implements TreeApi {
     this.state.checkpoint();
   }
 
-  beginNewCluster(
-    zxid: number,
-    clusterId = this.state.clusterId,
-    extraSkip = 0,
-    knownCounters: ReadonlyMap<string, number> = new Map(),
-  ): void {
+  beginNewCluster(zxid: number, clusterId = this.state.clusterId, skip = 0, knownCounters: ReadonlyMap<string, number> = new Map()): void {
     this.advanceZxid(zxid);
     this.setClusterId(clusterId);
     this.commands.begin(zxid, this.state.timeMs);
-    beginNewCluster(this.state, this.sessionEntries, extraSkip, knownCounters);
+    beginNewCluster(this.state, this.sessionEntries, skip, knownCounters);
     this.state.quotas.flushStats();
     this.state.checkpoint();
   }

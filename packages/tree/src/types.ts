@@ -288,9 +288,9 @@ export interface TreeApi {
   /**
    * Turns the state into the initial state of a new cluster, without sessions or history. Unlike the `apply` methods, this method does not
    * correspond to a log entry. The cluster ID is kept, unless `clusterId` is given and the feature level is at least 4. Sequential
-   * names skip one million numbers plus `extraSkip`, above the counter in `knownCounters` for a parent that is listed there.
+   * names skip `skip` numbers, above the counter in `knownCounters` for a parent that is listed there.
    */
-  beginNewCluster(zxid: number, clusterId?: string, extraSkip?: number, knownCounters?: ReadonlyMap<string, number>): void;
+  beginNewCluster(zxid: number, clusterId?: string, skip?: number, knownCounters?: ReadonlyMap<string, number>): void;
 
   /**
    * Serves a read (exists, getData, getChildren, multiRead, …) from the current state. The input is the `operation` oneof of a Request,

@@ -293,3 +293,41 @@ test('a recovery starts a million sequence numbers above the directory that it r
     await cluster.close();
   }
 });
+
+test('a recovery prints its jump of the sequence counters, a retry does not repeat it, and --keep-sequences declines it', async () => {
+  const cluster = await GroveCluster.start({ name: 'recovery-retry', replicas: 1 });
+  const nextNumbers = async (): Promise<number[]> => {
+    const client = await connect({ endpoints: cluster.endpoints() });
+    const created = [];
+    for (const parent of ['/queue', `/new-${cluster.pid(1)}`])
+      created.push(await client.create(`${parent}/item-`, '', { sequential: true, parents: true }));
+    await client.close();
+    await cluster.kill(1);
+    return created.map(({ path }) => Number(path.slice(-10)));
+  };
+  const start = async (): Promise<void> => {
+    cluster.startReplica(1);
+    await cluster.waitReady();
+  };
+  try {
+    const copy = `${cluster.dataDirectory(1)}.copy`;
+    expect(await nextNumbers()).toEqual([0, 0]);
+    cpSync(cluster.dataDirectory(1), copy, { recursive: true });
+    const { out } = await recover(cluster, 1, '--from', copy);
+    const jump = Number(/advanced by (\d+)/.exec(out)?.[1]);
+    expect(jump).toBeGreaterThanOrEqual(1_000_000);
+    expect(out).toContain(`numbers start at ${jump}.`);
+    expect((await recover(cluster, 1, '--from', copy)).out).toContain(`advanced by ${jump},`);
+    await start();
+    await cluster.kill(1);
+    expect((await recover(cluster, 1)).out).toContain('not advanced again');
+    await start();
+    expect(await nextNumbers()).toEqual([jump + 1, jump]);
+
+    expect((await recover(cluster, 1, '--from', copy, '--keep-sequences')).out).toContain('Sequence counters are unchanged');
+    await start();
+    expect(await nextNumbers()).toEqual([1, 0]);
+  } finally {
+    await cluster.close();
+  }
+}, 180_000);

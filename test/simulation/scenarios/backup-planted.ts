@@ -46,7 +46,7 @@ export const BACKUP_FAULTS: Readonly<Record<string, BackupFault>> = {
         'beginNewCluster',
         (begin: Tree['beginNewCluster']) =>
           function (this: Tree, zxid: number, clusterId: string) {
-            begin.call(this, zxid, clusterId, 0);
+            begin.call(this, zxid, clusterId, 1_000_000);
           },
       ),
   },

@@ -1,5 +1,6 @@
 import { crc32 } from 'node:zlib';
 import { ObjectError } from '../storage/object-storage';
+import { RENAME_BACK } from './object-names';
 
 /** Records how far a leader has stored the timeline, so that a reader notices if the newest objects are missing. */
 export interface Head {
@@ -36,6 +37,7 @@ export function decodeHead(bytes: Buffer, key: string, url: string): Head {
   const { crc32: crc, ...content } = parsed;
   if (crc !== crc32(JSON.stringify(content))) throw new ObjectError(url, 'is corrupted: checksum mismatch');
   if (content.format !== FORMAT) throw new ObjectError(url, `has format ${content.format}: use a newer version of Grove`);
-  if (content.key !== key) throw new ObjectError(url, `has the content of another object, ${content.key}`);
+  const remedy = content.key.split('/')[0] === key.split('/')[0] ? '' : RENAME_BACK;
+  if (content.key !== key) throw new ObjectError(url, `has the content of another object, ${content.key}${remedy}`);
   return content;
 }

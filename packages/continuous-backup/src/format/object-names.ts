@@ -4,6 +4,8 @@ export const SNAPSHOTS = 'full/';
 export const LOGS = 'logs/';
 export const HEADS = 'heads/';
 export const ENCRYPTED_SUFFIX = '.age';
+/** Completes the message for an object that was written for another timeline. */
+export const RENAME_BACK = ' (if the timeline was renamed, rename it back)';
 
 const DIGITS = 16;
 const TIME = String.raw`(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d\.\d{3})Z`;

@@ -11,7 +11,7 @@ import { decodeHead, encodeHead } from './head-codec';
 import type { Head } from './head-codec';
 import { decodeLog, encodeLog } from './log-codec';
 import { logPath } from './log-path';
-import { ENCRYPTED_SUFFIX, HEADS, LOGS, SNAPSHOTS } from './object-names';
+import { ENCRYPTED_SUFFIX, HEADS, LOGS, RENAME_BACK, SNAPSHOTS } from './object-names';
 import { headKey, leadingNumber, padded, parseLogName, parseSnapshotName, timelineName } from './object-names';
 import type { LogObject, SnapshotObject } from './object-names';
 
@@ -138,8 +138,9 @@ export class Timeline {
     try {
       const { header, chunks } = await readBackupStream(url, source);
       const own = timelineName(header.clusterUuid ?? '', header.clusterId);
+      const remedy = own === this.name ? '' : RENAME_BACK;
       if (own !== this.name || header.zxid !== index)
-        throw new ObjectError(url, `has the content of another object, the snapshot of ${own} at zxid ${header.zxid}`);
+        throw new ObjectError(url, `has the content of another object, the snapshot of ${own} at zxid ${header.zxid}${remedy}`);
       for await (const chunk of chunks) {
         loading(() => loader.add(chunk));
         onChunk(chunk.length);

@@ -17,8 +17,11 @@ import { pointText } from './moment';
 import type { Moment, Point } from './moment';
 import { UnrecoverableError, readState } from './past-state';
 import type { PastState, ReadOptions } from './past-state';
+import { KEEP_NAME, findRenamedTimelines } from './renamed-timelines';
+import type { RenamedTimeline } from './renamed-timelines';
 
 const CHUNK_BYTES = 1024 * 1024;
+const NAMES_SHOWN = 5;
 
 export interface BackupAddress {
   /** The replicas' `--backup-url`, or one timeline under it. */
@@ -35,6 +38,7 @@ export class BackupReader {
     private readonly timelines: readonly Timeline[],
     /** The timelines that the address selects. There is at least one. */
     private readonly selected: readonly Timeline[],
+    private readonly names: readonly string[],
   ) {}
 
   static async open({ location, s3, identityFiles }: BackupAddress): Promise<BackupReader> {
@@ -54,10 +58,14 @@ export class BackupReader {
 
   /** Selects the timeline `only`, or all timelines if it is null. Returns null if there is no such timeline. */
   static async over(storage: ObjectStorage, decrypter: Cipher | null, only: string | null): Promise<BackupReader | null> {
-    const names = (await collect(storage.list(''))).filter((name) => clusterIdOf(name) !== null);
-    const timelines = names.map((name) => new Timeline(storage, name, decrypter));
+    const names = await collect(storage.list(''));
+    // A skipped timeline may be the newest one.
+    const [renamed] = only === null ? await findRenamedTimelines(storage, names) : [];
+    if (renamed !== undefined)
+      throw new UnrecoverableError(`${renamed.url} ${renamed.problem}. To leave it out, move it elsewhere, or use the URL of one timeline`);
+    const timelines = names.filter((name) => clusterIdOf(name) !== null).map((name) => new Timeline(storage, name, decrypter));
     const selected = timelines.filter(({ name }) => only === null || name === only);
-    return selected.length === 0 ? null : new BackupReader(storage, timelines, selected);
+    return selected.length === 0 ? null : new BackupReader(storage, timelines, selected, names);
   }
 
   /** Returns the selected timelines, the most recently written one last. */
@@ -109,10 +117,15 @@ export class BackupReader {
   ): Promise<SequenceMarks[]> {
     const isLatest = moment.type === 'latest' || (moment.type === 'zxid' && moment.zxid === catalog.periods.at(-1)?.to.zxid);
     const states: SequenceMarks[] = [];
+    const renamed = await findRenamedTimelines(this.storage, this.names).catch((error: unknown): RenamedTimeline[] => [
+      { url: this.storage.urlOf(''), problem: `cannot be searched for renamed timelines: ${messageOf(error)}` },
+    ]);
+    for (const { url, problem } of renamed) onUnreadable(url, `it ${problem}`);
     for (const timeline of this.timelinesOfCluster(catalog)) {
       if (timeline === catalog.timeline && isLatest) continue;
       try {
-        states.push(sequenceMarksOf((await readState(await readCatalog(timeline), { type: 'latest' }, options)).tree));
+        const { tree, header } = await readState(await readCatalog(timeline), { type: 'latest' }, { ...options, acceptsOutdated: true });
+        states.push(sequenceMarksOf({ tree, lineage: header }));
       } catch (error) {
         // A damaged timeline, or one with another key, must not prevent the recovery of an intact moment.
         onUnreadable(timeline.url, messageOf(error));
@@ -133,11 +146,14 @@ export class BackupReader {
 /** Completes the error message for a location without a timeline. */
 async function describeOtherContent(storage: ObjectStorage, only: string | null): Promise<string> {
   const names = only === null ? await collect(storage.list('')) : [];
-  const keepName = 'a copy must keep the name of its timeline, which is the start of "key" in heads/*.json';
-  if (names.some((name) => `${name}/` === SNAPSHOTS)) return `is a renamed timeline; ${keepName}`;
+  if (names.some((name) => `${name}/` === SNAPSHOTS)) return `is a renamed timeline; ${KEEP_NAME}`;
   const file = names.filter((name) => name.endsWith('.backup')).at(-1);
   if (file !== undefined) return `contains backup files, not a continuous backup; name one file, such as ${storage.urlOf(file)}`;
-  return `contains no continuous backup; use the replicas' --backup-url${names.length === 0 ? '' : ` (${keepName})`}`;
+  if (only !== null) return 'contains no continuous backup; see grove backup list for the timelines';
+  if (names.length === 0)
+    return "contains no continuous backup, and nothing else; check the path or prefix against the replicas' --backup-url";
+  const listed = `${names.slice(0, NAMES_SHOWN).join(', ')}${names.length > NAMES_SHOWN ? ', …' : ''}`;
+  return `contains no continuous backup, only ${listed}; use the replicas' --backup-url (${KEEP_NAME})`;
 }
 
 function parentOf(location: Location): Location {

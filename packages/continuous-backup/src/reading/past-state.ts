@@ -1,3 +1,4 @@
+import { whyOutdated } from '@grove/backup';
 import type { BackupHeader } from '@grove/backup';
 import { LogReplay, clusterMembers, defaultEngineOptions, savedStateLoader } from '@grove/engine';
 import type { EngineOptions } from '@grove/engine';
@@ -14,6 +15,8 @@ import { readLogs } from './read-ahead';
 
 /** An error message names at most this many objects. */
 const FAULTS_SHOWN = 3;
+/** The high bits of a ZooKeeper zxid are its epoch. */
+const ZXIDS_PER_EPOCH = 2 ** 32;
 
 /** The requested moment cannot be recovered. The message names the cause, and the nearest moment that can be recovered. */
 export class UnrecoverableError extends Error {}
@@ -23,6 +26,8 @@ export interface ReadOptions {
   readonly onProgress: (line: string) => void;
   /** The settings of the replica that will own the tree. Default: the default settings. */
   readonly engine?: EngineOptions;
+  /** If true, a moment at which ZooKeeper was authoritative is not refused. Default: false. */
+  readonly acceptsOutdated?: boolean;
 }
 
 export interface PastState {
@@ -50,9 +55,7 @@ export async function readState(catalog: Catalog, moment: Moment, options: ReadO
     timeMs: moment.type === 'time' ? moment.timeMs : Infinity,
   };
   const faults: string[] = [];
-  const { snapshot, header, tree } = await loadBase(catalog, limit, faults, options);
-  const replay = new LogReplay(tree, { index: snapshot.index, term: 0, chain: snapshot.chain }, limit);
-  await replayLog(catalog, replay, faults, options);
+  const { snapshot, header, tree, replay } = await replayTo(catalog, limit, faults, options);
 
   const reached = { zxid: tree.appliedZxid, timeMs: tree.lastTimeMs };
   // The time of the snapshot or the head counts only if no write follows, because the cluster may have set its time back since.
@@ -70,6 +73,7 @@ export async function readState(catalog: Catalog, moment: Moment, options: ReadO
     if (reached.zxid >= newestZxid) causes.push(...headFaults);
     throw unreachable(catalog, { ...reached, timeMs: completeMs }, causes);
   }
+  if (options.acceptsOutdated !== true) await requireAuthoritative(catalog, replay, moment, newestZxid, options);
   return {
     tree,
     warnings: faults,
@@ -83,6 +87,47 @@ export async function readState(catalog: Catalog, moment: Moment, options: ReadO
       members: replay.config === null ? header.members : clusterMembers(replay.config),
     },
   };
+}
+
+/** Returns the state at the limit, or the nearest earlier state that the intact objects reach. */
+async function replayTo(
+  catalog: Catalog,
+  limit: Point,
+  faults: string[],
+  options: ReadOptions,
+): Promise<LoadedSnapshot & { readonly snapshot: SnapshotObject; readonly replay: LogReplay }> {
+  const base = await loadBase(catalog, limit, faults, options);
+  const replay = new LogReplay(base.tree, { index: base.snapshot.index, term: 0, chain: base.snapshot.chain }, limit);
+  await replayLog(catalog, replay, faults, options);
+  return { ...base, replay };
+}
+
+/** Throws if the clients used ZooKeeper at the replayed moment, so that the state is not what they saw. */
+async function requireAuthoritative(
+  catalog: Catalog,
+  { tree, lastMigratedZxid }: LogReplay,
+  moment: Moment,
+  newestZxid: number,
+  options: ReadOptions,
+): Promise<void> {
+  const when = moment.type === 'latest' ? 'at the end of the backup' : 'at that moment';
+  const reason = whyOutdated(tree);
+  if (reason !== null) {
+    const remedy =
+      lastMigratedZxid === null
+        ? 'choose a moment at which Grove was authoritative with --at'
+        : `pass --at ${lastMigratedZxid} for Grove's last state before the return`;
+    throw new UnrecoverableError(`${when}, ${reason}. Use ZooKeeper's own data, or ${remedy}`);
+  }
+  // Only a later state shows whether an import followed. An import needs an empty cluster and skips epoch 0, so most moments are ruled out.
+  const mayPrecedeImport = tree.imports.whyClosed() === null || (tree.appliedZxid < ZXIDS_PER_EPOCH && newestZxid >= ZXIDS_PER_EPOCH);
+  if (tree.imports.phase !== 'none' || tree.appliedZxid >= newestZxid || !mayPrecedeImport) return;
+  const { imports } = (await replayTo(catalog, { zxid: newestZxid, timeMs: Infinity }, [], options)).tree;
+  if (imports.phase === 'none') return;
+  const later = imports.finishedZxid === 0 ? 'after an import has finished' : `from zxid ${imports.finishedZxid} on`;
+  throw new UnrecoverableError(
+    `${when}, ZooKeeper was authoritative: the cluster had not imported its data yet. Use ZooKeeper's own data, or choose a moment ${later}`,
+  );
 }
 
 /** Loads the newest intact snapshot that is not after the limit. */

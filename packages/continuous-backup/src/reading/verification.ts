@@ -1,3 +1,4 @@
+import { whyOutdated } from '@grove/backup';
 import { covers } from '../format/log-path';
 import type { LogObject, SnapshotObject } from '../format/object-names';
 import type { Timeline } from '../format/timeline';
@@ -14,6 +15,8 @@ export interface Verification {
   readonly periods: readonly Period[];
   /** Describes every missing or damaged object. */
   readonly faults: readonly string[];
+  /** Why the latest state is not what clients saw, or null. Its objects may still be intact. */
+  readonly whyOutdated: string | null;
 }
 
 /** Reads and verifies every object of a timeline, and then replays its latest moment as a recovery would. */
@@ -35,7 +38,8 @@ export async function verifyTimeline(catalog: Catalog, options: ReadOptions): Pr
     await timeline.loadSnapshot(snapshot, newLoader(options), progress).catch((error: unknown) => reject(snapshot, error));
     done += 1;
   }
-  if (undecrypted > 0 && undecrypted === snapshots.length) return { objects, faults: [wrongIdentity(timeline.url)], periods: [] };
+  if (undecrypted > 0 && undecrypted === snapshots.length)
+    return { objects, faults: [wrongIdentity(timeline.url)], periods: [], whyOutdated: null };
   // An object that was merged since the listing is verified through the object that has replaced it.
   const logs = [...catalog.logs];
   const isMerged = async (log: LogObject): Promise<boolean> => {
@@ -55,14 +59,17 @@ export async function verifyTimeline(catalog: Catalog, options: ReadOptions): Pr
     }
   }
   logs.sort((one, other) => one.firstIndex - other.firstIndex);
-  if (faults.length === 0) {
-    await readState(catalog, { type: 'latest' }, options).catch((error: unknown) => {
-      if (!(error instanceof UnrecoverableError)) throw error;
-      faults.push(error.message);
-    });
+  let outdated: string | null = null;
+  try {
+    if (faults.length === 0)
+      outdated = whyOutdated((await readState(catalog, { type: 'latest' }, { ...options, acceptsOutdated: true })).tree);
+  } catch (error) {
+    if (!(error instanceof UnrecoverableError)) throw error;
+    faults.push(error.message);
   }
   const isUsable = ({ key }: { readonly key: string }): boolean => !unusable.has(key);
-  return { objects, faults, periods: periodsOf(timeline, snapshots.filter(isUsable), logs.filter(isUsable), head).periods };
+  const { periods } = periodsOf(timeline, snapshots.filter(isUsable), logs.filter(isUsable), head);
+  return { objects, faults, periods, whyOutdated: outdated };
 }
 
 /** Returns true if retention has deleted an object since it was listed. */

@@ -25,6 +25,8 @@ const stoppedClock: Clock = {
 export class LogReplay {
   /** The last configuration that was applied, or null if there was none. */
   config: ClusterConfig | null = null;
+  /** The last zxid that was seen at which the cluster served in ZooKeeper's place, or null. */
+  lastMigratedZxid: number | null = null;
   private readonly loop: ApplyLoop;
   private isBeforeLaterBlock = false;
 
@@ -35,7 +37,10 @@ export class LogReplay {
   ) {
     this.loop = new ApplyLoop(tree, start, [], stoppedClock, {
       ...noopEvents,
-      beforeEntry: () => tree.appliedZxid < limit.zxid,
+      beforeEntry: () => {
+        if (tree.imports.phase === 'finished') this.lastMigratedZxid = tree.appliedZxid;
+        return tree.appliedZxid < limit.zxid;
+      },
       onEntry: () => {
         tree.takeSessionChanges();
       },

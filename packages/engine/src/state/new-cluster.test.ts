@@ -1,7 +1,7 @@
 import { ErrorCode } from '@grove/wire';
 import { TestClient, TestCluster, create } from '../testing/test-cluster';
 import type { TestAnswer, TestReplica } from '../testing/test-cluster';
-import { beginRecoveredCluster, firstZxid, readDataDir, skipForAge } from './new-cluster';
+import { beginRecoveredCluster, firstZxid, readDataDir, sequenceMarksOf, skipForAge } from './new-cluster';
 import type { RescuedDataDir, SequenceMarks } from './new-cluster';
 
 function read(cluster: TestCluster, replica: TestReplica): RescuedDataDir {
@@ -23,7 +23,7 @@ function read(cluster: TestCluster, replica: TestReplica): RescuedDataDir {
 /** Recovers a new cluster from this replica's data directory, and wipes the other replicas. */
 function recovered(cluster: TestCluster, from: TestReplica, other?: Partial<SequenceMarks>): number {
   const state = read(cluster, from);
-  const rescued = { ...state, otherStates: [{ clusterId: state.tree.clusterId, floor: 0, counters: new Map(), ...other }] };
+  const rescued = { ...state, otherStates: [{ ...sequenceMarksOf(state), lineageId: 'other', counters: new Map(), ...other }] };
   const fresh = cluster.replaced(from);
   let begun = 0;
   beginRecoveredCluster(cluster.options(from.id), fresh.newProcess(), rescued, (error, zxid) => {
@@ -156,6 +156,22 @@ test.each([
   cluster.untilConverged();
   for (const replica of cluster.replicas) replica.crash();
   recovered(cluster, cluster.replica(1), other);
+  cluster.start();
+  cluster.untilReady();
+  const next = new TestClient(cluster).open(1, 40_000).do(create('/n1/item-', '', 'persistent', true));
+  expect(Math.floor(numberOf(next) / 1_000_000)).toBe(millions);
+});
+
+test.each([
+  ['has issued no name', true, 53],
+  ['may have issued names', false, 54],
+])('the jump for a day-old source is not added to that of an earlier recovery that %s', (_, isUnusedRecovery, millions) => {
+  const { cluster } = written();
+  cluster.untilConverged();
+  for (const replica of cluster.replicas) replica.crash();
+  cluster.clock.run(86_400_000);
+  const timeMs = cluster.replica(1).newProcess().clock.wallMs();
+  recovered(cluster, cluster.replica(1), { floor: 53_300_000, timeMs, isUnusedRecovery });
   cluster.start();
   cluster.untilReady();
   const next = new TestClient(cluster).open(1, 40_000).do(create('/n1/item-', '', 'persistent', true));

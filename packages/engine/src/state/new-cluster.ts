@@ -1,3 +1,4 @@
+import { votersOf } from '@grove/raft';
 import type { ClusterConfig, LogPosition, Member } from '@grove/raft';
 import { LogStore } from '@grove/storage';
 import { CREATIONS_MAX, Feature, SnapshotLoader } from '@grove/tree';
@@ -26,11 +27,20 @@ export interface RescuedState {
   readonly sequenceFloor?: number;
   /** The other states that the recovery could read. Those of other clusters are ignored. */
   readonly otherStates?: readonly SequenceMarks[];
+  /** If true, no sequence numbers are skipped, so sequential names that the old cluster issued can repeat. Default: false. */
+  readonly keepsSequences?: boolean;
+  /** True if the state is the result of a recovery, and its cluster cannot have issued a sequential name since. Default: false. */
+  readonly isUnusedRecovery?: boolean;
 }
 
 /** The sequence numbers that a state would issue next. */
 export interface SequenceMarks {
   readonly clusterId: string;
+  /** Identifies the recovery that began the state's timeline. */
+  readonly lineageId: string;
+  /** The time of the state's last write. */
+  readonly timeMs: number;
+  readonly isUnusedRecovery: boolean;
   readonly floor: number;
   /** The counters above the floor, by the parent's path. */
   readonly counters: ReadonlyMap<string, number>;
@@ -81,40 +91,67 @@ export function skipForAge(ageMs: number): number {
   return Math.floor(SKIP_PER_LOG_AGE * Math.log1p(Math.abs(ageMs) / AGE_OFFSET_MS));
 }
 
-export function sequenceMarksOf(tree: TreeApi): SequenceMarks {
-  return { clusterId: tree.clusterId, floor: tree.sequenceFloor, counters: tree.sequenceCounters() };
+export function sequenceMarksOf({ tree, lineage, isUnusedRecovery = false }: Omit<RescuedState, 'term'>): SequenceMarks {
+  const { clusterId, lastTimeMs: timeMs, sequenceFloor: floor } = tree;
+  return { clusterId, lineageId: lineage.clusterId, timeMs, isUnusedRecovery, floor, counters: tree.sequenceCounters() };
 }
 
+/** Returns true if a parent's children have changed within the in-memory history, which a recovery clears. */
+function mayHaveIssuedNames(tree: TreeApi): boolean {
+  return [...tree.sequenceCounters().keys()].some((path) => (tree.lookup(path)?.pzxid ?? 0) >= tree.history.firstZxid);
+}
+
+/** The numbers that lost writes may have used under one parent. Some clients use sequence numbers as fencing tokens. */
+const LOST_NUMBERS = 1_000_000;
 /** Every parent skips the largest known lead of a counter up to this limit. A larger lead would use up the numbers of all parents. */
 const SHARED_LEAD_MAX = 200_000_000;
 
 /**
- * Returns how many sequence numbers a recovery skips in addition to the fixed amount, so that it passes the known counters of the cluster.
- * `outliers` has the counters that are too far ahead for that.
+ * Returns how many sequence numbers a recovery skips, so that it passes the known counters of the cluster. `outliers` has the counters
+ * that are too far ahead for that, and from which their parents skip instead.
  */
-function extraSequenceSkip(
-  { tree, newest, sequenceFloor = 0, otherStates = [] }: RescuedState,
-  wallMs: number,
-): { extraSkip: number; outliers: Map<string, number> } {
-  const own = sequenceMarksOf(tree);
-  const others = otherStates.filter(({ clusterId }) => clusterId === own.clusterId);
-  const floorLead = Math.max(own.floor, sequenceFloor, ...others.map(({ floor }) => floor)) - own.floor;
+function sequenceSkip(rescued: RescuedState, wallMs: number): { skip: number; outliers: Map<string, number> } {
+  const { tree, newest, sequenceFloor = 0, otherStates = [] } = rescued;
   const outliers = new Map<string, number>();
-  let lead = floorLead;
-  for (const { counters } of others) {
-    for (const [path, counter] of counters) {
-      const ahead = counter - (own.counters.get(path) ?? own.floor);
-      if (ahead > floorLead + SHARED_LEAD_MAX) outliers.set(path, Math.max(counter, outliers.get(path) ?? 0));
-      else lead = Math.max(lead, ahead);
+  if (rescued.keepsSequences === true) return { skip: 0, outliers };
+  const own = sequenceMarksOf(rescued);
+  const states = [own, ...otherStates.filter(({ clusterId }) => clusterId === own.clusterId)];
+  const hasFloor = tree.featureLevel >= Feature.sequenceFloor;
+  const knownFloor = Math.max(...states.map(({ floor }) => floor));
+  const floorLead = Math.max(knownFloor, sequenceFloor) - own.floor;
+  const isOutlier = (path: string, counter: number): boolean =>
+    counter - (own.counters.get(path) ?? own.floor) > floorLead + SHARED_LEAD_MAX;
+  const leadOf = ({ floor, counters }: SequenceMarks): number => {
+    let lead = hasFloor ? floor - own.floor : -Infinity;
+    for (const [path, counter] of counters)
+      if (!isOutlier(path, counter)) lead = Math.max(lead, counter - (own.counters.get(path) ?? own.floor));
+    return lead;
+  };
+  const unusedLineages = new Set(states.filter((state) => state.isUnusedRecovery).map(({ lineageId }) => lineageId));
+  const isUnused = ({ lineageId }: SequenceMarks): boolean => unusedLineages.has(lineageId);
+  const latest = states.reduce((one, other) => (other.timeMs > one.timeMs ? other : one));
+  const ageSkip = (timeMs: number): number => (timeMs === 0 ? 0 : skipForAge(wallMs - timeMs));
+  // A retry starts where the recovery that it replaces did, unless that one was told to keep the sequences.
+  const isRetry = isUnused(latest) && sequenceFloor <= knownFloor && (isUnused(own) || leadOf(latest) >= LOST_NUMBERS);
+  let skip = Math.max(0, ...states.map((state) => leadOf(state) + (isUnused(state) ? 0 : LOST_NUMBERS)));
+  if (!isRetry) {
+    // Without floors, only the age of the state itself orders two recoveries.
+    const sourceMs = hasFloor && newest !== undefined ? newest.timeMs : own.timeMs;
+    const lead = Math.max(floorLead, ...states.map(leadOf));
+    // The lead of an earlier recovery already includes the skip for the time before it.
+    skip = LOST_NUMBERS + Math.max(ageSkip(sourceMs), lead + ageSkip(Math.max(sourceMs, latest.timeMs)));
+  }
+  for (const state of states) {
+    for (const [path, counter] of state.counters) {
+      const start = isRetry ? counter - skip + (isUnused(state) ? 0 : LOST_NUMBERS) : counter;
+      if (isOutlier(path, counter)) outliers.set(path, Math.max(start, outliers.get(path) ?? 0));
     }
   }
-  // Without floors, only the age of the state itself orders two recoveries.
-  const sourceMs = tree.featureLevel >= Feature.sequenceFloor && newest !== undefined ? newest.timeMs : tree.lastTimeMs;
-  return { extraSkip: lead + (sourceMs === 0 ? 0 : skipForAge(wallMs - sourceMs)), outliers };
+  return { skip, outliers };
 }
 
 /** Names the parents of a recovered tree whose sequential names can repeat. That is no reason to refuse a recovery. */
-function sequenceWarnings(tree: TreeApi, outliers: ReadonlyMap<string, number>): string[] {
+function sequenceWarnings(tree: TreeApi, outliers: ReadonlyMap<string, number>, skip: number): string[] {
   const exhausted = [...tree.sequenceCounters()].filter(([, counter]) => counter > CREATIONS_MAX).map(([path]) => path);
   const subjects = tree.sequenceFloor > CREATIONS_MAX ? ['every parent'] : exhausted;
   return [
@@ -125,7 +162,7 @@ function sequenceWarnings(tree: TreeApi, outliers: ReadonlyMap<string, number>):
       .filter(([path]) => tree.lookup(path) === null)
       .map(
         ([path, counter]) =>
-          `warning: ${path} is not in the recovered state, but its sequence counter was ${counter}; if you create it again, raise the counter with AdvanceSequence`,
+          `warning: ${path} is not in the recovered state, but it had a high sequence counter; if you create it again, raise the counter to ${counter + skip} with AdvanceSequence`,
       ),
   ];
 }
@@ -172,8 +209,11 @@ export function readDataDir(
     const finish = (): void => {
       log.close((closeError) => {
         const replica = config.members.find(({ incarnation }) => incarnation === recovered.incarnation)?.id ?? 0;
+        // Only a sole voter's intact log proves that no other replica has accepted writes.
+        const hasAllWrites = damage === null && votersOf(config).join() === String(replica);
+        const isUnusedRecovery = lineage.clusterId !== '' && hasAllWrites && !mayHaveIssuedNames(tree);
         if (closeError === null)
-          done(null, { replica, tree, config, committed: Math.max(committed, position.index), lineage, term, damage });
+          done(null, { replica, tree, config, committed: Math.max(committed, position.index), lineage, term, damage, isUnusedRecovery });
         else done(closeError, null);
       });
     };
@@ -206,11 +246,11 @@ export function beginRecoveredCluster(
   options: EngineOptions,
   ports: EnginePorts,
   rescued: RescuedState,
-  done: (error: Error | null, zxid: number) => void,
+  done: (error: Error | null, zxid: number, skippedSequences: number) => void,
 ): void {
   const { tree, lineage, term, needsNewClusterId = false, newest } = rescued;
   const incarnation = newIncarnation(ports);
-  const { extraSkip, outliers } = extraSequenceSkip(rescued, ports.clock.wallMs());
+  const { skip, outliers } = sequenceSkip(rescued, ports.clock.wallMs());
   const own = { clusterId: newIncarnation(ports), earlierClusterIds: [...new Set([...lineage.earlierClusterIds, lineage.clusterId])] };
   const config: ClusterConfig = {
     members: options.initialMembers.map((member): Member =>
@@ -220,8 +260,8 @@ export function beginRecoveredCluster(
   const importedZxid = tree.imports.phase === 'importing' ? tree.appliedZxid : tree.imports.finishedZxid;
   const last = newest !== undefined && newest.zxid > tree.appliedZxid ? newest : { zxid: tree.appliedZxid, timeMs: tree.lastTimeMs };
   const index = firstZxid(last.zxid, last.timeMs, ports.clock.wallMs(), importedZxid);
-  tree.beginNewCluster(index - 1, needsNewClusterId ? clusterIdText(newClusterId(ports.random)) : tree.clusterId, extraSkip, outliers);
-  for (const warning of sequenceWarnings(tree, outliers)) ports.host.log('warn', warning);
+  tree.beginNewCluster(index - 1, needsNewClusterId ? clusterIdText(newClusterId(ports.random)) : tree.clusterId, skip, outliers);
+  for (const warning of sequenceWarnings(tree, outliers, skip)) ports.host.log('warn', warning);
   // The first state has the time of the recovery. With the time of its last write, it would stand for the whole abandoned period.
   tree.applyConfig(index, Math.floor(ports.clock.wallMs()) - tree.clockOffsetMs, encodeUtf8(configText(config)));
   const chain = ports.random.bytes(4).reduce((sum, byte) => sum * 256 + byte, 0);
@@ -229,13 +269,13 @@ export function beginRecoveredCluster(
 
   const snapshots = new Snapshots(ports.snapshots, options.snapshotsKept, ports.clock, ports.host);
   const fail = (error: Error): void => {
-    done(error, 0);
+    done(error, 0, 0);
   };
   /** The steps that initialize the data directory. They run one after another. */
   const steps: ((next: (error: Error | null) => void) => void)[] = [];
   const run = (): void => {
     const step = steps.shift();
-    if (step === undefined) done(null, index);
+    if (step === undefined) done(null, index, skip);
     else
       step((error) => {
         if (error === null) run();

@@ -4,13 +4,10 @@ import { Field, RowKind } from '../memory/znode-columns';
 import type { TreeState } from '../state/tree-state';
 import type { SessionExecutor } from './session-executor';
 
-/**
- * The least number of sequence numbers to skip under each parent. The old cluster may have issued these numbers in writes that were lost,
- * and some clients use them as fencing tokens.
- */
-const SKIPPED_MIN = 1_000_000;
-/** Sequence numbers must fit in an int32. A counter above this value is not advanced. */
-export const CREATIONS_MAX = 0x7fffffff - 10 * SKIPPED_MIN;
+/** Sequence numbers must fit in an int32. A recovery advances no counter beyond this value. */
+const ADVANCED_MAX = 0x7fffffff - 9_000_000;
+/** A counter above this value has too few numbers left for a recovery to skip. */
+export const CREATIONS_MAX = ADVANCED_MAX - 1_000_000;
 
 /**
  * Turns the state into the initial state of a new cluster. Closes all sessions, clears the change history so that old watch cursors get a
@@ -20,7 +17,7 @@ export const CREATIONS_MAX = 0x7fffffff - 10 * SKIPPED_MIN;
 export function beginNewCluster(
   state: TreeState,
   sessionEntries: SessionExecutor,
-  extraSkip: number,
+  skip: number,
   knownCounters: ReadonlyMap<string, number>,
 ): void {
   for (const session of [...state.sessions.values()]) sessionEntries.end(session, true);
@@ -28,8 +25,7 @@ export function beginNewCluster(
   const { history, store } = state;
   history.clear(state.appliedZxid + 1);
   state.checkpoints.length = 0;
-  const advanced = (counter: number): number =>
-    counter > CREATIONS_MAX ? counter : Math.min(counter + extraSkip, CREATIONS_MAX) + SKIPPED_MIN;
+  const advanced = (counter: number): number => (counter > CREATIONS_MAX ? counter : Math.min(counter + skip, ADVANCED_MAX));
   if (state.featureLevel >= Feature.sequenceFloor) store.sequenceFloor = advanced(store.sequenceFloor);
   const { columns } = store;
   for (let row = 1; row < columns.rowLimit; row += 1) {

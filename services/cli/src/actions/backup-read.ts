@@ -3,7 +3,7 @@ import type { Catalog, Period, Point } from '@grove/continuous-backup';
 import { incompleteBackup, openBackupStream, printSummary } from '../backup/backup-stream';
 import { continuousPackage, isContinuous, progressLine, readMoment, withReader } from '../backup/continuous-source';
 import type { SavedMoment, SourceOptions } from '../backup/continuous-source';
-import { loadBackup } from '../backup/load-backup';
+import { loadIntact } from '../backup/load-backup';
 import { interruptSignal, unlessInterrupted } from '../client/context';
 import type { Context } from '../client/context';
 import { CliError } from '../errors/cli-error';
@@ -36,7 +36,8 @@ export function verifyBackup(context: Context, source: string, options: SourceOp
 }
 
 async function verifyFile(context: Context, file: string, options: SourceOptions): Promise<number> {
-  const { backup, state } = await loadBackup(context, file, options);
+  const { backup, state } = await loadIntact(context, file, options);
+  if (state.whyOutdated !== null) context.terminal.note(`warning: when ${file} was saved, ${state.whyOutdated}`);
   const { znodes, digest, zxid } = state.header;
   const counts = { znodes, digest, zxid, bytes: backup?.bytes, fileBytes: backup?.fileBytes };
   if (context.output === 'json') context.terminal.out(json({ file, whole: true, ...counts }));
@@ -53,6 +54,8 @@ async function verifyObjects(context: Context, url: string, options: SourceOptio
     return verified;
   });
   context.terminal.progress('');
+  for (const { catalog, whyOutdated } of reports)
+    if (whyOutdated !== null) context.terminal.note(`warning: at the end of ${catalog.timeline.url}, ${whyOutdated}`);
   const code = printReports(context, reports);
   const objects = reports.reduce((sum, report) => sum + report.objects, 0);
   if (code === 0 && context.output !== 'json') context.terminal.out(`\nAll ${objects} objects are intact.\n`);

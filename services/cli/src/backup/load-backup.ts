@@ -19,8 +19,16 @@ export interface LoadedBackup {
   readonly state: Backup.SavedState;
 }
 
-/** Loads a backup file, or a moment of a continuous backup, and verifies all of its content. Ctrl-C aborts the loading. */
+/** Like `loadIntact`, but also refuses a file that was saved while ZooKeeper was authoritative. */
 export async function loadBackup(context: Context, source: string, options: SourceOptions): Promise<LoadedBackup> {
+  const loaded = await loadIntact(context, source, options);
+  const { whyOutdated } = loaded.state;
+  if (whyOutdated === null) return loaded;
+  throw new CliError(`when ${source} was saved, ${whyOutdated}. Use ZooKeeper's own data, or a backup from when Grove was authoritative`);
+}
+
+/** Loads a backup file, or a moment of a continuous backup, and verifies all of its content. Ctrl-C aborts the loading. */
+export async function loadIntact(context: Context, source: string, options: SourceOptions): Promise<LoadedBackup> {
   const { terminal } = context;
   if (source === '-') throw usageError('a backup cannot be read from standard input; save it to a file first');
   const { SavedState, openBackup } = await backupPackage();

@@ -1,7 +1,8 @@
 import { readdir, stat } from 'node:fs/promises';
-import { basename, join, resolve } from 'node:path';
+import { join } from 'node:path';
 import type { SavedState } from '@grove/backup';
-import { SNAPSHOTS, clusterIdOf } from '@grove/continuous-backup/dist/format/object-names';
+import { clusterIdOf } from '@grove/continuous-backup/dist/format/object-names';
+import { hasTimeline } from '@grove/continuous-backup/dist/reading/timeline-directory';
 import type { Context } from '../client/context';
 import { CliError } from '../errors/cli-error';
 import { isContinuous, readTimeline, withReader } from './continuous-source';
@@ -37,10 +38,10 @@ async function backupFilesIn(source: string): Promise<string[]> {
   const names = await readdir(source).catch(() => null);
   if (names === null) return [];
   const files = names.filter((name) => name.endsWith('.backup')).map((name) => join(source, name));
-  const hasTimeline = [basename(resolve(source)), ...names].some((name) => clusterIdOf(name) !== null);
-  if (files.length === 0 && !hasTimeline && !names.some((name) => `${name}/` === SNAPSHOTS))
+  const isContinuousToo = hasTimeline(source);
+  if (files.length === 0 && !isContinuousToo)
     throw new CliError(`${source} has neither *.backup files nor a continuous backup; check the path, and that its volume is mounted`);
-  if (files.length === 0 || !hasTimeline) return files;
+  if (files.length === 0 || !isContinuousToo) return files;
   throw new CliError(`${source} has both backup files and a continuous backup; name a file, or a timeline from grove backup list`);
 }
 

@@ -15,6 +15,8 @@ export interface RecoveryArguments {
   readonly isForced: boolean;
   /** If true, the recovered cluster gets a new cluster ID instead of keeping the source's. */
   readonly needsNewClusterId: boolean;
+  /** If true, sequence counters are not advanced. */
+  readonly keepsSequences: boolean;
   readonly wantsHelp: boolean;
   /** The remaining arguments, which are replica settings. */
   readonly settings: readonly string[];
@@ -36,6 +38,7 @@ function parse(args: readonly string[]): RecoveryArguments | string {
   const identityFiles: string[] = [];
   let isForced = false;
   let needsNewClusterId = false;
+  let keepsSequences = false;
   let wantsHelp = false;
   const settings: string[] = [];
   for (let n = 0; n < args.length; n += 1) {
@@ -51,10 +54,11 @@ function parse(args: readonly string[]): RecoveryArguments | string {
     } else if (flag === '--at') at = parseMoment(value, Date.now());
     else if (arg === '--force') isForced = true;
     else if (arg === '--new-cluster-id') needsNewClusterId = true;
+    else if (arg === '--keep-sequences') keepsSequences = true;
     else if (arg === '--help' || arg === '-h') wantsHelp = true;
     else settings.push(arg);
   }
-  return { from, at, identityFiles, isForced, needsNewClusterId, wantsHelp, settings };
+  return { from, at, identityFiles, isForced, needsNewClusterId, keepsSequences, wantsHelp, settings };
 }
 
 export const recoveryHelp = `Usage: grove-replica recover [--from DIR|FILE|URL] [options] [replica settings]
@@ -72,9 +76,12 @@ Options:
                     See grove backup list. Default: the latest moment.
   --identity FILE   age identity file for an encrypted continuous backup. Repeatable.
   --force           Recover even if another member is running and has data. This can leave two
-                    separate clusters, each with its own clients.
+                    separate clusters, each with its own clients. Without --at, also accept a backup that
+                    ends while ZooKeeper was authoritative.
   --new-cluster-id  Assign a new cluster ID, so that the original cluster's clients refuse this
                     cluster. Use it for a test copy. Default: keep the ID.
+  --keep-sequences  Do not advance the sequence counters. Sequential names that were issued after the
+                    recovered moment are then issued again. Default: skip at least a million numbers.
 
 Pass the replica's usual settings, as flags or GROVE_* variables. In particular, recovery uses
 --replica, --members, --cluster, --data-dir, --backup-s3-* and the --peer-tls-* files.
@@ -95,6 +102,7 @@ Effects:
   - The cluster ID is kept, so clients that expect it can connect to the recovered cluster.
   - All sessions are closed, which deletes their ephemeral znodes and releases their locks.
   - New zxids are far higher than any that the old cluster issued.
+  - Sequential names skip at least a million numbers, also under parents that are created later.
   - Resuming a watch from an old cursor fails with COMPACTED, so the client must read the data again.
   - A former member that returns with its old data is rejected.
 

@@ -8,6 +8,14 @@ import type * as BackupProgram from '../backup-program';
 import { backupProgramPath } from '../backup-program-path';
 import type { Configuration } from '../configuration/configuration';
 
+interface Source {
+  readonly location: Location;
+  readonly moment: Moment;
+  readonly identityFiles: readonly string[];
+  readonly acceptsOutdated: boolean;
+  readonly keepsSequences: boolean;
+}
+
 const PROGRESS_MS = 1_000;
 
 export function unknownCountersWarning(source: string, reason: string): string {
@@ -17,7 +25,7 @@ export function unknownCountersWarning(source: string, reason: string): string {
 /** Reads the state at a moment from a continuous backup. `summary` describes it for the operator. */
 export async function readContinuousBackup(
   { engine, backup }: Configuration,
-  source: { readonly location: Location; readonly moment: Moment; readonly identityFiles: readonly string[] },
+  source: Source,
   progress: (line: string) => void,
 ): Promise<RescuedState & { readonly summary: readonly string[] }> {
   const { BackupReader, readState } = createRequire(__filename)(backupProgramPath) as typeof BackupProgram;
@@ -33,10 +41,13 @@ export async function readContinuousBackup(
       reportedMs = performance.now();
       progress(`${line} …`);
     };
-    const otherStates = await reader.otherStates(catalog, source.moment, { engine, onProgress }, (other, reason) =>
-      progress(unknownCountersWarning(other, reason)),
-    );
-    const { tree, header, warnings } = await readState(catalog, source.moment, { engine, onProgress });
+    const { acceptsOutdated, keepsSequences } = source;
+    const otherStates = keepsSequences
+      ? []
+      : await reader.otherStates(catalog, source.moment, { engine, onProgress }, (other, reason) =>
+          progress(unknownCountersWarning(other, reason)),
+        );
+    const { tree, header, warnings } = await readState(catalog, source.moment, { engine, onProgress, acceptsOutdated });
     for (const warning of warnings) progress(`warning: ${warning}; other objects were used instead`);
     const { clusterId, earlierClusterIds } = header;
     const end = catalog.periods.at(-1)?.to ?? header;

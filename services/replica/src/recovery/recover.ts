@@ -1,8 +1,8 @@
 import { randomBytes } from 'node:crypto';
 import { existsSync, readdirSync, statSync } from 'node:fs';
-import { basename, resolve } from 'node:path';
-import { openBackup } from '@grove/backup';
-import { SNAPSHOTS, clusterIdOf } from '@grove/continuous-backup/dist/format/object-names';
+import { resolve } from 'node:path';
+import { openBackup, whyOutdated } from '@grove/backup';
+import { hasTimeline } from '@grove/continuous-backup/dist/reading/timeline-directory';
 import { locationText } from '@grove/continuous-backup/dist/storage/location';
 import { beginRecoveredCluster, readDataDir, savedStateLoader, sequenceMarksOf } from '@grove/engine';
 import type { EnginePorts, PeerTransport, RescuedState, RescuedDataDir, SequenceMarks } from '@grove/engine';
@@ -43,7 +43,7 @@ const offlineTransport: PeerTransport = {
 /** Creates a new cluster from a data directory or a backup. Throws if that is not possible, leaving the existing data in place. */
 export async function recoverCluster(
   configuration: Configuration,
-  { from, at, identityFiles, isForced, needsNewClusterId }: Omit<RecoveryArguments, 'wantsHelp' | 'settings'>,
+  { from, at, identityFiles, isForced, needsNewClusterId, keepsSequences }: Omit<RecoveryArguments, 'wantsHelp' | 'settings'>,
   output: RecoveryOutput,
   /** Called before the existing data is replaced. Until then, the process may exit without changing that data. */
   onInstall: () => void = () => undefined,
@@ -61,26 +61,34 @@ export async function recoverCluster(
   if (!isInPlace && isTargetUsed) await withStores<boolean>(target, output, (_ports, done) => done(null, true));
 
   // These states are read first, so that only one tree is in use at a time.
-  const replaced = await readReplacedStates(configuration, target, source, output);
+  const replaced = keepsSequences ? [] : await readReplacedStates(configuration, target, source, output);
   let state: Source;
   if (location !== null) {
     const moment = at ?? { type: 'latest' };
-    state = { replica: 0, ...(await readContinuousBackup(configuration, { location, moment, identityFiles }, output.progress)) };
+    const backup = { location, moment, identityFiles, keepsSequences, acceptsOutdated: isForced && at === null };
+    state = { replica: 0, ...(await readContinuousBackup(configuration, backup, output.progress)) };
   } else if (statSync(source).isDirectory()) state = await readDataDirectory(configuration, source, output);
-  else state = await readBackup(configuration, source, output);
+  else state = await readBackup(configuration, source, isForced, output);
   if (isInPlace && state.replica !== 0 && state.replica !== configuration.engine.replica) {
     throw new Error(`${source} belongs to replica ${state.replica}; recover and start it with --replica ${state.replica}`);
   }
   for (const line of state.summary) output.out(line);
+  if (whyOutdated(state.tree) !== null)
+    output.progress(
+      'warning: ZooKeeper was authoritative at this state, so the new cluster is outdated and accepts no writes; see grove migrate',
+    );
   const { znodeCount, sessionCount, clusterId: sourceClusterId } = state.tree;
 
   output.progress('writing the recovered data …');
   const otherStates = [...replaced, ...(state.otherStates ?? [])];
   const volume = new StagingDirectory(target);
-  let zxid: number;
+  // A directory from elsewhere may be a copy of one that was used later.
+  const isUnusedRecovery = isInPlace && state.isUnusedRecovery === true;
+  const rescued = { ...state, otherStates, needsNewClusterId, keepsSequences, isUnusedRecovery };
+  let begun: { readonly zxid: number; readonly skipped: number };
   try {
-    zxid = await withStores(volume.directory, output, (ports, done) =>
-      beginRecoveredCluster(configuration.engine, ports, { ...state, otherStates, needsNewClusterId }, done),
+    begun = await withStores(volume.directory, output, (ports, done) =>
+      beginRecoveredCluster(configuration.engine, ports, rescued, (error, zxid, skipped) => done(error, { zxid, skipped })),
     );
   } catch (error) {
     volume.discard();
@@ -91,8 +99,9 @@ export async function recoverCluster(
 
   const { replica, initialMembers } = configuration.engine;
   const others = initialMembers.filter(({ id }) => id !== replica).map(({ id, peerAddress }) => `${id} (${peerAddress})`);
-  output.out(`The new cluster has ${state.tree.znodeCount} znodes and starts at zxid ${zxid}.`);
+  output.out(`The new cluster has ${state.tree.znodeCount} znodes and starts at zxid ${begun.zxid}.`);
   output.out(describeClusterId(sourceClusterId, state.tree.clusterId));
+  output.out(describeSequences(keepsSequences ? null : begun.skipped, state.tree.sequenceFloor, isInPlace ? kept : null));
   if (sessionCount > 0) output.out(`Sessions closed: ${sessionCount}. Ephemeral znodes deleted: ${znodeCount - state.tree.znodeCount}.`);
   if (kept !== null) output.out(`The previous data was moved to ${kept}. Delete it after you have verified the new cluster.`);
   output.out(
@@ -112,7 +121,7 @@ async function readReplacedStates(
   const states: SequenceMarks[] = [];
   for (const directory of listStates(target).filter((each) => each !== source)) {
     try {
-      states.push(sequenceMarksOf((await readDataDirectory(configuration, directory, output)).tree));
+      states.push(sequenceMarksOf(await readDataDirectory(configuration, directory, output)));
     } catch (error) {
       output.progress(unknownCountersWarning(directory, (error as Error).message));
     }
@@ -123,9 +132,17 @@ async function readReplacedStates(
 /** Returns true for a timeline or a directory of timelines, and for a directory that is easily mistaken for one, which the reader explains. */
 function isContinuousBackup(path: string): boolean {
   if (!statSync(path).isDirectory() || listStores(path).length > 0) return false;
-  return [basename(path), ...readdirSync(path)].some(
-    (name) => clusterIdOf(name) !== null || `${name}/` === SNAPSHOTS || name.endsWith('.backup'),
-  );
+  return hasTimeline(path) || readdirSync(path).some((name) => name.endsWith('.backup'));
+}
+
+/** `skipped` is null if the operator declined the jump. `movedSource` is the new path of a source that the recovery has replaced. */
+function describeSequences(skipped: number | null, floor: number, movedSource: string | null): string {
+  if (skipped === null)
+    return 'Sequence counters are unchanged (--keep-sequences), so sequential names of lost writes will be issued again.';
+  if (skipped === 0) return 'Sequence counters were not advanced again, because no sequential name was issued since the last recovery.';
+  const later = floor === 0 ? '' : ` Under new parents, numbers start at ${floor}.`;
+  const flags = `--keep-sequences${movedSource === null ? '' : ` --from ${movedSource}`}`;
+  return `Sequence counters were advanced by ${skipped}, so that no sequential name repeats.${later} To decline this, recover again with ${flags}.`;
 }
 
 function describeClusterId(source: string, recovered: string): string {
@@ -194,13 +211,16 @@ async function readDataDirectory({ engine }: Configuration, directory: string, o
   return { ...rescued, summary };
 }
 
-async function readBackup({ engine }: Configuration, file: string, output: RecoveryOutput): Promise<Source> {
+async function readBackup({ engine }: Configuration, file: string, isForced: boolean, output: RecoveryOutput): Promise<Source> {
   const backup = await openBackup(file);
   const { header } = backup;
   output.progress(`reading ${file} …`);
   const loader = savedStateLoader(engine);
   for await (const chunk of backup.chunks()) loader.add(chunk);
   const tree = loader.finish(header.zxid, header.digest);
+  const outdated = isForced ? null : whyOutdated(tree);
+  if (outdated !== null)
+    throw new Error(`when ${file} was saved, ${outdated}. Use a backup from when Grove was authoritative, or accept this one with --force`);
   const { clusterId, earlierClusterIds } = header;
   return {
     replica: 0,

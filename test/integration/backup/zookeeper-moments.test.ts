@@ -1,0 +1,152 @@
+import { cpSync, mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { StateImporter } from '@grove/client/dist/state-importer';
+import { importedZnode } from '@grove/engine/dist/testing/import-batches';
+import type { ImportBatch } from '@grove/wire';
+import { GroveCluster } from '../../cluster/grove-cluster';
+import { grove as runGrove } from '../../cluster/grove-command';
+import type { CommandResult } from '../../cluster/grove-command';
+import { recover } from '../../cluster/recover-command';
+import { newDataDirectory } from '../../cluster/repository';
+import { superuser } from '../../cluster/superuser';
+import { pause } from '../../cluster/until';
+import { untilBackedUp } from './backup-age';
+
+/** The history and the backups of a cluster that imports from ZooKeeper, returns to it, and imports again. The tests run in order. */
+
+jest.setTimeout(120_000);
+
+const EPOCH = 2 ** 32;
+const REFUSED = { code: 1, out: '', err: expect.stringMatching(/ZooKeeper (was|is) authoritative/) as string };
+
+let directory: string;
+let url: string;
+let cluster: GroveCluster;
+let runId = 0;
+const at = { beforeImport: '', duringImport: '', onGrove: '', afterReturn: '', onGroveAgain: '' };
+
+const grove = (...args: readonly string[]): Promise<CommandResult> => runGrove(cluster.endpoints(), ...superuser.args, ...args);
+
+/** Sends the batches of one run of `grove migrate`. */
+async function migrate(sourceZxid: number, ...batches: readonly Partial<ImportBatch>[]): Promise<void> {
+  const importer = new StateImporter(cluster.endpoints(), { auth: superuser.auth, timeoutMs: 30_000 });
+  runId += 1;
+  try {
+    for (const [n, batch] of batches.entries())
+      await importer.send({ runId, sequence: n + 1, sourceZxid, changes: [], finish: false, ...batch });
+  } finally {
+    importer.close();
+  }
+}
+
+/** Returns a time that no earlier or later write shares. The sessions around it add log entries, as monitoring does. */
+async function moment(): Promise<string> {
+  await grove('ls', '/');
+  await pause(20);
+  const time = new Date().toISOString();
+  await pause(20);
+  await grove('ls', '/');
+  return time;
+}
+
+const app = (text: string, zxid: number): Partial<ImportBatch> => ({ changes: [importedZnode('/app', zxid, { data: Buffer.from(text) })] });
+
+async function expectRefused(time: string): Promise<void> {
+  for (const args of [
+    ['tree', '/', '--at', time],
+    ['get', '/app', '--at', time],
+    ['diff', '/app', '--from', time],
+    ['log', '/app', '--until', time],
+    ['restore', '/app', '--at', time, '--overwrite', '--yes'],
+    ['backup', 'inspect', url, '--at', time],
+    ['backup', 'export', url, join(directory, 'exported'), '--at', time],
+    ['backup', 'restore', url, '/app', '--force', '--at', time],
+  ])
+    expect({ args, ...(await grove(...args)) }).toEqual({ args, ...REFUSED });
+}
+
+async function expectValue(time: string, text: string): Promise<void> {
+  expect((await grove('get', '/app', '--at', time)).out.trim()).toBe(text);
+  expect((await grove('backup', 'inspect', url, '/app', '--data', '--at', time)).out).toBe(text);
+}
+
+beforeAll(async () => {
+  directory = newDataDirectory('zookeeper-moments');
+  url = join(directory, 'backup');
+  const flags = { ...superuser.flags, 'backup-url': url, 'backup-interval-ms': 1_000 };
+  cluster = await GroveCluster.start({ name: 'zookeeper-moments', replicas: 1, flags });
+  await untilBackedUp(cluster);
+  at.beforeImport = await moment();
+  await migrate(EPOCH + 9, app('imported', EPOCH + 5));
+  at.duringImport = await moment();
+  await migrate(EPOCH + 9, { finish: true, lastSourceZxid: EPOCH + 9 });
+  await grove('set', '/app', 'on Grove');
+  at.onGrove = await moment();
+  await migrate(0, { exportStep: 'claim' }, { exportStep: 'freeze' }, { exportStep: 'handOver', lastSourceZxid: 3 * EPOCH });
+  at.afterReturn = await moment();
+  await untilBackedUp(cluster);
+});
+
+afterAll(async () => {
+  await cluster.close();
+  rmSync(directory, { recursive: true, force: true });
+});
+
+describe('after a return', () => {
+  test.each(['beforeImport', 'duringImport', 'afterReturn'] as const)('the moment %s is refused', (name) => expectRefused(at[name]));
+
+  test('a moment at which Grove was authoritative is served', () => expectValue(at.onGrove, 'on Grove'));
+
+  test('the end of the backup is refused, and the error names the last state of Grove', async () => {
+    expect(await grove('backup', 'drill', url)).toEqual(REFUSED);
+    const { err } = await grove('backup', 'inspect', url);
+    await expectValue(/pass --at (\d+)/.exec(err)?.[1] ?? '', 'on Grove');
+    expect(await grove('backup', 'verify', url)).toMatchObject({ code: 0, err: REFUSED.err });
+  });
+
+  test('a backup file is refused, although it is intact', async () => {
+    const file = join(directory, 'returned.backup');
+    expect((await grove('backup', 'save', file)).code).toBe(0);
+    expect(await grove('backup', 'inspect', file, '/app')).toEqual(REFUSED);
+    expect(await grove('backup', 'drill', file)).toEqual(REFUSED);
+    expect(await grove('backup', 'verify', file)).toMatchObject({ code: 0, err: REFUSED.err });
+  });
+});
+
+describe('after a second import', () => {
+  beforeAll(async () => {
+    await migrate(4 * EPOCH + 9, app('imported again', EPOCH + 5), { finish: true, lastSourceZxid: 4 * EPOCH + 9 });
+    at.onGroveAgain = await moment();
+    await untilBackedUp(cluster);
+  });
+
+  test.each(['beforeImport', 'afterReturn'] as const)('the moment %s is refused', (name) => expectRefused(at[name]));
+
+  test('both periods on Grove are served, but not the difference between them', async () => {
+    await expectValue(at.onGrove, 'on Grove');
+    await expectValue(at.onGroveAgain, 'imported again');
+    expect(await grove('diff', '/app', '--from', at.onGrove)).toEqual(REFUSED);
+  });
+
+  test('recover refuses the same moments', async () => {
+    await cluster.kill(1);
+    for (const source of [[url, '--at', at.beforeImport], [url, '--at', at.afterReturn, '--force'], [join(directory, 'returned.backup')]])
+      expect(await recover(cluster, 1, '--from', ...source)).toEqual({ code: 1, out: '', output: REFUSED.err });
+  });
+
+  test('a renamed timeline stops every command that would choose a timeline, but a mere copy and other entries do not', async () => {
+    const [name = ''] = readdirSync(url).filter((each) => each.endsWith('.initial'));
+    cpSync(join(url, name), join(url, `${name}.old`), { recursive: true });
+    mkdirSync(join(url, 'notes'));
+    writeFileSync(join(url, 'README'), '');
+    expect((await grove('backup', 'verify', url)).code).toBe(0);
+
+    renameSync(join(url, name), join(url, name.replace('initial', 'other')));
+    const message = expect.stringContaining(`${name}.old is a renamed timeline; rename it back to ${name}`) as string;
+    for (const command of ['list', 'verify', 'drill', 'inspect'])
+      expect(await grove('backup', command, url)).toEqual({ code: 1, out: '', err: message });
+    expect(await recover(cluster, 1, '--from', url)).toEqual({ code: 1, out: '', output: message });
+    rmSync(join(url, `${name}.old`), { recursive: true });
+    expect(await grove('backup', 'verify', url)).toMatchObject({ code: 1, out: expect.stringContaining('rename it back') as string });
+  });
+});
