@@ -15,7 +15,10 @@ export function explainHistoryError({ code, reason, message }: CallError): reado
     if (reason === '') return ['This version of Grove has no history.', 'Upgrade the replicas.'];
     return ['The history is disabled.', 'To record changes, start the replicas with a --history-retention-ms greater than 0.'];
   }
-  if (reason === 'COMPACTED') return ['That moment is not retained.', 'Choose a later moment, or recover an earlier state from a backup.'];
+  if (reason === 'COMPACTED') {
+    if (message.includes('ZooKeeper')) return ['ZooKeeper was authoritative at that moment.', 'Choose a moment when Grove was.'];
+    return ['That moment is not retained.', 'Choose a later moment, or recover an earlier state from a backup.'];
+  }
   if (reason === 'LISTTOOLONG') return ['This subtree is too large for one query.', 'Open a smaller subtree, or exclude the descendants.'];
   return null;
 }

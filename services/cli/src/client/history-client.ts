@@ -4,13 +4,14 @@ import { CliError, usageError } from '../errors/cli-error';
 import { withClient } from './context';
 import type { Context } from './context';
 
-/** Hints that replace the general ones, which describe the current state. */
-const hints: ReadonlyMap<number, string> = new Map([
-  [ErrorCode.NONODE, '`grove log PATH` shows when it was created and deleted'],
-  [ErrorCode.COMPACTED, '`grove history status` shows what each replica retains; for older states, use a backup'],
-  [ErrorCode.UNIMPLEMENTED, 'history requires feature level 4 and a replica that records it; see `grove history status`'],
-  [ErrorCode.LISTTOOLONG, "query a smaller subtree, or raise the replicas' --history-query-memory-bytes"],
-]);
+/** Returns the command that helps with a failed query. The server's message has every other remedy. */
+function hintOf({ code, detail }: GroveError): string | undefined {
+  if (code === ErrorCode.NONODE) return '`grove log PATH` shows when it was created and deleted';
+  if (code !== ErrorCode.COMPACTED) return undefined;
+  const status = '`grove history status` shows what each replica retains';
+  // A backup has no record of the time when ZooKeeper was authoritative either.
+  return detail.includes('ZooKeeper') ? status : `${status}; for older states, use a backup`;
+}
 
 /** Like `withClient`, for work that queries the history. */
 export async function withHistory<T>(context: Context, work: (client: GroveClient) => Promise<T>): Promise<T> {
@@ -20,9 +21,7 @@ export async function withHistory<T>(context: Context, work: (client: GroveClien
     if (!(error instanceof GroveError)) throw error;
     if (error.code === ErrorCode.BADARGUMENTS && error.message.includes('future'))
       throw usageError(`${error.message} (a bare number is a zxid, and a time without a zone is local time)`);
-    // The general hint for this code is about paths.
-    if (error.code === ErrorCode.BADARGUMENTS && !/\bpath\b/.test(error.message)) throw new CliError(error.message);
-    const hint = hints.get(error.code);
+    const hint = hintOf(error);
     throw hint === undefined ? error : new CliError(`${error.message} (${hint})`);
   }
 }

@@ -1,5 +1,5 @@
 import { ErrorCode, GroveError } from '@grove/client';
-import { PATH_CHARACTER_RULE, forbiddenPathCharacter } from '@grove/wire';
+import { forbiddenPathCharacter } from '@grove/wire';
 
 /** An expected error with a one-line message for the user. */
 export class CliError extends Error {
@@ -92,7 +92,7 @@ export function hasWildcard(path: string): boolean {
 
 function hintOf({ code, path, detail }: GroveError): string | undefined {
   const character = code === ErrorCode.BADARGUMENTS && /valid path|path is invalid/.test(detail) ? forbiddenPathCharacter(path) : null;
-  if (character !== null) return `the path contains ${character}; ${PATH_CHARACTER_RULE}`;
+  if (character !== null) return `the path contains ${character}; choose another name`;
   if (code === ErrorCode.NONODE && hasWildcard(path))
     return detail === '' ? `the znode or its parent does not exist, and ${WILDCARD_HINT}` : WILDCARD_HINT;
   const remedy = remedies.find(([each, cause]) => each === code && cause.test(detail));
