@@ -129,7 +129,7 @@ async function withSession<T>(endpoint: string, work: (session: Session) => Prom
 
 async function create(session: Session, path: string, kind: keyof typeof Flags): Promise<void> {
   const type = ({ persistent: 'create', container: 'createContainer', ttl: 'createTtl' } as const)[kind];
-  await session.call({ type, path, data: Buffer.from(path), acl: OPEN_ACL, flags: Flags[kind], ttlMs: 3_600_000 } as never);
+  await session.call({ type, path, data: Buffer.from(path), acl: OPEN_ACL, flags: Flags[kind], ttlMs: 3_600_000 });
 }
 
 async function viewOf(session: Session): Promise<ClientView> {

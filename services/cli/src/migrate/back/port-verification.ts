@@ -7,6 +7,7 @@ import { compareThroughPort, describePortComparison } from '../client-port/port-
 import { PortUnusable } from '../client-port/port-session';
 import type { RunReport } from '../run/run-report';
 import { Selection } from '../source/selection';
+import type { Content } from '../source/selection';
 import type { BackOptions } from './back-options';
 import type { Destination } from './destination';
 import type { HandedOver } from './handover';
@@ -35,10 +36,10 @@ export async function verifyThroughPort(
   let compared = 0;
   // Without any address, one attempt reports that.
   for (const addresses of access.addresses.length === 0 ? [[]] : access.addresses.map((address) => [address])) {
-    const { state, zxid } = handedOver ?? { state: logged, zxid: files.lastZxid };
+    const state: Content & { readonly size: number } = handedOver?.state ?? logged;
     const deps = { access: { ...access, addresses }, terminal: context.terminal, signal, total: state.size, catchUp };
     try {
-      const result = await compareThroughPort(state, zxid, deps);
+      const result = await compareThroughPort(state, handedOver?.zxid ?? files.lastZxid, deps);
       const { examples, ...counts } = result;
       compared += 1;
       for (const { subject, message } of examples) report.warn(`${result.server}: ${subject}: ${message}`);
