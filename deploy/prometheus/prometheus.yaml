@@ -17,3 +17,7 @@ scrape_configs:
       - source_labels: [__address__]
         regex: ([^.]+)[.].*
         target_label: instance
+      # Alertmanager's usual routes on Kubernetes select alerts by namespace.
+      - source_labels: [__meta_dns_name]
+        regex: _http[.]_tcp[.][^.]+[.]([^.]+)[.].*
+        target_label: namespace

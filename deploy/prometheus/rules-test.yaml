@@ -61,13 +61,81 @@ tests:
       - series: up{job="grove", instance="grove-0"}
         values: 0x40
     alert_rule_test:
+      - eval_time: 45s
+        alertname: GroveClusterDown
+      - eval_time: 1m
+        alertname: GroveClusterDown
+        exp_alerts: &cluster-down
+          - exp_labels: { severity: critical, job: grove }
+            exp_annotations:
+              summary: No replica is up.
+              description: The cluster serves no clients, or Prometheus cannot scrape it. Check that the replicas are running, and then Prometheus' list of targets.
       - eval_time: 8m
         alertname: GroveReplicaMissing
+  - name: all targets leave discovery for five minutes
+    interval: 15s
+    input_series:
+      - series: up{job="grove", instance="grove-0"}
+        values: 1x7 stale _x19 1x10
+      - series: up{job="grove", instance="grove-1"}
+        values: 1x3 stale
+    alert_rule_test:
+      - eval_time: 2m45s
+        alertname: GroveClusterDown
+      - eval_time: 3m
+        alertname: GroveClusterDown
+        exp_alerts: *cluster-down
+      - eval_time: 8m
+        alertname: GroveClusterDown
+  - name: no target was ever discovered
+    interval: 15s
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: GroveClusterDown
+        exp_alerts: *cluster-down
+  - name: one of three replicas is left
+    interval: 15s
+    input_series:
+      - series: up{job="grove", instance="grove-0"}
+        values: 1x40
+      - series: grove_members{job="grove", instance="grove-0"}
+        values: 3x40
+      - series: grove_has_leader{job="grove", instance="grove-0"}
+        values: 0x40
+    promql_expr_test:
+      - expr: count by (alertname, severity) (ALERTS)
+        eval_time: 8m
+        exp_samples:
+          - { labels: '{alertname="GroveNoLeader", severity="critical"}', value: 1 }
+  - name: denied writes among many reads, ordinary errors, and one burst of errors
+    interval: 15s
+    input_series:
+      - series: grove_requests_total{job="grove", instance="grove-0", protocol="session", operation="SetData", result="NOAUTH"}
+        values: 0+10x40
+      - series: grove_requests_total{job="grove", instance="grove-1", protocol="grpc", operation="SetData", result="OK"}
+        values: 0+10x40
+      - series: grove_requests_total{job="grove", instance="grove-1", protocol="grpc", operation="SetData", result="BADVERSION"}
+        values: 0+20x40
+      - series: grove_requests_total{job="grove", instance="grove-0", protocol="session", operation="GetData", result="OK"}
+        values: 0+90000x40
+      - series: grove_requests_total{job="grove", instance="grove-0", protocol="session", operation="GetData", result="NOAUTH"}
+        values: 0+10x40
+      - series: grove_requests_total{job="grove", instance="grove-0", protocol="zookeeper", operation="Exists", result="NONODE"}
+        values: 0+500x40
+      - series: grove_requests_total{job="grove", instance="grove-0", protocol="zookeeper", operation="Create", result="NODEEXISTS"}
+        values: 0+500x40
+      - series: grove_requests_total{job="grove", instance="grove-0", protocol="session", operation="Delete", result="CONNECTIONLOSS"}
+        values: 0 500x40
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: GroveRequestsFailing
+      - eval_time: 6m
+        alertname: GroveRequestsFailing
         exp_alerts:
-          - exp_labels: { severity: warning }
+          - exp_labels: { severity: warning, job: grove, operation: SetData, result: NOAUTH }
             exp_annotations:
-              summary: Fewer replicas are up than the cluster has members.
-              description: One more failure may cause a loss of quorum. Run `grove check` to identify the missing replica.
+              summary: 25% of SetData requests fail with NOAUTH.
+              description: Look up the error in docs/reference/errors.md. grove_requests_total shows the protocol and the replica, and `grove top` shows the busiest clients.
   - name: no replica has a leader
     interval: 15s
     input_series:

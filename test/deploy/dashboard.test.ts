@@ -70,6 +70,7 @@ withPrometheus(
 
         const silent = async (): Promise<string[]> => {
           await unary.getData('/load');
+          await expect(unary.getData('not a path')).rejects.toThrow('BADARGUMENTS');
           const results = await Promise.all(
             queries.map(async ({ title, expr }) => {
               const series = await prometheus.query(expr.replaceAll('$__rate_interval', '5s').replaceAll('$job', 'grove'));

@@ -34,6 +34,8 @@ function withoutRelease(object) {
   delete object.metadata.labels['app.kubernetes.io/managed-by'];
   delete object.spec?.jobTemplate?.metadata.labels['app.kubernetes.io/managed-by'];
   for (const subject of object.subjects ?? []) delete subject.namespace;
+  for (const rule of object.kind === 'PrometheusRule' ? object.spec.groups.flatMap(({ rules }) => rules) : [])
+    rule.expr = rule.expr.replace(`"namespace", "${placeholderNamespace}"`, '"namespace", ""');
   return object;
 }
 

@@ -23,6 +23,7 @@ replicaCount: 3
 
 image:
   # No public image exists. Build deploy/Dockerfile, and push the image to your registry or load it into your nodes.
+  # It can end with :TAG or @sha256:HEX.
   repository: grove
   # Prefix for a repository that does not start with a host name.
   registry: ""
@@ -240,7 +241,9 @@ extraVolumeMounts: []
 initContainers: []
 sidecars: []
 
-# On OpenShift, set runAsUser, runAsGroup and fsGroup to null.
+# Omit runAsUser, runAsGroup and fsGroup from podSecurityContext, because OpenShift assigns them. Setting them to null is not reliable:
+# Helm 4 ignores null in a parent chart's values.yaml.
+openShift: false
 podSecurityContext:
   runAsNonRoot: true
   runAsUser: 1000

@@ -1,7 +1,20 @@
 # Copied from deploy/prometheus by `npm run fix`.
+# Every aggregation keeps `namespace`, by which Alertmanager routes alerts on Kubernetes.
 groups:
   - name: grove
     rules:
+      - alert: GroveClusterDown
+        # The range remembers the labels of targets that have left discovery. The Helm chart fills in the namespace for the last case.
+        expr: >-
+          max by (job, namespace) (max_over_time(up{job="grove"}[1d])) unless on (job, namespace) up{job="grove"} == 1
+          or label_replace(absent_over_time(up{job="grove"}[1d]), "namespace", "", "", "")
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: No replica is up.
+          description: The cluster serves no clients, or Prometheus cannot scrape it. Check that the replicas are running, and then Prometheus' list of targets.
+
       - alert: GroveReplicaDown
         expr: up{job="grove"} == 0
         for: 1m
@@ -13,7 +26,10 @@ groups:
 
       - alert: GroveReplicaMissing
         # Compare with the cluster's member count, because Prometheus has no target for a pod that does not exist.
-        expr: count by (job) (up{job="grove"} == 1) < max by (job) (grove_members{job="grove"}) or absent(up{job="grove"} == 1)
+        # GroveClusterDown and GroveNoLeader report a quorum that is already lost.
+        expr: >-
+          count by (job, namespace) (up{job="grove"} == 1) < max by (job, namespace) (grove_members{job="grove"})
+          unless max by (job, namespace) (grove_has_leader{job="grove"}) == 0
         for: 5m
         labels:
           severity: warning
@@ -22,13 +38,30 @@ groups:
           description: One more failure may cause a loss of quorum. Run `grove check` to identify the missing replica.
 
       - alert: GroveNoLeader
-        expr: max by (job) (grove_has_leader{job="grove"}) == 0
+        expr: max by (job, namespace) (grove_has_leader{job="grove"}) == 0
         for: 15s
         labels:
           severity: critical
         annotations:
           summary: The cluster has no leader.
           description: Writes and session renewals are failing. Check whether a majority of replicas is running and can reach each other on port 7420.
+
+      - alert: GroveRequestsFailing
+        # The results that are left out are ordinary answers, or follow from a cancellation or a graceful shutdown.
+        # The operations that are left out come from port scanners, and from a console that polls without the superuser's credentials.
+        # `for` is longer than the range, so that one burst of errors does not fire the alert.
+        expr: >-
+          sum by (job, namespace, operation, result) (rate(grove_requests_total{job="grove",
+          result!~"OK|NONODE|NODEEXISTS|BADVERSION|NOTEMPTY|NOWATCHER|CANCELLED|UNAVAILABLE",
+          operation!~"unknown|Examine|ListTraffic|ListSessions|Relay"}[2m]))
+          / on (job, namespace, operation) group_left
+          sum by (job, namespace, operation) (rate(grove_requests_total{job="grove"}[2m])) > 0.05
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $value | humanizePercentage }} of {{ $labels.operation }} requests fail with {{ $labels.result }}."
+          description: Look up the error in docs/reference/errors.md. grove_requests_total shows the protocol and the replica, and `grove top` shows the busiest clients.
 
       - alert: GroveNotReady
         expr: grove_ready{job="grove"} == 0
@@ -49,7 +82,7 @@ groups:
 
       - alert: GroveLeaderUnstable
         # A rolling restart causes up to three leader changes. `floor` removes the fraction that `increase` extrapolates.
-        expr: max by (job) (floor(increase(grove_leader_changes_total{job="grove"}[15m]))) > 6
+        expr: max by (job, namespace) (floor(increase(grove_leader_changes_total{job="grove"}[15m]))) > 6
         labels:
           severity: warning
         annotations:
@@ -57,7 +90,7 @@ groups:
           description: Common causes are a slow disk (grove_fsync_seconds), CPU starvation (grove_event_loop_lag_p99_seconds) and packet loss.
 
       - alert: GroveLockIgnored
-        expr: sum by (job) (increase(grove_ignored_locks_total{job="grove", certainty="confirmed"}[15m])) > 0
+        expr: sum by (job, namespace) (increase(grove_ignored_locks_total{job="grove", certainty="confirmed"}[15m])) > 0
         labels:
           severity: warning
         annotations:
@@ -65,7 +98,7 @@ groups:
           description: Libraries with different lock node names share a path. Run `grove check` for the path and the remedy.
 
       - alert: GroveSlowDisk
-        expr: histogram_quantile(0.99, sum by (job, instance, le) (rate(grove_fsync_seconds_bucket{job="grove"}[5m]))) > 0.1
+        expr: histogram_quantile(0.99, sum by (job, namespace, instance, le) (rate(grove_fsync_seconds_bucket{job="grove"}[5m]))) > 0.1
         for: 5m
         labels:
           severity: warning
@@ -112,7 +145,7 @@ groups:
           description: At the limit, the entire cluster refuses writes that grow the data. Delete unneeded data or give all replicas more memory.
 
       - alert: GroveWritesRefused
-        expr: max by (job) (grove_refused_for_memory{job="grove"}) == 1 or max by (job) (grove_refused_for_disk{job="grove"}) == 1
+        expr: max by (job, namespace) (grove_refused_for_memory{job="grove"}) == 1 or max by (job, namespace) (grove_refused_for_disk{job="grove"}) == 1
         labels:
           severity: critical
         annotations:
@@ -138,7 +171,7 @@ groups:
           description: Event loop lag delays heartbeats and can trigger a leader election. Check for CPU starvation or a heap that is too small.
 
       - alert: GroveSessionsExpiring
-        expr: sum by (job) (floor(increase(grove_sessions_expired_total{job="grove"}[5m]))) > 10
+        expr: sum by (job, namespace) (floor(increase(grove_sessions_expired_total{job="grove"}[5m]))) > 10
         labels:
           severity: info
         annotations:
@@ -147,7 +180,7 @@ groups:
 
       - alert: GroveBackupStale
         # Only the leader reports the age. The range bridges leader changes, which would otherwise reset `for`.
-        expr: min by (job) (min_over_time(grove_backup_age_seconds{job="grove"}[2m])) > 120
+        expr: min by (job, namespace) (min_over_time(grove_backup_age_seconds{job="grove"}[2m])) > 120
         for: 5m
         labels:
           severity: critical
@@ -156,7 +189,7 @@ groups:
           description: If all data directories are lost now, the recent writes cannot be recovered. The leader's log names the cause. Shipping resumes automatically once the storage works.
 
       - alert: GroveBackupFailing
-        expr: sum by (job) (increase(grove_backup_failures_total{job="grove"}[10m])) > 0
+        expr: sum by (job, namespace) (increase(grove_backup_failures_total{job="grove"}[10m])) > 0
         for: 30m
         labels:
           severity: warning
@@ -165,7 +198,7 @@ groups:
           description: The leader's log names the cause. If only deletions fail, the backup stays current but grows without limit.
 
       - alert: GroveBackupNotRunning
-        expr: max by (job) (grove_backup_enabled{job="grove"} * grove_has_leader{job="grove"}) == 1 unless on (job) grove_backup_age_seconds{job="grove"}
+        expr: max by (job, namespace) (grove_backup_enabled{job="grove"} * grove_has_leader{job="grove"}) == 1 unless on (job, namespace) grove_backup_age_seconds{job="grove"}
         for: 10m
         labels:
           severity: critical
@@ -177,9 +210,9 @@ groups:
         # The newest record counts, because a replica may have missed a report. Without any record, the longest wait counts.
         # The ranges bridge restarts, which would otherwise reset `for`.
         expr: >-
-          (min by (job) (min_over_time(grove_scheduled_backup_age_seconds{job="grove", recorded="true"}[5m]))
-          or max by (job) (max_over_time(grove_scheduled_backup_age_seconds{job="grove", recorded="false"}[5m])))
-          > max by (job) (max_over_time(grove_scheduled_backup_max_age_seconds{job="grove"}[5m]))
+          (min by (job, namespace) (min_over_time(grove_scheduled_backup_age_seconds{job="grove", recorded="true"}[5m]))
+          or max by (job, namespace) (max_over_time(grove_scheduled_backup_age_seconds{job="grove", recorded="false"}[5m])))
+          > max by (job, namespace) (max_over_time(grove_scheduled_backup_max_age_seconds{job="grove"}[5m]))
         for: 5m
         labels:
           severity: critical

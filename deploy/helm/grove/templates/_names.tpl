@@ -19,6 +19,11 @@ app.kubernetes.io/name: grove
 app.kubernetes.io/instance: {{ include "grove.name" . | quote }}
 {{- end -}}
 
+{{/* Selects the headless Service. Argo CD overwrites app.kubernetes.io/instance on the objects that it applies, though not on their pods. */}}
+{{- define "grove.peersLabel" -}}
+grove/peers-of: {{ include "grove.name" . | quote }}
+{{- end -}}
+
 {{/* Takes a list of the root context, a name suffix and, optionally, a map with the object's own `name`, `labels` and `annotations`. */}}
 {{- define "grove.metadata" -}}
 {{- $ := index . 0 -}}
@@ -47,7 +52,21 @@ annotations:
 {{- if and $registry (not (regexMatch "^([^/]*[.:][^/]*|localhost)/" $image.repository)) -}}
 {{ trimSuffix "/" $registry }}/
 {{- end -}}
-{{ $image.repository }}{{ with $image.digest }}@{{ . }}{{ else }}:{{ $image.tag | default .Chart.AppVersion }}{{ end }}
+{{- /* A tag or a digest can also be part of the repository. A digest overrides a tag. */ -}}
+{{- $ownDigest := regexFind "@[a-z0-9]+:[0-9a-f]+$" $image.repository -}}
+{{- $ownTag := regexFind ":[^/@]+$" $image.repository -}}
+{{- $digest := $image.digest | default (regexFind "^sha256:[0-9a-f]{64}$" ($image.tag | default "")) -}}
+{{- if and $ownDigest $digest (ne $ownDigest (printf "@%s" $digest)) -}}
+{{- fail "image.repository contains a different digest than image.digest. Remove one of them." -}}
+{{- else if $ownDigest -}}
+{{ $image.repository }}
+{{- else if $digest -}}
+{{ $image.repository }}@{{ $digest }}
+{{- else if and $ownTag $image.tag (ne $ownTag (printf ":%s" $image.tag)) -}}
+{{- fail "image.repository contains a different tag than image.tag. Remove one of them." -}}
+{{- else -}}
+{{ $image.repository }}{{ if not $ownTag }}:{{ $image.tag | default .Chart.AppVersion }}{{ end }}
+{{- end -}}
 {{- end -}}
 
 {{- define "grove.serviceAccount" -}}

@@ -19,10 +19,15 @@ annotations:
 {{- with $secrets }}{{ dict "imagePullSecrets" (uniq .) | toYaml }}{{ end -}}
 {{- end -}}
 
+{{- define "grove.podSecurityContext" -}}
+{{- $assignedIds := ternary (dict "runAsUser" nil "runAsGroup" nil "fsGroup" nil) dict (.Values.openShift | default false) -}}
+{{- include "grove.overlay" (list .Values.podSecurityContext $assignedIds) -}}
+{{- end -}}
+
 {{/* Pod fields that the replicas and all Jobs share. */}}
 {{- define "grove.podDefaults" -}}
 enableServiceLinks: false
-{{ include "grove.optionalField" (list "securityContext" .Values.podSecurityContext) }}
+{{ include "grove.optionalField" (list "securityContext" (include "grove.podSecurityContext" . | fromYaml)) }}
 {{ include "grove.imagePullSecrets" . }}
 {{- range $field := list "nodeSelector" "tolerations" "priorityClassName" "schedulerName" "runtimeClassName" }}
 {{- with get $.Values $field }}

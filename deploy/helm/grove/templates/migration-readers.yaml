@@ -1,7 +1,7 @@
 {{- if .Values.migration.enabled }}
 {{- $migration := .Values.migration }}
 {{- /* With fsGroup, the kubelet could change the owner of ZooKeeper's files. */}}
-{{- $securityContext := omit .Values.podSecurityContext "fsGroup" "fsGroupChangePolicy" }}
+{{- $securityContext := omit (include "grove.podSecurityContext" . | fromYaml) "fsGroup" "fsGroupChangePolicy" }}
 {{- with $migration.runAsUser }}
 {{- $_ := set $securityContext "runAsUser" (int64 .) }}
 {{- end }}

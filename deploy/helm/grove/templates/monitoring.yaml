@@ -7,7 +7,8 @@ metadata:
 spec:
   selector:
     matchLabels:
-      {{- include "grove.selector" . | nindent 6 }}
+      app.kubernetes.io/name: grove
+      {{- include "grove.peersLabel" . | nindent 6 }}
   endpoints:
     # Only the headless Service has this port. It also lists pods that are not ready.
     - port: http
@@ -26,5 +27,6 @@ kind: PrometheusRule
 metadata:
   {{- include "grove.metadata" (list . "" .Values.monitoring) | nindent 2 }}
 spec:
-  {{- .Files.Get "files/rules.yaml" | replace "job=\"grove\"" (printf "job=%q" $job) | nindent 2 }}
+  {{- $rules := .Files.Get "files/rules.yaml" | replace "job=\"grove\"" (printf "job=%q" $job) }}
+  {{- $rules | replace "\"namespace\", \"\"" (printf "\"namespace\", %q" .Release.Namespace) | nindent 2 }}
 {{- end }}

@@ -11,6 +11,14 @@ spec:
   groups:
     - name: grove
       rules:
+        - alert: GroveClusterDown
+          expr: max by (job, namespace) (max_over_time(up{job="grove"}[1d])) unless on (job, namespace) up{job="grove"} == 1 or label_replace(absent_over_time(up{job="grove"}[1d]), "namespace", "", "", "")
+          for: 1m
+          labels:
+            severity: critical
+          annotations:
+            summary: No replica is up.
+            description: The cluster serves no clients, or Prometheus cannot scrape it. Check that the replicas are running, and then Prometheus' list of targets.
         - alert: GroveReplicaDown
           expr: up{job="grove"} == 0
           for: 1m
@@ -20,7 +28,7 @@ spec:
             summary: Replica {{ $labels.instance }} is down.
             description: The cluster stays available while a majority of replicas is up. Check the pod's last log lines; a replica that exits with code 1 logs the cause.
         - alert: GroveReplicaMissing
-          expr: count by (job) (up{job="grove"} == 1) < max by (job) (grove_members{job="grove"}) or absent(up{job="grove"} == 1)
+          expr: count by (job, namespace) (up{job="grove"} == 1) < max by (job, namespace) (grove_members{job="grove"}) unless max by (job, namespace) (grove_has_leader{job="grove"}) == 0
           for: 5m
           labels:
             severity: warning
@@ -28,13 +36,21 @@ spec:
             summary: Fewer replicas are up than the cluster has members.
             description: One more failure may cause a loss of quorum. Run `grove check` to identify the missing replica.
         - alert: GroveNoLeader
-          expr: max by (job) (grove_has_leader{job="grove"}) == 0
+          expr: max by (job, namespace) (grove_has_leader{job="grove"}) == 0
           for: 15s
           labels:
             severity: critical
           annotations:
             summary: The cluster has no leader.
             description: Writes and session renewals are failing. Check whether a majority of replicas is running and can reach each other on port 7420.
+        - alert: GroveRequestsFailing
+          expr: sum by (job, namespace, operation, result) (rate(grove_requests_total{job="grove", result!~"OK|NONODE|NODEEXISTS|BADVERSION|NOTEMPTY|NOWATCHER|CANCELLED|UNAVAILABLE", operation!~"unknown|Examine|ListTraffic|ListSessions|Relay"}[2m])) / on (job, namespace, operation) group_left sum by (job, namespace, operation) (rate(grove_requests_total{job="grove"}[2m])) > 0.05
+          for: 5m
+          labels:
+            severity: warning
+          annotations:
+            summary: "{{ $value | humanizePercentage }} of {{ $labels.operation }} requests fail with {{ $labels.result }}."
+            description: Look up the error in docs/reference/errors.md. grove_requests_total shows the protocol and the replica, and `grove top` shows the busiest clients.
         - alert: GroveNotReady
           expr: grove_ready{job="grove"} == 0
           for: 2m
@@ -51,21 +67,21 @@ spec:
             summary: The state of {{ $labels.instance }} differs from that of a peer at the same zxid.
             description: This indicates faulty memory or a bug in Grove. A replica that disagrees with a majority exits and is rebuilt when it restarts. Without a majority on either side, both replicas keep running. Save their logs.
         - alert: GroveLeaderUnstable
-          expr: max by (job) (floor(increase(grove_leader_changes_total{job="grove"}[15m]))) > 6
+          expr: max by (job, namespace) (floor(increase(grove_leader_changes_total{job="grove"}[15m]))) > 6
           labels:
             severity: warning
           annotations:
             summary: The leader changed more than six times in 15 minutes.
             description: Common causes are a slow disk (grove_fsync_seconds), CPU starvation (grove_event_loop_lag_p99_seconds) and packet loss.
         - alert: GroveLockIgnored
-          expr: sum by (job) (increase(grove_ignored_locks_total{job="grove", certainty="confirmed"}[15m])) > 0
+          expr: sum by (job, namespace) (increase(grove_ignored_locks_total{job="grove", certainty="confirmed"}[15m])) > 0
           labels:
             severity: warning
           annotations:
             summary: A ZooKeeper client ignored a lock, so two clients can hold it.
             description: Libraries with different lock node names share a path. Run `grove check` for the path and the remedy.
         - alert: GroveSlowDisk
-          expr: histogram_quantile(0.99, sum by (job, instance, le) (rate(grove_fsync_seconds_bucket{job="grove"}[5m]))) > 0.1
+          expr: histogram_quantile(0.99, sum by (job, namespace, instance, le) (rate(grove_fsync_seconds_bucket{job="grove"}[5m]))) > 0.1
           for: 5m
           labels:
             severity: warning
@@ -105,7 +121,7 @@ spec:
             summary: Data uses {{ $value | humanize1024 }}B of memory on {{ $labels.instance }}, more than 80% of the limit.
             description: At the limit, the entire cluster refuses writes that grow the data. Delete unneeded data or give all replicas more memory.
         - alert: GroveWritesRefused
-          expr: max by (job) (grove_refused_for_memory{job="grove"}) == 1 or max by (job) (grove_refused_for_disk{job="grove"}) == 1
+          expr: max by (job, namespace) (grove_refused_for_memory{job="grove"}) == 1 or max by (job, namespace) (grove_refused_for_disk{job="grove"}) == 1
           labels:
             severity: critical
           annotations:
@@ -128,14 +144,14 @@ spec:
             summary: The p99 event loop lag of {{ $labels.instance }} is {{ $value | humanizeDuration }}.
             description: Event loop lag delays heartbeats and can trigger a leader election. Check for CPU starvation or a heap that is too small.
         - alert: GroveSessionsExpiring
-          expr: sum by (job) (floor(increase(grove_sessions_expired_total{job="grove"}[5m]))) > 10
+          expr: sum by (job, namespace) (floor(increase(grove_sessions_expired_total{job="grove"}[5m]))) > 10
           labels:
             severity: info
           annotations:
             summary: More than ten sessions expired within 5 minutes.
             description: Their ephemeral znodes were deleted and their locks released. The clients crashed or could not reach any replica.
         - alert: GroveBackupStale
-          expr: min by (job) (min_over_time(grove_backup_age_seconds{job="grove"}[2m])) > 120
+          expr: min by (job, namespace) (min_over_time(grove_backup_age_seconds{job="grove"}[2m])) > 120
           for: 5m
           labels:
             severity: critical
@@ -143,7 +159,7 @@ spec:
             summary: The continuous backup is out of date.
             description: If all data directories are lost now, the recent writes cannot be recovered. The leader's log names the cause. Shipping resumes automatically once the storage works.
         - alert: GroveBackupFailing
-          expr: sum by (job) (increase(grove_backup_failures_total{job="grove"}[10m])) > 0
+          expr: sum by (job, namespace) (increase(grove_backup_failures_total{job="grove"}[10m])) > 0
           for: 30m
           labels:
             severity: warning
@@ -151,7 +167,7 @@ spec:
             summary: Requests of the continuous backup keep failing.
             description: The leader's log names the cause. If only deletions fail, the backup stays current but grows without limit.
         - alert: GroveBackupNotRunning
-          expr: max by (job) (grove_backup_enabled{job="grove"} * grove_has_leader{job="grove"}) == 1 unless on (job) grove_backup_age_seconds{job="grove"}
+          expr: max by (job, namespace) (grove_backup_enabled{job="grove"} * grove_has_leader{job="grove"}) == 1 unless on (job, namespace) grove_backup_age_seconds{job="grove"}
           for: 10m
           labels:
             severity: critical
@@ -159,7 +175,7 @@ spec:
             summary: No replica is writing the continuous backup.
             description: The leader has no --backup-url, although another replica has. Give every replica the same --backup-* settings.
         - alert: GroveScheduledBackupOverdue
-          expr: (min by (job) (min_over_time(grove_scheduled_backup_age_seconds{job="grove", recorded="true"}[5m])) or max by (job) (max_over_time(grove_scheduled_backup_age_seconds{job="grove", recorded="false"}[5m]))) > max by (job) (max_over_time(grove_scheduled_backup_max_age_seconds{job="grove"}[5m]))
+          expr: (min by (job, namespace) (min_over_time(grove_scheduled_backup_age_seconds{job="grove", recorded="true"}[5m])) or max by (job, namespace) (max_over_time(grove_scheduled_backup_age_seconds{job="grove", recorded="false"}[5m]))) > max by (job, namespace) (max_over_time(grove_scheduled_backup_max_age_seconds{job="grove"}[5m]))
           for: 5m
           labels:
             severity: critical

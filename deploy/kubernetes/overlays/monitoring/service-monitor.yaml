@@ -11,7 +11,7 @@ spec:
   selector:
     matchLabels:
       app.kubernetes.io/name: grove
-      app.kubernetes.io/instance: grove
+      grove/peers-of: grove
   endpoints:
     - port: http
       interval: 15s
