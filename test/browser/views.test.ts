@@ -264,6 +264,24 @@ describeInBrowser('the Locks, Sessions, Services and Cluster views in a browser'
   );
 
   test(
+    'the header reports a replica that is down, and a lost quorum, outside the Cluster view',
+    async () => {
+      await open('Sessions');
+      const header = (tone: string) => page.locator(`header .connection.is-${tone}`);
+      await header('good').waitFor();
+      // The page is served by replica 1, which keeps responding.
+      await cluster.kill(3);
+      await header('degraded').getByText('2 of 3 replicas are up').waitFor();
+      await cluster.kill(2);
+      await header('down').getByText('No leader: 1 of 3 replicas are up').waitFor();
+      for (const id of [2, 3]) cluster.startReplica(id);
+      await cluster.waitReady();
+      await page.locator('header .connection a').waitFor({ state: 'detached' });
+    },
+    minutes,
+  );
+
+  test(
     'the charts show the current load',
     async () => {
       await open('Cluster');

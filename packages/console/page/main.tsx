@@ -1,8 +1,8 @@
 import { render } from 'preact';
 import { useState } from 'preact/hooks';
 import { ClusterView } from './cluster/cluster-view';
-import { connection } from './connection';
-import { useLoadCounts } from './cluster/use-cluster';
+import { useClusterPolling } from './cluster/use-cluster';
+import { HeaderStatus } from './header-status';
 import { useKeys } from './keys';
 import { KeysHelp } from './keys-help';
 import { LocksView } from './locks/locks-view';
@@ -28,7 +28,7 @@ function App() {
   const { view, subpath } = useStore(route);
   const admitted = useStore(isAuthenticated);
   const [hasHelp, setHelp] = useState(false);
-  useLoadCounts(admitted && view !== 'cluster');
+  useClusterPolling(admitted, view === 'cluster');
   useKeys({
     '?': () => setHelp(true),
     '/': () => document.querySelector<HTMLInputElement>('input[type=search]')?.focus(),
@@ -49,7 +49,7 @@ function App() {
             </a>
           ))}
         </nav>
-        <ConnectionNote />
+        <HeaderStatus />
         <button type="button" class="quiet" onClick={() => setHelp(true)} aria-label="Keyboard shortcuts" title="Keyboard shortcuts (?)">
           ?
         </button>
@@ -60,24 +60,6 @@ function App() {
       </main>
       {hasHelp && <KeysHelp onClose={() => setHelp(false)} />}
     </>
-  );
-}
-
-/** Shows the connected replica, a recent failover, or a connection error. */
-function ConnectionNote() {
-  const { replica, errorMessage, isConsoleGone, lost } = useStore(connection);
-  const state = errorMessage !== '' ? 'lost' : lost !== '' ? 'moved' : 'good';
-  const text = {
-    lost: isConsoleGone
-      ? 'The console server has stopped. Restart it.'
-      : `${replica === '' ? 'No replica is reachable' : 'Connection to the cluster lost'}; retrying`,
-    moved: `Failed over from ${lost} to ${replica}`,
-    good: replica,
-  }[state];
-  return (
-    <span class={`connection ${state}`} role="status" title={errorMessage === '' ? 'Connected replica' : errorMessage}>
-      {text}
-    </span>
   );
 }
 

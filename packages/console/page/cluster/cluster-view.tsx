@@ -1,17 +1,18 @@
 import type { JSX } from 'preact';
 import { replicaCountText, type ClusterOverview } from '@grove/diagnosis';
 import { ErrorNote } from '../components';
+import { useStore } from '../store';
 import { Busiest } from './busiest';
 import { Charts } from './charts';
 import { FindingList } from './finding-list';
 import { MemberTable } from './member-table';
 import { SuperuserNote } from './superuser-note';
-import { useCluster } from './use-cluster';
+import { clusterState } from './use-cluster';
 import { useTraffic } from './use-traffic';
 
 /** The Cluster view: health, findings with their remedies, and load. */
 export function ClusterView(): JSX.Element {
-  const { poll, error } = useCluster();
+  const { poll, error } = useStore(clusterState);
   const rates = useTraffic();
   if (poll === null) return error === null ? <p class="faint">Contacting replicas…</p> : <Unreachable error={error} />;
   const { cluster, findings, activity, atMs, isRefused } = poll;

@@ -1,6 +1,6 @@
-import { useRef, useState } from 'preact/hooks';
 import { laggingReplicas, highestCommitIndex, isResponding, diagnoseCluster, overviewOf } from '@grove/diagnosis';
 import type { ProbedReplica, ClusterFinding, ClusterOverview } from '@grove/diagnosis';
+import { Store } from '../store';
 import { ActivityLog, type Activity } from './activity';
 import { queryReplica, clusterMembers } from './query-replicas';
 import { examinationOf, statusOf, type ExaminationJson, type StatusJson } from './examination-json';
@@ -33,41 +33,25 @@ export interface ClusterPoll {
 /** The history of load samples. It is shared by all views for the lifetime of the page. */
 const log = new ActivityLog();
 
-/** Polls the cluster's health. `error` is set if the member list could not be loaded. */
-export function useCluster(): { readonly poll: ClusterPoll | null; readonly error: unknown } {
-  const [state, setState] = useState<{ readonly poll: ClusterPoll | null; readonly error: unknown }>({ poll: null, error: null });
-  const last = useRef<ClusterPoll | null>(null);
+/** The latest poll, or null before the first. `error` is set if the member list could not be loaded. */
+export const clusterState = new Store<{ readonly poll: ClusterPoll | null; readonly error: unknown }>({ poll: null, error: null });
+
+/** Keeps `clusterState` current. It polls in every view, for the header and so that the charts have history when the Cluster view opens. */
+export function useClusterPolling(isEnabled: boolean, isViewOpen: boolean): void {
   usePolling(
-    POLL_INTERVAL_MS,
+    isViewOpen ? POLL_INTERVAL_MS : BACKGROUND_POLL_INTERVAL_MS,
     async (signal) => {
+      if (!isEnabled) return;
+      const before = clusterState.get().poll;
       try {
-        const poll = await pollCluster(last.current);
-        if (signal.aborted) return;
-        last.current = poll;
-        setState({ poll, error: null });
+        const poll = await pollCluster(before);
+        if (!signal.aborted) clusterState.set({ poll, error: null });
       } catch (error) {
-        if (!signal.aborted) setState({ poll: last.current, error });
+        if (!signal.aborted) clusterState.set({ poll: before, error });
       }
     },
-    [],
+    [isEnabled, isViewOpen],
   );
-  return state;
-}
-
-/** Collects load samples while the Cluster view is closed, so that its charts have history when it opens. */
-export function useLoadCounts(isEnabled: boolean): void {
-  usePolling(BACKGROUND_POLL_INTERVAL_MS, async () => {
-    if (!isEnabled) return;
-    try {
-      const probed = await examineAll();
-      log.add(
-        Date.now(),
-        probed.flatMap(({ examination }) => examination ?? []),
-      );
-    } catch {
-      // Ignore the error, because the page header already reports connection failures.
-    }
-  }, [isEnabled]);
 }
 
 async function pollCluster(before: ClusterPoll | null): Promise<ClusterPoll> {
