@@ -206,6 +206,28 @@ function brokenReferences(objects: readonly KubernetesObject[], existingSecrets:
     expect([...new Set(jobs)]).toEqual(['prod/other-grove']);
   });
 
+  it('scrapes only its own headless Service after Argo CD has overwritten the instance label', () => {
+    const [own = [], other = []] = ['grove', 'other'].map((release) => renderChart(['monitoring.enabled=true'], release));
+    const [monitor] = ofKind<{ spec: { selector: { matchLabels: object } } }>(own, 'ServiceMonitor');
+    const matched = ofKind<IService>([...own, ...other], 'Service').filter(({ metadata }) => {
+      const labels: Record<string, string> = { ...metadata?.labels, 'app.kubernetes.io/instance': 'application' };
+      return Object.entries(monitor?.spec.selector.matchLabels ?? {}).every(([key, value]) => labels[key] === value);
+    });
+    expect(matched.map(({ metadata }) => metadata?.name)).toEqual(['grove-peers']);
+  });
+
+  const hex = 'a'.repeat(64);
+  it.each([
+    [`image.repository=host:5000/grove@sha256:${hex}`, `host:5000/grove@sha256:${hex}`],
+    [`image.repository=grove:v1@sha256:${hex},image.tag=v2,image.digest=sha256:${hex}`, `grove:v1@sha256:${hex}`],
+    [`image.repository=grove@sha256,image.tag=${hex}`, `grove@sha256:${hex}`],
+    [`image.tag=sha256:${hex}`, `grove@sha256:${hex}`],
+    ['image.repository=grove:v1', 'grove:v1'],
+    ['image.repository=host:5000/grove,image.tag=v1', 'host:5000/grove:v1'],
+  ])('names the image of %s', (setting, image) => {
+    expect(podSpecs(renderChart([setting]))[0]?.containers[0]?.image).toBe(image);
+  });
+
   it('has no NetworkPolicy rule without sources, which would allow everyone', () => {
     const objects = renderChart(['networkPolicy.enabled=true', 'networkPolicy.clients=null', 'networkPolicy.scrapers=null']);
     expect(ofKind<INetworkPolicy>(objects, 'NetworkPolicy')[0]?.spec?.ingress?.map(({ from }) => from?.length)).toEqual([1, 2]);
@@ -224,6 +246,8 @@ function brokenReferences(objects: readonly KubernetesObject[], existingSecrets:
 
   it.each([
     ['zookeper.enabled=true', /zookeper/],
+    ['image.repository=grove:v1,image.tag=v2', /different tag/],
+    [`image.repository=grove@sha256:${hex},image.digest=sha256:${'b'.repeat(64)}`, /different digest/],
     ['tls.mode=on', /cert-manager/],
     ['replicaCount=10', /replicaCount/],
     ['settings.log-levl=debug', /not a replica setting/],

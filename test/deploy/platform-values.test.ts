@@ -80,6 +80,15 @@ for (const helm of ['helm', 'helm3']) {
     expect(records(['a', 'b'], { a: { allowNewCluster: true } })).toMatchObject(record('grove-b'));
   });
 
+  (isInstalled ? it : it.skip)(`leaves the user IDs to OpenShift if a parent chart's values.yaml says so (needs ${helm})`, () => {
+    const copy = join(directory, `openshift-${helm}`);
+    cpSync(parent, copy, { recursive: true });
+    writeFileSync(join(copy, 'values.yaml'), JSON.stringify({ grove: { ...allPods, openShift: true } }));
+    const contexts = pods(template(copy, {}, [AS_INSTALL])).map(({ spec }) => spec?.securityContext);
+    expect(contexts).toMatchObject(Array(5).fill({ runAsNonRoot: true, seccompProfile: { type: 'RuntimeDefault' } }));
+    expect(JSON.stringify(contexts)).not.toMatch(/"(runAsUser|runAsGroup|fsGroup)"/);
+  });
+
   (isInstalled ? describe : describe.skip).each(['chart', 'subchart'])(`the %s (needs ${helm})`, (role) => {
     const render = ({ global = {}, ...values }: Record<string, unknown>, options = [AS_INSTALL]) =>
       role === 'chart' ? template(chartDirectory, { global, ...values }, options) : template(parent, { global, grove: values }, options);

@@ -1,9 +1,10 @@
 import { spawnSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'yaml';
-import { repositoryRoot } from '../cluster/repository';
+import { newDataDirectory, repositoryRoot } from '../cluster/repository';
 import { createMetrics, declareCertificateExpiry } from '@grove/telemetry';
+import { hasHelm, ofKind, renderChart } from './chart';
 
 const directory = join(repositoryRoot, 'deploy', 'prometheus');
 const promtool = (...args: string[]): { readonly status: number | null; readonly output: string } => {
@@ -23,6 +24,28 @@ describe('the Prometheus configuration', () => {
   withPromtool('the alerts fire when they should (needs promtool)', () => {
     expect(promtool('test', 'rules', 'rules-test.yaml')).toMatchObject({ status: 0 });
   });
+
+  (hasHelm ? withPromtool : it.skip)(
+    "the chart's alerts fire in the same cases, and keep the namespace (needs promtool and helm)",
+    () => {
+      const [rule] = ofKind<{ readonly spec: object }>(renderChart(['monitoring.enabled=true']), 'PrometheusRule');
+      const cases = readFileSync(join(directory, 'rules-test.yaml'), 'utf8')
+        .replaceAll('job="grove"', 'job="prod/grove", namespace="prod"')
+        .replaceAll('job: grove', 'job: prod/grove, namespace: prod');
+      const { tests, ...settings } = parse(cases) as { readonly tests: readonly { readonly interval: string }[] };
+      const copy = newDataDirectory('chart-alerts');
+      mkdirSync(copy, { recursive: true });
+      writeFileSync(join(copy, 'rules.yaml'), JSON.stringify(rule?.spec));
+      // The case that spans a day takes most of the time, and a shorter one covers the same rules.
+      writeFileSync(join(copy, 'test.yaml'), JSON.stringify({ ...settings, tests: tests.filter(({ interval }) => interval !== '5m') }));
+      expect(promtool('test', 'rules', join(copy, 'test.yaml'))).toEqual({
+        status: 0,
+        output: expect.stringContaining('SUCCESS') as string,
+      });
+      rmSync(copy, { recursive: true });
+    },
+    60_000,
+  );
 
   it('the alerts use only exported metrics', () => {
     const metrics = createMetrics(() => null);

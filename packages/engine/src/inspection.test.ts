@@ -49,5 +49,5 @@ test('lists caught-up followers only on the leader, and omits those that are dow
   expect(one?.engine?.inspect(false).inStep).toEqual([]);
   other?.crash();
   cluster.clock.run(3_000);
-  expect(leader?.engine?.inspect(false).inStep).toEqual([one?.id]);
+  expect(leader?.engine?.inspect(false)).toMatchObject({ inStep: [one?.id], connected: [one?.id] });
 });

@@ -7,8 +7,8 @@ import { recordedFile, ReleasedFile, releasedProgram, RELEASES_FROM_LEVEL_4 } fr
 
 /** The parts of a StatefulSet that Kubernetes refuses to change, besides its volume claim templates. */
 const IMMUTABLE = ['selector', 'serviceName', 'podManagementPolicy'];
-/** Fields with generated passwords or with text for people. */
-const UNPINNED = /^(credential|digest|summary|description)$/;
+/** Fields with generated passwords, with text for people, or with an alert's query, which test/deploy checks by its results. */
+const UNPINNED = /^(credential|digest|summary|description|expr)$/;
 /** The name of a Job ends with a hash of its pod, which includes the image's version. */
 const POD_HASH = /(?<=-backup-volume)-[\da-f]{6}$/;
 
@@ -29,6 +29,8 @@ function comparable(value: unknown, version: string): unknown {
   if (typeof value === 'string') return value.replace(`:${version}`, ':VERSION').replace(POD_HASH, '');
   if (typeof value !== 'object' || value === null) return value;
   if (!Array.isArray(value)) {
+    // The released selector matched no Service under Argo CD. test/deploy checks what the current one matches.
+    if ('endpoints' in value) return { endpoints: comparable(value.endpoints, version) };
     return Object.fromEntries(
       Object.entries(value).map(([key, item]) => {
         if (key === 'volumeClaimTemplates')

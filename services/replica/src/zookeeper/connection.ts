@@ -27,6 +27,7 @@ import { ReplySource, PendingReplies } from './pending-replies';
 import { writeChange } from './reconfig';
 import { ReplyTranslation, isSessionGone, type AnswerHead, type FrameListener, type StartedSession } from './reply-translation';
 import { RequestAdmission } from './request-admission';
+import { countLocalRequest } from './request-counting';
 import { CONFIG_NOTE, CONFIG_PATH, RequestTranslation } from './request-translation';
 import { CapacityWait } from './capacity-wait';
 import { NO_PASSWORD, closeFrame, sessionStart, writeSessionExpired } from './session-start';
@@ -243,8 +244,10 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
   private onInvalidLength(): void {
     const { refusedLength } = this.packets;
     // Before the connect request, an invalid length is usually another protocol, such as TLS or HTTP.
-    if (refusedLength > 0 && (this.phase === 'starting' || this.phase === 'live'))
+    if (refusedLength > 0 && (this.phase === 'starting' || this.phase === 'live')) {
       this.host.reportOversized?.(refusedLength, this.socket.remoteAddress ?? '');
+      countLocalRequest(0, ErrorCode.DATATOOLARGE);
+    }
     const word = String.fromCharCode(...[24, 16, 8, 0].map((bits) => (refusedLength >>> bits) & 0xff));
     const response = this.phase === 'new' ? this.host.runFourLetterWord(word) : null;
     if (response === null && this.phase === 'new') this.statistics.all.refused('protocol');
@@ -299,7 +302,9 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
     if (writer !== null && writer.byteLength > 0) this.stream?.receive(writer.view());
     // Disconnect after a malformed request. As in ZooKeeper, the requests before it are still executed, and any of their responses that are
     // ready are sent.
-    if (isMalformed) this.disconnect();
+    if (!isMalformed) return;
+    countLocalRequest(0, ErrorCode.MARSHALLINGERROR);
+    this.disconnect();
   }
 
   /** Returns true if the current request must wait because of backpressure. */
@@ -325,6 +330,7 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
     const call = { ...session, linearizable: true, minZxid: 0, caller: this.caller };
     host.engine.changeMembers(call, change, (result) => {
       this.endChange();
+      countLocalRequest(OpCode.reconfig, result.ok ? ErrorCode.OK : result.code);
       if (this.isOver) return;
       const number = host.engine.status().replica;
       if (result.ok && !result.value.members.some(({ replica }) => replica === number)) {

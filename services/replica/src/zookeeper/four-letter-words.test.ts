@@ -95,6 +95,10 @@ describe('four-letter words', () => {
     expect(metricValues('server_state', 'ephemerals_count', 'znode_count')).toEqual(['leader', '2', '12']);
     expect(metricValues('watch_count')).toEqual(['3']);
     expect(metricValues('learners', 'synced_followers', 'synced_observers', 'quorum_size')).toEqual(['1', '0', '1', '1']);
+    const { inspection } = engine;
+    engine.inspection = { ...inspection, inStep: [], connected: [] };
+    expect(await runCommand('mntr')).toContain('zk_learners\t0\n');
+    engine.inspection = inspection;
     // A voter that is being removed still counts as a voter until the membership change completes.
     engine.state = { ...engine.state, config: { members: engine.state.config.members, joint: { votersBefore: [1, 2], leaving: [2] } } };
     expect(await runCommand('mntr')).toMatch(/zk_quorum_size\t2\n[^]*zk_synced_followers\t1\nzk_synced_observers\t0\n/);
