@@ -126,6 +126,8 @@ tests:
         values: 0+500x40
       - series: grove_requests_total{job="grove", instance="grove-0", protocol="session", operation="Delete", result="CONNECTIONLOSS"}
         values: 0 500x40
+      - series: grove_requests_total{job="grove", instance="grove-0", protocol="grpc", operation="Watch", result="CONNECTIONLOSS"}
+        values: 0+5x40
     alert_rule_test:
       - eval_time: 5m
         alertname: GroveRequestsFailing

@@ -31,7 +31,9 @@ describe('the Prometheus configuration', () => {
       const [rule] = ofKind<{ readonly spec: object }>(renderChart(['monitoring.enabled=true']), 'PrometheusRule');
       const cases = readFileSync(join(directory, 'rules-test.yaml'), 'utf8')
         .replaceAll('job="grove"', 'job="prod/grove", namespace="prod"')
-        .replaceAll('job: grove', 'job: prod/grove, namespace: prod');
+        .replaceAll('job: grove', 'job: prod/grove, namespace: prod')
+        // Without quotes, a series such as 0x10 would be parsed as a hexadecimal number.
+        .replace(/values: (.*)/g, 'values: "$1"');
       const { tests, ...settings } = parse(cases) as { readonly tests: readonly { readonly interval: string }[] };
       const copy = newDataDirectory('chart-alerts');
       mkdirSync(copy, { recursive: true });
