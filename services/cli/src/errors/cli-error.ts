@@ -77,6 +77,7 @@ const remedies: readonly (readonly [code: number, cause: RegExp, remedy: string 
   ],
   [ErrorCode.AUTHFAILED, /anonymous/, LOGIN_HINT],
   [ErrorCode.AUTHFAILED, /invalid user name or password/, 'check --auth, --auth-file or GROVE_AUTH'],
+  [ErrorCode.NOAUTH, /access policy/, `${IDENTITY_HINT} and the rules with \`grove access show\`, or authenticate with --auth`],
   [ErrorCode.NOAUTH, /./, `${IDENTITY_HINT}, or authenticate with --auth`],
   [ErrorCode.NOTREADONLY, /has no leader/, 'it serves only reads; `grove check` shows what is missing'],
   [ErrorCode.OUTCOMEUNKNOWN, /was applied|was done|already acknowledged|do not retry/, undefined],
