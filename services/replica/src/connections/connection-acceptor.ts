@@ -4,8 +4,10 @@ import type { CountRefusal } from '@grove/telemetry';
 import type { ListenerOptions } from '../configuration/tls';
 import { socketScope } from '../process/fault-scope';
 import { openFiles } from '../process/open-files';
+import { announceClientPort, noticeResponse, portNotice, type PortName } from '../process/port-notice';
 import { normalizeAddress } from './caller-identity';
 import type { PlaintextObserver } from './plaintext-connections';
+import { isHttp1 } from './protocol-detection';
 import { detectTls } from './tls-detection';
 import { TlsHandshakes } from './tls-handshakes';
 
@@ -17,6 +19,8 @@ const TICK_BUDGET_MS = 8;
 const HANDSHAKE_MS_DEFAULT = 120_000;
 
 export interface AcceptorOptions {
+  /** The name by which the port identifies itself to a misdirected HTTP client. Default: `client`. */
+  readonly name?: PortName;
   readonly connectionsMax: number;
   /**
    * The process's open-file limit is split between client and peer connections. This field selects the share that these connections count
@@ -64,9 +68,15 @@ export class ConnectionAcceptor {
     this.tls = options.tls === null ? null : new TlsHandshakes(options.tls, secured, options.refused);
   }
 
+  private get name(): PortName {
+    return this.options.name ?? 'client';
+  }
+
   /** Starts listening and returns the bound port. */
-  listen(host: string, port: number): Promise<number> {
-    return listenOn(this.server, host, port);
+  async listen(host: string, port: number): Promise<number> {
+    const bound = await listenOn(this.server, host, port);
+    if (this.name === 'client') announceClientPort(bound);
+    return bound;
   }
 
   /** Queues a socket for setup. The socket must be paused. */
@@ -138,14 +148,28 @@ export class ConnectionAcceptor {
     this.sockets.add(socket);
     socket.on('close', () => this.sockets.delete(socket));
     const { tls, options } = this;
-    if (tls === null) this.onConnection(socket);
-    else if (options.allowsPlaintext !== true) tls.begin(socket);
-    else {
-      detectTls(socket, options.tls?.handshakeTimeout ?? HANDSHAKE_MS_DEFAULT, (isTls) => {
-        if (isTls) tls.begin(socket);
-        else this.beginPlaintext(socket);
-      });
+    if (tls === null) {
+      this.onConnection(socket);
+      return;
     }
+    const abandoned = (): void => options.refused?.('tls_abandoned');
+    if (options.allowsPlaintext !== true) socket.once('close', abandoned);
+    detectTls(socket, options.tls?.handshakeTimeout ?? HANDSHAKE_MS_DEFAULT, (isTls, first) => {
+      socket.off('close', abandoned);
+      if (isTls) tls.begin(socket);
+      else if (options.allowsPlaintext === true) this.beginPlaintext(socket);
+      else if (isHttp1(first) !== true) tls.begin(socket);
+      else {
+        options.refused?.('tls_handshake');
+        this.identify(socket, options.tls?.rejectUnauthorized === true ? 'mutual' : 'tls');
+      }
+    });
+  }
+
+  /** Answers a misdirected HTTP/1.1 request with the name of this port, and closes the connection. */
+  identify(socket: Socket, tls?: 'tls' | 'mutual'): void {
+    // The request is read and discarded, because closing a socket with unread input resets the connection.
+    socket.resume().end(noticeResponse(portNotice(this.name, tls)), () => socket.destroy());
   }
 
   private beginPlaintext(socket: Socket): void {

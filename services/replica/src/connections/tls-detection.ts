@@ -7,15 +7,15 @@ import type { Socket } from 'node:net';
 const TLS_HANDSHAKE = 0x16;
 
 /**
- * Waits for a connection's first bytes and passes to `known` whether they start a TLS handshake. The socket is then paused, and the bytes
+ * Waits for a connection's first bytes and passes them to `known`, with whether they start a TLS handshake. The socket is then paused, and the bytes
  * are still unread. A connection that sends nothing for `silentMsMax` is closed.
  */
-export function detectTls(socket: Socket, silentMsMax: number, known: (isTls: boolean) => void): void {
+export function detectTls(socket: Socket, silentMsMax: number, known: (isTls: boolean, first: Buffer) => void): void {
   const timer = setTimeout(() => socket.destroy(), silentMsMax);
   socket.once('close', () => clearTimeout(timer));
   socket.once('data', (first: Buffer) => {
     clearTimeout(timer);
     socket.pause().unshift(first);
-    known(first[0] === TLS_HANDSHAKE);
+    known(first[0] === TLS_HANDSHAKE, first);
   });
 }

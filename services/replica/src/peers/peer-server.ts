@@ -4,6 +4,7 @@ import type { PeerChannel, PeerEvents, PeerStatus } from '@grove/engine';
 import {
   Connection,
   INVALID_PREFACE,
+  ReadScheduler,
   type ByteCall,
   type CallEvents,
   type ConnectionOptions,
@@ -17,7 +18,10 @@ import { listenerOptions } from '../configuration/tls';
 import { formatRemoteAddress } from '../connections/caller-identity';
 import { ConnectionAcceptor } from '../connections/connection-acceptor';
 import { PlaintextConnections } from '../connections/plaintext-connections';
+import { detectProtocol } from '../connections/protocol-detection';
 import { encodeStatusMessage } from '../connections/status-message';
+import { portNotice } from '../process/port-notice';
+import { RefusalLog } from '../process/refusal-log';
 import { availabilityHeaders, type Availability } from './availability';
 import {
   channelOfPath,
@@ -29,6 +33,7 @@ import {
   notCountedField,
   processField,
   relayPath,
+  replicaField,
   type PeerHello,
 } from './peer-protocol';
 
@@ -65,7 +70,9 @@ export type RelayHandler = (
 export class PeerServer {
   private readonly acceptor: ConnectionAcceptor;
   private readonly refused: CountRefusal;
+  private readonly rejections: RefusalLog;
   private readonly options: ConnectionOptions;
+  private readonly turns = new ReadScheduler();
   /**
    * The newest stream for each combination of peer, process and channel. An older stream is closed. A second process with the
    * same replica ID replaces existing streams only after the engine has recognized that process as the member.
@@ -81,12 +88,13 @@ export class PeerServer {
     private readonly self: () => PeerHello & { readonly availability?: Availability },
     settings: PeerSettings,
     messageBytesMax: number,
-    private readonly logger: Logger,
+    logger: Logger,
     private readonly metrics: Metrics,
     /** Called after a peer's hello was accepted. */
     private readonly onDialled: (peer: number, process: string) => void = () => undefined,
   ) {
     this.options = connectionOptions(settings, messageBytesMax, CONNECTION_CALLS_MAX);
+    this.rejections = new RefusalLog(logger);
     this.refused = metrics.refusalCounter('peer');
     const tls =
       settings.tls === null
@@ -94,6 +102,7 @@ export class PeerServer {
         : { ...listenerOptions(settings.tls, 'required'), ALPNProtocols: ['h2'], handshakeTimeout: HANDSHAKE_MS_MAX };
     this.acceptor = new ConnectionAcceptor(
       {
+        name: 'peer',
         connectionsMax: CONNECTIONS_MAX,
         fileShare: 'peer',
         refused: this.refused,
@@ -101,7 +110,7 @@ export class PeerServer {
         allowsPlaintext: settings.allowsPlaintext === true,
         plaintextObserver: new PlaintextConnections('peer', metrics, logger),
       },
-      (socket) => this.open(socket),
+      (socket) => this.take(socket),
     );
   }
 
@@ -118,6 +127,19 @@ export class PeerServer {
     this.current.clear();
     this.acceptor.close(() => undefined);
     this.acceptor.destroyAll();
+  }
+
+  private take(socket: Socket): void {
+    if (socket instanceof TLSSocket) {
+      this.open(socket);
+      return;
+    }
+    detectProtocol(socket, this.options.keepaliveMs + this.options.keepaliveTimeoutMs, this.turns, (isHttp1) => {
+      if (isHttp1) {
+        this.refused('protocol');
+        this.acceptor.identify(socket);
+      } else this.open(socket);
+    });
   }
 
   private open(socket: Socket): void {
@@ -137,7 +159,8 @@ export class PeerServer {
     if (relay !== undefined) return handleRelay(call, relay, isTls);
     const channel = channelOfPath.get(path);
     const stream = new PeerStream(call, channel ?? 'control', address, this);
-    if (channel === undefined) stream.refuse(GrpcStatus.UNIMPLEMENTED, `unknown method ${path.slice(0, DETAILS_LETTERS_MAX)}`);
+    if (channel === undefined)
+      stream.refuse(GrpcStatus.UNIMPLEMENTED, `unknown method ${path.slice(0, DETAILS_LETTERS_MAX)}. ${portNotice('peer').text}`);
     return stream;
   }
 
@@ -167,7 +190,9 @@ export class PeerServer {
     const rejectionReason = this.rejectionReason(hello);
     if (hello === null || rejectionReason !== null) {
       this.refused(hello === null ? 'protocol' : 'peer_identity');
-      this.logger.log('warn', 'rejected a peer connection', { from: stream.address, reason: rejectionReason });
+      const remedy = 'give all replicas the same --cluster and --members, and each its own --replica';
+      const kind = hello === null ? 'protocol' : hello.cluster === this.self().cluster ? 'replica' : 'cluster';
+      this.rejections.warn('rejected a peer connection', { from: stream.address, reason: rejectionReason, remedy }, kind);
       stream.refuse(GrpcStatus.FAILED_PRECONDITION, rejectionReason ?? '');
       return;
     }
@@ -183,7 +208,7 @@ export class PeerServer {
     }
     // The hello of an abandoned dial can arrive after that of the live stream, so the dialer must learn that its stream was replaced.
     this.current.get(stream.key)?.dismiss();
-    stream.accept(status, this.self().process ?? '');
+    stream.accept(status, this.self());
     this.current.set(stream.key, stream);
   }
 
@@ -266,11 +291,15 @@ class PeerStream implements CallEvents {
     this.key = `${replica} ${this.channel} ${incarnation} ${process}`;
   }
 
-  /** Sends the response headers, which contain this process's ID and state whether the dialer is recognized as a member. */
-  accept(status: PeerStatus, self: string): void {
+  /** Sends the response headers, which contain the IDs of this replica and process, and state whether the dialer is recognized as a member. */
+  accept(status: PeerStatus, { replica, process = '' }: PeerHello): void {
     this.isAccepted = true;
     this.status = status;
-    const fields: HeaderField[] = [...responseHeaders, { name: processField, value: self }];
+    const fields: HeaderField[] = [
+      ...responseHeaders,
+      { name: processField, value: process },
+      { name: replicaField, value: String(replica) },
+    ];
     if (status !== 'counts') {
       fields.push({ name: notCountedField, value: status });
       this.timer = setTimeout(() => this.dismiss(), UNCOUNTED_MS);

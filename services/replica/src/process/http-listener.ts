@@ -5,11 +5,13 @@ import { splitTarget } from './absolute-form';
 import { answerAfterHalfClose } from './half-close';
 import { reportFault } from './fault-scope';
 import { openFiles } from './open-files';
+import { portNotice, type PortName } from './port-notice';
 
 export interface Reply {
   readonly code: number;
   readonly contentType: string;
   readonly body: string;
+  readonly headers?: Readonly<Record<string, string>>;
 }
 
 /** An HTTP server for read-only endpoints, with a connection limit and request timeouts. */
@@ -87,11 +89,18 @@ export class HttpListener {
       'content-type': reply.contentType,
       'content-length': Buffer.byteLength(reply.body),
       'cache-control': 'no-store',
+      ...reply.headers,
       ...(!isRead && { allow: 'GET, HEAD, OPTIONS' }),
     });
     response.end(request.method === 'HEAD' ? undefined : reply.body);
     request.resume();
   }
+}
+
+/** Returns a 404 that names the port, because the caller may have meant another one. */
+export function notFound(port: PortName, text: string): Reply {
+  const notice = portNotice(port);
+  return { ...plain(404, `${text}\n${notice.text}`), headers: { 'grove-port': notice.header } };
 }
 
 export function plain(code: number, text: string): Reply {

@@ -1,5 +1,5 @@
 import type { CountRefusal } from '@grove/telemetry';
-import { HttpListener, plain, type Reply } from './http-listener';
+import { HttpListener, notFound, plain, type Reply } from './http-listener';
 
 const NOT_FOUND = 'not found; the endpoints are /metrics, /livez, /readyz, /status and, with --zookeeper, /commands';
 
@@ -63,7 +63,7 @@ export class HttpEndpoints {
         return { code: 200, contentType: 'application/json; charset=utf-8', body: `${JSON.stringify(status)}\n` };
       }
       default:
-        return (await this.sources.commands?.(path)) ?? plain(404, NOT_FOUND);
+        return (await this.sources.commands?.(path)) ?? notFound('metrics', NOT_FOUND);
     }
   }
 

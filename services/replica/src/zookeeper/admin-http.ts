@@ -1,5 +1,5 @@
 import type { CountRefusal } from '@grove/telemetry';
-import { HttpListener, plain, type Reply } from '../process/http-listener';
+import { HttpListener, notFound, type Reply } from '../process/http-listener';
 import { COMMAND_NAMES, failure, type AdminCommands } from './admin-commands';
 import { formatAdminJson } from './admin-json';
 import type { SuspendableListener } from './gated-port';
@@ -24,7 +24,7 @@ export class AdminServer implements SuspendableListener {
 
   constructor(commands: AdminCommands, refused: CountRefusal) {
     this.listener = new HttpListener(
-      async (path) => (await commandReply(path, commands)) ?? plain(404, 'not found; this port serves only /commands'),
+      async (path) => (await commandReply(path, commands)) ?? notFound('AdminServer', 'not found; this port serves only /commands'),
       refused,
     );
   }

@@ -11,7 +11,9 @@ import type { PlaintextObserver } from '../connections/plaintext-connections';
 import type { TotalBacklog } from '../connections/write-backlog';
 import type { IgnoredLocks } from '../diagnostics/ignored-locks';
 import type { KerberosService } from '../kerberos/kerberos-service';
+import { noticeResponse, portNotice } from '../process/port-notice';
 import { RefusalLog } from '../process/refusal-log';
+import { aheadClientReporter } from './ahead-clients';
 import { parseMembers, zooKeeperConfig } from './config-text';
 import { OUTSTANDING_MAX, ZooKeeperConnection } from './connection';
 import type { ConnectionHandle } from './connection-handle';
@@ -25,6 +27,8 @@ import { ConnectionStatistics, ServerStatistics } from './statistics';
 /** Space in a packet for the path and the ACL, in addition to the data. */
 const PACKET_OVERHEAD_BYTES = 64 * 1024;
 const OVERSIZED_LOG_MS = 10_000;
+/** The first four bytes of the usual HTTP/1.1 requests, which arrive like a four-letter word. */
+const HTTP_REQUEST = /^(?:GET |HEAD|POST|PUT |DELE)$/;
 
 /** Serves the ZooKeeper wire protocol, as a second front end to the same engine. */
 export class ZooKeeperServer {
@@ -91,6 +95,7 @@ export class ZooKeeperServer {
           limitBytes: packetBytesMax,
           address,
         }),
+      reportAhead: aheadClientReporter(engine, logger),
       outstandingMax: Math.min(OUTSTANDING_MAX, maxOutstandingRequests),
       startMs: sessionTimeoutMsMin,
       unwritten,
@@ -104,7 +109,7 @@ export class ZooKeeperServer {
       enforcesQuota: configuration.zooKeeper.enforcesQuota,
       // With reconfig, /zookeeper/config lists client ports, to which Curator would move from the rehearsal port.
       reconfigDistance: configuration.zooKeeper.isReconfigOn && !isRehearsal ? () => this.port - clientPort : null,
-      runFourLetterWord: (word) => this.words.answer(word),
+      runFourLetterWord: (word) => (HTTP_REQUEST.test(word) ? this.refuseHttp() : this.words.answer(word)),
       closed: (connection) => this.connections.delete(connection),
     };
     const tlsOptions =
@@ -116,6 +121,7 @@ export class ZooKeeperServer {
             handshakeTimeout: sessionTimeoutMsMin,
           };
     const options: AcceptorOptions = {
+      name: 'ZooKeeper',
       connectionsMax,
       tls: tlsOptions,
       admits: (socket) => this.admits(socket),
@@ -177,6 +183,11 @@ export class ZooKeeperServer {
       });
       for (const connection of this.connections) connection.close();
     });
+  }
+
+  private refuseHttp(): string {
+    this.statistics.refused('protocol');
+    return noticeResponse(portNotice('ZooKeeper'));
   }
 
   private admits(socket: Socket): boolean {
