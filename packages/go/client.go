@@ -44,7 +44,8 @@ type Client struct {
 }
 
 // Connect connects to a cluster and verifies the credentials. If no replica is available, it retries until ctx ends or
-// [Config.RetryTimeout] has passed. It fails at once with [ErrAuthFailed], [ErrTLS] or [ErrWrongCluster].
+// [Config.RetryTimeout] has passed. It fails at once with [ErrAuthFailed], [ErrTLS] or [ErrWrongCluster], and
+// also if the port or the TLS settings are wrong for every endpoint.
 func Connect(ctx context.Context, config Config) (*Client, error) {
 	config, err := config.resolve(os.Getenv)
 	if err != nil {

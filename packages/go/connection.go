@@ -5,7 +5,6 @@ import (
 	"crypto/tls"
 	"net"
 	"net/url"
-	"strings"
 	"sync/atomic"
 	"time"
 
@@ -63,11 +62,7 @@ func dial(ctx context.Context, endpoint string, tlsConfig *tls.Config, names *re
 	conn.users.Store(1)
 	if conn.info, err = conn.tree.GetServerInfo(ctx, &pb.GetServerInfoRequest{}); err != nil {
 		conn.release()
-		failure := decodeError(err, endpoint, "")
-		if failure.Code == ErrConnectionLoss && strings.Contains(failure.Message, "server preface") {
-			failure.Message += " (check whether the replica requires TLS or a client certificate)"
-		}
-		return nil, failure
+		return nil, decodeError(err, endpoint, "")
 	}
 	return conn, nil
 }

@@ -17,6 +17,10 @@ type dialer struct {
 	names     resolver
 	clusterMu sync.Mutex
 	clusterID string
+	// hasConnected is true after a replica of the cluster has responded.
+	hasConnected atomic.Bool
+	// wasWrong is true if the previous search found a mistake at every endpoint.
+	wasWrong atomic.Bool
 }
 
 func (d *dialer) dialChecked(ctx context.Context, endpoint string) (*connection, *Error) {
@@ -28,6 +32,7 @@ func (d *dialer) dialChecked(ctx context.Context, endpoint string) (*connection,
 		conn.release()
 		return nil, err
 	}
+	d.hasConnected.Store(true)
 	return conn, nil
 }
 
@@ -52,8 +57,8 @@ func (d *dialer) expectedCluster() string {
 	return d.clusterID
 }
 
-// checkEndpoints reports an endpoint other than the connected one that belongs to another cluster or fails the TLS
-// handshake. It ignores endpoints that do not respond within ctx.
+// checkEndpoints reports an endpoint other than the connected one that belongs to another cluster. It logs those that
+// fail the TLS handshake, and ignores those that do not respond within ctx.
 func (d *dialer) checkEndpoints(ctx context.Context, connected string) error {
 	others := slices.DeleteFunc(slices.Clone(d.config.Endpoints), func(e string) bool { return e == connected })
 	failures := make([]*Error, len(others))
@@ -68,8 +73,11 @@ func (d *dialer) checkEndpoints(ctx context.Context, connected string) error {
 	}
 	dials.Wait()
 	for _, failure := range failures {
-		if failure != nil && (failure.Code == ErrWrongCluster || failure.Code == ErrTLS) {
+		if failure != nil && failure.Code == ErrWrongCluster {
 			return failure
+		}
+		if failure != nil && failure.Code == ErrTLS {
+			d.config.Logger.Warn("grove: an endpoint is unusable", "error", failure)
 		}
 	}
 	return nil

@@ -193,6 +193,13 @@ func (p *pool) race(first int, afterStall bool) dialResult {
 			}
 		}
 	}
+	if !p.hasConnected.Load() {
+		// An otherwise transient failure must repeat, because a load balancer may have a working replica too.
+		mistakes := p.findMistakes(ctx, failures)
+		if wasWrong := p.wasWrong.Swap(mistakes != nil); mistakes != nil && (wasWrong || !mistakes.Code.isTransient()) {
+			return dialResult{err: mistakes}
+		}
+	}
 	return dialResult{err: summarize(failures)}
 }
 

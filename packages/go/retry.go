@@ -157,7 +157,7 @@ func (r *retrier) try(ctx context.Context, send attempt, failures int) (failure 
 	}
 	conn, failure := r.pool.acquire(ctx)
 	if failure != nil {
-		return failure, failure.Code.isTransient() && r.call.kind != cleanup
+		return failure, failure.Code.isTransient() && failure.Err != errMisconfigured && r.call.kind != cleanup
 	}
 	defer conn.release()
 	attemptCtx, cancel := r.attemptContext(c.withClusterID(ctx), conn)

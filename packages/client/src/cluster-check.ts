@@ -1,16 +1,13 @@
 import type { ChannelCredentials } from '@grpc/grpc-js';
-import { decodeServerInfo } from '@grove/wire';
 import { unlessAborted } from './abort-listeners';
 import { checkOptions } from './argument-checks';
 import { parseEndpoints } from './endpoints';
 import type { Endpoints } from './endpoints';
-import { methods, openChannel } from './grpc-channel';
+import { greet } from './greeting';
 import { unaryTypes } from './option-types';
 import { ClusterMismatchError, pinnedCluster } from './session/cluster-mismatch-error';
 import type { ExpectedCluster } from './session/cluster-mismatch-error';
-import { SessionStream, hostAndPort } from './session-stream';
-import { channelCredentials, tlsSettingsOf } from './tls';
-import { unaryCall } from './unary';
+import { channelCredentials } from './tls';
 import type { UnaryOptions } from './unary';
 
 /** Once one replica has responded, the others get `WAIT_FACTOR` times as long as it took, within these bounds. */
@@ -19,8 +16,6 @@ const WAIT_MS_MAX = 1_000;
 const WAIT_FACTOR = 4;
 /** How long a successful check is reused for the same endpoints, so that a process with many clients checks them only once. */
 const REUSE_MS = 10_000;
-
-const NO_BYTES = new Uint8Array(0);
 
 /** Checks that are running or have recently succeeded, by endpoints and expected cluster ID. */
 const checks = new Map<string, Promise<void>>();
@@ -87,8 +82,9 @@ async function compareIds(
       let first = expected;
       let isWaitSet = hasResponse;
       const compared = endpoints.map(async (endpoint) => {
-        const clusterId = await requestClusterId(endpoint, credentials, cleanups);
-        if (clusterId === null) return;
+        const greeting = await greet(endpoint, credentials, cleanups);
+        if ('failure' in greeting) return;
+        const { clusterId } = greeting;
         if (!isWaitSet) stopAfter(waitAfter(performance.now() - startMs));
         isWaitSet = true;
         if (clusterId === '') return;
@@ -101,23 +97,4 @@ async function compareIds(
   } finally {
     for (const cleanup of cleanups) cleanup();
   }
-}
-
-/** Returns the replica's cluster ID, an empty string if it has none, or null if the call fails. Adds the call's cleanup to `cleanups`. */
-function requestClusterId(endpoint: string, credentials: ChannelCredentials | undefined, cleanups: (() => void)[]): Promise<string | null> {
-  const decode = (response: Uint8Array): string => decodeServerInfo(response)?.clusterId ?? '';
-  const address = hostAndPort(endpoint);
-  const tls = credentials === undefined ? undefined : tlsSettingsOf(credentials);
-  if (address === null || tls === null) {
-    const channel = openChannel(endpoint, credentials);
-    cleanups.push(() => channel.close());
-    return unaryCall(channel, endpoint, methods.serverInfo, NO_BYTES, decode, WAIT_MS_MAX).catch(() => null);
-  }
-  return new Promise((resolve) => {
-    const events = { onFrame: (response: Uint8Array) => resolve(decode(response)), onClosed: () => resolve(null) };
-    const call = new SessionStream(endpoint, address, tls, events, [], methods.serverInfo);
-    cleanups.push(() => call.close());
-    call.send(NO_BYTES);
-    call.endRequests();
-  });
 }

@@ -4,6 +4,8 @@ import { checkOptions } from './argument-checks';
 import { GroveClient } from './client';
 import type { Auth, ConnectOptions } from './client-options';
 import { checkEndpoints, waitAfter } from './cluster-check';
+import { watchForMistakes } from './endpoint-mistakes';
+import type { Target } from './endpoint-mistakes';
 import { splitEndpoints } from './endpoints';
 import { GrpcTransport } from './grpc-transport';
 import { TIMER_MS_MAX, nodeClock, nodeRandom } from './node-clock';
@@ -17,8 +19,8 @@ const CLEANUP_MS = 1_000;
 
 /**
  * Connects to one of the replicas, opens a session and authenticates it.
- * @throws {@link GroveError} CONNECTIONLOSS if the session is not ready within `connectTimeoutMs`, or AUTHFAILED if a credential is
- * rejected.
+ * @throws {@link GroveError} CONNECTIONLOSS if the session is not ready within `connectTimeoutMs`, or at once if the port or the TLS
+ * settings are wrong for every endpoint. AUTHFAILED if a credential is rejected.
  * @throws {@link ClusterMismatchError} if the endpoints belong to different clusters, or to another cluster than `clusterId`.
  * @throws TypeError if an option or endpoint is malformed.
  */
@@ -43,7 +45,7 @@ export async function connect(options: ConnectOptions): Promise<GroveClient> {
   signal?.throwIfAborted();
   signal?.addEventListener('abort', abort);
   try {
-    await startSession(core, connectTimeoutMs);
+    await startSession(core, connectTimeoutMs, { endpoints, credentials });
     const elapsedMs = performance.now() - startMs;
     // Check the other endpoints before any credential is sent. Leave at least half of the remaining time for authentication.
     const waitMs = Math.min(waitAfter(elapsedMs), (connectTimeoutMs - elapsedMs) / 2);
@@ -66,13 +68,22 @@ export async function connect(options: ConnectOptions): Promise<GroveClient> {
   }
 }
 
-function startSession(core: SessionCore, connectTimeoutMs: number): Promise<void> {
+function startSession(core: SessionCore, connectTimeoutMs: number, target: Target): Promise<void> {
   return new Promise<void>((resolve, reject) => {
     const timer = setTimeout(() => core.abandon(), connectTimeoutMs);
+    const stopWatching = watchForMistakes(
+      target,
+      () => core.lastConnectionFailure !== '',
+      (mistakes) => {
+        reject(new GroveError(ErrorCode.CONNECTIONLOSS, '', mistakes));
+        core.abandon();
+      },
+    );
     const stop = core.onState((state) => {
       // SUSPENDED means that this process was paused while connecting. Wait for the next state.
       if (state === 'CONNECTING' || state === 'SUSPENDED') return;
       stop();
+      stopWatching();
       clearTimeout(timer);
       if (state === 'CONNECTED' || state === 'CONNECTED_READ_ONLY') resolve();
       else

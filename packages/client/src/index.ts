@@ -12,6 +12,7 @@ export { bytesOf } from './data';
 export type { DataInput, MultiPartInput } from './data';
 export { examine, listSessions, listTraffic, recordBackup } from './diagnostics';
 export type { SessionsFilter } from './diagnostics';
+export { checkEndpoint, findMistakes } from './endpoint-mistakes';
 export { waitForAddress } from './endpoint-names';
 export { splitEndpoints } from './endpoints';
 export type { Endpoints } from './endpoints';

@@ -8,6 +8,7 @@ import type { Auth } from './client-options';
 import { checkEndpoints } from './cluster-check';
 import { credentialsWithin } from './credential-deadline';
 import { oncePerAddress, waitForAddress } from './endpoint-names';
+import { isPeerPort } from './endpoint-mistakes';
 import { parseEndpoints } from './endpoints';
 import type { Endpoints } from './endpoints';
 import { asBuffer, connected, methods, openChannel, toGroveError } from './grpc-channel';
@@ -140,7 +141,7 @@ async function withFailover<T>(
         isLast ? deadlineMs : Date.now() + Math.min(leftMs / 2, RESPONSE_TIMEOUT_MS),
       );
     } catch (error) {
-      if (!(error instanceof GroveError) || !RETRYABLE_CODES.has(error.code)) throw error;
+      if (!(error instanceof GroveError) || !(RETRYABLE_CODES.has(error.code) || isPeerPort(error))) throw error;
       last = error;
     } finally {
       channel.close();

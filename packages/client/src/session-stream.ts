@@ -28,6 +28,8 @@ export function hostAndPort(endpoint: string): HostAndPort | null {
 /** Maximum memory allocated for a message before its bytes arrive. */
 const PREALLOCATED_BYTES_MAX = 16 * 1024 * 1024;
 
+const HTTP1 = 'HTTP/1.';
+
 /** Handler for calls initiated by the server, which the client ignores. */
 const ignoredCall: CallEvents = { onMessage: () => undefined, onEnd: () => undefined, onLost: () => undefined };
 
@@ -57,6 +59,9 @@ export class SessionStream implements ClientConnection {
     this.demoteAddress = addressDemoter(address.host, this.socket);
     this.socket.on('data', () => {
       this.hasPartialInput = true;
+    });
+    this.socket.once('data', (first: Buffer) => {
+      if (first.toString('latin1', 0, HTTP1.length) === HTTP1) this.handleClose('the server responded with HTTP/1.1 instead of gRPC');
     });
     this.http2 = new Connection(
       this.socket,

@@ -59,6 +59,13 @@ export function tlsSettingsOf(credentials: ChannelCredentials): TlsSettings | nu
   const { GRPC_DEFAULT_SSL_ROOTS_FILE_PATH: roots, GRPC_SSL_CIPHER_SUITES: ciphers } = process.env;
   return roots === undefined && ciphers === undefined ? (loaders.get(credentials)?.().settings ?? null) : null;
 }
+
+/** Returns true if `tlsCredentials` created the credentials without a client certificate. */
+export function lacksCertificate(credentials: ChannelCredentials): boolean {
+  const load = loaders.get(credentials);
+  return load !== undefined && load().settings.cert === undefined;
+}
+
 const ENCODED_ADDRESS = /^address-(.+)[.]invalid$/;
 
 /**

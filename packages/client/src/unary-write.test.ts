@@ -103,3 +103,15 @@ test('S45 reports OUTCOMEUNKNOWN on timeout, unless every attempt was rejected',
   // In virtual time, none of the calls has waited for the timeout.
   expect(Date.now() - startMs).toBeLessThan(options.timeoutMs);
 });
+
+test.each([
+  [{ type: 'create', path: '/a', data: '' }, 'kind must be one of'],
+  [{ type: 'create', path: '/a', data: '', kind: 'persistent', acl: 'world:anyone' }, 'acl must be an array'],
+  [{ type: 'delete', path: '/a' }, 'version must be a version, or null'],
+  [{ type: 'setData', data: '', version: null }, 'path must be a string'],
+  [{ type: 'setQuota', path: '/a', quota: { countHard: 1 } }, 'quota must be an object with'],
+  [{ type: 'multi' }, 'parts must be an array'],
+  [{ type: 'remove', path: '/a' }, 'type must be one of create, delete'],
+])('names the field that %j lacks', async (operation, message) => {
+  await expect(writeOnce(['127.0.0.1:1'], operation as never)).rejects.toThrow(`the operation's ${message}`);
+});

@@ -8,6 +8,7 @@ import { checkOptions, optionTypes } from './argument-checks';
 import { checkEndpoints } from './cluster-check';
 import { dataOf } from './data';
 import type { MultiPartInput, WithDataInput } from './data';
+import { findMistakes, isPeerPort } from './endpoint-mistakes';
 import { splitEndpoints } from './endpoints';
 import type { Endpoints } from './endpoints';
 import { asBuffer, connected, methods, openChannel, toGroveError } from './grpc-channel';
@@ -20,6 +21,7 @@ import { LEVEL_4_REQUIRED } from './session/grove-error';
 import { unlessSilent } from './silence-probe';
 import { SocketMeter } from './socket-meter';
 import { channelCredentials } from './tls';
+import { namingBadField } from './write-fields';
 import { exchange } from './unary';
 import type { UnaryOptions } from './unary';
 
@@ -99,8 +101,8 @@ export async function writeOnce(
   const untilMs = Date.now() + (options.timeoutMs ?? 30_000);
   const { signal } = options;
   const { endpoints: addresses, chroot } = splitEndpoints(endpoints, options.chroot);
-  const write = writeOf(operation);
-  const request = asBuffer(
+  const write = namingBadField(operation, () => writeOf(operation));
+  const request = namingBadField(operation, () =>
     encodeUnaryRequest(chroot?.operationToServer(write) ?? write, {
       sessionId: options.session?.sessionId ?? 0,
       sessionSecret: options.session?.sessionSecret ?? new Uint8Array(0),
@@ -143,19 +145,28 @@ export async function writeOnce(
         isConnected = await unlessSilent(unlessAborted(signal, connecting), replica, path);
         signal?.throwIfAborted();
         isInFlight = true;
-        return await unlessSilent(send(replica, operation.type, request, deadlineMs, path, signal), replica, path);
+        return await unlessSilent(send(replica, operation.type, asBuffer(request), deadlineMs, path, signal), replica, path);
       } catch (error) {
         if (!(error instanceof GroveError)) throw error;
         if (wasDelivered && inconclusiveCodes.has(error.code)) throw unknownOutcome(path, error);
-        if (!retryableCodes.has(error.code) || error.message.endsWith(REQUEST_ID_FORGOTTEN)) throw error;
+        const isMisdirected = isPeerPort(error) && addresses.length > 1;
+        if (!(retryableCodes.has(error.code) || isMisdirected) || error.message.endsWith(REQUEST_ID_FORGOTTEN)) throw error;
         isInFlight = false;
         const isForeign = error.code === ErrorCode.WRONGCLUSTER;
         foreignInARow = isForeign ? foreignInARow + 1 : 0;
         if (foreignInARow >= addresses.length && !isUnknown) throw error;
-        const mayApply = error.code !== ErrorCode.THROTTLEDOP && !isForeign && !isLevelUnchecked;
+        const mayApply = error.code !== ErrorCode.THROTTLEDOP && !isForeign && !isMisdirected && !isLevelUnchecked;
         isUnknown ||= mayApply;
         wasDelivered ||= mayApply && isConnected;
         const round = Math.floor(attempt / addresses.length);
+        if (attempt === 2 * addresses.length - 1 && !wasDelivered && (isMisdirected || error.code === ErrorCode.CONNECTIONLOSS)) {
+          const mistakes = await findMistakes(
+            { endpoints: addresses, credentials },
+            { limitMs: untilMs - Date.now(), ...(signal && { signal }) },
+          );
+          const cause = new GroveError(error.code, path, mistakes ?? '');
+          if (mistakes !== null) throw isUnknown ? unknownOutcome(path, cause) : cause;
+        }
         const pauseMs = Math.max(error.retryAfterMs, Math.min(PAUSE_MS_MAX, PAUSE_MS_MIN * 2 ** Math.min(round, 10)));
         if (Date.now() + pauseMs >= untilMs) throw isUnknown ? unknownOutcome(path, error) : error;
         await pause(pauseMs, signal);

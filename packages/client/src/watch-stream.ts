@@ -7,6 +7,7 @@ import { isTokenSource } from './client-options';
 import type { Auth } from './client-options';
 import { checkEndpoints } from './cluster-check';
 import { credentialsWithin } from './credential-deadline';
+import { isPeerPort, watchForMistakes } from './endpoint-mistakes';
 import { splitEndpoints } from './endpoints';
 import type { Endpoints } from './endpoints';
 import { asBuffer, identity, metadataFor, methods, openChannel, toGroveError } from './grpc-channel';
@@ -89,6 +90,11 @@ function isTransient(error: GroveError): boolean {
  * A slow consumer applies backpressure through HTTP/2 flow control, so events do not accumulate in the client.
  */
 export class WatchStream implements AsyncIterableIterator<StreamEvent>, AsyncDisposable {
+  /**
+   * Called with the error of each failed connection that is retried, and with null when a replica serves the stream again.
+   * @internal
+   */
+  onContact: (failure: GroveError | null) => void = () => undefined;
   private readonly chroot: Chroot | null;
   private readonly rotation: EndpointRotation;
   private readonly credentials: ChannelCredentials | undefined;
@@ -109,6 +115,8 @@ export class WatchStream implements AsyncIterableIterator<StreamEvent>, AsyncDis
   private readonly closing = new AbortController();
   private waiting: { resolve: (result: IteratorResult<StreamEvent, undefined>) => void; reject: (error: Error) => void } | null = null;
   private stopListening = (): void => undefined;
+  private stopWatchingForMistakes = (): void => undefined;
+  private lastError: GroveError | null = null;
   /** The number of consecutive calls that timed out before their first response. */
   private unansweredCalls = 0;
   private silence: SilenceTimer | null = null;
@@ -137,6 +145,11 @@ export class WatchStream implements AsyncIterableIterator<StreamEvent>, AsyncDis
       return;
     }
     if (signal) this.stopListening = onAbort(signal, () => this.abort(signal));
+    this.stopWatchingForMistakes = watchForMistakes(
+{ endpoints, credentials: this.credentials },
+() => this.lastError !== null,
+(mistakes) => this.fail(new GroveError(this.lastError?.code ?? ErrorCode.CONNECTIONLOSS, path, mistakes)),
+);
     if (this.cluster !== null) this.dial();
     else {
       checkEndpoints(endpoints, this.credentials, null, (options.giveUpAfterMs ?? Infinity) / 4).then(
@@ -192,6 +205,7 @@ export class WatchStream implements AsyncIterableIterator<StreamEvent>, AsyncDis
   return(): Promise<IteratorResult<StreamEvent, undefined>> {
     this.isDone = true;
     this.stopListening();
+    this.stopWatchingForMistakes();
     this.closing.abort();
     for (const waiter of this.liveWaiters.splice(0)) waiter.reject(this.closedError());
     this.events = [];
@@ -231,7 +245,7 @@ export class WatchStream implements AsyncIterableIterator<StreamEvent>, AsyncDis
     const remainingMs = this.unusableSinceMs + (this.options.giveUpAfterMs ?? Infinity) - performance.now();
     credentialsWithin(this.options.auth, remainingMs, this.closing.signal)
       .then((credentials) => {
-        if (!this.isDone) this.open(credentials);
+        if (!this.isDone && this.failure === null) this.open(credentials);
       })
       .catch((error: unknown) => {
         // If the token source has worked before, treat its failure as transient.
@@ -355,6 +369,10 @@ export class WatchStream implements AsyncIterableIterator<StreamEvent>, AsyncDis
       this.nextEvent = 0;
       this.call?.pause();
     }
+    if (!this.wasAdmitted) {
+      this.stopWatchingForMistakes();
+      this.onContact(null);
+    }
     this.isLive = true;
     this.wasAdmitted = true;
     for (const waiter of this.liveWaiters.splice(0)) waiter.resolve();
@@ -372,11 +390,12 @@ export class WatchStream implements AsyncIterableIterator<StreamEvent>, AsyncDis
 
   private onLost(error: GroveError): void {
     this.disconnect();
-    if (this.isDone) return;
+    if (this.isDone || this.failure !== null) return;
     const hasExpired = error.code === ErrorCode.AUTHFAILED && this.wasAdmitted && this.options.auth?.some(isTokenSource) === true;
     const isForeign = error.code === ErrorCode.WRONGCLUSTER;
     if (!isForeign) this.foreignStreak.reset();
-    const mayRetry = isForeign ? !this.foreignStreak.record(performance.now(), this.silenceMsMax) : isTransient(error) || hasExpired;
+    this.lastError = error;
+    const mayRetry = isForeign ? !this.foreignStreak.record(performance.now(), this.silenceMsMax) : isTransient(error) || hasExpired || (isPeerPort(error) && this.rotation.size > 1);
     if (!mayRetry || performance.now() - this.unusableSinceMs >= (this.options.giveUpAfterMs ?? Infinity)) {
       this.fail(error);
       return;
@@ -397,11 +416,13 @@ export class WatchStream implements AsyncIterableIterator<StreamEvent>, AsyncDis
       return;
     }
     this.timer = setTimeout(() => this.dial(), this.rotation.failed());
+    this.onContact(error);
   }
 
   private fail(error: Error): void {
     this.disconnect();
     this.stopListening();
+    this.stopWatchingForMistakes();
     this.failure = error;
     for (const waiter of this.liveWaiters.splice(0)) waiter.reject(error);
     this.waiting?.reject(error);

@@ -22,6 +22,7 @@ from .credentials import Credentials
 from .drain import Drain
 from .exchange import Exchange, RootedExchange
 from .link import Link, Metadata, Stream
+from .mistakes import await_mistakes, find_mistakes
 from .owned_node import OwnedNode
 from .retries import UNAVAILABLE, Retries
 from .route import Route
@@ -167,6 +168,23 @@ class Connection:
     async def open(self, timeout: float) -> None:
         deadline = now() + timeout
         await self.credentials.load(deadline)
+        endpoints = self.settings.endpoints
+        opening = asyncio.create_task(self._open(timeout, deadline))
+        mistakes = asyncio.create_task(await_mistakes(self.data, endpoints))
+        try:
+            await asyncio.wait([opening, mistakes], return_when=asyncio.FIRST_COMPLETED)
+            if not opening.done():
+                raise mistakes.result()
+            opening.result()
+        except (errors.TlsError, errors.UnimplementedError) as error:
+            if opening.done() and isinstance(found := await find_mistakes(self.data, endpoints), type(error)):
+                raise found from None
+            raise
+        finally:
+            opening.cancel()
+            mistakes.cancel()
+
+    async def _open(self, timeout: float, deadline: float) -> None:
         try:
             if len(self.settings.endpoints) > 1:
                 await self._compare_endpoints(deadline)

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING
 from .. import _errors as errors
 from .link import Link
 from .runtime import now
+from .status import is_peer_port
 
 if TYPE_CHECKING:
     from .connection import Connection
@@ -51,12 +52,13 @@ class Retries:
             self._renewals += 1
             if await self._connection.credentials.renew(token, min(self._deadline, now() + 10)):
                 return
-        if not isinstance(error, TRANSIENT + _MISCONFIGURED):
+        is_misconfigured = isinstance(error, _MISCONFIGURED) or is_peer_port(error)
+        if not isinstance(error, TRANSIENT) and not is_misconfigured:
             raise error
         if not isinstance(error, errors.ThrottledError):
             self._connection.abandon(link, error)
         self._failures += 1
-        self._misconfigured = self._misconfigured + 1 if isinstance(error, _MISCONFIGURED) else 0
+        self._misconfigured = self._misconfigured + 1 if is_misconfigured else 0
         if self._misconfigured >= self._round_length:
             raise error
         pause = 0.0

@@ -30,6 +30,7 @@ class Route:
         self._needs_search = False
         self._search: asyncio.Task[None] | None = None
         self.current: Link | None = None
+        self.has_failed = False
 
     @property
     def endpoint(self) -> str:
@@ -79,6 +80,7 @@ class Route:
 
     def abandon(self, link: Link, error: GroveError) -> None:
         if link is self.current:
+            self.has_failed = True
             log.info("leaving %s: %s", link.endpoint, error)
             if isinstance(error, TlsError) and self._settings.tls is not None:
                 self._settings.tls.report_failure(link.tls)

@@ -20,6 +20,11 @@ class BrokenConnectionError(errors.ConnectionLossError):
     """The connection failed without an error from the replica, as it does after a crash."""
 
 
+def is_peer_port(error: errors.GroveError) -> bool:
+    """Returns True if a call failed because it was sent to a peer port. Another endpoint can still serve it."""
+    return isinstance(error, errors.UnimplementedError) and "Grove's peer port" in error.detail
+
+
 def error_of(failure: grpc.RpcError, endpoint: str, path: str) -> errors.GroveError:
     message = failure.details() or ""
     for key, value in failure.trailing_metadata() or ():  # type: ignore[misc]

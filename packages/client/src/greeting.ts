@@ -1,0 +1,34 @@
+import type { ChannelCredentials } from '@grpc/grpc-js';
+import { decodeServerInfo } from '@grove/wire';
+import { methods, openChannel } from './grpc-channel';
+import { SessionStream, hostAndPort } from './session-stream';
+import { tlsSettingsOf } from './tls';
+import { unaryCall } from './unary';
+
+/** The replica's cluster ID, which is empty if it has none, or the reason why the call failed. */
+export type Greeting = { readonly clusterId: string } | { readonly failure: string };
+
+const NO_BYTES = new Uint8Array(0);
+/** The longest wait of any caller. */
+export const GREETING_MS_MAX = 10_000;
+
+/** Calls GetServerInfo on a new connection. The caller must limit the wait, and then run the cleanup that this adds to `cleanups`. */
+export function greet(endpoint: string, credentials: ChannelCredentials | undefined, cleanups: (() => void)[]): Promise<Greeting> {
+  const decode = (response: Uint8Array): Greeting => ({ clusterId: decodeServerInfo(response)?.clusterId ?? '' });
+  const address = hostAndPort(endpoint);
+  const tls = credentials === undefined ? undefined : tlsSettingsOf(credentials);
+  if (address === null || tls === null) {
+    const channel = openChannel(endpoint, credentials);
+    cleanups.push(() => channel.close());
+    return unaryCall(channel, endpoint, methods.serverInfo, NO_BYTES, decode, GREETING_MS_MAX).catch((error: unknown) => ({
+      failure: String(error),
+    }));
+  }
+  return new Promise((resolve) => {
+    const events = { onFrame: (response: Uint8Array) => resolve(decode(response)), onClosed: (failure: string) => resolve({ failure }) };
+    const call = new SessionStream(endpoint, address, tls, events, [], methods.serverInfo);
+    cleanups.push(() => call.close());
+    call.send(NO_BYTES);
+    call.endRequests();
+  });
+}
