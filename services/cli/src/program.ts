@@ -14,7 +14,8 @@ import { addMigrateCommands } from './commands/migrate-commands';
 import { addQuotaCommands } from './commands/quota-commands';
 import { addZnodeReadCommands, addZnodeWriteCommands } from './commands/znode-commands';
 import { addConsoleCommand } from './commands/console-command';
-import { explainFailedCall } from './client/connection-error';
+import { awaitCluster, isSessionless } from './client/await-cluster';
+import { explainFailedCall, explainSessionless } from './client/connection-error';
 import { Interrupted, newContext } from './client/context';
 import type { Context, GlobalOptions } from './client/context';
 import { explainMissingChroot } from './client/missing-chroot';
@@ -130,6 +131,7 @@ function addSubcommands(program: Command, invocation: Invocation): void {
   const hasDefaultEndpoints = (): boolean => program.getOptionValueSource('endpoints') === 'default' && !environment['GROVE_ENDPOINTS'];
   const context = (): Context => ({
     ...newContext(program.opts<GlobalOptions>(), terminal, hasDefaultEndpoints(), environment),
+    hasDefaultTimeout: program.getOptionValueSource('timeout') === 'default',
     ...(shell !== undefined && {
       withShellClient: (resolved, work) => shell.sessions.use(sessionKeyOf(program), resolved, work),
       earlierWrites: shell.sessions.earlierWrites,
@@ -141,12 +143,14 @@ function addSubcommands(program: Command, invocation: Invocation): void {
       // Commander passes the arguments, then the options, then the command itself.
       const name = fullName(received.at(-1) as Command).slice('grove '.length);
       const allowed = applyChrootRule(name, context(), program.opts<GlobalOptions>());
-      const resolved = mode === 'offline' ? allowed : await resolveCluster(allowed);
+      const resolved = mode === 'offline' ? allowed : await resolveCluster(allowed, (chosen) => awaitCluster(name, chosen));
       try {
         const code = await handler(resolved, ...(received.slice(0, -1) as never[]));
         if (typeof code === 'number') setExitCode(code);
       } catch (error) {
-        throw mode === 'offline' ? error : await explainFailedCall(resolved, await explainMissingChroot(resolved, error));
+        if (mode === 'offline') throw error;
+        const cause = isSessionless(name) ? await explainSessionless(resolved, error) : error;
+        throw await explainFailedCall(resolved, await explainMissingChroot(resolved, cause));
       }
     };
 

@@ -1,7 +1,7 @@
 import { hostname, userInfo } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Hold, HoldOptions, Recipes } from '@grove/recipes';
-import { Interrupted, checkPath, clientOptions } from '../client/context';
+import { Interrupted, checkPath, clientOptions, reportingDelay } from '../client/context';
 import type { Context } from '../client/context';
 import { CliError, formatError, usageError } from '../errors/cli-error';
 import { recipesPackage } from '../locks/load-recipes';
@@ -34,6 +34,8 @@ const EX_TEMPFAIL = 75;
 const QUIET_MS = 500;
 const POLL_INTERVAL_MS = 2_000;
 const CLOSE_MS_MAX = 2_000;
+/** The time for the first connection if --wait is shorter, because `--wait 0` must not fail during an election. */
+const CONNECT_MS_MIN = 10_000;
 
 type Acquire = (grove: Recipes, options: HoldOptions) => Promise<Hold>;
 
@@ -65,12 +67,16 @@ async function holdAndRun(
   const { WaitTimeoutError } = await recipesPackage();
   const stopping = new AbortController();
   void terminal.interrupted.then(() => stopping.abort(new Interrupted()));
-  const grove = await connected(context, stopping.signal);
+  const startMs = performance.now();
+  const connectMs = wait !== undefined && context.hasDefaultTimeout === true ? Math.max(CONNECT_MS_MIN, wait * 1000) : context.timeoutMs;
+  const grove = await reportingDelay(terminal, connected(context, Math.round(connectMs), stopping.signal));
+  // The whole seconds that the first connection has taken count toward --wait.
+  const spentSeconds = Math.floor((performance.now() - startMs) / 1000);
   const waiting: HoldOptions = {
     data: name ?? ownName(),
     signal: stopping.signal,
     ...(naming !== undefined && { naming }),
-    ...(wait !== undefined && { timeoutMs: Math.round(wait * 1000) }),
+    ...(wait !== undefined && { timeoutMs: Math.round(Math.max(0, wait - spentSeconds) * 1000) }),
   };
   try {
     for (;;) {
@@ -105,12 +111,12 @@ async function holdAndRun(
   }
 }
 
-async function connected(context: Context, stopping: AbortSignal): Promise<Recipes> {
+async function connected(context: Context, connectTimeoutMs: number, stopping: AbortSignal): Promise<Recipes> {
   const { connectRecipes } = await recipesPackage();
   const connecting = connectRecipes({
     ...clientOptions(context),
     shuffleEndpoints: false,
-    connectTimeoutMs: Math.min(context.timeoutMs, 10_000),
+    connectTimeoutMs,
   }).catch(async (error: unknown) => {
     throw await explainNoSession(context, error);
   });

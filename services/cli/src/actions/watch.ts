@@ -30,6 +30,8 @@ export interface WatchCommandOptions {
 /** Extra time after --timeout, in which the stream can report its own, more specific error. */
 const LAST_ERROR_MS = 1_000;
 const TIMER_MS_MAX = 2 ** 31 - 1;
+/** A shorter interruption, such as a failover, is not reported. */
+const OUTAGE_MS_MIN = 1_000;
 
 /** Prints events until Ctrl-C, or until `count` events have been printed. */
 export async function watch(context: Context, path: string, options: WatchCommandOptions): Promise<void> {
@@ -49,8 +51,36 @@ export async function watch(context: Context, path: string, options: WatchComman
       // Ignore the error here, because the loop below receives and reports the same error.
     },
   );
-  await unlessTooLate(context, stream);
-  await Promise.race([printEvents(context, stream, options), terminal.interrupted]);
+  const stopReporting = reportOutages(context, stream);
+  try {
+    await unlessTooLate(context, stream);
+    await Promise.race([printEvents(context, stream, options), terminal.interrupted]);
+  } finally {
+    stopReporting();
+  }
+}
+
+/** Reports on stderr when no replica serves the stream, and when one does again. Returns a function that stops the reports. */
+function reportOutages({ terminal, timeoutMs }: Context, stream: WatchStream): () => void {
+  let timer: NodeJS.Timeout | undefined;
+  let [wasLive, isReported, lastFailure] = [false, false, ''];
+  const report = (): void => {
+    isReported = true;
+    terminal.progress('');
+    const problem = wasLive ? 'lost contact with the cluster' : 'cannot reach the cluster';
+    terminal.note(`grove: ${problem} (${lastFailure}); retrying for up to ${timeoutMs / 1_000} s in total (--timeout)`);
+  };
+  stream.onContact = (failure) => {
+    if (failure !== null) {
+      lastFailure = failure.message;
+      timer ??= setTimeout(report, OUTAGE_MS_MIN);
+      return;
+    }
+    clearTimeout(timer);
+    if (isReported) terminal.note(wasLive ? 'grove: reconnected; the watch continues where it stopped' : 'grove: connected');
+    [timer, wasLive, isReported] = [undefined, true, false];
+  };
+  return () => clearTimeout(timer);
 }
 
 async function printEvents({ terminal, output }: Context, stream: WatchStream, options: WatchCommandOptions): Promise<void> {

@@ -1,18 +1,40 @@
-import { ErrorCode, GroveError, status } from '@grove/client';
+import { ErrorCode, GroveError, checkEndpoint, findMistakes, status, tlsCredentials } from '@grove/client';
 import type { TlsOptions } from '@grove/client';
-import { CliError } from '../errors/cli-error';
+import { CliError, hasCode } from '../errors/cli-error';
 
 const STATUS_TIMEOUT_MS = 1_000;
+/** The longest delay of an error by the search for its cause. A wrong port responds at once, so only a hung replica takes this long. */
+const MISTAKES_TIMEOUT_MS = 2_000;
+
+const FLAG_NAMES = { tls: '--tls', ca: '--tls-ca', certificate: '--tls-cert and --tls-key', serverName: '--tls-server-name' };
 
 interface Target {
   readonly endpoints: readonly string[];
   readonly connection: { readonly tls?: TlsOptions };
 }
 
+/** Describes the wrong port or TLS options of every endpoint. Returns null unless all endpoints have such a mistake. */
+export function describeMistakes({ endpoints, connection: { tls } }: Target, limitMs = MISTAKES_TIMEOUT_MS): Promise<string | null> {
+  return findMistakes({ endpoints, credentials: tls && tlsCredentials(tls) }, { names: FLAG_NAMES, limitMs });
+}
+
+/** Like `describeMistakes`, for one endpoint, which the text does not name. */
+export async function describeMistake({ connection: { tls } }: Target, endpoint: string): Promise<string | null> {
+  return (await checkEndpoint(endpoint, tls && tlsCredentials(tls), { names: FLAG_NAMES })).mistake;
+}
+
+/** Replaces the failure of a command that tries each endpoint only once with the mistakes in the endpoints, if all have one. */
+export async function explainSessionless(target: Target, error: unknown): Promise<unknown> {
+  const mayBeUnreachable =
+    error instanceof CliError ? error.exitCode === 1 && error.constructor === CliError : hasCode(error, ErrorCode.OPERATIONTIMEOUT);
+  const mistakes = mayBeUnreachable ? await describeMistakes(target) : null;
+  return mistakes === null ? error : new CliError(`CONNECTIONLOSS: ${mistakes}`);
+}
+
 /** Errors for which the endpoints were already queried, so that an error on its way up causes only one delay. */
 const examined = new WeakSet<GroveError>();
 
-/** Replaces the error of a failed connection attempt with a more specific error if a replica is reachable but has no leader. */
+/** Replaces the error of a failed connection attempt with a more specific error if the endpoints are wrong, or there is no leader. */
 export function explainNoSession(target: Target, error: unknown): Promise<unknown> {
   return explain(
     target,
@@ -35,8 +57,10 @@ async function explain(
   error: unknown,
   quorumText: (noQuorum: string, message: string) => string,
 ): Promise<unknown> {
-  if (!(error instanceof GroveError) || error.code !== ErrorCode.CONNECTIONLOSS || examined.has(error)) return error;
+  if (!(error instanceof GroveError) || !hasCode(error, ErrorCode.CONNECTIONLOSS, ErrorCode.UNIMPLEMENTED) || examined.has(error))
+    return error;
   examined.add(error);
+  const pendingMistakes = describeMistakes({ endpoints, connection });
   const statuses = await Promise.all(
     endpoints.map((endpoint) =>
       status(endpoint, { timeoutMs: STATUS_TIMEOUT_MS, ...connection }).then(
@@ -45,8 +69,10 @@ async function explain(
       ),
     ),
   );
+  const mistakes = await pendingMistakes;
+  if (mistakes !== null) return new CliError(`${error.name}: ${mistakes}`);
   const leaderless = statuses.filter((response) => response?.leader === 0).map((response) => response?.endpoint);
-  if (leaderless.length === 0) return error;
+  if (leaderless.length === 0 || error.code === ErrorCode.UNIMPLEMENTED) return error;
   const up = `no leader: ${leaderless.join(', ')} ${leaderless.length === 1 ? 'is' : 'are'} up`;
   return new CliError(
     statuses.every((response) => response === null || response.term === 0)

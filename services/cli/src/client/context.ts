@@ -48,6 +48,8 @@ export interface Context extends Chrooted {
   readonly fallbackEndpoint: string | null;
   readonly output: OutputFormat;
   readonly timeoutMs: number;
+  /** True if --timeout was not given. */
+  readonly hasDefaultTimeout?: boolean;
   /** Options for every connection. `tls` is set if any TLS option was given, and `clusterId` if the cluster's ID is known. */
   readonly connection: { readonly tls?: TlsOptions; readonly clusterId?: string };
   readonly auth: readonly (AuthOptions | { readonly scheme: 'bearer'; readonly credential: () => string })[];
@@ -231,11 +233,10 @@ export function clientOptions({
 
 /** Opens a session that the caller must close. */
 export function openSession(context: Context, onInterrupt: 'stop' | 'work', giveUpAfterMs = context.timeoutMs): Promise<GroveClient> {
-  const progressTimer = setTimeout(() => context.terminal.progress('no replica has responded yet; retrying …'), PROGRESS_DELAY_MS);
   const connecting = connect({
     ...clientOptions(context),
     shuffleEndpoints: false,
-    connectTimeoutMs: Math.min(context.timeoutMs, 10_000),
+    connectTimeoutMs: context.timeoutMs,
     giveUpAfterMs,
     allowReadOnly: context.allowReadOnly,
   }).then(
@@ -244,7 +245,7 @@ export function openSession(context: Context, onInterrupt: 'stop' | 'work', give
       throw await explainNoSession(context, error);
     },
   );
-  return (onInterrupt === 'work' ? connecting : unlessInterrupted(context.terminal, connecting))
+  return reportingDelay(context.terminal, onInterrupt === 'work' ? connecting : unlessInterrupted(context.terminal, connecting))
     .catch((error: unknown) => {
       // If the connection attempt succeeds after Ctrl-C, close the new session.
       connecting.then(
@@ -252,11 +253,16 @@ export function openSession(context: Context, onInterrupt: 'stop' | 'work', give
         () => undefined,
       );
       throw error;
-    })
-    .finally(() => {
-      clearTimeout(progressTimer);
-      context.terminal.progress('');
     });
+}
+
+/** Shows a progress line if the first connection takes long. */
+export function reportingDelay<T>(terminal: Pick<Terminal, 'progress'>, connecting: Promise<T>): Promise<T> {
+  const timer = setTimeout(() => terminal.progress('no replica has responded yet; retrying …'), PROGRESS_DELAY_MS);
+  return connecting.finally(() => {
+    clearTimeout(timer);
+    terminal.progress('');
+  });
 }
 
 /** Waits for `work`, but rejects with Interrupted on Ctrl-C. In that case `work` is not canceled; it stops when the process exits. */

@@ -12,16 +12,16 @@ const LOOPBACK_TIMEOUT_MS = 250;
 
 /**
  * Decides which cluster a command talks to, before the command sends anything else. The returned context carries the cluster's ID if it is
- * known, so that a replica of another cluster refuses every later call.
+ * known, so that a replica of another cluster refuses every later call. `awaitReplicas` runs before the IDs are read.
  */
-export async function resolveCluster(baseContext: Context): Promise<Context> {
+export async function resolveCluster(baseContext: Context, awaitReplicas = (context: Context): Promise<Context> => Promise.resolve(context)): Promise<Context> {
   const endpoints = await chooseEndpoints(baseContext);
   const { timeoutMs, terminal } = baseContext;
   const startMs = performance.now();
   const hasAddress = await Promise.race([waitForAddress(endpoints, timeoutMs), terminal.interrupted]);
   // The whole seconds that failed lookups have taken count toward --timeout.
   const spentMs = hasAddress === false ? Math.floor((performance.now() - startMs) / 1_000) * 1_000 : 0;
-  const context = { ...baseContext, endpoints, timeoutMs: Math.max(1, timeoutMs - spentMs) };
+  const context = await awaitReplicas({ ...baseContext, endpoints, timeoutMs: Math.max(1, timeoutMs - spentMs) });
   return context.endpoints.length === 1 && context.connection.clusterId === undefined ? context : pinCluster(context);
 }
 

@@ -37,7 +37,8 @@ holder's session expires (10 seconds). Shared holders can run together, but neve
 ${commandHelp}
 
 Exit codes: the exit code of COMMAND (128 + N if signal N terminated it); 75 if the lock was not acquired within
---wait; 1 if the lock was lost or no replica is reachable.
+--wait; 1 if the lock was lost or no replica is reachable. The first connection may take --timeout; without that
+option, it may take --wait, but at least 10 seconds.
 
 Examples:
   grove lock /locks/report --wait 0 -- ./report.sh       in every machine's crontab: only one machine runs the job

@@ -2,7 +2,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { ErrorCode, GroveError, localMembers, relayedCalls } from '@grove/client';
 import type { ClusterMember } from '@grove/client';
 import { isResponding, type ProbedReplica } from '@grove/diagnosis';
+import { describeMistake } from '../client/connection-error';
 import type { Context } from '../client/context';
+import { CliError } from '../errors/cli-error';
 import { TYPICAL_RESPONSE_MS, anonymousOptions, probe, type Probe, type Question } from './probe';
 import { probeMember } from './probe-member';
 import { directCalls } from './replica-calls';
@@ -20,7 +22,9 @@ export async function surveyCluster(context: Context, question: Question): Promi
   const probeEndpoint = async (endpoint: string): Promise<Probe> => {
     const result = await probe(context, question, directCalls(endpoint), { endpoint, replica: null });
     if (isResponding(result)) answered.push(result);
-    return result;
+    const reason = result.status === null && result.silence?.kind !== 'hangs' ? await describeMistake(context, endpoint) : null;
+    if (reason === null || !(result.error instanceof GroveError)) return result;
+    return { ...result, silence: { kind: 'down', reason }, error: new CliError(`${result.error.name}: ${reason}`) };
   };
   const configured = new Map([...new Set(context.endpoints)].map((endpoint) => [endpoint, probeEndpoint(endpoint)]));
   const all = Promise.all(context.endpoints.flatMap((endpoint) => configured.get(endpoint) ?? []));
