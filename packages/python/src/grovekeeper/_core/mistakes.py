@@ -92,7 +92,7 @@ def _mistake_of(failure: str, notice: str, tls: LoadedTls | None) -> str | None:
         if re.search(pattern, failure):
             return mistake
     was_closed = _CLOSED_AFTER_HANDSHAKE.search(failure) and "andshake" not in failure
-    if "CERTIFICATE_REQUIRED" not in failure and not (is_mutual and was_closed):
+    if "CERTIFICATE_REQUIRED" not in failure and not (is_mutual and (was_closed or tls.cert is None)):
         return None
     if tls.cert is None:
         return "the replica requires a client certificate; set Tls.cert and Tls.key"
