@@ -50,6 +50,7 @@ test("a replica that lists another replica's client, metrics or ZooKeeper port s
     await logged(cluster, 2, /port in --members is not its --peer-port/);
     await logged(cluster, 2, /"peer":3,.*--peer-port.*--http-port/);
     await logged(cluster, 2, /"peer":4,.*--peer-port.*ZooKeeper's/);
+    await logged(cluster, 2, /"peer":5,.*--replica 1.*another replica runs at its address/);
     await logged(cluster, 2, /"peer":5,.*does not connect back.*same --members/);
   });
 }, 90_000);
