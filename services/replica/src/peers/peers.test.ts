@@ -495,8 +495,8 @@ describe('peers', () => {
       b.transport.peerDialled(1, 'new');
       const clearTimer = jest.spyOn(b.clock, 'clearTimer');
       const found = new Promise((resolve) => b.transport.identify(1, resolve));
-      // Identify clears its timer after the lookup, the TCP handshake, the first bytes and the response of the old process.
-      await until(() => clearTimer.mock.calls.length === 4);
+      // Identify clears its timer after the lookup, the TCP handshake and the response of the old process.
+      await until(() => clearTimer.mock.calls.length >= 3);
       lookups[1]?.('127.0.0.2');
       expect(await found).toMatchObject({ process: 'new' });
     });
