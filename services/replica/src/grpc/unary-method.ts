@@ -61,7 +61,7 @@ export function unaryMethod(name: string, handler: UnaryHandler, messageBytesMax
     if (request.length > messageBytesMax) {
       reply.failed({
         code: ErrorCode.DATATOOLARGE,
-        message: `the request is too large: ${request.length} bytes, but the limit is ${messageBytesMax}`,
+        message: `the request is too large: ${request.length} bytes, but the limit is ${messageBytesMax}; send less at a time, or raise --data-max-bytes or --frame-max-bytes`,
         path: '',
         zxid: 0,
         retryAfterMs: 0,
