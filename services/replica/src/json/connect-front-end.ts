@@ -159,7 +159,7 @@ function connectTimeoutMsOf(text: string): number | null {
 function usageText(headers: Headers): string {
   const authority = headers.get(':authority') ?? '';
   const host = `${headers.get(':scheme') ?? 'http'}://${hostText.test(authority) ? authority : 'HOST:PORT'}`;
-  return `To read a znode, use GET ${host}/v1/nodes/PATH. To call a method, use POST, for example: curl -H 'Content-Type: application/json' --data '{"path":"/"}' ${host}/grove.v1.CoordinationService/GetChildren`;
+  return `This is Grove's client port; /metrics and /readyz are on --http-port. To read a znode, use GET ${host}/v1/nodes/PATH. To call a method, use POST, for example: curl -H 'Content-Type: application/json' --data '{"path":"/"}' ${host}/grove.v1.CoordinationService/GetChildren`;
 }
 
 function errorResponse(

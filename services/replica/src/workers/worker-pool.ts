@@ -9,6 +9,7 @@ import type { PlaintextObserver } from '../connections/plaintext-connections';
 import type { ClientPort, ClientPortSettings } from '../grpc/client-port';
 import type { Method } from '../grpc/grpc-call';
 import { openFiles } from '../process/open-files';
+import { announceClientPort } from '../process/port-notice';
 import type { WorkerCommand } from './worker-protocol';
 import { WorkerProcess } from './worker-process';
 
@@ -52,7 +53,9 @@ export class WorkerPool implements ClientPort {
   async listen(host: string, port: number): Promise<number> {
     this.syncCertificates();
     await Promise.all(Array.from({ length: this.settings.client.workers }, () => this.startWorker()));
-    return listenOn(this.listener, host, port);
+    const bound = await listenOn(this.listener, host, port);
+    announceClientPort(bound);
+    return bound;
   }
 
   hold(): void {
