@@ -8,6 +8,7 @@ import pytest
 
 import grovekeeper
 from grovekeeper import Client, connect
+from grovekeeper._core.owned_node import OwnedNode
 from grovekeeper.testing import Replica
 
 from proxy import Proxy
@@ -63,7 +64,16 @@ def test_an_outage_ends_locks_and_sessions_but_not_registrations(client: Client,
 
 
 @pytest.mark.parametrize("closes", [False, True], ids=["open", "closing"])
-def test_release_reports_a_deleted_lock_node_across_a_failover(closes: bool, client: Client, proxy: Proxy) -> None:
+def test_release_reports_a_deleted_lock_node_across_a_failover(
+    closes: bool, client: Client, proxy: Proxy, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    delete = OwnedNode._delete
+
+    def delete_late(node: OwnedNode, pause: float, is_conditional: bool = False) -> None:
+        time.sleep(0.2)  # The close then begins after the lock has ended, but before its deletion is queued.
+        delete(node, pause, is_conditional)
+
+    monkeypatch.setattr(OwnedNode, "_delete", delete_late)
     with ThreadPoolExecutor() as pool, connect(proxy.endpoint) as remote:
         lock = remote.lock("/l")
         proxy.drop_responses()

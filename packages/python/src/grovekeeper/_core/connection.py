@@ -331,7 +331,8 @@ class Connection:
             for node in self.owned:
                 if node.is_granted:
                     node.end(_CLOSED)
-        await self.drain.wait(self.unsettled_writes())
+            releases = [node.settled for node in self.owned if node.is_unwanted]
+        await self.drain.wait(self.unsettled_writes(), releases)
         self.main.end(errors.ClosedError(_CLOSED))
         stops = [resource.stop(_CLOSED) for resource in list(self.resources)]
         stops.append(asyncio.create_task(self._close_main()))

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import asyncio
 import math
+from collections.abc import Sequence
+from concurrent.futures import Future
 
 from .._errors import OutcomeUnknownError
 from .._session.queue import Request
@@ -25,12 +27,14 @@ class Drain:
         """Ends the wait soon, and makes `report` log instead of raise. Safe in any thread."""
         self._hurried_until = min(self._hurried_until, now() + _BRIEF_WAIT)
 
-    async def wait(self, writes: list[Request]) -> None:
+    async def wait(self, writes: list[Request], releases: Sequence[Future[None]] = ()) -> None:
         self._writes = [write for write in writes if write.is_ordered and not write.finished]
         started = now()
-        for write in [*self._writes, *(write for write in writes if write.is_release)]:
-            deadline = started + (_RELEASE_WAIT if write.is_release else self.timeout)
-            while not write.finished and now() < min(deadline, self._hurried_until):
+        for write in self._writes:
+            while not write.finished and now() < min(started + self.timeout, self._hurried_until):
+                await asyncio.sleep(0.005)
+        for release in releases:
+            while not release.done() and now() < min(started + _RELEASE_WAIT, self._hurried_until):
                 await asyncio.sleep(0.005)
 
     def report(self) -> None:

@@ -42,8 +42,10 @@ class OwnedNode:
         self.settled: concurrent.futures.Future[None] = concurrent.futures.Future()
         """Done once the node is gone, or `is_denied`."""
         self.settled.set_running_or_notify_cancel()
+        self.is_unwanted = False
+        """True once a removal has begun. It is set first, so a close that follows the end of a lock sees it."""
         self._end: str | None = None
-        self._is_unwanted = self._is_gone = False
+        self._is_gone = False
         self._first_removal = threading.Lock()
         self._write: Exchange | None = None
         # A create that was sent is never given up, because only its answer has the name of the znode.
@@ -69,8 +71,8 @@ class OwnedNode:
 
     def remove(self) -> None:
         """Deletes the znode after the client's earlier writes, and keeps trying for as long as the session lasts."""
+        self.is_unwanted = True
         self.end(RELEASED)
-        self._is_unwanted = True
         if not self.znode:
             self._connection.scope.call_soon(self._withdraw)
         elif self._first_removal.acquire(blocking=False):
@@ -125,7 +127,7 @@ class OwnedNode:
         created = answer.multi.results[0].create if answer.HasField("multi") else answer.create
         self._connection.owned.add(self)
         self.token, self.znode = created.stat.czxid, created.path
-        if self._is_unwanted:
+        if self.is_unwanted:
             self._connection.scope.call_soon(self.remove)
 
     def _withdraw(self) -> None:
@@ -139,7 +141,6 @@ class OwnedNode:
         if is_conditional:
             request.delete.expected_mzxid = self.token
         deletion = self._connection.new_write(request, self.znode, math.inf)
-        deletion.is_release = True
 
         def on_finish() -> None:
             if (answer := deletion.answer) is None:
@@ -192,5 +193,5 @@ class OwnedNode:
     def _replace_session_if_unused(self) -> None:
         """Closing the session needs no permission, but would also delete its locks, waiters and registrations."""
         with self._connection.mutex:
-            if not self._is_gone and all(node._is_unwanted for node in self._connection.owned):
+            if not self._is_gone and all(node.is_unwanted for node in self._connection.owned):
                 self._session.retire(self.denial())

@@ -41,8 +41,6 @@ class Request:
     """For a read that is resent: a zxid that precedes all later writes of the client."""
     overtaken_by: tuple[tuple[str, str], ...] = ()
     """For an ordered read that is resent: the kinds and path prefixes of later writes that may have been applied."""
-    is_release = False
-    """Marks the deletion of a lock node, whose answer shows whether the lock was lost."""
     on_finish: Callable[[], object] | None = None
     finished = False
     answer: pb.Answer | None = None
