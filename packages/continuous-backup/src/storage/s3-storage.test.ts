@@ -281,12 +281,15 @@ describe('a proxy', () => {
     expect(requests).toEqual(['a', 'b'].map((name) => `PUT ${s3.endpoint}/backups/p/${name}`));
   });
 
-  test('that cannot reach the server is bypassed, as in 0.2.0, and is not asked again', async () => {
+  test('that cannot reach the server is bypassed with a warning, and is not asked again', async () => {
+    const warn = jest.spyOn(process, 'emitWarning').mockImplementation();
     const { address, requests } = await startProxy(502);
     process.env['HTTP_PROXY'] = `http://${address}`;
     const storage = open('writer');
     await storage.put('a', DATA);
     expect([await read(storage, 'a'), requests.length]).toEqual([DATA, 1]);
+    expect(warn.mock.calls).toEqual([[expect.stringMatching(/reached without the proxy: .* 502 .* NO_PROXY/)]]);
+    warn.mockRestore();
   });
 
   test('in HTTPS_PROXY is asked for a tunnel, and its refusal is reported', async () => {

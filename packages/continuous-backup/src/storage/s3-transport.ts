@@ -30,18 +30,16 @@ export class S3Transport {
   async handle(request: Request, options?: Parameters<Handle>[1]): ReturnType<Handle> {
     const { protocol, hostname, port } = request;
     const url = new URL(`${protocol}//${hostname}${port === undefined ? '' : `:${port}`}`);
-    const directly = async (): ReturnType<Handle> => {
-      const result = await this.direct.handle(request, options);
-      this.routes.set(url.origin, 'direct');
-      return result;
-    };
-    if (this.routes.get(url.origin) === 'direct') return directly();
+    if (this.routes.get(url.origin) === 'direct') return this.direct.handle(request, options);
     try {
       const proxy = proxyFor(url, process.env);
       if (proxy !== null) return await this.throughProxy(request, options, url, proxy);
     } catch (error) {
       if (this.routes.get(url.origin) === 'proxy' || (error as Partial<Refusal>).$metadata?.httpStatusCode === LOGIN_REQUIRED) throw error;
-      return directly().catch(() => Promise.reject(error as Error));
+      const result = await this.direct.handle(request, options).catch(() => Promise.reject(error as Error));
+      if (!this.routes.has(url.origin)) process.emitWarning(`${url.origin} is now reached without the proxy: ${(error as Error).message}`);
+      this.routes.set(url.origin, 'direct');
+      return result;
     }
     return this.direct.handle(request, options);
   }
