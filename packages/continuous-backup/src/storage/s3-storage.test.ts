@@ -282,7 +282,7 @@ describe('a proxy', () => {
   });
 
   test('that cannot reach the server is bypassed with a warning, and is not asked again', async () => {
-    const warn = jest.spyOn(process, 'emitWarning').mockImplementation();
+    const warn = jest.spyOn(process.stderr, 'write').mockImplementation();
     const { address, requests } = await startProxy(502);
     process.env['HTTP_PROXY'] = `http://${address}`;
     const storage = open('writer');

@@ -37,7 +37,8 @@ export class S3Transport {
     } catch (error) {
       if (this.routes.get(url.origin) === 'proxy' || (error as Partial<Refusal>).$metadata?.httpStatusCode === LOGIN_REQUIRED) throw error;
       const result = await this.direct.handle(request, options).catch(() => Promise.reject(error as Error));
-      if (!this.routes.has(url.origin)) process.emitWarning(`${url.origin} is now reached without the proxy: ${(error as Error).message}`);
+      if (!this.routes.has(url.origin))
+        process.stderr.write(`warning: ${url.origin} is reached without the proxy: ${(error as Error).message}\n`);
       this.routes.set(url.origin, 'direct');
       return result;
     }
