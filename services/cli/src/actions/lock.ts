@@ -1,7 +1,7 @@
 import { hostname, userInfo } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Hold, HoldOptions, Recipes } from '@grove/recipes';
-import { Interrupted, checkPath, clientOptions, reportingDelay } from '../client/context';
+import { Interrupted, checkPath, clientOptions, firstConnectionMs, reportingDelay } from '../client/context';
 import type { Context } from '../client/context';
 import { CliError, formatError, usageError } from '../errors/cli-error';
 import { recipesPackage } from '../locks/load-recipes';
@@ -34,8 +34,6 @@ const EX_TEMPFAIL = 75;
 const QUIET_MS = 500;
 const POLL_INTERVAL_MS = 2_000;
 const CLOSE_MS_MAX = 2_000;
-/** The time for the first connection if --wait is shorter, because `--wait 0` must not fail during an election. */
-const CONNECT_MS_MIN = 10_000;
 
 type Acquire = (grove: Recipes, options: HoldOptions) => Promise<Hold>;
 
@@ -68,7 +66,7 @@ async function holdAndRun(
   const stopping = new AbortController();
   void terminal.interrupted.then(() => stopping.abort(new Interrupted()));
   const startMs = performance.now();
-  const connectMs = wait !== undefined && context.hasDefaultTimeout === true ? Math.max(CONNECT_MS_MIN, wait * 1000) : context.timeoutMs;
+  const connectMs = Math.max(firstConnectionMs(context), context.hasDefaultTimeout === true ? (wait ?? 0) * 1000 : 0);
   const grove = await reportingDelay(terminal, connected(context, Math.round(connectMs), stopping.signal));
   // The whole seconds that the first connection has taken count toward --wait.
   const spentSeconds = Math.floor((performance.now() - startMs) / 1000);

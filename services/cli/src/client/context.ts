@@ -231,12 +231,17 @@ export function clientOptions({
   return { endpoints, chroot, auth, ...connection };
 }
 
+/** Returns the time allowed for the first connection. It is short unless --timeout was given, because the address may be mistyped. */
+export function firstConnectionMs({ hasDefaultTimeout, timeoutMs }: Context): number {
+  return hasDefaultTimeout === true ? 10_000 : timeoutMs;
+}
+
 /** Opens a session that the caller must close. */
 export function openSession(context: Context, onInterrupt: 'stop' | 'work', giveUpAfterMs = context.timeoutMs): Promise<GroveClient> {
   const connecting = connect({
     ...clientOptions(context),
     shuffleEndpoints: false,
-    connectTimeoutMs: context.timeoutMs,
+    connectTimeoutMs: firstConnectionMs(context),
     giveUpAfterMs,
     allowReadOnly: context.allowReadOnly,
   }).then(
@@ -245,15 +250,16 @@ export function openSession(context: Context, onInterrupt: 'stop' | 'work', give
       throw await explainNoSession(context, error);
     },
   );
-  return reportingDelay(context.terminal, onInterrupt === 'work' ? connecting : unlessInterrupted(context.terminal, connecting))
-    .catch((error: unknown) => {
+  return reportingDelay(context.terminal, onInterrupt === 'work' ? connecting : unlessInterrupted(context.terminal, connecting)).catch(
+    (error: unknown) => {
       // If the connection attempt succeeds after Ctrl-C, close the new session.
       connecting.then(
         (late) => late.close(0),
         () => undefined,
       );
       throw error;
-    });
+    },
+  );
 }
 
 /** Shows a progress line if the first connection takes long. */
