@@ -41,7 +41,7 @@ class Stream {
       write: (message, written) => void this.unread.push({ message, written }),
       end: () => (this.status = GrpcStatus.OK),
       fail: ({ code }) => (this.status = code),
-      abort: () => (this.status = GrpcStatus.CANCELLED),
+      abort: () => (this.status = GrpcStatus.ABORTED),
     };
     this.handler = (methods.get(`/${service}/ServerReflectionInfo`) as Method)(call);
   }
