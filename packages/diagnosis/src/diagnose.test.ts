@@ -229,3 +229,9 @@ describe('backups', () => {
     expect(found(replicas.map((figures, at) => responding(at + 1, { examination: { figures } })))).toEqual(expected);
   });
 });
+
+test('a wrong port or TLS setting is not answered with advice to start a replica', () => {
+  const silence: ProbeFailure = { kind: 'down', reason: 'the replica requires TLS; set --tls', isMistake: true };
+  const remedies = diagnoseCluster(overviewOf([{ ...silent(null), silence }])).map(({ remedy }) => remedy);
+  expect(new Set(remedies)).toEqual(new Set([expect.stringContaining('correct the port in --endpoints')]));
+});

@@ -55,6 +55,9 @@ function* splitBrain({ probed }: ClusterOverview): Iterable<ClusterFinding> {
   };
 }
 
+const MISTAKE_REMEDY =
+  'the replica is running; correct the port in --endpoints (GROVE_ENDPOINTS) or the TLS settings, as reported for the endpoint';
+
 function* leadership(cluster: ClusterOverview): Iterable<ClusterFinding> {
   const { probed, members, leader } = cluster;
   const responding = probed.filter(isResponding);
@@ -63,8 +66,9 @@ function* leadership(cluster: ClusterOverview): Iterable<ClusterFinding> {
       severity: 'problem',
       name: 'nobody-answers',
       problem: `no replica responds at ${probed.map(({ endpoint }) => endpoint).join(', ')}`,
-      remedy:
-        'check that the cluster is running and that --endpoints (GROVE_ENDPOINTS) and --tls are correct. To start a local cluster, run `grove start`',
+      remedy: probed.some(({ silence }) => silence?.isMistake === true)
+        ? MISTAKE_REMEDY
+        : 'check that the cluster is running and that --endpoints (GROVE_ENDPOINTS) and --tls are correct. To start a local cluster, run `grove start`',
       replicas: [],
     };
     return;
@@ -164,9 +168,11 @@ function* unreachableReplicas(cluster: ClusterOverview): Iterable<ClusterFinding
         name: 'replica-down',
         problem: `${where} is unreachable: ${silence.reason}`,
         remedy:
-          replica === null || isBootstrapping(cluster)
-            ? 'start the replica, or correct the address. If the replica was started and has exited, its log shows why'
-            : `restart the replica, unless it is already restarting; its log shows why it exited${moveHint}`,
+          silence.isMistake === true
+            ? MISTAKE_REMEDY
+            : replica === null || isBootstrapping(cluster)
+              ? 'start the replica, or correct the address. If the replica was started and has exited, its log shows why'
+              : `restart the replica, unless it is already restarting; its log shows why it exited${moveHint}`,
         replicas,
       };
     }

@@ -9,6 +9,8 @@ export interface ProbeFailure {
    */
   readonly kind: 'hangs' | 'down' | 'refuses' | 'old' | 'unrelayed' | 'unverified';
   readonly reason: string;
+  /** True if something responds, but the port or the TLS settings are wrong. `reason` then includes the remedy. */
+  readonly isMistake?: boolean;
 }
 
 export interface ProbedReplica {

@@ -112,7 +112,7 @@ function argumentsOf(replica: number, { shape, dataDir, zooKeeper, settings }: C
     'client-port': ports.client,
     'peer-port': ports.peer,
     'http-port': ports.http,
-    'zookeeper-port': ports.zooKeeper,
+    'zookeeper-port': zooKeeper && ports.zooKeeper,
     zookeeper: zooKeeper,
     // A new single-replica cluster has no peers to discover, so it can bootstrap immediately.
     form: shape.replicas === 1 && !existsSync(directory),

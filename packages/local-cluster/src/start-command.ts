@@ -48,7 +48,7 @@ export async function startAtTerminal(args: readonly string[], call: StartInvoca
     }
     replicaProgram();
     await checkPorts(options);
-    prepareDataDirectory(options);
+    explainFileErrors(options.dataDir, () => prepareDataDirectory(options));
     return await supervise(options, terminal);
   } catch (error) {
     if (!(error instanceof StartError)) throw error;
@@ -70,6 +70,17 @@ async function checkPorts(options: StartOptions): Promise<void> {
       ? 'if ZooKeeper is running on this machine, use --no-zookeeper, or choose other ports with --base-port.'
       : 'if Grove is already running, stop it, or choose other ports with --base-port.';
   throw new StartError(`port ${taken.port} is in use: ${advice}`);
+}
+
+function explainFileErrors(dataDir: string, action: () => void): void {
+  try {
+    action();
+  } catch (error) {
+    const { code, syscall, message } = error as NodeJS.ErrnoException;
+    if (syscall === undefined) throw error;
+    const remedy = code === 'EACCES' || code === 'EPERM' ? 'make this user its owner with `chown -R`, or set' : 'set';
+    throw new StartError(`cannot use ${dataDir} as the data directory (${message}): ${remedy} --data to a writable directory.`);
+  }
 }
 
 /**

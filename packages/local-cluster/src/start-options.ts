@@ -83,7 +83,12 @@ function valuesOf(args: readonly string[]) {
       },
     }).values;
   } catch (error) {
-    throw new UsageError((error as Error).message.split('\n')[0]);
+    const { code, message } = error as NodeJS.ErrnoException;
+    const [cause = ''] = message.split('\n');
+    if (code === 'ERR_PARSE_ARGS_INVALID_OPTION_VALUE') throw new UsageError(cause);
+    throw new UsageError(
+      `${cause}. The main options are --replicas N, --data DIR and --base-port P (see --help); replica settings are GROVE_* variables.`,
+    );
   }
 }
 

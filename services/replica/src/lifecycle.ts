@@ -270,6 +270,7 @@ export class Replica {
     this.reconciler?.start(engine);
     if (this.reconciler === null) {
       const addresses = new MemberAddresses(engine, configuration, logger);
+      addresses.checkOwner(engine.incarnation);
       this.stopAddressPolls = runEvery(1_000, () => addresses.poll());
     }
     const timer = setInterval(() => this.updateReadiness(), openingEveryMs);

@@ -10,6 +10,7 @@ import { tolerateClosedTerminal } from './process/closed-terminal';
 import { exitNow } from './process/exit-now';
 import { logConnectionCap, openFiles } from './process/open-files';
 import { unsupportedPlatformReason } from './process/platform-limits';
+import { explainStartupError } from './process/startup-errors';
 import { STOP_SIGNALS, stopRequestHandler } from './process/stop-signals';
 import { inlineMore, setImporting } from './process/v8-settings';
 import { version } from './version';
@@ -45,6 +46,7 @@ export function runReplica(deps: Omit<ReplicaDeps, 'exit'>): void {
   // This runs after `exitNow` has started its watchdog, which ends the process if the write blocks.
   process.once('exit', () => logger.output.flush());
   for (const { variable, message } of ignored) logger.log('warn', message, { variable });
+  for (const warning of result.warnings) logger.log('warn', warning);
 
   if (isSpare(configuration)) {
     runSparePod(configuration, logger);
@@ -58,7 +60,11 @@ export function runReplica(deps: Omit<ReplicaDeps, 'exit'>): void {
   // Exit on an uncaught exception. It was not confined to one connection, so it may have left shared state partially updated.
   process.on('uncaughtException', (error) => fail('fatal: uncaught exception', error));
   process.on('unhandledRejection', (reason) => fail('fatal: unhandled rejection', reason));
-  preparePodVolume(configuration, logger);
+  try {
+    preparePodVolume(configuration, logger);
+  } catch (error) {
+    fail('failed to start the replica', explainStartupError(error, configuration));
+  }
   const stores = deps.openStores(
     configuration.dataDir,
     (error) => fail('fatal: disk failure', error),
@@ -79,7 +85,7 @@ export function runReplica(deps: Omit<ReplicaDeps, 'exit'>): void {
   );
   stopOnSignals(replica, configuration.shutdownTimeoutMs, logger, fail);
 
-  replica.start().catch((error: unknown) => fail('failed to start the replica', error));
+  replica.start().catch((error: unknown) => fail('failed to start the replica', explainStartupError(error, configuration)));
   openFiles.logger = logger;
   logConnectionCap(configuration.client, logger);
 }

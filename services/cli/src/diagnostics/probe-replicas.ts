@@ -24,7 +24,7 @@ export async function surveyCluster(context: Context, question: Question): Promi
     if (isResponding(result)) answered.push(result);
     const reason = result.status === null && result.silence?.kind !== 'hangs' ? await describeMistake(context, endpoint) : null;
     if (reason === null || !(result.error instanceof GroveError)) return result;
-    return { ...result, silence: { kind: 'down', reason }, error: new CliError(`${result.error.name}: ${reason}`) };
+    return { ...result, silence: { kind: 'down', reason, isMistake: true }, error: new CliError(`${result.error.name}: ${reason}`) };
   };
   const configured = new Map([...new Set(context.endpoints)].map((endpoint) => [endpoint, probeEndpoint(endpoint)]));
   const all = Promise.all(context.endpoints.flatMap((endpoint) => configured.get(endpoint) ?? []));

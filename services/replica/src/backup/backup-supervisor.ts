@@ -172,6 +172,9 @@ export class BackupSupervisor {
     if (this.isFailing && performance.now() - this.failureLoggedMs < FAILURE_LOG_MS) return;
     this.isFailing = true;
     this.failureLoggedMs = performance.now();
-    this.logger.log('error', 'continuous backup failed', { reason });
+    // The directory is not inspected, because a hung mount would block the event loop.
+    const isUnusable = /\b(EACCES|EPERM|EROFS|ENOTDIR|EEXIST|ENOSPC)\b/.test(reason);
+    const remedy = `--backup-url must be a directory with free space that uid ${process.getuid?.() ?? 0} can write; correct the path, its owner or its mount`;
+    this.logger.log('error', 'continuous backup failed', { reason, ...(isUnusable && { remedy }) });
   }
 }

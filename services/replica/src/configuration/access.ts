@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { ConfigurationError } from './configuration-error';
+import { unreadableFileError } from './file-errors';
 import type { SettingValues } from './settings';
 import { apiServerAddress } from './stateful-set';
 
@@ -34,6 +35,7 @@ export function tokenSettings(values: SettingValues, environment: Readonly<Recor
     try {
       parseKeySet(readFileSync(keysFile));
     } catch (error) {
+      if ('syscall' in (error as Error)) throw unreadableFileError('--token-keys', keysFile, error);
       throw new ConfigurationError(`--token-keys: ${keysFile}: ${(error as Error).message}`);
     }
   } else if (issuer !== '' && !isSafeSource(issuer)) {

@@ -249,8 +249,8 @@ describe('a StatefulSet pod', () => {
 
   it.each([
     ['grove-0', { GROVE_MEMBERS: '1=grove-0.grove-peers:7420' }, 'GROVE_MEMBERS'],
-    ['grove-0', { GROVE_REPLICA: '1' }, '--replica'],
-    ['grove-0', { GROVE_FORM: 'true' }, '--form'],
+    ['grove-0', { GROVE_REPLICA: '1' }, 'remove GROVE_REPLICA'],
+    ['grove-0', { GROVE_FORM: 'true' }, 'GROVE_FORM'],
     ['grove-0', { GROVE_KUBERNETES_SERVICE: 'grove peers' }, 'serviceName'],
     ['grove-0', { GROVE_PEER_PORT: '0' }, 'ports'],
     ['laptop', {}, "'laptop'"],

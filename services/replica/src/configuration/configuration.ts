@@ -1,5 +1,7 @@
 import { Command, CommanderError, InvalidArgumentError, Option } from 'commander';
+import { existsSync } from 'node:fs';
 import { isIP } from 'node:net';
+import { resolve } from 'node:path';
 import { defaultEngineOptions, type EngineOptions } from '@grove/engine';
 import type { LogLevelName } from '@grove/telemetry';
 import { cleanSetting } from '@grove/wire';
@@ -14,9 +16,11 @@ import { kerberosSettings, type KerberosSettings } from './kerberos';
 import { bufferLimit, dataBytesMax, processMemoryBytes } from './memory-limits';
 import { apiServerAddress, seedPods, parsePodName, PODS_MAX, type StatefulSet } from './stateful-set';
 import { environmentName, settingGroups, type Setting, type SettingValues } from './settings';
+import { settingWarnings } from './setting-warnings';
 import { withDerivedSizes } from './size-limits';
 import { readTls, type Tls } from './tls';
 import { validateTlsTransition, zooKeeperTlsPort } from './tls-transition';
+import { numberHint, strayArgumentMessage, unknownOptionHint } from './usage-hints';
 import { fourLetterWords } from './zookeeper-words';
 
 /** The validated configuration of a replica. */
@@ -135,7 +139,7 @@ export interface ZooKeeperSettings {
 
 /** The result of parsing flags and environment variables. */
 export type ConfigurationResult =
-  | { readonly type: 'configuration'; readonly configuration: Configuration }
+  | { readonly type: 'configuration'; readonly configuration: Configuration; readonly warnings: readonly string[] }
   /** The output of `--help` or `--version`. */
   | { readonly type: 'text'; readonly text: string }
   /** A one-line error message. The process exits with code 2. */
@@ -184,18 +188,32 @@ export function readConfiguration(
   const command = declareCommand(version, (text) => {
     printed += text;
   });
+  // A message names the variable instead of the flag if that is what the operator has set.
+  const asGiven = (message: string): string =>
+    toSingleLine(message).replaceAll(/--([a-z0-9-]+)(?: \(GROVE_\w+\))?/g, (text, flag: string) =>
+      command.getOptionValueSource(flag) === 'env' ? environmentName(flag) : text,
+    );
   try {
     command.parse([...args], { from: 'user' });
     addEnvironment(command, environment);
     const isSet = (name: string): boolean => command.getOptionValueSource(name) !== 'default';
     const values = withDerivedSizes({ ...unset, ...command.opts<SettingValues>() }, isSet);
-    return { type: 'configuration', configuration: buildConfiguration(values, environment, hostname, memoryBytes) };
+    const configuration = buildConfiguration(values, environment, hostname, memoryBytes);
+    const given = (Object.keys(command.opts()) as (keyof SettingValues)[]).filter(isSet);
+    return { type: 'configuration', configuration, warnings: settingWarnings(values, given).map(asGiven) };
   } catch (error) {
-    if (error instanceof ConfigurationError) return { type: 'mistake', message: toSingleLine(error.message) };
+    if (error instanceof ConfigurationError) return { type: 'mistake', message: asGiven(error.message) };
     if (!(error instanceof CommanderError)) throw error;
     if (error.exitCode === 0) return { type: 'text', text: printed };
-    return { type: 'mistake', message: toSingleLine(error.message.replace(/^error: /, '')) };
+    return { type: 'mistake', message: toSingleLine(usageMessage(error, command, args)) };
   }
+}
+
+function usageMessage({ code, message }: CommanderError, command: Command, args: readonly string[]): string {
+  if (code === 'commander.excessArguments') return strayArgumentMessage(command.args[0] ?? '', args);
+  const option = /^error: unknown option '(.*)'/.exec(message)?.[1];
+  const hint = option === undefined ? null : unknownOptionHint(option);
+  return hint === null ? message.replace(/^error: /, '') : `unknown option '${option}'. ${hint}`;
 }
 
 function declareCommand(version: string, print: (text: string) => void): Command {
@@ -219,7 +237,7 @@ function declareCommand(version: string, print: (text: string) => void): Command
       // Show a default in `--help` only if the setting has a fixed default value. If a setting has no default or a computed default, its
       // help text already says so.
       if (setting.initial !== '' && setting.initial !== false) option.default(setting.initial);
-      if (setting.kind !== 'switch') option.argParser((value) => parseValue(setting, value));
+      if (setting.kind !== 'switch') option.argParser((value) => parseValue(flag, setting, value));
       command.addOption(option);
     }
   }
@@ -235,25 +253,36 @@ function placeholderOf(setting: Setting): string {
 /** Applies environment variables to the settings that no flag has set. */
 function addEnvironment(command: Command, environment: Readonly<Record<string, string | undefined>>): void {
   for (const [flag, setting] of Object.values(settingGroups).flatMap((group) => Object.entries<Setting>(group))) {
-    const envValue = environment[environmentName(flag)];
+    const envValue = cleanVariable(flag, setting, environment[environmentName(flag)] ?? '', command);
     // Treat an empty variable as unset, because a deployment manifest cannot omit a variable conditionally.
-    if (envValue === undefined || envValue === '' || command.getOptionValueSource(flag) === 'cli') continue;
+    if (envValue === '' || command.getOptionValueSource(flag) === 'cli') continue;
     // For a Service named grove-client, Kubernetes sets GROVE_CLIENT_PORT=tcp://HOST:PORT.
     if (isServiceLink(environmentName(flag), envValue)) continue;
     command.setOptionValueWithSource(flag, parseFromEnvironment(flag, setting, envValue), 'env');
   }
 }
 
+/** Removes the line ending, padding and quotes that an environment file leaves around a value, unless they can be part of the value. */
+function cleanVariable(flag: string, setting: Setting, value: string, command: Command): string {
+  const clean = cleanSetting(value);
+  if (clean === value || setting.kind !== 'text') return clean;
+  if (flag === 'superuser-x509') return value.replace(/[\r\n]+$/, '');
+  // A blank list is the only way for a variable to disable all words.
+  if (flag === 'four-letter-words' && clean === '') return ' ';
+  const base = flag === 'audit-log' ? String(command.getOptionValue('data-dir')) : '';
+  return ['FILE', 'DIR'].includes(setting.placeholder) && existsSync(resolve(base, value)) ? value : clean;
+}
+
 function parseFromEnvironment(flag: string, setting: Setting, value: string): string | number | boolean {
   try {
-    return parseValue(setting, value);
+    return parseValue(flag, setting, value);
   } catch (error) {
     if (!(error instanceof InvalidArgumentError)) throw error;
     throw new CommanderError(2, 'grove.environment', `${environmentName(flag)}='${value}' is invalid. ${error.message}`);
   }
 }
 
-function parseValue(setting: Setting, value: string): string | number | boolean {
+function parseValue(flag: string, setting: Setting, value: string): string | number | boolean {
   if (setting.kind === 'switch') {
     if (value !== 'true' && value !== 'false') throw new InvalidArgumentError('Expected true or false.');
     return value === 'true';
@@ -266,7 +295,7 @@ function parseValue(setting: Setting, value: string): string | number | boolean 
   }
   const parsed = /^[0-9]{1,16}$/.test(value) ? Number(value) : NaN;
   if (!(parsed >= setting.min && parsed <= setting.max)) {
-    throw new InvalidArgumentError(`Expected an integer from ${setting.min} to ${setting.max}.`);
+    throw new InvalidArgumentError(`Expected an integer from ${setting.min} to ${setting.max}.${numberHint(flag, value)}`);
   }
   return parsed;
 }
@@ -332,7 +361,10 @@ function parseBootstrapSettings(
   const replica = statefulSet === null ? parseReplica(values.replica, hostname) : Math.min(statefulSet.ordinal + 1, PODS_MAX);
   const initialMembers = statefulSet === null ? parseMembers(values.members, '--members') : seedPods(statefulSet, replica);
   const self = initialMembers.find((member) => member.id === replica);
-  if (self === undefined) throw new ConfigurationError(`--members must include this replica (${replica}).`);
+  if (self === undefined)
+    throw new ConfigurationError(
+      `--members must include this replica (${replica}). Add ${replica}=HOST:PEERPORT, or set --replica to one of the listed IDs.`,
+    );
   if (values.join && initialMembers.length === 1) {
     throw new ConfigurationError(
       '--join requires --members to list at least one member of the existing cluster in addition to this replica.',
@@ -358,7 +390,9 @@ function validateNames(values: SettingValues): void {
 function validatePorts(values: SettingValues): void {
   const ports = [values['client-port'], values['peer-port'], values['http-port']].filter((port) => port !== 0);
   if (new Set(ports).size !== ports.length)
-    throw new ConfigurationError('--client-port, --peer-port and --http-port must differ from each other.');
+    throw new ConfigurationError(
+      `--client-port, --peer-port and --http-port must differ from each other, but are ${values['client-port']}, ${values['peer-port']} and ${values['http-port']}.`,
+    );
   if (values.zookeeper && ports.includes(values['zookeeper-port']))
     throw new ConfigurationError('--zookeeper-port must differ from the other ports.');
   const taken = [...ports, values['zookeeper-port'], zooKeeperTlsPort(values)];
@@ -387,7 +421,7 @@ function validateSuperuserDigest(values: SettingValues): void {
   // Do not echo the value, because it may be a plaintext password entered by mistake.
   if (values['superuser-digest'] !== '' && !/^[^:]+:[A-Za-z0-9+/]{27}=$/.test(cleanSetting(values['superuser-digest']))) {
     throw new ConfigurationError(
-      '--superuser-digest must be USER:HASH, where HASH is the base64-encoded SHA-1 of USER:PASSWORD (28 characters).',
+      '--superuser-digest must be USER:HASH, where HASH is the base64-encoded SHA-1 of USER:PASSWORD (28 characters). Compute HASH with: printf %s USER:PASSWORD | openssl sha1 -binary | base64',
     );
   }
 }
@@ -601,16 +635,16 @@ function parseMembers(list: string, flag: string): EngineOptions['initialMembers
     const client = match?.[3] === undefined ? peer && { host: peer.host, port: peer.port - 10 } : parseAddress(match[3]);
     if (match === null || !peer || !client || client.port < 1) {
       throw new ConfigurationError(
-        `${flag}: '${item}' is invalid; expected N=HOST:PEERPORT[/HOST:CLIENTPORT], where N is a replica ID from 1 to 9.`,
+        `${flag}: '${item}' is invalid; expected N=HOST:PEERPORT[/HOST:CLIENTPORT], where N is a replica ID from 1 to 9. Example: 1=host1:7420,2=host2:7420,3=host3:7420, without a scheme or an election port.`,
       );
     }
     return { id: Number(match[1]), peerAddress: `${peer.host}:${peer.port}`, clientAddress: `${client.host}:${client.port}` };
   });
   for (const [index, member] of members.entries()) {
     if (members.findIndex((other) => other.id === member.id) !== index)
-      throw new ConfigurationError(`${flag} lists replica ${member.id} twice.`);
+      throw new ConfigurationError(`${flag} lists replica ${member.id} twice. Give each replica its own ID.`);
     if (members.findIndex((other) => other.peerAddress === member.peerAddress) !== index) {
-      throw new ConfigurationError(`${flag} assigns ${member.peerAddress} to two replicas.`);
+      throw new ConfigurationError(`${flag} assigns ${member.peerAddress} to two replicas. Give each replica its own host or port.`);
     }
   }
   return members;

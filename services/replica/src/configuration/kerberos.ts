@@ -2,6 +2,7 @@ import { closeSync, constants, openSync, readSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { parseNameRules, type NameRule } from './auth-to-local';
 import { ConfigurationError } from './configuration-error';
+import { readRemedy } from './file-errors';
 import type { SettingValues } from './settings';
 
 /** The first byte of every keytab. The second byte is the format's version. */
@@ -81,7 +82,7 @@ function keytabProblem(path: string): string | null {
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     if (code === 'ENOENT') return "does not exist. Check the path, or create the keytab with kadmin's ktadd";
-    return `cannot be read (${code ?? 'unknown error'}). It must be a file that the replica's user can read`;
+    return `cannot be read (${code ?? 'unknown error'}). ${readRemedy(code ?? '', path)}`;
   }
   if (length > 0 && head[0] !== KEYTAB_MAGIC) return 'is not a keytab. Provide the binary file that ktadd writes, not its base64 encoding';
   return length < head.length ? "is empty. Add the service principal's keys with kadmin's ktadd" : null;

@@ -45,7 +45,7 @@ test('specified limits that fit are not changed', () => {
 test('a --frame-max-bytes that is too small is rejected with the remedy', () => {
   expect(read(10 * MIB, { GROVE_FRAME_MAX_BYTES: String(4 * MIB) })).toEqual({
     type: 'mistake',
-    message: expect.stringContaining('Remove --frame-max-bytes to use a default that fits, or set it to at least 10551296.') as string,
+    message: expect.stringContaining('Remove GROVE_FRAME_MAX_BYTES to use a default that fits, or set it to at least 10551296.') as string,
   });
 });
 

@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { createSecureContext, type SecureContextOptions, type TlsOptions } from 'node:tls';
 import { trustAnchors } from '@grove/http2';
 import { ConfigurationError } from './configuration-error';
+import { unreadableFileError } from './file-errors';
 import { parseCertificates, normalizePem } from './pem';
 
 /**
@@ -54,14 +55,23 @@ export function readTls(name: string, files: TlsFiles): Tls | null {
 /** Verifies that the certificates are valid and that the private key matches the certificate. Throws a ConfigurationError otherwise. */
 export function validateTls(origin: TlsOrigin, cert: Buffer, key: Buffer, ca: Buffer | null): Tls {
   const { name, files } = origin;
-  const [own] = certificates(`--${name}-cert`, files.cert, cert);
+  const [own, ...issuers] = certificates(`--${name}-cert`, files.cert, cert);
   if (ca !== null) certificates(`--${name}-ca`, files.ca, ca);
-  const privateKey = attempt(`--${name}-key: '${files.key}' does not contain an unencrypted private key`, () => createPrivateKey(key));
+  const privateKey = attempt(`--${name}-key: '${files.key}' does not contain an unencrypted private key`, keyRemedy(name, key), () =>
+    createPrivateKey(key),
+  );
   if (own?.checkPrivateKey(privateKey) !== true) {
-    throw new ConfigurationError(`--${name}-key: '${files.key}' does not match the certificate in '${files.cert}'.`);
+    const remedy = issuers.some((each) => each.checkPrivateKey(privateKey))
+      ? "Put the replica's own certificate first in that file, before those of the CAs"
+      : 'Use the key with which that certificate was requested';
+    throw new ConfigurationError(`--${name}-key: '${files.key}' does not match the certificate in '${files.cert}'. ${remedy}.`);
   }
   // Let OpenSSL apply its own checks, such as key length and signature strength.
-  attempt(`--${name}-cert: '${files.cert}' was rejected by OpenSSL`, () => createSecureContext(secureOptions({ cert, key, ca })));
+  attempt(
+    `--${name}-cert: '${files.cert}' was rejected by OpenSSL`,
+    'Issue a certificate with an EC key or an RSA key of at least 2048 bits, signed with SHA-256',
+    () => createSecureContext(secureOptions({ cert, key, ca })),
+  );
   return { cert, key, ca, origin };
 }
 
@@ -73,26 +83,45 @@ function read(flag: string, file: string): Buffer {
   }
 }
 
-export function unreadableFileError(flag: string, file: string, error: unknown): ConfigurationError {
-  return new ConfigurationError(`${flag}: '${file}' cannot be read${codeOf(error)}.`);
-}
-
 /** Parses a PEM file. Throws unless it contains at least one certificate. */
 function certificates(flag: string, file: string, pem: Buffer): readonly X509Certificate[] {
-  const found = attempt(`${flag}: '${file}' contains an invalid certificate`, () => parseCertificates(pem));
-  if (found.length === 0) throw new ConfigurationError(`${flag}: '${file}' contains no PEM certificate.`);
+  const found = attempt(`${flag}: '${file}' contains an invalid certificate`, 'Copy the file again from its source', () =>
+    parseCertificates(pem),
+  );
+  if (found.length === 0) throw new ConfigurationError(`${flag}: '${file}' contains no PEM certificate. ${certificateRemedy(flag, pem)}.`);
   return found;
+}
+
+function certificateRemedy(flag: string, pem: Buffer): string {
+  if (pem.includes('PRIVATE KEY'))
+    return `It holds a private key, which belongs in ${flag.replace(/\w+$/, 'key')}; name the certificate here`;
+  if (pem.includes('CERTIFICATE REQUEST')) return 'It holds a signing request; use the certificate that the CA issued for it';
+  return formatRemedy(pem, 'x509', '-nokeys');
+}
+
+function keyRemedy(name: string, pem: Buffer): string {
+  if (pem.includes('ENCRYPTED')) return 'The key has a passphrase; remove it with `openssl pkey -in FILE -out NEW`';
+  if (!pem.includes('PRIVATE KEY') && /CERTIFICATE|PUBLIC KEY/.test(pem.toString('latin1')))
+    return `It holds a certificate or a public key; name the private key of --${name}-cert here`;
+  return formatRemedy(pem, 'pkey', '-nocerts -nodes');
+}
+
+function formatRemedy(pem: Buffer, derCommand: string, pkcs12Options: string): string {
+  if (pem.toString('latin1').trim() === '') return 'The file is empty; copy it again from its source';
+  if (pem.includes('-----BEGIN')) return 'The file is incomplete or holds another kind of PEM block; copy it again from its source';
+  if (pem.includes('LS0tLS1CRUdJT')) return 'The file is base64-encoded; decode it with `base64 -d`';
+  return `Convert DER with \`openssl ${derCommand} -inform der -in FILE\`, PKCS #12 with \`openssl pkcs12 ${pkcs12Options} -in FILE\`, and JKS to PKCS #12 with \`keytool -importkeystore\``;
 }
 
 /**
  * Runs an OpenSSL operation and, if it fails, throws a ConfigurationError with the given message. OpenSSL's own message is not used,
  * because it can span several lines and does not name the file.
  */
-function attempt<T>(errorMessage: string, make: () => T): T {
+function attempt<T>(errorMessage: string, remedy: string, make: () => T): T {
   try {
     return make();
   } catch (error) {
-    throw new ConfigurationError(`${errorMessage}${codeOf(error)}.`);
+    throw new ConfigurationError(`${errorMessage}${codeOf(error)}. ${remedy}.`);
   }
 }
 

@@ -28,6 +28,16 @@ export class MemberAddresses {
     private readonly logger: Pick<Logger, 'log'>,
   ) {}
 
+  /** Logs an error if the stored membership knows this data directory's incarnation under another replica ID. */
+  checkOwner(incarnation: string): void {
+    const { replica, config } = this.engine.status();
+    const owner = config.members.find((member) => member.incarnation === incarnation)?.id;
+    if (incarnation === '' || owner === undefined || owner === replica) return;
+    this.logger.log('error', `the data directory belongs to replica ${owner}, but --replica is ${replica}`, {
+      remedy: `restart with --replica ${owner}, or set --data-dir to the directory of replica ${replica} (an empty one for a new replica)`,
+    });
+  }
+
   /** Must be called every second. */
   poll(): void {
     const { moves = [] } = this.configuration.peer;

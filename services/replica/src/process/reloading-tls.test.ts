@@ -118,7 +118,9 @@ describe('certificate reloading', () => {
     rmSync(paths.key);
     await settle();
     await settle();
-    expect(logger.lines.map(({ fields }) => fields['reason'])).toEqual([`--peer-tls-key: '${paths.key}' cannot be read (ENOENT).`]);
+    expect(logger.lines.map(({ fields }) => fields['reason'])).toEqual([
+      `--peer-tls-key: '${paths.key}' cannot be read (ENOENT). The file does not exist; correct the path.`,
+    ]);
     write(old);
     await settle();
     expect([tls.cert, logger.lines.length]).toEqual([old.cert, 1]);

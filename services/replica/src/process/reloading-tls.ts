@@ -3,7 +3,8 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Logger } from '@grove/telemetry';
 import { ConfigurationError } from '../configuration/configuration-error';
 import { parseCertificates, isTruncated, normalizePem } from '../configuration/pem';
-import { validateTls, unreadableFileError, type Tls, type TlsOrigin } from '../configuration/tls';
+import { unreadableFileError } from '../configuration/file-errors';
+import { validateTls, type Tls, type TlsOrigin } from '../configuration/tls';
 import { chainValidity, timeText, whyNotValid, type Validity } from './certificate-expiry';
 
 /**

@@ -51,7 +51,8 @@ export async function recoverCluster(
   const target = resolve(configuration.dataDir);
   const source = from === null ? target : locationText(from);
   const isInPlace = source === target;
-  if (from?.type !== 's3' && !existsSync(source)) throw new Error(`${source} does not exist`);
+  if (from?.type !== 's3' && !existsSync(source))
+    throw new Error(`${source} does not exist; set --from to a replica's data directory, a backup file or a continuous backup`);
   const location = from !== null && (from.type === 's3' || isContinuousBackup(source)) ? from : null;
   if (location === null && (at !== null || identityFiles.length > 0))
     throw new Error(`--at and --identity require a continuous backup, but ${source} is not one; set --from to the replicas' --backup-url`);

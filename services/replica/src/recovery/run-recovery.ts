@@ -1,6 +1,7 @@
 import { hostname } from 'node:os';
 import { localTimeText } from '@grove/continuous-backup/dist/reading/moment-text';
 import { readConfiguration } from '../configuration/configuration';
+import { explainStartupError } from '../process/startup-errors';
 import { version } from '../version';
 import { readRecoveryArguments, recoveryHelp } from './arguments';
 import { recoverCluster } from './recover';
@@ -45,7 +46,7 @@ export function runRecovery(args: readonly string[]): void {
   recoverCluster(result.configuration, read, output, () => (isInstalling = true)).then(
     () => process.exit(0),
     (error: unknown) => {
-      process.stderr.write(`grove-replica recover: ${error instanceof Error ? error.message : String(error)}\n`);
+      process.stderr.write(`grove-replica recover: ${explainStartupError(error, result.configuration).message}\n`);
       process.exit(1);
     },
   );
