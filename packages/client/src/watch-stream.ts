@@ -146,10 +146,10 @@ export class WatchStream implements AsyncIterableIterator<StreamEvent>, AsyncDis
     }
     if (signal) this.stopListening = onAbort(signal, () => this.abort(signal));
     this.stopWatchingForMistakes = watchForMistakes(
-{ endpoints, credentials: this.credentials },
-() => this.lastError !== null,
-(mistakes) => this.fail(new GroveError(this.lastError?.code ?? ErrorCode.CONNECTIONLOSS, path, mistakes)),
-);
+      { endpoints, credentials: this.credentials },
+      () => this.lastError !== null,
+      (mistakes) => this.fail(new GroveError(this.lastError?.code ?? ErrorCode.CONNECTIONLOSS, path, mistakes)),
+    );
     if (this.cluster !== null) this.dial();
     else {
       checkEndpoints(endpoints, this.credentials, null, (options.giveUpAfterMs ?? Infinity) / 4).then(
@@ -395,7 +395,9 @@ export class WatchStream implements AsyncIterableIterator<StreamEvent>, AsyncDis
     const isForeign = error.code === ErrorCode.WRONGCLUSTER;
     if (!isForeign) this.foreignStreak.reset();
     this.lastError = error;
-    const mayRetry = isForeign ? !this.foreignStreak.record(performance.now(), this.silenceMsMax) : isTransient(error) || hasExpired || (isPeerPort(error) && this.rotation.size > 1);
+    const mayRetry = isForeign
+      ? !this.foreignStreak.record(performance.now(), this.silenceMsMax)
+      : isTransient(error) || hasExpired || (isPeerPort(error) && this.rotation.size > 1);
     if (!mayRetry || performance.now() - this.unusableSinceMs >= (this.options.giveUpAfterMs ?? Infinity)) {
       this.fail(error);
       return;

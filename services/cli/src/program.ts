@@ -14,7 +14,7 @@ import { addMigrateCommands } from './commands/migrate-commands';
 import { addQuotaCommands } from './commands/quota-commands';
 import { addZnodeReadCommands, addZnodeWriteCommands } from './commands/znode-commands';
 import { addConsoleCommand } from './commands/console-command';
-import { awaitCluster, isSessionless } from './client/await-cluster';
+import { awaitCluster, isSessionless } from './diagnostics/await-cluster';
 import { explainFailedCall, explainSessionless } from './client/connection-error';
 import { Interrupted, newContext } from './client/context';
 import type { Context, GlobalOptions } from './client/context';

@@ -45,6 +45,6 @@ test('commands wait through an outage for as long as they were told to, and grov
       await grove(endpoints, 'put', '/later', 'x');
       return Promise.race([lateWatch, sleep(100, false as const)]);
     });
-    expect(result.err).toMatch(/^grove: cannot reach the cluster .*\ngrove: connected\n$/);
+    expect(result).toMatchObject({ err: expect.stringMatching(/^grove: cannot reach the cluster .*\ngrove: connected\n$/) as string });
   });
 }, 120_000);

@@ -14,7 +14,10 @@ const LOOPBACK_TIMEOUT_MS = 250;
  * Decides which cluster a command talks to, before the command sends anything else. The returned context carries the cluster's ID if it is
  * known, so that a replica of another cluster refuses every later call. `awaitReplicas` runs before the IDs are read.
  */
-export async function resolveCluster(baseContext: Context, awaitReplicas = (context: Context): Promise<Context> => Promise.resolve(context)): Promise<Context> {
+export async function resolveCluster(
+  baseContext: Context,
+  awaitReplicas = (context: Context): Promise<Context> => Promise.resolve(context),
+): Promise<Context> {
   const endpoints = await chooseEndpoints(baseContext);
   const { timeoutMs, terminal } = baseContext;
   const startMs = performance.now();
