@@ -92,12 +92,23 @@ function completePem(pem: Buffer, label: string): Buffer {
 }
 
 function checkPems(pems: Pems, labelOf: (part: Part) => string): void {
-  const { cert, key } = pems;
+  const { ca, cert, key } = pems;
+  const isOnlyKey = (pem: Buffer): boolean => pem.includes('PRIVATE KEY-----') && !pem.includes('CERTIFICATE-----');
+  if (ca !== undefined && isOnlyKey(ca)) throw new Error(`${labelOf('ca')} is a private key; use the CA's certificate`);
   if (cert === undefined || key === undefined) return;
+  if (isOnlyKey(cert))
+    throw new Error(`${labelOf('cert')} is not a certificate, but a private key; check whether the certificate and the key are swapped`);
+  if (!key.includes('PRIVATE KEY-----'))
+    throw new Error(`${labelOf('key')} is not an unencrypted private key; use the file that contains "BEGIN PRIVATE KEY"`);
+  if (/BEGIN ENCRYPTED PRIVATE KEY|Proc-Type: 4,ENCRYPTED/.test(key.toString('latin1')))
+    throw new Error(
+      `${labelOf('key')} is not an unencrypted private key; remove its passphrase with \`openssl pkey -in FILE -out NEWFILE\``,
+    );
   const certificate = labeled(`${labelOf('cert')} is not a certificate`, () => new X509Certificate(cert));
   const privateKey = labeled(`${labelOf('key')} is not an unencrypted private key`, () => createPrivateKey(key));
   // A secure context would accept a key of another type than the certificate's.
-  if (!certificate.checkPrivateKey(privateKey)) throw new Error(`${labelOf('key')} does not match ${labelOf('cert')}`);
+  if (!certificate.checkPrivateKey(privateKey))
+    throw new Error(`${labelOf('key')} does not match ${labelOf('cert')}; use the key that this certificate was issued for`);
   labeled(labelOf('cert'), () => createSecureContext({ cert, key }));
 }
 

@@ -48,6 +48,11 @@ const hasOpenssl = spawnSync('openssl', ['version']).status === 0;
     rmSync(directory, { recursive: true, force: true });
   });
 
+  test("the error for an IP address that is not in the certificate lists the certificate's DNS names", async () => {
+    const tls = { ca: readPem('authority.pem'), cert: readPem('client.pem'), key: readPem('client.key'), serverName: '127.0.0.2' };
+    await expect(connect({ endpoints: [endpoint], tls })).rejects.toThrow('127.0.0.2 is not among its names: DNS:replica.test');
+  });
+
   const trusted = (): TlsOptions => ({
     ca: readPem('authority.pem'),
     cert: readPem('client.pem'),

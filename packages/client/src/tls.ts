@@ -1,6 +1,6 @@
 import { isIP } from 'node:net';
 import { checkServerIdentity } from 'node:tls';
-import type { ConnectionOptions } from 'node:tls';
+import type { ConnectionOptions, PeerCertificate } from 'node:tls';
 import { credentials as grpcCredentials } from '@grpc/grpc-js';
 import type { ChannelCredentials } from '@grpc/grpc-js';
 import { currentPems } from './tls-options';
@@ -23,8 +23,7 @@ interface LoadedTls {
  */
 export function tlsCredentials(options: TlsOptions): ChannelCredentials {
   const { serverName } = options;
-  const check: TlsSettings['checkServerIdentity'] = (host, certificate) =>
-    checkServerIdentity(serverName ?? decodeSniName(host), certificate);
+  const check: TlsSettings['checkServerIdentity'] = (host, certificate) => checkName(serverName ?? decodeSniName(host), certificate);
   const load = (pems: ReturnType<typeof currentPems>): LoadedTls => ({
     credentials: grpcCredentials.createSsl(pems.ca, pems.key, pems.cert, { checkServerIdentity: check }),
     settings: { ...pems, checkServerIdentity: check },
@@ -38,6 +37,16 @@ export function tlsCredentials(options: TlsOptions): ChannelCredentials {
     return loaded;
   });
   return loaded.credentials;
+}
+
+/** Like Node's check, whose error for an IP address omits the certificate's DNS names. */
+function checkName(name: string, certificate: PeerCertificate): Error | undefined {
+  const error = checkServerIdentity(name, certificate);
+  if (error === undefined || isIP(name) === 0) return error;
+  const { subjectaltname, subject } = certificate as Partial<PeerCertificate>;
+  const names = subjectaltname ?? `CN=${String(subject?.CN ?? '')}, without a subjectAltName`;
+  error.message = `Hostname/IP does not match certificate's altnames: ${name} is not among its names: ${names}`;
+  return error;
 }
 
 /**

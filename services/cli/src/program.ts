@@ -22,6 +22,8 @@ import { explainMissingChroot } from './client/missing-chroot';
 import { resolveCluster } from './client/resolve-cluster';
 import { addDiagnosisCommands } from './commands/diagnosis-commands';
 import { CliError, formatErrorLines } from './errors/cli-error';
+import { explainForCommand, withFileRemedy } from './errors/command-remedies';
+import { fullName, withUsageHint } from './errors/usage-hints';
 import { addLockCommands } from './commands/lock-commands';
 import { colored } from './output/piece';
 import { screenOf } from './output/screen';
@@ -120,7 +122,11 @@ function createProgram(invocation: Invocation): Command {
   const subcommands = descendantsOf(program);
   for (const command of subcommands) command.showHelpAfterError(`(run ${fullName(command)} --help for usage)`);
   for (const command of [program, ...subcommands]) {
-    command.exitOverride().configureOutput({ writeOut: (text) => terminal.out(text), writeErr: (text) => terminal.note(text.trimEnd()) });
+    command.exitOverride().configureOutput({
+      writeOut: (text) => terminal.out(text),
+      writeErr: (text) => terminal.note(text.trimEnd()),
+      outputError: (text, write) => write(withUsageHint(command, text)),
+    });
   }
   return program;
 }
@@ -150,7 +156,7 @@ function addSubcommands(program: Command, invocation: Invocation): void {
       } catch (error) {
         if (mode === 'offline') throw error;
         const cause = isSessionless(name) ? await explainSessionless(resolved, error) : error;
-        throw await explainFailedCall(resolved, await explainMissingChroot(resolved, cause));
+        throw explainForCommand(name, resolved, await explainFailedCall(resolved, await explainMissingChroot(resolved, cause)));
       }
     };
 
@@ -179,7 +185,7 @@ function addSubcommands(program: Command, invocation: Invocation): void {
   addHistoryCommands(program, toAction);
 
   program.commandsGroup('Locks and leader election:');
-  addLockCommands(program, toAction);
+  addLockCommands(program, toAction, args);
 
   program.commandsGroup('Import, export and backup:');
   addCopyCommands(program, toAction, environment);
@@ -225,15 +231,10 @@ function addStartCommand(program: Command, { terminal, setExitCode }: Invocation
 function reportError(error: unknown, terminal: Terminal): number {
   if (error instanceof CommanderError) return error.exitCode === 0 ? 0 : 2;
   if (error instanceof Interrupted) return 130;
-  screenOf(terminal).note(colored('red', 'grove:'), ` ${formatErrorLines(error)}`);
+  screenOf(terminal).note(colored('red', 'grove:'), ` ${withFileRemedy(formatErrorLines(error))}`);
   return error instanceof CliError ? error.exitCode : 1;
 }
 
 function descendantsOf(command: Command): Command[] {
   return command.commands.flatMap((each) => [each, ...descendantsOf(each)]);
-}
-
-/** Returns the name of a command, preceded by the names of its parent commands, such as `grove member add`. */
-function fullName(command: Command): string {
-  return command.parent === null ? command.name() : `${fullName(command.parent)} ${command.name()}`;
 }

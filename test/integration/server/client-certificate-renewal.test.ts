@@ -50,7 +50,7 @@ test('running clients and commands use renewed files, and keep the last valid se
       await serverInfo(endpoint, { tls });
       expect(await grove([endpoint], ...options.slice(0, 4), '--tls-key', files.key, 'ls', '/')).toMatchObject({
         code: 2,
-        err: `grove: --tls-key: ${files.key} does not match --tls-cert: ${own.cert}\n`,
+        err: `grove: --tls-key: ${files.key} does not match --tls-cert: ${own.cert}; use the key that this certificate was issued for\n`,
       });
 
       // Replace the CA too, so that neither side accepts the other's old certificate.

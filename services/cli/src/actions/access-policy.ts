@@ -7,13 +7,14 @@ import { parseJsonFile } from '../input/json-file';
 import { editPolicy, withPolicy } from '../client/policy-edit';
 import { withoutRights } from './access-rules';
 import { withPassword, type PasswordOptions } from './access-users';
+import { checkDigestId } from '../input/acl-text';
 
 const ANYONE = 'world:anyone';
 
 const initFailures: ReadonlyMap<number, string> = new Map([
   [
     ErrorCode.NOAUTH,
-    'only the superuser can create the first administrator. Start the replicas with GROVE_SUPERUSER_DIGEST="super:$(printf super:SECRET | ' +
+    'only the superuser can create the first administrator. If you passed --auth, check its user name and password. Otherwise start the replicas with GROVE_SUPERUSER_DIGEST="super:$(printf super:SECRET | ' +
       'openssl dgst -binary -sha1 | openssl base64)", and pass --auth digest:super:SECRET to this command',
   ],
   [
@@ -29,6 +30,7 @@ export async function initAccess(
   options: PasswordOptions & { readonly closed?: boolean } = {},
 ): Promise<void> {
   const name = administrator.replace(/^user:/, '');
+  if (name.startsWith('digest:')) checkDigestId(name.slice('digest:'.length));
   const isOpen = options.closed !== true;
   const create = (password?: string): Promise<void> =>
     withPolicy(

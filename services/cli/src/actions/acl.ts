@@ -1,9 +1,11 @@
-import type { GroveClient } from '@grove/client';
+import { ErrorCode, GroveError } from '@grove/client';
+import type { Acl, GroveClient } from '@grove/client';
 import { formatAcl, formatRights, parseAcl } from '../input/acl-text';
 import { checkPath, withClient } from '../client/context';
 import type { Context } from '../client/context';
 import { withReader } from '../client/znode-reader';
 import type { AtOption } from '../client/znode-reader';
+import { hasCode } from '../errors/cli-error';
 import { json, statTable, table } from '../output/format';
 import { walkTree } from '../client/walk-tree';
 
@@ -33,13 +35,27 @@ export async function setAcl(
   const { terminal } = context;
   await withClient(context, async (client) => {
     if (options.recursive === true) {
+      if ((options.version ?? -1) !== -1 && (await client.getAcl(path)).stat.aversion !== options.version)
+        throw new GroveError(ErrorCode.BADVERSION, path);
       const changed = await setAclRecursively(client, path, acl);
       if (context.output === 'json') terminal.out(json({ path, changed }));
-      return;
+      return warnIfLockedOut(context, client, path, acl);
     }
     const { stat, zxid } = await client.setAcl(path, acl, options.version === undefined ? {} : { version: options.version });
     if (context.output === 'json') terminal.out(json({ path, zxid, stat }));
     else if (options.stat === true) terminal.out(statTable(stat));
+    await warnIfLockedOut(context, client, path, acl);
+  });
+}
+
+/** Handing a znode over to another identity is legitimate, so losing access to it is only a warning. */
+async function warnIfLockedOut({ terminal }: Context, client: GroveClient, path: string, acl: readonly Acl[]): Promise<void> {
+  if (acl.some(({ identity }) => identity.scheme === 'world' || identity.scheme === 'auth')) return;
+  await client.getAcl(path).catch((error: unknown) => {
+    if (!hasCode(error, ErrorCode.NOAUTH)) return;
+    terminal.note(
+      `warning: you can no longer read ${path} or change its ACL. To undo this, authenticate with --auth as an identity that has the admin permission (a) in the new ACL, or as the superuser`,
+    );
   });
 }
 

@@ -71,7 +71,7 @@ async function checkDirectory(directory: string, isForced: boolean): Promise<voi
     names = await readdir(directory);
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return;
-    throw new CliError(`${directory} is not a writable directory`);
+    throw new CliError(`${directory} is not a writable directory; specify a new or empty directory that you can write to`);
   }
   if (names.length > 0 && !isForced)
     throw new CliError(`${directory} is not empty; choose another directory, or use --force to write into it`);

@@ -24,7 +24,13 @@ export async function importDirectory(
   if (isReservedIn(context, checkPath(path))) throw usageError(`${path} is reserved by Grove; specify a path outside /zookeeper`);
   const { terminal } = context;
   const found = await stat(directory).catch(() => null);
-  if (found?.isDirectory() !== true) throw usageError(`${directory} is not a directory`);
+  if (found?.isDirectory() !== true) {
+    const remedy =
+      found === null
+        ? 'check the path; the order is `grove import DIR PATH`'
+        : 'use `grove put PATH --file FILE` for one file, or `grove backup restore FILE` for a backup';
+    throw usageError(`${directory} is not a directory; ${remedy}`);
+  }
   const scan = await scanDirectory(directory);
   const entries = scan.entries.filter((entry) => !isReservedIn(context, absolutePath(path, entry.path)));
   const skipped = [...scan.skipped, ...(entries.length < scan.entries.length ? ['zookeeper: /zookeeper is reserved by Grove'] : [])];

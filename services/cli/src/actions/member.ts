@@ -50,7 +50,7 @@ export function moveMembers(context: Context, texts: readonly string[], options:
   return applyEdit(context, options, ({ members }) => {
     const joining = texts.map(parseMember);
     const missing = joining.find(({ replica }) => members.every((member) => member.replica !== replica));
-    if (missing !== undefined) throw usageError(`replica ${missing.replica} is not a member`);
+    if (missing !== undefined) throw usageError(`replica ${missing.replica} is not a member; \`grove member list\` shows the IDs`);
     return { ...EMPTY_EDIT, joining };
   });
 }
@@ -69,7 +69,7 @@ export function demoteMembers(context: Context, texts: readonly string[], option
     ...EMPTY_EDIT,
     observing: texts.map(parseNumber).map((replica) => {
       const member = members.find((each) => each.replica === replica);
-      if (member === undefined) throw usageError(`replica ${replica} is not a member`);
+      if (member === undefined) throw usageError(`replica ${replica} is not a member; \`grove member list\` shows the IDs`);
       return { replica, peerAddress: member.peerAddress, clientAddress: member.clientAddress };
     }),
   }));

@@ -46,8 +46,8 @@ export async function mirror(
   const address = parseZooKeeperAddress(url);
   const path = checkPath(grovePath ?? address.path);
   if (isReservedIn(context, path)) throw usageError(`${path} is reserved by Grove; choose another path`);
-  const acl: readonly Acl[] | null = options.acl === undefined ? null : parseAcl(options.acl);
   const isImport = security.prefix === '--from';
+  const acl: readonly Acl[] | null = options.acl === undefined ? null : parseAcl(options.acl, isImport ? 'grove' : 'zookeeper');
   const zooKeeper = zooKeeperSides({ address, security, giveUpAfterMs: context.timeoutMs, note: terminal.note });
   const grove = groveSides(context, path);
   const [openSource, openTarget]: readonly [OpenSide, OpenSide] = isImport ? [zooKeeper, grove] : [grove, zooKeeper];

@@ -100,6 +100,10 @@ export async function multi(context: Context, file: string): Promise<void> {
     const { results, zxid } = await inSession(context, (client) => client.multi(parts));
     if (context.output === 'json') context.terminal.out(json({ zxid, results: results.map(jsonResult) }));
     else for (const result of results) context.terminal.out(`${line(result)}\n`);
+    if (hasEphemeral && context.withShellClient === undefined)
+      context.terminal.note(
+        'warning: the ephemeral znodes were deleted when this command closed its session; to keep them, use `grove shell` or `grove create -e`',
+      );
   } catch (error) {
     if (!(error instanceof MultiError)) throw error;
     const failing = error.results.findIndex((part) => errorName(part.code) === error.name);

@@ -13,7 +13,7 @@ a (admin: change the ACL).
 SCHEME:ID is one of:
   world:anyone                any client
   auth:                       the identities that you authenticated as with --auth
-  digest:USER:HASH            a ZooKeeper digest identity
+  digest:USER:HASH            a ZooKeeper digest identity; HASH is the base64-encoded SHA-1 of USER:PASSWORD
   ip:ADDRESS, ip:BLOCK/BITS   clients at an IP address or in a range
   x509:SUBJECT                a client certificate
 The schemes user, sasl, kerberos, role, oidc, group, k8s and spiffe are also supported; see grove access --help.`;

@@ -1,7 +1,7 @@
 import { Option } from 'commander';
 import type { Command } from 'commander';
 import { parsePositiveInteger } from './declaration';
-import type { ToAction } from './declaration';
+import type { Handler, ToAction } from './declaration';
 import { holders } from '../actions/holders';
 import { elect, lock } from '../actions/lock';
 import { durationIn } from '../input/duration';
@@ -77,7 +77,20 @@ Examples:
   grove holders /locks/report -f                         print the list again after every change
   grove holders /locks/report --output json | jq -r '.[] | select(.holds) | .name'`;
 
-export function addLockCommands(program: Command, toAction: ToAction): void {
+export function addLockCommands(program: Command, toAction: ToAction, args: readonly string[]): void {
+  // Without `--`, grove takes the options that it knows, even if they were meant for COMMAND.
+  const warnAboutTakenOptions =
+    (handler: Handler): Handler =>
+    (context, ...received) => {
+      const [path, [name]] = received as unknown as [string, string[]];
+      const rest = args.slice(args.indexOf(name ?? '', args.indexOf(path) + 1));
+      const taken = args.includes('--') ? undefined : rest.find((word) => /^--?[a-z]/i.test(word));
+      if (taken !== undefined)
+        context.terminal.note(
+          `warning: ${taken.split('=')[0]} is taken as an option of grove; to pass it to ${name}, put -- before ${name}`,
+        );
+      return handler(context, ...received);
+    };
   const running = (name: string, description: string): Command =>
     program
       .command(`${name} <path> <command...>`)
@@ -99,11 +112,11 @@ export function addLockCommands(program: Command, toAction: ToAction): void {
     .option('--shared', 'acquire a shared (read) lock')
     .option('--permits <number>', 'allow this many concurrent holders (semaphore)', parsePositiveInteger)
     .addHelpText('after', lockHelp)
-    .action(toAction(lock));
+    .action(toAction(warnAboutTakenOptions(lock)));
   running('elect', 'join a leader election and run a command while this process is the leader; rejoins the election if leadership is lost')
     .option('--once', 'exit with code 1 if leadership is lost, instead of rejoining the election')
     .addHelpText('after', electHelp)
-    .action(toAction(elect));
+    .action(toAction(warnAboutTakenOptions(elect)));
   program
     .command('holders <path>')
     .description('list the holders and waiters of a lock, semaphore or election')

@@ -1,3 +1,4 @@
+import { InvalidArgumentError } from 'commander';
 import type { Command } from 'commander';
 import { listQuotas, removeQuota, setQuota } from '../actions/quota';
 import { parsePositiveInteger } from './declaration';
@@ -21,12 +22,12 @@ export function addQuotaCommands(program: Command, toAction: ToAction): void {
     .option(
       '-B, --bytes <number>',
       'hard limit on the total data size, in bytes; a write that would exceed it fails with QUOTAEXCEEDED',
-      parsePositiveInteger,
+      parseBytes,
     )
     .option(
       '-b, --bytes-soft <number>',
       'soft limit on the total data size, in bytes; if it is exceeded, Grove logs a warning and updates a metric',
-      parsePositiveInteger,
+      parseBytes,
     )
     .action(toAction(setQuota));
   quota.command('remove <path>').description('remove the quota of a subtree').action(toAction(removeQuota));
@@ -34,4 +35,10 @@ export function addQuotaCommands(program: Command, toAction: ToAction): void {
     .command('list [path]')
     .description('list quotas and usage for a path, its ancestors and its descendants (default: all quotas)')
     .action(toAction(listQuotas));
+}
+
+function parseBytes(text: string): number {
+  if (/^[\d.]+ ?[a-z]+$/i.test(text))
+    throw new InvalidArgumentError('Expected a number of bytes without a unit, such as 10485760 for 10 MiB.');
+  return parsePositiveInteger(text);
 }

@@ -11,6 +11,11 @@ export function parseEndpoints(text: string, chrootOption: string | undefined): 
   if (entries.length === 0) throw usageError('--endpoints requires at least one host:port');
   for (const entry of entries) {
     const port = Number(/^(?:\[[0-9a-fA-F:.]+\]|[^:[\]\s/]+):(\d{1,5})(?:\/|$)/.exec(entry)?.[1] ?? 0);
+    const scheme = /^\w+:\/\//.exec(entry)?.[0];
+    if (scheme !== undefined)
+      throw usageError(
+        `invalid endpoint "${entry}"; expected host:port, so remove ${scheme}${scheme.endsWith('s://') ? ' and pass --tls' : ''}`,
+      );
     if (port < 1 || port > 65_535) throw usageError(`invalid endpoint "${entry}"; expected host:port (for example 127.0.0.1:7411)`);
   }
   // An unset variable in a script must not select the whole tree.

@@ -245,8 +245,8 @@ describe('ACLs that deny the caller', () => {
   });
 
   test.each([
-    ['world:anyone:cdrwa', 'public', 'digest:bob:hash:r', 'secret'],
-    ['digest:bob:hash:r,world:anyone:a', 'secret', 'world:anyone:r', 'public'],
+    ['world:anyone:cdrwa', 'public', 'digest:bob:fyVmFCwVbTJYrznoSu1koqYEYF0=:r', 'secret'],
+    ['digest:bob:fyVmFCwVbTJYrznoSu1koqYEYF0=:r,world:anyone:a', 'secret', 'world:anyone:r', 'public'],
   ])('a change from %s with %s data to %s with %s data never exposes the secret', async (oldAcl, oldData, newAcl, newData) => {
     source = new MemoryTree();
     source.create('', newData, 'persistent', parseAcl(newAcl));

@@ -1,0 +1,99 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { ErrorCode, GroveError, digestIdentity } from '@grove/client';
+import { CliError, formatError } from './errors/cli-error';
+import { explainForCommand } from './errors/command-remedies';
+import { parseAcl } from './input/acl-text';
+import { newCliFixture } from './run-grove.testkit';
+import type { CliFixture, RunResult } from './run-grove.testkit';
+
+let fixture: CliFixture;
+const grove = (line: string): Promise<RunResult> => fixture.run(line.split(' ').map((word) => word.replace('DIR', fixture.directory)));
+const pem = (label: string): string => `-----BEGIN ${label}-----\nAAAA\n-----END ${label}-----\n`;
+
+beforeAll(async () => {
+  fixture = await newCliFixture();
+  const files = {
+    text: 'text',
+    cert: pem('CERTIFICATE'),
+    key: pem('PRIVATE KEY'),
+    encrypted: pem('ENCRYPTED PRIVATE KEY'),
+    ephemeral: '[{"op": "create", "path": "/e", "ephemeral": true}]',
+  };
+  for (const [name, content] of Object.entries(files)) writeFileSync(join(fixture.directory, name), content);
+  await grove('create /a');
+});
+afterAll(() => fixture.stop());
+
+test.each([
+  ['acl set /a digest:bob:secret:cdrwa', 2, 'openssl dgst'],
+  ['acl set /a digest:bob:x:cdrwa', 2, 'placeholder'],
+  ['create /b --acl world:anyone:r,digest:bob:secret:cdrwa', 2, 'not the password'],
+  ['put /b x --acl digest:bob:secret:r', 2, 'not the password'],
+  ['cp /a /b --acl digest:bob:secret:r', 2, 'not the password'],
+  ['access grant /a digest:bob:secret all', 2, 'not the password'],
+  ['access role add staff digest:bob:secret', 2, 'not the password'],
+  ['access init digest:bob:secret', 2, 'not the password'],
+  ['acl set -r /a world:anyone:r -v 9', 1, 'aversion'],
+  ['lock /l ls -l', 2, 'put -- before the command'],
+  ['rmr /a', 2, 'grove rm -r'],
+  ['del /a', 2, 'grove rm PATH'],
+  ['kv get a', 2, 'omit kv'],
+  ['endpoint health', 2, 'grove check'],
+  ['member delete 2', 2, 'list, add, remove'],
+  ['-server h:1 ls /', 2, '--endpoints'],
+  ['--cacert=ca.pem ls /', 2, '--tls-ca'],
+  ['ls / --user bob:secret', 2, '--auth'],
+  ['get /a --prefix', 2, 'grove ls -R'],
+  ['get -w /a', 2, 'grove watch'],
+  ['stat /a -z', 2, 'options are --at'],
+  ['set /a x 0', 2, '--version'],
+  ['create /b x world:anyone:r', 2, '--acl'],
+  ['put /a hello world', 2, 'quote data'],
+  ['acl set /a', 2, 'usage: grove acl set [options] <path> <list>'],
+  ['set /a x -f DIR/text', 2, 'remove one'],
+  ['create /x/y', 1, 'use -p'],
+  ['set /x y', 1, 'grove put'],
+  ['get /a/', 2, 'remove the trailing slash'],
+  ['--endpoints https://127.0.0.1:1 ls', 2, 'remove https:// and pass --tls'],
+  ['quota set /a --bytes 10MB', 2, 'without a unit'],
+  ['put /a -f DIR/none', 1, 'correct the path'],
+  ['multi DIR', 1, 'specify a file'],
+  ['import DIR/text /b', 2, '--file'],
+  ['--tls-ca DIR/key ls', 2, "use the CA's certificate"],
+  ['--tls-cert DIR/key --tls-key DIR/cert ls', 2, 'swapped'],
+  ['--tls-cert DIR/cert --tls-key DIR/encrypted ls', 2, 'openssl pkey'],
+  ['create /short -t 30', 0, 'write 30s'],
+  ['put /at @DIR/text', 0, 'use --file'],
+  ['multi DIR/ephemeral', 0, 'were deleted'],
+  ['quota set /a --count 5 --count-soft 10', 0, 'below the hard limit'],
+  ['lock /l true --timeout 5', 0, 'put -- before true'],
+])('grove %s exits with %d and names the remedy', async (line, code, remedy) => {
+  const ran = await grove(line);
+  expect(ran.err.split('\n')[0]).toContain(remedy);
+  expect(ran.err).not.toContain('secret');
+  expect(ran.code).toBe(code);
+});
+
+test('every SHA-1 hash is accepted, and a longer hash only for ZooKeeper', () => {
+  for (let password = 0; password < 200; password++)
+    expect(parseAcl(`digest:${digestIdentity('bob', String(password)).id}:r`)).toHaveLength(1);
+  const sha256 = `digest:bob:${Buffer.alloc(32).toString('base64')}:r`;
+  expect(parseAcl(sha256, 'zookeeper')).toHaveLength(1);
+  expect(() => parseAcl(sha256)).toThrow('no login can match');
+});
+
+describe.each([
+  new GroveError(ErrorCode.NOAUTH, '', 'only a superuser can change the membership (see --superuser-digest and --superuser-x509)'),
+  new CliError('h:1: NOAUTH: only a superuser can save: authenticate as a superuser (see --superuser-digest and --superuser-x509)'),
+])('$message', (error) => {
+  test.each([
+    [[], 'No password or token was sent: pass --auth'],
+    [[{ scheme: 'digest', credential: 'admin:secret' }], '"admin" was sent, but does not match'],
+    [[{ scheme: 'password', credential: 'ann:secret' }], "is not a superuser's"],
+  ])('with the credentials %j says what was sent', (auth, text) => {
+    const message = formatError(explainForCommand('backup save', { auth }, error));
+    expect(message).toContain(text);
+    expect(message).not.toMatch(/secret|--superuser-x509/);
+  });
+});
