@@ -300,3 +300,12 @@ test('version works and top --watch continues while the replica is down', async 
   expect(await watching).toMatchObject({ code: 0 });
   expect(Object.keys(JSON.parse(output.out.split('\n')[0] ?? '') as object)).toEqual(['time', 'all', 'clients', 'paths', 'identities']);
 }, 90_000);
+
+test.each(['', ' -r'])('acl set%s warns only if the new ACL locks the caller out', async (option) => {
+  const path = `/handed-over${option.trim()}`;
+  const acl = `digest:${digestIdentity('bob', 'secret').id}:cdrwa`;
+  await grove(`create ${path}`);
+  const locked = await grove(`acl set ${path} ${acl}${option}`);
+  expect(locked).toMatchObject({ code: 0, err: expect.stringContaining(`you can no longer read ${path}`) as string });
+  expect(await grove(`--auth digest:bob:secret acl set ${path} ${acl}${option}`)).toMatchObject({ code: 0, err: '' });
+});
