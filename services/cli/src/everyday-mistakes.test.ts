@@ -51,7 +51,7 @@ test.each([
   ['create /b x world:anyone:r', 2, '--acl'],
   ['put /a hello world', 2, 'quote data'],
   ['acl set /a', 2, 'usage: grove acl set [options] <path> <list>'],
-  ['set /a x -f DIR/text', 2, 'remove one'],
+  ['set /a x -f DIR/text', 0, 'remove one'],
   ['create /x/y', 1, 'use -p'],
   ['set /x y', 1, 'grove put'],
   ['get /a/', 2, 'remove the trailing slash'],

@@ -52,7 +52,7 @@ const firstSteps: readonly Step[] = [
   step('create -p /a/b/c x'),
   step('create --parents /a/b/d/e x'),
   step('create -a world:anyone:r /a/readonly x'),
-  step('create --acl digest:bob:fyVmFCwVbTJYrznoSu1koqYEYF0=:cdrwa,world:anyone:r /a/bobs x'),
+  step('create --acl digest:bob:hash=:cdrwa,world:anyone:r /a/bobs x'),
   step('create -f FILE /a/file'),
   step('create /a/stdin -', { stdin: 'piped' }),
   step('ls /a'),

@@ -14,7 +14,8 @@ import { json, jsonData, statTable } from '../output/format';
 
 /** Reads the data from a file, from stdin (`-`) or from the argument. Defaults to empty data. */
 async function dataFrom(context: Context, argument: string | undefined, file: string | undefined): Promise<Uint8Array> {
-  if (file !== undefined && (argument ?? '') !== '') throw usageError('data was given both as an argument and with --file; remove one');
+  if (file !== undefined && (argument ?? '') !== '')
+    context.terminal.note('warning: the data argument is ignored, because --file was given; remove one of them');
   if (file !== undefined) return readFile(file);
   // consul and curl read @FILE from the file.
   if (argument?.startsWith('@') === true && existsSync(argument.slice(1)))

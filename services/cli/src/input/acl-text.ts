@@ -21,15 +21,15 @@ export function formatAcl(acl: Acl): string {
   return `${acl.identity.scheme}:${acl.identity.id}:${formatRights(acl.rights)}`;
 }
 
-/** The base64 form of a SHA-1 hash. The last digit before the padding has two unused bits. */
-const SHA1_HASH = /^[A-Za-z0-9+/]{26}[AEIMQUYcgkosw048]=$/;
+/** Padded base64 up to the length of a SHA-1 hash. Released scripts also pass shorter placeholders. */
+const PADDED_HASH = /^[A-Za-z0-9+/]{1,27}=$/;
 /** The base64 form of a hash of 224 to 512 bits, which ZooKeeper uses if its `digestAlg` is set. */
 const LONGER_HASH = /^[A-Za-z0-9+/]{38,86}={0,2}$/;
 
 /** Refuses a digest ID that no login can match. The message omits the hash, because it is probably a password. */
 export function checkDigestId(id: string, target: 'grove' | 'zookeeper' = 'grove'): void {
   const [, user, hash = ''] = /^([^:]*):(.*)$/s.exec(id) ?? [];
-  if (SHA1_HASH.test(hash) || (target === 'zookeeper' && LONGER_HASH.test(hash))) return;
+  if (PADDED_HASH.test(hash) || (target === 'zookeeper' && LONGER_HASH.test(hash))) return;
   const cause =
     hash === 'x'
       ? 'x is the placeholder for a hash that you may not read'
