@@ -20,3 +20,15 @@ test.each([
 ])('P13 a replica with %i sessions waits as long as moving them would take, but stops serving reads on time', (sessions, expected) => {
   expect(onsets(sessions)).toEqual(expected);
 });
+
+test.each([
+  [50, false],
+  [150, true],
+])('P13 a former leader with overdue writes that trails its successor for %i ms is behind: %s', (trailingMs, isBehind) => {
+  let nowMs = 0;
+  const lag = new ReplicaLag(defaultEngineOptions, new RunningClock({ nowMs: () => nowMs }));
+  lag.onLeading(1_500);
+  lag.evaluate(true, 1, 1, 0, 0);
+  for (; nowMs <= trailingMs; nowMs += 50) lag.evaluate(false, 2, 1, 0, 0);
+  expect(lag.isBehind).toBe(isBehind);
+});

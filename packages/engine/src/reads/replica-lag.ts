@@ -143,7 +143,9 @@ export class ReplicaLag {
     else if (appliedIndex > this.appliedAsLeader && appliedIndex >= commitIndex) this.pendingAsLeaderMs = 0;
     const isDelayed = Math.min(lagMs, nowMs - this.followingSinceMs) > REPLACED_DELAY_MS + leaderDelayMs;
     const replacedLagMs = wasReplaced && (isDelayed || this.isBehind) ? REPLACED_LAG_MS : 0;
-    const waitedMs = Math.max(replacedLagMs, commitIndex > appliedIndex ? lagMs + this.pendingAsLeaderMs : lagMs);
+    // Even a healthy former leader trails its successor's first commit for a moment.
+    const inheritedMs = commitIndex > appliedIndex && lagMs > PROMPT_MS ? this.pendingAsLeaderMs : 0;
+    const waitedMs = Math.max(replacedLagMs, lagMs + inheritedMs);
     // A starved process catches up whenever it runs, but its clients wait through every pause. A single pause is no reason to move.
     const pauses = this.clock.recentPauses;
     // At the leader, a write waits for one block before its own. The cap leaves time to replace the leader within 3 s.
