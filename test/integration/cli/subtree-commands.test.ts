@@ -279,6 +279,14 @@ test.each([1, 50])(
   30_000,
 );
 
+test('version and console name a wrong port, and still succeed', async () => {
+  const metrics = `--endpoints ${new URL(cluster.httpUrl(1, '/')).host}`;
+  expect(await grove(`${metrics} version`)).toMatchObject(failure(0, 'metrics port'));
+  const output = { out: '', err: '' };
+  const interrupted = until('the port is named', 20_000, () => output.err.includes('metrics port')).then(() => undefined);
+  expect(await grove(`${metrics} console --port 0`, { output, interrupted })).toMatchObject({ code: 0 });
+}, 30_000);
+
 test('version works and top --watch continues while the replica is down', async () => {
   let interrupt = (): void => undefined;
   const output = { out: '', err: '' };

@@ -1,3 +1,4 @@
+import { describeMistakes } from '../client/connection-error';
 import { unlessInterrupted } from '../client/context';
 import type { Context } from '../client/context';
 import { chooseEndpoints } from '../client/resolve-cluster';
@@ -44,7 +45,10 @@ async function queryServers(context: Context): Promise<{ readonly servers: reado
     );
     const notes =
       servers.length === 0
-        ? [`no replica responded at ${endpoints.join(', ')}; \`grove status\` shows why`]
+        ? [
+            (await describeMistakes({ ...context, endpoints })) ??
+              `no replica responded at ${endpoints.join(', ')}; \`grove status\` shows why`,
+          ]
         : probed.filter(({ status }) => status === null).map((each) => `${replicaLabel(each)}: ${each.silence?.reason ?? 'no response'}`);
     return { servers, notes };
   } catch (error) {

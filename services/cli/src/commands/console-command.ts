@@ -4,6 +4,7 @@ import { ConsoleError, startConsole } from '@grove/console';
 import { dialOptions } from '@grove/http2';
 import { InvalidArgumentError, type Command } from 'commander';
 import type { ToAction } from './declaration';
+import { describeMistakes } from '../client/connection-error';
 import type { Context } from '../client/context';
 import { pinCluster } from '../client/resolve-cluster';
 import { CliError } from '../errors/cli-error';
@@ -53,6 +54,8 @@ async function serveConsole(context: Context, { port, open }: ConsoleCommandOpti
   terminal.out(`${running.url}\n`);
   terminal.note('Open this URL in a browser. Anyone who has the URL can act with your credentials. Press Ctrl-C to stop.');
   if (open === true) openInBrowser(running.url, terminal.note);
+  const mistakes = await Promise.race([describeMistakes({ endpoints, connection }), terminal.interrupted.then(() => null)]);
+  if (mistakes !== null) terminal.note(`grove: the console cannot reach the cluster: ${mistakes}`);
   await terminal.interrupted;
   await running.close();
 }
