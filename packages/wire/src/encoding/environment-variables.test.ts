@@ -12,6 +12,10 @@ test.each([
   ['grove-replica', 'GROVE_REPLICA_ID', 'GROVE_REPLICA'],
   ['grove-replica', 'GROOVE_AUDIT_LOG', 'GROVE_AUDIT_LOG'],
   ['grove-replica', 'grove_audit-log', 'GROVE_AUDIT_LOG'],
+  ['grove', 'GROVE_AUDIT_LOG_FILE', 'GROVE_AUDIT_LOG'],
+  ['grove', 'GROVE_TLS', 'the option --tls'],
+  ['grove', 'GROVE_READ_ONLY', 'the option --read-only'],
+  ['grove', 'GROVE_TIMEOUT', 'the option --timeout'],
   ['grove', 'GROVE_ENDPOINT', 'GROVE_ENDPOINTS'],
   ['grove', 'GROVE_TLS_CACERT', 'GROVE_TLS_CERT'],
   ['grove', 'GROVE_TOKEN', 'GROVE_TOKEN_FILE'],
@@ -21,7 +25,7 @@ test.each([
   ]);
 });
 
-test.each(['GROVE_COLOUR', 'GROVE_TIMEOUT', 'GROVE_PORT'])('%s is reported without a far-fetched suggestion', (variable) => {
+test.each(['GROVE_COLOUR', 'GROVE_PORT'])('%s is reported without a far-fetched suggestion', (variable) => {
   expect(ignoredVariables({ [variable]: '1' }, 'grove')[0]?.message).toMatch(/; remove it, or see grove --help$/);
 });
 

@@ -36,6 +36,9 @@ export const CLI_VARIABLES: readonly string[] = [
   ),
 ];
 
+/** Options of the CLI that have no variable. */
+const CLI_FLAGS = namesIn('JSON OUTPUT READ_ONLY TIMEOUT TLS');
+
 /** Variables of `grove lock`'s jobs, the clients' test fixtures, the native binding, and Grove's own tests. */
 const OTHER_VARIABLES = namesIn(`
   LOCK_PATH LOCK_TOKEN LOCK_ZNODE COMMAND NATIVE_CACHE ROCKSDB_MODULE
@@ -69,7 +72,9 @@ export function ignoredVariables(
     // A variable without the exact prefix may belong to another program, so it must be nearly right.
     const typo = nearest(name, known, hasPrefix && name.length > SHORT_NAME_LENGTH ? TYPO_LETTERS_MAX : 1);
     if (!hasPrefix && typo === undefined) return [];
-    const intended = typo ?? withSimilarWords(name, own);
+    const flag = program === 'grove' && CLI_FLAGS.includes(name) ? `the option ${flagOf(name)}` : undefined;
+    // The CLI also runs in a replica's environment.
+    const intended = flag ?? typo ?? withSimilarWords(name, own) ?? (program === 'grove' ? withSimilarWords(name, other) : undefined);
     const remedy = intended === undefined ? `remove it, or see ${program} --help` : `did you mean ${intended}?`;
     return [{ variable, message: `ignoring the unknown environment variable ${variable}; ${remedy}` }];
   });
@@ -79,6 +84,10 @@ export function ignoredVariables(
 export function isServiceLink(variable: string, value: string): boolean {
   if (variable.endsWith('_PORT') && /^(tcp|udp|sctp):\/\//.test(value)) return true;
   return /_(SERVICE_(HOST|PORT(_\w+)?)|PORT_\d+_(TCP|UDP|SCTP)(_ADDR|_PORT|_PROTO)?)$/.test(variable);
+}
+
+function flagOf(variable: string): string {
+  return `--${variable.slice(PREFIX.length).toLowerCase().replaceAll('_', '-')}`;
 }
 
 function namesIn(list: string, prefix = PREFIX): string[] {
