@@ -129,15 +129,27 @@ tests:
       - series: grove_requests_total{job="grove", instance="grove-0", protocol="grpc", operation="Watch", result="CONNECTIONLOSS"}
         values: 0+5x40
     alert_rule_test:
-      - eval_time: 5m
+      - eval_time: 8m
         alertname: GroveRequestsFailing
-      - eval_time: 6m
+      - eval_time: 9m
         alertname: GroveRequestsFailing
         exp_alerts:
           - exp_labels: { severity: warning, job: grove, operation: SetData, result: NOAUTH }
             exp_annotations:
               summary: 25% of SetData requests fail with NOAUTH.
               description: Look up the error in docs/reference/errors.md. grove_requests_total shows the protocol and the replica, and `grove top` shows the busiest clients.
+  - name: jobs whose writes all fail, every three and every five minutes
+    interval: 15s
+    input_series:
+      - series: grove_requests_total{job="grove", operation="SetData", result="NOAUTH"}
+        values: 0x11 200x11 400x11 600x11 800x11 1000x11
+      - series: grove_requests_total{job="grove", operation="Create", result="NOAUTH"}
+        values: 0x11 200x19 400x19 600x19
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="GroveRequestsFailing", alertstate="firing"})
+        eval_time: 15m
+        exp_samples:
+          - { labels: "{}", value: 2 }
   - name: no replica has a leader
     interval: 15s
     input_series:

@@ -49,16 +49,17 @@ groups:
         # The results that are left out are ordinary answers, or follow from a cancellation or a graceful shutdown.
         # The operations that are left out come from port scanners, and from a console that polls without the superuser's credentials.
         # Streams lose their connection in every rolling restart.
+        # The range spans the pauses of a job that runs every five minutes.
         # `for` is longer than the range, so that one burst of errors does not fire the alert.
         expr: >-
           sum by (job, namespace, operation, result) (rate(grove_requests_total{job="grove",
           result!~"OK|NONODE|NODEEXISTS|BADVERSION|NOTEMPTY|NOWATCHER|CANCELLED|UNAVAILABLE",
-          operation!~"unknown|Examine|ListTraffic|ListSessions|Relay"}[2m]))
+          operation!~"unknown|Examine|ListTraffic|ListSessions|Relay"}[6m]))
           / on (job, namespace, operation) group_left
-          sum by (job, namespace, operation) (rate(grove_requests_total{job="grove"}[2m])) > 0.05
+          sum by (job, namespace, operation) (rate(grove_requests_total{job="grove"}[6m])) > 0.05
           unless on (job, namespace, operation, result)
           grove_requests_total{job="grove", operation=~"Session|Watch|FollowHolders", result="CONNECTIONLOSS"}
-        for: 5m
+        for: 8m
         labels:
           severity: warning
         annotations:

@@ -44,8 +44,8 @@ spec:
             summary: The cluster has no leader.
             description: Writes and session renewals are failing. Check whether a majority of replicas is running and can reach each other on port 7420.
         - alert: GroveRequestsFailing
-          expr: sum by (job, namespace, operation, result) (rate(grove_requests_total{job="grove", result!~"OK|NONODE|NODEEXISTS|BADVERSION|NOTEMPTY|NOWATCHER|CANCELLED|UNAVAILABLE", operation!~"unknown|Examine|ListTraffic|ListSessions|Relay"}[2m])) / on (job, namespace, operation) group_left sum by (job, namespace, operation) (rate(grove_requests_total{job="grove"}[2m])) > 0.05 unless on (job, namespace, operation, result) grove_requests_total{job="grove", operation=~"Session|Watch|FollowHolders", result="CONNECTIONLOSS"}
-          for: 5m
+          expr: sum by (job, namespace, operation, result) (rate(grove_requests_total{job="grove", result!~"OK|NONODE|NODEEXISTS|BADVERSION|NOTEMPTY|NOWATCHER|CANCELLED|UNAVAILABLE", operation!~"unknown|Examine|ListTraffic|ListSessions|Relay"}[6m])) / on (job, namespace, operation) group_left sum by (job, namespace, operation) (rate(grove_requests_total{job="grove"}[6m])) > 0.05 unless on (job, namespace, operation, result) grove_requests_total{job="grove", operation=~"Session|Watch|FollowHolders", result="CONNECTIONLOSS"}
+          for: 8m
           labels:
             severity: warning
           annotations:
