@@ -1,6 +1,7 @@
 import { GroveCluster } from '../../cluster/grove-cluster';
 import { grove } from '../../cluster/grove-command';
 import { freePorts } from '../../cluster/ports';
+import { superuser } from '../../cluster/superuser';
 import { until } from '../../cluster/until';
 import { withCluster } from '../../cluster/with-cluster';
 
@@ -34,6 +35,39 @@ test('after all members get new addresses, the log names --previous-members, whi
       expect((await grove(moved.endpoints([1]), 'get', '/on-two')).out).toContain('two');
       expect((await grove(moved.endpoints([1]), 'set', '/everywhere', 'three')).code).toBe(0);
       await moved.waitSameDigest();
+    } finally {
+      await moved.close();
+    }
+  });
+}, 180_000);
+
+test('a move without one voter is reported as unfinished, and finishes after a new replica is given --previous-members', async () => {
+  await withCluster({ name: 'lost-move', replicas: 4, initialMemberCount: 3 }, async (old) => {
+    expect((await grove(old.endpoints([1, 2, 3]), 'create', '/kept', 'one')).code).toBe(0);
+    const moved = await GroveCluster.make({
+      name: 'lost-move',
+      replicas: 4,
+      initialMemberCount: 3,
+      directory: old.directory,
+    });
+    await old.killAll();
+    const listOf = (cluster: GroveCluster, ids: readonly number[]): string =>
+      ids.map((id) => `${id}=${cluster.peerAddress(id)}/${cluster.endpoint(id)}`).join(',');
+    const run = (...args: string[]): ReturnType<typeof grove> => grove(moved.endpoints([2, 3]), ...superuser.args, ...args);
+    try {
+      for (const id of [2, 3]) moved.startReplica(id, undefined, { ...superuser.flags, 'previous-members': listOf(old, [1, 2, 3]) });
+      await until('the lost voter is removed', WAIT_MS, async () => (await run('member', 'remove', '1')).code === 0);
+      expect(await run('check')).toMatchObject({ code: 1, out: expect.stringContaining('PROBLEM move-unfinished') as string });
+      await until('a member is added', WAIT_MS, async () => (await run('member', 'add', listOf(moved, [4]))).code === 0);
+      const members = listOf(moved, [2, 3, 4]);
+      moved.startReplica(4, undefined, { members });
+      const [, previous = ''] = await logged(moved, 4, /needs it too: --previous-members (\S+)\. /);
+      await moved.kill(4);
+      moved.startReplica(4, undefined, { ...superuser.flags, members, 'previous-members': previous });
+      await until('the move has finished', WAIT_MS, async () => {
+        const { out } = await run('check');
+        return out.includes('3 of 3 replicas are up') && !out.includes('move-unfinished');
+      });
     } finally {
       await moved.close();
     }

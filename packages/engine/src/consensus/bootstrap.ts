@@ -188,7 +188,23 @@ export class Bootstrap {
       this.probeTargets.set(id, peerAddress);
       isNew = true;
     }
-    if (isNew) this.connect();
+    if (!isNew) return;
+    this.warnIfReaddressed(config);
+    this.connect();
+  }
+
+  /** Explains in advance why this replica dials other addresses than those in its settings. */
+  private warnIfReaddressed({ members }: ClusterConfig): void {
+    const { replica, initialMembers } = this.options;
+    const stored = members
+      .filter(({ id, peerAddress }) => id !== replica && initialMembers.some((each) => each.id === id && each.peerAddress !== peerAddress))
+      .map(({ id, peerAddress, clientAddress }) => `${id}=${peerAddress}/${clientAddress}`)
+      .join(',');
+    if (stored === '' || this.options.isPod === true) return;
+    this.host.log('warn', 'the cluster has stored other addresses than those in --members', {
+      stored,
+      remedy: `if the other replicas run with --previous-members, this replica needs it too: --previous-members ${stored}. Otherwise, update --members`,
+    });
   }
 
   private connect(): void {

@@ -64,7 +64,7 @@ export const settingGroups = {
     'previous-members': text(
       '',
       'LIST',
-      'The former value of --members, after several members have moved to new addresses with their data. Set it on all replicas. They then connect to the addresses in --members instead, and store them in the membership.',
+      'The addresses that the cluster has stored (see `grove member list` or the log), after several members have moved to new addresses with their data. Set it on all replicas, including any that join before the move has finished. They then connect to the addresses in --members instead, and store them in the membership.',
     ),
     join: {
       kind: 'switch',

@@ -10,6 +10,7 @@ import { statusReport } from '../process/status-report';
 import { evaluateFindings, type HealthInputs } from './findings';
 import { buildFigures } from './figures';
 import type { IgnoredLocks } from './ignored-locks';
+import { unfinishedMove } from './move-finding';
 import { runEvery } from '../process/poll-timer';
 import { OutageTimer } from './outage-timer';
 import { CountHistory } from './recent-counts';
@@ -151,6 +152,7 @@ export class DiagnosticsCollector {
       certificates: this.certificates(),
       unboundZooKeeperPorts: this.zooKeeper()?.unboundPorts ?? [],
       ignoredLocks: this.zooKeeper()?.ignoredLocks.findings() ?? [],
+      unfinishedMove: unfinishedMove(status, configuration),
       exposures: exposuresOf(configuration, engine.diagnosis.allowsAnonymousWrites()),
       quotas: engine.diagnosis.quotas(),
       largestWatchCount: engine.diagnosis.largestWatchCount(),

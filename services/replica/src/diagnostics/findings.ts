@@ -30,6 +30,7 @@ export interface HealthInputs {
   readonly backup?: BackupHealth | null;
   readonly unboundZooKeeperPorts: readonly number[];
   readonly ignoredLocks?: readonly ReplicaFinding[];
+  readonly unfinishedMove?: readonly ReplicaFinding[];
   readonly exposures: readonly Exposure[];
   readonly quotas: readonly QuotaUse[];
   /** The number of watches of the client that has the most watches. */
@@ -84,7 +85,7 @@ export function evaluateFindings(facts: HealthInputs): readonly Finding[] {
   const own = [bootstrap, serving, state, disk, processor, certificates, exposure, unboundPorts, clients, memory].flatMap((check) => [
     ...check(facts),
   ]);
-  own.push(...(facts.ignoredLocks ?? []));
+  own.push(...(facts.ignoredLocks ?? []), ...(facts.unfinishedMove ?? []));
   const ofAll = reportsClusterFindings
     ? [elections, clusterTime, refusedWrites, unfinishedImport, sessions, quotas, staleBackup].flatMap((check) => [...check(facts)])
     : [];
