@@ -58,6 +58,9 @@ test('a move without one voter is reported as unfinished, and finishes after a n
       for (const id of [2, 3]) moved.startReplica(id, undefined, { ...superuser.flags, 'previous-members': listOf(old, [1, 2, 3]) });
       await until('the lost voter is removed', WAIT_MS, async () => (await run('member', 'remove', '1')).code === 0);
       expect(await run('check')).toMatchObject({ code: 1, out: expect.stringContaining('PROBLEM move-unfinished') as string });
+      await until('replica 2 relays to the new address', WAIT_MS, async () =>
+        (await grove(moved.endpoints([2]), ...superuser.args, 'check')).out.includes('2 of 2 replicas are up'),
+      );
       await until('a member is added', WAIT_MS, async () => (await run('member', 'add', listOf(moved, [4]))).code === 0);
       const members = listOf(moved, [2, 3, 4]);
       moved.startReplica(4, undefined, { members });

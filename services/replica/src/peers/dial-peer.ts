@@ -56,3 +56,8 @@ export function dialPeer(address: string, { tls, resolver }: Pick<PeerSettings, 
 export function onDialStep(socket: Socket, onStep: () => void): void {
   for (const event of ['lookup', 'connect', 'secureConnect', 'data']) socket.once(event, () => socket.destroyed || onStep());
 }
+
+/** Returns the address at which to dial a member, which `--previous-members` may put in place of the stored one. */
+export function dialedAddress({ moves = [] }: PeerSettings, id: number, stored: string): string {
+  return moves.find((move) => move.id === id && move.from === stored)?.to ?? stored;
+}

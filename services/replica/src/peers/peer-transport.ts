@@ -5,7 +5,7 @@ import type { ReplicaId } from '@grove/raft';
 import type { Logger, Metrics } from '@grove/telemetry';
 import type { PeerSettings } from '../configuration/configuration';
 import { DialLog } from './dial-log';
-import { hostOf } from './dial-peer';
+import { dialedAddress, hostOf } from './dial-peer';
 import { identify } from './identify';
 import { PeerConnection } from './peer-connection';
 import { encodeHello, peerChannels, type PeerHello } from './peer-protocol';
@@ -41,10 +41,7 @@ export class GrpcPeerTransport implements PeerTransport {
   ) {}
 
   setPeers(peers: readonly { readonly id: ReplicaId; readonly address: string }[]): void {
-    const { moves = [] } = this.settings;
-    const desired = new Map(
-      peers.map(({ id, address }) => [id, moves.find((move) => move.id === id && move.from === address)?.to ?? address]),
-    );
+    const desired = new Map(peers.map(({ id, address }) => [id, dialedAddress(this.settings, id, address)]));
     for (const [id, peer] of this.peers) {
       if (desired.get(id) !== peer.address) this.drop(id, peer);
     }
