@@ -12,12 +12,12 @@ import { copyOf } from './znode';
 export type Diff = (request: DiffRequest) => AsyncIterable<DiffResponse>;
 
 const CHANGED_SINCE_PREVIEW = 'it was changed after the preview';
-const HIDDEN_CHILDREN = 'the access policy hides a child path from the caller; restore it as a superuser';
+const HIDDEN_CHILDREN = 'the parent had children that the access policy hides from the caller; restore it as a superuser';
 
 /**
  * Implements HistoryService.Restore. It compares the past state with the current one, and undoes each difference with a write that is
- * conditional on the compared state. Ending the iteration cancels the restore. `hidesChildrenOf` depends only on the policy's rules, so a
- * report based on it does not reveal whether a hidden znode existed.
+ * conditional on the compared state. Ending the iteration cancels the restore. Omitted hidden children are reported only after the caller
+ * has recreated their parent, so a dry run reveals nothing about them.
  */
 export async function* restoreHistory(
   cluster: Cluster,
@@ -36,6 +36,14 @@ export async function* restoreHistory(
   /** The znodes to delete, and those of them that must stay because a descendant does. */
   const newer = new Map<string, Stat>();
   const kept = new Set<string>();
+  /** For each missing znode that may have had hidden children, the number of its children that the comparison has not listed. */
+  const unlisted = new Map<string, number>();
+  const recreated: string[] = [];
+  const written = (results: readonly Result[]): RestoreStep[] => {
+    const done = stepsOf(results);
+    for (const { path, action } of done) if (action === 'create' && unlisted.has(path)) recreated.push(path);
+    return done;
+  };
   let range: HistoryRange | null = null;
   let differs = false;
   for await (const page of diff(comparison)) {
@@ -45,19 +53,21 @@ export async function* restoreHistory(
     const reports: RestoreStep[] = [];
     const steps: Step[] = [];
     for (const difference of page.differences.filter(({ path }) => !isReserved(path))) {
-      const { path } = difference;
+      const { path, before, after } = difference;
+      const siblings = unlisted.get(parentOf(path));
+      if (siblings !== undefined && before !== null) unlisted.set(parentOf(path), siblings - 1);
+      if (after === null && comparison.recursive && relativePath(root, path) !== null && hidesChildrenOf(path))
+        unlisted.set(path, before?.stat?.numChildren ?? 0);
       const decision = decide(difference, request, isUnconfirmed(path));
       if ('czxid' in decision) newer.set(path, decision);
       else {
         if (!('znode' in decision)) reports.push({ path, ...decision });
         else if (dryRun) reports.push(...stepsOf([decision]));
         else steps.push(decision);
-        if (decision.action === 'create' && comparison.recursive && relativePath(root, path) !== null && hidesChildrenOf(path))
-          reports.push({ path: `${path}/*`, action: 'failed', reason: HIDDEN_CHILDREN });
         for (let parent = parentOf(path); newer.has(parent) && !kept.has(parent); parent = parentOf(parent)) kept.add(parent);
       }
     }
-    yield { range, steps: [...reports, ...stepsOf(await writer.write(steps))] };
+    yield { range, steps: [...reports, ...written(await writer.write(steps))] };
   }
   if (range === null) return;
   if (!differs) {
@@ -68,7 +78,9 @@ export async function* restoreHistory(
     yield { range, steps: [] };
   }
   for await (const steps of deleteNewer(cluster, newer, kept, dryRun)) yield { range, steps };
-  for await (const results of writer.finish()) yield { range, steps: stepsOf(results) };
+  for await (const results of writer.finish()) yield { range, steps: written(results) };
+  const partial = recreated.filter((path) => (unlisted.get(path) ?? 0) > 0);
+  if (partial.length > 0) yield { range, steps: partial.map((path) => ({ path: `${path}/*`, action: 'failed', reason: HIDDEN_CHILDREN })) };
 }
 
 /** Returns a step, a report of a znode that is left alone, or the Stat of a znode to delete. */
