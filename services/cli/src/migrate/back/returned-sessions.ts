@@ -22,7 +22,16 @@ export async function reportReturnedSessions(
   limitMs: number,
 ): Promise<void> {
   const watched = sessions.filter(({ timeoutMs }) => EXPIRY_FACTOR * timeoutMs <= limitMs);
-  if (watched.length === 0) return;
+  if (watched.length === 0) {
+    if (sessions.length === 0 || limitMs === 0) return;
+    const seconds = Math.ceil((EXPIRY_FACTOR * sessions.reduce((least, { timeoutMs }) => Math.min(least, timeoutMs), Infinity)) / 1000);
+    report.event(
+      'sessions',
+      { sessions: sessions.length, returned: 0, ended: 0, unwatched: sessions.length },
+      `Did not count the survivors of ${counted(sessions.length, 'imported session')}: that takes at least ${seconds} s, which exceeds --watch-sessions. Check that the clients have reconnected.`,
+    );
+    return;
+  }
   const endMs = startedMs + EXPIRY_FACTOR * watched.reduce((longest, { timeoutMs }) => Math.max(longest, timeoutMs), 0);
   const closedEarly = new Set<bigint>();
   for (let isLast = false; !isLast;) {
