@@ -3,7 +3,7 @@ export { BackupError } from './backup-error';
 export type { BackupHeader } from './backup-header';
 export { openBackup } from './open-backup';
 export type { OpenedBackup } from './open-backup';
-export { whyOutdated } from './outdated-state';
+export { beginsOutdatedState, emptyStateWarning, whyOutdated } from './outdated-state';
 export { readBackupStream } from './read-backup-stream';
 export { backupName, keepNewest } from './retention';
 export type { RetentionResult } from './retention';

@@ -1,4 +1,27 @@
+import { SnapshotScanner } from '@grove/tree';
 import type { TreeApi } from '@grove/tree';
+
+/** The root, /zookeeper, /zookeeper/config and /zookeeper/quota. */
+const BUILT_IN_ZNODES = 4;
+
+/** Returns a warning if a state of this size has only the built-in znodes, and otherwise null. */
+export function emptyStateWarning(znodes: number): string | null {
+  return znodes > BUILT_IN_ZNODES
+    ? null
+    : 'warning: the backup is empty: the cluster had only the built-in znodes. If it was awaiting a migration, the data is in ZooKeeper';
+}
+
+/** Returns true if `whyOutdated` would give a reason for the snapshot that begins with this chunk. */
+export function beginsOutdatedState(chunk: Uint8Array): boolean {
+  const scanner = new SnapshotScanner({ selects: () => false });
+  try {
+    scanner.add(chunk);
+  } catch {
+    // A replica of a later release may use a format that this release can save but not read.
+    return false;
+  }
+  return scanner.imports.phase === 'importing';
+}
 
 /** Returns why a saved state is not what clients saw at its time, or null if it is. */
 export function whyOutdated({ imports }: TreeApi): string | null {

@@ -23,6 +23,7 @@ test('an overdue scheduled backup fails grove check until a backup succeeds', as
   await withCluster({ name: 'scheduled-backup', stableLeader: true, flags }, async (cluster) => {
     const save = (...args: readonly string[]): Promise<CommandResult> => grove([cluster.endpoint(1)], 'snapshot', 'save', ...args);
     const scheduled = ['--dir', join(cluster.directory, 'backups'), '--keep', '2'];
+    await grove(cluster.endpoints(), 'create', '/app');
     expect(await check(cluster)).toEqual([0]);
 
     // One replica has waited for 27 hours, and the others are like replacements.

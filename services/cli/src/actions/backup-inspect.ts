@@ -112,7 +112,7 @@ function summary(header: BackupHeader, kinds: Readonly<Record<string, number>>, 
   return [
     ['cluster', clusterId === '' ? cluster : `${cluster}, recovered as ${clusterId}`],
     ['cluster ID', clusterUuid ?? 'none (requires feature level 4)'],
-    ['state as of', `${new Date(header.timeMs).toISOString()}, zxid ${header.zxid}`],
+    ['state as of', `${header.timeMs === 0 ? 'before the first write' : new Date(header.timeMs).toISOString()}, zxid ${header.zxid}`],
     ['saved', `${new Date(header.savedMs).toISOString()}, by Grove ${header.version}, feature level ${header.featureLevel}`],
     ['members', members.map(({ replica, clientAddress }) => `${replica}=${clientAddress}`).join(' ')],
     ['znodes', `${znodes}: ${byKind.join(', ')}`],

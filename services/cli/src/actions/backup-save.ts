@@ -22,6 +22,7 @@ export interface SaveCommandOptions {
 }
 
 const STATUS_MS_MAX = 3_000;
+const OUTDATED = 'ZooKeeper is authoritative (after grove migrate back, or during an import), so Grove does not have the current data';
 
 /**
  * Errors that every replica would return, so there is no point in trying another replica. NOAUTH is not in this set, because each replica
@@ -34,11 +35,15 @@ interface Saved {
   readonly endpoint: string;
   readonly header: SavedSnapshotHeader;
   readonly written: WrittenBackup;
+  /** True if ZooKeeper was authoritative. */
+  readonly isOutdated: boolean;
 }
 
 interface Destination {
   readonly fileOf: (header: SavedSnapshotHeader) => string;
   readonly replaces: boolean;
+  /** False for a directory of scheduled backups, in which an outdated backup would displace a usable one. */
+  readonly acceptsOutdated: boolean;
   /** The output stream, or null if the destination is a regular file. */
   readonly stream: BackupStream | null;
 }
@@ -49,7 +54,7 @@ export async function saveBackup(context: Context, file: string | undefined, opt
     throw usageError('specify either a file (grove backup save FILE) or a directory with --dir');
   if (keep !== undefined && dir === undefined) throw usageError('--keep requires --dir');
   const { terminal } = context;
-  const { backupName, keepNewest, openBackup } = await backupPackage();
+  const { backupName, emptyStateWarning, keepNewest, openBackup } = await backupPackage();
   const startMs = performance.now();
   if (dir !== undefined) await mkdir(dir, { recursive: true });
   // A generated file name contains the time and the zxid. An existing file with the same name therefore has the same content, and it is
@@ -57,9 +62,12 @@ export async function saveBackup(context: Context, file: string | undefined, opt
   const fileOf = (header: SavedSnapshotHeader): string => file ?? join(dir ?? '', backupName(header, Date.now()));
   const signal = interruptSignal(terminal);
   const stream = file === undefined ? null : await openBackupStream(terminal, file, signal);
-  const saved = await saveFromOne(context, { fileOf, replaces: force === true || dir !== undefined, stream }, signal).finally(() =>
-    stream?.close(),
-  );
+  const destination = { fileOf, replaces: force === true || dir !== undefined, acceptsOutdated: dir === undefined, stream };
+  const saved = await saveFromOne(context, destination, signal).finally(() => stream?.close());
+  if (saved.isOutdated)
+    throw new CliError(
+      `${OUTDATED}. ${saved.file} was written, but only grove-replica recover --force accepts it; back up ZooKeeper instead`,
+    );
   const elapsed = (performance.now() - startMs) / 1000;
 
   const { header, written, endpoint } = saved;
@@ -74,6 +82,8 @@ export async function saveBackup(context: Context, file: string | undefined, opt
   }
   terminal.progress('');
   if (dir !== undefined) await unlessInterrupted(terminal, reportBackup(context));
+  const warning = emptyStateWarning(header.znodes);
+  if (warning !== null) terminal.note(warning);
   for (const fault of retained.damaged) terminal.note(`not deleted: ${fault}`);
   const report = (text: string): void => printSummary(terminal, stream, text);
   if (context.output === 'json') {
@@ -104,9 +114,13 @@ export async function saveBackup(context: Context, file: string | undefined, opt
 }
 
 /** Tries the replicas in order until one delivers a complete snapshot. */
-async function saveFromOne(context: Context, { fileOf, replaces, stream }: Destination, signal: AbortSignal): Promise<Saved> {
+async function saveFromOne(
+  context: Context,
+  { fileOf, replaces, acceptsOutdated, stream }: Destination,
+  signal: AbortSignal,
+): Promise<Saved> {
   const { terminal, auth, connection } = context;
-  const { BackupError, streamBackup, writeBackup } = await backupPackage();
+  const { BackupError, beginsOutdatedState, streamBackup, writeBackup } = await backupPackage();
   /** The endpoints that failed, grouped by error message, because all endpoints usually fail with the same message. */
   const failures = new Map<string, string[]>();
   for (const endpoint of await followersFirst(context)) {
@@ -114,7 +128,12 @@ async function saveFromOne(context: Context, { fileOf, replaces, stream }: Desti
     terminal.progress(`waiting for a snapshot from ${endpoint} …`);
     try {
       await unlessInterrupted(terminal, awaitTokenCheck(context, endpoint));
-      const { header, chunks } = await saveSnapshot(endpoint, { auth, signal, ...connection });
+      const { header, chunks: received } = await saveSnapshot(endpoint, { auth, signal, ...connection });
+      let isOutdated = false;
+      const chunks = inspectFirst(received, (chunk) => {
+        isOutdated = beginsOutdatedState(chunk);
+        if (isOutdated && !acceptsOutdated) throw new CliError(`${OUTDATED}. No backup was saved or deleted; back up ZooKeeper instead`);
+      });
       const progress = new Progress(terminal, `saving from ${endpoint}:`, { total: header.bytes, amount: megabytes });
       const onProgress = (bytes: number): void => progress.reach(bytes);
       const file = fileOf(header);
@@ -126,7 +145,7 @@ async function saveFromOne(context: Context, { fileOf, replaces, stream }: Desti
             throw incompleteBackup(file, error);
           }));
       if (failures.size > 0) terminal.note(`earlier attempts failed: ${describeFailures(failures)}`);
-      return { file, endpoint, header, written };
+      return { file, endpoint, header, written, isOutdated };
     } catch (error) {
       if (error instanceof BackupError) throw new CliError(`${error.message} (use --force to overwrite it)`);
       if (!(error instanceof GroveError) || PERMANENT_ERRORS.has(error.code)) throw error;
@@ -134,6 +153,15 @@ async function saveFromOne(context: Context, { fileOf, replaces, stream }: Desti
     }
   }
   throw new CliError(`no replica delivered a snapshot, so nothing was written. ${describeFailures(failures)}`);
+}
+
+async function* inspectFirst(chunks: AsyncIterable<Uint8Array>, inspect: (chunk: Uint8Array) => void): AsyncGenerator<Uint8Array> {
+  let isFirst = true;
+  for await (const chunk of chunks) {
+    if (isFirst) inspect(chunk);
+    isFirst = false;
+    yield chunk;
+  }
 }
 
 /**

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { openBackup, whyOutdated } from '@grove/backup';
+import { emptyStateWarning, openBackup, whyOutdated } from '@grove/backup';
 import { hasTimeline } from '@grove/continuous-backup/dist/reading/timeline-directory';
 import { locationText } from '@grove/continuous-backup/dist/storage/location';
 import { beginRecoveredCluster, readDataDir, savedStateLoader, sequenceMarksOf } from '@grove/engine';
@@ -79,6 +79,8 @@ export async function recoverCluster(
       'warning: ZooKeeper was authoritative at this state, so the new cluster is outdated and accepts no writes; see grove migrate',
     );
   const { znodeCount, sessionCount, clusterId: sourceClusterId } = state.tree;
+  const warning = location !== null || !statSync(source).isDirectory() ? emptyStateWarning(znodeCount) : null;
+  if (warning !== null) output.progress(warning);
 
   output.progress('writing the recovered data …');
   const otherStates = [...replaced, ...(state.otherStates ?? [])];
@@ -146,6 +148,10 @@ function describeSequences(skipped: number | null, floor: number, movedSource: s
   return `Sequence counters were advanced by ${skipped}, so that no sequential name repeats.${later} To decline this, recover again with ${flags}.`;
 }
 
+function writtenAt(timeMs: number): string {
+  return timeMs === 0 ? '; the cluster never had a write' : `, written at ${new Date(timeMs).toISOString()}`;
+}
+
 function describeClusterId(source: string, recovered: string): string {
   if (recovered === '') return 'The source has no cluster ID. The cluster gets a new one when you run grove member raise.';
   return recovered === source
@@ -200,7 +206,7 @@ async function readDataDirectory({ engine }: Configuration, directory: string, o
   const last = tree.appliedZxid;
   const others = votersOf(config).filter((id) => id !== engine.replica);
   const summary = [
-    `${directory} contains ${tree.znodeCount} znodes, up to zxid ${last}${tree.lastTimeMs === 0 ? '' : `, written at ${new Date(tree.lastTimeMs).toISOString()}`}.`,
+    `${directory} contains ${tree.znodeCount} znodes, up to zxid ${last}${writtenAt(tree.lastTimeMs)}.`,
     last > committed
       ? `Writes up to zxid ${committed} are known to be committed. Later writes are kept too, although some may never have been acknowledged.`
       : 'All of these writes are known to be committed.',
@@ -229,7 +235,7 @@ async function readBackup({ engine }: Configuration, file: string, isForced: boo
     lineage: { clusterId, earlierClusterIds },
     term: 0,
     summary: [
-      `${file} contains ${tree.znodeCount} znodes of cluster ${header.cluster}, up to zxid ${header.zxid}, written at ${new Date(header.timeMs).toISOString()}.`,
+      `${file} contains ${tree.znodeCount} znodes of cluster ${header.cluster}, up to zxid ${header.zxid}${writtenAt(header.timeMs)}.`,
       'Writes after that zxid are not in the backup.',
     ],
   };
