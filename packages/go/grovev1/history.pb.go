@@ -426,6 +426,8 @@ func (x *HistoryRange) GetLast() *HistoryPoint {
 // GetHistoryInfoRequest asks what a replica retains.
 type GetHistoryInfoRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
+	// The absolute path that `may_hide_znodes` in the response describes. Optional.
+	Path string `protobuf:"bytes,1,opt,name=path,proto3" json:"path,omitempty"`
 	// Options for the call. `request_id` is ignored.
 	Call          *CallOptions `protobuf:"bytes,15,opt,name=call,proto3" json:"call,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -462,6 +464,13 @@ func (*GetHistoryInfoRequest) Descriptor() ([]byte, []int) {
 	return file_grove_v1_history_proto_rawDescGZIP(), []int{3}
 }
 
+func (x *GetHistoryInfoRequest) GetPath() string {
+	if x != nil {
+		return x.Path
+	}
+	return ""
+}
+
 func (x *GetHistoryInfoRequest) GetCall() *CallOptions {
 	if x != nil {
 		return x.Call
@@ -488,7 +497,10 @@ type GetHistoryInfoResponse struct {
 	PurgedZxid int64 `protobuf:"varint,7,opt,name=purged_zxid,json=purgedZxid,proto3" json:"purged_zxid,omitempty"`
 	// The names of the directories, in the replica's data directory, that hold data from before a recovery, a divergence
 	// or a corruption. A purge does not delete them, because they may be the only copy of lost writes.
-	DataCopies    []string `protobuf:"bytes,8,rep,name=data_copies,json=dataCopies,proto3" json:"data_copies,omitempty"`
+	DataCopies []string `protobuf:"bytes,8,rep,name=data_copies,json=dataCopies,proto3" json:"data_copies,omitempty"`
+	// True if the access policy denies the caller READ on the request's `path` or on a path below it, so that reads of
+	// that subtree may omit znodes. It depends only on the rules, so it does not reveal whether such a znode exists.
+	MayHideZnodes bool `protobuf:"varint,9,opt,name=may_hide_znodes,json=mayHideZnodes,proto3" json:"may_hide_znodes,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -577,6 +589,13 @@ func (x *GetHistoryInfoResponse) GetDataCopies() []string {
 		return x.DataCopies
 	}
 	return nil
+}
+
+func (x *GetHistoryInfoResponse) GetMayHideZnodes() bool {
+	if x != nil {
+		return x.MayHideZnodes
+	}
+	return false
 }
 
 // PastZnode is a znode as it was at some moment.
@@ -1683,9 +1702,10 @@ const file_grove_v1_history_proto_rawDesc = "" +
 	"\atime_ms\x18\x02 \x01(\x03R\x06timeMs\"h\n" +
 	"\fHistoryRange\x12,\n" +
 	"\x05first\x18\x01 \x01(\v2\x16.grove.v1.HistoryPointR\x05first\x12*\n" +
-	"\x04last\x18\x02 \x01(\v2\x16.grove.v1.HistoryPointR\x04last\"B\n" +
-	"\x15GetHistoryInfoRequest\x12)\n" +
-	"\x04call\x18\x0f \x01(\v2\x15.grove.v1.CallOptionsR\x04call\"\xa3\x02\n" +
+	"\x04last\x18\x02 \x01(\v2\x16.grove.v1.HistoryPointR\x04last\"V\n" +
+	"\x15GetHistoryInfoRequest\x12\x12\n" +
+	"\x04path\x18\x01 \x01(\tR\x04path\x12)\n" +
+	"\x04call\x18\x0f \x01(\v2\x15.grove.v1.CallOptionsR\x04call\"\xcb\x02\n" +
 	"\x16GetHistoryInfoResponse\x12\x18\n" +
 	"\areplica\x18\x01 \x01(\x05R\areplica\x12.\n" +
 	"\x06ranges\x18\x02 \x03(\v2\x16.grove.v1.HistoryRangeR\x06ranges\x12\x14\n" +
@@ -1696,7 +1716,8 @@ const file_grove_v1_history_proto_rawDesc = "" +
 	"\vpurged_zxid\x18\a \x01(\x03R\n" +
 	"purgedZxid\x12\x1f\n" +
 	"\vdata_copies\x18\b \x03(\tR\n" +
-	"dataCopies\"\xb1\x01\n" +
+	"dataCopies\x12&\n" +
+	"\x0fmay_hide_znodes\x18\t \x01(\bR\rmayHideZnodes\"\xb1\x01\n" +
 	"\tPastZnode\x12\x12\n" +
 	"\x04path\x18\x01 \x01(\tR\x04path\x12\x12\n" +
 	"\x04data\x18\x02 \x01(\fR\x04data\x12\x17\n" +

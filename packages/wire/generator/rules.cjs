@@ -40,6 +40,7 @@ exports.omittedIfZero = [
   ...['featureLevel', 'observing', 'promoting', 'replacing'].map((field) => `ChangeMembersRequest.${field}`),
   ...['FollowHoldersRequest.heartbeatIntervalMs', 'ListTrafficResponse.identities'],
   ...['ListChangesRequest.writer', 'GetHistoryInfoResponse.dataCopies'],
+  ...['GetHistoryInfoRequest.path', 'GetHistoryInfoResponse.mayHideZnodes'],
 ];
 
 /** Fields that are encoded but not decoded, because another field implies their value. */

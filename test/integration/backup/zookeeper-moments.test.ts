@@ -10,6 +10,7 @@ import { recover } from '../../cluster/recover-command';
 import { newDataDirectory } from '../../cluster/repository';
 import { superuser } from '../../cluster/superuser';
 import { pause } from '../../cluster/until';
+import { withCluster } from '../../cluster/with-cluster';
 import { untilBackedUp } from './backup-age';
 
 /** The history and the backups of a cluster that imports from ZooKeeper, returns to it, and imports again. The tests run in order. */
@@ -22,6 +23,7 @@ const REFUSED = { code: 1, out: '', err: expect.stringMatching(/ZooKeeper (was|i
 let directory: string;
 let url: string;
 let cluster: GroveCluster;
+let emptySave: CommandResult;
 let runId = 0;
 const at = { beforeImport: '', duringImport: '', onGrove: '', afterReturn: '', onGroveAgain: '' };
 
@@ -76,12 +78,14 @@ beforeAll(async () => {
   const flags = { ...superuser.flags, 'backup-url': url, 'backup-interval-ms': 1_000 };
   cluster = await GroveCluster.start({ name: 'zookeeper-moments', replicas: 1, flags });
   await untilBackedUp(cluster);
+  emptySave = await grove('backup', 'save', join(directory, 'empty.backup'));
   at.beforeImport = await moment();
   await migrate(EPOCH + 9, app('imported', EPOCH + 5));
   at.duringImport = await moment();
   await migrate(EPOCH + 9, { finish: true, lastSourceZxid: EPOCH + 9 });
   await grove('set', '/app', 'on Grove');
   at.onGrove = await moment();
+  await grove('backup', 'save', '--dir', join(directory, 'nightly'));
   await migrate(0, { exportStep: 'claim' }, { exportStep: 'freeze' }, { exportStep: 'handOver', lastSourceZxid: 3 * EPOCH });
   at.afterReturn = await moment();
   await untilBackedUp(cluster);
@@ -104,9 +108,24 @@ describe('after a return', () => {
     expect(await grove('backup', 'verify', url)).toMatchObject({ code: 0, err: REFUSED.err });
   });
 
+  test('a scheduled backup fails, and keeps the usable one', async () => {
+    const nightly = join(directory, 'nightly');
+    const usable = readdirSync(nightly);
+    expect(usable).toHaveLength(1);
+    expect(await grove('backup', 'save', '--dir', nightly, '--keep', '1')).toEqual(REFUSED);
+    expect(readdirSync(nightly)).toEqual(usable);
+  });
+
+  test('a backup from before the first write is reported as empty', async () => {
+    const warned = { code: 0, err: expect.stringContaining('the backup is empty') as string };
+    expect(emptySave).toMatchObject(warned);
+    expect(await grove('backup', 'drill', join(directory, 'empty.backup'))).toMatchObject(warned);
+    expect((await grove('backup', 'inspect', join(directory, 'empty.backup'))).out).not.toContain('1970-');
+  });
+
   test('a backup file is refused, although it is intact', async () => {
     const file = join(directory, 'returned.backup');
-    expect((await grove('backup', 'save', file)).code).toBe(0);
+    expect(await grove('backup', 'save', file)).toEqual(REFUSED);
     expect(await grove('backup', 'inspect', file, '/app')).toEqual(REFUSED);
     expect(await grove('backup', 'drill', file)).toEqual(REFUSED);
     expect(await grove('backup', 'verify', file)).toMatchObject({ code: 0, err: REFUSED.err });
@@ -128,6 +147,13 @@ describe('after a second import', () => {
     expect(await grove('diff', '/app', '--from', at.onGrove)).toEqual(REFUSED);
   });
 
+  test('a restore from the first period names a remedy that works', async () => {
+    const restore = ['restore', '/app', '--at', at.onGrove, '--yes'];
+    expect(await grove(...restore)).toMatchObject({ code: 1, err: expect.stringContaining('--to NEWPATH') as string });
+    expect(await grove(...restore, '--to', '/earlier')).toMatchObject({ code: 0 });
+    expect((await grove('get', '/earlier')).out.trim()).toBe('on Grove');
+  });
+
   test('recover refuses the same moments', async () => {
     await cluster.kill(1);
     for (const source of [[url, '--at', at.beforeImport], [url, '--at', at.afterReturn, '--force'], [join(directory, 'returned.backup')]])
@@ -141,12 +167,27 @@ describe('after a second import', () => {
     writeFileSync(join(url, 'README'), '');
     expect((await grove('backup', 'verify', url)).code).toBe(0);
 
-    renameSync(join(url, name), join(url, name.replace('initial', 'other')));
+    const empty = join(url, name.replace('initial', '0123456789abcdef'));
+    mkdirSync(empty);
+    renameSync(join(url, name), join(url, 'notes', name));
+    renameSync(join(url, `${name}.old`), join(directory, 'aside'));
+    expect(await grove('backup', 'list', url)).toMatchObject({ code: 1, err: expect.stringContaining('is in a subdirectory') as string });
+    renameSync(join(directory, 'aside'), join(url, `${name}.old`));
+    rmSync(empty, { recursive: true });
+
+    renameSync(join(url, 'notes', name), join(url, name.replace('initial', 'other')));
     const message = expect.stringContaining(`${name}.old is a renamed timeline; rename it back to ${name}`) as string;
     for (const command of ['list', 'verify', 'drill', 'inspect'])
       expect(await grove('backup', command, url)).toEqual({ code: 1, out: '', err: message });
     expect(await recover(cluster, 1, '--from', url)).toEqual({ code: 1, out: '', output: message });
     rmSync(join(url, `${name}.old`), { recursive: true });
     expect(await grove('backup', 'verify', url)).toMatchObject({ code: 1, out: expect.stringContaining('rename it back') as string });
+  });
+});
+
+test('a replica that awaits a migration refuses history queries', async () => {
+  const env = { GROVE_ZOOKEEPER_AWAIT_MIGRATION: 'true' };
+  await withCluster({ name: 'awaiting-migration', replicas: 1, zooKeeper: true, flags: superuser.flags, env }, async (awaiting) => {
+    expect(await runGrove(awaiting.endpoints(), 'tree', '--at', new Date().toISOString())).toEqual(REFUSED);
   });
 });

@@ -142,7 +142,21 @@ describe('permissions', () => {
     await expect(history.getData('/zookeeper/access', zxid)).rejects.toMatchObject({ name: 'NOAUTH' });
   });
 
-  test('a restore by a restricted user warns, and fails if it recreates the parent of a hidden path', async () => {
+  test('commands that read a subtree warn only if a rule restricts the user in it', async () => {
+    const at = String((await admin.create('/unrestricted', '')).zxid);
+    for (const command of [['diff', '--from', at], ['log', '-r'], ['tree'], ['tree', '--at', at], ['ls', '-R']]) {
+      const warns = async (path: string, ...auth: readonly string[]): Promise<boolean> => {
+        const { code, err } = await grove(cluster.endpoints(), ...auth, ...command, path);
+        expect(code).toBe(0);
+        return err.includes('the result may be incomplete');
+      };
+      const ann = ['--auth', 'password:ann:password'];
+      const warnings = await Promise.all([warns('/policy', ...ann), warns('/unrestricted', ...ann), warns('/policy', ...superuser.args)]);
+      expect({ command, warnings }).toEqual({ command, warnings: [true, false, false] });
+    }
+  });
+
+  test('a restore by a restricted user warns, and fails only if it recreates a parent without its hidden children', async () => {
     const { zxid } = await admin.create('/policy/shown', '');
     const restore = (...auth: readonly string[]): Promise<CommandResult> =>
       grove(cluster.endpoints(), ...auth, 'restore', '/policy', '--at', String(zxid), '--yes', '--json');
@@ -154,12 +168,28 @@ describe('permissions', () => {
 
     await admin.delete('/policy', { subtree: true });
     const failed = await restore(...ann);
-    expect(failed).toMatchObject({ code: 1, err: expect.stringContaining('the access policy hides a child path') as string });
+    expect(failed).toMatchObject({ code: 1, out: expect.stringContaining('had children that the access policy hides') as string });
     expect(JSON.parse(failed.out)).toMatchObject({ complete: false, counts: { create: 2, failed: 1 } });
 
     const completed = await restore(...superuser.args);
     expect(completed).toMatchObject({ code: 0, err: expect.not.stringContaining('warning') as string });
     expect(JSON.parse(completed.out)).toMatchObject({ complete: true, steps: [{ path: '/policy/hidden', action: 'create' }] });
+
+    const withoutHidden = await admin.delete('/policy/hidden');
+    await admin.delete('/policy', { subtree: true });
+    const whole = await grove(
+      cluster.endpoints(),
+      ...ann,
+      'restore',
+      '/policy',
+      '--at',
+      String(withoutHidden.zxid),
+      '--exact',
+      '--yes',
+      '--json',
+    );
+    expect(whole.code).toBe(0);
+    expect(JSON.parse(whole.out)).toMatchObject({ complete: true, counts: { create: 2, failed: 0 } });
   });
 
   test('a restore brings back an ACL whose hash no response contains, not even for a superuser', async () => {

@@ -40,13 +40,14 @@ export class GroveHistory {
   /** @internal */
   constructor(private readonly calls: HistoryCalls) {}
 
-  /** Returns what the connected replica retains. Use {@link historyInfo} to ask a specific replica. */
-  async info(options: AbortOptions = {}): Promise<HistoryInfo> {
+  /** Returns what the connected replica retains. Use {@link historyInfo} to ask a specific replica. `path` selects the subtree for `mayHideZnodes`. */
+  async info(options: AbortOptions = {}, path?: string): Promise<HistoryInfo> {
     checkKnownOptions(options, abortTypes);
+    if (path !== undefined) checkPathType(path);
     const [info] = await this.calls.all({
       method: 'GetHistoryInfo',
       path: '',
-      encode: encodeGetHistoryInfoRequest,
+      encode: (call) => encodeGetHistoryInfoRequest(call, path === undefined ? '' : this.calls.toServer(path)),
       decode: decodeGetHistoryInfoResponse,
       signal: options.signal,
     });

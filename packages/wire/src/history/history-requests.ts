@@ -11,11 +11,11 @@ export interface HistoryCall<Request> {
   readonly call: Required<CallOptions>;
 }
 
-export function encodeGetHistoryInfoRequest(call: CallOptions): Uint8Array {
-  return messageCodec.encode('GetHistoryInfoRequest', { call });
+export function encodeGetHistoryInfoRequest(call: CallOptions, path = ''): Uint8Array {
+  return messageCodec.encode('GetHistoryInfoRequest', { call, path });
 }
 
-export function decodeGetHistoryInfoRequest(bytes: Uint8Array): { readonly call: Required<CallOptions> } | null {
+export function decodeGetHistoryInfoRequest(bytes: Uint8Array): { readonly call: Required<CallOptions>; readonly path?: string } | null {
   return messageCodec.decode('GetHistoryInfoRequest', bytes);
 }
 

@@ -40,6 +40,8 @@ export interface HistoryInfo {
   readonly purgedZxid: number;
   /** The copies of earlier data in the replica's data directory, which a purge does not delete. Absent if there are none. */
   readonly dataCopies?: readonly string[];
+  /** True if the request named a path, and the access policy can hide znodes in that subtree from the caller. Otherwise absent. */
+  readonly mayHideZnodes?: boolean;
 }
 
 /** A znode as it was at some moment. */

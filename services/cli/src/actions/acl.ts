@@ -3,6 +3,7 @@ import type { Acl, GroveClient } from '@grove/client';
 import { formatAcl, formatRights, parseAcl } from '../input/acl-text';
 import { checkPath, withClient } from '../client/context';
 import type { Context } from '../client/context';
+import { warnIfPartial } from '../client/policy-restriction';
 import { withReader } from '../client/znode-reader';
 import type { AtOption } from '../client/znode-reader';
 import { hasCode } from '../errors/cli-error';
@@ -38,6 +39,7 @@ export async function setAcl(
       if ((options.version ?? -1) !== -1 && (await client.getAcl(path)).stat.aversion !== options.version)
         throw new GroveError(ErrorCode.BADVERSION, path);
       const changed = await setAclRecursively(client, path, acl);
+      await warnIfPartial(context, client, path);
       if (context.output === 'json') terminal.out(json({ path, changed }));
       return warnIfLockedOut(context, client, path, acl);
     }

@@ -8,6 +8,8 @@ import type { Context } from './context';
 function hintOf({ code, detail }: GroveError): string | undefined {
   if (code === ErrorCode.NONODE) return '`grove log PATH` shows when it was created and deleted';
   if (code !== ErrorCode.COMPACTED) return undefined;
+  if (detail.includes('authoritative in between'))
+    return 'read that moment with `grove tree --at`, or copy it to another path with `grove restore PATH --at MOMENT --to NEWPATH`';
   const status = '`grove history status` shows what each replica retains';
   // A backup has no record of the time when ZooKeeper was authoritative either.
   return detail.includes('ZooKeeper') ? status : `${status}; for older states, use a backup`;

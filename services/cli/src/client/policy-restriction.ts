@@ -1,7 +1,8 @@
-import { ErrorCode } from '@grove/client';
+import { ErrorCode, GroveError } from '@grove/client';
 import type { GroveClient } from '@grove/client';
 import { POLICY_PATH } from '@grove/wire';
 import { hasCode } from '../errors/cli-error';
+import type { Context } from './context';
 import { retryThrottled } from './retry-throttled';
 
 /**
@@ -18,7 +19,15 @@ export async function isRestrictedByPolicy(client: GroveClient): Promise<boolean
   return !(await retryThrottled(() => client.whoAmI(), client)).some(({ scheme }) => scheme === 'super');
 }
 
-export function incompleteExportWarning(path: string, action: 'export' | 'restore' | 'copy' = 'export'): string {
+/** Warns if a rule restricts the caller in a subtree. A replica that cannot tell, such as one of an earlier release, causes no warning. */
+export async function warnIfPartial({ terminal }: Context, { history }: GroveClient, path: string): Promise<void> {
+  const info = await history.info({}, path).catch((error: unknown) => {
+    if (!(error instanceof GroveError)) throw error;
+  });
+  if (info?.mayHideZnodes === true) terminal.note(incompleteExportWarning(path, 'result'));
+}
+
+export function incompleteExportWarning(path: string, action: 'export' | 'restore' | 'copy' | 'result' = 'export'): string {
   return (
     `warning: the ${action} may be incomplete. The access policy can hide znodes under ${path} from you, and hidden znodes are omitted ` +
     `without an error. For a complete ${action}, authenticate as a superuser with --auth`

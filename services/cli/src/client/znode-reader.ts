@@ -1,9 +1,10 @@
 import { ErrorCode, GroveError } from '@grove/client';
-import type { Acl, HistoricalZnode, HistoryMoment, Stat } from '@grove/client';
+import type { Acl, GroveClient, HistoricalZnode, HistoryMoment, Stat } from '@grove/client';
 import { resolvedText } from '../output/moments';
 import { withClient } from './context';
 import type { Context } from './context';
 import { withHistory } from './history-client';
+import { warnIfPartial } from './policy-restriction';
 
 interface Page {
   readonly children: readonly { readonly name: string; readonly stat: Stat | null }[];
@@ -34,14 +35,20 @@ interface Extent {
 /** Runs `work` on the current state, or on the state at a moment, which is then named on stderr. */
 export function withReader<T>(context: Context, extent: Extent, work: (reader: ZnodeReader) => Promise<T>): Promise<T> {
   const { path, at, depth, withData = false } = extent;
-  if (at === undefined) return withClient(context, work);
-  return withHistory(context, async ({ history }) => {
+  const read = async (client: GroveClient, reader: ZnodeReader): Promise<T> => {
+    const result = await work(reader);
+    if (depth > 1) await warnIfPartial(context, client, path);
+    return result;
+  };
+  if (at === undefined) return withClient(context, (client) => read(client, client));
+  return withHistory(context, async (client) => {
+    const { history } = client;
     const past =
       depth === 0
         ? await history.getData(path, at).then((root) => ({ nodes: [root], at: root.at }))
         : await history.subtree(path, at, { withData, ...(depth < 2 ** 31 && { maxDepth: depth }) });
     context.terminal.note(`as of ${resolvedText(at, past.at)}`);
-    return work(pastReader(past.nodes));
+    return read(client, pastReader(past.nodes));
   });
 }
 

@@ -3,6 +3,7 @@ import type { GroveClient, HistoryMoment, ZnodeDifference } from '@grove/client'
 import { checkPath } from '../client/context';
 import type { Context } from '../client/context';
 import { withHistory } from '../client/history-client';
+import { warnIfPartial } from '../client/policy-restriction';
 import { escapeControlsInLine } from '../output/escape-controls';
 import { resolvedText } from '../output/moments';
 import { colored } from '../output/piece';
@@ -44,6 +45,7 @@ export async function diff(context: Context, path: string, options: DiffCommandO
     if (isJson) terminal.out(']}\n');
     const end = to === undefined ? `now (zxid ${range.last.zxid})` : resolvedText(to, range.last);
     terminal.note(`${plural(differences.length, 'znode differs', 'znodes differ')} between ${resolvedText(from, range.first)} and ${end}`);
+    if (recursive) await warnIfPartial(context, client, path);
     const code = differences.length === 0 ? await readErrorOf(client, path, range.last.zxid) : null;
     if (code === ErrorCode.NONODE) terminal.note(`${escapeControlsInLine(path)} exists at neither moment; check the path`);
     if (code === ErrorCode.NOAUTH)

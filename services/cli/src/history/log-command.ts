@@ -3,6 +3,7 @@ import type { ChangeList, ChangeType, GroveClient, HistoryMoment, ZnodeChange } 
 import { checkPath } from '../client/context';
 import type { Context } from '../client/context';
 import { withHistory } from '../client/history-client';
+import { warnIfPartial } from '../client/policy-restriction';
 import { escapeControlsInLine } from '../output/escape-controls';
 import { momentText, outputTimeFormat, pointText } from '../output/moments';
 import { colored } from '../output/piece';
@@ -69,6 +70,7 @@ export async function log(context: Context, path: string, options: LogOptions): 
     if (hasMore) terminal.note(`${found}; there are more: raise -n, or use -n 0 for all`);
     else if (range === null || (since !== undefined && !isTruncated)) terminal.note(found);
     else terminal.note(`${found}; the history begins at ${pointText(range.first)}${isTruncated ? ', so older changes are missing' : ''}`);
+    if (options.recursive === true) await warnIfPartial(context, client, path);
     if (await isUnreadable(client, path))
       terminal.note(
         `permission denied: you may not read ${escapeControlsInLine(path)}, so changes are omitted unless you could read it then`,

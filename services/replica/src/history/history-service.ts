@@ -15,6 +15,7 @@ import { missedEventsPath } from '../peers/peer-protocol';
 import type { PeerServer } from '../peers/peer-server';
 import { callRelay } from '../peers/relay-call';
 import { inActiveScope } from '../process/fault-scope';
+import { mayHideUnder } from './hidden-paths';
 import { missedEventsPort } from './missed-events';
 import { PeerEvents } from './peer-events';
 import { peerEventsHandler } from './peer-events-handler';
@@ -27,6 +28,8 @@ import { restoreResponses } from './restore-call';
 
 /** How long a shutdown waits for cancelled restores to finish their writes in flight. */
 const CLEANUP_MS = 1_000;
+const AWAITS_MIGRATION =
+  'ZooKeeper is authoritative until the import has finished; if no migration is planned, remove --zookeeper-await-migration';
 
 type Responses<Request> = (request: Request, call: MembershipCall) => CallPlan['responses'];
 
@@ -40,7 +43,7 @@ export class HistoryService {
   private engine: EngineApi | null = null;
 
   constructor(
-    private readonly configuration: Pick<Configuration, 'dataDir' | 'history' | 'engine' | 'peer'>,
+    private readonly configuration: Pick<Configuration, 'dataDir' | 'history' | 'engine' | 'peer' | 'zooKeeper'>,
     history: RecordedHistory & { readonly directory: string },
     logger: Logger,
     clock: Clock,
@@ -105,7 +108,7 @@ export class HistoryService {
     return (bytes, reply, caller) => {
       const request = decodeGetHistoryInfoRequest(bytes);
       if (request === null) reply.malformed();
-      else this.getInfo(engine, { ...request.call, caller }, reply);
+      else this.getInfo(engine, { ...request.call, caller }, request.path, reply);
     };
   }
 
@@ -125,12 +128,14 @@ export class HistoryService {
     else reply.failed({ code: ErrorCode.NOTEMPTY, message, path: '', zxid, retryAfterMs: 0 });
   }
 
-  private getInfo(engine: EngineApi, call: MembershipCall, reply: UnaryReply): void {
+  private getInfo(engine: EngineApi, call: MembershipCall, path: string | undefined, reply: UnaryReply): void {
     const { history } = this.deps;
+    let mayHideZnodes = false;
     const respond = inActiveScope(() =>
-      reply.ok(encodeGetHistoryInfoResponse({ ...history.info(), dataCopies: listDataCopies(this.configuration.dataDir) })),
+      reply.ok(encodeGetHistoryInfoResponse({ ...history.info(), dataCopies: listDataCopies(this.configuration.dataDir), mayHideZnodes })),
     );
     engine.admitHistoryCall(call, (result) => {
+      mayHideZnodes = result.ok && path !== undefined && mayHideUnder(path, result.value.view);
       if (result.ok) void history.flush(result.value.view.nowZxid).then(respond);
       else fail(reply, result);
     });
@@ -157,6 +162,8 @@ export class HistoryService {
           const origin = { isRecovered: (engine.lineage?.clusterId ?? '') !== '', importPhase: engine.importPhase };
           if (!result.ok) done(result);
           else if (message !== null) done({ ok: false, code: ErrorCode.UNIMPLEMENTED, message });
+          else if (engine.importPhase === 'none' && this.configuration.zooKeeper.awaitsMigration)
+            done({ ok: false, code: ErrorCode.COMPACTED, message: AWAITS_MIGRATION });
           else done({ ok: true, value: { ...result.value, view: { ...result.value.view, ...origin } } });
         });
       reply.parts((sink) => {

@@ -82,13 +82,15 @@ class HistoryRange(_message.Message):
     def __init__(self, first: _Optional[_Union[HistoryPoint, _Mapping]] = ..., last: _Optional[_Union[HistoryPoint, _Mapping]] = ...) -> None: ...
 
 class GetHistoryInfoRequest(_message.Message):
-    __slots__ = ("call",)
+    __slots__ = ("path", "call")
+    PATH_FIELD_NUMBER: _ClassVar[int]
     CALL_FIELD_NUMBER: _ClassVar[int]
+    path: str
     call: _coordination_pb2.CallOptions
-    def __init__(self, call: _Optional[_Union[_coordination_pb2.CallOptions, _Mapping]] = ...) -> None: ...
+    def __init__(self, path: _Optional[str] = ..., call: _Optional[_Union[_coordination_pb2.CallOptions, _Mapping]] = ...) -> None: ...
 
 class GetHistoryInfoResponse(_message.Message):
-    __slots__ = ("replica", "ranges", "bytes", "max_bytes", "retention_ms", "inactive_reason", "purged_zxid", "data_copies")
+    __slots__ = ("replica", "ranges", "bytes", "max_bytes", "retention_ms", "inactive_reason", "purged_zxid", "data_copies", "may_hide_znodes")
     REPLICA_FIELD_NUMBER: _ClassVar[int]
     RANGES_FIELD_NUMBER: _ClassVar[int]
     BYTES_FIELD_NUMBER: _ClassVar[int]
@@ -97,6 +99,7 @@ class GetHistoryInfoResponse(_message.Message):
     INACTIVE_REASON_FIELD_NUMBER: _ClassVar[int]
     PURGED_ZXID_FIELD_NUMBER: _ClassVar[int]
     DATA_COPIES_FIELD_NUMBER: _ClassVar[int]
+    MAY_HIDE_ZNODES_FIELD_NUMBER: _ClassVar[int]
     replica: int
     ranges: _containers.RepeatedCompositeFieldContainer[HistoryRange]
     bytes: int
@@ -105,7 +108,8 @@ class GetHistoryInfoResponse(_message.Message):
     inactive_reason: str
     purged_zxid: int
     data_copies: _containers.RepeatedScalarFieldContainer[str]
-    def __init__(self, replica: _Optional[int] = ..., ranges: _Optional[_Iterable[_Union[HistoryRange, _Mapping]]] = ..., bytes: _Optional[int] = ..., max_bytes: _Optional[int] = ..., retention_ms: _Optional[int] = ..., inactive_reason: _Optional[str] = ..., purged_zxid: _Optional[int] = ..., data_copies: _Optional[_Iterable[str]] = ...) -> None: ...
+    may_hide_znodes: bool
+    def __init__(self, replica: _Optional[int] = ..., ranges: _Optional[_Iterable[_Union[HistoryRange, _Mapping]]] = ..., bytes: _Optional[int] = ..., max_bytes: _Optional[int] = ..., retention_ms: _Optional[int] = ..., inactive_reason: _Optional[str] = ..., purged_zxid: _Optional[int] = ..., data_copies: _Optional[_Iterable[str]] = ..., may_hide_znodes: bool = ...) -> None: ...
 
 class PastZnode(_message.Message):
     __slots__ = ("path", "data", "no_data", "stat", "acl", "unreadable")
