@@ -72,7 +72,11 @@ export class MemberAddresses {
     );
     if (!isReaddressed && idsOf(listed) === idsOf(stored)) return;
     const storedText = stored.map(textOf).join(',');
-    this.logger.log('warn', '--members is ignored, because the cluster already exists and has stored different members', {
+    const cause =
+      isReaddressed && this.configuration.peer.moves !== undefined
+        ? '--previous-members does not match the stored addresses'
+        : 'the cluster already exists and has stored different members';
+    this.logger.log('warn', `--members is ignored, because ${cause}`, {
       members: listed.map(textOf).join(','),
       stored: storedText,
       remedy: isReaddressed
@@ -91,7 +95,7 @@ export class MemberAddresses {
         this.logger.log('warn', "cannot store this replica's new address yet; retrying", {
           reason: result.message,
           remedy:
-            'keep --previous-members, and start all voters: the others must form a quorum without this one. If two members have swapped addresses, move one to an unused port first',
+            'keep --previous-members. The other voters must form a quorum without this one, so start them, or remove a lost one and add a replica that has --previous-members too. If members have swapped addresses, first give one an unused port in --members, and leave --previous-members unchanged',
         });
       }
     });
