@@ -76,7 +76,7 @@ func (d *dialer) mistakeOf(failure, notice string) string {
 	case mentions("x509: certificate has expired"):
 		return "the replica's certificate has expired or is not valid yet; renew it, or correct this machine's clock"
 	case mentions("x509: certificate signed by unknown authority"):
-		return "the replica's certificate is not trusted; set TLSFiles.CA to the CA that issued it"
+		return "the replica's certificate is not trusted; set TLSFiles.CA to the CA that issued it. If it is set, append the intermediate certificates to the replica's --client-tls-cert file"
 	case mentions("x509: certificate is valid for") || mentions("x509: cannot validate certificate for"):
 		_, detail, _ := strings.Cut(strings.TrimSuffix(failure, `"`), "x509: ")
 		return "the replica's certificate is for another name (" + detail + "); use one of its names in the endpoint or in TLSFiles.ServerName"

@@ -119,7 +119,11 @@ async function readBeginning(
   const line = await readAt(handle, 0, FIRST_BYTES);
   const first = parseFirstLine(line);
   if (first === null) {
-    if (!hasEnd && !beginsLikeBackup(line)) throw new BackupError(file, 'is not a Grove backup');
+    if (!hasEnd && !beginsLikeBackup(line))
+      throw new BackupError(
+        file,
+        "is not a Grove backup; name a file that `grove backup save` wrote, and decompress it if needed. For ZooKeeper's data, use `grove migrate`",
+      );
     if (!hasEnd && size < FIRST_BYTES) throw new BackupError(file, `is truncated: it ends at byte ${size}, within its first line`);
     throw new BackupError(file, 'is corrupted: its first line is invalid');
   }

@@ -105,7 +105,7 @@ function mistakeOf(failure: string, notice: string, credentials: ChannelCredenti
   if (/certificate has expired|certificate is not yet valid/.test(failure))
     return "the replica's certificate has expired or is not valid yet; renew it, or correct this machine's clock";
   if (/unable to verify the first|unable to get (?:local )?issuer|self.signed certificate|certificate signature failure/.test(failure))
-    return `the replica's certificate is not trusted; set ${names.ca} to the CA that issued it`;
+    return `the replica's certificate is not trusted; set ${names.ca} to the CA that issued it. If it is set, append the intermediate certificates to the replica's --client-tls-cert file`;
   const mismatch = /does not match certificate's altnames: (.*)/.exec(failure)?.[1];
   if (mismatch !== undefined)
     return `the replica's certificate is for another name (${mismatch.trim()}); use one of its names in the endpoint or in ${names.serverName}`;

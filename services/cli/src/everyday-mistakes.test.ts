@@ -36,6 +36,8 @@ test.each([
   ['access init digest:bob:secret', 2, 'not the password'],
   ['acl set -r /a world:anyone:r -v 9', 1, 'aversion'],
   ['lock /l ls -l', 2, 'put -- before the command'],
+  ['snapshot restore DIR/text --data-dir d', 2, 'grove-replica recover'],
+  ['backup inspect DIR/text', 1, 'grove backup save'],
   ['rmr /a', 2, 'grove rm -r'],
   ['del /a', 2, 'grove rm PATH'],
   ['kv get a', 2, 'omit kv'],
@@ -96,4 +98,9 @@ describe.each([
     expect(message).toContain(text);
     expect(message).not.toMatch(/secret|--superuser-x509/);
   });
+});
+
+test('a credential without a scheme is answered with the scheme for each kind of user', () => {
+  const error = new GroveError(ErrorCode.AUTHFAILED, '', "unsupported authentication scheme 'super'");
+  expect(formatError(error)).toContain('digest:USER:PASSWORD for the superuser');
 });

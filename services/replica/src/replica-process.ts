@@ -3,6 +3,8 @@ import { isolateLookups } from '@grove/http2';
 import { createLogger, type ProcessLogger } from '@grove/telemetry';
 import { ignoredVariables } from '@grove/wire/dist/encoding/environment-variables';
 import { readConfiguration } from './configuration/configuration';
+import { logMisdirectedClients } from './process/misdirected-clients';
+import { dataDirectoryWarnings } from './disk/data-directory-warnings';
 import { isSpare, runSparePod } from './kubernetes/spare-pod';
 import { preparePodVolume } from './kubernetes/pod-volume';
 import { Replica, type ReplicaDeps } from './lifecycle';
@@ -46,7 +48,8 @@ export function runReplica(deps: Omit<ReplicaDeps, 'exit'>): void {
   // This runs after `exitNow` has started its watchdog, which ends the process if the write blocks.
   process.once('exit', () => logger.output.flush());
   for (const { variable, message } of ignored) logger.log('warn', message, { variable });
-  for (const warning of result.warnings) logger.log('warn', warning);
+  for (const warning of [...result.warnings, ...dataDirectoryWarnings(configuration.dataDir)]) logger.log('warn', warning);
+  logMisdirectedClients(logger, configuration.zooKeeper.isOn ? configuration.zooKeeper.port : null);
 
   if (isSpare(configuration)) {
     runSparePod(configuration, logger);

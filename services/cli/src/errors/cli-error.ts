@@ -62,7 +62,7 @@ const remedies: readonly (readonly [code: number, cause: RegExp, remedy: string 
   [
     ErrorCode.CONNECTIONLOSS,
     /unable to verify the first certificate|unable to get (?:local )?issuer certificate|self.signed certificate|certificate signature failure/,
-    "the replica's certificate is not trusted; pass the CA that issued it with --tls-ca (GROVE_TLS_CA)",
+    "the replica's certificate is not trusted; pass the CA that issued it with --tls-ca (GROVE_TLS_CA). If it is set, append the intermediate certificates to the replica's --client-tls-cert file",
   ],
   [
     ErrorCode.CONNECTIONLOSS,
@@ -75,7 +75,12 @@ const remedies: readonly (readonly [code: number, cause: RegExp, remedy: string 
     /ETIMEDOUT|E(?:HOST|NET)UNREACH|no response|not respond/,
     'check --endpoints (GROVE_ENDPOINTS), the network and the replicas',
   ],
-  [ErrorCode.AUTHFAILED, /anonymous|unsupported authentication scheme/, LOGIN_HINT],
+  [
+    ErrorCode.AUTHFAILED,
+    /unsupported authentication scheme/,
+    'start the credential in --auth, GROVE_AUTH or --auth-file with its scheme: digest:USER:PASSWORD for the superuser and digest ACLs, password:USER:PASSWORD for a user of `grove access`, or bearer:TOKEN',
+  ],
+  [ErrorCode.AUTHFAILED, /anonymous/, LOGIN_HINT],
   [
     ErrorCode.AUTHFAILED,
     /invalid user name or password/,

@@ -47,6 +47,10 @@ const OPTION_HINTS: Hints = [
   [/^(put|set) (e|ephemeral|s|sequential|t|ttl|lease)$/, 'only `grove create` makes ephemeral, sequential and TTL znodes'],
   [/^put (v|version|cas)$/, 'use `grove set PATH DATA --version N`'],
   [/^(put|set) (p|parents)$/, '`grove put` creates missing parents without an option'],
+  [
+    /^restore (data-dir|name|initial-.*)$/,
+    'use `grove-replica recover` to create a data directory from a backup (see its --help); this command restores into a running cluster',
+  ],
   [/^add peer-urls$/, 'use `grove member add N=HOST:PEERPORT`'],
   [/^grove (v|V)$/, 'use `grove --version`'],
 ];

@@ -383,6 +383,10 @@ function parseBootstrapSettings(
 function validateNames(values: SettingValues): void {
   if (values['data-dir'] === '')
     throw new ConfigurationError("--data-dir (GROVE_DATA_DIR) is required: set it to this replica's data directory.");
+  if (/^[^:]*:\d+$|\]:\d+$|:\/\//.test(values['listen-host']))
+    throw new ConfigurationError(
+      `--listen-host '${values['listen-host']}' must be a host without a port or scheme, such as 0.0.0.0. Set the ports with --client-port, --peer-port and --http-port.`,
+    );
   if (!/^[A-Za-z0-9._-]{1,64}$/.test(values.cluster))
     throw new ConfigurationError('--cluster must be 1 to 64 letters, digits, dots, dashes or underscores.');
 }

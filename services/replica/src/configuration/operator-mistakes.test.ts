@@ -2,6 +2,8 @@ import { generateKeyPairSync, X509Certificate } from 'node:crypto';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { checkFirstBytes, logMisdirectedClients } from '../process/misdirected-clients';
+import { dataDirectoryWarnings } from '../disk/data-directory-warnings';
 import { explainStartupError } from '../process/startup-errors';
 import { TestAuthority } from '../testing/certificates.testkit';
 import { readConfiguration, type ConfigurationResult } from './configuration';
@@ -56,6 +58,8 @@ test.each<[string, string[]]>([
   ['openssl x509 -inform der', tls(file('der', new X509Certificate(server.cert).raw), key)],
   ['base64 -d', tls(file('base64', server.cert.toString('base64')), key)],
   ['own certificate first', tls(file('chain', Buffer.concat([authority.cert, server.cert])), key)],
+  ['without a port or scheme', ['--listen-host', '127.0.0.1:7410']],
+  ['without a port or scheme', ['--listen-host', '[::1]:7410']],
   ['It is a directory', tls(directory, key)],
   ['Only a shell expands', tls('~/cert', key)],
   ['not its content', tls(cert, server.key.toString())],
@@ -108,8 +112,43 @@ test.each([
   ['IO error: While open a file for appending: DIR/log/LOG: Permission denied', 'chown -R'],
   ["EROFS: read-only file system, mkdir 'DIR'", 'Mount it read-write'],
   ['IO error: While appending to file: DIR/log/1.log: No space left on device', 'Free some space'],
+  ['the data directory belongs to cluster grove, not to prod', 'If the cluster has never formed'],
 ])('the startup failure "%s" gets a remedy instead of a stack trace', (cause, remedy) => {
   const { message, stack } = explainStartupError(new Error(cause.replace('DIR', directory)), accepted([]).configuration);
   expect(message).toContain(remedy);
   expect(stack).toBe('');
+});
+
+test.each([
+  [['version-2'], ['grove migrate']],
+  [['member/snap'], ["etcd's data"]],
+  [['raft/raft.db'], ["Consul's data"]],
+  [['1/log/CURRENT'], ['set --data-dir to its subdirectory']],
+  [['log/CURRENT', 'copy/log/CURRENT'], []],
+  [['lost+found'], []],
+])('a data directory with %j causes the warnings %j', (paths, expected) => {
+  const dataDir = mkdtempSync(join(directory, 'data-'));
+  for (const path of paths) mkdirSync(join(dataDir, path), { recursive: true });
+  expect(dataDirectoryWarnings(dataDir)).toEqual(expected.map((text): unknown => expect.stringContaining(text)));
+});
+
+test.each([
+  ['client', 'plaintext', '\0\0\0\x2d', 2181, ['the ZooKeeper port, 2181']],
+  ['peer', 'tls', '\0\0\0\x2c', null, ['with --zookeeper']],
+  ['HTTP', 'plaintext', 'ruok\n', 2181, ['the ZooKeeper port, 2181']],
+  ['ZooKeeper', 'tls', '\0\0\0\x2d', 2181, ['enable TLS']],
+  ['ZooKeeper', 'plaintext', '\x16\x03\x01', 2181, ['disable TLS']],
+  ['ZooKeeper', 'either', '\0\0\0\x2d', 2181, []],
+  ['client', 'plaintext', 'PRI * HTTP/2.0', 2181, []],
+] as const)('the %s port (%s) logs a wrong client that sends %j only once', (port, transport, first, zooKeeperPort, expected) => {
+  const messages: string[] = [];
+  logMisdirectedClients({ log: (_level, message) => void messages.push(message) }, zooKeeperPort);
+  for (const address of ['a', 'b']) checkFirstBytes(port, transport, Buffer.from(first, 'latin1'), address);
+  expect(messages).toEqual(expected.map((text): unknown => expect.stringContaining(text)));
+});
+
+test('a new cluster of two replicas causes a warning, but joining a single replica does not', () => {
+  const members = '--members=1=a:7420,2=b:7420';
+  expect(accepted([members]).warnings).toEqual([expect.stringContaining('loses quorum if either fails')]);
+  expect(accepted([members, '--join']).warnings).toEqual([]);
 });

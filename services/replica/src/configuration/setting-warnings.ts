@@ -1,4 +1,5 @@
-import { resolve } from 'node:path';
+import { existsSync } from 'node:fs';
+import { join, resolve } from 'node:path';
 import type { SettingValues } from './settings';
 
 type Flag = keyof SettingValues;
@@ -25,5 +26,7 @@ export function settingWarnings(values: SettingValues, given: readonly Flag[]): 
   });
   if (/^(~|\$|--)/.test(values['data-dir']))
     warnings.push(`--data-dir is taken literally, so the data goes to ${resolve(values['data-dir'])}; write the full path`);
+  if (values.members.split(',').length === 2 && !values.join && !existsSync(join(values['data-dir'], 'log')))
+    warnings.push('--members lists 2 replicas, so the cluster loses quorum if either fails; list 3 to tolerate one failure');
   return warnings;
 }

@@ -3,6 +3,7 @@ import type { TLSSocket } from 'node:tls';
 import type { CountRefusal } from '@grove/telemetry';
 import type { ListenerOptions } from '../configuration/tls';
 import { socketScope } from '../process/fault-scope';
+import { checkFirstBytes } from '../process/misdirected-clients';
 import { openFiles } from '../process/open-files';
 import { announceClientPort, noticeResponse, portNotice, type PortName } from '../process/port-notice';
 import { normalizeAddress } from './caller-identity';
@@ -148,6 +149,8 @@ export class ConnectionAcceptor {
     this.sockets.add(socket);
     socket.on('close', () => this.sockets.delete(socket));
     const { tls, options } = this;
+    const transport = tls === null ? 'plaintext' : options.allowsPlaintext === true ? 'either' : 'tls';
+    socket.once('data', (first: Buffer) => checkFirstBytes(this.name, transport, first, socket.remoteAddress));
     if (tls === null) {
       this.onConnection(socket);
       return;

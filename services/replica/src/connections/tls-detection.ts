@@ -1,10 +1,5 @@
 import type { Socket } from 'node:net';
-
-/**
- * The first byte of every TLS connection: the type of a handshake record. No plaintext client starts with it. HTTP and four-letter words
- * start with a letter, and in ZooKeeper's protocol it would announce a connect request of more than 350 MB.
- */
-const TLS_HANDSHAKE = 0x16;
+import { TLS_HANDSHAKE } from '../process/tls-record';
 
 /**
  * Waits for a connection's first bytes and passes them to `known`, with whether they start a TLS handshake. The socket is then paused, and the bytes

@@ -19,6 +19,9 @@ export interface DialFailure {
 export const UNTRUSTED_PEER = "the peer's certificate failed verification";
 
 const USE_PEER_PORT = "list that replica's --peer-port (default: 7420) in --members";
+/** A data directory records the cluster name at its first start, even if the cluster does not form. */
+export const MATCH_SETTINGS =
+  'give all replicas the same --cluster and --members, and each its own --replica. If the cluster has never formed, also give each replica that you correct an empty --data-dir';
 const USE_TLS_EVERYWHERE = 'set --peer-tls-cert, --peer-tls-key and --peer-tls-ca on all replicas or on none';
 const TLS_ALERT = '\x15';
 
@@ -99,12 +102,7 @@ function errorText(error: Error): string {
 function rejected(headers: Headers): DialFailure {
   const status = headers.get('grpc-status');
   const reason = (headers.get('grpc-message') ?? `HTTP status ${headers.get(':status') ?? 'missing'}`).slice(0, 300);
-  if (Number(status) === GrpcStatus.FAILED_PRECONDITION)
-    return lasting(
-      'the peer rejects this replica',
-      reason,
-      'give all replicas the same --cluster and --members, and each its own --replica',
-    );
+  if (Number(status) === GrpcStatus.FAILED_PRECONDITION) return lasting('the peer rejects this replica', reason, MATCH_SETTINGS);
   if (Number(status) === GrpcStatus.UNIMPLEMENTED) return lasting('the address is a client port', reason, USE_PEER_PORT);
   return passing('the address is not a peer port', reason, USE_PEER_PORT);
 }

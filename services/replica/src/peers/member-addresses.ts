@@ -34,19 +34,19 @@ export class MemberAddresses {
     const owner = config.members.find((member) => member.incarnation === incarnation)?.id;
     if (incarnation === '' || owner === undefined || owner === replica) return;
     this.logger.log('error', `the data directory belongs to replica ${owner}, but --replica is ${replica}`, {
-      remedy: `restart with --replica ${owner}, or set --data-dir to the directory of replica ${replica} (an empty one for a new replica)`,
+      remedy: `restart with --replica ${owner}, or set --data-dir to the directory of replica ${replica} (an empty one for a new replica: never a copy, because it receives the data from the leader). Do this first: later warnings about this replica's address follow from it, and \`grove member move\` does not help`,
     });
   }
 
   /** Must be called every second. */
   poll(): void {
     const { moves = [] } = this.configuration.peer;
-    if (this.isCompared && moves.length === 0) return;
+    if (this.isCompared && moves.length === 0 && this.polls >= SETTLE_POLLS) return;
     const { replica, ready, leader, config } = this.engine.status();
     const listed = this.configuration.engine.initialMembers.find(({ id }) => id === replica);
     if (listed === undefined) return;
     this.polls += 1;
-    if (this.polls === SETTLE_POLLS && !ready) this.checkOwnPort(listed);
+    if (this.polls === SETTLE_POLLS && (!ready || config.members.length === 1)) this.checkOwnPort(listed);
     const isMoving = ({ id, peerAddress }: Member): boolean => moves.some((move) => move.id === id && move.from === peerAddress);
     if (!this.isCompared && config.members.length > 0 && (ready || (leader === 0 && this.polls >= SETTLE_POLLS)))
       this.compare(config.members, isMoving);

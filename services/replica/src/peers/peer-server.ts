@@ -22,6 +22,7 @@ import { detectProtocol } from '../connections/protocol-detection';
 import { encodeStatusMessage } from '../connections/status-message';
 import { portNotice } from '../process/port-notice';
 import { RefusalLog } from '../process/refusal-log';
+import { MATCH_SETTINGS } from './dial-failure';
 import { availabilityHeaders, type Availability } from './availability';
 import {
   channelOfPath,
@@ -190,7 +191,7 @@ export class PeerServer {
     const rejectionReason = this.rejectionReason(hello);
     if (hello === null || rejectionReason !== null) {
       this.refused(hello === null ? 'protocol' : 'peer_identity');
-      const remedy = 'give all replicas the same --cluster and --members, and each its own --replica';
+      const remedy = MATCH_SETTINGS;
       const kind = hello === null ? 'protocol' : hello.cluster === this.self().cluster ? 'replica' : 'cluster';
       this.rejections.warn('rejected a peer connection', { from: stream.address, reason: rejectionReason, remedy }, kind);
       stream.refuse(GrpcStatus.FAILED_PRECONDITION, rejectionReason ?? '');

@@ -83,8 +83,9 @@ export class CertificateManager {
     if (!isDue) return;
     this.lastWarningMs.set(side, nowMs);
     const fields = { validUntil: timeText(endMs), setting: `--${side.side}-tls-cert` };
-    if (isOver) this.logger.log('error', `the ${side.side} certificate has expired: ${consequence[side.side]}`, fields);
-    else this.logger.log('warn', `the ${side.side} certificate expires soon; replace its files (no restart is needed)`, fields);
+    const name = side.side === 'client' ? "this replica's certificate for the client port" : 'the peer certificate';
+    if (isOver) this.logger.log('error', `${name} has expired: ${consequence[side.side]}`, fields);
+    else this.logger.log('warn', `${name} expires soon; replace its files (no restart is needed)`, fields);
   }
 }
 

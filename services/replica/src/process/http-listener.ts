@@ -4,6 +4,7 @@ import type { CountRefusal } from '@grove/telemetry';
 import { splitTarget } from './absolute-form';
 import { answerAfterHalfClose } from './half-close';
 import { reportFault } from './fault-scope';
+import { checkFirstBytes } from './misdirected-clients';
 import { openFiles } from './open-files';
 import { portNotice, type PortName } from './port-notice';
 
@@ -45,7 +46,12 @@ export class HttpListener {
   private track(socket: Socket): void {
     this.sockets.add(socket);
     // Node.js answers a malformed request itself, and destroys the socket with the parser's error.
-    socket.once('error', ({ code }: NodeJS.ErrnoException) => code?.startsWith('HPE_') === true && this.refused?.('protocol'));
+    const { remoteAddress } = socket;
+    socket.once('error', ({ code, rawPacket }: NodeJS.ErrnoException & { readonly rawPacket?: Buffer }) => {
+      if (code?.startsWith('HPE_') !== true) return;
+      this.refused?.('protocol');
+      if (rawPacket !== undefined) checkFirstBytes('HTTP', 'plaintext', rawPacket, remoteAddress);
+    });
     socket.once('close', () => this.sockets.delete(socket));
     if (this.sockets.size <= this.connectionsMax) return;
     const [oldest = socket] = this.sockets;

@@ -45,7 +45,7 @@ function diskRemedy({ message, path }: NodeJS.ErrnoException, configuration: Con
   if (/EMFILE|Too many open files/.test(message))
     return 'the limit on open files is too low. Raise it with `ulimit -n`, or LimitNOFILE in systemd';
   if (message.includes('the data directory belongs to'))
-    return `${dataDir} was created with other settings. Set --replica and --cluster to the values that it belongs to, or correct --data-dir`;
+    return `${dataDir} was created with other settings. If the cluster has never formed and you have just corrected a setting, start with an empty --data-dir. Otherwise it holds data: set --replica and --cluster to the values that it belongs to, or correct --data-dir`;
   const auditFile = configuration.audit?.file ?? null;
   if (auditFile !== null && message.includes('--audit-log')) return writeRemedy(message, auditFile, '--audit-log', dirname(auditFile));
   // Node.js names the file in `path`, and RocksDB in the message.

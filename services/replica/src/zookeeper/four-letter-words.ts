@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { logDisabledWord } from '../process/misdirected-clients';
 import { fourLetterWords } from '../configuration/zookeeper-words';
 import { formatRemoteAddress } from '../connections/caller-identity';
 import { zooKeeperConfig } from './config-text';
@@ -12,7 +13,10 @@ export class FourLetterWords {
   /** Returns a command's response, or null if the command is unknown. Commands that read the disk return a promise. */
   answer(word: string): string | Promise<string> | null {
     if (!fourLetterWords.includes(word)) return null;
-    if (!this.facts.configuration.zooKeeper.words.has(word)) return `${word} is not executed because it is not in the whitelist.\n`;
+    if (!this.facts.configuration.zooKeeper.words.has(word)) {
+      logDisabledWord(word);
+      return `${word} is not executed because it is not in the whitelist.\n`;
+    }
     // If the replica is not ready, respond as a ZooKeeper server does when it has no leader.
     if (!this.facts.engine.status().ready && !ALWAYS_AVAILABLE.has(word)) return `${NOT_SERVING}\n`;
     return this.text(word);

@@ -112,5 +112,9 @@ _TLS_MISTAKES = (
         "not in peer certificate|Verification Check failed",
         "the replica's certificate is for another name; use one of its names in the endpoint or in Tls.server_name",
     ),
-    ("CERTIFICATE_VERIFY_FAILED", "the replica's certificate is not trusted; set Tls.ca to the CA that issued it"),
+    (
+        "CERTIFICATE_VERIFY_FAILED",
+        "the replica's certificate is not trusted; set Tls.ca to the CA that issued it. "
+        "If it is set, append the intermediate certificates to the replica's --client-tls-cert file",
+    ),
 )
