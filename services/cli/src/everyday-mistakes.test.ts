@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ErrorCode, GroveError, digestIdentity } from '@grove/client';
 import { CliError, formatError } from './errors/cli-error';
-import { explainForCommand } from './errors/command-remedies';
+import { explainForCommand } from './client/command-remedies';
 import { parseAcl } from './input/acl-text';
 import { newCliFixture } from './run-grove.testkit';
 import type { CliFixture, RunResult } from './run-grove.testkit';

@@ -22,7 +22,7 @@ import { explainMissingChroot } from './client/missing-chroot';
 import { resolveCluster } from './client/resolve-cluster';
 import { addDiagnosisCommands } from './commands/diagnosis-commands';
 import { CliError, formatErrorLines } from './errors/cli-error';
-import { explainForCommand, withFileRemedy } from './errors/command-remedies';
+import { explainForCommand, withFileRemedy } from './client/command-remedies';
 import { fullName, withUsageHint } from './errors/usage-hints';
 import { addLockCommands } from './commands/lock-commands';
 import { colored } from './output/piece';

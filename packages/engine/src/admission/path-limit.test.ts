@@ -39,7 +39,7 @@ test.each<[string, Operation]>([
   const before = znodes();
   const { code, message } = strict.do(operation);
   expect(code).toBe(ErrorCode.BADARGUMENTS);
-  expect(message).toContain(`${LIMIT} bytes`);
+  expect(message).toContain(`the limit is ${LIMIT};`);
   expect(znodes()).toBe(before);
 });
 

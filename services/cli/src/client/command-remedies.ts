@@ -1,7 +1,7 @@
 /** Remedies that depend on the command that failed or on the credentials that it sent. */
 import { ErrorCode, GroveError } from '@grove/client';
-import type { Context } from '../client/context';
-import { CliError, formatErrorLines, hasWildcard } from './cli-error';
+import type { Context } from './context';
+import { CliError, formatErrorLines, hasWildcard } from '../errors/cli-error';
 
 /** For errors that arrive with only a code. Each pattern is matched against the command's name. */
 const COMMAND_REMEDIES: readonly (readonly [command: RegExp, code: number, remedy: string])[] = [
