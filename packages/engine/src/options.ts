@@ -14,6 +14,8 @@ export interface EngineOptions {
   readonly mayFormAlone: boolean;
   /** If true, the members are the pods of a StatefulSet, so log messages do not advise changing the membership manually. */
   readonly isPod?: boolean;
+  /** The stored peer addresses that `--previous-members` lists, so that log messages do not advise that option again. */
+  readonly moves?: readonly { readonly id: number; readonly from: string }[];
   /** The highest feature level that this replica supports. Set it below the newest level only to emulate an older version. */
   readonly featureLevel: number;
   readonly clusterName: string;

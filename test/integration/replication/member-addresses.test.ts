@@ -66,11 +66,13 @@ test('a move without one voter is reported as unfinished, and finishes after a n
       moved.startReplica(4, undefined, { members });
       const [, previous = ''] = await logged(moved, 4, /needs it too: --previous-members (\S+)\. /);
       await moved.kill(4);
+      const logStart = moved.readLog(4).length;
       moved.startReplica(4, undefined, { ...superuser.flags, members, 'previous-members': previous });
       await until('the move has finished', WAIT_MS, async () => {
         const { out } = await run('check');
         return out.includes('3 of 3 replicas are up') && !out.includes('move-unfinished');
       });
+      expect(moved.readLog(4).slice(logStart)).not.toContain('needs it too');
     } finally {
       await moved.close();
     }

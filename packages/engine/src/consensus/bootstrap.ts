@@ -195,12 +195,13 @@ export class Bootstrap {
 
   /** Explains in advance why this replica dials other addresses than those in its settings. */
   private warnIfReaddressed({ members }: ClusterConfig): void {
-    const { replica, initialMembers } = this.options;
-    const stored = members
-      .filter(({ id, peerAddress }) => id !== replica && initialMembers.some((each) => each.id === id && each.peerAddress !== peerAddress))
-      .map(({ id, peerAddress, clientAddress }) => `${id}=${peerAddress}/${clientAddress}`)
-      .join(',');
-    if (stored === '' || this.options.isPod === true) return;
+    const { replica, initialMembers, moves = [] } = this.options;
+    const differing = members.filter(
+      ({ id, peerAddress }) => id !== replica && initialMembers.some((each) => each.id === id && each.peerAddress !== peerAddress),
+    );
+    const isCovered = differing.every(({ id, peerAddress }) => moves.some((move) => move.id === id && move.from === peerAddress));
+    if (isCovered || this.options.isPod === true) return;
+    const stored = differing.map(({ id, peerAddress, clientAddress }) => `${id}=${peerAddress}/${clientAddress}`).join(',');
     this.host.log('warn', 'the cluster has stored other addresses than those in --members', {
       stored,
       remedy: `if the other replicas run with --previous-members, this replica needs it too: --previous-members ${stored}. Otherwise, update --members`,

@@ -318,7 +318,7 @@ function buildConfiguration(
   const peerTls = readPeerTls(values);
   validateTlsTransition(values);
   return {
-    engine: engineOptions(values, bootstrap, memoryBytes),
+    engine: { ...engineOptions(values, bootstrap, memoryBytes), ...parseMoves(values, bootstrap.initialMembers) },
     dataDir: values['data-dir'],
     history: {
       retentionMs: values['history-retention-ms'],
