@@ -117,6 +117,11 @@ test.each<[string, readonly ProbedReplica[], readonly string[]]>([
   expect(found(probed)).toEqual(expected);
 });
 
+test('the first finding names a wrong port or TLS setting', () => {
+  const [first] = diagnose([{ ...silent(null), silence: { kind: 'down', reason: 'the replica requires TLS', isMistake: true } }]);
+  expect(first).toMatchObject({ name: 'nobody-answers', problem: 'no replica responds at h9:7410 (the replica requires TLS)' });
+});
+
 test('reports too few voters and a feature level that can be raised', () => {
   const two = { members: members(2), inStep: [2] };
   expect(found([responding(1, { examination: two }), responding(2, { examination: two })])).toEqual(['warning no-spare']);

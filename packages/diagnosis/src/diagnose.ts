@@ -62,10 +62,11 @@ function* leadership(cluster: ClusterOverview): Iterable<ClusterFinding> {
   const { probed, members, leader } = cluster;
   const responding = probed.filter(isResponding);
   if (responding.length === 0) {
+    const places = probed.map(({ endpoint, silence }) => (silence?.isMistake === true ? `${endpoint} (${silence.reason})` : endpoint));
     yield {
       severity: 'problem',
       name: 'nobody-answers',
-      problem: `no replica responds at ${probed.map(({ endpoint }) => endpoint).join(', ')}`,
+      problem: `no replica responds at ${places.join(', ')}`,
       remedy: probed.some(({ silence }) => silence?.isMistake === true)
         ? MISTAKE_REMEDY
         : 'check that the cluster is running and that --endpoints (GROVE_ENDPOINTS) and --tls are correct. To start a local cluster, run `grove start`',
