@@ -1,5 +1,5 @@
 import { cpSync, mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { StateImporter } from '@grove/client/dist/state-importer';
 import { importedZnode } from '@grove/engine/dist/testing/import-batches';
 import type { ImportBatch } from '@grove/wire';
@@ -114,12 +114,16 @@ describe('after a return', () => {
     expect(usable).toHaveLength(1);
     expect(await grove('backup', 'save', '--dir', nightly, '--keep', '1')).toEqual(REFUSED);
     expect(readdirSync(nightly)).toEqual(usable);
+    const file = join(nightly, usable[0] ?? '');
+    expect(await grove('backup', 'save', '--force', file)).toEqual(REFUSED);
+    expect((await grove('backup', 'inspect', file, '/app', '--data')).out).toBe('on Grove');
   });
 
   test('a backup from before the first write is reported as empty', async () => {
     const warned = { code: 0, err: expect.stringContaining('the backup is empty') as string };
     expect(emptySave).toMatchObject(warned);
-    expect(await grove('backup', 'drill', join(directory, 'empty.backup'))).toMatchObject(warned);
+    for (const command of ['drill', 'verify', 'inspect'])
+      expect(await grove('backup', command, join(directory, 'empty.backup'))).toMatchObject(warned);
     expect((await grove('backup', 'inspect', join(directory, 'empty.backup'))).out).not.toContain('1970-');
   });
 
@@ -172,8 +176,18 @@ describe('after a second import', () => {
     renameSync(join(url, name), join(url, 'notes', name));
     renameSync(join(url, `${name}.old`), join(directory, 'aside'));
     expect(await grove('backup', 'list', url)).toMatchObject({ code: 1, err: expect.stringContaining('is in a subdirectory') as string });
+    const deep = join(url, 'notes', '2026', '12', 'renamed');
+    mkdirSync(dirname(deep), { recursive: true });
+    renameSync(join(url, 'notes', name), deep);
+    mkdirSync(join(url, 'large'));
+    for (let count = 0; count < 1_000; count += 1) writeFileSync(join(url, 'large', String(count)), '');
+    expect(await grove('backup', 'list', url)).toMatchObject({ code: 1, err: expect.stringContaining(`${deep} is the newest`) as string });
+    const otherCluster = join(url, '00000000-0000-0000-0000-000000000000.initial');
+    renameSync(empty, otherCluster);
+    expect((await grove('backup', 'list', url)).err).not.toContain('subdirectory');
+    renameSync(deep, join(url, 'notes', name));
     renameSync(join(directory, 'aside'), join(url, `${name}.old`));
-    rmSync(empty, { recursive: true });
+    rmSync(otherCluster, { recursive: true });
 
     renameSync(join(url, 'notes', name), join(url, name.replace('initial', 'other')));
     const message = expect.stringContaining(`${name}.old is a renamed timeline; rename it back to ${name}`) as string;

@@ -1,4 +1,4 @@
-import { HEADS, SNAPSHOTS, clusterIdOf, parseSnapshotName } from '../format/object-names';
+import { HEADS, LOGS, SNAPSHOTS, clusterIdOf, parseSnapshotName } from '../format/object-names';
 import { StorageError, collect } from '../storage/object-storage';
 import type { ObjectStorage } from '../storage/object-storage';
 
@@ -9,49 +9,72 @@ export interface RenamedTimeline {
   readonly problem: string;
 }
 
+/** Limits the entries that are examined below the top level, because a shared location can hold any number of unrelated objects. */
+const LISTINGS_MAX = 500;
+const CONCURRENT_LISTINGS = 16;
+
 export const KEEP_NAME = 'a copy must keep the name of its timeline, which is the start of "key" in heads/*.json';
 
 /** Examines the entries under a backup URL that lack a timeline's name. It omits a copy whose original is at least as recent. */
 export async function findRenamedTimelines(storage: ObjectStorage, names: readonly string[]): Promise<RenamedTimeline[]> {
   const renamed: RenamedTimeline[] = [];
-  for (const name of names.filter((each) => clusterIdOf(each) === null && !each.endsWith('.backup'))) {
+  const roots = names.filter((each) => !each.endsWith('.backup'));
+  for (const name of roots.filter((each) => clusterIdOf(each) === null)) {
     const snapshots = await listIfAllowed(storage, `${name}/${SNAPSHOTS}`);
-    if (!snapshots.some((each) => parseSnapshotName(each) !== null)) {
-      renamed.push(...(await findMovedTimelines(storage, names, name)));
-      continue;
-    }
+    if (!snapshots.some((each) => parseSnapshotName(each) !== null)) continue;
     const own = await newestHead(storage, name);
     const original = own !== null && names.includes(own.timeline) ? await newestHead(storage, own.timeline) : null;
     if (own !== null && original !== null && original.index >= own.index) continue;
     const remedy = own === null ? KEEP_NAME : `${original === null ? 'rename it back to' : 'it is newer than'} ${own.timeline}`;
     renamed.push({ url: storage.urlOf(name), problem: `is a renamed timeline; ${remedy}` });
   }
-  return renamed;
+  return names.some((each) => clusterIdOf(each) !== null) ? [...renamed, ...(await findMovedTimelines(storage, names, roots))] : renamed;
 }
 
-/** Returns the timelines in a subdirectory that are newer than their cluster's timelines in `names`. Others may be archived there. */
-async function findMovedTimelines(storage: ObjectStorage, names: readonly string[], directory: string): Promise<RenamedTimeline[]> {
+/**
+ * Searches below `roots` for timelines, under any name, that are newer than their cluster's timelines in `names`. Older ones may be archived
+ * there, and other clusters may keep their backups there.
+ */
+async function findMovedTimelines(storage: ObjectStorage, names: readonly string[], roots: readonly string[]): Promise<RenamedTimeline[]> {
   const moved: RenamedTimeline[] = [];
-  for (const name of await listIfAllowed(storage, `${directory}/`)) {
-    const related = clusterIdOf(name) === null ? [] : names.filter((each) => clusterIdOf(each) === clusterIdOf(name));
-    if (related.length === 0) continue;
-    const path = `${directory}/${name}`;
-    const [own, ...others] = await Promise.all([path, ...related].map(async (each) => (await newestHead(storage, each))?.index ?? 0));
-    if ((own ?? 0) > Math.max(...others))
-      moved.push({
-        url: storage.urlOf(path),
-        problem: 'is the newest timeline of its cluster, but is in a subdirectory; move it up one level',
-      });
+  const relatedTo = (name: string): string[] =>
+    names.filter((each) => clusterIdOf(each) !== null && clusterIdOf(each) === clusterIdOf(name));
+  // `cost` is the product of the ancestors' sizes, so that a large unrelated directory is searched last.
+  const queue = roots.map((path) => ({ path, cost: 1 }));
+  const visit = async ({ path, cost }: (typeof queue)[number]): Promise<void> => {
+    const children = await listIfAllowed(storage, `${path}/`, LISTINGS_MAX);
+    for (const name of children.filter((each) => ![HEADS, LOGS, SNAPSHOTS].includes(`${each}/`) && !each.endsWith('.backup')))
+      queue.push({ path: `${path}/${name}`, cost: relatedTo(name).length > 0 ? 1 : cost * (children.length + 1) });
+    const own =
+      path.includes('/') && children.some((each) => `${each}/` === HEADS) ? await newestHead(storage, path).catch(ignoreRefusal) : null;
+    if (own === null) return;
+    const others = await Promise.all(relatedTo(own.timeline).map(async (each) => (await newestHead(storage, each))?.index ?? 0));
+    if (others.length === 0 || own.index <= Math.max(...others)) return;
+    const problem = `is the newest timeline of its cluster, but is in a subdirectory; move it to ${storage.urlOf(own.timeline)}`;
+    moved.push({ url: storage.urlOf(path), problem });
+  };
+  for (let left = roots.length + LISTINGS_MAX; left > 0 && queue.length > 0;) {
+    const batch = queue.sort((one, other) => one.cost - other.cost).splice(0, CONCURRENT_LISTINGS);
+    left -= batch.length;
+    await Promise.all(batch.map(visit));
   }
   return moved;
 }
 
-function listIfAllowed(storage: ObjectStorage, prefix: string): Promise<string[]> {
-  return collect(storage.list(prefix)).catch((error: unknown) => {
-    // Unrelated files and directories, such as lost+found, cannot be listed.
-    if (error instanceof StorageError && error.isRefusal) return [];
-    throw error;
-  });
+/** Unrelated files and directories, such as lost+found or another user's backup, cannot be read. */
+function ignoreRefusal(error: unknown): null {
+  if (error instanceof StorageError && error.isRefusal) return null;
+  throw error;
+}
+
+async function listIfAllowed(storage: ObjectStorage, prefix: string, limit = Infinity): Promise<string[]> {
+  const names: string[] = [];
+  try {
+    for await (const name of storage.list(prefix)) if (names.push(name) >= limit) break;
+  } catch (error) {
+    ignoreRefusal(error);
+  }
+  return names;
 }
 
 /** Returns the timeline that the newest head in a directory was written for, and its last zxid. Returns null if that is unreadable. */

@@ -17,6 +17,8 @@ export interface Verification {
   readonly faults: readonly string[];
   /** Why the latest state is not what clients saw, or null. Its objects may still be intact. */
   readonly whyOutdated: string | null;
+  /** The number of znodes in the latest state. Absent if that state cannot be read. */
+  readonly znodes?: number;
 }
 
 /** Reads and verifies every object of a timeline, and then replays its latest moment as a recovery would. */
@@ -59,17 +61,19 @@ export async function verifyTimeline(catalog: Catalog, options: ReadOptions): Pr
     }
   }
   logs.sort((one, other) => one.firstIndex - other.firstIndex);
-  let outdated: string | null = null;
+  let latest: Pick<Verification, 'whyOutdated' | 'znodes'> = { whyOutdated: null };
   try {
-    if (faults.length === 0)
-      outdated = whyOutdated((await readState(catalog, { type: 'latest' }, { ...options, acceptsOutdated: true })).tree);
+    if (faults.length === 0) {
+      const { tree } = await readState(catalog, { type: 'latest' }, { ...options, acceptsOutdated: true });
+      latest = { whyOutdated: whyOutdated(tree), znodes: tree.znodeCount };
+    }
   } catch (error) {
     if (!(error instanceof UnrecoverableError)) throw error;
     faults.push(error.message);
   }
   const isUsable = ({ key }: { readonly key: string }): boolean => !unusable.has(key);
   const { periods } = periodsOf(timeline, snapshots.filter(isUsable), logs.filter(isUsable), head);
-  return { objects, faults, periods, whyOutdated: outdated };
+  return { objects, faults, periods, ...latest };
 }
 
 /** Returns true if retention has deleted an object since it was listed. */

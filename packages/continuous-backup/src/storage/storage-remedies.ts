@@ -41,7 +41,7 @@ const REMEDIES: Readonly<Record<string, string>> = {
   ENOSPC: 'free disk space, or shorten the retention',
   EACCES: 'check the owner and the permissions of the directory',
 };
-const REFUSALS = ['AccessDenied', 'EACCES', 'ENOTDIR'];
+const REFUSALS = ['AccessDenied', 'EACCES', 'ENOTDIR', 'ELOOP'];
 
 /** Returns an error that names the action, the cause and the remedy. `s3` is null for a directory. */
 export function explain(action: string, error: unknown, s3: S3Target | null): StorageError {

@@ -4,7 +4,7 @@ import { withRecoveredReplica } from '@grove/local-cluster';
 import { UNIT_MS } from '@grove/wire';
 import { compareRestored } from '../backup/compare-restored';
 import type { SourceOptions } from '../backup/continuous-source';
-import { backupPackage } from '../backup/load-backup';
+import { warnIfEmpty } from '../backup/load-backup';
 import { loadNewest } from '../backup/newest-backup';
 import type { NewestBackup } from '../backup/newest-backup';
 import { interruptSignal, unlessInterrupted } from '../client/context';
@@ -53,8 +53,7 @@ export async function drillBackup(context: Context, source: string, options: Dri
     );
     if (problem === null) terminal.out('the drill passed\n');
   }
-  const warning = (await backupPackage()).emptyStateWarning(znodes);
-  if (warning !== null) terminal.note(warning);
+  await warnIfEmpty(context, znodes);
   if (problem !== null) terminal.note(colored('red', 'grove:'), ` the drill failed: ${problem}`);
   return problem === null ? 0 : 1;
 }

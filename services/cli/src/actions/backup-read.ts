@@ -3,7 +3,7 @@ import type { Catalog, Period, Point } from '@grove/continuous-backup';
 import { incompleteBackup, openBackupStream, printSummary } from '../backup/backup-stream';
 import { continuousPackage, isContinuous, progressLine, readMoment, withReader } from '../backup/continuous-source';
 import type { SavedMoment, SourceOptions } from '../backup/continuous-source';
-import { loadIntact } from '../backup/load-backup';
+import { loadIntact, warnIfEmpty } from '../backup/load-backup';
 import { interruptSignal, unlessInterrupted } from '../client/context';
 import type { Context } from '../client/context';
 import { CliError } from '../errors/cli-error';
@@ -39,6 +39,7 @@ async function verifyFile(context: Context, file: string, options: SourceOptions
   const { backup, state } = await loadIntact(context, file, options);
   if (state.whyOutdated !== null) context.terminal.note(`warning: when ${file} was saved, ${state.whyOutdated}`);
   const { znodes, digest, zxid } = state.header;
+  await warnIfEmpty(context, znodes);
   const counts = { znodes, digest, zxid, bytes: backup?.bytes, fileBytes: backup?.fileBytes };
   if (context.output === 'json') context.terminal.out(json({ file, whole: true, ...counts }));
   else context.terminal.out(`${file} is intact: all checksums match, and its ${znodes} znodes have the expected digest ${digest}\n`);
@@ -56,6 +57,7 @@ async function verifyObjects(context: Context, url: string, options: SourceOptio
   context.terminal.progress('');
   for (const { catalog, whyOutdated } of reports)
     if (whyOutdated !== null) context.terminal.note(`warning: at the end of ${catalog.timeline.url}, ${whyOutdated}`);
+  if (reports.length > 0) await warnIfEmpty(context, Math.max(...reports.map(({ znodes }) => znodes ?? Infinity)));
   const code = printReports(context, reports);
   const objects = reports.reduce((sum, report) => sum + report.objects, 0);
   if (code === 0 && context.output !== 'json') context.terminal.out(`\nAll ${objects} objects are intact.\n`);

@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import type { RetentionResult, WrittenBackup } from '@grove/backup';
@@ -42,7 +43,7 @@ interface Saved {
 interface Destination {
   readonly fileOf: (header: SavedSnapshotHeader) => string;
   readonly replaces: boolean;
-  /** False for a directory of scheduled backups, in which an outdated backup would displace a usable one. */
+  /** False for an existing file and for a directory of scheduled backups, where an outdated backup would displace a usable one. */
   readonly acceptsOutdated: boolean;
   /** The output stream, or null if the destination is a regular file. */
   readonly stream: BackupStream | null;
@@ -62,7 +63,8 @@ export async function saveBackup(context: Context, file: string | undefined, opt
   const fileOf = (header: SavedSnapshotHeader): string => file ?? join(dir ?? '', backupName(header, Date.now()));
   const signal = interruptSignal(terminal);
   const stream = file === undefined ? null : await openBackupStream(terminal, file, signal);
-  const destination = { fileOf, replaces: force === true || dir !== undefined, acceptsOutdated: dir === undefined, stream };
+  const acceptsOutdated = file !== undefined && (stream !== null || !existsSync(file));
+  const destination = { fileOf, replaces: force === true || dir !== undefined, acceptsOutdated, stream };
   const saved = await saveFromOne(context, destination, signal).finally(() => stream?.close());
   if (saved.isOutdated)
     throw new CliError(
