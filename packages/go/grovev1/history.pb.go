@@ -500,7 +500,8 @@ type GetHistoryInfoResponse struct {
 	DataCopies []string `protobuf:"bytes,8,rep,name=data_copies,json=dataCopies,proto3" json:"data_copies,omitempty"`
 	// True if the access policy denies the caller READ on the request's `path` or on a path below it, so that reads of
 	// that subtree may omit znodes. It depends only on the rules, so it does not reveal whether such a znode exists.
-	MayHideZnodes bool `protobuf:"varint,9,opt,name=may_hide_znodes,json=mayHideZnodes,proto3" json:"may_hide_znodes,omitempty"`
+	// The built-in rules for `/zookeeper` do not count. Absent if the request has no path, and in earlier releases.
+	MayHideZnodes *bool `protobuf:"varint,9,opt,name=may_hide_znodes,json=mayHideZnodes,proto3,oneof" json:"may_hide_znodes,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -592,8 +593,8 @@ func (x *GetHistoryInfoResponse) GetDataCopies() []string {
 }
 
 func (x *GetHistoryInfoResponse) GetMayHideZnodes() bool {
-	if x != nil {
-		return x.MayHideZnodes
+	if x != nil && x.MayHideZnodes != nil {
+		return *x.MayHideZnodes
 	}
 	return false
 }
@@ -1705,7 +1706,7 @@ const file_grove_v1_history_proto_rawDesc = "" +
 	"\x04last\x18\x02 \x01(\v2\x16.grove.v1.HistoryPointR\x04last\"V\n" +
 	"\x15GetHistoryInfoRequest\x12\x12\n" +
 	"\x04path\x18\x01 \x01(\tR\x04path\x12)\n" +
-	"\x04call\x18\x0f \x01(\v2\x15.grove.v1.CallOptionsR\x04call\"\xcb\x02\n" +
+	"\x04call\x18\x0f \x01(\v2\x15.grove.v1.CallOptionsR\x04call\"\xe4\x02\n" +
 	"\x16GetHistoryInfoResponse\x12\x18\n" +
 	"\areplica\x18\x01 \x01(\x05R\areplica\x12.\n" +
 	"\x06ranges\x18\x02 \x03(\v2\x16.grove.v1.HistoryRangeR\x06ranges\x12\x14\n" +
@@ -1716,8 +1717,9 @@ const file_grove_v1_history_proto_rawDesc = "" +
 	"\vpurged_zxid\x18\a \x01(\x03R\n" +
 	"purgedZxid\x12\x1f\n" +
 	"\vdata_copies\x18\b \x03(\tR\n" +
-	"dataCopies\x12&\n" +
-	"\x0fmay_hide_znodes\x18\t \x01(\bR\rmayHideZnodes\"\xb1\x01\n" +
+	"dataCopies\x12+\n" +
+	"\x0fmay_hide_znodes\x18\t \x01(\bH\x00R\rmayHideZnodes\x88\x01\x01B\x12\n" +
+	"\x10_may_hide_znodes\"\xb1\x01\n" +
 	"\tPastZnode\x12\x12\n" +
 	"\x04path\x18\x01 \x01(\tR\x04path\x12\x12\n" +
 	"\x04data\x18\x02 \x01(\fR\x04data\x12\x17\n" +
@@ -1940,6 +1942,7 @@ func file_grove_v1_history_proto_init() {
 		(*Moment_Zxid)(nil),
 		(*Moment_TimeMs)(nil),
 	}
+	file_grove_v1_history_proto_msgTypes[4].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{

@@ -40,7 +40,7 @@ exports.omittedIfZero = [
   ...['featureLevel', 'observing', 'promoting', 'replacing'].map((field) => `ChangeMembersRequest.${field}`),
   ...['FollowHoldersRequest.heartbeatIntervalMs', 'ListTrafficResponse.identities'],
   ...['ListChangesRequest.writer', 'GetHistoryInfoResponse.dataCopies'],
-  ...['GetHistoryInfoRequest.path', 'GetHistoryInfoResponse.mayHideZnodes'],
+  'GetHistoryInfoRequest.path',
 ];
 
 /** Fields that are encoded but not decoded, because another field implies their value. */

@@ -154,6 +154,9 @@ describe('permissions', () => {
       const warnings = await Promise.all([warns('/policy', ...ann), warns('/unrestricted', ...ann), warns('/policy', ...superuser.args)]);
       expect({ command, warnings }).toEqual({ command, warnings: [true, false, false] });
     }
+    const restored = await grove(cluster.endpoints(), '--auth', 'password:ann:password', 'restore', '/unrestricted', '--at', at, '--json');
+    expect(restored).toMatchObject({ code: 0, err: expect.not.stringContaining('incomplete') as string });
+    expect(JSON.parse(restored.out)).not.toHaveProperty('mayBeIncomplete');
   });
 
   test('a restore by a restricted user warns, and fails only if it recreates a parent without its hidden children', async () => {

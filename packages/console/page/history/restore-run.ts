@@ -1,6 +1,6 @@
 import type { EarlierDeletions } from '@grove/diagnosis';
 import { ancestorsOf } from '../tree/paths';
-import { isRestrictedByPolicy } from '../tree/policy-restriction';
+import { mayHideZnodes } from '../tree/policy-restriction';
 import { readEarlierDeletions } from './earlier-deletions';
 import { readHistory, type HistoryRange } from './history-calls';
 import type { RestoreTarget } from './restore-target';
@@ -88,7 +88,8 @@ export function startRestore(
   const ancestors = new Set(roots.flatMap(({ path }) => ancestorsOf(path)));
   const reportedAncestors = new Set<string>();
   const restoreAll = async (): Promise<void> => {
-    report.mayBeIncomplete = preview?.mayBeIncomplete ?? (withDescendants && (await isRestrictedByPolicy(ending.signal)));
+    const paths = roots.map(({ path }) => path);
+    report.mayBeIncomplete = preview?.mayBeIncomplete ?? (withDescendants && (await mayHideZnodes(paths, ending.signal)));
     for (const { path, isSubtree } of roots) {
       ending.signal.throwIfAborted();
       const mode = preview === null ? { dryRun: true } : { previewedZxid: preview.comparedZxids.get(path) };

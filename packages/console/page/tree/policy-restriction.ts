@@ -4,8 +4,22 @@ import { callInOrder } from './in-order';
 export const MAY_BE_INCOMPLETE =
   'The result may be incomplete, because the access policy can hide znodes from you. A superuser sees all znodes.';
 
+/** Returns true if the policy can hide znodes under any of the paths from the caller. If the replica cannot tell, any policy counts. */
+export async function mayHideZnodes(paths: readonly string[], signal: AbortSignal): Promise<boolean> {
+  if (!(await isRestrictedByPolicy(signal))) return false;
+  for (const path of paths) {
+    const info = await call<{ readonly mayHideZnodes?: boolean }>('GetHistoryInfo', { path }, { service: 'HistoryService', signal }).catch(
+      (error: unknown) => {
+        if (!(error instanceof CallError)) throw error;
+      },
+    );
+    if (info?.mayHideZnodes !== false) return true;
+  }
+  return false;
+}
+
 /** Returns true if the cluster has an access policy and the caller is not a superuser. The cluster never reveals what the policy hides. */
-export async function isRestrictedByPolicy(signal: AbortSignal): Promise<boolean> {
+async function isRestrictedByPolicy(signal: AbortSignal): Promise<boolean> {
   try {
     await callInOrder('Exists', { path: '/zookeeper/access' }, signal);
   } catch (error) {

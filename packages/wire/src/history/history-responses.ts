@@ -13,7 +13,10 @@ export function encodeGetHistoryInfoResponse(info: HistoryInfo): Uint8Array {
 }
 
 export function decodeGetHistoryInfoResponse(bytes: Uint8Array): HistoryInfo | null {
-  return messageCodec.decode('GetHistoryInfoResponse', bytes);
+  const message = messageCodec.decode('GetHistoryInfoResponse', bytes);
+  if (message === null) return null;
+  const { mayHideZnodes, ...info } = message;
+  return { ...info, ...(mayHideZnodes !== null && { mayHideZnodes }) };
 }
 
 export function encodeListChangesResponse(response: ListChangesResponse): Uint8Array {

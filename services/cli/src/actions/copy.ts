@@ -5,9 +5,9 @@ import { Planner, Transfer, copiedStat, missingAncestors, parentOf, readSource, 
 import type { Cluster, Stage, Step } from '@grove/subtree';
 import { explainFailedCall } from '../client/connection-error';
 import { isReservedIn } from '../client/chroot';
-import { Interrupted, checkPath, withWholeTree } from '../client/context';
+import { Interrupted, checkPath } from '../client/context';
 import type { Context } from '../client/context';
-import { incompleteExportWarning, isRestrictedByPolicy } from '../client/policy-restriction';
+import { incompleteExportWarning, mayHideZnodes } from '../client/policy-restriction';
 import { withCluster } from '../client/subtree-cluster';
 import { CliError, formatError, hasCode, usageError } from '../errors/cli-error';
 import { parseAcl } from '../input/acl-text';
@@ -71,7 +71,7 @@ async function run(context: Context, request: CopyRequest): Promise<void> {
     const outcome = await withCluster(context, async (cluster, client) => {
       const quotas = await client.listQuotas(source).catch(() => []);
       // A move needs no warning, because it cannot delete a source with hidden znodes.
-      const isRestricted = request.recursive === true && !request.isMove && (await withWholeTree(context, client, isRestrictedByPolicy));
+      const isRestricted = request.recursive === true && !request.isMove && (await mayHideZnodes(context, client, source));
       const result = await transferSubtree(context, cluster, client, request, acl, state);
       if (isRestricted) terminal.note(incompleteExportWarning(source, 'copy'));
       for (const { path } of quotas.filter((each) => relativePath(source, each.path) !== null)) {

@@ -2,6 +2,7 @@ import { ErrorCode, GroveError } from '@grove/client';
 import type { GroveClient } from '@grove/client';
 import { POLICY_PATH } from '@grove/wire';
 import { hasCode } from '../errors/cli-error';
+import { withWholeTree } from './context';
 import type { Context } from './context';
 import { retryThrottled } from './retry-throttled';
 
@@ -19,12 +20,22 @@ export async function isRestrictedByPolicy(client: GroveClient): Promise<boolean
   return !(await retryThrottled(() => client.whoAmI(), client)).some(({ scheme }) => scheme === 'super');
 }
 
-/** Warns if a rule restricts the caller in a subtree. A replica that cannot tell, such as one of an earlier release, causes no warning. */
-export async function warnIfPartial({ terminal }: Context, { history }: GroveClient, path: string): Promise<void> {
+/** Returns whether a rule denies the caller a read in a subtree, or undefined if the replica cannot tell, as in earlier releases. */
+async function isDeniedUnder({ history }: GroveClient, path: string): Promise<boolean | undefined> {
   const info = await history.info({}, path).catch((error: unknown) => {
     if (!(error instanceof GroveError)) throw error;
   });
-  if (info?.mayHideZnodes === true) terminal.note(incompleteExportWarning(path, 'result'));
+  return info?.mayHideZnodes;
+}
+
+/** Returns true if the policy can hide znodes in a subtree from the caller. If the replica cannot tell, any policy counts. */
+export async function mayHideZnodes(context: Context, client: GroveClient, path: string): Promise<boolean> {
+  return (await withWholeTree(context, client, isRestrictedByPolicy)) && (await isDeniedUnder(client, path)) !== false;
+}
+
+/** Warns if a rule restricts the caller in a subtree. A replica that cannot tell causes no warning. */
+export async function warnIfPartial({ terminal }: Context, client: GroveClient, path: string): Promise<void> {
+  if ((await isDeniedUnder(client, path)) === true) terminal.note(incompleteExportWarning(path, 'result'));
 }
 
 export function incompleteExportWarning(path: string, action: 'export' | 'restore' | 'copy' | 'result' = 'export'): string {

@@ -53,8 +53,8 @@ Importing a directory:
 ${zooKeeperHelp}`;
 
 const exportHelp = `
-An export omits the znodes that the access policy hides from you. If the cluster has a policy and you are not a
-superuser, the command warns that the export may be incomplete.
+An export omits the znodes that the access policy hides from you. If the policy denies you read access in
+the subtree, the command warns that the export may be incomplete.
 
 Exporting to a directory:
   - A znode with data becomes a file. A znode without data becomes a directory, or an empty file if it has no

@@ -3,10 +3,10 @@ import type { GroveClient, HistoryMoment, RestoreOptions, RestoreResult } from '
 import { findEarlierDeletions } from '@grove/diagnosis';
 import type { EarlierDeletions } from '@grove/diagnosis';
 import { isReservedIn } from '../client/chroot';
-import { checkPath, withWholeTree } from '../client/context';
+import { checkPath } from '../client/context';
 import type { Context } from '../client/context';
 import { withHistory } from '../client/history-client';
-import { incompleteExportWarning, isRestrictedByPolicy } from '../client/policy-restriction';
+import { incompleteExportWarning, mayHideZnodes } from '../client/policy-restriction';
 import { suggestedCommand } from '../client/suggested-command';
 import { hasCode, usageError } from '../errors/cli-error';
 import { parseAcl } from '../input/acl-text';
@@ -77,7 +77,7 @@ export async function restore(context: Context, path: string, options: RestoreCo
   };
   const result = await withHistory(context, async (client) => {
     let planned = await planFor(client, at);
-    state.mayBeIncomplete = recursive && (await withWholeTree(context, client, isRestrictedByPolicy));
+    state.mayBeIncomplete = recursive && (await mayHideZnodes(context, client, path));
     if (state.mayBeIncomplete) terminal.note(incompleteExportWarning(path, 'restore'));
     while (splitsBurst(state.earlier) && !state.isExact && !dryRun && options.yes !== true && terminal.ask !== undefined) {
       const { zxid } = state.earlier;

@@ -302,7 +302,7 @@ class FollowSession {
   }
 
   private async checkRestriction(source: MirrorSide): Promise<void> {
-    if (this.tally.mayBeIncomplete || !(await source.isRestricted())) return;
+    if (this.tally.mayBeIncomplete || !(await source.isRestricted('reads'))) return;
     this.tally.mayBeIncomplete = true;
     this.options.onRestricted();
   }

@@ -6,7 +6,7 @@ import { tryAdvanceSequence } from '../client/advance-sequence';
 import { fullPath, isReservedIn } from '../client/chroot';
 import { clientOptions, withWholeTree } from '../client/context';
 import type { Context } from '../client/context';
-import { isRestrictedByPolicy } from '../client/policy-restriction';
+import { isRestrictedByPolicy, mayHideZnodes } from '../client/policy-restriction';
 import { CliError, hasCode } from '../errors/cli-error';
 import { retryThrottled } from '../client/retry-throttled';
 import { SessionLostError, readDeniedError } from './side';
@@ -63,8 +63,9 @@ export class GroveSide implements MirrorSide {
     }
   }
 
-  async isRestricted(): Promise<boolean> {
+  async isRestricted(scope?: 'reads'): Promise<boolean> {
     try {
+      if (scope === 'reads') return await mayHideZnodes(this.context, this.client, this.root);
       return await withWholeTree(this.context, this.client, isRestrictedByPolicy);
     } catch (error) {
       throw lostOr(error);

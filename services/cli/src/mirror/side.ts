@@ -61,8 +61,11 @@ export interface MirrorSide {
   readonly location: string;
   /** Returns the identities that the session is known to have. It may have others. */
   identities(): Promise<readonly Identity[]>;
-  /** Returns true if an access policy is known to apply to the session. It may hide znodes, and deny what an ACL grants. */
-  isRestricted(): Promise<boolean>;
+  /**
+   * Returns true if an access policy is known to apply to the session. It may hide znodes, and deny what an ACL grants. With `'reads'`, it
+   * counts only if it can hide znodes in the subtree.
+   */
+  isRestricted(scope?: 'reads'): Promise<boolean>;
   /** Adds a `digest` credential, `USER:PASSWORD`, to the session. */
   addDigest(credential: string): Promise<void>;
   /** Reads a znode. Returns null if the znode does not exist, and rejects with ReadDeniedError if the caller may not read it. */

@@ -130,12 +130,12 @@ export class HistoryService {
 
   private getInfo(engine: EngineApi, call: MembershipCall, path: string | undefined, reply: UnaryReply): void {
     const { history } = this.deps;
-    let mayHideZnodes = false;
+    let hidden = {};
     const respond = inActiveScope(() =>
-      reply.ok(encodeGetHistoryInfoResponse({ ...history.info(), dataCopies: listDataCopies(this.configuration.dataDir), mayHideZnodes })),
+      reply.ok(encodeGetHistoryInfoResponse({ ...history.info(), dataCopies: listDataCopies(this.configuration.dataDir), ...hidden })),
     );
     engine.admitHistoryCall(call, (result) => {
-      mayHideZnodes = result.ok && path !== undefined && mayHideUnder(path, result.value.view);
+      if (result.ok && path !== undefined) hidden = { mayHideZnodes: mayHideUnder(path, result.value.view) };
       if (result.ok) void history.flush(result.value.view.nowZxid).then(respond);
       else fail(reply, result);
     });

@@ -2,7 +2,7 @@ import { Planner, Transfer, checkDeletable, missingAncestors, planAll, readSourc
 import type { Cluster, Source, Step, Znode } from '@grove/subtree';
 import { isWithin } from '../../tree-relations';
 import { callInOrder } from '../in-order';
-import { MAY_BE_INCOMPLETE, isRestrictedByPolicy } from '../policy-restriction';
+import { MAY_BE_INCOMPLETE, mayHideZnodes } from '../policy-restriction';
 import type { Notice } from './apply-preview';
 import type { Task } from './task';
 import { checkLimits, dataBytesOf } from './znode-record';
@@ -91,7 +91,7 @@ export async function readSubtree(cluster: Cluster, source: Source, task: Task):
     task.report({ label: 'Reading znodes', done: znodes.length, total: 0 });
   }
   const hidden = { text: MAY_BE_INCOMPLETE, isWarning: true };
-  const isRestricted = await isRestrictedByPolicy(task.signal);
+  const isRestricted = await mayHideZnodes([source.source], task.signal);
   return { znodes, omissions: [{ text: 'Ephemeral znodes are skipped', paths: ephemerals }, ...(isRestricted ? [hidden] : [])] };
 }
 
