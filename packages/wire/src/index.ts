@@ -61,6 +61,7 @@ export {
 export type { CallOptions, UnaryKind, SplitUnaryRequest } from './client/unary';
 export { decodeUnaryAnswer } from './client/unary-answer';
 export type { UnaryAnswer } from './client/unary-answer';
+export { subjectMistake, subjectOfLines } from './encoding/certificate-subject';
 export { claimHeadroom } from './encoding/headroom';
 export { pooledCopy } from './encoding/pooled-copy';
 export { cleanSetting } from './encoding/setting-text';

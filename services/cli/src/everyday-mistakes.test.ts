@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ErrorCode, GroveError, digestIdentity } from '@grove/client';
@@ -65,6 +66,8 @@ test.each([
   ['--tls-ca DIR/key ls', 2, "use the CA's certificate"],
   ['--tls-cert DIR/key --tls-key DIR/cert ls', 2, 'swapped'],
   ['--tls-cert DIR/cert --tls-key DIR/encrypted ls', 2, 'openssl pkey'],
+  ['create /subject --acl world:anyone:r,x509:/O=acme/CN=bob:cdrwa', 0, 'mean "CN=bob,O=acme"'],
+  ['access grant /a x509:bob read', 1, 'mean "CN=bob"'],
   ['create /short -t 30', 0, 'write 30s'],
   ['put /at @DIR/text', 0, 'use --file'],
   ['multi DIR/ephemeral', 0, 'were deleted'],
@@ -94,10 +97,20 @@ describe.each([
     [[{ scheme: 'digest', credential: 'admin:secret' }], '"admin" was sent, but does not match'],
     [[{ scheme: 'password', credential: 'ann:secret' }], "is not a superuser's"],
   ])('with the credentials %j says what was sent', (auth, text) => {
-    const message = formatError(explainForCommand('backup save', { auth }, error));
+    const message = formatError(explainForCommand('backup save', { auth, connection: {} }, error));
     expect(message).toContain(text);
     expect(message).not.toMatch(/secret|--superuser-x509/);
   });
+});
+
+test('a refusal shows the identity of the client certificate', () => {
+  const tls = { certFile: join(fixture.directory, 'admin.crt'), keyFile: join(fixture.directory, 'admin.key') };
+  const request = 'req -x509 -newkey ed25519 -nodes -subj /O=acme/CN=admin'.split(' ');
+  execFileSync('openssl', [...request, '-out', tls.certFile, '-keyout', tls.keyFile], { stdio: 'ignore' });
+  const explain = (code: number): string =>
+    formatError(explainForCommand('get', { auth: [], connection: { tls } }, new GroveError(code, '/a')));
+  expect(explain(ErrorCode.NOAUTH)).toContain("--superuser-x509 'CN=admin,O=acme'");
+  expect(explain(ErrorCode.NONODE)).not.toContain('x509');
 });
 
 test('a credential without a scheme is answered with the scheme for each kind of user', () => {

@@ -22,6 +22,7 @@ import { explainMissingChroot } from './client/missing-chroot';
 import { resolveCluster } from './client/resolve-cluster';
 import { addDiagnosisCommands } from './commands/diagnosis-commands';
 import { CliError, formatErrorLines } from './errors/cli-error';
+import { subjectWarnings } from './input/subject-warnings';
 import { explainForCommand, withFileRemedy } from './client/command-remedies';
 import { fullName, withUsageHint } from './errors/usage-hints';
 import { addLockCommands } from './commands/lock-commands';
@@ -147,8 +148,10 @@ function addSubcommands(program: Command, invocation: Invocation): void {
     (handler, mode) =>
     async (...received) => {
       // Commander passes the arguments, then the options, then the command itself.
-      const name = fullName(received.at(-1) as Command).slice('grove '.length);
+      const command = received.at(-1) as Command;
+      const name = fullName(command).slice('grove '.length);
       const allowed = applyChrootRule(name, context(), program.opts<GlobalOptions>());
+      for (const warning of subjectWarnings(name, command.args, command.opts<{ acl?: string }>().acl)) allowed.terminal.note(warning);
       const resolved = mode === 'offline' ? allowed : await resolveCluster(allowed, (chosen) => awaitCluster(name, chosen));
       try {
         const code = await handler(resolved, ...(received.slice(0, -1) as never[]));

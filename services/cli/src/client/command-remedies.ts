@@ -1,5 +1,7 @@
 /** Remedies that depend on the command that failed or on the credentials that it sent. */
-import { ErrorCode, GroveError } from '@grove/client';
+import { X509Certificate } from 'node:crypto';
+import { ErrorCode, GroveError, currentPems } from '@grove/client';
+import { subjectOfLines } from '@grove/wire';
 import type { Context } from './context';
 import { CliError, formatErrorLines, hasWildcard } from '../errors/cli-error';
 
@@ -40,7 +42,21 @@ export function withFileRemedy(message: string): string {
 }
 
 /** Returns the error of the command `name` with a more specific remedy, or unchanged if there is none. */
-export function explainForCommand(name: string, { auth }: Pick<Context, 'auth'>, error: unknown): unknown {
+export function explainForCommand(name: string, { auth, connection }: Pick<Context, 'auth' | 'connection'>, error: unknown): unknown {
+  const explained = withCommandRemedy(name, auth, error);
+  const message = formatErrorLines(explained);
+  if (connection.tls?.certFile === undefined || !/\bNOAUTH\b|^only administrators/.test(message)) return explained;
+  // For an empty subject, Node.js 20 returns undefined, although the declared type is string.
+  const subject = subjectOfLines((new X509Certificate(currentPems(connection.tls).cert ?? '').subject as string | undefined) ?? '');
+  if (subject === '') return explained;
+  return new CliError(
+    `${message}. The client certificate has the identity x509:${subject}, which an ACL or rule must name exactly; for a superuser, the ` +
+      `replicas need --superuser-x509 '${subject}'. If \`grove whoami\` does not list it, their --client-tls-ca lacks its CA`,
+    explained instanceof CliError ? explained.exitCode : 1,
+  );
+}
+
+function withCommandRemedy(name: string, auth: Context['auth'], error: unknown): unknown {
   if (!(error instanceof GroveError || error instanceof CliError)) return error;
   const general = formatErrorLines(error);
   const exitCode = error instanceof CliError ? error.exitCode : 1;
@@ -70,7 +86,8 @@ function superuserRemedy(auth: Context['auth']): string {
   if (digestUsers.length > 0)
     return (
       `The digest credential for ${digestUsers.join(', ')} was sent, but does not match the superuser's: check the user name and the ` +
-      'password (not its hash) in --auth, GROVE_AUTH or --auth-file, and that the replicas have --superuser-digest'
+      'password (not its hash) in --auth, GROVE_AUTH or --auth-file, and that every replica has --superuser-digest USER:HASH, with ' +
+      "HASH from `printf %s 'USER:PASSWORD' | openssl dgst -binary -sha1 | openssl base64` (echo would add a newline)"
     );
   const login = "pass --auth digest:USER:PASSWORD (or set GROVE_AUTH) for the user in the replicas' --superuser-digest";
   return auth.length === 0

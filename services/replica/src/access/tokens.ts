@@ -61,7 +61,11 @@ export class TokenVerifier {
   private async authenticate(token: string, address: string): Promise<Verdict<TokenClaims>> {
     const { iss } = (await import('jose')).decodeJwt(token);
     const from = this.issuers.find(({ name }) => name === iss) ?? this.issuers.find(({ name }) => name === null);
-    if (from === undefined) return { type: 'refused', reason: "the token's issuer (iss) is not trusted" };
+    if (from === undefined)
+      return {
+        type: 'refused',
+        reason: "the token's issuer (iss) is not trusted; --token-issuer must equal it exactly, including any trailing slash",
+      };
     await from.initialized;
     const verify = () => this.queue.run(address, () => this.verify(token, from).catch(toRejection)) ?? BUSY;
     const first = await verify();
@@ -113,8 +117,10 @@ function toRejection(error: unknown): Verdict<never> {
         type: 'refused',
         reason:
           claim === 'aud'
-            ? "the token's audience (aud) does not match --token-audience"
-            : `the token's ${claim} claim is missing or invalid`,
+            ? "the token's audience (aud) does not match --token-audience; request a token for that audience, or change the setting"
+            : claim === 'nbf'
+              ? "the token's nbf claim is invalid or in the future; check the clocks of the issuer and the replica"
+              : `the token's ${claim} claim is missing or invalid`,
       };
     default:
       return { type: 'refused', reason: 'the token is not a JSON Web Token signed with a public-key algorithm' };

@@ -200,7 +200,7 @@ export function readConfiguration(
     const values = withDerivedSizes({ ...unset, ...command.opts<SettingValues>() }, isSet);
     const configuration = buildConfiguration(values, environment, hostname, memoryBytes);
     const given = (Object.keys(command.opts()) as (keyof SettingValues)[]).filter(isSet);
-    return { type: 'configuration', configuration, warnings: settingWarnings(values, given).map(asGiven) };
+    return { type: 'configuration', configuration, warnings: settingWarnings(values, given, configuration.engine).map(asGiven) };
   } catch (error) {
     if (error instanceof ConfigurationError) return { type: 'mistake', message: asGiven(error.message) };
     if (!(error instanceof CommanderError)) throw error;

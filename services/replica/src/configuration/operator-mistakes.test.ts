@@ -129,7 +129,9 @@ test.each([
 ])('a data directory with %j causes the warnings %j', (paths, expected) => {
   const dataDir = mkdtempSync(join(directory, 'data-'));
   for (const path of paths) mkdirSync(join(dataDir, path), { recursive: true });
-  expect(dataDirectoryWarnings(dataDir)).toEqual(expected.map((text): unknown => expect.stringContaining(text)));
+  expect(dataDirectoryWarnings(dataDir).filter((text) => !text.includes('tmpfs'))).toEqual(
+    expected.map((text): unknown => expect.stringContaining(text)),
+  );
 });
 
 test.each([
@@ -145,6 +147,28 @@ test.each([
   logMisdirectedClients({ log: (_level, message) => void messages.push(message) }, zooKeeperPort);
   for (const address of ['a', 'b']) checkFirstBytes(port, transport, Buffer.from(first, 'latin1'), address);
   expect(messages).toEqual(expected.map((text): unknown => expect.stringContaining(text)));
+});
+
+test.each([
+  [['--client-port=7510'], ['1=a:7420/a:7510']],
+  [['--client-port=7510', '--members=1=a:7420/a:7510'], []],
+  [['--client-port=0'], []],
+  [['--members=1=a:7520', '--peer-port=7520'], ['advertises a:7510']],
+  [['--members=1=localhost:7420,2=b:7420,3=c:7420'], ['other machines cannot reach']],
+  [['--members=1=0.0.0.0:7420,2=b:7420,3=c:7420'], ['other machines cannot reach']],
+  [['--members=1=localhost:7420,2=127.0.0.1:7421,3=[::1]:7422'], []],
+  [[...tls(cert, key), `--client-tls-ca=${cert}`, '--superuser-x509=O = acme, CN = admin'], ['"CN=admin,O=acme"']],
+  [[...tls(cert, key), `--client-tls-ca=${cert}`, '--superuser-x509=CN=admin,O=acme'], []],
+])('settings that cannot match cause a warning (%#)', (args, expected) => {
+  expect(accepted(args).warnings).toEqual(expected.map((text): unknown => expect.stringContaining(text)));
+});
+
+test('a new relative data directory causes a warning with its full path', () => {
+  expect(dataDirectoryWarnings('absent')).toContainEqual(expect.stringContaining(join(process.cwd(), 'absent')));
+});
+
+(process.platform === 'linux' ? test : test.skip)('a data directory on tmpfs causes a warning', () => {
+  expect(dataDirectoryWarnings('/dev/shm/absent/data')).toEqual([expect.stringContaining('a reboot erases it')]);
 });
 
 test('a new cluster of two replicas causes a warning, but joining a single replica does not', () => {

@@ -1,5 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import type { EngineOptions } from '@grove/engine';
+import { subjectMistake } from '@grove/wire';
 import type { SettingValues } from './settings';
 
 type Flag = keyof SettingValues;
@@ -16,7 +18,7 @@ const DEPENDENCIES: readonly (readonly [dependents: RegExp, anyOf: readonly Flag
 ];
 
 /** Describes the settings that are valid, but probably do not do what was meant. `given` lists the settings that the operator has set. */
-export function settingWarnings(values: SettingValues, given: readonly Flag[]): string[] {
+export function settingWarnings(values: SettingValues, given: readonly Flag[], engine: EngineOptions): string[] {
   const isOn = (flag: Flag): boolean => values[flag] !== false && values[flag] !== '';
   const warnings = given.filter(isOn).flatMap((flag) => {
     const [, anyOf] = DEPENDENCIES.find(([dependents]) => dependents.test(flag)) ?? [];
@@ -28,5 +30,22 @@ export function settingWarnings(values: SettingValues, given: readonly Flag[]): 
     warnings.push(`--data-dir is taken literally, so the data goes to ${resolve(values['data-dir'])}; write the full path`);
   if (values.members.split(',').length === 2 && !values.join && !existsSync(join(values['data-dir'], 'log')))
     warnings.push('--members lists 2 replicas, so the cluster loses quorum if either fails; list 3 to tolerate one failure');
-  return warnings;
+  const mistake = engine.superuserX509 === '' ? null : subjectMistake(engine.superuserX509);
+  if (mistake !== null) warnings.push(`--superuser-x509 ${mistake}`);
+  return values.members === '' ? warnings : [...warnings, ...addressWarnings(values, engine)];
+}
+
+/** Describes the addresses in `--members` at which others probably cannot reach a replica. */
+function* addressWarnings(values: SettingValues, { replica, initialMembers }: EngineOptions): Iterable<string> {
+  const sameList = 'Give all replicas the same --members; if the cluster has already formed, their logs then say how to store the change';
+  const isLocal = (address: string): boolean => /^(localhost|127(\.\d+){3}|0\.0\.0\.0|\[::1?\]):/.test(address);
+  const local = initialMembers.find(({ peerAddress }) => isLocal(peerAddress));
+  const remote = initialMembers.find(({ peerAddress }) => !isLocal(peerAddress));
+  if (local !== undefined && remote !== undefined)
+    yield `--members lists replica ${local.id} at ${local.peerAddress}, which other machines cannot reach, and replica ${remote.id} at ${remote.peerAddress}. Unless they share a machine, each needs an address that the others can reach. ${sameList}`;
+  const { peerAddress = '', clientAddress = '' } = initialMembers.find(({ id }) => id === replica) ?? {};
+  const port = values['client-port'];
+  // If the peer port differs too, the cause is another one, which `MemberAddresses` reports.
+  if (port !== 0 && !clientAddress.endsWith(`:${port}`) && peerAddress.endsWith(`:${values['peer-port']}`))
+    yield `--members advertises ${clientAddress} to clients (by default, the peer port minus 10), but --client-port is ${port}. Unless the port is deliberately mapped, listen on the advertised port, or list this replica as ${replica}=${peerAddress}/${clientAddress.replace(/\d+$/, String(port))}. ${sameList}`;
 }

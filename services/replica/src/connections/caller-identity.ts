@@ -2,6 +2,7 @@ import { X509Certificate } from 'node:crypto';
 import { isIP, type Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
 import type { Caller } from '@grove/engine';
+import { subjectOfLines } from '@grove/wire';
 import { javaSubject } from './java-subject';
 
 /**
@@ -87,10 +88,6 @@ function subjectFormats(fingerprint: string, raw: Buffer): readonly string[] {
  * such as an email address, keep their Node.js names.
  */
 export function distinguishedName(subject: string): string | null {
-  const name = subject
-    .split('\n')
-    .reverse()
-    .map((part) => part.replaceAll(' + ', '+'))
-    .join(',');
+  const name = subjectOfLines(subject);
   return name === '' || Buffer.byteLength(`x509:${name}`) > identityBytesMax ? null : name;
 }

@@ -1,5 +1,5 @@
-import { existsSync, readdirSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, readdirSync, statfsSync } from 'node:fs';
+import { dirname, isAbsolute, join, resolve } from 'node:path';
 
 const OTHER_PRODUCTS: readonly (readonly [product: string, markers: readonly string[], transfer: string])[] = [
   ['ZooKeeper', ['version-2', 'myid'], 'copy the znodes with `grove migrate` (see `grove migrate --help`)'],
@@ -7,7 +7,10 @@ const OTHER_PRODUCTS: readonly (readonly [product: string, markers: readonly str
   ['Consul', ['raft/raft.db'], 'copy the keys with a client'],
 ];
 
-/** Describes data in `dataDir` that the operator probably expects the replica to serve. Must be called before the stores are opened. */
+/** The `statfs` types of tmpfs and ramfs on Linux. */
+const MEMORY_FILE_SYSTEMS = [0x01021994, 0x858458f6];
+
+/** Describes why the replica may not serve the data that the operator expects. Must be called before the stores are opened. */
 export function dataDirectoryWarnings(dataDir: string): string[] {
   const warnings = OTHER_PRODUCTS.filter(([, markers]) => markers.some((marker) => existsSync(join(dataDir, marker)))).map(
     ([product, , transfer]) =>
@@ -18,7 +21,21 @@ export function dataDirectoryWarnings(dataDir: string): string[] {
     warnings.push(
       `--data-dir ${dataDir} has no Grove data, so this replica starts empty, but there is Grove data in ${nested.join(', ')}. To use that data, stop this replica and set --data-dir to its subdirectory`,
     );
+  else if (!isAbsolute(dataDir) && !existsSync(dataDir))
+    warnings.push(
+      `--data-dir is a relative path, so this replica starts empty in the new directory ${resolve(dataDir)}. If it has run before, stop it and give the full path of its data`,
+    );
+  if (isInMemory(resolve(dataDir)))
+    warnings.push(`--data-dir ${dataDir} is in memory (tmpfs), so a reboot erases it. To keep the data, use a directory on a disk`);
   return warnings;
+}
+
+function isInMemory(path: string): boolean {
+  try {
+    return MEMORY_FILE_SYSTEMS.includes(statfsSync(path).type);
+  } catch {
+    return path !== dirname(path) && isInMemory(dirname(path));
+  }
 }
 
 function isDataDirectory(directory: string): boolean {

@@ -80,7 +80,7 @@ export class DialTrace {
       return passing(
         'nothing listens at its address',
         reason,
-        'start that replica. If it is running, its --peer-port and --listen-host must match this address',
+        'start that replica. If it is running, its --peer-port and --listen-host must match this address. A loopback address works only if all replicas share a machine',
       );
     return passing('its address is unreachable', reason, 'check the address, whether the machine is up, and the firewalls for this port');
   }
