@@ -130,3 +130,16 @@ test('a peer with other initial members is logged once, and the wait for the mis
   expect(linesWith('a different --members')).toEqual([expect.stringContaining('at elsewhere:7420, but this replica lists it at r2:7420')]);
   expect(linesWith('peers not seen yet: 3')).toHaveLength(4);
 });
+
+test('if all members of a new cluster have --join, they say so, and the cluster forms after a restart without it', () => {
+  const testCluster = new TestCluster(3, { joinsOnly: true });
+  testCluster.start();
+  testCluster.clock.run(6_000);
+  for (const replica of testCluster.replicas) {
+    expect(replica.logLines.join('\n')).toContain('no replica in --members has data, and --join');
+    replica.crash();
+    replica.overrides = { joinsOnly: false };
+    replica.start();
+  }
+  testCluster.untilReady();
+});

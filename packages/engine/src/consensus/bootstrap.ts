@@ -129,9 +129,18 @@ export class Bootstrap {
         this.options.isPod === true
           ? 'a new cluster needs all of its pods, and an existing cluster needs a leader to admit this pod'
           : this.mayBootstrap
-            ? 'a new cluster needs every replica in --members to run with that same list; to join an existing cluster instead, see grove member add'
+            ? 'a new cluster needs every replica in --members to run with that same list; to join an existing cluster instead, see grove member add and grove member move'
             : 'to join an existing cluster, this replica must be a member and run at its registered address; see grove member add and grove member move';
-      this.host.log('info', `waiting to bootstrap or join a cluster; peers not seen yet: ${missing.join(', ') || 'none'} (${advice})`);
+      const onlyJoins = this.options.joinsOnly && this.options.isPod !== true && !this.hasReceivedReply;
+      const joinAdvice = onlyJoins ? '--join prevents a bootstrap, so start a new cluster without it; ' : '';
+      const peers = missing.join(', ') || 'none';
+      this.host.log('info', `waiting to bootstrap or join a cluster; peers not seen yet: ${peers} (${joinAdvice}${advice})`);
+      if (onlyJoins && missing.length === 0) {
+        this.host.log('warn', 'no replica in --members has data, and --join prevents this replica from bootstrapping a cluster', {
+          remedy:
+            'for a new cluster, restart the replicas without --join (GROVE_JOIN). Otherwise, correct --data-dir, list a running member in --members, or restore a backup',
+        });
+      }
     }
     this.timer = this.clock.setTimer(PROBE_INTERVAL_MS, () => {
       this.sendProbes();
