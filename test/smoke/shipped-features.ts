@@ -177,7 +177,9 @@ export function testShippedFeatures(installation: () => Installation): void {
     expect(await grove('whoami', '--tls-ca', ca, '--tls-cert', cert, '--tls-key', key)).toContain('CN=ann');
     const password = /^[0-9a-f]{32}$/m.exec(await grove('access init bob'))?.[0];
     expect(await callJson('WhoAmI', {}, { authorization: `Basic ${btoa(`bob:${password}`)}` })).toContain('"bob"');
-    expect(await callJson('WhoAmI', {}, { authorization: `Bearer ${services.token('cy')}` })).toContain('"cy"');
+    const bearer = await callJson('WhoAmI', {}, { authorization: `Bearer ${services.token('cy')}` });
+    // A failure to load the keys has its cause only in the log.
+    expect([bearer, ...(cluster.readLog(1).match(/.*failed to load token issuer keys.*/g) ?? [])].join('\n')).toContain('"cy"');
     expect(services.tunnels()).toBeGreaterThan(0);
   });
 
