@@ -61,7 +61,10 @@ export class SessionStream implements ClientConnection {
       this.hasPartialInput = true;
     });
     this.socket.once('data', (first: Buffer) => {
-      if (first.toString('latin1', 0, HTTP1.length) === HTTP1) this.handleClose('the server responded with HTTP/1.1 instead of gRPC');
+      if (first.toString('latin1', 0, HTTP1.length) === HTTP1)
+        this.handleClose(
+          'the server responded with HTTP/1.1 instead of gRPC; use the client port, and let any proxy forward HTTP/2 or pass TCP through',
+        );
     });
     this.http2 = new Connection(
       this.socket,

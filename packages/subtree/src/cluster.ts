@@ -90,6 +90,7 @@ const CONFLICTS: ReadonlyMap<number, string> = new Map([
   [ErrorCode.NOTEMPTY, 'it has children that are kept'],
   [ErrorCode.NOCHILDRENFOREPHEMERALS, 'its parent is ephemeral'],
 ]);
+const MISSING_PARENT = 'its parent could not be created, or was deleted in the meantime';
 /** Errors that concern one znode. Any other error that is not a conflict ends the work. */
 const FAILURES: ReadonlySet<number> = new Set([
   ErrorCode.NOAUTH,
@@ -168,7 +169,7 @@ export class Cluster {
     const index = result?.type === 'multi' ? result.results.findIndex((each) => each.code === code) : -1;
     // Without a result, the last operation is named, because the checks precede it.
     const part = request.type === 'multi' ? (request.parts.at(index) ?? request) : request;
-    const conflict = CONFLICTS.get(code);
+    const conflict = code === ErrorCode.NONODE && part.type === 'create' ? MISSING_PARENT : CONFLICTS.get(code);
     if (conflict !== undefined) return { action: 'conflict', code, reason: conflict, part };
     if (!FAILURES.has(code)) throw new SubtreeError(code, '', message);
     return { action: 'failed', code, reason: code === ErrorCode.NOAUTH ? neededPermission(part) : message, part };

@@ -150,3 +150,19 @@ test.each([['add', '4'], ['add', '10=h:7420'], ['add', '3=h3:7420'], ['move', '4
     expect(fixture.server.changes).toEqual([]);
   },
 );
+
+test.each([
+  ['add 4=h4:7420', 0, /replica 4 has not joined yet; start it.*voter automatically/],
+  ['move 3=n3:7420', 0, /start replica 3 at n3:7420/],
+  ['promote 3', 0, /nothing was changed/],
+  ['remove 3', 0, /replica 3 is no longer a member; stop it/],
+  ['raise 2', 0, /nothing was changed: the feature level is already 2/],
+  ['add 4=::1:7420', 2, /in brackets/],
+])('member %s exits with %d and names the next step', async (line, code, note) => {
+  expect(await grove(...line.split(' '))).toMatchObject({ code, err: expect.stringMatching(note) as string });
+});
+
+test('promoting a replica that has not joined says to start it', async () => {
+  await grove('add', '4=h4:7420');
+  expect((await grove('promote', '4')).err).toContain('nothing was changed: replica 4 has not joined yet; start it');
+});

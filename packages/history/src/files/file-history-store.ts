@@ -129,7 +129,10 @@ export class FileHistoryStore implements HistoryStore {
   private checkIncarnation(): void {
     const { engine, files } = this;
     if (engine === null || files === null || files.savedState?.incarnation === engine.incarnation) return;
-    if (files.runs.length > 0) this.discard('its state file is missing, corrupted, or from another data directory');
+    if (files.runs.length === 0) return;
+    if (files.savedState?.incarnation === undefined) return this.discard('its state file is missing or corrupted');
+    this.options.log('info', 'deleting the history of the previous data, as expected after a recovery or a replacement of the data');
+    this.removeAll();
   }
 
   // Recording.

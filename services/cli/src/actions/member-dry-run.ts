@@ -21,7 +21,7 @@ export function printDryRun({ terminal, output }: Context, membership: Membershi
         peerAddress,
         clientAddress,
         state?.heard === true ? 'yes' : 'no',
-        String(state?.behind ?? 0),
+        member.incarnation === '' && !member.voter && state?.heard !== true ? '-' : String(state?.behind ?? 0),
       ];
     });
     terminal.out(table([['REPLICA', 'ROLE', 'PEERS', 'CLIENTS', 'REACHABLE', 'LAG'], ...rows]));

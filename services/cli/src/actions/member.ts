@@ -2,9 +2,11 @@ import { ErrorCode, GroveError, changeMembers, listMembers } from '@grove/client
 import type { ClusterMember, MemberAddress, Membership, MembershipChange, MembershipOptions } from '@grove/client';
 import type { Context } from '../client/context';
 import { usageError } from '../errors/cli-error';
+import { addressMistake } from '../input/address-mistake';
 import { json, table } from '../output/format';
 import { printDryRun } from './member-dry-run';
 import { showJoining } from './member-joining';
+import { nextSteps } from './member-next-steps';
 import { memberRoleOf } from './member-role';
 
 /** Implements the `grove member` subcommands. */
@@ -82,7 +84,10 @@ export async function raiseLevel(context: Context, level: string | undefined, { 
   if (level !== undefined && !/^[1-9][0-9]{0,8}$/.test(level))
     throw usageError(`invalid feature level "${level}"; expected a positive integer`);
   const change = { version: null, ...EMPTY_EDIT, members: null, featureLevel: level === undefined ? -1 : Number(level), dryRun };
-  return printResult(context, await changeMembers(context.endpoints, change, optionsOf(context)));
+  const before = await listMembers(context.endpoints, optionsOf(context));
+  const after = await changeMembers(context.endpoints, change, optionsOf(context));
+  const unchanged = `nothing was changed: the feature level is already ${after.featureLevel}; a higher level may need a newer version of Grove`;
+  return printResult(context, after, after.featureLevel === before.featureLevel ? [unchanged] : []);
 }
 
 /**
@@ -95,7 +100,8 @@ async function applyEdit(context: Context, { version, dryRun = false }: MemberOp
     const now = await listMembers(context.endpoints, options);
     const change = { ...editOf(now), version: version ?? now.version, members: null, dryRun };
     try {
-      return printResult(context, await changeMembers(context.endpoints, change, options));
+      const after = await changeMembers(context.endpoints, change, options);
+      return printResult(context, after, nextSteps(now.members, after.members));
     } catch (error) {
       const isOutdated = error instanceof GroveError && error.code === ErrorCode.BADVERSION && version === undefined;
       if (!isOutdated || attempt === ATTEMPTS) throw error;
@@ -103,10 +109,11 @@ async function applyEdit(context: Context, { version, dryRun = false }: MemberOp
   }
 }
 
-/** Prints the result and returns the exit code. */
-function printResult(context: Context, membership: Membership): number {
+/** Prints the result and returns the exit code. A dry run omits the notes. */
+function printResult(context: Context, membership: Membership, notes: readonly string[]): number {
   if (membership.dryRun !== undefined) return printDryRun(context, membership, membership.dryRun);
   show(context, membership);
+  for (const note of notes) context.terminal.note(note);
   return 0;
 }
 
@@ -125,6 +132,8 @@ function parseMember(text: string): MemberAddress {
   const [, host = '', port = ''] = /^(.+):([0-9]{1,5})$/.exec(peerAddress) ?? [];
   if (number === '' || host === '')
     throw usageError(`"${text}" is not N=HOST:PEERPORT[/HOST:CLIENTPORT] with N from 1 to 9 (for example 4=h4:7420)`);
+  const mistake = addressMistake(peerAddress) ?? addressMistake(clientAddress ?? peerAddress);
+  if (mistake !== null) throw usageError(`"${text}" has an invalid address; ${mistake}`);
   return { replica: Number(number), peerAddress, clientAddress: clientAddress ?? `${host}:${Number(port) - 10}` };
 }
 

@@ -31,7 +31,7 @@ const meanings: ReadonlyMap<number, string> = new Map([
   [ErrorCode.NODEEXISTS, 'the znode already exists; use `grove put` to replace its data'],
   [
     ErrorCode.NOAUTH,
-    `permission denied; ${IDENTITY_HINT} and the permissions with \`grove acl get\` (of the parent, to create or delete) and \`grove access show\`, or authenticate with --auth`,
+    `permission denied; ${IDENTITY_HINT} and the permissions with \`grove acl get\` (of the parent, to create or delete) and \`grove access show\`, or authenticate with --auth. If no identity has the permission, the superuser (the replicas' --superuser-digest) can repair the ACL with \`grove acl set\``,
   ],
   [ErrorCode.AUTHFAILED, LOGIN_HINT],
   [ErrorCode.QUOTAEXCEEDED, 'a quota on this subtree is exhausted; see `grove quota list`'],
@@ -69,6 +69,7 @@ const remedies: readonly (readonly [code: number, cause: RegExp, remedy: string 
     /does not match certificate's altnames/,
     "use a name from the replica's certificate in --endpoints or --tls-server-name",
   ],
+  [ErrorCode.CONNECTIONLOSS, /no application protocol/, 'a proxy in front of the replica must forward HTTP/2, or pass TCP through'],
   [ErrorCode.CONNECTIONLOSS, /ECONNREFUSED|connection refused|cannot be reached$/i, NO_REPLICA_HINT],
   [
     ErrorCode.CONNECTIONLOSS,

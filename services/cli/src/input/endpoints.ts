@@ -1,6 +1,7 @@
 import { splitEndpoints } from '@grove/client';
 import { cleanSetting } from '@grove/wire';
 import { formatError, usageError } from '../errors/cli-error';
+import { addressMistake } from './address-mistake';
 
 /** Parses --endpoints and --chroot. The rules are those of the client library, but an endpoint needs a port. `/` means no chroot. */
 export function parseEndpoints(text: string, chrootOption: string | undefined): { endpoints: string[]; chroot: string } {
@@ -16,6 +17,8 @@ export function parseEndpoints(text: string, chrootOption: string | undefined): 
       throw usageError(
         `invalid endpoint "${entry}"; expected host:port, so remove ${scheme}${scheme.endsWith('s://') ? ' and pass --tls' : ''}`,
       );
+    const mistake = addressMistake(entry.replace(/\/.*/, ''));
+    if (mistake !== null) throw usageError(`invalid endpoint "${entry}"; expected host:port, so ${mistake}`);
     if (port < 1 || port > 65_535) throw usageError(`invalid endpoint "${entry}"; expected host:port (for example 127.0.0.1:7411)`);
   }
   // An unset variable in a script must not select the whole tree.

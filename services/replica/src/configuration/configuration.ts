@@ -638,8 +638,10 @@ function parseMembers(list: string, flag: string): EngineOptions['initialMembers
     const peer = parseAddress(match?.[2]);
     const client = match?.[3] === undefined ? peer && { host: peer.host, port: peer.port - 10 } : parseAddress(match[3]);
     if (match === null || !peer || !client || client.port < 1) {
+      if (/[=/][^[/]*::|[=/](?:[0-9a-f]{1,4}:){7}/i.test(item))
+        throw new ConfigurationError(`${flag}: '${item}' is invalid; put an IPv6 address in brackets, as in 1=[::1]:7420.`);
       throw new ConfigurationError(
-        `${flag}: '${item}' is invalid; expected N=HOST:PEERPORT[/HOST:CLIENTPORT], where N is a replica ID from 1 to 9. Example: 1=host1:7420,2=host2:7420,3=host3:7420, without a scheme or an election port.`,
+        `${flag}: '${item}' is invalid; expected N=HOST:PEERPORT[/HOST:CLIENTPORT], where N is a replica ID from 1 to 9. A port is at most 65535. Example: 1=host1:7420,2=host2:7420,3=host3:7420, without a scheme or an election port.`,
       );
     }
     return { id: Number(match[1]), peerAddress: `${peer.host}:${peer.port}`, clientAddress: `${client.host}:${client.port}` };

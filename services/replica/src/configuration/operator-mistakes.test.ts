@@ -2,7 +2,8 @@ import { generateKeyPairSync, X509Certificate } from 'node:crypto';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { checkFirstBytes, logMisdirectedClients } from '../process/misdirected-clients';
+import { CertificateManager } from '../process/certificates';
+import { checkFirstBytes, logClampedTimeout, logMisdirectedClients } from '../process/misdirected-clients';
 import { dataDirectoryWarnings } from '../disk/data-directory-warnings';
 import { explainStartupError } from '../process/startup-errors';
 import { TestAuthority } from '../testing/certificates.testkit';
@@ -140,6 +141,7 @@ test.each([
   ['HTTP', 'plaintext', 'ruok\n', 2181, ['the ZooKeeper port, 2181']],
   ['ZooKeeper', 'tls', '\0\0\0\x2d', 2181, ['enable TLS']],
   ['ZooKeeper', 'plaintext', '\x16\x03\x01', 2181, ['disable TLS']],
+  ['HTTP', 'plaintext', '\x16\x03\x01', 2181, ['use http://']],
   ['ZooKeeper', 'either', '\0\0\0\x2d', 2181, []],
   ['client', 'plaintext', 'PRI * HTTP/2.0', 2181, []],
 ] as const)('the %s port (%s) logs a wrong client that sends %j only once', (port, transport, first, zooKeeperPort, expected) => {
@@ -175,4 +177,28 @@ test('a new cluster of two replicas causes a warning, but joining a single repli
   const members = '--members=1=a:7420,2=b:7420';
   expect(accepted([members]).warnings).toEqual([expect.stringContaining('loses quorum if either fails')]);
   expect(accepted([members, '--join']).warnings).toEqual([]);
+});
+
+test.each([
+  [100, 4_000, ['--session-timeout-min-ms']],
+  [90_000, 40_000, ['--session-timeout-max-ms']],
+  [4_000, 4_000, []],
+  [0, 4_000, []],
+])('a session timeout of %d ms that is granted as %d ms logs %j', (requestedMs, grantedMs, expected) => {
+  const messages: string[] = [];
+  logMisdirectedClients({ log: (_level, message) => void messages.push(message) }, 2181);
+  for (let count = 0; count < 2; count++) logClampedTimeout(requestedMs, grantedMs);
+  expect(messages).toEqual(expected.map((text): unknown => expect.stringContaining(text)));
+});
+
+test('an IPv6 address without brackets in --members is explained', () => {
+  expect(() => accepted(['--members=1=::1:7420'])).toThrow('in brackets');
+});
+
+test('a certificate that is not valid yet is logged at startup', () => {
+  const log = jest.fn();
+  const manager = new CertificateManager(accepted(tls(cert, key)).configuration.client.tls, null, { log } as never, () => 0);
+  manager.start();
+  manager.stop();
+  expect(log).toHaveBeenCalledWith('error', expect.stringContaining('--client-tls-cert is not valid until'));
 });

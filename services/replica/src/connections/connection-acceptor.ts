@@ -3,7 +3,7 @@ import type { TLSSocket } from 'node:tls';
 import type { CountRefusal } from '@grove/telemetry';
 import type { ListenerOptions } from '../configuration/tls';
 import { socketScope } from '../process/fault-scope';
-import { checkFirstBytes } from '../process/misdirected-clients';
+import { checkFirstBytes, logConnectionLimit } from '../process/misdirected-clients';
 import { openFiles } from '../process/open-files';
 import { announceClientPort, noticeResponse, portNotice, type PortName } from '../process/port-notice';
 import { normalizeAddress } from './caller-identity';
@@ -64,7 +64,10 @@ export class ConnectionAcceptor {
       else options.refused?.('open_files');
     });
     this.server.maxConnections = options.connectionsMax;
-    this.server.on('drop', () => options.refused?.('too_many'));
+    this.server.on('drop', () => {
+      options.refused?.('too_many');
+      if (options.fileShare !== 'peer') logConnectionLimit(this.name, options.connectionsMax);
+    });
     const secured = (socket: TLSSocket): void => socketScope(socket).run(() => onConnection(socket));
     this.tls = options.tls === null ? null : new TlsHandshakes(options.tls, secured, options.refused);
   }

@@ -113,5 +113,5 @@ function certificateRemedy(code: string, host: string): string {
   if (code === 'CERT_HAS_EXPIRED' || code === 'CERT_NOT_YET_VALID')
     return "renew the peer's --peer-tls-cert, or correct this machine's clock";
   if (code === 'INVALID_PURPOSE') return "issue the peer's --peer-tls-cert for both server and client authentication";
-  return `add the CA of the peer's --peer-tls-cert to this replica's --peer-tls-ca, and ${USE_PEER_PORT}`;
+  return "add the CA of the peer's --peer-tls-cert to this replica's --peer-tls-ca";
 }

@@ -1,7 +1,8 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { CertificateExpiry, Logger } from '@grove/telemetry';
+import { parseCertificates } from '../configuration/pem';
 import type { Tls } from '../configuration/tls';
-import { expiresSoon, formatExpiry, timeText } from './certificate-expiry';
+import { expiresSoon, formatExpiry, timeText, whyNotValid } from './certificate-expiry';
 import { ReloadingTls } from './reloading-tls';
 
 const pollIntervalMs = 2_000;
@@ -32,6 +33,7 @@ export class CertificateManager {
   /** Starts polling the certificate files for changes, until `stop` is called. */
   start(): void {
     if (this.sides.length === 0) return;
+    for (const side of this.sides) this.logIfNotYetValid(side);
     this.logExpiryWarnings();
     this.timer = setInterval(() => {
       this.logExpiryWarnings();
@@ -68,6 +70,15 @@ export class CertificateManager {
   /** Logs expiry warnings: daily once a renewal is overdue, immediately on expiry, and hourly after that. */
   logExpiryWarnings(): void {
     for (const side of this.sides) this.logExpiryWarning(side);
+  }
+
+  /** Only the certificate at startup needs this check, because a reload rejects such a certificate. */
+  private logIfNotYetValid({ side, cert, validity }: ReloadingTls): void {
+    const [own] = parseCertificates(cert);
+    const reason = own === undefined || validity.endMs <= this.nowMs() ? null : whyNotValid(own, this.nowMs());
+    if (reason === null) return;
+    const remedy = "correct this machine's clock, or reissue the certificate with a correct clock";
+    this.logger.log('error', `the certificate in --${side}-tls-cert ${reason}, so connections fail until then; ${remedy}`);
   }
 
   private logExpiryWarning(side: ReloadingTls): void {

@@ -1,4 +1,4 @@
-/** Logs ZooKeeper clients that use the wrong port or TLS setting, because they report only a lost connection. */
+/** Logs the mistakes and refusals that a client cannot be told about, such as a wrong port or TLS setting. */
 import type { Logger } from '@grove/telemetry';
 import type { PortName } from './port-notice';
 import { RefusalLog } from './refusal-log';
@@ -27,6 +27,8 @@ export function checkFirstBytes(port: PortName | 'HTTP', transport: Transport, f
   if (port !== 'ZooKeeper') {
     if (isZooKeeper(first))
       warn(`a ZooKeeper client connected to the ${port} port, which does not serve ZooKeeper's protocol; ${portRemedy}`);
+    else if (port === 'HTTP' && first[0] === TLS_HANDSHAKE)
+      warn('a client started TLS on the HTTP port, which is plaintext even with --client-tls-cert; use http:// instead of https://');
   } else if (transport === 'plaintext' && first[0] === TLS_HANDSHAKE) {
     warn('a client started TLS on a plaintext ZooKeeper port; disable TLS in the client, or set --client-tls-cert and --client-tls-key');
   } else if (transport === 'tls' && isZooKeeper(first)) {
@@ -39,6 +41,18 @@ export function checkFirstBytes(port: PortName | 'HTTP', transport: Transport, f
 /** The reply is ZooKeeper's, which names no setting. `word` must be a known four-letter word. */
 export function logDisabledWord(word: string): void {
   log.warn(`a client sent the four-letter word ${word}, which is not enabled; add it to --four-letter-words`, {}, word);
+}
+
+export function logConnectionLimit(port: PortName, limit: number): void {
+  log.warn(`refused a connection to the ${port} port; close unused clients, or raise --client-connections-max`, { limit }, `limit ${port}`);
+}
+
+/** ZooKeeper clients accept the granted timeout without a warning. A request for 0 means the minimum. */
+export function logClampedTimeout(requestedMs: number, grantedMs: number): void {
+  if (requestedMs <= 0 || requestedMs === grantedMs) return;
+  const remedy = requestedMs < grantedMs ? 'lower --session-timeout-min-ms' : 'raise --session-timeout-max-ms';
+  const message = `a ZooKeeper client's session timeout is out of range and was adjusted; change it in the client, or ${remedy}`;
+  log.warn(message, { requestedMs, grantedMs }, remedy);
 }
 
 /** Only the length prefix is checked, because some clients send it separately. The common four-letter words also count. */

@@ -20,6 +20,7 @@ import {
 import { WriteBacklog } from '../connections/write-backlog';
 import { inActiveScope } from '../process/fault-scope';
 import { countSessionStream } from '../process/v8-settings';
+import { logClampedTimeout } from '../process/misdirected-clients';
 import type { ConnectionHandle } from './connection-handle';
 import type { ConnectionServices } from './connection-services';
 import { LockObserver } from './lock-observer';
@@ -85,6 +86,8 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
   readonly statistics: ConnectionStatistics;
   sessionId = 0;
   timeoutMs = 0;
+  /** The timeout that the client requested for a new session, or 0. */
+  private requestedTimeoutMs = 0;
   private readonly packets: PacketStream;
   private readonly requests: RequestTranslation;
   private readonly pending = new PendingReplies();
@@ -376,6 +379,7 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
     this.statistics.all.connectRequests += 1;
     this.knowsReadOnly = request.readOnly !== null;
     this.lastZxidSeen = request.lastZxidSeen;
+    if (request.sessionId === 0n) this.requestedTimeoutMs = request.timeoutMs;
     const start = sessionStart(request);
     if (host.isRehearsal && (start === null || start.zookeeperId !== undefined)) {
       // The session may be alive in ZooKeeper. After a disconnection the client tries its next server, but an expiry would be final.
@@ -498,6 +502,7 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
     this.isReadOnly = session.readOnly;
     this.sessionId = session.sessionId;
     this.timeoutMs = session.timeoutMs;
+    logClampedTimeout(this.requestedTimeoutMs, session.timeoutMs);
     this.lastZxid = session.zxid;
     const password = session.secret.length === PASSWORD_BYTES ? session.secret.slice() : this.password;
     this.password = password;
