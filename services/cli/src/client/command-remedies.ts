@@ -10,7 +10,6 @@ const COMMAND_REMEDIES: readonly (readonly [command: RegExp, code: number, remed
   [/^create$/, ErrorCode.NONODE, 'the parent does not exist; use -p to create missing parents'],
   [/^set$/, ErrorCode.NONODE, 'the znode does not exist; use `grove put` to create it'],
   [/^(acl set|setAcl|quota set)$/, ErrorCode.NONODE, 'the znode does not exist; create it first with `grove create -p`'],
-  [/^quota remove$/, ErrorCode.NONODE, 'no quota is set on this path; see `grove quota list`'],
   [/^(acl set|setAcl)$/, ErrorCode.BADVERSION, 'the ACL version does not match; `grove stat` shows it as aversion'],
   [
     /^(acl set|setAcl)$/,
