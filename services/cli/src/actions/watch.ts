@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { watchStream } from '@grove/client';
 import type { WatchStream, WatchEvent } from '@grove/client';
-import { checkPath, clientOptions, withClient } from '../client/context';
+import { checkPath, clientOptions } from '../client/context';
 import type { Context } from '../client/context';
 import { CliError } from '../errors/cli-error';
 import { jsonData, megabytes, table } from '../output/format';
@@ -32,9 +32,6 @@ const LAST_ERROR_MS = 1_000;
 const TIMER_MS_MAX = 2 ** 31 - 1;
 /** A shorter interruption, such as a failover, is not reported. */
 const OUTAGE_MS_MIN = 1_000;
-/** The delay before the path is checked, so that a short watch opens no session. */
-const PATH_CHECK_DELAY_MS = 1_000;
-const PATH_CHECK_TIMEOUT_MS = 2_000;
 
 /** Prints events until Ctrl-C, or until `count` events have been printed. */
 export async function watch(context: Context, path: string, options: WatchCommandOptions): Promise<void> {
@@ -55,24 +52,12 @@ export async function watch(context: Context, path: string, options: WatchComman
     },
   );
   const stopReporting = reportOutages(context, stream);
-  const ended = new AbortController();
   try {
     await unlessTooLate(context, stream);
-    noteIfMissing(context, path, ended.signal).catch(() => undefined);
     await Promise.race([printEvents(context, stream, options), terminal.interrupted]);
   } finally {
-    ended.abort();
     stopReporting();
   }
-}
-
-/** Watching a missing znode is legitimate, but the path may be misspelled. A failure of this check must not affect the watch. */
-async function noteIfMissing(context: Context, path: string, signal: AbortSignal): Promise<void> {
-  await sleep(PATH_CHECK_DELAY_MS, undefined, { signal });
-  const stat = await withClient({ ...context, timeoutMs: PATH_CHECK_TIMEOUT_MS, hasDefaultTimeout: false }, (client) =>
-    client.exists(path),
-  );
-  if (stat === null && !signal.aborted) context.terminal.note(`grove: ${path} does not exist; waiting for it to be created`);
 }
 
 /** Reports on stderr when no replica serves the stream, and when one does again. Returns a function that stops the reports. */
