@@ -18,7 +18,7 @@ export function normalizePem(bytes: Uint8Array, label: string): Buffer {
   const start = text.indexOf(PEM_START);
   if (start < 0)
     throw new Error(
-      `${label} is not a PEM file: "${PEM_START}" is missing. To convert a DER certificate, run \`openssl x509 -inform der -in FILE\``,
+      `${label} is not a PEM file: "${PEM_START}" is missing. To convert a DER certificate, run \`openssl x509 -inform der -in FILE\`; to decode a Kubernetes Secret's value, run \`base64 -d FILE\``,
     );
   return Buffer.from(text.slice(start).replace(/[ \t]*(?:\r\n?|\n)[ \t]*/g, '\n'), 'latin1');
 }

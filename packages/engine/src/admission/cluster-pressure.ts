@@ -171,7 +171,7 @@ export class ClusterPressure {
     ];
     const remedy = [
       'delete data',
-      ...((refused & PressureFlag.memory) === 0 ? [] : ['give the replicas more memory']),
+      ...((refused & PressureFlag.memory) === 0 ? [] : ['give the replicas more memory (or raise --memory-max-bytes, if it is set)']),
       ...((refused & PressureFlag.disk) === 0 ? [] : ['free up disk space']),
     ];
     return `${causes.join(' and ')} (${formatReplicas(this.shortReplicas)}): writes that add data are rejected; ${remedy.join(', or ')}`;
