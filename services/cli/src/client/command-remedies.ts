@@ -47,7 +47,8 @@ export function explainForCommand(name: string, { auth, connection }: Pick<Conte
   const message = formatErrorLines(explained);
   if (connection.tls?.certFile === undefined || !/\bNOAUTH\b|^only administrators/.test(message)) return explained;
   // For an empty subject, Node.js 20 returns undefined, although the declared type is string.
-  const subject = subjectOfLines((new X509Certificate(currentPems(connection.tls).cert ?? '').subject as string | undefined) ?? '');
+  // Node.js returns undefined for an empty subject.
+  const subject = subjectOfLines(new X509Certificate(currentPems(connection.tls).cert ?? '').subject || '');
   if (subject === '') return explained;
   return new CliError(
     `${message}. The client certificate has the identity x509:${subject}, which an ACL or rule must name exactly; for a superuser, the ` +

@@ -148,7 +148,7 @@ test.each([
   const messages: string[] = [];
   logMisdirectedClients({ log: (_level, message) => void messages.push(message) }, zooKeeperPort);
   for (const address of ['a', 'b']) checkFirstBytes(port, transport, Buffer.from(first, 'latin1'), address);
-  expect(messages).toEqual(expected.map((text): unknown => expect.stringContaining(text)));
+  expect(messages).toEqual(expected.map((text) => expect.stringContaining(text) as string));
 });
 
 test.each([
