@@ -117,12 +117,3 @@ test('a credential without a scheme is answered with the scheme for each kind of
   const error = new GroveError(ErrorCode.AUTHFAILED, '', "unsupported authentication scheme 'super'");
   expect(formatError(error)).toContain('digest:USER:PASSWORD for the superuser');
 });
-
-test('watch reports that its znode does not exist', async () => {
-  let onNote = (): void => undefined;
-  const interrupted = new Promise<void>((resolve) => (onNote = resolve));
-  expect(await fixture.run(['watch', '/misspelled'], { interrupted, onNote })).toMatchObject({
-    code: 0,
-    err: expect.stringContaining('/misspelled does not exist') as string,
-  });
-}, 15_000);

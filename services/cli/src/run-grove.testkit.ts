@@ -22,8 +22,6 @@ export interface RunOptions {
   readonly interrupted?: Promise<void>;
   /** Called after each write to standard output. */
   readonly onOutput?: () => void;
-  /** Called after each note on standard error. */
-  readonly onNote?: () => void;
   /** Simulates an interactive terminal, with or without colors. */
   readonly person?: 'colors' | 'plain';
   /** Answers a question, as a user at a terminal would. */
@@ -59,10 +57,7 @@ export async function newCliFixture(): Promise<CliFixture> {
           out += typeof text === 'string' ? text : Buffer.from(text).toString('utf8');
           options.onOutput?.();
         },
-        note: (line) => {
-          err += `${line}\n`;
-          options.onNote?.();
-        },
+        note: (line) => (err += `${line}\n`),
         progress: () => {},
         isInteractive: options.person !== undefined,
         isNoteInteractive: options.person !== undefined,
