@@ -21,7 +21,7 @@ const REPLACED_DELAY_MS = 250;
  * link, a lost connection and a starved process.
  */
 export class ReplicaLag {
-  /** True while the state is more than `lagMsMax` behind the commit index. Local reads then wait. */
+  /** True while the state may be more than `lagMsMax` behind the commit index. Local reads then wait. */
   isStale = false;
   /** True while this replica is stale although the leader is not, so that its clients would be better served elsewhere. */
   isBehind = false;
@@ -39,6 +39,8 @@ export class ReplicaLag {
   private leaderProgress: PeerProgress | null = null;
   /** The end of this replica's log as far as the leader knows, or Infinity if that includes everything committed. */
   private acknowledgedIndex = Infinity;
+  /** The commit index that this replica learned when it was last cut off. */
+  private missedIndex = 0;
   private roundTripMs: number;
   /** When this replica first forwarded something after the leader last received any of its bytes. */
   private unreceivedSinceMs: number | null = null;
@@ -136,7 +138,9 @@ export class ReplicaLag {
     const wasReplaced = nowMs - this.replacedMs < REPLACED_LAG_MS;
     const isUplinkLimiting = (wasReplaced || queueDelayMs > PROMPT_MS) && leaderDelayMs < PROMPT_MS;
     const lagMs = this.lag.observe(commitIndex, isUplinkLimiting ? Math.min(appliedIndex, this.acknowledgedIndex) : appliedIndex, nowMs);
-    this.isStale = lagMs > this.lagMsMax;
+    // Lag counts from when a commit is seen. What was committed while this replica was cut off can be much older.
+    if (this.isCutOff) this.missedIndex = commitIndex;
+    this.isStale = lagMs > this.lagMsMax || appliedIndex < this.missedIndex;
     // If the whole cluster is slow, so are the leader's own writes. A replica that was behind must first halve its lag.
     const toleratedMs = (this.isBehind ? this.lagMsMax / 2 : this.lagMsMax) + leaderDelayMs + this.moveMs;
     if (isLeader) this.appliedAsLeader = appliedIndex;
