@@ -108,7 +108,7 @@ export class ChangeProposer {
     const rejection = raft.blockerOf(config);
     if (rejection?.kind === 'notLeading' || rejection?.kind === 'settling') return null;
     if (rejection?.kind === 'noQuorum' && !this.hasPersisted(key)) return null;
-    const { refusal, successors } = this.judge(requested, config, rejection);
+    const { refusal, successors } = this.evaluate(requested, config, rejection);
     if (change.dryRun === true) return { ...buildReply(0, ''), dryRun: this.encodeDryRun(requested, refusal) };
     if (rejection === null) this.blockedSince.delete(key);
     if (successors.length > 0) {
@@ -131,7 +131,7 @@ export class ChangeProposer {
    * Decides a change, for a dry run and for the real request alike. `config` is the first step towards `requested`, and `rejection` is
    * Raft's verdict on it. If the change displaces this leader, `successors` are the voters that may take over and handle it.
    */
-  private judge(requested: ClusterConfig, config: ClusterConfig, rejection: ConfigRejection | null): Verdict {
+  private evaluate(requested: ClusterConfig, config: ClusterConfig, rejection: ConfigRejection | null): Verdict {
     const { replica } = this.host;
     const raft = this.host.raft();
     const isOwnDecision = !isDisplaced(replica, raft.config, requested) || (rejection !== null && rejection.kind !== 'noQuorum');
