@@ -167,7 +167,7 @@ module.exports = {
         pathNot: [
           '^packages/console/page/',
           sourceOf(['lock-rules', 'diagnosis', 'subtree']),
-          '^packages/wire/(src|dist)/client/path-characters\\.',
+          '^packages/wire/(src|dist)/client/(acl|path-characters|znode-path)\\.',
           'node_modules/(preact|@codemirror|@lezer|diff|fflate|yaml)/',
         ],
         dependencyTypesNot: ['type-only'],
@@ -175,10 +175,10 @@ module.exports = {
     },
     {
       name: 'diagnosis-imports',
-      comment: 'The diagnosis package also runs in the browser, so it may import only types.',
+      comment: 'The diagnosis package also runs in the browser, so it may import only types and the path functions.',
       severity: 'error',
       from: { path: sourceOf(['diagnosis']), pathNot: notTests },
-      to: { pathNot: sourceOf(['diagnosis']), dependencyTypesNot: ['type-only'] },
+      to: { pathNot: [sourceOf(['diagnosis']), '^packages/wire/(src|dist)/client/znode-path\\.'], dependencyTypesNot: ['type-only'] },
     },
     {
       name: 'test-kit-only-in-tests',

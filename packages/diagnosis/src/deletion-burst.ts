@@ -1,3 +1,4 @@
+import { isWithin } from '@grove/wire/dist/client/znode-path';
 import type { Change, HistoryPoint, Stat } from '@grove/wire';
 
 /** Recognizes a recursive deletion that took several writes, as it does with ZooKeeper's clients. */
@@ -181,10 +182,6 @@ function isSameWriter(one: BurstChange, other: BurstChange): boolean {
   if (one.cause !== other.cause || one.sessionId !== other.sessionId) return false;
   if (one.sessionId !== 0 || one.identities.length === 0 || other.identities.length === 0) return true;
   return JSON.stringify(one.identities) === JSON.stringify(other.identities);
-}
-
-function isWithin(path: string, root: string): boolean {
-  return root === '/' || path === root || path.startsWith(`${root}/`);
 }
 
 /** Omits the root of the tree, which cannot be deleted. */

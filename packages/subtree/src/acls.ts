@@ -1,4 +1,5 @@
 import type { Acl, Identity } from '@grove/wire';
+import { isMasked } from '@grove/wire/dist/client/acl';
 import { Right } from './codes';
 
 /** An ACL cannot be empty, so this entry stands for no permissions at all. */
@@ -10,11 +11,6 @@ const TEMPORARY_RIGHTS = [Right.admin | Right.read | Right.write, Right.admin | 
 
 export function isSameIdentity(one: Identity, other: Identity): boolean {
   return one.scheme === other.scheme && one.id === other.id;
-}
-
-/** Returns true if a server has replaced the entry's password hash, as it does for callers without the admin permission. */
-export function isMasked({ identity }: Acl): boolean {
-  return identity.scheme === 'digest' && identity.id.endsWith(':x');
 }
 
 /** Compares two ACLs, ignoring order and duplicates. If `other` has masked hashes, digest entries are compared by user name only. */

@@ -1,7 +1,8 @@
 import type { Acl, Identity, MultiPart, Operation, OperationResult, RestoreFields, ResultOf, Stat } from '@grove/wire';
+import { parentOf } from '@grove/wire/dist/client/znode-path';
 import { batchesOf, inParallel } from './batches';
 import { ErrorCode } from './codes';
-import { isReserved, parentOf } from './paths';
+import { isReserved } from './paths';
 
 export type Part = MultiPart & RestoreFields;
 type Read = 'exists' | 'getData' | 'getAcl' | 'getChildren' | 'multiRead' | 'whoAmI' | 'sync';

@@ -1,10 +1,10 @@
-export { commonAcl, grants, isMasked, isSameAcl, isSameIdentity } from './acls';
+export { commonAcl, grants, isSameAcl, isSameIdentity } from './acls';
 export { batchesOf, inParallel } from './batches';
 export { Cluster, SubtreeError } from './cluster';
 export type { Answer, Connection, Limits, Part, Request } from './cluster';
 export { ErrorCode, errorName } from './codes';
 export { counterOf, countersOfNames, raisingParts, temporaryChildren } from './counters';
-export { absolutePath, isReserved, parentOf, relativePath } from './paths';
+export { absolutePath, isReserved, relativePath } from './paths';
 export { Planner, isProblem, requireNoProblem } from './plan';
 export type { Overwrite, Step } from './plan';
 export { copiedStat, missingAncestors, readSource, walk } from './read';

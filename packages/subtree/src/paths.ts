@@ -1,8 +1,3 @@
-/** Returns the parent of an absolute path. The root is its own parent. */
-export function parentOf(path: string): string {
-  return path.slice(0, Math.max(1, path.lastIndexOf('/')));
-}
-
 /** Returns true for /zookeeper and its descendants, which hold the cluster's own settings and are never copied or restored. */
 export function isReserved(path: string): boolean {
   return path === '/zookeeper' || path.startsWith('/zookeeper/');

@@ -1,10 +1,11 @@
 import type { Acl, Stat } from '@grove/wire';
-import { isMasked, isSameAcl, isTemporaryAcl } from './acls';
+import { isMasked } from '@grove/wire/dist/client/acl';
+import { parentOf } from '@grove/wire/dist/client/znode-path';
+import { isSameAcl, isTemporaryAcl } from './acls';
 import { batchesOf } from './batches';
 import { SubtreeError, type Cluster, type Problem } from './cluster';
 import { ErrorCode } from './codes';
 import { counterOf } from './counters';
-import { parentOf } from './paths';
 import { readOne } from './read';
 import { isSameData, type Znode } from './znode';
 

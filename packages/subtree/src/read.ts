@@ -1,8 +1,9 @@
 import type { Stat } from '@grove/wire';
+import { parentOf } from '@grove/wire/dist/client/znode-path';
 import { batchesOf } from './batches';
 import { SubtreeError, type Cluster } from './cluster';
 import { ErrorCode } from './codes';
-import { absolutePath, parentOf, relativePath } from './paths';
+import { absolutePath, relativePath } from './paths';
 import { copyOf, type Znode } from './znode';
 
 export interface Listed {

@@ -1,9 +1,10 @@
 import type { DiffRequest, DiffResponse, Difference, HistoryRange, RestoreRequest, RestoreResponse, RestoreStep, Stat } from '@grove/wire';
+import { parentOf } from '@grove/wire/dist/client/znode-path';
 import { batchesOf } from './batches';
 import { SubtreeError, type Cluster } from './cluster';
 import { ErrorCode, errorName } from './codes';
 import { deletePart } from './operations';
-import { byDepth, isReserved, parentOf, relativePath } from './paths';
+import { byDepth, isReserved, relativePath } from './paths';
 import { planStep, type Step } from './plan';
 import { Writer, failure, type Result } from './writer';
 import { copyOf } from './znode';

@@ -1,9 +1,10 @@
 import type { Stat } from '@grove/wire';
+import { parentOf } from '@grove/wire/dist/client/znode-path';
 import { grants } from './acls';
 import { SubtreeError, bytesOf, type Cluster, type Outcome, type Part } from './cluster';
 import { ErrorCode, Right } from './codes';
 import { checkPart, deletePart } from './operations';
-import { byDepth, parentOf } from './paths';
+import { byDepth } from './paths';
 import { requireNoProblem, type Step } from './plan';
 import { walk } from './read';
 import { Writer, type Result } from './writer';

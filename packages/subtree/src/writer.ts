@@ -1,11 +1,12 @@
 import type { Acl } from '@grove/wire';
+import { parentOf } from '@grove/wire/dist/client/znode-path';
 import { commonAcl, grants, isTemporaryAcl, temporaryAcl, withCaller } from './acls';
 import { batchesOf } from './batches';
 import type { Cluster, Outcome, Part, Problem, Unit } from './cluster';
 import { ErrorCode, Right } from './codes';
 import { counterOf, isSequentialName, raisingParts } from './counters';
 import { checkPart, createParts, overwriteAlone, overwriteParts, setAcl } from './operations';
-import { absolutePath, byDepth, parentOf } from './paths';
+import { absolutePath, byDepth } from './paths';
 import { isProblem, type Existing, type Step } from './plan';
 import { raiseCounter } from './raise-counter';
 import type { Version, Znode } from './znode';

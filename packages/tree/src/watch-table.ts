@@ -1,3 +1,4 @@
+import { parentOf } from '@grove/wire';
 import {
   EventType,
   RequestedValues,
@@ -184,7 +185,7 @@ export class WatchTable<W> implements WatchTableApi<W> {
   *watchersOf(path: string): Iterable<W> {
     yield* this.byPath.get(path)?.keys() ?? [];
     for (let at = path; this.recursiveWatches > 0 && at !== '/';) {
-      at = at.slice(0, Math.max(1, at.lastIndexOf('/')));
+      at = parentOf(at);
       for (const [watcher, bits] of this.byPath.get(at) ?? []) if ((bits & KindBit.persistentRecursive) !== 0) yield watcher;
     }
   }

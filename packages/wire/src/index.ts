@@ -1,5 +1,5 @@
 export * from './client/access-policy';
-export { Right } from './client/acl';
+export { Right, isMasked } from './client/acl';
 export type { Acl, Credential, Identity } from './client/acl';
 export * from './client/operation-field';
 export * from './encoding/byte-reader';
@@ -9,6 +9,7 @@ export * from './client/client-frame';
 export * from './client/client-name';
 export * from './client/cluster-id';
 export * from './client/path-characters';
+export * from './client/znode-path';
 export * from './codec';
 export * from './encoding/duration';
 export * from './maintenance/diagnostics';

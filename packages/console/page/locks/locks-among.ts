@@ -1,6 +1,7 @@
 import { parseLockNode } from '@grove/lock-rules';
+import { parentOf } from '@grove/wire/dist/client/znode-path';
 import { comparePaths } from '../tree/natural-order';
-import { nameOf, parentOf } from '../tree/paths';
+import { nameOf } from '../tree/paths';
 
 /**
  * Returns true if a znode name has the format of a lock node name. Returns false for the znodes that register service instances for service

@@ -1,11 +1,11 @@
+import { isWithin, parentOf } from '@grove/wire/dist/client/znode-path';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { parseLockNode } from '@grove/lock-rules';
 import { LOW_DUTY_CYCLE, usePolling } from '../cluster/use-polling';
 import { hashOf } from '../route';
 import { readEphemerals } from '../sessions/read-ephemerals';
-import { isWithin } from '../tree-relations';
-import { nameOf, parentOf } from '../tree/paths';
+import { nameOf } from '../tree/paths';
 import { PathText } from '../user-text';
 
 const POLL_INTERVAL_MS = 30_000;

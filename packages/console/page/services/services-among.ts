@@ -1,5 +1,6 @@
 import { parseLockNode } from '@grove/lock-rules';
-import { nameOf, parentOf } from '../tree/paths';
+import { parentOf } from '@grove/wire/dist/client/znode-path';
+import { nameOf } from '../tree/paths';
 import { isEphemeral, type Stat } from '../tree/znode';
 import { registrationOf, type Registration } from './registration';
 

@@ -1,3 +1,4 @@
+import { parentOf } from '@grove/wire/dist/client/znode-path';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { Dialog } from '../dialog';
 import { formatCount } from '../human';
@@ -7,7 +8,6 @@ import { PathText, UserText } from '../user-text';
 import { deleteSubtree } from './delete-subtree';
 import { callInOrder } from './in-order';
 import { compareNames } from './natural-order';
-import { parentOf } from './paths';
 import { isEphemeral, type ChildrenPage, type Stat } from './znode';
 
 const namesShown = 5;

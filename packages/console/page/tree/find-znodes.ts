@@ -1,7 +1,8 @@
+import { parentOf } from '@grove/wire/dist/client/znode-path';
 import { CallError } from '../calls';
 import { callInOrder } from './in-order';
 import { compareNames } from './natural-order';
-import { childOf, parentOf } from './paths';
+import { childOf } from './paths';
 import type { ChildrenPage } from './znode';
 
 const pageSize = 2_000;

@@ -1,8 +1,3 @@
-/** Returns the parent path: `/a` for `/a/b`, and `/` for `/a`. */
-export function parentOf(path: string): string {
-  return path.slice(0, Math.max(1, path.lastIndexOf('/')));
-}
-
 /** Returns the last path segment, or `/` for the root. */
 export function nameOf(path: string): string {
   return path === '/' ? path : path.slice(path.lastIndexOf('/') + 1);

@@ -1,9 +1,10 @@
+import { parentOf } from '@grove/wire/dist/client/znode-path';
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { formatCount } from '../human';
 import { hashOf, go } from '../route';
 import { useStore } from '../store';
 import { UserText } from '../user-text';
-import { ancestorsOf, parentOf } from './paths';
+import { ancestorsOf } from './paths';
 import type { Row } from './tree-rows';
 import { tree } from './tree-store';
 import { isEphemeral } from './znode';

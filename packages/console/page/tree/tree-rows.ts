@@ -1,4 +1,5 @@
-import { childOf, nameOf, parentOf } from './paths';
+import { parentOf } from '@grove/wire/dist/client/znode-path';
+import { childOf, nameOf } from './paths';
 import { has, insert, merged, lowerBound, remove } from './sorted-names';
 
 /** A row of the tree view. */

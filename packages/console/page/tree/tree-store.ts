@@ -1,8 +1,8 @@
+import { parentOf } from '@grove/wire/dist/client/znode-path';
 import { CallError } from '../calls';
 import { followChanges, type ChangeEvent } from '../follow-changes';
 import { Store } from '../store';
 import { callInOrder, observeZxid, resetSeenZxid } from './in-order';
-import { parentOf } from './paths';
 import { TreeRows } from './tree-rows';
 import type { ChildrenPage, Stat } from './znode';
 

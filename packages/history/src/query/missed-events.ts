@@ -1,5 +1,5 @@
 import { EventType, readUtf8, RequestedValues } from '@grove/tree';
-import { ByteReader, ByteWriter, encodeCursor, POLICY_PATH, END_OF_ZXID, writeStat, writeWatchEvent } from '@grove/wire';
+import { ByteReader, ByteWriter, encodeCursor, POLICY_PATH, END_OF_ZXID, parentOf, writeStat, writeWatchEvent } from '@grove/wire';
 import type { EncodedEventDetails, Stat } from '@grove/wire';
 import type { MissedEvents, MissedEventsRequest, QueryContext } from '../history-queries';
 import type { HistorySource } from '../history-source';
@@ -122,7 +122,7 @@ class EventReplay {
       events.push(new Uint8Array(writer.view()));
     };
     if (match.type !== null) encode(match.type, path, { ...values, cursor });
-    if (match.notifiesParent) encode(EventType.childrenChanged, path.slice(0, Math.max(1, path.lastIndexOf('/'))), { cursor });
+    if (match.notifiesParent) encode(EventType.childrenChanged, parentOf(path), { cursor });
     const full = this.pages.addAll(
       events,
       events.reduce((bytes, event) => bytes + event.length, 0),

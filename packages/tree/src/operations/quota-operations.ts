@@ -1,11 +1,10 @@
-import { ErrorCode, OperationField } from '@grove/wire';
+import { ErrorCode, OperationField, isWithin } from '@grove/wire';
 import { RecordWriter } from '../memory/record-codec';
 import { readUtf8, utf8Bytes } from '../memory/utf8';
 import { Field } from '../memory/znode-columns';
 import { SubtreeFlag } from '../policy/grants';
 import type { QuotaEntry, QuotaTable } from '../state/quota-table';
 import {
-  isWithin,
   limitsText,
   limitsZnodePath,
   mayHaveQuota,

@@ -1,3 +1,4 @@
+import { parentOf } from '@grove/wire';
 import { utf8Bytes } from '../memory/utf8';
 
 const SLASH = 0x2f;
@@ -28,7 +29,7 @@ export class RulePaths {
   add(path: string): number {
     const known = this.numbers.get(path);
     if (known !== undefined) return known;
-    const parent = this.add(path.slice(0, Math.max(1, path.lastIndexOf('/'))));
+    const parent = this.add(parentOf(path));
     const number = this.entries.push({ path, parent, children: [] }) - 1;
     this.entries[parent]?.children.push(number);
     this.numbers.set(path, number);

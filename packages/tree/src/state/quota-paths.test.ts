@@ -1,6 +1,6 @@
 import { SeededRandom, startCpuTimer } from '@grove/test-kit';
+import { isWithin } from '@grove/wire';
 import { QuotaPaths } from './quota-paths';
-import { isWithin } from './quota-znodes';
 
 test('hasAboveOrBelow agrees with a linear search of all paths', () => {
   const random = new SeededRandom(7);

@@ -1,3 +1,4 @@
+import { isWithin } from '@grove/wire';
 import { readUtf8, utf8Bytes } from '../memory/utf8';
 
 /**
@@ -102,11 +103,6 @@ export function limitsOf(bytes: Uint8Array, start: number, end: number): QuotaLi
     bytesHard: limit('byteHardLimit'),
     bytesSoft: limit('bytes'),
   };
-}
-
-/** Returns true if `path` is `top` or one of its descendants. */
-export function isWithin(path: string, top: string): boolean {
-  return top === '/' || path === top || (path.startsWith(top) && path.charCodeAt(top.length) === SLASH);
 }
 
 /**

@@ -32,6 +32,11 @@ export interface Credential {
   readonly credential: Uint8Array;
 }
 
+/** Returns true if a server has replaced the entry's password hash with `x`, as it does for a caller without the admin permission. */
+export function isMasked({ identity }: { readonly identity?: Partial<Identity> }): boolean {
+  return identity?.scheme === 'digest' && identity.id?.endsWith(':x') === true;
+}
+
 export function writeIdentity(writer: ByteWriter, field: number, identity: Identity): void {
   const begin = writer.beginMessage(field);
   writer.stringField(1, identity.scheme);

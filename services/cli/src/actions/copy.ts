@@ -1,8 +1,9 @@
 import { posix } from 'node:path';
 import { ErrorCode, GroveError } from '@grove/client';
 import type { Acl, GroveClient } from '@grove/client';
-import { Planner, Transfer, copiedStat, missingAncestors, parentOf, readSource, relativePath, walk } from '@grove/subtree';
+import { Planner, Transfer, copiedStat, missingAncestors, readSource, relativePath, walk } from '@grove/subtree';
 import type { Cluster, Stage, Step } from '@grove/subtree';
+import { parentOf } from '@grove/wire';
 import { explainFailedCall } from '../client/connection-error';
 import { isReservedIn } from '../client/chroot';
 import { Interrupted, checkPath } from '../client/context';

@@ -7,13 +7,13 @@ import {
   isProblem,
   isReserved,
   missingAncestors,
-  parentOf,
   planAll,
   relativePath,
   requireNoProblem,
   writeRestored,
 } from '@grove/subtree';
 import type { Result, Step, Znode } from '@grove/subtree';
+import { parentOf } from '@grove/wire';
 import type { SourceOptions } from '../backup/continuous-source';
 import { loadBackup } from '../backup/load-backup';
 import { checkPath } from '../client/context';

@@ -3,7 +3,6 @@ import {
   Planner,
   absolutePath,
   copyOf,
-  isMasked,
   missingAncestors,
   planAll,
   planningBatches,
@@ -12,6 +11,7 @@ import {
   writeRestored,
 } from '@grove/subtree';
 import type { Step, Znode } from '@grove/subtree';
+import { isMasked } from '@grove/wire';
 import { isReservedIn } from '../client/chroot';
 import type { Context } from '../client/context';
 import { createChroot } from '../client/missing-chroot';

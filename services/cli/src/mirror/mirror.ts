@@ -1,5 +1,6 @@
 import type { Acl } from '@grove/client';
-import { absolutePath, isMasked, isSameAcl, isSameData } from '@grove/subtree';
+import { absolutePath, isSameAcl, isSameData } from '@grove/subtree';
+import { isMasked } from '@grove/wire';
 import { CliError } from '../errors/cli-error';
 import type { SequenceCounters } from './counters';
 import { ReadDeniedError, parentOf, readFrom } from './side';

@@ -1,7 +1,8 @@
 import { randomBytes } from 'node:crypto';
 import { Right, digestIdentity, openAcl } from '@grove/client';
 import type { Acl, Identity } from '@grove/client';
-import { absolutePath, grants, inParallel, isMasked, isSameIdentity } from '@grove/subtree';
+import { absolutePath, grants, inParallel, isSameIdentity } from '@grove/subtree';
+import { isMasked } from '@grove/wire';
 import { CliError } from '../errors/cli-error';
 import type { CredentialStore } from './credential-file';
 import { SessionLostError, deniedError } from './side';

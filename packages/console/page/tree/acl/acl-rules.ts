@@ -1,13 +1,9 @@
+import { isMasked } from '@grove/wire/dist/client/acl';
 import type { Acl } from '../znode';
 
 export type Identity = NonNullable<Acl['identity']>;
 
 export const permissions = { Read: 1, Write: 2, Create: 4, Delete: 8, Admin: 16 } as const;
-
-/** Returns true if the server replaced the entry's password hash with `x`, as it does for a caller without the admin permission. */
-export function isMasked({ identity }: Acl): boolean {
-  return identity?.scheme === 'digest' && identity.id?.endsWith(':x') === true;
-}
 
 export function keyOf({ rights = 0, identity }: Acl): string {
   return `${rights} ${identity?.scheme ?? ''}:${identity?.id ?? ''}`;

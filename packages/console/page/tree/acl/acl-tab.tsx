@@ -1,10 +1,10 @@
+import { isMasked } from '@grove/wire/dist/client/acl';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { usePolling } from '../../cluster/use-polling';
 import { ErrorNote } from '../../components';
 import { callInOrder } from '../in-order';
 import { AclDialog } from './acl-dialog';
-import { isMasked } from './acl-rules';
 import { AclTable } from './acl-table';
 import type { StoredAcl } from './save-acl';
 

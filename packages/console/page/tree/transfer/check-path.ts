@@ -1,5 +1,5 @@
 import { forbiddenPathCharacter } from '@grove/wire/dist/client/path-characters';
-import { isWithin } from '../../tree-relations';
+import { isWithin } from '@grove/wire/dist/client/znode-path';
 import { isReserved, nameOf } from '../paths';
 
 /** Returns the reason why a path other than the root is invalid, or null. */

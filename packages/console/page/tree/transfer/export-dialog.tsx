@@ -1,4 +1,5 @@
-import { isMasked, relativePath } from '@grove/subtree';
+import { relativePath } from '@grove/subtree';
+import { isMasked } from '@grove/wire/dist/client/acl';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { countText } from '../../count-text';

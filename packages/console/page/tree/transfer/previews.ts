@@ -1,6 +1,6 @@
 import { Planner, Transfer, checkDeletable, missingAncestors, planAll, readSource, requireNoProblem } from '@grove/subtree';
 import type { Cluster, Source, Step, Znode } from '@grove/subtree';
-import { isWithin } from '../../tree-relations';
+import { isWithin } from '@grove/wire/dist/client/znode-path';
 import { callInOrder } from '../in-order';
 import { MAY_BE_INCOMPLETE, mayHideZnodes } from '../policy-restriction';
 import type { Notice } from './apply-preview';
