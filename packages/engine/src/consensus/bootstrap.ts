@@ -252,10 +252,19 @@ export class Bootstrap {
   private bootstrapIfAllSeen(): void {
     if (!this.mayBootstrap || this.seenMembers.size !== this.options.initialMembers.length) return;
     if (this.isSole && !this.options.mayFormAlone && this.clock.nowMs() - this.startedMs < SOLE_MEMBER_WAIT_MS) return;
-    this.finish(
-      { members: [...this.seenMembers.values()].sort((a, b) => a.id - b.id) },
-      0,
-      Math.min(this.options.featureLevel, ...this.levels.values()),
+    const members = [...this.seenMembers.values()].sort((a, b) => a.id - b.id);
+    const unreachable = members.filter((member) => isUnreachable(member, members));
+    if (unreachable.length === 0) this.finish({ members }, 0, Math.min(this.options.featureLevel, ...this.levels.values()));
+    for (const member of unreachable) this.failIfListed(member);
+  }
+
+  /** Exits if this replica's own settings have the unusable address. Otherwise, it waits for the peer to restart with a corrected one. */
+  private failIfListed({ id, peerAddress }: Member): void {
+    if (this.finished || !this.options.initialMembers.some((listed) => listed.id === id && listed.peerAddress === peerAddress)) return;
+    this.stop();
+    this.host.fatal(
+      `cannot bootstrap a cluster: --members lists replica ${id} at ${peerAddress}, where the others cannot reach it. List it at the address that they use, so that all replicas have the same --members. To listen on all interfaces, use --listen-host.`,
+      null,
     );
   }
 
@@ -271,6 +280,15 @@ export class Bootstrap {
     this.stop();
     this.onFormed(config, version, version === 0 ? level : 0, lineage);
   }
+}
+
+/**
+ * Returns true if the member has a wildcard address, at which a peer on the same port would reach only itself. A new cluster must not store
+ * such an address. It is harmless in a replica that joins, because the cluster keeps the address that it has stored.
+ */
+function isUnreachable(member: Member, members: readonly Member[]): boolean {
+  const port = /^(?:0\.0\.0\.0|\[::\])(:\d+)$/.exec(member.peerAddress)?.[1];
+  return port !== undefined && members.some((other) => other !== member && other.peerAddress.endsWith(port));
 }
 
 /** Encodes a cluster member's reply to a probe, with a committed configuration and its version (log position). */

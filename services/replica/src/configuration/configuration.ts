@@ -16,7 +16,7 @@ import { kerberosSettings, type KerberosSettings } from './kerberos';
 import { bufferLimit, dataBytesMax, processMemoryBytes } from './memory-limits';
 import { apiServerAddress, seedPods, parsePodName, PODS_MAX, type StatefulSet } from './stateful-set';
 import { environmentName, settingGroups, type Setting, type SettingValues } from './settings';
-import { checkOwnAddress, settingWarnings } from './setting-warnings';
+import { settingWarnings } from './setting-warnings';
 import { withDerivedSizes } from './size-limits';
 import { readTls, type Tls } from './tls';
 import { validateTlsTransition, zooKeeperTlsPort } from './tls-transition';
@@ -200,7 +200,6 @@ export function readConfiguration(
     const values = withDerivedSizes({ ...unset, ...command.opts<SettingValues>() }, isSet);
     const configuration = buildConfiguration(values, environment, hostname, memoryBytes);
     const given = (Object.keys(command.opts()) as (keyof SettingValues)[]).filter(isSet);
-    checkOwnAddress(values, configuration.engine);
     const warnings = settingWarnings(values, given, configuration.engine, configuration.listenHost).map(asGiven);
     return { type: 'configuration', configuration, warnings };
   } catch (error) {

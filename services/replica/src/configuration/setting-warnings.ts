@@ -3,7 +3,6 @@ import { isIP } from 'node:net';
 import { join, resolve } from 'node:path';
 import type { EngineOptions } from '@grove/engine';
 import { subjectMistake } from '@grove/wire';
-import { ConfigurationError } from './configuration-error';
 import type { SettingValues } from './settings';
 
 type Flag = keyof SettingValues;
@@ -39,17 +38,6 @@ export function settingWarnings(values: SettingValues, given: readonly Flag[], e
 
 function isBootstrapping(values: SettingValues): boolean {
   return !values.join && !existsSync(join(values['data-dir'], 'log'));
-}
-
-/** Refuses to bootstrap with an address that the cluster would store, and at which a peer on the same port would reach only itself. */
-export function checkOwnAddress(values: SettingValues, { replica, initialMembers }: EngineOptions): void {
-  const own = initialMembers.find(({ id }) => id === replica)?.peerAddress ?? '';
-  const port = /^(?:0\.0\.0\.0|\[::\])(:\d+)$/.exec(own)?.[1];
-  if (port === undefined || !isBootstrapping(values)) return;
-  if (initialMembers.some(({ id, peerAddress }) => id !== replica && peerAddress.endsWith(port)))
-    throw new ConfigurationError(
-      `--members lists this replica at ${own}, where the others cannot reach it. List it at the address that they use, so that all replicas have the same --members. To listen on all interfaces, use --listen-host.`,
-    );
 }
 
 /** Describes the addresses in `--members` at which others probably cannot reach a replica. */
