@@ -34,6 +34,17 @@ const everyPackage = [
   'migration',
 ];
 
+/** The replica's files that are not part of its core. A new file or directory belongs to the core unless it is listed here. */
+const replicaFeatures = [
+  '^services/replica/src/(json|nodes-api|recipes|backup|recovery|history|kerberos|zookeeper|diagnostics|kubernetes)/',
+  '^services/replica/src/(features|json-thread|json-worker|native-base64|kerberos-thread|kerberos-worker|backup-program-path)[.]ts$',
+  '^services/replica/src/(backup|query|recovery)-program[.]ts$',
+];
+/** The entry points that join the core and the features. */
+const replicaEntryPoints = '^services/replica/src/(main|server-program|worker-program)[.]ts$';
+const replicaCore = { path: '^services/replica/src/', pathNot: [...replicaFeatures, replicaEntryPoints, notTests, '[.]testkit[.]ts$'] };
+const featurePackages = ['zookeeper-wire', 'gssapi', 'recipe-service', 'lock-rules', 'history', 'subtree', 'backup', 'continuous-backup'];
+
 module.exports = {
   forbidden: [
     {
@@ -105,6 +116,24 @@ module.exports = {
         },
       })),
     ),
+    {
+      name: 'core-imports-no-feature',
+      comment: "The replica's core reaches a feature only through the hooks in seam.ts. See services/replica/DESIGN.md.",
+      severity: 'error',
+      from: replicaCore,
+      to: { path: [...replicaFeatures, replicaEntryPoints] },
+    },
+    {
+      name: 'core-imports-no-feature-package',
+      comment: "From the packages of the features, the replica's core may import only types and the parsers of two backup settings.",
+      severity: 'error',
+      from: replicaCore,
+      to: {
+        path: `^packages/(${featurePackages.join('|')})/`,
+        pathNot: '^packages/continuous-backup/(src|dist)/(storage/location|format/recipients)[.]',
+        dependencyTypesNot: ['type-only'],
+      },
+    },
     {
       name: 'client-imports',
       comment: "Clients may import the protocol, but not a replica's internals.",

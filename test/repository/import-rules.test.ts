@@ -49,6 +49,20 @@ const importFaults: readonly (readonly [fault: string, rule: string, from: strin
     'services/replica/src/disk/upwards.ts',
     "import '../grpc/faultless';",
   ],
+  ['a lifecycle that knows a feature', 'core-imports-no-feature', 'services/replica/src/lifecycle.ts', "import './zookeeper/faultless';"],
+  ['a core that knows the list of features', 'core-imports-no-feature', 'services/replica/src/list.ts', "import './features';"],
+  [
+    "a new core directory that uses a feature's type",
+    'core-imports-no-feature',
+    'services/replica/src/new/typed.ts',
+    "import type { A } from '../zookeeper/faultless'; export type B = A;",
+  ],
+  [
+    "a core that uses a feature's package",
+    'core-imports-no-feature-package',
+    'services/replica/src/disk/query.ts',
+    "import '../../../../packages/history/src/faultless';",
+  ],
   [
     'a directory of the CLI that imports one above it',
     'order-of-services/cli/output',
@@ -84,6 +98,11 @@ const faultless: Readonly<Record<string, string>> = {
   'packages/tree/src/snapshot/faultless.ts': 'export const a = 1;',
   'services/replica/src/version.ts': 'export const a = 1;',
   'services/replica/src/grpc/faultless.ts': "import '../version';",
+  'packages/history/src/faultless.ts': 'export type A = 1;',
+  'services/replica/src/seam.ts': 'export const a = 1;',
+  'services/replica/src/features.ts': "import './zookeeper/faultless';",
+  'services/replica/src/zookeeper/faultless.ts': "import '../seam'; import '../grpc/faultless'; export type A = 1;",
+  'services/replica/src/disk/faultless.ts': "import type { A } from '../../../../packages/history/src/faultless'; export type B = A;",
   'services/cli/src/actions/faultless.ts': 'export const a = 1;',
   'packages/engine/src/ports.ts': 'export const a = 1;',
   'packages/engine/src/log/faultless.ts': "import '../ports';",
@@ -136,7 +155,7 @@ describe('the import rules', () => {
   });
 
   it('accept valid code', () => {
-    expect(broken.filter((violation) => violation.includes('faultless'))).toEqual([]);
+    expect(broken.filter((violation) => /faultless|features[.]ts/.test(violation))).toEqual([]);
   });
 });
 

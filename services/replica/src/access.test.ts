@@ -19,6 +19,7 @@ import {
 } from '@grove/wire';
 import { readConfiguration } from './configuration/configuration';
 import { openStores } from './disk/stores';
+import { createFeatures } from './features';
 import { Replica, type BoundPorts } from './lifecycle';
 import { writeTempFiles, TestAuthority } from './testing/certificates.testkit';
 import { SilentLogger } from './testing/silent-logger.testkit';
@@ -53,7 +54,7 @@ describe('client authentication', () => {
     };
     replica = new Replica(
       result.configuration,
-      { openStores, createEngine: (options, enginePorts) => new Engine(options, enginePorts), exit: fail },
+      { openStores, createEngine: (options, enginePorts) => new Engine(options, enginePorts), createFeatures, exit: fail },
       logger,
     );
     ports = await replica.start();

@@ -6,6 +6,7 @@ import { CallbackQueue, MemoryKeyValueStore, MemoryTailMarkerFile } from '@grove
 import { TestConnection } from '@grove/zookeeper-wire/dist/testing/test-connection';
 import { readConfiguration } from './configuration/configuration';
 import { Http1Call } from './connections/http1-call';
+import { createFeatures } from './features';
 import { GrpcCall } from './grpc/grpc-call';
 import { JsonThread } from './json-thread';
 import { Replica, type BoundPorts } from './lifecycle';
@@ -38,7 +39,11 @@ beforeEach(async () => {
   engine = new FakeEngine();
   logger = new SilentLogger();
   exited = new Promise((resolve) => (exit = jest.fn(resolve)));
-  replica = new Replica(result.configuration, { openStores: () => Promise.resolve(stores), createEngine: () => engine, exit }, logger);
+  replica = new Replica(
+    result.configuration,
+    { openStores: () => Promise.resolve(stores), createEngine: () => engine, createFeatures, exit },
+    logger,
+  );
   ports = await replica.start();
 });
 
@@ -67,7 +72,7 @@ const json = (): Promise<Response> =>
 
 /** Starts a ZooKeeper session and resolves when the replica has closed the connection. */
 function zooKeeperUntilClosed(): Promise<unknown> {
-  const socket = connect(ports.zooKeeperPort ?? 0, '127.0.0.1').resume();
+  const socket = connect(ports['zooKeeperPort'] ?? 0, '127.0.0.1').resume();
   void new TestConnection((bytes) => socket.write(bytes)).connect();
   return once(socket, 'close').catch(() => undefined);
 }

@@ -8,7 +8,9 @@ import { SessionResponseBuilder } from '@grove/wire';
 import { TestConnection } from '@grove/zookeeper-wire/dist/testing/test-connection';
 import { readConfiguration } from './configuration/configuration';
 import type { Stores } from './disk/stores';
+import { createFeatures } from './features';
 import { Replica, type BoundPorts } from './lifecycle';
+import type { ReplicaFeature } from './seam';
 import { FakeEngine } from './testing/fake-engine.testkit';
 import { SilentLogger } from './testing/silent-logger.testkit';
 import { version } from './version';
@@ -38,6 +40,7 @@ describe('lifecycle', () => {
           engine.ports = enginePorts;
           return engine.current;
         },
+        createFeatures,
         exit: (code) => exits.push(code),
       },
       logger,
@@ -262,6 +265,54 @@ describe('lifecycle', () => {
     expect(logger.lines.map(({ message }) => message)).toEqual(['starting', 'listening', 'stopping', 'stopped']);
   });
 
+  test('features start in the order of their list, and stop in the reverse order', async () => {
+    await replica.stop();
+    const steps: string[] = [];
+    const startup = ['beforeStores', 'beforeEngine', 'afterEngine', 'serve', 'listen', 'onRunning'] as const;
+    const shutdown = ['beforeDrain', 'afterDrain', 'beforeEngineStop', 'closeConnections', 'close'] as const;
+    const featureOf = (name: string): ReplicaFeature =>
+      Object.fromEntries([...startup, ...shutdown].map((hook) => [hook, () => void steps.push(`${hook} ${name}`)]));
+    const fake = new FakeEngine();
+    for (const method of ['start', 'retire', 'stop'] as const) {
+      fake[method] = (done: (error: null) => void) => {
+        steps.push(`engine ${method}`);
+        done(null);
+      };
+    }
+    const openStores = async () => {
+      steps.push('stores');
+      return idleStores();
+    };
+    const deps = { openStores, createEngine: () => fake, createFeatures: () => ['a', 'b'].map(featureOf), exit: () => undefined };
+    replica = new Replica(configuration(), deps, logger);
+    await replica.start();
+    await replica.stop();
+    const forward = (hook: string) => [`${hook} a`, `${hook} b`];
+    const backward = (hook: string) => forward(hook).reverse();
+    expect(steps).toEqual([
+      ...forward('beforeStores'),
+      'stores',
+      ...forward('beforeEngine'),
+      'engine start',
+      ...['afterEngine', 'serve', 'listen', 'onRunning'].flatMap(forward),
+      ...backward('beforeDrain'),
+      'engine retire',
+      ...['afterDrain', 'beforeEngineStop'].flatMap(backward),
+      'engine stop',
+      ...['closeConnections', 'close'].flatMap(backward),
+    ]);
+  });
+
+  test('the core serves clients without any feature', async () => {
+    await replica.stop();
+    const deps = { openStores: () => Promise.resolve(idleStores()), createEngine: () => new FakeEngine(), exit: () => undefined };
+    replica = new Replica(configuration(), deps, logger);
+    ports = await replica.start();
+    expect(Object.keys(ports)).toEqual(['clientPort', 'peerPort', 'httpPort']);
+    expect(await read(ports.clientPort)).toBe(0);
+    expect(await get('/commands')).toMatchObject({ code: 404 });
+  });
+
   test('startup fails if the engine cannot start', async () => {
     const broken = new FakeEngine();
     broken.startError = new Error('the log is damaged');
@@ -270,6 +321,7 @@ describe('lifecycle', () => {
       {
         openStores: () => Promise.resolve(idleStores()),
         createEngine: () => broken,
+        createFeatures,
         exit: () => undefined,
       },
       logger,

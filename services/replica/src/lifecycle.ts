@@ -1,32 +1,23 @@
 import { randomBytes } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { EngineApi, EngineOptions, EnginePorts, Host, SlowRequest } from '@grove/engine';
-import { createMetrics, declareCertificateExpiry, declareHistoryUsage, type Logger, type Metrics } from '@grove/telemetry';
+import { createMetrics, declareCertificateExpiry, type Logger, type Metrics } from '@grove/telemetry';
 import { AuditWriter } from './access/audit-writer';
 import { PasswordVerifier } from './access/passwords';
 import { PasswordThreads } from './password-threads';
 import { TokenVerifier } from './access/tokens';
-import { backupProgramPath } from './backup-program-path';
-import { BackupSupervisor } from './backup/backup-supervisor';
-import { ScheduledBackupTimer } from './backup/scheduled-backup-timer';
-import { ClientFrontEnds } from './client-front-ends';
-import type { Configuration } from './configuration/configuration';
+import type { Configuration, PeerResolver } from './configuration/configuration';
 import { usableHost } from './configuration/listen-host';
+import { AddressLimit } from './connections/address-limit';
+import { PlaintextConnections } from './connections/plaintext-connections';
 import { monitorDataDirectory } from './disk/data-directory-monitor';
 import { diskSpace } from './disk/disk-space';
 import type { OpenOptions, Stores } from './disk/stores';
 import { markSuperseded, refuseIfSuperseded } from './disk/superseded-marker';
-import { withFatalExceptions } from './engine-boundary';
+import { withFatalExceptions, withScopedCallbacks } from './engine-boundary';
 import { engineObserver } from './engine-observer';
-import { HistoryService } from './history/history-service';
-import { HistoryRecording } from './history/recording';
-import { KerberosThread } from './kerberos-thread';
-import { openKerberos } from './kerberos/kerberos-service';
-import { readNamespace } from './kubernetes/api-request';
-import { ClientAddresses } from './kubernetes/client-address';
-import { MembershipReconciler } from './kubernetes/membership-reconciler';
-import { PodResolver } from './kubernetes/pod-resolver';
-import { PodVolume } from './kubernetes/pod-volume';
+import { clientPort, type ClientPort } from './grpc/client-port';
+import { ClientServer } from './grpc/client-server';
 import type { Availability } from './peers/availability';
 import { dialedAddress } from './peers/dial-peer';
 import { identify } from './peers/identify';
@@ -38,23 +29,28 @@ import { SystemClock } from './process/clock';
 import { exposuresOf, type Exposure } from './process/exposure';
 import { onContainedFault } from './process/fault-scope';
 import { HttpEndpoints } from './process/http';
+import type { Reply } from './process/http-listener';
 import { platformWarning } from './process/platform-limits';
 import { SystemRandom } from './process/random';
 import { checkLine, readinessChecks, type ReadinessCheck } from './process/readiness';
 import { runEvery } from './process/poll-timer';
+import { takeRequestCounts } from './process/request-counts';
 import { slowRequestFields } from './process/slow-request-fields';
 import { gauges, statusReport } from './process/status-report';
 import { TraceExporter } from './process/trace-export';
+import type { Core, FeaturePorts, ListeningPorts, Orchestrator, ReplicaFeature } from './seam';
 import { QuorumGuard } from './shutdown/quorum-guard';
 import { ShutdownDeadline } from './shutdown/shutdown-deadline';
 import { version } from './version';
-import { commandReply } from './zookeeper/admin-http';
+import { WorkerPool } from './workers/worker-pool';
 
 /** The dependencies of a Replica, injectable for tests. */
 export interface ReplicaDeps {
   /** `onFailure` reports a disk failure, after which the process must exit. */
   openStores(dataDir: string, onFailure: (error: Error) => void, snapshotEveryBytes?: number, options?: OpenOptions): Promise<Stores>;
   createEngine(options: EngineOptions, ports: EnginePorts): EngineApi;
+  /** If absent, the replica runs only the core. */
+  createFeatures?(core: Core): readonly ReplicaFeature[];
   /** Exits the process immediately. */
   exit(code: number): void;
   /** Called whenever the replica becomes ready. */
@@ -63,13 +59,11 @@ export interface ReplicaDeps {
   onImporting?(isImporting: boolean): void;
 }
 
-/** The ports that a replica has bound. */
-export interface BoundPorts {
+/** The ports that a replica has bound, including those of its features. */
+export interface BoundPorts extends ListeningPorts {
   readonly clientPort: number;
   readonly peerPort: number;
   readonly httpPort: number;
-  /** The port of the ZooKeeper listener (not yet bound if it awaits a migration), or null if the ZooKeeper protocol is disabled. */
-  readonly zooKeeperPort: number | null;
 }
 
 /** Interval for polling the readiness of an idle engine. An active engine triggers the checks itself. */
@@ -100,6 +94,7 @@ type Stage = 'starting' | 'running' | 'stopping' | 'stopped';
  * connections are accepted but not served until the replica is ready.
  * Shutdown order: wait until the quorum can spare this replica, report not ready, drain clients while the engine transfers leadership, stop
  * the engine, and close the listeners.
+ * The features take part through the hooks in `seam.ts`.
  */
 export class Replica {
   private readonly clock = new SystemClock();
@@ -109,21 +104,15 @@ export class Replica {
   private readonly certificates: CertificateManager;
   private readonly configuration: Configuration;
   private readonly http: HttpEndpoints;
+  private readonly features: readonly ReplicaFeature[];
+  private readonly orchestrator: Orchestrator | undefined;
   private engine: EngineApi | null = null;
   private peers: PeerNetwork | null = null;
-  private frontEnds: ClientFrontEnds | null = null;
+  private clients: ClientServer | null = null;
   private tokens: TokenVerifier | null = null;
   private audit: AuditWriter | null = null;
-  private history: HistoryRecording | null = null;
-  /** Null if continuous backup is disabled. */
-  private backup: BackupSupervisor | null = null;
-  /** Null if no scheduled backup is expected. */
-  private scheduledBackup: ScheduledBackupTimer | null = null;
-  private historyService: HistoryService | null = null;
   /** Exports traces to the OpenTelemetry collector. Null if tracing is disabled. */
   private readonly traces: TraceExporter | null;
-  /** Keeps the cluster membership in line with the Kubernetes StatefulSet. Null if membership is not managed by a StatefulSet. */
-  private readonly reconciler: MembershipReconciler | null;
   /** Null until the replica is running. */
   private quorumGuard: QuorumGuard | null = null;
   private readonly loggedExposures = new Set<Exposure['name']>();
@@ -141,23 +130,26 @@ export class Replica {
     private readonly deps: ReplicaDeps,
     private readonly logger: Logger,
   ) {
-    const { client, peer, statefulSet } = configuration;
-    const resolver = statefulSet === null ? {} : { resolver: new PodResolver(statefulSet, () => this.clock.nowMs()) };
+    const { client, peer } = configuration;
+    const resolver: PeerResolver = {
+      resolve: async (host, onOutdated) => (await this.orchestrator?.resolver.resolve(host, onOutdated)) ?? null,
+    };
     this.certificates = new CertificateManager(client.tls, peer.tls, logger);
     // Replace the static certificates with ones that reload from disk, so that every new connection uses the current certificates.
     this.configuration = {
       ...configuration,
       client: { ...client, tls: this.certificates.client },
-      peer: { ...peer, ...resolver, tls: this.certificates.peer },
+      peer: { ...peer, resolver, tls: this.certificates.peer },
     };
     this.metrics = createMetrics(() =>
       this.engine === null || this.stage === 'starting' ? null : gauges(this.engine, configuration.engine.diskReserveBytes),
     );
     this.traces = this.createTraces();
-    this.reconciler = this.createReconciler();
     declareCertificateExpiry(this.metrics.registry, () => this.certificates.ends());
-    this.metrics.backup.reportScheduledAge(() => this.scheduledBackup?.age() ?? null);
-    declareHistoryUsage(this.metrics.registry, () => this.history?.usage() ?? null);
+    const { clock, metrics, certificates, availabilityOf } = this;
+    this.features =
+      deps.createFeatures?.({ configuration: this.configuration, clock, metrics, logger, certificates, availabilityOf }) ?? [];
+    this.orchestrator = this.features.find(({ orchestrator }) => orchestrator !== undefined)?.orchestrator;
     this.http = new HttpEndpoints(
       {
         metrics: async () => ({ contentType: this.metrics.registry.contentType, text: await this.metrics.registry.metrics() }),
@@ -165,14 +157,14 @@ export class Replica {
         limitation: () => this.engine?.status().limitation ?? null,
         readinessLines: () => [...this.readinessChecks().map(checkLine), ...this.certificates.lines()],
         status: () => (this.engine === null || this.stage === 'starting' ? null : statusReport(this.engine)),
-        ...(configuration.zooKeeper.isOn && { commands: (path) => commandReply(path, this.frontEnds?.zooKeeper?.commands ?? null) }),
+        other: (path) => this.answerHttp(path),
       },
       this.metrics.refusalCounter('http'),
     );
   }
 
   async start(): Promise<BoundPorts> {
-    const { configuration, clock, metrics, logger } = this;
+    const { configuration, clock, metrics, logger, features } = this;
     this.logStarting();
     onContainedFault(({ message: reason, stack }, suppressed) =>
       logger.log('error', 'closed a connection or call after an internal error', { reason, stack: stack ?? '', suppressed }),
@@ -182,17 +174,13 @@ export class Replica {
     const listenHost = await usableHost(configuration.listenHost);
     const httpPort = await this.http.listen(listenHost, configuration.httpPort);
 
-    const kerberos = configuration.kerberos === null ? null : await openKerberos(configuration.kerberos, new KerberosThread(), logger);
-    this.backup = await BackupSupervisor.start(configuration.backup, backupProgramPath, metrics.backup, logger);
-    const options = (await this.reconciler?.bootstrapOptions(configuration.engine)) ?? configuration.engine;
+    for (const feature of features) await feature.beforeStores?.();
+    const options = (await this.orchestrator?.bootstrapOptions(configuration.engine)) ?? configuration.engine;
     const stores = await this.deps.openStores(configuration.dataDir, (error) => this.fatal('disk failure', error));
     if (stores.files !== undefined)
       this.stopDiskChecks = monitorDataDirectory(stores.files, (error) => this.fatal('data directory lost', error));
-    this.scheduledBackup = await ScheduledBackupTimer.start(configuration.dataDir, configuration.scheduledBackupMaxAgeMs, logger);
-    const history = await HistoryRecording.open(configuration, stores.retainedLog, logger);
-    this.history = history;
-    const historyService = new HistoryService(configuration, history, logger, clock);
-    this.historyService = historyService;
+    const featurePorts: FeaturePorts = {};
+    for (const feature of features) Object.assign(featurePorts, await feature.beforeEngine?.(stores));
     const access = await this.openAccess();
     // The transport and the engine depend on each other. Creating the transport first is safe, because it opens no connections until the
     // engine requests them.
@@ -212,34 +200,26 @@ export class Replica {
       transport: peers.transport,
       ...stores,
       ...access,
-      history: history.store,
-      missedEvents: historyService.missedEvents,
+      ...featurePorts,
       diskSpace: diskSpace(configuration.dataDir),
       host: this.host(),
     });
     stores.markStarted?.();
-    this.backup?.attach(engine.backupFeed);
+    for (const feature of features) feature.afterEngine?.(engine);
 
     const { server: peerServer, port: peerPort } = await peers.listen(listenHost, configuration.peerPort);
-    historyService.servePeers(engine, peerServer);
-    const frontEnds = new ClientFrontEnds(configuration, options, {
-      engine,
-      historyService,
-      peerServer,
-      certificates: this.certificates,
-      backups: { continuous: this.backup, scheduled: this.scheduledBackup },
-      clock,
-      metrics,
-      logger,
-      onFailure: (error) => this.fatal('cannot serve clients', error),
-    });
-    this.frontEnds = frontEnds;
-    frontEnds.grpc.hold();
+    metrics.buildInfo.set({ version }, 1);
+    metrics.requestsTotal.source = takeRequestCounts;
+    const scopedEngine = withScopedCallbacks(engine);
+    const clients = new ClientServer(scopedEngine, configuration, clock, metrics, this.createClientPort(), logger);
+    this.clients = clients;
+    const servers = { engine, scopedEngine, clients, peers: peerServer };
+    for (const feature of features) feature.serve?.(servers);
+    clients.port.hold();
     this.heldSinceMs = clock.nowMs();
-    const clientPort = await frontEnds.grpc.listen(listenHost, configuration.clientPort);
-    const zooKeeperPort = configuration.zooKeeper.isOn ? await frontEnds.startZooKeeper(listenHost, clientPort, kerberos) : null;
+    const ports = { clientPort: await clients.port.listen(listenHost, configuration.clientPort), peerPort, httpPort };
+    for (const feature of features) Object.assign(ports, await feature.listen?.(servers, listenHost, ports.clientPort));
 
-    const ports = { clientPort, peerPort, httpPort, zooKeeperPort };
     this.beginRunning(engine, listenHost, ports);
     return ports;
   }
@@ -268,8 +248,8 @@ export class Replica {
     const { configuration, logger } = this;
     this.stage = 'running';
     this.quorumGuard = this.createQuorumGuard(engine);
-    this.reconciler?.start(engine);
-    if (this.reconciler === null) {
+    for (const feature of this.features) feature.onRunning?.(engine);
+    if (this.orchestrator === undefined) {
       const addresses = new MemberAddresses(engine, configuration, logger);
       addresses.checkOwner(engine.incarnation);
       this.stopAddressPolls = runEvery(1_000, () => addresses.poll());
@@ -277,13 +257,8 @@ export class Replica {
     const timer = setInterval(() => this.updateReadiness(), openingEveryMs);
     this.stopReadinessPolls = () => clearInterval(timer);
     this.releaseHeldConnections(this.whyNotReady() === null, 0);
-    const tls = {
-      clientTls: configuration.client.tls !== null,
-      peerTls: configuration.peer.tls !== null,
-      zooKeeperTlsPort: this.frontEnds?.zooKeeper?.tlsPort ?? null,
-    };
-    const zooKeeperAdminPort = configuration.zooKeeper.adminPort;
-    logger.log('info', 'listening', { host: listenHost, ...ports, zooKeeperAdminPort, ...tls });
+    const tls = { clientTls: configuration.client.tls !== null, peerTls: configuration.peer.tls !== null };
+    logger.log('info', 'listening', { host: listenHost, ...ports, ...tls });
     // The access policy is known only after the replica has caught up.
     this.logExposures(false);
   }
@@ -300,33 +275,29 @@ export class Replica {
     this.logger.log('info', 'stopping');
     this.stopReadinessPolls();
     this.stopAddressPolls();
-    this.frontEnds?.grpc.setServing(false);
-    this.frontEnds?.grpc.disableKeepAlive();
+    this.clients?.setServing(false);
+    this.clients?.port.disableKeepAlive();
     // Give load balancers time to notice that this replica is not ready.
     if (this.served) await pause(shutdownPauseMs);
     await waitUntilSpare();
-    this.frontEnds?.diagnostics.stop();
     this.traces?.stop();
-    // Stop accepting ZooKeeper connections now, because ZooKeeper clients use no health check that would steer them away from this replica.
-    this.frontEnds?.zooKeeper?.stopListening();
-    const drained = this.frontEnds?.grpc.drain(Math.min(drainMsMax, (shutdownTimeoutMs - shutdownPauseMs) / 2));
+    const features = [...this.features].reverse();
+    for (const feature of features) feature.beforeDrain?.();
+    const drained = this.clients?.drain(Math.min(drainMsMax, (shutdownTimeoutMs - shutdownPauseMs) / 2));
     const { engine } = this;
     if (engine !== null) {
       await new Promise<void>((resolve) => engine.retire(resolve));
       await drained;
-      await this.historyService?.stop();
+      for (const feature of features) await feature.afterDrain?.();
       await waitUntilSpare();
-      await this.reconciler?.leave(deadline.endMs - closeMs);
-      this.reconciler?.stop();
-      await this.backup?.stop(deadline.endMs - closeMs - this.clock.nowMs());
+      for (const feature of features) await feature.beforeEngineStop?.(deadline.endMs - closeMs);
       await new Promise<void>((resolve) => engine.stop(resolve));
     }
-    await Promise.all([this.frontEnds?.grpc.close(callGraceMs), this.frontEnds?.zooKeeper?.close(callGraceMs)]);
+    await Promise.all([this.clients?.close(callGraceMs), ...features.map(async (feature) => feature.closeConnections?.(callGraceMs))]);
     this.stopDiskChecks();
     this.certificates.stop();
     this.tokens?.stop();
-    await Promise.all([this.scheduledBackup?.stop(), this.audit?.close(), this.history?.close()]);
-    this.frontEnds?.connect.close();
+    await Promise.all([this.audit?.close(), ...features.map(async (feature) => feature.close?.())]);
     this.peers?.close();
     this.http.close();
     this.metrics.stop();
@@ -344,22 +315,22 @@ export class Replica {
     const { configuration, logger, clock } = this;
     return new QuorumGuard({
       waitMs: configuration.shutdownQuorumWaitMs,
-      statefulSet: configuration.statefulSet,
+      readScale: this.orchestrator?.readScale,
       logger,
       status: () => engine.status(),
       isReady: () => readinessChecks(engine.status()).every(({ problem }) => problem === null),
-      availabilityOf: (replica, address) => this.availabilityOf(replica, address),
+      availabilityOf: this.availabilityOf,
       nowMs: () => clock.nowMs(),
     });
   }
 
   /** Returns what a member reports, or null if it does not respond. */
-  private availabilityOf(replica: number, stored: string): Promise<Availability | null> {
+  private readonly availabilityOf = (replica: number, stored: string): Promise<Availability | null> => {
     const address = dialedAddress(this.configuration.peer, replica, stored);
     return new Promise((resolve) =>
       identify(replica, address, this.hello(), this.configuration.peer, this.clock, (_identity, availability) => resolve(availability)),
     );
-  }
+  };
 
   private async openAccess(): Promise<Pick<EnginePorts, 'verifier' | 'audit'>> {
     const { configuration, logger, metrics } = this;
@@ -372,19 +343,21 @@ export class Replica {
     return { verifier, audit: this.audit };
   }
 
-  private createReconciler(): MembershipReconciler | null {
-    const { configuration, logger, clock } = this;
-    const { statefulSet, dataDir, client } = configuration;
-    if (statefulSet === null) return null;
-    return new MembershipReconciler({
-      statefulSet,
-      volume: new PodVolume(dataDir),
-      logger,
-      clientAddresses: new ClientAddresses(statefulSet, readNamespace(statefulSet), client.tls),
-      isReachable: async (replica, address) => (await this.availabilityOf(replica, address)) !== null,
-      restart: () => process.kill(process.pid, 'SIGTERM'),
-      nowMs: () => clock.nowMs(),
-    });
+  private createClientPort(): ClientPort {
+    const { configuration, metrics, logger } = this;
+    const plaintext = new PlaintextConnections('client', metrics, logger);
+    const refused = metrics.refusalCounter('client');
+    const addressLimit = new AddressLimit(configuration.client.addressConnectionsMax, '--client-address-connections-max', logger);
+    if (configuration.client.workers === 0) return clientPort(configuration, plaintext, refused, addressLimit);
+    return new WorkerPool(configuration, logger, (error) => this.fatal('cannot serve clients', error), plaintext, refused, addressLimit);
+  }
+
+  private async answerHttp(path: string): Promise<Reply | null> {
+    for (const feature of this.features) {
+      const reply = (await feature.answerHttp?.(path)) ?? null;
+      if (reply !== null) return reply;
+    }
+    return null;
   }
 
   private createTraces(): TraceExporter | null {
@@ -438,13 +411,13 @@ export class Replica {
   }
 
   private updateReadiness(): void {
-    this.frontEnds?.zooKeeper?.poll();
+    for (const feature of this.features) feature.poll?.();
     const reason = this.whyNotReady();
     const serving = reason === null;
     if (this.heldSinceMs !== null) this.releaseHeldConnections(serving, this.clock.nowMs() - this.heldSinceMs);
     if (serving === this.served) return;
     this.served = serving;
-    this.frontEnds?.grpc.setServing(serving);
+    this.clients?.setServing(serving);
     if (serving) this.deps.onReady?.();
     this.logger.log(serving ? 'info' : 'warn', serving ? 'ready' : 'not ready', reason === null ? {} : { reason });
     if (serving) this.logExposures(this.engine?.diagnosis.allowsAnonymousWrites() ?? false);
@@ -467,7 +440,7 @@ export class Replica {
     const isAlone = this.engine?.status().leader === 0;
     if (!isServing && heldMs < (isAlone ? openWithoutLeaderMs : openMs)) return;
     this.heldSinceMs = null;
-    this.frontEnds?.grpc.open();
+    this.clients?.port.open();
     this.stopReadinessPolls();
     this.stopReadinessPolls = runEvery(readinessEveryMs, () => this.updateReadiness());
   }

@@ -1,13 +1,11 @@
 import { hostname } from 'node:os';
 import { isolateLookups } from '@grove/http2';
-import { createLogger, type ProcessLogger } from '@grove/telemetry';
+import { createLogger, type Logger, type ProcessLogger } from '@grove/telemetry';
 import { ignoredVariables } from '@grove/wire/dist/encoding/environment-variables';
-import { readConfiguration } from './configuration/configuration';
+import { readConfiguration, type Configuration } from './configuration/configuration';
 import { logMisdirectedClients } from './process/misdirected-clients';
 import { dataDirectoryWarnings, isDataDirectory } from './disk/data-directory-warnings';
 import type { Stores } from './disk/stores';
-import { isSpare, runSparePod } from './kubernetes/spare-pod';
-import { preparePodVolume } from './kubernetes/pod-volume';
 import { Replica, type ReplicaDeps } from './lifecycle';
 import { checkPorts } from './port-check';
 import { tolerateClosedTerminal } from './process/closed-terminal';
@@ -21,9 +19,12 @@ import { version } from './version';
 
 /**
  * Runs a replica in this process: reads the configuration, starts the replica, and shuts down gracefully on a signal. The stores open
- * concurrently with the rest of startup.
+ * concurrently with the rest of startup. `prepareProcess` runs before they open, and returns false if this process must not run a replica.
  */
-export function runReplica(deps: Omit<ReplicaDeps, 'exit'>): void {
+export function runReplica(
+  deps: Omit<ReplicaDeps, 'exit'>,
+  prepareProcess: (configuration: Configuration, logger: Logger) => boolean,
+): void {
   const result = readConfiguration(process.argv.slice(2), process.env, hostname(), version);
   if (result.type === 'text') {
     process.stdout.write(result.text);
@@ -53,11 +54,6 @@ export function runReplica(deps: Omit<ReplicaDeps, 'exit'>): void {
   for (const warning of [...result.warnings, ...dataDirectoryWarnings(configuration.dataDir)]) logger.log('warn', warning);
   logMisdirectedClients(logger, configuration.zooKeeper.isOn ? configuration.zooKeeper.port : null);
 
-  if (isSpare(configuration)) {
-    runSparePod(configuration, logger);
-    return;
-  }
-
   const fail = (message: string, error: unknown): void => {
     logger.failure(message, error instanceof Error ? error : new Error(String(error)));
     exitNow(1);
@@ -66,7 +62,7 @@ export function runReplica(deps: Omit<ReplicaDeps, 'exit'>): void {
   process.on('uncaughtException', (error) => fail('fatal: uncaught exception', error));
   process.on('unhandledRejection', (reason) => fail('fatal: unhandled rejection', reason));
   try {
-    preparePodVolume(configuration, logger);
+    if (!prepareProcess(configuration, logger)) return;
   } catch (error) {
     fail('failed to start the replica', explainStartupError(error, configuration));
   }

@@ -1,6 +1,7 @@
 /** The entry point of a replica. */
 import { Engine } from '@grove/engine';
 import { openStores } from './disk/stores';
+import { createFeatures, prepareProcess } from './features';
 import { BackgroundThreads } from './process/background-threads';
 import { startBufferGcTrigger } from './process/buffer-gc-trigger';
 import { startIdleMemory } from './process/idle-memory';
@@ -10,4 +11,4 @@ import { runReplica } from './replica-process';
 setUpV8();
 startIdleMemory(startBufferGcTrigger().collect);
 new BackgroundThreads().watch();
-runReplica({ openStores, createEngine: (options, ports) => new Engine(options, ports) });
+runReplica({ openStores, createEngine: (options, ports) => new Engine(options, ports), createFeatures }, prepareProcess);

@@ -108,7 +108,7 @@ describe('client TLS', () => {
     engine.answer = () => encodeAnswer({ zxid: 77, code: 0, result: { type: 'sync' } });
     metrics = createMetrics(() => null);
     server = new ClientServer(engine, accepted(args), new SystemClock(), metrics);
-    port = await server.listen('127.0.0.1', 0);
+    port = await server.port.listen('127.0.0.1', 0);
   }
 
   afterEach(async () => {

@@ -1,34 +1,18 @@
 import type { EngineApi } from '@grove/engine';
-import type { CertificateExpiry, Metrics } from '@grove/telemetry';
 import type { Examination } from '@grove/wire';
-import type { BackupSupervisor } from '../backup/backup-supervisor';
-import type { ScheduledBackupTimer } from '../backup/scheduled-backup-timer';
-import type { Configuration } from '../configuration/configuration';
+import type { BackupFeature } from '../backup/backup-feature';
 import { exposuresOf } from '../process/exposure';
 import { readinessChecks } from '../process/readiness';
 import { statusReport } from '../process/status-report';
+import type { Core } from '../seam';
+import type { ZooKeeperFeature } from '../zookeeper/zookeeper-feature';
 import { evaluateFindings, type HealthInputs } from './findings';
 import { buildFigures } from './figures';
-import type { IgnoredLocks } from './ignored-locks';
 import { unfinishedMove } from './move-finding';
 import { runEvery } from '../process/poll-timer';
 import { OutageTimer } from './outage-timer';
 import { CountHistory } from './recent-counts';
 import { reportedSettings } from './reported-settings';
-
-/** What the ZooKeeper front end contributes to the diagnostics. */
-export interface ZooKeeperFacts {
-  readonly unboundPorts: readonly number[];
-  readonly ignoredLocks: IgnoredLocks;
-  readonly refusedClients: number;
-  readonly kerberosPrincipals: readonly string[];
-}
-
-/** A kind of backup is null if it is not configured. */
-export interface Backups {
-  readonly continuous: BackupSupervisor | null;
-  readonly scheduled: ScheduledBackupTimer | null;
-}
 
 /** Collects diagnostics for this replica from its status and metrics. `findings.ts` evaluates them. */
 export class DiagnosticsCollector {
@@ -37,12 +21,10 @@ export class DiagnosticsCollector {
   private readonly stopSampling = runEvery(1_000, () => this.sampleOutages());
 
   constructor(
+    private readonly core: Core,
     private readonly engine: EngineApi,
-    private readonly configuration: Configuration,
-    private readonly metrics: Metrics,
-    private readonly certificates: () => readonly CertificateExpiry[],
-    private readonly zooKeeper: () => ZooKeeperFacts | null,
-    private readonly backups: Backups,
+    private readonly backups: BackupFeature,
+    private readonly zooKeeper: ZooKeeperFeature,
   ) {
     this.counts = new CountHistory(async () => ({
       syncs: await this.read('grove_fsync_seconds'),
@@ -68,13 +50,9 @@ export class DiagnosticsCollector {
       },
       members: engine.status().config.members.map(({ id, ...member }) => ({ ...member, replica: id })),
       inStep: engine.diagnosis.caughtUpMembers(),
-      featureLevelSupported: this.configuration.engine.featureLevel,
-      settings: reportedSettings(this.configuration, this.zooKeeper()?.kerberosPrincipals ?? []),
+      featureLevelSupported: this.core.configuration.engine.featureLevel,
+      settings: reportedSettings(this.core.configuration, this.zooKeeper.frontEnd?.kerberos?.principals ?? []),
     };
-  }
-
-  async recordBackup(): Promise<void> {
-    await this.backups.scheduled?.record();
   }
 
   stop(): void {
@@ -97,17 +75,17 @@ export class DiagnosticsCollector {
   private bootstrapFigures(): Readonly<Record<string, number>> {
     const missing = this.engine.missingInitialMembers.length;
     if (missing === 0) return {};
-    return { 'initial-members-count': this.configuration.engine.initialMembers.length, 'initial-members-missing-count': missing };
+    return { 'initial-members-count': this.core.configuration.engine.initialMembers.length, 'initial-members-missing-count': missing };
   }
 
   /** The figures that `grove migrate` checks before and after the switch. */
   private migrationFigures(): Readonly<Record<string, number>> {
-    const { engine, zooKeeper, kerberos } = this.configuration;
+    const { engine, zooKeeper, kerberos } = this.core.configuration;
     return {
       'path-max-bytes': engine.maxPathBytes,
       ...(zooKeeper.isOn && {
         'zookeeper-port-number': zooKeeper.port,
-        'zookeeper-refused-clients-count': this.zooKeeper()?.refusedClients ?? 0,
+        'zookeeper-refused-clients-count': this.zooKeeper.frontEnd?.server.refusedClients ?? 0,
       }),
       ...(zooKeeper.tlsPort !== null && { 'zookeeper-tls-port-number': zooKeeper.tlsPort }),
       ...(zooKeeper.rehearsalPort !== null && { 'zookeeper-rehearsal-port-number': zooKeeper.rehearsalPort }),
@@ -123,7 +101,8 @@ export class DiagnosticsCollector {
   }
 
   private async facts(): Promise<HealthInputs> {
-    const { engine, configuration } = this;
+    const { engine } = this;
+    const { configuration, certificates } = this.core;
     const { diskReserveBytes, maxSessions, maxWatchesPerSession } = configuration.engine;
     const recent = await this.counts.recent();
     const differences = await this.valueOf('grove_digest_differences_total');
@@ -149,9 +128,9 @@ export class DiagnosticsCollector {
       openFiles,
       openFilesMax,
       diskReserveBytes,
-      certificates: this.certificates(),
-      unboundZooKeeperPorts: this.zooKeeper()?.unboundPorts ?? [],
-      ignoredLocks: this.zooKeeper()?.ignoredLocks.findings() ?? [],
+      certificates: certificates.ends(),
+      unboundZooKeeperPorts: this.zooKeeper.frontEnd?.unboundPorts ?? [],
+      ignoredLocks: this.zooKeeper.frontEnd?.ignoredLocks.findings() ?? [],
       unfinishedMove: unfinishedMove(status, configuration),
       exposures: exposuresOf(configuration, engine.diagnosis.allowsAnonymousWrites()),
       quotas: engine.diagnosis.quotas(),
@@ -164,7 +143,7 @@ export class DiagnosticsCollector {
   }
 
   private async read(metric: string): Promise<readonly { readonly value: number; readonly labels: object }[]> {
-    return (await this.metrics.registry.getSingleMetric(metric)?.get())?.values ?? [];
+    return (await this.core.metrics.registry.getSingleMetric(metric)?.get())?.values ?? [];
   }
 
   /** Returns a metric's value, or 0 if the platform does not provide it. */

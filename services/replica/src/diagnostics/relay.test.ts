@@ -23,15 +23,7 @@ function newCluster(both: Partial<RelayDeps> = {}, second: Partial<RelayDeps> = 
     cluster: 'grove',
     hasClientTls: true,
     hasPeerTls: true,
-    handlers: {
-      Status: handler,
-      Examine: handler,
-      ListSessions: handler,
-      ListTraffic: handler,
-      TransferLeadership: handler,
-      GetHistoryInfo: handler,
-      RecordBackup: handler,
-    },
+    routes: new Map(['Status', 'Examine', 'TransferLeadership'].map((name) => [name, { handle: handler }])),
     incarnation: () => `own-${replica}`,
     members: () => members,
     callPeer: (address, request, _, done) => {

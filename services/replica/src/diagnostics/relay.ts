@@ -9,7 +9,7 @@ import {
   encodeRelayResponse,
 } from '@grove/wire';
 import type { PeerRelayRequest, PeerRelayResponse, RelayFailure, RelayRequest, RelayedMethod } from '@grove/wire';
-import type { UnaryHandler, UnaryReply } from '../grpc/unary-method';
+import type { UnaryHandler, UnaryReply, UnaryRoute } from '../grpc/unary-method';
 import type { RelayHandler } from '../peers/peer-server';
 
 /** Shorter than the 2 s that the CLI and the console wait, so that they can tell a hung member from a hung relay. */
@@ -27,8 +27,8 @@ export interface RelayDeps {
   readonly cluster: string;
   readonly hasClientTls: boolean;
   readonly hasPeerTls: boolean;
-  /** The handlers of direct calls. They also authorize the caller. */
-  readonly handlers: Readonly<Record<RelayedMethod, UnaryHandler>>;
+  /** The route table of direct calls. Its handlers also authorize the caller. Only a `RelayedMethod` is ever looked up. */
+  readonly routes: ReadonlyMap<string, UnaryRoute>;
   incarnation(): string;
   /** Returns the current members, or an empty list if this replica has not joined a cluster. */
   members(): readonly { readonly id: number; readonly incarnation: string; readonly peerAddress: string }[];
@@ -121,7 +121,9 @@ export class Relay {
       malformed: () => done(errorOutcome(ErrorCode.MARSHALLINGERROR, `malformed ${method} request`)),
       parts: () => done(errorOutcome(ErrorCode.UNIMPLEMENTED, 'a stream cannot be relayed')),
     };
-    this.deps.handlers[method](Buffer.from(request), reply, caller);
+    const route = this.deps.routes.get(method);
+    if (route === undefined) done(errorOutcome(ErrorCode.UNIMPLEMENTED, `the server does not implement the method ${method}`));
+    else route.handle(Buffer.from(request), reply, caller);
   }
 
   /**
@@ -165,5 +167,5 @@ function errorOutcome(code: number, message: string): PeerRelayResponse {
 
 function respond(reply: UnaryReply, { code, message, response }: PeerRelayResponse): void {
   if (code === ErrorCode.OK) reply.ok(response);
-  else reply.failed({ code, message, path: '', zxid: 0, retryAfterMs: 0 });
+  else reply.failed({ code, message });
 }

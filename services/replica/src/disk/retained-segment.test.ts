@@ -6,7 +6,7 @@ import type { Block, ClusterConfig } from '@grove/raft';
 import { blockCodec, endOf, JournaledStore, LogStore, type KeyValueStore, type OpenedLog } from '@grove/storage';
 import { seededRandom } from '@grove/test-kit';
 import { ErrorCode } from '@grove/wire';
-import { openBlockSource } from './retained-log/block-source';
+import { openBlockSource } from '../history/block-source';
 import type { RetainedLog } from './retained-log/retained-log';
 import { listSegmentDatabases } from './segment-directory';
 import { openStores, type Stores } from './stores';

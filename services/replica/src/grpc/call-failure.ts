@@ -18,12 +18,12 @@ export interface FailureDetails {
   readonly code: number;
   /** Human-readable description. May be empty. */
   readonly message: string;
-  /** Path of the affected znode, or empty if there is none. */
-  readonly path: string;
-  /** The zxid of the write or of the state that was read, or 0 if there is none. */
-  readonly zxid: number;
-  /** How long the caller should wait before retrying, or 0 if no delay is suggested. */
-  readonly retryAfterMs: number;
+  /** Path of the affected znode, if there is one. */
+  readonly path?: string;
+  /** The zxid of the write or of the state that was read, if there is one. */
+  readonly zxid?: number;
+  /** How long the caller should wait before retrying. Absent or 0 if no delay is suggested. */
+  readonly retryAfterMs?: number | undefined;
   /** For WRONGCLUSTER: the ID of this replica's cluster. */
   readonly clusterId?: string;
   /** For a failed multi: the zero-based index of the failing operation, and the encoded MultiResponse. */
@@ -36,9 +36,10 @@ export interface FailureDetails {
  * MultiResponse if that is small enough.
  */
 export function callFailure(facts: FailureDetails): CallFailure {
+  const { zxid = 0, retryAfterMs = 0 } = facts;
   const code = grpcStatusOf(facts.code);
   const name = errorName(facts.code);
-  const path = truncate(facts.path);
+  const path = truncate(facts.path ?? '');
   const words = truncate(facts.message);
   const details = [name, path, words].filter((part) => part !== '').join(': ');
   const status = encodeStatusDetails({
@@ -46,13 +47,13 @@ export function callFailure(facts: FailureDetails): CallFailure {
     message: details,
     reason: name,
     path,
-    zxid: facts.zxid,
-    retryAfterMs: facts.retryAfterMs,
+    zxid,
+    retryAfterMs,
     clusterId: facts.clusterId ?? '',
     part: facts.multi?.part ?? null,
     multiResponse: facts.multi !== undefined && facts.multi.response.length <= multiResponseBytesMax ? facts.multi.response : null,
   });
-  return { code, details, status, ...(facts.retryAfterMs > 0 && { retryAfterMs: facts.retryAfterMs }) };
+  return { code, details, status, ...(retryAfterMs > 0 && { retryAfterMs }) };
 }
 
 function truncate(text: string): string {

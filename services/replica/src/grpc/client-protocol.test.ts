@@ -4,16 +4,14 @@ import { loadSync } from '@grpc/proto-loader';
 import { defaultEngineOptions, type EngineOptions } from '@grove/engine';
 import { FakeEngine } from '../testing/fake-engine.testkit';
 import { clientServices, methodPath, streamingMethods } from './client-protocol';
-import { maintenanceCalls } from './maintenance';
-import { sessionCalls } from './session-calls';
-import { operationCalls } from './unary-front-end';
+import { coordinationRoutes, maintenanceRoutes } from './core-routes';
 
 test('the served methods and their streaming modes match the .proto files', () => {
   const engine = new FakeEngine();
   const options: EngineOptions = { ...defaultEngineOptions, replica: 1, initialMembers: [] };
   const single = {
-    'grove.v1.CoordinationService': Object.keys({ ...operationCalls(engine), ...sessionCalls(engine, options) }),
-    'grove.v1.MaintenanceService': Object.keys(maintenanceCalls(engine)).filter((name) => name !== 'SaveSnapshot'),
+    'grove.v1.CoordinationService': Object.keys(coordinationRoutes(engine, options)),
+    'grove.v1.MaintenanceService': Object.keys(maintenanceRoutes(engine, options)).filter((name) => name !== 'SaveSnapshot'),
     'grove.v1.RecipeService': ['Hold'],
     'grove.v1.DiagnosticsService': ['ListSessions', 'ListTraffic', 'Examine', 'RecordBackup', 'Relay'],
     'grove.v1.HistoryService': ['GetHistoryInfo', 'PurgeHistory'],
@@ -34,6 +32,9 @@ test('the served methods and their streaming modes match the .proto files', () =
   };
   const streamed = Object.entries(streams).flatMap(([service, methods]) => methods.map(({ name }) => methodPath(service, name)));
   expect([...streamingMethods]).toEqual(streamed);
+  // The route table is keyed by method name.
+  const names = [...Object.values(single).flat(), ...Object.values(streams).flatMap((methods) => methods.map(({ name }) => name))];
+  expect(new Set(names).size).toBe(names.length);
   const root = join(__dirname, '..', '..', '..', '..', 'proto');
   const files = readdirSync(join(root, 'grove', 'v1')).flatMap((name) => (name.endsWith('.proto') ? `grove/v1/${name}` : []));
   const protocol = loadSync(files, { includeDirs: [root] });

@@ -40,7 +40,7 @@ describe('client server', () => {
     engine = new FakeEngine();
     metrics = createMetrics(() => null);
     server = new ClientServer(engine, configuration(), new SystemClock(), metrics);
-    port = await server.listen('127.0.0.1', 0);
+    port = await server.port.listen('127.0.0.1', 0);
     client = new Client(`127.0.0.1:${port}`, credentials.createInsecure());
   });
 

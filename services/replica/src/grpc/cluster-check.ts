@@ -1,14 +1,12 @@
 import type { Caller, EngineApi } from '@grove/engine';
 import { CLUSTER_ID_METADATA, ErrorCode, isClusterId, withClusterId } from '@grove/wire';
 import { callFailure } from './call-failure';
-import type { CallFailure, CallHandler, Method } from './grpc-call';
+import { noopHandler, type CallFailure, type Method } from './grpc-call';
 
 type ClusterIdSource = Pick<EngineApi, 'clusterId'>;
 
 /** Maximum length of a stored header value. It exceeds the length of a UUID, so a truncated value is still invalid. */
 const HEADER_CHARS_MAX = 64;
-
-const noopHandler: CallHandler = { onMessage: () => undefined, onEnd: () => undefined, onClose: () => undefined };
 
 /** Adds the value of a call's `grove-cluster-id` header to the caller. An empty value means that any cluster is acceptable. */
 export function withExpectedCluster(caller: Caller, header: string | undefined): Caller {
@@ -28,14 +26,13 @@ export function clusterChecked(engine: ClusterIdSource, method: Method): Method 
 
 function refusalOf(expected: string, clusterId: string): CallFailure | null {
   if (expected === clusterId) return null;
-  const context = { path: '', zxid: 0, retryAfterMs: 0 };
   if (!isClusterId(expected)) {
     const message = `${CLUSTER_ID_METADATA} must be a UUID, not '${expected}'; use the cluster_id that GetServerInfo returns`;
-    return callFailure({ ...context, code: ErrorCode.BADARGUMENTS, message });
+    return callFailure({ code: ErrorCode.BADARGUMENTS, message });
   }
   if (clusterId === '' || expected.toLowerCase() === clusterId) return null;
   const message = `this replica belongs to cluster ${clusterId}, but the call is for cluster ${expected}; check the client's endpoints`;
-  return callFailure({ ...context, code: ErrorCode.WRONGCLUSTER, message, clusterId });
+  return callFailure({ code: ErrorCode.WRONGCLUSTER, message, clusterId });
 }
 
 /**

@@ -80,7 +80,8 @@ const PATH_LETTERS_MAX = 256;
 const PROGRESS_INTERVAL_MS = 250;
 const EMPTY_MESSAGE = Buffer.alloc(0);
 
-const noopHandler: CallHandler = { onMessage: () => undefined, onEnd: () => undefined, onClose: () => undefined };
+/** The handler of a call that has ended or was rejected. */
+export const noopHandler: CallHandler = { onMessage: () => undefined, onEnd: () => undefined, onClose: () => undefined };
 
 const unknownCalls = callCountsOf('grpc', '');
 

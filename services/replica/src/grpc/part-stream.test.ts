@@ -68,7 +68,7 @@ describe('a response streamed in parts', () => {
     engine = new SavingEngine();
     metrics = createMetrics(() => null);
     server = new ClientServer(engine, configured.configuration, new SystemClock(), metrics);
-    client = new Client(`127.0.0.1:${await server.listen('127.0.0.1', 0)}`, credentials.createInsecure());
+    client = new Client(`127.0.0.1:${await server.port.listen('127.0.0.1', 0)}`, credentials.createInsecure());
   });
 
   afterEach(async () => {

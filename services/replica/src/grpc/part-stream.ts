@@ -43,7 +43,7 @@ export class PartStream implements PartSink {
     }
     this.timer = setTimeout(() => this.call.abort(), endGraceMs);
     this.timer.unref();
-    this.call.fail(callFailure({ code, message, path: this.path, zxid: 0, retryAfterMs }));
+    this.call.fail(callFailure({ code, message, path: this.path, retryAfterMs }));
   }
 
   onClose(): void {

@@ -1,4 +1,4 @@
-import type { Caller, Clock, PartSink } from '@grove/engine';
+import type { Caller, Clock, DiagnosisCaller, EngineApi, PartSink, Refusal, SessionResult } from '@grove/engine';
 import type { Metrics } from '@grove/telemetry';
 import { ErrorCode, OperationField, operationSpecs, rpcNameOf } from '@grove/wire';
 import { callFailure, type FailureDetails } from './call-failure';
@@ -21,6 +21,49 @@ export interface UnaryReply {
 
 /** Handles one unary call. The handler may keep the `request` buffer after it returns. */
 export type UnaryHandler = (request: Buffer, reply: UnaryReply, caller: Caller) => void;
+
+/** One row of the route table. */
+export interface UnaryRoute {
+  readonly handle: UnaryHandler;
+  /** Maximum size of the request. The default is `--frame-max-bytes`. */
+  readonly bytesMax?: number | undefined;
+}
+
+/** The routes of one service, by method name. */
+export type UnaryRoutes = Readonly<Record<string, UnaryRoute>>;
+
+/** Creates a route that passes the decoded request to `handle`. If `decode` returns null, the call fails as malformed. */
+export function route<Request>(
+  decode: (bytes: Buffer) => Request | null,
+  handle: (request: Request, reply: UnaryReply, caller: Caller) => void,
+  bytesMax?: number,
+): UnaryRoute {
+  return {
+    bytesMax,
+    handle: (bytes, reply, caller) => {
+      const request = decode(bytes);
+      if (request === null) reply.malformed();
+      else handle(request, reply, caller);
+    },
+  };
+}
+
+/** Returns a callback for the engine that responds with the encoded result, or with the engine's refusal. */
+export function respond<Value>(reply: UnaryReply, encode: (value: Value) => Uint8Array): (result: SessionResult<Value>) => void {
+  return (result) => (result.ok ? reply.ok(encode(result.value)) : refuse(reply, result));
+}
+
+export function refuse(reply: UnaryReply, { code, message, retryAfterMs }: Refusal): void {
+  reply.failed({ code, message, retryAfterMs });
+}
+
+/** Authorizes the caller for an administrative operation. Runs `callback` if it is permitted, and fails the call otherwise. */
+export function whenPermitted(engine: EngineApi, call: DiagnosisCaller, operation: string, reply: UnaryReply, callback: () => void): void {
+  engine.diagnosis.authorize(call, operation, (refusal) => {
+    if (refusal === null) callback();
+    else reply.failed({ code: refusal.code, message: refusal.message });
+  });
+}
 
 /** Creates a method that takes one request. It enforces the size limit, records metrics, and converts failures to gRPC statuses. */
 export function unaryMethod(name: string, handler: UnaryHandler, messageBytesMax: number, clock: Clock, metrics: Metrics): Method {
@@ -45,14 +88,7 @@ export function unaryMethod(name: string, handler: UnaryHandler, messageBytesMax
         count(facts.code);
         call.fail(callFailure(facts));
       },
-      malformed: () =>
-        reply.failed({
-          code: ErrorCode.MARSHALLINGERROR,
-          message: `malformed ${name} request`,
-          path: '',
-          zxid: 0,
-          retryAfterMs: 0,
-        }),
+      malformed: () => reply.failed({ code: ErrorCode.MARSHALLINGERROR, message: `malformed ${name} request` }),
       parts: (open, path = '') => {
         // Do not record latency, because a stream's duration depends on the client.
         stream = new PartStream(call, countCall, open, path);
@@ -62,9 +98,6 @@ export function unaryMethod(name: string, handler: UnaryHandler, messageBytesMax
       reply.failed({
         code: ErrorCode.DATATOOLARGE,
         message: `the request is too large: ${request.length} bytes, but the limit is ${messageBytesMax}; send less at a time, or raise --data-max-bytes or --frame-max-bytes`,
-        path: '',
-        zxid: 0,
-        retryAfterMs: 0,
       });
     } else {
       handler(request, reply, call.caller);

@@ -1,7 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import type { Clock, EngineApi, MembershipCall, MissedEventsPort, Refusal } from '@grove/engine';
+import type { EngineApi, MembershipCall, MissedEventsPort } from '@grove/engine';
 import { HistoryError } from '@grove/history';
-import type { Logger, Metrics } from '@grove/telemetry';
 import { Feature } from '@grove/tree';
 import { ErrorCode, encodeGetHistoryInfoResponse, encodePurgeHistoryResponse } from '@grove/wire';
 import { decodeDiffRequest, decodeGetHistoryInfoRequest, decodeListChangesRequest } from '@grove/wire';
@@ -9,22 +8,22 @@ import { decodePurgeHistoryRequest, decodeReadAtRequest, decodeRestoreRequest, t
 import type { Configuration } from '../configuration/configuration';
 import { processMemoryBytes } from '../configuration/memory-limits';
 import { listDataCopies } from '../disk/data-copies';
-import type { Method } from '../grpc/grpc-call';
-import { unaryMethod, type UnaryHandler, type UnaryReply } from '../grpc/unary-method';
+import { refuse, route, type UnaryReply, type UnaryRoute } from '../grpc/unary-method';
 import { dialedMembers } from '../peers/dial-peer';
 import { missedEventsPath } from '../peers/peer-protocol';
-import type { PeerServer } from '../peers/peer-server';
 import { callRelay } from '../peers/relay-call';
 import { inActiveScope } from '../process/fault-scope';
+import type { Core, Servers } from '../seam';
 import { mayHideUnder } from './hidden-paths';
 import { missedEventsPort } from './missed-events';
 import { PeerEvents } from './peer-events';
 import { peerEventsHandler } from './peer-events-handler';
 import { QueryCall, type CallPlan } from './query-call';
-import type { QueryDeps, RecordedHistory } from './query-deps';
+import type { QueryDeps } from './query-deps';
 import { queryMemoryBytes } from './query-memory';
 import { QueryProcess } from './query-process';
 import { QuerySlots } from './query-slots';
+import type { HistoryRecording } from './recording';
 import { restoreResponses } from './restore-call';
 
 /** How long a shutdown waits for cancelled restores to finish their writes in flight. */
@@ -38,17 +37,14 @@ type Responses<Request> = (request: Request, call: MembershipCall) => CallPlan['
 export class HistoryService {
   /** For the engine, which is constructed after this service. */
   readonly missedEvents: MissedEventsPort;
+  private readonly configuration: Configuration;
   private readonly deps: QueryDeps;
   private readonly process: QueryProcess;
   private readonly calls = new Set<QueryCall>();
   private engine: EngineApi | null = null;
 
-  constructor(
-    private readonly configuration: Pick<Configuration, 'dataDir' | 'history' | 'engine' | 'peer' | 'zooKeeper'>,
-    history: RecordedHistory & { readonly directory: string },
-    logger: Logger,
-    clock: Clock,
-  ) {
+  constructor({ configuration, logger, clock }: Core, history: HistoryRecording) {
+    this.configuration = configuration;
     const memoryMaxBytes = queryMemoryBytes(configuration.history.queryMemoryBytes, processMemoryBytes());
     this.process = new QueryProcess({ dataDir: configuration.dataDir, directory: history.directory, memoryMaxBytes }, logger);
     this.deps = { history, slots: new QuerySlots(configuration.history.queriesMax), runner: this.process };
@@ -63,17 +59,14 @@ export class HistoryService {
     this.missedEvents = missedEventsPort(this.deps, peers);
   }
 
-  /** Begins to exchange missed events with the other members. */
-  servePeers(engine: EngineApi, peerServer: PeerServer): void {
+  /** Serves the gRPC methods, and begins to exchange missed events with the other members. */
+  serve({ scopedEngine: engine, clients, peers }: Servers): void {
     this.engine = engine;
-    const replica = { incarnation: () => engine.incarnation, appliedZxid: () => engine.status().appliedIndex };
-    peerServer.serveRelay(peerEventsHandler(this.deps, replica), missedEventsPath);
-  }
-
-  /** Returns the gRPC methods, keyed by name. */
-  methods(engine: EngineApi, clock: Clock, metrics: Metrics): Readonly<Record<string, Method>> {
-    const handlers: Record<string, UnaryHandler> = {
-      GetHistoryInfo: this.infoHandler(engine),
+    peers.serveRelay(peerEventsHandler(this.deps, engine), missedEventsPath);
+    clients.addRoutes('grove.v1.HistoryService', {
+      GetHistoryInfo: route(decodeGetHistoryInfoRequest, ({ call, path }, reply, caller) =>
+        this.getInfo(engine, { ...call, caller }, path, reply),
+      ),
       ListChanges: this.streaming(
         engine,
         'listChanges',
@@ -88,30 +81,12 @@ export class HistoryService {
         decodeRestoreRequest,
         (request, call) => (run, access) => restoreResponses(engine, this.configuration.engine, request, call, run, access),
       ),
-      PurgeHistory: (bytes, reply, caller) => {
-        const request = decodePurgeHistoryRequest(bytes);
-        if (request === null) reply.malformed();
-        else {
-          engine.purgeHistory({ ...request.call, caller }, (result) => {
-            if (result.ok) this.confirmPurge(result.value.zxid, reply);
-            else fail(reply, result);
-          });
-        }
-      },
-    };
-    const { maxFrameBytes } = this.configuration.engine;
-    return Object.fromEntries(
-      Object.entries(handlers).map(([name, handler]) => [name, unaryMethod(name, handler, maxFrameBytes, clock, metrics)]),
-    );
-  }
-
-  /** Returns the handler of GetHistoryInfo, which other members can also relay. */
-  infoHandler(engine: EngineApi): UnaryHandler {
-    return (bytes, reply, caller) => {
-      const request = decodeGetHistoryInfoRequest(bytes);
-      if (request === null) reply.malformed();
-      else this.getInfo(engine, { ...request.call, caller }, request.path, reply);
-    };
+      PurgeHistory: route(decodePurgeHistoryRequest, ({ call }, reply, caller) =>
+        engine.purgeHistory({ ...call, caller }, (result) =>
+          result.ok ? this.confirmPurge(result.value.zxid, reply) : refuse(reply, result),
+        ),
+      ),
+    });
   }
 
   /** Ends the remaining calls and the query process. Call this before the engine stops. */
@@ -127,7 +102,7 @@ export class HistoryService {
     const copies = listDataCopies(dataDir).join(', ');
     const message = `the history was purged, but replica ${engine.replica} still has deleted data in ${copies}; delete that from its data directory`;
     if (copies === '') reply.ok(encodePurgeHistoryResponse({ zxid }));
-    else reply.failed({ code: ErrorCode.NOTEMPTY, message, path: '', zxid, retryAfterMs: 0 });
+    else reply.failed({ code: ErrorCode.NOTEMPTY, message, zxid });
   }
 
   private getInfo(engine: EngineApi, call: MembershipCall, path: string | undefined, reply: UnaryReply): void {
@@ -139,7 +114,7 @@ export class HistoryService {
     engine.admitHistoryCall(call, (result) => {
       if (result.ok && path !== undefined) hidden = { mayHideZnodes: mayHideUnder(path, result.value.view) };
       if (result.ok) void history.flush(result.value.view.nowZxid).then(respond);
-      else fail(reply, result);
+      else refuse(reply, result);
     });
   }
 
@@ -148,16 +123,11 @@ export class HistoryService {
     operation: string,
     decode: (bytes: Uint8Array) => HistoryCall<Request> | null,
     responses: Responses<Request>,
-  ): UnaryHandler {
-    return (bytes, reply, caller) => {
-      // Copy the request, because a view of a larger buffer must not be retained or sent to the query process.
-      const decoded = decode(new Uint8Array(bytes));
-      if (decoded === null) {
-        reply.malformed();
-        return;
-      }
-      const { request } = decoded;
-      const call = { ...decoded.call, caller };
+  ): UnaryRoute {
+    // Copy the request, because a view of a larger buffer must not be retained or sent to the query process.
+    const decodeCopy = (bytes: Uint8Array): HistoryCall<Request> | null => decode(new Uint8Array(bytes));
+    return route(decodeCopy, ({ request, call: options }, reply, caller) => {
+      const call = { ...options, caller };
       const admit: CallPlan['admit'] = (done) =>
         engine.admitHistoryCall(call, (result) => {
           const message = this.whyUnavailable(engine);
@@ -174,7 +144,7 @@ export class HistoryService {
         void query.finished.then(() => this.calls.delete(query));
         return query;
       }, request.path);
-    };
+    });
   }
 
   private whyUnavailable(engine: EngineApi): string | null {
@@ -182,8 +152,4 @@ export class HistoryService {
     const level = Feature.history;
     return engine.status().featureLevel < level ? `the history requires feature level ${level}: run grove member raise` : null;
   }
-}
-
-function fail(reply: UnaryReply, { code, message, retryAfterMs = 0 }: Refusal): void {
-  reply.failed({ code, message, path: '', zxid: 0, retryAfterMs });
 }

@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import type { ChangePosition } from '@grove/engine';
+import type { ChangePosition, EngineApi } from '@grove/engine';
 import { decodeCursor, decodeReadMissedEventsRequest, encodeCursor, encodeReadMissedEventsResponse } from '@grove/wire';
 import type { ReadMissedEventsRequest, ReadMissedEventsResponse } from '@grove/wire';
 import type { RelayHandler } from '../peers/peer-server';
@@ -19,13 +19,8 @@ const IDENTITY = 'peer';
 type Result = Omit<ReadMissedEventsResponse, 'retainedFrom'>;
 const NOTHING: Result = { events: [], cursor: new Uint8Array(0), failure: '' };
 
-export interface LocalReplica {
-  incarnation(): string;
-  appliedZxid(): number;
-}
-
 /** Handles PeerService.ReadMissedEvents. Like replication, it trusts the peer port: the dialer states the client's identities. */
-export function peerEventsHandler(deps: QueryDeps, replica: LocalReplica): RelayHandler {
+export function peerEventsHandler(deps: QueryDeps, engine: EngineApi): RelayHandler {
   return (bytes, send, reject) => {
     const request = decodeReadMissedEventsRequest(bytes);
     const after = request === null ? null : decodeCursor(request.cursor);
@@ -33,21 +28,19 @@ export function peerEventsHandler(deps: QueryDeps, replica: LocalReplica): Relay
       const zxid = retainedFrom(deps.history);
       send(encodeReadMissedEventsResponse({ ...result, retainedFrom: zxid === Infinity ? 0 : zxid }));
     };
-    if (request?.recipientIncarnation !== replica.incarnation()) reject('the request is malformed, or for a different replica');
+    if (request?.recipientIncarnation !== engine.incarnation) reject('the request is malformed, or for a different replica');
     else if (request.watches.length === 0) respond(NOTHING);
     else if (after === null) reject('the cursor is not valid');
     else
-      void read(deps, replica, request, after).then(respond, (error: unknown) =>
-        respond({ ...NOTHING, failure: (error as Error).message }),
-      );
+      void read(deps, engine, request, after).then(respond, (error: unknown) => respond({ ...NOTHING, failure: (error as Error).message }));
   };
 }
 
-async function read(deps: QueryDeps, replica: LocalReplica, request: ReadMissedEventsRequest, after: ChangePosition): Promise<Result> {
+async function read(deps: QueryDeps, engine: EngineApi, request: ReadMissedEventsRequest, after: ChangePosition): Promise<Result> {
   const { watches, nowZxid, identities, policy } = request;
   const startMs = performance.now();
   const signal = AbortSignal.timeout(READ_TIMEOUT_MS);
-  while (replica.appliedZxid() < nowZxid) {
+  while (engine.status().appliedIndex < nowZxid) {
     if (performance.now() - startMs >= CATCH_UP_MS) return { ...NOTHING, failure: `it has not reached zxid ${nowZxid}` };
     await pause(POLL_MS);
   }

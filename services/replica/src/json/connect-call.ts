@@ -5,7 +5,7 @@ import type { CallCounts } from '../grpc/call-counts';
 import { clientServices } from '../grpc/client-protocol';
 import type { Deadlines, Expiring } from '../grpc/deadlines';
 import { encodings, queueDecompression } from '../grpc/decompression';
-import type { Call, CallFailure, CallHandler, Method } from '../grpc/grpc-call';
+import { noopHandler, type Call, type CallFailure, type Method } from '../grpc/grpc-call';
 import type { JsonThread } from '../json-thread';
 import { FaultScope } from '../process/fault-scope';
 import type { ResponseWriter } from './response-formats';
@@ -48,8 +48,6 @@ const inputClosedGraceMs: ReadonlyMap<string, number> = new Map([
   ['/grove.v1.RecipeService/FollowHolders', 0],
   ['/grove.v1.RecipeService/Hold', 1_000],
 ]);
-
-const noopHandler: CallHandler = { onMessage: () => undefined, onEnd: () => undefined, onClose: () => undefined };
 
 /** A Connect, gRPC-Web or plain JSON call. Methods see the same interface as for a gRPC call. */
 export class ConnectCall implements Call, CallEvents, Expiring {

@@ -5,11 +5,6 @@ import { PODS_MAX } from '../configuration/stateful-set';
 import { HttpEndpoints } from '../process/http';
 import { STOP_SIGNALS } from '../process/stop-signals';
 
-/** Returns true if this pod's replica ID (its ordinal plus one) exceeds the maximum cluster size. */
-export function isSpare({ statefulSet }: Configuration): boolean {
-  return statefulSet !== null && statefulSet.ordinal >= PODS_MAX;
-}
-
 /**
  * Runs a spare pod: a pod whose replica ID exceeds the maximum cluster size. The pod never becomes ready, and reports why. It keeps running
  * because exiting would cause a crash loop.

@@ -15,11 +15,11 @@ export interface HttpSources {
   readinessLines(): readonly string[];
   /** Returns the body of the `/status` response, or null during startup. */
   status(): object | null;
-  /** Answers ZooKeeper's AdminServer commands, and returns null for other paths. Absent if the ZooKeeper protocol is disabled. */
-  readonly commands?: (path: string) => Promise<Reply | null>;
+  /** Answers any other path, or returns null if it is unknown. */
+  readonly other?: (path: string) => Promise<Reply | null>;
 }
 
-/** Serves `/metrics`, `/livez`, `/readyz`, `/status` and `/commands`. */
+/** Serves `/metrics`, `/livez`, `/readyz`, `/status` and the paths of the features. */
 export class HttpEndpoints {
   private readonly listener: HttpListener;
 
@@ -63,7 +63,7 @@ export class HttpEndpoints {
         return { code: 200, contentType: 'application/json; charset=utf-8', body: `${JSON.stringify(status)}\n` };
       }
       default:
-        return (await this.sources.commands?.(path)) ?? notFound('metrics', NOT_FOUND);
+        return (await this.sources.other?.(path)) ?? notFound('metrics', NOT_FOUND);
     }
   }
 

@@ -19,7 +19,6 @@ function createCluster(waitMs: number): { guardOf: (replica: number) => QuorumGu
       guards.get(replica) ??
       new QuorumGuard({
         waitMs,
-        statefulSet: null,
         logger,
         status: () => ({ ...new FakeEngine().state, replica, config: { members } }),
         isReady: () => true,

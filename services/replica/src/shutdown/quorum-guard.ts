@@ -2,16 +2,21 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { EngineStatus } from '@grove/engine';
 import { votersOf } from '@grove/raft';
 import type { Logger } from '@grove/telemetry';
-import { isPodAddress, type StatefulSet } from '../configuration/stateful-set';
-import { isNamespaceTerminating } from '../kubernetes/namespace-deletion';
-import { ReplicaCounter } from '../kubernetes/replica-count';
 import type { Availability } from '../peers/availability';
 import { decideExit, type ExitDecision, type MemberState } from './exit-decision';
+
+/** Which replicas the orchestrator intends to keep running. */
+export interface Scale {
+  /** True if no replica will return after it has exited. */
+  readonly isClusterStopping: boolean;
+  isScaledAway(replica: number, peerAddress: string): boolean;
+}
 
 export interface QuorumGuardDeps {
   /** The limit for all waits together, counted from the first. With 0, the replica never waits. */
   readonly waitMs: number;
-  readonly statefulSet: StatefulSet | null;
+  /** Absent if the replica has no orchestrator. */
+  readonly readScale?: (() => Promise<Scale>) | undefined;
   readonly logger: Logger;
   status(): EngineStatus;
   /** Returns true if this replica has a leader and is caught up. */
@@ -22,9 +27,6 @@ export interface QuorumGuardDeps {
 }
 
 const POLL_MS = 500;
-const API_TIMEOUT_MS = 1_000;
-/** Consecutive denials after which the pod's account counts as deleted. An API server that is starting can deny a valid request. */
-const DENIALS_MIN = 2;
 
 const descriptions: { readonly [State in MemberState['availability']]: string } = {
   down: 'is down',
@@ -43,14 +45,8 @@ export class QuorumGuard {
   /** The last reason for waiting that was logged, or empty if the replica is not waiting. */
   private logged = '';
   private leaderlessSinceMs: number | null = null;
-  private readonly counter: ReplicaCounter | null;
-  /** The StatefulSet's last known replica count, which is 0 if it was deleted. */
-  private desiredCount = Infinity;
-  private denials = 0;
 
-  constructor(private readonly deps: QuorumGuardDeps) {
-    this.counter = deps.statefulSet === null ? null : new ReplicaCounter(deps.statefulSet, API_TIMEOUT_MS);
-  }
+  constructor(private readonly deps: QuorumGuardDeps) {}
 
   /** What this replica reports to its peers. */
   get availability(): Availability {
@@ -100,22 +96,20 @@ export class QuorumGuard {
 
   private async decide(): Promise<ExitDecision> {
     const { deps } = this;
-    const { statefulSet } = deps;
     const { replica, config } = deps.status();
     const voters = votersOf(config);
     const candidates = config.members.filter(({ id, observer }) => observer !== true || voters.includes(id));
-    const [availabilities, isNamespaceGone] = await Promise.all([
+    const [availabilities, scale] = await Promise.all([
       Promise.all(
         candidates.map(async ({ id, peerAddress }) => (id === replica ? this.availability : deps.availabilityOf(id, peerAddress))),
       ),
-      statefulSet !== null && isNamespaceTerminating(statefulSet, API_TIMEOUT_MS),
-      this.readDesiredCount(),
+      deps.readScale?.(),
     ]);
     const members = candidates.map(({ id, peerAddress }, at): MemberState => ({
       replica: id,
       votes: voters.includes(id),
       availability: availabilities[at] ?? 'down',
-      isScaledAway: statefulSet !== null && id > this.desiredCount && isPodAddress(statefulSet, id, peerAddress),
+      isScaledAway: scale?.isScaledAway(id, peerAddress) ?? false,
     }));
     const nowMs = deps.nowMs();
     this.leaderlessSinceMs = deps.status().leader === 0 ? (this.leaderlessSinceMs ?? nowMs) : null;
@@ -123,16 +117,9 @@ export class QuorumGuard {
       replica,
       isReady: deps.isReady(),
       leaderlessMs: this.leaderlessSinceMs === null ? null : nowMs - this.leaderlessSinceMs,
-      isClusterStopping: isNamespaceGone || this.desiredCount === 0 || this.denials >= DENIALS_MIN,
+      isClusterStopping: scale?.isClusterStopping ?? false,
       members,
     });
-  }
-
-  private async readDesiredCount(): Promise<void> {
-    if (this.counter === null) return;
-    const count = await this.counter.fetch();
-    this.denials = count.type === 'unknown' && count.isDenied === true ? this.denials + 1 : 0;
-    if (count.type !== 'unknown') this.desiredCount = count.type === 'wanted' ? count.replicas : 0;
   }
 
   private logWait(awaited: readonly MemberState[], waitMsMax: number): void {

@@ -1,8 +1,6 @@
 import { writeSync } from 'node:fs';
 import { Socket } from 'node:net';
-import { clientPort } from '../grpc/client-port';
-import { ConnectFrontEnd, queueBytesMax } from '../json/connect-front-end';
-import { withNodesApi } from '../nodes-api/nodes-front-end';
+import { clientPort, type ClientPort, type ClientPortSettings } from '../grpc/client-port';
 import { tolerateClosedTerminal } from '../process/closed-terminal';
 import { onContainedFault } from '../process/fault-scope';
 import { takeRequestCounts } from '../process/request-counts';
@@ -10,19 +8,23 @@ import { STOP_SIGNALS } from '../process/stop-signals';
 import { CallRelay } from './call-relay';
 import { HEARTBEAT_MS, FROM_REPLICA, SILENT_BEATS_MAX, TO_REPLICA, type WorkerCommand, type WorkerEvent } from './worker-protocol';
 
+/** Adds the handler for non-gRPC requests to a port. */
+type ServeHttp = (port: ClientPort, settings: ClientPortSettings, onThreadLost: (reason: string) => void) => void;
+type StartCommand = Extract<WorkerCommand, { type: 'start' }>;
+
 /**
  * Runs this process as a worker, which handles TLS and HTTP for the connections that the replica passes to it. A worker has no access to
  * the data.
  */
-export function runWorker(): void {
+export function runWorker(serveHttp: ServeHttp): void {
   // Ignore signals sent to the whole process group, because the replica needs its workers during graceful shutdown.
   for (const signal of STOP_SIGNALS) process.on(signal, () => undefined);
   tolerateClosedTerminal();
   process.on('disconnect', () => process.exit(0));
-  process.once('message', serve);
+  process.once('message', (command: StartCommand) => serve(command, serveHttp));
 }
 
-function serve({ settings, paths }: Extract<WorkerCommand, { type: 'start' }>): void {
+function serve({ settings, paths }: StartCommand, serveHttp: ServeHttp): void {
   onContainedFault((error) => report({ type: 'fault', error }));
   const server = clientPort(
     settings,
@@ -34,13 +36,7 @@ function serve({ settings, paths }: Extract<WorkerCommand, { type: 'start' }>): 
   );
   const relay = new CallRelay(writeBlocking);
   for (const path of paths) server.add(path, relay.method(path));
-  const { browserOrigins } = settings.client;
-  const connect = new ConnectFrontEnd(
-    browserOrigins,
-    (reason) => report({ type: 'jsonThreadLost', reason }),
-    queueBytesMax(settings.engine.maxDataBytes),
-  );
-  server.serveNonGrpc(withNodesApi(settings.client, settings.engine.maxDataBytes, connect.take));
+  serveHttp(server, settings, (reason) => report({ type: 'jsonThreadLost', reason }));
   server.hold();
   new Socket({ fd: FROM_REPLICA, writable: false }).on('data', (chunk: Buffer) => relay.take(chunk)).on('error', () => process.exit(0));
 

@@ -3,7 +3,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { ReadScheduler } from '@grove/http2';
 import type { ConnectionRefusal, CountRefusal, Logger } from '@grove/telemetry';
 import type { Tls } from '../configuration/tls';
-import { AddressLimit } from '../connections/address-limit';
+import type { AddressLimit } from '../connections/address-limit';
 import { listenOn } from '../connections/connection-acceptor';
 import type { PlaintextObserver } from '../connections/plaintext-connections';
 import type { ClientPort, ClientPortSettings } from '../grpc/client-port';
@@ -25,7 +25,6 @@ export class WorkerPool implements ClientPort {
   private readonly methods = new Map<string, Method>();
   private readonly turns = new ReadScheduler();
   private readonly workers = new Set<WorkerProcess>();
-  private readonly addressLimit: AddressLimit;
   /** The certificates last sent to the workers. */
   private tls: Tls | null = null;
   private isHeld = false;
@@ -38,9 +37,8 @@ export class WorkerPool implements ClientPort {
     private readonly onFailure: (error: Error) => void,
     private readonly plaintextObserver: PlaintextObserver,
     private readonly refused: CountRefusal,
-  ) {
-    this.addressLimit = new AddressLimit(settings.client.addressConnectionsMax, '--client-address-connections-max', logger);
-  }
+    private readonly addressLimit: AddressLimit,
+  ) {}
 
   add(path: string, method: Method): void {
     this.methods.set(path, method);

@@ -1,8 +1,8 @@
 import type { EngineApi } from '@grove/engine';
 import type { TotalBacklog } from '../connections/write-backlog';
-import type { IgnoredLocks } from '../diagnostics/ignored-locks';
 import type { KerberosService } from '../kerberos/kerberos-service';
 import type { ConnectionHandle } from './connection-handle';
+import type { IgnoredLocks } from './ignored-locks';
 import type { ShownSessionIds } from './shown-session-ids';
 
 /** Dependencies shared by all ZooKeeper connections of a replica. */

@@ -1,7 +1,7 @@
 import type { DiagnosisApi } from '@grove/engine';
 import { CURATOR_LEASES, KAZOO_MUTEX_SUFFIX, LockQueue, parseLockNode, recipeOfName, recognizes } from '@grove/lock-rules';
 import { CreateFlag, OpCode } from '@grove/zookeeper-wire';
-import type { IgnoredLock } from '../diagnostics/ignored-locks';
+import type { IgnoredLock } from './ignored-locks';
 import { inActiveScope } from '../process/fault-scope';
 import type { RequestTranslation } from './request-translation';
 

@@ -93,5 +93,5 @@ class WatchStream implements WatchSink {
 function endStatus(code: number, message: string, path: string, waitMs: number): CallFailure {
   // A shutdown is not a watch error. UNAVAILABLE makes the client resume from its cursor on another replica.
   if (code === ErrorCode.OK) return { code: GrpcStatus.UNAVAILABLE, details: message === '' ? 'this replica is shutting down' : message };
-  return callFailure({ code, message, path, zxid: 0, retryAfterMs: waitMs });
+  return callFailure({ code, message, path, retryAfterMs: waitMs });
 }

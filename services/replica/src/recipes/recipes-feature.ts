@@ -1,22 +1,22 @@
-import type { Clock, EngineApi } from '@grove/engine';
 import { RecipeService } from '@grove/recipe-service';
-import type { Logger, Metrics } from '@grove/telemetry';
+import type { Metrics } from '@grove/telemetry';
 import { ErrorCode, decodeFollowHoldersRequest, decodeHoldRequest, encodeHoldResponse } from '@grove/wire';
 import { callFailure, retryAfterMs } from '../grpc/call-failure';
 import { singleRequest, type Call, type Method } from '../grpc/grpc-call';
 import { PartStream } from '../grpc/part-stream';
 import { StreamLimit } from '../grpc/stream-limit';
+import type { Core, ReplicaFeature } from '../seam';
 
-/** Returns the methods of grove.v1.RecipeService, keyed by name. */
-export function recipeMethods(
-  engine: EngineApi,
-  streamsMax: number,
-  clock: Clock,
-  metrics: Metrics,
-  logger?: Pick<Logger, 'log'>,
-): Readonly<Record<string, Method>> {
-  const holding = new RecipeService({ engine, clock });
-  return { Hold: holdMethod(holding, metrics), FollowHolders: followMethod(holding, new StreamLimit(streamsMax, logger), metrics) };
+/** Serves grove.v1.RecipeService. */
+export function recipesFeature({ configuration, clock, metrics, logger }: Core): ReplicaFeature {
+  return {
+    serve: ({ engine, clients }) => {
+      const holding = new RecipeService({ engine, clock });
+      const limit = new StreamLimit(configuration.client.streamsMax, logger);
+      clients.addMethod('grove.v1.RecipeService', 'Hold', holdMethod(holding, metrics));
+      clients.addMethod('grove.v1.RecipeService', 'FollowHolders', followMethod(holding, limit, metrics));
+    },
+  };
 }
 
 /**
@@ -72,5 +72,5 @@ function followMethod(holding: RecipeService, limit: StreamLimit, metrics: Metri
 function fail(call: Call, metrics: Metrics, method: string, code: number, message: string, path = '', waitMs = 0): void {
   metrics.unaryCallsTotal.add(method, code);
   const isThrottled = code === ErrorCode.THROTTLEDOP && waitMs === 0;
-  call.fail(callFailure({ code, message, path, zxid: 0, retryAfterMs: isThrottled ? retryAfterMs : waitMs }));
+  call.fail(callFailure({ code, message, path, retryAfterMs: isThrottled ? retryAfterMs : waitMs }));
 }

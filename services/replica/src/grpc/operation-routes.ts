@@ -2,16 +2,19 @@ import type { EngineApi } from '@grove/engine';
 import { answerToUnaryResponse, ByteReader, ErrorCode, failingPart, pathOfPart, rpcNameOf, splitUnary, unaryKinds } from '@grove/wire';
 import type { UnaryKind } from '@grove/wire';
 import type { FailureDetails } from './call-failure';
-import type { UnaryHandler } from './unary-method';
+import type { UnaryRoute, UnaryRoutes } from './unary-method';
 
 /**
- * Returns the unary handlers for znode operations. Each request is split into its options and the encoded operation, which is passed on
+ * Returns the routes of the znode operations. Each request is split into its options and the encoded operation, which is passed on
  * unchanged and decoded only when it is executed.
  */
-export function operationCalls(engine: EngineApi): Readonly<Record<string, UnaryHandler>> {
-  const handlers: Record<string, UnaryHandler> = {};
-  for (const kind of unaryKinds) {
-    handlers[rpcNameOf(kind)] = (request, reply, caller) => {
+export function operationRoutes(engine: EngineApi): UnaryRoutes {
+  return Object.fromEntries(unaryKinds.map((kind) => [rpcNameOf(kind), operationRoute(engine, kind)]));
+}
+
+function operationRoute(engine: EngineApi, kind: UnaryKind): UnaryRoute {
+  return {
+    handle: (request, reply, caller) => {
       const call = splitUnary(kind, request);
       if (call === null) {
         reply.malformed();
@@ -22,23 +25,13 @@ export function operationCalls(engine: EngineApi): Readonly<Record<string, Unary
       const options = { operation, sessionId, sessionSecret, linearizable, minZxid, requestId, credentials, allowReadOnly, caller };
       engine.call(options, (responseBytes) => {
         const response = answerToUnaryResponse(kind, responseBytes);
-        if (response === null) {
-          reply.failed({
-            code: ErrorCode.OUTCOMEUNKNOWN,
-            message: "failed to decode the operation's result",
-            path: pathOf(kind, request),
-            zxid: 0,
-            retryAfterMs: 0,
-          });
-        } else if (response.code === ErrorCode.OK) {
-          reply.ok(response.response);
-        } else {
-          reply.failed(failureOf(kind, request, response));
-        }
+        if (response === null)
+          reply.failed({ code: ErrorCode.OUTCOMEUNKNOWN, message: "failed to decode the operation's result", path: pathOf(kind, request) });
+        else if (response.code === ErrorCode.OK) reply.ok(response.response);
+        else reply.failed(failureOf(kind, request, response));
       });
-    };
-  }
-  return handlers;
+    },
+  };
 }
 
 /** For a failed multi, reports the path of the failing operation if the result identifies it. */

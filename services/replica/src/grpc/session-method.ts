@@ -5,7 +5,7 @@ import { WriteBacklog, type DrainListener, type TotalBacklog } from '../connecti
 import { countSessionStream } from '../process/v8-settings';
 import { callFailure, retryAfterMs } from './call-failure';
 import { ClusterIdAnnouncer } from './cluster-check';
-import type { Call, CallHandler, Method } from './grpc-call';
+import { noopHandler, type Call, type CallHandler, type Method } from './grpc-call';
 import type { StreamLimit } from './stream-limit';
 
 /** Time allowed to deliver the remaining frames after the engine ends a stream. */
@@ -14,24 +14,15 @@ const endGraceMs = 5_000;
 const halfClosedIdleMs = 1_000;
 
 /** Implements the Session RPC. Frames pass between the client and the engine as unmodified bytes. */
-export class ClientFrontEnd {
-  private readonly unwritten: TotalBacklog = { bytes: 0 };
-
-  constructor(
-    private readonly engine: EngineApi,
-    private readonly limit: StreamLimit,
-    private readonly metrics: Metrics,
-  ) {}
-
-  readonly open: Method = (call) => {
-    const release = this.limit.tryAcquire(call.caller);
-    if (release !== null) return new ClientStream(call, this.engine, this.metrics, this.unwritten, release);
-    call.fail(callFailure({ code: ErrorCode.THROTTLEDOP, message: this.limit.refusal, path: '', zxid: 0, retryAfterMs }));
+export function sessionMethod(engine: EngineApi, limit: StreamLimit, metrics: Metrics): Method {
+  const unwritten: TotalBacklog = { bytes: 0 };
+  return (call) => {
+    const release = limit.tryAcquire(call.caller);
+    if (release !== null) return new ClientStream(call, engine, metrics, unwritten, release);
+    call.fail(callFailure({ code: ErrorCode.THROTTLEDOP, message: limit.refusal, retryAfterMs }));
     return noopHandler;
   };
 }
-
-const noopHandler: CallHandler = { onMessage: () => undefined, onEnd: () => undefined, onClose: () => undefined };
 
 class ClientStream implements CallHandler, ClientSink, DrainListener {
   readonly below = clientDrainedBytes;

@@ -3,8 +3,16 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { HistoryError, type BlockReference, type BlockSource } from '@grove/history';
 import type { Block } from '@grove/raft';
 import { ErrorCode } from '@grove/wire';
-import { BlockFile, contains } from './block-file';
-import { dataFilesIn, liveSegments, namesIn, parseRetainedName, retainedDirectory, unlessMissing, type IndexRange } from './log-files';
+import { BlockFile, contains } from '../disk/retained-log/block-file';
+import {
+  dataFilesIn,
+  liveSegments,
+  namesIn,
+  parseRetainedName,
+  retainedDirectory,
+  unlessMissing,
+  type IndexRange,
+} from '../disk/retained-log/log-files';
 
 const OPEN_FILES_MAX = 4;
 /** Limits the search for a block that is below the range of its file, and therefore the time to report a missing block. */

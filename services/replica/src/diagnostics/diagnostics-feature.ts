@@ -1,0 +1,80 @@
+import {
+  ErrorCode,
+  decodeListMembersRequest,
+  decodeListSessionsRequest,
+  decodeNumberedRequest,
+  encodeExamination,
+  encodeSessionsPage,
+  encodeTraffic,
+} from '@grove/wire';
+import type { BackupFeature } from '../backup/backup-feature';
+import { route, whenPermitted } from '../grpc/unary-method';
+import { dialedMembers } from '../peers/dial-peer';
+import { callRelay } from '../peers/relay-call';
+import type { Core, ReplicaFeature, Servers } from '../seam';
+import type { ZooKeeperFeature } from '../zookeeper/zookeeper-feature';
+import { DiagnosticsCollector } from './diagnostics-collector';
+import { REQUEST_BYTES_MAX, Relay } from './relay';
+
+/** Serves grove.v1.DiagnosticsService, and the requests that other members relay. */
+export class DiagnosticsFeature implements ReplicaFeature {
+  private collector: DiagnosticsCollector | null = null;
+
+  constructor(
+    private readonly core: Core,
+    private readonly backups: BackupFeature,
+    private readonly zooKeeper: ZooKeeperFeature,
+  ) {}
+
+  serve(servers: Servers): void {
+    const { engine, clients, peers } = servers;
+    const { diagnosis } = engine;
+    const collector = new DiagnosticsCollector(this.core, engine, this.backups, this.zooKeeper);
+    this.collector = collector;
+    const relay = this.createRelay(servers);
+    peers.serveRelay(relay.fromPeer);
+    clients.addRoutes('grove.v1.DiagnosticsService', {
+      ListSessions: route(decodeListSessionsRequest, ({ call, query }, reply, caller) =>
+        whenPermitted(engine, { ...call, caller }, 'listSessions', reply, () => reply.ok(encodeSessionsPage(diagnosis.sessions(query)))),
+      ),
+      ListTraffic: route(decodeNumberedRequest, ({ call, number }, reply, caller) =>
+        whenPermitted(engine, { ...call, caller }, 'listTraffic', reply, () => reply.ok(encodeTraffic(diagnosis.traffic(number)))),
+      ),
+      // The requests of Examine and RecordBackup have the same single field as ListMembersRequest.
+      Examine: route(decodeListMembersRequest, (call, reply, caller) =>
+        whenPermitted(engine, { ...call, caller }, 'examine', reply, () => {
+          collector.examine().then(
+            (examination) => reply.ok(encodeExamination(examination)),
+            (error: unknown) =>
+              reply.failed({ code: ErrorCode.RUNTIMEINCONSISTENCY, message: `failed to collect diagnostics: ${String(error)}` }),
+          );
+        }),
+      ),
+      RecordBackup: route(decodeListMembersRequest, (call, reply, caller) =>
+        whenPermitted(engine, { ...call, caller }, 'recordBackup', reply, () => {
+          void Promise.resolve(this.backups.scheduled?.record()).then(() => reply.ok(new Uint8Array(0)));
+        }),
+      ),
+      Relay: { handle: relay.fromClient, bytesMax: REQUEST_BYTES_MAX },
+    });
+  }
+
+  beforeDrain(): void {
+    this.collector?.stop();
+  }
+
+  private createRelay({ engine, clients }: Servers): Relay {
+    const { configuration, clock } = this.core;
+    return new Relay({
+      replica: configuration.engine.replica,
+      cluster: configuration.engine.clusterName,
+      hasClientTls: configuration.client.tls !== null,
+      hasPeerTls: configuration.peer.tls !== null,
+      routes: clients.routes,
+      incarnation: () => engine.incarnation,
+      members: () => dialedMembers(configuration.peer, engine.status().config.members),
+      callPeer: (address, request, timeoutMs, done, requiresTls) =>
+        callRelay(address, request, timeoutMs, { ...configuration.peer, ...(requiresTls && { allowsPlaintext: false }) }, clock, done),
+    });
+  }
+}
