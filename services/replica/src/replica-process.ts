@@ -4,7 +4,7 @@ import { createLogger, type Logger, type ProcessLogger } from '@grove/telemetry'
 import { ignoredVariables } from '@grove/wire/dist/encoding/environment-variables';
 import { readConfiguration, type Configuration } from './configuration/configuration';
 import { logMisdirectedClients } from './process/misdirected-clients';
-import { dataDirectoryWarnings, isDataDirectory } from './disk/data-directory-warnings';
+import { dataDirectoryWarnings, isDataDirectory } from './configuration/data-directory-warnings';
 import type { Stores } from './disk/stores';
 import { Replica, type ReplicaDeps } from './lifecycle';
 import { checkPorts } from './port-check';

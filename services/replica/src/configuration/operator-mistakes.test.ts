@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { CertificateManager } from '../process/certificates';
 import { checkFirstBytes, logClampedTimeout, logMisdirectedClients } from '../process/misdirected-clients';
-import { dataDirectoryWarnings } from '../disk/data-directory-warnings';
+import { dataDirectoryWarnings } from './data-directory-warnings';
 import { explainStartupError } from '../process/startup-errors';
 import { TestAuthority } from '../testing/certificates.testkit';
 import { readConfiguration, type ConfigurationResult } from './configuration';

@@ -1,8 +1,8 @@
-import { existsSync } from 'node:fs';
 import { isIP } from 'node:net';
-import { join, resolve } from 'node:path';
+import { resolve } from 'node:path';
 import type { EngineOptions } from '@grove/engine';
 import { subjectMistake } from '@grove/wire';
+import { isDataDirectory } from './data-directory-warnings';
 import type { SettingValues } from './settings';
 
 type Flag = keyof SettingValues;
@@ -29,15 +29,11 @@ export function settingWarnings(values: SettingValues, given: readonly Flag[], e
   });
   if (/^(~|\$|--)/.test(values['data-dir']))
     warnings.push(`--data-dir is taken literally, so the data goes to ${resolve(values['data-dir'])}; write the full path`);
-  if (values.members.split(',').length === 2 && isBootstrapping(values))
+  if (values.members.split(',').length === 2 && !values.join && !isDataDirectory(values['data-dir']))
     warnings.push('--members lists 2 replicas, so the cluster loses quorum if either fails; list 3 to tolerate one failure');
   const mistake = engine.superuserX509 === '' ? null : subjectMistake(engine.superuserX509);
   if (mistake !== null) warnings.push(`--superuser-x509 ${mistake}`);
   return values.members === '' ? warnings : [...warnings, ...addressWarnings(values, engine, listenHost)];
-}
-
-function isBootstrapping(values: SettingValues): boolean {
-  return !values.join && !existsSync(join(values['data-dir'], 'log'));
 }
 
 /** Describes the addresses in `--members` at which others probably cannot reach a replica. */
