@@ -1,31 +1,27 @@
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { cleanSetting } from '@grove/wire';
+import type { Environment } from './command-line';
 import { ConfigurationError } from './configuration-error';
 import { unreadableFileError } from './file-errors';
+import { optionsOf, type Options } from './setting-options';
 import type { SettingValues } from './settings';
 import { apiServerAddress } from './stateful-set';
 
 export interface TokenSettings {
   readonly audience: string;
   /** The OpenID Connect issuer, if any. If `keysFile` is null, keys are fetched from the issuer. */
-  readonly oidc: {
-    readonly issuer: string;
-    readonly keysFile: string | null;
-    readonly nameClaim: string;
-    readonly groupsClaim: string;
-  } | null;
+  readonly oidc: (Options<'oidc'> & { readonly issuer: string; readonly keysFile: string | null }) | null;
   /** The Kubernetes API server whose service account tokens are accepted, if any. */
   readonly kubernetes: { readonly url: string; readonly accountDir: string } | null;
 }
 
-export interface AuditSettings {
+export interface AuditSettings extends Options<'audit'> {
   /** Path of the audit log file, or null to write audit records to standard output. */
   readonly file: string | null;
-  /** Maximum total size of the current file and the rotated files. */
-  readonly bytesMax: number;
 }
 
-export function tokenSettings(values: SettingValues, environment: Readonly<Record<string, string | undefined>>): TokenSettings {
+export function tokenSettings(values: SettingValues, environment: Environment): TokenSettings {
   const issuer = values['token-issuer'].trim();
   const audience = values['token-audience'].trim();
   const keysFile = values['token-keys'] === '' ? null : values['token-keys'];
@@ -47,15 +43,24 @@ export function tokenSettings(values: SettingValues, environment: Readonly<Recor
   const url = `https://${host.includes(':') ? `[${host}]` : host}:${port}`;
   return {
     audience,
-    oidc: issuer === '' ? null : { issuer, keysFile, nameClaim: values['token-name-claim'], groupsClaim: values['token-groups-claim'] },
+    oidc: issuer === '' ? null : { issuer, keysFile, ...optionsOf(values, 'oidc') },
     kubernetes: values['token-kubernetes'] ? { url, accountDir: values['kubernetes-account-dir'] } : null,
   };
+}
+
+export function parseSuperuserDigest(text: string): string {
+  const digest = cleanSetting(text);
+  if (text === '' || /^[^:]+:[A-Za-z0-9+/]{27}=$/.test(digest)) return digest;
+  // Do not echo the value, because it may be a plaintext password entered by mistake.
+  throw new ConfigurationError(
+    '--superuser-digest must be USER:HASH, where HASH is the base64-encoded SHA-1 of USER:PASSWORD (28 characters). Compute HASH with: printf %s USER:PASSWORD | openssl sha1 -binary | base64',
+  );
 }
 
 export function auditSettings(values: SettingValues): AuditSettings | null {
   const to = values['audit-log'];
   const isOutput = ['-', 'stdout', '/dev/stdout'].includes(to);
-  return to === '' ? null : { file: isOutput ? null : resolve(values['data-dir'], to), bytesMax: values['audit-log-max-bytes'] };
+  return to === '' ? null : { file: isOutput ? null : resolve(values['data-dir'], to), ...optionsOf(values, 'audit') };
 }
 
 /**

@@ -4,17 +4,17 @@ import { hasOnlyHardwareKeys, parseRecipients } from '@grove/continuous-backup/d
 import { parseLocation, s3Options, SettingError } from '@grove/continuous-backup/dist/storage/location';
 import type { Location, S3Options } from '@grove/continuous-backup/dist/storage/location';
 import { cleanSetting } from '@grove/wire';
+import type { Environment } from './command-line';
 import { ConfigurationError } from './configuration-error';
+import { optionsOf, type Options } from './setting-options';
 import type { SettingValues } from './settings';
 
-export interface BackupSettings {
+export interface BackupSettings extends Options<'backup'> {
   /** Null if continuous backup is disabled. `grove-replica recover` uses `s3` even then. */
   readonly location: Location | null;
   readonly s3: S3Options;
   /** The replica's data directory, which records that a backup directory has been used. */
   readonly dataDir: string;
-  readonly intervalMs: number;
-  readonly retentionMs: number;
   /** The age public keys to encrypt to. Empty if encryption is disabled. */
   readonly recipients: readonly string[];
   /** The causes and remedies of settings that work, but may not be what the operator meant. */
@@ -24,7 +24,7 @@ export interface BackupSettings {
 /** Matches the start of a URL without its scheme, or of a path that a shell was meant to process. */
 const NOT_A_PATH = /^(?:[~"']|s3[.-][^/]*\.|[^/\\]*:)/;
 
-export function backupSettings(values: SettingValues, environment: Readonly<Record<string, string | undefined>>): BackupSettings {
+export function backupSettings(values: SettingValues, environment: Environment): BackupSettings {
   const url = cleanSetting(values['backup-url']);
   const dataDir = resolve(values['data-dir']);
   try {
@@ -38,8 +38,7 @@ export function backupSettings(values: SettingValues, environment: Readonly<Reco
       validateDirectory(url, location.path, dataDir);
     }
     const s3 = s3Options(overrides, location?.type === 's3' ? environment : {}, '--backup-s3');
-    const times = { intervalMs: values['backup-interval-ms'], retentionMs: values['backup-retention-ms'] };
-    return { location, s3, dataDir, ...times, recipients, warnings: warningsAbout(url, location, recipients) };
+    return { location, s3, dataDir, ...optionsOf(values, 'backup'), recipients, warnings: warningsAbout(url, location, recipients) };
   } catch (error) {
     throw error instanceof SettingError ? new ConfigurationError(`${error.message}.`) : error;
   }

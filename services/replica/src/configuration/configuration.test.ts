@@ -1,6 +1,6 @@
 import { defaultEngineOptions } from '@grove/engine';
 import { readConfiguration, type Configuration } from './configuration';
-import { environmentName, settingGroups, type Setting } from './settings';
+import { environmentName, settings } from './settings';
 
 const members = '1=127.0.0.1:7421/127.0.0.1:7411,2=127.0.0.1:7422/127.0.0.1:7412,3=127.0.0.1:7423/127.0.0.1:7413';
 const minimalArgs = ['--replica', '2', '--members', members, '--data-dir', '/tmp/grove'];
@@ -78,7 +78,7 @@ describe('configuration', () => {
   });
 
   test('every numeric setting reaches the configuration', () => {
-    for (const [flag, setting] of Object.values(settingGroups).flatMap((group) => Object.entries<Setting>(group))) {
+    for (const [flag, setting] of settings) {
       // The TLS port needs a certificate, so the tests of the TLS settings cover it.
       if (setting.kind !== 'number' || flag === 'zookeeper-tls-port') continue;
       // Use the default plus one as the test value: it differs from the default and still satisfies all constraints between settings.
@@ -95,10 +95,15 @@ describe('configuration', () => {
     }
   });
 
+  test('no two settings have the same option', () => {
+    const options = [...settings.values()].flatMap(({ option }) => option ?? []);
+    expect(options).toEqual([...new Set(options)]);
+  });
+
   test('--help lists every flag with its default and explains environment variables', () => {
     const result = read(['--help']);
     if (result.type !== 'text') throw new Error('no help');
-    for (const flag of Object.values(settingGroups).flatMap((group) => Object.keys(group))) expect(result.text).toContain(`--${flag} `);
+    for (const flag of settings.keys()) expect(result.text).toContain(`--${flag} `);
     expect(result.text).toContain('GROVE_CLIENT_PORT');
     expect(result.text).toContain('Sessions and client limits');
     expect(result.text.split('\n').every((line) => line.length <= 110)).toBe(true);

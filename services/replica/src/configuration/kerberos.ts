@@ -3,16 +3,16 @@ import { resolve } from 'node:path';
 import { parseNameRules, type NameRule } from './auth-to-local';
 import { ConfigurationError } from './configuration-error';
 import { readRemedy } from './file-errors';
+import { optionsOf, type Options } from './setting-options';
 import type { SettingValues } from './settings';
+import { splitList } from './split-list';
 
 /** The first byte of every keytab. The second byte is the format's version. */
 const KEYTAB_MAGIC = 5;
 const REPLAY_CACHE_FILE = 'kerberos-replay-cache';
 
-export interface NameMapping {
+export interface NameMapping extends Options<'kerberos'> {
   readonly rules: readonly NameRule[];
-  readonly removesHost: boolean;
-  readonly removesRealm: boolean;
 }
 
 export interface KerberosSettings extends NameMapping {
@@ -32,14 +32,13 @@ export interface KerberosSettings extends NameMapping {
 export function kerberosSettings(values: SettingValues): KerberosSettings | null {
   const principal = values['kerberos-principal'].trim();
   const rules = values['kerberos-auth-to-local'].trim();
-  const superusers = namesIn(values['kerberos-superusers']);
-  const { 'kerberos-remove-host': removesHost, 'kerberos-remove-realm': removesRealm } = values;
+  const superusers = splitList(values['kerberos-superusers']);
   if (values['kerberos-keytab'] === '') {
     const isSet = {
       principal: principal !== '',
       'auth-to-local': rules !== 'DEFAULT',
-      'remove-host': removesHost,
-      'remove-realm': removesRealm,
+      'remove-host': values['kerberos-remove-host'],
+      'remove-realm': values['kerberos-remove-realm'],
       superusers: superusers.length > 0,
     };
     const [stray] = Object.entries(isSet).find(([, value]) => value) ?? [];
@@ -57,14 +56,9 @@ export function kerberosSettings(values: SettingValues): KerberosSettings | null
     rulesText: rules,
     replayCache: resolve(values['data-dir'], REPLAY_CACHE_FILE),
     rules: parseNameRules(rules),
-    removesHost,
-    removesRealm,
+    ...optionsOf(values, 'kerberos'),
     superusers: new Set(superusers),
   };
-}
-
-export function namesIn(list: string): string[] {
-  return list.split(',').flatMap((name) => name.trim() || []);
 }
 
 /** Returns the cause and the remedy if the file cannot be a usable keytab. The Kerberos library checks the entries later. */

@@ -1,8 +1,15 @@
 import { createServer } from 'node:net';
 
 /** The dual-stack wildcard address, which accepts both IPv6 and IPv4 connections. */
-export const ANY_ADDRESS = '::';
+const ANY_ADDRESS = '::';
 const ANY_IPV4_ADDRESS = '0.0.0.0';
+
+/** Returns the default of `--listen-host`: loopback if the replica's own member address is on loopback, and otherwise all interfaces. */
+export function defaultListenHost(ownAddress: string): string {
+  const host = ownAddress.slice(0, ownAddress.lastIndexOf(':'));
+  if (host === '[::1]') return '::1';
+  return host === 'localhost' || host.startsWith('127.') ? '127.0.0.1' : ANY_ADDRESS;
+}
 
 /** Returns the address to bind for `--listen-host`, without brackets. The wildcard falls back to IPv4 if the system has no IPv6. */
 export async function usableHost(host: string): Promise<string> {

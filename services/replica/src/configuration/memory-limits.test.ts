@@ -1,5 +1,5 @@
 import { readConfiguration } from './configuration';
-import { processMemoryBytes } from './memory-limits';
+import { processMemoryBytes } from './process-memory';
 
 const MIB = 1024 * 1024;
 const minimalArgs = ['--replica', '1', '--members', '1=h:7420', '--data-dir', '/d'];

@@ -3,12 +3,10 @@ import { resolve } from 'node:path';
 import type { EngineOptions } from '@grove/engine';
 import { subjectMistake } from '@grove/wire';
 import { isDataDirectory } from './data-directory-warnings';
-import type { SettingValues } from './settings';
-
-type Flag = keyof SettingValues;
+import type { SettingName, SettingValues } from './settings';
 
 /** Settings that have an effect only together with one of the settings on the right. */
-const DEPENDENCIES: readonly (readonly [dependents: RegExp, anyOf: readonly Flag[]])[] = [
+const DEPENDENCIES: readonly (readonly [dependents: RegExp, anyOf: readonly SettingName[]])[] = [
   [/^zookeeper-|^four-letter-words$/, ['zookeeper']],
   [/^token-(name|groups)-claim$/, ['token-issuer']],
   [/^token-audience$/, ['token-issuer', 'token-kubernetes']],
@@ -19,8 +17,8 @@ const DEPENDENCIES: readonly (readonly [dependents: RegExp, anyOf: readonly Flag
 ];
 
 /** Describes the settings that are valid, but probably do not do what was meant. `given` lists the settings that the operator has set. */
-export function settingWarnings(values: SettingValues, given: readonly Flag[], engine: EngineOptions, listenHost: string): string[] {
-  const isOn = (flag: Flag): boolean => values[flag] !== false && values[flag] !== '';
+export function settingWarnings(values: SettingValues, given: readonly SettingName[], engine: EngineOptions, listenHost: string): string[] {
+  const isOn = (flag: SettingName): boolean => values[flag] !== false && values[flag] !== '';
   const warnings = given.filter(isOn).flatMap((flag) => {
     const [, anyOf] = DEPENDENCIES.find(([dependents]) => dependents.test(flag)) ?? [];
     if (anyOf === undefined || anyOf.some(isOn)) return [];

@@ -1,49 +1,8 @@
 import { defaultEngineOptions } from '@grove/engine';
-
-/**
- * An integer setting, given as `--name VALUE` or as the environment variable `GROVE_NAME` (with underscores for dashes). The unit is the
- * suffix of the name: `-ms`, `-bytes` or `-entries`.
- */
-export interface NumberSetting {
-  readonly kind: 'number';
-  readonly min: number;
-  readonly max: number;
-  readonly initial: number;
-  readonly help: string;
-}
-
-export interface TextSetting {
-  readonly kind: 'text';
-  readonly placeholder: string;
-  readonly choices?: readonly string[];
-  readonly initial: string;
-  readonly help: string;
-}
-
-/** A flag without a value. Its environment variable is `true` or `false`. */
-export interface SwitchSetting {
-  readonly kind: 'switch';
-  readonly initial: false;
-  readonly help: string;
-}
-
-export type Setting = NumberSetting | TextSetting | SwitchSetting;
+import { choice, engineNumber, file, number, text, toggle, type Setting } from './setting-kinds';
 
 const day = 86_400_000;
 const gibibyte = 1024 ** 3;
-const engine = defaultEngineOptions;
-
-function number(initial: number, min: number, max: number, help: string): NumberSetting {
-  return { kind: 'number', initial, min, max, help };
-}
-
-function text(initial: string, placeholder: string, help: string, choices?: readonly string[]): TextSetting {
-  return choices === undefined ? { kind: 'text', initial, placeholder, help } : { kind: 'text', initial, placeholder, help, choices };
-}
-
-function file(help: string): TextSetting {
-  return text('', 'FILE', help);
-}
 
 /**
  * All replica settings, keyed by flag name and grouped as in `--help`. The settings reference is generated from the help texts. Every
@@ -52,102 +11,98 @@ function file(help: string): TextSetting {
 export const settingGroups = {
   'Replica and cluster': {
     replica: text(
-      '',
-      'N',
+      { placeholder: 'N' },
       'ID of this replica, from 1 to 9, or "hostname" to derive the ID by adding 1 to the number at the end of the hostname (grove-0 is replica 1). Required unless --kubernetes-service is set.',
     ),
     members: text(
-      '',
-      'LIST',
+      { placeholder: 'LIST' },
       'Initial members of the cluster, including this replica, as a comma-separated list of N=HOST:PEERPORT[/HOST:CLIENTPORT], where N is the replica ID. If the client address is omitted, it has the same host, and its port is the peer port minus 10. To join an existing cluster, list its members and this replica. After bootstrap, the stored membership takes precedence: change it with `grove member`, or with --previous-members. Required unless --kubernetes-service is set.',
     ),
     'previous-members': text(
-      '',
-      'LIST',
+      { placeholder: 'LIST' },
       'The addresses that the cluster has stored (see `grove member list` or the log), after several members have moved to new addresses with their data. Set it on all replicas, including any that join before the move has finished. They then connect to the addresses in --members instead, and store them in the membership.',
     ),
-    join: {
-      kind: 'switch',
-      initial: false,
-      help: 'Join an existing cluster; never bootstrap a new one. Requires more than one member in --members, so it cannot be used for a single-replica cluster. With an empty data directory, the replica waits until the cluster admits it. In a cluster of several replicas, set this flag on all of them after bootstrap, so that replicas that lose their data cannot create a second cluster.',
-    },
-    form: {
-      kind: 'switch',
-      initial: false,
-      help: 'Bootstrap a single-replica cluster immediately. Applies only if the data directory is empty and --members lists only this replica. Without this flag, the replica first waits 3 seconds for other replicas to contact it, in case it is already a member of an existing cluster.',
-    },
-    cluster: text(engine.clusterName, 'NAME', 'Name of the cluster. Peers with a different cluster name are rejected.'),
-    'data-dir': text('', 'DIR', 'Data directory of this replica. Required.'),
-    'log-level': text('info', 'LEVEL', 'Minimum log level: debug, info, warn or error.', ['debug', 'info', 'warn', 'error']),
-    'slow-request-ms': number(
-      engine.slowRequestMs,
-      0,
-      day,
+    join: toggle(
+      {},
+      'Join an existing cluster; never bootstrap a new one. Requires more than one member in --members, so it cannot be used for a single-replica cluster. With an empty data directory, the replica waits until the cluster admits it. In a cluster of several replicas, set this flag on all of them after bootstrap, so that replicas that lose their data cannot create a second cluster.',
+    ),
+    form: toggle(
+      { option: 'engine.mayFormAlone' },
+      'Bootstrap a single-replica cluster immediately. Applies only if the data directory is empty and --members lists only this replica. Without this flag, the replica first waits 3 seconds for other replicas to contact it, in case it is already a member of an existing cluster.',
+    ),
+    cluster: text(
+      { option: 'engine.clusterName', initial: defaultEngineOptions.clusterName, placeholder: 'NAME' },
+      'Name of the cluster. Peers with a different cluster name are rejected.',
+    ),
+    'data-dir': text({ option: 'dataDir', placeholder: 'DIR' }, 'Data directory of this replica. Required.'),
+    'log-level': choice(
+      { option: 'logLevel', initial: 'info', placeholder: 'LEVEL', choices: ['debug', 'info', 'warn', 'error'] },
+      'Minimum log level: debug, info, warn or error.',
+    ),
+    'slow-request-ms': engineNumber(
+      { option: 'slowRequestMs', min: 0, max: day },
       'Log a warning with a timing breakdown for requests that take longer than this, in milliseconds. 0 disables the slow request log.',
     ),
     'otlp-endpoint': text(
-      '',
-      'URL',
+      { placeholder: 'URL' },
       'URL of an OpenTelemetry collector (OTLP over HTTP, such as http://HOST:4318) that receives traces of slow requests. If unset, no traces are exported.',
     ),
   },
   'Listeners and the ZooKeeper protocol': {
     'listen-host': text(
-      '',
-      'HOST',
+      { placeholder: 'HOST' },
       'Address to listen on. By default, the replica listens on 127.0.0.1 (or ::1) if its member address is a loopback address, and otherwise on all interfaces (::, or 0.0.0.0 on a system without IPv6).',
     ),
-    'client-port': number(7410, 0, 65_535, 'Port for clients (gRPC, Connect and JSON over HTTP). 0 selects a free port.'),
-    'peer-port': number(7420, 0, 65_535, 'Port for traffic between replicas. 0 selects a free port.'),
-    'http-port': number(7430, 0, 65_535, 'Port for the HTTP endpoints /metrics, /livez, /readyz and /status. 0 selects a free port.'),
-    zookeeper: {
-      kind: 'switch',
-      initial: false,
-      help: 'Serve the Apache ZooKeeper wire protocol on --zookeeper-port. If --client-tls-cert is set, that port accepts only TLS, unless --zookeeper-allow-plaintext is set.',
-    },
-    'zookeeper-port': number(2181, 0, 65_535, 'Port for ZooKeeper clients. Used only with --zookeeper. 0 selects a free port.'),
+    'client-port': number(
+      { option: 'clientPort', initial: 7410, min: 0, max: 65_535 },
+      'Port for clients (gRPC, Connect and JSON over HTTP). 0 selects a free port.',
+    ),
+    'peer-port': number(
+      { option: 'peerPort', initial: 7420, min: 0, max: 65_535 },
+      'Port for traffic between replicas. 0 selects a free port.',
+    ),
+    'http-port': number(
+      { option: 'httpPort', initial: 7430, min: 0, max: 65_535 },
+      'Port for the HTTP endpoints /metrics, /livez, /readyz and /status. 0 selects a free port.',
+    ),
+    zookeeper: toggle(
+      { option: 'zooKeeper.isOn' },
+      'Serve the Apache ZooKeeper wire protocol on --zookeeper-port. If --client-tls-cert is set, that port accepts only TLS, unless --zookeeper-allow-plaintext is set.',
+    ),
+    'zookeeper-port': number(
+      { option: 'zooKeeper.port', initial: 2181, min: 0, max: 65_535 },
+      'Port for ZooKeeper clients. Used only with --zookeeper. 0 selects a free port.',
+    ),
     'zookeeper-admin-port': number(
-      0,
-      0,
-      65_535,
+      { initial: 0, min: 0, max: 65_535 },
       "Additional port for ZooKeeper's AdminServer commands (admin.serverPort, usually 8080). Requires --zookeeper. 0 disables this port; --http-port serves /commands in any case.",
     ),
-    'zookeeper-await-migration': {
-      kind: 'switch',
-      initial: false,
-      help: "Do not bind the ZooKeeper ports until `grove migrate run` has finished, so that the replica can share ZooKeeper's host and ports. Requires --zookeeper. May be left on after the migration.",
-    },
+    'zookeeper-await-migration': toggle(
+      { option: 'zooKeeper.awaitsMigration' },
+      "Do not bind the ZooKeeper ports until `grove migrate run` has finished, so that the replica can share ZooKeeper's host and ports. Requires --zookeeper. May be left on after the migration.",
+    ),
     'zookeeper-rehearsal-port': number(
-      0,
-      0,
-      65_535,
+      { initial: 0, min: 0, max: 65_535 },
       'Read-only port on which ZooKeeper clients can try their logins and reads during a migration. It is open only from the start of the import until the switch. Requires --zookeeper. 0 disables this port.',
     ),
     'zookeeper-address-connections-max': number(
-      0,
-      0,
-      1_000_000,
+      { option: 'zooKeeper.addressConnectionsMax', initial: 0, min: 0, max: 1_000_000 },
       "Maximum number of connections per client address on the ZooKeeper port (ZooKeeper's maxClientCnxns). 0 means no limit. Clients behind a proxy share one address.",
     ),
     'zookeeper-buffer-max-bytes': number(
-      0,
-      0,
-      gibibyte,
+      { initial: 0, min: 0, max: gibibyte },
       'The jute.maxbuffer value of your ZooKeeper clients, in bytes. Must be 0 or at least 65536. If nonzero, the replica rejects writes of data that the clients could not read back, and returns an error in place of any response larger than this size. If 0, responses are limited to --client-backlog-max-bytes minus 2 MiB.',
     ),
-    'zookeeper-enforce-quota': {
-      kind: 'switch',
-      initial: false,
-      help: "Reject writes from ZooKeeper clients if they would exceed a hard quota (ZooKeeper's enforceQuota). Clients older than ZooKeeper 3.7 treat the resulting error as fatal. Without this flag, such writes succeed and cause a warning.",
-    },
-    'zookeeper-reconfig': {
-      kind: 'switch',
-      initial: false,
-      help: "Allow the superuser to change membership with ZooKeeper's reconfig request (ZooKeeper's reconfigEnabled). Without this flag, reconfig fails with RECONFIGDISABLED.",
-    },
+    'zookeeper-enforce-quota': toggle(
+      { option: 'zooKeeper.enforcesQuota' },
+      "Reject writes from ZooKeeper clients if they would exceed a hard quota (ZooKeeper's enforceQuota). Clients older than ZooKeeper 3.7 treat the resulting error as fatal. Without this flag, such writes succeed and cause a warning.",
+    ),
+    'zookeeper-reconfig': toggle(
+      { option: 'zooKeeper.isReconfigOn' },
+      "Allow the superuser to change membership with ZooKeeper's reconfig request (ZooKeeper's reconfigEnabled). Without this flag, reconfig fails with RECONFIGDISABLED.",
+    ),
     'four-letter-words': text(
-      'srvr,isro',
-      'LIST',
+      { initial: 'srvr,isro', placeholder: 'LIST' },
       'Comma-separated four-letter-word commands to enable on the ZooKeeper port, or * for all. An empty list disables them. These commands require no authentication.',
     ),
   },
@@ -156,248 +111,197 @@ export const settingGroups = {
       'Keytab with the keys of the service principal. Enables Kerberos (SASL GSSAPI) on the ZooKeeper port, and requires MIT Kerberos 1.18 or later. The file is read at every login, so it can be replaced without a restart.',
     ),
     'kerberos-principal': text(
-      '',
-      'LIST',
+      { placeholder: 'LIST' },
       "Comma-separated service principals to accept tickets for, such as zookeeper/HOST@REALM. By default, these are the keytab's zookeeper/* principals or, if it has none, those of its services other than host and HTTP.",
     ),
     'kerberos-auth-to-local': text(
-      'DEFAULT',
-      'RULES',
+      { initial: 'DEFAULT', placeholder: 'RULES' },
       "Rules that map the first component of a client's principal to a short name (ZooKeeper's zookeeper.security.auth_to_local). A principal to which no rule applies keeps its full name.",
     ),
-    'kerberos-remove-host': {
-      kind: 'switch',
-      initial: false,
-      help: "Omit the host from a Kerberos client's name (ZooKeeper's kerberos.removeHostFromPrincipal).",
-    },
-    'kerberos-remove-realm': {
-      kind: 'switch',
-      initial: false,
-      help: "Omit the realm from a Kerberos client's name (ZooKeeper's kerberos.removeRealmFromPrincipal).",
-    },
+    'kerberos-remove-host': toggle(
+      { option: 'kerberos.removesHost' },
+      "Omit the host from a Kerberos client's name (ZooKeeper's kerberos.removeHostFromPrincipal).",
+    ),
+    'kerberos-remove-realm': toggle(
+      { option: 'kerberos.removesRealm' },
+      "Omit the realm from a Kerberos client's name (ZooKeeper's kerberos.removeRealmFromPrincipal).",
+    ),
     'kerberos-superusers': text(
-      '',
-      'LIST',
+      { placeholder: 'LIST' },
       "Comma-separated names, after mapping, of the Kerberos clients that bypass all permission checks (ZooKeeper's zookeeper.superUser).",
     ),
   },
   Kubernetes: {
     'kubernetes-service': text(
-      '',
-      'NAME',
+      { placeholder: 'NAME' },
       "Name of the StatefulSet's headless Service. Replaces --members and --replica: membership follows the StatefulSet's replica count. The pod needs an RBAC Role that allows it to read that count (see deploy/kubernetes/access.yaml). If the Role also allows reading the pods, peers find a restarted pod without waiting for DNS. If unset, membership must be changed manually.",
     ),
-    'kubernetes-interval-ms': number(3_000, 100, day, "Interval between checks of the StatefulSet's replica count, in milliseconds."),
+    'kubernetes-interval-ms': number(
+      { option: 'statefulSet.intervalMs', initial: 3_000, min: 100, max: day },
+      "Interval between checks of the StatefulSet's replica count, in milliseconds.",
+    ),
     'kubernetes-account-dir': text(
-      '/var/run/secrets/kubernetes.io/serviceaccount',
-      'DIR',
+      { option: 'statefulSet.accountDir', initial: '/var/run/secrets/kubernetes.io/serviceaccount', placeholder: 'DIR' },
       "Directory that contains the pod's service account files: token, ca.crt and namespace.",
     ),
   },
   'Elections and replication': {
-    'heartbeat-interval-ms': number(
-      engine.heartbeatIntervalMs,
-      5,
-      60_000,
+    'heartbeat-interval-ms': engineNumber(
+      { option: 'heartbeatIntervalMs', min: 5, max: 60_000 },
       "Interval between the leader's heartbeats, in milliseconds. Must be at most a third of --election-timeout-min-ms. An idle leader doubles it, up to that limit.",
     ),
-    'election-timeout-min-ms': number(
-      engine.electionTimeoutMsMin,
-      20,
-      600_000,
+    'election-timeout-min-ms': engineNumber(
+      { option: 'electionTimeoutMsMin', min: 20, max: 600_000 },
       'Minimum time that a follower waits without a message from the leader before it starts an election, in milliseconds.',
     ),
-    'election-timeout-max-ms': number(
-      engine.electionTimeoutMsMax,
-      20,
-      600_000,
+    'election-timeout-max-ms': engineNumber(
+      { option: 'electionTimeoutMsMax', min: 20, max: 600_000 },
       'Maximum time that a follower waits without a message from the leader before it starts an election, in milliseconds. Each timeout is chosen at random between --election-timeout-min-ms and this value.',
     ),
-    'quick-election-delay-max-ms': number(
-      engine.quickElectionDelayMsMax,
-      0,
-      10_000,
+    'quick-election-delay-max-ms': engineNumber(
+      { option: 'quickElectionDelayMsMax', min: 0, max: 10_000 },
       'Maximum random delay before a follower starts an election after its connection to the leader is refused, in milliseconds. 0 means no delay.',
     ),
     'preferred-leaders': text(
-      '',
-      'LIST',
+      { placeholder: 'LIST' },
       'Comma-separated IDs of the replicas that should lead, most preferred first. The leader transfers leadership to a more preferred voter that has been healthy for 10 seconds.',
     ),
-    'persist-stall-ms': number(
-      engine.persistStallMs,
-      50,
-      600_000,
+    'persist-stall-ms': engineNumber(
+      { option: 'persistStallMs', min: 50, max: 600_000 },
       'Time after which a leader whose disk writes make no progress asks a follower with a working disk to take over, in milliseconds. A write of more than 4 MiB gets 32 ms more per MiB.',
     ),
-    'lag-max-ms': number(
-      engine.lagMsMax,
-      100,
-      86_400_000,
+    'lag-max-ms': engineNumber(
+      { option: 'lagMsMax', min: 100, max: 86_400_000 },
       "Time for which this replica may stay behind the leader's commits before it becomes unready and disconnects its clients, in milliseconds. Raise it on a remote observer. At least twice --election-timeout-max-ms applies.",
     ),
-    'append-window-bytes': number(
-      engine.appendWindowBytes,
-      65_536,
-      gibibyte,
+    'append-window-bytes': engineNumber(
+      { option: 'appendWindowBytes', min: 65_536, max: gibibyte },
       'Maximum amount of unacknowledged log data in flight to each follower, in bytes.',
     ),
-    'append-message-max-bytes': number(
-      engine.appendMessageBytesMax,
-      65_536,
-      64 * 1024 * 1024,
+    'append-message-max-bytes': engineNumber(
+      { option: 'appendMessageBytesMax', min: 65_536, max: 64 * 1024 * 1024 },
       'Maximum size of one replication message to a follower, in bytes.',
     ),
-    'block-max-bytes': number(
-      engine.blockBytesMax,
-      4_096,
-      64 * 1024 * 1024,
+    'block-max-bytes': engineNumber(
+      { option: 'blockBytesMax', min: 4_096, max: 64 * 1024 * 1024 },
       'Maximum size of a log block (a batch of entries written with one fsync), in bytes.',
     ),
     'peer-redial-max-ms': number(
-      1_000,
-      10,
-      60_000,
+      { option: 'peer.redialMsMax', initial: 1_000, min: 10, max: 60_000 },
       'Maximum delay between attempts to reconnect to a peer, in milliseconds. The first attempt is immediate, and the delay then increases up to this value.',
     ),
-    'peer-keepalive-ms': number(2_000, 100, day, 'Interval between keepalive pings on peer connections, in milliseconds.'),
+    'peer-keepalive-ms': number(
+      { option: 'peer.keepaliveMs', initial: 2_000, min: 100, max: day },
+      'Interval between keepalive pings on peer connections, in milliseconds.',
+    ),
     'peer-keepalive-timeout-ms': number(
-      5_000,
-      100,
-      day,
+      { option: 'peer.keepaliveTimeoutMs', initial: 5_000, min: 100, max: day },
       'Time to wait for a keepalive response before closing a peer connection, in milliseconds.',
     ),
     'peer-backlog-max-bytes': number(
-      64 * 1024 * 1024,
-      1024 * 1024,
-      4 * gibibyte,
+      { option: 'peer.backlogBytesMax', initial: 64 * 1024 * 1024, min: 1024 * 1024, max: 4 * gibibyte },
       'Maximum amount of unsent data per peer connection, in bytes. If this limit is exceeded, the replica closes the connection. The limit is at least 4 times the largest message sent on the connection.',
     ),
   },
   'Sessions and client limits': {
-    'session-timeout-min-ms': number(
-      engine.sessionTimeoutMsMin,
-      100,
-      day,
+    'session-timeout-min-ms': engineNumber(
+      { option: 'sessionTimeoutMsMin', min: 100, max: day },
       'Minimum session timeout, in milliseconds. Sessions shorter than 400 ms are often suspended, even in a healthy cluster.',
     ),
-    'session-timeout-max-ms': number(engine.sessionTimeoutMsMax, 100, day, 'Maximum session timeout, in milliseconds.'),
-    'session-timeout-default-ms': number(
-      engine.sessionTimeoutMsDefault,
-      100,
-      day,
+    'session-timeout-max-ms': engineNumber(
+      { option: 'sessionTimeoutMsMax', min: 100, max: day },
+      'Maximum session timeout, in milliseconds.',
+    ),
+    'session-timeout-default-ms': engineNumber(
+      { option: 'sessionTimeoutMsDefault', min: 100, max: day },
       'Session timeout for clients that do not request one, in milliseconds.',
     ),
-    'data-max-bytes': number(
-      engine.maxDataBytes,
-      1,
-      64 * 1024 * 1024,
+    'data-max-bytes': engineNumber(
+      { option: 'maxDataBytes', min: 1, max: 64 * 1024 * 1024 },
       "Maximum size of a znode's data, in bytes (ZooKeeper's jute.maxbuffer). The defaults of the message and buffer limits grow with this value.",
     ),
-    'frame-max-bytes': number(
-      engine.maxFrameBytes,
-      65_536,
-      256 * 1024 * 1024,
+    'frame-max-bytes': engineNumber(
+      { option: 'maxFrameBytes', min: 65_536, max: 256 * 1024 * 1024 },
       'Maximum size of a message from a client, in bytes. Must exceed --data-max-bytes by at least 65536. If the default is too small for that, it becomes --data-max-bytes plus 1 MiB.',
     ),
-    'path-max-bytes': number(
-      engine.maxPathBytes,
-      256,
-      64 * 1024 * 1024,
+    'path-max-bytes': engineNumber(
+      { option: 'maxPathBytes', min: 256, max: 64 * 1024 * 1024 },
       'Maximum path length of a new znode, in UTF-8 bytes. Existing znodes with longer paths remain usable.',
     ),
-    'multi-max-parts': number(engine.maxMultiParts, 1, 1_000_000, 'Maximum number of operations in a multi (transaction).'),
-    'outstanding-max-requests': number(engine.maxOutstandingRequests, 1, 10_000_000, 'Maximum number of outstanding requests per session.'),
-    'sessions-max': number(
-      engine.maxSessions,
-      1,
-      10_000_000,
+    'multi-max-parts': engineNumber(
+      { option: 'maxMultiParts', min: 1, max: 1_000_000 },
+      'Maximum number of operations in a multi (transaction).',
+    ),
+    'outstanding-max-requests': engineNumber(
+      { option: 'maxOutstandingRequests', min: 1, max: 10_000_000 },
+      'Maximum number of outstanding requests per session.',
+    ),
+    'sessions-max': engineNumber(
+      { option: 'maxSessions', min: 1, max: 10_000_000 },
       'Maximum number of sessions in the cluster. Further sessions are rejected with a retryable error (THROTTLEDOP).',
     ),
-    'identity-sessions-max': number(
-      engine.identitySessionsMax,
-      0,
-      10_000_000,
+    'identity-sessions-max': engineNumber(
+      { option: 'identitySessionsMax', min: 0, max: 10_000_000 },
       'Maximum number of sessions of one identity (user, token subject, certificate or else IP address) in the cluster. Further sessions are rejected with THROTTLEDOP. 0 means no limit.',
     ),
-    'identity-requests-max-per-second': number(
-      engine.identityRateMax,
-      0,
-      10_000_000,
+    'identity-requests-max-per-second': engineNumber(
+      { option: 'identityRateMax', min: 0, max: 10_000_000 },
       'Maximum request rate of one identity on this replica. Further requests wait. Unary calls that would wait for more than a second are rejected with THROTTLEDOP. 0 means no limit.',
     ),
-    'identity-window-requests': number(
-      engine.identityWindow,
-      0,
-      10_000_000,
+    'identity-window-requests': engineNumber(
+      { option: 'identityWindow', min: 0, max: 10_000_000 },
       'Number of writes that one identity may have in flight on this replica, and of requests that it may start per event loop iteration. Further requests wait. The write window shrinks to an eighth while another identity sends occasional writes. 0 disables fair scheduling.',
     ),
-    'session-watches-max': number(engine.maxWatchesPerSession, 1, 100_000_000, 'Maximum number of watches per session.'),
-    'watches-max-bytes': number(
-      engine.maxWatchBytes,
-      0,
-      64 * gibibyte,
+    'session-watches-max': engineNumber(
+      { option: 'maxWatchesPerSession', min: 1, max: 100_000_000 },
+      'Maximum number of watches per session.',
+    ),
+    'watches-max-bytes': engineNumber(
+      { option: 'maxWatchBytes', min: 0, max: 64 * gibibyte },
       'Memory limit for all watches and Watch streams on this replica, in bytes. If 0, the limit is a quarter of the data memory limit (--memory-max-bytes), but at least 16 MiB and at most 1 GiB.',
     ),
-    'pending-max-bytes': number(
-      engine.maxPendingBytes,
-      1024 * 1024,
-      4 * gibibyte,
+    'pending-max-bytes': engineNumber(
+      { option: 'maxPendingBytes', min: 1024 * 1024, max: 4 * gibibyte },
       "Maximum total size of writes from this replica's clients that are waiting for the leader, in bytes. Further writes are rejected with a retryable error (THROTTLEDOP). The default is capped at 1/16 of available memory, but is at least 4 times --data-max-bytes.",
     ),
-    'waiting-max-bytes': number(
-      engine.maxWaitingBytes,
-      1024 * 1024,
-      4 * gibibyte,
+    'waiting-max-bytes': engineNumber(
+      { option: 'maxWaitingBytes', min: 1024 * 1024, max: 4 * gibibyte },
       'Maximum total size of writes that the leader queues for the log, in bytes. While the queue is over this limit, replicas hold their writes and resend them later. The default is capped at 1/32 of available memory, but is at least 4 times --data-max-bytes.',
     ),
-    'client-backlog-max-bytes': number(
-      engine.maxClientBacklogBytes,
-      65_536,
-      4 * gibibyte,
+    'client-backlog-max-bytes': engineNumber(
+      { option: 'maxClientBacklogBytes', min: 65_536, max: 4 * gibibyte },
       'Maximum total size of unread responses and events per client, in bytes. If a client exceeds this limit, the replica disconnects it. The default is at least 4 times --data-max-bytes.',
     ),
-    'clients-backlog-max-bytes': number(
-      engine.maxBacklogBytes,
-      1024 * 1024,
-      64 * gibibyte,
+    'clients-backlog-max-bytes': engineNumber(
+      { option: 'maxBacklogBytes', min: 1024 * 1024, max: 64 * gibibyte },
       'Maximum size of unread responses and events across all clients of this replica, in bytes. As the total approaches this limit, slow clients are disconnected sooner. The limit also applies to queued requests and unread Watch stream events. The default is capped at 1/8 of available memory, but is at least 8 times --data-max-bytes.',
     ),
     'client-connections-max': number(
-      50_000,
-      1,
-      10_000_000,
+      { option: 'client.connectionsMax', initial: 50_000, min: 1, max: 10_000_000 },
       'Maximum number of client connections to this replica. Further connections are closed immediately.',
     ),
     'client-address-connections-max': number(
-      0,
-      0,
-      1_000_000,
+      { option: 'client.addressConnectionsMax', initial: 0, min: 0, max: 1_000_000 },
       'Maximum number of connections per client address on the client port. Further connections are closed immediately. 0 means no limit. Clients behind a proxy share one address.',
     ),
     'client-streams-max': number(
-      100_000,
-      1,
-      10_000_000,
+      { option: 'client.streamsMax', initial: 100_000, min: 1, max: 10_000_000 },
       'Maximum number of Session and Watch streams on this replica, and separately of FollowHolders streams. Further streams are rejected.',
     ),
     'client-connection-streams-max': number(
-      10_000,
-      1,
-      1_000_000,
+      { option: 'client.connectionStreamsMax', initial: 10_000, min: 1, max: 1_000_000 },
       'Maximum number of concurrent calls, including streams, per client connection. Clients queue further calls until one completes.',
     ),
     'client-workers': number(
-      0,
-      0,
-      16,
+      { option: 'client.workers', initial: 0, min: 0, max: 16 },
       'Number of worker processes that handle TLS and HTTP for the client port. Workers help if there are many busy connections and spare CPU cores. If 0, the replica process handles connections itself.',
     ),
-    'client-keepalive-ms': number(20_000, 100, day, 'Interval between keepalive pings on client connections, in milliseconds.'),
+    'client-keepalive-ms': number(
+      { option: 'client.keepaliveMs', initial: 20_000, min: 100, max: day },
+      'Interval between keepalive pings on client connections, in milliseconds.',
+    ),
     'client-keepalive-timeout-ms': number(
-      10_000,
-      100,
-      day,
+      { option: 'client.keepaliveTimeoutMs', initial: 10_000, min: 100, max: day },
       'Time to wait for a keepalive response before closing a client connection, in milliseconds.',
     ),
   },
@@ -409,24 +313,20 @@ export const settingGroups = {
     'client-tls-ca': file(
       'CA bundle (PEM, root or intermediate) for verifying client certificates. A verified client gets the identity x509:SUBJECT. If unset, client certificates are not requested.',
     ),
-    'client-tls-require': {
-      kind: 'switch',
-      initial: false,
-      help: 'Reject clients that do not present a certificate signed by --client-tls-ca. Does not apply to plaintext connections, if they are allowed.',
-    },
-    'client-allow-plaintext': {
-      kind: 'switch',
-      initial: false,
-      help: 'Accept plaintext as well as TLS on --client-port, so that clients can move to TLS one at a time. Requires --client-tls-cert.',
-    },
-    'zookeeper-allow-plaintext': {
-      kind: 'switch',
-      initial: false,
-      help: "Accept plaintext as well as TLS on --zookeeper-port (ZooKeeper's client.portUnification). Requires --zookeeper and --client-tls-cert.",
-    },
+    'client-tls-require': toggle(
+      { option: 'client.tlsRequire' },
+      'Reject clients that do not present a certificate signed by --client-tls-ca. Does not apply to plaintext connections, if they are allowed.',
+    ),
+    'client-allow-plaintext': toggle(
+      { option: 'client.allowsPlaintext' },
+      'Accept plaintext as well as TLS on --client-port, so that clients can move to TLS one at a time. Requires --client-tls-cert.',
+    ),
+    'zookeeper-allow-plaintext': toggle(
+      { option: 'zooKeeper.allowsPlaintext' },
+      "Accept plaintext as well as TLS on --zookeeper-port (ZooKeeper's client.portUnification). Requires --zookeeper and --client-tls-cert.",
+    ),
     'zookeeper-tls-port': text(
-      '',
-      'PORT',
+      { placeholder: 'PORT' },
       "Second port for ZooKeeper clients, which accepts only TLS (ZooKeeper's secureClientPort). 0 selects a free port. Requires --zookeeper and --client-tls-cert. If unset, there is no second port.",
     ),
     'peer-tls-cert': file(
@@ -436,197 +336,153 @@ export const settingGroups = {
     'peer-tls-ca': file(
       'CA bundle for verifying peer certificates (PEM). Peers without a valid certificate are rejected. Requires --peer-tls-cert and --peer-tls-key.',
     ),
-    'peer-allow-plaintext': {
-      kind: 'switch',
-      initial: false,
-      help: 'Accept plaintext connections from other replicas, and connect to them in plaintext if TLS fails, so that peer TLS can be enabled or disabled by rolling restarts. Peers are not authenticated while this flag is set. Requires --peer-tls-cert.',
-    },
+    'peer-allow-plaintext': toggle(
+      { option: 'peer.allowsPlaintext' },
+      'Accept plaintext connections from other replicas, and connect to them in plaintext if TLS fails, so that peer TLS can be enabled or disabled by rolling restarts. Peers are not authenticated while this flag is set. Requires --peer-tls-cert.',
+    ),
   },
   'Access control': {
     'superuser-digest': text(
-      '',
-      'USER:HASH',
+      { placeholder: 'USER:HASH' },
       'Digest identity of a superuser, who bypasses all permission checks. HASH is the base64-encoded SHA-1 of USER:PASSWORD, as in digest ACLs. If unset, no password grants superuser access.',
     ),
     'superuser-x509': text(
-      '',
-      'SUBJECT',
+      { option: 'engine.superuserX509', placeholder: 'SUBJECT' },
       'Client certificate subject (such as CN=name,O=organization) of a superuser, who bypasses all permission checks. Requires --client-tls-ca. If unset, no certificate grants superuser access.',
     ),
     'token-issuer': text(
-      '',
-      'URL',
+      { placeholder: 'URL' },
       "Accept bearer tokens from this OpenID Connect issuer. Must exactly match the tokens' `iss` claim. If unset, OpenID Connect tokens are not accepted.",
     ),
     'token-keys': file(
       'JSON Web Key Set with the public keys of --token-issuer. The file is reloaded when it changes. If unset, the keys are fetched from the issuer.',
     ),
-    'token-kubernetes': {
-      kind: 'switch',
-      initial: false,
-      help: 'Accept projected service account tokens from the Kubernetes cluster in which the replica runs.',
-    },
-    'token-audience': text('grove', 'NAME', 'Audience (`aud` claim) that bearer tokens must have.'),
-    'token-name-claim': text('sub', 'CLAIM', 'OpenID Connect token claim whose value becomes the identity oidc:NAME.'),
-    'token-groups-claim': text('groups', 'CLAIM', 'OpenID Connect token claim whose values become the identities group:NAME.'),
+    'token-kubernetes': toggle({}, 'Accept projected service account tokens from the Kubernetes cluster in which the replica runs.'),
+    'token-audience': text({ initial: 'grove', placeholder: 'NAME' }, 'Audience (`aud` claim) that bearer tokens must have.'),
+    'token-name-claim': text(
+      { option: 'oidc.nameClaim', initial: 'sub', placeholder: 'CLAIM' },
+      'OpenID Connect token claim whose value becomes the identity oidc:NAME.',
+    ),
+    'token-groups-claim': text(
+      { option: 'oidc.groupsClaim', initial: 'groups', placeholder: 'CLAIM' },
+      'OpenID Connect token claim whose values become the identities group:NAME.',
+    ),
     'audit-log': text(
-      '',
-      'FILE',
+      { placeholder: 'FILE' },
       'Write an audit log of changes and denied requests, as JSON lines, to this file (relative to --data-dir) or to `stdout`. If unset, audit logging is disabled.',
     ),
     'audit-log-max-bytes': number(
-      gibibyte,
-      100_000,
-      1024 * gibibyte,
+      { option: 'audit.bytesMax', initial: gibibyte, min: 100_000, max: 1024 * gibibyte },
       'Maximum total size of the --audit-log file and its nine rotated files, in bytes.',
     ),
     'allowed-hosts': text(
-      '',
-      'LIST',
+      { placeholder: 'LIST' },
       'Comma-separated host names (NAME or *.SUFFIX, on any port) under which HTTP clients may read /v1/nodes without TLS or through a proxy that terminates TLS. IP addresses and private names are always allowed. The check prevents DNS rebinding, so list only names whose DNS you control.',
     ),
     'browser-origins': text(
-      '',
-      'LIST',
+      { placeholder: 'LIST' },
       "Comma-separated origins (https://HOST or http://HOST:PORT) whose web pages may call the JSON API. A page acts with its visitor's permissions, so list only trusted origins. If unset, browser requests are rejected. Browsers cannot be used with --client-tls-require, because CORS preflight requests carry no certificate.",
     ),
   },
   'Container and TTL znodes': {
-    'reap-interval-ms': number(
-      engine.reapIntervalMs,
-      100,
-      day,
+    'reap-interval-ms': engineNumber(
+      { option: 'reapIntervalMs', min: 100, max: day },
       'Interval at which the cluster deletes empty container znodes and expired TTL znodes, in milliseconds.',
     ),
   },
   'Storage and memory': {
-    'snapshot-every-entries': number(
-      engine.snapshotEveryEntries,
-      10,
-      Number.MAX_SAFE_INTEGER,
+    'snapshot-every-entries': engineNumber(
+      { option: 'snapshotEveryEntries', min: 10, max: Number.MAX_SAFE_INTEGER },
       'Take a snapshot after this many log entries, unless --snapshot-every-bytes is reached first.',
     ),
-    'snapshot-every-bytes': number(
-      engine.snapshotEveryBytes,
-      65_536,
-      Number.MAX_SAFE_INTEGER,
+    'snapshot-every-bytes': engineNumber(
+      { option: 'snapshotEveryBytes', min: 65_536, max: Number.MAX_SAFE_INTEGER },
       'Take a snapshot after this many bytes have been written to the log, unless --snapshot-every-entries is reached first. The default is capped at 1/16 of available memory.',
     ),
-    'log-keep-entries': number(
-      engine.logKeepEntries,
-      0,
-      Number.MAX_SAFE_INTEGER,
+    'log-keep-entries': engineNumber(
+      { option: 'logKeepEntries', min: 0, max: Number.MAX_SAFE_INTEGER },
       'Number of log entries to retain from before a snapshot, so that a lagging follower can catch up without a snapshot transfer. If 0, no extra entries are retained.',
     ),
-    'snapshots-kept': number(engine.snapshotsKept, 1, 1_000, 'Number of valid snapshots to retain.'),
-    'history-max-bytes': number(
-      engine.historyMaxBytes,
-      65_536,
-      4 * gibibyte,
+    'snapshots-kept': engineNumber({ option: 'snapshotsKept', min: 1, max: 1_000 }, 'Number of valid snapshots to retain.'),
+    'history-max-bytes': engineNumber(
+      { option: 'historyMaxBytes', min: 65_536, max: 4 * gibibyte },
       'Size of the change history kept in memory for resuming watches, in bytes.',
     ),
-    'value-history-max-bytes': number(
-      engine.valueHistoryMaxBytes,
-      0,
-      4 * gibibyte,
+    'value-history-max-bytes': engineNumber(
+      { option: 'valueHistoryMaxBytes', min: 0, max: 4 * gibibyte },
       'Memory limit for the znode values stored in the change history, in bytes. The replica starts storing values only after a watch first requests them. If 0, no values are stored. The default is at least 8 times --data-max-bytes.',
     ),
-    'disk-reserve-bytes': number(
-      engine.diskReserveBytes,
-      0,
-      Number.MAX_SAFE_INTEGER,
+    'disk-reserve-bytes': engineNumber(
+      { option: 'diskReserveBytes', min: 0, max: Number.MAX_SAFE_INTEGER },
       'Free disk space to reserve in addition to the space for the next snapshot, in bytes. If fewer than a majority of replicas have this much free space, the cluster rejects writes that add data. 0 disables the check.',
     ),
-    'memory-max-bytes': number(
-      0,
-      0,
-      Number.MAX_SAFE_INTEGER,
+    'memory-max-bytes': engineNumber(
+      { option: 'memoryMaxBytes', min: 0, max: Number.MAX_SAFE_INTEGER },
       "Memory limit for the data, in bytes. At the limit, the cluster rejects writes that add data until some data is deleted. If 0, the limit is 65% of (available memory minus 200 MiB), but at least 16 MiB. Available memory is the container's memory limit or, if there is none, half of the machine's memory. It never exceeds the limit of a parent cgroup.",
     ),
-    'log-cache-bytes': number(
-      engine.logCacheBytes,
-      65_536,
-      16 * gibibyte,
+    'log-cache-bytes': engineNumber(
+      { option: 'logCacheBytes', min: 65_536, max: 16 * gibibyte },
       'Size of the in-memory cache of recent log entries for replication to followers, in bytes.',
     ),
   },
   'History on disk': {
     'history-retention-ms': number(
-      3 * day,
-      0,
-      Number.MAX_SAFE_INTEGER,
+      { option: 'history.retentionMs', initial: 3 * day, min: 0, max: Number.MAX_SAFE_INTEGER },
       'How long past changes, including deleted data, are kept on disk for queries and restores, in milliseconds. Time during which the replica is stopped does not count. 0 disables the history and deletes it.',
     ),
     'history-disk-max-bytes': number(
-      2 * gibibyte,
-      1024 * 1024,
-      Number.MAX_SAFE_INTEGER,
+      { option: 'history.diskMaxBytes', initial: 2 * gibibyte, min: 1024 * 1024, max: Number.MAX_SAFE_INTEGER },
       'Disk space limit for the history, in bytes. The oldest history is deleted at the limit, and also if free disk space is low. Allow at least four times the size of a snapshot.',
     ),
     'history-queries-max': number(
-      16,
-      1,
-      1_000,
+      { option: 'history.queriesMax', initial: 16, min: 1, max: 1_000 },
       'Maximum number of concurrent history queries on this replica. If above 4, up to 12 slots are reserved for bypassing long queries.',
     ),
     'history-query-memory-bytes': number(
-      0,
-      0,
-      Number.MAX_SAFE_INTEGER,
+      { option: 'history.queryMemoryBytes', initial: 0, min: 0, max: Number.MAX_SAFE_INTEGER },
       'Memory limit for history queries, in bytes. If 0, the limit is 1/8 of (available memory minus 200 MiB), between 32 MiB and 1 GiB.',
     ),
   },
   'Scheduled backup': {
     'scheduled-backup-max-age-hours': number(
-      0,
-      0,
-      366 * 24,
+      { initial: 0, min: 0, max: 366 * 24 },
       'Maximum time without a successful `grove backup save --dir`, in hours. After that, `grove check` fails and an alert fires. If 0, no scheduled backup is expected.',
     ),
   },
   'Continuous backup': {
     'backup-url': text(
-      '',
-      'URL',
+      { placeholder: 'URL' },
       'Directory or s3://BUCKET/PREFIX to which the leader continuously writes snapshots and the log. S3 credentials come from the standard AWS variables and files. Requires feature level 4. Default: no continuous backup.',
     ),
     'backup-s3-endpoint': text(
-      '',
-      'URL',
+      { placeholder: 'URL' },
       'URL of an S3-compatible server, such as https://s3.example.com. Default: AWS_ENDPOINT_URL, or Amazon S3.',
     ),
-    'backup-s3-region': text('', 'REGION', 'Region of the bucket. Default: AWS_REGION, or us-east-1.'),
+    'backup-s3-region': text({ placeholder: 'REGION' }, 'Region of the bucket. Default: AWS_REGION, or us-east-1.'),
     'backup-interval-ms': number(
-      2_000,
-      100,
-      60_000,
+      { option: 'backup.intervalMs', initial: 2_000, min: 100, max: 60_000 },
       'Interval between uploads of the log, in milliseconds. If all data directories are lost, the writes since the last upload are lost.',
     ),
     'backup-retention-ms': number(
-      7 * day,
-      1_000,
-      3_650 * day,
+      { option: 'backup.retentionMs', initial: 7 * day, min: 1_000, max: 3_650 * day },
       'How far into the past the backup stays recoverable, in milliseconds. The two newest snapshots and the log after them are always kept.',
     ),
-    'backup-recipients': text('', 'KEYS', 'Comma-separated age public keys (age1…) to encrypt the backup to. Default: no encryption.'),
+    'backup-recipients': text(
+      { placeholder: 'KEYS' },
+      'Comma-separated age public keys (age1…) to encrypt the backup to. Default: no encryption.',
+    ),
   },
   Shutdown: {
     'shutdown-quorum-wait-ms': number(
-      0,
-      0,
-      day,
+      { option: 'shutdownQuorumWaitMs', initial: 0, min: 0, max: day },
       'Maximum time to keep voting and serving after SIGTERM while the cluster would lose its quorum without this replica, because another voter is down, catching up or shutting down, in milliseconds. A second signal ends the wait. The wait does not count toward --shutdown-timeout-ms, so allow the sum of both before SIGKILL. 0 means no wait.',
     ),
     'shutdown-pause-ms': number(
-      0,
-      0,
-      day,
+      { option: 'shutdownPauseMs', initial: 0, min: 0, max: day },
       'Time to keep serving after SIGTERM, in milliseconds. During this delay, the replica reports that it is not ready, so that load balancers can redirect clients. The delay counts toward --shutdown-timeout-ms and must not exceed half of that timeout. 0 means no delay.',
     ),
     'shutdown-timeout-ms': number(
-      10_000,
-      100,
-      day,
+      { option: 'shutdownTimeoutMs', initial: 10_000, min: 100, max: day },
       'Time limit for a graceful shutdown after SIGTERM, in milliseconds. It includes --shutdown-pause-ms and the time to drain calls, transfer leadership and close storage.',
     ),
   },
@@ -634,17 +490,16 @@ export const settingGroups = {
 
 type Groups = typeof settingGroups;
 type UnionToIntersection<U> = (U extends unknown ? (arg: U) => void : never) extends (arg: infer I) => void ? I : never;
-type AllSettings = UnionToIntersection<Groups[keyof Groups]>;
+export type AllSettings = UnionToIntersection<Groups[keyof Groups]>;
 
 export type SettingName = keyof AllSettings;
 /** The parsed value of every setting. */
-export type SettingValues = {
-  readonly [Name in SettingName]: AllSettings[Name] extends { kind: 'number' }
-    ? number
-    : AllSettings[Name] extends { kind: 'switch' }
-      ? boolean
-      : string;
-};
+export type SettingValues = { readonly [Name in SettingName]: AllSettings[Name]['initial'] };
+
+/** All settings by flag name, in the order of `--help`. */
+export const settings: ReadonlyMap<string, Setting> = new Map(
+  Object.values(settingGroups).flatMap((group) => Object.entries<Setting>(group)),
+);
 
 /** Returns the name of a setting's environment variable. */
 export function environmentName(flag: string): string {

@@ -13,20 +13,20 @@ export function largeZnodeBytes(values: Pick<SettingValues, 'data-max-bytes'>, c
 }
 
 /**
- * Raises the defaults of the limits that a znode of `--data-max-bytes` must fit into. `isSet` returns true for a setting that the operator
- * has specified. Such a setting is never changed. The defaults that also depend on the available memory are in `memory-limits.ts`.
+ * Raises the defaults of the limits that a znode of `--data-max-bytes` must fit into. `given` lists the settings that the operator has
+ * specified. Such a setting is never changed. The defaults that also depend on the available memory are in `memory-limits.ts`.
  * @throws ConfigurationError if a specified frame limit has no space for the largest znode
  */
-export function withDerivedSizes(values: SettingValues, isSet: (name: SettingName) => boolean): SettingValues {
+export function withDerivedSizes(values: SettingValues, given: readonly SettingName[]): SettingValues {
   const dataBytes = values['data-max-bytes'];
   const neededBytes = dataBytes + ENVELOPE_BYTES;
-  if (isSet('frame-max-bytes') && values['frame-max-bytes'] < neededBytes) {
+  if (given.includes('frame-max-bytes') && values['frame-max-bytes'] < neededBytes) {
     throw new ConfigurationError(
       `--frame-max-bytes must exceed --data-max-bytes by at least ${ENVELOPE_BYTES}, so that the largest request fits. Remove --frame-max-bytes to use a default that fits, or set it to at least ${neededBytes}.`,
     );
   }
   const atLeast = (name: SettingName & `${string}-bytes`, bytes: number): number =>
-    isSet(name) ? values[name] : Math.max(values[name], bytes);
+    given.includes(name) ? values[name] : Math.max(values[name], bytes);
   return {
     ...values,
     'frame-max-bytes': atLeast('frame-max-bytes', values['frame-max-bytes'] < neededBytes ? dataBytes + MIB : 0),

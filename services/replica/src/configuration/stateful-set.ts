@@ -1,9 +1,11 @@
 import type { EngineOptions } from '@grove/engine';
+import type { Environment } from './command-line';
+import type { Options } from './setting-options';
 
 type MemberAddresses = EngineOptions['initialMembers'];
 
 /** The StatefulSet that this replica belongs to, and how to query its replica count. */
-export interface StatefulSet {
+export interface StatefulSet extends Options<'statefulSet'> {
   readonly name: string;
   /** This pod's ordinal. The replica ID is the ordinal plus one. */
   readonly ordinal: number;
@@ -17,8 +19,6 @@ export interface StatefulSet {
   readonly peerPort: number;
   readonly clientPort: number;
   readonly api: { readonly host: string; readonly port: number };
-  readonly accountDir: string;
-  readonly intervalMs: number;
 }
 
 /** The in-cluster name of the Kubernetes API server. */
@@ -35,7 +35,7 @@ export function parsePodName(hostname: string): Pick<StatefulSet, 'name' | 'ordi
 }
 
 /** Returns the API server's address from the environment variables that the kubelet sets. */
-export function apiServerAddress(environment: Readonly<Record<string, string | undefined>>): StatefulSet['api'] {
+export function apiServerAddress(environment: Environment): StatefulSet['api'] {
   const port = Number(environment['KUBERNETES_SERVICE_PORT']);
   return { host: environment['KUBERNETES_SERVICE_HOST'] || API_SERVER_NAME, port: port > 0 && port <= 65_535 ? port : 443 };
 }

@@ -1,7 +1,5 @@
 /** Remedies for command lines that follow the habits of other programs. */
-import { settingGroups, type Setting } from './settings';
-
-const settings = new Map(Object.values(settingGroups).flatMap((group) => Object.entries<Setting>(group)));
+import { settings } from './settings';
 
 const NO_FILE = 'Grove reads no configuration file; use flags or GROVE_* variables. `grove migrate check` translates a zoo.cfg.';
 

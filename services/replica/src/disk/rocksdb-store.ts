@@ -3,7 +3,7 @@ import { createRequire } from 'node:module';
 import { dirname } from 'node:path';
 import { SerialQueue, type Attempted, type KeyValueOp, type KeyValueRow, type KeyValueStore, type ScanRange } from '@grove/storage';
 import type rocksdb from 'rocksdb';
-import { processMemoryBytes } from '../configuration/memory-limits';
+import { processMemoryBytes } from '../configuration/process-memory';
 import { bindingToLoad } from '../native-binding';
 import { openFiles } from '../process/open-files';
 import { BackgroundErrorMonitor, removeOldLogs } from './background-errors';

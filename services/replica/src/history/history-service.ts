@@ -6,7 +6,7 @@ import { ErrorCode, encodeGetHistoryInfoResponse, encodePurgeHistoryResponse } f
 import { decodeDiffRequest, decodeGetHistoryInfoRequest, decodeListChangesRequest } from '@grove/wire';
 import { decodePurgeHistoryRequest, decodeReadAtRequest, decodeRestoreRequest, type HistoryCall } from '@grove/wire';
 import type { Configuration } from '../configuration/configuration';
-import { processMemoryBytes } from '../configuration/memory-limits';
+import { processMemoryBytes } from '../configuration/process-memory';
 import { listDataCopies } from '../disk/data-copies';
 import { refuse, route, type UnaryReply, type UnaryRoute } from '../grpc/unary-method';
 import { dialedMembers } from '../peers/dial-peer';

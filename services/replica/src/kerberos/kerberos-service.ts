@@ -1,6 +1,7 @@
 import type { AcceptorCredential } from '@grove/gssapi';
 import type { Logger } from '@grove/telemetry';
-import { namesIn, type KerberosSettings } from '../configuration/kerberos';
+import type { KerberosSettings } from '../configuration/kerberos';
+import { splitList } from '../configuration/split-list';
 import type { KerberosCalls } from '../kerberos-thread';
 import { failureReporter, type ReportFailure } from './login-failures';
 import { realmOf, servicePrincipals } from './service-principals';
@@ -34,7 +35,7 @@ export async function openKerberos(
   const { entries, defaultRealm } = outcome.value;
   const all = [...new Set(entries.map((entry) => entry.principal))];
   if (all.length === 0) throw new Error(`the keytab ${keytab} has no keys. Add the service principal's keys with kadmin's ktadd`);
-  const { principals, names, isAmbiguous } = servicePrincipals(all, namesIn(settings.principal ?? ''), defaultRealm);
+  const { principals, names, isAmbiguous } = servicePrincipals(all, splitList(settings.principal ?? ''), defaultRealm);
   const localRealm = defaultRealm ?? realmOf(principals[0] ?? '');
   if (defaultRealm === null && principals.some((name) => realmOf(name) !== localRealm))
     throw new Error(`the keytab ${keytab} has keys of several realms, so the local realm is unknown. Set default_realm in krb5.conf`);

@@ -1,6 +1,6 @@
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import { processMemoryBytes } from '../configuration/memory-limits';
+import { processMemoryBytes } from '../configuration/process-memory';
 import { runEvery } from './poll-timer';
 
 const MIB = 1024 * 1024;

@@ -1,0 +1,22 @@
+import { ConfigurationError } from './configuration-error';
+import { mustHave } from './constraints';
+import type { SettingValues } from './settings';
+import { readTls, type Tls } from './tls';
+
+/** Reads the TLS files of both listeners, and checks the settings that depend on them. Null means plaintext. */
+export function tlsSettings(values: SettingValues): { readonly client: Tls | null; readonly peer: Tls | null } {
+  const read = (name: 'client-tls' | 'peer-tls'): Tls | null =>
+    readTls(name, { cert: values[`${name}-cert`], key: values[`${name}-key`], ca: values[`${name}-ca`] });
+  const client = read('client-tls');
+  mustHave(values, 'client-tls-require', 'client-tls-ca');
+  mustHave(values, 'superuser-x509', 'client-tls-ca');
+  const peer = read('peer-tls');
+  if (peer !== null && peer.ca === null)
+    throw new ConfigurationError('--peer-tls-cert requires --peer-tls-ca, because replicas authenticate each other.');
+  // These settings let plaintext and TLS connections coexist. Without a certificate they would silently have no effect.
+  mustHave(values, 'client-allow-plaintext', 'client-tls-cert');
+  mustHave(values, 'zookeeper-allow-plaintext', 'zookeeper', 'client-tls-cert');
+  mustHave(values, 'zookeeper-tls-port', 'zookeeper', 'client-tls-cert');
+  mustHave(values, 'peer-allow-plaintext', 'peer-tls-cert');
+  return { client, peer };
+}
