@@ -15,7 +15,7 @@ const shared = {
     '^@grove/(replica|cli)$': '<rootDir>/services/$1/src',
     '^@grove/([^/]+)$': '<rootDir>/packages/$1/src',
     // The CLI loads its commands with import(), which must name the compiled file.
-    '^(\\.\\.?/(?:actions|commands|history|migrate|shell|zookeeper)/[a-z-]+)\\.js$': '$1',
+    '^(\\.\\.?/[a-z./-]+)\\.js$': '$1',
   },
   // jose is published only as ES modules.
   transformIgnorePatterns: ['/node_modules/(?!jose/)'],

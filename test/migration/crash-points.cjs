@@ -7,7 +7,7 @@ const files = require('node:fs/promises');
 const { basename } = require('node:path');
 const { setTimeout: sleep } = require('node:timers/promises');
 const { StateImporter } = require('@grove/client/dist/state-importer');
-const commands = require('../../services/cli/dist/migrate/run/operator-command');
+const commands = require('@grove/migration/dist/migrate/run/operator-command');
 
 // The modules in a bundle cannot be replaced, so the command runs from the compiler's output.
 require.cache[require.resolve('../../services/cli/dist/grove.js')] = /** @type {NodeJS.Module} */ ({

@@ -67,7 +67,7 @@ const importFaults: readonly (readonly [fault: string, rule: string, from: strin
     'a directory of the CLI that imports one above it',
     'order-of-services/cli/output',
     'services/cli/src/output/upwards.ts',
-    "import '../actions/faultless';",
+    "import '../commands/faultless';",
   ],
   [
     'a folder that imports what puts the folders together',
@@ -85,6 +85,12 @@ const importFaults: readonly (readonly [fault: string, rule: string, from: strin
     'packages/tree/src/egg.ts',
     "import { hen } from './hen'; export const egg = () => hen;",
   ],
+  [
+    "two of the console's files that import each other's types",
+    'no-cycles-in-console',
+    'packages/console/page/egg.ts',
+    "import type { Hen } from './hen'; export type Egg = Hen[];",
+  ],
   ['an import of nothing', 'no-unresolved', 'packages/tree/src/lost.ts', "import './missing';"],
 ];
 
@@ -93,6 +99,7 @@ const faultless: Readonly<Record<string, string>> = {
   'packages/wire/src/generated/proto.ts': 'export const a = 1;',
   'packages/tree/src/faultless.ts': "import '../../wire/src/faultless';",
   'packages/raft/src/faultless.ts': 'export const a = 1;',
+  'packages/console/page/hen.ts': "import type { Egg } from './egg'; export type Hen = Egg[];",
   'packages/tree/src/hen.ts': "import { egg } from './egg'; export const hen = () => egg;",
   'packages/engine/src/faultless.ts': "import '../../raft/src/faultless'; import '../../tree/src/faultless';",
   'packages/tree/src/snapshot/faultless.ts': 'export const a = 1;',
@@ -103,7 +110,7 @@ const faultless: Readonly<Record<string, string>> = {
   'services/replica/src/features.ts': "import './zookeeper/faultless';",
   'services/replica/src/zookeeper/faultless.ts': "import '../seam'; import '../grpc/faultless'; export type A = 1;",
   'services/replica/src/disk/faultless.ts': "import type { A } from '../../../../packages/history/src/faultless'; export type B = A;",
-  'services/cli/src/actions/faultless.ts': 'export const a = 1;',
+  'services/cli/src/commands/faultless.ts': 'export const a = 1;',
   'packages/engine/src/ports.ts': 'export const a = 1;',
   'packages/engine/src/log/faultless.ts': "import '../ports';",
   'packages/engine/src/clients/faultless.ts': "import '../log/faultless'; import '../ports';",

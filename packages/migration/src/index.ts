@@ -1,3 +1,28 @@
+// The workflows of `grove migrate`.
+export type { BackOptions } from './migrate/back/back-options';
+export { checkEnsemble } from './migrate/check-ensemble';
+export type { Finding, Setting } from './migrate/check/assessment';
+export { describePortComparison } from './migrate/client-port/port-comparison';
+export type { Comparison } from './migrate/cluster/comparison';
+export { Superseded } from './migrate/cluster/import-run';
+export type { Context as MigrationContext } from './migrate/context';
+export { rehearseMigration } from './migrate/rehearse-migration';
+export type { RehearsalOptions } from './migrate/rehearse-migration';
+export { returnToZooKeeper } from './migrate/return-to-zookeeper';
+export { runMigration } from './migrate/run-migration';
+export type { RunOptions } from './migrate/run/run-options';
+export { RunReport } from './migrate/run/run-report';
+export type { Authority, RunEvent } from './migrate/run/run-report';
+export { serveFiles } from './migrate/source/file-server';
+export { parseServerNames } from './migrate/source/source';
+export type { SourceOptions } from './migrate/source/source';
+export { unfenceServers } from './migrate/unfence-servers';
+export type { UnfenceOptions } from './migrate/unfence-servers';
+export { verifyMigration } from './migrate/verify-migration';
+export type { VerifyOptions } from './migrate/verify-migration';
+export { counted, hexZxid } from './migrate/wording';
+
+// ZooKeeper's files.
 export { isQuorum, membershipOf } from './ensemble/membership';
 export type { Member, Membership } from './ensemble/membership';
 export { isFenceName, newFenceName } from './files/file-names';

@@ -8,7 +8,7 @@ import type { GroveClient } from '@grove/client';
 import { Feature } from '@grove/tree';
 import type { FakeSnapshot } from '../../../packages/client/src/testing/fake-server';
 import { TreeDriver } from '../../../packages/tree/src/testing/tree-driver';
-import { compareRestored } from './backup/compare-restored';
+import { compareRestored } from './commands/backup/compare-restored';
 import { Progress } from './output/progress';
 import { newCliFixture, ok } from './run-grove.testkit';
 import type { CliFixture, RunResult, RunOptions } from './run-grove.testkit';

@@ -3,8 +3,8 @@ import { chrootRules } from './commands/chroot-rules';
 import { describeProgram } from './program';
 import { newCliFixture } from './run-grove.testkit';
 import type { CliFixture } from './run-grove.testkit';
-import { ShellSessions } from './shell/shell-sessions';
-import { WorkingDirectory } from './shell/working-directory';
+import { ShellSessions } from './commands/shell/shell-sessions';
+import { WorkingDirectory } from './commands/shell/working-directory';
 
 let cli: CliFixture;
 beforeAll(async () => (cli = await newCliFixture()));

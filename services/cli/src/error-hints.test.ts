@@ -1,6 +1,6 @@
 import { ErrorCode, GroveError } from '@grove/client';
 import type { ProbedReplica } from '@grove/diagnosis';
-import { requireSuperuser } from './actions/check';
+import { requireSuperuser } from './commands/diagnosis/check';
 import { formatError } from './errors/cli-error';
 
 test.each([

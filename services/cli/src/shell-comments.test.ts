@@ -1,5 +1,5 @@
 import { describeProgram } from './program';
-import { withoutComment } from './shell/comments';
+import { withoutComment } from './commands/shell/comments';
 
 const program = describeProgram();
 

@@ -1,10 +1,11 @@
 import { rmSync } from 'node:fs';
-import type { PortAccess } from '@grove/cli/dist/migrate/client-port/port-access';
-import { compareThroughPort, type PortComparison } from '@grove/cli/dist/migrate/client-port/port-comparison';
-import { compare } from '@grove/cli/dist/migrate/cluster/comparison';
-import { Selection, type Content } from '@grove/cli/dist/migrate/source/selection';
+import type { PortAccess } from '@grove/migration/dist/migrate/client-port/port-access';
+import { compareThroughPort, type PortComparison } from '@grove/migration/dist/migrate/client-port/port-comparison';
+import { compare } from '@grove/migration/dist/migrate/cluster/comparison';
+import { Selection, type Content } from '@grove/migration/dist/migrate/source/selection';
+import { quietTerminal as terminal } from '@grove/migration/dist/migrate/znodes.testkit';
 import { parseServer } from '@grove/cli/dist/zookeeper/address';
-import { ZooKeeperConnection } from '@grove/cli/dist/zookeeper/connection';
+import { ZooKeeperConnection } from '@grove/migration/dist/zookeeper-client/connection';
 import { digestIdentity } from '@grove/client';
 import { ZooKeeperState, localServerFiles } from '@grove/migration';
 import { FakeEnsemble } from '@grove/migration/dist/testing/fake-ensemble';
@@ -19,7 +20,6 @@ const TEST_MS = 120_000;
 /** A session of server 128 on a host that has been up for an hour. */
 const SESSION = -(2n ** 63n) + (3_600_000n << 16n);
 const OPEN = [{ rights: 31, scheme: 'world', id: 'anyone' }];
-const terminal = { progress: (): void => undefined };
 const { signal } = new AbortController();
 
 const found = installedZooKeeper();

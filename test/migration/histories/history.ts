@@ -1,6 +1,6 @@
 import { renameSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { readZooConfig } from '@grove/cli/dist/migrate/config/zoo-config';
+import { readZooConfig } from '@grove/migration/dist/migrate/config/zoo-config';
 import { digestIdentity } from '@grove/client';
 import { MigrationError, ZooKeeperState, localServerFiles, membershipOf, type ServerFiles } from '@grove/migration';
 import { snapshotsAmong, type ZxidFile } from '@grove/migration/dist/files/file-names';

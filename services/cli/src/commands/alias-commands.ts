@@ -1,16 +1,16 @@
 import type { Command } from 'commander';
-import { addSnapshotAliases } from './backup-commands';
+import { addSnapshotAliases } from './backup/backup-commands';
 import { parseInteger, lazily } from './declaration';
 import type { Handler, ToAction } from './declaration';
 
-const getAcl = lazily(async () => (await import('../actions/acl.js')).getAcl);
-const setAcl = lazily(async () => (await import('../actions/acl.js')).setAcl);
-const removeQuota = lazily(async () => (await import('../actions/quota.js')).removeQuota);
-const deleteAll = lazily(async () => (await import('../actions/remove.js')).deleteAll);
-const sessions = lazily(async () => (await import('../actions/sessions.js')).sessions);
-const countDescendants = lazily(async () => (await import('../actions/subtree.js')).countDescendants);
-const listEphemerals = lazily(async () => (await import('../actions/subtree.js')).listEphemerals);
-const deleteZnode = lazily(async () => (await import('../actions/znode.js')).deleteZnode);
+const getAcl = lazily(async () => (await import('./acl/acl.js')).getAcl);
+const setAcl = lazily(async () => (await import('./acl/acl.js')).setAcl);
+const removeQuota = lazily(async () => (await import('./quota/quota.js')).removeQuota);
+const deleteAll = lazily(async () => (await import('./subtree/remove.js')).deleteAll);
+const sessions = lazily(async () => (await import('./diagnosis/sessions.js')).sessions);
+const countDescendants = lazily(async () => (await import('./znode/subtree.js')).countDescendants);
+const listEphemerals = lazily(async () => (await import('./znode/subtree.js')).listEphemerals);
+const deleteZnode = lazily(async () => (await import('./znode/znode.js')).deleteZnode);
 
 /** Each entry has an alias, the command whose arguments and options it shares, and that command's handler. */
 const ALIASES: readonly (readonly [string, string, Handler])[] = [

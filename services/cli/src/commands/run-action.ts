@@ -12,7 +12,7 @@ import { subjectWarnings } from '../input/subject-warnings';
 import { colored } from '../output/piece';
 import { screenOf } from '../output/screen';
 import type { Terminal } from '../output/terminal';
-import type { ShellState } from '../shell/shell';
+import type { ShellState } from './shell/shell';
 import { applyChrootRule } from './chroot-rules';
 import type { Environment, Handler } from './declaration';
 

@@ -1,4 +1,4 @@
-import { parseMulti } from '../actions/multi';
+import { parseMulti } from '../commands/znode/multi';
 
 test.each<[Record<string, unknown>, string]>([
   [{ value: 'new' }, '"value"'],

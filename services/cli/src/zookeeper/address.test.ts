@@ -1,4 +1,4 @@
-import { kindOf } from '../mirror/zookeeper-side';
+import { kindOf } from '@grove/migration/dist/mirror/zookeeper-side';
 import { parseZooKeeperAddress } from './address';
 
 test.each([

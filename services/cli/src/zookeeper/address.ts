@@ -1,15 +1,10 @@
 import { isIPv6 } from 'node:net';
+import type { ZooKeeperAddress } from '@grove/migration/dist/zookeeper-client/access';
 import { isReserved } from '@grove/subtree';
 import { usageError } from '../errors/cli-error';
 
 const DEFAULT_PORT = 2181;
 const EXPECTED = 'expected zookeeper://HOST:PORT,HOST:PORT/PATH';
-
-/** A ZooKeeper ensemble and a subtree in it. */
-export interface ZooKeeperAddress {
-  readonly servers: readonly { readonly host: string; readonly port: number }[];
-  readonly path: string;
-}
 
 /** Parses the source or target of a copy. Requires `zookeeper://` or a port, so that a directory is not mistaken for a host. */
 export function parseZooKeeperAddress(text: string): ZooKeeperAddress {

@@ -1,14 +1,15 @@
 import { createSecureContext } from 'node:tls';
 import { currentPems } from '@grove/client';
 import type { AuthOptions } from '@grove/client';
+import type { ZooKeeperSecurity } from '@grove/migration/dist/zookeeper-client/access';
+import type { ZooKeeperTls } from '@grove/migration/dist/zookeeper-client/connection';
+import { digestMd5 } from '@grove/migration/dist/zookeeper-client/digest-md5';
+import { gssapi } from '@grove/migration/dist/zookeeper-client/gssapi';
+import type { SaslMechanism } from '@grove/migration/dist/zookeeper-client/sasl';
 import { bytesOfFile, parseAuth } from '../client/context';
 import { formatError, usageError } from '../errors/cli-error';
 import { pemOfFile, textOfFile } from '../input/text-file';
-import type { ZooKeeperTls } from './connection';
 import { DEFAULT_SASL_SERVICE } from '../output/help-constants';
-import { digestMd5 } from './digest-md5';
-import { gssapi } from './gssapi';
-import type { SaslMechanism } from './sasl';
 
 /** The values of the `--from-*` or `--to-*` options, without that prefix. */
 export interface SecurityOptions {
@@ -25,15 +26,6 @@ export interface SecurityOptions {
   /** Comes only from the environment, so that it never appears in a list of processes. */
   readonly saslPassword?: string;
   readonly saslService?: string;
-}
-
-/** How to connect and authenticate to ZooKeeper. */
-export interface ZooKeeperSecurity {
-  /** The start of the options' names, for use in messages. */
-  readonly prefix: '--from' | '--to';
-  readonly auth: readonly AuthOptions[];
-  readonly tls: ZooKeeperTls | null;
-  readonly sasl: SaslMechanism | null;
 }
 
 /** Validates the options and reads their files. */

@@ -1,5 +1,5 @@
 import { compareNames } from '../natural-order';
-import type { Notice } from '../transfer/apply-preview';
+import type { Notice } from '../transfer/notice';
 import { pathProblem } from '../transfer/check-path';
 import { checkLimits, parentRecordOf, type ZnodeRecord } from '../transfer/znode-record';
 import { aliasOf, dataFile, isAlias, pathFileSuffix } from './export-layout';

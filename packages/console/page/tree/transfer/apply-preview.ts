@@ -2,15 +2,9 @@ import { ErrorCode, SubtreeError, Transfer, type Cluster } from '@grove/subtree'
 import { CallError } from '../../calls';
 import { countText } from '../../count-text';
 import { formatCount } from '../../human';
+import type { Notice } from './notice';
 import type { Preview } from './previews';
 import { shownError, type Task } from './task';
-
-/** A remark in a preview or a report. If `paths` is empty, the remark does not apply and is not shown. */
-export interface Notice {
-  readonly text: string;
-  readonly paths?: readonly string[];
-  readonly isWarning?: boolean;
-}
 
 export interface Report {
   readonly isComplete: boolean;

@@ -6,7 +6,7 @@ import { countText } from '../../count-text';
 import { bytes } from '../../human';
 import { loadChunk } from '../../load-chunk';
 import { nameOf } from '../paths';
-import type { Notice } from './apply-preview';
+import type { Notice } from './notice';
 import { connectCluster } from './connect-cluster';
 import { readSubtree } from './previews';
 import type { Task } from './task';

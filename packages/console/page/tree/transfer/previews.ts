@@ -3,7 +3,7 @@ import type { Cluster, Source, Step, Znode } from '@grove/subtree';
 import { isWithin } from '@grove/wire/dist/client/znode-path';
 import { callInOrder } from '../in-order';
 import { MAY_BE_INCOMPLETE, mayHideZnodes } from '../policy-restriction';
-import type { Notice } from './apply-preview';
+import type { Notice } from './notice';
 import type { Task } from './task';
 import { checkLimits, dataBytesOf } from './znode-record';
 

@@ -4,7 +4,7 @@ import { ErrorNote } from '../../components';
 import { Dialog } from '../../dialog';
 import { formatCount } from '../../human';
 import { PathText, UserText } from '../../user-text';
-import type { Notice } from './apply-preview';
+import type { Notice } from './notice';
 import type { TaskRunner } from './use-task';
 
 const pathsShown = 200;

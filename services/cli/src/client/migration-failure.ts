@@ -1,0 +1,9 @@
+import * as migration from '@grove/migration/dist/operator-error';
+import { CliError } from '../errors/cli-error';
+import { Interrupted } from './context';
+
+/** Converts an expected failure of packages/migration to the CLI's error, which has an exit code. Returns other errors unchanged. */
+export function asCliError(error: unknown): unknown {
+  if (error instanceof migration.Interrupted) return new Interrupted();
+  return error instanceof migration.OperatorError ? new CliError(error.message, error.isUsageError ? 2 : 1) : error;
+}

@@ -1,0 +1,132 @@
+import { Argument, type Command } from 'commander';
+import type { Handler, ToAction } from '../declaration';
+import { lazily } from '../declaration';
+
+const applyPolicy = lazily(async () => (await import('./access-policy.js')).applyPolicy);
+const closeAccess = lazily(async () => (await import('./access-policy.js')).closeAccess);
+const initAccess = lazily(async () => (await import('./access-policy.js')).initAccess);
+const removePolicy = lazily(async () => (await import('./access-policy.js')).removePolicy);
+const setAnonymous = lazily(async () => (await import('./access-policy.js')).setAnonymous);
+const showPolicy = lazily(async () => (await import('./access-policy.js')).showPolicy);
+const addToRole = lazily(async () => (await import('./access-rules.js')).addToRole);
+const deny = lazily(async () => (await import('./access-rules.js')).deny);
+const grant = lazily(async () => (await import('./access-rules.js')).grant);
+const removeFromRole = lazily(async () => (await import('./access-rules.js')).removeFromRole);
+const revoke = lazily(async () => (await import('./access-rules.js')).revoke);
+const addUser = lazily(async () => (await import('./access-users.js')).addUser);
+const removeUser = lazily(async () => (await import('./access-users.js')).removeUser);
+const setPassword = lazily(async () => (await import('./access-users.js')).setPassword);
+
+/** Declares `grove access` and its subcommands. */
+
+const identityHelp = `
+An identity is one of:
+  user:NAME                 a cluster user, authenticated by password or SASL
+  role:NAME                 the members of a role; the role "admin" has full access
+  oidc:NAME, group:NAME     the subject or a group of a bearer token (see grove-replica --token-issuer)
+  k8s:NAMESPACE/ACCOUNT     a Kubernetes service account; k8s:NAMESPACE/* matches a whole namespace
+  x509:SUBJECT, spiffe://…  a client certificate
+  kerberos:NAME             a Kerberos principal, after mapping (see grove-replica --kerberos-keytab)
+  ip:BLOCK/BITS             clients in an IP address range
+  digest:USER:HASH          a ZooKeeper digest identity
+  auth:                     any authenticated client
+  world:anyone              any client
+
+Permissions are "all", or a comma-separated list of read, write, create, delete and admin (change a znode's ACL).
+
+A rule applies to its path and all descendants. A deny rule overrides every grant, and anything not granted
+is denied. The znode's own ACL must also allow the operation.`;
+
+const accessHelp = `${identityHelp}
+
+Examples:
+  grove --auth digest:super:SECRET access init alice     create the first administrator and print the password
+  export GROVE_AUTH=password:alice:PASSWORD
+  grove access user add billing-app
+  grove access role add billing user:billing-app group:billing
+  grove access grant /billing role:billing all
+  grove access deny /billing/keys group:interns
+  grove access close                                     allow only what the rules grant`;
+
+const initHelp = `
+Requires the superuser that is configured on the replicas. The superuser can also restore access if you lock
+yourself out. Without --closed, all clients keep their current access until you run "grove access close".
+
+Examples:
+  grove --auth digest:super:SECRET access init alice
+  grove --auth digest:super:SECRET access init group:platform --closed`;
+
+const applyHelp = `
+The file uses the format that "grove access show --json" prints. Users are not changed.
+
+  {"anonymous": false,
+   "roles": [{"name": "admin", "members": ["user:alice"]}],
+   "rules": [{"path": "/config", "who": "auth:", "allow": ["read"]}]}`;
+
+const passwordFile = ['--password-file <file>', 'read the password from a file, or - for stdin (default: generate and print one)'] as const;
+const SASL = 'also allow SASL DIGEST-MD5 on the ZooKeeper port; stores an additional, weaker password hash';
+
+export function addAccessCommands(parent: Command, toAction: ToAction): void {
+  const access = parent
+    .command('access')
+    .description('manage the access policy: users, roles and path rules')
+    .addHelpText('after', accessHelp);
+  const add = (to: Command, form: string, description: string, work: Handler): Command =>
+    to.command(form).description(description).action(toAction(work));
+  add(
+    access,
+    'init [administrator]',
+    'create the access policy and its first administrator. The administrator is either a new user (default name: admin) or an existing identity such as group:NAME',
+    initAccess,
+  )
+    .option('--closed', 'deny access to everyone except the administrator')
+    .option(...passwordFile)
+    .addHelpText('after', initHelp);
+  add(access, 'show', 'show users, roles and rules', showPolicy);
+  add(access, 'grant <path> <identity> <permissions>', 'grant permissions on a subtree', grant).addHelpText('after', identityHelp);
+  add(
+    access,
+    'deny <path> <identity> [permissions]',
+    'deny permissions (default: all) on a subtree, overriding any grant',
+    deny,
+  ).addHelpText('after', identityHelp);
+  add(access, 'revoke <path> <identity> [permissions]', 'remove granted or denied permissions (default: all) at a path', revoke);
+  add(
+    access,
+    'close',
+    'restrict access to what the rules grant: reject anonymous clients and revoke the grant to world:anyone on /',
+    closeAccess,
+  );
+  add(access, 'anonymous', 'allow (on) or reject (off) unauthenticated clients', setAnonymous).addArgument(
+    new Argument('<state>').choices(['on', 'off']),
+  );
+  add(
+    access,
+    'apply <file>',
+    'atomically replace all roles and rules with those in a JSON file (use - for stdin)',
+    applyPolicy,
+  ).addHelpText('after', applyHelp);
+  add(access, 'remove', 'delete the access policy and all users, leaving only znode ACLs in effect', removePolicy).option(
+    '--force',
+    'confirm that you want to delete the policy and all users',
+  );
+
+  const user = access.command('user').description('manage users that authenticate with a password');
+  add(user, 'add <name>', 'create a user', addUser)
+    .option(...passwordFile)
+    .option('--sasl', SASL);
+  add(user, 'password <name>', "change a user's password; existing sessions stay connected", setPassword)
+    .option(...passwordFile)
+    .option('--sasl', SASL)
+    .option('--no-sasl', 'disable SASL authentication for the user');
+  add(user, 'remove <name>', "delete a user, remove the user from all roles and rules, and disconnect the user's sessions", removeUser);
+
+  const role = access.command('role').description('manage roles (named sets of identities)');
+  add(role, 'add <name> [identity...]', 'create a role or add members to it', addToRole).addHelpText('after', identityHelp);
+  add(
+    role,
+    'remove <name> [identity...]',
+    'remove members from a role; if no members are given, delete the role and its rules',
+    removeFromRole,
+  );
+}

@@ -1,0 +1,119 @@
+import { ErrorCode, createPolicy, newUser, readPolicy } from '@grove/client';
+import { ADMIN_ROLE, POLICY_PATH, validatePolicy, rightNames } from '@grove/wire';
+import { bytesOfFile, type Context } from '../../client/context';
+import { usageError } from '../../errors/cli-error';
+import { json, table } from '../../output/format';
+import { parseJsonFile } from '../../input/json-file';
+import { editPolicy, withPolicy } from '../../client/policy-edit';
+import { withoutRights } from './access-rules';
+import { withPassword, type PasswordOptions } from './access-users';
+import { checkDigestId } from '../../input/acl-text';
+
+const ANYONE = 'world:anyone';
+
+const initFailures: ReadonlyMap<number, string> = new Map([
+  [
+    ErrorCode.NOAUTH,
+    'only the superuser can create the first administrator. If you passed --auth, check its user name and password. Otherwise start the replicas with GROVE_SUPERUSER_DIGEST="super:$(printf super:SECRET | ' +
+      'openssl dgst -binary -sha1 | openssl base64)", and pass --auth digest:super:SECRET to this command',
+  ],
+  [
+    ErrorCode.NODEEXISTS,
+    `${POLICY_PATH} already exists; view the policy with \`grove access show\`. If that command finds no policy, delete the znode and try again`,
+  ],
+  [ErrorCode.INVALIDACL, 'an access policy requires feature level 3; upgrade all replicas, then run `grove member raise`'],
+]);
+
+export async function initAccess(
+  context: Context,
+  administrator = ADMIN_ROLE,
+  options: PasswordOptions & { readonly closed?: boolean } = {},
+): Promise<void> {
+  const name = administrator.replace(/^user:/, '');
+  if (name.startsWith('digest:')) checkDigestId(name.slice('digest:'.length));
+  const isOpen = options.closed !== true;
+  const create = (password?: string): Promise<void> =>
+    withPolicy(
+      context,
+      async (client) =>
+        createPolicy(client, {
+          anonymous: isOpen,
+          users: password === undefined ? [] : [await newUser(name, password)],
+          roles: [{ name: ADMIN_ROLE, members: [password === undefined ? name : `user:${name}`] }],
+          rules: isOpen ? [{ path: '/', who: ANYONE, allow: rightNames }] : [],
+        }),
+      initFailures,
+    );
+  await (name.includes(':') ? create() : withPassword(context, name, options, create));
+  if (isOpen)
+    context.terminal.note(
+      'The tree is still open to all clients. Grant the permissions that your clients need, then run `grove access close`.',
+    );
+}
+
+export async function showPolicy(context: Context): Promise<void> {
+  const { terminal } = context;
+  const { policy } = await withPolicy(context, readPolicy);
+  const users = policy.users.map(({ name, sasl }) => ({ name, sasl: sasl !== undefined }));
+  const rules = [...policy.rules].sort((one, other) => one.path.localeCompare(other.path));
+  if (context.output === 'json') {
+    terminal.out(json({ ...policy, users, rules }));
+    return;
+  }
+  terminal.out(`Anonymous clients are ${policy.anonymous ? 'allowed' : 'rejected'}.\n`);
+  for (const rows of [
+    [['USER', 'AUTHENTICATION'], ...users.map(({ name, sasl }) => [name, sasl ? 'password, SASL' : 'password'])],
+    [
+      ['ROLE', 'MEMBER'],
+      ...policy.roles.flatMap(({ name, members }) => (members.length === 0 ? ['-'] : members).map((member) => [name, member])),
+    ],
+    [
+      ['PATH', 'IDENTITY', 'ALLOW', 'DENY'],
+      ...rules.map(({ path, who, allow, deny }) => [path, who, allow?.join() ?? '-', deny?.join() ?? '-']),
+    ],
+  ]) {
+    terminal.out('\n');
+    terminal.out(table(rows));
+  }
+}
+
+export async function applyPolicy(context: Context, file: string): Promise<void> {
+  const value = parseJsonFile(file === '-' ? await context.terminal.readStdin() : bytesOfFile('the policy', file), file);
+  const parsed = validatePolicy(typeof value === 'object' ? { ...value, users: [] } : value);
+  if (typeof parsed === 'string') throw usageError(`${file}: ${parsed}`);
+  const listed = userNamesIn(value, file);
+  let absent: readonly string[] = [];
+  await editPolicy(context, ({ users }) => {
+    absent = listed.filter((name) => !users.some((user) => user.name === name));
+    return { ...parsed, users };
+  });
+  if (absent.length > 0)
+    context.terminal.note(
+      `"users" in the file is ignored, and some of the users that it lists do not exist; add these users with \`grove access user add\`: ${absent.join(', ')}`,
+    );
+}
+
+/**
+ * Returns the names of the users that a policy file lists. A file can list users if, for example, it was saved from `grove access show
+ * --json`. Applying the file never changes any user, so the names are used only to report users that do not exist.
+ */
+function userNamesIn(policy: unknown, file: string): string[] {
+  const users = (policy as { readonly users?: unknown }).users ?? [];
+  const names = Array.isArray(users) ? users.map((user: { readonly name?: unknown } | null) => user?.name) : [null];
+  if (names.every((name) => typeof name === 'string')) return names;
+  throw usageError(`${file}: "users" must be a list of objects with a "name"; manage users with \`grove access user\``);
+}
+
+export function closeAccess(context: Context): Promise<void> {
+  return editPolicy(context, ({ rules }) => ({ anonymous: false, rules: withoutRights(rules, '/', ANYONE, rightNames, []) }));
+}
+
+export function setAnonymous(context: Context, served: 'on' | 'off'): Promise<void> {
+  return editPolicy(context, () => ({ anonymous: served === 'on' }));
+}
+
+export async function removePolicy(context: Context, { force }: { readonly force?: boolean }): Promise<void> {
+  if (force !== true)
+    throw usageError('this deletes all users, roles and rules, leaving only znode ACLs in effect; add --force to confirm');
+  await withPolicy(context, async (client) => client.delete(POLICY_PATH, { version: (await readPolicy(client)).version }));
+}

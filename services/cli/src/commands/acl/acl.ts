@@ -1,0 +1,82 @@
+import { ErrorCode, GroveError } from '@grove/client';
+import type { Acl, GroveClient } from '@grove/client';
+import { formatAcl, formatRights, parseAcl } from '../../input/acl-text';
+import { checkPath, withClient } from '../../client/context';
+import type { Context } from '../../client/context';
+import { warnIfPartial } from '../../client/policy-restriction';
+import { withReader } from '../../client/znode-reader';
+import type { AtOption } from '../../client/znode-reader';
+import { hasCode } from '../../errors/cli-error';
+import { json, statTable, table } from '../../output/format';
+import { walkTree } from '../../client/walk-tree';
+
+/** Implements `grove acl get`, `acl set` and `whoami`. */
+
+export async function getAcl(context: Context, path: string, options: AtOption & { readonly stat?: boolean }): Promise<void> {
+  checkPath(path);
+  const { acl, stat } = await withReader(context, { path, at: options.at, depth: 0 }, (reader) => reader.getAcl(path));
+  const { terminal } = context;
+  if (context.output === 'json') {
+    const entries = acl.map(({ rights, identity }) => ({ ...identity, rights: formatRights(rights) }));
+    terminal.out(json({ path, acl: entries, ...(options.stat === true ? { stat } : {}) }));
+    return;
+  }
+  terminal.out(acl.map((entry) => `${formatAcl(entry)}\n`).join(''));
+  if (options.stat === true) terminal.out(statTable(stat));
+}
+
+export async function setAcl(
+  context: Context,
+  path: string,
+  text: string,
+  options: { readonly version?: number; readonly recursive?: boolean; readonly stat?: boolean },
+): Promise<void> {
+  checkPath(path);
+  const acl = parseAcl(text);
+  const { terminal } = context;
+  await withClient(context, async (client) => {
+    if (options.recursive === true) {
+      if ((options.version ?? -1) !== -1 && (await client.getAcl(path)).stat.aversion !== options.version)
+        throw new GroveError(ErrorCode.BADVERSION, path);
+      const changed = await setAclRecursively(client, path, acl);
+      await warnIfPartial(context, client, path);
+      if (context.output === 'json') terminal.out(json({ path, changed }));
+      return warnIfLockedOut(context, client, path, acl);
+    }
+    const { stat, zxid } = await client.setAcl(path, acl, options.version === undefined ? {} : { version: options.version });
+    if (context.output === 'json') terminal.out(json({ path, zxid, stat }));
+    else if (options.stat === true) terminal.out(statTable(stat));
+    await warnIfLockedOut(context, client, path, acl);
+  });
+}
+
+/** Handing a znode over to another identity is legitimate, so losing access to it is only a warning. */
+async function warnIfLockedOut({ terminal }: Context, client: GroveClient, path: string, acl: readonly Acl[]): Promise<void> {
+  if (acl.some(({ identity }) => identity.scheme === 'world' || identity.scheme === 'auth')) return;
+  await client.getAcl(path).catch((error: unknown) => {
+    if (!hasCode(error, ErrorCode.NOAUTH)) return;
+    terminal.note(
+      `warning: you can no longer read ${path} or change its ACL. To undo this, authenticate with --auth as an identity that has the admin permission (a) in the new ACL, or as the superuser`,
+    );
+  });
+}
+
+/**
+ * Sets the ACL of a whole subtree and returns the number of znodes updated. Children are updated before their parents, because a parent's
+ * new ACL may deny the caller access to its children.
+ */
+async function setAclRecursively(client: GroveClient, path: string, acl: ReturnType<typeof parseAcl>): Promise<number> {
+  const paths: string[] = [];
+  await walkTree(client, path, (found) => {
+    paths.push(found.path);
+  });
+  paths.sort((a, b) => b.length - a.length);
+  await Promise.all(paths.map((each) => client.setAcl(each, acl)));
+  return paths.length;
+}
+
+export async function whoAmI(context: Context): Promise<void> {
+  const identities = await withClient(context, (client) => client.whoAmI());
+  if (context.output === 'json') context.terminal.out(json(identities));
+  else context.terminal.out(table(identities.map(({ scheme, id }) => [scheme, id])));
+}

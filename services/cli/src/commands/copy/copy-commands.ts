@@ -1,0 +1,167 @@
+import { homedir } from 'node:os';
+import { join } from 'node:path';
+import type { Command } from 'commander';
+import type { Context } from '../../client/context';
+import { usageError } from '../../errors/cli-error';
+import { DATA_FILE } from '../../files/file-kind';
+import type { MirrorCommandOptions } from './mirror';
+import type { Environment, ToAction } from '../declaration';
+import { addZooKeeperOptions, zooKeeperOptionsOf } from '../zookeeper-options';
+import type { Direction } from '../zookeeper-options';
+import { lazily } from '../declaration';
+
+const exportDirectory = lazily(async () => (await import('./export.js')).exportDirectory);
+const importDirectory = lazily(async () => (await import('./import.js')).importDirectory);
+const mirror = lazily(async () => (await import('./mirror.js')).mirror);
+
+const readSecurity = lazily(async () => (await import('../../zookeeper/security.js')).readSecurity);
+
+const zooKeeperHelp = `
+Copying between ZooKeeper and Grove:
+  WARNING: The copy gets new versions, timestamps and zxids. This breaks fencing tokens, and conditional writes
+  that use a stored version. To replace a ZooKeeper ensemble and keep them, use grove migrate.
+
+  The command copies the data, ACL and kind of each znode, then follows changes until Ctrl-C. If you omit the
+  Grove path, it is the same as the path in the URL. If the URL lists several ZooKeeper servers, the command
+  switches to another server when one fails.
+
+  - Ephemeral znodes are not copied. The clients that own them must recreate them after migrating.
+  - The command prints "in sync" when it has caught up, and again whenever it has caught up with later changes.
+  - New sequential znodes in the target continue the numbering of the source. In ZooKeeper, below feature level 4
+    or without the admin permission, the command advances a parent's sequence number by creating and deleting
+    temporary children whose names start with "passing-". Recursive watches receive events for these children.
+  - Containers and TTL znodes that are copied from ZooKeeper become persistent znodes, because the ZooKeeper
+    protocol does not identify them. Those that are copied from Grove keep their kind.
+  - The /zookeeper subtree, which holds the quotas, is never copied. Set the quotas again in the target.
+  - The first pass overwrites only the znodes that differ. After that, a znode is written only if it changes in
+    the source, so other clients' writes to the target are preserved. After Ctrl-C, the command reports the
+    copied znodes that are missing or different in the target. Running it again overwrites them.
+  - Znodes that exist only in the target are kept unless you pass --delete. Deletions in the source during the
+    run are copied.
+  - Watches do not report ACL changes, so these are copied by a final comparison after Ctrl-C.
+  - If a znode's ACL would keep the command from writing, the ACL has an extra entry until the copy has finished.
+    Only this copy can use the entry. Changing such a znode in a later run can require a superuser of the target.
+  - Following changes in ZooKeeper requires version 3.6 or later.`;
+
+const importHelp = `
+Importing a directory:
+  - A file becomes a znode with the file's content, and a directory becomes a znode without data. An empty file
+    becomes an empty znode with version 1, to distinguish it from a directory.
+  - A file named ${DATA_FILE} holds the data of its directory. grove export writes this file for a znode that has
+    both data and children. The file name is not a valid znode name, so it cannot conflict with a child.
+  - Symbolic links are followed. Dangling and cyclic links are skipped with a note.
+  - The import fails before its first write if a name is not valid UTF-8 or contains a character that paths do
+    not allow (control characters, private use characters, emoji).
+  - The import survives replica failures, including the leader's, and creates each znode exactly once.
+${zooKeeperHelp}`;
+
+const exportHelp = `
+An export omits the znodes that the access policy hides from you. If the policy denies you read access in
+the subtree, the command warns that the export may be incomplete.
+
+Exporting to a directory:
+  - A znode with data becomes a file. A znode without data becomes a directory, or an empty file if it has no
+    children and its data has been set at least once.
+  - A znode with both data and children becomes a directory, with the data in a file named ${DATA_FILE}, which
+    grove import reads back. The file name is not a valid znode name, so it cannot conflict with a child.
+  - A name or path that is too long for the file system is replaced by a hash. The original name is stored in an
+    adjacent .path file, from which grove import restores it.
+${zooKeeperHelp}`;
+
+interface CopyOptions extends MirrorCommandOptions {
+  readonly force?: boolean;
+}
+
+interface ImportOptions extends CopyOptions {
+  readonly from?: string;
+}
+
+interface ExportOptions extends CopyOptions {
+  readonly to?: string;
+}
+
+export function addCopyCommands(program: Command, toAction: ToAction, environment: Environment): void {
+  const importing = program
+    .command('import [dir] [path]')
+    .description('import a directory as znodes, or copy from a running ZooKeeper (--from)')
+    .option('--force', 'import into a non-empty znode, overwriting data')
+    .option(
+      '--from <zookeeper://host:port,.../path>',
+      'copy this ZooKeeper subtree to Grove and keep copying its changes (usage: import --from URL [path])',
+    )
+    .addHelpText('after', importHelp)
+    .action(
+      toAction((context: Context, first: string | undefined, second: string | undefined, options: ImportOptions) =>
+        options.from === undefined
+          ? runImport(context, first, second, options)
+          : runMirror(context, { direction: 'from', url: options.from, environment }, first, second, options),
+      ),
+    );
+  addZooKeeperOptions(importing, 'from', environment);
+  addMirrorOptions(importing, '--from');
+
+  const exporting = program
+    .command('export [path] [dir]')
+    .description('export a subtree to a directory, or copy it to a running ZooKeeper (--to)')
+    .option('--force', 'export into a non-empty directory, overwriting files')
+    .option(
+      '--to <zookeeper://host:port,.../path>',
+      'copy a Grove subtree to this ZooKeeper path and keep copying its changes (usage: export --to URL [path])',
+    )
+    .addHelpText('after', exportHelp)
+    .action(
+      toAction((context: Context, first: string | undefined, second: string | undefined, options: ExportOptions) =>
+        options.to === undefined
+          ? runExport(context, first, second, options)
+          : runMirror(context, { direction: 'to', url: options.to, environment }, first, second, options),
+      ),
+    );
+  addZooKeeperOptions(exporting, 'to', environment);
+  addMirrorOptions(exporting, '--to');
+}
+
+function addMirrorOptions(command: Command, flag: string): void {
+  command
+    .option('--once', `with ${flag}: exit when the target is in sync, instead of following changes`)
+    .option('--delete', `with ${flag}: also delete znodes that exist only in the target`)
+    .option('-a, --acl <list>', `with ${flag}: give every copied znode this ACL instead of the ACL that it has in the source`);
+}
+
+async function runImport(context: Context, first: string | undefined, second: string | undefined, options: ImportOptions): Promise<void> {
+  const syntax = 'import DIR PATH, or import --from zookeeper://HOST:PORT/PATH [PATH]';
+  const [directory, path] = checkDirectoryArguments(first, second, options, syntax);
+  return importDirectory(context, directory, path, options);
+}
+
+async function runExport(context: Context, first: string | undefined, second: string | undefined, options: ExportOptions): Promise<void> {
+  const syntax = 'export PATH DIR, or export --to zookeeper://HOST:PORT/PATH [PATH]';
+  const [path, directory] = checkDirectoryArguments(first, second, options, syntax);
+  return exportDirectory(context, path, directory, options);
+}
+
+async function runMirror(
+  context: Context,
+  { direction, url, environment }: { readonly direction: Direction; readonly url: string; readonly environment: Environment },
+  path: string | undefined,
+  second: string | undefined,
+  options: CopyOptions,
+): Promise<void> {
+  if (second !== undefined) throw usageError('with --from or --to, specify at most one path, which is the path in Grove');
+  if (options.force === true) throw usageError('--force applies only to directories; a ZooKeeper copy always overwrites differences');
+  const security = await readSecurity(`--${direction}`, zooKeeperOptionsOf(options, direction, environment));
+  const stateDirectory = join(environment['XDG_STATE_HOME'] || join(homedir(), '.local', 'state'), 'grove');
+  return mirror(context, { url, security }, path, stateDirectory, options);
+}
+
+function checkDirectoryArguments(
+  first: string | undefined,
+  second: string | undefined,
+  options: CopyOptions,
+  syntax: string,
+): readonly [string, string] {
+  if (first === undefined || second === undefined) throw usageError(`missing argument: ${syntax}`);
+  if (options.once === true || options.delete === true || options.acl !== undefined) {
+    throw usageError('--once, --delete and --acl require --from or --to');
+  }
+  return [first, second];
+}

@@ -1,0 +1,108 @@
+import type { Acl } from '@grove/client';
+import { credentialFiles } from '@grove/migration/dist/mirror/credential-file';
+import { follow } from '@grove/migration/dist/mirror/follow';
+import type { OpenSide } from '@grove/migration/dist/mirror/side';
+import type { CopyState } from '@grove/migration/dist/mirror/copy-state';
+import { zooKeeperSides } from '@grove/migration/dist/mirror/zookeeper-side';
+import type { ZooKeeperSecurity } from '@grove/migration/dist/zookeeper-client/access';
+import { parseAcl } from '../../input/acl-text';
+import { isReservedIn } from '../../client/chroot';
+import { checkPath } from '../../client/context';
+import type { Context } from '../../client/context';
+import { asCliError } from '../../client/migration-failure';
+import { incompleteExportWarning } from '../../client/policy-restriction';
+import { digestIdentitiesOf } from '../../client/subtree-cluster';
+import { CliError, usageError } from '../../errors/cli-error';
+import { plural } from '../../output/plural';
+import { Progress } from '../../output/progress';
+import { parseZooKeeperAddress } from '../../zookeeper/address';
+import { divergenceNotes, notCopied, summaryNotes, stoppedLine, summary } from './copy-report';
+import { groveSides } from './grove-side';
+
+export interface MirrorCommandOptions {
+  readonly once?: boolean;
+  readonly delete?: boolean;
+  /** If set, every copied znode gets this ACL instead of its original ACL. */
+  readonly acl?: string;
+}
+
+/** The ZooKeeper end of a copy. With the prefix `--from` it is the source, and with `--to` the target. */
+export interface ZooKeeperEnd {
+  readonly url: string;
+  readonly security: ZooKeeperSecurity;
+}
+
+const RESET_WARNING =
+  'warning: the copy gets new versions and zxids, which breaks fencing tokens and conditional writes that use a stored version';
+const MIGRATE_HINT = '. To replace a ZooKeeper ensemble and keep them, use `grove migrate`';
+
+/** Copies a subtree between ZooKeeper and Grove and follows its changes. `stateDirectory` holds the credential of an unfinished copy. */
+export async function mirror(
+  context: Context,
+  { url, security }: ZooKeeperEnd,
+  grovePath: string | undefined,
+  stateDirectory: string,
+  options: MirrorCommandOptions,
+): Promise<void> {
+  const { terminal } = context;
+  const address = parseZooKeeperAddress(url);
+  const path = checkPath(grovePath ?? address.path);
+  if (isReservedIn(context, path)) throw usageError(`${path} is reserved by Grove; choose another path`);
+  const isImport = security.prefix === '--from';
+  const acl: readonly Acl[] | null = options.acl === undefined ? null : parseAcl(options.acl, isImport ? 'grove' : 'zookeeper');
+  const identities = digestIdentitiesOf(security.auth);
+  const zooKeeper = zooKeeperSides({ address, security, identities, giveUpAfterMs: context.timeoutMs, note: terminal.note });
+  const grove = groveSides(context, path);
+  const [openSource, openTarget]: readonly [OpenSide, OpenSide] = isImport ? [zooKeeper, grove] : [grove, zooKeeper];
+  const targetRoot = isImport ? path : address.path;
+  const once = options.once === true;
+  const comparing = new Progress(terminal, 'compared');
+  let isAgain = false;
+  let hasWarned = false;
+  const { zxid, tally } = await follow({
+    openSource,
+    openTarget,
+    acl,
+    deletes: options.delete === true,
+    once,
+    credentials: credentialFiles(stateDirectory, terminal.note),
+    interrupted: terminal.interrupted,
+    note: terminal.note,
+    progress: (copyState, isFollowing) => {
+      // The first progress is reported after both sides are connected and before the first write.
+      if (!hasWarned) terminal.note(isImport ? RESET_WARNING + MIGRATE_HINT : RESET_WARNING);
+      hasWarned = true;
+      if (isFollowing)
+        terminal.progress(`following: ${plural(copyState.znodes, 'znode')}; ${copyState.written} written, ${copyState.deleted} deleted`);
+      else comparing.advance();
+    },
+    onRestricted: () => {
+      terminal.note(incompleteExportWarning(path));
+      if (options.delete === true) terminal.note('warning: --delete also deletes the hidden znodes from the target');
+    },
+    onBehind: () => terminal.note('the source has changed; catching up'),
+    onCaughtUp: (at, copyState) => {
+      terminal.progress('');
+      if (!isAgain) for (const line of summaryNotes(copyState)) terminal.note(line);
+      if (!once && copyState.occupied.length > 0) terminal.note(notCopied(copyState, targetRoot));
+      const end = once ? '' : '; caught up and following changes. Press Ctrl-C to finish the copy';
+      report(context, at, copyState, !once, `in sync${isAgain ? ' again' : ''} at zxid ${at}, ${summary(copyState)}${end}`);
+      isAgain = true;
+    },
+  }).catch((error: unknown) => {
+    throw asCliError(error);
+  });
+  terminal.progress('');
+  if (!once) {
+    for (const line of divergenceNotes(tally, targetRoot)) terminal.note(line);
+    const counts = { changedInTarget: tally.diverged('changed').length, unreadableInTarget: tally.diverged('unreadable').length };
+    report(context, zxid, tally, false, stoppedLine(zxid, tally), counts);
+  }
+  if (tally.occupied.length > 0) throw new CliError(notCopied(tally, targetRoot));
+}
+
+function report(context: Context, zxid: string, tally: CopyState, isFollowing: boolean, line: string, more: object = {}): void {
+  const { znodes, bytes, written, deleted, ephemerals, leftAlone, mayBeIncomplete } = tally;
+  const values = { zxid, znodes, bytes, written, deleted, ephemerals, leftAlone, isFollowing, mayBeIncomplete, ...more };
+  context.terminal.out(context.output === 'json' ? `${JSON.stringify(values)}\n` : `${line}\n`);
+}

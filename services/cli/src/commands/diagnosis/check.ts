@@ -1,0 +1,97 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { laggingReplicas, highestCommitIndex, isResponding, diagnoseCluster, overviewOf, replicaCountText } from '@grove/diagnosis';
+import type { ProbedReplica, ClusterFinding, Lag, ClusterOverview } from '@grove/diagnosis';
+import { unlessInterrupted } from '../../client/context';
+import type { Context } from '../../client/context';
+import { PROBE_TIMEOUT_MS } from '../../diagnostics/probe';
+import { probeAgain, probeAllReplicas } from '../../diagnostics/probe-replicas';
+import { CliError } from '../../errors/cli-error';
+import { json } from '../../output/format';
+import { colored } from '../../output/piece';
+import type { Piece } from '../../output/piece';
+
+const POLL_INTERVAL_MS = 100;
+
+/** Prints the cluster's health findings. Returns exit code 1 if any finding has the severity `problem`. */
+export async function check(context: Context): Promise<number> {
+  const cluster = await unlessInterrupted(context.terminal, pollCluster(context));
+  const findings = diagnoseCluster(cluster);
+  const isHealthy = findings.every(({ severity }) => severity !== 'problem');
+  if (context.output === 'json') context.terminal.out(json(asJson(cluster, findings, isHealthy)));
+  else context.terminal.out(...findings.flatMap(piecesOf), summaryLine(cluster, findings));
+  return isHealthy ? 0 : 1;
+}
+
+/** Throws if no replica returned diagnostics and at least one replica denied the request, or could not verify the credential. */
+export function requireSuperuser({ auth }: Pick<Context, 'auth'>, probed: readonly ProbedReplica[]): void {
+  if (probed.some(({ examination }) => examination !== null)) return;
+  const [refusal, delay] = ['refuses', 'unverified'].map((kind) => probed.find(({ silence }) => silence?.kind === kind)?.silence?.reason);
+  if (refusal === undefined) {
+    if (delay === undefined) return;
+    throw new CliError(`${delay}; retry later, and if you use a token, check that the replicas can reach its issuer`);
+  }
+  const remedy =
+    auth.length === 0
+      ? 'authenticate with --auth digest:USER:PASSWORD or GROVE_AUTH'
+      : "the given credential was not accepted as the superuser's; check --auth (GROVE_AUTH), --auth-file or --token-file";
+  throw new CliError(`${refusal}; ${remedy}`);
+}
+
+/**
+ * Probes all replicas. If there is no leader or a replica lags, keeps polling for a short time, so that a normal election or writes in
+ * flight are not reported as problems.
+ */
+async function pollCluster(context: Context): Promise<ClusterOverview> {
+  let probed = await probeAllReplicas(context);
+  requireSuperuser(context, probed);
+  const committed = highestCommitIndex(probed);
+  const behind = (): readonly Lag[] => laggingReplicas(probed, committed);
+  const again = async (each: ProbedReplica): Promise<ProbedReplica> => (isResponding(each) ? probeAgain(context, each) : each);
+  const untilMs = Date.now() + Math.min(PROBE_TIMEOUT_MS, context.timeoutMs);
+  // If any replica failed to respond, poll at least once more. That replica may have been the leader, and the remaining replicas may have
+  // elected a new leader since the first poll.
+  let isNew = probed.every(({ silence }) => silence === null);
+  while (!isNew || ((overviewOf(probed).leader === 0 || behind().length > 0) && Date.now() < untilMs)) {
+    if (isNew) await sleep(POLL_INTERVAL_MS);
+    isNew = true;
+    probed = await Promise.all(probed.map(again));
+  }
+  return overviewOf(probed, behind());
+}
+
+function replicaPrefix(replicas: readonly number[]): string {
+  return replicas.length === 0 ? '' : `replica ${replicas.join(', ')}: `;
+}
+
+const SEVERITIES = { problem: colored('red', 'PROBLEM'), warning: colored('yellow', 'warning'), note: colored('cyan', 'note') } as const;
+
+function piecesOf({ severity, name, replicas, problem, remedy }: ClusterFinding): readonly Piece[] {
+  return [SEVERITIES[severity], ` ${name}\n  ${replicaPrefix(replicas)}${problem}\n  → ${remedy}\n\n`];
+}
+
+function summaryLine(cluster: ClusterOverview, findings: readonly ClusterFinding[]): string {
+  const leader = cluster.leader === 0 ? 'there is no leader' : `replica ${cluster.leader} is the leader`;
+  // These two findings describe the configuration, which may be deliberate, and not the cluster's health.
+  const verdict = findings.every(({ name }) => ['no-tls', 'no-access-control', 'plaintext-allowed'].includes(name)) ? 'healthy: ' : '';
+  return `${verdict}${replicaCountText(cluster)}, ${leader}\n`;
+}
+
+function asJson(cluster: ClusterOverview, findings: readonly ClusterFinding[], isHealthy: boolean): unknown {
+  return {
+    ok: isHealthy,
+    leader: cluster.leader === 0 ? null : cluster.leader,
+    findings,
+    replicas: cluster.probed.map(({ replica, endpoint, via, status, examination, silence, clientPortFailure }) => ({
+      replica,
+      endpoint,
+      via: via ?? null,
+      error: (silence ?? clientPortFailure)?.reason ?? null,
+      role: status?.role ?? null,
+      version: status?.version ?? null,
+      featureLevel: status?.featureLevel ?? null,
+      appliedIndex: status?.appliedIndex ?? null,
+      clock: examination === null ? null : new Date(examination.clockMs).toISOString(),
+      figures: examination?.figures ?? null,
+    })),
+  };
+}

@@ -1,0 +1,16 @@
+import { serveFiles } from '@grove/migration';
+import { unlessInterrupted } from '../../client/context';
+import type { Context } from '../../client/context';
+import { usageError } from '../../errors/cli-error';
+
+/** Implements `grove migrate serve`. */
+export async function serve({ terminal }: Context, options: { readonly writable?: boolean }): Promise<void> {
+  if (terminal.isInteractive || terminal.readLines === undefined)
+    throw usageError(
+      '`grove migrate serve` is started by the option --via, and cannot run in a terminal; do not pass -t to ssh or kubectl',
+    );
+  await unlessInterrupted(
+    terminal,
+    serveFiles(terminal.readLines(), (bytes) => terminal.out(bytes), options.writable),
+  );
+}

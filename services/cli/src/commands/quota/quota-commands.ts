@@ -1,0 +1,47 @@
+import { InvalidArgumentError } from 'commander';
+import type { Command } from 'commander';
+import { parsePositiveInteger, lazily } from '../declaration';
+import type { ToAction } from '../declaration';
+
+const listQuotas = lazily(async () => (await import('./quota.js')).listQuotas);
+const removeQuota = lazily(async () => (await import('./quota.js')).removeQuota);
+const setQuota = lazily(async () => (await import('./quota.js')).setQuota);
+
+export function addQuotaCommands(program: Command, toAction: ToAction): void {
+  const quota = program.command('quota').description('limit the number of znodes and bytes in a subtree');
+  quota
+    .command('set <path>')
+    .description("set the quota of a subtree, which also counts the subtree's root; replaces all existing limits at that path")
+    .option(
+      '-N, --count <number>',
+      'hard limit on the number of znodes; a create that would exceed it fails with QUOTAEXCEEDED',
+      parsePositiveInteger,
+    )
+    .option(
+      '-n, --count-soft <number>',
+      'soft limit on the number of znodes; if it is exceeded, Grove logs a warning and updates a metric',
+      parsePositiveInteger,
+    )
+    .option(
+      '-B, --bytes <number>',
+      'hard limit on the total data size, in bytes; a write that would exceed it fails with QUOTAEXCEEDED',
+      parseBytes,
+    )
+    .option(
+      '-b, --bytes-soft <number>',
+      'soft limit on the total data size, in bytes; if it is exceeded, Grove logs a warning and updates a metric',
+      parseBytes,
+    )
+    .action(toAction(setQuota));
+  quota.command('remove <path>').description('remove the quota of a subtree').action(toAction(removeQuota));
+  quota
+    .command('list [path]')
+    .description('list quotas and usage for a path, its ancestors and its descendants (default: all quotas)')
+    .action(toAction(listQuotas));
+}
+
+function parseBytes(text: string): number {
+  if (/^[\d.]+ ?[a-z]+$/i.test(text))
+    throw new InvalidArgumentError('Expected a number of bytes without a unit, such as 10485760 for 10 MiB.');
+  return parsePositiveInteger(text);
+}

@@ -1,0 +1,116 @@
+import { ErrorCode, GroveError } from '@grove/client';
+import type { GroveClient } from '@grove/client';
+import { fullPath, isReservedIn } from '../../client/chroot';
+import { checkPath, withClient } from '../../client/context';
+import type { Context } from '../../client/context';
+import { deleteSubtree } from '../../client/delete-subtree';
+import { UndoHint } from '../../client/undo-hint';
+import { CliError, WILDCARD_HINT, formatError, hasCode, hasWildcard, usageError } from '../../errors/cli-error';
+import { json } from '../../output/format';
+import { colored } from '../../output/piece';
+import { Progress } from '../../output/progress';
+
+/** Implements `grove rm` and `deleteall`. */
+
+const UNDELETABLE: ReadonlySet<string> = new Set(['/zookeeper', '/zookeeper/quota', '/zookeeper/config']);
+
+/** Errors that concern a single path. `rm` reports them and continues with the next path. */
+const PATH_ERRORS = [ErrorCode.NONODE, ErrorCode.NOTEMPTY, ErrorCode.NOAUTH, ErrorCode.BADVERSION, ErrorCode.BADARGUMENTS];
+
+export interface RemoveOptions {
+  readonly recursive?: boolean;
+  readonly force?: boolean;
+  readonly version?: number;
+}
+
+interface Deletion {
+  readonly deleted: number;
+  /** The command that undoes a large delete, if history is being recorded. */
+  readonly undo?: string;
+}
+
+function checkDeletable(context: Context, path: string): void {
+  checkPath(path);
+  if (path === '/') throw usageError('the root cannot be deleted; specify a subtree');
+  // Reject a reserved path before deleting anything. Otherwise `deleteSubtree` would fall back to deleting the children one by one, and
+  // would delete the quotas under the path before it failed on the path itself.
+  if (UNDELETABLE.has(fullPath(context, path))) throw usageError(`${path} is reserved by Grove and cannot be deleted`);
+}
+
+/** Returns exit code 1 if any of the paths could not be deleted. */
+export async function remove(context: Context, paths: readonly string[], options: RemoveOptions): Promise<number> {
+  const { terminal } = context;
+  const isRecursive = options.recursive === true;
+  if (options.version !== undefined && (isRecursive || paths.length > 1)) {
+    throw usageError('--version applies to one znode; pass a single path, without --recursive');
+  }
+  for (const path of paths) {
+    checkDeletable(context, path);
+    if (isRecursive && isReservedIn(context, path)) {
+      throw usageError(`${path} is reserved by Grove; use \`grove quota remove\` or \`grove access remove\``);
+    }
+  }
+  const results: (Deletion & { readonly path: string })[] = [];
+  await withDeletions(context, async (client, deleteTree) => {
+    const { version } = options;
+    for (const path of paths) {
+      try {
+        const deletion = isRecursive
+          ? await deleteTree(path)
+          : { deleted: (await client.delete(path, version === undefined ? {} : { version })).deleted };
+        results.push({ path, ...deletion });
+      } catch (error) {
+        if (!(error instanceof GroveError) || !hasCode(error, ...PATH_ERRORS)) throw error;
+        if (options.force === true && hasCode(error, ErrorCode.NONODE)) {
+          results.push({ path, deleted: 0 });
+          if (hasWildcard(path)) terminal.note(`grove: ${path} does not exist, and ${WILDCARD_HINT}`);
+        } else terminal.note(colored('red', 'grove:'), ` ${formatError(error)}`);
+      }
+    }
+  });
+  if (context.output === 'json') terminal.out(json(results));
+  return results.length === paths.length ? 0 : 1;
+}
+
+export async function deleteAll(context: Context, path: string): Promise<void> {
+  checkDeletable(context, path);
+  const deletion = await withDeletions(context, (_client, deleteTree) => deleteTree(path));
+  if (context.output === 'json') context.terminal.out(json({ path, ...deletion }));
+}
+
+/** Runs `work` in a session. Afterwards, even after Ctrl-C, prints a note for each subtree that is left partly deleted, and the undo commands. */
+async function withDeletions<T>(
+  context: Context,
+  work: (client: GroveClient, deleteTree: (path: string) => Promise<Deletion>) => Promise<T>,
+): Promise<T> {
+  const unfinished = new Map<string, Progress>();
+  let hints: UndoHint[] = [];
+  try {
+    return await withClient(context, (client) =>
+      work(client, async (path) => {
+        const progress = new Progress(context.terminal, 'deleted');
+        const hint = new UndoHint(context, client, path);
+        unfinished.set(path, progress);
+        const included = new Set(hints.filter((earlier) => earlier.path.startsWith(`${path}/`)));
+        for (const earlier of included) hint.include(earlier);
+        hints = [...hints.filter((earlier) => !included.has(earlier)), hint];
+        if (!(await deleteSubtree(client, path, progress, hint))) {
+          throw new CliError(`other clients keep creating znodes under ${path}; stop those clients first`);
+        }
+        unfinished.delete(path);
+        progress.end();
+        const undo = await hint.command();
+        return { deleted: progress.done, ...(undo !== null && { undo }) };
+      }),
+    );
+  } finally {
+    for (const [path, { done, total }] of unfinished) {
+      if (done === 0 && total === undefined) continue;
+      context.terminal.note(`grove: ${path} may be partly deleted (at least ${done} znodes); run the command again to delete the rest`);
+    }
+    // The last delete is undone first, because it may have removed the parent of an earlier one.
+    const commands = (await Promise.all(hints.reverse().map((hint) => hint.command()))).filter((command) => command !== null);
+    if (commands.length > 0) context.terminal.note(`to undo, run${context.auth.length > 0 ? ' with the same credentials' : ''}:`);
+    for (const command of commands) context.terminal.note(`  ${command}`);
+  }
+}

@@ -1,0 +1,72 @@
+import type { Command } from 'commander';
+import { UNDO_HINT_ZNODES_MIN } from '../../output/help-constants';
+import { addRecursiveOption, parseInteger, lazily } from '../declaration';
+import type { ToAction } from '../declaration';
+
+const copy = lazily(async () => (await import('./copy.js')).copy);
+const move = lazily(async () => (await import('./copy.js')).move);
+const remove = lazily(async () => (await import('./remove.js')).remove);
+
+/** Declares `grove rm`, `cp` and `mv`. */
+
+const removeHelp = `
+With -r, a subtree of up to 10,000 znodes is deleted atomically. A larger subtree is deleted in several writes; if
+the command is interrupted, run it again. The root and the subtrees under /zookeeper are refused.
+
+After deleting ${UNDO_HINT_ZNODES_MIN} or more znodes of a subtree, the command prints the grove restore command that undoes this, if
+the cluster records history.
+
+If a path cannot be deleted, the command continues with the next path and exits with code 1.`;
+
+const sharedHelp = `
+DESTINATION is the new path. If it ends with /, the name of SOURCE is appended.
+
+  - Data (including null data), ACLs, kinds and TTLs are preserved. A TTL starts again at the destination.
+  - Versions, timestamps, zxids, quotas and the rules of the access policy are not preserved.
+  - A parent continues its numbering, unless it is an empty container. Below feature level 5, the command may
+    advance its sequence counter with temporary children whose names start with "passing-".
+  - If the ACL of a source znode denies reading, the command fails before its first write.
+  - A znode whose ACL does not let you create its children has a temporary ACL until the command ends.
+  - --force overwrites data, and keeps znodes that exist only in the destination. It refuses a znode whose kind
+    or ACL differs from the source.`;
+
+const copyHelp = `${sharedHelp}
+  - Ephemeral znodes are skipped, with a note.
+  - Znodes that the access policy hides from you cannot be detected, and are omitted without a note.
+  - A copy that fits in one transaction appears atomically. A larger copy is written in batches; if it is
+    interrupted, run it again with --force. Neither is a snapshot of a source that is changing.
+
+Examples:
+  grove cp -r /app/config /app/config-backup
+  grove cp /app/config/db /staging/       create /staging/db`;
+
+const moveHelp = `${sharedHelp}
+  - A subtree that contains an ephemeral znode, or a znode that the access policy hides from you, is refused.
+  - A move that fits in one transaction (by default, about 5,000 znodes and 4 MiB) is atomic. It fails without
+    any effect if the source changes in the meantime.
+  - A larger subtree is copied first and then deleted. Znodes that change during the move stay in the source, and
+    the command exits with code 1. To continue after that or after an interruption, run it again with --force.
+  - If a znode is deleted from the source after it was copied, the command names the copy and exits with code 1.
+
+Examples:
+  grove mv /app/old-name /app/new-name
+  grove mv /jobs/17 /archive/             move to /archive/17`;
+
+export function addSubtreeCommands(program: Command, toAction: ToAction): void {
+  addRecursiveOption(program.command('rm <path...>').description('delete znodes or subtrees'), 'also delete all descendants')
+    .option('-f, --force', 'ignore paths that do not exist')
+    .option('-v, --version <number>', 'fail unless the znode has this version', parseInteger)
+    .addHelpText('after', removeHelp)
+    .action(toAction(remove));
+  const transfer = (name: string, description: string): Command =>
+    program
+      .command(`${name} <source> <destination>`)
+      .description(description)
+      .option('-f, --force', 'overwrite an existing destination')
+      .option('-p, --parents', 'create missing parents of the destination')
+      .option('-a, --acl <list>', 'give every znode this ACL instead of the ACL that it has in the source');
+  addRecursiveOption(transfer('cp', 'copy a znode or a subtree'), 'also copy all descendants')
+    .addHelpText('after', copyHelp)
+    .action(toAction(copy));
+  transfer('mv', 'move or rename a znode and its descendants').addHelpText('after', moveHelp).action(toAction(move));
+}

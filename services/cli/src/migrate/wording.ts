@@ -1,9 +1,0 @@
-/** Formats a count with its noun, such as `1,000 znodes`. */
-export function counted(count: number, noun: string): string {
-  return `${count.toLocaleString('en-US')} ${noun}${count === 1 ? '' : 's'}`;
-}
-
-/** Formats a zxid in hexadecimal, as ZooKeeper's tools do. */
-export function hexZxid(zxid: number): string {
-  return `0x${zxid.toString(16)}`;
-}
