@@ -162,14 +162,14 @@ function countCopies({ prototype, BYTES_PER_ELEMENT: width }: Bytes | typeof Int
 }
 
 function countGenericMessages(counts: OperationCounts): () => void {
-  const { encode, decode } = messageCodec;
-  messageCodec.encode = (name, message) => {
+  const { write, read } = messageCodec;
+  messageCodec.write = (writer, name, message) => {
     counts.genericMessages += 1;
-    return encode(name, message);
+    write(writer, name, message);
   };
-  messageCodec.decode = (name, bytes) => {
+  messageCodec.read = (reader, name) => {
     counts.genericMessages += 1;
-    return decode(name, bytes);
+    return read(reader, name);
   };
-  return () => Object.assign(messageCodec, { encode, decode });
+  return () => Object.assign(messageCodec, { write, read });
 }

@@ -10,6 +10,7 @@ const stamp = join(target, 'inputs.sha256');
 // Libraries are loaded on demand, because this file is imported before they are installed, and most calls have nothing to generate.
 const outputs = {
   'messages.ts': (root) => require('./message-tables.cjs').messageTables(root),
+  'operations.ts': (root) => require('./message-tables.cjs').operationRows(root),
   'grove.js': (root) => require('./reference-codec.cjs').referenceCodec(root),
   'grove.d.ts': (root) => require('./reference-codec.cjs').referenceTypes(root),
 };
@@ -32,7 +33,7 @@ exports.ensureGenerated = () => {
   const { Root } = require('protobufjs');
   const root = new Root();
   root.resolvePath = (_importer, file) => resolve(protoRoot, file);
-  root.loadSync(protoFiles).resolveAll();
+  root.loadSync(protoFiles, { alternateCommentMode: true }).resolveAll();
   mkdirSync(target, { recursive: true });
   rmSync(stamp, { force: true });
   for (const [name, generate] of Object.entries(outputs)) {

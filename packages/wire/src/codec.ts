@@ -1,5 +1,4 @@
 import { messageCodec } from './client/message-codec';
-import { WatchEventTypeNumber, eventTypeName } from './client/watch';
 import type { WatchRequest } from './client/watch';
 import { fromStatusMessage, toStatusMessage } from './maintenance/replica-status';
 import type { ReplicaStatus } from './maintenance/replica-status';
@@ -9,13 +8,8 @@ export type { ReplicaStatus };
 /** Codecs for Watch requests, unary session calls, server information and status. Decoders return null if the input is malformed. */
 
 export function encodeWatchRequest(request: WatchRequest): Uint8Array {
-  const types = request.types.map((type) => WatchEventTypeNumber[type]);
   const { sessionId, sessionSecret, minZxid, credentials = [], allowReadOnly = false } = request;
-  return messageCodec.encode('WatchRequest', {
-    ...request,
-    types,
-    call: { sessionId, sessionSecret, minZxid, credentials, allowReadOnly },
-  });
+  return messageCodec.encode('WatchRequest', { ...request, call: { sessionId, sessionSecret, minZxid, credentials, allowReadOnly } });
 }
 
 /**
@@ -26,10 +20,8 @@ export function decodeWatchRequest(bytes: Uint8Array): WatchRequest | null {
   const message = messageCodec.decode('WatchRequest', bytes);
   if (message === null) return null;
   const { call, ...request } = message;
-  const types = request.types.map(eventTypeName);
-  if (!types.every((type) => type !== undefined)) return null;
   const { allowReadOnly, sessionId, sessionSecret, minZxid, credentials } = call;
-  return { ...request, types, allowReadOnly, sessionId, sessionSecret, minZxid, credentials };
+  return { ...request, allowReadOnly, sessionId, sessionSecret, minZxid, credentials };
 }
 
 export interface SessionGrant {

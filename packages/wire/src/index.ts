@@ -1,7 +1,7 @@
 export * from './client/access-policy';
 export { Right, isMasked } from './client/acl';
 export type { Acl, Credential, Identity } from './client/acl';
-export * from './client/operation-field';
+export * from './client/operation-table';
 export * from './encoding/byte-reader';
 export * from './encoding/byte-writer';
 export * from './client/children-token';
@@ -60,7 +60,8 @@ export {
   splitUnary,
   unaryKinds,
 } from './client/unary';
-export type { CallOptions, UnaryKind, SplitUnaryRequest } from './client/unary';
+export type { CallOptions } from './client/call-options';
+export type { UnaryKind, SplitUnaryRequest } from './client/unary';
 export { decodeUnaryAnswer } from './client/unary-answer';
 export type { UnaryAnswer } from './client/unary-answer';
 export { subjectMistake, subjectOfLines } from './encoding/certificate-subject';
@@ -68,12 +69,11 @@ export { claimHeadroom } from './encoding/headroom';
 export { pooledCopy } from './encoding/pooled-copy';
 export { cleanSetting } from './encoding/setting-text';
 export { decodeUtf8, encodeUtf8 } from './encoding/utf8';
-export { WatchEventTypeNumber, decodeWatchResponse, encodeWatchResponse, eventTypeName, writeWatchEvent } from './client/watch';
+export { WatchEventTypeNumber, decodeWatchResponse, encodeWatchResponse, writeWatchEvent } from './client/watch';
 export type { EncodedEventDetails, EventDetails, WatchEvent, WatchEventType, WatchRequest, WatchResponse } from './client/watch';
 export { END_OF_ZXID, decodeCursor, encodeCursor } from './client/watch-cursor';
-export { WatchModeNumber, WatcherTypeNumber } from './client/watch-operations';
-export type { AddWatchOperation, CheckWatchesOperation, RemoveWatchesOperation, SetWatchesOperation } from './client/watch-operations';
-export type { WatchMode, WatchOperation, WatcherType } from './client/watch-operations';
+export { WatcherTypeNumber } from './client/watch-operations';
+export type { AddWatchOperation, SetWatchesOperation, WatchMode, WatcherType } from './client/watch-operations';
 export * from './maintenance/terminate-session';
 export * from './maintenance/import-state';
 export type * from './history/history-types';

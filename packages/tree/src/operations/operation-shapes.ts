@@ -7,7 +7,7 @@ import { CHECK_FIELD, CHECK_NOT_EXISTS_FIELD, SLOT_BY_NAME, Slot } from './opera
 export type Shape = readonly number[];
 
 function shapeOf(type: OperationType): Shape {
-  const { request = {} }: OperationSpec = operationTable[type];
+  const { parts: _parts, ...request }: OperationSpec['request'] = operationTable[type].request;
   const slots: Readonly<Record<string, number>> = SLOT_BY_NAME;
   const shape: number[] = [];
   for (const [name, [number]] of Object.entries(request)) {

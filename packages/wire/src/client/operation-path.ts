@@ -1,14 +1,11 @@
 import { ByteReader } from '../encoding/byte-reader';
-import { OperationField, byOperationField } from './operation-field';
+import { OperationField, byOperationField } from './operation-table';
 import { pathOfPart } from './unary';
 
 const PATH = (1 << 3) | 2;
 
-/** Operations whose first field is not a path. The first field of addAuth is a secret and must not be exposed. */
-const withoutPath = byOperationField(
-  ({ type, request }) => (request === undefined ? type === 'setWatches' : (request['path'] ?? request['prefix'])?.[0] !== 1),
-  false,
-);
+/** Operations whose first field is not a path or a list of parts. The first field of addAuth is a secret and must not be exposed. */
+const withoutPath = byOperationField(({ request }) => (request['path'] ?? request['prefix'] ?? request['parts'])?.[0] !== 1, false);
 
 /**
  * Returns the path that an encoded operation refers to, or the first path of a multi. Returns an empty string if the operation has no path.

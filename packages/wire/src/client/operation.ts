@@ -1,15 +1,14 @@
 import type { Acl } from './acl';
 import { writeAcl } from './acl';
-import { OperationField } from './operation-field';
 import { ByteWriter } from '../encoding/byte-writer';
-import { operationTable } from './operation-table';
-import type { OperationTable, OperationType } from './operation-table';
+import { messageCodec } from './message-codec';
+import type { Tagged } from './message-codec';
+import { OperationField, messageNameOf } from './operation-table';
+import type { OperationType } from './operation-table';
 import { NodeKindNumber } from './stat';
 import type { NodeKind } from './stat';
-import { writeFields } from './table-codec';
-import type { Message } from './table-codec';
 import { writeWatchOperation } from './watch-operations';
-import type { WatchOperation } from './watch-operations';
+import type { SetWatchesOperation } from './watch-operations';
 
 /**
  * Operation types and their encoding as the oneof field of a Request. Replicas forward, log and apply the encoded bytes without re-encoding
@@ -47,17 +46,7 @@ export interface DeleteOperation {
 export const MZXID_ABSENT = -1;
 
 /** Replaces the data of a znode, or creates a persistent znode if none exists. Requires feature level 4. */
-export interface PutOperation {
-  readonly type: 'put';
-  readonly path: string;
-  readonly data: Uint8Array;
-  /** The ACL of a new znode. If absent or empty, `world:anyone` has all permissions. An existing znode keeps its ACL. */
-  readonly acl?: readonly Acl[];
-  /** If true, missing parent znodes are also created. */
-  readonly parents?: boolean;
-  /** The `mzxid` that the znode must have, which requires READ on the znode, or `MZXID_ABSENT`. */
-  readonly expectedMzxid?: number;
-}
+export type PutOperation = Tagged<'put', 'PutRequest'>;
 
 export interface SetDataOperation {
   readonly type: 'setData';
@@ -98,58 +87,25 @@ export interface RestoreFields {
   readonly nextSequence?: number;
   /** For a check or a delete. */
   readonly expectedAversion?: number;
-  /** For a check or a setAcl. */
+  /** For a check. */
   readonly expectedCzxid?: number;
 }
 
-export interface GetChildrenOperation {
-  readonly type: 'getChildren';
-  readonly path: string;
-  readonly watch: boolean;
-  /** The maximum number of children per page. If absent, all children are returned. */
-  readonly pageSize?: number;
-  /** The previous page's `nextPageToken`; absent for the first page. */
-  readonly pageToken?: Uint8Array;
-  readonly withData?: boolean;
-  readonly withStat?: boolean;
-}
-
-export interface GetSubtreeOperation {
-  readonly type: 'getSubtree';
-  readonly path: string;
-  /** The maximum number of znodes per page. If absent, the server's limit applies. */
-  readonly pageSize?: number;
-  /** The previous page's `nextPageToken`; absent for the first page. */
-  readonly pageToken?: Uint8Array;
-  readonly withoutData?: boolean;
-  /** The number of levels to return below the root. If absent, all levels are returned. */
-  readonly maxDepth?: number;
-}
-
-export interface SetAclOperation extends Pick<RestoreFields, 'expectedCzxid'> {
-  readonly type: 'setAcl';
-  readonly path: string;
-  readonly acl: readonly Acl[];
-  /** The ACL version that the znode must have, or null to accept any version. */
-  readonly aversion: number | null;
-}
+export type GetChildrenOperation = Tagged<'getChildren', 'GetChildrenRequest'>;
+export type GetSubtreeOperation = Tagged<'getSubtree', 'GetSubtreeRequest'>;
 
 type DeclaredOperation =
   | CreateOperation
   | DeleteOperation
   | SetDataOperation
-  | PutOperation
   | { readonly type: 'multi'; readonly parts: readonly (MultiPart & RestoreFields)[] }
-  | SetAclOperation
-  | GetChildrenOperation
-  | GetSubtreeOperation
   | { readonly type: 'multiRead'; readonly parts: readonly ReadPart[] }
-  | WatchOperation;
+  | SetWatchesOperation;
 
-/** The operations whose TypeScript type is derived from the operation table. */
-type DerivedType = Exclude<OperationType, DeclaredOperation['type']>;
+/** The operations whose TypeScript type is generated from their request message. */
+type GeneratedType = Exclude<OperationType, DeclaredOperation['type']>;
 
-export type Operation = DeclaredOperation | { [Type in DerivedType]: Message<Type, OperationTable[Type]['request']> }[DerivedType];
+export type Operation = DeclaredOperation | { [Type in GeneratedType]: Tagged<Type, `${Capitalize<Type>}Request`> }[GeneratedType];
 
 export type { OperationType };
 
@@ -277,13 +233,11 @@ function writeBody(writer: ByteWriter, operation: Exclude<Operation, { readonly 
       if (operation.expectedMzxid !== undefined) writer.presentIntegerField(5, operation.expectedMzxid);
       break;
     case 'addWatch':
-    case 'removeWatches':
-    case 'checkWatches':
     case 'setWatches':
       writeWatchOperation(writer, operation);
       break;
     default:
-      writeFields(writer, operationTable[operation.type].request, operation);
+      messageCodec.write(writer, messageNameOf(operation.type, 'Request'), operation);
   }
 }
 

@@ -1,6 +1,6 @@
 import type { Credential } from './acl';
 import { messageCodec } from './message-codec';
-import type { CallOptions } from './unary';
+import type { CallOptions } from './call-options';
 
 /** Codecs for proto/grove/v1/recipe.proto. */
 

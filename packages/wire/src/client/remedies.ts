@@ -1,5 +1,5 @@
 import { ErrorCode } from './error-code';
-import { OperationField } from './operation-field';
+import { OperationField } from './operation-table';
 
 /**
  * Remedies for the refusals whose own text cannot be changed: the message of a write that fails when it is applied is hashed into the state

@@ -1,12 +1,10 @@
-import { OperationField, byOperationField } from './operation-field';
 import { ByteReader } from '../encoding/byte-reader';
-import { ByteWriter } from '../encoding/byte-writer';
-import { operationTable } from './operation-table';
-import type { OperationTable, OperationType, OperationsWith } from './operation-table';
-import { writeStat } from './stat';
+import { messageCodec } from './message-codec';
+import type { Tagged } from './message-codec';
+import { byOperationField, messageNameOf } from './operation-table';
+import type { OperationType } from './operation-table';
+import { emptyStat, readStatField } from './stat';
 import type { Stat } from './stat';
-import { emptyStat, readFields, readStatField, writeFields } from './table-codec';
-import type { Message } from './table-codec';
 
 /** Operation result types and their encoding as fields of an Answer. */
 
@@ -87,16 +85,17 @@ export interface MultiReadPartResult {
   readonly result: ReadPartSuccess | null;
 }
 
-/** The operations whose result type is derived from the operation table. */
-type DerivedType = OperationsWith<{ result: object }>;
-
-export type OperationResult =
+type DeclaredResult =
   | MultiPartSuccess
   | { readonly type: 'put'; readonly stat: Stat; readonly created: boolean }
   | GetSubtreeResult
   | { readonly type: 'multi'; readonly results: readonly MultiPartResult[] }
-  | { readonly type: 'multiRead'; readonly results: readonly MultiReadPartResult[] }
-  | { [Type in DerivedType]: Message<Type, OperationTable[Type]['result']> }[DerivedType];
+  | { readonly type: 'multiRead'; readonly results: readonly MultiReadPartResult[] };
+
+/** The operations whose result type is generated from their response message. */
+type GeneratedType = Exclude<OperationType, DeclaredResult['type']>;
+
+export type OperationResult = DeclaredResult | { [Type in GeneratedType]: Tagged<Type, `${Capitalize<Type>}Response`> }[GeneratedType];
 
 export type ResultOf<Type extends OperationType> = Extract<OperationResult, { readonly type: Type }>;
 
@@ -115,7 +114,7 @@ function readCreateResult(reader: ByteReader): ResultOf<'create'> {
     else if (reader.key === ((2 << 3) | 2)) stat = readStatField(reader);
     else reader.skip();
   }
-  return { type: 'create', path, stat: stat ?? emptyStat(reader) };
+  return { type: 'create', path, stat: stat ?? emptyStat() };
 }
 
 function readStatResult(reader: ByteReader): Stat {
@@ -124,7 +123,7 @@ function readStatResult(reader: ByteReader): Stat {
     if (reader.key === ((1 << 3) | 2)) stat = readStatField(reader);
     else reader.skip();
   }
-  return stat ?? emptyStat(reader);
+  return stat ?? emptyStat();
 }
 
 function readDeleteResult(reader: ByteReader): ResultOf<'delete'> {
@@ -147,7 +146,7 @@ function readDataResult(reader: ByteReader): ResultOf<'getData'> {
     else if (reader.key === 3 << 3) noData = reader.boolean();
     else reader.skip();
   }
-  stat ??= emptyStat(reader);
+  stat ??= emptyStat();
   data ??= reader.buffer.subarray(0, 0);
   return noData ? { type: 'getData', data, stat, noData } : { type: 'getData', data, stat };
 }
@@ -184,7 +183,7 @@ function readChildrenResult(reader: ByteReader): GetChildrenResult {
   return {
     type: 'getChildren',
     children,
-    stat: stat ?? emptyStat(reader),
+    stat: stat ?? emptyStat(),
     ...(entries.length > 0 && { entries }),
     ...(nextPageToken.length > 0 && { nextPageToken }),
   };
@@ -198,7 +197,7 @@ function readPutResult(reader: ByteReader): ResultOf<'put'> {
     else if (reader.key === 2 << 3) created = reader.boolean();
     else reader.skip();
   }
-  return { type: 'put', stat: stat ?? emptyStat(reader), created };
+  return { type: 'put', stat: stat ?? emptyStat(), created };
 }
 
 function readSubtreeNode(reader: ByteReader): SubtreeNode {
@@ -294,7 +293,7 @@ export function readResult(type: OperationType, reader: ByteReader): OperationRe
     case 'multiRead':
       return { type, results: readList(reader, (inner) => readPartResult(inner, multiReadPartTypes)) };
     default:
-      return readFields(reader, operationTable[type].result, type) as OperationResult;
+      return { type, ...messageCodec.read(reader, messageNameOf(type, 'Response')) } as OperationResult;
   }
 }
 
@@ -311,82 +310,16 @@ export function decodeResult(type: OperationType, buffer: Uint8Array, start = 0,
   return reader.failed ? null : result;
 }
 
-export function writeResult(writer: ByteWriter, field: number, result: OperationResult): void {
-  const begin = writer.beginMessage(field);
-  switch (result.type) {
-    case 'create':
-      writer.stringField(1, result.path);
-      writeStat(writer, 2, result.stat);
-      break;
-    case 'delete':
-      writer.integerField(1, result.deleted ?? 0);
-      break;
-    case 'setData':
-    case 'exists':
-      writeStat(writer, 1, result.stat);
-      break;
-    case 'getData':
-      writer.bytesField(1, result.data);
-      writeStat(writer, 2, result.stat);
-      writer.booleanField(3, result.noData === true);
-      break;
-    case 'getChildren':
-      for (const child of result.children) writer.presentStringField(1, child);
-      writeStat(writer, 2, result.stat);
-      for (const child of result.entries ?? []) writeChild(writer, 3, child);
-      if (result.nextPageToken !== undefined) writer.bytesField(4, result.nextPageToken);
-      break;
-    case 'put':
-      writeStat(writer, 1, result.stat);
-      writer.booleanField(2, result.created);
-      break;
-    case 'getSubtree':
-      for (const node of result.nodes) writeSubtreeNode(writer, 1, node);
-      if (result.nextPageToken !== undefined) writer.bytesField(2, result.nextPageToken);
-      writer.bytesField(3, result.cursor);
-      break;
-    case 'multi':
-      for (const part of result.results) writePartResult(writer, part, multiPartTypes);
-      break;
-    case 'multiRead':
-      for (const part of result.results) writePartResult(writer, part, multiReadPartTypes);
-      break;
-    default:
-      writeFields(writer, operationTable[result.type].result, result);
-  }
-  writer.endMessage(begin);
+/** Returns a result as the member of the oneof in an Answer, a MultiPartResult or a MultiReadPartResult. */
+function asMember(result: OperationResult | null): object {
+  if (result === null) return {};
+  if (result.type !== 'multi' && result.type !== 'multiRead') return { [result.type]: result };
+  return { [result.type]: { results: result.results.map((part) => ({ code: part.code, ...asMember(part.result) })) } };
 }
-
-function writeChild(writer: ByteWriter, field: number, child: Child): void {
-  const begin = writer.beginMessage(field);
-  writer.stringField(1, child.name);
-  if (child.stat !== null) writeStat(writer, 2, child.stat);
-  writer.bytesField(3, child.data);
-  writer.booleanField(4, child.noData === true);
-  writer.endMessage(begin);
-}
-
-function writeSubtreeNode(writer: ByteWriter, field: number, node: SubtreeNode): void {
-  const begin = writer.beginMessage(field);
-  writer.stringField(1, node.path);
-  writer.bytesField(2, node.data);
-  if (node.stat !== null) writeStat(writer, 3, node.stat);
-  writer.booleanField(4, node.noData === true);
-  writer.booleanField(5, node.unreadable === true);
-  writer.endMessage(begin);
-}
-
-function writePartResult(writer: ByteWriter, part: MultiPartResult, types: readonly MultiPartSuccess['type'][]): void {
-  const begin = writer.beginMessage(1);
-  writer.integerField(1, part.code);
-  if (part.result !== null) writeResult(writer, types.indexOf(part.result.type) + 2, part.result);
-  writer.endMessage(begin);
-}
-
-const answerWriter = new ByteWriter(1024);
 
 /**
  * Encodes all fields of an Answer message except its ID. This is the form in which the tree and the replica's engine exchange responses.
+ * They have their own encoders for the hot path.
  */
 export function encodeAnswer(answer: {
   readonly zxid: number;
@@ -395,14 +328,8 @@ export function encodeAnswer(answer: {
   readonly retryAfterMs?: number;
   readonly result?: OperationResult;
 }): Uint8Array {
-  const writer = answerWriter;
-  writer.reset();
-  writer.integerField(2, answer.zxid);
-  writer.integerField(3, answer.code);
-  writer.stringField(4, answer.message ?? '');
-  writer.integerField(5, answer.retryAfterMs ?? 0);
-  if (answer.result !== undefined) writeResult(writer, OperationField[answer.result.type], answer.result);
-  return writer.take();
+  const { zxid, code, message = '', retryAfterMs = 0, result = null } = answer;
+  return messageCodec.encode('Answer', { zxid, code, message, retryAfterMs, ...asMember(result) });
 }
 
 /**

@@ -2,7 +2,7 @@ import { ByteReader } from '../encoding/byte-reader';
 import { varintLength } from '../encoding/byte-writer';
 import type { ByteWriter } from '../encoding/byte-writer';
 import { WriterPool } from '../encoding/writer-pool';
-import { OperationField } from './operation-field';
+import { OperationField } from './operation-table';
 import { writeWatchEvent } from './watch';
 import type { EncodedEventDetails } from './watch';
 

@@ -1,4 +1,4 @@
-import type { ByteReader } from '../encoding/byte-reader';
+import { ByteReader } from '../encoding/byte-reader';
 import type { ByteWriter } from '../encoding/byte-writer';
 
 /**
@@ -61,6 +61,19 @@ const TWO_POW_28 = 0x10000000;
 /** Reads all fields of a Stat message. */
 export function readStat(reader: ByteReader): Stat {
   return readStatFast(reader) ?? readStatGeneral(reader);
+}
+
+/** Reads the Stat message at the reader's current field. */
+export function readStatField(reader: ByteReader): Stat {
+  const outer = reader.enter();
+  const stat = readStat(reader);
+  reader.leave(outer);
+  return stat;
+}
+
+/** Returns the value of a Stat field that is absent. */
+export function emptyStat(): Stat {
+  return readStat(new ByteReader());
 }
 
 /**
@@ -129,7 +142,7 @@ function readStatFast(reader: ByteReader): Stat | null {
     version,
     cversion,
     aversion,
-    kind: kind === 0 ? 'persistent' : (nodeKindOf(kind) ?? 'unknown'),
+    kind: statKindOf(kind),
     ownerSessionId,
     ttlMs,
     dataLength,
@@ -138,79 +151,28 @@ function readStatFast(reader: ByteReader): Stat | null {
 }
 
 function readStatGeneral(reader: ByteReader): Stat {
-  let czxid = 0;
-  let mzxid = 0;
-  let pzxid = 0;
-  let ctimeMs = 0;
-  let mtimeMs = 0;
-  let version = 0;
-  let cversion = 0;
-  let aversion = 0;
-  let kind = 0;
-  let ownerSessionId = 0;
-  let ttlMs = 0;
-  let dataLength = 0;
-  let numChildren = 0;
+  const stat: { -readonly [Name in keyof Stat]: Stat[Name] } = emptyStat();
   while (reader.next()) {
-    switch (reader.key) {
-      case 1 << 3:
-        czxid = reader.unsigned();
-        break;
-      case 2 << 3:
-        mzxid = reader.unsigned();
-        break;
-      case 3 << 3:
-        pzxid = reader.unsigned();
-        break;
-      case 4 << 3:
-        ctimeMs = reader.integer();
-        break;
-      case 5 << 3:
-        mtimeMs = reader.integer();
-        break;
-      case 6 << 3:
-        version = reader.int32();
-        break;
-      case 7 << 3:
-        cversion = reader.int32();
-        break;
-      case 8 << 3:
-        aversion = reader.int32();
-        break;
-      case 9 << 3:
-        kind = reader.int32();
-        break;
-      case 10 << 3:
-        ownerSessionId = reader.unsigned();
-        break;
-      case 11 << 3:
-        ttlMs = reader.unsigned();
-        break;
-      case 12 << 3:
-        dataLength = reader.int32();
-        break;
-      case 13 << 3:
-        numChildren = reader.int32();
-        break;
-      default:
-        reader.skip();
-    }
+    if (reader.key === 1 << 3) stat.czxid = reader.unsigned();
+    else if (reader.key === 2 << 3) stat.mzxid = reader.unsigned();
+    else if (reader.key === 3 << 3) stat.pzxid = reader.unsigned();
+    else if (reader.key === 4 << 3) stat.ctimeMs = reader.integer();
+    else if (reader.key === 5 << 3) stat.mtimeMs = reader.integer();
+    else if (reader.key === 6 << 3) stat.version = reader.int32();
+    else if (reader.key === 7 << 3) stat.cversion = reader.int32();
+    else if (reader.key === 8 << 3) stat.aversion = reader.int32();
+    else if (reader.key === 9 << 3) stat.kind = statKindOf(reader.int32());
+    else if (reader.key === 10 << 3) stat.ownerSessionId = reader.unsigned();
+    else if (reader.key === 11 << 3) stat.ttlMs = reader.unsigned();
+    else if (reader.key === 12 << 3) stat.dataLength = reader.int32();
+    else if (reader.key === 13 << 3) stat.numChildren = reader.int32();
+    else reader.skip();
   }
-  return {
-    czxid,
-    mzxid,
-    pzxid,
-    ctimeMs,
-    mtimeMs,
-    version,
-    cversion,
-    aversion,
-    kind: kind === 0 ? 'persistent' : (nodeKindOf(kind) ?? 'unknown'),
-    ownerSessionId,
-    ttlMs,
-    dataLength,
-    numChildren,
-  };
+  return stat;
+}
+
+function statKindOf(number: number): Stat['kind'] {
+  return number === 0 ? 'persistent' : (nodeKindOf(number) ?? 'unknown');
 }
 
 /** Writes a Stat as field `field`. Throws a RangeError for kind `unknown`, which has no protocol value. */

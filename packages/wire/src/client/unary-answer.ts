@@ -1,5 +1,5 @@
 import { ByteReader } from '../encoding/byte-reader';
-import { OperationField } from './operation-field';
+import { OperationField } from './operation-table';
 import { decodeResult, newAnswerView, readAnswer } from './result';
 import type { ResultOf } from './result';
 import type { UnaryKind } from './unary';
@@ -19,16 +19,12 @@ export interface UnaryAnswer<Kind extends UnaryKind> {
  */
 export function decodeUnaryAnswer<Kind extends UnaryKind>(kind: Kind, bytes: Uint8Array): UnaryAnswer<Kind> | null {
   const reader = new ByteReader(bytes);
-  const { zxid, code, message, retryAfterMs, resultField, resultStart, resultEnd } = viewOf(reader);
+  const answer = newAnswerView();
+  readAnswer(reader, answer);
+  const { zxid, code, message, retryAfterMs, resultField, resultStart, resultEnd } = answer;
   if (reader.failed) return null;
   if (code !== 0) return { zxid, code, message, retryAfterMs, result: null };
   if (resultField !== OperationField[kind]) return null;
   const result = decodeResult(kind, bytes, resultStart, resultEnd);
   return result === null ? null : { zxid, code, message, retryAfterMs, result: result as ResultOf<Kind> };
-}
-
-function viewOf(reader: ByteReader): ReturnType<typeof newAnswerView> {
-  const view = newAnswerView();
-  readAnswer(reader, view);
-  return view;
 }

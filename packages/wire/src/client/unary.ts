@@ -1,12 +1,11 @@
-import { readCredential, writeCredential } from './acl';
-import type { Credential } from './acl';
-import { OperationField } from './operation-field';
+import { readCallOptions, writeCallOptions } from './call-options';
+import type { CallOptions } from './call-options';
+import { OperationField, operationSpecs } from './operation-table';
 import { ByteReader } from '../encoding/byte-reader';
 import { ByteWriter } from '../encoding/byte-writer';
 import { pooledCopy } from '../encoding/pooled-copy';
 import { encodeOperation } from './operation';
 import type { Operation, OperationType } from './operation';
-import { operationSpecs } from './operation-table';
 import type { OperationsWith } from './operation-table';
 import { newAnswerView, readAnswer, readResult } from './result';
 import type { OperationResult } from './result';
@@ -25,19 +24,6 @@ export const unaryKinds = operationSpecs.filter(({ streamOnly }) => streamOnly !
 const CALL_FIELD = 15;
 const ZXID_FIELD = 15;
 
-export interface CallOptions {
-  /** The ID of the session that the call belongs to, or 0 for a call without a session. */
-  readonly sessionId: number;
-  readonly sessionSecret: Uint8Array;
-  readonly linearizable: boolean;
-  readonly minZxid: number;
-  /** If true, the replica serves the read even if its state may be out of date. The result can be arbitrarily stale. */
-  readonly allowReadOnly?: boolean;
-  /** The 16-byte idempotency key. Empty or absent if the call has no key. */
-  readonly requestId?: Uint8Array;
-  readonly credentials?: readonly Credential[];
-}
-
 export interface SplitUnaryRequest extends Required<CallOptions> {
   /**
    * The operation in the form that is written to the Raft log and applied: the oneof field of a Request, including its tag and excluding
@@ -45,13 +31,6 @@ export interface SplitUnaryRequest extends Required<CallOptions> {
    */
   readonly operation: Uint8Array;
 }
-
-const NO_CREDENTIALS: readonly Credential[] = [];
-/**
- * The maximum number of credentials that are decoded from one request. This number exceeds any limit that a server enforces, so a list that
- * was truncated to this length is still rejected as too long.
- */
-const CREDENTIALS_READ_MAX = 1_000;
 
 const NO_OPTIONS: Required<CallOptions> = readCallOptions(new ByteReader(new Uint8Array(0)));
 /** Messages up to this size are assembled in one reused writer. */
@@ -65,51 +44,6 @@ function writerFor(bytesMax: number): ByteWriter {
 
 function bytesOf(writer: ByteWriter): Uint8Array {
   return writer === scratch ? pooledCopy(writer.view()) : writer.view();
-}
-
-/** Reads all fields of a CallOptions message. */
-export function readCallOptions(reader: ByteReader): Required<CallOptions> {
-  let sessionId = 0;
-  let sessionSecret = reader.buffer.subarray(0, 0);
-  let consistency = 0;
-  let minZxid = 0;
-  let requestId = sessionSecret;
-  let credentials: Credential[] | null = null;
-  let allowReadOnly = false;
-  while (reader.next()) {
-    if (reader.key === 1 << 3) sessionId = reader.unsigned();
-    else if (reader.key === ((2 << 3) | 2)) sessionSecret = reader.bytes();
-    else if (reader.key === 3 << 3) consistency = reader.int32();
-    else if (reader.key === 4 << 3) minZxid = reader.unsigned();
-    else if (reader.key === ((5 << 3) | 2)) requestId = reader.bytes();
-    else if (reader.key === ((6 << 3) | 2)) {
-      const credential = readCredential(reader);
-      if (credentials === null) credentials = [credential];
-      else if (credentials.length < CREDENTIALS_READ_MAX) credentials.push(credential);
-    } else if (reader.key === 7 << 3) allowReadOnly = reader.boolean();
-    else reader.skip();
-  }
-  return {
-    sessionId,
-    sessionSecret,
-    linearizable: consistency === 2,
-    minZxid,
-    requestId,
-    credentials: credentials ?? NO_CREDENTIALS,
-    allowReadOnly,
-  };
-}
-
-export function writeCallOptions(writer: ByteWriter, field: number, call: CallOptions): void {
-  const begin = writer.beginMessage(field);
-  writer.integerField(1, call.sessionId);
-  writer.bytesField(2, call.sessionSecret);
-  if (call.linearizable) writer.integerField(3, 2);
-  writer.integerField(4, call.minZxid);
-  if (call.requestId !== undefined) writer.bytesField(5, call.requestId);
-  for (const credential of call.credentials ?? NO_CREDENTIALS) writeCredential(writer, 6, credential);
-  if (call.allowReadOnly === true) writer.integerField(7, 1);
-  writer.endMessage(begin);
 }
 
 /** Splits a unary request into its operation and call options, without decoding the operation. Returns null if the request is malformed. */

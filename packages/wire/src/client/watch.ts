@@ -14,10 +14,6 @@ export const WatchEventTypeNumber = { created: 1, deleted: 2, dataChanged: 3, ch
 
 const eventTypeNames: readonly (WatchEventType | undefined)[] = [undefined, 'created', 'deleted', 'dataChanged', 'childrenChanged'];
 
-export function eventTypeName(number: number): WatchEventType | undefined {
-  return eventTypeNames[number];
-}
-
 /** The optional fields of a watch event. */
 export interface EventDetails {
   /**
@@ -88,12 +84,6 @@ export interface WatchRequest {
   readonly credentials?: readonly Credential[];
 }
 
-function presentBytes(writer: ByteWriter, field: number, bytes: Uint8Array): void {
-  writer.tag(field, 2);
-  writer.varint(bytes.length);
-  writer.append(bytes);
-}
-
 /** Writes the fields of a WatchEvent. */
 export function writeWatchEvent(writer: ByteWriter, type: number, path: string, zxid: number, details?: EncodedEventDetails): void {
   writer.integerField(1, type);
@@ -104,9 +94,9 @@ export function writeWatchEvent(writer: ByteWriter, type: number, path: string, 
   // If the buffer grew once for each value, the first value would be copied twice.
   if (details.previousData !== undefined) writer.reserve((details.data?.length ?? 0) + details.previousData.length);
   // Write the data field even if it is empty, so that the client can distinguish empty data from data that was not requested.
-  if (details.data !== undefined) presentBytes(writer, 5, details.data);
-  if (details.stat !== undefined) presentBytes(writer, 6, details.stat);
-  if (details.previousData !== undefined) presentBytes(writer, 7, details.previousData);
+  if (details.data !== undefined) writer.presentBytesField(5, details.data);
+  if (details.stat !== undefined) writer.presentBytesField(6, details.stat);
+  if (details.previousData !== undefined) writer.presentBytesField(7, details.previousData);
   writer.booleanField(8, details.dataAbsent === true);
   writer.booleanField(9, details.previousDataAbsent === true);
   writer.booleanField(10, details.noData === true);
@@ -190,7 +180,7 @@ export function readWatchEvent(reader: ByteReader): DecodedEvent | null {
     }
   }
   if (cursor !== undefined && cursor.length > 0) (details ??= {}).cursor = cursor;
-  const name = eventTypeName(type);
+  const name = eventTypeNames[type];
   return name === undefined ? null : { type: name, path, zxid, details };
 }
 

@@ -1,5 +1,5 @@
 import { messageCodec } from '../client/message-codec';
-import type { CallOptions } from '../client/unary';
+import type { CallOptions } from '../client/call-options';
 import type { Messages } from '../generated/messages';
 import type { DiffRequest, ListChangesRequest, Moment, ReadAtRequest, RestoreRequest } from './history-types';
 

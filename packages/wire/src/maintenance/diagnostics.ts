@@ -1,5 +1,5 @@
 import { messageCodec } from '../client/message-codec';
-import type { CallOptions } from '../client/unary';
+import type { CallOptions } from '../client/call-options';
 import type { ClusterMember } from './membership';
 import { fromStatusMessage, toStatusMessage } from './replica-status';
 import type { ReplicaStatus } from './replica-status';

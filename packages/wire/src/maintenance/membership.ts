@@ -1,5 +1,5 @@
 import { messageCodec } from '../client/message-codec';
-import type { CallOptions } from '../client/unary';
+import type { CallOptions } from '../client/call-options';
 
 /** Codecs for the membership messages of proto/grove/v1/maintenance.proto. */
 

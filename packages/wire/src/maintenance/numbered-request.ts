@@ -1,5 +1,5 @@
 import { messageCodec } from '../client/message-codec';
-import type { CallOptions } from '../client/unary';
+import type { CallOptions } from '../client/call-options';
 
 /** Codec for requests that consist of one integer and call options: ListTrafficRequest and TransferLeadershipRequest. */
 

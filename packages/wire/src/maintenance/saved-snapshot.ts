@@ -1,5 +1,5 @@
 import { messageCodec } from '../client/message-codec';
-import type { CallOptions } from '../client/unary';
+import type { CallOptions } from '../client/call-options';
 import { ByteWriter } from '../encoding/byte-writer';
 import type { ClusterMember } from './membership';
 

@@ -1,5 +1,5 @@
 import { messageCodec } from '../client/message-codec';
-import type { CallOptions } from '../client/unary';
+import type { CallOptions } from '../client/call-options';
 
 export function encodeTerminateSessionRequest(sessionId: number, call: CallOptions): Uint8Array {
   return messageCodec.encode('TerminateSessionRequest', { sessionId, call });

@@ -1,18 +1,9 @@
 import type { ByteReader } from '../encoding/byte-reader';
 import type { ByteWriter } from '../encoding/byte-writer';
+import type { Messages } from '../generated/messages';
 
 /** The message `grove.peer.v1.DigestSamples`, which describes the fields. */
-export interface DigestSamples {
-  readonly zxid: number;
-  readonly digest: string;
-  readonly agreedZxid: number;
-  readonly agreedDigest: string;
-  readonly hasOlderVoter: boolean;
-  readonly wantedZxid: number;
-  readonly source: number;
-  readonly changeCount: number;
-  readonly agreedChangeCount: number;
-}
+export type DigestSamples = Messages['peer.DigestSamples'];
 
 export function writeDigestSamples(writer: ByteWriter, field: number, samples: DigestSamples | undefined): void {
   if (samples === undefined) return;

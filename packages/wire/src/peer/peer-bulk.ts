@@ -1,7 +1,8 @@
+import { messageCodec } from '../client/message-codec';
 import type { ByteReader } from '../encoding/byte-reader';
 import { ByteWriter, varintLength } from '../encoding/byte-writer';
 import { claimHeadroom } from '../encoding/headroom';
-import { decodeOneof, readHello, writeHello } from './peer-control';
+import { decodeOneof, readHello, readTagged, writeHello } from './peer-control';
 import type { AppendMessage, MessageOf, SnapshotMessage } from './peer-message';
 
 /**
@@ -194,79 +195,24 @@ export function encodeSnapshot(message: SnapshotMessage): Uint8Array {
       writeHello(head, message);
       return wrap(1, 0, noTail);
     case 'chunk':
-      head.integerField(1, message.term);
-      head.integerField(2, message.lastIndex);
-      head.integerField(3, message.lastTerm);
-      head.fixed32Field(4, message.lastChain);
-      head.bytesField(5, message.config);
-      head.integerField(6, message.chunk);
-      head.integerField(7, message.chunks);
-      head.booleanField(9, message.confirmed === true);
-      head.integerField(10, message.source ?? 0);
+      messageCodec.write(head, 'peer.SnapshotChunk', { ...message, data: null });
       return wrapPayload(2, 8, message.data);
     case 'chunkReply':
-      head.integerField(1, message.term);
-      head.integerField(2, message.lastIndex);
-      head.integerField(3, message.nextChunk);
-      head.booleanField(4, message.refused);
+      messageCodec.write(head, 'peer.SnapshotChunkReply', message);
       return wrap(3, 0, noTail);
   }
 }
 
-function readChunk(reader: ByteReader): MessageOf<SnapshotMessage, 'chunk'> {
-  let term = 0;
-  let lastIndex = 0;
-  let lastTerm = 0;
-  let lastChain = 0;
-  let config = reader.buffer.subarray(0, 0);
-  let chunk = 0;
-  let chunks = 0;
-  let data = config;
-  let confirmed = false;
-  let source = 0;
-  while (reader.next()) {
-    if (reader.key === ((1 << 3) | 0)) term = reader.unsigned();
-    else if (reader.key === ((2 << 3) | 0)) lastIndex = reader.unsigned();
-    else if (reader.key === ((3 << 3) | 0)) lastTerm = reader.unsigned();
-    else if (reader.key === ((4 << 3) | 5)) lastChain = reader.fixed32();
-    else if (reader.key === ((5 << 3) | 2)) config = reader.bytes();
-    else if (reader.key === ((6 << 3) | 0)) chunk = reader.int32();
-    else if (reader.key === ((7 << 3) | 0)) chunks = reader.int32();
-    else if (reader.key === ((8 << 3) | 2)) data = reader.bytes();
-    else if (reader.key === ((9 << 3) | 0)) confirmed = reader.boolean();
-    else if (reader.key === ((10 << 3) | 0)) source = reader.int32();
-    else reader.skip();
-  }
-  if (chunk < 0 || chunk >= chunks) reader.fail();
-  return {
-    type: 'chunk',
-    term,
-    lastIndex,
-    lastTerm,
-    lastChain,
-    config,
-    chunk,
-    chunks,
-    data,
-    ...(confirmed && { confirmed }),
-    ...(source > 0 && { source }),
-  };
+function readChunk(reader: ByteReader): SnapshotMessage | null {
+  const message = readTagged(reader, 'chunk', 'peer.SnapshotChunk');
+  if (message === null || message.chunk < 0 || message.chunk >= message.chunks) return null;
+  const { source = 0, ...fields } = message;
+  return source > 0 ? message : fields;
 }
 
-function readChunkReply(reader: ByteReader): MessageOf<SnapshotMessage, 'chunkReply'> {
-  let term = 0;
-  let lastIndex = 0;
-  let nextChunk = 0;
-  let refused = false;
-  while (reader.next()) {
-    if (reader.key === ((1 << 3) | 0)) term = reader.unsigned();
-    else if (reader.key === ((2 << 3) | 0)) lastIndex = reader.unsigned();
-    else if (reader.key === ((3 << 3) | 0)) nextChunk = reader.int32();
-    else if (reader.key === ((4 << 3) | 0)) refused = reader.boolean();
-    else reader.skip();
-  }
-  if (nextChunk < 0) reader.fail();
-  return { type: 'chunkReply', term, lastIndex, nextChunk, refused };
+function readChunkReply(reader: ByteReader): SnapshotMessage | null {
+  const reply = readTagged(reader, 'chunkReply', 'peer.SnapshotChunkReply');
+  return reply !== null && reply.nextChunk >= 0 ? reply : null;
 }
 
 function readSnapshotMember(reader: ByteReader): SnapshotMessage | null {

@@ -1,14 +1,17 @@
+import { messageCodec } from '../client/message-codec';
+import type { Tagged } from '../client/message-codec';
 import { ByteReader } from '../encoding/byte-reader';
 import { ByteWriter } from '../encoding/byte-writer';
+import { readRepeatedInteger, writePackedIntegers } from '../encoding/repeated-integers';
+import type { Messages } from '../generated/messages';
 import { readDigestSamples, writeDigestSamples } from './digest-samples';
 import type { DigestSamples } from './digest-samples';
 import { readPeerProgress, writePeerProgress } from './peer-progress';
 import type { PeerProgress } from './peer-progress';
-import { readRepeatedInteger, writePackedIntegers } from './log-payload';
 import { BOOTSTRAP_LINEAGE } from './peer-message';
-import type { ControlMessage, Lineage, MessageOf, PeerHello, VolumeAge } from './peer-message';
+import type { ControlMessage, MessageOf, PeerHello } from './peer-message';
 
-/** Codecs for the Control stream. All messages are small; heartbeats and session reports are the most frequent. */
+/** Codecs for the Control stream. Heartbeats, read indexes, durability notices and session reports are frequent, and hand-written. */
 
 /** Field numbers of the oneof of ControlRequest. */
 const controlField: Readonly<Record<ControlMessage['type'], number>> = {
@@ -29,76 +32,36 @@ const controlField: Readonly<Record<ControlMessage['type'], number>> = {
   durable: 15,
 };
 
-const NONE = new Uint8Array(0);
-
 export function writeHello(writer: ByteWriter, hello: PeerHello): void {
-  writer.integerField(1, hello.replica);
-  const { clusterId } = hello.lineage ?? BOOTSTRAP_LINEAGE;
-  // Append the cluster ID to the cluster name. Older versions compare only the name, so this lets them detect a different cluster ID too.
-  writer.stringField(2, clusterId === '' ? hello.cluster : `${hello.cluster}#${clusterId}`);
-  writer.stringField(3, hello.incarnation);
-  writer.integerField(4, hello.featureLevel);
-  writer.stringField(5, hello.process ?? '');
-  const age = hello.volumeAge ?? null;
-  if (age !== null) {
-    const begin = writer.beginMessage(6);
-    writer.integerField(1, age.starts);
-    writer.integerField(2, age.term);
-    writer.integerField(3, age.lastIndex);
-    writer.endMessage(begin);
-  }
-  writeLineage(writer, 7, hello.lineage ?? BOOTSTRAP_LINEAGE);
-  writer.booleanField(9, hello.joins ?? false);
-  writer.stringField(10, hello.affiliation?.clusterUuid ?? '');
-  for (const incarnation of hello.affiliation?.incarnations ?? []) writer.presentStringField(11, incarnation);
+  const { lineage = BOOTSTRAP_LINEAGE, affiliation } = hello;
+  messageCodec.write(writer, 'peer.PeerHello', {
+    ...hello,
+    ...lineage,
+    // Append the cluster ID to the cluster name. Older versions compare only the name, so this lets them detect a different cluster ID too.
+    cluster: lineage.clusterId === '' ? hello.cluster : `${hello.cluster}#${lineage.clusterId}`,
+    clusterUuid: affiliation?.clusterUuid,
+    memberIncarnations: affiliation?.incarnations,
+  });
 }
 
-/** Writes the cluster's current ID as field number `field`, and its earlier IDs as field number `field + 1`. */
-function writeLineage(writer: ByteWriter, field: number, { clusterId, earlierClusterIds }: Lineage): void {
-  writer.stringField(field, clusterId);
-  for (const id of earlierClusterIds) writer.presentStringField(field + 1, id);
-}
-
-export function readHello(reader: ByteReader): PeerHello {
-  let replica = 0;
-  let cluster = '';
-  let incarnation = '';
-  let featureLevel = 0;
-  let process = '';
-  let volumeAge: VolumeAge | null = null;
-  let clusterId = '';
-  const earlierClusterIds: string[] = [];
-  let joins = false;
-  let clusterUuid = '';
-  const incarnations: string[] = [];
-  while (reader.next()) {
-    if (reader.key === ((1 << 3) | 0)) replica = reader.int32();
-    else if (reader.key === ((2 << 3) | 2)) cluster = reader.string();
-    else if (reader.key === ((3 << 3) | 2)) incarnation = reader.string();
-    else if (reader.key === ((4 << 3) | 0)) featureLevel = reader.int32();
-    else if (reader.key === ((5 << 3) | 2)) process = reader.string();
-    else if (reader.key === ((6 << 3) | 2)) volumeAge = readVolumeAge(reader);
-    else if (reader.key === ((7 << 3) | 2)) clusterId = reader.string();
-    else if (reader.key === ((8 << 3) | 2)) earlierClusterIds.push(reader.string());
-    else if (reader.key === 9 << 3) joins = reader.boolean();
-    else if (reader.key === ((10 << 3) | 2)) clusterUuid = reader.string();
-    else if (reader.key === ((11 << 3) | 2)) incarnations.push(reader.string());
-    else reader.skip();
-  }
-  if (!isReplica(replica)) reader.fail();
+export function readHello(reader: ByteReader): PeerHello | null {
+  const message = messageCodec.read(reader, 'peer.PeerHello');
+  if (message === null || !isReplica(message.replica)) return null;
+  const { clusterId, earlierClusterIds, clusterUuid, memberIncarnations: incarnations, ...fields } = message;
   const suffix = `#${clusterId}`;
-  if (clusterId !== '' && cluster.endsWith(suffix)) cluster = cluster.slice(0, -suffix.length);
-  const lineage = { clusterId, earlierClusterIds };
+  const cluster = clusterId !== '' && fields.cluster.endsWith(suffix) ? fields.cluster.slice(0, -suffix.length) : fields.cluster;
   const affiliation = incarnations.length > 0 && { affiliation: { clusterUuid, incarnations } };
-  return { type: 'hello', replica, cluster, incarnation, featureLevel, process, volumeAge, lineage, joins, ...affiliation };
+  return { type: 'hello', ...fields, cluster, lineage: { clusterId, earlierClusterIds }, ...affiliation };
 }
 
-function readVolumeAge(outer: ByteReader): VolumeAge {
-  const bytes = outer.bytes();
-  const reader = new ByteReader(bytes);
-  const [starts, term, lastIndex] = readIntegers(reader);
-  if (reader.failed) outer.fail();
-  return { starts, term, lastIndex };
+/** Reads a message with the table-driven codec and adds its `type`. Returns null if the message is malformed. */
+export function readTagged<Type extends string, Name extends keyof Messages>(
+  reader: ByteReader,
+  type: Type,
+  name: Name,
+): Tagged<Type, Name> | null {
+  const fields = messageCodec.read(reader, name);
+  return fields && { type, ...fields };
 }
 
 /** Replicas are numbered 1 to 9. */
@@ -117,18 +80,10 @@ export function encodeControl(message: ControlMessage): Uint8Array {
       writeHello(writer, message);
       break;
     case 'vote':
-      writer.integerField(1, message.term);
-      writer.booleanField(2, message.preVote);
-      writer.integerField(3, message.lastIndex);
-      writer.integerField(4, message.lastTerm);
-      writer.booleanField(5, message.transfer);
-      writer.stringField(6, message.voterIncarnation ?? '');
+      messageCodec.write(writer, 'peer.Vote', message);
       break;
     case 'voteReply':
-      writer.integerField(1, message.term);
-      writer.booleanField(2, message.preVote);
-      writer.booleanField(3, message.granted);
-      writer.integerField(4, message.wallMs ?? 0);
+      messageCodec.write(writer, 'peer.VoteReply', message);
       break;
     case 'heartbeat':
       writer.integerField(1, message.term);
@@ -160,9 +115,7 @@ export function encodeControl(message: ControlMessage): Uint8Array {
       writer.integerField(3, message.index);
       break;
     case 'timeoutNow':
-      writer.integerField(1, message.term);
-      writer.booleanField(2, message.checksDisk ?? false);
-      writer.integerField(3, message.leaderBytesPerSecond ?? 0);
+      messageCodec.write(writer, 'peer.TimeoutNow', message);
       break;
     case 'durable':
       writer.integerField(1, message.term);
@@ -188,75 +141,20 @@ export function encodeControl(message: ControlMessage): Uint8Array {
       writePackedIntegers(writer, 6, message.shortReplicas);
       break;
     case 'probe':
-      writer.integerField(1, message.replica);
-      writer.stringField(2, message.incarnation);
-      writer.stringField(3, message.peerAddress);
-      writer.stringField(4, message.clientAddress);
-      writer.integerField(5, message.proof);
-      writer.integerField(6, message.featureLevel);
+      messageCodec.write(writer, 'peer.Probe', message);
       break;
     case 'probeReply':
-      writer.integerField(1, message.replica);
-      writer.stringField(2, message.incarnation);
-      writer.booleanField(3, message.formed);
-      writer.bytesField(4, message.initialConfig);
-      writer.integerField(5, message.version);
-      writer.integerField(6, message.challenge);
-      writer.integerField(7, message.featureLevel);
-      writeLineage(writer, 8, message.lineage);
+      messageCodec.write(writer, 'peer.ProbeReply', { ...message, ...message.lineage });
       break;
     case 'membershipChange':
-      writer.integerField(1, message.term);
-      writer.integerField(2, message.token);
-      writer.bytesField(3, message.change);
+      messageCodec.write(writer, 'peer.MembershipChange', message);
       break;
     case 'membershipChangeReply':
-      writer.integerField(1, message.term);
-      writer.integerField(2, message.token);
-      writer.zigzagField(3, message.code);
-      writer.stringField(4, message.message);
-      writer.integerField(5, message.index);
-      writer.integerField(6, message.entryTerm);
-      writer.bytesField(7, message.dryRun ?? NONE);
+      messageCodec.write(writer, 'peer.MembershipChangeReply', message);
       break;
   }
   writer.endMessage(begin);
   return writer.take();
-}
-
-function readVote(reader: ByteReader): MessageOf<ControlMessage, 'vote'> {
-  let term = 0;
-  let preVote = false;
-  let lastIndex = 0;
-  let lastTerm = 0;
-  let transfer = false;
-  let voterIncarnation = '';
-  while (reader.next()) {
-    if (reader.key === ((1 << 3) | 0)) term = reader.unsigned();
-    else if (reader.key === ((2 << 3) | 0)) preVote = reader.boolean();
-    else if (reader.key === ((3 << 3) | 0)) lastIndex = reader.unsigned();
-    else if (reader.key === ((4 << 3) | 0)) lastTerm = reader.unsigned();
-    else if (reader.key === ((5 << 3) | 0)) transfer = reader.boolean();
-    else if (reader.key === ((6 << 3) | 2)) voterIncarnation = reader.string();
-    else reader.skip();
-  }
-  const optionalFields = voterIncarnation === '' ? {} : { voterIncarnation };
-  return { type: 'vote', term, preVote, lastIndex, lastTerm, transfer, ...optionalFields };
-}
-
-function readVoteReply(reader: ByteReader): MessageOf<ControlMessage, 'voteReply'> {
-  let term = 0;
-  let preVote = false;
-  let granted = false;
-  let wallMs = 0;
-  while (reader.next()) {
-    if (reader.key === ((1 << 3) | 0)) term = reader.unsigned();
-    else if (reader.key === ((2 << 3) | 0)) preVote = reader.boolean();
-    else if (reader.key === ((3 << 3) | 0)) granted = reader.boolean();
-    else if (reader.key === ((4 << 3) | 0)) wallMs = reader.integer();
-    else reader.skip();
-  }
-  return wallMs === 0 ? { type: 'voteReply', term, preVote, granted } : { type: 'voteReply', term, preVote, granted, wallMs };
 }
 
 function readHeartbeat(reader: ByteReader): MessageOf<ControlMessage, 'heartbeat'> {
@@ -360,85 +258,16 @@ function readSessionReportReply(reader: ByteReader): MessageOf<ControlMessage, '
   return { type: 'sessionReportReply', term, round, refusedSessionIds, valuesWanted, shortage, shortReplicas };
 }
 
-function readProbe(reader: ByteReader): MessageOf<ControlMessage, 'probe'> {
-  let replica = 0;
-  let incarnation = '';
-  let peerAddress = '';
-  let clientAddress = '';
-  let proof = 0;
-  let featureLevel = 0;
-  while (reader.next()) {
-    if (reader.key === ((1 << 3) | 0)) replica = reader.int32();
-    else if (reader.key === ((2 << 3) | 2)) incarnation = reader.string();
-    else if (reader.key === ((3 << 3) | 2)) peerAddress = reader.string();
-    else if (reader.key === ((4 << 3) | 2)) clientAddress = reader.string();
-    else if (reader.key === ((5 << 3) | 0)) proof = reader.unsigned();
-    else if (reader.key === ((6 << 3) | 0)) featureLevel = reader.int32();
-    else reader.skip();
-  }
-  if (!isReplica(replica)) reader.fail();
-  return { type: 'probe', replica, incarnation, peerAddress, clientAddress, proof, featureLevel };
+function readProbe(reader: ByteReader): ControlMessage | null {
+  const probe = readTagged(reader, 'probe', 'peer.Probe');
+  return probe !== null && isReplica(probe.replica) ? probe : null;
 }
 
-function readProbeReply(reader: ByteReader): MessageOf<ControlMessage, 'probeReply'> {
-  let replica = 0;
-  let incarnation = '';
-  let formed = false;
-  let initialConfig = reader.buffer.subarray(0, 0);
-  let version = 0;
-  let challenge = 0;
-  let featureLevel = 0;
-  let clusterId = '';
-  const earlierClusterIds: string[] = [];
-  while (reader.next()) {
-    if (reader.key === ((1 << 3) | 0)) replica = reader.int32();
-    else if (reader.key === ((2 << 3) | 2)) incarnation = reader.string();
-    else if (reader.key === ((3 << 3) | 0)) formed = reader.boolean();
-    else if (reader.key === ((4 << 3) | 2)) initialConfig = reader.bytes();
-    else if (reader.key === ((5 << 3) | 0)) version = reader.unsigned();
-    else if (reader.key === ((6 << 3) | 0)) challenge = reader.unsigned();
-    else if (reader.key === ((7 << 3) | 0)) featureLevel = reader.int32();
-    else if (reader.key === ((8 << 3) | 2)) clusterId = reader.string();
-    else if (reader.key === ((9 << 3) | 2)) earlierClusterIds.push(reader.string());
-    else reader.skip();
-  }
-  if (!isReplica(replica)) reader.fail();
-  const lineage = { clusterId, earlierClusterIds };
-  return { type: 'probeReply', replica, incarnation, formed, initialConfig, version, challenge, featureLevel, lineage };
-}
-
-function readMembershipChange(reader: ByteReader): MessageOf<ControlMessage, 'membershipChange'> {
-  let term = 0;
-  let token = 0;
-  let change = reader.buffer.subarray(0, 0);
-  while (reader.next()) {
-    if (reader.key === ((1 << 3) | 0)) term = reader.unsigned();
-    else if (reader.key === ((2 << 3) | 0)) token = reader.unsigned();
-    else if (reader.key === ((3 << 3) | 2)) change = reader.bytes();
-    else reader.skip();
-  }
-  return { type: 'membershipChange', term, token, change };
-}
-
-function readMembershipChangeReply(reader: ByteReader): MessageOf<ControlMessage, 'membershipChangeReply'> {
-  let term = 0;
-  let token = 0;
-  let code = 0;
-  let message = '';
-  let index = 0;
-  let entryTerm = 0;
-  let dryRun: Uint8Array = NONE;
-  while (reader.next()) {
-    if (reader.key === ((1 << 3) | 0)) term = reader.unsigned();
-    else if (reader.key === ((2 << 3) | 0)) token = reader.unsigned();
-    else if (reader.key === ((3 << 3) | 0)) code = reader.zigzag();
-    else if (reader.key === ((4 << 3) | 2)) message = reader.string();
-    else if (reader.key === ((5 << 3) | 0)) index = reader.unsigned();
-    else if (reader.key === ((6 << 3) | 0)) entryTerm = reader.unsigned();
-    else if (reader.key === ((7 << 3) | 2)) dryRun = reader.bytes();
-    else reader.skip();
-  }
-  return { type: 'membershipChangeReply', term, token, code, message, index, entryTerm, ...(dryRun.length === 0 ? {} : { dryRun }) };
+function readProbeReply(reader: ByteReader): ControlMessage | null {
+  const reply = readTagged(reader, 'probeReply', 'peer.ProbeReply');
+  if (reply === null || !isReplica(reply.replica)) return null;
+  const { clusterId, earlierClusterIds, ...fields } = reply;
+  return { ...fields, lineage: { clusterId, earlierClusterIds } };
 }
 
 function readMember(reader: ByteReader): ControlMessage | null {
@@ -446,9 +275,9 @@ function readMember(reader: ByteReader): ControlMessage | null {
     case (1 << 3) | 2:
       return readHello(reader);
     case (2 << 3) | 2:
-      return readVote(reader);
+      return readTagged(reader, 'vote', 'peer.Vote');
     case (3 << 3) | 2:
-      return readVoteReply(reader);
+      return readTagged(reader, 'voteReply', 'peer.VoteReply');
     case (4 << 3) | 2:
       return readHeartbeat(reader);
     case (5 << 3) | 2:
@@ -474,9 +303,9 @@ function readMember(reader: ByteReader): ControlMessage | null {
     case (12 << 3) | 2:
       return readProbeReply(reader);
     case (13 << 3) | 2:
-      return readMembershipChange(reader);
+      return readTagged(reader, 'membershipChange', 'peer.MembershipChange');
     case (14 << 3) | 2:
-      return readMembershipChangeReply(reader);
+      return readTagged(reader, 'membershipChangeReply', 'peer.MembershipChangeReply');
     case (15 << 3) | 2: {
       const [term, index] = readIntegers(reader);
       return { type: 'durable', term, index };
@@ -493,6 +322,7 @@ export function decodeControl(bytes: Uint8Array): ControlMessage | null {
 
 /**
  * Decodes a message that contains only a oneof. Every member of the oneof is a nested message, with a field number from 1 to `lastField`.
+ * `readMemberAtKey` rejects a member by returning null or by failing its reader.
  */
 export function decodeOneof<T>(bytes: Uint8Array, lastField: number, readMemberAtKey: (reader: ByteReader) => T | null): T | null {
   const reader = new ByteReader(bytes);
@@ -509,7 +339,7 @@ export function decodeOneof<T>(bytes: Uint8Array, lastField: number, readMemberA
     reader.position += length;
     if (reader.failed) return null;
     message = readMemberAtKey(member);
-    if (member.failed) return null;
+    if (message === null || member.failed) return null;
   }
   return reader.failed ? null : message;
 }

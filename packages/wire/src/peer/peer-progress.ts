@@ -1,14 +1,9 @@
 import type { ByteReader } from '../encoding/byte-reader';
 import type { ByteWriter } from '../encoding/byte-writer';
+import type { Messages } from '../generated/messages';
 
 /** The `Progress` message of peer.proto, which heartbeats and their replies carry. */
-export interface PeerProgress {
-  readonly commitIndex: number;
-  readonly delayMs: number;
-  readonly receivedBytes: number;
-  readonly receivedMessages: number;
-  readonly durableIndex: number;
-}
+export type PeerProgress = Messages['peer.Progress'];
 
 export function writePeerProgress(writer: ByteWriter, field: number, progress: PeerProgress | undefined): void {
   if (progress === undefined) return;

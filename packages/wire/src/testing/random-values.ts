@@ -1,6 +1,5 @@
 import { seededRandom } from '@grove/test-kit';
 import { operationSpecs } from '../client/operation-table';
-import type { FieldType, FieldValue, Fields } from '../client/table-codec';
 import type { Acl, Identity, Operation, OperationResult, ReadPart, ReadPartSuccess, Stat, AddWatchOperation, WatcherType } from '../index';
 
 const kinds = ['persistent', 'ephemeral', 'container', 'ttl'] as const;
@@ -78,31 +77,14 @@ export function randomValues(seed: number) {
     ...some({ withData: true }),
     ...some({ withPreviousData: true }),
   });
-  const fieldValues: { [Type in FieldType]: () => FieldValue<Type> } = {
-    string: path,
-    bytes,
-    bool: boolean,
-    int32,
-    int64: id,
-    'optional int32': () => id() | 0,
-    'optional int64': limit,
-    version,
-    Stat: stat,
-    Quota: quota,
-    Credential: () => ({ scheme: pick(['digest', ''], ''), credential: bytes() }),
-    'repeated string': () => [path(), '', path()],
-    'repeated Acl': () => [acl(), acl()].slice(below(3)),
-    'repeated Identity': () => [identity(), identity()],
-    'repeated QuotaUse': () => [{ path: path(), quota: quota(), count: limit(), bytes: id() }],
-  };
-  /** Adds an example of each operation that has none, with the required fields that the operation table lists. */
-  const completed = <Example extends { type: string }>(examples: Example[], message: 'request' | 'result'): Example[] =>
-    operationSpecs.map(({ type, [message]: fields }) => {
+  /** Returns the examples in the order of the operation table. */
+  const completed = <Example extends { type: string }>(examples: Example[]): Example[] =>
+    operationSpecs.map(({ type }) => {
       const example = examples.find((candidate) => candidate.type === type);
-      if (example !== undefined) return example;
-      const required = Object.entries(fields as Fields).filter(([, [, , presence]]) => presence === undefined);
-      return { type, ...Object.fromEntries(required.map(([name, [, kind]]) => [name, fieldValues[kind]()])) } as Example;
+      if (example === undefined) throw new Error(`${type} has no example; add one to random-values.ts`);
+      return example;
     });
+  const acls = (): Acl[] => [acl(), acl()].slice(below(3));
   const operationExamples = (): Operation[] => [
     create(),
     remove(),
@@ -137,6 +119,14 @@ export function randomValues(seed: number) {
       ...some({ withData: true }),
       ...some({ withStat: true }),
     },
+    { type: 'close' },
+    { type: 'whoAmI' },
+    { type: 'setAcl', path: path(), acl: acls(), aversion: version(), ...some({ expectedCzxid: limit() }) },
+    { type: 'setQuota', path: path(), quota: quota() },
+    { type: 'addAuth', credential: { scheme: pick(['digest', ''], ''), credential: bytes() } },
+    { type: 'advanceSequence', path: path(), next: int32() },
+    { type: 'getEphemerals', prefix: path() },
+    ...(['removeQuota', 'sync', 'getAcl', 'getAllChildrenNumber', 'listQuotas'] as const).map((type) => ({ type, path: path() })),
     addWatch(),
     { type: 'removeWatches', path: path(), ...watcher() },
     {
@@ -188,6 +178,15 @@ export function randomValues(seed: number) {
         ...readResults().map((result) => ({ code: 0, result })),
       ],
     },
+    ...(['close', 'setQuota', 'removeQuota', 'addAuth', 'sync'] as const).map((type) => ({ type })),
+    ...(['addWatch', 'removeWatches', 'setWatches', 'checkWatches'] as const).map((type) => ({ type })),
+    { type: 'setAcl', stat: stat() },
+    { type: 'advanceSequence', stat: stat() },
+    { type: 'getAcl', acl: acls(), stat: stat() },
+    { type: 'getAllChildrenNumber', count: id() },
+    { type: 'getEphemerals', paths: [path(), '', path()] },
+    { type: 'whoAmI', identities: [identity(), identity()] },
+    { type: 'listQuotas', quotas: [{ path: path(), quota: quota(), count: limit(), bytes: id() }] },
     { type: 'put', stat: stat(), created: boolean() },
     ...readResults(),
     { type: 'multiRead', results: [{ code: -101, result: null }, ...readResults().map((result) => ({ code: 0, result }))] },
@@ -201,7 +200,7 @@ export function randomValues(seed: number) {
       cursor: filled(),
     },
   ];
-  const operations = (): Operation[] => completed(operationExamples(), 'request');
-  const results = (): OperationResult[] => completed(resultExamples(), 'result');
+  const operations = (): Operation[] => completed(operationExamples());
+  const results = (): OperationResult[] => completed(resultExamples());
   return { id, int32, bytes, path, below, boolean, operations, results, random };
 }
