@@ -4,6 +4,7 @@ import { checkServerIdentity } from 'node:tls';
 import type { ConnectionOptions, PeerCertificate } from 'node:tls';
 import { credentials as grpcCredentials } from '@grpc/grpc-js';
 import type { ChannelCredentials } from '@grpc/grpc-js';
+import { allowsKeyUsage } from '@grove/http2';
 import { currentPems } from './tls-options';
 import type { TlsOptions } from './tls-options';
 
@@ -76,17 +77,15 @@ export function lacksCertificate(credentials: ChannelCredentials): boolean {
   return load !== undefined && load().settings.cert === undefined;
 }
 
-const CLIENT_AUTH_OID = '1.3.6.1.5.5.7.3.2';
-
 /** Returns why no replica accepts the client certificate of credentials from `tlsCredentials`, with a remedy, or null if that is unknown. */
 export function certificateDefect(credentials: ChannelCredentials): string | null {
   const pem = loaders.get(credentials)?.().settings.cert;
   if (pem === undefined || Array.isArray(pem)) return null;
-  // Despite its name and type, `keyUsage` has the extended key usages, and is undefined without that extension.
-  const { validFrom, validTo, keyUsage } = new X509Certificate(pem);
+  const certificate = new X509Certificate(pem);
+  const { validFrom, validTo } = certificate;
   if (Date.parse(validTo) <= Date.now()) return `it expired at ${new Date(validTo).toISOString()}, so renew it`;
   if (Date.parse(validFrom) > Date.now()) return `it is not valid until ${new Date(validFrom).toISOString()}, so check the clocks`;
-  return Array.isArray(keyUsage) && !keyUsage.includes(CLIENT_AUTH_OID) ? 'reissue it with the extended key usage clientAuth' : null;
+  return allowsKeyUsage(certificate, 'clientAuth') ? null : 'reissue it with the extended key usage clientAuth';
 }
 
 const ENCODED_ADDRESS = /^address-(.+)[.]invalid$/;

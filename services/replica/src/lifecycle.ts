@@ -28,8 +28,8 @@ import { CertificateManager } from './process/certificates';
 import { SystemClock } from './process/clock';
 import { exposuresOf, type Exposure } from './process/exposure';
 import { onContainedFault } from './process/fault-scope';
-import { HttpEndpoints } from './process/http';
-import type { Reply } from './process/http-listener';
+import { httpEndpoints } from './process/http';
+import type { HttpListener, Reply } from './process/http-listener';
 import { platformWarning } from './process/platform-limits';
 import { SystemRandom } from './process/random';
 import { checkLine, readinessChecks, type ReadinessCheck } from './process/readiness';
@@ -103,7 +103,8 @@ export class Replica {
   private readonly metrics: Metrics;
   private readonly certificates: CertificateManager;
   private readonly configuration: Configuration;
-  private readonly http: HttpEndpoints;
+  private readonly http: HttpListener;
+  private readonly core: Core;
   private readonly features: readonly ReplicaFeature[];
   private readonly orchestrator: Orchestrator | undefined;
   private engine: EngineApi | null = null;
@@ -147,10 +148,10 @@ export class Replica {
     this.traces = this.createTraces();
     declareCertificateExpiry(this.metrics.registry, () => this.certificates.ends());
     const { clock, metrics, certificates, availabilityOf } = this;
-    this.features =
-      deps.createFeatures?.({ configuration: this.configuration, clock, metrics, logger, certificates, availabilityOf }) ?? [];
+    this.core = { configuration: this.configuration, clock, metrics, logger, certificates, availabilityOf };
+    this.features = deps.createFeatures?.(this.core) ?? [];
     this.orchestrator = this.features.find(({ orchestrator }) => orchestrator !== undefined)?.orchestrator;
-    this.http = new HttpEndpoints(
+    this.http = httpEndpoints(
       {
         metrics: async () => ({ contentType: this.metrics.registry.contentType, text: await this.metrics.registry.metrics() }),
         whyNotReady: () => this.whyNotReady(),
@@ -185,14 +186,8 @@ export class Replica {
     // The transport and the engine depend on each other. Creating the transport first is safe, because it opens no connections until the
     // engine requests them.
     const random = new SystemRandom();
-    const peers = new PeerNetwork(configuration.peer, {
-      clock,
-      random,
-      metrics,
-      logger,
-      hello: () => this.hello(),
-      availability: () => this.quorumGuard?.availability ?? 'unready',
-    });
+    const availability = (): Availability => this.quorumGuard?.availability ?? 'unready';
+    const peers = new PeerNetwork(this.core, random, () => this.hello(), availability);
     this.peers = peers;
     const engine = await this.startEngine(options, peers, {
       clock,

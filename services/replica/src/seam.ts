@@ -10,7 +10,7 @@ import type { CertificateManager } from './process/certificates';
 import type { Reply } from './process/http-listener';
 import type { Scale } from './shutdown/quorum-guard';
 
-/** What the core gives to a feature when it is created. */
+/** What the core shares with its own components, and gives to a feature when it is created. */
 export interface Core {
   readonly configuration: Configuration;
   readonly clock: Clock;

@@ -1,8 +1,9 @@
-import { createServer, type AddressInfo, type Server, type Socket } from 'node:net';
+import { createServer, type Server, type Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
 import type { CountRefusal } from '@grove/telemetry';
 import type { ListenerOptions } from '../configuration/tls';
 import { socketScope } from '../process/fault-scope';
+import { listenOn } from '../process/listen-on';
 import { checkFirstBytes, logConnectionLimit } from '../process/misdirected-clients';
 import { openFiles } from '../process/open-files';
 import { announceClientPort, noticeResponse, portNotice, type PortName } from '../process/port-notice';
@@ -185,22 +186,4 @@ export class ConnectionAcceptor {
     this.onConnection(socket);
     socket.resume();
   }
-}
-
-/** Starts listening and returns the bound port. */
-export function listenOn(server: Server, host: string, port: number): Promise<number> {
-  return new Promise((resolve, reject) => {
-    const failed = (error: Error): void => {
-      // The caller may try again with the same server.
-      server.off('listening', listening);
-      reject(new Error(`cannot listen on ${host}:${port}: ${error.message}`));
-    };
-    const listening = (): void => {
-      server.off('error', failed);
-      // Ignore accept errors (EMFILE, ENOBUFS). Each affects only one incoming connection, and the server keeps listening.
-      server.on('error', () => undefined);
-      resolve((server.address() as AddressInfo).port);
-    };
-    server.once('error', failed).once('listening', listening).listen(port, host);
-  });
 }

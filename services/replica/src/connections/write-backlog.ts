@@ -19,7 +19,6 @@ export interface DrainListener {
  * pending.
  */
 export class WriteBacklog {
-  private readonly stream: ByteWritable;
   /** Number of pending writes. `oldest` is the length of the first pending write, in bytes. */
   private count = 0;
   private oldest = 0;
@@ -32,12 +31,10 @@ export class WriteBacklog {
 
   /** @param total The shared total to which this stream's unsent bytes are added until `release` is called. */
   constructor(
-    stream: ByteWritable,
+    private readonly stream: ByteWritable,
     private readonly total: TotalBacklog = { bytes: 0 },
     private readonly drained: DrainListener | null = null,
-  ) {
-    this.stream = stream;
-  }
+  ) {}
 
   get bytes(): number {
     return this.waiting;

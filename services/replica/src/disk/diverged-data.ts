@@ -1,6 +1,6 @@
-import { closeSync, copyFileSync, existsSync, fsyncSync, linkSync, mkdirSync, openSync, readdirSync } from 'node:fs';
-import { renameSync, rmSync, writeFileSync } from 'node:fs';
+import { copyFileSync, existsSync, linkSync, mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { syncPath } from './sync-directory';
 
 const MARKER = 'DIVERGED';
 const STAGING = 'diverged.partial';
@@ -13,7 +13,7 @@ const IMMUTABLE = /\.(sst|log)$/;
 /** Asks the next start to set the data aside. The stores cannot be copied while they are open. */
 export function markDiverged(dataDir: string, reason: string): void {
   writeFileSync(join(dataDir, MARKER), `${reason}\n`, { flush: true });
-  sync(dataDir);
+  syncPath(dataDir);
 }
 
 /**
@@ -29,14 +29,14 @@ export function setDivergedDataAside(dataDir: string): string | null {
     const history = join(dataDir, 'history');
     if (existsSync(history) && !existsSync(join(staging, 'history'))) renameSync(history, join(staging, 'history'));
     renameSync(marker, join(staging, 'REASON'));
-    sync(staging);
+    syncPath(staging);
   }
   if (!existsSync(staging)) return null;
   const numbers = readdirSync(dataDir).flatMap((name) => NAME.exec(name)?.slice(1).map(Number) ?? []);
   const number = Math.max(0, ...numbers) + 1;
   const directory = join(dataDir, `diverged-${number}`);
   renameSync(staging, directory);
-  sync(dataDir);
+  syncPath(dataDir);
   for (const old of numbers) if (old <= number - COPIES_KEPT) rmSync(join(dataDir, `diverged-${old}`), { recursive: true, force: true });
   return directory;
 }
@@ -52,9 +52,9 @@ function copy(from: string, to: string, only?: readonly string[]): void {
       continue;
     }
     if (!IMMUTABLE.test(entry.name) || !link(source, target)) copyFileSync(source, target);
-    sync(target);
+    syncPath(target);
   }
-  sync(to);
+  syncPath(to);
 }
 
 /** Returns false if the file system has no hard links. */
@@ -64,14 +64,5 @@ function link(source: string, target: string): boolean {
     return true;
   } catch {
     return false;
-  }
-}
-
-function sync(path: string): void {
-  const fd = openSync(path, 'r');
-  try {
-    fsyncSync(fd);
-  } finally {
-    closeSync(fd);
   }
 }

@@ -87,8 +87,8 @@ export async function openStores(
       openLog(first, directory, snapshotEveryBytes / SEGMENTS_PER_SNAPSHOT, retainedLog, files, onError),
     ),
     openOrQuarantine(dataDir, 'snapshots', snapshotsMarker, files, { ...options, onFailure }, (store) => Promise.resolve(store)),
-    openTailMarker(dataDir),
-    JOURNAL_IS_SUPPORTED ? openJournal(dataDir) : null,
+    opened<FileTailMarker>('tail marker file', (done) => openTailMarkerFile(join(dataDir, 'witness'), done)),
+    JOURNAL_IS_SUPPORTED ? opened<FileJournal>('journal', (done) => openJournalFile(join(dataDir, 'journal'), JOURNAL_PAGES, done)) : null,
   ]);
   retainedLog.resume();
   for (const name of journal === null ? ['witness'] : ['witness', 'journal']) files.addOpenFile(join(dataDir, name));
@@ -96,19 +96,10 @@ export async function openStores(
   return { witness, log, snapshots, files, retainedLog, markStarted, setAside, ...(journal === null ? {} : { journal }) };
 }
 
-function openTailMarker(dataDir: string): Promise<FileTailMarker> {
+/** Resolves to the file or store that `open` passes to its callback. `name` is for the error message. */
+function opened<Opened>(name: string, open: (done: (error: Error | null, result: Opened | null) => void) => void): Promise<Opened> {
   return new Promise((resolve, reject) => {
-    openTailMarkerFile(join(dataDir, 'witness'), (error, file) =>
-      file === null ? reject(error ?? new Error('failed to open the tail marker file')) : resolve(file),
-    );
-  });
-}
-
-function openJournal(dataDir: string): Promise<FileJournal> {
-  return new Promise((resolve, reject) => {
-    openJournalFile(join(dataDir, 'journal'), JOURNAL_PAGES, (error, file) =>
-      file === null ? reject(error ?? new Error('failed to open the journal')) : resolve(file),
-    );
+    open((error, result) => (result === null ? reject(error ?? new Error(`failed to open the ${name}`)) : resolve(result)));
   });
 }
 
@@ -134,7 +125,7 @@ async function openOrQuarantine(
     onFailure(error);
   };
   const open = async (): Promise<KeyValueStore> => {
-    const first = await openOne(directory, use, onError);
+    const first = await opened<RocksDbStore>('store', (done) => openRocksDb(directory, use, onError, done));
     first.onClose = () => marker.clear();
     files.addOpenFile(join(directory, 'LOCK'));
     files.addDatabase(directory, (name) => first.usesTable(name));
@@ -170,14 +161,6 @@ function nextQuarantineDirectory(dataDir: string, use: StoreUse): string {
   const pattern = new RegExp(`^${use}\\.corrupt-(\\d+)$`);
   const numbers = readdirSync(dataDir).map((name) => Number(pattern.exec(name)?.[1] ?? 0));
   return join(dataDir, `${use}.corrupt-${Math.max(0, ...numbers) + 1}`);
-}
-
-function openOne(directory: string, use: StoreUse, onFailure: (error: Error) => void): Promise<RocksDbStore> {
-  return new Promise((resolve, reject) => {
-    openRocksDb(directory, use, onFailure, (error, store) =>
-      store === null ? reject(error ?? new Error('failed to open the store')) : resolve(store),
-    );
-  });
 }
 
 function openLog(

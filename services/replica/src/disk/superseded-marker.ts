@@ -1,5 +1,6 @@
-import { closeSync, existsSync, fsyncSync, openSync, writeFileSync } from 'node:fs';
+import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { syncPath } from './sync-directory';
 
 /** The name makes the marker one of the stores, so that a recovery sets it aside with them. */
 const MARKER = 'witness.superseded';
@@ -7,12 +8,7 @@ const MARKER = 'witness.superseded';
 /** Records that the cluster was recovered without this data. Otherwise, such replicas could form a quorum while the recovered one is down. */
 export function markSuperseded(dataDir: string): void {
   writeFileSync(join(dataDir, MARKER), '', { flush: true });
-  const directory = openSync(dataDir, 'r');
-  try {
-    fsyncSync(directory);
-  } finally {
-    closeSync(directory);
-  }
+  syncPath(dataDir);
 }
 
 export function refuseIfSuperseded(dataDir: string): void {

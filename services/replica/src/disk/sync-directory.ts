@@ -1,4 +1,4 @@
-import { close, constants, fsync, open } from 'node:fs';
+import { close, closeSync, constants, fsync, fsyncSync, open, openSync } from 'node:fs';
 
 /** Calls fsync on a directory, to make its entries durable. */
 export function syncDirectory(directory: string, done: (error: Error | null) => void): void {
@@ -6,4 +6,14 @@ export function syncDirectory(directory: string, done: (error: Error | null) => 
     if (openError !== null) return done(openError);
     fsync(fd, (syncError) => close(fd, (closeError) => done(syncError ?? closeError ?? null)));
   });
+}
+
+/** Calls fsync on a directory or a file, and blocks until it has finished. */
+export function syncPath(path: string): void {
+  const fd = openSync(path, 'r');
+  try {
+    fsyncSync(fd);
+  } finally {
+    closeSync(fd);
+  }
 }

@@ -67,11 +67,18 @@ const okFields = constantHeaders([{ name: 'grpc-status', value: String(GrpcStatu
 const acceptedEncodings: HeaderField = { name: 'grpc-accept-encoding', value: [...encodings.keys()].join(',') };
 
 /** The gRPC status for each reason why a request message can be rejected, following gRPC's table of status codes. */
-const faults: { readonly [Fault in Exclude<MessageFault, 'too long'>]: CallFailure } = {
+export const messageFaults: { readonly [Fault in Exclude<MessageFault, 'too long'>]: CallFailure } = {
   malformed: { code: GrpcStatus.INTERNAL, details: 'malformed gRPC message' },
   'cut off': { code: GrpcStatus.INTERNAL, details: 'the request ended in the middle of a message' },
   'no room': { code: GrpcStatus.RESOURCE_EXHAUSTED, details: 'this replica has no buffer space for the message; retry later' },
 };
+
+export function messageTooLarge(bytes: number, bytesMax: number): CallFailure {
+  return {
+    code: GrpcStatus.RESOURCE_EXHAUSTED,
+    details: `the message is too large: at least ${bytes} bytes, but the limit is ${bytesMax}`,
+  };
+}
 
 /** Maximum length of client input quoted in an error message. */
 const PATH_LETTERS_MAX = 256;
@@ -238,9 +245,7 @@ export class GrpcCall implements Call, CallEvents, Expiring {
   }
 
   onFault(fault: MessageFault, bytes: number): void {
-    const { messageBytesMax } = this.deps;
-    const tooLong = `the message is too large: at least ${bytes} bytes, but the limit is ${messageBytesMax}`;
-    this.fail(fault === 'too long' ? { code: GrpcStatus.RESOURCE_EXHAUSTED, details: tooLong } : faults[fault]);
+    this.fail(fault === 'too long' ? messageTooLarge(bytes, this.deps.messageBytesMax) : messageFaults[fault]);
   }
 
   onEnd(): void {

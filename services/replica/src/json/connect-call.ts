@@ -5,7 +5,7 @@ import type { CallCounts } from '../grpc/call-counts';
 import { clientServices } from '../grpc/client-protocol';
 import type { Deadlines, Expiring } from '../grpc/deadlines';
 import { encodings, queueDecompression } from '../grpc/decompression';
-import { noopHandler, type Call, type CallFailure, type Method } from '../grpc/grpc-call';
+import { messageFaults, messageTooLarge, noopHandler, type Call, type CallFailure, type Method } from '../grpc/grpc-call';
 import type { JsonThread } from '../json-thread';
 import { FaultScope } from '../process/fault-scope';
 import type { ResponseWriter } from './response-formats';
@@ -222,13 +222,8 @@ export class ConnectCall implements Call, CallEvents, Expiring {
   }
 
   private faultOf(fault: MessageFault, bytes: number): CallFailure {
-    if (fault === 'too long') {
-      const { messageBytesMax } = this.request;
-      const details = `the message is too large: at least ${bytes} bytes, but the limit is ${messageBytesMax}`;
-      return { code: GrpcStatus.RESOURCE_EXHAUSTED, details };
-    }
-    if (fault === 'no room')
-      return { code: GrpcStatus.RESOURCE_EXHAUSTED, details: 'this replica has no buffer space for the message; retry later' };
+    if (fault === 'too long') return messageTooLarge(bytes, this.request.messageBytesMax);
+    if (fault === 'no room') return messageFaults[fault];
     return { code: GrpcStatus.INVALID_ARGUMENT, details: 'malformed stream: each message must have a five-byte length prefix' };
   }
 

@@ -3,6 +3,7 @@ import type { EngineApi, EngineOptions, SessionResult } from '@grove/engine';
 import type { Logger } from '@grove/telemetry';
 import type { Membership, MembershipChange } from '@grove/wire';
 import { isPodAddress, podsAsMembers, type StatefulSet } from '../configuration/stateful-set';
+import { OWN_CALL } from '../peers/member-addresses';
 import type { ClientAddresses } from './client-address';
 import { isReconciled, nextStep, type ObservedState, type ObservedMember } from './next-step';
 import type { PodVolume } from './pod-volume';
@@ -35,14 +36,6 @@ const LEADERLESS_CHECKS = 5;
 const LEAVE_RETRY_MS = 100;
 const SHUTDOWN_LOOKUP_MS = 3_000;
 
-const CALL = {
-  sessionId: 0,
-  sessionSecret: new Uint8Array(0),
-  linearizable: false,
-  minZxid: 0,
-  // Mark the request as internal. It needs no authorization, because the StatefulSet defines the membership.
-  isOwn: true,
-} as const;
 const NO_CHANGE: MembershipChange = { version: null, joining: [], leaving: [], members: null };
 
 /**
@@ -298,10 +291,10 @@ export class MembershipReconciler {
   }
 
   private members(engine: EngineApi): Promise<Membership | null> {
-    return new Promise((resolve) => engine.listMembers(CALL, (result) => resolve(result.ok ? result.value : null)));
+    return new Promise((resolve) => engine.listMembers(OWN_CALL, (result) => resolve(result.ok ? result.value : null)));
   }
 
   private change(engine: EngineApi, change: MembershipChange): Promise<SessionResult<Membership>> {
-    return new Promise((resolve) => engine.changeMembers(CALL, change, resolve));
+    return new Promise((resolve) => engine.changeMembers(OWN_CALL, change, resolve));
   }
 }

@@ -2,7 +2,7 @@ import type { Logger } from '@grove/telemetry';
 import type { Configuration } from '../configuration/configuration';
 import { usableHost } from '../configuration/listen-host';
 import { PODS_MAX } from '../configuration/stateful-set';
-import { HttpEndpoints } from '../process/http';
+import { httpEndpoints } from '../process/http';
 import { STOP_SIGNALS } from '../process/stop-signals';
 
 /**
@@ -12,7 +12,7 @@ import { STOP_SIGNALS } from '../process/stop-signals';
 export function runSparePod({ statefulSet, listenHost, httpPort }: Configuration, logger: Logger): void {
   const reason = `a cluster has at most ${PODS_MAX} replicas, so this pod is idle; scale down with: kubectl scale statefulset ${statefulSet?.name ?? ''} --replicas=${PODS_MAX}`;
   logger.log('error', reason);
-  const http = new HttpEndpoints({
+  const http = httpEndpoints({
     metrics: () => Promise.resolve({ contentType: 'text/plain', text: '' }),
     whyNotReady: () => reason,
     limitation: () => null,

@@ -4,7 +4,7 @@ import { GrpcStatus } from '@grove/wire';
 import type { PeerSettings } from '../configuration/configuration';
 import { availabilityField, parseAvailability, type Availability } from './availability';
 import { dialPeer, hostOf, onDialStep } from './dial-peer';
-import { connectionOptions, decodeHello, encodeHello, identifyPath, identityOf, type PeerHello } from './peer-protocol';
+import { connectionOptions, decodeHello, encodeHello, identifyPath, identityOf, ignoreCall, type PeerHello } from './peer-protocol';
 import { PlaintextFallback, withoutTls } from './plaintext-fallback';
 
 /**
@@ -69,7 +69,7 @@ function callIdentify(
   const socket = dialPeer(address, settings);
   const fallback = new PlaintextFallback(socket, settings);
   const connection = new Connection(socket, 'client', connectionOptions(settings, RESPONSE_BYTES_MAX, 0), {
-    onCall: () => ({ onMessage: () => undefined, onEnd: () => undefined, onLost: () => undefined }),
+    onCall: ignoreCall,
     onClosed: () => finish('refused'),
   });
   const demoteAddress = addressDemoter(hostOf(address), socket);

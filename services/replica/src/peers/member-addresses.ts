@@ -9,8 +9,8 @@ const SETTLE_POLLS = 3;
 /** Moves wait for each other, so only this many refusals in a row are logged. */
 const REFUSALS_BEFORE_WARNING = 10;
 
-/** The move needs no superuser, because the replica's own settings request it. */
-const OWN_CALL: MembershipCall = { sessionId: 0, sessionSecret: new Uint8Array(0), linearizable: false, minZxid: 0, isOwn: true };
+/** A membership call of the replica itself. It needs no superuser, because the replica's settings or its StatefulSet request it. */
+export const OWN_CALL: MembershipCall = { sessionId: 0, sessionSecret: new Uint8Array(0), linearizable: false, minZxid: 0, isOwn: true };
 
 /**
  * Compares `--members` with the stored membership, which takes precedence. Warns once if they differ, and stores this replica's new address

@@ -5,7 +5,15 @@ import type { PeerSettings } from '../configuration/configuration';
 import { WriteBacklog } from '../connections/write-backlog';
 import { DialTrace, type DialFailure } from './dial-failure';
 import { dialPeer, hostOf, onDialStep, showsNoProcess } from './dial-peer';
-import { connectionOptions, notCountedField, pathOfChannel, processField, parsePeerStatus, replicaField } from './peer-protocol';
+import {
+  connectionOptions,
+  ignoreCall,
+  notCountedField,
+  pathOfChannel,
+  processField,
+  parsePeerStatus,
+  replicaField,
+} from './peer-protocol';
 import { PlaintextFallback, certificateErrorOf, withoutTls } from './plaintext-fallback';
 
 /** Connection state notifications. */
@@ -161,7 +169,7 @@ export class PeerConnection {
     const host = hostOf(this.address);
     const trace = new DialTrace(socket, host);
     const connection: Connection = new Connection(socket, 'client', connectionOptions(this.settings, this.messageBytesMax, 0), {
-      onCall: () => ignoredCall,
+      onCall: ignoreCall,
       onClosed: () => this.lost(connection),
     });
     const lost = (): void => this.lost(connection);
@@ -246,6 +254,3 @@ export class PeerConnection {
     this.dialTimer = null;
   }
 }
-
-/** A handler that ignores incoming calls. A peer never starts a call on a connection that this replica dialed. */
-const ignoredCall = { onMessage: () => undefined, onEnd: () => undefined, onLost: () => undefined };

@@ -1,9 +1,6 @@
-import type { PeerEvents } from '@grove/engine';
-import type { Logger, Metrics } from '@grove/telemetry';
-import type { Configuration } from '../configuration/configuration';
+import type { PeerEvents, Random } from '@grove/engine';
 import { settingGroups } from '../configuration/settings';
-import type { SystemClock } from '../process/clock';
-import type { SystemRandom } from '../process/random';
+import type { Core } from '../seam';
 import type { Availability } from './availability';
 import type { PeerHello } from './peer-protocol';
 import { PeerServer } from './peer-server';
@@ -13,15 +10,6 @@ import { GrpcPeerTransport } from './peer-transport';
 // follows from the maximum of --frame-max-bytes, not from this replica's value, because other replicas may accept larger writes.
 const messageBytesMax = settingGroups['Sessions and client limits']['frame-max-bytes'].max + 16 * 1024 * 1024;
 
-export interface PeerNetworkDeps {
-  readonly clock: SystemClock;
-  readonly random: SystemRandom;
-  readonly metrics: Metrics;
-  readonly logger: Logger;
-  readonly hello: () => PeerHello;
-  readonly availability: () => Availability;
-}
-
 /** Connects the engine to the other replicas: the transport dials them, and the server accepts their streams. */
 export class PeerNetwork {
   readonly transport: GrpcPeerTransport;
@@ -30,10 +18,12 @@ export class PeerNetwork {
   private server: PeerServer | null = null;
 
   constructor(
-    private readonly settings: Configuration['peer'],
-    private readonly deps: PeerNetworkDeps,
+    private readonly core: Core,
+    random: Random,
+    private readonly hello: () => PeerHello,
+    private readonly availability: () => Availability,
   ) {
-    const { clock, random, metrics, logger } = deps;
+    const { configuration, clock, metrics, logger } = core;
     this.events = {
       onPeerHello: (from, dialler, onVerified) => this.engine?.onPeerHello(from, dialler, onVerified),
       onPeerMessage: (from, channel, bytes, incarnation, sender) => this.engine?.onPeerMessage(from, channel, bytes, incarnation, sender),
@@ -45,8 +35,8 @@ export class PeerNetwork {
     };
     this.transport = new GrpcPeerTransport(
       this.events,
-      deps.hello,
-      settings,
+      hello,
+      configuration.peer,
       messageBytesMax,
       clock,
       random,
@@ -63,10 +53,10 @@ export class PeerNetwork {
   }
 
   async listen(host: string, port: number): Promise<{ server: PeerServer; port: number }> {
-    const { hello, availability, logger, metrics } = this.deps;
-    const self = (): PeerHello & { availability: Availability } => ({ ...hello(), availability: availability() });
+    const { configuration, logger, metrics } = this.core;
+    const self = (): PeerHello & { availability: Availability } => ({ ...this.hello(), availability: this.availability() });
     const peerDialled = (peer: number, process: string): void => this.transport.peerDialled(peer, process);
-    this.server = new PeerServer(this.events, self, this.settings, messageBytesMax, logger, metrics, peerDialled);
+    this.server = new PeerServer(this.events, self, configuration.peer, messageBytesMax, logger, metrics, peerDialled);
     return { server: this.server, port: await this.server.listen(host, port) };
   }
 

@@ -1,6 +1,6 @@
 import { decodeControl, encodeControl, type PeerHello as WireHello } from '@grove/wire';
 import type { PeerChannel, PeerIdentity, PeerStatus } from '@grove/engine';
-import type { ConnectionOptions } from '@grove/http2';
+import type { CallEvents, ConnectionOptions } from '@grove/http2';
 import type { PeerSettings } from '../configuration/configuration';
 import { reportFault } from '../process/fault-scope';
 
@@ -59,6 +59,11 @@ export function connectionOptions(settings: PeerSettings, messageBytesMax: numbe
     keepaliveTimeoutMs,
     onException: reportFault,
   };
+}
+
+/** Ignores an incoming call. A peer never starts a call on a connection that this replica dialed. */
+export function ignoreCall(): CallEvents {
+  return { onMessage: () => undefined, onEnd: () => undefined, onLost: () => undefined };
 }
 
 /**

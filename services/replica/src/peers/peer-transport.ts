@@ -112,7 +112,7 @@ export class GrpcPeerTransport implements PeerTransport {
   private drop(id: ReplicaId, peer: Peer): void {
     this.peers.delete(id);
     for (const channel of peerChannels) {
-      if (peer.connections[channel].isUp) this.metrics.peerConnections.dec(labels[channel]);
+      if (peer.connections[channel].isUp) this.metrics.peerConnections.dec({ channel });
       peer.connections[channel].close();
     }
   }
@@ -123,7 +123,7 @@ export class GrpcPeerTransport implements PeerTransport {
    */
   private connect(id: ReplicaId, address: string): Peer {
     const log = new DialLog(id, address, this.logger, this.clock);
-    const open = (channel: PeerChannel, onUp: (peerStatus: PeerStatus) => void, mayDial: () => boolean): PeerConnection =>
+    const open = (channel: PeerChannel): PeerConnection =>
       new PeerConnection(
         address,
         channel,
@@ -135,18 +135,18 @@ export class GrpcPeerTransport implements PeerTransport {
         {
           onUp: (peerStatus, tlsFailure, listener) => {
             if (channel === 'control') log.onConnected(tlsFailure, listener);
-            this.metrics.peerConnections.inc(labels[channel]);
-            onUp(peerStatus);
+            this.metrics.peerConnections.inc({ channel });
+            if (channel === 'control') dialOthers(peerStatus);
             this.events.onPeerConnected(id, channel, peerStatus);
           },
           onDown: (counted, failure) => {
-            if (failure === null) this.metrics.peerConnections.dec(labels[channel]);
+            if (failure === null) this.metrics.peerConnections.dec({ channel });
             else if (channel === 'control') log.onFailed(failure);
             this.metrics.peerResetsTotal.add(channel);
             if (counted) this.events.onPeerReset(id);
           },
         },
-        mayDial,
+        () => channel === 'control' || control.isCounted,
       );
     const dialOthers = (peerStatus: PeerStatus): void => {
       this.onReached(id);
@@ -154,23 +154,9 @@ export class GrpcPeerTransport implements PeerTransport {
       append.redial();
       snapshot.redial();
     };
-    const control = open('control', dialOthers, () => true);
-    const append = open(
-      'append',
-      () => undefined,
-      () => control.isCounted,
-    );
-    const snapshot = open(
-      'snapshot',
-      () => undefined,
-      () => control.isCounted,
-    );
+    const control: PeerConnection = open('control');
+    const append = open('append');
+    const snapshot = open('snapshot');
     return { address, connections: { control, append, snapshot } };
   }
 }
-
-const labels: { readonly [Channel in PeerChannel]: { channel: PeerChannel } } = {
-  control: { channel: 'control' },
-  append: { channel: 'append' },
-  snapshot: { channel: 'snapshot' },
-};

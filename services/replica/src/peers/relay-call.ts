@@ -3,7 +3,7 @@ import { Connection, lookupProblem } from '@grove/http2';
 import { GrpcStatus, type RelayFailure } from '@grove/wire';
 import type { PeerSettings } from '../configuration/configuration';
 import { dialPeer, hostOf } from './dial-peer';
-import { connectionOptions, relayPath } from './peer-protocol';
+import { connectionOptions, ignoreCall, relayPath } from './peer-protocol';
 import { PlaintextFallback, isPlaintextResponse, withoutTls } from './plaintext-fallback';
 
 /** The largest message that Grove's client accepts. */
@@ -44,7 +44,7 @@ export function callRelay(
   const fallback = new PlaintextFallback(socket, settings);
   socket.once('error', (error: NodeJS.ErrnoException) => (cause = causeOf(error) ?? cause));
   const connection = new Connection(socket, 'client', connectionOptions(settings, RESPONSE_BYTES_MAX, 0), {
-    onCall: () => ({ onMessage: () => undefined, onEnd: () => undefined, onLost: () => undefined }),
+    onCall: ignoreCall,
     onClosed: () => fail('unreachable', cause),
   });
   const timer = clock.setTimer(timeoutMs, () =>

@@ -1,4 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
+import { allowsKeyUsage } from '@grove/http2';
 import type { CertificateExpiry, Logger } from '@grove/telemetry';
 import { parseCertificates } from '../configuration/pem';
 import type { Tls } from '../configuration/tls';
@@ -86,10 +87,9 @@ export class CertificateManager {
 
   /** A replica both accepts and opens peer connections, so its peer certificate needs both usages, unless it restricts none. */
   private logMissingUsage({ side, cert }: ReloadingTls): void {
-    // Despite its name and type, `keyUsage` has the extended key usages, and is undefined without that extension.
-    const usages = parseCertificates(cert)[0]?.keyUsage as readonly string[] | undefined;
+    const [own] = parseCertificates(cert);
     const needed = side === 'peer' ? (['serverAuth', 'clientAuth'] as const) : (['serverAuth'] as const);
-    if (usages === undefined || needed.every((usage) => usages.includes(USAGE_OIDS[usage]))) return;
+    if (own === undefined || needed.every((usage) => allowsKeyUsage(own, usage))) return;
     const remedy = `reissue it with the extended key usage ${needed.join(' and ')}`;
     this.logger.log('error', `the certificate in --${side}-tls-cert lacks a key usage that its connections need; ${remedy}`);
   }
@@ -112,8 +112,6 @@ export class CertificateManager {
     else this.logger.log('warn', `${name} expires soon; replace its files (no restart is needed)`, fields);
   }
 }
-
-const USAGE_OIDS = { serverAuth: '1.3.6.1.5.5.7.3.1', clientAuth: '1.3.6.1.5.5.7.3.2' };
 
 const consequence = {
   client: 'new client connections fail. Replace the certificate and key files; no restart is needed',

@@ -1,9 +1,10 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
-import type { AddressInfo, Socket } from 'node:net';
+import type { Socket } from 'node:net';
 import type { CountRefusal } from '@grove/telemetry';
 import { splitTarget } from './absolute-form';
 import { answerAfterHalfClose } from './half-close';
 import { reportFault } from './fault-scope';
+import { listenOn } from './listen-on';
 import { checkFirstBytes } from './misdirected-clients';
 import { openFiles } from './open-files';
 import { portNotice, type PortName } from './port-notice';
@@ -32,8 +33,6 @@ export class HttpListener {
       });
     });
     answerAfterHalfClose(this.server);
-    // Ignore accept errors (EMFILE, ENOBUFS). Each affects only one incoming connection.
-    this.server.on('error', () => undefined);
     this.server.requestTimeout = 10_000;
     this.server.headersTimeout = 10_000;
     this.server.on('connection', (socket: Socket) => this.track(socket));
@@ -62,18 +61,7 @@ export class HttpListener {
 
   /** Starts listening and returns the bound port. */
   listen(host: string, port: number): Promise<number> {
-    return new Promise((resolve, reject) => {
-      const { server } = this;
-      const failed = (error: Error): void => {
-        server.off('listening', listening);
-        reject(new Error(`cannot listen on ${host}:${port}: ${error.message}`));
-      };
-      const listening = (): void => {
-        server.off('error', failed);
-        resolve((server.address() as AddressInfo).port);
-      };
-      server.once('error', failed).once('listening', listening).listen(port, host);
-    });
+    return listenOn(this.server, host, port);
   }
 
   close(): void {

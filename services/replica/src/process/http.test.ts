@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { connect } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { setTimeout } from 'node:timers/promises';
-import { HttpEndpoints, type HttpSources } from './http';
+import { httpEndpoints, type HttpSources } from './http';
 
 test.each([
   ['GET /metrics', /200 OK[^]*up 1$/],
@@ -11,7 +11,7 @@ test.each([
   ['OPTIONS *', /200 OK[^]*allow: GET, HEAD, OPTIONS/],
   ['PUT /metrics', /405 [^]*allow: GET, HEAD, OPTIONS/],
 ])('%s is answered after the client has half-closed', async (line, expected) => {
-  const endpoints = new HttpEndpoints({ metrics: () => setTimeout(20, { contentType: 'text/plain', text: 'up 1' }) } as HttpSources);
+  const endpoints = httpEndpoints({ metrics: () => setTimeout(20, { contentType: 'text/plain', text: 'up 1' }) } as HttpSources);
   const socket = connect(await endpoints.listen('127.0.0.1', 0), '127.0.0.1');
   const response = await text(socket.end(`${line} HTTP/1.1\r\nHost: a\r\n\r\n`));
   endpoints.close();
@@ -20,7 +20,7 @@ test.each([
 
 test('a health probe succeeds even if idle connections have reached the connection limit', async () => {
   const refused = jest.fn();
-  const endpoints = new HttpEndpoints({} as HttpSources, refused, 2);
+  const endpoints = httpEndpoints({} as HttpSources, refused, 2);
   const port = await endpoints.listen('127.0.0.1', 0);
   const oldest = connect(port, '127.0.0.1').resume();
   await once(oldest, 'connect');

@@ -19,57 +19,40 @@ export interface HttpSources {
   readonly other?: (path: string) => Promise<Reply | null>;
 }
 
-/** Serves `/metrics`, `/livez`, `/readyz`, `/status` and the paths of the features. */
-export class HttpEndpoints {
-  private readonly listener: HttpListener;
+/** Returns the listener that serves `/metrics`, `/livez`, `/readyz`, `/status` and the paths of the features. */
+export function httpEndpoints(sources: HttpSources, refused?: CountRefusal, connectionsMax?: number): HttpListener {
+  return new HttpListener((path, query) => reply(sources, path, query), refused, connectionsMax);
+}
 
-  constructor(
-    private readonly sources: HttpSources,
-    refused?: CountRefusal,
-    connectionsMax?: number,
-  ) {
-    this.listener = new HttpListener((path, query) => this.reply(path, query), refused, connectionsMax);
-  }
-
-  /** Starts listening and returns the bound port. */
-  listen(host: string, port: number): Promise<number> {
-    return this.listener.listen(host, port);
-  }
-
-  close(): void {
-    this.listener.close();
-  }
-
-  private async reply(path: string, query: string): Promise<Reply> {
-    switch (path) {
-      case '/metrics': {
-        const { contentType, text } = await this.sources.metrics();
-        return { code: 200, contentType, body: text };
-      }
-      // The liveness probe always succeeds: it only checks that the event loop is running, and any response shows that.
-      case '/livez':
-        return plain(200, 'ok');
-      case '/readyz': {
-        const reason = this.sources.whyNotReady();
-        if (new URLSearchParams(query).has('verbose')) return this.verbose(reason === null);
-        if (reason !== null) return plain(503, reason);
-        // A replica with limited functionality is still ready, because it serves reads and maintains sessions and watches.
-        const limitation = this.sources.limitation();
-        return plain(200, limitation === null ? 'ok' : `ok, but ${limitation}`);
-      }
-      case '/status': {
-        const status = this.sources.status();
-        if (status === null) return plain(503, 'starting');
-        return { code: 200, contentType: 'application/json; charset=utf-8', body: `${JSON.stringify(status)}\n` };
-      }
-      default:
-        return (await this.sources.other?.(path)) ?? notFound('metrics', NOT_FOUND);
+async function reply(sources: HttpSources, path: string, query: string): Promise<Reply> {
+  switch (path) {
+    case '/metrics': {
+      const { contentType, text } = await sources.metrics();
+      return { code: 200, contentType, body: text };
     }
+    // The liveness probe always succeeds: it only checks that the event loop is running, and any response shows that.
+    case '/livez':
+      return plain(200, 'ok');
+    case '/readyz': {
+      const reason = sources.whyNotReady();
+      if (new URLSearchParams(query).has('verbose')) return verbose(sources, reason === null);
+      if (reason !== null) return plain(503, reason);
+      // A replica with limited functionality is still ready, because it serves reads and maintains sessions and watches.
+      const limitation = sources.limitation();
+      return plain(200, limitation === null ? 'ok' : `ok, but ${limitation}`);
+    }
+    case '/status': {
+      const status = sources.status();
+      if (status === null) return plain(503, 'starting');
+      return { code: 200, contentType: 'application/json; charset=utf-8', body: `${JSON.stringify(status)}\n` };
+    }
+    default:
+      return (await sources.other?.(path)) ?? notFound('metrics', NOT_FOUND);
   }
+}
 
-  /** Builds the response to `/readyz?verbose`, in the same format as the Kubernetes API server. */
-  private verbose(isReady: boolean): Reply {
-    const lines = [...this.sources.readinessLines(), `readyz check ${isReady ? 'passed' : 'failed'}`];
-    return plain(isReady ? 200 : 503, lines.join('\n'));
-  }
+/** Builds the response to `/readyz?verbose`, in the same format as the Kubernetes API server. */
+function verbose(sources: HttpSources, isReady: boolean): Reply {
+  const lines = [...sources.readinessLines(), `readyz check ${isReady ? 'passed' : 'failed'}`];
+  return plain(isReady ? 200 : 503, lines.join('\n'));
 }

@@ -1,5 +1,6 @@
 import { chownSync, existsSync, lchownSync, mkdirSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { promisify } from 'node:util';
 import { syncDirectory } from '../disk/sync-directory';
 
 /**
@@ -62,12 +63,7 @@ export class StagingDirectory {
     for (const name of before) renameSync(join(dataDir, name), join(kept, name));
     for (const name of [...listStores(directory)].reverse()) renameSync(join(directory, name), join(dataDir, name));
     this.discard();
-    await new Promise<void>((done, fail) => {
-      syncDirectory(dataDir, (error) => {
-        if (error === null) done();
-        else fail(error);
-      });
-    });
+    await promisify(syncDirectory)(dataDir);
     return before.length > 0 ? kept : null;
   }
 }

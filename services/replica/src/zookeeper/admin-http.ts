@@ -19,21 +19,10 @@ export async function commandReply(path: string, commands: AdminCommands | null)
 }
 
 /** Serves the AdminServer commands, and nothing else, on `--zookeeper-admin-port`. */
-export class AdminServer implements SuspendableListener {
-  private readonly listener: HttpListener;
-
-  constructor(commands: AdminCommands, refused: CountRefusal) {
-    this.listener = new HttpListener(
-      async (path) => (await commandReply(path, commands)) ?? notFound('AdminServer', 'not found; this port serves only /commands'),
-      refused,
-    );
-  }
-
-  listen(host: string, port: number): Promise<number> {
-    return this.listener.listen(host, port);
-  }
-
-  suspend(): void {
-    this.listener.close();
-  }
+export function adminServer(commands: AdminCommands, refused: CountRefusal): SuspendableListener {
+  const listener = new HttpListener(
+    async (path) => (await commandReply(path, commands)) ?? notFound('AdminServer', 'not found; this port serves only /commands'),
+    refused,
+  );
+  return { listen: (host, port) => listener.listen(host, port), suspend: () => listener.close() };
 }

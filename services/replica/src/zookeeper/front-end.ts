@@ -3,8 +3,8 @@ import { PlaintextConnections } from '../connections/plaintext-connections';
 import type { KerberosService } from '../kerberos/kerberos-service';
 import type { Core } from '../seam';
 import { AdminCommands } from './admin-commands';
-import { AdminServer } from './admin-http';
-import { GatedPort } from './gated-port';
+import { adminServer } from './admin-http';
+import { GatedPort, type SuspendableListener } from './gated-port';
 import { IgnoredLocks } from './ignored-locks';
 import { MigrationGate } from './migration-gate';
 import { ZooKeeperServer } from './server';
@@ -17,7 +17,7 @@ export class ZooKeeperFrontEnd {
   readonly gate: MigrationGate;
   /** Null unless `--zookeeper-rehearsal-port` is set. */
   private readonly rehearsal: { readonly server: ZooKeeperServer; readonly port: number } | null = null;
-  private readonly adminServer: AdminServer;
+  private readonly adminServer: SuspendableListener;
   private readonly ports: GatedPort[] = [];
 
   constructor(
@@ -40,7 +40,7 @@ export class ZooKeeperFrontEnd {
     }
     this.gate = new MigrationGate(engine, configuration.zooKeeper.awaitsMigration, logger);
     this.commands = new AdminCommands(this.server.facts, () => this.gate.isOpen);
-    this.adminServer = new AdminServer(this.commands, metrics.refusalCounter('zookeeper_admin'));
+    this.adminServer = adminServer(this.commands, metrics.refusalCounter('zookeeper_admin'));
   }
 
   /** The ports that should serve clients now, but are not bound. */
