@@ -1,24 +1,21 @@
 import { fork, type ChildProcess } from 'node:child_process';
 import { join } from 'node:path';
-import type { PlantedFault } from './plan';
-import { Summary } from './summary';
-import type { SeedOutcome, SeedTask } from './worker';
+import type { SeedOutcome, SeedTask } from './scenario';
+import type { ScenarioName } from './scenario-table';
+import { Summary, type FoundViolation } from './summary';
 
 export interface RunOptions {
-  readonly from: number;
-  /** Maximum number of seeds to run. */
-  readonly seeds: number;
-  /** Further seeds to run after the range. */
-  readonly extraSeeds?: readonly number[];
-  /** No new seed is started after this many minutes. */
-  readonly minutes: number;
-  readonly jobs: number;
-  readonly planted: PlantedFault | null;
-  readonly stopAtFirstViolation: boolean;
-  /** Path of the compiled worker script. Tests must set it, because they run from source. */
-  readonly workerFile?: string;
+  /** No new seed is started after this many minutes. Default: no limit. */
+  readonly minutes?: number;
+  /** Maximum number of worker processes. Default: 1. */
+  readonly jobs?: number;
+  readonly planted?: string | null;
+  readonly stopAtFirstViolation?: boolean;
   readonly onOutcome?: (outcome: SeedOutcome, summary: Summary) => void;
 }
+
+/** Tests load this file from source, but workers run compiled code, which is several times faster than Jest's sandbox. */
+const WORKER_FILE = join(__filename.endsWith('.ts') ? join(__dirname, '..', 'dist', 'simulation') : __dirname, 'worker.js');
 
 /**
  * Most objects live for only milliseconds, so the young generation is large. Optimized code is kept from one seed to the next, and no core is
@@ -29,65 +26,103 @@ const WORKER_NODE_ARGS = [
   ...(process.versions.node.startsWith('20.') ? ['--interrupt-budget=600000'] : []),
 ];
 
-/** Runs seeds in worker processes, one seed at a time per worker, and aggregates the results. */
-export function runSeeds(options: RunOptions): Promise<Summary> {
-  const summary = new Summary();
-  const endsAt = performance.now() + options.minutes * 60_000;
-  const past = options.from + options.seeds;
-  let nextSeed = options.from;
-  const extraSeeds = [...(options.extraSeeds ?? [])];
-  let stopped = false;
-  const workers: ChildProcess[] = [];
+/** A process that runs the seeds of one scenario, one at a time. */
+class Worker {
+  hasExited = false;
+  private readonly process: ChildProcess;
+  /** Resolves to the exit code or signal. Rejects if the process cannot be started. */
+  private readonly exit: Promise<string | number | null>;
+  private onOutcome: (outcome: SeedOutcome) => void = () => undefined;
 
-  const next = (): SeedTask | null => {
-    if (stopped || performance.now() >= endsAt) return null;
-    const seed = nextSeed < past ? nextSeed++ : extraSeeds.shift();
-    return seed === undefined ? null : { seed, planted: options.planted };
-  };
-
-  const work = (): Promise<void> =>
-    new Promise((resolve, reject) => {
-      const first = next();
-      if (first === null) {
-        resolve();
-        return;
-      }
-      let task = first;
-      const worker = fork(options.workerFile ?? join(__dirname, 'worker.js'), {
-        stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
-        execArgv: WORKER_NODE_ARGS,
+  constructor(scenario: ScenarioName) {
+    this.process = fork(WORKER_FILE, [scenario], { stdio: ['ignore', 'inherit', 'inherit', 'ipc'], execArgv: WORKER_NODE_ARGS });
+    this.process.on('message', (outcome: SeedOutcome) => this.onOutcome(outcome));
+    this.exit = new Promise((resolve, reject) => {
+      this.process.once('error', reject);
+      this.process.once('exit', (code, signal) => {
+        this.hasExited = true;
+        resolve(signal ?? code);
       });
-      workers.push(worker);
-      worker.on('message', (outcome: SeedOutcome) => {
+    });
+  }
+
+  /** If the process exits, the outcome is an exception. */
+  run(seed: number, planted: string | null): Promise<SeedOutcome> {
+    return new Promise((resolve, reject) => {
+      this.onOutcome = resolve;
+      this.exit.then((cause) => {
+        resolve({
+          seed,
+          violations: [{ invariant: 'exception', message: `the worker process exited with ${cause}` }],
+          stats: {},
+          trace: [],
+        });
+      }, reject);
+      // A send fails only if the process has exited.
+      this.process.send({ seed, planted, isTraced: false } satisfies SeedTask, () => undefined);
+    });
+  }
+
+  async close(): Promise<void> {
+    if (this.process.connected) this.process.disconnect();
+    await this.exit;
+  }
+}
+
+export function* seedRange(from: number, count: number): Generator<number> {
+  for (let seed = from; seed < from + count; seed += 1) yield seed;
+}
+
+/** Runs seeds of a scenario in worker processes, and aggregates the results. No new seed is started after a worker has exited. */
+export async function runSeeds(scenario: ScenarioName, seeds: Iterable<number>, options: RunOptions = {}): Promise<Summary> {
+  const { minutes = Infinity, jobs = 1, planted = null, stopAtFirstViolation = false } = options;
+  const summary = new Summary(scenario);
+  const endsAt = performance.now() + minutes * 60_000;
+  const waiting = seeds[Symbol.iterator]();
+  let isStopped = false;
+
+  const work = async (): Promise<void> => {
+    let worker: Worker | undefined;
+    try {
+      while (!isStopped && performance.now() < endsAt) {
+        const next = waiting.next();
+        if (next.done === true) break;
+        worker ??= new Worker(scenario);
+        const outcome = await worker.run(next.value, planted);
         summary.add(outcome);
         options.onOutcome?.(outcome, summary);
-        if (options.stopAtFirstViolation && summary.violations.length > 0) stopped = true;
-        const following = next();
-        if (following === null) {
-          worker.disconnect();
-          return;
-        }
-        task = following;
-        worker.send(following);
-      });
-      worker.once('error', reject);
-      worker.once('exit', (code, signal) => {
-        if (code !== 0 || signal !== null) {
-          const outcome = { ok: false, seed: task.seed, message: `the worker process exited with ${signal ?? code}` } as const;
-          summary.add(outcome);
-          options.onOutcome?.(outcome, summary);
-          stopped = true;
-        }
-        resolve();
-      });
-      worker.send(first);
-    });
+        if (worker.hasExited || (stopAtFirstViolation && outcome.violations.length > 0)) break;
+      }
+    } finally {
+      isStopped = true;
+      await worker?.close();
+    }
+  };
 
-  return Promise.all(Array.from({ length: options.jobs }, work)).then(
-    () => summary,
-    (error: unknown) => {
-      for (const worker of workers) worker.kill();
-      throw error;
-    },
-  );
+  await Promise.all(Array.from({ length: jobs }, work));
+  return summary;
+}
+
+/**
+ * Searches up to `count` seeds for each planted fault, from the seed given for it, and returns the first violation of each fault that is
+ * found. All faults share one worker, because a new worker needs longer to compile a scenario than to run a seed. The scenario's faults
+ * must therefore be removable, which those of `cluster`, `timeliness` and `lock` are not.
+ */
+export async function findFaults(
+  scenario: ScenarioName,
+  firstSeeds: Readonly<Record<string, number>>,
+  count: number,
+): Promise<Record<string, FoundViolation>> {
+  const found: Record<string, FoundViolation> = {};
+  const worker = new Worker(scenario);
+  for (const [fault, from] of Object.entries(firstSeeds)) {
+    for (const seed of seedRange(from, count)) {
+      const [violation] = (await worker.run(seed, fault)).violations;
+      if (violation === undefined) continue;
+      found[fault] = { seed, ...violation };
+      break;
+    }
+  }
+  await worker.close();
+  return found;
 }

@@ -2,9 +2,8 @@ import { execFile, spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { runSeeds } from './runner';
+import { runSeeds, seedRange } from './runner';
 import { describeViolation, Summary } from './summary';
-import type { SeedOutcome } from './worker';
 
 /**
  * Number of seeds that `npm test` runs. The range is fixed, so that a commit does not fail for a known, rare violation.
@@ -14,7 +13,6 @@ import type { SeedOutcome } from './worker';
 const SEEDS = 60;
 const from = 1;
 const built = join(__dirname, '..', 'dist', 'simulation');
-const workerFile = join(built, 'worker.js');
 
 /** Seeds that have found a fault. */
 const regressions: [string, number][] = [
@@ -46,45 +44,32 @@ const regressions: [string, number][] = [
 ];
 
 beforeAll(() => {
-  if (!existsSync(workerFile))
+  if (!existsSync(join(built, 'worker.js')))
     throw new Error('the simulation is not built: run `node .config/scripts/setup.mjs`, or `npm test`, which does');
 });
 
 describe('fixed seeds', () => {
-  const outcomes = new Map<number, SeedOutcome>();
+  let all: Summary;
 
   // All seeds share two workers, because a new worker needs longer to compile the simulator than to run a seed.
   beforeAll(async () => {
-    const run = { from, seeds: SEEDS, minutes: Infinity, jobs: 2, planted: null, stopAtFirstViolation: false, workerFile };
-    await runSeeds({
-      ...run,
-      extraSeeds: regressions.map(([, seed]) => seed),
-      onOutcome: (outcome) => outcomes.set(outcome.ok ? outcome.result.seed : outcome.seed, outcome),
-    });
+    all = await runSeeds('cluster', [...seedRange(from, SEEDS), ...regressions.map(([, seed]) => seed)], { jobs: 2 });
   }, 600_000);
 
-  function summaryOf(seeds: number[]): Summary {
-    const summary = new Summary();
-    for (const seed of seeds) summary.add(outcomes.get(seed) ?? { ok: false, seed, message: 'not run, because a worker process exited' });
-    return summary;
-  }
-
   it(`runs ${SEEDS} seeds starting at ${from} with no violations and full coverage`, () => {
-    const summary = summaryOf(Array.from({ length: SEEDS }, (_, index) => from + index));
-    expect(summary.violations.map((violation) => describeViolation(violation, null))).toEqual([]);
+    const summary = new Summary('cluster');
+    for (const outcome of all.outcomes) if (outcome.seed < from + SEEDS) summary.add(outcome);
+    expect(summary.violations.map((violation) => describeViolation(violation, 'cluster', null))).toEqual([]);
     expect(summary.missing()).toEqual([]);
     expect(summary.seeds).toBe(SEEDS);
   });
 
   it.each(regressions)('%s', (_, seed) => {
-    expect(summaryOf([seed])).toMatchObject({ seeds: 1, violations: [] });
+    expect(all.outcomes.find((outcome) => outcome.seed === seed)?.violations).toEqual([]);
   });
 });
 
 describe('overlapping impairments', () => {
-  const runScenario = (seed: number): string =>
-    spawnSync(process.execPath, [join(built, 'timeliness', 'timeliness-main.js'), '--from', String(seed)], { encoding: 'utf8' }).stdout;
-
   it.each([
     ['P13 serves no stale read while only old appends arrive', 236],
     ['P13 serves no stale read at a partitioned leader that keeps pausing', 948],
@@ -95,8 +80,8 @@ describe('overlapping impairments', () => {
     ['P13 keeps no client waiting at a replica that sends a burst of events between two pauses', 41_000_423],
     ['P13 moves no client if all links are slow, and a small write is applied late because of a large one', 36_000_256],
     ['P13 replaces a leader in time if 1 MB of forwarded writes waits on its slow link', 40_001_011],
-  ])('%s', (_, seed) => {
-    expect(runScenario(seed)).toContain('1 seeds, 0 violations');
+  ])('%s', async (_, seed) => {
+    expect((await runSeeds('timeliness', [seed])).violations).toEqual([]);
   });
 });
 
@@ -109,9 +94,13 @@ describe('the simulation', () => {
     expect(second.stdout).toBe(first.stdout);
   });
 
-  it('reports an invalid option and exits with code 2', () => {
-    const { status, stderr } = spawnSync(process.execPath, [join(built, 'main.js'), '--seeds', 'many'], { encoding: 'utf8' });
+  it.each([
+    ['--seeds many', '--seeds must be an integer'],
+    ['--scenario locks', '--scenario must be one of cluster, '],
+    ['--scenario hold --plant vote-forgotten', '--plant must be one of validity-exceeded'],
+  ])('rejects %s with exit code 2', (args, message) => {
+    const { status, stderr } = spawnSync(process.execPath, [join(built, 'main.js'), ...args.split(' ')], { encoding: 'utf8' });
     expect(status).toBe(2);
-    expect(stderr).toContain('--seeds must be an integer');
+    expect(stderr).toContain(message);
   });
 });

@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { PLANTED_FAULTS, type PlantedFault } from '../plan';
-import { runSeeds } from '../runner';
+import { runSeeds, seedRange } from '../runner';
 
 /** Each planted fault must be detected within this many seeds. */
 export const SEEDS_FOR_A_FAULT = 360;
@@ -22,12 +22,12 @@ export async function pinSeeds(sourceDirectory: string, faults: readonly Planted
   let areAllFound = true;
   const work = async (): Promise<void> => {
     for (let planted = waiting.shift(); planted !== undefined; planted = waiting.shift()) {
-      const run = { from: 1, seeds: SEEDS_FOR_A_FAULT, minutes: Infinity, jobs: 1, planted, stopAtFirstViolation: true };
-      const [violation] = (await runSeeds(run)).violations;
-      const found = violation === undefined ? `not detected in ${run.seeds} seeds` : `seed ${violation.seed} (${violation.invariant})`;
+      const [violation] = (await runSeeds('cluster', seedRange(1, SEEDS_FOR_A_FAULT), { planted, stopAtFirstViolation: true })).violations;
+      const found =
+        violation === undefined ? `not detected in ${SEEDS_FOR_A_FAULT} seeds` : `seed ${violation.seed} (${violation.invariant})`;
       console.log(`${planted}: ${found}`);
       if (violation === undefined || violation.invariant === 'exception') areAllFound = false;
-      else if ((await runSeeds({ ...run, from: violation.seed, seeds: 1, planted: null })).violations.length > 0) {
+      else if ((await runSeeds('cluster', [violation.seed])).violations.length > 0) {
         console.log(`${planted}: seed ${violation.seed} also has a violation without the planted fault; fix that first`);
         areAllFound = false;
       } else pinned[planted] = violation.seed;

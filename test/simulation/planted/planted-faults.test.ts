@@ -1,10 +1,9 @@
 import { join } from 'node:path';
 import { PLANTED_FAULTS } from '../plan';
-import { runSeeds } from '../runner';
+import { runSeeds, seedRange } from '../runner';
 import { readPinnedSeeds, SEEDS_FOR_A_FAULT } from './pinned-seeds';
 
 const pinned = readPinnedSeeds(join(__dirname, '..'));
-const workerFile = join(__dirname, '..', '..', 'dist', 'simulation', 'worker.js');
 
 test('every planted fault has a pinned seed (run `npm run simulate -- --pin`)', () => {
   expect(Object.keys(pinned)).toEqual(PLANTED_FAULTS);
@@ -15,8 +14,7 @@ test.concurrent.each(PLANTED_FAULTS)(
   `the simulation finds a planted fault within ${SEEDS_FOR_A_FAULT} seeds: %s`,
   async (planted) => {
     const from = pinned[planted] ?? 1;
-    const run = { from, seeds: SEEDS_FOR_A_FAULT, minutes: Infinity, jobs: 1, planted, stopAtFirstViolation: true, workerFile };
-    const { violations, seeds } = await runSeeds(run);
+    const { violations, seeds } = await runSeeds('cluster', seedRange(from, SEEDS_FOR_A_FAULT), { planted, stopAtFirstViolation: true });
     expect(violations).not.toEqual([]);
     // The fault must be detected by an invariant, not by an exception.
     expect(violations.map(({ invariant }) => invariant)).not.toContain('exception');

@@ -5,6 +5,7 @@ import { ErrorCode, encodeOperation, encodeUtf8, type Operation } from '@grove/w
 import { decodeAnswer } from '../clients/unary-response';
 import { readBlockHeader } from '../environment/durable-log';
 import type { ReplicaListener, SimulatedReplica } from '../environment/simulated-replica';
+import { withTrace } from '../environment/traced-listener';
 import { Purges } from '../faults/purges';
 import { stepClock } from '../faults/wrong-clock';
 import { planOf, type SimulationPlan } from '../plan';
@@ -46,6 +47,7 @@ export interface BackupViolation {
 /** Runs a cluster with its continuous backup under faults, destroys it, and recovers it, repeatedly. See "The backup scenario" in DESIGN.md. */
 export class BackupRun implements ReplicaListener {
   readonly violations: BackupViolation[] = [];
+  readonly trace: Trace;
   private readonly counts = { writes: 0, recoveries: 0, purges: 0 };
   private readonly loop = new AsyncLoop();
   private readonly random: SeededRandom;
@@ -53,7 +55,6 @@ export class BackupRun implements ReplicaListener {
   private readonly clusterPlan: SimulationPlan;
   private readonly bucket: SimulatedBucket;
   private readonly checks: BackupChecks;
-  private readonly trace = new Trace(false, () => 0);
   private timeline = new ReferenceTimeline(null);
   private readonly timelines = [this.timeline];
   /** The acknowledged sequential names and fencing tokens of all timelines. */
@@ -66,7 +67,8 @@ export class BackupRun implements ReplicaListener {
   }[] = [];
   private values = 0;
 
-  constructor(seed: number) {
+  constructor(seed: number, isTraced = false) {
+    this.trace = new Trace(isTraced, () => this.loop.nowMs);
     const random = (this.random = new SeededRandom(seed, 31));
     const isHealthy = random.chance(0.4);
     this.plan = {
@@ -121,6 +123,7 @@ export class BackupRun implements ReplicaListener {
 
   private readonly report: BackupReport = (invariant, message) => {
     this.violations.push({ invariant, message: `at ${Math.round(this.loop.nowMs)} ms: ${message}` });
+    this.trace.add('VIOLATED', `${invariant}: ${message}`);
   };
 
   private async script(): Promise<void> {
@@ -139,7 +142,7 @@ export class BackupRun implements ReplicaListener {
   private newCluster(): BackedUpCluster {
     // A single replica costs a fraction of three.
     const replicas = this.random.chance(0.4) ? 3 : 1;
-    return new BackedUpCluster(this.loop, this.random.fork(), { ...this.clusterPlan, replicas }, this);
+    return new BackedUpCluster(this.loop, this.random.fork(), { ...this.clusterPlan, replicas }, withTrace(this, this.trace));
   }
 
   /** Runs a cluster under load and faults. It then either returns at once, in the middle of the faults, or after a quiet period. */
@@ -236,6 +239,7 @@ export class BackupRun implements ReplicaListener {
       answer = await checks.read(source, checks.randomMoment(source));
     }
     const { tree, header } = answer.state;
+    this.trace.add('operator', `recovers zxid ${header.zxid} of ${source.name}`);
     const cluster = this.newCluster();
     const replica = random.pick(cluster.replicas);
     if (this.plan.hasWrongClock && random.chance(0.3)) replica.clockErrorMs = random.between(-DAY_MS, DAY_MS);

@@ -1,27 +1,21 @@
-import { spawnSync } from 'node:child_process';
-import { join } from 'node:path';
+import { findFaults, runSeeds, seedRange } from '../runner';
+import { BACKUP_FAULTS } from './backup-planted';
 
-/** The simulation runs in a separate process, which is several times faster than running it in Jest's sandbox. */
-function run(...args: readonly string[]): string[] {
-  const program = join(__dirname, '..', '..', 'dist', 'simulation', 'scenarios', 'backup-main.js');
-  const { stdout, stderr } = spawnSync(process.execPath, [program, ...args], { encoding: 'utf8' });
-  expect(stderr).toBe('');
-  return stdout.trimEnd().split('\n');
-}
-
-test('a continuous backup answers correctly, expires its data, and repeats no name or token across recoveries', () => {
-  const [totals = '', ...otherLines] = run('--seeds', '8');
-  expect([totals, ...otherLines]).toEqual([expect.anything(), '8 seeds, 0 violations']);
-  expect(Object.entries(JSON.parse(totals) as Record<string, number>).filter(([, count]) => count === 0)).toEqual([]);
+test('a continuous backup answers correctly, expires its data, and repeats no name or token across recoveries', async () => {
+  const summary = await runSeeds('backup', seedRange(1, 8));
+  expect(summary.violations).toEqual([]);
+  expect(summary.missing()).toEqual([]);
 }, 120_000);
 
 test.each([
   ['a replica that has caught up from a snapshot becomes the leader', 5353],
   ['a head is replaced while it is being read', 7143],
-])('the backup stays intact if %s', (_, seed) => {
-  expect(run('--seeds', '1', '--from', String(seed)).at(-1)).toBe('1 seeds, 0 violations');
+])('the backup stays intact if %s', async (_, seed) => {
+  expect((await runSeeds('backup', [seed])).violations).toEqual([]);
 });
 
-test('each planted fault is found', () => {
-  expect(run('--plant', 'all', '--seeds', '300').filter((line) => !line.includes(' violates '))).toEqual([]);
+test('each planted fault is found', async () => {
+  const faults = Object.entries(BACKUP_FAULTS);
+  const found = await findFaults('backup', Object.fromEntries(faults.map(([name, { seed }]) => [name, seed])), 300);
+  expect(found).toMatchObject(Object.fromEntries(faults.map(([name, { violates }]) => [name, { invariant: violates }])));
 }, 600_000);

@@ -7,6 +7,7 @@ import type { SeededRandom } from '@grove/test-kit';
 import { EventType } from '@grove/tree';
 import { decodeWatchResponse, ErrorCode, END_OF_ZXID, type Moment } from '@grove/wire';
 import { WALL_START_MS } from '../environment/simulated-replica';
+import { ViolationError } from '../violation';
 import type { HistoryReplica } from './history-replica';
 import type { Timeline } from './history-timeline';
 
@@ -59,7 +60,7 @@ export class HistoryChecks {
       const refusal = await refusalOf(query);
       this.counts[refusal === null ? 'answered' : 'refused'] += 1;
       if (refusal !== null && zxid >= required())
-        throw new Error(`availability: replica ${replica.id} must retain zxid ${zxid}, but reports: ${refusal}`);
+        throw new ViolationError('availability', `replica ${replica.id} must retain zxid ${zxid}, but reports: ${refusal}`);
     };
     if (required() <= nowZxid) await expectAnswer(required(), this.compareEvents(queries, required(), context));
     const oldest = Math.min(
@@ -75,7 +76,8 @@ export class HistoryChecks {
     for (const timeMs of timesMs.length === 0 ? [] : [random.pick(timesMs), nowMs]) {
       const zxid = Math.min(nowZxid, timeline.zxidAt(timeMs));
       const compare = (actual: number): void => {
-        if (actual !== zxid) throw new Error(`time: replica ${replica.id} resolves ${timeMs} to zxid ${actual} instead of ${zxid}`);
+        if (actual !== zxid)
+          throw new ViolationError('time', `replica ${replica.id} resolves ${timeMs} to zxid ${actual} instead of ${zxid}`);
       };
       if (zxid >= timeline.firstZxid) await expectAnswer(zxid, resolve(queries, { timeMs }, context).then(compare));
     }
@@ -88,7 +90,7 @@ export class HistoryChecks {
       const location =
         files.find(path) ?? files.find(secretOf(path)) ?? (segments.retains(secretOf(path)) ? 'the retained log' : undefined);
       if (location !== undefined)
-        throw new Error(`purge: replica ${id} has completed the purge at zxid ${purgedZxid}, but ${location} contains ${path}`);
+        throw new ViolationError('purge', `replica ${id} has completed the purge at zxid ${purgedZxid}, but ${location} contains ${path}`);
       this.counts.purgedSecrets += 1;
     }
   }
@@ -106,7 +108,10 @@ export class HistoryChecks {
         ),
       ];
       if (!refusals.every((refusal) => refusal?.includes('abandoned timeline')))
-        throw new Error(`abandoned: replica ${id} answers for ${JSON.stringify(moment)}, or omits the cause: ${JSON.stringify(refusals)}`);
+        throw new ViolationError(
+          'abandoned',
+          `replica ${id} answers for ${JSON.stringify(moment)}, or omits the cause: ${JSON.stringify(refusals)}`,
+        );
       this.counts.abandoned += 1;
     }
   }
@@ -137,6 +142,6 @@ async function refusalOf(query: Promise<unknown>): Promise<string | null> {
   } catch (error) {
     if (error instanceof HistoryError && error.code === ErrorCode.COMPACTED && !error.message.includes('inconsistent'))
       return error.message;
-    throw error instanceof AssertionError ? new Error(`reference: ${error.message}`) : error;
+    throw error instanceof AssertionError ? new ViolationError('reference', `${error.message}`) : error;
   }
 }

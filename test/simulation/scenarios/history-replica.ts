@@ -8,14 +8,17 @@ import { Phase, type EventOwner, type EventQueue } from '../environment/event-qu
 import { SimulatedDisk } from '../environment/simulated-disk';
 import type { SimulatedNetwork } from '../environment/simulated-network';
 import { SimulatedReplica, type ReplicaListener } from '../environment/simulated-replica';
+import { withTrace } from '../environment/traced-listener';
 import { UNOBSERVED } from '../faults/strays';
 import type { SimulationPlan } from '../plan';
+import type { Trace } from '../trace';
 import { SimulatedHistoryDisk, type Schedule } from './history-disk';
 import { SimulatedSegments } from './history-segments';
 
 /** What the replicas of one run share. */
 export interface HistoryWorld extends ReplicaListener {
   readonly queue: EventQueue;
+  readonly trace: Trace;
   readonly random: SeededRandom;
   readonly network: SimulatedNetwork;
   readonly plan: SimulationPlan;
@@ -145,6 +148,16 @@ export class HistoryReplica {
     const clock = { rate: 1, wallOffsetMs: random.between(-50, 50) };
     const makeEngine = (options: EngineOptions, ports: EnginePorts): Engine =>
       new Engine(options, { ...ports, ...(this.store !== null && { history: this.store }) });
-    return new SimulatedReplica(id, disk, queue, network, random.fork(), clock, () => world.options(id), makeEngine, world);
+    return new SimulatedReplica(
+      id,
+      disk,
+      queue,
+      network,
+      random.fork(),
+      clock,
+      () => world.options(id),
+      makeEngine,
+      withTrace(world, world.trace),
+    );
   }
 }

@@ -6,6 +6,8 @@ import { EventQueue, Phase } from '../environment/event-queue';
 import { SimulatedNetwork } from '../environment/simulated-network';
 import type { SimulatedReplica } from '../environment/simulated-replica';
 import { planOf, type SimulationPlan } from '../plan';
+import { Trace } from '../trace';
+import { ViolationError } from '../violation';
 import { HistoryChecks, type CheckedRun } from './history-checks';
 import { recoverFrom } from './history-recovery';
 import { HistoryReplica, type HistoryWorld } from './history-replica';
@@ -34,6 +36,7 @@ const continuations = (): Promise<void> => new Promise((resolve) => process.next
 export class HistoryRun implements HistoryWorld, CheckedRun {
   readonly queue = new EventQueue();
   readonly timeline = new Timeline();
+  readonly trace: Trace;
   readonly random: SeededRandom;
   readonly network: SimulatedNetwork;
   readonly plan: SimulationPlan;
@@ -45,7 +48,8 @@ export class HistoryRun implements HistoryWorld, CheckedRun {
   private pendingRepairs = 0;
   private failure: Error | null = null;
 
-  constructor(seed: number) {
+  constructor(seed: number, isTraced = false) {
+    this.trace = new Trace(isTraced, () => this.queue.nowMs);
     const random = new SeededRandom(seed, 17);
     this.random = random;
     this.plan = planOf(seed);
@@ -79,6 +83,7 @@ export class HistoryRun implements HistoryWorld, CheckedRun {
       const fault = this.random.pick(FAULTS);
       faults[fault] = (faults[fault] ?? 0) + 1;
       const victim = this.random.pick(this.replicas);
+      this.trace.add('world', `fault ${fault}, victim r${victim.id}`);
       await this.inject(fault, victim);
       await this.advance(this.random.between(20, 500));
       await this.checks.check(this.random.chance(0.5) ? (this.replicas[victim.id - 1] ?? victim) : this.random.pick(this.replicas));
@@ -153,7 +158,7 @@ export class HistoryRun implements HistoryWorld, CheckedRun {
     for (const { id, store } of replicas) {
       const oldest = store?.ranges[0]?.first.zxid ?? zxid;
       if (oldest < zxid)
-        throw new Error(`retention: replica ${id} still has zxid ${oldest}, although everything before ${zxid} has expired`);
+        throw new ViolationError('retention', `replica ${id} still has zxid ${oldest}, although everything before ${zxid} has expired`);
     }
   }
 
@@ -196,7 +201,7 @@ export class HistoryRun implements HistoryWorld, CheckedRun {
   async until(description: string, isSo: () => boolean): Promise<void> {
     const untilMs = this.nowMs + SETTLED_MS_MAX;
     while (!isSo()) {
-      if (this.nowMs >= untilMs) throw new Error(`liveness: timed out waiting until ${description}`);
+      if (this.nowMs >= untilMs) throw new ViolationError('liveness', `timed out waiting until ${description}`);
       await this.advance(20);
     }
   }
@@ -224,10 +229,10 @@ export class HistoryRun implements HistoryWorld, CheckedRun {
   onLog(): void {}
 
   onFatal({ id }: SimulatedReplica, reason: string, error: Error | null): void {
-    this.failure ??= new Error(`fatal: replica ${id} exited: ${reason} ${error?.stack ?? ''}`);
+    this.failure ??= new ViolationError('fatal', `replica ${id} exited: ${reason} ${error?.stack ?? ''}`);
   }
 
   onThrown({ id }: SimulatedReplica, error: unknown): void {
-    this.failure ??= new Error(`exception: replica ${id} threw ${error instanceof Error ? (error.stack ?? '') : String(error)}`);
+    this.failure ??= new ViolationError('exception', `replica ${id} threw ${error instanceof Error ? (error.stack ?? '') : String(error)}`);
   }
 }

@@ -10,7 +10,10 @@ import { SeededRandom } from '@grove/test-kit';
 import { SimulatedDisk } from '../environment/simulated-disk';
 import { SimulatedNetwork } from '../environment/simulated-network';
 import { SimulatedReplica, type ReplicaListener, type ReplicaProcess } from '../environment/simulated-replica';
+import { withTrace } from '../environment/traced-listener';
 import { UNOBSERVED } from '../faults/strays';
+import { Trace } from '../trace';
+import { ViolationError } from '../violation';
 
 const IDS = [1, 2, 3] as const;
 const FORMATION_MS = 1_500;
@@ -37,6 +40,7 @@ export interface HoldRunStats {
  * the lock, and that no state is left at the end.
  */
 export class HoldRun implements ReplicaListener, LockChecker {
+  readonly trace: Trace;
   private readonly queue = new EventQueue();
   private readonly random: SeededRandom;
   private readonly network: SimulatedNetwork;
@@ -51,10 +55,12 @@ export class HoldRun implements ReplicaListener, LockChecker {
   private steps = 0;
 
   constructor(
-    private readonly seed: number,
+    seed: number,
     /** Callers multiply their lock's validity period by this factor. A value above 1 is a deliberate bug for testing the checker. */
     private readonly validityFactor = 1,
+    isTraced = false,
   ) {
+    this.trace = new Trace(isTraced, () => this.queue.nowMs);
     this.plan = { ...planOf(seed), replicas: 3, smallBounds: false };
     this.random = new SeededRandom(seed, 12);
     this.network = new SimulatedNetwork(this.queue, this.random.fork(), this.plan.network, { onSend: () => {} });
@@ -104,6 +110,7 @@ export class HoldRun implements ReplicaListener, LockChecker {
     const { caller, token } = claim;
     if (!this.claims.has(claim)) {
       this.claims.add(claim);
+      this.trace.add(caller.name, `acquires the lock (${caller.spec.kind}) with token ${token}`);
       if (caller.spec.kind === 'exclusive') {
         if (token <= this.newestToken)
           this.fail(`fencing token ${token} of ${caller.name} is not greater than the previous token ${this.newestToken}`);
@@ -222,7 +229,17 @@ export class HoldRun implements ReplicaListener, LockChecker {
       this.holdings.set(engine, new RecipeService({ engine, clock: ports.clock }));
       return engine;
     };
-    return new SimulatedReplica(id, disk, queue, network, random.fork(), clock, () => this.options(id), makeEngine, this);
+    return new SimulatedReplica(
+      id,
+      disk,
+      queue,
+      network,
+      random.fork(),
+      clock,
+      () => this.options(id),
+      makeEngine,
+      withTrace(this, this.trace),
+    );
   }
 
   private options(id: number): EngineOptions {
@@ -246,7 +263,7 @@ export class HoldRun implements ReplicaListener, LockChecker {
   }
 
   private fail(message: string): never {
-    throw new Error(`seed ${this.seed} at ${Math.round(this.queue.nowMs)} ms: ${message}`);
+    throw new ViolationError('hold', `at ${Math.round(this.queue.nowMs)} ms: ${message}`);
   }
 
   onStarted(): void {}

@@ -11,6 +11,7 @@ import { PeerMessages } from '../environment/peer-messages';
 import { SimulatedDisk } from '../environment/simulated-disk';
 import { SimulatedNetwork } from '../environment/simulated-network';
 import { SimulatedReplica, type ReplicaListener } from '../environment/simulated-replica';
+import { withTrace } from '../environment/traced-listener';
 import { AnswerAfterCommit } from '../invariants/answer-after-commit';
 import { CommitRule } from '../invariants/commit-rule';
 import { CommittedLog } from '../invariants/committed-log';
@@ -23,6 +24,8 @@ import { LogMatching } from '../invariants/log-matching';
 import { StateDigests } from '../invariants/state-digests';
 import { planOf, type SimulationPlan } from '../plan';
 import { engineFactory } from '../planted/planted-faults';
+import { Trace } from '../trace';
+import { ViolationError } from '../violation';
 import { ImportSource, ZXIDS_PER_EPOCH } from './import-source';
 
 const BATCHES = 40;
@@ -47,6 +50,7 @@ export interface ImportRunStats {
  * just as it skips indexes. The faults continue through a return to ZooKeeper, and until the imported sessions have expired. Throws if an invariant is violated.
  */
 export class ImportRun implements ReplicaListener, LogListener {
+  readonly trace: Trace;
   private readonly queue = new EventQueue();
   private readonly random: SeededRandom;
   private readonly plan: SimulationPlan;
@@ -63,10 +67,10 @@ export class ImportRun implements ReplicaListener, LogListener {
   private runId = 1;
   private retries = 0;
   private snapshotInstalls = 0;
-  private violation: string | null = null;
+  private violation: ViolationError | null = null;
 
   private readonly report = (invariant: string, message: string): void => {
-    this.violation ??= `seed ${this.plan.seed} at ${Math.round(this.queue.nowMs)} ms: ${invariant}: ${message}`;
+    this.violation ??= new ViolationError(invariant, `at ${Math.round(this.queue.nowMs)} ms: ${message}`);
   };
   private readonly committed = new CommittedLog(this.report, (block) => this.onCommitted(block));
   private readonly elections = new ElectionSafety(this.report);
@@ -78,7 +82,8 @@ export class ImportRun implements ReplicaListener, LogListener {
   private readonly frozen = new FrozenSessions(this.report);
   private readonly imported: ImportedState;
 
-  constructor(seed: number) {
+  constructor(seed: number, isTraced = false) {
+    this.trace = new Trace(isTraced, () => this.queue.nowMs);
     shortenCheckpoints();
     this.random = new SeededRandom(seed, 12);
     const snapshotEveryEntries = this.random.pick([5, 20, 1_000_000]);
@@ -139,6 +144,7 @@ export class ImportRun implements ReplicaListener, LogListener {
 
   /** Sends a batch to random replicas until one confirms it. Abandoned attempts may still be applied later. */
   private send(batch: ImportBatch): void {
+    this.trace.add('importer', `sends batch ${batch.sequence} of run ${batch.runId}`);
     let isConfirmed = false;
     const attempt = (): void => {
       if (isConfirmed) return;
@@ -240,13 +246,23 @@ export class ImportRun implements ReplicaListener, LogListener {
     const members = plan.clocks.map((_, at) => ({ id: at + 1, peerAddress: `r${at + 1}:7420`, clientAddress: `r${at + 1}:7410` }));
     const options = engineOptionsOf(plan, id, members);
     const clock = plan.clocks[id - 1] ?? { rate: 1, wallOffsetMs: 0 };
-    return new SimulatedReplica(id, disk, queue, network, random.fork(), clock, () => options, engineFactory(null), this);
+    return new SimulatedReplica(
+      id,
+      disk,
+      queue,
+      network,
+      random.fork(),
+      clock,
+      () => options,
+      engineFactory(null),
+      withTrace(this, this.trace),
+    );
   }
 
   private advance(forMs: number): void {
     const untilMs = this.queue.nowMs + forMs;
     while (this.violation === null && this.queue.step(untilMs));
-    if (this.violation !== null) throw new Error(this.violation);
+    if (this.violation !== null) throw this.violation;
     this.queue.nowMs = untilMs;
   }
 

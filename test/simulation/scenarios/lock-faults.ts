@@ -1,5 +1,6 @@
 import type { TestCluster, TestReplica } from '@grove/engine/dist/testing/test-cluster';
 import type { ProcessHost, SimulatedProcess } from '../environment/simulated-process';
+import type { Trace } from '../trace';
 
 /** Mean time between faults. Most faults last longer, so they overlap. */
 const FAULT_EVERY_MS = 1_200;
@@ -16,6 +17,7 @@ export class LockFaults {
     private readonly cluster: TestCluster,
     private readonly host: ProcessHost,
     private readonly clients: readonly SimulatedProcess[],
+    private readonly trace: Trace,
   ) {}
 
   /** Injects faults, all of which end within `durationMs`. */
@@ -42,6 +44,7 @@ export class LockFaults {
   }
 
   private kill(replica: TestReplica): void {
+    this.trace.add(`r${replica.id}`, 'is killed');
     this.host.kill(replica);
     this.endAfter(this.between(200, 2_700), () => {
       replica.start();
@@ -52,6 +55,7 @@ export class LockFaults {
   private stall(replica: TestReplica, pauseMs: number, times: number): void {
     const { cluster } = this;
     const paused = cluster.random() < 0.3 ? this.clients.filter((client) => client.replicaId === replica.id && !client.isPaused) : [];
+    this.trace.add(`r${replica.id}`, `stalls for ${Math.round(pauseMs)} ms, with ${paused.length} clients`);
     for (const process of [replica, ...paused]) process.pause();
     this.endAfter(pauseMs, () => {
       for (const process of [replica, ...paused]) process.resume();
@@ -66,6 +70,7 @@ export class LockFaults {
     const releases = this.clients
       .filter(() => cluster.random() < 0.7)
       .map((client) => client.separateFrom(client.replicaId === id ? others : [id]));
+    this.trace.add(`r${id}`, 'is isolated');
     isolated.push(id);
     this.applyPartitions();
     this.endAfter(this.between(200, 5_000), () => {

@@ -8,6 +8,8 @@ import { LOCK_TIMEOUT_MS, type LockEnvironment } from '../../locks/lock-environm
 import { LockWorkload, type LockCounts } from '../../locks/lock-workload';
 import { LockFaults } from './lock-faults';
 import { ProcessHost, SimulatedProcess } from '../environment/simulated-process';
+import { Trace } from '../trace';
+import { ViolationError } from '../violation';
 
 const REPLICAS = 3;
 const FAULTS_MS = 10_000;
@@ -23,13 +25,15 @@ const verifier: Verifier = {
   token: (_token, _address, done) => done({ type: 'refused', reason: 'no issuer' }),
 };
 
-export interface LockRunResult extends LockCounts {
+const omitBytes = (_key: string, value: unknown): unknown => (value instanceof Uint8Array ? undefined : value);
+
+export interface LockRunStats extends LockCounts {
   readonly membershipChanges: number;
-  readonly violations: readonly string[];
 }
 
 /** Runs the lock workload in virtual time while replicas are killed, paused, partitioned, removed and added, often at once. */
 export class LockRun {
+  readonly trace: Trace;
   private readonly cluster: TestCluster;
   private readonly host: ProcessHost;
   private readonly holdings = new WeakMap<EngineApi, RecipeService>();
@@ -41,16 +45,17 @@ export class LockRun {
   private readonly faults: LockFaults;
   private membershipChanges = 0;
 
-  constructor(seed: number) {
+  constructor(seed: number, isTraced = false) {
+    this.trace = new Trace(isTraced, () => this.cluster.clock.nowMs);
     this.cluster = new TestCluster(REPLICAS, { superuserX509: ROOT, sessionTimeoutMsMin: LOCK_TIMEOUT_MS }, seed);
     this.host = new ProcessHost(this.cluster);
     this.main = new SimulatedProcess(this.host, 'operator', 40_000, { identities: [`x509:${ROOT}`] });
     this.recipeProcesses = [1, 2].map((at) => new SimulatedProcess(this.host, `p${at}`, LOCK_TIMEOUT_MS));
     this.holdProcesses = new Map(USERS.map((name) => [name, new SimulatedProcess(this.host, name, LOCK_TIMEOUT_MS)]));
-    this.faults = new LockFaults(this.cluster, this.host, [...this.recipeProcesses, ...this.holdProcesses.values()]);
+    this.faults = new LockFaults(this.cluster, this.host, [...this.recipeProcesses, ...this.holdProcesses.values()], this.trace);
   }
 
-  async run(): Promise<LockRunResult> {
+  async run(): Promise<LockRunStats> {
     const { cluster } = this;
     for (const replica of cluster.replicas) replica.access = { verifier };
     cluster.start();
@@ -64,7 +69,9 @@ export class LockRun {
     await this.advanceUntil('the end of the faults', () => cluster.clock.nowMs > endMs);
     await this.finish(workload.awaitProgress(30_000));
     await this.finish(workload.stop());
-    return { ...workload.counts, membershipChanges: this.membershipChanges, violations: workload.monitor.violations };
+    const { violations } = workload.monitor;
+    if (violations.length > 0) throw new ViolationError('lock', violations.join('; '));
+    return { ...workload.counts, membershipChanges: this.membershipChanges };
   }
 
   private async environment(): Promise<LockEnvironment> {
@@ -92,7 +99,10 @@ export class LockRun {
     return this.call<HoldResponse | null>(this.holdProcesses.get(user) ?? this.main, replica, (engine, done) => {
       const holding = this.holdings.get(engine) ?? new RecipeService({ engine, clock: this.clockOf(replica) });
       this.holdings.set(engine, holding);
-      holding.hold(request, { credentials: request.credentials }, (result) => done(result.ok ? result.value : null));
+      holding.hold(request, { credentials: request.credentials }, (result) => {
+        if (this.trace.enabled) this.trace.add(`r${replica.id}`, `Hold of ${user}: ${JSON.stringify(result, omitBytes)}`);
+        done(result.ok ? result.value : null);
+      });
     });
   }
 
@@ -161,6 +171,7 @@ export class LockRun {
    * pending.
    */
   private async changeMembers(via: TestReplica, change: Partial<MembershipChange>, isDone: () => boolean): Promise<void> {
+    this.trace.add('operator', `requests ${JSON.stringify(change)}`);
     let request = requestChange(via, change);
     await this.advanceUntil(`the membership change ${JSON.stringify(change)}`, () => {
       if (request.result !== null && !request.result.ok && !isDone()) request = requestChange(via, change);

@@ -1,27 +1,12 @@
-import { execFileSync } from 'node:child_process';
-import { join } from 'node:path';
-import type { LockRunResult } from './lock-run';
+import { runSeeds, seedRange } from '../runner';
 
-const program = join(__dirname, '..', '..', 'dist', 'simulation', 'scenarios', 'lock-main.js');
-
-/** Runs the simulation in a separate process, which is several times faster than running it in Jest's sandbox. */
-function run(...args: readonly string[]): LockRunResult[] {
-  const lines = execFileSync(process.execPath, [program, ...args], { encoding: 'utf8' });
-  return lines
-    .trimEnd()
-    .split('\n')
-    .map((line) => JSON.parse(line) as LockRunResult);
-}
-
-test('P12 Hold callers and recipe clients never hold the lock together, despite evictions, revocations and membership changes', () => {
-  const results = run('1', '4');
-  expect(results.flatMap(({ violations }) => violations)).toEqual([]);
-  for (const count of ['holdTurns', 'recipeTurns', 'evictions', 'revocations', 'membershipChanges'] as const) {
-    expect(results.reduce((sum, result) => sum + result[count], 0)).toBeGreaterThan(0);
-  }
+test('P12 Hold callers and recipe clients never hold the lock together, despite evictions, revocations and membership changes', async () => {
+  const summary = await runSeeds('lock', seedRange(1, 4));
+  expect(summary.violations).toEqual([]);
+  expect(summary.missing()).toEqual([]);
 }, 120_000);
 
-test('detects a renewal that ignores a deleted lock node', () => {
-  const violations = run('1', '4', 'planted').flatMap((result) => result.violations);
-  expect(violations).toContainEqual(expect.stringContaining('got HELD after its lock node was deleted'));
+test('detects a renewal that ignores a deleted lock node', async () => {
+  const { violations } = await runSeeds('lock', seedRange(1, 4), { planted: 'deleted-lock-renewed' });
+  expect(violations.map(({ message }) => message)).toContainEqual(expect.stringContaining('got HELD after its lock node was deleted'));
 }, 120_000);

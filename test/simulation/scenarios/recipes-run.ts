@@ -3,6 +3,8 @@ import { TestCluster } from '@grove/engine/dist/testing/test-cluster';
 import type { Cache, Hold, Recipes } from '@grove/recipes';
 import { ProcessHost, SimulatedProcess } from '../environment/simulated-process';
 import { CoordinationWorkload } from '../clients/coordination-workload';
+import { Trace } from '../trace';
+import { ViolationError } from '../violation';
 
 const REPLICAS = 3;
 const PROCESSES = 4;
@@ -13,7 +15,6 @@ const PERMITS = 2;
 
 /** Counts of the events in a run. Tests use them to detect a run that exercised nothing. */
 export interface RecipesRunStats {
-  readonly seed: number;
   readonly holds: number;
   /** Number of times that a holder lost its lock rather than releasing it. */
   readonly lost: number;
@@ -40,6 +41,7 @@ class RecipesProcess extends SimulatedProcess {
  */
 export class RecipesRun {
   readonly cluster: TestCluster;
+  readonly trace: Trace;
   private readonly host: ProcessHost;
   private readonly processes: readonly RecipesProcess[];
   private readonly failures: string[] = [];
@@ -56,10 +58,12 @@ export class RecipesRun {
   private readonly recipes: Recipes[] = [];
 
   constructor(
-    private readonly seed: number,
+    seed: number,
     /** A deliberate bug for testing the simulator: if true, clients consider a session alive until they are notified of its end. */
     neverSuspends = false,
+    isTraced = false,
   ) {
+    this.trace = new Trace(isTraced, () => this.cluster.clock.nowMs);
     this.cluster = new TestCluster(REPLICAS, {}, seed);
     this.host = new ProcessHost(this.cluster, neverSuspends);
     this.processes = Array.from({ length: PROCESSES }, (_, at) => new RecipesProcess(this.host, `p${at + 1}`, SESSION_MS));
@@ -82,9 +86,9 @@ export class RecipesRun {
     for (const { name, cache } of processes) {
       if (cache?.get()?.text !== `${this.written}`) this.fail(`the cache of ${name} shows ${cache?.get()?.text}, not ${this.written}`);
     }
-    if (this.failures.length > 0) throw new Error(`seed ${this.seed}: ${this.failures.slice(0, 5).join('\n')}`);
+    if (this.failures.length > 0) throw new ViolationError('recipes', this.failures.slice(0, 5).join('\n'));
     const renewed = processes.reduce((sum, process) => sum + process.renewed, 0);
-    return { seed: this.seed, holds: this.holds, lost: this.lost, renewed, cacheChanges: this.cacheChanges };
+    return { holds: this.holds, lost: this.lost, renewed, cacheChanges: this.cacheChanges };
   }
 
   /** The main loop of a client process. */
@@ -153,6 +157,7 @@ export class RecipesRun {
   private async work(process: RecipesProcess, kind: Kind, hold: Hold): Promise<void> {
     this.holds += 1;
     process.held.set(kind, hold);
+    this.trace.add(process.name, `acquires (${kind})`);
     // Sometimes work for a long time, so that a session is suspended in the middle of the work.
     const steps = this.cluster.random() < 0.05 ? 100 : 1;
     for (let step = 0; step < steps && hold.isHeld; step++) {
@@ -163,6 +168,7 @@ export class RecipesRun {
     }
     if (!hold.isHeld) this.lost += 1;
     process.held.delete(kind);
+    this.trace.add(process.name, `${hold.isHeld ? 'releases' : 'has lost'} (${kind})`);
   }
 
   private pauseOf(process: RecipesProcess, msMax: number): Promise<void> {
@@ -177,6 +183,7 @@ export class RecipesRun {
     const process = pick(processes);
     const replica = pick(cluster.replicas);
     const kinds = new Set([pick(['process', 'kill', 'stop', 'cut', 'none']), pick(['process', 'cut off', 'none'])]);
+    this.trace.add('world', `faults of ${process.name} and r${replica.id} for ${Math.round(lastsMs)} ms: ${[...kinds].join(', ')}`);
     if (kinds.has('process')) process.pause();
     if (kinds.has('cut off')) process.cut();
     if (kinds.has('kill')) this.host.kill(replica);

@@ -9,7 +9,10 @@ import { SeededRandom } from '@grove/test-kit';
 import { SimulatedDisk } from '../environment/simulated-disk';
 import { SimulatedNetwork } from '../environment/simulated-network';
 import { SimulatedReplica, type ReplicaListener } from '../environment/simulated-replica';
+import { withTrace } from '../environment/traced-listener';
 import { UNOBSERVED } from '../faults/strays';
+import { Trace } from '../trace';
+import { ViolationError } from '../violation';
 
 const IDS = [1, 2, 3] as const;
 const FORMATION_MS = 1_500;
@@ -38,6 +41,7 @@ export interface RecoveryRunStats {
  * Throws if an invariant is violated.
  */
 export class RecoveryRun implements ReplicaListener {
+  readonly trace: Trace;
   private readonly queue = new EventQueue();
   private readonly random: SeededRandom;
   private readonly network: SimulatedNetwork;
@@ -49,7 +53,11 @@ export class RecoveryRun implements ReplicaListener {
   private turnedAway = 0;
   private isWriting = true;
 
-  constructor(private readonly seed: number) {
+  constructor(
+    private readonly seed: number,
+    isTraced = false,
+  ) {
+    this.trace = new Trace(isTraced, () => this.queue.nowMs);
     this.plan = { ...planOf(seed), replicas: 3 };
     this.random = new SeededRandom(seed, 11);
     this.network = new SimulatedNetwork(this.queue, this.random.fork(), this.plan.network, { onSend: () => {} });
@@ -232,7 +240,17 @@ export class RecoveryRun implements ReplicaListener {
     const { plan, queue, random, network } = this;
     const disk = new SimulatedDisk(queue, random.fork(), plan.disk, UNOBSERVED);
     const clock = plan.clocks[id - 1] ?? { rate: 1, wallOffsetMs: 0 };
-    return new SimulatedReplica(id, disk, queue, network, random.fork(), clock, () => this.options(id), engineFactory(null), this);
+    return new SimulatedReplica(
+      id,
+      disk,
+      queue,
+      network,
+      random.fork(),
+      clock,
+      () => this.options(id),
+      engineFactory(null),
+      withTrace(this, this.trace),
+    );
   }
 
   private options(id: number): EngineOptions {
@@ -260,7 +278,7 @@ export class RecoveryRun implements ReplicaListener {
   }
 
   private fail(message: string): never {
-    throw new Error(`seed ${this.seed} at ${Math.round(this.queue.nowMs)} ms: ${message}`);
+    throw new ViolationError('recovery', `at ${Math.round(this.queue.nowMs)} ms: ${message}`);
   }
 
   onStarted(): void {}

@@ -15,6 +15,8 @@ import {
 import type { Answer, Request, Step } from '@grove/subtree';
 import { SeededRandom } from '@grove/test-kit';
 import { ErrorCode, Right, isWrite, type RestoreStep } from '@grove/wire';
+import { Trace } from '../trace';
+import { ViolationError } from '../violation';
 import { plantedRequest, type SubtreeFault } from './subtree-faults';
 import { ANN, SubtreeWorld, changedPaths, isPublic, nextNumberOf, type State, type ZnodeState } from './subtree-world';
 
@@ -30,8 +32,12 @@ export interface SubtreeRunStats {
   converged: number;
 }
 
-export class Violation extends Error {}
 class Crash extends Error {}
+
+function describeRequest(request: Request): string {
+  const parts = 'parts' in request ? request.parts : [request];
+  return parts.map((part) => ('path' in part ? `${part.type} ${part.path}` : part.type)).join(', ');
+}
 
 /** What the user agreed to in one attempt. */
 interface Confirmation {
@@ -47,6 +53,8 @@ interface Confirmation {
  */
 export class SubtreeRun {
   readonly stats: SubtreeRunStats;
+  /** The run has no clock, so each line begins with the tree's zxid. */
+  readonly trace: Trace;
   private readonly random: SeededRandom;
   private readonly world: SubtreeWorld;
   private readonly level: number;
@@ -66,7 +74,9 @@ export class SubtreeRun {
   constructor(
     private readonly seed: number,
     private readonly planted: SubtreeFault | null = null,
+    isTraced = false,
   ) {
+    this.trace = new Trace(isTraced, () => this.world.history.zxid);
     const random = (this.random = new SeededRandom(seed, 1));
     const job = random.pick(JOBS);
     this.stats = { job, crashes: 0, lateWrites: 0, rivalWrites: 0, converged: 0 };
@@ -84,7 +94,7 @@ export class SubtreeRun {
     this.damagedZxid = world.history.zxid;
   }
 
-  /** Throws a Violation. */
+  /** Throws if a property is violated. */
   async run(): Promise<SubtreeRunStats> {
     for (let count = this.random.below(4); count >= 0; count -= 1) await this.attempt(true);
     for (const apply of this.lateWrites.splice(0)) apply();
@@ -95,11 +105,12 @@ export class SubtreeRun {
     twin.checkComplete();
     // A caller that may not read what it has restored cannot tell that nothing is left to do. The state must converge nevertheless.
     const isReadable = [...this.world.state.values()].every(({ acl }) => isPublic(acl) || this.caller === ANN || this.caller === SUPERUSER);
-    if (!succeeded && isReadable) throw new Violation('a rerun converges: the last run failed, although an uninterrupted one succeeds');
+    if (!succeeded && isReadable)
+      throw new ViolationError('a rerun converges', 'the last run failed, although an uninterrupted one succeeds');
     const contentsOf = ({ world }: SubtreeRun): string =>
       JSON.stringify([...world.state].map(([path, { content }]) => path + content).sort());
     if (contentsOf(this) !== contentsOf(twin))
-      throw new Violation(`a rerun converges: ${contentsOf(this)} differs from ${contentsOf(twin)}`);
+      throw new ViolationError('a rerun converges', `${contentsOf(this)} differs from ${contentsOf(twin)}`);
     this.checkComplete();
     this.stats.converged = 1;
     return this.stats;
@@ -112,6 +123,7 @@ export class SubtreeRun {
   /** Returns true if the job has reported success. */
   private async attempt(hasFaults: boolean): Promise<boolean> {
     const { random, stats } = this;
+    this.trace.add('job', `attempts a ${stats.job} at feature level ${this.level}, ${hasFaults ? 'with' : 'without'} faults`);
     const confirmation: Confirmation = { seen: new Map(), actions: null };
     const pending: { readonly request: Request; readonly resolve: (answer: Answer) => void; readonly reject: (error: Error) => void }[] =
       [];
@@ -213,6 +225,7 @@ export class SubtreeRun {
     const before = this.world.state;
     const answer = this.world.execute(plantedRequest(request, this.planted), this.caller);
     const after = this.world.state;
+    if (this.trace.enabled) this.trace.add('job', `${describeRequest(request)}: code ${answer.code}`);
     // A plan that is made from reads shows each znode as it was when its Stat was read.
     const shown = request.type === 'multiRead' ? request.parts : request.type === 'getData' ? [request] : [];
     for (const { path } of confirmation.actions === null ? shown : []) {
@@ -223,13 +236,14 @@ export class SubtreeRun {
       const [old, now] = [before.get(path), after.get(path)];
       if (old === undefined) this.created.add(answer.zxid);
       if (now !== undefined && isPublic(now.acl) && now.content.includes('"secret'))
-        throw new Violation(`no secret becomes public: ${path} is ${now.content}`);
+        throw new ViolationError('no secret becomes public', `${path} is ${now.content}`);
       if (this.isRestore) this.checkConfirmed(path, before, after, confirmation);
       else if (path.startsWith(SOURCE)) {
         const copy = after.get(DESTINATION + path.slice(SOURCE.length));
         if (this.stats.job !== 'move' || now !== undefined || copy?.content !== old?.content) {
-          throw new Violation(
-            `a move never deletes a znode without an identical copy: ${path} was ${old?.content}, and its copy is ${copy?.content}`,
+          throw new ViolationError(
+            'a move never deletes a znode without an identical copy',
+            `${path} was ${old?.content}, and its copy is ${copy?.content}`,
           );
         }
       }
@@ -247,7 +261,10 @@ export class SubtreeRun {
     if (old === undefined) isConfirmed = action === 'create' && String(now?.data) === String(this.past.get(path)?.data);
     if (now === undefined) isConfirmed = action === 'delete' && isAsShown;
     if (!isConfirmed)
-      throw new Violation(`a restore writes only what was confirmed: ${path} (${action}) changed from ${old?.content} to ${now?.content}`);
+      throw new ViolationError(
+        'a restore writes only what was confirmed',
+        `${path} (${action}) changed from ${old?.content} to ${now?.content}`,
+      );
     if (now !== undefined) seen.set(path, now);
   }
 
@@ -256,11 +273,12 @@ export class SubtreeRun {
     const [before, zxid] = [world.state, world.history.zxid];
     this.stats.rivalWrites += 1;
     world.change(this.isRestore || random.chance(0.5) ? SOURCE : DESTINATION, this.level >= 5, path);
+    if (this.trace.enabled) this.trace.add('rival', `changes ${[...changedPaths(before, world.state)].join(', ') || 'nothing'}`);
     for (const parent of this.isRestore ? world.numbers.keys() : []) {
       const [last, stat] = [world.numbers.get(parent)?.at(-1), before.get(parent)?.stat];
       const isRestored = stat !== undefined && stat.kind !== 'container' && this.created.has(stat.czxid);
       if (isRestored && last !== undefined && last.zxid > zxid && last.number <= this.highestKnownNumber(parent)) {
-        throw new Violation(`no sequence number repeats: ${parent} issued ${last.number} again`);
+        throw new ViolationError('no sequence number repeats', `${parent} issued ${last.number} again`);
       }
     }
   }
@@ -281,13 +299,13 @@ export class SubtreeRun {
       const now = state.get(path);
       if (stat.kind === 'ephemeral') continue;
       if (now === undefined || (now.content !== content && (!this.isRestore || this.overwrites))) {
-        throw new Violation(`success means complete: ${path} is ${now?.content} instead of ${content}`);
+        throw new ViolationError('success means complete', `${path} is ${now?.content} instead of ${content}`);
       }
       if (now.stat.kind !== 'container' && nextNumberOf(now.stat) <= this.highestKnownNumber(source)) {
-        throw new Violation(`no sequence number repeats: ${path} continues at ${nextNumberOf(now.stat)}`);
+        throw new ViolationError('no sequence number repeats', `${path} continues at ${nextNumberOf(now.stat)}`);
       }
     }
-    if (this.stats.job === 'move' && state.has(SOURCE)) throw new Violation('success means complete: the source remains');
+    if (this.stats.job === 'move' && state.has(SOURCE)) throw new ViolationError('success means complete', 'the source remains');
   }
 }
 

@@ -1,15 +1,8 @@
-import { spawnSync } from 'node:child_process';
-import { join } from 'node:path';
-import { SUBTREE_FAULTS } from './subtree-faults';
-
-const program = join(__dirname, '..', '..', 'dist', 'simulation', 'scenarios', 'subtree-main.js');
-const run = (...args: string[]): string[] =>
-  spawnSync(process.execPath, [program, ...args], { encoding: 'utf8' })
-    .stdout.trimEnd()
-    .split('\n');
+import { findFaults, runSeeds, seedRange } from '../runner';
+import { SUBTREE_FAULTS, type SubtreeFault } from './subtree-faults';
 
 /** The first seed that finds each fault. If a change moves it, the search continues from there. */
-const FIRST_SEEDS = {
+const FIRST_SEEDS: Record<SubtreeFault, number> = {
   'copy-not-checked': 157,
   'acl-change-ignored': 682,
   'preview-ignored': 16,
@@ -18,18 +11,15 @@ const FIRST_SEEDS = {
   'counter-not-set': 20,
 };
 
-test('copies, moves and restores keep their promises despite crashes, late writes and other clients', () => {
-  const lines = run('--seeds', '120');
-  expect(lines).toEqual([expect.not.stringMatching(/:0[,}]/), '120 seeds, 0 violations']);
+test('copies, moves and restores keep their promises despite crashes, late writes and other clients', async () => {
+  const summary = await runSeeds('subtree', seedRange(1, 120));
+  expect(summary.violations).toEqual([]);
+  expect(summary.missing()).toEqual([]);
 }, 120_000);
 
-test.each(Object.entries(SUBTREE_FAULTS))(
-  'finds the planted fault %s',
-  (fault, property) => {
-    const from = FIRST_SEEDS[fault as keyof typeof FIRST_SEEDS];
-    const [violation = ''] = run('--plant', fault, '--from', String(from), '--seeds', '5000');
-    expect(violation).toContain(property);
-    expect(run('--from', /\d+/.exec(violation)?.[0] ?? '', '--seeds', '1').at(-1)).toBe('1 seeds, 0 violations');
-  },
-  300_000,
-);
+test('each planted fault is found, by a seed that passes without it', async () => {
+  const found = await findFaults('subtree', FIRST_SEEDS, 5_000);
+  expect(found).toMatchObject(Object.fromEntries(Object.entries(SUBTREE_FAULTS).map(([fault, invariant]) => [fault, { invariant }])));
+  const seeds = Object.values(found).map(({ seed }) => seed);
+  expect((await runSeeds('subtree', seeds)).violations).toEqual([]);
+}, 300_000);

@@ -1,0 +1,235 @@
+import { CLUSTER_LABELS, CLUSTER_REQUIRED } from './cluster-counts';
+import type { Finding, Scenario, ScenarioEntry, SeedOutcome, SeedReport, SeedTask } from './scenario';
+import type { Trace } from './trace';
+import { ViolationError, type Violation } from './violation';
+
+const LOCK_RUN_EVERY = 4;
+/** In the `validity-exceeded` fault, callers rely on a lock for this many times its validity period. */
+const PLANTED_VALIDITY_FACTOR = 4;
+
+/** Everything that `npm run simulate -- --scenario NAME` and the tests can run. DESIGN.md describes each scenario. */
+export const SCENARIOS = {
+  cluster: {
+    description: 'all guarantees under overlapping faults; includes timeliness, and lock in every fourth seed',
+    required: CLUSTER_REQUIRED,
+    labels: CLUSTER_LABELS,
+    load: loadCluster,
+  },
+  timeliness: {
+    description: 'clients of an impaired replica are served in time',
+    required: [],
+    labels: CLUSTER_LABELS,
+    load: loadTimeliness,
+  },
+  lock: {
+    description: 'Hold callers and recipe clients compete for a lock while an operator interferes',
+    required: ['holdTurns', 'recipeTurns', 'evictions', 'revocations', 'membershipChanges'],
+    load: loadLock,
+  },
+  hold: {
+    description: 'exclusive locks, read-write locks and semaphores of RecipeService.Hold',
+    required: [],
+    load: loadHold,
+  },
+  recipes: {
+    description: 'the TypeScript recipes while replicas and clients fail',
+    required: ['lost', 'renewed'],
+    load: loadRecipes,
+  },
+  import: {
+    description: 'an import from ZooKeeper',
+    required: ['skips', 'skipsLost', 'retries', 'snapshotInstalls', 'sessions', 'frozenSessions'],
+    load: loadImport,
+  },
+  recovery: {
+    description: 'disaster recovery from one data directory',
+    required: [],
+    load: loadRecovery,
+  },
+  subtree: {
+    description: 'an interrupted copy, move or restore',
+    required: ['crashes', 'lateWrites', 'rivalWrites', 'converged'],
+    load: loadSubtree,
+  },
+  history: {
+    description: 'the history store, its retention and its queries',
+    required: ['answered', 'refused', 'abandoned', 'purgedSecrets'],
+    load: loadHistory,
+  },
+  backup: {
+    description: 'continuous backup and repeated recovery',
+    required: ['writes', 'recoveries', 'purges', 'answers', 'refusals', 'expiries'],
+    load: loadBackup,
+  },
+} as const satisfies Record<string, ScenarioEntry>;
+export type ScenarioName = keyof typeof SCENARIOS;
+
+/** Runs one seed in this process. An exception is returned as a violation. */
+export async function runTask(scenario: Scenario, task: SeedTask): Promise<SeedOutcome> {
+  try {
+    return { seed: task.seed, ...(await scenario.run(task)) };
+  } catch (error) {
+    return { seed: task.seed, violations: [findingOf(error)], stats: {}, trace: [] };
+  }
+}
+
+async function loadCluster(): Promise<Scenario> {
+  const { LockRun } = await import('./scenarios/lock-run.js');
+  const { PLANTED_FAULTS } = await import('./plan.js');
+  const { plant } = await import('./planted/planted-faults.js');
+  const { runSeed } = await import('./simulation.js');
+  return {
+    faults: PLANTED_FAULTS,
+    run: async ({ seed, planted, isTraced }) => {
+      const result = runSeed(seed, { planted: plantPermanently(PLANTED_FAULTS, planted, plant), trace: isTraced });
+      const names = [...(Object.keys(CLUSTER_LABELS) as (keyof typeof CLUSTER_LABELS)[]), 'simulatedMs'] as const;
+      const stats = Object.fromEntries(names.map((name) => [name, result[name]]));
+      const hasLockRun = seed % LOCK_RUN_EVERY === 0 && planted === null && !isTraced && result.violation === null;
+      const violations = hasLockRun ? (await completeLockRun(new LockRun(seed))).violations : findingsOf(result.violation);
+      return { violations, stats, trace: result.trace };
+    },
+  };
+}
+
+async function loadTimeliness(): Promise<Scenario> {
+  const { PLANTED_FAULTS } = await import('./plan.js');
+  const { plant } = await import('./planted/planted-faults.js');
+  const { runTimeliness } = await import('./timeliness/timeliness-run.js');
+  return {
+    faults: PLANTED_FAULTS,
+    run: ({ seed, planted, isTraced }) => {
+      plantPermanently(PLANTED_FAULTS, planted, plant);
+      const { violation, trace, ...stats } = runTimeliness(seed, isTraced);
+      return { violations: findingsOf(violation), stats, trace };
+    },
+  };
+}
+
+async function loadLock(): Promise<Scenario> {
+  const { plantRenewalFault } = await import('../locks/plant-renewal-fault.js');
+  const { LockRun } = await import('./scenarios/lock-run.js');
+  const faults = ['deleted-lock-renewed'];
+  return {
+    faults,
+    run: ({ seed, planted, isTraced }) => {
+      plantPermanently(faults, planted, plantRenewalFault);
+      return completeLockRun(new LockRun(seed, isTraced));
+    },
+  };
+}
+
+async function loadHold(): Promise<Scenario> {
+  const { HoldRun } = await import('./scenarios/hold-run.js');
+  return {
+    faults: ['validity-exceeded'],
+    run: ({ seed, planted, isTraced }) => complete(new HoldRun(seed, planted === null ? 1 : PLANTED_VALIDITY_FACTOR, isTraced)),
+  };
+}
+
+async function loadRecipes(): Promise<Scenario> {
+  const { RecipesRun } = await import('./scenarios/recipes-run.js');
+  return {
+    faults: ['session-never-suspended'],
+    run: ({ seed, planted, isTraced }) => complete(new RecipesRun(seed, planted !== null, isTraced)),
+  };
+}
+
+async function loadImport(): Promise<Scenario> {
+  const { ImportRun } = await import('./scenarios/import-run.js');
+  return { faults: [], run: ({ seed, isTraced }) => complete(new ImportRun(seed, isTraced)) };
+}
+
+async function loadRecovery(): Promise<Scenario> {
+  const { RecoveryRun } = await import('./scenarios/recovery-run.js');
+  return { faults: [], run: ({ seed, isTraced }) => complete(new RecoveryRun(seed, isTraced)) };
+}
+
+async function loadSubtree(): Promise<Scenario> {
+  const { SUBTREE_FAULTS } = await import('./scenarios/subtree-faults.js');
+  const { SubtreeRun } = await import('./scenarios/subtree-run.js');
+  return {
+    faults: Object.keys(SUBTREE_FAULTS),
+    run: ({ seed, planted, isTraced }) => complete(new SubtreeRun(seed, planted as keyof typeof SUBTREE_FAULTS | null, isTraced)),
+  };
+}
+
+async function loadHistory(): Promise<Scenario> {
+  const { PLANTED_HISTORY_FAULTS, plantHistoryFault } = await import('./scenarios/history-faults.js');
+  const { observeRecorders } = await import('./scenarios/history-replica.js');
+  const { HistoryRun } = await import('./scenarios/history-run.js');
+  observeRecorders();
+  return {
+    faults: PLANTED_HISTORY_FAULTS,
+    run: async ({ seed, planted, isTraced }) => {
+      const remove = planted === null ? undefined : plantHistoryFault(planted);
+      const run = new HistoryRun(seed, isTraced);
+      const report = await complete(run).finally(remove);
+      const violations = report.violations.map((each) => ({ ...each, message: `at ${Math.round(run.nowMs)} ms: ${each.message}` }));
+      return { ...report, violations };
+    },
+  };
+}
+
+async function loadBackup(): Promise<Scenario> {
+  await import('./scenarios/backup-zlib.js');
+  const { BACKUP_FAULTS } = await import('./scenarios/backup-planted.js');
+  const { BackupRun } = await import('./scenarios/backup-run.js');
+  return {
+    faults: Object.keys(BACKUP_FAULTS),
+    run: async ({ seed, planted, isTraced }) => {
+      const fault = planted === null ? undefined : BACKUP_FAULTS[planted];
+      const remove = fault?.plant();
+      const run = new BackupRun(seed, isTraced);
+      await run.run().finally(remove);
+      // A run continues after a violation. A planted fault counts as found only by the invariant that it is meant to test.
+      const violations = run.violations.filter(({ invariant }) => fault === undefined || invariant === fault.violates);
+      return { violations: violations.slice(0, 1), stats: run.stats, trace: run.trace.lines };
+    },
+  };
+}
+
+/** A run that returns its statistics, or throws at its first violation. */
+interface Run<Stats> {
+  readonly trace: Trace;
+  run(): Stats | Promise<Stats>;
+}
+
+/** Runs `run` to its end. The trace is kept even if the run throws. */
+async function complete(run: Run<object>): Promise<SeedReport> {
+  try {
+    return { violations: [], stats: await run.run(), trace: run.trace.lines };
+  } catch (error) {
+    return { violations: [findingOf(error)], stats: {}, trace: run.trace.lines };
+  }
+}
+
+/** Names the lock workload in every violation, because the cluster scenario runs it too. */
+async function completeLockRun(run: Run<object>): Promise<SeedReport> {
+  const report = await complete(run);
+  return { ...report, violations: report.violations.map((each) => ({ ...each, message: `lock workload: ${each.message}` })) };
+}
+
+function findingOf(error: unknown): Finding {
+  if (error instanceof ViolationError) return { invariant: error.invariant, message: error.message };
+  return { invariant: 'exception', message: error instanceof Error ? (error.stack ?? error.message) : String(error) };
+}
+
+function findingsOf(violation: Violation | null): Finding[] {
+  return violation === null ? [] : [{ invariant: violation.invariant, message: `at ${violation.atMs} ms: ${violation.message}` }];
+}
+
+let permanentFault: string | null = null;
+
+/** Plants a fault that cannot be removed, unless it is already planted. All later seeds of this process must have the same fault. */
+function plantPermanently<Fault extends string>(
+  faults: readonly Fault[],
+  name: string | null,
+  plant: (fault: Fault) => void,
+): Fault | null {
+  const fault = faults.find((each) => each === name) ?? null;
+  if (fault === permanentFault) return fault;
+  if (fault === null || permanentFault !== null) throw new Error(`the planted fault ${permanentFault} cannot be removed`);
+  plant(fault);
+  permanentFault = fault;
+  return fault;
+}
