@@ -53,7 +53,7 @@ interface ValueCodec {
   read(reader: ByteReader): unknown;
   write(writer: ByteWriter, field: number, value: unknown): void;
   /** Returns the varint that encodes a value, for a packed list. */
-  toNumber?(this: void, value: unknown): number;
+  readonly toNumber?: (value: never) => number;
 }
 
 /** `alternatives` are the numbers of all fields in the field's oneof. */
@@ -180,7 +180,7 @@ function writeFields(writer: ByteWriter, fields: readonly BoundField[], message:
   for (const { number, name, shape, packed, required, codec } of fields) {
     const value = (message as Record<string, unknown>)[name];
     if ((value === undefined || value === null) && !required) continue;
-    if (packed) writePackedIntegers(writer, number, (value as unknown[]).map(codec.toNumber ?? Number));
+    if (packed) writePackedIntegers(writer, number, (value as never[]).map(codec.toNumber ?? Number));
     else if (shape === 'list') for (const element of value as unknown[]) codec.write(writer, number, element);
     else if (shape === 'map') for (const entry of Object.entries(value as object)) codec.write(writer, number, entry);
     else if (shape === 'nullable' || !isZero(value)) codec.write(writer, number, value);
