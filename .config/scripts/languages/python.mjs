@@ -26,6 +26,7 @@ export function checks() {
     { command: [python, '-m', 'ruff', 'check', '--no-cache', ...others] },
     { command: [python, '-m', 'ruff', 'format', '--no-cache', '--check', ...strict] },
     { command: [python, '-m', 'mypy', '--cache-dir', join(repositoryRoot, '.grove', 'mypy')], directory: project },
+    { command: [python, join(project, 'scripts', 'check_imports.py')] },
     { command: [python, generator, '--check'], directory: project },
   ];
 }

@@ -101,7 +101,7 @@ def test_a_lock_node_that_is_replaced_before_its_watch_is_set_is_lost(
 ) -> None:
     # A free lock on an existing path sets its watch at the next tick.
     client.multi([op.create("/l"), op.create("/m")])
-    monkeypatch.setattr(client._connection, "tick", lambda: None)
+    monkeypatch.setattr(client._connection.main, "on_tick", lambda: None)
     lock, rewritten = client.lock("/l"), client.lock("/m")
     client.multi([op.delete(lock.znode), op.create(lock.znode), op.set(rewritten.znode, "new")])
     if is_watched:

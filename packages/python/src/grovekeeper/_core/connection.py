@@ -1,129 +1,61 @@
-"""Calls to a cluster: the session that carries the requests, unary calls, failover and the cluster ID."""
+"""A client's connection to a cluster: opening and closing it, and the requests of its main session."""
 
 from __future__ import annotations
 
 import asyncio
-import contextlib
 import math
-import threading
 from collections import deque
-from collections.abc import Awaitable, Callable, Iterator
-from functools import partial
-from typing import Any, Protocol, TypeVar
-
-from google.protobuf.message import Message
+from collections.abc import Awaitable, Callable
+from typing import Protocol
 
 from .. import _errors as errors
 from .._arguments import checked_duration, checked_flag, checked_int
 from .._proto import coordination_pb2 as pb
-from .._session.queue import Queue, Request
+from .._session.queue import Request
 from .._settings import Settings
-from .credentials import Credentials
+from .cluster import CLOSED, SILENCE, Cluster
 from .drain import Drain
-from .exchange import Exchange, RootedExchange
-from .link import Link, Metadata, Stream
+from .exchange import Exchange, exchange_factory
+from .link import Link
 from .mistakes import await_mistakes, find_mistakes
-from .owned_node import OwnedNode
-from .retries import UNAVAILABLE, Retries
-from .route import Route
-from .runtime import Scope, done_within, log, now
+from .owned_node import OwnedNode, OwnedNodes
+from .retries import UNAVAILABLE
+from .runtime import done_within, log, now
 from .session_stream import SessionStream
 
-R = TypeVar("R", bound=Message)
-
-SILENCE = 1.5
-"""Seconds without a response or an answer to a ping after which a call moves to the next replica."""
 _PROBE_GRACE = 0.25
 """Seconds that `open` waits for the other endpoints after the first one has responded."""
 _CLOSE_TIMEOUT = 3.0
-_CLOSED = "the client was closed"
 
 
 class Stoppable(Protocol):
     def stop(self, reason: str) -> Awaitable[None]: ...
 
 
-class Connection:
-    """The state that all calls of a client share."""
+class Connection(Cluster):
+    """Adds the main session to the cluster, and owns the client's resources."""
 
     def __init__(self, settings: Settings) -> None:
-        self.settings = settings
-        self.chroot = settings.chroot
-        self.new_exchange = Exchange if self.chroot is None else partial(RootedExchange, self.chroot)
-        self.scope = Scope()
-        self.credentials = Credentials(settings)
-        self.cluster_id = settings.cluster_id
-        self.info = pb.GetServerInfoResponse()
+        super().__init__(settings)
+        self.new_exchange = exchange_factory(self.chroot)
         self.resources: set[Stoppable] = set()
-        self.mutex = threading.Lock()
-        """Guards `queue`, its sessions and their subscribers."""
-        self.queue = Queue()
-        self.inbox: deque[Request] = deque()
-        """The requests that other threads have submitted, on their way to `queue`."""
         self.last_submitted: Request | None = None
-        self.owned: set[OwnedNode] = set()
-        """The ephemeral znodes of the main session. Requires the mutex."""
-        self.undeletable: set[OwnedNode] = set()
-        """The nodes in `owned` whose deletion was denied. Requires the mutex."""
         self.deferred: deque[Callable[[], None]] = deque()
         """Work for the next tick. Any thread may add to it without waking the background loop."""
         # Until it owns a znode, the session lasts as long as a request is retried, so that the outcome stays known.
         self.main = SessionStream(self, min(max(settings.timeout, settings.session_timeout), 3600), renewable=True)
         self.main.core.watches.chroot = self.chroot
-        self.main.core.on_loss = self._on_session_loss
+        self.main.on_tick = self._tick
+        self.nodes = OwnedNodes(self, self.main)
         self._main_task: asyncio.Task[None] | None = None
         self.history_failures: dict[str, float] = {}
         """The endpoints that did not answer their last history call, with the time of that failure."""
-        self.data = Route(settings)
-        self.control = Route(settings, guide=self.data)
-        """Carries the calls that keep a session alive while its own stream is stuck behind large messages."""
         self.drain = Drain(settings.timeout)
-        self._closing: asyncio.Task[None] | None = None
 
-    @property
-    def endpoint(self) -> str:
-        return self.data.endpoint
-
-    def link(self, route: Route) -> Link:
-        if self._closing is not None and self._closing.done():
-            raise errors.ClosedError(_CLOSED)
-        return route.link()
-
-    def abandon(self, link: Link, error: errors.GroveError) -> None:
-        self.data.abandon(link, error)
-        self.control.abandon(link, error)
-
-    def tick(self) -> None:
+    def _tick(self) -> None:
         while self.deferred:
             self.deferred.popleft()()
-        if now() >= self.main.core.monitor.valid_until:
-            with self.mutex:
-                for node in self.owned:
-                    node.end_reason()
-
-    def _on_session_loss(self, error: errors.GroveError) -> None:
-        for node in list(self.owned):
-            node.on_session_end(error)
-
-    def metadata(self) -> Metadata:
-        name = ("grove-client-name", self.settings.client_name_header)
-        return (name,) if self.cluster_id is None else (name, ("grove-cluster-id", self.cluster_id))
-
-    def saw(self, zxid: int) -> None:
-        with self.mutex:
-            self.queue.zxid = max(self.queue.zxid, zxid)
-
-    def require_sync(self) -> None:
-        with self.mutex:
-            self.queue.require_sync()
-
-    def saw_cluster(self, cluster_id: str, endpoint: str) -> None:
-        self.cluster_id = self.cluster_id or cluster_id or None
-        if cluster_id and cluster_id != self.cluster_id:
-            raise errors.WrongClusterError(
-                f"{endpoint} belongs to cluster {cluster_id}, not {self.cluster_id}; "
-                "correct the endpoints or the cluster ID"
-            )
+        self.nodes.check_validity()
 
     def deadline(self, timeout: float | None = None) -> float:
         if timeout is None:
@@ -133,38 +65,6 @@ class Connection:
     def granted_timeout(self, requested: float) -> float:
         """Returns the session timeout, in seconds, that the server grants for a request."""
         return min(max(requested * 1000, self.info.min_session_timeout_ms), self.info.max_session_timeout_ms) / 1000
-
-    def encode(self, request: Any) -> bytes:
-        """Serializes a request with the current credentials."""
-        if hasattr(request, "call"):
-            del request.call.credentials[:]
-            request.call.credentials.extend(self.credentials.messages())
-        encoded: bytes = (request if self.chroot is None else self.chroot.request(request)).SerializeToString()
-        if 0 < self.info.max_frame_bytes < len(encoded):
-            raise errors.DataTooLargeError(
-                f"the request has {len(encoded)} bytes, but the limit is {self.info.max_frame_bytes}; send less data",
-                getattr(request, "path", ""),
-            )
-        return encoded
-
-    def decode(self, response_type: type[R], received: bytes) -> R:
-        response = response_type.FromString(received)
-        if self.chroot is not None:
-            self.chroot.response(response)
-        return response
-
-    @contextlib.contextmanager
-    def stream(self, link: Link, method: str, encoded: bytes, path: str) -> Iterator[Stream]:
-        """Starts a server stream, and translates the path of its error."""
-        chroot = self.chroot
-        try:
-            with link.stream(method, encoded, self.metadata(), "") as stream:
-                yield stream
-        except errors.GroveError as error:
-            if chroot is not None:
-                error.path = chroot.to_client(error.path)
-            error.path = error.path or path
-            raise
 
     async def open(self, timeout: float) -> None:
         deadline = now() + timeout
@@ -227,16 +127,9 @@ class Connection:
         self.scope.check_usable()
         self.last_submitted = exchange
         if self.scope.closed:
-            exchange.finish(None, errors.ClosedError(_CLOSED))
+            exchange.finish(None, errors.ClosedError(CLOSED))
         else:
             exchange.stream.submit(exchange)
-
-    def empty_inbox(self) -> bool:
-        """Requires the mutex. Returns True if there was a request."""
-        count = len(self.inbox)
-        for _ in range(count):
-            self.queue.submit(self.inbox.popleft())
-        return count > 0
 
     async def read(
         self, request: pb.Request, path: str, deadline: float, *, linearizable: bool = False, needs_leader: bool = True
@@ -281,39 +174,6 @@ class Connection:
                     self.main.core.resume()
             await asyncio.sleep(pause := min(2 * pause, 0.05))
 
-    async def call(
-        self,
-        method: str,
-        request: Message,
-        response_type: type[R],
-        deadline: float,
-        *,
-        is_patient: bool = False,
-        silence: float = SILENCE,
-    ) -> R:
-        """Sends an idempotent request until a replica answers it or the deadline passes.
-
-        A patient call stays at a responsive replica until the deadline, because a failover would restart its work.
-        """
-        retries = Retries(self, deadline)
-        while True:
-            await self.data.recover(self.metadata(), deadline)
-            encoded, token, link = self.encode(request), self.credentials.token, self.link(self.data)
-            timeout = retries.attempt_timeout(math.inf if is_patient else silence)
-            if timeout <= 0:
-                raise errors.OperationTimeoutError("the timeout elapsed before a replica responded")
-            try:
-                received = await link.unary(method, encoded, self.metadata(), timeout, "", silence=silence)
-            except errors.GroveError as error:
-                failure = error
-            else:
-                response = response_type.FromString(received)
-                self.saw(getattr(response, "zxid", 0))
-                return response
-            if not isinstance(failure, errors.WrongClusterError):
-                self.saw(failure.zxid)
-            await retries.after(failure, link, token)
-
     async def close(self) -> None:
         if self._closing is None:
             self.scope.close()
@@ -329,13 +189,13 @@ class Connection:
 
     async def _close(self) -> None:
         with self.mutex:
-            for node in self.owned:
+            for node in self.nodes.owned:
                 if node.is_granted:
-                    node.end(_CLOSED)
-            releases = [node.settled for node in self.owned if node.is_unwanted]
+                    node.end(CLOSED)
+            releases = [node.settled for node in self.nodes.owned if node.is_unwanted]
         await self.drain.wait(self.unsettled_writes(), releases)
-        self.main.end(errors.ClosedError(_CLOSED))
-        stops = [resource.stop(_CLOSED) for resource in list(self.resources)]
+        self.main.end(errors.ClosedError(CLOSED))
+        stops = [resource.stop(CLOSED) for resource in list(self.resources)]
         stops.append(asyncio.create_task(self._close_main()))
         stopping = asyncio.gather(*stops, return_exceptions=True)
         if not await done_within(stopping, _CLOSE_TIMEOUT):

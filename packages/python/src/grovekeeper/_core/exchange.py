@@ -10,7 +10,7 @@ import random
 import weakref
 from collections import deque
 from collections.abc import Callable, Sequence
-from typing import TYPE_CHECKING
+from functools import partial
 
 from .. import _errors as errors
 from .._chroot import Chroot
@@ -18,9 +18,7 @@ from .._proto import coordination_pb2 as pb
 from .._session.queue import Request
 from .retries import UNAVAILABLE
 from .runtime import now
-
-if TYPE_CHECKING:
-    from .session_stream import SessionStream
+from .session_stream import SessionStream
 
 _RETRIED = (pb.ERROR_CODE_THROTTLEDOP, pb.ERROR_CODE_NOTREADONLY)
 
@@ -142,3 +140,8 @@ class RootedExchange(Exchange):
         if answer is not None:
             self._chroot.response(answer)
         super().finish(answer, error)
+
+
+def exchange_factory(chroot: Chroot | None) -> Callable[[SessionStream, pb.Request, str, bool, float], Exchange]:
+    """Returns the constructor of a client's exchanges."""
+    return Exchange if chroot is None else partial(RootedExchange, chroot)

@@ -12,7 +12,8 @@ from google.protobuf.message import Message
 from .. import _errors as errors
 from .._history_conversion import range_of
 from .._proto import history_pb2 as pb
-from .connection import SILENCE, Connection
+from .cluster import SILENCE
+from .connection import Connection
 from .link import Link, StreamEndedError
 from .retries import TRANSIENT, UNAVAILABLE
 from .runtime import now

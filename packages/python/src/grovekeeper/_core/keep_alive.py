@@ -4,40 +4,36 @@ from __future__ import annotations
 
 import asyncio
 import contextlib
-from typing import TYPE_CHECKING
 
 from .._errors import ConnectionLossError, GroveError
 from .._proto import coordination_pb2 as pb
 from .._session.monitor import FRESH_AGE
 from .._session.session import Session
-from .retries import Retries
+from .cluster import Cluster
 from .runtime import now
-
-if TYPE_CHECKING:
-    from .connection import Connection
 
 _REPORT_DELAY = 0.2
 """Seconds that a replica needs to get a renewal confirmed."""
 
 
-async def keep_alive(connection: Connection, session: Session) -> None:
+async def keep_alive(cluster: Cluster, session: Session) -> None:
     """Gets one fresh confirmation from any replica, and returns when the next is due. The stream reports errors."""
     timeout = session.monitor.timeout
     request = pb.KeepAliveRequest(session_id=session.id, session_secret=session.secret).SerializeToString()
     session_id, deadline = session.id, now() + timeout / 2
-    retries = Retries(connection, deadline)
+    retries = cluster.retries(deadline)
     with contextlib.suppress(GroveError):
         while True:
-            await connection.control.recover(connection.metadata(), deadline)
-            link = connection.link(connection.control)
+            await cluster.control.recover(cluster.metadata(), deadline)
+            link = cluster.link(cluster.control)
             try:
                 # A response has the confirmation of earlier activity, so only the second one is certain to be fresh.
                 for _ in range(2):
                     sent, limit = now(), retries.attempt_timeout(1)
-                    received = await link.unary("KeepAlive", request, connection.metadata(), limit, "", silence=1)
+                    received = await link.unary("KeepAlive", request, cluster.metadata(), limit, "", silence=1)
                     # The response's zxid is ignored, because earlier events may still be on their way.
                     age = pb.KeepAliveResponse.FromString(received).confirmed_ms_ago / 1000
-                    with connection.mutex:
+                    with cluster.mutex:
                         if session.id == session_id:
                             session.monitor.keep_alive(sent, age, now())
                     if age <= min(FRESH_AGE, timeout / 4):
@@ -47,5 +43,5 @@ async def keep_alive(connection: Connection, session: Session) -> None:
                     raise ConnectionLossError("the leader does not confirm the session through this replica")
                 break
             except GroveError as error:
-                await retries.after(error, link, connection.credentials.token)
+                await retries.after(error, link, cluster.credentials.token)
     await asyncio.sleep(min(timeout / 8, FRESH_AGE / 2))

@@ -78,7 +78,8 @@ class Link:
         """`neighbour` returns a link whose large messages can delay this one, by filling a queue in the network."""
         self.endpoint = resolver.endpoint
         self.tls = tls
-        self.meter = Meter(Link(resolver, tls) if follows_timeout else None)
+        self._witness: Link | None = Link(resolver, tls) if follows_timeout else None
+        self.meter = Meter(None if self._witness is None else self._witness.count_responses)
         self.has_served = False
         """True after a session that can write has been ready on this link."""
         self._resolver = resolver
@@ -265,8 +266,8 @@ class Link:
         if self._retired.done() and self._calls == 0:
             if self._target is not None:
                 close_in_background(self._channel)
-            if self.meter.witness is not None:
-                self.meter.witness.retire()
+            if self._witness is not None:
+                self._witness.retire()
 
 
 class Stream:

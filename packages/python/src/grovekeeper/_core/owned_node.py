@@ -7,15 +7,13 @@ import concurrent.futures
 import math
 import threading
 from collections.abc import Callable
-from typing import TYPE_CHECKING
 
 from .._errors import ClosedError, GroveError, NoAuthError, SessionExpiredError
 from .._proto import coordination_pb2 as pb
-from .exchange import Exchange
+from .cluster import Cluster
+from .exchange import Exchange, exchange_factory
 from .runtime import log, now
-
-if TYPE_CHECKING:
-    from .connection import Connection
+from .session_stream import SessionStream
 
 RELEASED = "it was released"
 DELETED = "its lock node was deleted"
@@ -23,13 +21,39 @@ _UNCONFIRMED = "the cluster did not confirm it in time, because it was unreachab
 _MAX_REMOVAL_PAUSE = 10.0
 
 
+class OwnedNodes:
+    """The ephemeral znodes of the main session."""
+
+    def __init__(self, cluster: Cluster, stream: SessionStream) -> None:
+        self.cluster = cluster
+        self.stream = stream
+        self.new_exchange = exchange_factory(cluster.chroot)
+        self.owned: set[OwnedNode] = set()
+        """The nodes that exist. Requires the mutex."""
+        self.undeletable: set[OwnedNode] = set()
+        """The nodes in `owned` whose deletion was denied. Requires the mutex."""
+        stream.core.on_loss = self._on_session_loss
+
+    def check_validity(self) -> None:
+        """Ends the granted nodes if the session is no longer confirmed."""
+        if now() >= self.stream.core.monitor.valid_until:
+            with self.cluster.mutex:
+                for node in self.owned:
+                    node.end_reason()
+
+    def _on_session_loss(self, error: GroveError) -> None:
+        for node in list(self.owned):
+            node.on_session_end(error)
+
+
 class OwnedNode:
     """Unless a method says otherwise, it is safe in any thread and in a signal handler, because it takes no lock."""
 
-    def __init__(self, connection: Connection, request: pb.Request, path: str, on_end: Callable[[], None]) -> None:
+    def __init__(self, nodes: OwnedNodes, request: pb.Request, path: str, on_end: Callable[[], None]) -> None:
         """`request` is a create, or a multi that starts with one. `on_end` must be safe in any thread."""
-        self._connection = connection
-        self._session = connection.main.core
+        self._nodes = nodes
+        self._cluster = nodes.cluster
+        self._session = nodes.stream.core
         self._on_end = on_end
         self.znode = ""
         self.token = 0
@@ -49,16 +73,16 @@ class OwnedNode:
         self._first_removal = threading.Lock()
         self._write: Exchange | None = None
         # A create that was sent is never given up, because only its answer has the name of the znode.
-        self.creation = connection.new_write(request, path, math.inf)
+        self.creation = nodes.new_exchange(nodes.stream, request, path, True, math.inf)
         self.creation.on_finish = self._on_created
 
     def create(self) -> None:
-        self._session.prepare_to_own(self._connection.settings.session_timeout)
-        self._connection.main.submit(self.creation)
+        self._session.prepare_to_own(self._cluster.settings.session_timeout)
+        self._nodes.stream.submit(self.creation)
 
     def end_reason(self) -> str | None:
         """Returns why the node no longer counts, or None. After it has returned a reason, it always does."""
-        if self._connection.scope.inherited:
+        if self._cluster.scope.inherited:
             return "it belongs to the parent process"
         if self.is_granted and now() >= self._session.monitor.valid_until:
             self._set_end(_UNCONFIRMED)
@@ -74,9 +98,9 @@ class OwnedNode:
         self.is_unwanted = True
         self.end(RELEASED)
         if not self.znode:
-            self._connection.scope.call_soon(self._withdraw)
+            self._cluster.scope.call_soon(self._withdraw)
         elif self._first_removal.acquire(blocking=False):
-            self._delete(0.125, self.is_granted and self._connection.queue.has_level_4)
+            self._delete(0.125, self.is_granted and self._cluster.queue.has_level_4)
 
     def denial(self) -> NoAuthError:
         return NoAuthError(
@@ -97,14 +121,14 @@ class OwnedNode:
         if not self._is_gone:
             self._is_gone, self.is_denied = True, False
             self.end(reason)
-            self._connection.owned.discard(self)
+            self._nodes.owned.discard(self)
             if self._write is not None:
                 self._write.finish(None, SessionExpiredError())
             if not self.settled.done():
                 self.settled.set_result(None)
-            self._connection.undeletable.discard(self)
-            for node in self._connection.undeletable:
-                self._connection.scope.call_soon(node._replace_session_if_unused)
+            self._nodes.undeletable.discard(self)
+            for node in self._nodes.undeletable:
+                self._cluster.scope.call_soon(node._replace_session_if_unused)
 
     def on_session_end(self, error: GroveError) -> None:
         """Requires the mutex."""
@@ -125,13 +149,13 @@ class OwnedNode:
             self.forget("it was not created")
             return
         created = answer.multi.results[0].create if answer.HasField("multi") else answer.create
-        self._connection.owned.add(self)
+        self._nodes.owned.add(self)
         self.token, self.znode = created.stat.czxid, created.path
         if self.is_unwanted:
-            self._connection.scope.call_soon(self.remove)
+            self._cluster.scope.call_soon(self.remove)
 
     def _withdraw(self) -> None:
-        with self._connection.mutex:
+        with self._cluster.mutex:
             if not self.creation.sequence:
                 self.creation.finish(None)
 
@@ -140,7 +164,7 @@ class OwnedNode:
         request.delete.path = self.znode
         if is_conditional:
             request.delete.expected_mzxid = self.token
-        deletion = self._connection.new_write(request, self.znode, math.inf)
+        deletion = self._nodes.new_exchange(self._nodes.stream, request, self.znode, True, math.inf)
 
         def on_finish() -> None:
             if (answer := deletion.answer) is None:
@@ -150,37 +174,38 @@ class OwnedNode:
             if answer.code in (0, pb.ERROR_CODE_NONODE):
                 self.forget(RELEASED)
             elif answer.code == pb.ERROR_CODE_BADVERSION:
-                self._connection.scope.call_soon(lambda: self._delete_unless_replaced(pause))
+                self._cluster.scope.call_soon(lambda: self._delete_unless_replaced(pause))
             else:
-                self._connection.scope.call_soon(lambda: self._retry_deletion(answer, pause))
+                self._cluster.scope.call_soon(lambda: self._retry_deletion(answer, pause))
 
         deletion.on_finish = on_finish
         if not self.bind(deletion).finished:
-            self._connection.main.submit(deletion)
+            self._nodes.stream.submit(deletion)
 
     def _delete_unless_replaced(self, pause: float) -> None:
         """The znode has new data, or another client has deleted it and created one with the same name."""
-        read = self._connection.new_read(pb.Request(exists=pb.ExistsRequest(path=self.znode)), self.znode, math.inf)
+        request = pb.Request(exists=pb.ExistsRequest(path=self.znode))
+        read = self._nodes.new_exchange(self._nodes.stream, request, self.znode, False, math.inf)
 
         def on_finish() -> None:
             if (answer := read.answer) is not None and not answer.code and answer.exists.stat.czxid != self.token:
                 self.late_loss = DELETED
                 self.forget(RELEASED)
             else:
-                self._connection.scope.call_soon(lambda: self._delete(pause))
+                self._cluster.scope.call_soon(lambda: self._delete(pause))
 
         read.on_finish = on_finish
-        self._connection.main.submit(read)
+        self._nodes.stream.submit(read)
 
     def _retry_deletion(self, refusal: pb.Answer, pause: float) -> None:
         if refusal.code == pb.ERROR_CODE_NOAUTH:
             self._replace_session_if_unused()
-            with self._connection.mutex:
+            with self._cluster.mutex:
                 if self._is_gone:
                     return
                 is_first = not self.settled.done()
                 if is_first:
-                    self._connection.undeletable.add(self)
+                    self._nodes.undeletable.add(self)
                     self.is_denied = True
                     self.settled.set_result(None)
             if is_first:
@@ -192,6 +217,6 @@ class OwnedNode:
 
     def _replace_session_if_unused(self) -> None:
         """Closing the session needs no permission, but would also delete its locks, waiters and registrations."""
-        with self._connection.mutex:
-            if not self._is_gone and all(node.is_unwanted for node in self._connection.owned):
+        with self._cluster.mutex:
+            if not self._is_gone and all(node.is_unwanted for node in self._nodes.owned):
                 self._session.retire(self.denial())

@@ -2,13 +2,10 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Callable
 
 from .runtime import now
 from .socket_counter import SocketCounter
-
-if TYPE_CHECKING:
-    from .link import Link
 
 UPLOAD_BYTES = 8 << 10
 """The size of the requests in flight from which a ping can be stuck behind them."""
@@ -28,17 +25,17 @@ class Meter:
     Complete messages are subtracted: behind a proxy, one stream can be busy while another leads to a hung replica.
     """
 
-    def __init__(self, witness: Link | None) -> None:
-        """`witness` is a second link to the same replica, if the previous link has timed out."""
+    def __init__(self, count_responses: Callable[[], int] | None) -> None:
+        """`count_responses` polls a second link to the same replica, which exists if the previous link timed out."""
         self.counter = SocketCounter()
-        self.witness = witness
+        self._count_responses = count_responses
         self.delivered = 0
         self._created = self._last_delivery = now()
 
     def deliver(self, size: int, parts: int = 1) -> None:
         """Safe in any thread. A lost update only looks like progress once."""
         self.delivered += size + parts * _MESSAGE_OVERHEAD
-        if self.witness is not None:
+        if self._count_responses is not None:
             self._last_delivery = now()
 
     def pending(self) -> int | None:
@@ -47,9 +44,9 @@ class Meter:
         # A lost connection and a slow message look the same without a counter, so the first silence ends a link. If
         # the next link falls silent at once too, each response of its replica on another connection counts.
         is_resend = self.delivered and self._last_delivery - self._created < _RESEND_WINDOW
-        if self.witness is None or not is_resend or now() - self._last_delivery > _PRESUMED_TRANSFER:
+        if self._count_responses is None or not is_resend or now() - self._last_delivery > _PRESUMED_TRANSFER:
             return None
-        return self.witness.count_responses() * _PROGRESS_BYTES
+        return self._count_responses() * _PROGRESS_BYTES
 
 
 class Gauge:

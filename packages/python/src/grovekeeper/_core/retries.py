@@ -4,15 +4,13 @@ from __future__ import annotations
 
 import asyncio
 import random
-from typing import TYPE_CHECKING
+from collections.abc import Callable
 
 from .. import _errors as errors
+from .credentials import Credentials
 from .link import Link
 from .runtime import now
 from .status import is_peer_port
-
-if TYPE_CHECKING:
-    from .connection import Connection
 
 SLOW_ATTEMPT = 16.0
 """Seconds after which a call moves on although its replica answers pings."""
@@ -30,10 +28,17 @@ _MISCONFIGURED = (errors.WrongClusterError, errors.TlsError)
 class Retries:
     """Decides whether and when a failed attempt is repeated."""
 
-    def __init__(self, connection: Connection, deadline: float) -> None:
-        self._connection = connection
+    def __init__(
+        self,
+        credentials: Credentials,
+        abandon: Callable[[Link, errors.GroveError], None],
+        endpoint_count: int,
+        deadline: float,
+    ) -> None:
+        self._credentials = credentials
+        self._abandon = abandon
         self._deadline = deadline
-        self._round_length = max(3, len(connection.settings.endpoints))
+        self._round_length = max(3, endpoint_count)
         self._failures = 0
         self._misconfigured = 0
         self._renewals = 0
@@ -50,13 +55,13 @@ class Retries:
         """Waits until the next attempt is due. Raises `error` if it is final or the deadline has passed."""
         if isinstance(error, errors.AuthFailedError) and self._renewals < 2:
             self._renewals += 1
-            if await self._connection.credentials.renew(token, min(self._deadline, now() + 10)):
+            if await self._credentials.renew(token, min(self._deadline, now() + 10)):
                 return
         is_misconfigured = isinstance(error, _MISCONFIGURED) or is_peer_port(error)
         if not isinstance(error, TRANSIENT) and not is_misconfigured:
             raise error
         if not isinstance(error, errors.ThrottledError):
-            self._connection.abandon(link, error)
+            self._abandon(link, error)
         self._failures += 1
         self._misconfigured = self._misconfigured + 1 if is_misconfigured else 0
         if self._misconfigured >= self._round_length:

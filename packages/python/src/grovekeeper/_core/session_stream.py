@@ -7,21 +7,18 @@ import contextlib
 import math
 import queue
 from collections.abc import Callable, Iterator
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from .._errors import ConnectionLossError, GroveError, SessionExpiredError
 from .._proto import coordination_pb2 as pb
 from .._session.monitor import TICK_INTERVAL
 from .._session.queue import Request
 from .._session.session import RetirementError, Session
+from .cluster import Cluster
 from .keep_alive import keep_alive
 from .link import Link
 from .progress import UPLOAD_BYTES, Gauge
-from .retries import Retries
 from .runtime import done_within, in_thread, now, resolve
-
-if TYPE_CHECKING:
-    from .connection import Connection
 
 _LOOKUP_TIMEOUT = 1.5
 _START_PROBE_INTERVAL = 0.5
@@ -31,14 +28,16 @@ _START_LIMIT = 10.0
 
 
 class SessionStream:
-    """Frames are built in gRPC's sending thread and handled in a receiving thread, both under `connection.mutex`."""
+    """Frames are built in gRPC's sending thread and handled in a receiving thread, both under `cluster.mutex`."""
 
-    def __init__(self, connection: Connection, timeout: float, renewable: bool) -> None:
-        self._connection = connection
+    def __init__(self, cluster: Cluster, timeout: float, renewable: bool) -> None:
+        self._cluster = cluster
         self._renewable = renewable
-        self.core = Session(connection.queue, timeout, connection.settings.credentials, renewable, self.wake)
+        self.core = Session(cluster.queue, timeout, cluster.settings.credentials, renewable, self.wake)
         self.endpoint: str | None = None
         """The endpoint of the current connection."""
+        self.on_tick: Callable[[], None] = lambda: None
+        """Called on the background loop at each tick, without the mutex."""
         self._wakeups: queue.SimpleQueue[None] = queue.SimpleQueue()
         self._failure: asyncio.Future[GroveError] | None = None
         self._gauge: Gauge | None = None
@@ -51,30 +50,30 @@ class SessionStream:
 
     def submit(self, request: Request) -> None:
         """Safe in any thread. It takes no lock, so that a signal handler can call the client."""
-        self._connection.inbox.append(request)
+        self._cluster.inbox.append(request)
         self._is_used = True
         if self.core.ended is None:
             self.wake()
         else:
-            with self._connection.mutex:
-                self._connection.empty_inbox()
+            with self._cluster.mutex:
+                self._cluster.empty_inbox()
 
     def wake(self) -> None:
         if self._is_waiting_for_demand:
-            self._connection.scope.call_soon(self._resumed.set)
+            self._cluster.scope.call_soon(self._resumed.set)
         elif self._wakeups.empty():
             self._wakeups.put(None)
 
     async def run(self, on_ready: Callable[[], None] = lambda: None) -> None:
         """Makes one connection after another. Unless the session is renewable, it raises the error that ends it."""
-        connection, core = self._connection, self.core
-        retries = Retries(connection, math.inf)
+        cluster, core = self._cluster, self.core
+        retries = cluster.retries(math.inf)
         ticking = asyncio.create_task(self._tick())
         try:
             while True:
                 await self._await_demand()
-                await connection.data.recover(connection.metadata(), math.inf)
-                link, token, started = connection.link(connection.data), connection.credentials.token, now()
+                await cluster.data.recover(cluster.metadata(), math.inf)
+                link, token, started = cluster.link(cluster.data), cluster.credentials.token, now()
                 error = await self._serve(link, on_ready)
                 if isinstance(error, RetirementError):
                     continue
@@ -85,7 +84,7 @@ class SessionStream:
                         error = ConnectionLossError(error.detail)
                     await retries.after(error, link, token)
                 except GroveError as final:
-                    with connection.mutex:
+                    with cluster.mutex:
                         (core.expire if isinstance(final, SessionExpiredError) else core.fail)(final, now())
                     if not self._renewable:
                         raise
@@ -97,13 +96,13 @@ class SessionStream:
 
     def end(self, error: GroveError) -> None:
         """Fails all requests. The task of `run` must be cancelled too."""
-        with self._connection.mutex:
+        with self._cluster.mutex:
             self.core.end(error, now())
-            self._connection.empty_inbox()
+            self._cluster.empty_inbox()
 
     async def close(self) -> None:
         """Closes the ended session, which also keeps its writes in flight from taking effect later."""
-        connection, core = self._connection, self.core
+        cluster, core = self._cluster, self.core
         assert core.ended is not None
         try:
             if core.id and not isinstance(core.ended, SessionExpiredError):
@@ -114,12 +113,12 @@ class SessionStream:
             if self._retirement is not None:
                 await self._retirement
         finally:
-            with connection.mutex:
+            with cluster.mutex:
                 core.expire(core.ended, now())
 
     async def _close_session(self, request: pb.CloseSessionRequest, deadline: float) -> None:
         with contextlib.suppress(SessionExpiredError):
-            await self._connection.call("CloseSession", request, pb.CloseSessionResponse, deadline, silence=1)
+            await self._cluster.call("CloseSession", request, pb.CloseSessionResponse, deadline, silence=1)
 
     async def _close_replaced(self, request: pb.CloseSessionRequest) -> None:
         """After a failure, the session expires instead."""
@@ -130,39 +129,38 @@ class SessionStream:
         self._is_waiting_for_demand = True
         while True:
             self._resumed.clear()
-            with self._connection.mutex:
-                self._connection.empty_inbox()
+            with self._cluster.mutex:
+                self._cluster.empty_inbox()
             if not self.core.dormant:
                 self._is_waiting_for_demand = False
                 return
             await self._resumed.wait()
 
     async def _tick(self) -> None:
-        connection, core = self._connection, self.core
+        cluster, core = self._cluster, self.core
         while True:
             # The ticks are most of an idle client's CPU time.
-            is_idle = core.monitor.is_quiet and not core.is_busy and not connection.queue.waiting
+            is_idle = core.monitor.is_quiet and not core.is_busy and not cluster.queue.waiting
             await asyncio.sleep(2 * TICK_INTERVAL if is_idle else TICK_INTERVAL)
-            if self._renewable:
-                connection.tick()
+            self.on_tick()
             if self._is_used:
                 self._is_used = False
-                connection.credentials.refresh()
+                cluster.credentials.refresh()
             is_uploading = core.bytes_in_flight >= UPLOAD_BYTES
             if self._gauge is not None and core.monitor.is_overdue(now()) and self._gauge.advanced(is_uploading):
                 core.monitor.last_progress = now()
             try:
-                with connection.mutex:
-                    if connection.empty_inbox():
+                with cluster.mutex:
+                    if cluster.empty_inbox():
                         self.wake()
-                    core.set_token(connection.credentials.token)
+                    core.set_token(cluster.credentials.token)
                     core.tick(now())
             except GroveError as error:
                 if self._failure is not None:
                     resolve(self._failure, error)
             else:
                 if (self._keep_alive is None or self._keep_alive.done()) and core.needs_keep_alive(now()):
-                    self._keep_alive = asyncio.create_task(keep_alive(connection, core))
+                    self._keep_alive = asyncio.create_task(keep_alive(cluster, core))
 
     async def _await_start(self, link: Link, failure: asyncio.Future[GroveError]) -> None:
         """Keeps the session at a responsive replica until it has started, which takes a commit, however slow."""
@@ -176,19 +174,19 @@ class SessionStream:
 
     async def _serve(self, link: Link, on_ready: Callable[[], None]) -> GroveError:
         """Runs one stream, and returns why it has ended."""
-        connection, core, info = self._connection, self.core, self._connection.info
+        cluster, core, info = self._cluster, self.core, self._cluster.info
         try:
             await link.open(_LOOKUP_TIMEOUT)
         except GroveError as unresolved:
-            with connection.mutex:
+            with cluster.mutex:
                 core.disconnect(unresolved, now())
             return unresolved
-        metadata, token = connection.metadata(), connection.credentials.token
+        metadata, token = cluster.metadata(), cluster.credentials.token
         if token is not None and core.id and token.isascii() and token.isprintable():
             # A session whose token has expired can be resumed only with a new one.
             metadata += (("authorization", f"Bearer {token}"),)
         failure = self._failure = asyncio.get_running_loop().create_future()
-        with connection.mutex:
+        with cluster.mutex:
             wakeups = self._wakeups = queue.SimpleQueue()
             core.set_token(token)
             replaced = core.connect(info.max_frame_bytes, info.max_outstanding_requests, now())
@@ -201,14 +199,14 @@ class SessionStream:
                 self._wakeups = queue.SimpleQueue()
                 core.disconnect(error, now())
                 wakeups.put(None)
-                connection.scope.call_soon(lambda: resolve(failure, error))
+                cluster.scope.call_soon(lambda: resolve(failure, error))
 
         def frames() -> Iterator[bytes]:
             while True:
-                with connection.mutex:
+                with cluster.mutex:
                     if self._wakeups is not wakeups:
                         return
-                    connection.empty_inbox()
+                    cluster.empty_inbox()
                     try:
                         frame = core.next_frame(now())
                     except GroveError as error:
@@ -223,18 +221,18 @@ class SessionStream:
             try:
                 for message in messages:
                     frame, was_ready = pb.SessionResponse.FromString(message), core.is_ready
-                    connection.saw_cluster(frame.cluster_id, link.endpoint)
-                    with connection.mutex:
+                    cluster.saw_cluster(frame.cluster_id, link.endpoint)
+                    with cluster.mutex:
                         if self._wakeups is not wakeups:
                             return
                         core.receive(frame, now())
                     if core.is_ready and not was_ready:
                         link.has_served |= not core.monitor.is_read_only
-                        connection.scope.call_soon(on_ready)
+                        cluster.scope.call_soon(on_ready)
             except GroveError as raised:
                 error = raised
             finally:
-                with connection.mutex:
+                with cluster.mutex:
                     fail(error)
 
         error: GroveError = ConnectionLossError("the session was stopped")
@@ -247,10 +245,10 @@ class SessionStream:
                     error = await failure
                 finally:
                     # This precedes the cancellation of the call, which would replace the error.
-                    with connection.mutex:
+                    with cluster.mutex:
                         fail(error)
         except GroveError as closed:
-            with connection.mutex:
+            with cluster.mutex:
                 fail(error := closed)
         self.endpoint = self._gauge = None
         return error

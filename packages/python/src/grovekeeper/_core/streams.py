@@ -9,7 +9,7 @@ from .._errors import GroveError, OperationTimeoutError
 from .._proto import coordination_pb2 as pb
 from .connection import Connection
 from .link import Link
-from .retries import SLOW_ATTEMPT, Retries
+from .retries import SLOW_ATTEMPT
 
 _HEARTBEAT_MS = 500
 _SILENCE = 1.5
@@ -21,7 +21,7 @@ async def follow_changes(
 ) -> None:
     """Passes on every response once, in order. Ends only with an error that a retry cannot fix."""
     request.bookmark_interval_ms = _HEARTBEAT_MS
-    retries, route = Retries(connection, math.inf), connection.data
+    retries, route = connection.retries(math.inf), connection.data
 
     async def consume(link: Link, message: bytes | None) -> None:
         if message is None:

@@ -82,7 +82,7 @@ class Recipe(Resource):
     def start_node(self, request: pb.Request) -> OwnedNode:
         """Safe in any thread."""
         self.drop_node()
-        self.node = node = OwnedNode(self.connection, request, self.path, self.on_node_end)
+        self.node = node = OwnedNode(self.connection.nodes, request, self.path, self.on_node_end)
         node.creation.parts = [self.path] * len(request.multi.parts)
         node.create()
         return node

@@ -6,14 +6,10 @@ import math
 from collections import deque
 from collections.abc import Callable
 from itertools import chain
-from typing import TYPE_CHECKING
 
 from .._errors import GroveError
 from .._proto import coordination_pb2 as pb
 from .monitor import PAUSE
-
-if TYPE_CHECKING:
-    from .session import Session
 
 
 class DefaultDeadline(float):
@@ -22,6 +18,31 @@ class DefaultDeadline(float):
     __slots__ = ("congestion",)
     congestion: float
     """The value of `Queue.congestion` when the deadline was set."""
+
+
+class Sender:
+    """The part of a session that its requests and the queue use."""
+
+    def __init__(self, queue: Queue, wake: Callable[[], None]) -> None:
+        self.queue = queue
+        self.wake = wake
+        """Called if `next_frame` may have a frame, or if `dormant` has become False."""
+        self.last_error: GroveError | None = None
+        """Why the last connection ended. None while the session is connected."""
+        self.dormant = False
+        """True if the session needs no connection, because it has failed and has had no request since."""
+        self.ended: GroveError | None = None
+        self.in_flight: deque[Request] = deque()
+        self.resend: deque[Request] = deque()
+        """The requests that an earlier connection has left unanswered."""
+
+    @property
+    def is_busy(self) -> bool:
+        return bool(self.in_flight or self.resend)
+
+    def resume(self) -> None:
+        self.dormant = False
+        self.wake()
 
 
 class Request:
@@ -54,7 +75,7 @@ class Request:
     """True once a write that was sent can no longer take effect."""
     syncs = 0
 
-    def __init__(self, session: Session, operation: bytes, is_write: bool = False, deadline: float = math.inf) -> None:
+    def __init__(self, session: Sender, operation: bytes, is_write: bool = False, deadline: float = math.inf) -> None:
         self.session = session
         self.operation = operation
         """An encoded `pb.Request` that has only its operation set."""
@@ -104,7 +125,7 @@ class Queue:
         self.has_level_4 = False
         self.waiting: deque[Request] = deque()
         """The requests that have never been sent."""
-        self.active: Session | None = None
+        self.active: Sender | None = None
         """The session that took the last request."""
         self.syncs_requested = 0
         self.syncs_done = 0
@@ -146,7 +167,7 @@ class Queue:
         sent = () if self.active is None else chain(self.active.in_flight, self.active.resend)
         return [request for request in chain(sent, self.waiting) if request.is_write and not request.is_withdrawn()]
 
-    def peek(self, session: Session | None, now: float) -> Request | None:
+    def peek(self, session: Sender | None, now: float) -> Request | None:
         """Returns the next request if `session` may send it. If another session may, wakes that session."""
         request, active = first_usable(self.waiting, now), self.active
         if request is None or (active is not request.session and active is not None and active.is_busy):

@@ -16,9 +16,9 @@ from .._errors import (
 )
 from .._proto import coordination_pb2 as pb
 from .._types import State
-from .monitor import Monitor
 from .overtaking import mark_overtaken, predates_later_writes
 from .queue import Queue, Request, without_withdrawn
+from .state import SessionState
 from .watches import Watches
 from .writer import Writer
 
@@ -36,7 +36,7 @@ class RetirementError(ConnectionLossError):
     """Ends the connection of a session that is due to be replaced. The replica is not at fault."""
 
 
-class Session:
+class Session(SessionState):
     """A connection lasts from `connect` to `disconnect`. An error from `receive` or `tick` requires a `disconnect`."""
 
     def __init__(
@@ -48,27 +48,12 @@ class Session:
         wake: Callable[[], None],
     ) -> None:
         """A renewable session continues as a new one after it has expired, and can read without a leader."""
-        self.queue = queue
-        self.wake = wake
-        """Called if `next_frame` may have a frame, or if `dormant` has become False."""
+        super().__init__(queue, timeout, wake)
         self.id = 0
         self.secret = b""
-        self.last_error: GroveError | None = None
-        """Why the last connection ended. None while the session is connected."""
-        self.dormant = False
-        """True if the session needs no connection, because it has failed and has had no request since."""
-        self.ended: GroveError | None = None
-        self.in_flight: deque[Request] = deque()
-        self.resend: deque[Request] = deque()
-        """The requests that an earlier connection has left unanswered."""
-        self.sequence = self.acknowledged = 0
-        """The numbers of the last write that was sent, and of the last one that was answered."""
-        self.zxid = self._last_write_zxid = 0
-        self.monitor = Monitor()
+        self._last_write_zxid = 0
         self.watches = Watches(self)
         self.token: str | None = None
-        self.pending_logins = 0
-        """The logins on this connection that have no answer. Other requests wait for them."""
         self.is_ready = False
         """True if the session is connected to a replica that has a leader, and has logged in."""
         self.on_loss: Callable[[GroveError], None] = lambda _: None
@@ -77,8 +62,7 @@ class Session:
         """Called after each change of the state. They must return at once. Any thread may change the dictionary."""
         self._reported: State = "CONNECTING"
         self._has_expired = False
-        self._timeout = self._opened_timeout = timeout
-        self.owns_znodes = self._is_retired = False
+        self.owns_znodes = False
         self._credentials = list(credentials)
         self._missing = list(self._credentials)
         """The credentials that the session has not logged in with yet. The cluster keeps accepted identities."""
@@ -88,26 +72,8 @@ class Session:
         self._writer: Writer | None = None
 
     @property
-    def is_busy(self) -> bool:
-        return bool(self.in_flight or self.resend)
-
-    @property
-    def has_leader(self) -> bool:
-        return self._writer is not None and self.monitor.is_started and not self.monitor.is_read_only
-
-    @property
-    def has_writes(self) -> bool:
-        """True if the session has sent a write that can still take effect."""
-        return any(request.sequence for request in chain(self.in_flight, self.resend))
-
-    @property
     def bytes_in_flight(self) -> int:
         return 0 if self._writer is None else self._writer.bytes_in_flight
-
-    @property
-    def is_retiring(self) -> bool:
-        """True if the session takes no more requests, and is replaced as soon as all earlier ones are answered."""
-        return self._is_retired or self._timeout < self._opened_timeout
 
     def state(self, now: float) -> State:
         """Safe in any thread."""
@@ -137,10 +103,6 @@ class Session:
     def retire(self, reason: GroveError) -> None:
         self._is_retired = True
         self.on_loss(reason)
-        self.wake()
-
-    def resume(self) -> None:
-        self.dormant = False
         self.wake()
 
     def set_token(self, token: str | None) -> None:
@@ -174,6 +136,7 @@ class Session:
             timeout_ms = round(self._opened_timeout * 1000)
             start.open.CopyFrom(pb.OpenSession(timeout_ms=timeout_ms, allow_read_only=read_only))
         self._writer = Writer(self, start.SerializeToString(), max_frame_bytes, max_requests)
+        self.control = self._writer.control
         self.monitor.connect(now)
         self.pending_logins = 0
         return closing
@@ -184,18 +147,8 @@ class Session:
             raise RetirementError("the session is being replaced")
         return b"" if self._writer is None else self._writer.next_frame(now)
 
-    def send_control(self, operation: pb.Request, on_answer: Callable[[pb.Answer], None] | None = None) -> None:
-        """Sends a request ahead of the others, on this connection only."""
-        assert self._writer is not None
-        request = Request(self, operation.SerializeToString())
-        request.is_control = True
-        if on_answer is not None:
-            request.on_finish = lambda: on_answer(request.answer or pb.Answer(code=pb.ERROR_CODE_DATATOOLARGE))
-        self._writer.control.append(request)
-        self.wake()
-
     def disconnect(self, error: GroveError, now: float) -> None:
-        self._writer, self.last_error = None, error
+        self._writer, self.control, self.last_error = None, None, error
         self.is_ready = self._is_restore_sent = self.watches.is_restored = False
         self._failures += not isinstance(error, RetirementError)
         for request in self.in_flight:

@@ -2,16 +2,14 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Protocol
+from typing import Protocol
 
 from .._chroot import Chroot
 from .._errors import CompactedError, GroveError, ThrottledError, error_for_number
 from .._proto import coordination_pb2 as pb
 from .position import Position, after, cursor_of, position_of
 from .queue import Request
-
-if TYPE_CHECKING:
-    from .session import Session
+from .state import SessionState
 
 _MAX_BYTES = 2 << 20
 """The limit for the size of a session's watches, because one request must restore all of them."""
@@ -48,7 +46,7 @@ def parent_of(path: str) -> str:
 
 
 class Watches:
-    def __init__(self, session: Session) -> None:
+    def __init__(self, session: SessionState) -> None:
         self._session = session
         self._by_key: dict[tuple[str, bool], tuple[Subscription, ...]] = {}
         self.chroot: Chroot | None = None

@@ -3,15 +3,12 @@
 from __future__ import annotations
 
 from collections import deque
-from typing import TYPE_CHECKING
 
 from .._errors import DataTooLargeError, UnimplementedError
 from .._proto import coordination_pb2 as pb
 from .position import varint
 from .queue import Request, first_usable
-
-if TYPE_CHECKING:
-    from .session import Session
+from .state import SessionState
 
 _MAX_IN_FLIGHT = 2000
 _MAX_BYTES_IN_FLIGHT = 8 << 20
@@ -31,7 +28,7 @@ _ID, _SEQUENCE, _LINEARIZABLE, _MIN_ZXID = b"\x08", b"\x10", b"\x18\x02", b"\x20
 
 
 class Writer:
-    def __init__(self, session: Session, start: bytes, max_frame_bytes: int, max_requests: int) -> None:
+    def __init__(self, session: SessionState, start: bytes, max_frame_bytes: int, max_requests: int) -> None:
         """A limit of 0 selects the default."""
         self._session = session
         self._start = start

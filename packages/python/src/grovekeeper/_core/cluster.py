@@ -1,0 +1,158 @@
+"""What all calls of a client share: the routes, the credentials, the cluster ID and the request queue."""
+
+from __future__ import annotations
+
+import asyncio
+import contextlib
+import math
+import threading
+from collections import deque
+from collections.abc import Iterator
+from typing import Any, TypeVar
+
+from google.protobuf.message import Message
+
+from .. import _errors as errors
+from .._proto import coordination_pb2 as pb
+from .._session.queue import Queue, Request
+from .._settings import Settings
+from .credentials import Credentials
+from .link import Link, Metadata, Stream
+from .retries import Retries
+from .route import Route
+from .runtime import Scope
+
+R = TypeVar("R", bound=Message)
+
+SILENCE = 1.5
+"""Seconds without a response or an answer to a ping after which a call moves to the next replica."""
+CLOSED = "the client was closed"
+
+
+class Cluster:
+    """Makes the calls that need no session, with failover. Sessions are built on it."""
+
+    def __init__(self, settings: Settings) -> None:
+        self.settings = settings
+        self.chroot = settings.chroot
+        self.scope = Scope()
+        self.credentials = Credentials(settings)
+        self.cluster_id = settings.cluster_id
+        self.info = pb.GetServerInfoResponse()
+        self.mutex = threading.Lock()
+        """Guards `queue`, its sessions and their subscribers."""
+        self.queue = Queue()
+        self.inbox: deque[Request] = deque()
+        """The requests that other threads have submitted, on their way to `queue`."""
+        self.data = Route(settings)
+        self.control = Route(settings, guide=self.data)
+        """Carries the calls that keep a session alive while its own stream is stuck behind large messages."""
+        self._closing: asyncio.Task[None] | None = None
+
+    @property
+    def endpoint(self) -> str:
+        return self.data.endpoint
+
+    def link(self, route: Route) -> Link:
+        if self._closing is not None and self._closing.done():
+            raise errors.ClosedError(CLOSED)
+        return route.link()
+
+    def abandon(self, link: Link, error: errors.GroveError) -> None:
+        self.data.abandon(link, error)
+        self.control.abandon(link, error)
+
+    def retries(self, deadline: float) -> Retries:
+        return Retries(self.credentials, self.abandon, len(self.settings.endpoints), deadline)
+
+    def metadata(self) -> Metadata:
+        name = ("grove-client-name", self.settings.client_name_header)
+        return (name,) if self.cluster_id is None else (name, ("grove-cluster-id", self.cluster_id))
+
+    def saw(self, zxid: int) -> None:
+        with self.mutex:
+            self.queue.zxid = max(self.queue.zxid, zxid)
+
+    def require_sync(self) -> None:
+        with self.mutex:
+            self.queue.require_sync()
+
+    def saw_cluster(self, cluster_id: str, endpoint: str) -> None:
+        self.cluster_id = self.cluster_id or cluster_id or None
+        if cluster_id and cluster_id != self.cluster_id:
+            raise errors.WrongClusterError(
+                f"{endpoint} belongs to cluster {cluster_id}, not {self.cluster_id}; "
+                "correct the endpoints or the cluster ID"
+            )
+
+    def empty_inbox(self) -> bool:
+        """Requires the mutex. Returns True if there was a request."""
+        count = len(self.inbox)
+        for _ in range(count):
+            self.queue.submit(self.inbox.popleft())
+        return count > 0
+
+    def encode(self, request: Any) -> bytes:
+        """Serializes a request with the current credentials."""
+        if hasattr(request, "call"):
+            del request.call.credentials[:]
+            request.call.credentials.extend(self.credentials.messages())
+        encoded: bytes = (request if self.chroot is None else self.chroot.request(request)).SerializeToString()
+        if 0 < self.info.max_frame_bytes < len(encoded):
+            raise errors.DataTooLargeError(
+                f"the request has {len(encoded)} bytes, but the limit is {self.info.max_frame_bytes}; send less data",
+                getattr(request, "path", ""),
+            )
+        return encoded
+
+    def decode(self, response_type: type[R], received: bytes) -> R:
+        response = response_type.FromString(received)
+        if self.chroot is not None:
+            self.chroot.response(response)
+        return response
+
+    @contextlib.contextmanager
+    def stream(self, link: Link, method: str, encoded: bytes, path: str) -> Iterator[Stream]:
+        """Starts a server stream, and translates the path of its error."""
+        chroot = self.chroot
+        try:
+            with link.stream(method, encoded, self.metadata(), "") as stream:
+                yield stream
+        except errors.GroveError as error:
+            if chroot is not None:
+                error.path = chroot.to_client(error.path)
+            error.path = error.path or path
+            raise
+
+    async def call(
+        self,
+        method: str,
+        request: Message,
+        response_type: type[R],
+        deadline: float,
+        *,
+        is_patient: bool = False,
+        silence: float = SILENCE,
+    ) -> R:
+        """Sends an idempotent request until a replica answers it or the deadline passes.
+
+        A patient call stays at a responsive replica until the deadline, because a failover would restart its work.
+        """
+        retries = self.retries(deadline)
+        while True:
+            await self.data.recover(self.metadata(), deadline)
+            encoded, token, link = self.encode(request), self.credentials.token, self.link(self.data)
+            timeout = retries.attempt_timeout(math.inf if is_patient else silence)
+            if timeout <= 0:
+                raise errors.OperationTimeoutError("the timeout elapsed before a replica responded")
+            try:
+                received = await link.unary(method, encoded, self.metadata(), timeout, "", silence=silence)
+            except errors.GroveError as error:
+                failure = error
+            else:
+                response = response_type.FromString(received)
+                self.saw(getattr(response, "zxid", 0))
+                return response
+            if not isinstance(failure, errors.WrongClusterError):
+                self.saw(failure.zxid)
+            await retries.after(failure, link, token)
