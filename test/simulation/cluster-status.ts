@@ -60,8 +60,8 @@ export class ClusterStatus {
     if (status.appliedIndex < this.committedIndex() - LAG_ENTRIES_MAX) return false;
     // A ready replica has not necessarily recovered, because it cannot vote until its log is durably repaired.
     const inside = internalsOf(replica);
-    const raft = inside?.live?.consensus.raft;
-    if (raft?.damaged !== false || inside?.recovered?.log.damaged !== false) return false;
+    const raft = inside?.raft;
+    if (raft?.damaged !== false || inside?.logStore.damaged !== false) return false;
     return this.areAllVoters(status.config) && this.areAllVoters(raft.config);
   }
 

@@ -149,7 +149,7 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
   private readonly clusterTime: ClusterTime | null;
   private readonly committed = new CommittedLog(this.report, (block, id) => {
     const replica = this.replicas[id - 1];
-    const tree = replica === undefined ? undefined : internalsOf(replica)?.live?.tree();
+    const tree = replica === undefined ? undefined : internalsOf(replica)?.tree;
     this.sessionExpiry.onCommitted(block, (sessionId) => tree?.session(sessionId) !== undefined);
     this.clusterTime?.onCommitted(block);
   });
@@ -451,7 +451,7 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
       this.sessionExpiry.onElected(status.term);
       if (this.plan.adminActionEveryMs !== null) this.membership.requestEarlyChanges(replica);
     }
-    const raft = internalsOf(replica)?.live?.consensus.raft;
+    const raft = internalsOf(replica)?.raft;
     if (raft !== undefined) this.earlyCommitRule.onState(replica.id, raft, log);
     if (status.role === 'leader' && raft?.role === 'leader') this.membershipRules.onLeader(replica.id, raft);
     const engine = replica.process?.engine;

@@ -1,8 +1,8 @@
 import type { ClusterConfig, ReplicaId } from '@grove/raft';
 import type {
+  Affiliation,
   ImportBatch,
   ImportPhase,
-  Affiliation,
   Lineage,
   Membership,
   MembershipChange,
@@ -13,7 +13,7 @@ import type {
 } from '@grove/wire';
 import type { BackupFeedApi } from './backup-feed-api';
 import type { Inspection } from './inspection';
-import type { DataDirProgress, PeerEvents } from './ports';
+import type { DataDirProgress, PeerEvents, QueryView, Refusal } from './ports';
 
 /** The client at the other end of a connection, as authenticated by the transport. */
 export interface Caller {
@@ -215,25 +215,6 @@ export interface PartSink {
   end(code: number, message: string, retryAfterMs?: number): void;
 }
 
-/** Why a call was refused or ended. */
-export interface Refusal {
-  readonly code: number;
-  readonly message: string;
-  readonly retryAfterMs?: number;
-}
-
-/** The state and the caller for which a query on the disk history runs, as plain data that can be sent to another process. */
-export interface QueryView {
-  /** The zxid of the current state. */
-  readonly nowZxid: number;
-  /** The caller's credentials, including those of its session, before the policy resolves them. */
-  readonly identities: readonly string[];
-  /** The document of the access policy, or null if there is none. */
-  readonly policy: Uint8Array | null;
-  /** True if the cluster began with a recovery. */
-  readonly isRecovered?: boolean;
-}
-
 /** An authenticated call of HistoryService. */
 export interface HistoryAccess {
   readonly view: QueryView;
@@ -245,52 +226,6 @@ export interface HistoryAccess {
   auditDenial(operation: string, path: string): void;
   /** Counts a rejected request for the caller's identity. */
   countRejection(): void;
-}
-
-/** A watch's position: it has seen every change up to this one. */
-export interface ChangePosition {
-  readonly zxid: number;
-  readonly ordinal: number;
-}
-
-/** A Watch stream, or one of a session's persistent watches. */
-export interface MissedWatch {
-  readonly path: string;
-  readonly recursive: boolean;
-  /** A mask of `1 << EventType` bits, or 0 for all types. */
-  readonly types: number;
-  readonly withData: boolean;
-  readonly withPreviousData: boolean;
-}
-
-/** How a read of missed events has ended. It is `interrupted` if it had to make room for other queries, and may then be repeated. */
-export type MissedEventsEnd = { readonly type: 'complete' | 'interrupted' } | ({ readonly type: 'failed' } & Refusal);
-
-/** Receives one read of missed events. Its methods are never called synchronously by the port, and never after `cancel`. */
-export interface MissedEventsListener {
-  /** The identity to which the read is charged. */
-  readonly identity: string;
-  /** Called when the read leaves the queue. Returns the query for the events after `after`, up to `view.nowZxid`. */
-  begin(): { readonly watches: readonly MissedWatch[]; readonly after: ChangePosition; readonly view: QueryView };
-  /** Passes the encoded WatchEvent messages up to `position`. No further page follows until `next` is called. */
-  onPage(page: { readonly events: readonly Uint8Array[]; readonly position: ChangePosition }): void;
-  /** A failure with CONNECTIONLOSS is temporary. */
-  onEnd(end: MissedEventsEnd): void;
-}
-
-export interface MissedEventsRead {
-  next(): void;
-  cancel(): void;
-}
-
-/** Reads watch events from the disk history. */
-export interface MissedEventsPort {
-  /** Returns true if the disk history is continuous from the state at this zxid to the present. */
-  retains(zxid: number): boolean;
-  /** Returns true if a read can ask another replica, whose history may be continuous from the state at this zxid. */
-  peerMayRetain?(zxid: number): boolean;
-  /** Queues a read. The queue has no limit, because each read belongs to a watch, and watches are limited. */
-  read(listener: MissedEventsListener): MissedEventsRead;
 }
 
 export interface EngineStatus {

@@ -4,83 +4,72 @@ import type { SnapshotInfo } from '@grove/storage';
 import { summaryOf } from '@grove/tree';
 import { BlockBodyReader } from '@grove/wire';
 import type { BackupFeedApi, FeedBlocks, FeedPosition, FeedSnapshot, FeedSnapshotHeader, FeedStatus } from './backup-feed-api';
-import type { LiveReplica } from './live-replica';
+import type { Context } from './context';
 import { clusterMembers } from './membership/configuration-rules';
-import type { EnginePorts } from './ports';
-import type { Snapshots } from './state/snapshots';
-import type { Recovered } from './state/startup';
 
 /** Amount of log that one call reads and verifies. It bounds the work in one tick. */
 const READ_BYTES = 256 * 1024;
 
-export interface BackupFeedDeps {
-  readonly clusterName: string;
-  readonly ports: Pick<EnginePorts, 'clock' | 'host'>;
-  readonly snapshots: Snapshots;
-  /** Returns null before the replica has joined a cluster, and while it shuts down. */
-  live(): LiveReplica | null;
-  recovered(): Recovered | null;
-}
-
 /** Gives continuous backup read access to the committed log and to snapshots. It does no work unless it is called. */
 export class BackupFeed implements BackupFeedApi {
-  constructor(private readonly deps: BackupFeedDeps) {}
+  /** `context` returns null before the replica has joined a cluster, and while it shuts down. */
+  constructor(private readonly context: () => Context | null) {}
 
-  private get replica(): { readonly live: LiveReplica; readonly log: Recovered['log'] } | null {
-    const live = this.deps.live();
-    const log = this.deps.recovered()?.log;
-    return live === null || log === undefined || live.isDiverged || live.snapshots.isInstalling ? null : { live, log };
+  /** The context, or null while the replica has no usable state. */
+  private get usable(): Context | null {
+    const context = this.context();
+    return context === null || context.divergence.isDiverged || context.snapshotSchedule.isInstalling ? null : context;
   }
 
   status(): FeedStatus | null {
-    if (this.replica === null) return null;
-    const { live, log } = this.replica;
-    const { clusterId, lastTimeMs, sequenceFloor } = live.tree();
-    const leaderTerm = live.ledTerm;
+    if (this.usable === null) return null;
+    const { apply, clock, leader, logClock, logStore, purge, raft, tree } = this.usable;
+    const { clusterId, lastTimeMs, sequenceFloor } = tree;
+    const leaderTerm = leader.ledTerm;
     return {
       clusterId,
-      lineageId: log.lineage.clusterId,
+      lineageId: logStore.lineage.clusterId,
       leaderTerm,
-      term: live.consensus.raft.term,
-      appliedIndex: live.appliedIndex,
+      term: raft.term,
+      appliedIndex: apply.appliedIndex,
       lastTimeMs,
       sequenceFloor,
-      purgeWaitsFor: live.purge.awaitedIndex,
-      clusterTimeMs: Math.floor(leaderTerm === 0 ? this.deps.ports.clock.wallMs() : live.writes.logClock.clusterTimeMs()),
+      purgeWaitsFor: purge.awaitedIndex,
+      clusterTimeMs: Math.floor(leaderTerm === 0 ? clock.wallMs() : logClock.clusterTimeMs()),
     };
   }
 
   catchUp(done: () => void): void {
-    this.replica?.live.clients.barrier.linearizable({ onBarrier: done });
+    this.usable?.barrier.linearizable({ onBarrier: done });
   }
 
   retainLogAfter(index: number): void {
-    this.deps.live()?.snapshots.retainLogAfter(index);
+    this.context()?.snapshotSchedule.retainLogAfter(index);
   }
 
   confirmStored(index: number): void {
-    this.deps.live()?.purge.onBackedUp(index);
+    this.context()?.purge.onBackedUp(index);
   }
 
   readLog(after: FeedPosition, done: (error: Error | null, result: FeedBlocks) => void): void {
-    const { replica } = this;
-    if (replica === null || after.index > replica.live.appliedIndex) {
+    const context = this.usable;
+    if (context === null || after.index > context.apply.appliedIndex) {
       done(null, { type: 'pending' });
       return;
     }
-    const { live, log } = replica;
-    if (after.index < log.logStart.index) {
+    const { logStore } = context;
+    if (after.index < logStore.logStart.index) {
       done(null, { type: 'compacted' });
       return;
     }
-    const own = log.blockEndAtOrBefore(after.index);
+    const own = logStore.blockEndAtOrBefore(after.index);
     if (own.index !== after.index || own.chain !== after.chain) {
       done(null, { type: 'different' });
       return;
     }
     // Take the limit before the read. A block that is uncommitted now could be replaced, and its indexes committed, during the read.
-    const { appliedIndex } = live;
-    log.loadBlocks(after.index + 1, READ_BYTES, (error, loaded) => {
+    const { appliedIndex } = context.apply;
+    logStore.loadBlocks(after.index + 1, READ_BYTES, (error, loaded) => {
       const blocks = loaded.filter(({ lastIndex }) => lastIndex <= appliedIndex);
       const last = blocks.at(-1);
       if (last === undefined) {
@@ -92,45 +81,46 @@ export class BackupFeed implements BackupFeedApi {
         type: 'blocks',
         blocks: blocks.map(({ bytes }) => bytes),
         end: { index: last.lastIndex, chain: last.chain },
-        timeMs: logTimeMs === null ? null : logTimeMs + live.tree().clockOffsetMs,
+        timeMs: logTimeMs === null ? null : logTimeMs + context.tree.clockOffsetMs,
       });
     });
   }
 
   openSnapshot(indexMin: number, done: (snapshot: FeedSnapshot) => void): () => void {
     let unpin = (): void => undefined;
-    const cancel = this.replica?.live.snapshots.request(indexMin, (stored) => {
+    const context = this.usable;
+    const cancel = context?.snapshotSchedule.request(indexMin, (stored) => {
       const { index, chain } = stored.meta;
-      unpin = this.deps.snapshots.pin(index);
+      unpin = context.snapshots.pin(index);
       done({
         position: { index, chain },
         chunks: stored.chunks,
         readChunk: (chunk, onRead) => {
           this.readChunk(stored, chunk, onRead);
         },
-        headerOf: (firstChunk) => this.headerOf(stored, firstChunk),
+        headerOf: (firstChunk) => this.headerOf(context, stored, firstChunk),
       });
     });
     return () => {
       cancel?.();
-      if (this.deps.live() !== null) unpin();
+      if (this.context() !== null) unpin();
     };
   }
 
   /** Reads and verifies a chunk. A corrupted snapshot is deleted, so that the next attempt uses another one. */
   private readChunk(stored: SnapshotInfo, chunk: number, done: (result: Uint8Array | Error) => void): void {
-    const { snapshots, ports } = this.deps;
     const { index } = stored.meta;
-    if (this.replica === null) {
+    if (this.usable === null) {
       done(new Error('the replica is replacing its state or shutting down'));
       return;
     }
+    const { host, snapshots } = this.usable;
     snapshots.readChunk(index, chunk, (error, raw) => {
       const opened = raw === null ? null : openChunk(raw, index, chunk);
       if (error !== null || opened === null) done(error ?? new Error(`the replica's snapshot at zxid ${index} was deleted`));
       else if (opened.ok && opened.digest === stored.digest) done(opened.payload);
       else {
-        ports.host.log('error', `the snapshot at index ${index} is corrupted in chunk ${chunk}; deleting it`);
+        host.log('error', `the snapshot at index ${index} is corrupted in chunk ${chunk}; deleting it`);
         snapshots.discard(index, (discardError) => {
           done(discardError ?? new Error(`the replica's snapshot at zxid ${index} was corrupted`));
         });
@@ -138,14 +128,13 @@ export class BackupFeed implements BackupFeedApi {
     });
   }
 
-  private headerOf(stored: SnapshotInfo, firstChunk: Uint8Array): FeedSnapshotHeader | null {
+  private headerOf({ logStore, options }: Context, stored: SnapshotInfo, firstChunk: Uint8Array): FeedSnapshotHeader | null {
     const summary = summaryOf(firstChunk);
-    const lineage = this.deps.recovered()?.log.lineage;
-    if (summary === null || lineage === undefined) return null;
+    if (summary === null) return null;
     const { zxid, timeMs, znodes, sessions, featureLevel, clusterId: clusterUuid } = summary;
-    const { clusterName: cluster } = this.deps;
+    const { clusterName: cluster } = options;
     const members = clusterMembers(stored.meta.config);
-    return { cluster, timeMs, zxid, znodes, sessions, digest: stored.digest, featureLevel, clusterUuid, ...lineage, members };
+    return { cluster, timeMs, zxid, znodes, sessions, digest: stored.digest, featureLevel, clusterUuid, ...logStore.lineage, members };
   }
 }
 

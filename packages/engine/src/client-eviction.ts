@@ -1,6 +1,5 @@
 import { ErrorCode } from '@grove/wire';
-import type { ClientServices } from './client-services';
-import type { Host } from './ports';
+import type { Context } from './context';
 
 export const REMOVED = 'this replica was removed from the cluster: connect to another replica';
 const RESTORING = 'this replica is receiving a snapshot from the leader';
@@ -17,60 +16,74 @@ const CHUNK_GAP_MS = 2_000;
 export class ClientEviction {
   /** Why this replica does not serve clients, or null if it does. */
   cause: string | null = null;
+  /** Why calls and new sessions are rejected unless they allow stale reads, or null if they are accepted. */
+  refusal: string | null = null;
   private lastChunkMs = -Infinity;
   private quorumDownMs = -Infinity;
 
-  constructor(
-    private readonly clients: ClientServices,
-    private readonly host: Pick<Host, 'log'>,
-    private readonly snapshots: { readonly isInstalling: boolean },
-  ) {}
+  constructor(private readonly context: Context) {}
 
   /** True while no stream can start, not even one that allows stale reads. */
   get isRestoring(): boolean {
     return this.cause === RESTORING;
   }
 
-  /**
-   * Called when this replica is removed from the cluster. A removed replica applies no more entries, so its pending calls would never
-   * complete.
-   */
-  onRemoved(): void {
-    this.clients.endAll(REMOVED);
-    this.clients.unary.failAll();
+  /** Ends all client streams so that the clients reconnect to another replica. */
+  endAll(message: string): void {
+    this.context.sessions.endAll(message);
+    this.context.watchStreams.endAll(ErrorCode.CONNECTIONLOSS, message);
   }
 
-  onSnapshotChunk(nowMs: number): void {
-    this.lastChunkMs = nowMs;
+  onSnapshotChunk(): void {
+    this.lastChunkMs = this.context.nowMs();
   }
 
   onSnapshotInstalled(): void {
     this.lastChunkMs = -Infinity;
   }
 
-  /** Called periodically and after each heartbeat. */
-  check(nowMs: number, hasLeader: boolean): void {
-    const { clients } = this;
+  /** Sends clients away if this replica has stopped keeping up, and accepts them again once it has. Called periodically and after each heartbeat. */
+  check(nowMs: number): void {
+    const { freshness, lag, leader, sessions, watchStreams } = this.context;
+    this.measureLag(nowMs);
     const cause = this.findCause(nowMs);
     const message = cause === null ? null : `${cause}: connect to another replica`;
     if (cause !== this.cause) this.onChanged(cause);
     // If no quorum is running, no other replica can do better, so calls and new sessions wait here until the voters have returned and
     // have had time to elect a leader.
-    if (cause === CUT_OFF && clients.isQuorumDown()) this.quorumDownMs = nowMs;
-    clients.setRefusal(cause === CUT_OFF && nowMs - this.quorumDownMs < clients.lag.cutOffMs ? null : message);
+    if (cause === CUT_OFF && freshness.isQuorumDown()) this.quorumDownMs = nowMs;
+    this.setRefusal(cause === CUT_OFF && nowMs - this.quorumDownMs < lag.cutOffMs ? null : message);
     if (message === null) {
-      if (hasLeader) clients.sessions.endReadOnly();
+      if (leader.isServing) sessions.endReadOnly();
       return;
     }
-    if (this.isRestoring) clients.endAll(message);
-    clients.sessions.endHosted(message);
-    clients.sessions.startReadOnly();
-    clients.watchStreams.endUnlessStaleAllowed(ErrorCode.CONNECTIONLOSS, message);
+    if (this.isRestoring) this.endAll(message);
+    sessions.endHosted(message);
+    sessions.startReadOnly();
+    watchStreams.endUnlessStaleAllowed(ErrorCode.CONNECTIONLOSS, message);
+  }
+
+  private measureLag(nowMs: number): void {
+    const { apply, forwarder, lag, progress, raft, sessions } = this.context;
+    if (forwarder.pendingCount === 0) lag.onForwardsSettled();
+    if (raft.role === 'leader') lag.onLeading(progress.pendingMs);
+    const highestCommit = Math.max(raft.commitIndex, raft.leaderCommit, progress.peerCommitIndex);
+    lag.evaluate(raft.role === 'leader', highestCommit, apply.appliedIndex, forwarder.queueDelayMs, sessions.hostedCount);
+    progress.forwardDelayMs = Math.max(0, forwarder.oldestSentMsAgo(nowMs) - lag.explainedMs);
+  }
+
+  /** Also fails the calls and new sessions that are waiting. */
+  private setRefusal(refusal: string | null): void {
+    if (refusal === this.refusal) return;
+    this.refusal = refusal;
+    if (refusal === null) return;
+    this.context.sessions.endStarting(refusal);
+    this.context.unary.failAll(refusal);
   }
 
   private findCause(nowMs: number): string | null {
-    const { freshness, lag } = this.clients;
-    if (this.snapshots.isInstalling || nowMs - this.lastChunkMs < CHUNK_GAP_MS) return RESTORING;
+    const { freshness, lag } = this.context;
+    if (this.context.snapshotSchedule.isInstalling || nowMs - this.lastChunkMs < CHUNK_GAP_MS) return RESTORING;
     // A replica that has just started lets its clients wait for the first election.
     if (lag.isCutOff) return freshness.wasFresh ? CUT_OFF : null;
     return lag.isBehind ? BEHIND : null;
@@ -78,10 +91,10 @@ export class ClientEviction {
 
   private onChanged(cause: string | null): void {
     this.cause = cause;
-    if (cause === null) this.host.log('info', 'this replica is serving clients again');
+    if (cause === null) this.context.host.log('info', 'this replica is serving clients again');
     else if (cause !== RESTORING) {
       const remedy = cause === BEHIND ? 'check its disk, its CPU and its link to the leader' : 'check the other replicas and the network';
-      this.host.log('warn', `${cause}, so it disconnects its clients; ${remedy}`, { sessions: this.clients.sessions.hostedCount });
+      this.context.host.log('warn', `${cause}, so it disconnects its clients; ${remedy}`, { sessions: this.context.sessions.hostedCount });
     }
   }
 }

@@ -3,11 +3,11 @@ import type { ReadOutcome, TreeApi } from '@grove/tree';
 import { ErrorCode, childrenTokenUpTo, decodeUnaryAnswer, encodeOperation } from '@grove/wire';
 import type { Operation, QuotaUse, SessionsPage, SessionsQuery, Traffic, TrafficShare } from '@grove/wire';
 import { sha256 } from '@noble/hashes/sha2';
+import type { DiagnosisApi, DiagnosisCaller } from './api';
 import { CallerIdentities, SUPER_IDENTITY } from './authentication/caller';
 import { listSessions } from './clients/session-list';
+import type { Context } from './context';
 import { caughtUpMembers } from './inspection';
-import type { LiveReplica } from './live-replica';
-import type { DiagnosisApi, DiagnosisCaller } from './api';
 import type { EngineOptions } from './options';
 
 const SUPERUSER_REQUIRED =
@@ -21,7 +21,8 @@ export class Diagnosis implements DiagnosisApi {
 
   constructor(
     private readonly options: EngineOptions,
-    private readonly live: () => LiveReplica | null,
+    /** Returns null before the replica has joined a cluster. */
+    private readonly context: () => Context | null,
   ) {
     this.callers = new CallerIdentities(options);
   }
@@ -31,78 +32,70 @@ export class Diagnosis implements DiagnosisApi {
     operation: string,
     done: (refusal: { readonly code: number; readonly message: string } | null) => void,
   ): void {
-    const live = this.live();
+    const context = this.context();
     const hasSuperuser = this.options.superuserDigest !== '' || this.options.superuserX509 !== '';
-    if (!hasSuperuser && (live?.tree().callers.policy ?? null) === null) done(null);
-    else if (live === null) {
+    if (!hasSuperuser && (context?.tree.callers.policy ?? null) === null) done(null);
+    else if (context === null) {
       const authResult = this.callers.ofCall(call.caller, call.credentials);
       done(!authResult.ok ? authResult : authResult.identities.includes(SUPER_IDENTITY) ? null : NO_SUPERUSER);
     } else {
-      const { logins } = live.clients;
-      logins.ofCall(call.caller, call.credentials, (authResult) => {
+      const { authenticator } = context;
+      authenticator.ofCall(call.caller, call.credentials, (authResult) => {
         if (!authResult.ok) {
           done(authResult);
           return;
         }
-        const tree = live.tree();
+        const { tree } = context;
         const sessionId = tree.sessionSecretMatches(call.sessionId, sha256(call.sessionSecret)) ? call.sessionId : 0;
         const caller = { sessionId, identities: authResult.identities };
         const principal = tree.callers.principalOf(caller);
-        const isAllowed = principal.isSuperuser && logins.expiryReasonOf(principal) === null;
+        const isAllowed = principal.isSuperuser && authenticator.expiryReasonOf(principal) === null;
         // Audit every denied operation. Audit a permitted operation only if it changes state.
         if (!isAllowed || ['transferLeadership', 'terminateSession', 'recordBackup'].includes(operation))
-          logins.record(operation, caller, isAllowed ? ErrorCode.OK : ErrorCode.NOAUTH);
+          authenticator.record(operation, caller, isAllowed ? ErrorCode.OK : ErrorCode.NOAUTH);
         done(isAllowed ? null : NO_SUPERUSER);
       });
     }
   }
 
   sessions(query: SessionsQuery): SessionsPage {
-    const live = this.live();
-    if (live === null) return { sessions: [], nextAfter: 0 };
-    const { sessions, watches, nowMsOfClock } = live.clients;
-    return listSessions(query, {
-      tree: live.tree(),
-      connectionOf: (id) => sessions.connections.get(id),
-      watchesOf: (connection) => watches.countOf(connection),
-      silentMs: (id) => sessions.reports.silentMs(id, nowMsOfClock()),
-      clientNameOf: (id) => sessions.reports.clientNameOf(id),
-    });
+    const context = this.context();
+    return context === null ? { sessions: [], nextAfter: 0 } : listSessions(context, query);
   }
 
   traffic(limit: number): Traffic {
-    const clients = this.live()?.clients;
-    return clients?.shares.report(limit, clients.sessionCounts) ?? { periodMs: 0, clients: [], paths: [], total: NO_TRAFFIC };
+    const context = this.context();
+    return context?.trafficSampler.report(limit, context.sessionCounts) ?? { periodMs: 0, clients: [], paths: [], total: NO_TRAFFIC };
   }
 
   caughtUpMembers(): readonly ReplicaId[] {
-    const live = this.live();
-    return live === null ? [] : caughtUpMembers(live.consensus.raft);
+    const context = this.context();
+    return context === null ? [] : caughtUpMembers(context.raft);
   }
 
   quotas(): readonly QuotaUse[] {
-    const tree = this.live()?.tree();
+    const tree = this.context()?.tree;
     if (tree === undefined) return [];
     return decodeUnaryAnswer('listQuotas', readAsSuperuser(tree, { type: 'listQuotas', path: '' }))?.result?.quotas ?? [];
   }
 
   newestChildren(path: string, zxid: number, limit: number): readonly string[] | null {
-    const tree = this.live()?.tree();
+    const tree = this.context()?.tree;
     if (tree === undefined) return null;
     const answer = readAsSuperuser(tree, { type: 'getChildren', path, watch: false, pageSize: limit, pageToken: childrenTokenUpTo(zxid) });
     return decodeUnaryAnswer('getChildren', answer)?.result?.children ?? null;
   }
 
   allowsAnonymousWrites(): boolean {
-    const callers = this.live()?.tree().callers;
+    const callers = this.context()?.tree.callers;
     return callers !== undefined && (callers.policy?.allowsAnonymousWrites() ?? true);
   }
 
   largestWatchCount(): number {
-    const live = this.live();
+    const context = this.context();
     let peak = 0;
-    if (live !== null) {
-      const { sessions, watches } = live.clients;
+    if (context !== null) {
+      const { sessions, watches } = context;
       for (const connection of sessions.connections.values()) peak = Math.max(peak, watches.countOf(connection));
     }
     return peak;

@@ -1,22 +1,7 @@
-import { votersOf } from '@grove/raft';
 import type { Block, ClusterConfig, ReplicaId } from '@grove/raft';
-import { ByteWriter, ErrorCode, SessionResponseBuilder, PressureFlag } from '@grove/wire';
+import type { TreeApi } from '@grove/tree';
+import { ErrorCode, SessionResponseBuilder } from '@grove/wire';
 import type { Affiliation, ImportBatch, ImportPhase, Lineage, Membership, MembershipChange } from '@grove/wire';
-import { BackupFeed } from './backup-feed';
-import { REMOVED } from './client-eviction';
-import { admitHistoryCall } from './clients/history-calls';
-import { SessionConnection } from './clients/session-connection';
-import { Bootstrap } from './consensus/bootstrap';
-import { OwnStatusMonitor } from './consensus/own-status-monitor';
-import { decodeControlMessage } from './consensus/peer-codec';
-import { statusByAffiliation, statusByLineage } from './consensus/lineage';
-import { PeerProcesses } from './consensus/peer-processes';
-import { RollbackDetector } from './consensus/rollback-detector';
-import { Diagnosis } from './diagnosis';
-import { EMPTY_INSPECTION, inspect } from './inspection';
-import type { Inspection } from './inspection';
-import { transferLeadership } from './leader-transfer';
-import { LiveReplica } from './live-replica';
 import type {
   AnswerBytes,
   Caller,
@@ -35,26 +20,39 @@ import type {
   WatchCall,
   WatchSink,
 } from './api';
+import { BackupFeed } from './backup-feed';
+import { REMOVED } from './client-eviction';
+import { failedAnswer } from './clients/failed-answer';
+import { admitHistoryCall } from './clients/history-calls';
+import { SessionConnection } from './clients/session-connection';
+import { Bootstrap } from './consensus/bootstrap';
+import { statusByAffiliation, statusByLineage } from './consensus/lineage';
+import { OwnStatusMonitor } from './consensus/own-status-monitor';
+import { decodeControlMessage } from './consensus/peer-codec';
+import { PeerProcesses } from './consensus/peer-processes';
+import { RollbackDetector } from './consensus/rollback-detector';
+import { Context } from './context';
+import { Diagnosis } from './diagnosis';
+import { EMPTY_INSPECTION, inspect } from './inspection';
+import type { Inspection } from './inspection';
+import { transferLeadership } from './leader-transfer';
 import type { EngineOptions } from './options';
-import type { EnginePorts, PeerChannel, PeerIdentity, PeerStatus, DataDirProgress } from './ports';
+import type { DataDirProgress, EnginePorts, PeerChannel, PeerIdentity, PeerStatus } from './ports';
 import { purgeHistory } from './purge-call';
 import { RETRY_AFTER_MS } from './reads/freshness';
-import { SnapshotPace } from './snapshot-pace';
 import { Snapshots } from './state/snapshots';
 import { recover } from './state/startup';
 import type { Recovered } from './state/startup';
+import { DISK_FULL, memberStatus, startingStatus } from './status';
 
 /** Maximum wait for a leadership transfer during graceful shutdown. */
 const HANDOVER_MS_MAX = 1000;
 const HANDOVER_POLL_MS = 10;
-const PACE_EVERY_MS = 1000;
 
 const FORM_IGNORED = '--form is ignored: ';
 const NOT_JOINED = 'this replica has not joined a cluster yet';
 const SHUTTING_DOWN = 'this replica is shutting down';
 const REBUILDING = 'this replica is rebuilding its state';
-const DISK_LOW = 'the disk of this replica is nearly full';
-const DISK_FULL = 'the disk of this replica is full: replication is paused until space is freed';
 
 /**
  * The lifecycle of one replica: open the data directory, bootstrap or join a cluster, serve, and shut down. All I/O goes through injected
@@ -74,12 +72,12 @@ export class Engine implements EngineApi {
   private readonly foreignIncarnations = new Set<string>();
   /** The processes that connected before this replica belonged to a cluster, by incarnation. */
   private readonly earlyDialers = new Map<string, PeerIdentity>();
-  private firstConfig: ClusterConfig | null = null;
   private readonly importListeners = new Set<() => void>();
   private imported = { finishedZxid: 0, ids: new Map<number, bigint>() };
   private recovered: Recovered | null = null;
   private bootstrap: Bootstrap | null = null;
-  private live: LiveReplica | null = null;
+  /** Null until this replica is a member of a cluster. */
+  private context: Context | null = null;
   private retiring = false;
   private stopping = false;
   private connections = 0;
@@ -89,33 +87,13 @@ export class Engine implements EngineApi {
     private readonly ports: EnginePorts,
   ) {
     const { clock, host, transport } = ports;
-    this.diagnosis = new Diagnosis(options, () => this.live);
+    this.diagnosis = new Diagnosis(options, () => this.context);
+    this.backupFeed = new BackupFeed(() => (this.stopping ? null : this.context));
     this.snapshots = new Snapshots(ports.snapshots, options.snapshotsKept, clock, host);
-    this.backupFeed = new BackupFeed({
-      clusterName: options.clusterName,
-      ports,
-      snapshots: this.snapshots,
-      live: () => (this.stopping ? null : this.live),
-      recovered: () => this.recovered,
-    });
-    this.processes = new PeerProcesses({
-      transport,
-      isRolledBack: (peer, identity) => this.rollbackDetector.isRolledBack(peer, identity, this.live?.ledTerm ?? 0),
-    });
-    this.ownStatus = new OwnStatusMonitor({
-      replica: options.replica,
-      isPod: options.isPod === true,
-      address: () => (this.isRemoved ? null : (this.live?.config.members.find(({ id }) => id === options.replica)?.peerAddress ?? null)),
-      isJoining: () => this.bootstrap !== null,
-      nowMs: () => clock.nowMs(),
-      log: (level, message, fields) => {
-        host.log(level, message, fields);
-      },
-      fatal: (reason, error) => {
-        host.fatal(reason, error);
-      },
-      markSuperseded: () => host.markSuperseded?.(),
-    });
+    this.processes = new PeerProcesses(transport, (peer, identity) =>
+      this.rollbackDetector.isRolledBack(peer, identity, this.context?.leader.ledTerm ?? 0),
+    );
+    this.ownStatus = new OwnStatusMonitor(options, clock, host);
   }
 
   start(done: (error: Error | null) => void): void {
@@ -162,41 +140,29 @@ export class Engine implements EngineApi {
     this.bootstrap.begin();
   }
 
-  /**
-   * Starts this replica as a member of the cluster. `version` is the membership version that has just admitted this replica, or 0. After a
-   * bootstrap, `level` is the highest feature level that all initial members support; it is 0 if unknown.
-   */
-  private join(recovered: Recovered, config: ClusterConfig, version = 0, level = 0): void {
+  /** Starts this replica as a member of the cluster. See `Startup` for the last two parameters. */
+  private join(recovered: Recovered, config: ClusterConfig, admittedVersion = 0, bootstrapLevel = 0): void {
     this.bootstrap = null;
-    const pace = new SnapshotPace(this.options, {
-      log: recovered.log,
-      entriesBetween: (from, to) => this.live?.consensus.raft.distances.entriesBetween(from, to) ?? 0,
-      disk: () => this.live?.clients.resources.disk ?? null,
-      dataBytes: () => this.live?.clients.resources.memory.liveBytes ?? 0,
-      isTaking: () => this.snapshots.isTaking,
-      reclaim: () => {
-        this.ports.log.reclaim?.();
-        this.ports.snapshots.reclaim?.();
-      },
+    const { options, ports, snapshots, rollbackDetector, notifyImportListeners: onImportPhaseChanged } = this;
+    const context = new Context(options, ports, {
+      recovered,
+      config,
+      snapshots,
+      rollbackDetector,
+      admittedVersion,
+      bootstrapLevel,
+      onImportPhaseChanged,
     });
-    const { ports, snapshots, rollbackDetector, notifyImportListeners } = this;
-    this.live = new LiveReplica(pace.options, ports, recovered, config, snapshots, rollbackDetector, notifyImportListeners, version, level);
+    context.live.start();
+    this.context = context;
     // Release the log blocks that were read at startup. The components that need them have their own references by now.
     (recovered.blocks as Block[]).length = 0;
-    this.schedulePace(pace);
-    this.firstConfig = config;
     const hasForeignPeers = [...this.earlyDialers.values()].filter((dialer) => this.rejectIfForeign(dialer) !== null).length > 0;
     this.earlyDialers.clear();
+    if (!hasForeignPeers) return;
     // Another cluster has accepted this process while it had no cluster. Introduce it again.
-    if (hasForeignPeers) this.live.reconnectPeers();
-  }
-
-  private schedulePace(pace: SnapshotPace): void {
-    this.ports.clock.setTimer(PACE_EVERY_MS, () => {
-      if (this.stopping) return;
-      pace.poll();
-      this.schedulePace(pace);
-    });
+    ports.transport.setPeers([]);
+    context.live.connectPeers();
   }
 
   // Transport callbacks.
@@ -206,33 +172,33 @@ export class Engine implements EngineApi {
   }
 
   get volumeAge(): DataDirProgress | null {
-    const { recovered, live } = this;
-    if (recovered === null || (live === null ? recovered.damaged : live.consensus.raft.damaged)) return null;
+    const { recovered, context } = this;
+    if (recovered === null || (context === null ? recovered.damaged : context.raft.damaged)) return null;
     const { boots, log } = recovered;
     return { starts: boots, term: log.hardState.term, lastIndex: log.logEnd.index };
   }
 
   get lineage(): Lineage | null {
-    return this.live === null ? null : (this.recovered?.log.lineage ?? null);
+    return this.context === null ? null : (this.recovered?.log.lineage ?? null);
   }
 
   get affiliation(): Affiliation | undefined {
-    const { live, firstConfig } = this;
-    if (live === null) return undefined;
-    const members = [...(firstConfig?.members ?? []), ...live.consensus.raft.config.members];
+    const { context } = this;
+    if (context === null) return undefined;
+    const members = [...context.startup.config.members, ...context.raft.config.members];
     const incarnations = new Set([this.incarnation, ...members.map(({ incarnation }) => incarnation)]);
     incarnations.delete('');
-    return { clusterUuid: live.tree().clusterId, incarnations: [...incarnations] };
+    return { clusterUuid: context.tree.clusterId, incarnations: [...incarnations] };
   }
 
   onPeerHello(from: ReplicaId, dialer: PeerIdentity, done: (status: PeerStatus) => void): void {
-    if (this.live === null) this.earlyDialers.set(dialer.incarnation, dialer);
+    if (this.context === null) this.earlyDialers.set(dialer.incarnation, dialer);
     const rejection = this.rejectIfForeign(dialer);
     if (rejection !== null) {
       done(rejection);
       return;
     }
-    if (dialer.lineage !== null) this.live?.membership.onKnownClusterPeer(from);
+    if (dialer.lineage !== null) this.context?.membership.onKnownClusterPeer(from);
     this.processes.verify(from, dialer, done);
   }
 
@@ -246,9 +212,9 @@ export class Engine implements EngineApi {
 
   onPeerMessage(from: ReplicaId, channel: PeerChannel, bytes: Uint8Array, incarnation = '', process = ''): void {
     if (this.foreignIncarnations.has(incarnation)) return;
-    if (this.live !== null) {
-      if (this.processes.isAccepted(from, process)) this.live.onPeerMessage(from, channel, bytes, incarnation);
-      else if (channel === 'control') this.live.onUnverifiedMessage(from, bytes, incarnation);
+    if (this.context !== null) {
+      if (this.processes.isAccepted(from, process)) this.context.inbox.take(from, channel, bytes, incarnation);
+      else if (channel === 'control') this.context.inbox.takeUnverified(from, bytes, incarnation);
       return;
     }
     if (this.bootstrap === null || channel !== 'control') return;
@@ -259,28 +225,29 @@ export class Engine implements EngineApi {
   }
 
   onPeerConnected(peer: ReplicaId, channel: PeerChannel, status: PeerStatus = 'counts'): void {
-    if (channel === 'control') this.ownStatus.onPeerReport(peer, status);
-    else if (channel === 'append') this.live?.onPeerConnected(peer);
+    const own = this.isRemoved ? undefined : this.context?.committedConfig.members.find(({ id }) => id === this.options.replica);
+    if (channel === 'control') this.ownStatus.onPeerReport(peer, status, own?.peerAddress ?? null, this.bootstrap !== null);
+    else if (channel === 'append') this.context?.live.onPeerConnected(peer);
   }
 
   onPeerReset(peer: ReplicaId, process?: string): void {
     // Ignore a connection reset unless it comes from the process that is accepted as this peer.
-    if (process === undefined || this.processes.isAccepted(peer, process)) this.live?.onPeerReset(peer);
+    if (process === undefined || this.processes.isAccepted(peer, process)) this.context?.live.onPeerReset(peer);
   }
 
   // Client API.
 
   get isReady(): boolean {
-    return !this.retiring && this.serving?.isReady === true;
+    return !this.retiring && this.serving?.live.isReady === true;
   }
 
   hasCapacityFor(): boolean {
-    return this.serving?.clients.admission.hasCapacity !== false;
+    return this.serving?.admission.hasCapacity !== false;
   }
 
   openStream(sink: ClientSink, caller?: Caller, streamOptions?: StreamOptions): SessionStream {
-    const live = this.servingStreams;
-    if (live === null) {
+    const context = this.servingStreams;
+    if (context === null) {
       const builder = new SessionResponseBuilder();
       builder.ended(ErrorCode.CONNECTIONLOSS, this.unavailableReason);
       sink.send(builder.take());
@@ -288,21 +255,17 @@ export class Engine implements EngineApi {
       return { receive: () => undefined, disconnected: () => undefined };
     }
     this.connections += 1;
-    return new SessionConnection(live.clients, sink, () => (this.connections -= 1), caller, streamOptions);
+    return new SessionConnection(context, sink, () => (this.connections -= 1), caller, streamOptions);
   }
 
   call(call: UnaryCall, done: (answer: AnswerBytes) => void): void {
-    const live = call.allowReadOnly === true ? this.serving : this.servingCalls;
-    if (live !== null) {
-      live.periodicTasks.onCall();
-      live.clients.unary.call(call, done);
+    const context = call.allowReadOnly === true ? this.serving : this.servingCalls;
+    if (context !== null) {
+      context.periodicTasks.onCall();
+      context.unary.call(call, done);
       return;
     }
-    const writer = new ByteWriter(64);
-    writer.integerField(3, ErrorCode.CONNECTIONLOSS);
-    writer.stringField(4, this.unavailableReason);
-    writer.integerField(5, RETRY_AFTER_MS);
-    done(writer.take());
+    done(failedAnswer(0, ErrorCode.CONNECTIONLOSS, this.unavailableReason, RETRY_AFTER_MS));
   }
 
   openSession(
@@ -312,9 +275,7 @@ export class Engine implements EngineApi {
     secret?: Uint8Array,
     credentials?: readonly Credential[],
   ): void {
-    const live = this.servingCalls;
-    if (live === null) done(this.unavailable());
-    else live.clients.unarySessions.openSession(timeoutMs, done, caller, secret, credentials);
+    this.orFail(this.servingCalls, done)?.unarySessions.openSession(timeoutMs, done, caller, secret, credentials);
   }
 
   authenticate(
@@ -322,9 +283,7 @@ export class Engine implements EngineApi {
     credentials: readonly Credential[],
     done: (result: SessionResult<readonly string[]>) => void,
   ): void {
-    const live = this.serving;
-    if (live === null) done(this.unavailable());
-    else live.clients.unarySessions.authenticate(caller, credentials, done);
+    this.orFail(this.serving, done)?.unarySessions.authenticate(caller, credentials, done);
   }
 
   keepAlive(
@@ -332,76 +291,74 @@ export class Engine implements EngineApi {
     done: (result: SessionResult<{ confirmedMsAgo: number; timeoutMs: number; zxid: number }>) => void,
     caller?: Caller,
   ): void {
-    const live = this.servingCalls;
-    if (live === null) done(this.unavailable());
-    else live.clients.unarySessions.keepAlive(credentials, done, caller);
+    this.orFail(this.servingCalls, done)?.unarySessions.keepAlive(credentials, done, caller);
   }
 
   closeSession(credentials: SessionCredentials, done: (result: SessionResult<{ zxid: number }>) => void): void {
-    const live = this.servingCalls;
-    if (live === null) done(this.unavailable());
-    else live.clients.unarySessions.closeSession(credentials, done);
+    this.orFail(this.servingCalls, done)?.unarySessions.closeSession(credentials, done);
   }
 
   findSession(secret: Uint8Array, beforeZxid: number): number {
-    return this.serving?.clients.unarySessions.findSession(secret, beforeZxid) ?? 0;
+    return this.serving?.unarySessions.findSession(secret, beforeZxid) ?? 0;
   }
 
   terminateSession(sessionId: number, done: (result: SessionResult<{ zxid: number }>) => void): void {
-    const live = this.serving;
-    if (live === null) done(this.unavailable());
-    else live.clients.unarySessions.terminateSession(sessionId, done);
+    this.orFail(this.serving, done)?.unarySessions.terminateSession(sessionId, done);
   }
 
   admitHistoryCall(call: MembershipCall, done: (result: SessionResult<HistoryAccess>) => void): void {
-    const live = this.serving;
-    if (live === null) done(this.unavailable());
-    else admitHistoryCall(live.clients, call, () => (this.serving === null ? this.unavailable() : null), done);
+    const context = this.serving;
+    if (context === null) done(this.unavailable());
+    else admitHistoryCall(context, call, () => (this.serving === null ? this.unavailable() : null), done);
   }
 
   listMembers(call: MembershipCall, done: (result: SessionResult<Membership>) => void): void {
-    const live = this.serving;
-    if (live === null) done(this.unavailable());
-    else live.membership.list(call, done);
+    this.orFail(this.serving, done)?.membership.list(call, done);
   }
 
   changeMembers(call: MembershipCall, change: MembershipChange, done: (result: SessionResult<Membership>) => void): void {
-    const live = this.serving;
-    live?.periodicTasks.activate();
-    if (live === null) done(this.unavailable());
-    else live.membership.change(call, change, done);
+    const context = this.serving;
+    context?.periodicTasks.activate();
+    if (context === null) done(this.unavailable());
+    else context.membership.change(call, change, done);
   }
 
-  /** The live replica, or null while it cannot serve clients. */
-  private get serving(): LiveReplica | null {
-    return this.stopping || this.live?.isDiverged === true || this.isLogPaused || this.isRemoved ? null : this.live;
+  /** The context, or null while this replica cannot serve clients. */
+  private get serving(): Context | null {
+    return this.stopping || this.context?.divergence.isDiverged === true || this.isLogPaused || this.isRemoved ? null : this.context;
   }
 
   /** Like `serving`, but also null while this replica sends its clients away. */
-  private get servingCalls(): LiveReplica | null {
-    return this.live?.clients.refusal === null ? this.serving : null;
+  private get servingCalls(): Context | null {
+    return this.context?.eviction.refusal === null ? this.serving : null;
   }
 
   /** Like `serving`, but also null while new session and Watch streams are rejected. */
-  private get servingStreams(): LiveReplica | null {
-    return this.retiring || this.live?.eviction.isRestoring !== false ? null : this.serving;
+  private get servingStreams(): Context | null {
+    return this.retiring || this.context?.eviction.isRestoring !== false ? null : this.serving;
   }
 
   private get isRemoved(): boolean {
-    return this.live?.membership.isRemoved === true;
+    return this.context?.membership.isRemoved === true;
   }
 
   private get unavailableReason(): string {
     if (this.stopping || this.retiring) return SHUTTING_DOWN;
-    if (this.live === null) return NOT_JOINED;
+    if (this.context === null) return NOT_JOINED;
     if (this.isRemoved) return REMOVED;
     if (this.isLogPaused) return DISK_FULL;
-    return this.live.isDiverged ? REBUILDING : (this.live.clients.refusal ?? REBUILDING);
+    return this.context.divergence.isDiverged ? REBUILDING : (this.context.eviction.refusal ?? REBUILDING);
   }
 
   /** True from the time when the disk becomes too full to accept appends until the replica has caught up again. */
   private get isLogPaused(): boolean {
-    return this.live?.clients.pressure.intake.isBehind === true;
+    return this.context?.intake.isBehind === true;
+  }
+
+  /** Returns `context`. If it is null, first passes the reason why this replica is unavailable to `done`. */
+  private orFail(context: Context | null, done: (result: SessionResult<never>) => void): Context | null {
+    if (context === null) done(this.unavailable());
+    return context;
   }
 
   private unavailable(): { ok: false; code: number; message: string; retryAfterMs: number } {
@@ -409,42 +366,36 @@ export class Engine implements EngineApi {
   }
 
   openWatch(call: WatchCall, sink: WatchSink): { cancel(): void } {
-    const live = this.servingStreams;
-    if (live === null || (call.allowReadOnly !== true && this.servingCalls === null)) {
+    const context = this.servingStreams;
+    if (context === null || (call.allowReadOnly !== true && this.servingCalls === null)) {
       sink.end(ErrorCode.CONNECTIONLOSS, this.unavailableReason, RETRY_AFTER_MS);
       return { cancel: () => undefined };
     }
-    live.periodicTasks.onCall();
-    return live.clients.watchStreams.open(call, sink);
+    context.periodicTasks.onCall();
+    return context.watchStreams.open(call, sink);
   }
 
   saveSnapshot(call: MembershipCall, sink: PartSink): { cancel(): void } {
-    const live = this.serving;
-    if (live !== null) return live.savedSnapshots.open(call, sink);
+    const context = this.serving;
+    if (context !== null) return context.savedSnapshots.open(call, sink);
     sink.end(ErrorCode.CONNECTIONLOSS, this.unavailableReason, RETRY_AFTER_MS);
     return { cancel: () => undefined };
   }
 
   purgeHistory(call: MembershipCall, done: (result: SessionResult<{ zxid: number }>) => void): void {
-    const live = this.serving;
-    if (live === null) {
-      done(this.unavailable());
-      return;
-    }
-    const { unary, logins } = live.clients;
-    purgeHistory({ options: this.options, unary, logins, purge: live.purge, tree: () => live.tree() }, call, done);
+    const context = this.serving;
+    if (context === null) done(this.unavailable());
+    else purgeHistory(context, call, done);
   }
 
   // Import from ZooKeeper.
 
   importState(call: MembershipCall, batch: ImportBatch, done: (result: SessionResult<{ zxid: number }>) => void): void {
-    const live = this.serving;
-    if (live === null) done(this.unavailable());
-    else live.clients.stateImport.submit(call, batch, done);
+    this.orFail(this.serving, done)?.stateImport.submit(call, batch, done);
   }
 
   get importPhase(): ImportPhase {
-    return (this.live?.tree() ?? this.recovered?.tree)?.imports.phase ?? 'none';
+    return this.tree?.imports.phase ?? 'none';
   }
 
   onImportPhaseChanged(listener: () => void): void {
@@ -462,15 +413,15 @@ export class Engine implements EngineApi {
 
   /** On a leader, the total size of the writes that are waiting to be proposed or applied. */
   get waitingBytes(): number {
-    return this.live?.waitingBytes ?? 0;
+    return this.context === null ? 0 : this.context.proposer.bytesWaiting + this.context.apply.heldBytes;
   }
 
   get clusterId(): string {
-    return (this.live?.tree() ?? this.recovered?.tree)?.clusterId ?? '';
+    return this.tree?.clusterId ?? '';
   }
 
   zookeeperIds(): ReadonlyMap<number, bigint> {
-    const tree = this.live?.tree() ?? this.recovered?.tree;
+    const { tree } = this;
     const finishedZxid = tree?.imports.finishedZxid ?? 0;
     if (finishedZxid !== 0 && finishedZxid === this.imported.finishedZxid) return this.imported.ids;
     const ids = new Map<number, bigint>();
@@ -482,90 +433,21 @@ export class Engine implements EngineApi {
   }
 
   status(): EngineStatus {
-    const { live, clusterId, importPhase } = this;
-    if (live === null) {
-      return {
-        replica: this.options.replica,
-        role: 'learner',
-        term: this.recovered?.hardState.term ?? 0,
-        leader: 0,
-        commitIndex: 0,
-        appliedIndex: this.recovered?.position.index ?? 0,
-        digest: this.recovered?.tree.digest() ?? '',
-        digestZxid: this.recovered?.tree.appliedZxid ?? 0,
-        historyFirstZxid: this.recovered?.tree.history.firstZxid ?? 0,
-        historyBytes: this.recovered?.tree.history.heldBytes ?? 0,
-        znodes: this.recovered?.tree.znodeCount ?? 0,
-        quotasExceeded: this.recovered?.tree.quotaOverruns().length ?? 0,
-        diskFreeBytes: null,
-        diskLow: false,
-        memoryBytes: this.recovered?.tree.memory().liveBytes ?? 0,
-        memoryMaxBytes: this.options.memoryMaxBytes,
-        refusedForMemory: false,
-        refusedForDisk: false,
-        shortReplicas: [],
-        diskWaitingMs: 0,
-        limitation: null,
-        watches: 0,
-        sessions: this.recovered?.tree.sessionCount ?? 0,
-        connections: this.connections,
-        ready: false,
-        diverged: false,
-        featureLevel: this.recovered?.tree.featureLevel ?? 0,
-        ...(clusterId !== '' && { clusterId }),
-        ...(importPhase !== 'none' && { importPhase }),
-        config: { members: [] },
-      };
-    }
-    const { raft } = live.consensus;
-    const tree = live.tree();
-    const { disk, memory, pressure } = live.clients.resources;
-    return {
-      replica: this.options.replica,
-      role: raft.role,
-      term: raft.term,
-      leader: live.leaderKnown ?? 0,
-      commitIndex: raft.commitIndex,
-      appliedIndex: live.appliedIndex,
-      digest: live.digest.digest,
-      digestZxid: live.digest.zxid,
-      historyFirstZxid: tree.history.firstZxid,
-      historyBytes: tree.history.heldBytes,
-      znodes: tree.znodeCount,
-      quotasExceeded: tree.quotaOverruns().length,
-      diskFreeBytes: disk.freeBytes,
-      diskLow: disk.isReached,
-      memoryBytes: memory.liveBytes + live.clients.clientBytes,
-      memoryMaxBytes: memory.maxBytes,
-      watchLimitReached: live.clients.watchBudget.hasRefusedRecently,
-      refusedForMemory: (pressure.refused & PressureFlag.memory) !== 0,
-      refusedForDisk: (pressure.refused & PressureFlag.disk) !== 0,
-      shortReplicas: pressure.refused === 0 ? [] : pressure.shortReplicas,
-      diskWaitingMs: raft.diskWaitingMs,
-      limitation: this.isLogPaused ? DISK_FULL : pressure.refused !== 0 ? pressure.reason : disk.isReached ? DISK_LOW : null,
-      watches: live.clients.watches.size + live.clients.watchStreams.size,
-      sessions: tree.sessionCount,
-      connections: this.connections,
-      ready: this.isReady,
-      ...(live.eviction.cause !== null && { evictionCause: live.eviction.cause }),
-      diverged: live.isDiverged,
-      removed: live.membership.isRemoved,
-      ...(raft.role === 'leader' && { clusterTimeOffsetMs: live.writes.logClock.errorMs() }),
-      featureLevel: tree.featureLevel,
-      ...(clusterId !== '' && { clusterId }),
-      ...(importPhase !== 'none' && { importPhase }),
-      ...(importPhase === 'importing' && tree.imports.lastSourceZxid > 0 && { returnedZxid: tree.imports.lastSourceZxid }),
-      config: live.config,
-    };
+    const lifecycle = { connections: this.connections, ready: this.isReady };
+    return this.context === null ? startingStatus(this.options, this.recovered, lifecycle) : memberStatus(this.context, lifecycle);
+  }
+
+  private get tree(): TreeApi | undefined {
+    return (this.context ?? this.recovered)?.tree;
   }
 
   inspect(withPaths: boolean): Inspection {
-    const { live } = this;
-    return live === null ? EMPTY_INSPECTION : inspect(live.tree(), live.clients.watches, live.consensus.raft, withPaths);
+    const { context } = this;
+    return context === null ? EMPTY_INSPECTION : inspect(context, withPaths);
   }
 
   get policyZxid(): number {
-    return this.live?.tree().callers.policy?.zxid ?? 0;
+    return this.context?.tree.callers.policy?.zxid ?? 0;
   }
 
   get hasFoundCluster(): boolean {
@@ -577,7 +459,7 @@ export class Engine implements EngineApi {
   }
 
   transferLeadership(to: ReplicaId | null, done: (result: SessionResult<ReplicaId>) => void): void {
-    transferLeadership(this.live, to, this.options, this.ports.clock, done);
+    transferLeadership(this.context, to, done);
   }
 
   /**
@@ -586,25 +468,25 @@ export class Engine implements EngineApi {
    */
   retire(done: () => void): void {
     this.retiring = true;
-    const { live } = this;
-    if (live === null) {
+    const { context } = this;
+    if (context === null) {
       done();
       return;
     }
-    live.clients.reporter.isRetiring = true;
+    context.reporter.isRetiring = true;
     const finish = (): void => {
-      live.clients.endAll(SHUTTING_DOWN);
-      live.savedSnapshots.endAll(SHUTTING_DOWN);
+      context.eviction.endAll(SHUTTING_DOWN);
+      context.savedSnapshots.endAll(SHUTTING_DOWN);
       done();
     };
-    if (live.consensus.raft.role !== 'leader' || votersOf(live.consensus.raft.config).length < 2) {
+    if (context.raft.role !== 'leader' || context.voters.length < 2) {
       finish();
       return;
     }
     const deadlineMs = this.ports.clock.nowMs() + HANDOVER_MS_MAX;
-    live.consensus.step({ type: 'transferLeadership', to: live.preference.successorAtShutdown(this.ports.clock.nowMs()) });
+    context.step({ type: 'transferLeadership', to: context.preference.successorAtShutdown(this.ports.clock.nowMs()) });
     const poll = (): void => {
-      const known = live.leaderKnown;
+      const known = context.leader.id;
       if ((known !== null && known !== this.options.replica) || this.ports.clock.nowMs() >= deadlineMs) finish();
       else this.ports.clock.setTimer(HANDOVER_POLL_MS, poll);
     };
@@ -617,20 +499,20 @@ export class Engine implements EngineApi {
     this.stopping = true;
     this.bootstrap?.stop();
     this.retire(() => {
-      const { live } = this;
-      if (live === null) {
+      const { context } = this;
+      if (context === null) {
         this.closeStores(null, done);
         return;
       }
       // Wait one tick so that the last frames are sent.
       this.ports.clock.defer(() => {
-        live.stop();
-        this.closeStores(live, done);
+        context.live.stop();
+        this.closeStores(context, done);
       });
     });
   }
 
-  private closeStores(live: LiveReplica | null, done: () => void): void {
+  private closeStores(context: Context | null, done: () => void): void {
     const closeOthers = (): void => {
       this.ports.snapshots.close(() => {
         this.ports.witness.close(() => {
@@ -638,7 +520,7 @@ export class Engine implements EngineApi {
         });
       });
     };
-    if (live !== null) live.closeLog(closeOthers);
+    if (context !== null) context.live.closeLog(closeOthers);
     else this.ports.log.close(closeOthers);
   }
 }

@@ -1,5 +1,5 @@
-import type { TreeApi, WatchTableApi } from '@grove/tree';
 import type { Raft, ReplicaId } from '@grove/raft';
+import type { Context } from './context';
 import { versionOf } from './membership/configuration-rules';
 
 /** Maximum entries per list, because the result is built in one tick. */
@@ -38,12 +38,7 @@ export const EMPTY_INSPECTION: Inspection = {
 };
 
 /** Lists the sessions in the cluster. With `withPaths`, also lists ephemeral znodes and watches. */
-export function inspect(
-  tree: TreeApi,
-  table: WatchTableApi<{ readonly sessionId: number }>,
-  raft: Pick<Raft, 'config' | 'commitIndex' | 'distances' | 'isPeerActive' | 'matchIndexOf'>,
-  withPaths: boolean,
-): Inspection {
+export function inspect({ raft, tree, watches: table }: Context, withPaths: boolean): Inspection {
   const sessions: { id: number; timeoutMs: number; ephemeralCount: number }[] = [];
   const ephemerals: { sessionId: number; path: string }[] = [];
   const watches: { sessionId: number; path: string }[] = [];
@@ -69,9 +64,7 @@ export function inspect(
 }
 
 /** Returns the members that are reachable and caught up, or an empty list if this replica is not the leader. */
-export function caughtUpMembers(
-  raft: Pick<Raft, 'config' | 'commitIndex' | 'distances' | 'isPeerActive' | 'matchIndexOf'>,
-): readonly ReplicaId[] {
+export function caughtUpMembers(raft: Raft): readonly ReplicaId[] {
   return raft.config.members.flatMap(({ id }) =>
     raft.isPeerActive(id) && raft.distances.entriesBetween(raft.matchIndexOf(id), raft.commitIndex) <= BEHIND_ENTRIES_MAX ? [id] : [],
   );

@@ -1,6 +1,9 @@
-import { ErrorCode, type Operation } from '@grove/wire';
-import type { EngineOptions, PeerChannel } from './index';
-import { TestClient, TestCluster, create, type TestReplica } from './testing/test-cluster';
+import { ErrorCode } from '@grove/wire';
+import type { Operation } from '@grove/wire';
+import type { EngineOptions } from './options';
+import type { PeerChannel } from './ports';
+import { TestClient, TestCluster, create } from './testing/test-cluster';
+import type { TestReplica } from './testing/test-cluster';
 
 const MIB = 1024 * 1024;
 const DATA_BYTES = 10 * MIB;

@@ -1,10 +1,7 @@
-import { votersOf } from '@grove/raft';
 import type { ReplicaId } from '@grove/raft';
 import { ErrorCode } from '@grove/wire';
-import type { LiveReplica } from './live-replica';
 import type { SessionResult } from './api';
-import type { EngineOptions } from './options';
-import type { Clock } from './ports';
+import type { Context } from './context';
 
 const POLL_INTERVAL_MS = 10;
 /**
@@ -14,26 +11,20 @@ const POLL_INTERVAL_MS = 10;
 const DEADLINE_ELECTION_TIMEOUTS = 3;
 
 /** Transfers leadership and passes the new leader to `done`. If `to` is null, the most up-to-date voter is chosen. */
-export function transferLeadership(
-  live: LiveReplica | null,
-  to: ReplicaId | null,
-  options: EngineOptions,
-  clock: Clock,
-  done: (result: SessionResult<ReplicaId>) => void,
-): void {
-  const { replica, electionTimeoutMsMax } = options;
+export function transferLeadership(context: Context | null, to: ReplicaId | null, done: (result: SessionResult<ReplicaId>) => void): void {
   const refuse = (code: number, message: string): void => {
     done({ ok: false, code, message });
   };
-  if (live?.leaderKnown !== replica) {
-    const leader = live?.leaderKnown ?? null;
-    refuse(
-      ErrorCode.BADARGUMENTS,
-      leader === null ? 'there is no leader' : `replica ${replica} is not the leader; send the request to replica ${leader}`,
-    );
+  if (context === null || context.leader.id === null) {
+    refuse(ErrorCode.BADARGUMENTS, 'there is no leader');
     return;
   }
-  const others = votersOf(live.consensus.raft.config).filter((voter) => voter !== replica);
+  const { clock, options, replica } = context;
+  if (context.leader.id !== replica) {
+    refuse(ErrorCode.BADARGUMENTS, `replica ${replica} is not the leader; send the request to replica ${context.leader.id}`);
+    return;
+  }
+  const others = context.voters.filter((voter) => voter !== replica);
   if (to === replica) {
     done({ ok: true, value: replica });
     return;
@@ -45,15 +36,15 @@ export function transferLeadership(
     );
     return;
   }
-  const deadlineMs = clock.nowMs() + DEADLINE_ELECTION_TIMEOUTS * electionTimeoutMsMax;
-  live.consensus.step({ type: 'transferLeadership', to });
+  const deadlineMs = clock.nowMs() + DEADLINE_ELECTION_TIMEOUTS * options.electionTimeoutMsMax;
+  context.step({ type: 'transferLeadership', to });
   const obstacle = (): string => {
-    const responds = (to === null ? others : [to]).some((voter) => live.consensus.raft.isPeerActive(voter));
+    const responds = (to === null ? others : [to]).some((voter) => context.raft.isPeerActive(voter));
     if (to === null) return responds ? 'no other voter took over in time' : 'no other voter responded';
     return `replica ${to} ${responds ? 'did not take over in time' : 'did not respond'}`;
   };
   const poll = (): void => {
-    const leader = live.leaderKnown;
+    const leader = context.leader.id;
     if (leader !== null && leader !== replica) done({ ok: true, value: leader });
     else if (clock.nowMs() < deadlineMs) clock.setTimer(POLL_INTERVAL_MS, poll);
     else {

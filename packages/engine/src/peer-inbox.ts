@@ -1,56 +1,13 @@
 import type { Message, ReplicaId } from '@grove/raft';
 import { UNCONFIRMED } from '@grove/storage';
-import { encodeAppend, encodeControl } from '@grove/wire';
+import { encodeAppend } from '@grove/wire';
 import type { ControlMessage, PeerProgress } from '@grove/wire';
-import type { ClusterPressure } from './admission/cluster-pressure';
-import type { SessionManager } from './clients/session-lifecycle';
 import { isCommitNotice } from './consensus/commit-notices';
-import type { Consensus } from './consensus/consensus';
-import type { LeaderPreference } from './consensus/leader-preference';
 import { decodeAppendMessage, decodeControlMessage, decodeSnapshotMessage } from './consensus/peer-codec';
-import type { ValueInterest } from './delivery/value-interest';
-import type { Forwarder } from './log/forwarder';
-import type { GroupVerdict, Proposer } from './log/proposer';
-import type { VoterClocks } from './log/voter-clocks';
-import type { FeatureLevels } from './membership/feature-levels';
-import type { MembershipService } from './membership/membership-service';
-import type { Host, PeerChannel, PeerTransport } from './ports';
-import type { StateIntegrity } from './state-integrity';
-import type { SnapshotTransfers } from './state/snapshot-transfers';
-
-export interface PeerInboxDeps {
-  readonly consensus: Consensus;
-  readonly forwarder: Forwarder;
-  readonly proposer: Proposer;
-  readonly clocks: VoterClocks;
-  readonly sessions: SessionManager;
-  readonly pressure: ClusterPressure;
-  readonly integrity: StateIntegrity;
-  readonly transfers: SnapshotTransfers;
-  readonly membership: MembershipService;
-  readonly values: ValueInterest;
-  readonly levels: FeatureLevels;
-  readonly preference: LeaderPreference;
-  /** The highest feature level that this replica supports. */
-  readonly levelSupported: number;
-  readonly transport: PeerTransport;
-  readonly log: Host['log'];
-  /** Passes a forwarded group of entries to the proposer. */
-  accept(group: Uint8Array): GroupVerdict;
-  leader(): ReplicaId | null;
-  appliedIndex(): number;
-  /** Returns true if this replica is the leader and has committed its no-op entry. */
-  isReadyLeader(): boolean;
-  /** Called for each Raft message from the current leader. */
-  onLeaderContact(): void;
-  /** Called after a heartbeat of the current leader. */
-  onHeartbeat(commitIndex: number, progress: PeerProgress | undefined): void;
-  /** Called if the election for this term is a leadership transfer. */
-  onTransfer(term: number): void;
-  onMembershipMessage(): void;
-  nowMs(): number;
-  requestFlush(): void;
-}
+import type { DigestReport } from './consensus/peer-codec';
+import type { Context } from './context';
+import type { GroupVerdict } from './log/proposer';
+import type { PeerChannel } from './ports';
 
 const REJECTED: GroupVerdict = { taken: false, expected: null };
 
@@ -62,11 +19,13 @@ export class PeerInbox {
    */
   private readonly loggedIncarnations = new Map<ReplicaId, string>();
 
-  constructor(private readonly host: PeerInboxDeps) {}
+  constructor(private readonly context: Context) {}
 
   /** Handles a message from a peer. `incarnation` identifies the sender's data directory, and is empty if the sender does not report it. */
   take(from: ReplicaId, channel: PeerChannel, bytes: Uint8Array, incarnation: string): void {
-    const { busy } = this.host.consensus;
+    const { busy, isStopped, periodicTasks } = this.context;
+    if (channel !== 'control') periodicTasks.activate();
+    if (isStopped) return;
     busy.onStep(bytes.length);
     this.route(from, channel, bytes, incarnation);
     busy.onStep(bytes.length);
@@ -84,8 +43,8 @@ export class PeerInbox {
         const message = decodeSnapshotMessage(bytes);
         if (message === null) this.malformed(from, channel, 'the message is not a valid SnapshotRequest');
         // Reject the first chunk if the whole snapshot does not fit. A partial snapshot would only waste space.
-        else if (this.host.pressure.intake.accepts(bytes.length, chunksLeft(message) * bytes.length, 0, 0)) {
-          if (this.host.transfers.admit(from, message, message.provenance ?? UNCONFIRMED)) this.toConsensus(from, message, incarnation);
+        else if (this.context.intake.accepts(bytes.length, chunksLeft(message) * bytes.length, 0, 0)) {
+          if (this.context.transfers.admit(from, message, message.provenance ?? UNCONFIRMED)) this.toConsensus(from, message, incarnation);
         }
       }
     }
@@ -98,7 +57,7 @@ export class PeerInbox {
    */
   takeUnverified(from: ReplicaId, bytes: Uint8Array, incarnation: string): void {
     const decoded = decodeControlMessage(bytes);
-    if (decoded?.kind !== 'other') return;
+    if (this.context.isStopped || decoded?.kind !== 'other') return;
     const { type } = decoded.message;
     if (type === 'probe' || type === 'probeReply') this.onControl(from, decoded.message, incarnation);
   }
@@ -108,13 +67,35 @@ export class PeerInbox {
   }
 
   private deliver(from: ReplicaId, message: Message): void {
-    if (from === this.host.leader()) this.host.onLeaderContact();
-    if (message.type === 'timeoutNow') this.host.onTransfer(message.term + 1);
-    else if (message.type === 'vote' && message.transfer) this.host.onTransfer(message.term);
-    const { consensus } = this.host;
+    const { clock, consensus, leader, successorCheck } = this.context;
+    if (from === leader.id) leader.lastContactMs = clock.nowMs();
+    if (message.type === 'timeoutNow') this.onTransfer(message.term + 1);
+    else if (message.type === 'vote' && message.transfer) this.onTransfer(message.term);
     const input = { type: 'message', from, message } as const;
-    if (message.type !== 'timeoutNow' || message.checksDisk !== true || from !== this.host.leader()) consensus.step(input);
-    else consensus.successorCheck.start(message.leaderBytesPerSecond ?? 0, () => consensus.step(input));
+    if (message.type !== 'timeoutNow' || message.checksDisk !== true || from !== leader.id) consensus.step(input);
+    else successorCheck.start(message.leaderBytesPerSecond ?? 0, () => consensus.step(input));
+  }
+
+  /** Called if the election for this term is a leadership transfer. */
+  private onTransfer(term: number): void {
+    this.context.lag.onTransfer();
+    this.context.leader.transferTerm = term;
+  }
+
+  /** Called after a heartbeat of the current leader. */
+  private onHeartbeat(commitIndex: number, progress: PeerProgress | undefined): void {
+    const { clock, eviction, freshness, lag } = this.context;
+    const nowMs = clock.nowMs();
+    freshness.touch(nowMs);
+    lag.onHeartbeat(commitIndex, progress);
+    eviction.check(nowMs);
+  }
+
+  /** Handles the digests in a heartbeat or in its reply. */
+  private onDigests(peer: ReplicaId, report: DigestReport): void {
+    if (report.samples !== undefined) this.context.historyGuard.samples.set(peer, report.samples);
+    this.context.digestSampler.onReport(peer, report);
+    this.context.confirmation.check();
   }
 
   /**
@@ -124,14 +105,14 @@ export class PeerInbox {
    */
   private isFromWrongIncarnation(from: ReplicaId, { type }: Message, incarnation: string): boolean {
     const isOfLog = type === 'appendReply' || type === 'heartbeatReply' || type === 'snapshotChunkReply';
-    const { raft } = this.host.consensus;
+    const { raft } = this.context;
     if (incarnation === '' || !(type === 'voteReply' || (isOfLog && raft.role === 'leader'))) return false;
     const member = raft.config.members.find(({ id }) => id === from);
     // A member with no registered incarnation (data directory ID) is waiting to be admitted, and is allowed to catch up in the meantime.
     if (member === undefined || member.incarnation === '' || member.incarnation === incarnation) return false;
     if (this.loggedIncarnations.get(from) !== incarnation) {
       this.loggedIncarnations.set(from, incarnation);
-      this.host.log(
+      this.context.host.log(
         'warn',
         'ignoring a replica whose data directory is not the one registered in the membership; restart it with --join and an empty data directory',
         {
@@ -144,46 +125,46 @@ export class PeerInbox {
   }
 
   private malformed(from: ReplicaId, channel: PeerChannel, reason: string): void {
-    this.host.log('warn', 'dropped an invalid message from a peer', { from, channel, reason });
+    this.context.host.log('warn', 'dropped an invalid message from a peer', { from, channel, reason });
   }
 
   private takeControl(from: ReplicaId, bytes: Uint8Array, incarnation: string): void {
     const decoded = decodeControlMessage(bytes);
-    const { progress, raft } = this.host.consensus;
+    const { progress, raft } = this.context;
     progress.onControlMessage(from);
     if (decoded === null) this.malformed(from, 'control', 'the message is not a valid ControlRequest');
     else if (decoded.kind === 'raft') {
       if (this.isFromWrongIncarnation(from, decoded.message, incarnation)) return;
-      if (decoded.wallMs !== undefined) this.host.clocks.record(from, decoded.message, decoded.wallMs);
+      if (decoded.wallMs !== undefined) this.context.voterClocks.record(from, decoded.message, decoded.wallMs);
       const { type } = decoded.message;
       // An announced digest can stop this replica, so only a member's counts. A lagging replica compares once it knows the leader.
       const hasDigests = type === 'heartbeatReply' || (type === 'heartbeat' && !isCommitNotice(decoded.message));
-      if (hasDigests && this.isMember(from, incarnation)) this.host.integrity.onReport(from, decoded.digests);
+      if (hasDigests && this.isMember(from, incarnation)) this.onDigests(from, decoded.digests);
       if (decoded.progress !== undefined && (from === raft.leader || this.isMember(from, incarnation)))
         progress.onReported(from, decoded.progress);
       const { message } = decoded;
       this.deliver(from, message);
       if (message.type === 'heartbeat' && message.round !== 0 && from === raft.leader && message.term === raft.term)
-        this.host.onHeartbeat(message.commitIndex, decoded.progress);
+        this.onHeartbeat(message.commitIndex, decoded.progress);
     } else this.onControl(from, decoded.message, incarnation);
   }
 
   private takeAppend(from: ReplicaId, bytes: Uint8Array, incarnation: string): void {
-    const decoded = decodeAppendMessage(bytes, this.host.levelSupported);
+    const decoded = decodeAppendMessage(bytes, this.context.options.featureLevel);
     if (decoded.kind === 'malformed') this.malformed(from, 'append', decoded.reason);
     else if (decoded.kind === 'raft') {
       if (this.hasSpaceFor(decoded.message, bytes.length)) this.toConsensus(from, decoded.message, incarnation);
     } else if (decoded.message.type === 'forward') this.onForward(from, decoded.message.group, incarnation);
     else if (decoded.message.type === 'forwardReply') {
-      if (from !== this.host.leader()) this.host.consensus.successorCheck.onRejected(from, decoded.message.diskSlow);
-      else if (!decoded.message.refused) this.host.forwarder.resendFrom(decoded.message.expectedNumber, this.host.nowMs());
+      if (from !== this.context.leader.id) this.context.successorCheck.onRejected(from, decoded.message.diskSlow);
+      else if (!decoded.message.refused) this.context.forwarder.resendFrom(decoded.message.expectedNumber, this.context.nowMs());
     }
   }
 
   private hasSpaceFor(message: Message, byteLength: number): boolean {
     const last = message.type === 'append' ? message.blocks[message.blocks.length - 1] : undefined;
     if (message.type !== 'append' || last === undefined) return true;
-    return this.host.pressure.intake.accepts(byteLength, byteLength, last.lastIndex, message.commitIndex);
+    return this.context.intake.accepts(byteLength, byteLength, last.lastIndex, message.commitIndex);
   }
 
   /**
@@ -191,73 +172,70 @@ export class PeerInbox {
    * recorded in the replicated state. The replaced incarnation must not write any more, because its writes could record a higher epoch.
    */
   private onForward(from: ReplicaId, group: Uint8Array, incarnation: string): void {
-    const { raft, successorCheck } = this.host.consensus;
+    const { raft, successorCheck } = this.context;
     const member = raft.config.members.find(({ id }) => id === from);
     const isOther = incarnation !== '' && member?.incarnation !== incarnation;
-    const verdict = raft.role === 'leader' && isOther ? REJECTED : this.host.accept(group);
+    const verdict = raft.role === 'leader' && isOther ? REJECTED : this.context.writes.accept(group);
     if (verdict.taken) {
-      this.host.consensus.notices.onForwarded(from, this.host.nowMs());
-      if (this.host.proposer.hasSingleWrite) this.host.proposer.pump();
-      if (this.host.proposer.bytesWaiting > 0) this.host.requestFlush();
+      this.context.notices.onForwarded(from, this.context.nowMs());
+      if (this.context.proposer.hasSingleWrite) this.context.proposer.pump();
+      if (this.context.proposer.bytesWaiting > 0) this.context.requestFlush();
       return;
     }
     const reply = {
       type: 'forwardReply' as const,
-      term: this.host.consensus.raft.term,
+      term: this.context.raft.term,
       expectedNumber: verdict.expected ?? 0,
       refused: verdict.expected === null,
       diskSlow: raft.role !== 'leader' && successorCheck.isDiskSlow,
     };
-    this.host.transport.send(from, 'append', encodeAppend(reply));
+    this.context.transport.send(from, 'append', encodeAppend(reply));
   }
 
   /** Returns true if the sender is a current member. A removed or replaced process may still be running. */
   private isMember(from: ReplicaId, incarnation: string): boolean {
-    const member = this.host.consensus.raft.config.members.find(({ id }) => id === from);
+    const member = this.context.raft.config.members.find(({ id }) => id === from);
     return member !== undefined && (incarnation === '' || member.incarnation === '' || member.incarnation === incarnation);
   }
 
   private onControl(from: ReplicaId, message: ControlMessage, incarnation: string): void {
-    const { raft } = this.host.consensus;
+    const { raft } = this.context;
     switch (message.type) {
       case 'sessionReport': {
-        if (!this.host.isReadyLeader() || !this.isMember(from, incarnation)) return;
-        this.host.levels.recordReport(from, message.featureLevel);
-        this.host.membership.recordConnections(from, message.connectedMembers ?? 0);
-        this.host.preference.onReport(from, message.leaderPriority ?? 0, this.host.nowMs());
-        this.host.consensus.notices.onReport(from, message.commitsUnhurried);
-        if (message.valuesWanted) this.host.values.activate();
-        this.host.pressure.recordReport(from, message.shortage);
-        const { round } = message;
-        this.host.sessions.leadership?.takeReport(from, message.sessionIds, (refusedSessionIds) => {
-          const { values, pressure, transport } = this.host;
-          const { flags, shortReplicas } = pressure.decide();
-          const reply = { term: raft.term, round, refusedSessionIds, valuesWanted: values.isActive, shortage: flags, shortReplicas };
-          transport.send(from, 'control', encodeControl({ type: 'sessionReportReply', ...reply }));
-        });
+        if (!this.context.leader.isReadyLeader || !this.isMember(from, incarnation)) return;
+        this.context.levels.recordReport(from, message.featureLevel);
+        this.context.changeProposer.connections.set(from, message.connectedMembers ?? 0);
+        this.context.preference.onReport(from, message.leaderPriority ?? 0, this.context.nowMs());
+        this.context.notices.onReport(from, message.commitsUnhurried);
+        if (message.valuesWanted) this.context.values.activate();
+        this.context.pressure.recordReport(from, message.shortage);
+        this.context.sessions.leadership?.takeReport(from, message.sessionIds, (refusedIds) =>
+          this.context.reporter.reply(from, message.round, refusedIds),
+        );
         return;
       }
       case 'sessionReportReply':
         // Only the current term's leader can confirm sessions. Ignore late replies from a deposed leader.
-        if (from !== this.host.leader() || message.term !== raft.term) return;
-        if (message.valuesWanted) this.host.values.activate();
-        this.host.pressure.onDecision({ flags: message.shortage, shortReplicas: message.shortReplicas });
-        this.host.sessions.reports.onConfirmed(message.round, message.refusedSessionIds);
+        if (from !== this.context.leader.id || message.term !== raft.term) return;
+        if (message.valuesWanted) this.context.values.activate();
+        this.context.pressure.onDecision({ flags: message.shortage, shortReplicas: message.shortReplicas });
+        this.context.reports.onConfirmed(message.round, message.refusedSessionIds);
         return;
       case 'probe': {
-        this.host.onMembershipMessage();
+        this.context.periodicTasks.activate();
         // A leader that has not applied its latest configuration would reply with an outdated membership.
-        if (raft.role === 'leader' && this.host.appliedIndex() < raft.configIndex) return;
+        if (raft.role === 'leader' && this.context.apply.appliedIndex < raft.configIndex) return;
         // Send only a committed configuration, because a joining replica stores it as its initial configuration.
-        this.host.transport.send(from, 'control', this.host.membership.encodeAnnouncement(from));
-        if (message.replica === from && (incarnation === '' || incarnation === message.incarnation)) this.host.membership.onProbe(message);
+        this.context.transport.send(from, 'control', this.context.membership.encodeAnnouncement(from));
+        if (message.replica === from && (incarnation === '' || incarnation === message.incarnation))
+          this.context.incarnations.take(message);
         return;
       }
       case 'membershipChange':
       case 'membershipChangeReply':
       case 'probeReply':
-        this.host.onMembershipMessage();
-        this.host.membership.onMessage(from, message, this.isMember(from, incarnation));
+        this.context.periodicTasks.activate();
+        this.context.membership.onMessage(from, message, this.isMember(from, incarnation));
         return;
       default:
         return;

@@ -2,7 +2,6 @@ import type { LogPosition, ReplicaId } from '@grove/raft';
 import type { JournalFile, KeyValueStore, TailMarkerFile } from '@grove/storage';
 import type { Auditor, ChangeColumns } from '@grove/tree';
 import type { Affiliation, Lineage } from '@grove/wire';
-import type { MissedEventsPort } from './api';
 
 /** An opaque handle returned by `Clock.setTimer`. */
 export type TimerHandle = unknown;
@@ -330,6 +329,71 @@ export interface HistoryStore {
   discard(reason: string): void;
   /** Deletes the whole history durably, and then begins a new range, but not before `zxid`. */
   purge(zxid: number, done: (error: Error | null) => void): void;
+}
+
+/** Why a call was refused or ended. */
+export interface Refusal {
+  readonly code: number;
+  readonly message: string;
+  readonly retryAfterMs?: number;
+}
+
+/** The state and the caller for which a query on the disk history runs, as plain data that can be sent to another process. */
+export interface QueryView {
+  /** The zxid of the current state. */
+  readonly nowZxid: number;
+  /** The caller's credentials, including those of its session, before the policy resolves them. */
+  readonly identities: readonly string[];
+  /** The document of the access policy, or null if there is none. */
+  readonly policy: Uint8Array | null;
+  /** True if the cluster began with a recovery. */
+  readonly isRecovered?: boolean;
+}
+
+/** A watch's position: it has seen every change up to this one. */
+export interface ChangePosition {
+  readonly zxid: number;
+  readonly ordinal: number;
+}
+
+/** A Watch stream, or one of a session's persistent watches. */
+export interface MissedWatch {
+  readonly path: string;
+  readonly recursive: boolean;
+  /** A mask of `1 << EventType` bits, or 0 for all types. */
+  readonly types: number;
+  readonly withData: boolean;
+  readonly withPreviousData: boolean;
+}
+
+/** How a read of missed events has ended. It is `interrupted` if it had to make room for other queries, and may then be repeated. */
+export type MissedEventsEnd = { readonly type: 'complete' | 'interrupted' } | ({ readonly type: 'failed' } & Refusal);
+
+/** Receives one read of missed events. Its methods are never called synchronously by the port, and never after `cancel`. */
+export interface MissedEventsListener {
+  /** The identity to which the read is charged. */
+  readonly identity: string;
+  /** Called when the read leaves the queue. Returns the query for the events after `after`, up to `view.nowZxid`. */
+  begin(): { readonly watches: readonly MissedWatch[]; readonly after: ChangePosition; readonly view: QueryView };
+  /** Passes the encoded WatchEvent messages up to `position`. No further page follows until `next` is called. */
+  onPage(page: { readonly events: readonly Uint8Array[]; readonly position: ChangePosition }): void;
+  /** A failure with CONNECTIONLOSS is temporary. */
+  onEnd(end: MissedEventsEnd): void;
+}
+
+export interface MissedEventsRead {
+  next(): void;
+  cancel(): void;
+}
+
+/** Reads watch events from the disk history. */
+export interface MissedEventsPort {
+  /** Returns true if the disk history is continuous from the state at this zxid to the present. */
+  retains(zxid: number): boolean;
+  /** Returns true if a read can ask another replica, whose history may be continuous from the state at this zxid. */
+  peerMayRetain?(zxid: number): boolean;
+  /** Queues a read. The queue has no limit, because each read belongs to a watch, and watches are limited. */
+  read(listener: MissedEventsListener): MissedEventsRead;
 }
 
 export interface EnginePorts {

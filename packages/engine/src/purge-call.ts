@@ -1,21 +1,11 @@
 import { Feature } from '@grove/tree';
-import type { ReadCaller, TreeApi } from '@grove/tree';
+import type { ReadCaller } from '@grove/tree';
 import { EntryKind, ErrorCode } from '@grove/wire';
 import type { MembershipCall, SessionResult } from './api';
-import type { Authenticator } from './authentication/authenticator';
 import { messageOf } from './clients/empty-answer';
+import { failureOf } from './clients/pending-calls';
 import { LINEARIZABLE } from './clients/unary-calls';
-import type { UnaryCalls } from './clients/unary-calls';
-import type { EngineOptions } from './options';
-import type { LocalPurge } from './state/local-purge';
-
-export interface PurgeCallDeps {
-  readonly options: Pick<EngineOptions, 'superuserDigest' | 'superuserX509'>;
-  readonly unary: Pick<UnaryCalls, 'resolveCaller' | 'permitsSuperuser' | 'whenFresh' | 'pending'>;
-  readonly logins: Pick<Authenticator, 'record'>;
-  readonly purge: Pick<LocalPurge, 'whenPurged'>;
-  tree(): TreeApi;
-}
+import type { Context } from './context';
 
 /** The call's name in the audit log. */
 const OPERATION = 'purgeHistory';
@@ -26,13 +16,11 @@ const INTERRUPTED = 'the purge is committed, but this replica is shutting down; 
 const NO_OPERATION = new Uint8Array(0);
 
 /** Implements the PurgeHistory RPC: logs a purge entry, and calls `done` after this replica has purged its data directory. */
-export function purgeHistory(deps: PurgeCallDeps, call: MembershipCall, done: (result: SessionResult<{ zxid: number }>) => void): void {
-  const { unary } = deps;
-  const fail = (code: number, message: string, retryAfterMs = 0): void => {
-    done({ ok: false, code, message, retryAfterMs });
-  };
+export function purgeHistory(context: Context, call: MembershipCall, done: (result: SessionResult<{ zxid: number }>) => void): void {
+  const { unary } = context;
+  const fail = failureOf(done);
   const awaitPurge = (zxid: number): void => {
-    deps.purge.whenPurged(zxid, (isPurged) => {
+    context.purge.whenPurged(zxid, (isPurged) => {
       if (isPurged) done({ ok: true, value: { zxid } });
       else fail(ErrorCode.CONNECTIONLOSS, INTERRUPTED);
     });
@@ -40,8 +28,8 @@ export function purgeHistory(deps: PurgeCallDeps, call: MembershipCall, done: (r
   unary.resolveCaller(call, fail, (caller) => {
     // The access policy and the feature level must not be stale.
     unary.whenFresh(LINEARIZABLE, fail, () => {
-      if (deps.tree().featureLevel < Feature.purge) fail(ErrorCode.UNIMPLEMENTED, LEVEL_REQUIRED);
-      else if (!authorize(deps, caller)) fail(ErrorCode.NOAUTH, SUPERUSER_REQUIRED);
+      if (context.tree.featureLevel < Feature.purge) fail(ErrorCode.UNIMPLEMENTED, LEVEL_REQUIRED);
+      else if (!authorize(context, caller)) fail(ErrorCode.NOAUTH, SUPERUSER_REQUIRED);
       else {
         unary.pending.submitAlone(
           EntryKind.purge,
@@ -58,10 +46,10 @@ export function purgeHistory(deps: PurgeCallDeps, call: MembershipCall, done: (r
 }
 
 /** Returns true if the caller may purge, and records the decision in the audit log. */
-function authorize(deps: PurgeCallDeps, caller: ReadCaller): boolean {
-  const { superuserDigest, superuserX509 } = deps.options;
-  const isRestricted = superuserDigest !== '' || superuserX509 !== '' || deps.tree().callers.policy !== null;
-  if (isRestricted) return deps.unary.permitsSuperuser(OPERATION, caller, true);
-  deps.logins.record(OPERATION, caller, ErrorCode.OK);
+function authorize(context: Context, caller: ReadCaller): boolean {
+  const { superuserDigest, superuserX509 } = context.options;
+  const isRestricted = superuserDigest !== '' || superuserX509 !== '' || context.tree.callers.policy !== null;
+  if (isRestricted) return context.unary.permitsSuperuser(OPERATION, caller, true);
+  context.authenticator.record(OPERATION, caller, ErrorCode.OK);
   return true;
 }

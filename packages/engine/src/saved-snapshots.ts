@@ -1,17 +1,13 @@
 import { openChunk } from '@grove/storage';
 import type { SnapshotInfo } from '@grove/storage';
 import { summaryOf } from '@grove/tree';
-import type { TreeApi } from '@grove/tree';
 import { ErrorCode, encodeSavedSnapshotChunk, encodeSavedSnapshotEnd, encodeSavedSnapshotHeader } from '@grove/wire';
-import type { Lineage } from '@grove/wire';
-import { LINEARIZABLE } from './clients/unary-calls';
-import type { UnaryCalls } from './clients/unary-calls';
-import { clusterMembers } from './membership/configuration-rules';
 import type { MembershipCall, PartSink } from './api';
-import type { Clock, Host, TimerHandle } from './ports';
+import { LINEARIZABLE } from './clients/unary-calls';
+import type { Context } from './context';
+import { clusterMembers } from './membership/configuration-rules';
+import type { TimerHandle } from './ports';
 import { RETRY_AFTER_MS } from './reads/freshness';
-import type { SnapshotSchedule } from './state/snapshot-schedule';
-import type { Snapshots } from './state/snapshots';
 
 /** Maximum concurrent snapshot streams. Each one reads from disk and pins a snapshot. */
 const CONCURRENT_STREAMS_MAX = 4;
@@ -34,21 +30,6 @@ const SUPERUSER_REQUIRED =
   'only a superuser can save a snapshot, because it contains all data regardless of ACLs: authenticate as a superuser ' +
   '(see --superuser-digest and --superuser-x509)';
 
-export interface SavedSnapshotsDeps {
-  readonly clusterName: string;
-  readonly lineage: Lineage;
-  readonly unary: Pick<UnaryCalls, 'resolveCaller' | 'permitsSuperuser' | 'whenFresh'>;
-  readonly schedule: Pick<SnapshotSchedule, 'request'>;
-  readonly snapshots: Pick<Snapshots, 'pin' | 'readChunk' | 'discard'>;
-  readonly clock: Clock;
-  readonly host: Host;
-  tree(): TreeApi;
-  /** Returns how long this replica has been without a leader, or 0 if it has one. */
-  leaderlessMs(): number;
-  /** Returns how long this replica has been waiting for a majority to confirm a snapshot. */
-  unconfirmedMs(): number;
-}
-
 /**
  * Implements the SaveSnapshot RPC. It streams one of this replica's snapshots from disk at the caller's pace, so a slow caller uses little
  * memory and concurrent callers can share a snapshot.
@@ -56,16 +37,16 @@ export interface SavedSnapshotsDeps {
 export class SavedSnapshots {
   private readonly streams = new Set<SnapshotStream>();
 
-  constructor(private readonly replica: SavedSnapshotsDeps) {}
+  constructor(private readonly context: Context) {}
 
   open(call: MembershipCall, sink: PartSink): { cancel(): void } {
-    const stream = new SnapshotStream(this.replica, sink, () => this.streams.delete(stream));
+    const stream = new SnapshotStream(this.context, sink, () => this.streams.delete(stream));
     const fail = (code: number, message: string, retryAfterMs = 0): void => {
       stream.end(code, message, retryAfterMs);
     };
-    this.replica.unary.resolveCaller(call, fail, (caller) => {
+    this.context.unary.resolveCaller(call, fail, (caller) => {
       if (stream.isEnded) return;
-      if (!this.replica.unary.permitsSuperuser('saveSnapshot', caller)) {
+      if (!this.context.unary.permitsSuperuser('saveSnapshot', caller)) {
         fail(ErrorCode.NOAUTH, SUPERUSER_REQUIRED);
       } else if (this.streams.size >= CONCURRENT_STREAMS_MAX) {
         fail(
@@ -75,7 +56,7 @@ export class SavedSnapshots {
         );
       } else {
         this.streams.add(stream);
-        stream.begin(() => this.replica.unary.permitsSuperuser('saveSnapshot', caller, true));
+        stream.begin(() => this.context.unary.permitsSuperuser('saveSnapshot', caller, true));
       }
     });
     return {
@@ -106,20 +87,20 @@ class SnapshotStream {
   private movedMs = 0;
 
   constructor(
-    private readonly replica: SavedSnapshotsDeps,
+    private readonly context: Context,
     private readonly sink: PartSink,
     private readonly onEnded: () => void,
   ) {}
 
   begin(isPermitted: () => boolean): void {
-    const { replica } = this;
-    this.startMs = replica.clock.nowMs();
+    const { context } = this;
+    this.startMs = context.clock.nowMs();
     const fail = (code: number, message: string, retryAfterMs = 0): void => {
       this.end(code, message, retryAfterMs);
     };
     this.awaitLeader();
     // Catch up with the leader first, because the snapshot must include every write that was acknowledged before the call.
-    replica.unary.whenFresh(LINEARIZABLE, fail, () => {
+    context.unary.whenFresh(LINEARIZABLE, fail, () => {
       if (this.isEnded) return;
       if (!isPermitted()) {
         fail(ErrorCode.NOAUTH, SUPERUSER_REQUIRED);
@@ -127,7 +108,7 @@ class SnapshotStream {
       }
       this.clearTimer();
       this.awaitConfirmation();
-      this.stopWaiting = replica.schedule.request(replica.tree().appliedZxid, (stored) => {
+      this.stopWaiting = context.snapshotSchedule.request(context.tree.appliedZxid, (stored) => {
         this.clearTimer();
         this.send(stored);
       });
@@ -135,8 +116,8 @@ class SnapshotStream {
   }
 
   private awaitConfirmation(): void {
-    this.timer = this.replica.clock.setTimer(UNCONFIRMED_MS_MAX / 2, () => {
-      if (this.replica.unconfirmedMs() < UNCONFIRMED_MS_MAX) this.awaitConfirmation();
+    this.timer = this.context.clock.setTimer(UNCONFIRMED_MS_MAX / 2, () => {
+      if (this.context.confirmation.waitingMs < UNCONFIRMED_MS_MAX) this.awaitConfirmation();
       else this.end(ErrorCode.CONNECTIONLOSS, UNCONFIRMED, RETRY_AFTER_MS);
     });
   }
@@ -146,23 +127,23 @@ class SnapshotStream {
    * leader.
    */
   private awaitLeader(): void {
-    if (this.replica.leaderlessMs() >= LEADERLESS_MS) {
+    if (this.context.leader.leaderlessMs >= LEADERLESS_MS) {
       this.end(ErrorCode.CONNECTIONLOSS, 'this replica has no leader, so its state may be stale; retry on another replica', RETRY_AFTER_MS);
       return;
     }
-    this.timer = this.replica.clock.setTimer(LEADERLESS_MS / 10, () => {
+    this.timer = this.context.clock.setTimer(LEADERLESS_MS / 10, () => {
       this.awaitLeader();
     });
   }
 
   private send(stored: SnapshotInfo): void {
-    this.unpin = this.replica.snapshots.pin(stored.meta.index);
-    this.movedMs = this.replica.clock.nowMs();
+    this.unpin = this.context.snapshots.pin(stored.meta.index);
+    this.movedMs = this.context.clock.nowMs();
     this.readNext(stored);
   }
 
   private readNext(stored: SnapshotInfo): void {
-    const { snapshots, host } = this.replica;
+    const { snapshots, host } = this.context;
     const { index } = stored.meta;
     const chunk = this.chunks;
     snapshots.readChunk(index, chunk, (error, raw) => {
@@ -189,7 +170,7 @@ class SnapshotStream {
 
   /** Deletes a corrupted snapshot. A restart needs one too, so the replacement does not wait for the next call. */
   private refuseDamaged(stored: SnapshotInfo, reason: string): void {
-    const { schedule, snapshots, host } = this.replica;
+    const { host, snapshots, snapshotSchedule } = this.context;
     const { index } = stored.meta;
     host.log('error', `the snapshot at index ${index} is corrupted (${reason}); deleting it`);
     snapshots.discard(index, (error) => {
@@ -197,13 +178,13 @@ class SnapshotStream {
         host.fatal('failed to delete a snapshot', error);
         return;
       }
-      schedule.request(index, () => undefined);
+      snapshotSchedule.request(index, () => undefined);
       this.end(ErrorCode.CONNECTIONLOSS, `the snapshot on disk was corrupted (${reason}); retry`, RETRY_AFTER_MS);
     });
   }
 
   private sendHeader(stored: SnapshotInfo, firstChunk: Uint8Array): boolean {
-    const { clusterName, lineage } = this.replica;
+    const { logStore, options } = this.context;
     const summary = summaryOf(firstChunk);
     if (summary === null) return false;
     const { zxid, timeMs, znodes, sessions, featureLevel, clusterId } = summary;
@@ -214,8 +195,8 @@ class SnapshotStream {
         digest: stored.digest,
         znodes,
         sessions,
-        cluster: clusterName,
-        ...lineage,
+        cluster: options.clusterName,
+        ...logStore.lineage,
         ...(clusterId !== '' && { clusterUuid: clusterId }),
         featureLevel,
         members: clusterMembers(stored.meta.config),
@@ -230,7 +211,7 @@ class SnapshotStream {
   /** Reads the next chunk, or finishes, once the caller's backlog allows it. */
   private advance(stored: SnapshotInfo): void {
     if (this.isEnded) return;
-    const { clock } = this.replica;
+    const { clock } = this.context;
     const nowMs = clock.nowMs();
     const backlog = this.sink.backlogBytes();
     if (backlog !== this.backlog) this.movedMs = nowMs;
@@ -244,7 +225,7 @@ class SnapshotStream {
       this.sink.send(encodeSavedSnapshotEnd(this.chunks, this.bytes));
     } else if (this.isFullySent && backlog === 0) {
       const durationMs = Math.round(nowMs - this.startMs);
-      this.replica.host.log('info', 'snapshot sent to client', { zxid: stored.meta.index, bytes: this.bytes, durationMs });
+      this.context.host.log('info', 'snapshot sent to client', { zxid: stored.meta.index, bytes: this.bytes, durationMs });
       this.end(ErrorCode.OK, '');
       return;
     }
@@ -274,7 +255,7 @@ class SnapshotStream {
   }
 
   private clearTimer(): void {
-    if (this.timer !== null) this.replica.clock.clearTimer(this.timer);
+    if (this.timer !== null) this.context.clock.clearTimer(this.timer);
     this.timer = null;
   }
 }

@@ -4,9 +4,8 @@ import { ErrorCode, decodeControl, decodeSnapshot, encodeControl, encodeSnapshot
 import type { DigestSamples } from '@grove/wire';
 import type { EngineOptions } from './options';
 import type { PeerChannel } from './ports';
-import type { StateIntegrity } from './state-integrity';
-import type { Snapshots } from './state/snapshots';
 import { StateAudit } from './state/state-audit';
+import { contextOf, memberContextOf } from './testing/engine-context';
 import { TestClient, TestCluster, create } from './testing/test-cluster';
 import type { TestReplica } from './testing/test-cluster';
 
@@ -70,19 +69,17 @@ class Three {
   }
 }
 
-function inside(replica: TestReplica): { snapshots: Snapshots; live: { integrity: StateIntegrity; tree(): { state: TreeState } } } {
-  return replica.engine as unknown as ReturnType<typeof inside>;
-}
+const stateOf = (replica: TestReplica): TreeState => (memberContextOf(replica.engine).tree as unknown as { state: TreeState }).state;
 
 function flipValue(replica: TestReplica): void {
-  const { store } = inside(replica).live.tree().state;
+  const { store } = stateOf(replica);
   const reference = store.columns.get(store.rowOf(encodeUtf8('/k')), Field.dataRef);
   store.arena.bytesOf(reference)[store.arena.offsetOf(reference)] = 0;
 }
 
 /** Changes `/k` together with its checksums, so that only other replicas can tell. */
 function diverge(replica: TestReplica): void {
-  const { store } = inside(replica).live.tree().state;
+  const { store } = stateOf(replica);
   store.rewriteData(store.rowOf(encodeUtf8('/k')), encodeUtf8('wrong'), false);
 }
 
@@ -107,7 +104,7 @@ function rewriteSamples(three: Three, change: (samples: DigestSamples, from: num
 
 afterEach(() => jest.restoreAllMocks());
 
-const newestIndex = (replica: TestReplica): number => inside(replica).snapshots.newest?.meta.index ?? 0;
+const newestIndex = (replica: TestReplica): number => memberContextOf(replica.engine).snapshots.newest?.meta.index ?? 0;
 const linesWith = (replica: TestReplica, text: string): string[] => replica.logLines.filter((line) => line.includes(text));
 
 function save(cluster: TestCluster, replica: TestReplica): number {
@@ -228,9 +225,9 @@ test('P11: the digest of a replica that has exited does not confirm the same fau
   second.crash();
   diverge(leader);
   cluster.clock.run(200);
-  const { integrity } = inside(leader).live;
-  expect(integrity.guard.hasMajority({ zxid: integrity.guard.newestBlockEnd, digest: leader.engine?.status().digest ?? '' })).toBe(false);
-  expect(integrity.guard.isDisputed).toBe(true);
+  const { digestGuard } = memberContextOf(leader.engine);
+  expect(digestGuard.hasMajority({ zxid: digestGuard.newestBlockEnd, digest: leader.engine?.status().digest ?? '' })).toBe(false);
+  expect(digestGuard.isDisputed).toBe(true);
 });
 
 test('P11: the sender and the recipient of an unconfirmed snapshot count as one witness, even after a restart', () => {
@@ -334,7 +331,7 @@ test('P11: an outvoted replica asks its host to set the data aside, and deletes 
   cluster.clock.run(500);
   third.crash();
   third.start();
-  cluster.clock.until(() => inside(third).live !== null);
+  cluster.clock.until(() => contextOf(third.engine) !== null);
   const chunks = (): unknown => third.snapshots.dump().filter(({ key }) => key[0] === CHUNK_KEY);
   const before = chunks();
   diverge(third);
@@ -345,14 +342,14 @@ test('P11: an outvoted replica asks its host to set the data aside, and deletes 
   expect(linesWith(third, 'will not vote')).toEqual([]);
 });
 
-const changeCount = (replica: TestReplica): number => inside(replica).live.tree().state.history.nextPosition;
+const changeCount = (replica: TestReplica): number => stateOf(replica).history.nextPosition;
 
 /** Makes a replica reject a write because of a wrong version, and removes every trace from its digest before the next comparison. */
 function loseChange({ cluster, second }: Three, wrong: TestReplica): void {
   const client = new TestClient(cluster).open(second.id);
   client.do(create('/lost', ''));
   cluster.untilConverged();
-  const { store } = inside(wrong).live.tree().state;
+  const { store } = stateOf(wrong);
   const row = store.rowOf(encodeUtf8('/lost'));
   store.beginChange(row);
   store.columns.set(row, Field.version, 64);

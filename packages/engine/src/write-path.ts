@@ -1,36 +1,11 @@
-import { votersOf } from '@grove/raft';
-import type { Block, ClusterConfig, Message, ReplicaId, SnapshotMeta } from '@grove/raft';
-import { Feature } from '@grove/tree';
-import type { EntryView, Origin, Outcome, TreeApi } from '@grove/tree';
+import type { Block, ClusterConfig } from '@grove/raft';
+import type { EntryView, Origin, Outcome } from '@grove/tree';
 import { encodeAppend } from '@grove/wire';
-import type { ClientServices } from './client-services';
-import type { KnownLeader } from './clients/known-leader';
-import { Consensus } from './consensus/consensus';
-import type { ConsensusEvents, LogEvents } from './consensus/consensus';
-import { raftOptions } from './consensus/raft-options';
-import { EntryDelivery } from './delivery/entry-delivery';
-import { ApplyLoop } from './log/apply-loop';
-import type { BlockTimes } from './log/block-times';
-import type { ApplyEvents } from './log/apply-loop';
+import type { Context } from './context';
 import { skipBefore } from './log/index-skip';
-import { withoutLateWrites } from './log/late-writes';
-import { LogClock } from './log/log-clock';
-import { Proposer } from './log/proposer';
 import type { GroupVerdict } from './log/proposer';
-import { VoterClocks } from './log/voter-clocks';
-import type { EngineOptions } from './options';
-import type { EnginePorts } from './ports';
+import { versionOf } from './membership/configuration-rules';
 import { epochAbove } from './state/startup';
-import type { Recovered } from './state/startup';
-import type { FlushScheduler } from './flush-scheduler';
-
-/** Callbacks that the write path makes for each block (a batch of log entries). */
-export interface BlockEvents {
-  onConfigApplied(config: ClusterConfig, index: number, term: number): void;
-  onLevelApplied(index: number, term: number): void;
-  /** Called after a batch of blocks is applied, with the time spent applying them. */
-  onBlocksApplied(durationMs: number): void;
-}
 
 /**
  * The path of a write from request to response. The methods appear in this order:
@@ -40,134 +15,22 @@ export interface BlockEvents {
  * 3. `onCommit` starts the apply loop.
  * 4. `onEntry` delivers the watch events, and `respond` sends the response.
  */
-export class WritePath implements LogEvents, ApplyEvents {
-  readonly consensus: Consensus;
-  readonly proposer: Proposer;
-  readonly voterClocks: VoterClocks;
-  readonly logClock: LogClock;
-  readonly apply: ApplyLoop;
-  readonly delivery: EntryDelivery;
-  private readonly forwarder;
-  private tree: TreeApi;
-  private voters: { readonly config: ClusterConfig; readonly ids: readonly ReplicaId[] } | null = null;
+export class WritePath {
   private isResendRequested = false;
 
-  constructor(
-    private readonly options: EngineOptions,
-    private readonly ports: EnginePorts,
-    private readonly recovered: Recovered,
-    config: ClusterConfig,
-    isNewCluster: boolean,
-    private readonly clients: ClientServices,
-    private readonly leader: KnownLeader,
-    private readonly turn: FlushScheduler,
-    private readonly times: BlockTimes,
-    private readonly events: ConsensusEvents & BlockEvents,
-  ) {
-    const { clock, host, transport } = ports;
-    this.forwarder = clients.forwarder;
-    this.tree = recovered.tree;
-    this.consensus = new Consensus(
-      raftOptions(options, recovered.incarnation),
-      {
-        hardState: recovered.hardState,
-        snapshot: recovered.snapshot,
-        blocks: recovered.blocks,
-        logStart: recovered.logStart,
-        config,
-        damaged: recovered.damaged,
-        committed: recovered.committed,
-        isNewCluster,
-        random: () => ports.random.next(),
-      },
-      clock,
-      clients.runningClock,
-      transport,
-      recovered.log,
-      host,
-      this,
-      events,
-    );
-    this.voterClocks = new VoterClocks(options.replica, clock, () => this.voterIds());
-    this.logClock = new LogClock({
-      nowMs: () => clock.nowMs(),
-      wallMs: () => clock.wallMs(),
-      evidence: (nowMs) => this.voterClocks.evidence(nowMs),
-      tree: () => this.tree,
-      stampIntervalMs: options.reapIntervalMs,
-      onCorrected: (stepMs) => {
-        host.log('warn', "adjusted cluster time to match the voters' clocks; the remaining lifetime of TTL znodes is unchanged", {
-          stepMs,
-        });
-      },
-    });
-    this.proposer = new Proposer(
-      {
-        canPropose: () => this.consensus.raft.canPropose,
-        isDiskOverdue: () => this.consensus.raft.isDiskOverdue,
-        undurableBlocks: () => this.consensus.raft.undurableBlocks,
-        unappliedBytes: () => this.apply.heldBytes,
-        hasUncommitted: () => this.consensus.raft.commitIndex < this.consensus.raft.lastIndex,
-        screen: (groups, count, timeMs) => {
-          const { distances, lastIndex } = this.consensus.raft;
-          return withoutLateWrites(groups, this.tree, distances.entriesBetween(this.tree.appliedZxid, lastIndex), count, timeMs);
-        },
-        appliedNumber: (origin, epoch) => this.tree.lastOriginNumber(origin, epoch),
-        propose: (count, body, origins) => {
-          this.consensus.busy.onStep(body.length);
-          const waiting = this.tree.featureLevel >= Feature.earlyCommit ? origins : [];
-          this.consensus.step({ type: 'propose', count, body, waiting });
-        },
-      },
-      this.logClock,
-      options.blockBytesMax,
-      options.maxWaitingBytes,
-      (entries, bytes) => {
-        host.observe.proposed(entries, bytes);
-      },
-    );
-    this.apply = new ApplyLoop(recovered.tree, recovered.position, recovered.blocks, clock, this);
-    this.delivery = new EntryDelivery({
-      events: clients.events,
-      frames: clients.frames,
-      apply: () => this.apply,
-      afterEvents: (zxid, origin, outcome) => {
-        this.respond(zxid, origin, outcome);
-      },
-      drainAll: () => {
-        clients.sessions.drainAll();
-      },
-      requestFlush: turn.requestFlush,
-      defer: (callback) => {
-        turn.defer(() => {
-          this.consensus.busy.poll();
-          callback();
-          this.consensus.busy.poll();
-        });
-      },
-    });
-  }
-
-  /** Returns the voter IDs. The result is cached because it is needed for every block. */
-  private voterIds(): readonly ReplicaId[] {
-    const { config } = this.consensus.raft;
-    if (this.voters?.config !== config) this.voters = { config, ids: votersOf(config) };
-    return this.voters.ids;
-  }
+  constructor(private readonly context: Context) {}
 
   // Forwarding.
 
-  /**
-   * Passes a group of entries to the leader, which may be this replica. Returns false if there is no leader or the local proposer rejects
-   * the group.
-   */
-  send(group: Uint8Array): boolean {
-    this.consensus.busy.onStep(group.length);
-    if (this.leader.id === this.options.replica) return this.accept(group).taken;
-    if (this.leader.id === null) return false;
-    this.clients.lag.onForwarded();
-    this.ports.transport.send(this.leader.id, 'append', encodeAppend({ type: 'forward', term: this.consensus.raft.term, group }));
-    return true;
+  /** Passes a group of entries to the leader, which may be this replica. If that fails, the forwarder resends the group later. */
+  send(group: Uint8Array): void {
+    const { busy, lag, leader, raft, replica, transport } = this.context;
+    busy.onStep(group.length);
+    if (leader.id === replica) this.accept(group);
+    else if (leader.id !== null) {
+      lag.onForwarded();
+      transport.send(leader.id, 'append', encodeAppend({ type: 'forward', term: raft.term, group }));
+    }
   }
 
   /**
@@ -175,132 +38,167 @@ export class WritePath implements LogEvents, ApplyEvents {
    * group, and the next leader skips when the group is resent.
    */
   accept(group: Uint8Array): GroupVerdict {
-    const to = skipBefore(group, this.consensus.raft.lastIndex);
-    if (to !== null) this.consensus.step({ type: 'skip', to });
-    return this.proposer.add(group);
+    const to = skipBefore(group, this.context.raft.lastIndex);
+    if (to !== null) this.context.step({ type: 'skip', to });
+    return this.context.proposer.add(group);
   }
 
   /** Forwards a single write now, instead of at the end of this tick. */
   forwardNow(): void {
-    this.forwarder.flush(this.clients.nowMs());
-    if (this.proposer.hasSingleWrite) this.proposer.pump();
+    const { clock, forwarder, proposer } = this.context;
+    forwarder.flush(clock.nowMs());
+    if (proposer.hasSingleWrite) proposer.pump();
   }
 
   /** Resends all unapplied groups at the end of this tick. */
   resendLater(): void {
     this.isResendRequested = true;
-    this.turn.requestFlush();
+    this.context.requestFlush();
   }
 
   resend(nowMs: number): void {
     if (!this.isResendRequested) return;
     this.isResendRequested = false;
-    this.forwarder.resend(nowMs);
+    this.context.forwarder.resend(nowMs);
   }
 
   // Replication.
 
+  /** Called when blocks are appended to the log. If `truncateFrom` is set, they replace the log from that index on. */
   onBlocksAppended(truncateFrom: number | null, blocks: readonly Block[]): void {
-    this.apply.onBlocksAppended(truncateFrom, blocks);
-    if (truncateFrom !== null) this.times.onTruncated();
-    const nowMs = this.clients.nowMs();
-    for (const { lastIndex } of blocks) this.times.onAppended(lastIndex, nowMs);
+    const { apply, blockTimes, clock } = this.context;
+    apply.onBlocksAppended(truncateFrom, blocks);
+    if (truncateFrom !== null) blockTimes.onTruncated();
+    const nowMs = clock.nowMs();
+    for (const { lastIndex } of blocks) blockTimes.onAppended(lastIndex, nowMs);
   }
 
-  onClockRequested(request: Message): void {
-    this.voterClocks.onRequest(request);
-  }
-
+  /** Called when new blocks are durable on this replica. */
   onPersisted(): void {
-    this.times.onPersisted(this.consensus.raft.undurableBlocks, this.clients.nowMs());
-    this.proposer.pump();
+    const { blockTimes, clock, proposer, raft } = this.context;
+    blockTimes.onPersisted(raft.undurableBlocks, clock.nowMs());
+    proposer.pump();
   }
 
+  /** Called if commit notices are waiting. They are sent now if no append in this tick will carry the commit index. */
   onCommitNotices(): void {
-    // Send commit notices now if nothing is waiting to be proposed, because no append in this tick will carry the commit index.
-    if (this.proposer.bytesWaiting === 0 && !this.forwarder.isGathering) this.consensus.sendCommitNotices();
-    else this.turn.requestFlush();
+    const { consensus, forwarder, proposer } = this.context;
+    if (proposer.bytesWaiting === 0 && !forwarder.isGathering) consensus.sendCommitNotices();
+    else this.context.requestFlush();
   }
 
+  /** Returns true if no local client has a write in flight and no write is waiting to be proposed. */
   hasOnlyRemoteWaiters(): boolean {
-    return this.forwarder.pendingCount === 0 && this.proposer.bytesWaiting === 0;
+    return this.context.forwarder.pendingCount === 0 && this.context.proposer.bytesWaiting === 0;
   }
 
   onCommit(index: number): void {
-    this.times.onCommitted(index, this.clients.nowMs());
-    this.apply.commitTo(index);
+    const { apply, blockTimes, clock, frames, proposer } = this.context;
+    blockTimes.onCommitted(index, clock.nowMs());
+    apply.commitTo(index);
     // If only a few clients are waiting, send their responses now. If the responses were written to HTTP/2 at the end of the tick, they
     // would be sent only after the next socket poll.
-    if (this.clients.frames.areFew) this.clients.frames.flush(this.clients.nowMsOfClock);
-    if (this.proposer.bytesWaiting > 0) this.turn.requestFlush();
+    if (frames.areFew) frames.flush();
+    if (proposer.bytesWaiting > 0) this.context.requestFlush();
   }
 
-  // Applying and responding.
+  // Applying and responding. The apply loop calls these methods.
 
+  /** Called with the leader's timestamp and the term of a block. */
   onTimestamp(timeMs: number, term: number): void {
+    const { leader, logClock, raft } = this.context;
     // Ignore timestamps from earlier terms: the cluster may have been down for any length of time since then.
-    if (term === this.consensus.raft.term && this.leader.id !== null) this.logClock.observe(timeMs);
+    if (term === raft.term && leader.id !== null) logClock.observe(timeMs);
   }
 
+  /** Called before each entry is applied. Returns false to postpone the entry to the next tick. */
   beforeEntry(origin: Origin): boolean {
-    this.consensus.busy.poll();
-    const isOwn = origin.replica === this.options.replica;
-    const isOfThisRun = isOwn && origin.epoch === this.forwarder.epoch;
-    const { audit } = this.ports;
+    const { busy, forwarder, ports, replica, tree } = this.context;
+    busy.poll();
+    const isOwn = origin.replica === replica;
+    const isOfThisRun = isOwn && origin.epoch === forwarder.epoch;
     // Each write is audited once, by the replica that received it.
-    if (audit !== undefined) this.tree.audit.isEnabled = isOfThisRun || (isOwn && this.tree.appliedZxid >= audit.recordedZxid);
-    return !isOfThisRun || this.forwarder.beforeOwnEntry(origin.number);
+    if (ports.audit !== undefined) tree.audit.isEnabled = isOfThisRun || (isOwn && tree.appliedZxid >= ports.audit.recordedZxid);
+    return !isOfThisRun || forwarder.beforeOwnEntry(origin.number);
   }
 
+  /** Called after each entry is applied, to send its watch events and then its response (P6). */
   onEntry(zxid: number, origin: Origin, outcome: Outcome): void {
-    this.consensus.busy.poll();
-    this.delivery.onEntry(zxid, origin, outcome);
-    this.consensus.busy.poll();
+    const { busy, delivery } = this.context;
+    busy.poll();
+    delivery.onEntry(zxid, origin, outcome);
+    busy.poll();
   }
 
   /** Delivers an entry's session changes and response, after its events have been sent. */
-  private respond(zxid: number, origin: Origin, outcome: Outcome): void {
-    const { replica } = this.options;
-    for (const change of this.tree.takeSessionChanges()) {
-      this.clients.sessionCounts.onChange(change);
-      this.clients.sessions.onChange(change, origin.replica);
+  respond(zxid: number, origin: Origin, outcome: Outcome): void {
+    const { context } = this;
+    const { forwarder, replica } = context;
+    for (const change of context.tree.takeSessionChanges()) {
+      context.sessionCounts.onChange(change);
+      context.sessions.onChange(change, origin.replica);
     }
-    this.clients.checkImportPhase();
-    if (outcome.disposition === 'gap' && this.leader.id === replica) this.proposer.forget(origin.replica);
+    context.stateImport.checkPhase();
+    if (outcome.disposition === 'gap' && context.leader.id === replica) context.proposer.forget(origin.replica);
     if (origin.replica !== replica) return;
     this.checkEpoch();
-    if (origin.epoch !== this.forwarder.epoch) return;
-    if (this.forwarder.onOwnEntry(origin.number, outcome.disposition, zxid, outcome, this.clients.nowMs())) this.resendLater();
+    if (origin.epoch !== forwarder.epoch) return;
+    if (forwarder.onOwnEntry(origin.number, outcome.disposition, zxid, outcome, context.nowMs())) this.resendLater();
   }
 
+  /** Called before `onEntry` for a clock entry that took effect. `entry` is valid only during the call. */
   onClockEntry(entry: EntryView): void {
-    this.clients.sessions.ledger.onEntry(entry);
+    this.context.ledger.onEntry(entry);
   }
 
+  /** Called after the no-op entry that begins a term is applied. */
   onNewTerm(): void {
-    this.clients.sessions.ledger.onNewTerm(this.tree.featureLevel);
+    this.context.ledger.onNewTerm(this.context.tree.featureLevel);
   }
 
-  onConfigBlock(): void {
-    this.delivery.onOwnChange();
-  }
-
+  /** Called with the configuration that takes effect at this index and term. Later snapshots must include it. */
   onConfigApplied(config: ClusterConfig, index: number, term: number): void {
-    this.events.onConfigApplied(config, index, term);
+    const before = this.context.committedConfig;
+    this.context.committedConfig = config;
+    this.context.membership.onConfigApplied(before, config, index, term);
+    this.context.live.connectPeers();
   }
 
+  /** Called after `onConfigApplied`, to send the watch events of the change. */
+  onConfigBlock(): void {
+    this.context.delivery.onOwnChange();
+  }
+
+  /** Called when the feature level is raised at this index and term. */
   onLevelApplied(index: number, term: number): void {
-    this.events.onLevelApplied(index, term);
+    const { changeRequests, committedConfig, host, tree } = this.context;
+    const { featureLevel, clusterId } = tree;
+    host.log('info', 'the cluster feature level was set', { featureLevel, ...(clusterId !== '' && { clusterId }) });
+    changeRequests.onConfigApplied(committedConfig, index, term, versionOf(tree));
   }
 
+  /** Called after each block, while the state corresponds exactly to its end. */
+  onBlockEnd(): void {
+    this.context.digestGuard.onBlockEnd();
+  }
+
+  /** Called after each pass of the apply loop that completes at least one block. The next block may already be partly applied. */
   onProgress(appliedIndex: number, entries: number, durationMs: number): void {
-    const { barrier, traffic, watchStreams } = this.clients;
-    this.ports.host.observe.applied(entries, durationMs);
+    const { context } = this;
+    context.host.observe.applied(entries, durationMs);
     // Each entry of an import writes many znodes, and a replica that lags applies several entries in one tick.
-    if (this.tree.imports.phase === 'importing') this.consensus.busy.onLargeStep();
-    barrier.onApplied(appliedIndex);
-    if (this.proposer.bytesWaiting > 0 || watchStreams.size > 0 || traffic.answered > 0) this.turn.requestFlush();
-    this.events.onBlocksApplied(durationMs);
+    if (context.tree.imports.phase === 'importing') context.busy.onLargeStep();
+    context.barrier.onApplied(appliedIndex);
+    if (context.proposer.bytesWaiting > 0 || context.watchStreams.size > 0 || context.traffic.answered > 0) context.requestFlush();
+    context.periodicTasks.activate();
+    context.changeRequests.onProgress();
+    context.snapshotSchedule.onApplied(durationMs);
+    context.purge.check();
+  }
+
+  /** Resumes the apply loop at the end of this tick, because applying entries now would re-enter the connection that holds it. */
+  releaseApply(holder: object): void {
+    this.context.defer(() => this.context.apply.release(holder));
   }
 
   // Forwarding epochs.
@@ -310,36 +208,20 @@ export class WritePath implements LogEvents, ApplyEvents {
    * this replica ID.
    */
   findEpoch(): void {
-    this.clients.barrier.linearizable({
+    this.context.barrier.linearizable({
       onBarrier: () => {
-        const { forwarder, recovered, tree } = this;
-        if (!forwarder.hasBegun) forwarder.begin(epochAbove(recovered, tree.lastOriginEpoch(this.options.replica)));
+        const { forwarder, replica, startup, tree } = this.context;
+        if (!forwarder.hasBegun) forwarder.begin(epochAbove(startup.recovered, tree.lastOriginEpoch(replica)));
       },
     });
   }
 
   /** Restarts forwarding with a new epoch if another process has forwarded writes under this replica's ID with a higher epoch. */
-  private checkEpoch(): void {
-    const { forwarder } = this;
-    if (!forwarder.hasBegun || this.tree.lastOriginEpoch(this.options.replica) <= forwarder.epoch) return;
-    this.clients.endAll("another process has sent writes using this replica's ID: reattach the session");
+  checkEpoch(): void {
+    const { forwarder, replica, tree } = this.context;
+    if (!forwarder.hasBegun || tree.lastOriginEpoch(replica) <= forwarder.epoch) return;
+    this.context.eviction.endAll("another process has sent writes using this replica's ID: reattach the session");
     forwarder.end();
     this.findEpoch();
-  }
-
-  /**
-   * Switches to the state of an installed snapshot. Clients reattach and get the outcomes of in-flight writes from the stored responses.
-   */
-  replaceState(tree: TreeApi, meta: SnapshotMeta): void {
-    this.tree = tree;
-    this.clients.replaceTree(tree);
-    this.delivery.restart();
-    this.apply.restart(tree, { index: meta.index, term: meta.term, chain: meta.chain });
-    this.clients.endAll('the replica installed a snapshot: reconnect and resume from the last cursor');
-    this.onTimestamp(tree.lastTimeMs - tree.clockOffsetMs, meta.term);
-    this.checkEpoch();
-    this.forwarder.skipTo(tree.lastOriginNumber(this.options.replica, this.forwarder.epoch));
-    this.clients.checkImportPhase();
-    this.clients.barrier.onApplied(tree.appliedZxid);
   }
 }

@@ -14,7 +14,7 @@ Engine.prototype.start = function (...args) {
   const timer = setInterval(() => {
     if (!existsSync(file)) return;
     clearInterval(timer);
-    this.live.tree().state.featureLevel += 1;
+    this.context.tree.state.featureLevel += 1;
     rmSync(file);
   }, 20);
   timer.unref();

@@ -1,26 +1,16 @@
-import type { ClusterConfig, Input, Raft } from '@grove/raft';
-import type { TreeApi } from '@grove/tree';
+import type { Context } from '@grove/engine/dist/context';
+import { contextOf } from '@grove/engine/dist/testing/engine-context';
 import type { SimulatedReplica } from './simulated-replica';
 
 /**
- * Private engine state that the simulation uses to change the membership directly, to check whether a corrupted log has been repaired, and
- * to compare an imported tree with its source.
+ * Returns the private state of a replica's engine, or null unless it is running as a member of a cluster. The simulation uses it to change
+ * the membership directly, to check whether a corrupted log has been repaired, and to compare an imported tree with its source.
  */
-export interface EngineInternals {
-  readonly live: {
-    readonly consensus: { readonly raft: Raft; step(input: Input): void };
-    /** The cluster configuration at the applied index. */
-    readonly committedConfig: ClusterConfig;
-    tree(): TreeApi;
-  } | null;
-  readonly recovered: {
-    readonly incarnation: string;
-    readonly log: { readonly damaged: boolean; readonly purgedZxid: number; readonly logStart: { readonly index: number } };
-  } | null;
+export function internalsOf(replica: SimulatedReplica): Context | null {
+  return contextOf(replica.process?.engine);
 }
 
-/** Returns a replica's private engine state, or null if its process is down. */
-export function internalsOf(replica: SimulatedReplica): EngineInternals | null {
-  const engine = replica.process?.engine ?? null;
-  return engine === null ? null : (engine as unknown as EngineInternals);
+/** Returns the log of a replica that has opened its data directory, even before it has joined a cluster. */
+export function logOf(replica: SimulatedReplica): Context['logStore'] | undefined {
+  return (replica.process?.engine as { recovered?: { log: Context['logStore'] } | null } | null | undefined)?.recovered?.log;
 }

@@ -1,8 +1,9 @@
+import type { Context } from '@grove/engine/dist/context';
 import { Phase, type EventQueue } from '../environment/event-queue';
 import { stepTowards, type Member } from '@grove/raft';
 import { Feature } from '@grove/tree';
 import type { Membership, MembershipChange } from '@grove/wire';
-import { internalsOf, type EngineInternals } from '../environment/engine-internals';
+import { internalsOf } from '../environment/engine-internals';
 import type { MembershipRequests } from './membership-requests';
 import type { SeededRandom } from '@grove/test-kit';
 import type { SimulatedReplica } from '../environment/simulated-replica';
@@ -117,7 +118,7 @@ export class MembershipChanges {
   private drive(replica: SimulatedReplica, other: SimulatedReplica, isObserver = false): void {
     const { queue } = this;
     for (const { id } of [replica, other]) this.disturbed(id, queue.nowMs + UNSETTLED_MS);
-    const raft = this.leader()?.live?.consensus.raft ?? null;
+    const raft = this.leader()?.raft ?? null;
     const member = raft?.config.members.find(({ id }) => id === replica.id);
     const isCommitted = raft !== null && raft.config.joint === undefined && raft.configIndex <= raft.commitIndex;
     if (isCommitted && isObserver && member?.voter === true) {
@@ -144,9 +145,9 @@ export class MembershipChanges {
    */
   requestEarlyChanges(replica: SimulatedReplica): void {
     this.queue.after(EARLY_CHANGE_INTERVAL_MS, replica.process, Phase.io, () => {
-      const consensus = internalsOf(replica)?.live?.consensus;
-      if (consensus?.raft.role !== 'leader' || consensus.raft.ready) return;
-      consensus.step({ type: 'proposeConfig', config: { members: [...consensus.raft.config.members] } });
+      const context = internalsOf(replica);
+      if (context?.raft.role !== 'leader' || context.raft.ready) return;
+      context.step({ type: 'proposeConfig', config: { members: [...context.raft.config.members] } });
       this.requestEarlyChanges(replica);
     });
   }
@@ -231,8 +232,8 @@ export class MembershipChanges {
   watchAddresses(): void {
     const { task } = this;
     const isMoving = task !== null && task.address !== task.replica.peerAddress;
-    const live = task !== null && !isMoving ? null : (this.leader()?.live ?? null);
-    for (const { id, peerAddress } of live?.committedConfig.members ?? []) {
+    const context = task !== null && !isMoving ? null : this.leader();
+    for (const { id, peerAddress } of context?.committedConfig.members ?? []) {
       const replica = this.replicas[id - 1];
       if (replica === undefined || replica.peerAddress === peerAddress || replica === task?.replica) continue;
       const correction = { replica, backAtMs: this.queue.nowMs, wipes: false, address: replica.peerAddress, movesFirst: true };
@@ -256,13 +257,13 @@ export class MembershipChanges {
     if (task === null) return;
     const { replica, address } = task;
     this.disturbed(replica.id, queue.nowMs + UNSETTLED_MS);
-    const live = this.leader()?.live ?? null;
-    if (live !== null) {
-      const inForce = live.consensus.raft.config.members.find(({ id }) => id === replica.id);
-      const committed = live.committedConfig.members.find(({ id }) => id === replica.id);
+    const context = this.leader();
+    if (context !== null) {
+      const inForce = context.raft.config.members.find(({ id }) => id === replica.id);
+      const committed = context.committedConfig.members.find(({ id }) => id === replica.id);
       const isMember = inForce !== undefined && inForce.incarnation !== '' && committed?.incarnation === inForce.incarnation;
       const isAt = inForce?.peerAddress === address && committed?.peerAddress === address;
-      const isFound = isMember && isAt && inForce.replaced !== true && live.consensus.raft.config.joint === undefined;
+      const isFound = isMember && isAt && inForce.replaced !== true && context.raft.config.joint === undefined;
       const isIdle = queue.nowMs >= Math.max(task.backAtMs, this.requestInFlightUntilMs);
       if (task.movesFirst || isFound) this.moveReplica(task);
       if (isFound && isIdle) {
@@ -343,21 +344,21 @@ export class MembershipChanges {
     if (leads === null || process === null) return false;
     this.changes++;
     queue.after(0, process, Phase.io, () => {
-      const live = internalsOf(leads)?.live ?? null;
-      if (live === null) return;
-      const members = edit(live.consensus.raft.config.members);
+      const context = internalsOf(leads);
+      if (context === null) return;
+      const members = edit(context.raft.config.members);
       if (this.trace.enabled) {
         this.trace.add('operator', `members: ${members.map(({ id, voter }) => `${id}${voter ? '' : ' (learner)'}`).join(', ')}`);
       }
-      const config = stepTowards(live.consensus.raft.config, { members });
-      live.consensus.step({ type: 'proposeConfig', config });
-      if (live.consensus.raft.config !== config) return;
+      const config = stepTowards(context.raft.config, { members });
+      context.consensus.step({ type: 'proposeConfig', config });
+      if (context.raft.config !== config) return;
       this.votersMin = Math.min(this.votersMin, members.filter(({ voter }) => voter).length);
     });
     return true;
   }
 
-  private leader(): EngineInternals | null {
+  private leader(): Context | null {
     const leads = this.leading();
     return leads === null ? null : internalsOf(leads);
   }

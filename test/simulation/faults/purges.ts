@@ -1,7 +1,7 @@
 import { BLOCKS_START, blockKey } from '@grove/storage/dist/log-keys';
 import { METAS_START, metaKey } from '@grove/storage/dist/snapshot-keys';
 import type { SeededRandom } from '@grove/test-kit';
-import { internalsOf } from '../environment/engine-internals';
+import { internalsOf, logOf } from '../environment/engine-internals';
 import { Phase, type EventQueue } from '../environment/event-queue';
 import { keyOf } from '../environment/simulated-disk';
 import type { SimulatedHistory } from '../environment/simulated-history';
@@ -36,7 +36,7 @@ export class Purges {
   /** True if every replica has completed the last purge in its state, which includes every confirmed purge. */
   get areComplete(): boolean {
     return this.replicas.every((replica) => {
-      const zxid = internalsOf(replica)?.live?.tree().purgeZxid ?? 0;
+      const zxid = internalsOf(replica)?.tree.purgeZxid ?? 0;
       return zxid >= this.confirmedZxid && completedZxidOf(replica) === zxid;
     });
   }
@@ -76,5 +76,5 @@ export class Purges {
 }
 
 function completedZxidOf(replica: SimulatedReplica): number {
-  return internalsOf(replica)?.recovered?.log.purgedZxid ?? 0;
+  return logOf(replica)?.purgedZxid ?? 0;
 }

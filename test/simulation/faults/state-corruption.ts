@@ -1,4 +1,4 @@
-import type { StateAudit } from '@grove/engine/dist/state/state-audit';
+import { memberContextOf } from '@grove/engine/dist/testing/engine-context';
 import { SeededRandom } from '@grove/test-kit';
 import { Field, HASHED_START, NumberField, RowKind } from '@grove/tree/dist/memory/znode-columns';
 import type { TreeState } from '@grove/tree/dist/state/tree-state';
@@ -112,15 +112,16 @@ const EXPOSING_PARTS: Readonly<Partial<Record<PlantedFault, string>>> = {
 
 /** Makes a process give up waiting for a majority after one distance between snapshots. The real 16 would outlast most runs. */
 function shortenUnconfirmedLog({ engine }: WatchedProcess): void {
-  const { live } = engine as unknown as { live: { snapshots: { hasGrown(index: number, bytes: number, factor: number): boolean } } };
-  const hasGrown = live.snapshots.hasGrown.bind(live.snapshots);
-  live.snapshots.hasGrown = (index, bytes) => hasGrown(index, bytes, 1);
+  const schedule = memberContextOf(engine).snapshotSchedule as unknown as {
+    hasGrown(index: number, bytes: number, factor: number): boolean;
+  };
+  const hasGrown = schedule.hasGrown.bind(schedule);
+  schedule.hasGrown = (index, bytes) => hasGrown(index, bytes, 1);
 }
 
 /** Makes every audit of a process pass, as it would if a bug in that replica repeated the fault during the replay. */
 function repeatFaultInAudits(process: WatchedProcess): void {
-  const { live } = process.engine as unknown as { live: { integrity: { confirmation: { deps: { audit: StateAudit } } } } };
-  live.integrity.confirmation.deps.audit.begin = (request) => request.done('correct', 0);
+  memberContextOf(process.engine).audit.begin = (request) => request.done('correct', 0);
   process.cannotAudit = true;
 }
 

@@ -1,4 +1,5 @@
 import type { EngineApi, EngineOptions } from '@grove/engine';
+import { contextOf } from '@grove/engine/dist/testing/engine-context';
 import type { DurableLog } from '../environment/durable-log';
 import type { Report } from '../violation';
 
@@ -6,22 +7,15 @@ import type { Report } from '../violation';
  * The engine's private queues and buffers. They are inspected directly, so that the check does not depend on the engine's own accounting.
  */
 interface EngineBuffers {
-  readonly live: {
-    readonly writes: { readonly proposer: { readonly waitingBytes: number } };
-    readonly clients: {
-      readonly forwarder: { readonly pendingBytes: number; readonly pendingCount: number };
-      readonly unary: { readonly pending: ReadonlyMap<number, unknown> };
-      readonly barrier: {
-        readonly queued: readonly unknown[];
-        readonly waiting: readonly unknown[];
-        readonly inFlight: ReadonlyMap<number, unknown>;
-      };
-    };
-    tree(): {
-      readonly state: { readonly history: { readonly heldBytes: number }; readonly requestIds: { readonly count: number } };
-      forEachSession(visit: (session: { readonly id: number; readonly storedAnswerCount: number }) => void): void;
-    };
-  } | null;
+  readonly proposer: { readonly waitingBytes: number };
+  readonly forwarder: { readonly pendingBytes: number; readonly pendingCount: number };
+  readonly unary: { readonly pending: { readonly pending: ReadonlyMap<number, unknown> } };
+  readonly barrier: {
+    readonly queued: readonly unknown[];
+    readonly waiting: readonly unknown[];
+    readonly inFlight: ReadonlyMap<number, unknown>;
+  };
+  readonly tree: { readonly state: { readonly history: { readonly heldBytes: number }; readonly requestIds: { readonly count: number } } };
 }
 
 /**
@@ -45,17 +39,17 @@ export class MemoryBounds {
 
   /** Called after each event loop iteration that changed state. */
   onTurn(replica: number, engine: EngineApi): void {
-    const live = buffersOf(engine);
-    if (live === null) return;
+    const buffers = buffersOf(engine);
+    if (buffers === null) return;
     const { options } = this;
     const held: readonly (readonly [string, number, number])[] = [
-      ['bytes of forwarded writes', live.clients.forwarder.pendingBytes, options.maxPendingBytes + OVERSHOOT_BYTES],
-      ['bytes waiting to be proposed', live.writes.proposer.waitingBytes, options.maxWaitingBytes + OVERSHOOT_BYTES],
-      ['bytes of watch history', live.tree().state.history.heldBytes, options.historyMaxBytes + HISTORY_SEGMENT_BYTES],
-      ['request ids', live.tree().state.requestIds.count, REQUEST_IDS_MAX],
+      ['bytes of forwarded writes', buffers.forwarder.pendingBytes, options.maxPendingBytes + OVERSHOOT_BYTES],
+      ['bytes waiting to be proposed', buffers.proposer.waitingBytes, options.maxWaitingBytes + OVERSHOOT_BYTES],
+      ['bytes of watch history', buffers.tree.state.history.heldBytes, options.historyMaxBytes + HISTORY_SEGMENT_BYTES],
+      ['request ids', buffers.tree.state.requestIds.count, REQUEST_IDS_MAX],
     ];
     for (const [label, found, bound] of held) {
-      if (found > bound) this.report('bounded memory', `replica ${replica} holds ${found} ${label}, more than ${bound}`);
+      if (!(found <= bound)) this.report('bounded memory', `replica ${replica} holds ${found} ${label}, more than ${bound}`);
     }
   }
 
@@ -72,16 +66,17 @@ export class MemoryBounds {
 
   /** Checks that nothing is left pending after all requests have completed, and that the log has been compacted. */
   onIdle(replica: number, engine: EngineApi, log: DurableLog | undefined): void {
-    const live = buffersOf(engine);
-    if (live === null) return;
-    const { barrier } = live.clients;
+    const buffers = buffersOf(engine);
+    if (buffers === null) return;
+    const { barrier } = buffers;
     const left: readonly (readonly [string, number])[] = [
-      ['forwarded entries', live.clients.forwarder.pendingCount],
-      ['unary calls', live.clients.unary.pending.size],
+      ['forwarded entries', buffers.forwarder.pendingCount],
+      ['unary calls', buffers.unary.pending.pending.size],
       ['pending reads', barrier.queued.length + barrier.waiting.length + barrier.inFlight.size],
     ];
     for (const [label, found] of left) {
-      if (found > 0) this.report('bounded memory', `replica ${replica} still holds ${found} ${label} although all requests have completed`);
+      if (found !== 0)
+        this.report('bounded memory', `replica ${replica} still holds ${found} ${label} although all requests have completed`);
     }
     const kept = this.options.logKeepEntries + 3 * this.options.snapshotEveryEntries + 500;
     const entries = log === undefined || log.blocks[0] === undefined ? 0 : log.lastIndex - log.blocks[0].firstIndex;
@@ -89,9 +84,6 @@ export class MemoryBounds {
   }
 }
 
-function buffersOf(engine: EngineApi): EngineBuffers['live'] {
-  // Fail if the engine's private fields have changed. Otherwise the invariant would silently check nothing.
-  const { live } = engine as unknown as EngineBuffers;
-  if (live === undefined) throw new Error('cannot check memory bounds: the engine has no private field `live`; update this invariant');
-  return live;
+function buffersOf(engine: EngineApi): EngineBuffers | null {
+  return contextOf(engine) as EngineBuffers | null;
 }

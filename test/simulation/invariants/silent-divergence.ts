@@ -1,5 +1,6 @@
 import type { EngineApi, EnginePorts } from '@grove/engine';
 import { SnapshotLoader, type Tree, type TreeOptions } from '@grove/tree';
+import { contextOf } from '@grove/engine/dist/testing/engine-context';
 import type { HistoryListener } from '../environment/simulated-history';
 import type { Report } from '../violation';
 import { withholdOutput } from './silent-divergence-clients';
@@ -42,8 +43,8 @@ export interface WatchedProcess {
 
 /** Returns the state of a process that is neither starting nor stopping. */
 export function treeOf(engine: EngineApi): Tree | null {
-  const { live } = engine as unknown as { live: { stopped: boolean; tree(): Tree } | null };
-  return live === null || live.stopped ? null : live.tree();
+  const context = contextOf(engine);
+  return context === null || context.isStopped ? null : (context.tree as Tree);
 }
 
 /**

@@ -5,13 +5,14 @@ import { RejectionBackoff, SnapshotTransfers } from '@grove/engine/dist/state/sn
 import { Witnesses } from '@grove/engine/dist/state/witnesses';
 import { CONFIRMED } from '@grove/storage';
 import { SnapshotWriter } from '@grove/tree/dist/snapshot/snapshot-writer';
+import type { Context } from '@grove/engine/dist/context';
 
 /** This file removes the defences against a corrupted state (P11) one at a time, to verify that the simulation notices. */
 
 const noop = (): void => {};
 
 export function skipBackgroundVerification(): void {
-  MemoryScrubber.prototype.poll = noop;
+  MemoryScrubber.prototype.poll = () => false;
 }
 
 export function skipSnapshotVerification(): void {
@@ -47,7 +48,8 @@ export function countCopiesAsWitnesses(): void {
 export function keepNoOutvotedData(): void {
   const { onOutvoted } = Divergence.prototype;
   Divergence.prototype.onOutvoted = function (...details): void {
-    const { ports } = this as unknown as { ports: object };
-    onOutvoted.apply(Object.assign(this, { ports: { ...ports, setAside: undefined } }), details);
+    const { context } = this as unknown as { context: Context };
+    Object.assign(context, { ports: { ...context.ports, setAside: undefined } });
+    onOutvoted.apply(this, details);
   };
 }

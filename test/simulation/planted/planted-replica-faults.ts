@@ -10,6 +10,7 @@ import { QuotaTable } from '@grove/tree/dist/state/quota-table';
 import { RequestIds } from '@grove/tree/dist/state/request-ids';
 import { RowWriter } from '@grove/tree/dist/snapshot/row-writer';
 import { EntryKind } from '@grove/wire';
+import type { Context } from '@grove/engine/dist/context';
 
 /** This file patches deliberate bugs into the compiled tree, session and watch modules, to verify that the simulation detects them. */
 
@@ -89,7 +90,7 @@ export function skipOnResume(): void {
 /** Deliberate bug: the leader trusts its own clock and ignores the other voters' clocks. */
 export function trustOwnClock(): void {
   VoterClocks.prototype.evidence = function () {
-    const { clock } = this as unknown as { clock: { wallMs(): number } };
+    const { clock } = (this as unknown as { context: Context }).context;
     return { type: 'confirmed', wallMs: clock.wallMs() };
   };
 }

@@ -1,11 +1,11 @@
 import { emptyAnswer } from '@grove/engine/dist/clients/empty-answer';
 import { Divergence } from '@grove/engine/dist/state/divergence';
 import { DigestGuard } from '@grove/engine/dist/state/digest-guard';
-import { LiveReplica } from '@grove/engine/dist/live-replica';
+import { WritePath } from '@grove/engine/dist/write-path';
 import { ChangeRequests } from '@grove/engine/dist/membership/change-requests';
 import { replacement } from '@grove/engine/dist/membership/configuration-rules';
 import { PeerProcesses } from '@grove/engine/dist/consensus/peer-processes';
-import { IncarnationAdmission, type IncarnationAdmissionDeps } from '@grove/engine/dist/membership/incarnation-admission';
+import { IncarnationAdmission } from '@grove/engine/dist/membership/incarnation-admission';
 import { SessionConnection } from '@grove/engine/dist/clients/session-connection';
 import { WatchTable } from '@grove/tree';
 import { PagedChildren } from '@grove/tree/dist/operations/paged-children';
@@ -13,6 +13,7 @@ import { SessionExecutor } from '@grove/tree/dist/operations/session-executor';
 import { Field } from '@grove/tree/dist/memory/znode-columns';
 import { isWrite, operationTypeOf } from '@grove/wire';
 import type { RequestView, SessionResponseBuilder } from '@grove/wire';
+import type { Context } from '@grove/engine/dist/context';
 
 /**
  * This file patches deliberate bugs into the compiled modules, to verify that the simulation detects them. The bugs affect session features
@@ -50,8 +51,8 @@ export function keepRemovedWatches(): void {
   };
 }
 
-interface ConnectionInternals {
-  readonly host: { tree(): { readonly appliedZxid: number }; markDirty(connection: unknown): void };
+interface ConnectionInternals extends Pick<SessionConnection, 'dirty' | 'endOfTurn'> {
+  readonly context: Context;
   readonly builder: SessionResponseBuilder;
   takeReadOnly(frame: Uint8Array, request: RequestView): void;
 }
@@ -66,8 +67,8 @@ export function acceptWritesWithoutLeader(): void {
       takeReadOnly.call(this, frame, request);
       return;
     }
-    this.builder.answer(request.id, emptyAnswer(this.host.tree().appliedZxid, request.operationField));
-    this.host.markDirty(this);
+    this.builder.answer(request.id, emptyAnswer(this.context.tree.appliedZxid, request.operationField));
+    this.context.frames.markDirty(this);
   };
 }
 
@@ -87,21 +88,21 @@ export function ignoreDigests(): void {
 }
 
 interface ReplicaInternals {
-  tree(): { readonly state: { readonly origins: { readonly positions: Map<number, unknown> } } };
+  readonly context: { readonly tree: { readonly state: { readonly origins: { readonly positions: Map<number, unknown> } } } };
 }
 
 /** Deliberate bug: when a member is removed, the replicas discard the state that deduplicates the writes forwarded by that member. */
 export function forgetRemovedOrigins(): void {
-  const { onConfigApplied } = LiveReplica.prototype;
-  LiveReplica.prototype.onConfigApplied = function (config, index, term): void {
+  const { onConfigApplied } = WritePath.prototype;
+  WritePath.prototype.onConfigApplied = function (config, index, term): void {
     onConfigApplied.call(this, config, index, term);
-    const { positions } = (this as unknown as ReplicaInternals).tree().state.origins;
+    const { positions } = (this as unknown as ReplicaInternals).context.tree.state.origins;
     for (const replica of positions.keys()) if (!config.members.some(({ id }) => id === replica)) positions.delete(replica);
   };
 }
 
 interface RequestsInternals {
-  readonly host: { raft(): { readonly config: unknown } };
+  readonly context: Context;
   settle(request: { readonly placed: { readonly index: number } | null }): void;
   succeeded(request: unknown, config: unknown, version: number): void;
 }
@@ -110,7 +111,7 @@ interface RequestsInternals {
 export function ackMembershipEarly(): void {
   const prototype = ChangeRequests.prototype as unknown as RequestsInternals;
   prototype.settle = function (request): void {
-    if (request.placed !== null) this.succeeded(request, this.host.raft().config, request.placed.index);
+    if (request.placed !== null) this.succeeded(request, this.context.raft.config, request.placed.index);
   };
 }
 
@@ -125,11 +126,10 @@ export function acceptClones(): void {
  */
 export function admitStrays(): void {
   IncarnationAdmission.prototype.take = function (probe): void {
-    const { host } = this as unknown as { readonly host: IncarnationAdmissionDeps };
-    const raft = host.raft();
-    const config = host.isReadyLeader() ? replacement(raft.config, probe) : null;
+    const { consensus, leader, raft } = (this as unknown as { readonly context: Context }).context;
+    const config = leader.isReadyLeader ? replacement(raft.config, probe) : null;
     const member = raft.config.members.find(({ id }) => id === probe.replica);
     if (config === null || (member?.incarnation !== '' && raft.isPeerActive(probe.replica))) return;
-    host.step({ type: 'proposeConfig', config });
+    consensus.step({ type: 'proposeConfig', config });
   };
 }

@@ -1,28 +1,28 @@
 import { PingTracker } from '@grove/client/dist/session/ping-tracker';
 import { ProgressExchange } from '@grove/engine/dist/consensus/progress-exchange';
-import { LiveReplica } from '@grove/engine/dist/live-replica';
+import { ClientEviction } from '@grove/engine/dist/client-eviction';
 import { ReplicaLag } from '@grove/engine/dist/reads/replica-lag';
 
 /** This file patches in deliberate bugs that strand the clients of a slow replica or link (P13 and P14). */
 
-/** The private members of `LiveReplica` that the lag check uses. */
+/** The private members of `ClientEviction` that the lag check uses. */
 interface LagCheck {
-  readonly consensus: { readonly raft: { readonly diskWaitingMs: number } };
-  checkLag(nowMs: number): void;
+  readonly context: { readonly raft: { readonly diskWaitingMs: number } };
+  measureLag(nowMs: number): void;
 }
 
 const HUNG_DISK_MS = 10_000;
 
 /** Deliberate bug: a replica that waits for its disk keeps serving its clients, until one write has taken 10 s. */
 export function tolerateBadDisks(): void {
-  const replica = LiveReplica.prototype as unknown as LagCheck;
-  const { checkLag } = replica;
+  const eviction = ClientEviction.prototype as unknown as LagCheck;
+  const { measureLag } = eviction;
   const { evaluate } = ReplicaLag.prototype;
   let isTolerated = false;
-  replica.checkLag = function (nowMs): void {
-    const { diskWaitingMs } = this.consensus.raft;
+  eviction.measureLag = function (nowMs): void {
+    const { diskWaitingMs } = this.context.raft;
     isTolerated = diskWaitingMs > 0 && diskWaitingMs < HUNG_DISK_MS;
-    checkLag.call(this, nowMs);
+    measureLag.call(this, nowMs);
   };
   ReplicaLag.prototype.evaluate = function (...args): void {
     evaluate.apply(this, args);

@@ -3,11 +3,12 @@ import { BackupReader } from '@grove/continuous-backup';
 import type * as ObjectNames from '@grove/continuous-backup/dist/format/object-names';
 import { TermShipper } from '@grove/continuous-backup/dist/shipping/term-shipper';
 import type { beginRecoveredCluster } from '@grove/engine';
-import { LogClock, type LogClockDeps } from '@grove/engine/dist/log/log-clock';
+import { LogClock } from '@grove/engine/dist/log/log-clock';
 import { LocalPurge } from '@grove/engine/dist/state/local-purge';
 import { LogReplay } from '@grove/engine/dist/state/log-replay';
 import { SnapshotSchedule } from '@grove/engine/dist/state/snapshot-schedule';
 import { Tree } from '@grove/tree';
+import type { Context } from '@grove/engine/dist/context';
 import { WALL_START_MS } from '../environment/simulated-replica';
 import type { BackupInvariant } from './backup-checks';
 
@@ -92,8 +93,8 @@ export const BACKUP_FAULTS: Readonly<Record<string, BackupFault>> = {
         LogClock.prototype,
         'clusterTimeMs',
         () =>
-          function (this: { readonly deps: LogClockDeps; errorMs(): number }) {
-            return this.deps.wallMs() + this.errorMs();
+          function (this: { readonly context: Context; errorMs(): number }) {
+            return this.context.clock.wallMs() + this.errorMs();
           },
       ),
   },

@@ -3,7 +3,7 @@ import { HistoryRecorder } from '@grove/engine/dist/history/history-recorder';
 import { FileHistoryStore } from '@grove/history';
 import type { Block } from '@grove/raft';
 import type { SeededRandom } from '@grove/test-kit';
-import { internalsOf } from '../environment/engine-internals';
+import { logOf } from '../environment/engine-internals';
 import { Phase, type EventOwner, type EventQueue } from '../environment/event-queue';
 import { SimulatedDisk } from '../environment/simulated-disk';
 import type { SimulatedNetwork } from '../environment/simulated-network';
@@ -32,7 +32,7 @@ const owners = new WeakMap<HistoryStore, HistoryReplica>();
 /** Reports what each engine applies to the replica that owns its store. Call it once per process. */
 export function observeRecorders(): void {
   const ownerOf = (recorder: HistoryRecorder): HistoryReplica | undefined =>
-    owners.get((recorder as unknown as { deps: { store: HistoryStore } }).deps.store);
+    owners.get((recorder as unknown as { store: HistoryStore }).store);
   const { onBlockApplied, onStateReplaced } = HistoryRecorder.prototype;
   HistoryRecorder.prototype.onBlockApplied = function (block): void {
     ownerOf(this)?.onBlockApplied(block);
@@ -65,9 +65,7 @@ export class HistoryReplica {
     private readonly world: HistoryWorld,
   ) {
     this.files = new SimulatedHistoryDisk(world.random.fork());
-    this.segments = new SimulatedSegments(
-      () => (this.logStart = internalsOf(this.replica)?.recovered?.log.logStart.index ?? this.logStart),
-    );
+    this.segments = new SimulatedSegments(() => (this.logStart = logOf(this.replica)?.logStart.index ?? this.logStart));
     this.replica = this.withEmptyStores();
   }
 

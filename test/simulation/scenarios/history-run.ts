@@ -147,9 +147,7 @@ export class HistoryRun implements HistoryWorld, CheckedRun {
     this.writers.isPaused = true;
     await this.startAll();
     await this.until('all replicas are recording and have completed their purges', () =>
-      replicas.every(
-        ({ store, replica }) => store?.inactiveReason === '' && store.purgedZxid === internalsOf(replica)?.live?.tree().purgeZxid,
-      ),
+      replicas.every(({ store, replica }) => store?.inactiveReason === '' && store.purgedZxid === internalsOf(replica)?.tree.purgeZxid),
     );
     for (const replica of replicas) await this.checks.check(replica);
     if (limits.retentionMs === UNLIMITED.retentionMs) return;

@@ -206,7 +206,7 @@ export class ImportRun implements ReplicaListener, LogListener {
   /** Sometimes isolates a leader as it sends a new skip block, so that the block reaches only its own disk. */
   private isolateIfSkipping(id: number): void {
     const replica = this.replicas[id - 1];
-    const raft = replica === undefined ? undefined : internalsOf(replica)?.live?.consensus.raft;
+    const raft = replica === undefined ? undefined : internalsOf(replica)?.raft;
     if (replica === undefined || raft?.role !== 'leader' || raft.lastIndex % ZXIDS_PER_EPOCH !== 0) return;
     const { chain } = raft.lastPosition;
     if (chain !== this.lastSkipSent && this.isDisturbing && this.random.chance(0.3)) this.isolate(replica);
@@ -230,7 +230,7 @@ export class ImportRun implements ReplicaListener, LogListener {
   private isSettled(): boolean {
     for (const { process } of this.replicas) if (process !== null) process.endsAfterEffects = null;
     const states = this.replicas.map(({ status }) => status);
-    const isVoter = (replica: SimulatedReplica): boolean => internalsOf(replica)?.live?.consensus.raft.canVote === true;
+    const isVoter = (replica: SimulatedReplica): boolean => internalsOf(replica)?.raft.canVote === true;
     return (
       this.replicas.every(isVoter) &&
       states.every((state) => state?.ready === true && state.importPhase === 'finished' && state.sessions === 0) &&
@@ -285,7 +285,7 @@ export class ImportRun implements ReplicaListener, LogListener {
   onStatus(replica: SimulatedReplica, { role, term, commitIndex, appliedIndex, digestZxid, digest }: EngineStatus): void {
     const { id } = replica;
     const log = this.logs.get(id);
-    const tree = internalsOf(replica)?.live?.tree();
+    const tree = internalsOf(replica)?.tree;
     if (log === undefined || tree === undefined) return;
     this.committed.onApplied(id, term, log, appliedIndex);
     this.commitRule.onState(id, role, term, commitIndex, log);

@@ -8,7 +8,7 @@ export interface CrowdCounts {
   attachBacklogs: number;
 }
 
-const frames = OutgoingFrames.prototype as unknown as { isBatchDue(nowMs: () => number): boolean };
+const frames = OutgoingFrames.prototype as unknown as { isBatchDue(): boolean };
 const attaches = AttachQueue.prototype;
 
 /** Calls `run`, and counts how often the engines reach the code that only many clients reach. No metric reports this. */
@@ -16,8 +16,8 @@ export function countCrowdPaths(run: () => void): CrowdCounts {
   const counts = { eventBatches: 0, attachBacklogs: 0 };
   const { isBatchDue } = frames;
   const { takeWasBacklogged } = attaches;
-  frames.isBatchDue = function (nowMs): boolean {
-    const isDue = isBatchDue.call(this, nowMs);
+  frames.isBatchDue = function (): boolean {
+    const isDue = isBatchDue.call(this);
     if (!isDue) counts.eventBatches++;
     return isDue;
   };

@@ -116,7 +116,7 @@ export class ProbeClient implements EventOwner {
       );
     const link = new ClientLink(queue, this.random, this, replica, delayMsMax, service, events, {
       onServerSends: () => {
-        const appliedZxid = internalsOf(replica)?.live?.tree().appliedZxid ?? 0;
+        const appliedZxid = internalsOf(replica)?.tree.appliedZxid ?? 0;
         if (service !== keepAliveService) this.lastSent = { replica, atMs: queue.nowMs, appliedZxid };
       },
       onServerReceives: () => (this.lastHeardMs = queue.nowMs),

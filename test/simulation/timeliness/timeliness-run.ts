@@ -139,7 +139,7 @@ class TimelinessRun {
     const diedMs = queue.nowMs;
     const limitMs = this.plan.sessionTimeoutMs + EXPIRY_SLACK_MS;
     const hasCrashed = !home.alive;
-    const hasExpired = (): boolean => healthy.some((replica) => internalsOf(replica)?.live?.tree().session(client.core.id) === undefined);
+    const hasExpired = (): boolean => healthy.some((replica) => internalsOf(replica)?.tree.session(client.core.id) === undefined);
     while (this.violation === null && cluster.term === term && !hasExpired()) {
       const holdsHeartbeat = !hasCrashed && client.lastHeardMs > diedMs - REPORTED_WITHIN_MS;
       if (queue.nowMs > (holdsHeartbeat ? Math.min(untilMs, diedMs + limitMs) : diedMs) + limitMs)

@@ -1,6 +1,8 @@
 import { ByteWriter, ErrorCode, OperationField, PressureFlag, encodeOperation } from '@grove/wire';
 import type { CreateOperation, Operation, SetDataOperation } from '@grove/wire';
-import { Admission, type Refusal } from './admission';
+import { fakeContext } from '../testing/fake-context';
+import { Admission } from './admission';
+import type { Refusal } from './admission';
 
 const limits = {
   maxDataBytes: 1000,
@@ -13,14 +15,12 @@ const limits = {
 };
 const state = { pendingBytes: 0, withdrawablePending: 0 };
 const pressure = { refused: 0, reason: 'short' };
-const admission = new Admission(
-  limits,
-  state,
-  pressure,
-  (path) => (path === '/a' ? 100 : 0),
-  (path) => path === '/a',
-  () => 4,
-);
+const tree = {
+  featureLevel: 4,
+  dataLength: (path: string) => (path === '/a' ? 100 : 0),
+  lookup: (path: string) => (path === '/a' ? {} : null),
+};
+const admission = new Admission(fakeContext({ options: limits, forwarder: state, pressure, tree }));
 
 const codeOf = (refused: Refusal | null): number => refused?.code ?? 0;
 

@@ -1,15 +1,8 @@
 import { Feature, OPERATION_LEVELS } from '@grove/tree';
 import { ByteReader, ErrorCode, OperationField, byOperationField, decodeUtf8, operationTable } from '@grove/wire';
+import type { Context } from '../context';
 import { fixedLimits } from '../defaults';
-import type { Forwarder } from '../log/forwarder';
-import type { EngineOptions } from '../options';
-import type { ClusterPressure } from './cluster-pressure';
 import { grows } from './growth';
-
-export type AdmissionLimits = Pick<
-  EngineOptions,
-  'maxDataBytes' | 'maxFrameBytes' | 'maxPathBytes' | 'maxMultiParts' | 'maxOutstandingRequests' | 'maxPendingBytes' | 'maxSessions'
->;
 
 /** Why a request was rejected before it was logged or executed. The message states the cause, and then the remedy. */
 export interface Refusal {
@@ -87,23 +80,13 @@ export function isWrite(field: number): boolean {
 export class Admission {
   private readonly reader = new ByteReader();
   /** The message for a request of a session that has too many unanswered requests. */
-  readonly tooManyOutstanding: string;
+  readonly tooManyOutstanding = `too many outstanding requests: the limit per session is ${this.context.options.maxOutstandingRequests} (--outstanding-max-requests); wait for responses before sending more`;
 
-  constructor(
-    readonly limits: AdmissionLimits,
-    private readonly forwarder: Pick<Forwarder, 'pendingBytes' | 'withdrawablePending'>,
-    private readonly pressure: Pick<ClusterPressure, 'refused' | 'reason'>,
-    /** Returns the current data size of a znode, in bytes. */
-    private readonly dataSizeOf: (path: string) => number,
-    private readonly exists: (path: string) => boolean,
-    private readonly featureLevel: () => number,
-  ) {
-    this.tooManyOutstanding = `too many outstanding requests: the limit per session is ${limits.maxOutstandingRequests} (--outstanding-max-requests); wait for responses before sending more`;
-  }
+  constructor(private readonly context: Context) {}
 
   /** True if the queue of writes that are forwarded to the leader has capacity for another write. */
   get hasCapacity(): boolean {
-    return this.forwarder.pendingBytes < this.limits.maxPendingBytes;
+    return this.context.forwarder.pendingBytes < this.context.options.maxPendingBytes;
   }
 
   /**
@@ -117,16 +100,16 @@ export class Admission {
    * and an admitted operation is written to the log verbatim.
    */
   refusal(field: number, buffer: Uint8Array, start: number, end: number, outstanding: number, waits = false): Refusal | null {
-    const { limits, pressure } = this;
+    const { options, pressure, tree } = this.context;
     const level = OPERATION_LEVELS[field] ?? 0;
-    if (level !== 0 && this.featureLevel() < level) return this.levelTooLow(OPERATION_NAMES[field] ?? '', level);
-    if (outstanding >= limits.maxOutstandingRequests) return throttled(this.tooManyOutstanding);
+    if (level !== 0 && this.context.tree.featureLevel < level) return this.levelTooLow(OPERATION_NAMES[field] ?? '', level);
+    if (outstanding >= options.maxOutstandingRequests) return throttled(this.tooManyOutstanding);
     if (!(waits || this.hasCapacity)) return throttled(TOO_MANY_PENDING);
-    if (pressure.refused !== 0 && grows(pressure.refused, field, buffer.subarray(start, end), this.dataSizeOf, this.exists))
+    if (pressure.refused !== 0 && grows(pressure.refused, field, buffer.subarray(start, end), tree))
       return { code: waits ? ErrorCode.QUOTAEXCEEDED : ErrorCode.THROTTLEDOP, message: pressure.reason };
-    if (end - start > limits.maxFrameBytes)
+    if (end - start > options.maxFrameBytes)
       return tooLarge(
-        `the request has ${end - start} bytes, but the limit is ${limits.maxFrameBytes}; send less at a time, or raise --frame-max-bytes`,
+        `the request has ${end - start} bytes, but the limit is ${options.maxFrameBytes}; send less at a time, or raise --frame-max-bytes`,
       );
     const reader = this.reader.reset(buffer, start, end);
     if (!reader.next() || (reader.key & 7) !== WIRE_BYTES) return null;
@@ -139,7 +122,7 @@ export class Admission {
   /** Returns the reason why an import batch cannot be logged now, or null if it can. */
   importRefusal(addsData: boolean): string | null {
     if (!this.hasCapacity) return TOO_MANY_PENDING;
-    return addsData && this.pressure.refused !== 0 ? this.pressure.reason : null;
+    return addsData && this.context.pressure.refused !== 0 ? this.context.pressure.reason : null;
   }
 
   /**
@@ -149,9 +132,9 @@ export class Admission {
    * Attach requests are exempt from the `maxPendingBytes` limit, so that other clients' writes cannot cause a session to expire.
    */
   startRefusal(kind: 'open' | 'attach'): string | null {
-    const { forwarder, limits } = this;
-    const startsMax = Math.max(STARTS_PENDING_MIN, limits.maxSessions);
-    const isFull = kind === 'open' && forwarder.pendingBytes >= limits.maxPendingBytes;
+    const { forwarder, options } = this.context;
+    const startsMax = Math.max(STARTS_PENDING_MIN, options.maxSessions);
+    const isFull = kind === 'open' && forwarder.pendingBytes >= options.maxPendingBytes;
     if (isFull || forwarder.withdrawablePending >= startsMax)
       return `too many sessions are waiting for the leader; retry in ${this.retryAfterMs()} ms`;
     return null;
@@ -159,16 +142,16 @@ export class Admission {
 
   /** Returns null to admit a read. Only multiRead is subject to a limit. */
   readRefusal(field: number, buffer: Uint8Array, start: number, end: number): Refusal | null {
-    if (field !== OperationField.multiRead || end - start <= 2 * this.limits.maxMultiParts) return null;
+    if (field !== OperationField.multiRead || end - start <= 2 * this.context.options.maxMultiParts) return null;
     const reader = this.reader.reset(buffer, start, end);
     if (!reader.next() || (reader.key & 7) !== 2) return null;
     reader.enter();
     let parts = 0;
-    for (; parts <= this.limits.maxMultiParts && reader.next(); reader.skip()) {
+    for (; parts <= this.context.options.maxMultiParts && reader.next(); reader.skip()) {
       if (reader.key === Field.parts * 8 + 2) parts += 1;
     }
     reader.reset(EMPTY);
-    return parts > this.limits.maxMultiParts ? this.tooManyParts() : null;
+    return parts > this.context.options.maxMultiParts ? this.tooManyParts() : null;
   }
 
   private multiRefusal(reader: ByteReader): Refusal | null {
@@ -180,7 +163,7 @@ export class Admission {
         continue;
       }
       parts += 1;
-      if (parts > this.limits.maxMultiParts) return this.tooManyParts();
+      if (parts > this.context.options.maxMultiParts) return this.tooManyParts();
       const partEnd = reader.enter();
       while (reader.next()) {
         if ((reader.key & 7) !== WIRE_BYTES) {
@@ -199,7 +182,7 @@ export class Admission {
   }
 
   private contentRefusal(field: number, reader: ByteReader): Refusal | null {
-    const { maxDataBytes, maxPathBytes } = this.limits;
+    const { maxDataBytes, maxPathBytes } = this.context.options;
     const mayCreate = field === OperationField.create || field === OperationField.put;
     const dataField = DATA_FIELDS[field] ?? 0;
     const aclField = ACL_FIELDS[field] ?? 0;
@@ -230,7 +213,7 @@ export class Admission {
         continue;
       }
       const gated = (reader.key & 7) === 0 ? FIELD_LEVELS[field]?.[reader.key >>> 3] : undefined;
-      if (gated !== undefined && this.featureLevel() < gated[1]) return this.levelTooLow(...gated);
+      if (gated !== undefined && this.context.tree.featureLevel < gated[1]) return this.levelTooLow(...gated);
       if (aclField !== 0 && reader.key === aclField * 8 + 2) {
         aclEntries += 1;
         if (aclEntries > fixedLimits.maxAclEntries) return TOO_MANY_ACL_ENTRIES;
@@ -241,12 +224,12 @@ export class Admission {
     if (pathBytes <= maxPathBytes) return null;
     // The path is too long. If the znode already exists, admit the write anyway: a create fails with NODEEXISTS, and a put updates the
     // znode. Any parents that the write adds have shorter paths, so they need no check.
-    if (!sequential && this.exists(decodeUtf8(reader.buffer, pathStart, pathEnd) ?? '')) return null;
+    if (!sequential && this.context.tree.lookup(decodeUtf8(reader.buffer, pathStart, pathEnd) ?? '') !== null) return null;
     return invalid(`the path has ${pathBytes} bytes, but the limit is ${maxPathBytes}; use a shorter path, or raise --path-max-bytes`);
   }
 
   private tooManyParts(): Refusal {
-    return invalid(`a multi can have at most ${this.limits.maxMultiParts} operations; split it, or raise --multi-max-parts`);
+    return invalid(`a multi can have at most ${this.context.options.maxMultiParts} operations; split it, or raise --multi-max-parts`);
   }
 
   private levelTooLow(name: string, level: number): Refusal {
@@ -256,8 +239,8 @@ export class Admission {
 
   /** Returns how long a throttled client should wait before retrying. The delay grows with the pending queue and is never 0. */
   retryAfterMs(): number {
-    if (this.pressure.refused !== 0) return RETRY_AFTER_PRESSURE_MS;
-    const full = Math.min(1, this.forwarder.pendingBytes / Math.max(1, this.limits.maxPendingBytes));
+    if (this.context.pressure.refused !== 0) return RETRY_AFTER_PRESSURE_MS;
+    const full = Math.min(1, this.context.forwarder.pendingBytes / Math.max(1, this.context.options.maxPendingBytes));
     return Math.round(RETRY_AFTER_MS_MIN + full * (RETRY_AFTER_MS_MAX - RETRY_AFTER_MS_MIN));
   }
 }

@@ -1,5 +1,6 @@
 import type { ClusterConfig } from '@grove/raft';
 import { PressureFlag } from '@grove/wire';
+import { fakeContext } from '../testing/fake-context';
 import { ClusterPressure } from './cluster-pressure';
 
 const member = (id: number, voter: boolean) => ({ id, incarnation: `v${id}`, voter, peerAddress: `r${id}:1`, clientAddress: `r${id}:2` });
@@ -8,16 +9,7 @@ const member = (id: number, voter: boolean) => ({ id, incarnation: `v${id}`, vot
  * Creates the pressure tracker of replica 1, which is the leader and has enough disk space. The replicas in `short` report disk pressure.
  */
 function leader(config: ClusterConfig, short: readonly number[], memoryShort: readonly number[] = []): ClusterPressure {
-  const pressure = new ClusterPressure({
-    replica: 1,
-    memory: { isReached: false },
-    disk: { isReached: false, leftBytes: 1e9, reserveBytes: 1, spend: () => undefined },
-    config: () => config,
-    nowMs: () => 0,
-    log: () => undefined,
-    onStopped: () => undefined,
-    catchUp: () => undefined,
-  });
+  const pressure = new ClusterPressure(fakeContext({ memory: { isReached: false }, disk: { isReached: false }, raft: { config } }));
   for (const { id } of config.members) {
     pressure.recordReport(id, (short.includes(id) ? PressureFlag.disk : 0) | (memoryShort.includes(id) ? PressureFlag.memory : 0));
   }

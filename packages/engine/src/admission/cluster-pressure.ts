@@ -1,27 +1,13 @@
 import { electorateOf, isQuorum, votersOf } from '@grove/raft';
-import type { ClusterConfig, ReplicaId } from '@grove/raft';
+import type { ReplicaId } from '@grove/raft';
 import { PressureFlag } from '@grove/wire';
-import type { Host } from '../ports';
-import type { DiskReserve } from './disk-reserve';
-import { LogIntake } from './log-intake';
-import type { IntakeEvents } from './log-intake';
-import type { MemoryLimit } from './memory-limit';
+import type { Context } from '../context';
 
 /** The cluster-wide resource pressure that the leader announces. */
 export interface PressureDecision {
   /** Bit set of exhausted resources. While it is nonzero, every replica rejects writes that grow the tree. */
   readonly flags: number;
   readonly shortReplicas: readonly number[];
-}
-
-export interface ClusterPressureDeps extends IntakeEvents {
-  readonly replica: ReplicaId;
-  readonly memory: Pick<MemoryLimit, 'isReached'>;
-  readonly disk: Pick<DiskReserve, 'isReached' | 'leftBytes' | 'reserveBytes' | 'spend'>;
-  /** Returns the current cluster configuration. */
-  config(): ClusterConfig;
-  nowMs(): number;
-  readonly log: Host['log'];
 }
 
 interface Report {
@@ -50,8 +36,6 @@ const ANNOUNCE_MS = 500;
 export class ClusterPressure {
   /** Bit set of the exhausted resources that cause this replica to reject writes that grow the tree. */
   refused = 0;
-  /** Decides whether this replica has enough disk space to store log entries from the leader. */
-  readonly intake: LogIntake;
   private decision = NONE;
   private readonly reports = new Map<ReplicaId, Report>();
   /** The resource pressure that the previous leader announced. It stays in effect until the members have reported to this leader. */
@@ -59,35 +43,33 @@ export class ClusterPressure {
   private leaderSinceMs: number | null = null;
   private changedMs = -Infinity;
 
-  constructor(private readonly deps: ClusterPressureDeps) {
-    this.intake = new LogIntake({ ...deps, isClusterLowOnDisk: () => (this.refused & PressureFlag.disk) !== 0 });
-  }
+  constructor(private readonly context: Context) {}
 
   /** Bit set of the resources that are exhausted on this replica. */
   get own(): number {
-    const { memory, disk } = this.deps;
+    const { memory, disk } = this.context;
     return (memory.isReached ? PressureFlag.memory : 0) | (disk.isReached ? PressureFlag.disk : 0);
   }
 
   /** The replicas whose resource pressure causes writes to be rejected. */
   get shortReplicas(): readonly number[] {
-    return this.decision.shortReplicas.length > 0 ? this.decision.shortReplicas : [this.deps.replica];
+    return this.decision.shortReplicas.length > 0 ? this.decision.shortReplicas : [this.context.replica];
   }
 
   /** Records a member's resource pressure, which arrives with its session report. Older versions always report 0. */
   recordReport(from: ReplicaId, exhausted: number): void {
-    this.reports.set(from, { flags: exhausted, atMs: this.deps.nowMs() });
+    this.reports.set(from, { flags: exhausted, atMs: this.context.nowMs() });
   }
 
   /** Computes the cluster-wide resource pressure, which the leader sends in reply to each member's report. */
   decide(): PressureDecision {
-    const { nowMs, replica } = this.deps;
-    const config = this.deps.config();
+    const { clock, raft, replica } = this.context;
+    const { config } = raft;
     const shortOfMemory: ReplicaId[] = [];
     const shortOfDisk: ReplicaId[] = [];
     const silent: ReplicaId[] = [];
     for (const id of votersOf(config)) {
-      const reported = id === replica ? this.own : this.reportOf(id, nowMs());
+      const reported = id === replica ? this.own : this.reportOf(id, clock.nowMs());
       if (reported === null) {
         silent.push(id);
         continue;
@@ -96,7 +78,7 @@ export class ClusterPressure {
       if ((reported & PressureFlag.disk) !== 0) shortOfDisk.push(id);
     }
     // A newly elected leader has not received reports yet, so it does not treat silent members as down.
-    const isNew = silent.length > 0 && this.leaderSinceMs !== null && nowMs() - this.leaderSinceMs < SILENT_MS;
+    const isNew = silent.length > 0 && this.leaderSinceMs !== null && clock.nowMs() - this.leaderSinceMs < SILENT_MS;
     const hasSpace = (id: ReplicaId): boolean => !shortOfDisk.includes(id) && (isNew || !silent.includes(id));
     const lacksDisk = shortOfDisk.length > 0 && !isQuorum(electorateOf(config), hasSpace);
     const before = isNew ? this.inherited : NONE;
@@ -118,8 +100,7 @@ export class ClusterPressure {
   }
 
   beginLeading(): void {
-    this.intake.beginLeading();
-    this.leaderSinceMs = this.deps.nowMs();
+    this.leaderSinceMs = this.context.nowMs();
     this.inherited = this.decision;
   }
 
@@ -135,15 +116,15 @@ export class ClusterPressure {
   }
 
   /** If this leader is low on disk space, returns the most up-to-date voter that has space. Otherwise returns null. */
-  successor(progressOf: (id: ReplicaId) => number): ReplicaId | null {
-    const { config, disk, nowMs, replica } = this.deps;
+  successor(): ReplicaId | null {
+    const { clock, disk, raft, replica } = this.context;
     // A successor that has not received the decision cannot inherit it, and would let writes in again.
-    if (!disk.isReached || nowMs() - this.changedMs < ANNOUNCE_MS) return null;
-    const able = config().members.filter(({ id, voter }) => {
-      const reported = voter && id !== replica ? this.reportOf(id, nowMs()) : null;
+    if (!disk.isReached || clock.nowMs() - this.changedMs < ANNOUNCE_MS) return null;
+    const able = raft.config.members.filter(({ id, voter }) => {
+      const reported = voter && id !== replica ? this.reportOf(id, clock.nowMs()) : null;
       return reported !== null && (reported & PressureFlag.disk) === 0;
     });
-    return able.sort((a, b) => progressOf(b.id) - progressOf(a.id))[0]?.id ?? null;
+    return able.sort((a, b) => raft.matchIndexOf(b.id) - raft.matchIndexOf(a.id))[0]?.id ?? null;
   }
 
   /**
@@ -151,15 +132,15 @@ export class ClusterPressure {
    * resource pressure.
    */
   private updateRefused(): void {
-    const { config, log, memory, replica } = this.deps;
-    const isVoter = memory.isReached && votersOf(config()).includes(replica);
+    const { host, memory, replica, voters } = this.context;
+    const isVoter = memory.isReached && voters.includes(replica);
     const refused = this.decision.flags | (isVoter ? PressureFlag.memory : 0);
     if (refused === this.refused) return;
     const grew = refused > this.refused;
     this.refused = refused;
-    this.changedMs = this.deps.nowMs();
-    if (refused === 0) log('info', 'resource pressure cleared; accepting all writes again');
-    else log(grew ? 'error' : 'warn', this.reason, { replicas: this.shortReplicas.join(', ') });
+    this.changedMs = this.context.nowMs();
+    if (refused === 0) host.log('info', 'resource pressure cleared; accepting all writes again');
+    else host.log(grew ? 'error' : 'warn', this.reason, { replicas: this.shortReplicas.join(', ') });
   }
 
   /** The error message for a rejected write, with the cause and the remedy. */

@@ -1,4 +1,4 @@
-import type { DiskSpace, Host } from '../ports';
+import type { Context } from '../context';
 
 /** Polling intervals for free disk space: the normal interval, and a shorter one for when space is low. */
 const POLL_INTERVAL_MS = 2_000;
@@ -15,16 +15,6 @@ const RECOVERY_FACTOR = 1.25;
  */
 const WRITTEN_FACTOR = 2;
 
-export interface ReserveOptions {
-  /** Source of free-space measurements. If undefined, the disk is not monitored. */
-  readonly space: DiskSpace | undefined;
-  /** Disk space to keep free, in bytes. If 0, the disk is not monitored. */
-  readonly reserveBytes: number;
-  /** Returns the estimated size of the next snapshot. */
-  snapshotBytes(): number;
-  readonly log: Host['log'];
-}
-
 /**
  * Monitors free space on the disk that holds the log. The replica reports disk pressure to the leader if writing the next snapshot would
  * leave less free space than the reserve (see `cluster-pressure.ts`). The reserve is kept so that the replica can still close sessions,
@@ -34,8 +24,6 @@ export interface ReserveOptions {
  * process can take the space that deleting it frees.
  */
 export class DiskReserve {
-  /** Returns the space that the history releases when the disk fills up. That space does not count as used. */
-  reclaimableBytes = (): number => 0;
   private low = false;
   private free: number | null = null;
   private queriedMs: number | null = null;
@@ -43,15 +31,16 @@ export class DiskReserve {
   /** Bytes written since the last measurement. */
   private writtenBytes = 0;
 
-  constructor(private readonly host: ReserveOptions) {}
+  constructor(private readonly context: Context) {}
 
   /** True if free space is below the reserve. */
   get isReached(): boolean {
     return this.low;
   }
 
+  /** The disk space to keep free. If 0, the disk is not monitored. */
   get reserveBytes(): number {
-    return this.host.reserveBytes;
+    return this.context.options.diskReserveBytes;
   }
 
   /** The last measured free space, or null if unknown. */
@@ -71,15 +60,17 @@ export class DiskReserve {
 
   /** Measures the free space if a measurement is due. Must be called periodically with the monotonic time. */
   poll(nowMs: number): void {
-    const { space, reserveBytes } = this.host;
+    const { reserveBytes } = this;
+    const { diskSpace: space, history } = this.context.ports;
     if (space === undefined || reserveBytes === 0) return;
-    const isClose = this.leftBytes < reserveBytes * FAST_POLL_FACTOR + this.host.snapshotBytes();
+    const isClose = this.leftBytes < reserveBytes * FAST_POLL_FACTOR + this.context.memory.liveBytes;
     if (nowMs < (isClose ? this.dueMs - POLL_INTERVAL_MS + FAST_POLL_INTERVAL_MS : this.dueMs)) return;
     if (this.queriedMs !== null && nowMs - this.queriedMs < QUERY_TIMEOUT_MS) return;
     this.queriedMs = nowMs;
     this.dueMs = nowMs + POLL_INTERVAL_MS;
     const writtenBefore = this.writtenBytes;
-    const reclaimable = this.reclaimableBytes();
+    // The history releases its space when the disk fills up, so that space does not count as used.
+    const reclaimable = history?.reclaimableBytes ?? 0;
     space.freeBytes((freeBytes) => {
       this.queriedMs = null;
       this.writtenBytes -= writtenBefore;
@@ -91,18 +82,18 @@ export class DiskReserve {
     this.free = freeBytes;
     // Keep the current state if the free-space query failed. If the disk is really full, the next write fails and stops the process.
     if (freeBytes === null) return;
-    const { reserveBytes, log } = this.host;
-    const snapshotBytes = this.host.snapshotBytes();
+    const { reserveBytes } = this;
+    const snapshotBytes = this.context.memory.liveBytes;
     if (!this.low && freeBytes + reclaimable < reserveBytes + snapshotBytes) {
       this.low = true;
-      log('error', 'free disk space is below the reserved minimum; free up space or enlarge the disk', {
+      this.context.host.log('error', 'free disk space is below the reserved minimum; free up space or enlarge the disk', {
         freeBytes,
         reserveBytes,
         snapshotBytes,
       });
     } else if (this.low && freeBytes >= reserveBytes * RECOVERY_FACTOR + snapshotBytes) {
       this.low = false;
-      log('info', 'free disk space is above the reserved minimum again', { freeBytes, reserveBytes, snapshotBytes });
+      this.context.host.log('info', 'free disk space is above the reserved minimum again', { freeBytes, reserveBytes, snapshotBytes });
     }
   }
 }

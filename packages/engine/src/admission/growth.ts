@@ -1,3 +1,4 @@
+import type { TreeApi } from '@grove/tree';
 import { OperationField, PressureFlag, decodeOperation } from '@grove/wire';
 
 /** Operations that never increase resource usage, whatever their arguments. */
@@ -15,18 +16,13 @@ const MAY_GROW: ReadonlySet<number> = new Set([OperationField.setData, Operation
  *
  * This function is called only under resource pressure, so the cost of decoding the operation is acceptable.
  */
-export function grows(
-  exhausted: number,
-  field: number,
-  operation: Uint8Array,
-  lengthOf: (path: string) => number,
-  exists: (path: string) => boolean,
-): boolean {
+export function grows(exhausted: number, field: number, operation: Uint8Array, tree: Pick<TreeApi, 'dataLength' | 'lookup'>): boolean {
   if (NEVER_GROWS.has(field)) return false;
   const decoded = MAY_GROW.has(field) ? decodeOperation(operation) : null;
-  const replaces = (path: string, data: Uint8Array): boolean => (exhausted & PressureFlag.disk) === 0 && data.length <= lengthOf(path);
+  const replaces = (path: string, data: Uint8Array): boolean =>
+    (exhausted & PressureFlag.disk) === 0 && data.length <= tree.dataLength(path);
   if (decoded?.type === 'setData') return !replaces(decoded.path, decoded.data);
-  if (decoded?.type === 'put') return !exists(decoded.path) || !replaces(decoded.path, decoded.data);
+  if (decoded?.type === 'put') return tree.lookup(decoded.path) === null || !replaces(decoded.path, decoded.data);
   if (decoded?.type !== 'multi') return true;
   return decoded.parts.some((part) => part.type === 'create' || (part.type === 'setData' && !replaces(part.path, part.data)));
 }

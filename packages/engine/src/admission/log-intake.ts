@@ -1,5 +1,5 @@
-import type { Host } from '../ports';
-import type { DiskReserve } from './disk-reserve';
+import { PressureFlag } from '@grove/wire';
+import type { Context } from '../context';
 
 /**
  * Appends are rejected if free space falls below one of these two fractions of the disk reserve. The remaining space is kept for compaction
@@ -20,21 +20,6 @@ const NEED_MS = 10_000;
 /** Hysteresis: appends resume once free space reaches this multiple of the threshold at which they were stopped. */
 const RECOVERY_FACTOR = 1.25;
 
-export interface IntakeEvents {
-  /** Called when the replica stops accepting appends and its state starts to become stale. */
-  onStopped(): void;
-  /** Called when appends resume. Calls `done` after the replica has caught up. */
-  catchUp(done: () => void): void;
-}
-
-export interface IntakeDeps extends IntakeEvents {
-  readonly disk: Pick<DiskReserve, 'leftBytes' | 'reserveBytes' | 'spend'>;
-  /** Returns true if the cluster accepts only deletions because of disk pressure. */
-  isClusterLowOnDisk(): boolean;
-  nowMs(): number;
-  readonly log: Host['log'];
-}
-
 /**
  * Pauses a follower's appends if its disk is nearly full, because a failed write would stop the process. The follower disconnects its
  * clients, keeps voting, and catches up when space is available. The leader retries rejected appends with backoff.
@@ -49,7 +34,7 @@ export class LogIntake {
   /** True from when the replica stops accepting appends until it has caught up again. It must not serve clients during that time. */
   isBehind = false;
 
-  constructor(private readonly deps: IntakeDeps) {}
+  constructor(private readonly context: Context) {}
 
   /**
    * Returns true if `bytes` may be written, and deducts them from the estimated free space. Called once per message. `totalBytes` is the
@@ -57,17 +42,18 @@ export class LogIntake {
    * leader's commit index.
    */
   accepts(bytes: number, totalBytes: number, lastIndex: number, commitIndex: number): boolean {
-    const { disk, log } = this.deps;
+    const { disk, eviction, host, unary } = this.context;
     const left = disk.leftBytes - totalBytes;
     if (left < this.minFreeBytes()) {
       this.detectStall(lastIndex, commitIndex);
       if (!this.stopped) {
         this.stopped = true;
         this.isBehind = true;
-        log('error', 'disk is full; this replica will not accept log entries or serve clients until space is freed', {
+        host.log('error', 'disk is full; this replica will not accept log entries or serve clients until space is freed', {
           leftBytes: disk.leftBytes,
         });
-        this.deps.onStopped();
+        eviction.endAll('the disk of this replica is full: connect to another replica');
+        unary.failAll();
       }
       return false;
     }
@@ -77,7 +63,7 @@ export class LogIntake {
   }
 
   private detectStall(lastIndex: number, commitIndex: number): void {
-    const nowMs = this.deps.nowMs();
+    const nowMs = this.context.nowMs();
     this.refusedIndex = Math.max(this.refusedIndex, lastIndex);
     if (!this.stopped || commitIndex > this.commitIndex) {
       this.commitIndex = commitIndex;
@@ -88,8 +74,8 @@ export class LogIntake {
   }
 
   private minFreeBytes(): number {
-    const { disk, isClusterLowOnDisk, nowMs } = this.deps;
-    const isNeeded = isClusterLowOnDisk() || nowMs() < this.neededUntilMs;
+    const { clock, disk, pressure } = this.context;
+    const isNeeded = (pressure.refused & PressureFlag.disk) !== 0 || clock.nowMs() < this.neededUntilMs;
     return disk.reserveBytes * (isNeeded ? LEFT_SHARE_MIN_IN_NEED : LEFT_SHARE_MIN * (this.stopped ? RECOVERY_FACTOR : 1));
   }
 
@@ -101,9 +87,11 @@ export class LogIntake {
   private resume(): void {
     this.stopped = false;
     this.refusedIndex = 0;
-    this.deps.log('info', 'disk space is available again; resuming replication');
-    this.deps.catchUp(() => {
-      if (!this.stopped) this.isBehind = false;
+    this.context.host.log('info', 'disk space is available again; resuming replication');
+    this.context.barrier.linearizable({
+      onBarrier: () => {
+        if (!this.stopped) this.isBehind = false;
+      },
     });
   }
 }

@@ -1,5 +1,5 @@
-import type { CacheLimits, TreeMemory } from '@grove/tree';
-import type { Host } from '../ports';
+import type { TreeMemory } from '@grove/tree';
+import type { Context } from '../context';
 import { cacheLimits } from './cache-budget';
 
 /** Hysteresis: writes are accepted again below this fraction of the limit. */
@@ -17,14 +17,6 @@ const HELD_EXTRA_BYTES = 64 * 1024 * 1024;
 /** Each value above 128 KiB needs a handle from a fixed-size pool. This many handles are reserved for in-flight writes. */
 const LARGE_VALUES_LEFT_MIN = 2_000;
 
-export interface MemoryLimitOptions {
-  /** Memory limit for the replicated state, in bytes. 0 disables the limit. */
-  readonly maxBytes: number;
-  memory(): TreeMemory;
-  shrinkCaches(limits: CacheLimits): void;
-  readonly log: Host['log'];
-}
-
 /**
  * Enforces the memory limit for the replicated state. The limit is compared with the tree's own count of bytes in use, because the
  * process's resident memory does not shrink when data is deleted.
@@ -34,18 +26,14 @@ export class MemoryLimit {
   isReached = false;
   liveBytes = 0;
 
-  constructor(private readonly host: MemoryLimitOptions) {}
-
-  get maxBytes(): number {
-    return this.host.maxBytes;
-  }
+  constructor(private readonly context: Context) {}
 
   /**
    * Compares memory usage with the limit. Must be called several times per second. services/replica leaves headroom for the writes that
    * arrive between calls.
    */
   poll(): void {
-    const { maxBytes, log } = this.host;
+    const maxBytes = this.context.options.memoryMaxBytes;
     const memory = this.memoryAfterShrinking();
     this.liveBytes = memory.liveBytes;
     // Caches do not count towards the limit: they shrink instead of causing writes to be rejected.
@@ -62,16 +50,20 @@ export class MemoryLimit {
     if (isFull === this.isReached) return;
     this.isReached = isFull;
     const fields = { liveBytes, heldBytes, maxBytes };
-    if (isFull) log('error', 'data has reached the memory limit; writes that add data are rejected until data is deleted', fields);
-    else log('info', 'data is below the memory limit again', fields);
+    if (isFull)
+      this.context.host.log('error', 'data has reached the memory limit; writes that add data are rejected until data is deleted', fields);
+    else this.context.host.log('info', 'data is below the memory limit again', fields);
   }
 
   private memoryAfterShrinking(): TreeMemory {
-    const { host } = this;
-    const before = host.memory();
-    if (host.maxBytes === 0) return before;
+    const { events, options, tree, watchBudget } = this.context;
+    const before = tree.memory();
+    if (options.memoryMaxBytes === 0) return before;
     const { liveBytes, historyBytes, valueBytes } = before;
-    host.shrinkCaches(cacheLimits(host.maxBytes, liveBytes - historyBytes - valueBytes, historyBytes));
-    return host.memory();
+    const limits = cacheLimits(options.memoryMaxBytes, liveBytes - historyBytes - valueBytes, historyBytes);
+    // Event delivery and a setWatches request each hold a position in the history while they are in progress.
+    const isHistoryInUse = events.isPending || watchBudget.hasReservations;
+    tree.shrinkCaches(isHistoryInUse ? { ...limits, historyBytes: Infinity, historyAclBytes: Infinity } : limits);
+    return tree.memory();
   }
 }

@@ -1,8 +1,6 @@
-import { type FairScheduler, rateLimitMessage } from '../fairness/fair-scheduler';
+import type { Context } from '../context';
+import { rateLimitMessage } from '../fairness/fair-scheduler';
 import type { IdentityShare } from '../fairness/identity-share';
-import type { SessionCounts } from '../fairness/session-counts';
-import type { EnginePorts } from '../ports';
-import type { Admission } from './admission';
 
 const REFUSAL_LOG_INTERVAL_MS = 60_000;
 
@@ -10,35 +8,37 @@ const REFUSAL_LOG_INTERVAL_MS = 60_000;
 export class SessionAdmission {
   private refusalLoggedMs = -Infinity;
 
-  constructor(
-    private readonly admission: Admission,
-    private readonly fairness: FairScheduler,
-    private readonly sessionCounts: SessionCounts,
-    private readonly ports: Pick<EnginePorts, 'clock' | 'host'>,
-  ) {}
+  constructor(private readonly context: Context) {}
+
+  /** Returns the session timeout that is granted for a requested timeout. */
+  negotiateTimeoutMs(requestedMs: number): number {
+    const { sessionTimeoutMsMin, sessionTimeoutMsMax, sessionTimeoutMsDefault } = this.context.options;
+    const timeoutMs = requestedMs > 0 ? requestedMs : sessionTimeoutMsDefault;
+    return Math.min(sessionTimeoutMsMax, Math.max(sessionTimeoutMsMin, timeoutMs));
+  }
 
   /** Returns the reason why a caller with these identities cannot open a session now, or null if it can. */
   openRefusal(identities: readonly string[]): string | null {
-    const overload = this.admission.startRefusal('open');
+    const overload = this.context.admission.startRefusal('open');
     if (overload !== null) return overload;
-    const share = this.fairness.shareOf(identities);
-    const refusal = this.sessionCounts.refusalOf(share.name) ?? (share.tryCharge() ? null : rateLimitMessage(share));
+    const share = this.context.fairness.shareOf(identities);
+    const refusal = this.context.sessionCounts.refusalOf(share.name) ?? (share.tryCharge() ? null : rateLimitMessage(share));
     if (refusal !== null) this.onSessionRefused(share, refusal);
     return refusal;
   }
 
   /** Returns the reason why the session cannot log in with these identities now, or null if it can. */
   loginRefusal(sessionId: number, identities: readonly string[]): string | null {
-    const refusal = this.sessionCounts.loginRefusalOf(sessionId, identities);
-    if (refusal !== null) this.onSessionRefused(this.fairness.shareOf(identities), refusal);
+    const refusal = this.context.sessionCounts.loginRefusalOf(sessionId, identities);
+    if (refusal !== null) this.onSessionRefused(this.context.fairness.shareOf(identities), refusal);
     return refusal;
   }
 
   /** Logs at most one refusal per minute. The log is the only place where the user of a ZooKeeper client can find the reason. */
   private onSessionRefused(share: IdentityShare, reason: string): void {
     share.count('rejected');
-    if (this.ports.clock.nowMs() - this.refusalLoggedMs < REFUSAL_LOG_INTERVAL_MS) return;
-    this.refusalLoggedMs = this.ports.clock.nowMs();
-    this.ports.host.log('warn', 'rejected a new session', { identity: share.name, reason });
+    if (this.context.nowMs() - this.refusalLoggedMs < REFUSAL_LOG_INTERVAL_MS) return;
+    this.refusalLoggedMs = this.context.nowMs();
+    this.context.host.log('warn', 'rejected a new session', { identity: share.name, reason });
   }
 }

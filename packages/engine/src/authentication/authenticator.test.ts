@@ -1,6 +1,7 @@
-import { Feature, type TreeApi } from '@grove/tree';
+import { Feature } from '@grove/tree';
+import type { TreeApi } from '@grove/tree';
 import { ErrorCode } from '@grove/wire';
-import type { EnginePorts } from '../ports';
+import { fakeContext } from '../testing/fake-context';
 import { Authenticator } from './authenticator';
 import { CallerIdentities } from './caller';
 
@@ -10,7 +11,7 @@ test.each([
 ])('below the feature level for Kerberos, %s', (_name, isFresh, code) => {
   const tree = { featureLevel: Feature.kerberos - 1, callers: { policy: null } } as TreeApi;
   const callers = new CallerIdentities({ superuserDigest: '', superuserX509: '' });
-  const authenticator = new Authenticator(callers, {} as EnginePorts, { tree: () => tree, isFresh: () => isFresh, catchUp: jest.fn() });
+  const authenticator = new Authenticator(fakeContext({ callers, tree, freshness: { allowsLocalReads: () => isFresh } }));
   const kerberos = { step: jest.fn(), onRefused: jest.fn() };
   const done = jest.fn();
   authenticator.ofCredential({ scheme: 'kerberos', credential: Uint8Array.of(1) }, undefined, { kerberos }, done);

@@ -1,10 +1,12 @@
 import { Feature, LOGIN_LENGTH_MAX, encodeLogin, isLogin, withoutReplacedToken } from '@grove/tree';
-import type { Principal, ReadCaller, TreeApi } from '@grove/tree';
+import type { Principal, ReadCaller } from '@grove/tree';
 import { ErrorCode, decodeUtf8, encodeUtf8 } from '@grove/wire';
-import { fixedLimits } from '../defaults';
 import type { Caller, Credential, KerberosExchange, StreamOptions } from '../api';
-import type { EnginePorts, Verdict } from '../ports';
-import { SUPER_IDENTITY, authFailure, type CallerIdentities, type CallerResult } from './caller';
+import type { Context } from '../context';
+import { fixedLimits } from '../defaults';
+import type { Verdict } from '../ports';
+import { SUPER_IDENTITY, authFailure } from './caller';
+import type { CallerResult } from './caller';
 
 export const ANONYMOUS = 'anonymous access is disabled; provide a password, a token or a client certificate';
 const EXPIRED = 'the token has expired; authenticate with a new token';
@@ -24,29 +26,17 @@ type Done = (result: CallerResult) => void;
 /** Returns false after the client has gone. If it is absent, the client is assumed to be waiting. */
 type IsWaiting = (() => boolean) | undefined;
 
-export interface AuthenticatorState {
-  tree(): TreeApi;
-  /** Returns true if the local state is caught up with the leader. */
-  isFresh(): boolean;
-  /** Catches up with the leader, if there is one, and then calls `callback`. */
-  catchUp(callback: () => void): void;
-}
-
 /** Authenticates credentials, and detects expired or revoked logins. All checks run before anything is written to the Raft log. */
 export class Authenticator {
   /** The sessions whose streams this replica has ended because they stayed anonymous. */
   private readonly overdue = new Set<number>();
   private overdueMax = 0;
 
-  constructor(
-    private readonly callers: CallerIdentities,
-    private readonly ports: Pick<EnginePorts, 'clock' | 'verifier' | 'audit'>,
-    private readonly state: AuthenticatorState,
-  ) {}
+  constructor(private readonly context: Context) {}
 
   /** Returns the identities that the transport has authenticated. */
   ofConnection(caller: Caller | undefined): readonly string[] {
-    const authenticated = this.callers.ofConnection(caller);
+    const authenticated = this.context.callers.ofConnection(caller);
     const spiffe = caller?.identities.find((identity) => identity.startsWith('spiffe:'));
     return spiffe !== undefined && this.isSupported ? [...authenticated, spiffe] : authenticated;
   }
@@ -56,8 +46,8 @@ export class Authenticator {
     if (caller?.authenticated !== undefined) done({ ok: true, identities: caller.authenticated });
     else if (credentials !== undefined && credentials.length > fixedLimits.maxIdentities) {
       done({ ok: false, code: ErrorCode.BADARGUMENTS, message: `a call can carry at most ${fixedLimits.maxIdentities} credentials` });
-    } else if (this.dependsOnNewerState(caller) && !this.state.isFresh())
-      this.state.catchUp(() => this.authenticate(caller, credentials, done, isWaiting));
+    } else if (this.dependsOnNewerState(caller) && !this.context.freshness.allowsLocalReads())
+      this.context.unary.catchUp(() => this.authenticate(caller, credentials, done, isWaiting));
     else this.authenticate(caller, credentials, done, isWaiting);
   }
 
@@ -103,13 +93,13 @@ export class Authenticator {
     else if (scheme === 'password') this.ofPassword(payload, address, true, settle, isWaiting);
     else if (scheme === 'sasl' && streamOptions.checkSasl !== undefined) this.ofSasl(payload, streamOptions.checkSasl, settle);
     else if (scheme === 'kerberos' && streamOptions.kerberos !== undefined) this.ofKerberos(payload, streamOptions.kerberos, settle);
-    else settle(this.callers.ofCredential(credential, streamOptions.takesAnyDigest));
+    else settle(this.context.callers.ofCredential(credential, streamOptions.takesAnyDigest));
   }
 
   /** Returns the reason why one of the principal's logins has expired or was revoked, or null if all are valid. */
   expiryReasonOf({ isRevoked, isOpenerRemoved, expiresAtMs }: Principal): string | null {
     if (isRevoked || isOpenerRemoved) return 'the user was removed';
-    return expiresAtMs !== Infinity && expiresAtMs <= this.ports.clock.wallMs() ? EXPIRED : null;
+    return expiresAtMs !== Infinity && expiresAtMs <= this.context.clock.wallMs() ? EXPIRED : null;
   }
 
   /**
@@ -117,14 +107,14 @@ export class Authenticator {
    * attaching to the session.
    */
   renewalRefusalOf(sessionId: number, identities: readonly string[] = NO_IDENTITIES): string | null {
-    const principal = this.state.tree().callers.principalOf({ sessionId, identities });
+    const principal = this.context.tree.callers.principalOf({ sessionId, identities });
     return this.expiryReasonOf(principal) ?? (!principal.isAdmitted && this.overdue.has(sessionId) ? ANONYMOUS : null);
   }
 
   /** Records that a session has used up its time to authenticate. Otherwise, its client could keep it alive by reconnecting. */
   markOverdue(sessionId: number): void {
     if (this.overdue.size >= this.overdueMax) {
-      for (const id of this.overdue) if (this.state.tree().session(id) === undefined) this.overdue.delete(id);
+      for (const id of this.overdue) if (this.context.tree.session(id) === undefined) this.overdue.delete(id);
       this.overdueMax = 2 * this.overdue.size;
     }
     this.overdue.add(sessionId);
@@ -132,7 +122,7 @@ export class Authenticator {
 
   /** If the caller must be rejected with AUTHFAILED, writes an audit record and returns the reason. Otherwise returns null. */
   refusalOf(caller: ReadCaller): string | null {
-    const { callers } = this.state.tree();
+    const { callers } = this.context.tree;
     if (callers.policy === null && caller.sessionId === 0 && !caller.identities.some(isLogin)) return null;
     const principal = callers.principalOf(caller);
     const refusal = this.expiryReasonOf(principal) ?? (principal.isAdmitted ? null : ANONYMOUS);
@@ -142,9 +132,9 @@ export class Authenticator {
 
   /** Writes an audit record for an event that the tree does not audit itself. */
   record(operation: string, caller: ReadCaller, code: number, path = ''): void {
-    const { audit } = this.ports;
+    const { audit } = this.context.ports;
     if (audit === undefined) return;
-    const { callers, appliedZxid: zxid } = this.state.tree();
+    const { callers, appliedZxid: zxid } = this.context.tree;
     const buffer = encodeUtf8(path);
     const principal = callers.principalOf(caller);
     audit.record({
@@ -161,15 +151,15 @@ export class Authenticator {
   }
 
   private refusedByState(reason: string): CallerResult {
-    return this.state.isFresh() ? authFailure(reason) : BEHIND;
+    return this.context.freshness.allowsLocalReads() ? authFailure(reason) : BEHIND;
   }
 
   private get isSupported(): boolean {
-    return this.state.tree().featureLevel >= Feature.accessPolicy;
+    return this.context.tree.featureLevel >= Feature.accessPolicy;
   }
 
   private get users() {
-    return this.state.tree().callers.policy?.users;
+    return this.context.tree.callers.policy?.users;
   }
 
   /**
@@ -177,11 +167,11 @@ export class Authenticator {
    * proxy.
    */
   private isConfiguredScheme({ scheme }: Credential): boolean {
-    return scheme === 'bearer' ? this.ports.verifier?.takesTokens === true : this.users !== undefined;
+    return scheme === 'bearer' ? this.context.ports.verifier?.takesTokens === true : this.users !== undefined;
   }
 
   private ofToken(token: Uint8Array, address: string, done: Done): void {
-    const { verifier, clock } = this.ports;
+    const { verifier, clock } = this.context.ports;
     if (verifier?.takesTokens !== true)
       done(authFailure('token authentication is not configured on this replica; set --token-issuer or --token-kubernetes'));
     else if (!this.isSupported)
@@ -212,7 +202,7 @@ export class Authenticator {
     done: (result: CallerResult, user?: string) => void,
     isWaiting: IsWaiting,
   ): void {
-    const { verifier } = this.ports;
+    const { verifier } = this.context.ports;
     const colon = secret.indexOf(COLON);
     const name = colon > 0 && secret.length <= PASSWORD_BYTES_MAX ? decodeUtf8(secret, 0, colon) : null;
     if (name === null || verifier === undefined) {
@@ -227,7 +217,7 @@ export class Authenticator {
       else {
         // Catch up with the leader first, because this replica may not yet have applied the write that created the user or changed the
         // password.
-        this.state.catchUp(() => {
+        this.context.unary.catchUp(() => {
           if (this.users?.get(name)?.password === user?.password) done(this.refusedByState(WRONG_PASSWORD), name);
           else this.ofPassword(secret, address, false, done, isWaiting);
         });
@@ -238,7 +228,7 @@ export class Authenticator {
 
   /** Handles one token of a Kerberos handshake. Until the last token, the result has no identities. */
   private ofKerberos(token: Uint8Array, exchange: KerberosExchange, done: Done): void {
-    if (this.state.tree().featureLevel < Feature.kerberos) {
+    if (this.context.tree.featureLevel < Feature.kerberos) {
       const cause = `Kerberos requires feature level ${Feature.kerberos}`;
       const remedy = 'run grove member raise';
       exchange.onRefused(cause, remedy);

@@ -1,7 +1,7 @@
 import { withoutReplacedToken } from '@grove/tree';
 import type { PolicyView, Principal, ReadCaller, TreeApi } from '@grove/tree';
 import { POLICY_PATH, decodePolicy } from '@grove/wire';
-import type { QueryView } from '../api';
+import type { QueryView } from '../ports';
 
 interface PolicyDocument {
   readonly data: Uint8Array | null;

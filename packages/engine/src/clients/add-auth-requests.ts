@@ -4,11 +4,11 @@ import type { RequestView } from '@grove/wire';
 import type { Refusal } from '../admission/admission';
 import { mergeIdentities } from '../authentication/authenticator';
 import type { CallerResult } from '../authentication/caller';
+import type { Context } from '../context';
 import { fixedLimits } from '../defaults';
 import { decodeCredential } from './credential';
 import type { SessionLogin } from './session-login';
 import type { SessionReads } from './session-reads';
-import type { SessionServices } from './session-services';
 
 export interface AddAuthConnection {
   readonly sessionId: number;
@@ -31,7 +31,7 @@ export class AddAuthRequests {
   failure = '';
 
   constructor(
-    private readonly host: SessionServices,
+    private readonly context: Context,
     private readonly connection: AddAuthConnection,
     private readonly login: SessionLogin,
   ) {}
@@ -43,7 +43,7 @@ export class AddAuthRequests {
     const onChecked = (checked: CallerResult): void => {
       const overLimit =
         checked.ok && this.connection.isLive
-          ? this.host.sessionAdmission.loginRefusal(this.connection.sessionId, checked.identities)
+          ? this.context.sessionAdmission.loginRefusal(this.connection.sessionId, checked.identities)
           : null;
       const result: CallerResult = overLimit === null ? checked : { ok: false, code: ErrorCode.THROTTLEDOP, message: overLimit };
       if (!result.ok && result.code === ErrorCode.AUTHFAILED) {
@@ -81,7 +81,7 @@ export class AddAuthRequests {
   private forwardIdentities(request: RequestView, result: CallerResult): void {
     const payload = encodeSessionAuthenticated({ identities: result.ok ? result.identities : [] });
     const refusal = result.ok
-      ? this.host.admission.refusal(request.operationField, payload, 0, 0, this.connection.outstanding, this.connection.waits)
+      ? this.context.admission.refusal(request.operationField, payload, 0, 0, this.connection.outstanding, this.connection.waits)
       : result;
     this.connection.forward(EntryKind.sessionAuth, refusal, request, payload, 0, payload.length);
   }

@@ -1,5 +1,7 @@
 import { clientDrainedBytes } from '../api';
 import type { ClientSink } from '../api';
+import type { EngineOptions } from '../options';
+import type { Clock } from '../ports';
 
 /**
  * A client's read requests are paused while it has at least this many unread response bytes. The pause lets a client pipeline reads whose
@@ -14,11 +16,6 @@ const GUARANTEED_BACKLOG_BYTES = 256 * 1024;
  */
 const LARGE_FRAME_BYTES = 8 * 1024 * 1024;
 
-export interface BacklogLimits {
-  readonly maxClientBacklogBytes: number;
-  readonly maxBacklogBytes: number;
-}
-
 /**
  * Tracks the response bytes that one client has not consumed yet, and pauses the client's read requests if there are too many such bytes.
  */
@@ -30,8 +27,8 @@ export class ClientBacklog {
 
   constructor(
     private readonly sink: ClientSink,
-    private readonly limits: BacklogLimits,
-    private readonly clock: { nowMs(): number },
+    private readonly limits: Pick<EngineOptions, 'maxClientBacklogBytes' | 'maxBacklogBytes'>,
+    private readonly clock: Pick<Clock, 'nowMs'>,
   ) {}
 
   /** Returns true if reads must pause. `gatheredBytes` is the size of the buffered output that will be sent at the end of this tick. */

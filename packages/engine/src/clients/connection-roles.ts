@@ -2,6 +2,7 @@ import type { ReadCaller } from '@grove/tree';
 import type { RequestView } from '@grove/wire';
 import type { Caller } from '../api';
 import type { SharedEvent } from '../watches/encoded-events';
+import type { SessionConnection } from './session-connection';
 
 // Narrow interfaces to `SessionConnection`, used by its components and by the replica's services.
 
@@ -18,11 +19,7 @@ export interface ClientConnection {
 }
 
 /** A connection whose output is buffered until the end of the tick. */
-export interface BufferedConnection {
-  /** True while the connection is queued for a flush. */
-  dirty: boolean;
-  endOfTurn(): void;
-}
+export type BufferedConnection = Pick<SessionConnection, 'dirty' | 'endOfTurn'>;
 
 /** A connection that owns watches and receives their events. */
 export interface SessionWatcher extends ClientConnection {

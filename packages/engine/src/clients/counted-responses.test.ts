@@ -1,5 +1,6 @@
-import { encodeAnswer, ErrorCode, OperationField } from '@grove/wire';
+import { ErrorCode, OperationField, encodeAnswer } from '@grove/wire';
 import type { EngineObserver } from '../ports';
+import { fakeContext } from '../testing/fake-context';
 import { CountedResponses } from './counted-responses';
 
 const { getData, setData, exists } = OperationField;
@@ -11,7 +12,7 @@ function counted() {
     sessionRequestEnded: (_, field, code) => void seen.results.push([field, code]),
     sessionReadsAnswered: (count, ms) => void seen.latencies.push([count, ms]),
   };
-  return { seen, responses: new CountedResponses({ observe: observe as EngineObserver, nowMs: () => seen.nowMs }, undefined) };
+  return { seen, responses: new CountedResponses(fakeContext({ host: { observe }, nowMs: () => seen.nowMs }), undefined) };
 }
 
 test('matches each result with its operation while the pipeline deepens', () => {

@@ -1,7 +1,7 @@
 import { ByteReader, ErrorCode, SessionResponseBuilder } from '@grove/wire';
 import { isWrite } from '../admission/admission';
 import type { Caller } from '../api';
-import type { SessionServices } from './session-services';
+import type { Context } from '../context';
 
 const ZXID_KEY = 2 << 3;
 const CODE_KEY = 3 << 3;
@@ -27,7 +27,7 @@ export class CountedResponses extends SessionResponseBuilder {
   private untimedReads = 0;
 
   constructor(
-    private readonly host: Pick<SessionServices, 'observe' | 'nowMs'>,
+    private readonly context: Context,
     private readonly protocol: Caller['protocol'],
   ) {
     super();
@@ -40,7 +40,7 @@ export class CountedResponses extends SessionResponseBuilder {
     if (this.tail - this.head === fields.length) this.fields = fields === NO_FIELDS ? [0] : fields.concat(fields);
     if (this.timed === NOT_TIMED && !isWrite(field)) {
       this.timed = this.tail;
-      this.timedSinceMs = this.host.nowMs();
+      this.timedSinceMs = this.context.nowMs();
     }
     this.fields[this.tail & (this.fields.length - 1)] = field;
     this.tail += 1;
@@ -77,7 +77,7 @@ export class CountedResponses extends SessionResponseBuilder {
 
   override take(): Uint8Array {
     if (this.timed !== NOT_TIMED && this.timed < this.head) {
-      this.host.observe.sessionReadsAnswered?.(this.untimedReads, this.host.nowMs() - this.timedSinceMs);
+      this.context.host.observe.sessionReadsAnswered?.(this.untimedReads, this.context.nowMs() - this.timedSinceMs);
       this.timed = NOT_TIMED;
       this.untimedReads = 0;
     }
@@ -85,7 +85,7 @@ export class CountedResponses extends SessionResponseBuilder {
   }
 
   private reportStart(code: number): void {
-    if (!this.isStartReported) this.host.observe.sessionStarted?.(this.protocol, code);
+    if (!this.isStartReported) this.context.host.observe.sessionStarted?.(this.protocol, code);
     this.isStartReported = true;
   }
 
@@ -94,7 +94,7 @@ export class CountedResponses extends SessionResponseBuilder {
     const field = this.fields[this.head & (this.fields.length - 1)] ?? 0;
     this.head += 1;
     if (!isWrite(field)) this.untimedReads += 1;
-    this.host.observe.sessionRequestEnded?.(this.protocol, field, code);
+    this.context.host.observe.sessionRequestEnded?.(this.protocol, field, code);
   }
 }
 

@@ -1,7 +1,6 @@
 import { ErrorCode } from '@grove/wire';
 import { REQUEST_MEMORY_FULL, TOO_MANY_CALLS } from '../admission/admission';
-import type { Admission } from '../admission/admission';
-import type { RequestMemory } from '../admission/request-memory';
+import type { Context } from '../context';
 import { rateLimitMessage } from '../fairness/fair-scheduler';
 import type { IdentityShare, ShareWaiter } from '../fairness/identity-share';
 import { RETRY_AFTER_MS } from '../reads/freshness';
@@ -20,14 +19,14 @@ export class DelayedCalls {
   /** Ordered by deadline. */
   private readonly waiting = new Map<ShareWaiter, DelayedCall>();
 
-  constructor(private readonly host: { readonly admission: Admission; readonly requestMemory: RequestMemory }) {}
+  constructor(private readonly context: Context) {}
 
   /** Starts the call once its share allows. Under a rate limit, at most one second's calls wait, and further calls are rejected. */
   add(call: DelayedCall): void {
-    const { admission, requestMemory } = this.host;
+    const { admission, options, requestMemory } = this.context;
     const { share, isWrite, bytes } = call;
     const isOverRate = share.waitingCalls >= share.rate;
-    const isQueueFull = share.waitingCalls >= admission.limits.maxOutstandingRequests;
+    const isQueueFull = share.waitingCalls >= options.maxOutstandingRequests;
     if (isOverRate || isQueueFull || !requestMemory.admits(Infinity, bytes)) {
       share.count('rejected');
       if (isOverRate) call.fail(ErrorCode.THROTTLEDOP, rateLimitMessage(share), RETRY_AFTER_MS);
@@ -66,7 +65,7 @@ export class DelayedCalls {
     this.waiting.delete(waiter);
     call.share.forget(waiter);
     call.share.waitingCalls -= 1;
-    this.host.requestMemory.bytes -= call.bytes;
+    this.context.requestMemory.bytes -= call.bytes;
     return call;
   }
 }

@@ -1,9 +1,9 @@
 import type { ReadCaller } from '@grove/tree';
+import type { Context } from '../context';
 import type { SharedEvent } from '../watches/encoded-events';
 import type { WatchToSet } from '../watches/watch-requests';
 import type { SessionWatcher } from './connection-roles';
 import { FRAME_BYTES_MAX } from './read-executor';
-import type { SessionServices } from './session-services';
 
 /** Estimated memory overhead of one held event. */
 const EVENT_OVERHEAD_BYTES = 128;
@@ -25,14 +25,14 @@ export class HeldEvents implements SessionWatcher {
 
   /** Holds the events of the entries after the current state. */
   constructor(
-    private readonly host: SessionServices,
+    private readonly context: Context,
     private readonly connection: SessionWatcher,
     watches: readonly WatchToSet[],
   ) {
-    this.afterZxid = host.tree().appliedZxid;
-    const bytes = watches.reduce((sum, { path }) => sum + host.watches.bytesToAdd(path, this), 0);
-    if (!host.watchBudget.admits(bytes, 0)) this.frames = null;
-    else for (const { kind, path, options } of watches) host.watches.add(kind, path, this, options);
+    this.afterZxid = context.tree.appliedZxid;
+    const bytes = watches.reduce((sum, { path }) => sum + context.watches.bytesToAdd(path, this), 0);
+    if (!context.watchBudget.admits(bytes, 0)) this.frames = null;
+    else for (const { kind, path, options } of watches) context.watches.add(kind, path, this, options);
   }
 
   get sessionId(): number {
@@ -65,17 +65,17 @@ export class HeldEvents implements SessionWatcher {
 
   event(shared: SharedEvent): void {
     const { zxid, ordinal } = shared.change;
-    const { frames, host } = this;
+    const { frames, context } = this;
     // The events of the current state may still be in delivery. The disk has them too.
     if (frames === null || zxid <= this.afterZxid) return;
     const event = shared.encoded(true).slice();
     const bytes = event.length + EVENT_OVERHEAD_BYTES;
-    if (this.bytes + bytes > host.limits.maxClientBacklogBytes * BACKLOG_SHARE || !host.requestMemory.admits(this.bytes, bytes)) {
+    if (this.bytes + bytes > context.options.maxClientBacklogBytes * BACKLOG_SHARE || !context.requestMemory.admits(this.bytes, bytes)) {
       this.release();
       return;
     }
     this.bytes += bytes;
-    host.requestMemory.bytes += bytes;
+    context.requestMemory.bytes += bytes;
     // The two events of one change share a cursor, so they must stay in the same frame.
     const isSameChange = zxid === this.lastZxid && ordinal === this.lastOrdinal;
     if (frames.length === 0 || (this.frameBytes >= FRAME_BYTES_MAX && !isSameChange)) {
@@ -94,14 +94,14 @@ export class HeldEvents implements SessionWatcher {
 
   /** Removes and returns the events since the last call, or null if some were discarded. */
   take(): Uint8Array[][] | null {
-    this.host.requestMemory.bytes -= this.bytes;
+    this.context.requestMemory.bytes -= this.bytes;
     this.bytes = 0;
     return this.frames?.splice(0) ?? null;
   }
 
   /** Removes the watches and discards the events. */
   release(): void {
-    this.host.watches.removeWatcher(this);
+    this.context.watches.removeWatcher(this);
     this.take();
     this.frames = null;
   }

@@ -1,19 +1,12 @@
-import type { ReadCaller, TreeApi } from '@grove/tree';
+import type { ReadCaller } from '@grove/tree';
 import { ErrorCode } from '@grove/wire';
-import type { HistoryAccess, MembershipCall, Refusal, SessionResult } from '../api';
-import type { Authenticator } from '../authentication/authenticator';
+import type { HistoryAccess, MembershipCall, SessionResult } from '../api';
 import { QueryRights } from '../authentication/query-rights';
-import type { FairScheduler } from '../fairness/fair-scheduler';
+import type { Context } from '../context';
 import { withSessionIdentities } from '../fairness/identity-name';
+import type { Refusal } from '../ports';
 import { RETRY_AFTER_MS } from '../reads/freshness';
-import type { UnaryCalls } from './unary-calls';
-
-export interface HistoryCallServices {
-  readonly unary: UnaryCalls;
-  readonly logins: Authenticator;
-  readonly fairness: Pick<FairScheduler, 'rateRefusal' | 'shareOf'>;
-  tree(): TreeApi;
-}
+import { failureOf } from './pending-calls';
 
 const PERMISSIONS_CHANGED: Refusal = {
   code: ErrorCode.CONNECTIONLOSS,
@@ -26,39 +19,37 @@ const PERMISSIONS_CHANGED: Refusal = {
  * `unavailable` returns why the replica has stopped serving, or null.
  */
 export function admitHistoryCall(
-  host: HistoryCallServices,
+  context: Context,
   call: MembershipCall,
   unavailable: () => Refusal | null,
   done: (result: SessionResult<HistoryAccess>) => void,
 ): void {
-  const fail = (code: number, message: string, retryAfterMs = 0): void => {
-    done({ ok: false, code, message, retryAfterMs });
-  };
-  host.unary.resolveCaller(call, fail, (caller) => {
-    const identities = withSessionIdentities(host.tree(), caller);
-    const overRate = host.fairness.rateRefusal(identities);
+  const fail = failureOf(done);
+  context.unary.resolveCaller(call, fail, (caller) => {
+    const identities = withSessionIdentities(context.tree, caller);
+    const overRate = context.fairness.rateRefusal(identities);
     if (overRate !== null) {
       fail(ErrorCode.THROTTLEDOP, overRate, RETRY_AFTER_MS);
       return;
     }
     const linearizable = call.linearizable || call.allowReadOnly !== true;
-    host.unary.whenFresh({ ...call, linearizable }, fail, () => {
+    context.unary.whenFresh({ ...call, linearizable }, fail, () => {
       // The entries that were applied meanwhile may have ended the session or removed the user.
-      const refusal = loginRefusal(host, caller);
+      const refusal = loginRefusal(context, caller);
       if (refusal !== null) {
         fail(refusal.code, refusal.message);
         return;
       }
-      const rights = new QueryRights(host.tree(), caller);
+      const rights = new QueryRights(context.tree, caller);
       const access: HistoryAccess = {
         view: rights.view,
         authenticated: caller.identities,
-        revocation: () => unavailable() ?? loginRefusal(host, caller) ?? (rights.isCurrent(host.tree()) ? null : PERMISSIONS_CHANGED),
+        revocation: () => unavailable() ?? loginRefusal(context, caller) ?? (rights.isCurrent(context.tree) ? null : PERMISSIONS_CHANGED),
         countRejection: () => {
-          host.fairness.shareOf(identities).count('rejected');
+          context.fairness.shareOf(identities).count('rejected');
         },
         auditDenial: (operation, path) => {
-          host.logins.record(operation, caller, ErrorCode.NOAUTH, path);
+          context.authenticator.record(operation, caller, ErrorCode.NOAUTH, path);
         },
       };
       done({ ok: true, value: access });
@@ -66,9 +57,9 @@ export function admitHistoryCall(
   });
 }
 
-function loginRefusal(host: HistoryCallServices, caller: ReadCaller): Refusal | null {
-  if (caller.sessionId !== 0 && host.tree().session(caller.sessionId) === undefined)
+function loginRefusal(context: Context, caller: ReadCaller): Refusal | null {
+  if (caller.sessionId !== 0 && context.tree.session(caller.sessionId) === undefined)
     return { code: ErrorCode.SESSIONEXPIRED, message: 'the session of this call has ended' };
-  const message = host.logins.refusalOf(caller);
+  const message = context.authenticator.refusalOf(caller);
   return message === null ? null : { code: ErrorCode.AUTHFAILED, message };
 }

@@ -1,5 +1,6 @@
 import type { Outcome, TreeApi } from '@grove/tree';
 import { ErrorCode, REQUEST_ID_FORGOTTEN } from '@grove/wire';
+import type { Context } from '../context';
 import { CALL_TIMEOUT_MS } from './pending-calls';
 import type { Applied, Fail, PendingCalls, Submission } from './pending-calls';
 
@@ -7,11 +8,6 @@ import type { Applied, Fail, PendingCalls, Submission } from './pending-calls';
 const PAUSE_MS = 2_000;
 /** Time that the replica takes to read those requests after the pause. */
 const BACKLOG_MS = 1_000;
-
-export interface IdempotentWritesDeps {
-  tree(): TreeApi;
-  nowMs(): number;
-}
 
 type Write = Required<Omit<Submission, 'firstUncheckedZxid'>>;
 
@@ -21,39 +17,37 @@ type Write = Required<Omit<Submission, 'firstUncheckedZxid'>>;
  * it is delayed (P8).
  */
 export class IdempotentWrites {
-  private polledMs: number;
+  private polledMs = this.context.nowMs();
   private backlogUntilMs = -Infinity;
   /** The tree's `forgottenZxid` before the last pause. */
   private forgottenBeforePause = 0;
 
   constructor(
-    private readonly deps: IdempotentWritesDeps,
+    private readonly context: Context,
     private readonly pending: PendingCalls,
-  ) {
-    this.polledMs = deps.nowMs();
-  }
+  ) {}
 
   /** Called periodically. */
   poll(nowMs: number): void {
     if (nowMs - this.polledMs > PAUSE_MS) this.backlogUntilMs = nowMs + BACKLOG_MS;
     this.polledMs = nowMs;
-    if (nowMs >= this.backlogUntilMs) this.forgottenBeforePause = this.deps.tree().requestIds.forgottenZxid;
+    if (nowMs >= this.backlogUntilMs) this.forgottenBeforePause = this.context.tree.requestIds.forgottenZxid;
   }
 
   /** Returns the first zxid at which a copy of a write that arrives now may have been applied. */
   onArrival(requestId: Uint8Array): number {
-    const nowMs = this.deps.nowMs();
+    const nowMs = this.context.nowMs();
     if (nowMs - this.polledMs > PAUSE_MS || nowMs < this.backlogUntilMs) return this.forgottenBeforePause + 1;
-    const { requestIds, appliedZxid } = this.deps.tree();
+    const { requestIds, appliedZxid } = this.context.tree;
     return requestIds.zxidOf(requestId) ?? appliedZxid + 1;
   }
 
   /** `sinceZxid` is the result of `onArrival`. */
   submit(write: Write, sinceZxid: number, applied: Applied, fail: Fail): void {
-    const { deps, pending } = this;
-    const deadlineMs = deps.nowMs() + CALL_TIMEOUT_MS;
+    const { context, pending } = this;
+    const deadlineMs = context.nowMs() + CALL_TIMEOUT_MS;
     const attempt = (fromZxid: number): void => {
-      const tree = deps.tree();
+      const { tree } = context;
       const outcome = storedOutcome(tree, write);
       if (outcome !== null) applied(tree.appliedZxid, outcome);
       else if (tree.requestIds.forgottenZxid < fromZxid) forward(tree.appliedZxid + 1);

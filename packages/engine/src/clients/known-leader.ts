@@ -1,5 +1,5 @@
 import type { ReplicaId } from '@grove/raft';
-import type { SessionManager } from './session-lifecycle';
+import type { Context } from '../context';
 
 /**
  * For the purpose of serving clients, the leader counts as lost after it has been silent for this multiple of the maximum election timeout.
@@ -24,31 +24,35 @@ export class KnownLeader {
   /** The term of the latest election that a leader started in order to transfer leadership. */
   transferTerm = 0;
   /** When this replica lost its leader, or null while it has one. */
-  private leaderlessSinceMs: number | null;
+  private leaderlessSinceMs: number | null = this.context.nowMs();
 
-  constructor(
-    private readonly replica: ReplicaId,
-    private readonly electionTimeoutMsMax: number,
-    nowMs: number,
-  ) {
-    this.leaderlessSinceMs = nowMs;
-  }
+  constructor(private readonly context: Context) {}
 
   /** True if a leader is available to clients, as of the last `evaluate` call. */
   get isServing(): boolean {
-    return this.id !== null && this.leaderlessSinceMs === null && (this.id !== this.replica || this.isReadyLeader);
+    return this.id !== null && this.leaderlessSinceMs === null && (this.id !== this.context.replica || this.isReadyLeader);
   }
 
-  /** Returns how long clients have had no leader as of the last `evaluate` call, or 0 if they have one. */
-  leaderlessMs(nowMs: number): number {
-    return this.leaderlessSinceMs === null ? 0 : nowMs - this.leaderlessSinceMs;
+  /** The current term if this replica is the leader, otherwise 0. */
+  get ledTerm(): number {
+    const { raft } = this.context;
+    return raft.role === 'leader' ? raft.term : 0;
+  }
+
+  /** How long clients have had no leader as of the last `evaluate` call, or 0 if they have one. */
+  get leaderlessMs(): number {
+    return this.leaderlessSinceMs === null ? 0 : this.context.nowMs() - this.leaderlessSinceMs;
   }
 
   /** Re-evaluates whether there is a leader, and starts read-only service if there is none. */
-  evaluate(nowMs: number, sessions: SessionManager): void {
-    const { id, lastContactMs, electionTimeoutMsMax } = this;
+  evaluate(nowMs: number): void {
+    const { id, lastContactMs } = this;
+    const { options, sessions } = this.context;
+    const { electionTimeoutMsMax } = options;
     if (
-      id === this.replica ? this.isReadyLeader : id !== null && nowMs - lastContactMs <= SILENT_ELECTION_TIMEOUTS * electionTimeoutMsMax
+      id === this.context.replica
+        ? this.isReadyLeader
+        : id !== null && nowMs - lastContactMs <= SILENT_ELECTION_TIMEOUTS * electionTimeoutMsMax
     ) {
       this.leaderlessSinceMs = null;
       return;

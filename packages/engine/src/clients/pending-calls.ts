@@ -1,11 +1,18 @@
 import type { Outcome } from '@grove/tree';
 import { ErrorCode } from '@grove/wire';
-import type { EntryOwner, Forwarder } from '../log/forwarder';
+import type { SessionResult } from '../api';
+import type { Context } from '../context';
+import type { EntryOwner } from '../log/forwarder';
 
 /** Maximum time that a call waits for a leader or a zxid. */
 export const CALL_TIMEOUT_MS = 15_000;
 
 export type Fail = (code: number, message: string, retryAfterMs?: number) => void;
+
+/** Returns a function that passes a failure to `done`. */
+export function failureOf(done: (result: SessionResult<never>) => void): Fail {
+  return (code, message, retryAfterMs = 0) => done({ ok: false, code, message, retryAfterMs });
+}
 
 export type Applied = (zxid: number, outcome: Outcome) => void;
 
@@ -44,7 +51,7 @@ export class PendingCalls implements EntryOwner {
   private readonly pending = new Map<number, { call: Pending | null }>();
   private nextId = 1;
 
-  constructor(private readonly host: { readonly forwarder: Forwarder; nowMs(): number }) {}
+  constructor(private readonly context: Context) {}
 
   submit(submission: Submission, applied: Applied, failed: Fail, deadlineMs?: number, retry: (() => void) | null = null): void {
     const id = this.add(applied, failed, deadlineMs, retry);
@@ -60,12 +67,12 @@ export class PendingCalls implements EntryOwner {
       firstUncheckedZxid,
       caller,
     };
-    this.host.forwarder.add(this, id, entry, operation, 0, operation.length);
+    this.context.forwarder.add(this, id, entry, operation, 0, operation.length);
   }
 
   /** Logs an entry that has no session, in a group of its own. If the call fails, the entry is withdrawn. */
   submitAlone(kind: number, payload: Uint8Array, applied: Applied, failed: Fail): void {
-    const { forwarder } = this.host;
+    const { forwarder } = this.context;
     const id = this.add(applied, (code, message) => {
       forwarder.withdrawEntry(number);
       failed(code, message);
@@ -85,7 +92,7 @@ export class PendingCalls implements EntryOwner {
     else call.failed(ErrorCode.OUTCOMEUNKNOWN, 'the replica installed a snapshot; the write may or may not have been applied');
   }
 
-  add(applied: Applied, failed: Fail, deadlineMs = this.host.nowMs() + CALL_TIMEOUT_MS, retry: (() => void) | null = null): number {
+  add(applied: Applied, failed: Fail, deadlineMs = this.context.nowMs() + CALL_TIMEOUT_MS, retry: (() => void) | null = null): number {
     const id = this.nextId;
     this.nextId += 1;
     this.pending.set(id, { call: { deadlineMs, applied, failed, retry } });

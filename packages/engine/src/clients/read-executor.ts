@@ -1,14 +1,14 @@
 import type { ReadOutcome } from '@grove/tree';
-import { ErrorCode, OperationField, END_OF_ZXID, encodeCursor, withRemedy } from '@grove/wire';
+import { END_OF_ZXID, ErrorCode, OperationField, encodeCursor, withRemedy } from '@grove/wire';
 import type { SessionResponseBuilder } from '@grove/wire';
+import type { Context } from '../context';
 import { readWork } from '../reads/read-budget';
-import { Replay } from '../watches/replay-limits';
 import type { Emit } from '../watches/change-events';
 import type { AlreadyReplayed } from '../watches/missed-changes';
+import { Replay } from '../watches/replay-limits';
 import type { ReadingConnection, SessionWatcher } from './connection-roles';
 import { emptyAnswer } from './empty-answer';
 import { explained } from './failed-answer';
-import type { SessionServices } from './session-services';
 import { OVER_BUDGET, changeWatches, hasCapacityFor, isWatchOperation, setWatches } from './watch-operations';
 import type { WatchContext } from './watch-operations';
 
@@ -29,14 +29,14 @@ export class ReadExecutor {
   fromDisk: { readonly requestIds: ReadonlySet<number>; readonly replayed: AlreadyReplayed } | null = null;
 
   constructor(
-    private readonly host: SessionServices,
+    private readonly context: Context,
     private readonly watcher: ReadingConnection,
     private readonly builder: SessionResponseBuilder,
   ) {}
 
   /** Executes a read against the current state. Returns the cost to charge against this tick's read budget. */
   read(id: number, field: number, frame: Uint8Array, start: number, end: number): number {
-    const { host, watcher } = this;
+    const { context, watcher } = this;
     let work = 1;
     if (field === OperationField.sync || isWatchOperation(field)) {
       this.respondToWatchRequest(
@@ -45,22 +45,24 @@ export class ReadExecutor {
         field === OperationField.sync ? 0 : changeWatches(field, frame.subarray(start, end), this.watching()),
       );
     } else {
-      host.tree().read(frame, start, end, outcome, watcher.reader);
+      context.tree.read(frame, start, end, outcome, watcher.reader);
       work = readWork(outcome.rows, outcome.answer.length);
       const watch = outcome.watch;
       if (watch === null || (outcome.code !== 0 && (watch.kind !== 'exists' || outcome.code !== ErrorCode.NONODE))) {
         this.builder.answer(id, explained(outcome, field));
-      } else if (!hasCapacityFor(watch.kind, watch.path, watcher, host.watches, host.limits.maxWatchesPerSession, host.watchBudget)) {
+      } else if (
+        !hasCapacityFor(watch.kind, watch.path, watcher, context.watches, context.options.maxWatchesPerSession, context.watchBudget)
+      ) {
         this.refuseWatch(id);
       } else {
         this.builder.answer(id, outcome.answer);
         // ZooKeeper registers an exists watch on an existing znode as a data watch. The difference does not matter here, because both kinds
         // of watch fire on the same events.
-        host.watches.add(watch.kind, watch.path, watcher);
+        context.watches.add(watch.kind, watch.path, watcher);
       }
     }
-    host.readTurn.spend(work);
-    host.markDirty(watcher);
+    context.readBudget.spend(work);
+    context.frames.markDirty(watcher);
     return work;
   }
 
@@ -73,20 +75,20 @@ export class ReadExecutor {
    * apply loop is paused until the request finishes, so the request sees a single state and live events follow the replayed ones.
    */
   setWatches(id: number, operation: Uint8Array): boolean {
-    const { host, watcher } = this;
+    const { context, watcher } = this;
     const pendingSetWatches = this.pendingSetWatches ?? this.begin(id, operation);
     const step = pendingSetWatches.next();
     // If restoring one-shot watches fails, clients do not report the error to the application. End the stream instead of returning an
     // error, so that the client reconnects, possibly to a replica that has capacity.
-    if (step.value === OVER_BUDGET) watcher.end(ErrorCode.THROTTLEDOP, host.watchBudget.refusal);
+    if (step.value === OVER_BUDGET) watcher.end(ErrorCode.THROTTLEDOP, context.watchBudget.refusal);
     if (step.value === ErrorCode.THROTTLEDOP) watcher.end(ErrorCode.THROTTLEDOP, this.countRefusal());
-    if (step.done === true || watcher.isEnded) host.watchBudget.release(watcher);
+    if (step.done === true || watcher.isEnded) context.watchBudget.release(watcher);
     if (watcher.isEnded) {
       // The connection has ended, so remove any watches that the last step of the setWatches request added afterwards.
-      host.watches.removeWatcher(watcher);
+      context.watches.removeWatcher(watcher);
       return false;
     }
-    host.markDirty(watcher);
+    context.frames.markDirty(watcher);
     if (step.done !== true) {
       this.hold(pendingSetWatches);
       return false;
@@ -104,15 +106,15 @@ export class ReadExecutor {
 
   /** Called when the connection ends. Releases the reserved watch memory and lets the apply loop resume. */
   abort(): void {
-    this.host.watchBudget.release(this.watcher);
+    this.context.watchBudget.release(this.watcher);
     if (this.pendingSetWatches !== null) this.release(this.pendingSetWatches);
     this.pendingSetWatches = null;
   }
 
   private begin(id: number, operation: Uint8Array): Generator<undefined, number> {
     const replayed = this.fromDisk?.requestIds.has(id) === true ? this.fromDisk.replayed : undefined;
-    const pendingSetWatches = setWatches(operation, { ...this.watching(), replayed }, this.replay(), this.host.readTurn, () => {
-      const { appliedZxid } = this.host.tree();
+    const pendingSetWatches = setWatches(operation, { ...this.watching(), replayed }, this.replay(), this.context.readBudget, () => {
+      const { appliedZxid } = this.context.tree;
       this.watcher.bookmark(appliedZxid, encodeCursor(appliedZxid, END_OF_ZXID), true);
     });
     this.pendingSetWatches = pendingSetWatches;
@@ -122,19 +124,27 @@ export class ReadExecutor {
   private hold(pendingSetWatches: object): void {
     if (this.holdsApply) return;
     this.holdsApply = true;
-    this.host.holdApply(pendingSetWatches);
+    this.context.apply.hold(pendingSetWatches);
   }
 
   private release(pendingSetWatches: object): void {
     if (!this.holdsApply) return;
     this.holdsApply = false;
-    this.host.releaseApply(pendingSetWatches);
+    this.context.writes.releaseApply(pendingSetWatches);
   }
 
   private watching(): WatchContext<SessionWatcher> {
-    const { watches, limits, logins, watchBudget: budget } = this.host;
+    const { watches, options, authenticator, watchBudget: budget } = this.context;
     const { watcher } = this;
-    return { tree: this.host.tree(), watches, watcher, reader: watcher.reader, logins, budget, maxWatches: limits.maxWatchesPerSession };
+    return {
+      tree: this.context.tree,
+      watches,
+      watcher,
+      reader: watcher.reader,
+      authenticator,
+      budget,
+      maxWatches: options.maxWatchesPerSession,
+    };
   }
 
   /**
@@ -144,7 +154,7 @@ export class ReadExecutor {
   private replay(): Emit {
     const { builder, watcher } = this;
     let [lastZxid, lastOrdinal] = [0, 0];
-    return new Replay(this.host.limits.maxClientBacklogBytes, (type, path, zxid, details, ordinal) => {
+    return new Replay(this.context.options.maxClientBacklogBytes, (type, path, zxid, details, ordinal) => {
       // The two events of one change share a cursor, so they must stay in the same frame.
       if (builder.byteLength >= FRAME_BYTES_MAX && (zxid !== lastZxid || ordinal !== lastOrdinal)) watcher.sendBuffered();
       if (watcher.isEnded) return;
@@ -155,19 +165,19 @@ export class ReadExecutor {
   }
 
   private respondToWatchRequest(id: number, field: number, code: number): void {
-    const { appliedZxid } = this.host.tree();
+    const { appliedZxid } = this.context.tree;
     if (code === 0) this.builder.answer(id, emptyAnswer(appliedZxid, field));
     else if (code === ErrorCode.THROTTLEDOP) this.refuseWatch(id);
     else this.builder.failure(id, appliedZxid, code, withRemedy(code, '', field), 0);
   }
 
   private countRefusal(): string {
-    return `a session can have at most ${this.host.limits.maxWatchesPerSession} watches: remove some watches, or increase --session-watches-max`;
+    return `a session can have at most ${this.context.options.maxWatchesPerSession} watches: remove some watches, or increase --session-watches-max`;
   }
 
   private refuseWatch(id: number): void {
-    const { limits, admission, watches, watchBudget } = this.host;
-    const message = watches.countOf(this.watcher) >= limits.maxWatchesPerSession ? this.countRefusal() : watchBudget.refusal;
-    this.builder.failure(id, this.host.tree().appliedZxid, ErrorCode.THROTTLEDOP, message, admission.retryAfterMs());
+    const { options, admission, watches, watchBudget } = this.context;
+    const message = watches.countOf(this.watcher) >= options.maxWatchesPerSession ? this.countRefusal() : watchBudget.refusal;
+    this.builder.failure(id, this.context.tree.appliedZxid, ErrorCode.THROTTLEDOP, message, admission.retryAfterMs());
   }
 }

@@ -1,10 +1,10 @@
 import { ErrorCode, OperationField } from '@grove/wire';
 import type { RequestView } from '@grove/wire';
-import { rateLimitMessage } from '../fairness/fair-scheduler';
 import { isWrite } from '../admission/admission';
+import type { Context } from '../context';
+import { rateLimitMessage } from '../fairness/fair-scheduler';
 import type { IdentityShare, ShareWaiter } from '../fairness/identity-share';
 import type { ClientConnection } from './connection-roles';
-import type { SessionServices } from './session-services';
 
 /** Number of requests that a session may start before the identity's next waiter has its turn. */
 const REQUESTS_PER_TURN = 64;
@@ -42,7 +42,7 @@ export class RequestGate implements ShareWaiter {
   private setWatchesFrame: Uint8Array | null = null;
 
   constructor(
-    private readonly host: SessionServices,
+    private readonly context: Context,
     private readonly connection: GatedConnection,
   ) {}
 
@@ -57,7 +57,7 @@ export class RequestGate implements ShareWaiter {
   /** The message for a request that the gate has rejected. */
   get refusal(): string {
     const share = this.identity;
-    return share === null || share.rate === Infinity ? this.host.admission.tooManyOutstanding : rateLimitMessage(share);
+    return share === null || share.rate === Infinity ? this.context.admission.tooManyOutstanding : rateLimitMessage(share);
   }
 
   /** Always false under a rate limit, which could delay the pings in undecoded frames until the session is suspended. */
@@ -76,7 +76,7 @@ export class RequestGate implements ShareWaiter {
       before.removeInFlight(this.slotsInFlight);
     }
     if (share === null) {
-      this.host.requestMemory.bytes -= this.bytes;
+      this.context.requestMemory.bytes -= this.bytes;
       this.waiting = NONE;
       this.head = this.bytes = 0;
       return;
@@ -112,15 +112,15 @@ export class RequestGate implements ShareWaiter {
   }
 
   private hold(share: IdentityShare, frame: Uint8Array, request: RequestView): void {
-    const { limits, requestMemory } = this.host;
+    const { options, requestMemory } = this.context;
     const last = this.length > 0 ? this.waiting.at(-1) : undefined;
     const moreBytes = last?.frame === frame ? 0 : frame.length;
     const fits = (): boolean =>
-      this.length === 0 || (this.bytes + moreBytes <= limits.maxClientBacklogBytes && requestMemory.admits(this.bytes, moreBytes));
+      this.length === 0 || (this.bytes + moreBytes <= options.maxClientBacklogBytes && requestMemory.admits(this.bytes, moreBytes));
     // Without a rate limit, make space by starting the oldest requests out of turn. Admission control then rejects the excess.
     if (moreBytes > 0 && share.rate === Infinity) while (!fits()) this.startOldest();
     if (this.connection.isEnded) return;
-    const isRejected = this.length + this.connection.outstanding >= limits.maxOutstandingRequests || (moreBytes > 0 && !fits());
+    const isRejected = this.length + this.connection.outstanding >= options.maxOutstandingRequests || (moreBytes > 0 && !fits());
     // Clients do not report a failure to restore one-shot watches, and a credential cannot be skipped.
     if (isRejected && (request.operationField === OperationField.setWatches || request.operationField === OperationField.addAuth)) {
       this.connection.end(ErrorCode.THROTTLEDOP, this.refusal);
@@ -164,9 +164,9 @@ export class RequestGate implements ShareWaiter {
       this.head = 0;
     }
     this.bytes -= oldest.bytes;
-    this.host.requestMemory.bytes -= oldest.bytes;
+    this.context.requestMemory.bytes -= oldest.bytes;
     // A ZooKeeper client such as kazoo sends no pings while it receives responses, and takes each response as proof that its session is alive.
-    if (this.connection.caller?.protocol === 'zookeeper') this.host.reports.recordActivity(this.connection.sessionId);
+    if (this.connection.caller?.protocol === 'zookeeper') this.context.reports.recordActivity(this.connection.sessionId);
     this.connection.takeRequest(oldest.frame, oldest.request);
   }
 }

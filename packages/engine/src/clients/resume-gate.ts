@@ -1,20 +1,8 @@
-import type { RunningClock } from '../consensus/running-clock';
-import type { Freshness } from '../reads/freshness';
-import type { ReadBarrier } from '../reads/read-barrier';
-import type { ReplicaLag } from '../reads/replica-lag';
+import type { Context } from '../context';
 import type { BufferedConnection } from './connection-roles';
 
 /** The most output that is held for all sessions together. A session that adds more is sent all of its output. */
 const HELD_BYTES_MAX = 32 * 1024 * 1024;
-
-export interface ResumeGateHost {
-  readonly runningClock: RunningClock;
-  readonly barrier: ReadBarrier;
-  readonly freshness: Freshness;
-  readonly lag: Pick<ReplicaLag, 'moveMs'>;
-  nowMs(): number;
-  markDirty(connection: BufferedConnection): void;
-}
 
 /**
  * Holds the output of sessions if a pause has cost this replica its contact with the leader, until it has caught up. Any frame restarts a
@@ -24,16 +12,16 @@ export class ResumeGate {
   /** Null while the gate is open. */
   private held: { readonly connections: Set<BufferedConnection>; bytes: number } | null = null;
 
-  constructor(private readonly host: ResumeGateHost) {}
+  constructor(private readonly context: Context) {}
 
   /** Returns true if the connection must keep `bytes` more of its output. It is flushed again when the gate opens. */
-  holds(connection: BufferedConnection, bytes: number, nowMs = this.host.nowMs()): boolean {
-    const { host } = this;
+  holds(connection: BufferedConnection, bytes: number, nowMs = this.context.nowMs()): boolean {
+    const { context } = this;
     if (this.held === null) {
-      host.runningClock.observe(nowMs);
-      if (host.runningClock.recentPauses.totalMs <= host.lag.moveMs || host.freshness.isFresh(nowMs)) return false;
+      context.runningClock.observe(nowMs);
+      if (context.runningClock.recentPauses.totalMs <= context.lag.moveMs || context.freshness.isFresh(nowMs)) return false;
       this.held = { connections: new Set(), bytes: 0 };
-      host.barrier.linearizable({ onBarrier: () => this.open() });
+      context.barrier.linearizable({ onBarrier: () => this.open() });
     }
     this.held.connections.add(connection);
     this.held.bytes += bytes;
@@ -41,7 +29,7 @@ export class ResumeGate {
   }
 
   private open(): void {
-    for (const connection of this.held?.connections ?? []) this.host.markDirty(connection);
+    for (const connection of this.held?.connections ?? []) this.context.frames.markDirty(connection);
     this.held = null;
   }
 }

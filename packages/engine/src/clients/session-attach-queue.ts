@@ -1,3 +1,5 @@
+import type { Context } from '../context';
+
 /** Maximum attach entries that one replica has forwarded but not applied. */
 const ATTACHES_IN_FLIGHT_MAX = 1_000;
 /**
@@ -24,8 +26,7 @@ export class AttachQueue {
   private wasBacklogged = false;
   private isScheduled = false;
 
-  /** `defer` runs a callback at the end of this tick. */
-  constructor(private readonly defer: (callback: () => void) => void) {}
+  constructor(private readonly context: Context) {}
 
   get isBusy(): boolean {
     return this.inFlight > 0 || this.waiting.length > 0;
@@ -68,7 +69,7 @@ export class AttachQueue {
   private schedule(): void {
     if (this.isScheduled || this.waiting.length === 0 || this.inFlight >= ATTACHES_IN_FLIGHT_MAX) return;
     this.isScheduled = true;
-    this.defer(() => this.admit());
+    this.context.defer(() => this.admit());
   }
 
   private admit(): void {

@@ -2,11 +2,13 @@ import { zxidOfPreviousPage } from '@grove/tree';
 import type { Outcome, ReadCaller } from '@grove/tree';
 import { EntryKind, ErrorCode, OperationField, visitSessionRequest } from '@grove/wire';
 import type { RequestView, SessionRequestVisitor } from '@grove/wire';
-import { isWrite, throttled, type Refusal } from '../admission/admission';
+import { isWrite, throttled } from '../admission/admission';
+import type { Refusal } from '../admission/admission';
 import { withoutUnsetLimits } from '../admission/quota-limits';
+import type { Caller, ClientSink, SessionStream, StreamOptions } from '../api';
+import type { Context } from '../context';
 import { withSessionIdentities } from '../fairness/identity-name';
 import type { EntryOwner } from '../log/forwarder';
-import type { Caller, ClientSink, SessionStream, StreamOptions } from '../api';
 import type { SharedEvent } from '../watches/encoded-events';
 import { AddAuthRequests } from './add-auth-requests';
 import { ClientBacklog } from './client-backlog';
@@ -23,7 +25,6 @@ import { SessionReads } from './session-reads';
 import { SessionReplay } from './session-replay';
 import type { ReplayDeps } from './session-replay';
 import type { Activity } from './session-reports';
-import type { SessionServices } from './session-services';
 import { SessionStart } from './session-start';
 import type { StartedSession } from './session-start';
 import { SessionWrites } from './session-writes';
@@ -44,18 +45,6 @@ const CLIENT_NOT_READING = 'the client is not reading its responses';
 const NO_IDENTITIES: readonly string[] = [];
 const DEFAULT_OPTIONS: StreamOptions = {};
 
-/** The shared session services, plus methods for registering and unregistering connections. */
-export interface ConnectionHost extends SessionServices {
-  /** Registers a connection whose session is about to start, or ends it if this replica cannot serve it. */
-  starts(connection: SessionConnection, allowsReadOnly: boolean): void;
-  /** Registers a connection that is served read-only until there is a leader. */
-  hostsReadOnly(connection: SessionConnection): void;
-  /** Registers the connection for its session, and ends any older connection of that session. */
-  hosts(connection: SessionConnection): void;
-  /** Unregisters a connection that has ended. */
-  dropped(connection: SessionConnection): void;
-}
-
 /**
  * One client's session stream. Requests take effect and are answered in the order sent (P2), and a watch event precedes any response that
  * shows the change (P6). Both guarantees hold because all output is appended to a single frame builder, in the order in which this replica
@@ -68,6 +57,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
   sessionId = 0;
   generation = 0;
   timeoutMs = 0;
+  /** True while the connection is queued for a flush. */
   dirty = false;
   /** True if the stream was ended with an error while its session was live. */
   private wasCutOff = false;
@@ -118,23 +108,23 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
   reader: ReadCaller;
 
   constructor(
-    private readonly host: ConnectionHost,
+    private readonly context: Context,
     private readonly sink: ClientSink,
     /** Called once, when the stream ends. */
     private onReleased: (() => void) | null,
     readonly caller?: Caller,
     private readonly options: StreamOptions = DEFAULT_OPTIONS,
   ) {
-    this.builder = new CountedResponses(host, caller?.protocol);
-    this.queue = new RequestQueue(host.requestMemory);
-    this.held = new HeldFrames(host.requestMemory);
+    this.builder = new CountedResponses(context, caller?.protocol);
+    this.queue = new RequestQueue(context.requestMemory);
+    this.held = new HeldFrames(context.requestMemory);
     this.reader = this.readerOf(0, NO_IDENTITIES);
-    this.login = new SessionLogin(host, this, options);
-    this.start = new SessionStart(host, this);
-    this.gate = new RequestGate(host, this);
-    this.writes = new SessionWrites(host, this, this.queue, this.gate, options.quotaWarnsOnly === true);
-    this.backlog = new ClientBacklog(sink, host.limits, host);
-    this.reads = new SessionReads(host, this, this.queue, this.builder, this.backlog);
+    this.login = new SessionLogin(context, this, options);
+    this.start = new SessionStart(context, this);
+    this.gate = new RequestGate(context, this);
+    this.writes = new SessionWrites(context, this, this.queue, this.gate, options.quotaWarnsOnly === true);
+    this.backlog = new ClientBacklog(sink, context.options, context.clock);
+    this.reads = new SessionReads(context, this, this.queue, this.builder, this.backlog);
   }
 
   private readerOf(sessionId: number, identities: readonly string[]): ReadCaller {
@@ -175,25 +165,25 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
   /** Must be called when the session's identities may have changed. */
   onIdentities(): void {
     this.login.onIdentities();
-    this.gate.setShare(this.host.fairness.shareOf(withSessionIdentities(this.host.tree(), this.reader)));
+    this.gate.setShare(this.context.fairness.shareOf(withSessionIdentities(this.context.tree, this.reader)));
   }
 
   // Methods that handle input from the client.
 
   receive(frame: Uint8Array): void {
     if (this.phase === 'ended') return;
-    if (frame.length > this.host.limits.maxFrameBytes) {
+    if (frame.length > this.context.options.maxFrameBytes) {
       this.end(
         ErrorCode.BADARGUMENTS,
-        `the frame has ${frame.length} bytes, which exceeds the limit of ${this.host.limits.maxFrameBytes} (--frame-max-bytes)`,
+        `the frame has ${frame.length} bytes, which exceeds the limit of ${this.context.options.maxFrameBytes} (--frame-max-bytes)`,
       );
       return;
     }
     if (this.phase === 'starting') {
-      const { maxOutstandingRequests, maxClientBacklogBytes } = this.host.limits;
-      this.early ??= new HeldFrames(this.host.requestMemory);
+      const { maxOutstandingRequests, maxClientBacklogBytes } = this.context.options;
+      this.early ??= new HeldFrames(this.context.requestMemory);
       const hasCapacity =
-        this.early.bytes + frame.length <= maxClientBacklogBytes && this.host.requestMemory.admits(this.early.bytes, frame.length);
+        this.early.bytes + frame.length <= maxClientBacklogBytes && this.context.requestMemory.admits(this.early.bytes, frame.length);
       if (this.early.length >= maxOutstandingRequests || !hasCapacity) {
         this.end(ErrorCode.THROTTLEDOP, 'the client sent too many frames before the session started');
         return;
@@ -201,23 +191,25 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
       this.early.push(frame);
       return;
     }
-    if (this.activity !== null) this.host.reports.markActive(this.activity);
+    if (this.activity !== null) this.context.reports.markActive(this.activity);
     if (this.isSending) {
       this.held.push(frame);
-      this.host.markDirty(this);
+      this.context.frames.markDirty(this);
     } else if (frame.length === 0 && this.isServed) {
       this.echoEmptyFrame();
     } else if (this.held.length > 0 || (frame.length > PING_FRAME_BYTES_MAX && this.writes.isWindowFull)) {
       this.held.push(frame);
       // If the queued frames use too much memory, process the oldest ones anyway. Admission control then rejects excess requests
       // individually.
-      this.takeHeld(() => this.held.bytes > this.host.limits.maxClientBacklogBytes || !this.host.requestMemory.admits(this.held.bytes, 0));
+      this.takeHeld(
+        () => this.held.bytes > this.context.options.maxClientBacklogBytes || !this.context.requestMemory.admits(this.held.bytes, 0),
+      );
     } else this.take(frame);
   }
 
   /** A front end passes in empty frames while a large frame is arriving. The echo stands in for the pongs that this frame delays. */
   private echoEmptyFrame(): void {
-    const nowMs = this.host.nowMs();
+    const nowMs = this.context.nowMs();
     if (this.dirty || nowMs - this.echoedAtMs < ECHO_INTERVAL_MS_MIN) return;
     this.echoedAtMs = nowMs;
     this.sendBuffered();
@@ -274,7 +266,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
   drained(): void {
     this.backlog.drained();
     this.wasDrained = this.isSending;
-    if (this.isSending) this.host.markDirty(this);
+    if (this.isSending) this.context.frames.markDirty(this);
     else this.reads.drain();
     this.replay?.wake();
   }
@@ -293,7 +285,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
     }
     this.phase = 'starting';
     this.logIn(allowReadOnly, (identities) => {
-      const refusal = this.host.sessionAdmission.openRefusal(identities);
+      const refusal = this.context.sessionAdmission.openRefusal(identities);
       if (refusal === null) this.start.open(timeoutMs, identities);
       else this.end(ErrorCode.THROTTLEDOP, refusal);
     });
@@ -304,7 +296,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
       this.end(ErrorCode.BADARGUMENTS, '`attach` is allowed only in the first frame');
       return;
     }
-    const refusal = this.host.admission.startRefusal('attach');
+    const refusal = this.context.admission.startRefusal('attach');
     if (refusal !== null) {
       this.end(ErrorCode.THROTTLEDOP, refusal);
       return;
@@ -320,7 +312,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
   private logIn(allowReadOnly: boolean, start: (identities: readonly string[]) => void): void {
     this.login.begin((identities) => {
       this.reader = this.readerOf(0, identities);
-      this.host.starts(this, allowReadOnly);
+      this.context.sessions.starts(this, allowReadOnly);
       start(identities);
     });
   }
@@ -340,15 +332,15 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
     this.reader = this.readerOf(started.sessionId, identities);
     this.onIdentities();
     this.builder.started(started);
-    this.host.reports.setClientName(started.sessionId, this.caller?.name);
+    this.context.reports.setClientName(started.sessionId, this.caller?.name);
     if (started.readOnly) {
-      this.host.hostsReadOnly(this);
+      this.context.sessions.hostsReadOnly(this);
     } else {
-      this.activity = this.host.reports.activityOf(started.sessionId);
-      this.host.hosts(this);
-      this.host.reports.markActive(this.activity);
+      this.activity = this.context.reports.activityOf(started.sessionId);
+      this.context.sessions.hosts(this);
+      this.context.reports.markActive(this.activity);
     }
-    this.host.markDirty(this);
+    this.context.frames.markDirty(this);
     this.takeEarly();
   }
 
@@ -363,15 +355,15 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
   onPing(id: number): void {
     if (!this.isServed) return;
     const isAlone = !this.dirty && this.builder.byteLength === 0;
-    const nowMs = this.host.nowMs();
-    this.builder.pong(id, this.replay?.deliveredZxid ?? this.host.events.deliveredZxid, this.confirmedMsAgo(nowMs));
+    const nowMs = this.context.nowMs();
+    this.builder.pong(id, this.replay?.deliveredZxid ?? this.context.events.deliveredZxid, this.confirmedMsAgo(nowMs));
     // A lone pong skips the queue of outgoing frames, because a long queue pauses the apply loop.
     if (isAlone && this.requestsInTurn === 0) this.flush(nowMs);
-    else this.host.markDirty(this);
+    else this.context.frames.markDirty(this);
   }
 
   /** Milliseconds since the leader last confirmed the session, rounded up. */
-  confirmedMsAgo(nowMs = this.host.nowMs()): number {
+  confirmedMsAgo(nowMs = this.context.nowMs()): number {
     const { activity } = this;
     if (activity === null || activity.isForgotten) return this.timeoutMs;
     return Math.max(0, Math.ceil(nowMs - activity.confirmedAtMs));
@@ -379,22 +371,22 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
 
   awaitsConfirmation(ageMs: number, onConfirmed: () => void): boolean {
     if (!(this.isLive || this.wasCutOff) || this.confirmedMsAgo() <= ageMs) return false;
-    if (this.isLive) this.host.reports.whenConfirmed(this.sessionId, onConfirmed);
+    if (this.isLive) this.context.reports.whenConfirmed(this.sessionId, onConfirmed);
     return true;
   }
 
   onRequest(frame: Uint8Array, request: RequestView): void {
     if (this.phase === 'starting') {
       // Requests in the same frame as `open` or `attach` wait until the session has started.
-      this.early ??= new HeldFrames(this.host.requestMemory);
+      this.early ??= new HeldFrames(this.context.requestMemory);
       if (!this.early.endsWith(frame)) this.early.push(frame);
       return;
     }
     if (!this.isServed) return;
     this.requestsInTurn += 1;
     this.builder.expect(request.operationField);
-    if (this.queue.length + this.gate.length >= 2 * this.host.limits.maxOutstandingRequests) {
-      this.end(ErrorCode.THROTTLEDOP, `too many outstanding requests: the limit is ${2 * this.host.limits.maxOutstandingRequests}`);
+    if (this.queue.length + this.gate.length >= 2 * this.context.options.maxOutstandingRequests) {
+      this.end(ErrorCode.THROTTLEDOP, `too many outstanding requests: the limit is ${2 * this.context.options.maxOutstandingRequests}`);
       return;
     }
     this.gate.take(frame, request);
@@ -419,7 +411,14 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
       else this.reads.fail(request.id, refusal.code, refusal.message);
       return;
     }
-    this.host.shares.count(request.operationField, frame, request.operationStart, request.operationEnd, this.sessionId, this.caller);
+    this.context.trafficSampler.count(
+      request.operationField,
+      frame,
+      request.operationStart,
+      request.operationEnd,
+      this.sessionId,
+      this.caller,
+    );
     if (request.operationField === OperationField.getSubtree) {
       // The previous page may have been read on another replica.
       request.minZxid = Math.max(request.minZxid, zxidOfPreviousPage(frame, request.operationStart, request.operationEnd));
@@ -431,19 +430,19 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
   }
 
   private replayDeps(): ReplayDeps {
-    const { host, queue, builder, backlog } = this;
+    const { context, queue, builder, backlog } = this;
     const onFinished: ReplayDeps['onFinished'] = (requestIds, replayed) => {
       this.replay = null;
       this.reads.onReplayed(requestIds, replayed);
     };
-    return { host, connection: this, queue, builder, backlog, onFinished };
+    return { context, connection: this, queue, builder, backlog, onFinished };
   }
 
   /** Handles a request on a read-only connection. A rejected write consumes no sequence number. */
   private takeReadOnly(frame: Uint8Array, request: RequestView): void {
     const { operationField: field, consistency, minZxid, sequence } = request;
     if (field === OperationField.addAuth && sequence === 0) this.takeCredential(frame, request);
-    else if (isWrite(field) || field === OperationField.sync || consistency === 2 || minZxid > this.host.tree().appliedZxid) {
+    else if (isWrite(field) || field === OperationField.sync || consistency === 2 || minZxid > this.context.tree.appliedZxid) {
       this.reads.fail(request.id, ErrorCode.NOTREADONLY, 'this replica has no leader');
     } else {
       this.reads.take(frame, request);
@@ -451,7 +450,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
   }
 
   private takeCredential(frame: Uint8Array, request: RequestView): void {
-    this.addAuth ??= new AddAuthRequests(this.host, this, this.login);
+    this.addAuth ??= new AddAuthRequests(this.context, this, this.login);
     this.addAuth.take(frame, request);
   }
 
@@ -461,7 +460,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
 
   private takeWrite(frame: Uint8Array, request: RequestView): void {
     const { operationField: field, operationStart: start, operationEnd: end } = request;
-    const refusal = this.host.admission.refusal(field, frame, start, end, this.queue.length, this.waits);
+    const refusal = this.context.admission.refusal(field, frame, start, end, this.queue.length, this.waits);
     if (field === OperationField.close && refusal === null) this.closeRequestId = request.id;
     if (field === OperationField.setQuota) {
       const operation = withoutUnsetLimits(frame.subarray(start, end));
@@ -471,7 +470,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
 
   forward(kind: number, refusal: Refusal | null, request: RequestView, buffer: Uint8Array, start: number, end: number): void {
     this.hasWritten = true;
-    this.host.countWrite();
+    this.context.traffic.countWrite();
     if (refusal !== null && request.sequence === 0) this.reads.fail(request.id, refusal.code, refusal.message);
     else this.writes.forward(kind, refusal, request, buffer, start, end);
   }
@@ -505,7 +504,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
     if (field === OperationField.addAuth) this.onIdentities();
     const refusal = this.queue.headRefusal();
     this.writes.popApplied();
-    this.host.countAnswer();
+    this.context.traffic.countAnswer();
     // An empty response means that the client retried a write whose response it had already acknowledged, so the response is no longer
     // stored.
     if (outcome.answer.length === 0)
@@ -513,15 +512,15 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
     else if (outcome.code === refusal?.code || outcome.code === ErrorCode.THROTTLEDOP) {
       // The log entry of a rejected write has only the code. If the request is a retry, the response is that of the first attempt.
       const message = outcome.code === refusal?.code ? refusal.message : outcome.repeated ? THROTTLED_EARLIER : TOO_MANY_STORED_ANSWERS;
-      const retryAfterMs = outcome.code === ErrorCode.THROTTLEDOP ? this.host.admission.retryAfterMs() : 0;
+      const retryAfterMs = outcome.code === ErrorCode.THROTTLEDOP ? this.context.admission.retryAfterMs() : 0;
       this.builder.failure(requestId, zxidOf(outcome.answer), outcome.code, message, retryAfterMs);
     } else this.builder.answer(requestId, explained(outcome, field));
-    this.host.markDirty(this);
+    this.context.frames.markDirty(this);
     if (requestId === this.addAuth?.rejectedId) {
       this.endAfter(requestId);
       return;
     }
-    if (this.closeRequestId !== NO_REQUEST && this.host.tree().session(this.sessionId) === undefined) {
+    if (this.closeRequestId !== NO_REQUEST && this.context.tree.session(this.sessionId) === undefined) {
       // The session is gone. If this request failed, another call closed the session first.
       if (outcome.code === 0) this.end(0, '');
       else this.end(ErrorCode.SESSIONEXPIRED, 'the session was closed');
@@ -561,14 +560,14 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
     event.appendTo(this.builder, inParts || isLast || this.hasEventCursors);
     this.eventZxid = zxid;
     this.eventOrdinal = ordinal;
-    this.host.markEvent(this, this.builder.byteLength - bytesBefore);
+    this.context.frames.markEvent(this, this.builder.byteLength - bytesBefore);
   }
 
   /** Notifies the client that all events up to `zxid` have been sent. */
   bookmark(zxid: number, cursor: Uint8Array, accessChanged: boolean): void {
     if (!this.isServed) return;
     this.builder.bookmark(zxid, cursor, accessChanged);
-    this.host.markEvent(this, cursor.length);
+    this.context.frames.markEvent(this, cursor.length);
   }
 
   /** Called when an applied entry has closed or expired the session. */
@@ -599,7 +598,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
 
   answerIfAlone(): void {
     if (this.requestsInTurn === 1 && this.requestsInLastTurn === 1 && this.queue.length === 0 && !this.isSending) this.flush();
-    else if (this.host.forwarder.hasSingleWrite && !this.isSending) this.host.forwardNow();
+    else if (this.context.forwarder.hasSingleWrite && !this.isSending) this.context.writes.forwardNow();
   }
 
   /** Sends the buffered output without checking the backlog limit. */
@@ -631,7 +630,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
   flush(nowMs?: number): void {
     const { byteLength } = this.builder;
     if (byteLength === 0 && this.gatedFrames === null) return;
-    if (this.isLive && this.host.resumeGate.holds(this, byteLength, nowMs)) {
+    if (this.isLive && this.context.resumeGate.holds(this, byteLength, nowMs)) {
       if (byteLength > 0) (this.gatedFrames ??= []).push(this.builder.take());
       return;
     }
@@ -670,10 +669,10 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
     this.queue.clear();
     this.early?.clear();
     this.held.clear();
-    this.host.watches.removeWatcher(this);
+    this.context.watches.removeWatcher(this);
     this.reads.abort();
     this.replay?.abort();
-    this.host.dropped(this);
+    this.context.sessions.dropped(this);
   }
 }
 

@@ -1,3 +1,5 @@
+import type { Context } from '../context';
+
 /** Clients drop a replica that sends nothing for 2 s after a ping. A stream gets a frame at least every second round. */
 const ROUND_INTERVAL_MS = 600;
 /** Rounds continue for this long after the backlog of attaches, while the admitted clients restore their watches. */
@@ -22,12 +24,12 @@ export class SessionKeepalives {
 
   constructor(
     private readonly streams: ReadonlyMap<number, KeptAlive>,
-    private readonly clock: { nowMs(): number; defer(callback: () => void): void },
+    private readonly context: Pick<Context, 'nowMs' | 'defer'>,
   ) {}
 
   /** Called periodically. */
   poll(hasBacklog: boolean): void {
-    const nowMs = this.clock.nowMs();
+    const nowMs = this.context.nowMs();
     if (hasBacklog) this.untilMs = nowMs + LINGER_MS;
     if (this.isSending || nowMs < this.dueMs || nowMs > this.untilMs) return;
     this.dueMs = nowMs + ROUND_INTERVAL_MS;
@@ -37,8 +39,8 @@ export class SessionKeepalives {
   private sendNextTick(streams: readonly KeptAlive[], from: number): void {
     this.isSending = from < streams.length;
     if (!this.isSending) return;
-    this.clock.defer(() => {
-      const due = Math.ceil(streams.length * (1 - (this.dueMs - this.clock.nowMs()) / ROUND_INTERVAL_MS)) - from;
+    this.context.defer(() => {
+      const due = Math.ceil(streams.length * (1 - (this.dueMs - this.context.nowMs()) / ROUND_INTERVAL_MS)) - from;
       const to = from + Math.min(STREAMS_PER_TICK_MAX, Math.max(STREAMS_PER_TICK_MIN, due));
       for (const stream of streams.slice(from, to)) stream.keepAlive();
       this.sendNextTick(streams, to);

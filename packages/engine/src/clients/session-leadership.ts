@@ -1,11 +1,9 @@
 import type { ReplicaId } from '@grove/raft';
-import type { SessionView, TreeApi } from '@grove/tree';
+import type { SessionView } from '@grove/tree';
 import { EntryKind, encodeSessionsExpired, isMigrating } from '@grove/wire';
-import type { RunningClock } from '../consensus/running-clock';
-import type { EntryOwner, Forwarder } from '../log/forwarder';
-import type { ReadBarrier } from '../reads/read-barrier';
+import type { Context } from '../context';
+import { NO_OWNER } from '../log/forwarder';
 import { SessionExpiry } from './session-expiry';
-import type { SilenceLedger } from './silence-ledger';
 import { SilenceReporter } from './silence-reporter';
 
 /**
@@ -16,22 +14,10 @@ import { SilenceReporter } from './silence-reporter';
 const EXPIRED_PER_ENTRY = 100;
 const EPHEMERALS_PER_ENTRY = 2_000;
 
-/** Placeholder owner for log entries that the leader creates itself. No client is waiting for their outcome. */
-const NO_OWNER: EntryOwner = {
-  onApplied: () => undefined,
-  onOutcomeUnknown: () => undefined,
-};
-
-export interface SessionLeadershipDeps {
-  readonly forwarder: Forwarder;
-  readonly barrier: ReadBarrier;
-  tree(): TreeApi;
-  /** A pause of the leader does not count against a session, because its client could not have renewed it. */
-  readonly runningClock: RunningClock;
-  countExpired(count: number): void;
-}
-
-/** Confirms and expires sessions during one term of this replica as leader. */
+/**
+ * Confirms and expires sessions during one term of this replica as leader. It uses the running clock, because a client could not have renewed
+ * its session during a pause of the leader.
+ */
 export class SessionLeadership {
   private readonly expiry: SessionExpiry;
   /** Null until every entry committed before this term is applied. Only then does the leader know which sessions have ended. */
@@ -42,11 +28,10 @@ export class SessionLeadership {
   private hasEnded = false;
 
   constructor(
-    private readonly deps: SessionLeadershipDeps,
-    private readonly ledger: SilenceLedger,
+    private readonly context: Context,
     private readonly readyIndex: number,
   ) {
-    this.readUpToMs = deps.runningClock.nowMs();
+    this.readUpToMs = context.runningClock.nowMs();
     this.expiry = new SessionExpiry(this.readUpToMs);
   }
 
@@ -59,10 +44,10 @@ export class SessionLeadership {
    * session's previous generation.
    */
   onStarted(sessionId: number, origin: ReplicaId): void {
-    const session = this.deps.tree().session(sessionId);
+    const session = this.context.tree.session(sessionId);
     if (this.silence === null || session === undefined || !this.canExpire(session)) return;
     this.silence.remove(sessionId);
-    this.expiry.restart(sessionId, session.timeoutMs, origin, this.deps.runningClock.nowMs());
+    this.expiry.restart(sessionId, session.timeoutMs, origin, this.context.runningClock.nowMs());
   }
 
   onEnded(sessionId: number): void {
@@ -72,7 +57,7 @@ export class SessionLeadership {
 
   /** Suspends the timeouts of the imported sessions while their clients cannot connect, and starts them again in full afterwards. */
   onImportPhaseChanged(): void {
-    this.deps.tree().forEachSession((session) => {
+    this.context.tree.forEachSession((session) => {
       if (!this.canExpire(session)) this.onEnded(session.id);
       else if (session.zookeeperId !== null) this.onStarted(session.id, 0);
     });
@@ -86,7 +71,7 @@ export class SessionLeadership {
   takeReport(from: ReplicaId, sessionIds: readonly number[], reply: (refusedIds: readonly number[]) => void): void {
     const silence = this.beginIfUpToDate();
     if (silence === null) return;
-    const nowMs = this.deps.runningClock.nowMs();
+    const nowMs = this.context.runningClock.nowMs();
     this.expiry.onReport(from, nowMs);
     const refusedIds = sessionIds.filter((id) => !this.expiry.touch(id, from, nowMs) || !silence.onActive(id));
     // A reply that confirms nothing needs no quorum, but must not overtake an earlier reply.
@@ -96,7 +81,7 @@ export class SessionLeadership {
 
   private afterQuorumRound(callback: () => void): void {
     this.waitingReplies += 1;
-    this.deps.barrier.linearizable({
+    this.context.barrier.linearizable({
       needsNoState: true,
       onBarrier: () => {
         this.waitingReplies -= 1;
@@ -111,7 +96,7 @@ export class SessionLeadership {
     const silence = this.beginIfUpToDate();
     if (silence === null) return;
     if (hasReadReports) {
-      this.readUpToMs = this.deps.runningClock.nowMs();
+      this.readUpToMs = this.context.runningClock.nowMs();
       this.expire();
     }
     silence.poll(this.readUpToMs);
@@ -119,14 +104,14 @@ export class SessionLeadership {
 
   /** Gives every session its timeout, less the time for which earlier leaders found it silent. */
   private beginIfUpToDate(): SilenceReporter | null {
-    const tree = this.deps.tree();
+    const { tree } = this.context;
     if (this.silence !== null || tree.appliedZxid < this.readyIndex) return this.silence;
-    const silence = new SilenceReporter(this.deps, this.ledger);
-    const nowMs = this.deps.runningClock.nowMs();
+    const silence = new SilenceReporter(this.context);
+    const nowMs = this.context.runningClock.nowMs();
     this.readUpToMs = nowMs;
     tree.forEachSession((session) => {
       if (!this.canExpire(session)) return;
-      const listed = this.ledger.sessions.get(session.id);
+      const listed = this.context.ledger.sessions.get(session.id);
       const sinceMs = nowMs - (listed?.generation === session.generation ? listed.silentMs : 0);
       this.expiry.inherit(session.id, session.timeoutMs, sinceMs, nowMs);
       // A session's ID is the zxid at which it was opened.
@@ -138,15 +123,15 @@ export class SessionLeadership {
 
   /** Returns false for an imported session during a migration in either direction. ZooKeeper decides when such a session ends. */
   private canExpire({ zookeeperId }: SessionView): boolean {
-    return zookeeperId === null || !isMigrating(this.deps.tree().imports.phase);
+    return zookeeperId === null || !isMigrating(this.context.tree.imports.phase);
   }
 
   /** Proposes expiry entries for the sessions that have timed out. */
   private expire(): void {
     const due = this.expiry.due(this.readUpToMs);
     if (due.length === 0) return;
-    this.deps.countExpired(due.length);
-    const tree = this.deps.tree();
+    this.context.host.observe.sessionsExpired(due.length);
+    const { tree } = this.context;
     let sessionIds: number[] = [];
     let ephemerals = 0;
     for (const id of due) {
@@ -161,9 +146,9 @@ export class SessionLeadership {
   }
 
   private endExpired(sessionIds: readonly number[]): void {
-    const tree = this.deps.tree();
+    const { tree } = this.context;
     const payload = encodeSessionsExpired({ sessionIds, generations: sessionIds.map((id) => tree.session(id)?.generation ?? 0) });
     const entry = { kind: EntryKind.sessionExpire, sessionId: 0, generation: 0, sequence: 0, acknowledgedSequence: 0, refusalCode: 0 };
-    this.deps.forwarder.addWithdrawable(NO_OWNER, 0, entry, payload);
+    this.context.forwarder.addWithdrawable(NO_OWNER, 0, entry, payload);
   }
 }

@@ -1,46 +1,29 @@
 import type { ReplicaId } from '@grove/raft';
 import type { SessionChange } from '@grove/tree';
 import { ErrorCode } from '@grove/wire';
-import { AttachQueue } from './session-attach-queue';
+import type { Context } from '../context';
 import type { SessionConnection } from './session-connection';
 import { SessionKeepalives } from './session-keepalives';
 import { SessionLeadership } from './session-leadership';
-import type { SessionLeadershipDeps } from './session-leadership';
-import { SessionReports } from './session-reports';
-import { SilenceLedger } from './silence-ledger';
-
-export interface SessionManagerDeps extends SessionLeadershipDeps {
-  readonly replica: ReplicaId;
-  /** The number of the first report. It is random, so that a reply to an earlier process matches no report. */
-  readonly firstRound: number;
-  nowMs(): number;
-  /** Runs the callback at the end of this tick. */
-  readonly defer: (callback: () => void) => void;
-  /** Sends a session activity report to the leader, if the leader is another replica. */
-  sendReport(report: { round: number; sessionIds: readonly number[] }): void;
-}
 
 /** Tracks the sessions connected to this replica and reports their activity to the leader. */
 export class SessionManager {
-  readonly reports: SessionReports;
-  readonly attaches: AttachQueue;
-  private readonly keepalives: SessionKeepalives;
-  readonly ledger = new SilenceLedger();
   /** Null unless this replica is the leader and has committed its no-op entry. */
   leadership: SessionLeadership | null = null;
   private readonly hosted = new Map<number, SessionConnection>();
   /** Connections whose session is still starting, and whether their client accepts read-only service. */
   private readonly starting = new Map<SessionConnection, boolean>();
   private readonly readOnly = new Set<SessionConnection>();
+  private readonly keepalives = new SessionKeepalives(this.hosted, this.context);
 
-  constructor(private readonly host: SessionManagerDeps) {
-    this.reports = new SessionReports((id) => host.tree().session(id)?.timeoutMs, host.firstRound);
-    this.attaches = new AttachQueue(host.defer);
-    this.keepalives = new SessionKeepalives(this.hosted, host);
-  }
+  constructor(private readonly context: Context) {}
 
+  /** Registers a connection whose session is about to start, or ends it if this replica cannot serve it. */
   starts(connection: SessionConnection, allowsReadOnly: boolean): void {
-    this.starting.set(connection, allowsReadOnly);
+    const { refusal } = this.context.eviction;
+    if (refusal === null || allowsReadOnly) this.starting.set(connection, allowsReadOnly);
+    else connection.end(ErrorCode.CONNECTIONLOSS, refusal);
+    if (refusal !== null && allowsReadOnly) this.context.defer(() => this.startReadOnly());
   }
 
   hostsReadOnly(connection: SessionConnection): void {
@@ -80,7 +63,10 @@ export class SessionManager {
     if (older !== undefined && older !== connection) endAsMoved(older);
     // Record the time at which the open or attach entry was forwarded as the time of the leader's confirmation. The leader accepted the
     // entry after that time, so the confirmation never appears newer than it is, even if this replica applies the entry late.
-    this.reports.confirm(connection.sessionId, connection.requestedAtMs);
+    this.context.reports.confirm(connection.sessionId, connection.requestedAtMs);
+    // A diverged replica must not serve clients. End the stream if the state diverged while this session was still starting.
+    if (this.context.divergence.isDiverged)
+      connection.end(ErrorCode.CONNECTIONLOSS, 'this replica is rebuilding its state: connect to another replica');
   }
 
   dropped(connection: SessionConnection): void {
@@ -91,14 +77,14 @@ export class SessionManager {
 
   /** `readyIndex` is the commit index when this replica became ready to lead. */
   beginLeading(readyIndex: number): void {
-    this.leadership = new SessionLeadership(this.host, this.ledger, readyIndex);
+    this.leadership = new SessionLeadership(this.context, readyIndex);
   }
 
   endLeading(): void {
     this.leadership?.end();
     this.leadership = null;
     // Withdraw the pending entries about silent sessions: the next leader may have seen activity from those sessions.
-    this.host.forwarder.withdraw();
+    this.context.forwarder.withdraw();
   }
 
   /** Handles a session change made by an applied entry. `origin` is the replica that forwarded the entry. */
@@ -118,19 +104,20 @@ export class SessionManager {
         return;
       case 'ended':
         this.leadership?.onEnded(sessionId);
-        this.ledger.sessions.delete(sessionId);
+        this.context.ledger.sessions.delete(sessionId);
         this.hosted.get(sessionId)?.onSessionEnded(change.expired);
-        this.reports.forget(sessionId);
+        this.context.reports.forget(sessionId);
     }
   }
 
   /** Reports this replica's active sessions to the leader. */
-  report(leader: ReplicaId | null): void {
-    this.keepalives.poll(this.attaches.takeWasBacklogged());
-    if (leader === null || (leader === this.host.replica && this.leadership === null)) return;
-    const report = this.reports.take(this.host.nowMs());
-    if (leader !== this.host.replica) this.host.sendReport(report);
-    else this.leadership?.takeReport(leader, report.sessionIds, (refused) => this.reports.onConfirmed(report.round, refused));
+  report(): void {
+    const leader = this.context.leader.id;
+    this.keepalives.poll(this.context.attaches.takeWasBacklogged());
+    if (leader === null || (leader === this.context.replica && this.leadership === null)) return;
+    const report = this.context.reports.take(this.context.nowMs());
+    if (leader !== this.context.replica) this.context.reporter.send(leader, report);
+    else this.leadership?.takeReport(leader, report.sessionIds, (refused) => this.context.reports.onConfirmed(report.round, refused));
   }
 
   /**
@@ -138,7 +125,7 @@ export class SessionManager {
    * its locks before the session can expire.
    */
   endUnconfirmed(): void {
-    const nowMs = this.host.nowMs();
+    const nowMs = this.context.nowMs();
     for (const connection of [...this.hosted.values()]) {
       if (connection.confirmedMsAgo(nowMs) * 3 > connection.timeoutMs * 2)
         connection.end(ErrorCode.CONNECTIONLOSS, 'this replica has no leader');
@@ -147,7 +134,7 @@ export class SessionManager {
 
   /** Disconnects clients that do not read their responses or whose login has expired. */
   endUnread(): void {
-    const nowMs = this.host.nowMs();
+    const nowMs = this.context.nowMs();
     for (const connection of [...this.hosted.values(), ...this.readOnly]) connection.checkClient(nowMs);
   }
 

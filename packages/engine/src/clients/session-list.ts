@@ -1,6 +1,6 @@
 import type { SessionView, TreeApi } from '@grove/tree';
 import type { SessionDetails, SessionsPage, SessionsQuery } from '@grove/wire';
-import type { SessionConnection } from './session-connection';
+import type { Context } from '../context';
 
 /** Maximum sessions per page. Building a page of this size takes a few milliseconds. */
 const LISTED_MAX = 250;
@@ -14,18 +14,9 @@ const SEEN_EPHEMERALS_MAX = 10_000;
 /** Maximum paths per page. Decoding paths to strings is the main cost. */
 const LISTED_PATHS_MAX = 1_000;
 
-export interface ListedReplica {
-  readonly tree: TreeApi;
-  connectionOf(sessionId: number): SessionConnection | undefined;
-  watchesOf(connection: SessionConnection): number;
-  /** Returns the time since the session was last active on this replica, or null if it has never been active here. */
-  silentMs(sessionId: number): number | null;
-  clientNameOf(sessionId: number): string | undefined;
-}
-
 /** Returns one page of sessions for diagnostics. `nextAfter` is the cursor for the next page. */
-export function listSessions(query: SessionsQuery, replica: ListedReplica): SessionsPage {
-  const { tree } = replica;
+export function listSessions(context: Context, query: SessionsQuery): SessionsPage {
+  const { tree } = context;
   const limit = query.limit > 0 ? Math.min(query.limit, LISTED_MAX) : LISTED_MAX;
   const ids = query.sessionId === 0 ? idsAfter(tree, query.afterSessionId, SEEN_SESSIONS_MAX) : [query.sessionId];
   const sessions: SessionDetails[] = [];
@@ -37,7 +28,7 @@ export function listSessions(query: SessionsQuery, replica: ListedReplica): Sess
     const owned = tree.ephemeralsOf(id, query.owningBelow, PATHS_MAX);
     ephemerals += session.ephemeralCount;
     if (owned.count > 0 || query.owningBelow === '') {
-      sessions.push(detailsOf(session, owned, replica));
+      sessions.push(detailsOf(session, owned, context));
       paths += owned.paths.length;
     }
     const isFull = sessions.length >= limit || ephemerals >= SEEN_EPHEMERALS_MAX || paths >= LISTED_PATHS_MAX;
@@ -68,11 +59,11 @@ function idsAfter(tree: TreeApi, after: number, max: number): number[] {
 function detailsOf(
   session: SessionView,
   owned: { readonly count: number; readonly paths: readonly string[] },
-  replica: ListedReplica,
+  { clock, reports, sessions, watches }: Context,
 ): SessionDetails {
-  const connection = replica.connectionOf(session.id);
-  const silentMs = replica.silentMs(session.id);
-  const clientName = connection?.caller?.name ?? replica.clientNameOf(session.id);
+  const connection = sessions.connections.get(session.id);
+  const silentMs = reports.silentMs(session.id, clock.nowMs());
+  const clientName = connection?.caller?.name ?? reports.clientNameOf(session.id);
   return {
     sessionId: session.id,
     timeoutMs: session.timeoutMs,
@@ -81,7 +72,7 @@ function detailsOf(
     protocol: connection === undefined ? '' : (connection.caller?.protocol ?? 'grpc'),
     silentMs: silentMs === null ? null : Math.round(silentMs),
     outstandingRequests: connection?.queue.length ?? 0,
-    watches: connection === undefined ? 0 : replica.watchesOf(connection),
+    watches: connection === undefined ? 0 : watches.countOf(connection),
     ephemerals: owned.count,
     paths: owned.paths,
   };

@@ -1,10 +1,11 @@
 import type { PolicyView } from '@grove/tree';
-import { ErrorCode, type RequestView } from '@grove/wire';
-import type { CallerResult } from '../authentication/caller';
-import { ANONYMOUS } from '../authentication/authenticator';
+import { ErrorCode } from '@grove/wire';
+import type { RequestView } from '@grove/wire';
 import type { Credential, StreamOptions } from '../api';
+import { ANONYMOUS } from '../authentication/authenticator';
+import type { CallerResult } from '../authentication/caller';
+import type { Context } from '../context';
 import type { AuthenticatingConnection } from './connection-roles';
-import type { SessionServices } from './session-services';
 
 /**
  * How long a session may stay anonymous. A grace period is needed because clients authenticate after the session starts. The session has no
@@ -28,7 +29,7 @@ export class SessionLogin {
   private anonymousSinceMs: number | null = null;
 
   constructor(
-    private readonly host: SessionServices,
+    private readonly context: Context,
     private readonly connection: AuthenticatingConnection,
     private readonly options: StreamOptions,
   ) {}
@@ -40,7 +41,7 @@ export class SessionLogin {
       if (!result.ok) connection.end(result.code, result.message);
       else if (connection.isStarting) callback(result.identities);
     };
-    this.host.logins.ofCall(connection.caller, undefined, onResult, () => connection.isStarting);
+    this.context.authenticator.ofCall(connection.caller, undefined, onResult, () => connection.isStarting);
   }
 
   /** Verifies a credential. If this replica cannot verify it now, ends the stream so that the client retries on another replica. */
@@ -59,12 +60,12 @@ export class SessionLogin {
       callback(result);
       for (const { frame, request } of waiting) connection.takeRequest(frame, request);
     };
-    this.host.logins.ofCredential(credential, connection.caller, this.options, onResult, () => connection.isServed);
+    this.context.authenticator.ofCredential(credential, connection.caller, this.options, onResult, () => connection.isServed);
   }
 
   /** Queues a request that arrived while a credential is being verified. */
   hold(frame: Uint8Array, request: RequestView): void {
-    const { maxOutstandingRequests, maxClientBacklogBytes } = this.host.limits;
+    const { maxOutstandingRequests, maxClientBacklogBytes } = this.context.options;
     if (this.waiting.at(-1)?.frame !== frame) this.waitingBytes += frame.length;
     this.waiting.push({ frame, request: { ...request } });
     if (this.waiting.length > 2 * maxOutstandingRequests || this.waitingBytes > maxClientBacklogBytes) {
@@ -80,20 +81,20 @@ export class SessionLogin {
 
   /** Checks again whether the caller is allowed, but only if the result may have changed since the last check. */
   evaluateIfChanged(): void {
-    if (this.admittedBy !== this.host.tree().callers.policy) this.evaluate();
+    if (this.admittedBy !== this.context.tree.callers.policy) this.evaluate();
   }
 
   /** Ends the stream if the caller is no longer allowed. The session remains until its timeout and can be attached with a new token. */
   evaluate(): void {
-    const { host, connection } = this;
-    const principal = host.tree().callers.principalOf(connection.reader);
-    this.admittedBy = principal.isAdmitted && principal.expiresAtMs === Infinity ? host.tree().callers.policy : undefined;
-    this.anonymousSinceMs = principal.isAdmitted ? null : (this.anonymousSinceMs ?? host.nowMs());
-    const isOverdue = this.anonymousSinceMs !== null && !this.isChecking && host.nowMs() - this.anonymousSinceMs > ANONYMOUS_MS_MAX;
-    const refusal = host.logins.expiryReasonOf(principal) ?? (isOverdue ? ANONYMOUS : null);
+    const { context, connection } = this;
+    const principal = context.tree.callers.principalOf(connection.reader);
+    this.admittedBy = principal.isAdmitted && principal.expiresAtMs === Infinity ? context.tree.callers.policy : undefined;
+    this.anonymousSinceMs = principal.isAdmitted ? null : (this.anonymousSinceMs ?? context.nowMs());
+    const isOverdue = this.anonymousSinceMs !== null && !this.isChecking && context.nowMs() - this.anonymousSinceMs > ANONYMOUS_MS_MAX;
+    const refusal = context.authenticator.expiryReasonOf(principal) ?? (isOverdue ? ANONYMOUS : null);
     if (refusal === null) return;
-    if (isOverdue) host.logins.markOverdue(connection.reader.sessionId);
-    host.logins.record('login', connection.reader, ErrorCode.AUTHFAILED);
+    if (isOverdue) context.authenticator.markOverdue(connection.reader.sessionId);
+    context.authenticator.record('login', connection.reader, ErrorCode.AUTHFAILED);
     connection.end(ErrorCode.AUTHFAILED, refusal);
   }
 }

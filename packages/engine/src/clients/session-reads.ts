@@ -1,6 +1,7 @@
 import { ErrorCode, OperationField } from '@grove/wire';
 import type { RequestView, SessionResponseBuilder } from '@grove/wire';
 import { REQUEST_MEMORY_FULL } from '../admission/admission';
+import type { Context } from '../context';
 import { BLOCKING_WORK_PER_TURN, BlockingReadAllowance } from '../reads/read-budget';
 import type { WaitingReader } from '../reads/read-budget';
 import type { AlreadyReplayed } from '../watches/missed-changes';
@@ -10,7 +11,6 @@ import { emptyAnswer } from './empty-answer';
 import { FRAME_BYTES_MAX, ReadExecutor } from './read-executor';
 import { QueuedKind } from './request-queue';
 import type { QueuedKindNumber, RequestQueue } from './request-queue';
-import type { SessionServices } from './session-services';
 
 const TOO_MANY_BLOCKING_READS = 'too many reads are queued before a write in this session: wait for their responses before writing';
 /** If queued reads already retain this many bytes of frames, a new read copies its operation instead of retaining its whole frame. */
@@ -32,13 +32,13 @@ export class SessionReads implements WaitingReader {
   private waitingSinceMs = 0;
 
   constructor(
-    private readonly host: SessionServices,
+    private readonly context: Context,
     private readonly connection: ReadingConnection,
     private readonly queue: RequestQueue,
     private readonly builder: SessionResponseBuilder,
     private readonly backlog: ClientBacklog,
   ) {
-    this.executor = new ReadExecutor(host, connection, builder);
+    this.executor = new ReadExecutor(context, connection, builder);
   }
 
   get identity(): string {
@@ -51,42 +51,46 @@ export class SessionReads implements WaitingReader {
       this.fail(request.id, ErrorCode.UNIMPLEMENTED, '');
       return;
     }
-    if (this.queue.length >= this.host.limits.maxOutstandingRequests) {
-      this.fail(request.id, ErrorCode.THROTTLEDOP, this.host.admission.tooManyOutstanding);
+    if (this.queue.length >= this.context.options.maxOutstandingRequests) {
+      this.fail(request.id, ErrorCode.THROTTLEDOP, this.context.admission.tooManyOutstanding);
       return;
     }
     const start = request.operationStart;
     const end = request.operationEnd;
-    const refusal = this.host.admission.readRefusal(field, frame, start, end);
+    const refusal = this.context.admission.readRefusal(field, frame, start, end);
     if (refusal !== null) {
       this.fail(request.id, refusal.code, refusal.message);
       return;
     }
     // A local read at a stale replica waits like a linearizable one, which bounds its staleness (P13).
-    if (field === OperationField.sync || request.consistency === 2 || (!this.host.isFreshInTurn() && this.connection.isLive)) {
+    if (
+      field === OperationField.sync ||
+      request.consistency === 2 ||
+      (!this.context.freshness.allowsLocalReadsInTurn() && this.connection.isLive)
+    ) {
       const ticket = this.enqueue(QueuedKind.linearizable, frame, request);
       // Request the read index now, so that this wait overlaps with the wait for earlier writes.
       if (ticket !== null) this.readyWhenLinearizable(ticket);
       return;
     }
-    const { host } = this;
-    const isFirst = this.queue.length === 0 && request.minZxid <= host.tree().appliedZxid && field !== OperationField.setWatches;
-    if (isFirst && !host.events.isPending && !host.readTurn.isSpent && !this.isFull()) {
+    const { context } = this;
+    const isFirst = this.queue.length === 0 && request.minZxid <= context.tree.appliedZxid && field !== OperationField.setWatches;
+    if (isFirst && !context.events.isPending && !context.readBudget.isSpent && !this.isFull()) {
       this.read(request.id, field, frame, start, end);
-      host.countReads(1);
+      context.traffic.countReads(1);
       return;
     }
     const ticket = this.enqueue(QueuedKind.read, frame, request);
     if (ticket === null) return;
     // The requested zxid may not exist at all. Check with the leader, because otherwise the read could block the queue forever.
-    if (request.minZxid > host.tree().appliedZxid) this.readyWhenLinearizable(ticket);
+    if (request.minZxid > context.tree.appliedZxid) this.readyWhenLinearizable(ticket);
     if (this.queue.length === 1) this.drain();
   }
 
   /** Queues a read and returns its ticket, or returns null if it was rejected because queued requests use too much memory. */
   private enqueue(kind: QueuedKindNumber, frame: Uint8Array, request: RequestView): number | null {
     const { queue } = this;
-    const { requestMemory } = this.host;
+    const { requestMemory } = this.context;
     const { id, minZxid, operationField: field, operationStart: start, operationEnd: end } = request;
     const sharesFrame =
       queue.keeps(frame) ||
@@ -103,13 +107,13 @@ export class SessionReads implements WaitingReader {
   }
 
   private beginWaiting(): void {
-    if (this.waitingReads === 0) this.waitingSinceMs = this.host.nowMs();
+    if (this.waitingReads === 0) this.waitingSinceMs = this.context.nowMs();
     this.waitingReads += 1;
   }
 
   /** Marks the request as ready once all previously acknowledged writes are applied here. */
   private readyWhenLinearizable(ticket: number): void {
-    this.host.barrier.linearizable({
+    this.context.barrier.linearizable({
       onBarrier: () => {
         this.queue.markReady(ticket);
         this.drain();
@@ -136,9 +140,9 @@ export class SessionReads implements WaitingReader {
    */
   drain(all = false): boolean {
     // An entry's watch events must be sent before any response that reflects the entry. All sessions are resumed after the events are sent.
-    if (this.host.events.isPending) return true;
-    const { readTurn } = this.host;
-    const tree = this.host.tree();
+    if (this.context.events.isPending) return true;
+    const { readBudget } = this.context;
+    const { tree } = this.context;
     let isDone = true;
     let isBehindSetWatches = false;
     let reads = 0;
@@ -173,24 +177,24 @@ export class SessionReads implements WaitingReader {
           `the cluster has not reached zxid ${detail}, the minimum zxid of this read`,
           0,
         );
-        this.host.markDirty(this.connection);
+        this.context.frames.markDirty(this.connection);
         continue;
       }
       const field = this.queue.headField();
       // Reads that block the apply loop have their own budget, so that other reads cannot starve them.
-      const isSpent = all && field !== OperationField.setWatches ? workBeforeWrite >= BLOCKING_WORK_PER_TURN : readTurn.isSpent;
-      const isRefused = isSpent && all && field !== OperationField.setWatches && this.blockingAllowance.isSpent(this.host.nowMs());
+      const isSpent = all && field !== OperationField.setWatches ? workBeforeWrite >= BLOCKING_WORK_PER_TURN : readBudget.isSpent;
+      const isRefused = isSpent && all && field !== OperationField.setWatches && this.blockingAllowance.isSpent(this.context.nowMs());
       if (isSpent && !isRefused) {
         // Consecutive setWatches requests must see the same state. Otherwise a watch set by the first request could deliver an event that
         // the second request also replays.
         if (isBehindSetWatches && field === OperationField.setWatches) this.executor.setWatchesLater(id, this.headOperation());
-        readTurn.wait(this);
+        readBudget.wait(this);
         isDone = false;
         break;
       }
       isBehindSetWatches = field === OperationField.setWatches;
       if (isBehindSetWatches && !this.executor.setWatches(id, this.headOperation())) {
-        if (!this.connection.isEnded) readTurn.wait(this);
+        if (!this.connection.isEnded) readBudget.wait(this);
         isDone = false;
         break;
       }
@@ -208,17 +212,17 @@ export class SessionReads implements WaitingReader {
       }
     }
     if (reads > 0) {
-      this.host.countReads(reads);
+      this.context.traffic.countReads(reads);
       this.waitingReads -= reads;
-      if (this.waitingReads > 0) this.waitingSinceMs = this.host.nowMs();
+      if (this.waitingReads > 0) this.waitingSinceMs = this.context.nowMs();
     }
     return isDone;
   }
 
   /** Reports a slow read. Only the first read of a batch is checked, because it has waited longest. */
   private reportIfSlow(kind: number, minZxid: number, field: number, frame: Uint8Array, start: number, end: number): void {
-    const { slow } = this.host;
-    const ms = this.host.nowMs() - this.waitingSinceMs;
+    const { slow } = this.context;
+    const ms = this.context.nowMs() - this.waitingSinceMs;
     if (ms < slow.slowMs) return;
     const { sessionId, caller } = this.connection;
     const waitedFor = kind === QueuedKind.linearizable ? 'leader' : minZxid > 0 ? 'state' : 'queue';
@@ -232,7 +236,7 @@ export class SessionReads implements WaitingReader {
   private waitFor(zxid: number): void {
     if (this.waitingForZxid === zxid) return;
     this.waitingForZxid = zxid;
-    this.host.barrier.atLeast(zxid, {
+    this.context.barrier.atLeast(zxid, {
       onBarrier: () => {
         this.waitingForZxid = 0;
         this.drain();
@@ -253,16 +257,16 @@ export class SessionReads implements WaitingReader {
    * OK.
    */
   fail(id: number, code: number, message: string): void {
-    if (this.queue.length === 0 && !this.host.events.isPending) this.sendFailure(id, code, message);
+    if (this.queue.length === 0 && !this.context.events.isPending) this.sendFailure(id, code, message);
     else this.queue.refuse(this.queue.push(QueuedKind.failure, id, 0, null, 0, 0, 0), { code, message });
   }
 
   private sendFailure(id: number, code: number, message: string): void {
-    const { appliedZxid } = this.host.tree();
-    const retryAfterMs = code === ErrorCode.THROTTLEDOP ? this.host.admission.retryAfterMs() : 0;
+    const { appliedZxid } = this.context.tree;
+    const retryAfterMs = code === ErrorCode.THROTTLEDOP ? this.context.admission.retryAfterMs() : 0;
     if (code === ErrorCode.OK) this.builder.answer(id, emptyAnswer(appliedZxid, OperationField.addAuth));
     else this.builder.failure(id, appliedZxid, code, message, retryAfterMs);
-    this.host.markDirty(this.connection);
+    this.context.frames.markDirty(this.connection);
     this.connection.endAfter(id);
   }
 
@@ -277,7 +281,7 @@ export class SessionReads implements WaitingReader {
 
   /** Cancels pending reads when the connection ends. */
   abort(): void {
-    this.host.readTurn.forget(this);
+    this.context.readBudget.forget(this);
     this.executor.abort();
   }
 

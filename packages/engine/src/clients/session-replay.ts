@@ -1,19 +1,19 @@
 import type { ReadCaller } from '@grove/tree';
-import { ErrorCode, OperationField, END_OF_ZXID, decodeWatchResponse } from '@grove/wire';
+import { END_OF_ZXID, ErrorCode, OperationField, decodeWatchResponse } from '@grove/wire';
 import type { RequestView, SessionResponseBuilder } from '@grove/wire';
-import type { ChangePosition, MissedEventsPort, MissedWatch } from '../api';
+import type { Context } from '../context';
+import type { ChangePosition, MissedEventsPort, MissedWatch } from '../ports';
 import type { WaitingReader } from '../reads/read-budget';
 import { DiskReplay, eventsField, firstMissedZxid, isInMemory, isInMemoryWithValues, isOnDisk } from '../watches/disk-replay';
 import type { ReplayClient } from '../watches/disk-replay';
-import { isPersistent, positionOf } from '../watches/watch-rearm';
 import type { AlreadyReplayed } from '../watches/missed-changes';
+import { isPersistent, positionOf } from '../watches/watch-rearm';
 import { decodeSetWatches } from '../watches/watch-requests';
 import type { SetWatches, WatchToSet } from '../watches/watch-requests';
 import type { ClientBacklog } from './client-backlog';
 import type { AuthenticatingConnection, ReadingConnection } from './connection-roles';
 import { HeldEvents } from './held-events';
 import type { RequestQueue } from './request-queue';
-import type { SessionServices } from './session-services';
 
 /**
  * The session's other requests wait for the replay, so it is abandoned after this long. Its setWatches requests then continue from memory,
@@ -23,7 +23,7 @@ const REPLAY_MS_MAX = 60_000;
 
 /** The parts of a connection that a replay uses. */
 export interface ReplayDeps {
-  readonly host: SessionServices;
+  readonly context: Context;
   readonly connection: ReadingConnection & AuthenticatingConnection;
   readonly queue: RequestQueue;
   readonly builder: SessionResponseBuilder;
@@ -62,21 +62,21 @@ export class SessionReplay implements ReplayClient, WaitingReader {
     port: MissedEventsPort,
     private readonly from: ChangePosition,
   ) {
-    this.disk = new DiskReplay(port, () => deps.host.tree(), this, from);
-    this.deadlineMs = deps.host.nowMs() + REPLAY_MS_MAX;
+    this.disk = new DiskReplay(port, deps.context, this, from);
+    this.deadlineMs = deps.context.nowMs() + REPLAY_MS_MAX;
   }
 
   /** Returns a replay if only the disk has the events or values that this setWatches request has missed. Pass the request to `hold` next. */
   static ifNeeded(deps: ReplayDeps, frame: Uint8Array, view: RequestView): SessionReplay | null {
-    const { host } = deps;
-    const port = host.missedEvents;
+    const { context } = deps;
+    const port = context.ports.missedEvents;
     const request = port === undefined ? null : decodeSetWatches(frame.subarray(view.operationStart, view.operationEnd));
     const position = request === null ? null : positionOf(request);
     if (request === null || position === null) return null;
     const needsValues = request.paths.some(({ options }) => options?.withData === true || options?.withPreviousData === true);
-    const tree = host.tree();
+    const { tree } = context;
     if ((needsValues ? isInMemoryWithValues(tree, position) : isInMemory(tree.history, position)) || !isOnDisk(port, position)) return null;
-    return isReplayable(host, request, host.watches.countOf(deps.connection)) ? new SessionReplay(deps, port, position) : null;
+    return isReplayable(context, request, context.watches.countOf(deps.connection)) ? new SessionReplay(deps, port, position) : null;
   }
 
   get reader(): ReadCaller {
@@ -90,16 +90,16 @@ export class SessionReplay implements ReplayClient, WaitingReader {
 
   /** Holds a request until the replay has finished. */
   hold(frame: Uint8Array, request: RequestView): void {
-    const { host, connection } = this.deps;
+    const { context, connection } = this.deps;
     const bytes = this.held.at(-1)?.frame === frame ? 0 : frame.length;
-    const fits = this.heldBytes + bytes <= host.limits.maxClientBacklogBytes && host.requestMemory.admits(this.heldBytes, bytes);
-    if (!fits || this.held.length >= 2 * host.limits.maxOutstandingRequests) {
+    const fits = this.heldBytes + bytes <= context.options.maxClientBacklogBytes && context.requestMemory.admits(this.heldBytes, bytes);
+    if (!fits || this.held.length >= 2 * context.options.maxOutstandingRequests) {
       connection.end(ErrorCode.THROTTLEDOP, 'too many requests are waiting for missed watch events to be read from disk');
       return;
     }
     this.held.push({ frame, request: { ...request } });
     this.heldBytes += bytes;
-    host.requestMemory.bytes += bytes;
+    context.requestMemory.bytes += bytes;
     this.isJoinable &&= request.operationField === OperationField.setWatches;
     if (this.isJoinable) this.join(request.id, decodeSetWatches(frame.subarray(request.operationStart, request.operationEnd)));
   }
@@ -107,7 +107,7 @@ export class SessionReplay implements ReplayClient, WaitingReader {
   private join(id: number, request: SetWatches | null): void {
     const position = request === null ? null : positionOf(request);
     if (request === null || position?.zxid !== this.from.zxid || position.ordinal !== this.from.ordinal) return;
-    if (!isReplayable(this.deps.host, request, this.watches.length)) return;
+    if (!isReplayable(this.deps.context, request, this.watches.length)) return;
     this.requestIds.add(id);
     for (const watch of request.paths) {
       if (isPersistent(watch)) this.watches.push(watch);
@@ -119,7 +119,7 @@ export class SessionReplay implements ReplayClient, WaitingReader {
 
   /** Continues at the end of this tick. */
   wake(): void {
-    this.deps.host.readTurn.wait(this);
+    this.deps.context.readBudget.wait(this);
   }
 
   /** Called after the connection has produced output. */
@@ -137,15 +137,15 @@ export class SessionReplay implements ReplayClient, WaitingReader {
   }
 
   drain(): void {
-    const { host, queue, backlog, builder } = this.deps;
+    const { context, queue, backlog, builder } = this.deps;
     if (this.phase === 'finished' || queue.length > 0) return;
     if (backlog.isFull(builder.byteLength)) this.releaseApply();
     else if (this.phase === 'waiting') this.read();
     else if (this.phase === 'reading') this.disk.proceed();
-    else if (!host.events.isPending) this.handOver();
+    else if (!context.events.isPending) this.handOver();
     else {
       // The held events must end with a complete entry, so keep the next entry from being applied.
-      if (!this.holdsApply) host.holdApply(this);
+      if (!this.holdsApply) context.apply.hold(this);
       this.holdsApply = true;
       this.wake();
     }
@@ -158,7 +158,7 @@ export class SessionReplay implements ReplayClient, WaitingReader {
 
   onRead(): readonly MissedWatch[] {
     this.live?.release();
-    this.live = new HeldEvents(this.deps.host, this.deps.connection, this.watches);
+    this.live = new HeldEvents(this.deps.context, this.deps.connection, this.watches);
     return this.watches.map(({ kind, path, options }) => ({
       path,
       recursive: kind === 'persistentRecursive',
@@ -188,8 +188,8 @@ export class SessionReplay implements ReplayClient, WaitingReader {
 
   /** Sends the held events and executes the held requests, or reads again if events are still missing. */
   private handOver(): void {
-    const { host, connection, backlog, builder } = this.deps;
-    const tree = host.tree();
+    const { context, connection, backlog, builder } = this.deps;
+    const { tree } = context;
     const frames = this.live?.take() ?? null;
     if (frames !== null) {
       for (const events of frames) this.send(events);
@@ -225,19 +225,19 @@ export class SessionReplay implements ReplayClient, WaitingReader {
 
   /** Cancels the replay and frees its memory. */
   abort(): void {
-    const { host } = this.deps;
+    const { context } = this.deps;
     this.phase = 'finished';
     this.disk.cancel();
     this.live?.release();
     this.releaseApply();
-    host.readTurn.forget(this);
-    host.requestMemory.bytes -= this.heldBytes;
+    context.readBudget.forget(this);
+    context.requestMemory.bytes -= this.heldBytes;
     this.heldBytes = 0;
     this.held.length = 0;
   }
 
   private releaseApply(): void {
-    if (this.holdsApply) this.deps.host.releaseApply(this);
+    if (this.holdsApply) this.deps.context.writes.releaseApply(this);
     this.holdsApply = false;
   }
 }
@@ -246,8 +246,8 @@ export class SessionReplay implements ReplayClient, WaitingReader {
  * Returns true if the request has persistent watches and is valid. ZooKeeper clients are excluded, because they do not expect missed
  * events and keep their watches in any case.
  */
-function isReplayable(host: SessionServices, request: SetWatches, otherWatches: number): boolean {
+function isReplayable(context: Context, request: SetWatches, otherWatches: number): boolean {
   const { paths } = request;
-  if (request.asZooKeeper === true || otherWatches + paths.length > host.limits.maxWatchesPerSession) return false;
-  return paths.some(isPersistent) && paths.every(({ path }) => host.tree().isValidPath(path));
+  if (request.asZooKeeper === true || otherWatches + paths.length > context.options.maxWatchesPerSession) return false;
+  return paths.some(isPersistent) && paths.every(({ path }) => context.tree.isValidPath(path));
 }

@@ -1,7 +1,12 @@
+import { fakeContext } from '../testing/fake-context';
 import { SessionReports } from './session-reports';
 
+function reportsWith(timeoutMs: number, exists: (id: number) => boolean = () => true): SessionReports {
+  return new SessionReports(fakeContext({ nonce: 1, tree: { session: (id: number) => (exists(id) ? { timeoutMs } : undefined) } }));
+}
+
 test('a session confirmation is timestamped with the time at which the report was sent', () => {
-  const reports = new SessionReports(() => 10_000);
+  const reports = reportsWith(10_000);
   reports.recordActivity(7);
   const report = reports.take(100);
   expect(report.sessionIds).toEqual([7]);
@@ -10,7 +15,7 @@ test('a session confirmation is timestamped with the time at which the report wa
 });
 
 test('the sessions of a lost report are reported again', () => {
-  const reports = new SessionReports(() => 10_000);
+  const reports = reportsWith(10_000);
   reports.recordActivity(7);
   reports.take(100);
   const second = reports.take(200);
@@ -21,7 +26,7 @@ test('the sessions of a lost report are reported again', () => {
 });
 
 test('S33 sessions that the old leader did not confirm are reported to the new leader', () => {
-  const reports = new SessionReports(() => 10_000);
+  const reports = reportsWith(10_000);
   reports.recordActivity(7);
   reports.take(100);
   reports.onLeaderChanged();
@@ -29,7 +34,7 @@ test('S33 sessions that the old leader did not confirm are reported to the new l
 });
 
 test('a waiter is called when its session is confirmed or ends', () => {
-  const reports = new SessionReports(() => 10_000);
+  const reports = reportsWith(10_000);
   const called: string[] = [];
   reports.recordActivity(7);
   reports.whenConfirmed(7, () => called.push('confirmed'));
@@ -41,7 +46,7 @@ test('a waiter is called when its session is confirmed or ends', () => {
 
 test('a confirmation for an ended session leaves no state behind', () => {
   const sessions = new Set([7]);
-  const reports = new SessionReports((id) => (sessions.has(id) ? 10_000 : undefined));
+  const reports = reportsWith(10_000, (id) => sessions.has(id));
   reports.recordActivity(7);
   const report = reports.take(100);
   sessions.delete(7);
@@ -51,7 +56,7 @@ test('a confirmation for an ended session leaves no state behind', () => {
 });
 
 test('S34 a session that the leader refuses to confirm keeps its old confirmation time, and its waiter is called after a later report', () => {
-  const reports = new SessionReports(() => 10_000);
+  const reports = reportsWith(10_000);
   const called: number[] = [];
   for (const id of [7, 8]) {
     reports.recordActivity(id);
@@ -66,7 +71,7 @@ test('S34 a session that the leader refuses to confirm keeps its old confirmatio
 });
 
 test('activity that is never confirmed is reported for one session timeout', () => {
-  const reports = new SessionReports(() => 4_000);
+  const reports = reportsWith(4_000);
   reports.recordActivity(7);
   const reportedAtMs: number[] = [];
   for (let nowMs = 0; nowMs < 10_000; nowMs += 1_000) {

@@ -1,3 +1,5 @@
+import type { Context } from '../context';
+
 /** Maximum number of session reports that may be waiting for the leader's reply. Older reports are treated as lost. */
 const ROUNDS_KEPT = 64;
 
@@ -32,11 +34,10 @@ export class SessionReports {
   private readonly unanswered: Report[] = [];
   private readonly waiters = new Map<number, (() => void)[]>();
 
-  /** `timeoutOf` returns a session's timeout, or undefined if the session is not in the applied state. */
-  constructor(
-    private readonly timeoutOf: (sessionId: number) => number | undefined,
-    private nextRound = 1,
-  ) {}
+  /** The first number is random, so that a reply to an earlier process matches no report. */
+  private nextRound = this.context.nonce;
+
+  constructor(private readonly context: Context) {}
 
   /** Records activity from a session. */
   recordActivity(sessionId: number, clientName?: string): void {
@@ -47,7 +48,7 @@ export class SessionReports {
 
   /** Records the client's name without renewing the session. */
   setClientName(sessionId: number, clientName: string | undefined): void {
-    if (clientName !== undefined && this.timeoutOf(sessionId) !== undefined) this.activityOf(sessionId).clientName = clientName;
+    if (clientName !== undefined && this.context.tree.session(sessionId) !== undefined) this.activityOf(sessionId).clientName = clientName;
   }
 
   clientNameOf(sessionId: number): string | undefined {
@@ -104,7 +105,7 @@ export class SessionReports {
       if (session.isForgotten) continue;
       if (isActive) session.reportedAtMs = nowMs;
       // Activity that is older than the timeout no longer renews a session. Otherwise lost replies would keep a dead session alive.
-      if (isActive || nowMs - session.reportedAtMs <= (this.timeoutOf(session.id) ?? -1)) sessions.push(session);
+      if (isActive || nowMs - session.reportedAtMs <= (this.context.tree.session(session.id)?.timeoutMs ?? -1)) sessions.push(session);
     }
     this.pending = [];
     const round = this.nextRound;
@@ -150,7 +151,7 @@ export class SessionReports {
 
   private reportAgain(session: Activity): void {
     if (session.pending !== 'no') return;
-    if (this.timeoutOf(session.id) === undefined) this.forget(session.id);
+    if (this.context.tree.session(session.id) === undefined) this.forget(session.id);
     else {
       session.pending = 'unconfirmed';
       this.pending.push(session);

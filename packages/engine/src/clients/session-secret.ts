@@ -1,4 +1,7 @@
 import { sha256 } from '@noble/hashes/sha2';
+import type { Random } from '../ports';
+
+const SECRET_BYTES = 16;
 
 const initial = sha256.create();
 const reused = sha256.create();
@@ -9,4 +12,8 @@ export function hashSessionSecret(secret: Uint8Array): Uint8Array {
     ._cloneInto(reused as ReturnType<typeof initial.clone>)
     .update(secret)
     .digest();
+}
+
+export function newSessionSecret(random: Random): Uint8Array {
+  return random.bytes(SECRET_BYTES);
 }

@@ -2,12 +2,13 @@ import { Feature, importedSecretHash } from '@grove/tree';
 import type { Outcome } from '@grove/tree';
 import { EntryKind, ErrorCode, encodeSessionAttached, encodeSessionOpened, isMigrating } from '@grove/wire';
 import type { EntryFields } from '@grove/wire';
+import type { Context } from '../context';
 import { identityName } from '../fairness/identity-name';
 import type { EntryOwner } from '../log/forwarder';
 import type { BarrierWaiter } from '../reads/read-barrier';
 import type { ClientConnection } from './connection-roles';
 import type { QueuedAttach } from './session-attach-queue';
-import type { SessionServices } from './session-services';
+import { hashSessionSecret, newSessionSecret } from './session-secret';
 
 /** Request IDs of the log entries that open or attach a session. They are negative so that they cannot collide with client request IDs. */
 const OPEN_REQUEST = -1;
@@ -60,42 +61,42 @@ export class SessionStart {
   private endOpening: (() => void) | null = null;
 
   constructor(
-    private readonly host: SessionServices,
+    private readonly context: Context,
     private readonly connection: ClientConnection & EntryOwner,
   ) {}
 
   open(timeoutMs: number, identities: readonly string[]): void {
     if (this.connection.isEnded) return;
-    this.secret = this.host.newSecret();
+    this.secret = newSessionSecret(this.context.ports.random);
     this.requestedTimeoutMs = timeoutMs;
     const payload = encodeSessionOpened({
-      timeoutMs: this.host.negotiateTimeoutMs(timeoutMs),
-      secretHash: this.host.hashSecret(this.secret),
+      timeoutMs: this.context.sessionAdmission.negotiateTimeoutMs(timeoutMs),
+      secretHash: hashSessionSecret(this.secret),
       identities,
     });
-    this.endOpening = this.host.sessionCounts.beginOpening(identityName(identities));
+    this.endOpening = this.context.sessionCounts.beginOpening(identityName(identities));
     this.forward(OPEN_ENTRY, OPEN_REQUEST, payload);
   }
 
   attach(sessionId: number, secret: Uint8Array, lastZxidSeen: number, identities: readonly string[]): void {
-    this.attachByHash(sessionId, this.host.hashSecret(secret), lastZxidSeen, identities);
+    this.attachByHash(sessionId, hashSessionSecret(secret), lastZxidSeen, identities);
   }
 
   /** Attaches to a session that was imported from ZooKeeper. The caller must have checked ZooKeeper's password. */
   attachImported(zookeeperId: bigint, lastZxidSeen: number, identities: readonly string[]): void {
     this.isImported = true;
     const attach = (): boolean => {
-      const { imports } = this.host.tree();
+      const { imports } = this.context.tree;
       const session = imports.phase === 'finished' ? imports.sessionOf(zookeeperId) : undefined;
       if (session !== undefined) this.attachByHash(session.id, importedSecretHash(zookeeperId), lastZxidSeen, identities);
       return session !== undefined;
     };
     if (attach()) return;
     // Catch up with the leader first, because expiry is final and this replica may not have applied the whole import yet.
-    this.host.barrier.linearizable({
+    this.context.barrier.linearizable({
       onBarrier: () => {
         if (!this.connection.isStarting || attach()) return;
-        if (isMigrating(this.host.tree().imports.phase)) this.connection.end(ErrorCode.CONNECTIONLOSS, 'the migration has not finished');
+        if (isMigrating(this.context.tree.imports.phase)) this.connection.end(ErrorCode.CONNECTIONLOSS, 'the migration has not finished');
         else this.connection.end(ErrorCode.SESSIONEXPIRED, 'session not found');
       },
       isGone: () => !this.connection.isStarting,
@@ -108,14 +109,14 @@ export class SessionStart {
     this.lastZxidSeen = lastZxidSeen;
     // An attach renews the session, so a removed user or an expired token must be rejected before the entry is logged.
     const refusal = (): string | null => {
-      const reason = this.host.logins.renewalRefusalOf(sessionId, identities);
-      return reason !== null && this.host.tree().sessionSecretMatches(sessionId, secretHash) ? reason : null;
+      const reason = this.context.authenticator.renewalRefusalOf(sessionId, identities);
+      return reason !== null && this.context.tree.sessionSecretMatches(sessionId, secretHash) ? reason : null;
     };
     const isAllowed = refusal() === null;
     // The request shows that the client is alive, even if it has to wait or was rejected. Reports do not pass through the log.
-    if (isAllowed && this.host.tree().sessionSecretMatches(sessionId, secretHash)) this.host.reports.recordActivity(sessionId);
+    if (isAllowed && this.context.tree.sessionSecretMatches(sessionId, secretHash)) this.context.reports.recordActivity(sessionId);
     if (this.connection.isEnded) return;
-    if (isAllowed && lastZxidSeen <= this.host.tree().appliedZxid) {
+    if (isAllowed && lastZxidSeen <= this.context.tree.appliedZxid) {
       this.submitAttach(identities);
       return;
     }
@@ -125,13 +126,13 @@ export class SessionStart {
       onBarrier: () => {
         if (!this.connection.isStarting) return;
         const reason = refusal();
-        if (lastZxidSeen > this.host.tree().appliedZxid) {
+        if (lastZxidSeen > this.context.tree.appliedZxid) {
           this.connection.end(
             ErrorCode.BADARGUMENTS,
             `the cluster has not reached zxid ${lastZxidSeen}, which the client reports having seen`,
           );
         } else if (reason !== null) {
-          this.host.logins.record('login', { sessionId, identities }, ErrorCode.AUTHFAILED);
+          this.context.authenticator.record('login', { sessionId, identities }, ErrorCode.AUTHFAILED);
           this.connection.end(ErrorCode.AUTHFAILED, reason);
         } else {
           this.submitAttach(identities);
@@ -139,17 +140,17 @@ export class SessionStart {
       },
       isGone: () => !this.connection.isStarting,
     };
-    this.host.barrier.linearizable(waiter);
+    this.context.barrier.linearizable(waiter);
   }
 
   private submitAttach(identities: readonly string[]): void {
     const { attachedId: sessionId, attachedHash: secretHash } = this;
-    const { attaches, forwarder, superuser } = this.host;
-    const tree = this.host.tree();
+    const { attaches, callers, forwarder } = this.context;
+    const { tree } = this.context;
     // Include the session's current generation, so that this attach has no effect if the client abandons it and a newer attach is applied
     // first.
     const generation = tree.session(sessionId)?.generation ?? 0;
-    const encode = (): Uint8Array => encodeSessionAttached({ sessionId, secretHash, identities, superuser, generation });
+    const encode = (): Uint8Array => encodeSessionAttached({ sessionId, secretHash, identities, superuser: callers.superuser, generation });
     const isBurst = attaches.isBusy || forwarder.withdrawablePending >= UNBATCHED_STARTS_MAX;
     if (isBurst && tree.featureLevel >= Feature.attachInOrder && tree.sessionSecretMatches(sessionId, secretHash))
       this.queued = attaches.add(() => this.forwardInBatch(encode()));
@@ -158,12 +159,12 @@ export class SessionStart {
 
   /** Forwards an attach in one message with the other entries of this tick. It cannot be withdrawn, so it must name a generation. */
   private forwardInBatch(payload: Uint8Array): void {
-    const { host, connection } = this;
-    this.requestedAtMs = host.nowMs();
+    const { context, connection } = this;
+    this.requestedAtMs = context.nowMs();
     /** Returns true if the connection still waits for the entry. */
     const settle = (): boolean => {
       this.queued = null;
-      host.attaches.onSettled();
+      context.attaches.onSettled();
       return connection.isStarting;
     };
     const owner: EntryOwner = {
@@ -175,7 +176,7 @@ export class SessionStart {
         if (settle()) connection.onOutcomeUnknown(requestId);
       },
     };
-    host.forwarder.add(owner, ATTACH_REQUEST, ATTACH_ENTRY, payload, 0, payload.length);
+    context.forwarder.add(owner, ATTACH_REQUEST, ATTACH_ENTRY, payload, 0, payload.length);
   }
 
   /**
@@ -183,14 +184,14 @@ export class SessionStart {
    * not withdrawn could arrive late and move the session back to a closed connection.
    */
   private forward(entry: EntryFields, requestId: number, payload: Uint8Array): void {
-    this.requestedAtMs = this.host.nowMs();
-    this.number = this.host.forwarder.addWithdrawable(this.connection, requestId, entry, payload, 'owner');
+    this.requestedAtMs = this.context.nowMs();
+    this.number = this.context.forwarder.addWithdrawable(this.connection, requestId, entry, payload, 'owner');
   }
 
   withdraw(): void {
     this.opened();
-    if (this.queued !== null) this.host.attaches.cancel(this.queued);
-    if (this.number !== 0) this.host.forwarder.withdrawEntry(this.number);
+    if (this.queued !== null) this.context.attaches.cancel(this.queued);
+    if (this.number !== 0) this.context.forwarder.withdrawEntry(this.number);
     this.number = 0;
   }
 
@@ -205,7 +206,7 @@ export class SessionStart {
    * a newer zxid. `identities` are those of the connection.
    */
   readOnly(identities: readonly string[]): StartedSession | null {
-    const tree = this.host.tree();
+    const { tree } = this.context;
     if (this.lastZxidSeen > tree.appliedZxid) return null;
     if (this.attachedId !== 0 && !tree.sessionSecretMatches(this.attachedId, this.attachedHash)) return null;
     const session = this.attachedId === 0 ? undefined : tree.session(this.attachedId);
@@ -217,13 +218,13 @@ export class SessionStart {
     return {
       sessionId: this.attachedId,
       sessionSecret: EMPTY,
-      timeoutMs: session?.timeoutMs ?? this.host.negotiateTimeoutMs(this.requestedTimeoutMs),
+      timeoutMs: session?.timeoutMs ?? this.context.sessionAdmission.negotiateTimeoutMs(this.requestedTimeoutMs),
       generation: session?.generation ?? 0,
       lastSequence: session?.lastSequence ?? 0,
       zxid: tree.appliedZxid,
-      replica: this.host.replica,
+      replica: this.context.replica,
       readOnly: true,
-      maxFrameBytes: this.host.limits.maxFrameBytes,
+      maxFrameBytes: this.context.options.maxFrameBytes,
     };
   }
 
@@ -240,7 +241,7 @@ export class SessionStart {
       this.connection.end(ErrorCode.CONNECTIONLOSS, 'another request to attach to this session took precedence: attach again');
       return null;
     }
-    const session = outcome.code === 0 ? this.host.tree().session(opened ? zxid : this.attachedId) : undefined;
+    const session = outcome.code === 0 ? this.context.tree.session(opened ? zxid : this.attachedId) : undefined;
     if (session === undefined) {
       this.connection.end(
         outcome.code === 0 ? ErrorCode.SESSIONEXPIRED : outcome.code,
@@ -257,9 +258,9 @@ export class SessionStart {
       generation: session.generation,
       lastSequence: session.lastSequence,
       zxid,
-      replica: this.host.replica,
+      replica: this.context.replica,
       readOnly: false,
-      maxFrameBytes: this.host.limits.maxFrameBytes,
+      maxFrameBytes: this.context.options.maxFrameBytes,
     };
   }
 }

@@ -1,14 +1,14 @@
 import { EntryKind } from '@grove/wire';
 import type { RequestView } from '@grove/wire';
 import type { Refusal } from '../admission/admission';
+import type { Context } from '../context';
 import { slotsOf } from '../fairness/identity-share';
 import type { EntryOwner } from '../log/forwarder';
 import type { ClientConnection } from './connection-roles';
-import { hasTooManyStoredAnswers } from './stored-answers';
 import type { RequestGate } from './request-gate';
 import { QueuedKind } from './request-queue';
 import type { RequestQueue } from './request-queue';
-import type { SessionServices } from './session-services';
+import { hasTooManyStoredAnswers } from './stored-answers';
 
 /**
  * Maximum bytes of in-flight writes per session. Further frames wait outside the forwarding queue that all sessions share, so that a busy
@@ -23,7 +23,7 @@ export class SessionWrites {
   private inFlightBytes = 0;
 
   constructor(
-    private readonly host: SessionServices,
+    private readonly context: Context,
     private readonly owner: ClientConnection & EntryOwner,
     private readonly queue: RequestQueue,
     private readonly gate: RequestGate,
@@ -40,7 +40,7 @@ export class SessionWrites {
 
   /** True if the session has too many stored responses. Responses remain in the replicated state until the client acknowledges them. */
   get keepsTooManyAnswers(): boolean {
-    const session = this.host.tree().session(this.owner.sessionId);
+    const session = this.context.tree.session(this.owner.sessionId);
     return session !== undefined && hasTooManyStoredAnswers(session, this.acknowledgedSequence);
   }
 
@@ -53,7 +53,7 @@ export class SessionWrites {
     this.gate.onWriteForwarded(slotsOf(bytes));
     const ticket = this.queue.push(QueuedKind.write, request.id, 0, null, request.operationField, 0, bytes);
     if (refusal !== null) this.queue.refuse(ticket, refusal);
-    this.host.forwarder.add(
+    this.context.forwarder.add(
       owner,
       request.id,
       {

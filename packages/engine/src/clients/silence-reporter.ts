@@ -1,8 +1,6 @@
-import type { TreeApi } from '@grove/tree';
 import { EntryKind, encodeSilentSessions } from '@grove/wire';
 import type { SilentSessions } from '@grove/wire';
-import type { Forwarder } from '../log/forwarder';
-import type { SilenceLedger } from './silence-ledger';
+import type { Context } from '../context';
 
 /**
  * The interval between lists doubles from the minimum to the maximum, so that even a short term counts for about half of its length. A
@@ -36,10 +34,7 @@ export class SilenceReporter {
   private listDueMs = 0;
   private listIntervalMs = LIST_INTERVAL_MS_MIN;
 
-  constructor(
-    private readonly deps: { readonly forwarder: Forwarder; tree(): TreeApi },
-    private readonly ledger: SilenceLedger,
-  ) {}
+  constructor(private readonly context: Context) {}
 
   /** Adds a session that was opened in an earlier term. */
   inherit(sessionId: number, sinceMs: number): void {
@@ -54,7 +49,7 @@ export class SilenceReporter {
   /** Records activity of a session. Returns true if the session may be confirmed now. */
   onActive(sessionId: number): boolean {
     this.silentSinceMs.delete(sessionId);
-    if (!this.ledger.sessions.has(sessionId) && this.inFlight?.has(sessionId) !== true) return !this.hasUnknownList;
+    if (!this.context.ledger.sessions.has(sessionId) && this.inFlight?.has(sessionId) !== true) return !this.hasUnknownList;
     this.activeIds.add(sessionId);
     return false;
   }
@@ -69,7 +64,7 @@ export class SilenceReporter {
   }
 
   private logList(nowMs: number): void {
-    const tree = this.deps.tree();
+    const { tree } = this.context;
     const silent = [...this.silentSinceMs].filter(([, sinceMs]) => nowMs - sinceMs >= LIST_INTERVAL_MS_MIN);
     this.listDueMs = nowMs + this.listIntervalMs + this.silentSinceMs.size * LIST_DELAY_MS_PER_SESSION;
     this.listIntervalMs = Math.min(2 * this.listIntervalMs, LIST_INTERVAL_MS_MAX);
@@ -90,6 +85,6 @@ export class SilenceReporter {
       this.hasUnknownList = false;
     };
     // An outcome is unknown only after a snapshot is installed, which ends this replica's term as leader.
-    this.deps.forwarder.addWithdrawable({ onApplied, onOutcomeUnknown: () => undefined }, 0, CLOCK_ENTRY, encodeSilentSessions(payload));
+    this.context.forwarder.addWithdrawable({ onApplied, onOutcomeUnknown: () => undefined }, 0, CLOCK_ENTRY, encodeSilentSessions(payload));
   }
 }

@@ -1,19 +1,13 @@
 import { Feature } from '@grove/tree';
-import type { Outcome, ReadCaller, TreeApi } from '@grove/tree';
+import type { Outcome, ReadCaller } from '@grove/tree';
 import { EntryKind, ErrorCode, IMPORT_SOURCE_ZXID_MAX, encodeImportBatch, encodeUtf8 } from '@grove/wire';
 import type { ImportBatch, ImportedZnode } from '@grove/wire';
-import type { Admission } from '../admission/admission';
 import type { MembershipCall, SessionResult } from '../api';
+import type { Context } from '../context';
 import { skipFor } from '../log/index-skip';
 import { messageOf } from './empty-answer';
+import { failureOf } from './pending-calls';
 import { LINEARIZABLE } from './unary-calls';
-import type { UnaryCalls } from './unary-calls';
-
-export interface StateImportDeps {
-  readonly unary: Pick<UnaryCalls, 'resolveCaller' | 'permitsSuperuser' | 'whenFresh' | 'pending'>;
-  readonly admission: Admission;
-  tree(): TreeApi;
-}
 
 type ImportResult = SessionResult<{ zxid: number }>;
 
@@ -33,6 +27,12 @@ const SUPERUSER_REQUIRED =
   "only a superuser can import ZooKeeper's state: authenticate as a superuser (see --superuser-digest and --superuser-x509)";
 const LEVEL_REQUIRED = `importing ZooKeeper's state requires feature level ${Feature.zookeeperImport}; upgrade all replicas, then run grove member raise`;
 const EXPORT_LEVEL_REQUIRED = `returning to ZooKeeper requires feature level ${Feature.zookeeperExport}; upgrade all replicas, then run grove member raise`;
+const IMPORTED_WITHOUT_EVENTS = 'an import from ZooKeeper has changed the tree without watch events: read it again, then start a new watch';
+const PHASE_MESSAGES = {
+  importing: 'ZooKeeper is authoritative; writes are rejected until an import from ZooKeeper finishes',
+  finished: 'the import from ZooKeeper has finished, and the cluster accepts writes',
+  exporting: 'the return to ZooKeeper has begun; writes are rejected',
+} as const;
 const PATH_SHOWN_MAX = 100;
 
 /**
@@ -40,10 +40,29 @@ const PATH_SHOWN_MAX = 100;
  * indexes for it if necessary (`index-skip.ts`), and the tree ignores a batch that is repeated.
  */
 export class StateImport {
-  constructor(private readonly host: StateImportDeps) {}
+  private phase = this.context.tree.imports.phase;
+
+  constructor(private readonly context: Context) {}
+
+  /** Handles the steps of a migration from or to ZooKeeper. Called after every change of the state. */
+  checkPhase(): void {
+    const { phase } = this.context.tree.imports;
+    if (phase === this.phase) return;
+    const { host, ledger, sessions, startup, tree, watchStreams } = this.context;
+    // An import produces no events. The tree ends the sessions that missed them, but does not know the Watch streams.
+    if (phase === 'importing' || this.phase === 'importing' || this.phase === 'none')
+      watchStreams.endStarted(ErrorCode.COMPACTED, IMPORTED_WITHOUT_EVENTS);
+    this.phase = phase;
+    if (phase !== 'none')
+      host.log('info', PHASE_MESSAGES[phase], { zxid: tree.appliedZxid, znodes: tree.znodeCount, sessions: tree.sessionCount });
+    // A later leader must not deduct the silence from before the change.
+    ledger.clear();
+    sessions.leadership?.onImportPhaseChanged();
+    startup.onImportPhaseChanged();
+  }
 
   submit(call: MembershipCall, batch: ImportBatch, done: (result: ImportResult) => void): void {
-    const { unary } = this.host;
+    const { unary } = this.context;
     const fail = failureOf(done);
     unary.resolveCaller(call, fail, (caller) => {
       if (unary.permitsSuperuser(OPERATION, caller)) this.forward(caller, this.prepare(batch), done);
@@ -61,7 +80,7 @@ export class StateImport {
   }
 
   private forward(caller: ReadCaller, batch: PreparedBatch, done: (result: ImportResult) => void): void {
-    const { unary } = this.host;
+    const { unary } = this.context;
     const fail = failureOf(done);
     // A refusal is final, so it must not be based on a stale feature level or access policy.
     unary.whenFresh(LINEARIZABLE, fail, () => {
@@ -75,8 +94,8 @@ export class StateImport {
   }
 
   private refusalOf(batch: PreparedBatch): ImportResult | null {
-    const { admission } = this.host;
-    const tree = this.host.tree();
+    const { admission } = this.context;
+    const { tree } = this.context;
     if (tree.featureLevel < Feature.zookeeperImport) return refused(ErrorCode.UNIMPLEMENTED, LEVEL_REQUIRED);
     if (batch.exportStep !== undefined) {
       if (tree.featureLevel < Feature.zookeeperExport) return refused(ErrorCode.UNIMPLEMENTED, EXPORT_LEVEL_REQUIRED);
@@ -99,7 +118,7 @@ export class StateImport {
   }
 
   private limitRefusalOf({ path, data }: ImportedZnode): ImportResult | null {
-    const { maxDataBytes, maxPathBytes } = this.host.admission.limits;
+    const { maxDataBytes, maxPathBytes } = this.context.options;
     // A UTF-16 code unit takes at most three bytes in UTF-8.
     const pathBytes = path.length * 3 <= maxPathBytes ? 0 : encodeUtf8(path).length;
     if (pathBytes > maxPathBytes) {
@@ -114,10 +133,6 @@ export class StateImport {
       `znode ${shown(path)} has ${data.length} bytes of data, but the limit is ${maxDataBytes}; raise --data-max-bytes on every replica`,
     );
   }
-}
-
-function failureOf(done: (result: ImportResult) => void): (code: number, message: string, retryAfterMs?: number) => void {
-  return (code, message, retryAfterMs = 0) => done({ ok: false, code, message, retryAfterMs });
 }
 
 function refused(code: number, message: string): ImportResult {

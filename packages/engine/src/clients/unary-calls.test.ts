@@ -2,21 +2,20 @@ import type { ReadCaller, TreeApi } from '@grove/tree';
 import { ErrorCode, OperationField, answerToUnaryResponse, encodeOperation, encodeUtf8 } from '@grove/wire';
 import type { Operation } from '@grove/wire';
 import { Admission } from '../admission/admission';
-import { CallerIdentities } from '../authentication/caller';
 import { RequestMemory } from '../admission/request-memory';
+import type { UnaryCall } from '../api';
 import { Authenticator } from '../authentication/authenticator';
-import { TrafficSampler } from '../traffic/traffic-sampler';
+import { CallerIdentities } from '../authentication/caller';
 import { defaultEngineOptions } from '../defaults';
 import { FairScheduler } from '../fairness/fair-scheduler';
-import { SessionCounts } from '../fairness/session-counts';
 import type { EntryOwner, Forwarder } from '../log/forwarder';
-import type { UnaryCall } from '../api';
-import type { Clock } from '../ports';
-import type { ReadBarrier } from '../reads/read-barrier';
 import { READ_WORK_PER_TURN, ReadBudget } from '../reads/read-budget';
+import { fakeContext } from '../testing/fake-context';
+import { TrafficCounts } from '../traffic/traffic-counts';
+import { TrafficSampler } from '../traffic/traffic-sampler';
 import { emptyAnswer } from './empty-answer';
 import { SessionReports } from './session-reports';
-import { UnaryCalls, type UnaryServices } from './unary-calls';
+import { UnaryCalls } from './unary-calls';
 import { UnarySessions } from './unary-sessions';
 
 interface Submitted {
@@ -36,6 +35,7 @@ function setUp(sessions: { sessionSecretMatches?: () => boolean; session?: () =>
   } as unknown as Forwarder;
   const tree = {
     appliedZxid: 50,
+    featureLevel: 4,
     sessionCount: 0,
     requestIds: { forgottenZxid: 0, zxidOf: () => null },
     callers: { policy: null, principalOf: () => ({ isAdmitted: true, expiresAtMs: Infinity }) },
@@ -48,47 +48,30 @@ function setUp(sessions: { sessionSecretMatches?: () => boolean; session?: () =>
     ...sessions,
   } as unknown as TreeApi;
   const clock = { nowMs: 0 };
-  const readTurn = new ReadBudget(() => undefined);
-  const host: UnaryServices = {
+  const context = fakeContext({
+    options: { identityWindow: 0 },
+    clock: { nowMs: () => clock.nowMs },
+    nonce: 1,
+    tree,
     forwarder,
-    barrier: { linearizable: () => undefined } as unknown as ReadBarrier,
-    readTurn,
-    reports: new SessionReports(() => 10_000),
-    admission: new Admission(
-      defaultEngineOptions,
-      forwarder,
-      { refused: 0, reason: '' },
-      () => 0,
-      () => false,
-      () => 4,
-    ),
+    barrier: { linearizable: () => undefined },
+    pressure: { refused: 0, reason: '' },
+    freshness: { allowsLocalReads: () => isFresh, isQuorumDown: () => false },
+    callers: new CallerIdentities(defaultEngineOptions),
     requestMemory: new RequestMemory(defaultEngineOptions.maxBacklogBytes),
-    fairness: new FairScheduler(
-      { identityWindow: 0, identityRateMax: 0 },
-      { nowMs: () => clock.nowMs } as Clock,
-      () => undefined,
-      () => undefined,
-    ),
-    sessionCounts: new SessionCounts(defaultEngineOptions, () => tree),
-    sessionAdmission: { openRefusal: () => null },
-    logins: new Authenticator(
-      new CallerIdentities(defaultEngineOptions),
-      { clock: {} as Clock },
-      { tree: () => tree, isFresh: () => true, catchUp: (callback) => callback() },
-    ),
-    tree: () => tree,
-    nowMs: () => clock.nowMs,
-    negotiateTimeoutMs: (requestedMs) => requestedMs,
-    newSecret: () => new Uint8Array(16),
-    isFresh: () => isFresh,
-    isQuorumDown: () => false,
-    hashSecret: (secret) => secret,
-    shares: new TrafficSampler(() => clock.nowMs),
-    countReads: () => undefined,
-    countWrite: () => undefined,
-    countAnswer: () => undefined,
-  };
-  const calls = new UnaryCalls(host);
+  });
+  const readBudget = new ReadBudget(context);
+  const calls = new UnaryCalls(context);
+  Object.assign(context, {
+    readBudget,
+    unary: calls,
+    reports: new SessionReports(context),
+    admission: new Admission(context),
+    fairness: new FairScheduler(context),
+    authenticator: new Authenticator(context),
+    traffic: new TrafficCounts(context),
+    trafficSampler: new TrafficSampler(context.clock),
+  });
   const responses: { code: number; retryAfterMs: number }[] = [];
   const call = (operation: Operation, options: Partial<UnaryCall> = {}): void => {
     calls.call(
@@ -106,7 +89,7 @@ function setUp(sessions: { sessionSecretMatches?: () => boolean; session?: () =>
       },
     );
   };
-  return { calls, sessions: new UnarySessions(host, calls), call, submitted, reads, answers: responses, clock, forwarder, readTurn };
+  return { calls, sessions: new UnarySessions(context), call, submitted, reads, answers: responses, clock, forwarder, readBudget };
 }
 
 const removal: Operation = { type: 'delete', path: '/a', version: null };
@@ -229,9 +212,9 @@ test('does not report an unknown session as expired if the replica cannot catch 
 });
 
 test('P11 a queued read fails exactly once if the replica stops serving or the read times out', () => {
-  const { calls, call, reads, answers, clock, readTurn } = setUp();
+  const { calls, call, reads, answers, clock, readBudget } = setUp();
   const read: Operation = { type: 'getData', path: '/a', watch: false };
-  readTurn.spend(READ_WORK_PER_TURN);
+  readBudget.spend(READ_WORK_PER_TURN);
   call(read);
   expect(answers).toEqual([]);
   calls.failAll();
@@ -241,7 +224,7 @@ test('P11 a queued read fails exactly once if the replica stops serving or the r
   calls.sweep(clock.nowMs);
   expect(answers.map(({ code }) => code)).toEqual([ErrorCode.OPERATIONTIMEOUT, ErrorCode.OPERATIONTIMEOUT]);
   call(read);
-  readTurn.end();
+  readBudget.end();
   expect(reads).toHaveLength(1);
   expect(answers).toHaveLength(3);
 });

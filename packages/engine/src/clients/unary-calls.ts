@@ -1,57 +1,22 @@
 import { zxidOfPreviousPage } from '@grove/tree';
-import type { ReadCaller, ReadOutcome, TreeApi } from '@grove/tree';
+import type { ReadCaller, ReadOutcome } from '@grove/tree';
 import { EntryKind, ErrorCode, OperationField, pooledCopy, unaryKinds } from '@grove/wire';
 import { REQUEST_MEMORY_FULL, TOO_MANY_CALLS, isWrite } from '../admission/admission';
-import type { TrafficSampler } from '../traffic/traffic-sampler';
-import type { Admission } from '../admission/admission';
-import type { Authenticator } from '../authentication/authenticator';
 import { withoutUnsetLimits } from '../admission/quota-limits';
-import type { RequestMemory } from '../admission/request-memory';
-import type { SessionAdmission } from '../admission/session-admission';
-import type { FairScheduler } from '../fairness/fair-scheduler';
-import { slotsOf } from '../fairness/identity-share';
-import { withSessionIdentities } from '../fairness/identity-name';
-import type { IdentityShare } from '../fairness/identity-share';
-import type { SessionCounts } from '../fairness/session-counts';
-import type { Forwarder } from '../log/forwarder';
 import type { AnswerBytes, MembershipCall, SessionCredentials, UnaryCall } from '../api';
+import type { Context } from '../context';
+import { withSessionIdentities } from '../fairness/identity-name';
+import { slotsOf } from '../fairness/identity-share';
+import type { IdentityShare } from '../fairness/identity-share';
 import { FRESH_WAIT_MS, NOT_FRESH, RETRY_AFTER_MS } from '../reads/freshness';
-import type { ReadBarrier } from '../reads/read-barrier';
 import { readWork } from '../reads/read-budget';
-import type { ReadBudget } from '../reads/read-budget';
 import { DelayedCalls } from './delayed-calls';
 import { emptyAnswer } from './empty-answer';
 import { explained, failedAnswer } from './failed-answer';
 import { IdempotentWrites } from './idempotent-writes';
 import { CALL_TIMEOUT_MS, NOT_LOGGED, PendingCalls } from './pending-calls';
 import type { Applied, Fail } from './pending-calls';
-import type { SessionReports } from './session-reports';
-
-export interface UnaryServices {
-  readonly forwarder: Forwarder;
-  readonly barrier: ReadBarrier;
-  readonly readTurn: ReadBudget;
-  readonly reports: SessionReports;
-  readonly admission: Admission;
-  readonly requestMemory: RequestMemory;
-  readonly fairness: FairScheduler;
-  readonly sessionCounts: SessionCounts;
-  readonly sessionAdmission: Pick<SessionAdmission, 'openRefusal'>;
-  tree(): TreeApi;
-  nowMs(): number;
-  negotiateTimeoutMs(requestedMs: number): number;
-  newSecret(): Uint8Array;
-  /** Returns true if reads without a minimum zxid may be served from local state. */
-  isFresh(): boolean;
-  /** Returns true if the replica was caught up earlier, and knows that no quorum is running. */
-  isQuorumDown(): boolean;
-  hashSecret(secret: Uint8Array): Uint8Array;
-  readonly logins: Authenticator;
-  readonly shares: TrafficSampler;
-  countReads(count: number): void;
-  countWrite(): void;
-  countAnswer(): void;
-}
+import { hashSessionSecret } from './session-secret';
 
 export const SESSION_NOT_FOUND = 'session not found, or wrong session secret';
 
@@ -83,24 +48,20 @@ interface LocalRead {
 
 /** Handles calls made without a session stream. Calls are not ordered relative to each other, and each gets one response. */
 export class UnaryCalls {
-  readonly pending: PendingCalls;
+  readonly pending = new PendingCalls(this.context);
   /** Reads that wait for this replica to catch up, ordered by deadline. */
   private readonly catchingUp = new Map<number, LocalRead>();
   private nextId = 1;
   private waitingReads = 0;
   private readonly readOutcome: ReadOutcome = { code: 0, answer: new Uint8Array(0), rows: 0, watch: null };
 
-  private readonly delayed: DelayedCalls;
-  private readonly idempotent: IdempotentWrites;
+  private readonly delayed = new DelayedCalls(this.context);
+  private readonly idempotent = new IdempotentWrites(this.context, this.pending);
 
-  constructor(private readonly host: UnaryServices) {
-    this.pending = new PendingCalls(host);
-    this.delayed = new DelayedCalls(host);
-    this.idempotent = new IdempotentWrites(host, this.pending);
-  }
+  constructor(private readonly context: Context) {}
 
   call(call: UnaryCall, done: (answer: AnswerBytes) => void): void {
-    const { requestMemory, admission } = this.host;
+    const { requestMemory, admission } = this.context;
     const field = fieldOf(call.operation);
     const bytes = call.operation.length;
     // Writes are not counted here, because the forwarder accounts for their memory.
@@ -112,13 +73,13 @@ export class UnaryCalls {
         done(answer);
       });
     } else {
-      done(failedAnswer(this.host.tree().appliedZxid, ErrorCode.THROTTLEDOP, REQUEST_MEMORY_FULL, admission.retryAfterMs()));
+      done(failedAnswer(this.context.tree.appliedZxid, ErrorCode.THROTTLEDOP, REQUEST_MEMORY_FULL, admission.retryAfterMs()));
     }
   }
 
   private start(call: UnaryCall, field: number, done: (answer: AnswerBytes) => void): void {
     const fail: Fail = (code, message, retryAfterMs = 0) => {
-      done(failedAnswer(this.host.tree().appliedZxid, code, message, retryAfterMs));
+      done(failedAnswer(this.context.tree.appliedZxid, code, message, retryAfterMs));
     };
     const { requestId = NO_BYTES } = call;
     if (requestId.length !== 0 && requestId.length !== REQUEST_ID_BYTES) {
@@ -128,7 +89,7 @@ export class UnaryCalls {
     const sinceZxid = requestId.length === 0 ? 0 : this.idempotent.onArrival(requestId);
     this.resolveCaller(call, fail, (caller) => {
       const { identities } = caller;
-      const share = this.host.fairness.shareOf(call.isExempt === true ? [] : withSessionIdentities(this.host.tree(), caller));
+      const share = this.context.fairness.shareOf(call.isExempt === true ? [] : withSessionIdentities(this.context.tree, caller));
       const writes = isWrite(field);
       // A call does not overtake waiting calls, except that a read need not wait for the write window.
       const mayStart = share.waitingCalls === 0 || (!writes && share.rate === Infinity);
@@ -139,7 +100,7 @@ export class UnaryCalls {
           share,
           isWrite: writes,
           bytes: call.operation.length,
-          deadlineMs: this.host.nowMs() + CALL_TIMEOUT_MS,
+          deadlineMs: this.context.nowMs() + CALL_TIMEOUT_MS,
           start,
           fail,
         });
@@ -153,20 +114,20 @@ export class UnaryCalls {
     fail: (code: number, message: string) => void,
     callback: (caller: ReadCaller) => void,
   ): void {
-    const { logins } = this.host;
-    logins.ofCall(call.caller, call.credentials, (authResult) => {
+    const { authenticator } = this.context;
+    authenticator.ofCall(call.caller, call.credentials, (authResult) => {
       if (!authResult.ok) {
         fail(authResult.code, authResult.message);
         return;
       }
       const caller = { sessionId: call.sessionId, identities: authResult.identities };
       const admit = (isKnown: boolean): void => {
-        const refusal = isKnown && call.isOwn !== true ? logins.refusalOf(caller) : null;
+        const refusal = isKnown && call.isOwn !== true ? authenticator.refusalOf(caller) : null;
         if (!isKnown) fail(ErrorCode.SESSIONEXPIRED, SESSION_NOT_FOUND);
         else if (refusal !== null) fail(ErrorCode.AUTHFAILED, refusal);
         else {
           // Only an accepted call renews its session.
-          if (call.sessionId !== 0) this.host.reports.recordActivity(call.sessionId, call.caller?.name);
+          if (call.sessionId !== 0) this.context.reports.recordActivity(call.sessionId, call.caller?.name);
           callback(caller);
         }
       };
@@ -180,8 +141,8 @@ export class UnaryCalls {
    * leader, because the caller's superuser role may have been revoked.
    */
   permitsSuperuser(operation: string, caller: ReadCaller, isFinal = false): boolean {
-    const { isSuperuser } = this.host.tree().callers.principalOf(caller);
-    if (isFinal || !isSuperuser) this.host.logins.record(operation, caller, isSuperuser ? ErrorCode.OK : ErrorCode.NOAUTH);
+    const { isSuperuser } = this.context.tree.callers.principalOf(caller);
+    if (isFinal || !isSuperuser) this.context.authenticator.record(operation, caller, isSuperuser ? ErrorCode.OK : ErrorCode.NOAUTH);
     return isSuperuser;
   }
 
@@ -199,8 +160,8 @@ export class UnaryCalls {
     done: (answer: AnswerBytes) => void,
     fail: Fail,
   ): void {
-    const { host } = this;
-    host.shares.count(field, call.operation, 0, call.operation.length, call.sessionId, call.caller);
+    const { context } = this;
+    context.trafficSampler.count(field, call.operation, 0, call.operation.length, call.sessionId, call.caller);
     if (isWrite(field) && field !== OperationField.close && field !== OperationField.addAuth) {
       const slots = slotsOf(call.operation.length);
       share.addInFlight(slots);
@@ -216,26 +177,26 @@ export class UnaryCalls {
       return;
     }
     if (readFields.has(field)) {
-      const refusal = host.admission.readRefusal(field, call.operation, 0, call.operation.length);
+      const refusal = context.admission.readRefusal(field, call.operation, 0, call.operation.length);
       if (refusal !== null) {
         fail(refusal.code, refusal.message);
         return;
       }
       // The previous page of a subtree may have been read on a replica that is ahead of this one.
       const isBehind =
-        field === OperationField.getSubtree && zxidOfPreviousPage(call.operation, 0, call.operation.length) > host.tree().appliedZxid;
+        field === OperationField.getSubtree && zxidOfPreviousPage(call.operation, 0, call.operation.length) > context.tree.appliedZxid;
       this.whenFresh(isBehind ? { ...call, linearizable: true } : call, fail, () => {
         // The session may have ended since its secret was verified.
-        if (call.sessionId !== 0 && host.tree().session(call.sessionId) === undefined) {
+        if (call.sessionId !== 0 && context.tree.session(call.sessionId) === undefined) {
           fail(ErrorCode.SESSIONEXPIRED, SESSION_NOT_FOUND);
           return;
         }
         const caller: ReadCaller = { sessionId: call.sessionId, identities };
         this.withinReadBudget(share.name, fail, () => {
           const { readOutcome } = this;
-          host.tree().read(call.operation, 0, call.operation.length, readOutcome, caller);
-          host.readTurn.spend(readWork(readOutcome.rows, readOutcome.answer.length));
-          host.countReads(1);
+          context.tree.read(call.operation, 0, call.operation.length, readOutcome, caller);
+          context.readBudget.spend(readWork(readOutcome.rows, readOutcome.answer.length));
+          context.traffic.countReads(1);
           done(pooledCopy(explained(readOutcome, field)));
         });
       });
@@ -243,7 +204,7 @@ export class UnaryCalls {
     }
     if (field === OperationField.sync) {
       this.whenFresh({ ...call, linearizable: true }, fail, () => {
-        done(emptyAnswer(host.tree().appliedZxid, OperationField.sync));
+        done(emptyAnswer(context.tree.appliedZxid, OperationField.sync));
       });
       return;
     }
@@ -259,18 +220,18 @@ export class UnaryCalls {
     fail: Fail,
     isCaughtUp = false,
   ): void {
-    const { host } = this;
-    const refusal = host.admission.refusal(field, call.operation, 0, call.operation.length, 0);
+    const { context } = this;
+    const refusal = context.admission.refusal(field, call.operation, 0, call.operation.length, 0);
     if (refusal?.code === ErrorCode.UNIMPLEMENTED && !isCaughtUp) {
       // A replica that has just started or is lagging may not have applied the cluster's feature level yet.
       this.whenFresh(LINEARIZABLE, fail, () => this.write(call, field, sinceZxid, identities, done, fail, true));
       return;
     }
     if (refusal !== null) {
-      fail(refusal.code, refusal.message, refusal.code === ErrorCode.THROTTLEDOP ? host.admission.retryAfterMs() : 0);
+      fail(refusal.code, refusal.message, refusal.code === ErrorCode.THROTTLEDOP ? context.admission.retryAfterMs() : 0);
       return;
     }
-    host.countWrite();
+    context.traffic.countWrite();
     const submission = {
       kind: EntryKind.command,
       sessionId: call.sessionId,
@@ -279,7 +240,7 @@ export class UnaryCalls {
       caller: identities,
     };
     const applied: Applied = (_zxid, outcome) => {
-      host.countAnswer();
+      context.traffic.countAnswer();
       done(pooledCopy(explained(outcome, field)));
     };
     if (submission.requestId.length === 0) this.pending.submit(submission, applied, fail);
@@ -288,12 +249,12 @@ export class UnaryCalls {
 
   /** Runs `callback` in this tick if the read budget allows, otherwise in a later tick. */
   private withinReadBudget(identity: string, fail: Fail, callback: () => void): void {
-    const { readTurn, admission } = this.host;
-    if (!readTurn.isSpent) {
+    const { admission, options, readBudget } = this.context;
+    if (!readBudget.isSpent) {
       callback();
       return;
     }
-    if (this.waitingReads >= admission.limits.maxOutstandingRequests) {
+    if (this.waitingReads >= options.maxOutstandingRequests) {
       fail(ErrorCode.THROTTLEDOP, TOO_MANY_CALLS, admission.retryAfterMs());
       return;
     }
@@ -304,7 +265,7 @@ export class UnaryCalls {
         fail(ErrorCode.OPERATIONTIMEOUT, 'the read timed out in the queue because the replica is overloaded');
       },
     );
-    readTurn.wait({
+    readBudget.wait({
       identity,
       drain: () => {
         this.waitingReads -= 1;
@@ -321,9 +282,11 @@ export class UnaryCalls {
    */
   whenFresh(consistency: ReadConsistency, fail: Fail, callback: () => void): void {
     const { linearizable, minZxid, allowReadOnly = false } = consistency;
-    if (!linearizable && minZxid <= this.host.tree().appliedZxid) {
+    if (!linearizable && minZxid <= this.context.tree.appliedZxid) {
       const mayBeBehind = consistency.sessionId === 0 || minZxid > 0;
-      const isNow = this.host.isFresh() ? mayBeBehind : allowReadOnly || (mayBeBehind && this.host.isQuorumDown());
+      const isNow = this.context.freshness.allowsLocalReads()
+        ? mayBeBehind
+        : allowReadOnly || (mayBeBehind && this.context.freshness.isQuorumDown());
       if (isNow) callback();
       else this.whenCaughtUp({ allowReadOnly, mayBeBehind }, fail, callback);
       return;
@@ -334,7 +297,7 @@ export class UnaryCalls {
     });
     const isGone = (): boolean => !this.pending.has(id);
     if (!linearizable) {
-      this.host.barrier.atLeast(minZxid, {
+      this.context.barrier.atLeast(minZxid, {
         onBarrier: () => {
           if (this.pending.settle(id) !== null) callback();
         },
@@ -342,10 +305,10 @@ export class UnaryCalls {
       });
     }
     // This replica has not reached `minZxid`. Only the leader can confirm that this zxid exists.
-    this.host.barrier.linearizable({
+    this.context.barrier.linearizable({
       onBarrier: () => {
         if (this.pending.settle(id) === null) return;
-        if (minZxid <= this.host.tree().appliedZxid) callback();
+        if (minZxid <= this.context.tree.appliedZxid) callback();
         else fail(ErrorCode.BADARGUMENTS, `the cluster has not reached zxid ${minZxid}, the minimum zxid of this call`);
       },
       isGone,
@@ -355,8 +318,8 @@ export class UnaryCalls {
   private whenCaughtUp(allowed: Pick<LocalRead, 'allowReadOnly' | 'mayBeBehind'>, failed: Fail, callback: () => void): void {
     const id = this.nextId;
     this.nextId += 1;
-    this.catchingUp.set(id, { deadlineMs: this.host.nowMs() + FRESH_WAIT_MS, ...allowed, failed, callback });
-    this.host.barrier.linearizable({
+    this.catchingUp.set(id, { deadlineMs: this.context.nowMs() + FRESH_WAIT_MS, ...allowed, failed, callback });
+    this.context.barrier.linearizable({
       onBarrier: () => {
         if (this.catchingUp.delete(id)) callback();
       },
@@ -369,17 +332,17 @@ export class UnaryCalls {
    * local state. Calls `failed` if catching up fails; the session must not be reported as expired in that case.
    */
   verifySecret(credentials: SessionCredentials, done: (known: boolean) => void, failed: Fail): void {
-    const hash = this.host.hashSecret(credentials.sessionSecret);
-    if (this.host.tree().sessionSecretMatches(credentials.sessionId, hash)) {
+    const hash = hashSessionSecret(credentials.sessionSecret);
+    if (this.context.tree.sessionSecretMatches(credentials.sessionId, hash)) {
       done(true);
       return;
     }
-    if (this.host.tree().session(credentials.sessionId) !== undefined) {
+    if (this.context.tree.session(credentials.sessionId) !== undefined) {
       done(false);
       return;
     }
     this.whenFresh(LINEARIZABLE, failed, () => {
-      done(this.host.tree().sessionSecretMatches(credentials.sessionId, hash));
+      done(this.context.tree.sessionSecretMatches(credentials.sessionId, hash));
     });
   }
 
@@ -387,7 +350,7 @@ export class UnaryCalls {
   sweep(nowMs: number): void {
     this.idempotent.poll(nowMs);
     this.delayed.sweep(nowMs);
-    const isQuorumDown = this.catchingUp.size > 0 && this.host.isQuorumDown();
+    const isQuorumDown = this.catchingUp.size > 0 && this.context.freshness.isQuorumDown();
     for (const [id, read] of this.catchingUp) {
       const isAllowed = read.allowReadOnly || (isQuorumDown && read.mayBeBehind);
       if (read.deadlineMs > nowMs && !isQuorumDown) break;

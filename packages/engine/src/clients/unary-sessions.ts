@@ -1,11 +1,12 @@
 import { openerMarkers } from '@grove/tree';
 import { EntryKind, ErrorCode, closeOperation, encodeSessionOpened } from '@grove/wire';
 import type { Caller, Credential, SessionCredentials, SessionResult } from '../api';
+import type { Context } from '../context';
 import { identityName } from '../fairness/identity-name';
 import { messageOf } from './empty-answer';
 import type { Fail } from './pending-calls';
+import { hashSessionSecret, newSessionSecret } from './session-secret';
 import { SESSION_NOT_FOUND } from './unary-calls';
-import type { UnaryCalls, UnaryServices } from './unary-calls';
 
 /** Number of zxids that `findSession` examines. The search is bounded because unauthenticated callers can cause it. */
 const SESSION_SEARCH_ZXIDS = 10_000;
@@ -16,17 +17,14 @@ type Opened = (result: SessionResult<{ sessionId: number; sessionSecret: Uint8Ar
 
 /** Opens, renews and closes sessions for clients that have no session stream. */
 export class UnarySessions {
-  constructor(
-    private readonly host: UnaryServices,
-    private readonly calls: UnaryCalls,
-  ) {}
+  constructor(private readonly context: Context) {}
 
   authenticate(
     caller: Caller | undefined,
     credentials: readonly Credential[],
     done: (result: SessionResult<readonly string[]>) => void,
   ): void {
-    this.calls.resolveCaller(
+    this.context.unary.resolveCaller(
       { sessionId: 0, sessionSecret: NO_BYTES, credentials, ...(caller !== undefined && { caller }) },
       (code, message) => done({ ok: false, code, message }),
       ({ identities }) => done({ ok: true, value: identities }),
@@ -41,30 +39,31 @@ export class UnarySessions {
     requestedTimeoutMs: number,
     done: Opened,
     caller?: Caller,
-    secret = this.host.newSecret(),
+    secret = newSessionSecret(this.context.ports.random),
     credentials: readonly Credential[] = [],
   ): void {
     const opened: Opened = (result) => {
-      if (result.ok) this.host.reports.setClientName(result.value.sessionId, caller?.name);
+      if (result.ok) this.context.reports.setClientName(result.value.sessionId, caller?.name);
       done(result);
     };
     this.authenticate(caller, credentials, (result) => {
       if (!result.ok) done(result);
-      else this.open(requestedTimeoutMs, opened, [...this.host.logins.ofConnection(caller), ...openerMarkers(result.value)], secret);
+      else
+        this.open(requestedTimeoutMs, opened, [...this.context.authenticator.ofConnection(caller), ...openerMarkers(result.value)], secret);
     });
   }
 
   private open(requestedTimeoutMs: number, done: Opened, identities: readonly string[], secret: Uint8Array): void {
-    const { admission } = this.host;
-    const message = this.host.sessionAdmission.openRefusal(identities);
+    const { admission } = this.context;
+    const message = this.context.sessionAdmission.openRefusal(identities);
     if (message !== null) {
       done({ ok: false, code: ErrorCode.THROTTLEDOP, message, retryAfterMs: admission.retryAfterMs() });
       return;
     }
-    const timeoutMs = this.host.negotiateTimeoutMs(requestedTimeoutMs);
-    const operation = encodeSessionOpened({ timeoutMs, secretHash: this.host.hashSecret(secret), identities });
-    const endOpening = this.host.sessionCounts.beginOpening(identityName(identities));
-    this.calls.pending.submit(
+    const timeoutMs = this.context.sessionAdmission.negotiateTimeoutMs(requestedTimeoutMs);
+    const operation = encodeSessionOpened({ timeoutMs, secretHash: hashSessionSecret(secret), identities });
+    const endOpening = this.context.sessionCounts.beginOpening(identityName(identities));
+    this.context.unary.pending.submit(
       { kind: EntryKind.sessionOpen, sessionId: 0, operation },
       (zxid, outcome) => {
         endOpening();
@@ -87,14 +86,14 @@ export class UnarySessions {
       done({ ok: false, code: ErrorCode.SESSIONEXPIRED, message: SESSION_NOT_FOUND });
     };
     const respond = (): void => {
-      const session = this.host.tree().session(credentials.sessionId);
-      const at = this.host.reports.confirmedAt(credentials.sessionId);
+      const session = this.context.tree.session(credentials.sessionId);
+      const at = this.context.reports.confirmedAt(credentials.sessionId);
       if (session === undefined || at === undefined) {
         expired();
         return;
       }
-      const confirmedMsAgo = Math.max(0, Math.ceil(this.host.nowMs() - at));
-      done({ ok: true, value: { confirmedMsAgo, timeoutMs: session.timeoutMs, zxid: this.host.tree().appliedZxid } });
+      const confirmedMsAgo = Math.max(0, Math.ceil(this.context.nowMs() - at));
+      done({ ok: true, value: { confirmedMsAgo, timeoutMs: session.timeoutMs, zxid: this.context.tree.appliedZxid } });
     };
     const failed: Fail = (code, message) => {
       done({ ok: false, code, message });
@@ -104,33 +103,33 @@ export class UnarySessions {
         expired();
         return;
       }
-      const refusal = this.host.logins.renewalRefusalOf(credentials.sessionId);
+      const refusal = this.context.authenticator.renewalRefusalOf(credentials.sessionId);
       if (refusal !== null) {
         failed(ErrorCode.AUTHFAILED, refusal);
         return;
       }
-      this.host.reports.recordActivity(credentials.sessionId, caller?.name);
-      if (this.host.reports.confirmedAt(credentials.sessionId) !== undefined) {
+      this.context.reports.recordActivity(credentials.sessionId, caller?.name);
+      if (this.context.reports.confirmedAt(credentials.sessionId) !== undefined) {
         respond();
         return;
       }
       // The session was never confirmed through this replica, so the time since its last confirmation is unknown. Wait for the leader to
       // confirm it.
-      const id = this.calls.pending.add(
+      const id = this.context.unary.pending.add(
         () => undefined,
         () => {
           failed(ErrorCode.CONNECTIONLOSS, 'the leader did not confirm the session in time');
         },
       );
-      this.host.reports.whenConfirmed(credentials.sessionId, () => {
-        if (this.calls.pending.settle(id) !== null) respond();
+      this.context.reports.whenConfirmed(credentials.sessionId, () => {
+        if (this.context.unary.pending.settle(id) !== null) respond();
       });
     };
-    this.calls.verifySecret(credentials, confirm, failed);
+    this.context.unary.verifySecret(credentials, confirm, failed);
   }
 
   closeSession(credentials: SessionCredentials, done: (result: SessionResult<{ zxid: number }>) => void): void {
-    this.calls.verifySecret(
+    this.context.unary.verifySecret(
       credentials,
       (known) => {
         if (known) this.terminateSession(credentials.sessionId, done);
@@ -141,8 +140,8 @@ export class UnarySessions {
   }
 
   findSession(secret: Uint8Array, beforeZxid: number): number {
-    const tree = this.host.tree();
-    const hash = this.host.hashSecret(secret);
+    const { tree } = this.context;
+    const hash = hashSessionSecret(secret);
     const newest = Math.min(beforeZxid - 1, tree.appliedZxid);
     // A session's ID is the zxid at which it was opened.
     for (let id = newest; id > 0 && id > newest - SESSION_SEARCH_ZXIDS; id -= 1) if (tree.sessionSecretMatches(id, hash)) return id;
@@ -150,7 +149,7 @@ export class UnarySessions {
   }
 
   terminateSession(sessionId: number, done: (result: SessionResult<{ zxid: number }>) => void): void {
-    this.calls.pending.submit(
+    this.context.unary.pending.submit(
       { kind: EntryKind.command, sessionId, operation: closeOperation },
       (zxid, { code, answer }) => {
         if (code === ErrorCode.OK) done({ ok: true, value: { zxid } });

@@ -26,7 +26,7 @@ export interface WatchContext<W> {
   readonly watches: WatchTableApi<W>;
   readonly watcher: W;
   readonly reader: ReadCaller;
-  readonly logins: Authenticator;
+  readonly authenticator: Authenticator;
   readonly maxWatches: number;
   readonly budget: WatchBudget;
   /** For a setWatches request: the events that were already replayed from disk. */
@@ -80,7 +80,7 @@ export function changeWatches<W>(field: number, operation: Uint8Array, watching:
       if (request === null) return ErrorCode.MARSHALLINGERROR;
       if (request === 'badMode' || !tree.isValidPath(request.path)) return ErrorCode.BADARGUMENTS;
       if (!isVisible(tree, watching.reader, request.path, false)) {
-        watching.logins.record('addWatch', watching.reader, ErrorCode.NOAUTH, request.path);
+        watching.authenticator.record('addWatch', watching.reader, ErrorCode.NOAUTH, request.path);
         return ErrorCode.NOAUTH;
       }
       if (!hasCapacityFor(request.kind, request.path, watcher, watches, watching.maxWatches, watching.budget)) return ErrorCode.THROTTLEDOP;

@@ -1,16 +1,25 @@
 import type { Role } from '@grove/raft';
+import { fakeContext } from '../testing/fake-context';
 import { BusyHeartbeats } from './busy-heartbeats';
+import { decodeControlMessage } from './peer-codec';
 
 const LARGE = 10 * 1024 * 1024;
 
 function setUp(role: Role) {
   const state = { term: 3, role, leader: 1, nowMs: 0 };
   const sent: string[] = [];
+  const send = (to: number, _channel: string, bytes: Uint8Array): void => {
+    const decoded = decodeControlMessage(bytes);
+    if (decoded?.kind === 'raft' && 'round' in decoded.message) sent.push(`${decoded.message.type} ${decoded.message.round} to ${to}`);
+  };
   const busy = new BusyHeartbeats(
-    state,
-    50,
-    () => state.nowMs,
-    (to, { type, round }) => sent.push(`${type} ${round} to ${to}`),
+    fakeContext({
+      raft: state,
+      nowMs: () => state.nowMs,
+      consensus: { stopped: false },
+      digestSampler: { samples: () => undefined },
+      transport: { send },
+    }),
   );
   if (role === 'leader') busy.onSent(2, { type: 'heartbeat', term: 3, commitIndex: 5, round: 7 });
   else busy.onSent(1, { type: 'heartbeatReply', term: 3, round: 7 });

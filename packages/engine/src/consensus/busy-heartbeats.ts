@@ -1,4 +1,6 @@
-import type { Message, Raft, ReplicaId } from '@grove/raft';
+import type { Message, ReplicaId } from '@grove/raft';
+import type { Context } from '../context';
+import { encodeRaftMessage } from './peer-codec';
 
 type Beat = Extract<Message, { type: 'heartbeat' | 'heartbeatReply' }>;
 
@@ -17,16 +19,11 @@ export class BusyHeartbeats {
   private readonly last = new Map<ReplicaId, { readonly beat: Beat; sentMs: number }>();
   private activeUntilMs: number | null = null;
 
-  constructor(
-    private readonly raft: Pick<Raft, 'term' | 'role' | 'leader'>,
-    private readonly intervalMs: number,
-    private readonly nowMs: () => number,
-    private readonly send: (to: ReplicaId, beat: Beat) => void,
-  ) {}
+  constructor(private readonly context: Context) {}
 
   onSent(to: ReplicaId, beat: Beat): void {
     // Round 0 marks a commit notice, which gets no reply, or the reply of a replica that does not vote.
-    if (beat.round !== 0) this.last.set(to, { beat, sentMs: this.nowMs() });
+    if (beat.round !== 0) this.last.set(to, { beat, sentMs: this.context.nowMs() });
   }
 
   /** Called before or after a step that handles this many bytes. */
@@ -36,23 +33,25 @@ export class BusyHeartbeats {
 
   /** Called before or after a step that takes long regardless of its size in bytes. */
   onLargeStep(): void {
-    this.activeUntilMs = this.nowMs() + ACTIVE_MS;
+    this.activeUntilMs = this.context.nowMs() + ACTIVE_MS;
     this.poll();
   }
 
   /** Called between steps of unknown size. */
   poll(): void {
     if (this.activeUntilMs === null) return;
-    const { raft } = this;
-    const nowMs = this.nowMs();
+    const { clock, digestSampler, options, raft, transport } = this.context;
+    const nowMs = this.context.nowMs();
     if (nowMs > this.activeUntilMs) this.activeUntilMs = null;
     for (const [to, last] of this.last) {
       const { beat } = last;
       const isCurrent = beat.term === raft.term && (beat.type === 'heartbeat' ? raft.role === 'leader' : raft.leader === to);
       if (!isCurrent) this.last.delete(to);
-      else if (nowMs - last.sentMs > this.intervalMs) {
+      else if (nowMs - last.sentMs > options.heartbeatIntervalMs) {
         last.sentMs = nowMs;
-        this.send(to, beat);
+        const digests = { newest: null, agreed: null, samples: digestSampler.samples() };
+        if (!this.context.consensus.stopped)
+          transport.send(to, 'control', encodeRaftMessage(beat, digests, Math.floor(clock.wallMs())).bytes);
       }
     }
   }

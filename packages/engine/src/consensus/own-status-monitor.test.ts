@@ -1,21 +1,16 @@
+import type { PeerStatus } from '../ports';
 import { OwnStatusMonitor } from './own-status-monitor';
 
 function createMonitor(address: string | null = 'r1:7420', isPod = false) {
   const fatal: string[] = [];
   const warnings: string[] = [];
   const clock = { nowMs: 0 };
-  const own = new OwnStatusMonitor({
-    replica: 1,
-    isPod,
-    address: () => address,
-    nowMs: () => clock.nowMs,
-    log: (_level, message) => {
-      warnings.push(message);
-    },
-    fatal: (reason) => {
-      fatal.push(reason);
-    },
-  });
+  const host = {
+    log: (_level: string, message: string) => void warnings.push(message),
+    fatal: (reason: string) => void fatal.push(reason),
+  };
+  const monitor = new OwnStatusMonitor({ replica: 1, isPod }, { nowMs: () => clock.nowMs }, host);
+  const own = { onPeerReport: (peer: number, status: PeerStatus) => monitor.onPeerReport(peer, status, address, false) };
   return { own, fatal, warnings, clock };
 }
 

@@ -1,16 +1,6 @@
 import type { ReplicaId } from '@grove/raft';
-import type { Host, PeerStatus } from '../ports';
-
-export interface OwnStatusDeps extends Pick<Host, 'log' | 'fatal' | 'markSuperseded'> {
-  readonly replica: ReplicaId;
-  /** True in a StatefulSet, where a replica's address is its pod's name and never needs to be changed. */
-  readonly isPod?: boolean;
-  /** Returns this replica's address in the membership, or null if it is not a member. */
-  address(): string | null;
-  /** Returns true while this replica waits to bootstrap or join a cluster. */
-  isJoining?(): boolean;
-  nowMs(): number;
-}
+import type { EngineOptions } from '../options';
+import type { Clock, Host, PeerStatus } from '../ports';
 
 /** Grace period for DNS updates and for a peer's listener to start. */
 const WARN_AFTER_MS = 3_000;
@@ -46,10 +36,15 @@ export class OwnStatusMonitor {
   /** Peers that have accepted this process since it started. */
   private readonly acceptedBy = new Set<ReplicaId>();
 
-  constructor(private readonly host: OwnStatusDeps) {}
+  constructor(
+    private readonly options: Pick<EngineOptions, 'replica' | 'isPod'>,
+    private readonly clock: Pick<Clock, 'nowMs'>,
+    private readonly host: Pick<Host, 'log' | 'fatal' | 'markSuperseded'>,
+  ) {}
 
-  onPeerReport(peer: ReplicaId, status: PeerStatus): void {
-    const nowMs = this.host.nowMs();
+  /** `address` is this replica's address in the membership, or null. `isJoining` is true while it waits to bootstrap or join a cluster. */
+  onPeerReport(peer: ReplicaId, status: PeerStatus, address: string | null, isJoining: boolean): void {
+    const nowMs = this.clock.nowMs();
     const known = this.reports.get(peer);
     const report = known?.peerStatus === status ? known : { peerStatus: status, sinceMs: nowMs, isLogged: false };
     this.reports.set(peer, report);
@@ -57,10 +52,9 @@ export class OwnStatusMonitor {
       this.acceptedBy.add(peer);
       return;
     }
-    const address = this.host.address();
     if (status === 'forgotten') {
       this.host.fatal(
-        `this data directory is older than the state that replica ${this.host.replica} acknowledged to replica ${peer}, for example because old files were restored; restart with an empty data directory to resynchronize from the other replicas`,
+        `this data directory is older than the state that replica ${this.options.replica} acknowledged to replica ${peer}, for example because old files were restored; restart with an empty data directory to resynchronize from the other replicas`,
         null,
       );
     } else if (status === 'superseded' && !this.acceptedBy.has(peer)) {
@@ -71,19 +65,19 @@ export class OwnStatusMonitor {
       );
     } else if (status === 'copy' && ![...this.reports.values()].some((each) => each.peerStatus === 'counts')) {
       this.host.fatal(
-        `this data directory is a copy: replica ${this.host.replica} is already running ${address === null ? 'at its address' : `at ${address}`}, according to replica ${peer}; exiting`,
+        `this data directory is a copy: replica ${this.options.replica} is already running ${address === null ? 'at its address' : `at ${address}`}, according to replica ${peer}; exiting`,
         null,
       );
     } else if (report.isLogged || nowMs - report.sinceMs < WARN_AFTER_MS) {
       return;
-    } else if (status === 'unreached' && this.host.isPod !== true && this.host.isJoining?.() === true) {
+    } else if (status === 'unreached' && this.options.isPod !== true && isJoining) {
       report.isLogged = true;
       this.host.log('warn', UNREACHED_JOINING, { peer });
     } else if (address !== null) {
       report.isLogged = true;
       this.host.log(
         'warn',
-        (status === 'unreached' && this.host.isPod === true ? UNREACHED_POD : warnings[status]) ??
+        (status === 'unreached' && this.options.isPod === true ? UNREACHED_POD : warnings[status]) ??
           'a peer is ignoring this process because it has already accepted another process that uses a copy of this data directory',
         {
           peer,

@@ -12,8 +12,8 @@ class Peers {
   readonly left: string[] = [];
   forgotten: string | null = null;
   private readonly open: (() => void)[] = [];
-  readonly processes = new PeerProcesses({
-    transport: {
+  readonly processes = new PeerProcesses(
+    {
       identify: (_peer, done) => {
         const { peerIdentity } = this;
         this.open.push(() => {
@@ -24,8 +24,8 @@ class Peers {
         this.left.push(process);
       },
     },
-    isRolledBack: (_peer, { process }) => process === this.forgotten,
-  });
+    (_peer, { process }) => process === this.forgotten,
+  );
 
   receiveHello(dialler: PeerIdentity): { peerStatus: PeerStatus | null; answer(): void } {
     const lookup: { peerStatus: PeerStatus | null; answer(): void } = { peerStatus: null, answer: () => undefined };

@@ -1,12 +1,6 @@
 import type { ReplicaId } from '@grove/raft';
 import type { PeerIdentity, PeerStatus, PeerTransport } from '../ports';
 
-export interface PeerLookup {
-  readonly transport: Pick<PeerTransport, 'identify' | 'leave'>;
-  /** Returns true if the peer's data directory is known to have been rolled back. */
-  isRolledBack(peer: ReplicaId, identity: PeerIdentity): boolean;
-}
-
 /**
  * Decides which process is accepted for each peer ID: the one listening at the member's registered address.
  *
@@ -23,7 +17,11 @@ export class PeerProcesses {
    */
   private readonly completedLookups = new Map<ReplicaId, number>();
 
-  constructor(private readonly host: PeerLookup) {}
+  constructor(
+    private readonly transport: Pick<PeerTransport, 'identify' | 'leave'>,
+    /** Returns true if the peer's data directory is known to have been rolled back. */
+    private readonly isRolledBack: (peer: ReplicaId, identity: PeerIdentity) => boolean,
+  ) {}
 
   /**
    * Returns true if `process` is the accepted process for the peer. A process that runs an older version sends no process ID, and is
@@ -44,11 +42,11 @@ export class PeerProcesses {
     }
     this.lookupCount += 1;
     const lookup = this.lookupCount;
-    this.host.transport.identify(peer, (atAddress) => {
+    this.transport.identify(peer, (atAddress) => {
       let isRolledBack = false;
       if (atAddress !== null && lookup > (this.completedLookups.get(peer) ?? 0)) {
         this.completedLookups.set(peer, lookup);
-        isRolledBack = this.accepted.get(peer) !== atAddress.process && this.host.isRolledBack(peer, atAddress);
+        isRolledBack = this.accepted.get(peer) !== atAddress.process && this.isRolledBack(peer, atAddress);
         if (!isRolledBack) this.accept(peer, atAddress.process);
       }
       done(isRolledBack && atAddress?.process === dialer.process ? 'forgotten' : this.statusOf(peer, dialer, atAddress));
@@ -58,7 +56,7 @@ export class PeerProcesses {
   private accept(peer: ReplicaId, process: string): void {
     if (this.accepted.get(peer) === process) return;
     this.accepted.set(peer, process);
-    this.host.transport.leave(peer, process);
+    this.transport.leave(peer, process);
   }
 
   private statusOf(peer: ReplicaId, dialer: PeerIdentity, atAddress: PeerIdentity | null): PeerStatus {

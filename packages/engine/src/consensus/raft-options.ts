@@ -1,7 +1,18 @@
+import { Raft } from '@grove/raft';
 import type { RaftOptions } from '@grove/raft';
+import { blockCodec } from '@grove/storage';
+import type { Context } from '../context';
 import type { EngineOptions } from '../options';
 
-export function raftOptions(options: EngineOptions, incarnation: string): RaftOptions {
+export function createRaft({ options, ports, startup }: Pick<Context, 'options' | 'ports' | 'startup'>): Raft {
+  const { incarnation, hardState, snapshot, blocks, logStart, damaged, committed } = startup.recovered;
+  const isNewCluster = startup.bootstrapLevel > 0;
+  const random = (): number => ports.random.next();
+  const start = { hardState, snapshot, blocks, logStart, config: startup.config, damaged, committed, isNewCluster, random };
+  return new Raft(raftOptions(options, incarnation), blockCodec, start, ports.clock.nowMs());
+}
+
+function raftOptions(options: EngineOptions, incarnation: string): RaftOptions {
   return {
     id: options.replica,
     incarnation,

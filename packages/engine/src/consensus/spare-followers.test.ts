@@ -1,4 +1,6 @@
+import { fakeContext } from '../testing/fake-context';
 import { NOTICE_DELAY_MS_MAX } from './commit-notices';
+import type { Consensus } from './consensus';
 import { SpareFollowers } from './spare-followers';
 
 /** Creates a leader that has sent one write to both followers. Follower 3 acknowledged the write before follower 2. */
@@ -6,12 +8,10 @@ function leader(urgentFollowers: readonly number[] = []) {
   const raft = { term: 1, commitIndex: 0, lastIndex: 0, isQuorumWith: (peers: readonly number[]) => peers.length > 0 };
   const clock = { nowMs: () => Date.now(), setTimer: (ms: number, fire: () => void) => setTimeout(fire, ms), clearTimer: () => undefined };
   const sent: string[] = [];
-  const spares = new SpareFollowers(
-    raft,
-    clock,
-    (follower) => !urgentFollowers.includes(follower),
-    (to, { blocks, commitIndex }) => sent.push(`${to} gets ${blocks.map(({ lastIndex }) => lastIndex).join()} commit ${commitIndex}`),
-  );
+  const notices = { mayWait: (follower: number) => !urgentFollowers.includes(follower) };
+  const sendAppend: Consensus['sendAppend'] = (to, { blocks, commitIndex }) =>
+    void sent.push(`${to} gets ${blocks.map(({ lastIndex }) => lastIndex).join()} commit ${commitIndex}`);
+  const spares = new SpareFollowers(fakeContext({ raft, clock, notices, consensus: { sendAppend } }));
   const write = (entries = 1): string[] => {
     const prev = { index: raft.lastIndex, term: 1, chain: 0 };
     const index = (raft.lastIndex += entries);

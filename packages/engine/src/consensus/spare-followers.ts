@@ -1,5 +1,6 @@
-import type { Message, Raft, ReplicaId } from '@grove/raft';
-import type { Clock, TimerHandle } from '../ports';
+import type { Message, ReplicaId } from '@grove/raft';
+import type { Context } from '../context';
+import type { TimerHandle } from '../ports';
 import { NOTICE_DELAY_MS_MAX } from './commit-notices';
 
 type Append = Extract<Message, { type: 'append' }>;
@@ -26,13 +27,7 @@ export class SpareFollowers {
   /** The newest block, and the followers that receive it immediately. `quorum` is null if all followers do. */
   private newest = { index: 0, atMs: -Infinity, quorum: null as ReplicaId[] | null };
 
-  constructor(
-    private readonly raft: Pick<Raft, 'term' | 'commitIndex' | 'lastIndex' | 'isQuorumWith'>,
-    private readonly clock: Pick<Clock, 'nowMs' | 'setTimer' | 'clearTimer'>,
-    /** Returns true if no client of this follower is waiting for commits. */
-    private readonly isDelayable: (follower: ReplicaId, nowMs: number) => boolean,
-    private readonly send: (to: ReplicaId, append: Append) => void,
-  ) {}
+  constructor(private readonly context: Context) {}
 
   /** Sends an append immediately or after a short delay, preserving order. */
   take(to: ReplicaId, append: Append): void {
@@ -43,9 +38,9 @@ export class SpareFollowers {
       return;
     }
     this.release(to);
-    if (!mayWait) return this.send(to, append);
+    if (!mayWait) return this.context.consensus.sendAppend(to, append);
     this.held.set(to, append);
-    this.timer ??= this.clock.setTimer(NOTICE_DELAY_MS_MAX, () => {
+    this.timer ??= this.context.clock.setTimer(NOTICE_DELAY_MS_MAX, () => {
       this.timer = null;
       for (const follower of this.held.keys()) this.release(follower);
     });
@@ -53,13 +48,13 @@ export class SpareFollowers {
 
   onMessage(from: ReplicaId, message: Message): void {
     if (message.type === 'readIndex') {
-      this.readIndexAtMs.set(from, this.clock.nowMs());
+      this.readIndexAtMs.set(from, this.context.nowMs());
       this.release(from);
     } else if (message.type === 'appendReply' && message.accepted && message.index === this.race.index) this.race.order.push(from);
   }
 
   stop(): void {
-    if (this.timer !== null) this.clock.clearTimer(this.timer);
+    if (this.timer !== null) this.context.clock.clearTimer(this.timer);
   }
 
   private isSingleWrite({ prev, commitIndex, blocks }: Append): boolean {
@@ -67,15 +62,15 @@ export class SpareFollowers {
     return (
       prev.index === commitIndex &&
       block?.type === 'entries' &&
-      block.firstIndex === this.raft.lastIndex &&
+      block.firstIndex === this.context.raft.lastIndex &&
       block.bytes.length <= SINGLE_WRITE_BYTES_MAX
     );
   }
 
   private isSpare(follower: ReplicaId): boolean {
-    const index = this.raft.lastIndex;
+    const index = this.context.raft.lastIndex;
     if (index !== this.newest.index) {
-      const atMs = this.clock.nowMs();
+      const atMs = this.context.nowMs();
       const isBackToBack =
         index === this.newest.index + 1 && atMs - this.newest.atMs < NOTICE_DELAY_MS_MAX && atMs - this.race.atMs < RACE_EVERY_MS;
       this.newest = { index, atMs, quorum: isBackToBack ? this.quorum(atMs) : null };
@@ -85,7 +80,8 @@ export class SpareFollowers {
   }
 
   private quorum(nowMs: number): ReplicaId[] | null {
-    const { raft, race } = this;
+    const { race } = this;
+    const { raft } = this.context;
     const chosen = race.order.filter((follower) => !this.mayWait(follower, nowMs));
     for (const follower of race.order) {
       if (raft.isQuorumWith(chosen)) return chosen;
@@ -95,13 +91,16 @@ export class SpareFollowers {
   }
 
   private mayWait(follower: ReplicaId, nowMs: number): boolean {
-    return this.isDelayable(follower, nowMs) && nowMs - (this.readIndexAtMs.get(follower) ?? -Infinity) >= READ_INDEX_WINDOW_MS;
+    return this.context.notices.mayWait(follower, nowMs) && nowMs - (this.readIndexAtMs.get(follower) ?? -Infinity) >= READ_INDEX_WINDOW_MS;
   }
 
   private release(to: ReplicaId): void {
     const append = this.held.get(to);
     if (append === undefined) return;
     this.held.delete(to);
-    this.send(to, append.term === this.raft.term ? { ...append, commitIndex: this.raft.commitIndex } : append);
+    this.context.consensus.sendAppend(
+      to,
+      append.term === this.context.raft.term ? { ...append, commitIndex: this.context.raft.commitIndex } : append,
+    );
   }
 }

@@ -1,6 +1,6 @@
-import type { Raft, ReplicaId } from '@grove/raft';
+import type { ReplicaId } from '@grove/raft';
 import { encodeAppend } from '@grove/wire';
-import type { Clock, PeerTransport } from '../ports';
+import type { Context } from '../context';
 
 /** A successor's links must be this many times as fast as the leader's. */
 const SPEEDUP_MIN = 3;
@@ -27,18 +27,13 @@ export class SuccessorCheck {
   private running: Check | null = null;
   private costly = { term: 0, untilMs: 0 };
   private slowDiskUntilMs = -Infinity;
+  private readonly limitMs = this.context.options.electionTimeoutMsMin;
 
-  constructor(
-    private readonly replica: ReplicaId,
-    private readonly raft: Pick<Raft, 'term' | 'leader' | 'config' | 'isQuorumWith' | 'diskWaitingMs'>,
-    private readonly clock: Pick<Clock, 'nowMs'>,
-    private readonly transport: Pick<PeerTransport, 'send'>,
-    private readonly limitMs: number,
-  ) {}
+  constructor(private readonly context: Context) {}
 
   /** True if this replica's disk would hold up an election. */
   get isDiskSlow(): boolean {
-    return this.raft.diskWaitingMs >= this.limitMs || this.clock.nowMs() < this.slowDiskUntilMs;
+    return this.context.raft.diskWaitingMs >= this.limitMs || this.context.nowMs() < this.slowDiskUntilMs;
   }
 
   onDiskWrite(durationMs: number, nowMs: number): void {
@@ -48,8 +43,8 @@ export class SuccessorCheck {
 
   /** Calls `onPassed` if a quorum without the leader has working disks and is reachable at several times the leader's rate. */
   start(leaderBytesPerSecond: number, onPassed: () => void): void {
-    const { raft } = this;
-    const nowMs = this.clock.nowMs();
+    const { raft } = this.context;
+    const nowMs = this.context.nowMs();
     const bytes = Math.min(PADDING_BYTES_MAX, Math.ceil((SPEEDUP_MIN * leaderBytesPerSecond * this.limitMs) / 1_000));
     if (bytes > CHEAP_BYTES_MAX) {
       if (this.costly.term === raft.term && nowMs < this.costly.untilMs) return;
@@ -58,16 +53,17 @@ export class SuccessorCheck {
     this.running = { term: raft.term, sinceMs: nowMs, replied: [], healthy: [], onPassed };
     const message = encodeAppend({ type: 'forward', term: raft.term, group: new Uint8Array(bytes + 1) });
     for (const { id, voter } of raft.config.members)
-      if (voter && id !== this.replica && id !== raft.leader) this.transport.send(id, 'append', message);
+      if (voter && id !== this.context.replica && id !== raft.leader) this.context.transport.send(id, 'append', message);
   }
 
   onRejected(from: ReplicaId, isDiskSlow: boolean): void {
-    const { running, raft } = this;
+    const { running } = this;
+    const { raft } = this.context;
     if (running?.term !== raft.term) return;
     running.replied.push(from);
     if (!isDiskSlow) running.healthy.push(from);
     if (!raft.isQuorumWith(running.replied)) return;
-    const durationMs = this.clock.nowMs() - running.sinceMs;
+    const durationMs = this.context.nowMs() - running.sinceMs;
     this.costly.untilMs = Math.min(this.costly.untilMs, running.sinceMs + RETRY_DURATIONS * durationMs);
     if (!raft.isQuorumWith(running.healthy)) return;
     this.running = null;

@@ -1,3 +1,5 @@
+import type { Context } from '../context';
+
 /**
  * Tracks whether this replica's clients need the leader to announce commits without delay. They do if a watch currently exists, or if one
  * was set since the last session report. Each session report tells the leader whether delays are allowed. If the last report allowed
@@ -7,24 +9,19 @@ export class CommitInterest {
   private reportedIdle = false;
   private watchAddedSinceReport = false;
 
-  constructor(
-    /** Returns the number of watches and Watch streams on this replica. */
-    private readonly watchers: () => number,
-    /** Sends a session report to the leader immediately. */
-    private readonly report: () => void,
-  ) {}
+  constructor(private readonly context: Context) {}
 
   /** Called when a watch or a Watch stream is added. */
   onWatch(): void {
     this.watchAddedSinceReport = true;
     if (!this.reportedIdle) return;
     this.reportedIdle = false;
-    this.report();
+    this.context.sessions.report();
   }
 
   /** Returns true if commit notices may be delayed, and starts a new reporting period. */
   takeIsDelayable(): boolean {
-    const isDelayable = !this.watchAddedSinceReport && this.watchers() === 0;
+    const isDelayable = !this.watchAddedSinceReport && this.context.watches.size + this.context.watchStreams.size === 0;
     this.watchAddedSinceReport = false;
     this.reportedIdle = isDelayable;
     return isDelayable;

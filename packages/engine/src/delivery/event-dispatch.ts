@@ -1,21 +1,10 @@
 import { EventType, WatchTable } from '@grove/tree';
-import type { ChangeRecord, EventTypeNumber, TreeApi } from '@grove/tree';
-import { POLICY_PATH, END_OF_ZXID, encodeCursor } from '@grove/wire';
+import type { ChangeRecord, EventTypeNumber } from '@grove/tree';
+import { END_OF_ZXID, POLICY_PATH, encodeCursor } from '@grove/wire';
 import type { SessionWatcher } from '../clients/connection-roles';
-import { mayReceive, isVisible } from '../watches/event-visibility';
+import type { Context } from '../context';
 import { SharedEvents } from '../watches/encoded-events';
-
-export interface EventDispatchDeps {
-  tree(): TreeApi;
-  nowMs(): number;
-  /** Called if changes were dropped from the change history before their events could be delivered. */
-  onHistoryLost(): void;
-  countEvents(count: number): void;
-  /** Called when a client sets a watch whose events must include the znode's data. */
-  onValuesRequested(): void;
-  /** Called when any watch is set. */
-  onWatchAdded(): void;
-}
+import { isVisible, mayReceive } from '../watches/event-visibility';
 
 /** Per-tick limits on changes examined, events sent and bytes sent. */
 export const CHANGES_PER_TURN = 2_000;
@@ -28,6 +17,15 @@ const EVENTS_PER_CLOCK_CHECK = 64;
  * If an entry with several changes can produce at most this many events, its events are delivered in one tick and need no resume cursors.
  */
 const UNSPLIT_EVENTS_MAX = 100;
+
+/** Creates the table of the watches that this replica's sessions have set. */
+export function createWatchTable(context: Context): WatchTable<SessionWatcher> {
+  return new WatchTable(
+    () => context.values.activate(),
+    () => context.commits.onWatch(),
+    (connection, path, type) => isVisible(context.tree, connection.reader, path, type === EventType.dataChanged),
+  );
+}
 
 /**
  * Delivers watch events to the sessions on this replica, in the order of the change history.
@@ -42,22 +40,13 @@ const UNSPLIT_EVENTS_MAX = 100;
  * change's watchers are stored.
  */
 export class EventDispatch {
-  readonly watches = new WatchTable<SessionWatcher>(
-    () => {
-      this.host.onValuesRequested();
-    },
-    () => {
-      this.host.onWatchAdded();
-    },
-    (connection, path, type) => isVisible(this.host.tree(), connection.reader, path, type === EventType.dataChanged),
-  );
   /** True while some events of the last entry have not been sent. */
   isPending = false;
   /**
    * The position in the change history of the next change to deliver. The `change` field holds the previous change until all watchers of
    * that change have been notified.
    */
-  private position: number;
+  private position = this.context.tree.history.nextPosition;
   private change: ChangeRecord | null = null;
   /** The encoded events of `change`. Null outside `dispatch`. */
   private shared: SharedEvents | null = null;
@@ -76,89 +65,89 @@ export class EventDispatch {
   private turnStartMs = 0;
   private eventsSent = 0;
 
-  constructor(private readonly host: EventDispatchDeps) {
-    this.position = host.tree().history.nextPosition;
-  }
+  constructor(private readonly context: Context) {}
 
   /** Drops pending events after the state is replaced. */
   restart(): void {
-    this.position = this.host.tree().history.nextPosition;
+    this.position = this.context.tree.history.nextPosition;
     this.isPending = false;
     this.change = null;
-    this.watches.cancelDelivery();
+    this.context.watches.cancelDelivery();
     this.awaitingBookmark.clear();
     this.accessChanged.clear();
   }
 
   /** The zxid up to which all events have been sent. */
   get deliveredZxid(): number {
-    const { appliedZxid } = this.host.tree();
+    const { appliedZxid } = this.context.tree;
     return this.isPending ? appliedZxid - 1 : appliedZxid;
   }
 
   /** Delivers as many events as one tick allows. Returns false, and sets `isPending`, if some events remain. */
   dispatch(): boolean {
-    const { history } = this.host.tree();
+    const { history } = this.context.tree;
     const next = history.nextPosition;
     if (!this.isPending) {
-      if (this.watches.size > 0 && this.position < history.oldestPosition) {
+      if (this.context.watches.size > 0 && this.position < history.oldestPosition) {
         // One entry made more changes than the change history holds, so some events are lost. Report this so that clients do not assume
         // that they received every event.
-        this.host.onHistoryLost();
+        this.context.sessions.endAll(
+          'watch events were lost because the change history was compacted: reattach the session and set its watches again',
+        );
       }
-      this.position = this.watches.size === 0 ? next : Math.max(this.position, history.oldestPosition);
+      this.position = this.context.watches.size === 0 ? next : Math.max(this.position, history.oldestPosition);
       if (this.position === next) return true;
       const changes = next - this.position;
-      this.inParts = changes > 1 && (changes * this.watches.watchers > UNSPLIT_EVENTS_MAX || this.hasLargeValues(next));
+      this.inParts = changes > 1 && (changes * this.context.watches.watchers > UNSPLIT_EVENTS_MAX || this.hasLargeValues(next));
       this.isUnsplittable = changes > 1 && !this.inParts;
     }
     this.isPending = !this.deliverUpTo(next);
     this.shared = null;
-    if (this.eventsSent > 0) this.host.countEvents(this.eventsSent);
+    if (this.eventsSent > 0) this.context.host.observe.watchEvents(this.eventsSent);
     this.eventsSent = 0;
     return !this.isPending;
   }
 
   /** Returns true if the values of the changes before position `next`, sent to every watcher, would exceed the byte limit of a tick. */
   private hasLargeValues(next: number): boolean {
-    const tree = this.host.tree();
+    const { tree } = this.context;
     let bytes = 0;
     for (let position = this.position; position < next; position += 1) {
       const values = tree.valuesAt(position);
       bytes += (values?.data?.length ?? 0) + (values?.previousData?.length ?? 0);
     }
-    return bytes * this.watches.watchers > BYTES_PER_TURN;
+    return bytes * this.context.watches.watchers > BYTES_PER_TURN;
   }
 
   /** Returns false if delivery must continue in the next tick. */
   private deliverUpTo(next: number): boolean {
     this.eventsLeft = EVENTS_PER_TURN;
     this.bytesLeft = BYTES_PER_TURN;
-    this.turnStartMs = this.host.nowMs();
+    this.turnStartMs = this.context.nowMs();
     if (this.change !== null) {
-      if (!this.watches.resumeDelivery(this.deliver, this.isSpent)) return false;
+      if (!this.context.watches.resumeDelivery(this.deliver, this.isSpent)) return false;
       this.change = null;
     }
-    const { history } = this.host.tree();
+    const { history } = this.context.tree;
     const end = Math.min(next, this.position + CHANGES_PER_TURN);
     // Stop early if no watches remain. This is safe because no watch can be set until delivery finishes.
-    while (this.position < end && this.watches.size > 0) {
+    while (this.position < end && this.context.watches.size > 0) {
       if (this.isSpent()) return false;
       this.change = history.at(this.position);
       this.shared = null;
       this.position += 1;
       if (this.change.kind === 'aclChanged' || this.change.path === POLICY_PATH) this.noteAccessChange(this.change.path);
-      if (!this.watches.onChange(this.change, this.deliver, this.isSpent)) return false;
+      if (!this.context.watches.onChange(this.change, this.deliver, this.isSpent)) return false;
       this.change = null;
     }
-    if (this.watches.size === 0) this.position = next;
+    if (this.context.watches.size === 0) this.position = next;
     return this.position === next && this.closeZxid();
   }
 
   private noteAccessChange(path: string): void {
     const isPolicy = path === POLICY_PATH;
-    for (const connection of isPolicy ? this.watches.allWatchers() : this.watches.watchersOf(path)) {
-      if (!isPolicy && !isVisible(this.host.tree(), connection.reader, path, false)) continue;
+    for (const connection of isPolicy ? this.context.watches.allWatchers() : this.context.watches.watchersOf(path)) {
+      if (!isPolicy && !isVisible(this.context.tree, connection.reader, path, false)) continue;
       this.accessChanged.add(connection);
       this.awaitingBookmark.add(connection);
     }
@@ -167,7 +156,7 @@ export class EventDispatch {
   private readonly deliver = (connection: SessionWatcher, type: EventTypeNumber, path: string, requestedValues: number): void => {
     const { change } = this;
     if (change === null) return;
-    const tree = this.host.tree();
+    const { tree } = this.context;
     // A suppressed event also counts against the budget.
     this.eventsLeft -= 1;
     if (!mayReceive(tree, connection.reader, change, type)) return;
@@ -182,12 +171,12 @@ export class EventDispatch {
   private readonly isSpent = (): boolean => {
     if (this.isUnsplittable) return false;
     if (this.eventsLeft <= 0 || this.bytesLeft <= 0) return true;
-    return this.eventsLeft % EVENTS_PER_CLOCK_CHECK === 0 && this.host.nowMs() - this.turnStartMs > DISPATCH_MS_PER_TURN;
+    return this.eventsLeft % EVENTS_PER_CLOCK_CHECK === 0 && this.context.nowMs() - this.turnStartMs > DISPATCH_MS_PER_TURN;
   };
 
   private closeZxid(): boolean {
     if (this.awaitingBookmark.size === 0) return true;
-    const { appliedZxid } = this.host.tree();
+    const { appliedZxid } = this.context.tree;
     const cursor = encodeCursor(appliedZxid, END_OF_ZXID);
     for (const connection of this.awaitingBookmark) {
       if (this.isSpent()) return false;

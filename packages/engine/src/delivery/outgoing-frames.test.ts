@@ -1,20 +1,22 @@
+import { fakeContext } from '../testing/fake-context';
 import { OutgoingFrames } from './outgoing-frames';
 
 function fanOut(clients: number) {
-  const frames = new OutgoingFrames();
+  const clock = { nowMs: 0 };
+  const frames = new OutgoingFrames(fakeContext({ nowMs: () => clock.nowMs }));
   const sent: number[] = [];
   const connections = Array.from({ length: clients }, (_, n) => ({ dirty: false, endOfTurn: () => void sent.push(n) }));
   const notifyAll = (bytes: number): void => connections.forEach((connection) => frames.markEvent(connection, bytes));
-  return { frames, sent, connections, notifyAll };
+  return { clock, frames, sent, connections, notifyAll };
 }
 
 test('sends batched events in the first tick without new events, and a response immediately', () => {
   const { frames, sent, connections, notifyAll } = fanOut(100);
   notifyAll(100);
-  for (const connection of connections.slice(50, 51)) frames.mark(connection);
-  frames.flush(() => 0);
+  for (const connection of connections.slice(50, 51)) frames.markDirty(connection);
+  frames.flush();
   expect([sent.includes(50), sent.includes(99), frames.isWaiting]).toEqual([true, false, true]);
-  frames.flush(() => 0);
+  frames.flush();
   expect([new Set(sent).size, frames.isWaiting]).toEqual([100, false]);
 });
 
@@ -24,11 +26,11 @@ test.each([
   ['the maximum delay', 490, 10, 100],
   ['the size limit', 100, 32 * 1024, 2],
 ])('a continuous stream of events is not delayed indefinitely: %s', (_limit, clients, bytes, dueMs) => {
-  const { frames, sent, notifyAll } = fanOut(clients);
-  for (let nowMs = 0; nowMs <= dueMs; nowMs += 1) {
+  const { clock, frames, sent, notifyAll } = fanOut(clients);
+  for (; clock.nowMs <= dueMs; clock.nowMs += 1) {
     expect(sent).not.toContain(clients - 1);
     notifyAll(bytes);
-    frames.flush(() => nowMs);
+    frames.flush();
   }
   expect(new Set(sent).size).toBe(clients);
 });

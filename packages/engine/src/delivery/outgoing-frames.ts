@@ -1,4 +1,5 @@
 import type { BufferedConnection } from '../clients/connection-roles';
+import type { Context } from '../context';
 
 /**
  * Maximum clients flushed per tick. Sending a frame over HTTP/2 takes tens of microseconds, so flushing 10,000 clients at once would block
@@ -32,16 +33,26 @@ export class OutgoingFrames {
   private batchSinceMs: number | null = null;
   private hasBatchGrown = false;
 
-  /** Queues a connection that has output to send. */
-  mark(connection: BufferedConnection): void {
+  constructor(private readonly context: Context) {}
+
+  /** Queues a connection that has output to send at the end of this tick. */
+  markDirty(connection: BufferedConnection): void {
+    // Hot path: called for every response. If the connection is marked dirty, a flush is already scheduled.
+    if (connection.dirty) return;
+    this.enqueue(connection);
+    this.context.requestFlush();
+  }
+
+  private enqueue(connection: BufferedConnection): void {
     connection.dirty = true;
     this.waiting.push(connection);
   }
 
   /** Records that a connection has buffered an event or a bookmark of this size. */
   markEvent(connection: BufferedConnection, bytes: number): void {
+    this.context.requestFlush();
     if (this.batch.size === 0 && this.waiting.length <= FRAMES_AT_ONCE) {
-      if (!connection.dirty) this.mark(connection);
+      if (!connection.dirty) this.enqueue(connection);
       return;
     }
     this.batchBytes += bytes;
@@ -65,19 +76,19 @@ export class OutgoingFrames {
   }
 
   /** Sends frames at the end of a tick. */
-  flush(nowMs: () => number): void {
-    if (this.isBatchDue(nowMs)) this.queueBatch();
+  flush(): void {
+    if (this.isBatchDue()) this.queueBatch();
     this.hasBatchGrown = false;
     const { waiting } = this;
     if (waiting.length === 0) return;
     this.waiting = [];
     const count = Math.min(waiting.length, FRAMES_PER_TURN);
-    const startMs = count > FRAMES_PER_CLOCK_CHECK ? nowMs() : 0;
+    const startMs = count > FRAMES_PER_CLOCK_CHECK ? this.context.nowMs() : 0;
     let sent = 0;
     for (; sent < count; sent += 1) {
       const connection = waiting[sent];
       if (connection === undefined) break;
-      if (sent > 0 && sent % FRAMES_PER_CLOCK_CHECK === 0 && nowMs() - startMs > SENDING_MS_PER_TURN) break;
+      if (sent > 0 && sent % FRAMES_PER_CLOCK_CHECK === 0 && this.context.nowMs() - startMs > SENDING_MS_PER_TURN) break;
       connection.dirty = false;
       connection.endOfTurn();
     }
@@ -85,18 +96,18 @@ export class OutgoingFrames {
     if (sent < waiting.length) this.waiting = waiting.slice(sent).concat(this.waiting);
   }
 
-  private isBatchDue(nowMs: () => number): boolean {
+  private isBatchDue(): boolean {
     const { size } = this.batch;
     if (!this.hasBatchGrown || size < BATCH_CLIENTS_MIN || this.batchBytes >= BATCH_BYTES_MAX) return true;
-    this.batchSinceMs ??= nowMs();
-    return nowMs() - this.batchSinceMs >= Math.min(BATCH_MS_MAX, size * BATCH_MS_PER_CLIENT);
+    this.batchSinceMs ??= this.context.nowMs();
+    return this.context.nowMs() - this.batchSinceMs >= Math.min(BATCH_MS_MAX, size * BATCH_MS_PER_CLIENT);
   }
 
   private queueBatch(): void {
     this.batchBytes = 0;
     this.batchSinceMs = null;
     if (this.batch.size === 0) return;
-    for (const connection of this.batch) if (!connection.dirty) this.mark(connection);
+    for (const connection of this.batch) if (!connection.dirty) this.enqueue(connection);
     this.batch.clear();
   }
 }

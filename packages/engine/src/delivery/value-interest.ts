@@ -1,4 +1,5 @@
-import type { TreeApi } from '@grove/tree';
+import type { Context } from '../context';
+import type { TimerHandle } from '../ports';
 
 /** Size limit for the history of znode values after startup. It applies until it is known whether any watch needs these values. */
 const STARTING_BYTES = 4 * 1024 * 1024;
@@ -18,35 +19,34 @@ export class ValueInterest {
   /** True once any watch has requested that its events include znode values. */
   isActive = false;
   private isStarting = true;
+  private startingTimer: TimerHandle = null;
 
-  constructor(
-    private readonly tree: () => TreeApi,
-    /** Announces that a watch needs values. A follower notifies the leader, and the leader notifies all voters. */
-    private readonly announce: () => void,
-  ) {}
+  constructor(private readonly context: Context) {}
 
-  /** Starts keeping a limited history of values. Must be called at startup, before any entry is applied. */
-  begin(): void {
-    this.tree().keepValues(STARTING_BYTES);
+  /** Keeps a limited history of values for the maximum session timeout. Must be called at startup, before any entry is applied. */
+  start(): void {
+    this.context.tree.keepValues(STARTING_BYTES);
+    this.startingTimer = this.context.clock.setTimer(this.context.options.sessionTimeoutMsMax, () => {
+      this.isStarting = false;
+      if (!this.isActive) this.context.tree.dropValues();
+    });
   }
 
-  /** Called when the maximum session timeout has elapsed since startup. */
-  onStarted(): void {
-    this.isStarting = false;
-    if (!this.isActive) this.tree().dropValues();
+  stop(): void {
+    this.context.clock.clearTimer(this.startingTimer);
   }
 
   /** Starts keeping the values of changes. Called when a local watch requests them, or when another replica announces such a watch. */
   activate(): void {
     if (this.isActive) return;
     this.isActive = true;
-    this.tree().keepValues();
-    this.announce();
+    this.context.tree.keepValues();
+    this.context.reporter.announceValueInterest();
   }
 
   /** Called after the tree is replaced. Applies the current size limit for the value history to the new tree. */
   onReplaced(): void {
-    if (this.isActive) this.tree().keepValues();
-    else if (this.isStarting) this.tree().keepValues(STARTING_BYTES);
+    if (this.isActive) this.context.tree.keepValues();
+    else if (this.isStarting) this.context.tree.keepValues(STARTING_BYTES);
   }
 }

@@ -1,44 +1,35 @@
 import { SUPER_IDENTITY } from '../authentication/caller';
-import type { EngineOptions } from '../options';
-import type { Clock, TimerHandle } from '../ports';
+import type { Context } from '../context';
+import type { TimerHandle } from '../ports';
 import { identityName } from './identity-name';
 import { IdentityShare } from './identity-share';
-import type { ShareHost } from './identity-share';
 
 /** Minimum interval between the batches of a rate-limited identity. */
 const BATCH_INTERVAL_MS = 2;
 
-export type FairnessLimits = Pick<EngineOptions, 'identityWindow' | 'identityRateMax'>;
-
 /** Keeps a share for each identity, and resumes the requests that wait for their shares. */
-export class FairScheduler implements ShareHost {
+export class FairScheduler {
+  /** The number of the current tick. */
   tick = 0;
+  /** The time at which the previous tick ended. Cheaper than reading the clock. */
   tickMs = 0;
+  /** The light writer that most recently completed a write, and when. A light writer stays within the shrunken window. */
   lightWriter: IdentityShare | null = null;
   lightWriteMs = -Infinity;
   private readonly shares = new Map<string, IdentityShare>();
   private due = new Set<IdentityShare>();
   private readonly timers = new Map<IdentityShare, TimerHandle>();
 
-  constructor(
-    private readonly limits: FairnessLimits,
-    private readonly clock: Pick<Clock, 'nowMs' | 'setTimer' | 'clearTimer'>,
-    private readonly requestFlush: () => void,
-    readonly count: ShareHost['count'],
-  ) {}
-
-  nowMs(): number {
-    return this.clock.nowMs();
-  }
+  constructor(private readonly context: Context) {}
 
   shareOf(identities: readonly string[]): IdentityShare {
     const name = identityName(identities);
     let share = this.shares.get(name);
     if (share === undefined) {
-      const { identityWindow: window, identityRateMax: rate } = this.limits;
+      const { identityWindow: window, identityRateMax: rate } = this.context.options;
       const isInternal = name === '';
       const hasRate = rate > 0 && !isInternal && name !== SUPER_IDENTITY;
-      share = new IdentityShare(name, window > 0 && !isInternal ? window : Infinity, hasRate ? rate : Infinity, this);
+      share = new IdentityShare(name, window > 0 && !isInternal ? window : Infinity, hasRate ? rate : Infinity, this.context);
       this.shares.set(name, share);
     }
     return share;
@@ -52,10 +43,11 @@ export class FairScheduler implements ShareHost {
     return rateLimitMessage(share);
   }
 
+  /** Schedules a call to `resumeWaiters`. */
   wake(share: IdentityShare): void {
     if (this.timers.has(share)) return;
     this.due.add(share);
-    this.requestFlush();
+    this.context.requestFlush();
   }
 
   /** Called at the end of each tick. Waiting requests and the next tick's new requests each get a full turn, so neither starves the other. */
@@ -79,7 +71,7 @@ export class FairScheduler implements ShareHost {
       this.timers.delete(share);
       this.wake(share);
     };
-    this.timers.set(share, this.clock.setTimer(delayMs, fire));
+    this.timers.set(share, this.context.clock.setTimer(delayMs, fire));
   }
 
   /** Called periodically. */
@@ -88,7 +80,7 @@ export class FairScheduler implements ShareHost {
   }
 
   stop(): void {
-    for (const timer of this.timers.values()) this.clock.clearTimer(timer);
+    for (const timer of this.timers.values()) this.context.clock.clearTimer(timer);
     this.timers.clear();
   }
 }

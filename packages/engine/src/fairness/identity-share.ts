@@ -1,3 +1,5 @@
+import type { Context } from '../context';
+
 /** A session or a unary call whose next request has to wait for its identity's share. */
 export interface ShareWaiter {
   /** Starts some of the waiting requests. Calls `IdentityShare.wait` again if any remain. */
@@ -15,21 +17,6 @@ export function slotsOf(writeBytes: number): number {
 const CONTENDED_DIVISOR = 8;
 /** How long an identity counts as a light or a heavy writer after its last write of that kind. */
 const CONTENTION_MS = 1_000;
-
-/** The state that the shares of one replica have in common. */
-export interface ShareHost {
-  /** The number of the current tick. */
-  readonly tick: number;
-  /** The time at which the previous tick ended. Cheaper than `nowMs`. */
-  readonly tickMs: number;
-  /** The light writer that most recently completed a write, and when. A light writer stays within the shrunken window. */
-  lightWriter: IdentityShare | null;
-  lightWriteMs: number;
-  nowMs(): number;
-  /** Schedules a call to `resumeWaiters`. */
-  wake(share: IdentityShare): void;
-  count(name: string, outcome: 'delayed' | 'rejected'): void;
-}
 
 /**
  * One identity's share of a replica. All sessions and unary calls of the identity together may start `window` requests per tick, have
@@ -59,11 +46,11 @@ export class IdentityShare {
     private readonly window: number,
     /** Requests per second, or Infinity. */
     readonly rate: number,
-    private readonly host: ShareHost,
+    private readonly context: Context,
   ) {
     this.contendedWindow = Math.ceil(window / CONTENDED_DIVISOR);
     this.tokens = rate;
-    this.refilledMs = host.nowMs();
+    this.refilledMs = context.nowMs();
   }
 
   /** Charges one request and returns true, or returns false if the request must wait. */
@@ -88,7 +75,7 @@ export class IdentityShare {
     if (isWrite && this.isWindowFull) this.awaitingWindow.add(waiter);
     else {
       this.awaitingTurn.add(waiter);
-      this.host.wake(this);
+      this.context.fairness.wake(this);
     }
   }
 
@@ -102,18 +89,20 @@ export class IdentityShare {
   }
 
   removeInFlight(slots: number): void {
-    const { host } = this;
-    if (this.slotsInFlight >= this.contendedWindow) this.heavyMs = host.tickMs;
-    else if (slots > 0 && this.window !== Infinity && host.tickMs - this.heavyMs > CONTENTION_MS) {
-      host.lightWriter = this;
-      host.lightWriteMs = host.tickMs;
+    const { fairness } = this.context;
+    if (this.slotsInFlight >= this.contendedWindow) this.heavyMs = fairness.tickMs;
+    else if (slots > 0 && this.window !== Infinity && fairness.tickMs - this.heavyMs > CONTENTION_MS) {
+      fairness.lightWriter = this;
+      fairness.lightWriteMs = fairness.tickMs;
     }
     this.slotsInFlight -= slots;
-    if (this.awaitingWindow.size > 0) host.wake(this);
+    if (this.awaitingWindow.size > 0) fairness.wake(this);
   }
 
   count(outcome: 'delayed' | 'rejected'): void {
-    this.host.count(this.name, outcome);
+    this.context.trafficSampler.countLimited(this.name, outcome);
+    this.context.traffic.limited[outcome] += 1;
+    this.context.requestFlush();
   }
 
   /** Resumes waiters, oldest first. Returns the milliseconds until the next of the remaining waiters has its turn, or null if none has to. */
@@ -139,13 +128,13 @@ export class IdentityShare {
 
   private get isWindowFull(): boolean {
     if (this.slotsInFlight < this.contendedWindow) return false;
-    const { lightWriter, lightWriteMs, tickMs } = this.host;
+    const { lightWriter, lightWriteMs, tickMs } = this.context.fairness;
     return this.slotsInFlight >= this.window || (lightWriter !== this && tickMs - lightWriteMs <= CONTENTION_MS);
   }
 
   private hasTurn(): boolean {
-    if (this.tick !== this.host.tick) {
-      this.tick = this.host.tick;
+    if (this.tick !== this.context.fairness.tick) {
+      this.tick = this.context.fairness.tick;
       this.startedInTick = 0;
       this.refill();
     } else if (this.tokens < 1) this.refill();
@@ -154,7 +143,7 @@ export class IdentityShare {
 
   private refill(): void {
     if (this.rate === Infinity) return;
-    const nowMs = this.host.nowMs();
+    const nowMs = this.context.nowMs();
     this.tokens = Math.min(this.rate, this.tokens + ((nowMs - this.refilledMs) * this.rate) / 1_000);
     this.refilledMs = nowMs;
   }

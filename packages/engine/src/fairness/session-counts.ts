@@ -1,6 +1,6 @@
-import type { SessionChange, TreeApi } from '@grove/tree';
+import type { SessionChange } from '@grove/tree';
 import { SUPER_IDENTITY } from '../authentication/caller';
-import type { EngineOptions } from '../options';
+import type { Context } from '../context';
 import { identityName } from './identity-name';
 
 /** The fraction by which `maxSessions` may be exceeded for other identities, if one identity holds most of the sessions. */
@@ -20,19 +20,16 @@ export class SessionCounts {
   /** The holder that most recently had more than half of `maxSessions`. */
   private dominant: Holder | null = null;
 
-  constructor(
-    private readonly limits: Pick<EngineOptions, 'maxSessions' | 'identitySessionsMax'>,
-    private readonly tree: () => Pick<TreeApi, 'session' | 'sessionCount' | 'forEachSession'>,
-  ) {}
+  constructor(private readonly context: Context) {}
 
   /** Must be called at startup, and after the state is replaced. */
   recount(): void {
     for (const id of [...this.holderOf.keys()]) this.untrack(id);
-    this.tree().forEachSession(({ id, identities }) => this.holderOf.set(id, this.add(identityName(identities))));
+    this.context.tree.forEachSession(({ id, identities }) => this.holderOf.set(id, this.add(identityName(identities))));
   }
 
   onChange({ type, sessionId }: SessionChange): void {
-    const session = type === 'ended' ? undefined : this.tree().session(sessionId);
+    const session = type === 'ended' ? undefined : this.context.tree.session(sessionId);
     const name = session === undefined ? undefined : identityName(session.identities);
     if (name === this.holderOf.get(sessionId)?.name) return;
     this.untrack(sessionId);
@@ -41,10 +38,10 @@ export class SessionCounts {
 
   /** Returns the reason why this identity may not open another session, or null if it may. */
   refusalOf(name: string): string | null {
-    const { maxSessions } = this.limits;
+    const { maxSessions } = this.context.options;
     const ownRefusal = this.ownRefusalOf(name);
     if (ownRefusal !== null) return ownRefusal;
-    const total = this.tree().sessionCount + this.opening;
+    const total = this.context.tree.sessionCount + this.opening;
     if (total < maxSessions) return null;
     const { dominant } = this;
     const isCrowdedOut = dominant !== null && dominant.name !== name && dominant.sessions * 2 > maxSessions;
@@ -54,12 +51,12 @@ export class SessionCounts {
 
   /** Returns the reason why a session may not log in with these identities, or null if it may. */
   loginRefusalOf(sessionId: number, identities: readonly string[]): string | null {
-    const name = identityName([...(this.tree().session(sessionId)?.identities ?? []), ...identities]);
+    const name = identityName([...(this.context.tree.session(sessionId)?.identities ?? []), ...identities]);
     return name === this.holderOf.get(sessionId)?.name ? null : this.ownRefusalOf(name);
   }
 
   private ownRefusalOf(name: string): string | null {
-    const max = this.limits.identitySessionsMax;
+    const max = this.context.options.identitySessionsMax;
     if (max === 0 || this.sessionsOf(name) < max || name === '' || name === SUPER_IDENTITY) return null;
     return `${name} has reached its limit of ${max} sessions (--identity-sessions-max); close a session, or wait for one to expire`;
   }
@@ -96,7 +93,7 @@ export class SessionCounts {
       this.holders.set(name, holder);
     }
     holder.sessions += 1;
-    if (holder.sessions * 2 > this.limits.maxSessions) this.dominant = holder;
+    if (holder.sessions * 2 > this.context.options.maxSessions) this.dominant = holder;
     return holder;
   }
 

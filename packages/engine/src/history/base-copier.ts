@@ -3,25 +3,14 @@ import { openChunk, sealChunk } from '@grove/storage';
 import type { SnapshotInfo } from '@grove/storage';
 import { summaryOf } from '@grove/tree';
 import type { TreeApi } from '@grove/tree';
-import type { BaseSink, Clock, HistoryStore, Host } from '../ports';
-import type { SnapshotSchedule } from '../state/snapshot-schedule';
-import type { Snapshots } from '../state/snapshots';
+import type { Context } from '../context';
+import type { BaseSink, HistoryStore } from '../ports';
 
 /** A state up to this size is encoded at once, which takes a few milliseconds. A larger state is copied from a stored snapshot. */
 const SMALL_STATE_BYTES = 1024 * 1024;
 const SLICE_BYTES = 64 * 1024;
 /** Pause between two chunks of a stored snapshot. With chunks of 256 KiB, it limits a copy to about 30 MiB/s. */
 const CHUNK_PAUSE_MS = 8;
-
-export interface BaseCopierDeps {
-  readonly store: HistoryStore;
-  readonly snapshots: Pick<Snapshots, 'isTaking' | 'newest' | 'pin' | 'readChunk'>;
-  readonly schedule: Pick<SnapshotSchedule, 'request'>;
-  readonly clock: Clock;
-  readonly log: Host['log'];
-  /** Calls `callback` after the store has received all changes that are applied now. */
-  whenPassedOn(callback: () => void): void;
-}
 
 /** Supplies the history with base snapshots, one at a time. */
 export class BaseCopier {
@@ -30,7 +19,10 @@ export class BaseCopier {
   /** The index of the last snapshot that could not be read. */
   private unreadableIndex = 0;
 
-  constructor(private readonly deps: BaseCopierDeps) {}
+  constructor(
+    private readonly context: Context,
+    private readonly store: HistoryStore,
+  ) {}
 
   get isBusy(): boolean {
     return this.current !== null;
@@ -39,18 +31,18 @@ export class BaseCopier {
   /** Starts a base at or after `minZxid`. The tree must be at `position`, and the store must have received all of its changes. */
   begin(minZxid: number, tree: TreeApi, position: LogPosition): void {
     if (this.encodeSmallState(tree, position)) return;
-    const { snapshots, schedule } = this.deps;
+    const { snapshots, snapshotSchedule } = this.context;
     const index = Math.max(minZxid, this.unreadableIndex + 1);
     if (index > position.index) return;
     const copy = { release: (): void => undefined };
     this.current = copy;
     let unpin = (): void => undefined;
     let sink: BaseSink | null = null;
-    const stopWaiting = schedule.request(index, (stored) => {
+    const stopWaiting = snapshotSchedule.request(index, (stored) => {
       unpin = snapshots.pin(stored.meta.index);
       this.copyChunks(copy, stored, (timeMs) => {
         const { meta, chunks, bytes } = stored;
-        sink = this.deps.store.beginBase({ zxid: meta.index, chain: meta.chain, timeMs, chunks, bytes });
+        sink = this.store.beginBase({ zxid: meta.index, chain: meta.chain, timeMs, chunks, bytes });
         return sink;
       });
     });
@@ -68,7 +60,7 @@ export class BaseCopier {
 
   /** Returns false if the state is not small. A new cluster gets its first base in this way, before its first write. */
   private encodeSmallState(tree: TreeApi, { index: zxid, chain }: LogPosition): boolean {
-    const { snapshots, store } = this.deps;
+    const { snapshots } = this.context;
     if (snapshots.isTaking || (snapshots.newest?.bytes ?? 0) > SMALL_STATE_BYTES) return false;
     const cursor = tree.beginSnapshot();
     const chunks: Uint8Array[] = [];
@@ -86,13 +78,13 @@ export class BaseCopier {
       cursor.release();
     }
     if (bytes > SMALL_STATE_BYTES) return false;
-    const sink = store.beginBase({ zxid, chain, timeMs: tree.lastTimeMs, chunks: chunks.length, bytes });
+    const sink = this.store.beginBase({ zxid, chain, timeMs: tree.lastTimeMs, chunks: chunks.length, bytes });
     for (const chunk of chunks) sink?.add(chunk);
     return true;
   }
 
   private copyChunks(copy: object, stored: SnapshotInfo, openSink: (timeMs: number) => BaseSink | null): void {
-    const { clock, log, snapshots } = this.deps;
+    const { clock, host, recorder, snapshots } = this.context;
     const { index } = stored.meta;
     const write = (sink: BaseSink | null, chunk: number, sealed: Uint8Array): void => {
       if (this.current !== copy) return;
@@ -112,14 +104,14 @@ export class BaseCopier {
         const opened = sealed === null ? null : openChunk(sealed, index, chunk);
         if (sealed === null || opened?.ok !== true) {
           const reason = error?.message ?? (opened?.ok === false ? opened.reason : 'the snapshot was deleted');
-          log('warn', 'failed to copy a snapshot into the history; a later snapshot will be used', { zxid: index, reason });
+          host.log('warn', 'failed to copy a snapshot into the history; a later snapshot will be used', { zxid: index, reason });
           this.unreadableIndex = index;
           this.cancel();
         } else if (sink !== null) {
           write(sink, chunk, sealed);
         } else {
           const timeMs = summaryOf(opened.payload)?.timeMs ?? 0;
-          this.deps.whenPassedOn(() => {
+          recorder?.passOn(() => {
             if (this.current === copy) write(openSink(timeMs), chunk, sealed);
           });
         }

@@ -1,12 +1,10 @@
 import type { Block } from '@grove/raft';
-import type { LogStore } from '@grove/storage';
 import { Feature } from '@grove/tree';
-import type { TreeApi } from '@grove/tree';
 import type { EntryView } from '@grove/wire';
-import type { ApplyLoop, ApplyObserver } from '../log/apply-loop';
-import type { Clock, DiskSpace, HistorySupplier, HistoryStore, Host } from '../ports';
+import type { Context } from '../context';
+import type { ApplyObserver } from '../log/apply-loop';
+import type { HistoryStore, HistorySupplier } from '../ports';
 import { BaseCopier } from './base-copier';
-import type { BaseCopierDeps } from './base-copier';
 import { PendingChanges } from './pending-changes';
 
 /** The longest time for which changes are collected. Queries and snapshots do not wait for it. */
@@ -25,25 +23,9 @@ const HEADROOM_BYTES_MIN = 32 * 1024 * 1024;
 const LEVEL_TOO_LOW = `the history requires feature level ${Feature.history}; raise the level with grove member raise`;
 const IMPORTING = 'ZooKeeper is authoritative, and Grove records history only after a migration from ZooKeeper has finished';
 
-export interface HistoryRecorderDeps extends Pick<BaseCopierDeps, 'snapshots' | 'schedule'> {
-  readonly store: HistoryStore;
-  readonly incarnation: string;
-  readonly logStore: Pick<LogStore, 'flush' | 'purgedZxid'>;
-  readonly apply: Pick<ApplyLoop, 'position' | 'observer'>;
-  readonly clock: Clock;
-  readonly log: Host['log'];
-  readonly diskSpace: DiskSpace | undefined;
-  readonly diskReserveBytes: number;
-  tree(): TreeApi;
-  /** Returns the estimated size of the next snapshot. */
-  snapshotBytes(): number;
-  /** Returns true while the state's checksum differs from a peer's. */
-  isDisputed(): boolean;
-}
-
 /** Passes the changes of applied blocks and base snapshots to the history store. See packages/history/DESIGN.md. */
 export class HistoryRecorder implements ApplyObserver, HistorySupplier {
-  private readonly bases: BaseCopier;
+  private readonly bases = new BaseCopier(this.context, this.store);
   /** Null while nothing is recorded, which includes the replay of blocks that the store already has. */
   private pending: PendingChanges | null = null;
   /** Callbacks that wait for the end of the current block. */
@@ -53,38 +35,35 @@ export class HistoryRecorder implements ApplyObserver, HistorySupplier {
   private measuredZxid = 0;
   private isStopped = false;
 
-  constructor(private readonly deps: HistoryRecorderDeps) {
-    this.bases = new BaseCopier({
-      ...deps,
-      whenPassedOn: (callback) => {
-        this.passOn(callback);
-      },
-    });
-  }
+  constructor(
+    private readonly context: Context,
+    private readonly store: HistoryStore,
+  ) {}
 
   start(): void {
-    this.deps.apply.observer = this;
-    this.deps.store.connect(this.deps.incarnation, this);
-    this.poll(this.deps.clock.nowMs());
+    this.context.apply.observer = this;
+    this.context.snapshots.beforeCompletion = (proceed): void => this.sync(proceed);
+    this.store.connect(this.context.startup.recovered.incarnation, this);
+    this.poll(this.context.clock.nowMs());
   }
 
   get obstacle(): string | null {
-    const tree = this.deps.tree();
+    const { tree } = this.context;
     if (tree.featureLevel < Feature.history) return LEVEL_TOO_LOW;
     return tree.imports.phase === 'importing' ? IMPORTING : null;
   }
 
   get stateBytes(): number {
-    return this.deps.snapshots.newest?.bytes ?? 0;
+    return this.context.snapshots.newest?.bytes ?? 0;
   }
 
   get purgedZxid(): number {
-    return this.deps.logStore.purgedZxid;
+    return this.context.logStore.purgedZxid;
   }
 
   /** Unlike the apply loop's flag, this is also false during the callbacks of a configuration or level block. */
   private get isAtBlockEnd(): boolean {
-    return this.deps.tree().appliedZxid === this.deps.apply.position.index;
+    return this.context.tree.appliedZxid === this.context.apply.position.index;
   }
 
   passOn(done: () => void): void {
@@ -99,11 +78,11 @@ export class HistoryRecorder implements ApplyObserver, HistorySupplier {
   flushLog(done: () => void): void {
     // The log store reports its own failures.
     if (this.isStopped) done();
-    else this.deps.logStore.flush(() => done());
+    else this.context.logStore.flush(() => done());
   }
 
   resume(): void {
-    if (!this.deps.store.isRecording) {
+    if (!this.store.isRecording) {
       this.detach();
       this.releaseWaiters();
     }
@@ -120,7 +99,7 @@ export class HistoryRecorder implements ApplyObserver, HistorySupplier {
       // The range must end before a handover to ZooKeeper. Otherwise its last state would stand for all later times.
       if (this.obstacle !== null) pending.isBroken = true;
       pending.onBlockApplied(block);
-      if (pending.isBroken || !this.deps.store.isRecording) this.detach();
+      if (pending.isBroken || !this.store.isRecording) this.detach();
       else if (this.waiters.length > 0) this.appendBatch();
       // Applying a large block has already stalled the event loop, so the next poll or block copies its records.
       else if (pending.isAfterLargeBlock) this.batchDueMs = 0;
@@ -139,7 +118,7 @@ export class HistoryRecorder implements ApplyObserver, HistorySupplier {
 
   /** Calls `proceed` once the applied changes are durable, or after `SYNC_WAIT_MS`. */
   sync(proceed: () => void): void {
-    const { clock, store } = this.deps;
+    const { clock } = this.context;
     let isDone = false;
     const finish = (): void => {
       if (isDone) return;
@@ -149,7 +128,7 @@ export class HistoryRecorder implements ApplyObserver, HistorySupplier {
     };
     const timer = clock.setTimer(SYNC_WAIT_MS, finish);
     this.passOn(() => {
-      store.sync(() => {
+      this.store.sync(() => {
         clock.defer(finish);
       });
     });
@@ -158,9 +137,9 @@ export class HistoryRecorder implements ApplyObserver, HistorySupplier {
   /** Must be called several times per second, with the monotonic time. */
   poll(nowMs: number): void {
     if (this.isStopped) return;
-    const { clock, store } = this.deps;
+    const { clock } = this.context;
     this.measureDisk(nowMs);
-    store.poll(nowMs, clock.wallMs());
+    this.store.poll(nowMs, clock.wallMs());
     this.resume();
     if (this.pending !== null && this.waiters.length === 0 && (nowMs >= this.batchDueMs || this.isBaseDue)) {
       this.batchDueMs = nowMs + BATCH_INTERVAL_MS;
@@ -173,7 +152,7 @@ export class HistoryRecorder implements ApplyObserver, HistorySupplier {
   /** Stops recording and deletes the history, which may describe a wrong state. Calls `done` afterwards, or after `SYNC_WAIT_MS`. */
   discard(done: () => void): void {
     this.stop();
-    this.deps.store.discard('the state has diverged');
+    this.store.discard('the state has diverged');
     this.sync(done);
   }
 
@@ -185,9 +164,9 @@ export class HistoryRecorder implements ApplyObserver, HistorySupplier {
 
   /** Begins to record if the store accepts the current position, which must be the end of a block. */
   private attach(): void {
-    const { apply, store } = this.deps;
-    if (this.isStopped || this.obstacle !== null || !store.recordFrom(apply.position)) return;
-    this.pending = new PendingChanges(this.deps.tree(), apply.position.index);
+    const { apply } = this.context;
+    if (this.isStopped || this.obstacle !== null || !this.store.recordFrom(apply.position)) return;
+    this.pending = new PendingChanges(this.context.tree, apply.position.index);
     this.beginDueBase();
   }
 
@@ -197,14 +176,14 @@ export class HistoryRecorder implements ApplyObserver, HistorySupplier {
     this.pending.close();
     this.pending = null;
     this.bases.cancel();
-    this.deps.store.stopRecording();
+    this.store.stopRecording();
   }
 
   private appendBatch(): void {
-    const { pending, deps } = this;
+    const { pending } = this;
     const batch = pending?.take() ?? null;
-    if (batch !== null) deps.store.append(batch);
-    if (pending?.isBroken === true) deps.store.stopRecording();
+    if (batch !== null) this.store.append(batch);
+    if (pending?.isBroken === true) this.store.stopRecording();
   }
 
   private releaseWaiters(): void {
@@ -212,27 +191,28 @@ export class HistoryRecorder implements ApplyObserver, HistorySupplier {
   }
 
   private get isBaseDue(): boolean {
-    return this.pending !== null && !this.bases.isBusy && this.deps.store.isBaseDue && !this.deps.isDisputed();
+    return this.pending !== null && !this.bases.isBusy && this.store.isBaseDue && !this.context.digestGuard.isDisputed;
   }
 
   private beginDueBase(): void {
-    const { apply, store } = this.deps;
-    if (this.isBaseDue && this.isAtBlockEnd) this.bases.begin(store.expectBase(), this.deps.tree(), apply.position);
+    const { apply } = this.context;
+    if (this.isBaseDue && this.isAtBlockEnd) this.bases.begin(this.store.expectBase(), this.context.tree, apply.position);
   }
 
   private measureDisk(nowMs: number): void {
-    const { clock, diskSpace, diskReserveBytes, store } = this.deps;
-    const { appliedZxid } = this.deps.tree();
+    const { clock, memory, options, ports } = this.context;
+    const { diskSpace } = ports;
+    const { appliedZxid } = this.context.tree;
     if (diskSpace === undefined || nowMs - this.measuredMs < MEASURE_INTERVAL_MS[appliedZxid === this.measuredZxid ? 'idle' : 'active'])
       return;
     this.measuredMs = Infinity;
     this.measuredZxid = appliedZxid;
-    const usedBytes = store.bytes;
+    const usedBytes = this.store.bytes;
     diskSpace.freeBytes((freeBytes) => {
       this.measuredMs = clock.nowMs();
       if (freeBytes === null || this.isStopped) return;
-      const headroom = Math.max(HEADROOM_BYTES_MIN, HEADROOM_FACTOR * (diskReserveBytes + this.deps.snapshotBytes()));
-      store.setDiskBudget(Math.max(0, usedBytes + freeBytes - headroom));
+      const headroom = Math.max(HEADROOM_BYTES_MIN, HEADROOM_FACTOR * (options.diskReserveBytes + memory.liveBytes));
+      this.store.setDiskBudget(Math.max(0, usedBytes + freeBytes - headroom));
     });
   }
 }

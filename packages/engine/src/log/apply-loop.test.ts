@@ -12,6 +12,7 @@ const silent = {
   onClockEntry: () => undefined,
   onNewTerm: () => undefined,
   onConfigBlock: () => undefined,
+  onBlockEnd: () => undefined,
   onConfigApplied: () => undefined,
   onLevelApplied: () => undefined,
   onTimestamp: () => undefined,

@@ -1,33 +1,25 @@
 import { votersOf } from '@grove/raft';
 import type { Block, ClusterConfig, LogPosition } from '@grove/raft';
 import { bodyOf } from '@grove/storage';
-import type { EntryView, Origin, Outcome, TreeApi } from '@grove/tree';
+import type { EntryView, Outcome, TreeApi } from '@grove/tree';
 import { BlockBodyReader, EntryKind, clusterIdText, encodeUtf8 } from '@grove/wire';
+import type { Context } from '../context';
 import type { Clock } from '../ports';
 
-/** Callbacks from the apply loop. */
-export interface ApplyEvents {
-  /** Called before each entry is applied. Returns false to postpone the entry to the next tick. */
-  beforeEntry(origin: Origin): boolean;
-  /** Called after each entry is applied, to send its watch events and then its response (P6). */
-  onEntry(zxid: number, origin: Origin, outcome: Outcome): void;
-  /** Called before `onEntry` for a clock entry that took effect. `entry` is valid only during the call. */
-  onClockEntry(entry: EntryView): void;
-  /** Called after the no-op entry that begins a term is applied. */
-  onNewTerm(): void;
-  /** Called after a log block that changes the cluster configuration is applied. */
-  onConfigBlock(): void;
-  /** Called with the configuration that takes effect at this index and term. Later snapshots must include it. */
-  onConfigApplied(config: ClusterConfig, index: number, term: number): void;
-  /** Called when the feature level is raised at this index and term. */
-  onLevelApplied(index: number, term: number): void;
-  /** Called with the leader's timestamp and the term of a block. */
-  onTimestamp(timeMs: number, term: number): void;
-  /**
-   * Called after each pass of the apply loop that completes at least one block of entries. The next block may already be partly applied.
-   */
-  onProgress(appliedIndex: number, entries: number, durationMs: number): void;
-}
+/** The calls of the apply loop. A replica's write path receives them, and so does an offline replay. */
+export type ApplyEvents = Pick<
+  Context['writes'],
+  | 'onTimestamp'
+  | 'beforeEntry'
+  | 'onClockEntry'
+  | 'onEntry'
+  | 'onNewTerm'
+  | 'onConfigBlock'
+  | 'onConfigApplied'
+  | 'onLevelApplied'
+  | 'onBlockEnd'
+  | 'onProgress'
+>;
 
 /** Follows the applied log. */
 export interface ApplyObserver {
@@ -95,8 +87,6 @@ export class ApplyLoop {
   /** Bytes of the blocks that are appended but not applied. */
   heldBytes = 0;
   observer: ApplyObserver | null = null;
-  /** Called after each block, while the state corresponds exactly to its end. */
-  onBlockEnd = (): void => undefined;
 
   private readonly outcome: Outcome = { disposition: 'applied', code: 0, answer: new Uint8Array(0), repeated: false };
 
@@ -254,7 +244,7 @@ export class ApplyLoop {
     this.position = { index: block.lastIndex, term: block.term, chain: block.chain };
     this.appliedBytes += block.bytes.length;
     this.heldBytes -= block.bytes.length;
-    this.onBlockEnd();
+    this.events.onBlockEnd();
     this.observer?.onBlockApplied(block);
     return true;
   }

@@ -1,8 +1,7 @@
 import type { Outcome } from '@grove/tree';
 import { EntryKind, encodeBlockBody, readGroupHeader, visitBlockBody } from '@grove/wire';
-import { BlockTimes } from './block-times';
+import { fakeContext } from '../testing/fake-context';
 import { Forwarder } from './forwarder';
-import { SlowRequests } from './slow-requests';
 
 const entry = { kind: 0, sessionId: 1, generation: 1, sequence: 1, acknowledgedSequence: 0, refusalCode: 0 };
 const bytes = new Uint8Array(8);
@@ -10,16 +9,7 @@ const outcome: Outcome = { disposition: 'applied', code: 0, answer: new Uint8Arr
 
 function createForwarder(sent: Uint8Array[], answered: string[]): { forwarder: Forwarder; add: (id: number) => void } {
   const forwarder = new Forwarder(
-    2,
-    (group) => sent.push(group) > 0,
-    () => undefined,
-    () => 0,
-    new SlowRequests(
-      Infinity,
-      () => 0,
-      new BlockTimes(),
-      () => undefined,
-    ),
+    fakeContext({ replica: 2, writes: { send: (group: Uint8Array) => sent.push(group) }, slow: { slowMs: Infinity } }),
   );
   forwarder.begin(77);
   const owner = {

@@ -1,8 +1,8 @@
+import type { Disposition, Outcome } from '@grove/tree';
 import { EntryGroupBuilder, EntryKind, withOriginEpoch } from '@grove/wire';
 import type { EntryFields } from '@grove/wire';
-import type { Disposition, Outcome } from '@grove/tree';
 import type { Caller } from '../api';
-import type { SlowRequests } from './slow-requests';
+import type { Context } from '../context';
 
 /** The submitter of an entry, which is notified of its outcome. */
 export interface EntryOwner {
@@ -33,9 +33,6 @@ interface SentGroup {
 /** Determines when an entry is withdrawn. 'leader': when this replica loses leadership. 'owner': when the entry's submitter requests it. */
 type Withdrawer = 'leader' | 'owner';
 
-/** Sends a group of entries to the leader, which may be this replica. Returns false if there is no leader. */
-export type GroupSink = (group: Uint8Array) => boolean;
-
 /**
  * Maximum bytes sent to the leader but not yet applied; further entries wait on this replica. This bounds how much a slow leader must
  * buffer per replica, and how much is resent after a leader change.
@@ -52,7 +49,8 @@ const QUEUED_BYTES_MIN = 4 * 1024;
 const NO_EPOCH = 0;
 
 const NO_BYTES = new Uint8Array(0);
-const NO_OWNER: EntryOwner = { onApplied: () => undefined, onOutcomeUnknown: () => undefined };
+/** The owner of an entry for whose outcome nobody waits. */
+export const NO_OWNER: EntryOwner = { onApplied: () => undefined, onOutcomeUnknown: () => undefined };
 const NOOP_ENTRY = { kind: EntryKind.noop, sessionId: 0, generation: 0, sequence: 0, acknowledgedSequence: 0, refusalCode: 0 };
 
 /**
@@ -107,13 +105,7 @@ export class Forwarder {
   withdrawablePending = 0;
   private currentEpoch = NO_EPOCH;
 
-  constructor(
-    private readonly replica: number,
-    private readonly sendGroup: GroupSink,
-    private readonly requestFlush: () => void,
-    private readonly nowMs: () => number,
-    private readonly slow: SlowRequests,
-  ) {}
+  constructor(private readonly context: Context) {}
 
   /**
    * The epoch of the forwarded entries, which distinguishes this process from earlier processes with the same replica ID. 0 until the epoch
@@ -140,7 +132,7 @@ export class Forwarder {
       group.bytes = withOriginEpoch(group.bytes, epoch);
       this.sentBytes += group.bytes.length;
     }
-    this.requestFlush();
+    this.context.requestFlush();
   }
 
   /**
@@ -185,7 +177,7 @@ export class Forwarder {
     this.register(owner, requestId);
     this.builder.add(entry, buffer, start, end);
     if (this.builder.byteLength >= GROUP_BYTES_MAX) this.cut();
-    this.requestFlush();
+    this.context.requestFlush();
   }
 
   /**
@@ -200,7 +192,7 @@ export class Forwarder {
     this.builder.add(entry, payload, 0, payload.length);
     this.cut(by);
     if (by === 'owner') this.withdrawablePending += 1;
-    this.requestFlush();
+    this.context.requestFlush();
     return this.nextNumber - 1;
   }
 
@@ -238,7 +230,7 @@ export class Forwarder {
     const group = this.sent[at];
     if (group === undefined || group === null || group.by === null || group.isWithdrawn) return;
     this.noopBuilder.add(NOOP_ENTRY, NO_BYTES, 0, 0);
-    const bytes = this.noopBuilder.take(this.replica, this.currentEpoch, group.firstNumber);
+    const bytes = this.noopBuilder.take(this.context.replica, this.currentEpoch, group.firstNumber);
     const more = bytes.length - group.bytes.length;
     this.sentBytes += more;
     if (at < this.inFlightEnd) this.inFlightBytes += more;
@@ -271,10 +263,19 @@ export class Forwarder {
     if (count === 0) return;
     this.lastGroupEntries = count;
     const firstNumber = this.nextNumber - count;
-    const bytes = this.builder.take(this.replica, this.currentEpoch, firstNumber);
+    const bytes = this.builder.take(this.context.replica, this.currentEpoch, firstNumber);
     if (!this.isSending) this.lastDelayMs = 0;
     this.sentBytes += bytes.length;
-    this.sent.push({ firstNumber, count, bytes, arrivedMs: this.nowMs(), sentMs: 0, queuedBytes: this.sentBytes, by, isWithdrawn: false });
+    this.sent.push({
+      firstNumber,
+      count,
+      bytes,
+      arrivedMs: this.context.nowMs(),
+      sentMs: 0,
+      queuedBytes: this.sentBytes,
+      by,
+      isWithdrawn: false,
+    });
     this.sendWithinWindow();
   }
 
@@ -293,8 +294,8 @@ export class Forwarder {
       if (group === undefined || group === null) return;
       this.inFlightEnd += 1;
       this.inFlightBytes += group.bytes.length;
-      group.sentMs = this.nowMs();
-      this.sendGroup(group.bytes);
+      group.sentMs = this.context.nowMs();
+      this.context.writes.send(group.bytes);
     }
   }
 
@@ -341,7 +342,7 @@ export class Forwarder {
     this.resentFrom = 0;
     this.lastProgressMs = nowMs;
     if (sendsNoop) this.add(NO_OWNER, 0, NOOP_ENTRY, NO_BYTES, 0, 0);
-    else this.sendGroup(last);
+    else this.context.writes.send(last);
   }
 
   /** Called before an entry from this replica is applied. Returns false if the entry's owner needs the entry to be postponed. */
@@ -364,9 +365,9 @@ export class Forwarder {
     const group = this.sent[this.sentHead];
     const delayMs = nowMs - (group?.arrivedMs ?? nowMs);
     this.lastDelayMs = (group?.queuedBytes ?? 0) >= QUEUED_BYTES_MIN ? delayMs : 0;
-    if (group !== undefined && group !== null && delayMs >= this.slow.slowMs) {
+    if (group !== undefined && group !== null && delayMs >= this.context.slow.slowMs) {
       const { bytes, arrivedMs, sentMs } = group;
-      this.slow.write({ group: bytes, number, zxid, caller: owner?.caller, arrivedMs, sentMs, appliedMs: nowMs });
+      this.context.slow.write({ group: bytes, number, zxid, caller: owner?.caller, arrivedMs, sentMs, appliedMs: nowMs });
     }
     this.owners[slot] = null;
     this.firstPending = number + 1;
@@ -402,7 +403,7 @@ export class Forwarder {
     }
     if (this.sentHead === head) return;
     this.inFlightEnd = Math.max(this.inFlightEnd, this.sentHead);
-    if (this.inFlightEnd < this.sent.length) this.requestFlush();
+    if (this.inFlightEnd < this.sent.length) this.context.requestFlush();
     // Trim the array only when half of its groups are applied, which amortizes the cost of copying.
     if (this.sentHead * 2 < this.sent.length) return;
     this.sent = this.sent.slice(this.sentHead);

@@ -1,5 +1,5 @@
 import { Feature } from '@grove/tree';
-import type { TreeApi } from '@grove/tree';
+import type { Context } from '../context';
 import { CLOCK_TOLERANCE_MS } from './voter-clocks';
 import type { ClockEvidence } from './voter-clocks';
 
@@ -27,17 +27,6 @@ export interface BlockStamp {
   readonly clockOffsetMs: number | null;
 }
 
-export interface LogClockDeps {
-  /** Returns the monotonic time. */
-  nowMs(): number;
-  wallMs(): number;
-  evidence(nowMs: number): ClockEvidence;
-  tree(): Pick<TreeApi, 'appliedZxid' | 'featureLevel' | 'lastTimeMs' | 'clockOffsetMs'>;
-  /** A running cluster writes a timestamped block at least this often. */
-  readonly stampIntervalMs: number;
-  onCorrected(stepMs: number): void;
-}
-
 /**
  * Chooses the timestamps (log time) of the blocks that a leader appends. The age of TTL znodes and request IDs is measured in log time.
  * Clients see cluster time, which is log time plus the clock offset. The offset is 0 below feature level 4. See "Time" in DESIGN.md.
@@ -60,12 +49,12 @@ export class LogClock {
   private lastMs = 0;
   private slewBudgetMs = 0;
 
-  constructor(private readonly deps: LogClockDeps) {}
+  constructor(private readonly context: Context) {}
 
   /** Called when this replica becomes leader. `lastIndex` is the end of the log that it inherits. */
   beginLeading(lastIndex: number): void {
     this.inheritedIndex = lastIndex;
-    this.leadingSinceMs = this.deps.nowMs();
+    this.leadingSinceMs = this.context.nowMs();
   }
 
   endLeading(): void {
@@ -75,9 +64,9 @@ export class LogClock {
   /** Records a timestamp from the current term's leader, which shows that the cluster was running at that time. */
   observe(timeMs: number): void {
     if (this.isStamping) return;
-    const nowMs = this.deps.nowMs();
+    const nowMs = this.context.nowMs();
     this.adoptOffset();
-    const isCurrent = Math.abs(timeMs + this.offsetMs - this.deps.wallMs()) <= CLOCK_TOLERANCE_MS / 2;
+    const isCurrent = Math.abs(timeMs + this.offsetMs - this.context.clock.wallMs()) <= CLOCK_TOLERANCE_MS / 2;
     // A block that is applied late must not set the reference time back.
     if (!isCurrent && this.referenceMs !== 0 && timeMs <= this.referenceMs + (nowMs - this.referenceAtMs)) return;
     this.isReferenceCurrent ||= isCurrent;
@@ -91,16 +80,16 @@ export class LogClock {
    */
   canStamp(): boolean {
     if (this.isStamping) return true;
-    if (this.deps.tree().appliedZxid < this.inheritedIndex) return false;
-    const nowMs = this.deps.nowMs();
+    if (this.context.tree.appliedZxid < this.inheritedIndex) return false;
+    const nowMs = this.context.nowMs();
     if (this.referenceMs !== 0 || nowMs - this.leadingSinceMs >= DISPUTE_WAIT_MS) return true;
-    const evidence = this.deps.evidence(nowMs);
+    const evidence = this.context.voterClocks.evidence(nowMs);
     return evidence.type !== 'disputed' || evidence.isComplete;
   }
 
   next(): BlockStamp {
-    const nowMs = this.deps.nowMs();
-    const tree = this.deps.tree();
+    const nowMs = this.context.nowMs();
+    const { tree } = this.context;
     if (!this.isStamping) {
       this.isStamping = true;
       this.adoptOffset();
@@ -109,7 +98,7 @@ export class LogClock {
     }
     const before = this.offsetMs;
     const canCorrect = tree.featureLevel >= Feature.clockOffset;
-    const evidence = this.deps.evidence(nowMs);
+    const evidence = this.context.voterClocks.evidence(nowMs);
     const exactMs = this.referenceMs === 0 ? this.resume(evidence, canCorrect) : this.advance(evidence, canCorrect, nowMs);
     // Keep fractional milliseconds in the reference time. Otherwise blocks less than a millisecond apart would never advance the time.
     this.referenceMs = Math.max(exactMs, this.lastMs, 1);
@@ -117,7 +106,9 @@ export class LogClock {
     this.isReferenceCurrent = true;
     this.lastMs = Math.floor(this.referenceMs);
     if (this.offsetMs === before) return { timeMs: this.lastMs, clockOffsetMs: null };
-    this.deps.onCorrected(this.offsetMs - before);
+    this.context.host.log('warn', "adjusted cluster time to match the voters' clocks; the remaining lifetime of TTL znodes is unchanged", {
+      stepMs: this.offsetMs - before,
+    });
     return { timeMs: this.lastMs, clockOffsetMs: this.offsetMs };
   }
 
@@ -133,10 +124,10 @@ export class LogClock {
   }
 
   private read(): { readonly clusterMs: number; readonly clocksMs: number } {
-    const nowMs = this.deps.nowMs();
-    const { lastTimeMs } = this.deps.tree();
+    const nowMs = this.context.nowMs();
+    const { lastTimeMs } = this.context.tree;
     const expectedMs = this.isStamping ? this.expectedMs(nowMs) + this.offsetMs : lastTimeMs;
-    const evidence = this.deps.evidence(nowMs);
+    const evidence = this.context.voterClocks.evidence(nowMs);
     const clocksMs = evidence.type === 'disputed' ? clamp(expectedMs, evidence) : evidence.wallMs;
     if (lastTimeMs > clocksMs) return { clusterMs: lastTimeMs, clocksMs };
     // Report that cluster time is behind only after this leader has timestamped a block. Before that, an old log time only means that
@@ -150,7 +141,7 @@ export class LogClock {
    * The reference time is lowered by the same amount, so that the correction does not count twice.
    */
   private adoptOffset(): void {
-    const { clockOffsetMs } = this.deps.tree();
+    const { clockOffsetMs } = this.context.tree;
     if (clockOffsetMs > this.offsetMs && this.referenceMs !== 0) {
       this.referenceMs = Math.max(1, this.referenceMs - (clockOffsetMs - this.offsetMs));
       this.isReferenceCurrent = false;
@@ -204,9 +195,9 @@ export class LogClock {
     return isPlausible ? evidence.wallMs : expectedMs;
   }
 
-  /** The greatest age that the last timestamp of a running cluster can plausibly have. */
+  /** The greatest age that the last timestamp of a running cluster can plausibly have. The reaper logs one in each of its intervals. */
   private get plausibleMs(): number {
-    return 2 * this.deps.stampIntervalMs + SLEW_SLACK_MS;
+    return 2 * this.context.options.reapIntervalMs + SLEW_SLACK_MS;
   }
 }
 

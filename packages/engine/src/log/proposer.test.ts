@@ -1,4 +1,5 @@
 import { EntryGroupBuilder } from '@grove/wire';
+import { fakeContext } from '../testing/fake-context';
 import { Proposer } from './proposer';
 
 function group(origin: number, epoch: number, first: number, count: number): Uint8Array {
@@ -27,25 +28,36 @@ interface State {
 function createProposer(blockBytesMax = 1_000_000, waitingBytesMax = 1_000_000): { proposer: Proposer; blocks: number[]; state: State } {
   const blocks: number[] = [];
   const state = { undurable: 0, uncommitted: false, unapplied: 0, appliedNumber: 0, leads: true, diskHangs: false };
-  const proposer = new Proposer(
-    {
-      canPropose: () => state.leads,
-      isDiskOverdue: () => false,
-      undurableBlocks: () => state.undurable,
-      hasUncommitted: () => state.uncommitted || (state.undurable > 0 && !state.diskHangs),
-      unappliedBytes: () => state.unapplied,
-      appliedNumber: () => state.appliedNumber,
-      screen: (groups) => groups,
-      propose: (count) => {
-        blocks.push(count);
-        state.undurable += 1;
+  const step = ({ count }: { count: number }): void => {
+    blocks.push(count);
+    state.undurable += 1;
+  };
+  const context = fakeContext({
+    options: { blockBytesMax, maxWaitingBytes: waitingBytesMax },
+    raft: {
+      get canPropose() {
+        return state.leads;
+      },
+      get undurableBlocks() {
+        return state.undurable;
+      },
+      get lastIndex() {
+        return state.uncommitted || (state.undurable > 0 && !state.diskHangs) ? 1 : 0;
+      },
+      commitIndex: 0,
+      distances: { entriesBetween: () => 0 },
+    },
+    apply: {
+      get heldBytes() {
+        return state.unapplied;
       },
     },
-    { canStamp: () => true, next: () => ({ timeMs: 1, clockOffsetMs: null }) },
-    blockBytesMax,
-    waitingBytesMax,
-    () => undefined,
-  );
+    tree: { lastOriginNumber: () => state.appliedNumber, requestIds: { isForgottenZxidReplicated: true } },
+    logClock: { canStamp: () => true, next: () => ({ timeMs: 1, clockOffsetMs: null }) },
+    busy: { onStep: () => undefined },
+    consensus: { step },
+  });
+  const proposer = new Proposer(context);
   return { proposer, blocks, state };
 }
 

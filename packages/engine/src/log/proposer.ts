@@ -1,26 +1,8 @@
-import { encodeBlockBody, readGroupHeader } from '@grove/wire';
 import type { ReplicaId } from '@grove/raft';
-import type { LogClock } from './log-clock';
-
-/** The proposer's view of consensus. */
-export interface ProposalTarget {
-  /** Returns true if this replica is the leader and accepts proposals. */
-  canPropose(): boolean;
-  /** Returns true while the leader's disk is stalled. The groups then wait for the disk or for a successor. */
-  isDiskOverdue(): boolean;
-  /** Returns the number of blocks that are not yet on this replica's disk. */
-  undurableBlocks(): number;
-  /** Returns the bytes of the log that are not yet applied here, whether committed or not. */
-  unappliedBytes(): number;
-  /** Returns true if the end of the log is not committed yet. */
-  hasUncommitted(): boolean;
-  /** `origins` are the replicas that forwarded the entries. */
-  propose(count: number, body: Uint8Array, origins: readonly ReplicaId[]): void;
-  /** Returns the groups to log in place of `groups`, in a block of `count` entries with the log time `timeMs`. */
-  screen(groups: readonly Uint8Array[], count: number, timeMs: number): readonly Uint8Array[];
-  /** Returns the number of the last applied entry that the given replica forwarded in this epoch. */
-  appliedNumber(origin: ReplicaId, epoch: number): number;
-}
+import { Feature } from '@grove/tree';
+import { encodeBlockBody, readGroupHeader } from '@grove/wire';
+import type { Context } from '../context';
+import { withoutLateWrites } from './late-writes';
 
 interface WaitingGroup {
   readonly bytes: Uint8Array;
@@ -54,17 +36,7 @@ export class Proposer {
   private readonly expected = new Map<ReplicaId, Expected>();
   private lastBlockEntries = 0;
 
-  /**
-   * `waitingBytesMax` limits both the groups that wait to be proposed and the unapplied log. If the waiting groups reach the limit, new
-   * groups are rejected and their senders resend them. If the unapplied log reaches the limit, no more blocks are built.
-   */
-  constructor(
-    private readonly target: ProposalTarget,
-    private readonly clock: Pick<LogClock, 'canStamp' | 'next'>,
-    private readonly blockBytesMax: number,
-    private readonly waitingBytesMax: number,
-    private readonly onProposed: (entries: number, bytes: number) => void,
-  ) {}
+  constructor(private readonly context: Context) {}
 
   /** Drops the waiting groups when leadership begins or ends. Each replica resends its dropped groups to the current leader. */
   reset(): void {
@@ -85,9 +57,12 @@ export class Proposer {
     return this.lastBlockEntries === 1 && this.waiting.length === 1 && this.waiting[0]?.count === 1;
   }
 
-  /** Adds a group to the next block. Duplicates that this leader has already seen are dropped. */
+  /**
+   * Adds a group to the next block. Duplicates that this leader has already seen are dropped. If the waiting groups have reached
+   * `maxWaitingBytes`, the group is rejected, and its sender resends it.
+   */
   add(group: Uint8Array): GroupVerdict {
-    if (!this.target.canPropose() || this.waitingBytes >= this.waitingBytesMax) return { taken: false, expected: null };
+    if (!this.context.raft.canPropose || this.waitingBytes >= this.context.options.maxWaitingBytes) return { taken: false, expected: null };
     const header = readGroupHeader(group);
     if (header === null || header.count === 0) return ACCEPTED;
     const next = header.firstNumber + header.count;
@@ -111,16 +86,8 @@ export class Proposer {
    * Returns true if there is no gap between the sender's last applied entry and this group. The applied state must be checked because
    * entries that an earlier leader committed are not resent, so this leader may never receive them.
    */
-  private followsApplied({
-    originReplica,
-    originEpoch,
-    firstNumber,
-  }: {
-    originReplica: ReplicaId;
-    originEpoch: number;
-    firstNumber: number;
-  }): boolean {
-    return firstNumber <= this.target.appliedNumber(originReplica, originEpoch) + 1;
+  private followsApplied(header: { originReplica: ReplicaId; originEpoch: number; firstNumber: number }): boolean {
+    return header.firstNumber <= this.context.tree.lastOriginNumber(header.originReplica, header.originEpoch) + 1;
   }
 
   /**
@@ -144,23 +111,24 @@ export class Proposer {
   /**
    * Builds the next block once the previous block is committed. This does not wait for the previous block to reach this replica's own disk,
    * because the disk may be hung. If enough entries are waiting to fill a block, that block is built without waiting for the commit, as
-   * soon as the local disk has caught up.
+   * soon as the local disk has caught up. No block is built while that disk is stalled, or while the unapplied log is at `maxWaitingBytes`.
    */
   pump(): void {
+    const { apply, logClock, options, raft } = this.context;
     while (
       this.waiting.length > 0 &&
-      this.target.canPropose() &&
-      !this.target.isDiskOverdue() &&
-      (!this.target.hasUncommitted() || (this.waitingBytes >= this.blockBytesMax && this.target.undurableBlocks() === 0)) &&
-      this.target.unappliedBytes() < this.waitingBytesMax &&
-      this.clock.canStamp()
+      raft.canPropose &&
+      !raft.isDiskOverdue &&
+      (raft.commitIndex >= raft.lastIndex || (this.waitingBytes >= options.blockBytesMax && raft.undurableBlocks === 0)) &&
+      apply.heldBytes < options.maxWaitingBytes &&
+      logClock.canStamp()
     ) {
       let bytes = 0;
       let count = 0;
       let groups = 0;
       const origins: ReplicaId[] = [];
       for (const group of this.waiting) {
-        if (groups > 0 && (bytes + group.bytes.length > this.blockBytesMax || count + group.count > BLOCK_ENTRIES_MAX)) break;
+        if (groups > 0 && (bytes + group.bytes.length > options.blockBytesMax || count + group.count > BLOCK_ENTRIES_MAX)) break;
         bytes += group.bytes.length;
         count += group.count;
         groups += 1;
@@ -168,11 +136,19 @@ export class Proposer {
       }
       const taken = this.waiting.splice(0, groups).map((group) => group.bytes);
       this.waitingBytes -= bytes;
-      const { timeMs, clockOffsetMs } = this.clock.next();
-      const body = encodeBlockBody(timeMs, this.target.screen(taken, count, timeMs), clockOffsetMs);
-      this.lastBlockEntries = count;
-      this.target.propose(count, body, origins);
-      this.onProposed(count, body.length);
+      this.propose(taken, count, origins);
     }
+  }
+
+  /** `origins` are the replicas that forwarded the `count` entries. */
+  private propose(groups: readonly Uint8Array[], count: number, origins: readonly ReplicaId[]): void {
+    const { busy, consensus, host, logClock, raft, tree } = this.context;
+    const { timeMs, clockOffsetMs } = logClock.next();
+    const unapplied = raft.distances.entriesBetween(tree.appliedZxid, raft.lastIndex);
+    const body = encodeBlockBody(timeMs, withoutLateWrites(groups, tree, unapplied, count, timeMs), clockOffsetMs);
+    this.lastBlockEntries = count;
+    busy.onStep(body.length);
+    consensus.step({ type: 'propose', count, body, waiting: tree.featureLevel >= Feature.earlyCommit ? origins : [] });
+    host.observe.proposed(count, body.length);
   }
 }

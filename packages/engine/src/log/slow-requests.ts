@@ -1,7 +1,7 @@
 import { encodeBlockBody, operationTypeOf, pathOfOperation, readGroupHeader, visitBlockBody } from '@grove/wire';
 import type { Caller } from '../api';
+import type { Context } from '../context';
 import type { SlowRequest } from '../ports';
-import type { BlockTimes } from './block-times';
 import { truncatePath } from './truncate-path';
 
 /** Rate limit for slow-request reports. After a disk stall, thousands of requests are slow for the same reason. */
@@ -36,21 +36,17 @@ export interface AnsweredRead {
 
 /** Reports slow requests with a latency breakdown. For a request that is not slow, the only overhead is one comparison. */
 export class SlowRequests {
+  /** Requests that take longer than this are reported. Infinity disables reporting. */
+  readonly slowMs = this.context.options.slowRequestMs === 0 ? Infinity : this.context.options.slowRequestMs;
   private untilMs = 0;
   private reported = 0;
   private suppressedCount = 0;
 
-  constructor(
-    /** Requests that take longer than this are reported. Infinity disables reporting. */
-    readonly slowMs: number,
-    private readonly nowMs: () => number,
-    private readonly times: BlockTimes,
-    private readonly report: (request: SlowRequest) => void,
-  ) {}
+  constructor(private readonly context: Context) {}
 
   write({ group, number, zxid, caller, arrivedMs, sentMs, appliedMs }: AppliedWrite): void {
     if (!this.mayReport()) return;
-    const time = this.times.of(zxid);
+    const time = this.context.blockTimes.of(zxid);
     const parts: { name: string; ms: number }[] = [];
     let fromMs = arrivedMs;
     const part = (name: string, untilMs: number | undefined): void => {
@@ -88,7 +84,7 @@ export class SlowRequests {
   }
 
   private mayReport(): boolean {
-    const nowMs = this.nowMs();
+    const nowMs = this.context.nowMs();
     if (nowMs >= this.untilMs) {
       this.untilMs = nowMs + REPORT_WINDOW_MS;
       this.reported = 0;
@@ -108,7 +104,7 @@ export class SlowRequests {
     diskMs: number | null,
   ): void {
     this.reported += 1;
-    this.report({
+    this.context.host.observe.slowRequest({
       operation: operationTypeOf(field) ?? 'session',
       path: truncatePath(path),
       sessionId,

@@ -1,5 +1,5 @@
 import type { Message, ReplicaId } from '@grove/raft';
-import type { Clock } from '../ports';
+import type { Context } from '../context';
 
 /** Maximum difference between clocks that are considered to agree. */
 export const CLOCK_TOLERANCE_MS = 2_000;
@@ -34,18 +34,14 @@ export class VoterClocks {
   /** Recent requests for readings, oldest first. A vote request counts as round 0 of its term. */
   private requests: { readonly term: number; readonly round: number; readonly sentMs: number }[] = [];
 
-  constructor(
-    private readonly replica: ReplicaId,
-    private readonly clock: Pick<Clock, 'nowMs' | 'wallMs'>,
-    private readonly voters: () => readonly ReplicaId[],
-  ) {}
+  constructor(private readonly context: Context) {}
 
   /** Called before a vote request or a heartbeat is sent. */
   onRequest(request: Message): void {
     const round = roundOf(request);
     if (round === null) return;
     const { term } = request;
-    const sentMs = this.clock.nowMs();
+    const sentMs = this.context.nowMs();
     const last = this.requests.at(-1);
     if (last?.term === term && (round <= last.round || sentMs - last.sentMs < REQUEST_SPACING_MS)) return;
     this.requests = [...this.requests.filter((each) => sentMs - each.sentMs <= ROUND_TRIP_MS_MAX), { term, round, sentMs }];
@@ -53,7 +49,7 @@ export class VoterClocks {
 
   record(peer: ReplicaId, reply: Message, wallMs: number): void {
     const round = roundOf(reply);
-    const receivedMs = this.clock.nowMs();
+    const receivedMs = this.context.nowMs();
     if (round === null) return;
     const isRecent = this.requests.some(
       (each) => each.term === reply.term && each.round <= round && receivedMs - each.sentMs <= ROUND_TRIP_MS_MAX,
@@ -62,13 +58,13 @@ export class VoterClocks {
   }
 
   evidence(nowMs: number): ClockEvidence {
-    const wallMs = this.clock.wallMs();
-    const voters = this.voters();
+    const wallMs = this.context.clock.wallMs();
+    const voters = this.context.voters;
     const majority = (voters.length >> 1) + 1;
     const times: number[] = [];
     let agreeing = 0;
     for (const voter of voters) {
-      const timeMs = voter === this.replica ? wallMs : this.timeOf(voter, nowMs);
+      const timeMs = voter === this.context.replica ? wallMs : this.timeOf(voter, nowMs);
       if (timeMs === null) continue;
       if (Math.abs(timeMs - wallMs) <= CLOCK_TOLERANCE_MS) agreeing += 1;
       if (agreeing >= majority) return { type: 'confirmed', wallMs };

@@ -1,10 +1,9 @@
 import { completed, electorateOf, isQuorum, stepTowards } from '@grove/raft';
-import type { ClusterConfig, ConfigRejection, Input, Raft, ReplicaId } from '@grove/raft';
-import type { TreeApi } from '@grove/tree';
+import type { ClusterConfig, ConfigRejection, Raft, ReplicaId } from '@grove/raft';
 import { ErrorCode, encodeMembership } from '@grove/wire';
 import type { ControlMessage, DryRun, MembershipChange } from '@grove/wire';
+import type { Context } from '../context';
 import { applyChange, clusterMembers, hasJoint, versionOf } from './configuration-rules';
-import type { LevelBlocker } from './feature-levels';
 
 export type MembershipReply = Extract<ControlMessage, { type: 'membershipChangeReply' }>;
 
@@ -14,20 +13,6 @@ interface Verdict {
   /** Null if the change is expected to succeed. */
   readonly refusal: ConfigRejection | null;
   readonly successors: readonly ReplicaId[];
-}
-
-export interface ChangeProposerDeps {
-  readonly replica: ReplicaId;
-  raft(): Raft;
-  step(input: Input): void;
-  tree(): TreeApi;
-  appliedIndex(): number;
-  /** Returns true if this replica is the leader and has committed its no-op entry. */
-  isReadyLeader(): boolean;
-  /** Returns the reason why the feature level cannot be raised to `level` now, or null. */
-  blockerOfLevel(level: number): LevelBlocker | null;
-  /** Leader only: proposes the log block that raises the feature level. */
-  proposeLevel(level: number): void;
 }
 
 /** Maximum number of membership change requests whose replies are remembered in one term. */
@@ -59,7 +44,7 @@ export class ChangeProposer {
   /** The `connectedMembers` of each member's latest session report in this term. */
   readonly connections = new Map<ReplicaId, number>();
 
-  constructor(private readonly host: ChangeProposerDeps) {}
+  constructor(private readonly context: Context) {}
 
   /** Clears the per-term state after a leader change. */
   forget(): void {
@@ -74,9 +59,9 @@ export class ChangeProposer {
    * ignored, and the requester must find out their outcome itself. Must not be called from within a Raft step.
    */
   take(from: ReplicaId, term: number, token: number, change: MembershipChange, isMember: boolean): MembershipReply | null {
-    const { host } = this;
-    const raft = host.raft();
-    if (term !== raft.term || !host.isReadyLeader()) return null;
+    const { context } = this;
+    const { raft } = context;
+    if (term !== raft.term || !context.leader.isReadyLeader) return null;
     const key = `${from} ${token}`;
     const before = this.replies.get(key);
     if (before !== undefined) return before;
@@ -95,13 +80,13 @@ export class ChangeProposer {
     const current = raft.blockerOf(raft.config);
     if (current?.kind === 'inProgress')
       return buildReply(ErrorCode.RECONFIGINPROGRESS, 'another membership change is in progress; retry after it has finished');
-    if (current?.kind === 'handingOver' || host.appliedIndex() < raft.configIndex) return null;
-    const version = versionOf(host.tree());
+    if (current?.kind === 'handingOver' || context.apply.appliedIndex < raft.configIndex) return null;
+    const version = versionOf(context.tree);
     if (change.version !== null && change.version !== version) {
       return buildReply(ErrorCode.BADVERSION, `version mismatch: the current membership version is ${version}; check the members again`);
     }
     if (change.featureLevel !== undefined) return this.raise(change, key, buildReply);
-    const requested = applyChange(raft.config, change, hasJoint(host.tree()));
+    const requested = applyChange(raft.config, change, hasJoint(context.tree));
     if (typeof requested === 'string') return buildReply(ErrorCode.BADARGUMENTS, requested);
     if (requested === raft.config && change.dryRun !== true) return buildReply(0, '', version);
     const config = stepTowards(raft.config, requested);
@@ -116,11 +101,11 @@ export class ChangeProposer {
       // throughout.
       const to = this.successor(raft, successors);
       if (to === null) return buildReply(ErrorCode.NEWCONFIGNOQUORUM, refusal?.text ?? NO_SUCCESSOR);
-      host.step({ type: 'transferLeadership', to });
+      context.step({ type: 'transferLeadership', to });
       return null;
     }
     if (refusal !== null) return buildReply(codeOf(refusal), refusal.text);
-    host.step({ type: 'proposeConfig', config });
+    context.step({ type: 'proposeConfig', config });
     // Raft validates the change again when it is proposed, and may reject it if this process was paused since the first validation. The
     // requester then retries.
     if (raft.config !== config) return null;
@@ -132,8 +117,8 @@ export class ChangeProposer {
    * Raft's verdict on it. If the change displaces this leader, `successors` are the voters that may take over and handle it.
    */
   private evaluate(requested: ClusterConfig, config: ClusterConfig, rejection: ConfigRejection | null): Verdict {
-    const { replica } = this.host;
-    const raft = this.host.raft();
+    const { replica } = this.context;
+    const { raft } = this.context;
     const isOwnDecision = !isDisplaced(replica, raft.config, requested) || (rejection !== null && rejection.kind !== 'noQuorum');
     if (isOwnDecision) return { refusal: withRemedy(rejection), successors: [] };
     const others = raft.config.members.filter(({ id, voter }) => voter && id !== replica).map(({ id }) => id);
@@ -156,12 +141,12 @@ export class ChangeProposer {
   private encodeDryRun(
     requested: ClusterConfig,
     rejection: ConfigRejection | null,
-    featureLevel = this.host.tree().featureLevel,
+    featureLevel = this.context.tree.featureLevel,
   ): Uint8Array {
-    const { host } = this;
-    const raft = host.raft();
+    const { context } = this;
+    const { raft } = context;
     const members = clusterMembers(completed(requested));
-    const isSelf = (id: ReplicaId): boolean => id === host.replica;
+    const isSelf = (id: ReplicaId): boolean => id === context.replica;
     const dryRun: DryRun = {
       code: rejection === null ? 0 : codeOf(rejection),
       message: rejection?.text ?? '',
@@ -171,27 +156,27 @@ export class ChangeProposer {
         behind: isSelf(replica) ? 0 : raft.distances.entriesBetween(raft.matchIndexOf(replica), raft.commitIndex),
       })),
     };
-    return encodeMembership({ members, version: versionOf(host.tree()), featureLevel, dryRun });
+    return encodeMembership({ members, version: versionOf(context.tree), featureLevel, dryRun });
   }
 
   private raise(change: MembershipChange, key: string, buildReply: ReplyBuilder): MembershipReply | null {
-    const { host } = this;
-    const raft = host.raft();
+    const { context } = this;
+    const { raft } = context;
     const { featureLevel = 0, joining, leaving, members } = change;
     if (members !== null || joining.length > 0 || leaving.length > 0) {
       return buildReply(ErrorCode.BADARGUMENTS, 'a request can change either the feature level or the members, not both');
     }
-    const isRaised = host.tree().featureLevel >= featureLevel;
-    if (isRaised && change.dryRun !== true) return buildReply(0, '', versionOf(host.tree()));
-    const rejection = isRaised ? null : host.blockerOfLevel(featureLevel);
+    const isRaised = context.tree.featureLevel >= featureLevel;
+    if (isRaised && change.dryRun !== true) return buildReply(0, '', versionOf(context.tree));
+    const rejection = isRaised ? null : context.levels.blockerOf(featureLevel);
     if (rejection?.mayPass === true && !this.hasPersisted(key, NO_REPORT_POLLS)) return null;
     if (change.dryRun === true) {
       const refusal = rejection === null ? null : ({ kind: 'notAllowed', text: rejection.text } as const);
-      return { ...buildReply(0, ''), dryRun: this.encodeDryRun(raft.config, refusal, Math.max(featureLevel, host.tree().featureLevel)) };
+      return { ...buildReply(0, ''), dryRun: this.encodeDryRun(raft.config, refusal, Math.max(featureLevel, context.tree.featureLevel)) };
     }
     if (rejection !== null) return buildReply(ErrorCode.BADARGUMENTS, rejection.text);
     const before = raft.lastIndex;
-    host.proposeLevel(featureLevel);
+    context.levels.propose(featureLevel);
     return raft.lastIndex === before ? null : this.remember(key, buildReply(0, '', raft.lastIndex, raft.term));
   }
 

@@ -1,10 +1,8 @@
-import type { ClusterConfig, Raft, ReplicaId } from '@grove/raft';
-import type { TreeApi } from '@grove/tree';
+import type { ClusterConfig, ReplicaId } from '@grove/raft';
 import { ErrorCode, decodeMembership, encodeControl, encodeMembershipChange } from '@grove/wire';
 import type { Membership, MembershipChange } from '@grove/wire';
-import type { PeerTransport } from '../ports';
-import type { ReadBarrier } from '../reads/read-barrier';
-import type { ChangeProposer, MembershipReply } from './change-proposer';
+import type { Context } from '../context';
+import type { MembershipReply } from './change-proposer';
 import { clusterMembers, hasJoint, isInEffect, levelBlocker, versionOf } from './configuration-rules';
 
 type Done = (membership: Membership) => void;
@@ -36,22 +34,6 @@ interface Applied {
   readonly config: ClusterConfig;
 }
 
-export interface ChangeRequestsDeps {
-  readonly replica: ReplicaId;
-  readonly barrier: ReadBarrier;
-  readonly transport: PeerTransport;
-  readonly proposer: ChangeProposer;
-  raft(): Raft;
-  leaderId(): ReplicaId | null;
-  tree(): TreeApi;
-  appliedIndex(): number;
-  /** Returns the configuration as of the applied index. */
-  committedConfig(): ClusterConfig;
-  nowMs(): number;
-  /** Runs the callback at the end of this tick. */
-  defer(run: () => void): void;
-}
-
 /** Number of request tokens per epoch. Each process start has its own epoch, and therefore its own range of tokens. */
 const TOKENS_PER_EPOCH = 2 ** 20;
 const EPOCH_MODULUS = 2 ** 32;
@@ -71,27 +53,19 @@ export class ChangeRequests {
   private readonly requests = new Set<Request>();
   /** All configurations applied after index `knownAfter`. */
   private applied: Applied[] = [];
-  private knownAfter: number;
-  private lastToken: number;
+  private knownAfter = this.context.startup.recovered.position.index;
+  private lastToken = (this.context.startup.recovered.epoch % EPOCH_MODULUS) * TOKENS_PER_EPOCH;
 
-  /** `epoch` is unique to this process start. */
-  constructor(
-    private readonly host: ChangeRequestsDeps,
-    epoch: number,
-    appliedIndex: number,
-  ) {
-    this.lastToken = (epoch % EPOCH_MODULUS) * TOKENS_PER_EPOCH;
-    this.knownAfter = appliedIndex;
-  }
+  constructor(private readonly context: Context) {}
 
   /** Submits a membership change. The caller must have caught up with the leader at some point after the request arrived. */
   submit(change: MembershipChange, done: Done, fail: Fail): void {
-    const rejection = levelBlocker(change, hasJoint(this.host.tree()));
+    const rejection = levelBlocker(change, hasJoint(this.context.tree));
     if (rejection !== null) {
       fail(ErrorCode.BADARGUMENTS, rejection);
       return;
     }
-    const nowMs = this.host.nowMs();
+    const nowMs = this.context.nowMs();
     const request: Request = {
       token: this.takeToken(),
       change,
@@ -99,7 +73,7 @@ export class ChangeRequests {
       deadlineMs: nowMs + TIMEOUT_MS,
       done,
       fail,
-      versionBefore: versionOf(this.host.tree()),
+      versionBefore: versionOf(this.context.tree),
       term: 0,
       sentMs: -Infinity,
       placed: null,
@@ -112,7 +86,7 @@ export class ChangeRequests {
   /** Called periodically to resend lost requests and time out old ones. */
   poll(): void {
     if (this.requests.size === 0) return;
-    const nowMs = this.host.nowMs();
+    const nowMs = this.context.nowMs();
     for (const request of [...this.requests]) {
       if (request.deadlineMs > nowMs) this.advance(request);
       else if (request.term === 0)
@@ -122,7 +96,7 @@ export class ChangeRequests {
   }
 
   onReply(from: ReplicaId, reply: MembershipReply): void {
-    if (from !== this.host.leaderId() || reply.term !== this.host.raft().term) return;
+    if (from !== this.context.leader.id || reply.term !== this.context.raft.term) return;
     for (const request of this.requests) {
       if (request.token === reply.token && request.term === reply.term && request.placed === null) this.take(request, reply);
     }
@@ -142,7 +116,7 @@ export class ChangeRequests {
   /** Called after a snapshot is installed. The terms of the entries that it covers are unknown. */
   onSnapshot(): void {
     this.applied = [];
-    this.knownAfter = this.host.appliedIndex();
+    this.knownAfter = this.context.apply.appliedIndex;
     this.onProgress();
   }
 
@@ -182,28 +156,28 @@ export class ChangeRequests {
   }
 
   private advance(request: Request): void {
-    const { host } = this;
+    const { context } = this;
     if (request.placed !== null || request.isResolving) return;
-    const { term } = host.raft();
+    const { term } = context.raft;
     if (request.term !== 0 && request.term !== term) {
       this.resolveOutcome(request);
       return;
     }
-    const leader = host.leaderId();
-    const nowMs = host.nowMs();
+    const leader = context.leader.id;
+    const nowMs = context.nowMs();
     if (leader === null || nowMs - request.sentMs < RESEND_INTERVAL_MS) return;
     request.term = term;
     request.sentMs = nowMs;
     const { token, bytes, change } = request;
-    if (leader === host.replica) {
+    if (leader === context.replica) {
       // Defer the call, because this code may be running inside a Raft step.
-      host.defer(() => {
-        const reply = host.proposer.take(leader, term, token, change, true);
+      context.defer(() => {
+        const reply = context.changeProposer.take(leader, term, token, change, true);
         if (reply !== null) this.onReply(leader, reply);
       });
       return;
     }
-    host.transport.send(leader, 'control', encodeControl({ type: 'membershipChange', term, token, change: bytes }));
+    context.transport.send(leader, 'control', encodeControl({ type: 'membershipChange', term, token, change: bytes }));
   }
 
   private take(request: Request, reply: MembershipReply): void {
@@ -232,12 +206,12 @@ export class ChangeRequests {
    */
   private resolveOutcome(request: Request): void {
     request.isResolving = true;
-    this.host.barrier.linearizable({
+    this.context.barrier.linearizable({
       onBarrier: () => {
         request.isResolving = false;
         if (!this.requests.has(request)) return;
-        const config = this.host.committedConfig();
-        const version = versionOf(this.host.tree());
+        const config = this.context.committedConfig;
+        const version = versionOf(this.context.tree);
         // The configuration is still joint. The current leader will complete the change, and the outcome is checked again after that.
         if (config.joint !== undefined) return;
         if (version === request.versionBefore || request.change.dryRun === true) this.retry(request);
@@ -256,7 +230,7 @@ export class ChangeRequests {
 
   /** Resubmits a request that is known to have had no effect. */
   private retry(request: Request): void {
-    request.versionBefore = versionOf(this.host.tree());
+    request.versionBefore = versionOf(this.context.tree);
     request.placed = null;
     request.term = 0;
     request.token = this.takeToken();
@@ -266,10 +240,10 @@ export class ChangeRequests {
 
   private settle(request: Request): void {
     const { placed } = request;
-    if (placed === null || this.host.appliedIndex() < placed.index) return;
+    if (placed === null || this.context.apply.appliedIndex < placed.index) return;
     if (placed.term === 0) {
       // No change was needed. Return the current membership.
-      this.succeeded(request, this.host.committedConfig(), versionOf(this.host.tree()));
+      this.succeeded(request, this.context.committedConfig, versionOf(this.context.tree));
       return;
     }
     const found = this.applied.find(({ index }) => index === placed.index);
@@ -277,7 +251,7 @@ export class ChangeRequests {
       // A committed joint configuration is always completed, so look for the final configuration that follows it.
       const end = this.applied.find(({ index, config }) => index >= found.index && config.joint === undefined);
       if (end !== undefined) this.succeeded(request, end.config, end.version);
-    } else if (placed.index > this.knownAfter || versionOf(this.host.tree()) < placed.index) this.retry(request);
+    } else if (placed.index > this.knownAfter || versionOf(this.context.tree) < placed.index) this.retry(request);
     else
       this.failed(
         request,
@@ -287,7 +261,7 @@ export class ChangeRequests {
   }
 
   private succeeded(request: Request, config: ClusterConfig, version: number): void {
-    const { featureLevel } = this.host.tree();
+    const { featureLevel } = this.context.tree;
     const requestedLevel = request.change.featureLevel ?? 0;
     if (featureLevel < requestedLevel) {
       this.failed(request, ErrorCode.BADARGUMENTS, `the leader does not support feature level ${requestedLevel}; upgrade it first`);

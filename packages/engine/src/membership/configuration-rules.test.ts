@@ -1,22 +1,19 @@
 import { SkippedRanges } from '@grove/raft';
-import type { ClusterConfig, Input, Member, Raft } from '@grove/raft';
+import type { ClusterConfig, Member, Raft } from '@grove/raft';
 import { ErrorCode } from '@grove/wire';
+import { memberContextOf } from '../testing/engine-context';
 import { TestClient, TestCluster, create } from '../testing/test-cluster';
 import type { TestReplica } from '../testing/test-cluster';
 import { promotion } from './configuration-rules';
 
-interface Inside {
-  readonly live: { readonly consensus: { readonly raft: Raft; step(input: Input): void } };
-}
-
 /** Edits the leader's membership and waits until the leader has appended the change. */
 function change(testCluster: TestCluster, edit: (members: readonly Member[]) => readonly Member[]): void {
-  const { consensus } = (testCluster.leader?.engine as unknown as Inside).live;
+  const { consensus, raft } = memberContextOf(testCluster.leader?.engine);
   testCluster.clock.until(() => {
-    const config: ClusterConfig = { members: edit(consensus.raft.config.members) };
+    const config: ClusterConfig = { members: edit(raft.config.members) };
     // Raft rejects the proposal until the previous configuration change is committed.
     consensus.step({ type: 'proposeConfig', config });
-    return consensus.raft.config === config;
+    return raft.config === config;
   });
 }
 

@@ -1,24 +1,10 @@
-import type { ClusterConfig, ReplicaId } from '@grove/raft';
-import type { TreeApi } from '@grove/tree';
+import type { ReplicaId } from '@grove/raft';
+import type { Context } from '../context';
+import { levelBlockBody } from '../state/cluster-id';
 
 export interface LevelBlocker {
   readonly text: string;
   readonly mayPass: boolean;
-}
-
-export interface FeatureLevelsDeps {
-  readonly replica: ReplicaId;
-  /** The highest feature level that this version supports. */
-  readonly supported: number;
-  tree(): Pick<TreeApi, 'featureLevel' | 'lastTimeMs'>;
-  /** Returns the latest configuration. */
-  config(): ClusterConfig;
-  /** Returns true if the log has unapplied entries or an unapplied feature level change. */
-  hasUnapplied(): boolean;
-  nowMs(): number;
-  /** Leader only: proposes the feature level. */
-  propose(level: number): void;
-  warn(message: string, fields: Record<string, number>): void;
 }
 
 /** Maximum age of a member's report of the feature level that it supports. Members report at least twice per second. */
@@ -36,32 +22,33 @@ export class FeatureLevels {
   private readonly reported = new Map<ReplicaId, { readonly level: number; readonly atMs: number }>();
   private readonly warned = new Set<ReplicaId>();
 
-  constructor(
-    private readonly host: FeatureLevelsDeps,
-    /** The highest feature level that all initial members support, or 0 if this process did not take part in the bootstrap. */
-    private readonly bootstrapLevel: number,
-  ) {}
+  constructor(private readonly context: Context) {}
 
   recordReport(from: ReplicaId, level: number): void {
-    const { host } = this;
-    this.reported.set(from, { level, atMs: host.nowMs() });
-    if (level >= host.tree().featureLevel) this.warned.delete(from);
+    const { context } = this;
+    this.reported.set(from, { level, atMs: context.nowMs() });
+    if (level >= context.tree.featureLevel) this.warned.delete(from);
     else if (!this.warned.has(from)) {
       this.warned.add(from);
-      host.warn('a replica cannot replicate because its version does not support the cluster feature level; upgrade it', {
-        replica: from,
-        supports: level,
-        level: host.tree().featureLevel,
-      });
+      const fields: Record<string, number> = { replica: from, supports: level, level: context.tree.featureLevel };
+      context.host.log(
+        'warn',
+        'a replica cannot replicate because its version does not support the cluster feature level; upgrade it',
+        fields,
+      );
     }
   }
 
   /** Called when this replica is elected leader. If the cluster is new, sets the highest feature level that all initial members support. */
   beginNewCluster(): void {
-    const { host, bootstrapLevel } = this;
-    const tree = host.tree();
-    if (tree.lastTimeMs !== 0 || tree.featureLevel !== 0 || host.hasUnapplied()) return;
-    if (bootstrapLevel > INITIAL_LEVEL) host.propose(bootstrapLevel);
+    const { apply, startup, tree } = this.context;
+    if (tree.lastTimeMs !== 0 || tree.featureLevel !== 0 || apply.hasUnapplied) return;
+    if (startup.bootstrapLevel > INITIAL_LEVEL) this.propose(startup.bootstrapLevel);
+  }
+
+  /** Leader only: proposes the log block that raises the feature level. */
+  propose(level: number): void {
+    this.context.step({ type: 'propose', count: 1, body: levelBlockBody(level, this.context.ports.random), blockType: 'level' });
   }
 
   /**
@@ -69,14 +56,14 @@ export class FeatureLevels {
    * as a missing report from a member that has just started.
    */
   blockerOf(level: number): LevelBlocker | null {
-    const { host } = this;
-    if (level > host.supported) {
+    const { context } = this;
+    if (level > context.options.featureLevel) {
       return {
-        text: `the leader, replica ${host.replica}, supports feature levels up to ${host.supported}; choose a lower level, or upgrade all replicas`,
+        text: `the leader, replica ${context.replica}, supports feature levels up to ${context.options.featureLevel}; choose a lower level, or upgrade all replicas`,
         mayPass: false,
       };
     }
-    for (const { id } of host.config().members) {
+    for (const { id } of context.raft.config.members) {
       const supports = this.levelOf(id);
       if (supports === null) {
         return {
@@ -95,8 +82,8 @@ export class FeatureLevels {
   }
 
   private levelOf(id: ReplicaId): number | null {
-    if (id === this.host.replica) return this.host.supported;
+    if (id === this.context.replica) return this.context.options.featureLevel;
     const reported = this.reported.get(id);
-    return reported === undefined || this.host.nowMs() - reported.atMs > REPORT_MAX_AGE_MS ? null : reported.level;
+    return reported === undefined || this.context.nowMs() - reported.atMs > REPORT_MAX_AGE_MS ? null : reported.level;
   }
 }

@@ -1,22 +1,9 @@
-import type { Input, Member, Raft, ReplicaId } from '@grove/raft';
+import type { Member, ReplicaId } from '@grove/raft';
 import type { ControlMessage } from '@grove/wire';
-import type { Host } from '../ports';
+import type { Context } from '../context';
 import { replacement } from './configuration-rules';
 
 export type Probe = Extract<ControlMessage, { type: 'probe' }>;
-
-export interface IncarnationAdmissionDeps {
-  readonly log: Host['log'];
-  raft(): Raft;
-  step(input: Input): void;
-  /** Returns true if this replica is the leader and has committed its no-op entry. */
-  isReadyLeader(): boolean;
-  /** Returns the address in use for a peer. */
-  addressOf(peer: ReplicaId): string | undefined;
-  /** Returns a random number in [0, 1). */
-  random(): number;
-  nowMs(): number;
-}
 
 /** Admission normally takes a few round trips. If a replica waits longer than this, a warning is logged once. */
 const WARN_AFTER_MS = 2_000;
@@ -39,7 +26,7 @@ export class IncarnationAdmission {
   private readonly challenges = new Map<ReplicaId, { readonly address: string; readonly challenge: number }>();
   private readonly pendingProbes = new Map<ReplicaId, PendingProbe>();
 
-  constructor(private readonly host: IncarnationAdmissionDeps) {}
+  constructor(private readonly context: Context) {}
 
   forget(): void {
     this.challenges.clear();
@@ -51,20 +38,20 @@ export class IncarnationAdmission {
    * its registered address.
    */
   challengeOf(id: ReplicaId): number {
-    const { host } = this;
-    const member = host.isReadyLeader() ? host.raft().config.members.find((each) => each.id === id) : undefined;
-    if (member === undefined || host.addressOf(id) !== member.peerAddress) return 0;
+    const { context } = this;
+    const member = context.leader.isReadyLeader ? context.raft.config.members.find((each) => each.id === id) : undefined;
+    if (member === undefined || context.addresses.currentAddressOf(id) !== member.peerAddress) return 0;
     const known = this.challenges.get(id);
     if (known?.address === member.peerAddress) return known.challenge;
-    const challenge = 1 + Math.floor(host.random() * CHALLENGES);
+    const challenge = 1 + Math.floor(context.ports.random.next() * CHALLENGES);
     this.challenges.set(id, { address: member.peerAddress, challenge });
     return challenge;
   }
 
   take(probe: Probe): void {
-    const { host } = this;
-    const raft = host.raft();
-    const config = host.isReadyLeader() ? replacement(raft.config, probe) : null;
+    const { context } = this;
+    const { raft } = context;
+    const config = context.leader.isReadyLeader ? replacement(raft.config, probe) : null;
     const member = raft.config.members.find(({ id }) => id === probe.replica);
     if (config === null || member === undefined) return;
     const isReachable = member.incarnation !== '' && raft.isPeerActive(member.id);
@@ -73,11 +60,11 @@ export class IncarnationAdmission {
       return;
     }
     this.pendingProbes.delete(member.id);
-    host.step({ type: 'proposeConfig', config });
+    context.step({ type: 'proposeConfig', config });
   }
 
   private warnIfWaiting({ replica, incarnation, peerAddress }: Probe, member: Member, isReachable: boolean): void {
-    const nowMs = this.host.nowMs();
+    const nowMs = this.context.nowMs();
     const known = this.pendingProbes.get(replica);
     if (known?.incarnation !== incarnation) {
       this.pendingProbes.set(replica, { incarnation, sinceMs: nowMs, isLogged: false });
@@ -90,6 +77,6 @@ export class IncarnationAdmission {
       : peerAddress === member.peerAddress
         ? 'a process with an empty data directory has not been admitted yet: it has stopped, is unreachable at the registered address of its member ID, or its version is too old'
         : 'a member with an empty data directory is connecting from an address other than its registered one; run grove member move to admit it';
-    this.host.log('warn', reason, { replica, incarnation, asksFrom: peerAddress, membersHaveItAt: member.peerAddress });
+    this.context.host.log('warn', reason, { replica, incarnation, asksFrom: peerAddress, membersHaveItAt: member.peerAddress });
   }
 }

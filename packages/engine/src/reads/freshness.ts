@@ -1,4 +1,5 @@
-import type { ReadBarrier } from './read-barrier';
+import { SILENT_ELECTION_TIMEOUTS } from '../clients/known-leader';
+import type { Context } from '../context';
 
 /**
  * Maximum time that a local read waits for the replica to catch up. This is long enough for an election; after that, the client should try
@@ -24,13 +25,36 @@ export class Freshness {
   /** The value of `silences` (the number of gaps in contact with the leader) when freshness was last verified. */
   private verifiedSilences = -1;
   private isVerifying = false;
+  /** The result of `allowsLocalReads` in this tick, or null if no session has read yet. */
+  private resultInTurn: boolean | null = null;
+  /** Maximum time without a heartbeat from the leader that still counts as being in contact. */
+  private readonly silenceMsMax = SILENT_ELECTION_TIMEOUTS * this.context.options.electionTimeoutMsMax;
 
-  constructor(
-    private readonly barrier: ReadBarrier,
-    /** Maximum time without a heartbeat from the leader that still counts as being in contact. */
-    private readonly silenceMsMax: number,
-    private readonly electionTimeoutMsMax: number,
-  ) {}
+  constructor(private readonly context: Context) {}
+
+  /** Returns true if local reads may be served: the replica has caught up, is in contact with the leader and is not lagging. */
+  allowsLocalReads(): boolean {
+    const { clock, lag } = this.context;
+    return !lag.isStale && !lag.isCutOff && this.isFresh(clock.nowMs());
+  }
+
+  /** Like `allowsLocalReads`, but reads the clock only once per tick. */
+  allowsLocalReadsInTurn(): boolean {
+    if (this.resultInTurn !== null) return this.resultInTurn;
+    this.context.requestFlush();
+    return (this.resultInTurn = this.allowsLocalReads());
+  }
+
+  endTick(): void {
+    this.resultInTurn = null;
+  }
+
+  /** Returns true if this replica was caught up earlier, and knows that too few voters are running to form a quorum. */
+  isQuorumDown(): boolean {
+    const { leader, options, raft, transport } = this.context;
+    if (!this.wasFresh || leader.leaderlessMs < options.electionTimeoutMsMax) return false;
+    return !raft.isQuorumWith(raft.config.members.map(({ id }) => id).filter((id) => transport.isDown?.(id) !== true));
+  }
 
   /** Records a heartbeat or a new leader. Appends do not count, because a slow link can deliver old ones without a gap. */
   touch(nowMs: number, silenceMsMax = this.silenceMsMax): void {
@@ -43,7 +67,7 @@ export class Freshness {
 
   /** Called periodically on the leader. After a pause of one election timeout, it may have been replaced without knowing it. */
   touchAsLeader(nowMs: number): void {
-    this.touch(nowMs, this.electionTimeoutMsMax + TIMER_SLACK_MS);
+    this.touch(nowMs, this.context.options.electionTimeoutMsMax + TIMER_SLACK_MS);
   }
 
   /** True if the state has been fresh at least once since startup. */
@@ -63,7 +87,7 @@ export class Freshness {
     if (this.isVerifying) return;
     this.isVerifying = true;
     const silencesAtRequest = this.silences;
-    this.barrier.linearizable({
+    this.context.barrier.linearizable({
       onBarrier: () => {
         this.isVerifying = false;
         this.verifiedSilences = silencesAtRequest;

@@ -1,13 +1,10 @@
+import { fakeContext } from '../testing/fake-context';
 import { ReadBarrier } from './read-barrier';
 
 function barrier(): { readBarrier: ReadBarrier; requests: number[] } {
   const requestedTokens: number[] = [];
   const readBarrier = new ReadBarrier(
-    (token) => {
-      requestedTokens.push(token);
-    },
-    () => 10,
-    () => undefined,
+    fakeContext({ tree: { appliedZxid: 10 }, step: ({ token }: { token: number }) => requestedTokens.push(token) }),
   );
   return { readBarrier, requests: requestedTokens };
 }

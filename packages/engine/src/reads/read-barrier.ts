@@ -1,3 +1,5 @@
+import type { Context } from '../context';
+
 /** A reader that waits for a sufficiently fresh state. */
 export interface BarrierWaiter {
   /** Called once the required state is applied. `zxid` is the index that was waited for. */
@@ -24,21 +26,17 @@ export class ReadBarrier {
   /** Readers that are waiting for a zxid to be applied, sorted by zxid. */
   private waiting: Waiting[] = [];
 
-  constructor(
-    private readonly requestReadIndex: (token: number, needsNoIndex: boolean) => void,
-    private readonly appliedZxid: () => number,
-    private readonly requestFlush: () => void,
-  ) {}
+  constructor(private readonly context: Context) {}
 
   /** Notifies the waiter once this replica has applied every write that any replica acknowledged before this call. */
   linearizable(waiter: BarrierWaiter): void {
     this.queued.push(waiter);
-    this.requestFlush();
+    this.context.requestFlush();
   }
 
   /** Notifies the waiter once `zxid` is applied here, synchronously if it already is. */
   atLeast(zxid: number, waiter: BarrierWaiter): void {
-    if (zxid <= this.appliedZxid()) {
+    if (zxid <= this.context.tree.appliedZxid) {
       waiter.onBarrier(zxid);
       return;
     }
@@ -58,7 +56,7 @@ export class ReadBarrier {
       const token = this.nextToken;
       this.nextToken += 1;
       this.inFlight.set(token, waiters);
-      this.requestReadIndex(token, needsNoState);
+      this.context.step({ type: 'readIndex', token, needsNoIndex: needsNoState });
     }
   }
 
@@ -83,7 +81,7 @@ export class ReadBarrier {
 
   /** Schedules a new read index request for the readers whose request failed. */
   retry(): void {
-    if (this.queued.length > 0) this.requestFlush();
+    if (this.queued.length > 0) this.context.requestFlush();
   }
 
   /** Called after entries are applied. */

@@ -1,6 +1,7 @@
+import { Tree } from '@grove/tree';
 import { ErrorCode, encodeOperation } from '@grove/wire';
 import type { MultiPart, Operation } from '@grove/wire';
-import { Tree } from '@grove/tree';
+import { fakeContext } from '../testing/fake-context';
 import { TestClient, TestCluster, create } from '../testing/test-cluster';
 import { READ_WORK_PER_TURN, ReadBudget, readWork } from './read-budget';
 import type { WaitingReader } from './read-budget';
@@ -191,7 +192,7 @@ test('spreads slow unary reads over several ticks', () => {
 test('serves waiting readers round-robin and gives new readers their own budget', () => {
   const done: string[] = [];
   let flushRequests = 0;
-  const turn = new ReadBudget(() => (flushRequests += 1));
+  const turn = new ReadBudget(fakeContext({ requestFlush: () => (flushRequests += 1) }));
   const reader = (name: string, reads: number): WaitingReader => {
     let left = reads;
     const self = {
@@ -223,7 +224,7 @@ test('serves waiting readers round-robin and gives new readers their own budget'
 });
 
 test('identities take turns, so many waiting readers of one identity do not delay another identity', () => {
-  const turn = new ReadBudget(() => undefined);
+  const turn = new ReadBudget(fakeContext());
   const served: string[] = [];
   for (const identity of ['a', 'a', 'a', 'b']) {
     const drain = (): void => {

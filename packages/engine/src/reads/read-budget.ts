@@ -1,3 +1,4 @@
+import type { Context } from '../context';
 import { RoundRobinQueue } from '../round-robin-queue';
 
 /** Read budget per tick. One unit is a simple read of about 2 µs, so the budget is about 8 ms. */
@@ -56,7 +57,7 @@ export class ReadBudget {
   private work = 0;
   private readonly waiting = new RoundRobinQueue<WaitingReader>();
 
-  constructor(private readonly requestFlush: () => void) {}
+  constructor(private readonly context: Context) {}
 
   /** True if this tick's budget is used up, so no further read may start. A read that has started may exceed the budget. */
   get isSpent(): boolean {
@@ -68,7 +69,7 @@ export class ReadBudget {
   }
 
   wait(reader: WaitingReader): void {
-    this.requestFlush();
+    this.context.requestFlush();
     this.waiting.add(reader.identity, reader);
   }
 
@@ -81,6 +82,6 @@ export class ReadBudget {
     this.work = 0;
     for (let left = this.waiting.size; left > 0 && !this.isSpent; left -= 1) this.waiting.shift()?.drain();
     this.work = 0;
-    if (this.waiting.size > 0) this.requestFlush();
+    if (this.waiting.size > 0) this.context.requestFlush();
   }
 }

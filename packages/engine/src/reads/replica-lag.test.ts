@@ -1,5 +1,5 @@
 import { RunningClock } from '../consensus/running-clock';
-import { defaultEngineOptions } from '../index';
+import { defaultEngineOptions } from '../defaults';
 import { ReplicaLag } from './replica-lag';
 
 /** Returns when a follower first counts as stale, as behind and as cut off, if it neither applies a commit nor hears from the leader. */

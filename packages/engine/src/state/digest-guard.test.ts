@@ -1,5 +1,7 @@
 import type { TreeApi } from '@grove/tree';
+import { fakeContext } from '../testing/fake-context';
 import { DigestGuard } from './digest-guard';
+import type { Divergence } from './divergence';
 
 type Checkpoints = readonly { readonly zxid: number; readonly digest: string }[];
 
@@ -8,14 +10,14 @@ function guarded(checkpoints: Checkpoints, voters = [1, 2, 3]): { guard: DigestG
   const alarms: string[] = [];
   const outvoted: string[] = [];
   const tree: Pick<TreeApi, 'checkpoints'> = { checkpoints: () => checkpoints };
-  const guard = new DigestGuard(1, {
-    tree: () => tree as TreeApi,
-    voters: () => voters,
-    members: () => voters,
-    differs: (peer, zxid, localDigest, peerDigest) => alarms.push(`${peer} at ${zxid}: ${localDigest}, ${peerDigest}`),
-    outvoted: (zxid, localDigest, peerDigest, lastMatchingZxid) =>
-      outvoted.push(`at ${zxid}: ${localDigest}, ${peerDigest}; sound ${lastMatchingZxid}`),
-  });
+  const log = (_level: string, _message: string, { peer, zxid, mine, theirs }: Record<string, string>) =>
+    alarms.push(`${peer} at ${zxid}: ${mine}, ${theirs}`);
+  const onOutvoted: Divergence['onOutvoted'] = (zxid, localDigest, peerDigest, lastMatchingZxid) =>
+    void outvoted.push(`at ${zxid}: ${localDigest}, ${peerDigest}; sound ${lastMatchingZxid}`);
+  const raft = { config: { members: voters.map((id) => ({ id, voter: true })) } };
+  const guard = new DigestGuard(
+    fakeContext({ tree, voters, raft, host: { log, observe: { digestDiffered: () => undefined } }, divergence: { onOutvoted } }),
+  );
   return { guard, alarms, outvoted };
 }
 

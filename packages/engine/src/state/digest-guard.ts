@@ -1,6 +1,6 @@
 import type { ReplicaId } from '@grove/raft';
-import type { TreeApi } from '@grove/tree';
 import type { DigestCheckpoint, DigestReport } from '../consensus/peer-codec';
+import type { Context } from '../context';
 import { BlockDigests } from './block-digests';
 import { Witnesses } from './witnesses';
 
@@ -8,21 +8,6 @@ import { Witnesses } from './witnesses';
 const VOTES_MAX = 128;
 /** A mismatch with one peer is reported at most once in this many zxids. */
 const REPORT_DISTANCE = 1024;
-
-export interface DigestGuardDeps {
-  tree(): TreeApi;
-  /** Returns the voters of the latest configuration, which may not include this replica. */
-  voters(): readonly ReplicaId[];
-  /** Returns the voters, and the other members that have a data directory. */
-  members(): readonly ReplicaId[];
-  /** Called if a peer's state digest differs from this replica's. It is not yet known which replica is wrong. */
-  differs(peer: ReplicaId, zxid: number, localDigest: string, peerDigest: string): void;
-  /**
-   * Called if a majority of voters agrees on a state digest that differs from this replica's. `lastMatchingZxid` is the last zxid at which
-   * this replica's digest matched, or 0.
-   */
-  outvoted(zxid: number, localDigest: string, peerDigest: string, lastMatchingZxid: number): void;
-}
 
 /**
  * Compares the replicas' state digests (checksums) at equal zxids (P11). A mismatch means that two replicas applied the same log with
@@ -53,10 +38,7 @@ export class DigestGuard {
   /** The zxid of the newest unconfirmed snapshot that this process has stored. Its recipients name the same source as this replica. */
   private unconfirmedZxid = 0;
 
-  constructor(
-    readonly replica: ReplicaId,
-    private readonly host: DigestGuardDeps,
-  ) {}
+  constructor(private readonly context: Context) {}
 
   /** True if a peer's digest differed from this replica's, and no majority has confirmed this replica's state since then. */
   get isDisputed(): boolean {
@@ -69,18 +51,18 @@ export class DigestGuard {
 
   /** The replica whose unconfirmed state this replica has copied, or 0. */
   get source(): ReplicaId {
-    return this.witnesses.sourceOf(this.replica);
+    return this.witnesses.sourceOf(this.context.replica);
   }
 
   get newestBlockEnd(): number {
     return this.blocks.newestZxid;
   }
 
-  /** Must be called at startup and after a snapshot is installed, with the source of an unconfirmed snapshot or 0. */
-  onStateLoaded(source: ReplicaId): void {
-    this.loadedZxid = this.host.tree().appliedZxid;
+  /** Must be called at startup and after a snapshot is installed. */
+  onStateLoaded(): void {
+    this.loadedZxid = this.context.tree.appliedZxid;
     this.differedZxid = -1;
-    this.witnesses.setSource(this.replica, source);
+    this.witnesses.setSource(this.context.replica, this.context.snapshots.provenanceOf(this.loadedZxid).source);
     this.blocks = new BlockDigests();
     this.onBlockEnd();
   }
@@ -90,14 +72,14 @@ export class DigestGuard {
   }
 
   onBlockEnd(): void {
-    const tree = this.host.tree();
+    const { tree } = this.context;
     this.blocks.record(tree.appliedZxid, tree.digest(), tree.history.nextPosition);
   }
 
   /** Recomputes the newest digest, so that corruption shows even if no entry is applied. */
   refresh(): void {
     const zxid = this.blocks.newestZxid;
-    if (this.host.tree().appliedZxid !== zxid) return;
+    if (this.context.tree.appliedZxid !== zxid) return;
     const recorded = this.blocks.at(zxid);
     this.onBlockEnd();
     // An earlier vote that matches the changed digest came from a peer that was wrong, and may have exited since.
@@ -109,12 +91,12 @@ export class DigestGuard {
    * this replica had not yet reached their zxid.
    */
   report(): DigestReport {
-    const last = this.host.tree().checkpoints().at(-1);
+    const last = this.context.tree.checkpoints().at(-1);
     const newest = last !== undefined && last.zxid >= this.loadedZxid ? last : null;
     if (newest !== null && newest.zxid > this.comparedZxid) {
       this.comparedZxid = newest.zxid;
       if (this.agreed !== null) this.compare(this.agreed);
-      for (const checkpoint of this.host.tree().checkpoints()) this.count(checkpoint);
+      for (const checkpoint of this.context.tree.checkpoints()) this.count(checkpoint);
     }
     return { newest, agreed: this.agreed };
   }
@@ -155,15 +137,23 @@ export class DigestGuard {
     this.differedZxid = Math.max(this.differedZxid, zxid);
     if (zxid < (this.reportedZxids.get(peer) ?? -Infinity) + REPORT_DISTANCE) return;
     this.reportedZxids.set(peer, zxid);
-    this.host.differs(peer, zxid, localDigest, digest);
+    const { host } = this.context;
+    host.log('error', 'state digest mismatch: replicas applied the same log but have different states', {
+      peer,
+      zxid,
+      mine: localDigest,
+      theirs: digest,
+    });
+    host.observe.digestDiffered();
   }
 
   hasMajority(vote: DigestCheckpoint): boolean {
-    const members = this.host.members();
+    // A member that has no data directory yet has no state.
+    const members = this.context.raft.config.members.filter(({ voter, incarnation }) => voter || incarnation !== '').map(({ id }) => id);
     const agreeing = members.filter((member) =>
-      member === this.replica ? this.digestAt(vote.zxid) === vote.digest : this.hasVoted(member, vote),
+      member === this.context.replica ? this.digestAt(vote.zxid) === vote.digest : this.hasVoted(member, vote),
     );
-    if (!this.witnesses.isMajority(agreeing, this.host.voters(), members)) return false;
+    if (!this.witnesses.isMajority(agreeing, this.context.voters, members)) return false;
     for (const member of agreeing) this.clearSource(member, vote.zxid);
     return true;
   }
@@ -173,17 +163,17 @@ export class DigestGuard {
     const localDigest = this.digestAt(agreed.zxid);
     if (localDigest === undefined) return;
     if (localDigest !== agreed.digest) {
-      this.host.outvoted(agreed.zxid, localDigest, agreed.digest, this.matched?.zxid ?? 0);
+      this.context.divergence.onOutvoted(agreed.zxid, localDigest, agreed.digest, this.matched?.zxid ?? 0);
     } else if (agreed.zxid > (this.matched?.zxid ?? -1)) {
       this.matched = agreed;
-      this.clearSource(this.replica, agreed.zxid);
+      this.clearSource(this.context.replica, agreed.zxid);
     }
   }
 
   /** Returns this replica's digest at a recent checkpoint or block end. */
   digestAt(zxid: number): string | undefined {
     if (zxid < this.loadedZxid) return undefined;
-    const checkpoints = this.host.tree().checkpoints();
+    const checkpoints = this.context.tree.checkpoints();
     return this.blocks.at(zxid) ?? checkpoints.find((checkpoint) => checkpoint.zxid === zxid)?.digest;
   }
 
@@ -194,7 +184,7 @@ export class DigestGuard {
 
   /** A confirmation makes a copy a witness of its own, unless it has passed on a later state under the name of its source. */
   private clearSource(replica: ReplicaId, confirmedZxid: number): void {
-    if (replica !== this.replica || confirmedZxid >= this.unconfirmedZxid) this.witnesses.setSource(replica, 0);
+    if (replica !== this.context.replica || confirmedZxid >= this.unconfirmedZxid) this.witnesses.setSource(replica, 0);
   }
 
   private hasVoted(peer: ReplicaId, { zxid, digest }: DigestCheckpoint): boolean {

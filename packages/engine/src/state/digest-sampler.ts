@@ -1,16 +1,10 @@
 import type { ReplicaId } from '@grove/raft';
 import type { DigestSamples } from '@grove/wire';
 import type { DigestCheckpoint, DigestReport } from '../consensus/peer-codec';
-import type { DigestGuard } from './digest-guard';
+import type { Context } from '../context';
 
 /** The leader samples its newest state this often. It also waits this long for a majority before it moves on to another zxid. */
 const SAMPLE_INTERVAL_MS = 500;
-
-export interface DigestSamplerDeps {
-  leader(): ReplicaId | null;
-  voters(): readonly ReplicaId[];
-  nowMs(): number;
-}
 
 /**
  * Compares digests between checkpoints, which an idle cluster takes hours to reach. The leader's heartbeats name one zxid at a time: its
@@ -33,19 +27,16 @@ export class DigestSampler {
   private readonly olderPeers = new Set<ReplicaId>();
   private leaderHasOlderVoter = false;
 
-  constructor(
-    private readonly guard: DigestGuard,
-    private readonly deps: DigestSamplerDeps,
-  ) {}
+  constructor(private readonly context: Context) {}
 
   /** True if a voter compares only checkpoints, so that there may be no majority for a sample. */
   get hasOlderVoter(): boolean {
     if (this.leaderHasOlderVoter && !this.isLeader) return true;
-    return this.olderPeers.size > 0 && this.deps.voters().some((voter) => this.olderPeers.has(voter));
+    return this.olderPeers.size > 0 && this.context.voters.some((voter) => this.olderPeers.has(voter));
   }
 
   private get isLeader(): boolean {
-    return this.deps.leader() === this.guard.replica;
+    return this.context.leader.id === this.context.replica;
   }
 
   /** Returns the samples to send with a heartbeat or its reply. It has no side effects. */
@@ -53,40 +44,40 @@ export class DigestSampler {
     const agreed = this.isLeader ? this.agreed : null;
     return {
       zxid: Math.max(0, this.answeredZxid),
-      digest: this.guard.digestAt(this.answeredZxid) ?? '',
+      digest: this.context.digestGuard.digestAt(this.answeredZxid) ?? '',
       agreedZxid: agreed?.zxid ?? 0,
       agreedDigest: agreed?.digest ?? '',
       hasOlderVoter: this.isLeader && this.hasOlderVoter,
       wantedZxid: this.wantedZxid,
-      source: this.guard.source,
-      changeCount: this.guard.changeCountAt(this.answeredZxid) ?? 0,
-      agreedChangeCount: this.guard.changeCountAt(agreed?.zxid ?? -1) ?? 0,
+      source: this.context.digestGuard.source,
+      changeCount: this.context.digestGuard.changeCountAt(this.answeredZxid) ?? 0,
+      agreedChangeCount: this.context.digestGuard.changeCountAt(agreed?.zxid ?? -1) ?? 0,
     };
   }
 
   report(): DigestReport {
-    const { newest, agreed } = this.guard.report();
+    const { newest, agreed } = this.context.digestGuard.report();
     // An older leader would count a copy as a witness of its own.
-    const abstains = this.guard.source !== 0 && this.olderPeers.has(this.deps.leader() ?? 0);
+    const abstains = this.context.digestGuard.source !== 0 && this.olderPeers.has(this.context.leader.id ?? 0);
     return { newest: abstains ? null : newest, agreed, samples: this.samples() };
   }
 
   /** Handles the digests in a heartbeat or in its reply. */
   onReport(peer: ReplicaId, report: DigestReport): void {
-    const { guard } = this;
+    const { digestGuard } = this.context;
     const { samples } = report;
     if (samples === undefined) {
       this.olderPeers.add(peer);
     } else {
       this.olderPeers.delete(peer);
-      guard.witnesses.setSource(peer, samples.source);
+      digestGuard.witnesses.setSource(peer, samples.source);
       this.onSamples(peer, samples);
     }
-    guard.onReport(peer, report);
+    digestGuard.onReport(peer, report);
   }
 
   onLeaderChanged(): void {
-    this.guard.forget();
+    this.context.digestGuard.forget();
     this.queue.clear();
     this.agreed = null;
     this.requestedZxid = -1;
@@ -96,14 +87,14 @@ export class DigestSampler {
 
   /** Must be called several times per second, and after `wantedZxid` is set. */
   poll(): void {
-    this.guard.refresh();
+    this.context.digestGuard.refresh();
     if (this.isLeader) this.requestSample();
     this.answer();
-    if (this.agreed !== null) this.guard.compare(this.agreed);
+    if (this.agreed !== null) this.context.digestGuard.compare(this.agreed);
   }
 
   private onSamples(peer: ReplicaId, { zxid, digest, agreedZxid, agreedDigest, hasOlderVoter, wantedZxid }: DigestSamples): void {
-    if (peer === this.deps.leader()) {
+    if (peer === this.context.leader.id) {
       this.leaderHasOlderVoter = hasOlderVoter;
       if (digest !== '') this.requestedZxid = zxid;
       if (agreedDigest !== '') this.agree({ zxid: agreedZxid, digest: agreedDigest });
@@ -111,8 +102,8 @@ export class DigestSampler {
     }
     if (digest !== '') {
       const vote = { zxid, digest };
-      const isNew = this.guard.addVote(peer, vote);
-      this.guard.noteMismatch(peer, vote);
+      const isNew = this.context.digestGuard.addVote(peer, vote);
+      this.context.digestGuard.noteMismatch(peer, vote);
       if (isNew) this.count(vote);
     }
     if (wantedZxid === 0 || !this.isLeader) return;
@@ -121,17 +112,17 @@ export class DigestSampler {
   }
 
   private enqueue(zxid: number): void {
-    if (zxid !== 0 && zxid !== this.requestedZxid && this.guard.digestAt(zxid) !== undefined) this.queue.add(zxid);
+    if (zxid !== 0 && zxid !== this.requestedZxid && this.context.digestGuard.digestAt(zxid) !== undefined) this.queue.add(zxid);
   }
 
   /** Moves on to the next zxid, once the current one is decided or overdue. Waiting snapshots delay the newest state only briefly. */
   private requestSample(): void {
-    const nowMs = this.deps.nowMs();
+    const nowMs = this.context.nowMs();
     this.enqueue(this.wantedZxid);
     if (this.agreed?.zxid !== this.requestedZxid && nowMs - this.requestedAtMs < SAMPLE_INTERVAL_MS) return;
     const [queued] = this.queue;
     if (nowMs - this.newestRequestedAtMs >= SAMPLE_INTERVAL_MS * (queued === undefined ? 1 : 4)) {
-      this.requestedZxid = this.guard.newestBlockEnd;
+      this.requestedZxid = this.context.digestGuard.newestBlockEnd;
       this.newestRequestedAtMs = nowMs;
     } else if (queued !== undefined) {
       this.requestedZxid = queued;
@@ -145,7 +136,7 @@ export class DigestSampler {
 
   private answer(): void {
     const zxid = this.requestedZxid;
-    const digest = this.guard.digestAt(zxid);
+    const digest = this.context.digestGuard.digestAt(zxid);
     if (digest === undefined) return;
     this.answeredZxid = zxid;
     if (this.agreed?.zxid !== zxid) this.count({ zxid, digest });
@@ -154,11 +145,11 @@ export class DigestSampler {
   /** A late vote for an earlier sample does not replace the announcement of a later one. */
   private count(vote: DigestCheckpoint): void {
     const isCurrent = vote.zxid === this.requestedZxid || vote.zxid > (this.agreed?.zxid ?? -1);
-    if (isCurrent && this.guard.hasMajority(vote)) this.agree(vote);
+    if (isCurrent && this.context.digestGuard.hasMajority(vote)) this.agree(vote);
   }
 
   private agree(agreed: DigestCheckpoint): void {
     this.agreed = agreed;
-    this.guard.compare(agreed);
+    this.context.digestGuard.compare(agreed);
   }
 }

@@ -1,5 +1,5 @@
-import type { TreeApi } from '@grove/tree';
 import { ErrorCode, SessionRequestBuilder, encodeControl, visitSessionResponse } from '@grove/wire';
+import { memberContextOf } from '../testing/engine-context';
 import { TestClient, TestCluster, create } from '../testing/test-cluster';
 import type { TestReplica } from '../testing/test-cluster';
 
@@ -33,8 +33,7 @@ function write(client: TestClient, path: string): void {
 
 /** Simulates memory corruption by changing a field of the replicated state. */
 function corrupt(replica: TestReplica): void {
-  const { live } = replica.engine as unknown as { live: { tree(): TreeApi & { state: { featureLevel: number } } } };
-  live.tree().state.featureLevel += 1;
+  (memberContextOf(replica.engine).tree as unknown as { state: { featureLevel: number } }).state.featureLevel += 1;
 }
 
 function leaderOf(testCluster: TestCluster): TestReplica {

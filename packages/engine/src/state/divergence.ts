@@ -1,21 +1,8 @@
-import type { Input, ReplicaId } from '@grove/raft';
-import type { EnginePorts } from '../ports';
-import type { Snapshots } from './snapshots';
+import type { Context } from '../context';
 
 /** Maximum time that a diverged leader waits for a leadership transfer. */
 const HANDOVER_MS_MAX = 1_000;
 const POLL_INTERVAL_MS = 20;
-
-export interface DivergenceDeps {
-  readonly replica: ReplicaId;
-  leader(): ReplicaId | null;
-  /** Returns true if another replica could become leader. */
-  hasOtherVoters(): boolean;
-  step(input: Input): void;
-  endClients(message: string): void;
-  /** Deletes the history on disk, which may describe the wrong state. */
-  discardHistory(done: () => void): void;
-}
 
 /**
  * Handles a state that is wrong or cannot be trusted (P11). The replica stops serving, transfers leadership and exits, because nothing in its memory
@@ -27,15 +14,11 @@ export interface DivergenceDeps {
 export class Divergence {
   isDiverged = false;
 
-  constructor(
-    private readonly deps: DivergenceDeps,
-    private readonly snapshots: Pick<Snapshots, 'distrustAfter' | 'stop'>,
-    private readonly ports: Pick<EnginePorts, 'clock' | 'host' | 'setAside'>,
-  ) {}
+  constructor(private readonly context: Context) {}
 
   onOutvoted(zxid: number, localDigest: string, peerDigest: string, lastMatchingZxid: number): void {
     if (this.isDiverged) return;
-    this.ports.host.log(
+    this.context.host.log(
       'error',
       'state has diverged from the majority of replicas; this replica will stop serving clients and rebuild its state',
       { zxid, mine: localDigest, theirs: peerDigest, soundZxid: lastMatchingZxid },
@@ -46,7 +29,7 @@ export class Divergence {
   /** Handles a state that differs from the result of replaying the log after the snapshot at `soundZxid`. */
   onAuditFailed(zxid: number, localDigest: string, rebuilt: string, soundZxid: number): void {
     if (this.isDiverged) return;
-    this.ports.host.log('error', 'state has diverged from the log; this replica will stop serving clients and rebuild its state', {
+    this.context.host.log('error', 'state has diverged from the log; this replica will stop serving clients and rebuild its state', {
       zxid,
       mine: localDigest,
       rebuilt,
@@ -58,7 +41,7 @@ export class Divergence {
   /** Handles a disputed state that cannot be audited, because the snapshot at `soundZxid` or the log after it is damaged. */
   onUnverifiable(soundZxid: number): void {
     if (this.isDiverged) return;
-    this.ports.host.log('error', 'state cannot be verified; this replica will stop serving clients and rebuild its state', { soundZxid });
+    this.context.host.log('error', 'state cannot be verified; this replica will stop serving clients and rebuild its state', { soundZxid });
     this.exit("state cannot be verified (it differs from a peer's, and this replica's snapshot or log is unreadable)", soundZxid);
   }
 
@@ -66,31 +49,35 @@ export class Divergence {
   onCorrupted(cause: unknown): void {
     if (this.isDiverged) return;
     const reason = cause instanceof Error ? cause.message : String(cause);
-    this.ports.host.log('error', 'state is corrupted in memory; this replica will stop serving clients and rebuild its state', { reason });
+    this.context.host.log('error', 'state is corrupted in memory; this replica will stop serving clients and rebuild its state', {
+      reason,
+    });
     this.exit(`state is corrupted in memory (${reason})`, Infinity);
   }
 
   private exit(reason: string, soundZxid: number): void {
-    const { deps, ports } = this;
+    const { clock, consensus, host, leader, live, ports, recorder, replica, snapshots, voters } = this.context;
+    const hasOtherVoters = voters.some((voter) => voter !== replica);
     this.isDiverged = true;
     ports.setAside?.(reason);
-    this.snapshots.stop();
-    deps.endClients('this replica is rebuilding its state: connect to another replica');
-    if (deps.leader() === deps.replica && deps.hasOtherVoters()) deps.step({ type: 'transferLeadership', to: null });
+    snapshots.stop();
+    live.onDiverged();
+    if (leader.id === replica && hasOtherVoters) consensus.step({ type: 'transferLeadership', to: null });
     const distrust = (): void => {
-      this.snapshots.distrustAfter(soundZxid, (error) => {
-        ports.host.fatal(`${reason}; restart this replica to rebuild its state`, error);
+      snapshots.distrustAfter(soundZxid, (error) => {
+        host.fatal(`${reason}; restart this replica to rebuild its state`, error);
       });
     };
-    this.whenHandedOver(ports.clock.nowMs() + (deps.hasOtherVoters() ? HANDOVER_MS_MAX : 0), () => {
-      if (ports.setAside === undefined) deps.discardHistory(distrust);
+    this.whenHandedOver(clock.nowMs() + (hasOtherVoters ? HANDOVER_MS_MAX : 0), () => {
+      // The history on disk may describe the wrong state.
+      if (ports.setAside === undefined && recorder !== null) recorder.discard(distrust);
       else distrust();
     });
   }
 
   private whenHandedOver(deadlineMs: number, callback: () => void): void {
-    const { clock } = this.ports;
-    if (this.deps.leader() !== this.deps.replica || clock.nowMs() >= deadlineMs) {
+    const { clock, leader, replica } = this.context;
+    if (leader.id !== replica || clock.nowMs() >= deadlineMs) {
       callback();
       return;
     }

@@ -1,8 +1,7 @@
 import type { ReplicaId } from '@grove/raft';
 import type { DigestSamples } from '@grove/wire';
-import type { Host } from '../ports';
-import type { DigestGuard } from './digest-guard';
-import type { AuditRequest, StateAudit } from './state-audit';
+import type { Context } from '../context';
+import type { AuditRequest } from './state-audit';
 
 /** This replica's state at the first sample whose change count was `difference` above the peer's. */
 interface Comparison extends Pick<AuditRequest, 'zxid' | 'digest' | 'changeCount'> {
@@ -21,11 +20,7 @@ export class HistoryGuard {
   readonly samples = new Map<ReplicaId, DigestSamples>();
   private readonly comparisons = new Map<ReplicaId, Comparison>();
 
-  constructor(
-    private readonly guard: Pick<DigestGuard, 'digestAt' | 'changeCountAt'>,
-    private readonly audit: StateAudit,
-    private readonly host: Pick<Host, 'log'>,
-  ) {}
+  constructor(private readonly context: Context) {}
 
   /** Compares the latest samples, and starts an audit if one is due. Returns true until every difference has been audited. */
   check(): boolean {
@@ -35,8 +30,8 @@ export class HistoryGuard {
     }
     for (const [peer, comparison] of this.comparisons) {
       if (!comparison.needsAudit) continue;
-      if (this.audit.isRunning) return true;
-      this.audit.begin({
+      if (this.context.audit.isRunning) return true;
+      this.context.audit.begin({
         ...comparison,
         isNeeded: () => this.comparisons.get(peer) === comparison,
         done: (result, baseZxid) => (comparison.needsAudit = result === 'interrupted' && baseZxid <= comparison.zxid),
@@ -47,13 +42,16 @@ export class HistoryGuard {
   }
 
   private compare(peer: ReplicaId, zxid: number, digest: string, peerCount: number): void {
-    const changeCount = this.guard.changeCountAt(zxid);
-    if (peerCount === 0 || changeCount === undefined || this.guard.digestAt(zxid) !== digest) return;
+    const changeCount = this.context.digestGuard.changeCountAt(zxid);
+    if (peerCount === 0 || changeCount === undefined || this.context.digestGuard.digestAt(zxid) !== digest) return;
     const difference = changeCount - peerCount;
     const last = this.comparisons.get(peer) ?? { zxid: 0, difference: 0 };
     if (difference === last.difference || zxid < last.zxid) return;
     this.comparisons.set(peer, { zxid, digest, changeCount, difference, needsAudit: difference !== 0 });
     if (difference !== 0)
-      this.host.log('warn', 'a peer has recorded a different number of changes; replaying the log to verify this replica', { peer, zxid });
+      this.context.host.log('warn', 'a peer has recorded a different number of changes; replaying the log to verify this replica', {
+        peer,
+        zxid,
+      });
   }
 }

@@ -1,8 +1,5 @@
-import type { LogStore } from '@grove/storage';
-import type { TreeApi } from '@grove/tree';
-import type { Clock, Host, TimerHandle } from '../ports';
-import type { SnapshotSchedule } from './snapshot-schedule';
-import type { Snapshots } from './snapshots';
+import type { Context } from '../context';
+import type { TimerHandle } from '../ports';
 
 /** Time for followers and watchers that lag slightly to pass the purge, before the entries that they need are deleted. */
 const GRACE_MS = 1000;
@@ -15,18 +12,6 @@ const RETRY_MS_MAX = 60_000;
 
 const NO_SPACE = 'free some disk space';
 
-export interface LocalPurgeDeps {
-  readonly log: LogStore;
-  readonly snapshots: Pick<Snapshots, 'eraseBefore'>;
-  readonly schedule: Pick<SnapshotSchedule, 'request' | 'usable' | 'obstacle' | 'isInstalling' | 'isBackedUp' | 'compactTo'>;
-  readonly clock: Clock;
-  readonly host: Host;
-  tree(): TreeApi;
-  isDiverged(): boolean;
-  /** The history on disk, if the replica has one. `purge` must delete all of it. */
-  readonly history?: { purge(zxid: number, done: (error: Error | null) => void): void } | undefined;
-}
-
 /** A step passes null to `done` after it has succeeded, or else the reason why it must be repeated later. */
 type Step = (done: (obstacle: string | null) => void) => void;
 
@@ -36,8 +21,7 @@ type Step = (done: (obstacle: string | null) => void) => void;
  */
 export class LocalPurge {
   private isRunning = false;
-  private isStopped = false;
-  private completedZxid: number;
+  private completedZxid = this.context.logStore.purgedZxid;
   /** The purge that was complete when the state was lost. It becomes 0 when data from before that purge arrives. */
   private revokedZxid = 0;
   /** The end of the log after its old segment was closed. The log is compacted up to this index. */
@@ -47,20 +31,18 @@ export class LocalPurge {
   private timer: TimerHandle | null = null;
   private waiters: { readonly zxid: number; readonly done: (isPurged: boolean) => void }[] = [];
 
-  constructor(private readonly deps: LocalPurgeDeps) {
-    this.completedZxid = deps.log.purgedZxid;
-  }
+  constructor(private readonly context: Context) {}
 
   /** Starts a purge if the state requires one. Call it whenever the state has changed. */
   check(): void {
-    const zxid = this.deps.tree().purgeZxid;
-    if (this.isRunning || this.isStopped) return;
+    const zxid = this.context.tree.purgeZxid;
+    if (this.isRunning || this.context.isStopped) return;
     if (zxid < this.completedZxid || this.revokedZxid > 0) this.checkRebuild(zxid);
     if (zxid <= this.completedZxid) return;
     this.isRunning = true;
-    this.deps.host.log('info', 'purging the history and all deleted data', { zxid });
+    this.context.host.log('info', 'purging the history and all deleted data', { zxid });
     this.run(this.stepsFor(zxid), RETRY_MS_MIN, () => {
-      this.deps.host.log('info', 'purged the history and all deleted data', { zxid });
+      this.context.host.log('info', 'purged the history and all deleted data', { zxid });
       this.completedZxid = zxid;
       this.isRunning = false;
       const { waiters } = this;
@@ -72,8 +54,8 @@ export class LocalPurge {
 
   /** The index up to which the continuous backup must store the log before this purge deletes it, or 0. */
   get awaitedIndex(): number {
-    const index = Math.min(this.cutIndex, this.deps.log.logEnd.index);
-    return this.isAwaitingBackup && this.deps.schedule.isBackedUp && index > this.backedUpIndex ? index : 0;
+    const index = Math.min(this.cutIndex, this.context.logStore.logEnd.index);
+    return this.isAwaitingBackup && this.context.snapshotSchedule.isBackedUp && index > this.backedUpIndex ? index : 0;
   }
 
   onBackedUp(index: number): void {
@@ -82,18 +64,17 @@ export class LocalPurge {
 
   /** Call it before a chunk of a peer's snapshot at `index` is stored. */
   onSnapshotChunk(index: number): void {
-    if (index < this.revokedZxid || this.deps.log.logEnd.index > 0) this.revokedZxid = 0;
+    if (index < this.revokedZxid || this.context.logStore.logEnd.index > 0) this.revokedZxid = 0;
   }
 
   /** Calls `done` with true once the purge at `zxid` is complete, or with false if the replica stops first. */
   whenPurged(zxid: number, done: (isPurged: boolean) => void): void {
-    if (zxid <= this.completedZxid || this.isStopped) done(zxid <= this.completedZxid);
+    if (zxid <= this.completedZxid || this.context.isStopped) done(zxid <= this.completedZxid);
     else this.waiters.push({ zxid, done });
   }
 
   stop(): void {
-    this.isStopped = true;
-    if (this.timer !== null) this.deps.clock.clearTimer(this.timer);
+    if (this.timer !== null) this.context.clock.clearTimer(this.timer);
     for (const waiter of this.waiters.splice(0)) waiter.done(false);
   }
 
@@ -106,7 +87,7 @@ export class LocalPurge {
       this.revokedZxid = this.completedZxid;
       this.noteCompleted(0);
     }
-    const { logStart, logEnd } = this.deps.log;
+    const { logStart, logEnd } = this.context.logStore;
     if (logEnd.index === 0) return;
     if (logStart.index >= this.revokedZxid) this.noteCompleted(this.revokedZxid);
     this.revokedZxid = 0;
@@ -114,41 +95,41 @@ export class LocalPurge {
 
   private noteCompleted(zxid: number): void {
     this.completedZxid = zxid;
-    this.deps.log.notePurged(zxid, (error) => this.orFatal(() => undefined)(error, true));
+    this.context.logStore.notePurged(zxid, (error) => this.orFatal(() => undefined)(error, true));
   }
 
   private stepsFor(zxid: number): Step[] {
-    const { deps } = this;
-    const { log } = deps;
+    const { context } = this;
+    const { logStore, ports } = context;
     return [
       (done) => {
-        log.closeSegment(this.orFatal((isClosed) => done(isClosed ? null : `cannot create a log segment; ${NO_SPACE}`)));
+        logStore.closeSegment(this.orFatal((isClosed) => done(isClosed ? null : `cannot create a log segment; ${NO_SPACE}`)));
       },
       (done) => {
-        this.cutIndex = log.logEnd.index;
+        this.cutIndex = logStore.logEnd.index;
         this.isAwaitingBackup = true;
         this.after(GRACE_MS, () => this.awaitBackup(BACKUP_WAIT_MS, done));
       },
       (done) => {
-        deps.tree().dropPurgedChanges();
+        context.tree.dropPurgedChanges();
         this.compactLog(done);
       },
       (done) => {
-        log.erase(this.orFatal((isErased) => done(isErased ? null : `cannot rewrite the first log segment; ${NO_SPACE}`)));
+        logStore.erase(this.orFatal((isErased) => done(isErased ? null : `cannot rewrite the first log segment; ${NO_SPACE}`)));
       },
       (done) => {
-        deps.snapshots.eraseBefore(
+        context.snapshots.eraseBefore(
           zxid,
           this.orFatal((isErased) => done(isErased ? null : `cannot rewrite the snapshot store; ${NO_SPACE}`)),
         );
       },
       // The history comes last, because it retains whatever the log and the snapshot store contain when it starts again.
       (done) => {
-        if (deps.history === undefined) done(null);
-        else deps.history.purge(zxid, (error) => done(error === null ? null : `cannot delete the history: ${error.message}`));
+        if (ports.history === undefined) done(null);
+        else ports.history.purge(zxid, (error) => done(error === null ? null : `cannot delete the history: ${error.message}`));
       },
       (done) => {
-        log.notePurged(zxid, (error) => this.orFatal(() => done(null))(error, true));
+        logStore.notePurged(zxid, (error) => this.orFatal(() => done(null))(error, true));
       },
     ];
   }
@@ -161,19 +142,19 @@ export class LocalPurge {
 
   /** Takes a snapshot at or after `cutIndex` if there is none, and then compacts the log. */
   private compactLog(done: (obstacle: string | null) => void): void {
-    const { deps } = this;
-    const { log, schedule } = deps;
+    const { context } = this;
+    const { logStore, snapshotSchedule } = context;
     const again = (): void => {
       this.after(POLL_MS, () => this.compactLog(done));
     };
     // The log may have been truncated, and then does not reach the index again until the next write.
-    this.cutIndex = Math.min(this.cutIndex, log.logEnd.index);
-    const index = log.blockEndAtOrBefore(this.cutIndex).index;
-    if (deps.isDiverged()) done('the state has diverged');
-    else if (schedule.isInstalling || deps.tree().appliedZxid < index) again();
-    else if ((schedule.usable?.meta.index ?? 0) >= index) schedule.compactTo(index, () => done(null));
-    else if (schedule.obstacle !== null) done(schedule.obstacle);
-    else schedule.request(index, again);
+    this.cutIndex = Math.min(this.cutIndex, logStore.logEnd.index);
+    const index = logStore.blockEndAtOrBefore(this.cutIndex).index;
+    if (context.divergence.isDiverged) done('the state has diverged');
+    else if (snapshotSchedule.isInstalling || context.tree.appliedZxid < index) again();
+    else if ((snapshotSchedule.usable?.meta.index ?? 0) >= index) snapshotSchedule.compactTo(index, () => done(null));
+    else if (snapshotSchedule.obstacle !== null) done(snapshotSchedule.obstacle);
+    else snapshotSchedule.request(index, again);
   }
 
   private run(steps: readonly Step[], retryMs: number, done: () => void): void {
@@ -183,12 +164,12 @@ export class LocalPurge {
       return;
     }
     step((obstacle) => {
-      if (this.isStopped) return;
+      if (this.context.isStopped) return;
       if (obstacle === null) {
         this.run(remainingSteps, RETRY_MS_MIN, done);
         return;
       }
-      this.deps.host.log('warn', `the purge is postponed: ${obstacle}`, { retryMs });
+      this.context.host.log('warn', `the purge is postponed: ${obstacle}`, { retryMs });
       this.after(retryMs, () => this.run(steps, Math.min(2 * retryMs, RETRY_MS_MAX), done));
     });
   }
@@ -196,13 +177,13 @@ export class LocalPurge {
   private orFatal(callback: (isDone: boolean) => void): (error: Error | null, isDone: boolean) => void {
     return (error, isDone) => {
       // A graceful shutdown may close a store during a step.
-      if (this.isStopped) return;
+      if (this.context.isStopped) return;
       if (error === null) callback(isDone);
-      else this.deps.host.fatal('failed to purge deleted data', error);
+      else this.context.host.fatal('failed to purge deleted data', error);
     };
   }
 
   private after(delayMs: number, run: () => void): void {
-    if (!this.isStopped) this.timer = this.deps.clock.setTimer(delayMs, run);
+    if (!this.context.isStopped) this.timer = this.context.clock.setTimer(delayMs, run);
   }
 }

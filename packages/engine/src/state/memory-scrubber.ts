@@ -1,4 +1,4 @@
-import type { TreeApi } from '@grove/tree';
+import type { Context } from '../context';
 
 /** The work per poll, in bytes of hashing. */
 const STEP_BYTES = 256 * 1024;
@@ -13,28 +13,23 @@ export class MemoryScrubber {
   private lastZxid = 0;
   private passStartMs: number | null = null;
 
-  constructor(
-    private readonly tree: () => TreeApi,
-    private readonly onCorrupted: (cause: unknown) => void,
-  ) {}
+  constructor(private readonly context: Context) {}
 
-  get isWithinPass(): boolean {
-    return this.passStartMs !== null;
-  }
-
-  poll(nowMs: number): void {
-    const tree = this.tree();
+  /** Verifies a part of the state, if a pass is due. Returns true while that pass is incomplete. */
+  poll(nowMs: number): boolean {
+    const { divergence, tree } = this.context;
     const isBusy = tree.appliedZxid - this.lastZxid >= BUSY_ENTRIES;
     this.lastZxid = tree.appliedZxid;
-    if (nowMs < this.dueMs) return;
+    if (nowMs < this.dueMs) return false;
     this.passStartMs ??= nowMs;
     try {
-      if (!tree.verify(isBusy ? STEP_BYTES / 8 : STEP_BYTES)) return;
+      if (!tree.verify(isBusy ? STEP_BYTES / 8 : STEP_BYTES)) return true;
       this.dueMs = this.passStartMs + PASS_INTERVAL_MS;
       this.passStartMs = null;
     } catch (cause) {
       // Following a corrupted reference can throw any error.
-      this.onCorrupted(cause);
+      divergence.onCorrupted(cause);
     }
+    return this.passStartMs !== null;
   }
 }

@@ -173,6 +173,7 @@ export const noopEvents: ApplyEvents = {
   onClockEntry: () => undefined,
   onNewTerm: () => undefined,
   onConfigBlock: () => undefined,
+  onBlockEnd: () => undefined,
   onConfigApplied: () => undefined,
   onLevelApplied: () => undefined,
   onTimestamp: () => undefined,

@@ -1,14 +1,13 @@
 import type { QuotaOverrun } from '@grove/tree';
+import { fakeContext } from '../testing/fake-context';
 import { TestClient, TestCluster, create } from '../testing/test-cluster';
 import { QuotaWarnings } from './quota-warnings';
 
 test('logs once when a soft limit is exceeded and once when it no longer is', () => {
   let overruns: QuotaOverrun[] = [];
   const logged: string[] = [];
-  const warnings = new QuotaWarnings({
-    overruns: () => overruns,
-    warn: (message, { path, of }) => logged.push(`${message}: ${of} ${path}`),
-  });
+  const log = (_level: string, message: string, { path, of }: Record<string, string>) => logged.push(`${message}: ${of} ${path}`);
+  const warnings = new QuotaWarnings(fakeContext({ tree: { quotaOverruns: () => overruns }, host: { log } }));
   warnings.poll(0);
   overruns = [{ path: '/a', isHard: false, of: 'count', used: 3, limit: 2 }];
   warnings.poll(5_000);

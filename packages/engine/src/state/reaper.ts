@@ -1,17 +1,9 @@
-import type { TreeApi } from '@grove/tree';
 import { EntryKind, encodeZnodesReaped } from '@grove/wire';
-import type { EntryOwner, Forwarder } from '../log/forwarder';
+import type { Context } from '../context';
+import type { EntryOwner } from '../log/forwarder';
 
 /** Maximum deletions per entry, to bound the work in one tick. */
 const ZNODES_PER_ENTRY = 1000;
-
-export interface ReaperDeps {
-  readonly forwarder: Pick<Forwarder, 'addWithdrawable'>;
-  readonly intervalMs: number;
-  tree(): Pick<TreeApi, 'lastTimeMs' | 'reapable' | 'reapPassPending'>;
-  /** Returns the monotonic time. */
-  nowMs(): number;
-}
 
 /**
  * Deletes expired TTL znodes and empty containers. The leader scans for them and proposes their deletion, and each znode is checked again
@@ -24,7 +16,7 @@ export class Reaper implements EntryOwner {
   private phase: 'off' | 'resting' | 'proposed' | 'looking' = 'off';
   private dueMs = 0;
 
-  constructor(private readonly host: ReaperDeps) {}
+  constructor(private readonly context: Context) {}
 
   get isScanning(): boolean {
     return this.phase === 'looking';
@@ -32,7 +24,7 @@ export class Reaper implements EntryOwner {
 
   beginLeading(): void {
     this.phase = 'resting';
-    this.dueMs = this.host.nowMs() + this.host.intervalMs;
+    this.dueMs = this.context.nowMs() + this.context.options.reapIntervalMs;
   }
 
   endLeading(): void {
@@ -41,11 +33,11 @@ export class Reaper implements EntryOwner {
 
   /** Called periodically. Performs one step of a scan. */
   poll(): void {
-    if (this.phase === 'resting' && this.host.nowMs() >= this.dueMs) {
-      this.dueMs = this.host.nowMs() + this.host.intervalMs;
+    if (this.phase === 'resting' && this.context.nowMs() >= this.dueMs) {
+      this.dueMs = this.context.nowMs() + this.context.options.reapIntervalMs;
       this.propose(EntryKind.clock, EMPTY);
     } else if (this.phase === 'looking') {
-      const tree = this.host.tree();
+      const { tree } = this.context;
       const znodes = tree.reapable(tree.lastTimeMs, ZNODES_PER_ENTRY);
       if (znodes.length > 0) this.propose(EntryKind.reap, encodeZnodesReaped(znodes));
       else if (!tree.reapPassPending) this.phase = 'resting';
@@ -64,7 +56,7 @@ export class Reaper implements EntryOwner {
   private propose(kind: number, payload: Uint8Array): void {
     this.phase = 'proposed';
     const entry = { kind, sessionId: 0, generation: 0, sequence: 0, acknowledgedSequence: 0, refusalCode: 0 };
-    this.host.forwarder.addWithdrawable(this, 0, entry, payload);
+    this.context.forwarder.addWithdrawable(this, 0, entry, payload);
   }
 }
 

@@ -1,13 +1,9 @@
-import type { ReplicaId } from '@grove/raft';
 import { CONFIRMED } from '@grove/storage';
 import type { Provenance } from '@grove/storage';
 import type { DigestCheckpoint } from '../consensus/peer-codec';
-import type { DigestGuard } from './digest-guard';
-import type { DigestSampler } from './digest-sampler';
-import type { HistoryGuard } from './history-guard';
-import type { SnapshotApproval, Snapshots } from './snapshots';
-import type { AuditResult, StateAudit } from './state-audit';
-import type { TieBreaker } from './tie-breaker';
+import type { Context } from '../context';
+import type { SnapshotApproval } from './snapshots';
+import type { AuditResult } from './state-audit';
 
 /**
  * Once a majority has confirmed a later state, the comparison at the snapshot's own zxid gets this much more time. The peers may no longer
@@ -18,25 +14,6 @@ const EXACT_WAIT_MS = 1_000;
 const URGENT_WAIT_MS = 2_000;
 /** Heartbeat rounds for a confirmation: to report the zxid to the leader, to collect the digests, and to announce the result. */
 const ROUNDS = 3;
-
-export interface SnapshotConfirmationDeps {
-  readonly guard: DigestGuard;
-  readonly sampler: DigestSampler;
-  readonly audit: StateAudit;
-  readonly historyGuard: Pick<HistoryGuard, 'check'>;
-  readonly tieBreaker: Pick<TieBreaker, 'isDeciding'>;
-  readonly snapshots: Pick<Snapshots, 'newest' | 'provenanceOf' | 'confirm'>;
-  /** Returns true if a snapshot is needed even if it stays unconfirmed. */
-  isUrgent(): boolean;
-  /** Aborts the snapshot in progress, which is at `zxid`, and takes a later one. */
-  retakeAfter(zxid: number): void;
-  /** Called after a stored snapshot has been confirmed. */
-  onConfirmed(): void;
-  onUnconfirmed(zxid: number, source: ReplicaId): void;
-  /** Makes the leader send a round of heartbeats now, and calls `done` after a quorum has replied. */
-  requestRound(done: () => void): void;
-  nowMs(): number;
-}
 
 interface Pending extends DigestCheckpoint {
   readonly changeCount: number | undefined;
@@ -62,21 +39,21 @@ export class SnapshotConfirmation implements SnapshotApproval {
   private waitingSinceMs = Infinity;
   private isRetake = false;
 
-  constructor(private readonly deps: SnapshotConfirmationDeps) {}
+  constructor(private readonly context: Context) {}
 
   /** How long this replica has been waiting for a majority to confirm a snapshot. An audit ends the wait, however long it takes. */
   get waitingMs(): number {
-    return this.pending?.audited === 'running' ? 0 : Math.max(0, this.deps.nowMs() - this.waitingSinceMs);
+    return this.pending?.audited === 'running' ? 0 : Math.max(0, this.context.nowMs() - this.waitingSinceMs);
   }
 
   onBegun({ zxid, digest }: DigestCheckpoint): void {
-    const { guard, sampler } = this.deps;
-    const soundZxid = guard.matched?.zxid ?? -1;
+    const { digestGuard, digestSampler } = this.context;
+    const soundZxid = digestGuard.matched?.zxid ?? -1;
     const pending: Pending = {
       zxid,
       digest,
-      changeCount: guard.changeCountAt(zxid),
-      auditMs: this.deps.nowMs() + URGENT_WAIT_MS,
+      changeCount: digestGuard.changeCountAt(zxid),
+      auditMs: this.context.nowMs() + URGENT_WAIT_MS,
       audited: null,
       soundZxid,
       isConfirmed: false,
@@ -84,58 +61,69 @@ export class SnapshotConfirmation implements SnapshotApproval {
       complete: null,
     };
     this.pending = pending;
-    sampler.wantedZxid = zxid;
-    sampler.poll();
+    digestSampler.wantedZxid = zxid;
+    digestSampler.poll();
     this.check();
     this.expedite(pending, ROUNDS);
   }
 
+  /** A read index request makes the leader send a round of heartbeats at once. */
   private expedite(pending: Pending, rounds: number): void {
-    if (rounds > 0 && pending === this.pending && !pending.isConfirmed) this.deps.requestRound(() => this.expedite(pending, rounds - 1));
+    if (rounds > 0 && pending === this.pending && !pending.isConfirmed)
+      this.context.barrier.linearizable({ onBarrier: () => this.expedite(pending, rounds - 1) });
   }
 
   onWritten(complete: (provenance: Provenance) => void): void {
     if (this.pending === null) return;
     this.pending.complete = complete;
-    this.waitingSinceMs = Math.min(this.waitingSinceMs, this.deps.nowMs());
+    this.waitingSinceMs = Math.min(this.waitingSinceMs, this.context.nowMs());
     this.check();
   }
 
   onEnded(): void {
     this.pending = null;
-    this.deps.sampler.wantedZxid = 0;
+    this.context.digestSampler.wantedZxid = 0;
   }
 
   /** Completes the pending snapshot if it is confirmed or can wait no longer. Must be called after every report from a peer. */
   check(): void {
-    const { pending, deps } = this;
+    const { pending, context } = this;
     // A completed snapshot would become the base of the history's audit, and hide the fault.
-    if (pending === null || deps.historyGuard.check()) return;
+    if (pending === null || context.historyGuard.check()) return;
     pending.isConfirmed ||= this.isConfirmed(pending);
     if (!pending.isConfirmed && this.isOvertaken(pending)) {
       this.isRetake = true;
       this.onEnded();
-      deps.retakeAfter(pending.zxid);
+      context.snapshots.cancel();
+      context.snapshotSchedule.request(pending.zxid + 1, () => undefined);
       return;
     }
-    if (pending.isConfirmed) deps.sampler.wantedZxid = 0;
+    if (pending.isConfirmed) context.digestSampler.wantedZxid = 0;
     if (pending.complete === null) return;
-    if (!pending.isConfirmed && (pending.laterMatchMs < Infinity || !deps.isUrgent() || !this.passesAudit(pending))) return;
+    if (!pending.isConfirmed && (pending.laterMatchMs < Infinity || !context.snapshotSchedule.isUrgent || !this.passesAudit(pending)))
+      return;
     this.onEnded();
     this.isRetake = false;
     if (pending.isConfirmed) this.waitingSinceMs = Infinity;
-    else deps.onUnconfirmed(pending.zxid, deps.guard.source);
-    pending.complete(pending.isConfirmed ? CONFIRMED : { status: 'unconfirmed', source: deps.guard.source });
+    else {
+      const { zxid } = pending;
+      context.digestGuard.onUnconfirmedSnapshot(zxid);
+      context.host.log('warn', 'storing a snapshot that no majority has confirmed, because it cannot wait any longer', {
+        zxid,
+        source: context.digestGuard.source,
+      });
+    }
+    pending.complete(pending.isConfirmed ? CONFIRMED : { status: 'unconfirmed', source: context.digestGuard.source });
   }
 
   /** Must be called several times per second. The state derives from the newest stored snapshot, so confirming the state confirms both. */
   poll(): void {
-    const { guard, snapshots } = this.deps;
+    const { digestGuard, snapshots } = this.context;
     this.check();
     const index = snapshots.newest?.meta.index ?? null;
     if (index !== null && snapshots.provenanceOf(index).status === 'unconfirmed') {
-      if (index <= (guard.matched?.zxid ?? -1)) snapshots.confirm(index, () => this.deps.onConfirmed());
-      else this.waitingSinceMs = Math.min(this.waitingSinceMs, this.deps.nowMs());
+      if (index <= (digestGuard.matched?.zxid ?? -1)) snapshots.confirm(index, () => this.context.snapshotSchedule.serveRequests());
+      else this.waitingSinceMs = Math.min(this.waitingSinceMs, this.context.nowMs());
     } else if ((this.pending?.complete ?? null) === null) {
       this.waitingSinceMs = Infinity;
     }
@@ -146,20 +134,20 @@ export class SnapshotConfirmation implements SnapshotApproval {
    * snapshot is unreadable, the state in memory may be the only copy, so it is stored unless a peer still disputes it.
    */
   private passesAudit(pending: Pending): boolean {
-    const { deps } = this;
+    const { context } = this;
     if (pending.audited === 'correct') return true;
-    if (pending.audited === 'unreadable') return !deps.tieBreaker.isDeciding;
-    if (deps.audit.isRunning || deps.nowMs() < pending.auditMs) return false;
+    if (pending.audited === 'unreadable') return !context.tieBreaker.isDeciding;
+    if (context.audit.isRunning || context.nowMs() < pending.auditMs) return false;
     pending.audited = 'running';
-    deps.audit.begin({
+    context.audit.begin({
       zxid: pending.zxid,
       digest: pending.digest,
       changeCount: pending.changeCount,
       isNeeded: () => pending === this.pending,
       done: (result) => {
         pending.audited = result;
-        if (result === 'correct') this.waitingSinceMs = deps.nowMs();
-        pending.auditMs = deps.nowMs() + URGENT_WAIT_MS;
+        if (result === 'correct') this.waitingSinceMs = context.nowMs();
+        pending.auditMs = context.nowMs() + URGENT_WAIT_MS;
       },
     });
     return false;
@@ -170,15 +158,15 @@ export class SnapshotConfirmation implements SnapshotApproval {
    * only as a last resort: with an older voter, or for a replica that lags too far for an exact comparison twice in a row.
    */
   private isConfirmed(pending: Pending): boolean {
-    const { guard, sampler } = this.deps;
+    const { digestGuard, digestSampler } = this.context;
     const { zxid, digest } = pending;
-    if ([guard.matched, sampler.agreed].some((agreed) => agreed?.zxid === zxid && agreed.digest === digest)) return true;
-    return (this.isRetake || sampler.hasOlderVoter) && !guard.hasDifferedAfter(pending.soundZxid) && this.isOvertaken(pending);
+    if ([digestGuard.matched, digestSampler.agreed].some((agreed) => agreed?.zxid === zxid && agreed.digest === digest)) return true;
+    return (this.isRetake || digestSampler.hasOlderVoter) && !digestGuard.hasDifferedAfter(pending.soundZxid) && this.isOvertaken(pending);
   }
 
   private isOvertaken(pending: Pending): boolean {
-    if ((this.deps.guard.matched?.zxid ?? 0) <= pending.zxid) return false;
-    pending.laterMatchMs = Math.min(pending.laterMatchMs, this.deps.nowMs());
-    return this.deps.nowMs() - pending.laterMatchMs >= EXACT_WAIT_MS;
+    if ((this.context.digestGuard.matched?.zxid ?? 0) <= pending.zxid) return false;
+    pending.laterMatchMs = Math.min(pending.laterMatchMs, this.context.nowMs());
+    return this.context.nowMs() - pending.laterMatchMs >= EXACT_WAIT_MS;
   }
 }

@@ -1,12 +1,11 @@
 import { SkippedRanges } from '@grove/raft';
 import type { SnapshotInfo } from '@grove/storage';
-import type { TreeApi } from '@grove/tree';
 import { defaultEngineOptions } from '../defaults';
-import type { Clock, Host } from '../ports';
+import type { Clock } from '../ports';
+import { fakeContext } from '../testing/fake-context';
 import { TestClient, TestCluster, create } from '../testing/test-cluster';
 import { SnapshotSchedule } from './snapshot-schedule';
 import type { Snapshots } from './snapshots';
-import type { Recovered } from './startup';
 
 const MIB = 1024 * 1024;
 
@@ -40,31 +39,29 @@ class Scheduled {
     };
     Object.defineProperty(snapshots, 'newest', { get: () => newest });
     const clock: Partial<Clock> = { nowMs: () => this.nowMs, setTimer: (_delayMs, fire) => this.timers.push(fire) };
-    this.schedule = new SnapshotSchedule(
-      { ...defaultEngineOptions, replica: 1, initialMembers: [] },
-      snapshots as Snapshots,
-      {
-        position: { index: 0 },
-        tree: { featureLevel },
-        log: { noteLevel: (level: number) => this.levels.push(level) },
-      } as unknown as Recovered,
-      clock as Clock,
-      {} as Host,
-      {
-        tree: () => ({ imports: { phase: 'none' } }) as TreeApi,
-        position: () => ({ index: this.index, term: 1, chain: 1 }),
-        isAtBlockEnd: () => true,
-        distances: () => new SkippedRanges(),
-        appliedBytes: () => this.appliedBytes,
-        config: () => ({ members: [] }),
-        diskPressure: () => this.diskPressure,
-        step: () => undefined,
-        isDisputed: () => false,
-        hasOlderVoter: () => false,
-        setApplyPaused: () => undefined,
-        replaceState: () => undefined,
+    const context = fakeContext({
+      snapshots,
+      clock,
+      startup: { recovered: { position: { index: 0 } } },
+      tree: { featureLevel, imports: { phase: 'none' } },
+      logStore: { noteLevel: (level: number) => this.levels.push(level) },
+      raft: { distances: new SkippedRanges() },
+      snapshotPace: {
+        fits: true,
+        everyEntries: defaultEngineOptions.snapshotEveryEntries,
+        everyBytes: defaultEngineOptions.snapshotEveryBytes,
       },
-    );
+      digestSampler: { hasOlderVoter: false },
+    });
+    const apply = () => ({
+      position: { index: this.index, term: 1, chain: 1 },
+      appliedIndex: this.index,
+      appliedBytes: this.appliedBytes,
+      isAtBlockEnd: true,
+    });
+    const disk = () => ({ isReached: this.diskPressure !== null, ...this.diskPressure });
+    this.schedule = new SnapshotSchedule(Object.defineProperties(context, { apply: { get: apply }, disk: { get: disk } }));
+    this.schedule.start();
   }
 
   /** Simulates `seconds` seconds. In each second, `entries` entries are applied, which takes `ms` milliseconds. */

@@ -1,11 +1,9 @@
-import type { ClusterConfig, Input, LogDistances, LogPosition, SnapshotMeta } from '@grove/raft';
-import type { LogStore, Provenance, SnapshotInfo } from '@grove/storage';
+import type { SnapshotMeta } from '@grove/raft';
+import type { Provenance, SnapshotInfo } from '@grove/storage';
 import type { TreeApi } from '@grove/tree';
-import type { EngineOptions } from '../options';
-import type { Clock, Host, TimerHandle } from '../ports';
-import type { Snapshots } from './snapshots';
+import type { Context } from '../context';
+import type { TimerHandle } from '../ports';
 import { treeOptions } from './startup';
-import type { Recovered } from './startup';
 
 /** Target duration of log replay at startup. Extra snapshots are taken to meet it, within the CPU budget for snapshots. */
 const REPLAY_MS = 1_000;
@@ -39,26 +37,6 @@ const UNCONFIRMED_DISTANCE_FACTOR = 16;
 
 const MIB = 1024 * 1024;
 
-export interface SnapshotEvents {
-  tree(): TreeApi;
-  position(): LogPosition;
-  /** Returns true if the state corresponds exactly to `position`. */
-  isAtBlockEnd(): boolean;
-  distances(): LogDistances;
-  appliedBytes(): number;
-  config(): ClusterConfig;
-  /** Returns the free space if the disk is under pressure, otherwise null. */
-  diskPressure(): { readonly freeBytes: number } | null;
-  /** Returns true if this replica's state checksum differs from a peer's and no majority has decided yet which one is correct. */
-  isDisputed(): boolean;
-  /** Returns true if a voter runs a version that cannot confirm a snapshot at an arbitrary zxid. */
-  hasOlderVoter(): boolean;
-  step(input: Input): void;
-  setApplyPaused(paused: boolean): void;
-  /** Makes an installed snapshot the current state. */
-  replaceState(tree: TreeApi, meta: SnapshotMeta): void;
-}
-
 /** A request for a snapshot at or after `index`. */
 interface SnapshotRequest {
   readonly index: number;
@@ -67,38 +45,28 @@ interface SnapshotRequest {
 
 /** Schedules snapshots, compacts the log after them, and installs snapshots received from the leader. */
 export class SnapshotSchedule {
-  private lastIndex: number;
+  private lastIndex = this.context.startup.recovered.position.index;
   private lastBytes = 0;
   /** When the last snapshot started, and the time spent applying entries since then. */
-  private lastMs: number;
+  private lastMs = this.context.nowMs();
   private applyMs = 0;
   private isDiskLow = false;
-  private timer: TimerHandle;
+  private timer: TimerHandle = null;
   private installing = false;
   /** Continuous backup still needs the log after this index. */
   private neededAfter = Infinity;
   /** The index of the last snapshot after which the log was compacted. */
   private previousIndex = 0;
   /** The index and the applied bytes of the last snapshot that shortened the log, or of the state that was loaded. */
-  private compacted: { readonly index: number; readonly bytes: number };
+  private compacted: { readonly index: number; readonly bytes: number } = { index: this.lastIndex, bytes: 0 };
   private replacementIndex = 0;
-  private readonly log: LogStore;
   private readonly requests = new Set<SnapshotRequest>();
 
-  constructor(
-    private readonly options: EngineOptions,
-    private readonly snapshots: Snapshots,
-    recovered: Recovered,
-    private readonly clock: Clock,
-    private readonly host: Host,
-    private readonly events: SnapshotEvents,
-  ) {
-    this.log = recovered.log;
-    this.lastIndex = recovered.position.index;
-    this.compacted = { index: this.lastIndex, bytes: 0 };
-    this.lastMs = clock.nowMs();
+  constructor(private readonly context: Context) {}
+
+  start(): void {
     this.timer = this.scheduleSpaceCheck();
-    this.noteLevelOf(recovered.tree);
+    this.noteLevelOf(this.context.tree);
   }
 
   /**
@@ -106,7 +74,7 @@ export class SnapshotSchedule {
    * recorded, because this version would then refuse to start.
    */
   private noteLevelOf({ featureLevel }: TreeApi): void {
-    if (featureLevel <= this.options.featureLevel) this.log.noteLevel(featureLevel);
+    if (featureLevel <= this.context.options.featureLevel) this.context.logStore.noteLevel(featureLevel);
   }
 
   get isInstalling(): boolean {
@@ -115,13 +83,13 @@ export class SnapshotSchedule {
 
   /** The reason why no snapshot should be taken now, or null. */
   get obstacle(): string | null {
-    if (this.events.isDisputed()) return "this replica's state digest differs from a peer's";
-    return this.options.snapshotEveryEntries === Infinity ? 'there is no room for a snapshot; free some disk space' : null;
+    if (this.context.digestGuard.isDisputed) return "this replica's state digest differs from a peer's";
+    return this.context.snapshotPace.fits ? null : 'there is no room for a snapshot; free some disk space';
   }
 
   stop(): void {
-    this.clock.clearTimer(this.timer);
-    this.snapshots.stop();
+    this.context.clock.clearTimer(this.timer);
+    this.context.snapshots.stop();
   }
 
   /**
@@ -167,56 +135,56 @@ export class SnapshotSchedule {
 
   /** The newest snapshot, if it may be backed up or replace the log. */
   get usable(): SnapshotInfo | null {
-    const { newest } = this.snapshots;
+    const { newest } = this.context.snapshots;
     if (newest === null) return null;
-    return this.snapshots.provenanceOf(newest.meta.index).status === 'confirmed' || this.acceptsUnconfirmed ? newest : null;
+    return this.context.snapshots.provenanceOf(newest.meta.index).status === 'confirmed' || this.acceptsUnconfirmed ? newest : null;
   }
 
   /** Older versions confirm only checkpoints, which an idle cluster may not reach for hours. */
   private get acceptsUnconfirmed(): boolean {
-    return this.events.hasOlderVoter() && !this.events.isDisputed();
+    return this.context.digestSampler.hasOlderVoter && !this.context.digestGuard.isDisputed;
   }
 
   private get isReplacementDue(): boolean {
-    return this.replacementIndex > (this.snapshots.newest?.meta.index ?? 0) && this.replacementIndex <= this.events.position().index;
+    return (
+      this.replacementIndex > (this.context.snapshots.newest?.meta.index ?? 0) && this.replacementIndex <= this.context.apply.appliedIndex
+    );
   }
 
   serveRequests(): void {
     // Do not serve requests while a snapshot is being installed, because the snapshot being installed has not been verified yet.
-    if (this.installing || this.snapshots.isStopped || (this.requests.size === 0 && !this.isReplacementDue)) return;
+    if (this.installing || this.context.snapshots.isStopped || (this.requests.size === 0 && !this.isReplacementDue)) return;
     const { usable } = this;
     for (const request of [...this.requests]) {
       if (usable !== null && usable.meta.index >= request.index && this.requests.delete(request)) request.onStored(usable);
     }
-    if (this.snapshots.isTaking || !this.events.isAtBlockEnd()) return;
-    const newestIndex = this.snapshots.newest?.meta.index ?? -1;
-    const hasRoom = this.options.snapshotEveryEntries !== Infinity;
+    if (this.context.snapshots.isTaking || !this.context.apply.isAtBlockEnd) return;
+    const newestIndex = this.context.snapshots.newest?.meta.index ?? -1;
+    const hasRoom = this.context.snapshotPace.fits;
     if ((hasRoom && this.isReplacementDue) || [...this.requests].some(({ index }) => index > newestIndex)) this.take();
   }
 
   /** Called after log entries are applied, with the time that applying them took. */
   onApplied(durationMs: number): void {
     this.applyMs += durationMs;
-    if (this.snapshots.isTaking || this.installing || !this.events.isAtBlockEnd()) return;
+    if (this.context.snapshots.isTaking || this.installing || !this.context.apply.isAtBlockEnd) return;
     if (this.isDue()) this.take();
     else this.serveRequests();
   }
 
   private isDue(): boolean {
-    const { options } = this;
     if (this.hasGrown(this.lastIndex, this.lastBytes, 1)) return true;
     // No client waits for a restart during an import.
     if (this.isImporting) return false;
-    // `snapshotEveryEntries` is Infinity while there is no disk space for a snapshot.
-    if (options.snapshotEveryEntries === Infinity || this.applyMs * START_SLOWNESS < REPLAY_MS) return false;
+    if (!this.context.snapshotPace.fits || this.applyMs * START_SLOWNESS < REPLAY_MS) return false;
     return this.isAffordable(INTERVAL_MS_MIN);
   }
 
   /** Returns true if the log since a snapshot is at least `factor` times the amount that triggers the next one. */
   private hasGrown(index: number, bytes: number, factor: number): boolean {
-    const { options, events } = this;
-    if (events.distances().entriesBetween(index, events.position().index) >= factor * options.snapshotEveryEntries) return true;
-    return events.appliedBytes() - bytes >= factor * this.intervalBytes;
+    const { apply, raft, snapshotPace } = this.context;
+    if (raft.distances.entriesBetween(index, apply.appliedIndex) >= factor * snapshotPace.everyEntries) return true;
+    return apply.appliedBytes - bytes >= factor * this.intervalBytes;
   }
 
   /**
@@ -224,25 +192,25 @@ export class SnapshotSchedule {
    * snapshots would grow with the square of its size. The state may therefore double between them.
    */
   private get intervalBytes(): number {
-    const { snapshotEveryBytes } = this.options;
-    return this.isImporting ? Math.max(snapshotEveryBytes, this.newestBytes) : snapshotEveryBytes;
+    const { everyBytes } = this.context.snapshotPace;
+    return this.isImporting ? Math.max(everyBytes, this.newestBytes) : everyBytes;
   }
 
   private get isImporting(): boolean {
-    return this.events.tree().imports.phase === 'importing';
+    return this.context.tree.imports.phase === 'importing';
   }
 
   private isAffordable(intervalMsMin: number): boolean {
     const costMs = (this.newestBytes / MIB) * COST_MS_PER_MIB;
-    return this.clock.nowMs() - this.lastMs >= Math.max(intervalMsMin, costMs / COST_SHARE);
+    return this.context.nowMs() - this.lastMs >= Math.max(intervalMsMin, costMs / COST_SHARE);
   }
 
   private get newestBytes(): number {
-    return this.snapshots.newest?.bytes ?? 0;
+    return this.context.snapshots.newest?.bytes ?? 0;
   }
 
   private scheduleSpaceCheck(): TimerHandle {
-    return this.clock.setTimer(PRESSURE_CHECK_MS, () => {
+    return this.context.clock.setTimer(PRESSURE_CHECK_MS, () => {
       this.checkSpace();
       this.timer = this.scheduleSpaceCheck();
     });
@@ -253,28 +221,28 @@ export class SnapshotSchedule {
    * snapshot is taken, because the log and older snapshots still contain the deleted data.
    */
   private checkSpace(): void {
-    const pressure = this.events.diskPressure();
-    if ((pressure !== null) !== this.isDiskLow) {
-      this.isDiskLow = pressure !== null;
-      this.snapshots.keep(this.isDiskLow ? 1 : this.options.snapshotsKept);
+    const { disk } = this.context;
+    if (disk.isReached !== this.isDiskLow) {
+      this.isDiskLow = disk.isReached;
+      this.context.snapshots.keep(this.isDiskLow ? 1 : this.context.options.snapshotsKept);
     }
-    if (pressure === null || this.snapshots.isTaking || this.installing || !this.events.isAtBlockEnd()) return;
-    if (pressure.freeBytes < this.newestBytes * PRESSURE_GAIN) return;
-    const logBytes = this.events.appliedBytes() - this.lastBytes;
+    if (!disk.isReached || this.context.snapshots.isTaking || this.installing || !this.context.apply.isAtBlockEnd) return;
+    if ((disk.freeBytes ?? 0) < this.newestBytes * PRESSURE_GAIN) return;
+    const logBytes = this.context.apply.appliedBytes - this.lastBytes;
     const isLong = logBytes > Math.max(MIB, this.newestBytes * PRESSURE_GAIN);
-    const isChanged = this.events.position().index > this.lastIndex;
+    const isChanged = this.context.apply.appliedIndex > this.lastIndex;
     if (isLong || (isChanged && this.isAffordable(PRESSURE_INTERVAL_MS))) this.take();
   }
 
   private take(): void {
-    const position = this.events.position();
+    const position = this.context.apply.position;
     this.lastIndex = position.index;
-    this.lastBytes = this.events.appliedBytes();
-    this.lastMs = this.clock.nowMs();
+    this.lastBytes = this.context.apply.appliedBytes;
+    this.lastMs = this.context.nowMs();
     this.applyMs = 0;
-    this.snapshots.take(this.events.tree(), position, this.events.config(), (error, stored) => {
+    this.context.snapshots.take(this.context.tree, position, this.context.committedConfig, (error, stored) => {
       if (error !== null) {
-        this.host.fatal('failed to write a snapshot', error);
+        this.context.host.fatal('failed to write a snapshot', error);
         return;
       }
       if (stored !== null) this.afterTaken(stored);
@@ -293,26 +261,29 @@ export class SnapshotSchedule {
     this.compacted = { index: this.lastIndex, bytes: this.lastBytes };
     const neededAfter = this.isDiskLow ? Infinity : Math.max(this.neededAfter, this.previousIndex);
     this.previousIndex = stored.meta.index;
-    const keptAfter = Math.min(neededAfter, this.events.distances().indexBefore(stored.meta.index, this.options.logKeepEntries));
+    const keptAfter = Math.min(
+      neededAfter,
+      this.context.raft.distances.indexBefore(stored.meta.index, this.context.snapshotPace.keptEntries),
+    );
     this.compact(stored, keptAfter, () => undefined);
   }
 
   /** Compacts the log up to `index` without retaining a tail. The newest snapshot must reach `index`, and none may be being installed. */
   compactTo(index: number, done: () => void): void {
-    const { newest } = this.snapshots;
+    const { newest } = this.context.snapshots;
     if (newest === null || newest.meta.index < index || this.installing) throw new Error(`cannot compact the log to index ${index} now`);
     this.compact(newest, index, done);
   }
 
   private compact(stored: SnapshotInfo, index: number, done: () => void): void {
-    const compactTo = this.log.blockEndAtOrBefore(Math.max(this.log.logStart.index, index));
-    this.events.step({ type: 'snapshotTaken', meta: stored.meta, chunks: stored.chunks, compactTo });
-    if (compactTo.index <= this.log.logStart.index) {
+    const compactTo = this.context.logStore.blockEndAtOrBefore(Math.max(this.context.logStore.logStart.index, index));
+    this.context.step({ type: 'snapshotTaken', meta: stored.meta, chunks: stored.chunks, compactTo });
+    if (compactTo.index <= this.context.logStore.logStart.index) {
       done();
       return;
     }
-    this.log.compactTo(compactTo, (error) => {
-      if (error !== null) this.host.fatal('failed to compact the log', error);
+    this.context.logStore.compactTo(compactTo, (error) => {
+      if (error !== null) this.context.host.fatal('failed to compact the log', error);
       else done();
     });
   }
@@ -323,28 +294,28 @@ export class SnapshotSchedule {
    */
   install(meta: SnapshotMeta, provenance: Provenance, onRejected: () => void): void {
     this.installing = true;
-    this.snapshots.cancel();
-    this.events.setApplyPaused(true);
+    this.context.snapshots.cancel();
+    this.context.apply.setPaused(true);
     const failed = (reason: string): void => {
-      this.host.log('error', `rejected the leader's snapshot at index ${meta.index}: ${reason}`);
+      this.context.host.log('error', `rejected the leader's snapshot at index ${meta.index}: ${reason}`);
       onRejected();
-      this.snapshots.discard(meta.index, (error) => {
-        if (error !== null) this.host.fatal('failed to delete a snapshot', error);
+      this.context.snapshots.discard(meta.index, (error) => {
+        if (error !== null) this.context.host.fatal('failed to delete a snapshot', error);
         else this.finish(meta, false);
       });
     };
-    this.snapshots.finishReceive(meta.index, provenance, (error, stored) => {
+    this.context.snapshots.finishReceive(meta.index, provenance, (error, stored) => {
       if (error !== null) {
-        this.host.fatal('failed to finalize a received snapshot', error);
+        this.context.host.fatal('failed to finalize a received snapshot', error);
         return;
       }
       if (stored === null) {
         failed('chunks are missing');
         return;
       }
-      this.snapshots.load(stored, treeOptions(this.options), (loadError, loaded, defect) => {
+      this.context.snapshots.load(stored, treeOptions(this.context.options), (loadError, loaded, defect) => {
         if (loadError !== null) {
-          this.host.fatal('failed to read a snapshot', loadError);
+          this.context.host.fatal('failed to read a snapshot', loadError);
           return;
         }
         if (loaded === null) {
@@ -357,21 +328,21 @@ export class SnapshotSchedule {
   }
 
   private takeOver(tree: TreeApi, meta: SnapshotMeta): void {
-    const { log } = this;
+    const log = this.context.logStore;
     const reset = (): void => {
       log.resetTo({ index: meta.index, term: meta.term, chain: meta.chain }, meta.config, (error) => {
         if (error !== null) {
-          this.host.fatal('failed to reset the log to a snapshot', error);
+          this.context.host.fatal('failed to reset the log to a snapshot', error);
           return;
         }
         this.lastIndex = meta.index;
-        this.lastBytes = this.events.appliedBytes();
+        this.lastBytes = this.context.apply.appliedBytes;
         this.compacted = { index: this.lastIndex, bytes: this.lastBytes };
         this.applyMs = 0;
         this.noteLevelOf(tree);
-        this.events.replaceState(tree, meta);
+        this.context.live.onSnapshotInstalled(tree, meta);
         this.finish(meta, true);
-        this.host.log('info', 'installed a snapshot from the leader', { index: meta.index, znodes: tree.znodeCount });
+        this.context.host.log('info', 'installed a snapshot from the leader', { index: meta.index, znodes: tree.znodeCount });
       });
     };
     // First delete the log blocks that the snapshot covers, a few at a time. Resetting the log deletes everything in a single batch, which
@@ -382,15 +353,15 @@ export class SnapshotSchedule {
       return;
     }
     log.compactTo(covered, (error) => {
-      if (error !== null) this.host.fatal('failed to compact the log', error);
+      if (error !== null) this.context.host.fatal('failed to compact the log', error);
       else reset();
     });
   }
 
   private finish(meta: SnapshotMeta, ok: boolean): void {
     this.installing = false;
-    this.events.step({ type: 'snapshotInstalled', meta, ok });
-    this.events.setApplyPaused(false);
+    this.context.step({ type: 'snapshotInstalled', meta, ok });
+    this.context.apply.setPaused(false);
     this.serveRequests();
   }
 }

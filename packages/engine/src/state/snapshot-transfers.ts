@@ -1,11 +1,8 @@
-import type { Input, Message, ReplicaId, SnapshotMeta } from '@grove/raft';
+import type { Message, ReplicaId, SnapshotMeta } from '@grove/raft';
 import { UNCONFIRMED } from '@grove/storage';
 import type { Provenance } from '@grove/storage';
-import type { TreeApi } from '@grove/tree';
-import type { Clock, Host } from '../ports';
-import type { SnapshotSchedule } from './snapshot-schedule';
-import type { Snapshots } from './snapshots';
-import type { Witnesses } from './witnesses';
+import type { Context } from '../context';
+import type { Clock } from '../ports';
 
 /** The pause after a rejected snapshot doubles between these limits. It starts again after twice the maximum without a rejection. */
 const BACKOFF_MS_MIN = 500;
@@ -32,34 +29,19 @@ export class RejectionBackoff {
   }
 }
 
-export interface SnapshotTransfersDeps {
-  readonly replica: ReplicaId;
-  readonly snapshots: Snapshots;
-  readonly schedule: Pick<SnapshotSchedule, 'install' | 'replace'>;
-  readonly witnesses: Witnesses;
-  readonly clock: Clock;
-  readonly host: Host;
-  appliedIndex(): number;
-  tree(): TreeApi;
-  step(input: Input): void;
-}
-
 /**
  * Reads and stores the chunks that Raft sends and receives. After a rejection, both sides pause, because either may run a version that
  * does not. Raft's retransmission resumes the transfer.
  */
 export class SnapshotTransfers {
-  private readonly sending: RejectionBackoff;
-  private readonly receiving: RejectionBackoff;
+  private readonly sending = new RejectionBackoff(this.context.clock);
+  private readonly receiving = new RejectionBackoff(this.context.clock);
   /** The peers whose transfer must start again, with the newest snapshot. */
   private readonly restarting = new Set<ReplicaId>();
   /** The provenance of the snapshot that each peer last sent. */
   private readonly offered = new Map<ReplicaId, Provenance>();
 
-  constructor(private readonly deps: SnapshotTransfersDeps) {
-    this.sending = new RejectionBackoff(deps.clock);
-    this.receiving = new RejectionBackoff(deps.clock);
-  }
+  constructor(private readonly context: Context) {}
 
   /** Observes a message of the snapshot channel. Returns false if Raft must not receive it. */
   admit(from: ReplicaId, message: Message, provenance: Provenance): boolean {
@@ -67,13 +49,13 @@ export class SnapshotTransfers {
     if (message.type !== 'snapshotChunk') return true;
     this.offered.set(from, provenance.status === 'confirmed' ? provenance : { status: 'unconfirmed', source: provenance.source || from });
     // Another format gets no reply, because a new snapshot would not help.
-    return !this.receiving.isPaused(from) && (message.chunk > 0 || this.deps.snapshots.canRead(message.meta, message.data));
+    return !this.receiving.isPaused(from) && (message.chunk > 0 || this.context.snapshots.canRead(message.meta, message.data));
   }
 
   loadChunk(peer: ReplicaId, lastIndex: number, chunk: number): void {
-    const { host, replica, snapshots, witnesses } = this.deps;
+    const { digestGuard, host, replica, snapshots } = this.context;
     const loaded = (data: Uint8Array | null): void => {
-      this.deps.step({ type: 'chunkLoaded', peer, lastIndex, chunk, data });
+      this.context.step({ type: 'chunkLoaded', peer, lastIndex, chunk, data });
     };
     if (this.sending.isPaused(peer) || snapshots.isStopped) return;
     if (this.restarting.delete(peer)) {
@@ -88,24 +70,24 @@ export class SnapshotTransfers {
       const { status, source } = snapshots.provenanceOf(lastIndex);
       if (data === null) this.replace(lastIndex);
       // An older version does not report that it holds a copy.
-      else if (status !== 'confirmed') witnesses.setSource(peer, source || replica);
+      else if (status !== 'confirmed') digestGuard.witnesses.setSource(peer, source || replica);
       loaded(data);
     });
   }
 
   storeChunk(from: ReplicaId, meta: SnapshotMeta, chunk: number, chunks: number, data: Uint8Array): void {
-    this.deps.snapshots.storeChunk(meta, chunk, chunks, data, (error, ok) => {
+    this.context.snapshots.storeChunk(meta, chunk, chunks, data, (error, ok) => {
       if (error !== null) {
-        this.deps.host.fatal('failed to write a snapshot', error);
+        this.context.host.fatal('failed to write a snapshot', error);
         return;
       }
       if (!ok) this.reject(from);
-      this.deps.step({ type: 'chunkStored', from, lastIndex: meta.index, chunk, ok });
+      this.context.step({ type: 'chunkStored', from, lastIndex: meta.index, chunk, ok });
     });
   }
 
   install(from: ReplicaId, meta: SnapshotMeta): void {
-    this.deps.schedule.install(meta, this.offered.get(from) ?? UNCONFIRMED, () => this.reject(from));
+    this.context.snapshotSchedule.install(meta, this.offered.get(from) ?? UNCONFIRMED, () => this.reject(from));
   }
 
   private reject(from: ReplicaId): void {
@@ -116,7 +98,7 @@ export class SnapshotTransfers {
   private suspect(peer: ReplicaId, index: number): void {
     const retryMs = this.sending.pause(peer);
     this.restarting.add(peer);
-    this.deps.host.log('warn', 'a replica rejected a snapshot; verifying and replacing it', { peer, index, retryMs });
+    this.context.host.log('warn', 'a replica rejected a snapshot; verifying and replacing it', { peer, index, retryMs });
     this.replace(index);
   }
 
@@ -125,15 +107,15 @@ export class SnapshotTransfers {
    * and writes it again if it is corrupted or missing.
    */
   private replace(index: number): void {
-    const { host, schedule, snapshots } = this.deps;
-    if (this.deps.appliedIndex() > index) {
-      schedule.replace(index + 1);
+    const { host, snapshots, snapshotSchedule } = this.context;
+    if (this.context.apply.appliedIndex > index) {
+      snapshotSchedule.replace(index + 1);
       return;
     }
-    snapshots.discardIfCorrupted(index, this.deps.tree(), (error, isKept) => {
+    snapshots.discardIfCorrupted(index, this.context.tree, (error, isKept) => {
       if (snapshots.isStopped) return;
       if (error !== null) host.fatal('failed to verify a snapshot', error);
-      else schedule.replace(isKept ? index + 1 : index);
+      else snapshotSchedule.replace(isKept ? index + 1 : index);
     });
   }
 }

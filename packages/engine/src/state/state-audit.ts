@@ -1,23 +1,13 @@
 import { LOG_ORIGIN } from '@grove/storage';
-import type { LogStore } from '@grove/storage';
 import { Tree } from '@grove/tree';
-import type { TreeApi, TreeOptions } from '@grove/tree';
+import type { TreeApi } from '@grove/tree';
 import type { DigestCheckpoint } from '../consensus/peer-codec';
-import type { Host } from '../ports';
+import type { Context } from '../context';
 import { LogReplay } from './log-replay';
-import type { Snapshots } from './snapshots';
+import { treeOptions } from './startup';
 
 /** Bytes of log that are replayed per tick. */
 const REPLAY_BYTES = 64 * 1024;
-
-export interface StateAuditDeps {
-  readonly snapshots: Pick<Snapshots, 'soundestFrom' | 'pin' | 'load' | 'isStopped'>;
-  readonly log: Pick<LogStore, 'logStart' | 'loadBlocks'>;
-  readonly treeOptions: TreeOptions;
-  readonly host: Pick<Host, 'log'>;
-  /** Called if the log leads to another digest or change count than the state had at `zxid`. The replay began at `soundZxid`. */
-  onWrong(zxid: number, localDigest: string, rebuilt: string, soundZxid: number): void;
-}
 
 /** An audit is `unreadable` if its snapshot or log is damaged. An `interrupted` audit can be repeated. */
 export type AuditResult = 'correct' | 'unreadable' | 'interrupted';
@@ -38,12 +28,12 @@ export interface AuditRequest extends DigestCheckpoint {
 export class StateAudit {
   isRunning = false;
 
-  constructor(private readonly deps: StateAuditDeps) {}
+  constructor(private readonly context: Context) {}
 
   /** Must not be called while an audit is running. */
   begin(request: AuditRequest): void {
-    const { snapshots, log, treeOptions } = this.deps;
-    const base = snapshots.soundestFrom(log.logStart.index);
+    const { logStore, options, snapshots } = this.context;
+    const base = snapshots.soundestFrom(logStore.logStart.index);
     const start = base?.meta ?? LOG_ORIGIN;
     const replay = (tree: TreeApi): void => {
       this.replay(new LogReplay(tree, start, { zxid: request.zxid, timeMs: Infinity }), request, start.index);
@@ -51,13 +41,13 @@ export class StateAudit {
     this.isRunning = true;
     if (start.index > request.zxid) {
       this.end(request, 'interrupted', start.index);
-    } else if (start.index < log.logStart.index) {
-      this.fail(request, 'no snapshot reaches the start of the log', log.logStart.index);
+    } else if (start.index < logStore.logStart.index) {
+      this.fail(request, 'no snapshot reaches the start of the log', logStore.logStart.index);
     } else if (base === null) {
-      replay(new Tree(treeOptions));
+      replay(new Tree(treeOptions(options)));
     } else {
       const release = snapshots.pin(start.index);
-      snapshots.load(base, treeOptions, (error, loaded, defect) => {
+      snapshots.load(base, treeOptions(options), (error, loaded, defect) => {
         release();
         if (loaded === null) this.fail(request, error?.message ?? defect?.reason ?? '', start.index);
         else replay(loaded.tree);
@@ -66,13 +56,13 @@ export class StateAudit {
   }
 
   private replay(replay: LogReplay, request: AuditRequest, baseZxid: number): void {
-    const { deps } = this;
+    const { context } = this;
     const { zxid, digest, changeCount } = request;
     const replayedCount = replay.tree.history.nextPosition;
     if (!this.isNeeded(request)) {
       this.end(request, 'interrupted', baseZxid);
     } else if (!replay.isAtLimit) {
-      deps.log.loadBlocks(replay.position.index + 1, REPLAY_BYTES, (error, blocks) => {
+      context.logStore.loadBlocks(replay.position.index + 1, REPLAY_BYTES, (error, blocks) => {
         for (const block of blocks) replay.add(block);
         if (error !== null) this.fail(request, error.message, baseZxid);
         // The next block has been compacted, or is not durable yet.
@@ -80,21 +70,26 @@ export class StateAudit {
         else this.replay(replay, request, baseZxid);
       });
     } else if (replay.tree.digest() !== digest) {
-      deps.onWrong(zxid, digest, replay.tree.digest(), baseZxid);
+      context.divergence.onAuditFailed(zxid, digest, replay.tree.digest(), baseZxid);
     } else if (changeCount !== undefined && changeCount !== replayedCount) {
-      deps.onWrong(zxid, `${digest} after ${changeCount} changes`, `${digest} after ${replayedCount} changes`, baseZxid);
+      context.divergence.onAuditFailed(
+        zxid,
+        `${digest} after ${changeCount} changes`,
+        `${digest} after ${replayedCount} changes`,
+        baseZxid,
+      );
     } else {
       this.end(request, 'correct', baseZxid);
     }
   }
 
   private isNeeded(request: AuditRequest): boolean {
-    return !this.deps.snapshots.isStopped && request.isNeeded();
+    return !this.context.snapshots.isStopped && request.isNeeded();
   }
 
   private fail(request: AuditRequest, reason: string, baseZxid: number): void {
     const isNeeded = this.isNeeded(request);
-    if (isNeeded) this.deps.host.log('warn', 'could not read the snapshot or the log to verify the state', { reason });
+    if (isNeeded) this.context.host.log('warn', 'could not read the snapshot or the log to verify the state', { reason });
     this.end(request, isNeeded ? 'unreadable' : 'interrupted', baseZxid);
   }
 

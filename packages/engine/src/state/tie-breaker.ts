@@ -1,6 +1,5 @@
-import type { Host } from '../ports';
-import type { DigestGuard } from './digest-guard';
-import type { AuditResult, StateAudit } from './state-audit';
+import type { Context } from '../context';
+import type { AuditResult } from './state-audit';
 
 /** A mismatch is left to the majority for this long. An audit that could not finish is repeated after the same time. */
 const TIE_MS = 3_000;
@@ -8,15 +7,6 @@ const TIE_MS = 3_000;
 const REPEAT_MS = 600_000;
 /** A replica that cannot audit its state gives its peers this long to find the fault in theirs. */
 const PEER_AUDIT_MS = 5_000;
-
-export interface TieBreakerDeps {
-  readonly guard: Pick<DigestGuard, 'isDisputed' | 'mismatches' | 'newestBlockEnd' | 'digestAt' | 'changeCountAt'>;
-  readonly audit: StateAudit;
-  readonly host: Pick<Host, 'log'>;
-  nowMs(): number;
-  /** Called if a peer keeps disagreeing, and the state after `soundZxid` cannot be audited. */
-  onUnverifiable(soundZxid: number): void;
-}
 
 type Tie =
   | { readonly kind: 'none' }
@@ -32,45 +22,45 @@ export class TieBreaker {
   private tie: Tie = { kind: 'none' };
   private seenMismatches = 0;
 
-  constructor(private readonly deps: TieBreakerDeps) {}
+  constructor(private readonly context: Context) {}
 
   /** True while a mismatch may soon stop this replica. */
   get isDeciding(): boolean {
-    const { deps, tie } = this;
-    if (!deps.guard.isDisputed) return false;
-    return tie.kind === 'unreadable' ? deps.nowMs() < tie.atMs + TIE_MS : tie.kind === 'none' || !tie.hasPassed;
+    const { context, tie } = this;
+    if (!context.digestGuard.isDisputed) return false;
+    return tie.kind === 'unreadable' ? context.nowMs() < tie.atMs + TIE_MS : tie.kind === 'none' || !tie.hasPassed;
   }
 
   /** Must be called several times per second. */
   poll(): void {
-    const { deps, tie } = this;
-    const hasNewMismatch = deps.guard.mismatches > this.seenMismatches;
-    this.seenMismatches = deps.guard.mismatches;
-    if (!deps.guard.isDisputed) this.tie = { kind: 'none' };
-    else if (tie.kind === 'none') this.tie = { kind: 'auditDue', atMs: deps.nowMs() + TIE_MS, hasPassed: false };
-    else if (deps.nowMs() < tie.atMs) return;
+    const { context, tie } = this;
+    const hasNewMismatch = context.digestGuard.mismatches > this.seenMismatches;
+    this.seenMismatches = context.digestGuard.mismatches;
+    if (!context.digestGuard.isDisputed) this.tie = { kind: 'none' };
+    else if (tie.kind === 'none') this.tie = { kind: 'auditDue', atMs: context.nowMs() + TIE_MS, hasPassed: false };
+    else if (context.nowMs() < tie.atMs) return;
     else if (tie.kind === 'auditDue') this.audit();
-    else if (hasNewMismatch) deps.onUnverifiable(tie.soundZxid);
+    else if (hasNewMismatch) context.divergence.onUnverifiable(tie.soundZxid);
   }
 
   private audit(): void {
-    const { audit, guard } = this.deps;
+    const { audit, digestGuard } = this.context;
     const { tie } = this;
-    const zxid = guard.newestBlockEnd;
-    const digest = guard.digestAt(zxid);
+    const zxid = digestGuard.newestBlockEnd;
+    const digest = digestGuard.digestAt(zxid);
     if (audit.isRunning || digest === undefined) return;
     audit.begin({
       zxid,
       digest,
-      changeCount: guard.changeCountAt(zxid),
-      isNeeded: () => guard.isDisputed && this.tie === tie,
+      changeCount: digestGuard.changeCountAt(zxid),
+      isNeeded: () => digestGuard.isDisputed && this.tie === tie,
       done: (result, baseZxid) => this.onAudited(result, zxid, baseZxid),
     });
   }
 
   private onAudited(result: AuditResult, zxid: number, soundZxid: number): void {
-    const { host } = this.deps;
-    const nowMs = this.deps.nowMs();
+    const { host } = this.context;
+    const nowMs = this.context.nowMs();
     const hasPassed = result === 'correct';
     if (result === 'unreadable') this.tie = { kind: 'unreadable', atMs: nowMs + PEER_AUDIT_MS, soundZxid };
     else this.tie = { kind: 'auditDue', atMs: nowMs + (hasPassed ? REPEAT_MS : TIE_MS), hasPassed };

@@ -1,6 +1,7 @@
-import { decodeControl, encodeControl, encodeOperation, decodeUnaryAnswer } from '@grove/wire';
-import { ROOT, requestChange, awaitSuccess } from '../testing/member-commands';
+import { decodeControl, decodeUnaryAnswer, encodeControl, encodeOperation } from '@grove/wire';
 import { VoterClocks } from '../log/voter-clocks';
+import { fakeContext } from '../testing/fake-context';
+import { ROOT, awaitSuccess, requestChange } from '../testing/member-commands';
 import { TestClient, TestCluster, create } from '../testing/test-cluster';
 import type { TestReplica } from '../testing/test-cluster';
 
@@ -200,7 +201,7 @@ describe('with exact clocks', () => {
 
   test('a reply that was delayed for 40 s is not a clock reading', () => {
     let nowMs = 0;
-    const clocks = new VoterClocks(1, { nowMs: () => nowMs, wallMs: () => nowMs }, () => [1, 2, 3]);
+    const clocks = new VoterClocks(fakeContext({ clock: { nowMs: () => nowMs, wallMs: () => nowMs }, voters: [1, 2, 3] }));
     const replyTo = (round: number, wallMs: number): void => {
       for (const peer of [2, 3]) clocks.record(peer, { type: 'heartbeatReply', term: 1, round }, wallMs);
     };

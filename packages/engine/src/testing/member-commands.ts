@@ -1,7 +1,7 @@
-import type { Raft } from '@grove/raft';
 import type { Membership, MembershipChange } from '@grove/wire';
-import { SUPER_IDENTITY } from '../authentication/caller';
 import type { MembershipCall, SessionResult } from '../api';
+import { SUPER_IDENTITY } from '../authentication/caller';
+import { memberContextOf } from './engine-context';
 import { TestCluster } from './test-cluster';
 import type { TestReplica } from './test-cluster';
 
@@ -73,8 +73,7 @@ export const membersOf = ({ members }: Membership) => members.map(({ replica, vo
 
 /** Returns the member IDs in a replica's latest configuration, committed or not. The IDs of learners are negated. */
 export function latestMembers({ engine }: TestReplica): number[] {
-  const { live } = engine as unknown as { live: { consensus: { raft: Raft } } };
-  return live.consensus.raft.config.members.map(({ id, voter }) => (voter ? id : -id));
+  return memberContextOf(engine).raft.config.members.map(({ id, voter }) => (voter ? id : -id));
 }
 
 /** Returns the member IDs in a replica's status. The IDs of learners are negated. */

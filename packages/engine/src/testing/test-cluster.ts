@@ -1,5 +1,5 @@
-import { SeededRandom } from '@grove/test-kit';
 import { MemoryJournalFile, MemoryKeyValueStore, MemoryTailMarkerFile } from '@grove/storage';
+import { SeededRandom } from '@grove/test-kit';
 import {
   ErrorCode,
   OperationField,
@@ -10,8 +10,11 @@ import {
   visitSessionResponse,
 } from '@grove/wire';
 import type { AnswerView, EventDetails, Operation, OperationResult } from '@grove/wire';
-import { Engine, defaultEngineOptions } from '../index';
-import type { Caller, EngineObserver, EngineOptions, EnginePorts, PeerChannel, SessionStream, SlowRequest } from '../index';
+import type { Caller, SessionStream } from '../api';
+import { defaultEngineOptions } from '../defaults';
+import { Engine } from '../engine';
+import type { EngineOptions } from '../options';
+import type { EngineObserver, EnginePorts, PeerChannel, SlowRequest } from '../ports';
 
 /** A throttled link delivers a message in parts of this size. */
 const SEGMENT_BYTES = 16 * 1024;

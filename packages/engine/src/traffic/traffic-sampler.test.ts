@@ -6,7 +6,7 @@ let shares: TrafficSampler;
 
 beforeEach(() => {
   nowMs = 1_000;
-  shares = new TrafficSampler(() => nowMs);
+  shares = new TrafficSampler({ nowMs: () => nowMs });
 });
 
 const numberOf = { getData: 33, setData: 18, multi: 19, addAuth: 24 } as const;

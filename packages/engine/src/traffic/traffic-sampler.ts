@@ -1,10 +1,11 @@
 import { pathOfOperation } from '@grove/wire';
 import type { IdentityUsage, Traffic, TrafficShare } from '@grove/wire';
-import type { Caller } from '../api';
 import { isWrite } from '../admission/admission';
+import type { Caller } from '../api';
 import type { SessionCounts } from '../fairness/session-counts';
-import { HeavyHitters } from './heavy-hitters';
 import { truncatePath } from '../log/truncate-path';
+import type { Clock } from '../ports';
+import { HeavyHitters } from './heavy-hitters';
 
 /** Target sampling rate, independent of the request rate. */
 const SAMPLES_PER_SECOND = 250;
@@ -43,8 +44,8 @@ export class TrafficSampler {
   private now: Period;
   private before: Period | null = null;
 
-  constructor(private readonly nowMs: () => number) {
-    this.pacedMs = nowMs();
+  constructor(private readonly clock: Pick<Clock, 'nowMs'>) {
+    this.pacedMs = clock.nowMs();
     this.now = new Period(this.pacedMs);
   }
 
@@ -85,7 +86,7 @@ export class TrafficSampler {
       .sort((one, other) => other.delayed + other.rejected - one.delayed - one.rejected || other.sessions - one.sessions)
       .slice(0, maxEntries);
     return {
-      periodMs: Math.max(1, Math.round(this.nowMs() - (before ?? now).startMs)),
+      periodMs: Math.max(1, Math.round(this.clock.nowMs() - (before ?? now).startMs)),
       clients: top('clients'),
       paths: top('paths'),
       identities,
@@ -110,7 +111,7 @@ export class TrafficSampler {
 
   private adjustInterval(times: number): void {
     this.sincePaced += times;
-    const nowMs = this.nowMs();
+    const nowMs = this.clock.nowMs();
     const passedMs = nowMs - this.pacedMs;
     if (passedMs >= ADJUST_INTERVAL_MS || this.sincePaced >= SAMPLES_PER_SECOND * this.meanInterval) {
       this.meanInterval = Math.max(1, (this.sincePaced * 1_000) / Math.max(1, passedMs) / SAMPLES_PER_SECOND);
@@ -122,7 +123,7 @@ export class TrafficSampler {
   }
 
   private rotatePeriod(): void {
-    const nowMs = this.nowMs();
+    const nowMs = this.clock.nowMs();
     if (nowMs - this.now.startMs < PERIOD_MS) return;
     this.before = nowMs - this.now.startMs < 2 * PERIOD_MS ? this.now : null;
     this.now = new Period(nowMs);

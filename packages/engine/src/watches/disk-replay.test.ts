@@ -1,7 +1,19 @@
-import { ByteWriter, ErrorCode, POLICY_ACL, POLICY_PATH, END_OF_ZXID, WatchEventTypeNumber } from '@grove/wire';
-import { decodeWatchResponse, encodeCursor, encodePolicy, writeWatchEvent } from '@grove/wire';
+import {
+  ByteWriter,
+  END_OF_ZXID,
+  ErrorCode,
+  POLICY_ACL,
+  POLICY_PATH,
+  WatchEventTypeNumber,
+  decodeWatchResponse,
+  encodeCursor,
+  encodePolicy,
+  writeWatchEvent,
+} from '@grove/wire';
 import type { AccessRule, Operation, SetWatchesOperation } from '@grove/wire';
-import type { EngineOptions, HistoryAccess, MissedEventsEnd, MissedEventsListener, MissedEventsPort, MissedEventsRead } from '../index';
+import type { HistoryAccess } from '../api';
+import type { EngineOptions } from '../options';
+import type { MissedEventsEnd, MissedEventsListener, MissedEventsPort, MissedEventsRead } from '../ports';
 import { TestClient, TestCluster, create } from '../testing/test-cluster';
 
 const ROOT = { identities: ['ip:10.0.0.1', 'x509:CN=root'] };

@@ -1,8 +1,9 @@
 import type { HistoryApi, ReadCaller, TreeApi } from '@grove/tree';
-import { ByteWriter, ErrorCode, END_OF_ZXID } from '@grove/wire';
-import type { ChangePosition, MissedEventsEnd, MissedEventsPort, MissedEventsRead, MissedWatch } from '../api';
+import { ByteWriter, END_OF_ZXID, ErrorCode } from '@grove/wire';
 import { QueryRights } from '../authentication/query-rights';
+import type { Context } from '../context';
 import { identityName, withSessionIdentities } from '../fairness/identity-name';
+import type { ChangePosition, MissedEventsEnd, MissedEventsPort, MissedEventsRead, MissedWatch } from '../ports';
 
 /** The number of reads in a row that may fail for a temporary reason, such as a crash of the process that runs them. */
 const FAILURES_MAX = 3;
@@ -66,7 +67,7 @@ export class DiskReplay {
 
   constructor(
     private readonly port: MissedEventsPort,
-    private readonly tree: () => TreeApi,
+    private readonly context: Context,
     private readonly client: ReplayClient,
     public position: ChangePosition,
   ) {}
@@ -77,13 +78,13 @@ export class DiskReplay {
     const { client } = this;
     let rights: QueryRights | null = null;
     this.read = this.port.read({
-      identity: identityName(withSessionIdentities(this.tree(), client.reader)),
+      identity: identityName(withSessionIdentities(this.context.tree, client.reader)),
       begin: () => {
-        rights = new QueryRights(this.tree(), client.reader);
+        rights = new QueryRights(this.context.tree, client.reader);
         return { watches: client.onRead(), after: this.position, view: rights.view };
       },
       onPage: ({ events, position }) => {
-        if (rights?.isCurrent(this.tree()) !== true) {
+        if (rights?.isCurrent(this.context.tree) !== true) {
           this.start();
           return;
         }

@@ -1,12 +1,12 @@
 import { EventType, WatchTable } from '@grove/tree';
 import type { ChangeRecord, ReadCaller, TreeApi } from '@grove/tree';
 import { POLICY_PATH } from '@grove/wire';
-import type { ChangePosition } from '../api';
+import type { ChangePosition } from '../ports';
 import { readWork } from '../reads/read-budget';
 import { parentOf } from './change-events';
 import type { Emit } from './change-events';
 import { detailsBytes } from './event-details';
-import { mayReceive, isVisible, visibleDetails } from './event-visibility';
+import { isVisible, mayReceive, visibleDetails } from './event-visibility';
 import { EVENT_WORK, RECORD_WORK, WATCH_WORK } from './replay-limits';
 import type { ReplayBudget } from './replay-limits';
 import type { SetWatches } from './watch-requests';

@@ -1,5 +1,4 @@
-import type { EngineOptions } from '../options';
-import type { Host } from '../ports';
+import type { Context } from '../context';
 
 const MIB = 1024 * 1024;
 /**
@@ -16,13 +15,6 @@ const SMALL_CLIENT = { watches: 100, requestBytes: 8 * 1024 };
 const WARNING_INTERVAL_MS = 60_000;
 const RECENT_MS = 5 * 60_000;
 
-export interface WatchBudgetDeps {
-  /** Returns the memory of session watches and Watch streams, in bytes. */
-  usedBytes(): number;
-  nowMs(): number;
-  readonly log: Host['log'];
-}
-
 /**
  * Limits the memory of all watches on this replica. Watches are not part of the replicated state, so they never cause writes to be
  * rejected.
@@ -35,10 +27,8 @@ export class WatchBudget {
   private warnedAtMs = -Infinity;
   private refusedAtMs = -Infinity;
 
-  constructor(
-    { maxWatchBytes, memoryMaxBytes }: Pick<EngineOptions, 'maxWatchBytes' | 'memoryMaxBytes'>,
-    private readonly deps: WatchBudgetDeps,
-  ) {
+  constructor(private readonly context: Context) {
+    const { maxWatchBytes, memoryMaxBytes } = context.options;
     const share = memoryMaxBytes === 0 ? Infinity : Math.floor(memoryMaxBytes * DEFAULT.share);
     this.maxBytes = maxWatchBytes > 0 ? maxWatchBytes : Math.min(DEFAULT.maxBytes, Math.max(DEFAULT.minBytes, share));
   }
@@ -52,7 +42,7 @@ export class WatchBudget {
    * rejected client may lose all its watches, which frees their memory.
    */
   get hasRefusedRecently(): boolean {
-    return this.deps.nowMs() - this.refusedAtMs < RECENT_MS;
+    return this.context.nowMs() - this.refusedAtMs < RECENT_MS;
   }
 
   get hasReservations(): boolean {
@@ -66,12 +56,15 @@ export class WatchBudget {
   admits(bytes: number, ownWatches: number, identity?: string): boolean {
     const isSmall = ownWatches < SMALL_CLIENT.watches && bytes <= SMALL_CLIENT.requestBytes;
     const limit = isSmall ? this.maxBytes : this.maxBytes * LARGE_CLIENT_SHARE;
-    if (bytes === 0 || this.deps.usedBytes() + this.reservedBytes + bytes <= limit) return true;
-    const nowMs = this.deps.nowMs();
+    if (bytes === 0 || this.context.watches.bytes + this.context.watchStreams.bytes + this.reservedBytes + bytes <= limit) return true;
+    const nowMs = this.context.nowMs();
     this.refusedAtMs = nowMs;
     if (nowMs - this.warnedAtMs >= WARNING_INTERVAL_MS) {
       this.warnedAtMs = nowMs;
-      this.deps.log('warn', this.refusal, { maxBytes: this.maxBytes, ...(identity !== undefined && { identity, watches: ownWatches }) });
+      this.context.host.log('warn', this.refusal, {
+        maxBytes: this.maxBytes,
+        ...(identity !== undefined && { identity, watches: ownWatches }),
+      });
     }
     return false;
   }

@@ -1,6 +1,6 @@
 import type { ReadCaller, TreeApi, WatchTableApi } from '@grove/tree';
-import { ErrorCode, END_OF_ZXID, decodeCursor } from '@grove/wire';
-import type { ChangePosition } from '../api';
+import { END_OF_ZXID, ErrorCode, decodeCursor } from '@grove/wire';
+import type { ChangePosition } from '../ports';
 import type { Emit } from './change-events';
 import { isInMemory } from './disk-replay';
 import { emptyMissed, replayMissed } from './missed-changes';

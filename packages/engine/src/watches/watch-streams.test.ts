@@ -1,12 +1,12 @@
 import { Tree } from '@grove/tree';
 import type { Outcome } from '@grove/tree';
-import { decodeWatchResponse, encodeOperation, ErrorCode, encodeCursor } from '@grove/wire';
+import { ErrorCode, decodeWatchResponse, encodeCursor, encodeOperation } from '@grove/wire';
 import type { Operation } from '@grove/wire';
-import { CallerIdentities } from '../authentication/caller';
 import { Authenticator } from '../authentication/authenticator';
+import { CallerIdentities } from '../authentication/caller';
 import { defaultEngineOptions } from '../defaults';
-import type { Clock } from '../ports';
 import { ReadBarrier } from '../reads/read-barrier';
+import { fakeContext } from '../testing/fake-context';
 import { WatchStreams } from './watch-streams';
 
 /** Size of the change history: enough for three changes with two-byte paths. */
@@ -28,32 +28,23 @@ interface Seen {
 class Watched {
   readonly tree: Tree;
   isFresh = true;
-  readonly streams = new WatchStreams({
-    budget: { admits: () => true, refusal: '' },
-    rateRefusal: () => null,
-    maxBacklogBytes: Infinity,
-    barrier: new ReadBarrier(
-      () => undefined,
-      () => this.tree.appliedZxid,
-      () => undefined,
-    ),
-    isFresh: () => this.isFresh,
-    tree: () => this.tree,
-    logins: new Authenticator(
-      new CallerIdentities(defaultEngineOptions),
-      { clock: {} as Clock },
-      { tree: () => this.tree, isFresh: () => true, catchUp: (callback) => callback() },
-    ),
-    hashSecret: (secret) => secret,
-    nowMs: () => 0,
-    requestFlush: () => undefined,
-    countEvents: () => undefined,
-    onValuesRequested: () => undefined,
-    onWatchAdded: () => undefined,
-  });
+  readonly streams: WatchStreams;
 
   constructor(historyMaxBytes = HISTORY_BYTES) {
     this.tree = new Tree({ maxDataBytes: 1024, maxMultiParts: 10, historyMaxBytes });
+    const context = fakeContext({
+      options: { maxBacklogBytes: Infinity },
+      tree: this.tree,
+      callers: new CallerIdentities(defaultEngineOptions),
+      watchBudget: { admits: () => true },
+      fairness: { rateRefusal: () => null },
+      freshness: { allowsLocalReads: () => this.isFresh },
+      values: { activate: () => undefined },
+      commits: { onWatch: () => undefined },
+    });
+    this.streams = new WatchStreams(
+      Object.assign(context, { barrier: new ReadBarrier(context), authenticator: new Authenticator(context) }),
+    );
   }
 
   apply(operation: Operation): void {

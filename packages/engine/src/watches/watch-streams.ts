@@ -1,43 +1,21 @@
 import { RequestedValues, textBytes } from '@grove/tree';
 import type { ChangeRecord, ReadCaller, TreeApi } from '@grove/tree';
-import { ByteWriter, ErrorCode, END_OF_ZXID, decodeCursor, encodeCursor, withRemedy } from '@grove/wire';
+import { ByteWriter, END_OF_ZXID, ErrorCode, decodeCursor, encodeCursor, withRemedy } from '@grove/wire';
+import { sha256 } from '@noble/hashes/sha2';
+import type { WatchCall, WatchSink } from '../api';
 import type { CallerResult } from '../authentication/caller';
-import type { Authenticator } from '../authentication/authenticator';
-import type { MissedEventsPort, MissedWatch, WatchCall, WatchSink } from '../api';
+import type { Context } from '../context';
 import { identityName, withSessionIdentities } from '../fairness/identity-name';
+import type { MissedWatch } from '../ports';
 import { FRESH_WAIT_MS, NOT_FRESH, RETRY_AFTER_MS } from '../reads/freshness';
-import type { ReadBarrier } from '../reads/read-barrier';
+import { replay } from './change-events';
+import type { Emit } from './change-events';
 import { DiskReplay, eventsField, isInMemory, isOnDisk, isOnOwnDisk } from './disk-replay';
 import type { ReplayClient } from './disk-replay';
-import { lacksValues } from './event-details';
-import { mayReceive, isVisible } from './event-visibility';
 import { SharedEvents } from './encoded-events';
+import { lacksValues } from './event-details';
+import { isVisible, mayReceive } from './event-visibility';
 import { StreamBacklog } from './stream-backlog';
-import type { WatchBudget } from './watch-budget';
-import { replay, type Emit } from './change-events';
-
-export interface WatchServices {
-  readonly barrier: ReadBarrier;
-  readonly budget: Pick<WatchBudget, 'admits' | 'refusal'>;
-  /** Charges a new stream to its identity. Returns the reason to reject the stream, or null. */
-  rateRefusal(identities: readonly string[]): string | null;
-  readonly missedEvents?: MissedEventsPort | undefined;
-  /** Limit on the total unread responses of all streams. */
-  readonly maxBacklogBytes: number;
-  /** Returns true if this replica is caught up and in contact with its leader. */
-  isFresh(): boolean;
-  tree(): TreeApi;
-  readonly logins: Authenticator;
-  hashSecret(secret: Uint8Array): Uint8Array;
-  nowMs(): number;
-  /** Requests a flush at the end of this tick. */
-  requestFlush(): void;
-  countEvents(count: number): void;
-  /** Called when a client opens a stream whose events must include znode values. */
-  onValuesRequested(): void;
-  /** Called when any stream is opened. */
-  onWatchAdded(): void;
-}
 
 /** Maximum events and bytes per response. */
 const EVENTS_PER_RESPONSE = 1000;
@@ -107,12 +85,10 @@ export class WatchStreams {
 
   /** Memory used by the open streams in bytes, not counting their unread responses. */
   bytes = 0;
-  private readonly backlog: StreamBacklog;
+  private readonly backlog = new StreamBacklog(this.context.options.maxBacklogBytes);
   private bytesInTurn = 0;
 
-  constructor(private readonly host: WatchServices) {
-    this.backlog = new StreamBacklog(host.maxBacklogBytes);
-  }
+  constructor(private readonly context: Context) {}
 
   get unreadBytes(): number {
     return this.backlog.bytes;
@@ -129,7 +105,7 @@ export class WatchStreams {
     const onResult = (authResult: CallerResult): void => {
       if (!isCancelled) stream = this.add(call, sink, authResult);
     };
-    this.host.logins.ofCall(call.caller, request.credentials, onResult, () => !isCancelled);
+    this.context.authenticator.ofCall(call.caller, request.credentials, onResult, () => !isCancelled);
     return {
       cancel: () => {
         isCancelled = true;
@@ -140,12 +116,12 @@ export class WatchStreams {
   }
 
   private add(call: WatchCall, sink: WatchSink, authResult: CallerResult): Stream {
-    const nowMs = this.host.nowMs();
+    const nowMs = this.context.nowMs();
     const requestedValues =
       (call.withData === true ? RequestedValues.data : 0) | (call.withPreviousData === true ? RequestedValues.previousData : 0);
     const reader = { sessionId: call.sessionId ?? 0, identities: authResult.ok ? authResult.identities : [] };
     // Without the secret, a caller could use up the limits of another session's identity.
-    const identities = this.hasSessionSecret(call) ? withSessionIdentities(this.host.tree(), reader) : reader.identities;
+    const identities = this.hasSessionSecret(call) ? withSessionIdentities(this.context.tree, reader) : reader.identities;
     const stream: Stream = {
       bytes: STREAM_BYTES + textBytes(call.path) + call.startCursor.length + (call.sessionSecret?.length ?? 0),
       call,
@@ -165,11 +141,11 @@ export class WatchStreams {
       bookmarkIntervalMs: bookmarkIntervalMs(call.bookmarkIntervalMs ?? 0),
     };
     const ownStreams = this.streamsByIdentity.get(stream.identity) ?? 0;
-    if (!this.host.budget.admits(stream.bytes, ownStreams, stream.identity)) {
-      this.fail(stream, ErrorCode.THROTTLEDOP, this.host.budget.refusal);
+    if (!this.context.watchBudget.admits(stream.bytes, ownStreams, stream.identity)) {
+      this.fail(stream, ErrorCode.THROTTLEDOP, this.context.watchBudget.refusal);
       return stream;
     }
-    const overRate = this.host.rateRefusal(identities);
+    const overRate = this.context.fairness.rateRefusal(identities);
     if (overRate !== null) {
       this.fail(stream, ErrorCode.THROTTLEDOP, overRate, RETRY_AFTER_MS);
       return stream;
@@ -178,23 +154,27 @@ export class WatchStreams {
     this.streamsByIdentity.set(stream.identity, ownStreams + 1);
     this.bytes += stream.bytes;
     this.idleUntilMs = 0;
-    if (requestedValues !== 0) this.host.onValuesRequested();
-    this.host.onWatchAdded();
+    if (requestedValues !== 0) this.context.values.activate();
+    this.context.commits.onWatch();
     // A session just created on another replica may not be known here yet.
     const { sessionId = 0, allowReadOnly = false } = call;
-    const knowsSession = sessionId === 0 || this.host.tree().session(sessionId) !== undefined;
+    const knowsSession = sessionId === 0 || this.context.tree.session(sessionId) !== undefined;
     const cursor = call.startCursor.length === 0 ? null : decodeCursor(call.startCursor);
-    if (!this.host.tree().isValidPath(call.path)) this.fail(stream, ErrorCode.BADARGUMENTS, `${call.path} is not a valid path`);
+    if (!this.context.tree.isValidPath(call.path)) this.fail(stream, ErrorCode.BADARGUMENTS, `${call.path} is not a valid path`);
     else if (call.startCursor.length > 0 && cursor === null)
       this.fail(stream, ErrorCode.BADARGUMENTS, 'the start cursor of the watch is not valid');
     else {
       const requiredZxid = requiredZxidOf(call);
       // If the call has a session but no zxid or cursor, catch up first: the session may have seen newer state on another replica (P4).
       const isSeen = sessionId === 0 || requiredZxid > 0;
-      if (requiredZxid <= this.host.tree().appliedZxid && knowsSession && (this.host.isFresh() ? isSeen : allowReadOnly)) {
+      if (
+        requiredZxid <= this.context.tree.appliedZxid &&
+        knowsSession &&
+        (this.context.freshness.allowsLocalReads() ? isSeen : allowReadOnly)
+      ) {
         this.start(stream, nowMs);
       } else {
-        this.host.barrier.linearizable({
+        this.context.barrier.linearizable({
           onBarrier: () => {
             if (this.streams.has(stream) && stream.position < 0) this.start(stream, nowMs);
           },
@@ -210,25 +190,25 @@ export class WatchStreams {
    * events would wrongly suggest that nothing had changed (P7).
    */
   private authorize(stream: Stream): boolean {
-    const { logins } = this.host;
+    const { authenticator } = this.context;
     const { call, authResult, reader } = stream;
-    const refusal = authResult.ok ? logins.refusalOf(reader) : null;
+    const refusal = authResult.ok ? authenticator.refusalOf(reader) : null;
     if (!authResult.ok) this.fail(stream, authResult.code, authResult.message);
     else if (refusal !== null) this.fail(stream, ErrorCode.AUTHFAILED, refusal);
-    else if (isVisible(this.host.tree(), reader, call.path, false)) return true;
+    else if (isVisible(this.context.tree, reader, call.path, false)) return true;
     else {
-      logins.record('watch', reader, ErrorCode.NOAUTH, call.path);
+      authenticator.record('watch', reader, ErrorCode.NOAUTH, call.path);
       this.fail(stream, ErrorCode.NOAUTH, '');
     }
     return false;
   }
 
   private hasSessionSecret({ sessionId = 0, sessionSecret = new Uint8Array(0) }: WatchCall): boolean {
-    return sessionId !== 0 && this.host.tree().sessionSecretMatches(sessionId, this.host.hashSecret(sessionSecret));
+    return sessionId !== 0 && this.context.tree.sessionSecretMatches(sessionId, sha256(sessionSecret));
   }
 
   private start(stream: Stream, nowMs: number): void {
-    const tree = this.host.tree();
+    const { tree } = this.context;
     if (requiredZxidOf(stream.call) > tree.appliedZxid) {
       this.fail(
         stream,
@@ -257,8 +237,8 @@ export class WatchStreams {
       }
     }
     // The first response confirms the cursor, so it waits while it is unknown whether another replica retains it.
-    if (stream.disk === null || isOnOwnDisk(this.host.missedEvents, stream)) this.confirm(stream, nowMs);
-    this.host.requestFlush();
+    if (stream.disk === null || isOnOwnDisk(this.context.ports.missedEvents, stream)) this.confirm(stream, nowMs);
+    this.context.requestFlush();
   }
 
   /** Sends the first response, which has no events, unless it has been sent. */
@@ -268,7 +248,7 @@ export class WatchStreams {
 
   /** Continues the stream after its cursor, from memory if possible and otherwise from disk. Returns false if neither reaches back. */
   private seek(stream: Stream): boolean {
-    const { history } = this.host.tree();
+    const { history } = this.context.tree;
     stream.disk = null;
     const isRecent = isInMemory(history, stream);
     stream.position = isRecent ? history.positionAfter(stream.zxid, stream.ordinal) : 0;
@@ -277,10 +257,10 @@ export class WatchStreams {
 
   /** Continues the stream after its cursor from disk. Returns false if no disk history can reach back. */
   private readFromDisk(stream: Stream): boolean {
-    const port = this.host.missedEvents;
+    const port = this.context.ports.missedEvents;
     const cursor = { zxid: stream.zxid, ordinal: stream.ordinal };
     if (!isOnDisk(port, cursor)) return false;
-    stream.disk = new DiskReplay(port, () => this.host.tree(), this.replayClient(stream), cursor);
+    stream.disk = new DiskReplay(port, this.context, this.replayClient(stream), cursor);
     stream.disk.start();
     return true;
   }
@@ -290,23 +270,23 @@ export class WatchStreams {
       stream.zxid = stream.disk?.position.zxid ?? stream.zxid;
       stream.ordinal = stream.disk?.position.ordinal ?? stream.ordinal;
       this.idleUntilMs = 0;
-      this.host.requestFlush();
+      this.context.requestFlush();
     };
     return {
       reader: stream.reader,
       onRead: () => [missedWatchOf(stream.call)],
       onEvents: (events) => {
         if (!this.authorize(stream)) return;
-        this.confirm(stream, this.host.nowMs());
+        this.confirm(stream, this.context.nowMs());
         followDisk();
-        if (events.length > 0) this.respond(stream, eventsField(events), events.length, stream.zxid, stream.ordinal, this.host.nowMs());
+        if (events.length > 0) this.respond(stream, eventsField(events), events.length, stream.zxid, stream.ordinal, this.context.nowMs());
       },
       onComplete: () => {
         followDisk();
         if (!this.seek(stream)) this.failBehind(stream);
       },
       onUnavailable: (reason) => {
-        const { history } = this.host.tree();
+        const { history } = this.context.tree;
         if (!isInMemory(history, stream)) {
           this.fail(stream, ErrorCode.COMPACTED, `${NOT_AVAILABLE}: ${reason}`);
           return;
@@ -319,7 +299,7 @@ export class WatchStreams {
   }
 
   private failBehind(stream: Stream): void {
-    const { firstZxid } = this.host.tree().history;
+    const { firstZxid } = this.context.tree.history;
     const message = `the watch fell too far behind: the change history begins at zxid ${firstZxid}, but this stream was at zxid ${stream.zxid}`;
     this.fail(stream, ErrorCode.COMPACTED, message);
   }
@@ -328,8 +308,8 @@ export class WatchStreams {
   flush(nowMs: number): void {
     if (this.backlog.bytes > 0) this.backlog.recount(nowMs);
     if (this.streams.size === 0) return;
-    const tree = this.host.tree();
-    const isFresh = this.host.isFresh();
+    const { tree } = this.context;
+    const isFresh = this.context.freshness.allowsLocalReads();
     if (isFresh && nowMs < this.idleUntilMs && tree.appliedZxid === this.idleZxid) return;
     const history = tree.history;
     const cache = new Map<number, SharedEvents>();
@@ -371,7 +351,7 @@ export class WatchStreams {
       else if (stream.position < history.nextPosition) {
         idleUntilMs = 0;
         if (budget <= 0) {
-          this.host.requestFlush();
+          this.context.requestFlush();
           break;
         }
         const from = stream.position;
@@ -389,7 +369,7 @@ export class WatchStreams {
       }
       idleUntilMs = Math.min(idleUntilMs, dueMs);
     }
-    if (bookmarks === 0) this.host.requestFlush();
+    if (bookmarks === 0) this.context.requestFlush();
     this.idleUntilMs = idleUntilMs;
     this.idleZxid = tree.appliedZxid;
     if (budget > 0) return;
@@ -401,7 +381,7 @@ export class WatchStreams {
 
   /** Handles a stream that could not start because this replica did not reach the required zxid in time. */
   private onStartTimeout(stream: Stream, nowMs: number): void {
-    if (stream.call.allowReadOnly === true && requiredZxidOf(stream.call) <= this.host.tree().appliedZxid) this.start(stream, nowMs);
+    if (stream.call.allowReadOnly === true && requiredZxidOf(stream.call) <= this.context.tree.appliedZxid) this.start(stream, nowMs);
     else this.fail(stream, ErrorCode.CONNECTIONLOSS, NOT_FRESH, RETRY_AFTER_MS);
   }
 
@@ -436,7 +416,7 @@ export class WatchStreams {
     advanceToApplied(stream, tree);
     const unsentEvents = takeUnsentEvents(events);
     if (unsentEvents !== null) this.respond(stream, unsentEvents, count, stream.zxid, stream.ordinal, nowMs);
-    if (stream.position < history.nextPosition) this.host.requestFlush();
+    if (stream.position < history.nextPosition) this.context.requestFlush();
   }
 
   /** Returns true if memory lacks a value for an event of the stream's next change, as it does for the changes in a snapshot. */
@@ -462,7 +442,7 @@ export class WatchStreams {
     this.bytesInTurn += events.length;
     stream.sink.send(writer.take());
     this.backlog.onSent(stream.sink, nowMs);
-    if (count > 0) this.host.countEvents(count);
+    if (count > 0) this.context.host.observe.watchEvents(count);
   }
 
   private isBlocked({ sink }: Stream): boolean {
@@ -480,7 +460,7 @@ export class WatchStreams {
 
   private fail(stream: Stream, code: number, message: string, retryAfterMs?: number): void {
     this.remove(stream);
-    this.backlog.onEnded(stream.sink, this.host.nowMs());
+    this.backlog.onEnded(stream.sink, this.context.nowMs());
     stream.sink.end(code, withRemedy(code, message), retryAfterMs);
   }
 

@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { EngineOptions } from '@grove/engine';
+import { memberContextOf } from '@grove/engine/dist/testing/engine-context';
 import { importedZnode, requestImport } from '@grove/engine/dist/testing/import-batches';
 import { ROOT, awaitSuccess, requestChange, superuser } from '@grove/engine/dist/testing/member-commands';
 import { create, TestCluster } from '@grove/engine/dist/testing/test-cluster';
@@ -289,8 +290,7 @@ describe('faults', () => {
   it('deletes the history of a replica that has diverged', async () => {
     await start(3);
     const replica = recorded.cluster.replica(follower());
-    const { live } = replica.engine as unknown as { live: { tree(): TreeApi & { state: { featureLevel: number } } } };
-    live.tree().state.featureLevel += 1;
+    (memberContextOf(replica.engine).tree as unknown as { state: { featureLevel: number } }).state.featureLevel += 1;
     // Replicas compare their states every 1,024 entries.
     const { client } = writer(recorded);
     for (const path of numbered('/n', 1_100)) client.add(create(path));

@@ -148,7 +148,7 @@ describe('peers', () => {
     function verifyingReplica(id: number, process = ''): Shell {
       const created = new Shell(id, 'grove', null, settings, `i${id}`, process);
       open.push(created);
-      const processes = new PeerProcesses({ transport: created.transport, isRolledBack: () => false });
+      const processes = new PeerProcesses(created.transport, () => false);
       created.engine.onPeerHello = (from, dialler, onVerified) => processes.verify(from, dialler, onVerified);
       return created;
     }

@@ -1,0 +1,279 @@
+import { votersOf } from '@grove/raft';
+import type { ClusterConfig, Input, Raft, ReplicaId } from '@grove/raft';
+import type { LogStore } from '@grove/storage';
+import type { TreeApi, WatchTable } from '@grove/tree';
+import { Admission } from './admission/admission';
+import { ClusterPressure } from './admission/cluster-pressure';
+import { DiskReserve } from './admission/disk-reserve';
+import { LogIntake } from './admission/log-intake';
+import { MemoryLimit } from './admission/memory-limit';
+import { RequestMemory } from './admission/request-memory';
+import { SessionAdmission } from './admission/session-admission';
+import { Authenticator } from './authentication/authenticator';
+import { CallerIdentities } from './authentication/caller';
+import { ClientEviction } from './client-eviction';
+import type { SessionWatcher } from './clients/connection-roles';
+import { KnownLeader } from './clients/known-leader';
+import { ResumeGate } from './clients/resume-gate';
+import { AttachQueue } from './clients/session-attach-queue';
+import { SessionManager } from './clients/session-lifecycle';
+import { SessionReports } from './clients/session-reports';
+import { SilenceLedger } from './clients/silence-ledger';
+import { StateImport } from './clients/state-import';
+import { UnaryCalls } from './clients/unary-calls';
+import { UnarySessions } from './clients/unary-sessions';
+import { BusyHeartbeats } from './consensus/busy-heartbeats';
+import { CommitNotices } from './consensus/commit-notices';
+import { CommitWatchdog } from './consensus/commit-watchdog';
+import { Consensus } from './consensus/consensus';
+import { LeaderPreference, leaderPriorityOf } from './consensus/leader-preference';
+import { PeerAddresses } from './consensus/peer-addresses';
+import { ProgressExchange } from './consensus/progress-exchange';
+import { createRaft } from './consensus/raft-options';
+import type { RollbackDetector } from './consensus/rollback-detector';
+import { RunningClock } from './consensus/running-clock';
+import { SpareFollowers } from './consensus/spare-followers';
+import { SuccessorCheck } from './consensus/successor-check';
+import { CommitInterest } from './delivery/commit-interest';
+import { EntryDelivery } from './delivery/entry-delivery';
+import { EventDispatch, createWatchTable } from './delivery/event-dispatch';
+import { OutgoingFrames } from './delivery/outgoing-frames';
+import { ValueInterest } from './delivery/value-interest';
+import { FairScheduler } from './fairness/fair-scheduler';
+import { SessionCounts } from './fairness/session-counts';
+import { HistoryRecorder } from './history/history-recorder';
+import { LiveReplica } from './live-replica';
+import { ApplyLoop } from './log/apply-loop';
+import { BlockTimes } from './log/block-times';
+import { Forwarder } from './log/forwarder';
+import { LogClock } from './log/log-clock';
+import { Proposer } from './log/proposer';
+import { SlowRequests } from './log/slow-requests';
+import { VoterClocks } from './log/voter-clocks';
+import { ChangeProposer } from './membership/change-proposer';
+import { ChangeRequests } from './membership/change-requests';
+import { FeatureLevels } from './membership/feature-levels';
+import { IncarnationAdmission } from './membership/incarnation-admission';
+import { MembershipService } from './membership/membership-service';
+import type { EngineOptions } from './options';
+import { PeerInbox } from './peer-inbox';
+import { PeriodicTasks } from './periodic-tasks';
+import type { Clock, EnginePorts, Host, PeerTransport } from './ports';
+import { Freshness } from './reads/freshness';
+import { ReadBarrier } from './reads/read-barrier';
+import { ReadBudget } from './reads/read-budget';
+import { ReplicaLag } from './reads/replica-lag';
+import { ReportSender } from './report-sender';
+import { SavedSnapshots } from './saved-snapshots';
+import { SnapshotPace } from './snapshot-pace';
+import { DigestGuard } from './state/digest-guard';
+import { DigestSampler } from './state/digest-sampler';
+import { Divergence } from './state/divergence';
+import { HistoryGuard } from './state/history-guard';
+import { LocalPurge } from './state/local-purge';
+import { MemoryScrubber } from './state/memory-scrubber';
+import { QuotaWarnings } from './state/quota-warnings';
+import { Reaper } from './state/reaper';
+import { SnapshotConfirmation } from './state/snapshot-confirmation';
+import { SnapshotSchedule } from './state/snapshot-schedule';
+import { SnapshotTransfers } from './state/snapshot-transfers';
+import type { Snapshots } from './state/snapshots';
+import type { Recovered } from './state/startup';
+import { StateAudit } from './state/state-audit';
+import { TieBreaker } from './state/tie-breaker';
+import { TrafficCounts } from './traffic/traffic-counts';
+import { TrafficSampler } from './traffic/traffic-sampler';
+import { WatchBudget } from './watches/watch-budget';
+import { WatchStreams } from './watches/watch-streams';
+import { WritePath } from './write-path';
+
+/** What a replica starts from when it becomes a member of a cluster. */
+export interface Startup {
+  readonly recovered: Recovered;
+  readonly config: ClusterConfig;
+  readonly snapshots: Snapshots;
+  readonly rollbackDetector: RollbackDetector;
+  /** The membership version that admitted this replica, or 0 if it was admitted before this process started. */
+  readonly admittedVersion: number;
+  /** The highest feature level that all initial members support, or 0 if this process did not take part in the bootstrap. */
+  readonly bootstrapLevel: number;
+  /** Called after each step of a migration from or to ZooKeeper. */
+  onImportPhaseChanged(): void;
+}
+
+/**
+ * The shared state and the components of a replica that is a member of a cluster. Components take the context, and call each other through it.
+ *
+ * The shared state is created first. A component's constructor may read that, but must not use another component or have any effect.
+ * `LiveReplica.start` begins the work.
+ */
+export class Context {
+  readonly replica: ReplicaId = this.options.replica;
+  readonly clock: Clock = this.ports.clock;
+  readonly host: Host = this.ports.host;
+  readonly transport: PeerTransport = this.ports.transport;
+  readonly logStore: LogStore = this.startup.recovered.log;
+  readonly snapshots: Snapshots = this.startup.snapshots;
+  /** A random number that distinguishes this process's session reports from those of an earlier process. */
+  readonly nonce: number = 1 + Math.floor(this.ports.random.next() * 2 ** 40);
+  readonly raft: Raft = createRaft(this);
+  /** Replaced when a snapshot is installed, so it must not be kept beyond the current tick. */
+  tree: TreeApi = this.startup.recovered.tree;
+  /**
+   * The configuration as of the applied index. It is tracked here because Raft first reports the new commit index, and only then reports
+   * that the configuration is committed. A snapshot taken between the two reports would omit the configuration change, and log compaction
+   * would then lose the change.
+   */
+  committedConfig: ClusterConfig = this.startup.recovered.snapshot?.meta.config ?? this.startup.config;
+  isStopped = false;
+  private isFlushRequested = false;
+  private cachedVoters: { readonly config: ClusterConfig; readonly ids: readonly ReplicaId[] } | null = null;
+
+  // Consensus.
+  readonly runningClock = new RunningClock(this.clock);
+  readonly leader = new KnownLeader(this);
+  readonly addresses = new PeerAddresses(this.replica, this.options.initialMembers);
+  readonly preference = new LeaderPreference(
+    leaderPriorityOf(this.replica, this.options.preferredLeaders),
+    this.options.electionTimeoutMsMin,
+    this.raft,
+  );
+  readonly progress = new ProgressExchange(this.transport, this.runningClock);
+  readonly watchdog = new CommitWatchdog(this.raft, this.progress, this.replica, this.options.electionTimeoutMsMax);
+  readonly successorCheck = new SuccessorCheck(this);
+  readonly busy = new BusyHeartbeats(this);
+  readonly notices = new CommitNotices();
+  readonly spares = new SpareFollowers(this);
+  readonly consensus = new Consensus(this);
+
+  // The log.
+  readonly blockTimes = new BlockTimes();
+  readonly slow = new SlowRequests(this);
+  readonly forwarder = new Forwarder(this);
+  readonly voterClocks = new VoterClocks(this);
+  readonly logClock = new LogClock(this);
+  readonly proposer = new Proposer(this);
+  readonly writes = new WritePath(this);
+  readonly apply: ApplyLoop = new ApplyLoop(
+    this.tree,
+    this.startup.recovered.position,
+    this.startup.recovered.blocks,
+    this.clock,
+    this.writes,
+  );
+
+  // Snapshots, history and maintenance.
+  readonly snapshotPace = new SnapshotPace(this);
+  readonly snapshotSchedule = new SnapshotSchedule(this);
+  readonly transfers = new SnapshotTransfers(this);
+  readonly recorder = this.ports.history === undefined ? null : new HistoryRecorder(this, this.ports.history);
+  readonly purge = new LocalPurge(this);
+  readonly reaper = new Reaper(this);
+  readonly quotaWarnings = new QuotaWarnings(this);
+
+  // Defences against a wrong state (P11).
+  readonly scrubber = new MemoryScrubber(this);
+  readonly digestGuard = new DigestGuard(this);
+  readonly digestSampler = new DigestSampler(this);
+  readonly historyGuard = new HistoryGuard(this);
+  readonly audit = new StateAudit(this);
+  readonly tieBreaker = new TieBreaker(this);
+  readonly confirmation = new SnapshotConfirmation(this);
+  readonly divergence = new Divergence(this);
+
+  // Reads.
+  readonly barrier = new ReadBarrier(this);
+  readonly freshness = new Freshness(this);
+  readonly lag = new ReplicaLag(this.options, this.runningClock);
+  readonly readBudget = new ReadBudget(this);
+
+  // Callers and their limits.
+  readonly callers = new CallerIdentities(this.options);
+  readonly authenticator = new Authenticator(this);
+  readonly fairness = new FairScheduler(this);
+  readonly sessionCounts = new SessionCounts(this);
+  readonly requestMemory = new RequestMemory(this.options.maxBacklogBytes);
+  readonly memory = new MemoryLimit(this);
+  readonly disk = new DiskReserve(this);
+  readonly intake = new LogIntake(this);
+  readonly pressure = new ClusterPressure(this);
+  readonly admission = new Admission(this);
+  readonly sessionAdmission = new SessionAdmission(this);
+  readonly traffic = new TrafficCounts(this);
+  readonly trafficSampler = new TrafficSampler(this.clock);
+
+  // Sessions and unary calls.
+  readonly sessions = new SessionManager(this);
+  readonly reports = new SessionReports(this);
+  readonly reporter = new ReportSender(this);
+  readonly ledger = new SilenceLedger();
+  readonly attaches = new AttachQueue(this);
+  readonly resumeGate = new ResumeGate(this);
+  readonly unary = new UnaryCalls(this);
+  readonly unarySessions = new UnarySessions(this);
+
+  // Watches and delivery.
+  readonly watches: WatchTable<SessionWatcher> = createWatchTable(this);
+  readonly watchStreams = new WatchStreams(this);
+  readonly watchBudget = new WatchBudget(this);
+  readonly values = new ValueInterest(this);
+  readonly commits = new CommitInterest(this);
+  readonly events = new EventDispatch(this);
+  readonly frames = new OutgoingFrames(this);
+  readonly delivery = new EntryDelivery(this);
+
+  // Membership and administration.
+  readonly levels = new FeatureLevels(this);
+  readonly incarnations = new IncarnationAdmission(this);
+  readonly changeProposer = new ChangeProposer(this);
+  readonly changeRequests = new ChangeRequests(this);
+  readonly membership = new MembershipService(this);
+  readonly stateImport = new StateImport(this);
+  readonly savedSnapshots = new SavedSnapshots(this);
+
+  // Events that concern several components.
+  readonly eviction = new ClientEviction(this);
+  readonly inbox = new PeerInbox(this);
+  readonly periodicTasks = new PeriodicTasks(this);
+  readonly live = new LiveReplica(this);
+
+  constructor(
+    readonly options: EngineOptions,
+    readonly ports: EnginePorts,
+    readonly startup: Startup,
+  ) {}
+
+  /** The voters of the latest configuration, which may not include this replica. They are cached because every block needs them. */
+  get voters(): readonly ReplicaId[] {
+    const { config } = this.raft;
+    if (this.cachedVoters?.config !== config) this.cachedVoters = { config, ids: votersOf(config) };
+    return this.cachedVoters.ids;
+  }
+
+  /** Returns the monotonic time. */
+  nowMs(): number {
+    return this.clock.nowMs();
+  }
+
+  /** Passes an input to Raft, and executes its effects. */
+  step(input: Input): void {
+    this.consensus.step(input);
+  }
+
+  /** Requests one flush at the end of this tick, so that the tick's output is batched. */
+  requestFlush(): void {
+    if (this.isFlushRequested || this.isStopped) return;
+    this.isFlushRequested = true;
+    this.clock.defer(() => {
+      this.isFlushRequested = false;
+      if (!this.isStopped) this.live.flush();
+    });
+  }
+
+  /** Runs the callback at the end of this tick, unless the replica has stopped. */
+  defer(run: () => void): void {
+    this.clock.defer(() => {
+      if (!this.isStopped) run();
+    });
+  }
+}
