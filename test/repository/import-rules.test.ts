@@ -35,7 +35,7 @@ const importFaults: readonly (readonly [fault: string, rule: string, from: strin
     'a folder that imports one above it',
     'order-of-packages/engine/log',
     'packages/engine/src/log/upwards.ts',
-    "import '../clients/faultless';",
+    "import '../connections/faultless';",
   ],
   [
     'a folder of the tree that imports one above it',
@@ -71,8 +71,8 @@ const importFaults: readonly (readonly [fault: string, rule: string, from: strin
   ],
   [
     'a folder that imports what puts the folders together',
-    'order-of-packages/engine/clients',
-    'packages/engine/src/clients/upwards.ts',
+    'order-of-packages/engine/connections',
+    'packages/engine/src/connections/upwards.ts',
     "import '../faultless';",
   ],
   ['metrics that know a part', 'telemetry-imports', 'packages/telemetry/src/part.ts', "import '../../raft/src/faultless';"],
@@ -113,7 +113,7 @@ const faultless: Readonly<Record<string, string>> = {
   'services/cli/src/commands/faultless.ts': 'export const a = 1;',
   'packages/engine/src/ports.ts': 'export const a = 1;',
   'packages/engine/src/log/faultless.ts': "import '../ports';",
-  'packages/engine/src/clients/faultless.ts': "import '../log/faultless'; import '../ports';",
+  'packages/engine/src/connections/faultless.ts': "import '../log/faultless'; import '../ports';",
   'packages/engine/src/faultless.test.ts': "import 'node:fs'; import './faultless';",
   'services/replica/src/faultless.ts': "import 'node:fs'; import '../../../packages/engine/src/faultless';",
   'services/replica/src/faultless.test.ts': 'export const a = 1;',

@@ -11,8 +11,8 @@ import type {
   SessionsQuery,
   Traffic,
 } from '@grove/wire';
+import type { Inspection } from './administration/inspection';
 import type { BackupFeedApi } from './backup-feed-api';
-import type { Inspection } from './inspection';
 import type { DataDirProgress, PeerEvents, QueryView, Refusal } from './ports';
 
 /** The client at the other end of a connection, as authenticated by the transport. */

@@ -2,6 +2,14 @@ import type { Block, ClusterConfig, ReplicaId } from '@grove/raft';
 import type { TreeApi } from '@grove/tree';
 import { ErrorCode, SessionResponseBuilder } from '@grove/wire';
 import type { Affiliation, ImportBatch, ImportPhase, Lineage, Membership, MembershipChange } from '@grove/wire';
+import { BackupFeed } from './administration/backup-feed';
+import { Diagnosis } from './administration/diagnosis';
+import { admitHistoryCall } from './administration/history-calls';
+import { EMPTY_INSPECTION, inspect } from './administration/inspection';
+import type { Inspection } from './administration/inspection';
+import { transferLeadership } from './administration/leader-transfer';
+import { purgeHistory } from './administration/purge-call';
+import { DISK_FULL, memberStatus, startingStatus } from './administration/status';
 import type {
   AnswerBytes,
   Caller,
@@ -20,11 +28,7 @@ import type {
   WatchCall,
   WatchSink,
 } from './api';
-import { BackupFeed } from './backup-feed';
-import { REMOVED } from './client-eviction';
-import { failedAnswer } from './clients/failed-answer';
-import { admitHistoryCall } from './clients/history-calls';
-import { SessionConnection } from './clients/session-connection';
+import { SessionConnection } from './connections/session-connection';
 import { Bootstrap } from './consensus/bootstrap';
 import { statusByAffiliation, statusByLineage } from './consensus/lineage';
 import { OwnStatusMonitor } from './consensus/own-status-monitor';
@@ -32,18 +36,14 @@ import { decodeControlMessage } from './consensus/peer-codec';
 import { PeerProcesses } from './consensus/peer-processes';
 import { RollbackDetector } from './consensus/rollback-detector';
 import { Context } from './context';
-import { Diagnosis } from './diagnosis';
-import { EMPTY_INSPECTION, inspect } from './inspection';
-import type { Inspection } from './inspection';
-import { transferLeadership } from './leader-transfer';
 import type { EngineOptions } from './options';
 import type { DataDirProgress, EnginePorts, PeerChannel, PeerIdentity, PeerStatus } from './ports';
-import { purgeHistory } from './purge-call';
 import { RETRY_AFTER_MS } from './reads/freshness';
-import { Snapshots } from './state/snapshots';
-import { recover } from './state/startup';
-import type { Recovered } from './state/startup';
-import { DISK_FULL, memberStatus, startingStatus } from './status';
+import { REMOVED } from './replica/client-eviction';
+import { failedAnswer } from './responses/failed-answer';
+import { Snapshots } from './snapshots/snapshots';
+import { recover } from './startup/startup';
+import type { Recovered } from './startup/startup';
 
 /** Maximum wait for a leadership transfer during graceful shutdown. */
 const HANDOVER_MS_MAX = 1000;

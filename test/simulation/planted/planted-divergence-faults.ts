@@ -1,8 +1,8 @@
-import { Divergence } from '@grove/engine/dist/state/divergence';
-import { MemoryScrubber } from '@grove/engine/dist/state/memory-scrubber';
-import { SnapshotConfirmation } from '@grove/engine/dist/state/snapshot-confirmation';
-import { RejectionBackoff, SnapshotTransfers } from '@grove/engine/dist/state/snapshot-transfers';
-import { Witnesses } from '@grove/engine/dist/state/witnesses';
+import { Divergence } from '@grove/engine/dist/integrity/divergence';
+import { MemoryScrubber } from '@grove/engine/dist/integrity/memory-scrubber';
+import { SnapshotConfirmation } from '@grove/engine/dist/integrity/snapshot-confirmation';
+import { RejectionBackoff, SnapshotTransfers } from '@grove/engine/dist/snapshots/snapshot-transfers';
+import { Witnesses } from '@grove/engine/dist/integrity/witnesses';
 import { CONFIRMED } from '@grove/storage';
 import { SnapshotWriter } from '@grove/tree/dist/snapshot/snapshot-writer';
 import type { Context } from '@grove/engine/dist/context';

@@ -1,9 +1,9 @@
 import { createRequire } from 'node:module';
-import { IdempotentWrites } from '@grove/engine/dist/clients/idempotent-writes';
-import type { PendingCalls } from '@grove/engine/dist/clients/pending-calls';
-import { SessionLeadership } from '@grove/engine/dist/clients/session-leadership';
-import { SilenceLedger } from '@grove/engine/dist/clients/silence-ledger';
-import { SilenceReporter } from '@grove/engine/dist/clients/silence-reporter';
+import { IdempotentWrites } from '@grove/engine/dist/unary/idempotent-writes';
+import type { PendingCalls } from '@grove/engine/dist/unary/pending-calls';
+import { SessionLeadership } from '@grove/engine/dist/sessions/session-leadership';
+import { SilenceLedger } from '@grove/engine/dist/sessions/silence-ledger';
+import { SilenceReporter } from '@grove/engine/dist/sessions/silence-reporter';
 import { LeaderPreference } from '@grove/engine/dist/consensus/leader-preference';
 import { raftModuleExporting } from './planted-membership-faults';
 

@@ -1,5 +1,5 @@
 import { ReadBarrier } from '@grove/engine/dist/reads/read-barrier';
-import { SessionExpiry } from '@grove/engine/dist/clients/session-expiry';
+import { SessionExpiry } from '@grove/engine/dist/sessions/session-expiry';
 import { HistoryRecorder } from '@grove/engine/dist/history/history-recorder';
 import { VoterClocks } from '@grove/engine/dist/log/voter-clocks';
 import { SnapshotStore } from '@grove/storage';

@@ -1,12 +1,12 @@
-import { emptyAnswer } from '@grove/engine/dist/clients/empty-answer';
-import { Divergence } from '@grove/engine/dist/state/divergence';
-import { DigestGuard } from '@grove/engine/dist/state/digest-guard';
-import { WritePath } from '@grove/engine/dist/write-path';
+import { emptyAnswer } from '@grove/engine/dist/responses/empty-answer';
+import { Divergence } from '@grove/engine/dist/integrity/divergence';
+import { DigestGuard } from '@grove/engine/dist/integrity/digest-guard';
+import { WritePath } from '@grove/engine/dist/replica/write-path';
 import { ChangeRequests } from '@grove/engine/dist/membership/change-requests';
 import { replacement } from '@grove/engine/dist/membership/configuration-rules';
 import { PeerProcesses } from '@grove/engine/dist/consensus/peer-processes';
 import { IncarnationAdmission } from '@grove/engine/dist/membership/incarnation-admission';
-import { SessionConnection } from '@grove/engine/dist/clients/session-connection';
+import { SessionConnection } from '@grove/engine/dist/connections/session-connection';
 import { WatchTable } from '@grove/tree';
 import { PagedChildren } from '@grove/tree/dist/operations/paged-children';
 import { SessionExecutor } from '@grove/tree/dist/operations/session-executor';

@@ -1,6 +1,6 @@
 import { PingTracker } from '@grove/client/dist/session/ping-tracker';
 import { ProgressExchange } from '@grove/engine/dist/consensus/progress-exchange';
-import { ClientEviction } from '@grove/engine/dist/client-eviction';
+import { ClientEviction } from '@grove/engine/dist/replica/client-eviction';
 import { ReplicaLag } from '@grove/engine/dist/reads/replica-lag';
 
 /** This file patches in deliberate bugs that strand the clients of a slow replica or link (P13 and P14). */

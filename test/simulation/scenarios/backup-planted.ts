@@ -4,9 +4,9 @@ import type * as ObjectNames from '@grove/continuous-backup/dist/format/object-n
 import { TermShipper } from '@grove/continuous-backup/dist/shipping/term-shipper';
 import type { beginRecoveredCluster } from '@grove/engine';
 import { LogClock } from '@grove/engine/dist/log/log-clock';
-import { LocalPurge } from '@grove/engine/dist/state/local-purge';
-import { LogReplay } from '@grove/engine/dist/state/log-replay';
-import { SnapshotSchedule } from '@grove/engine/dist/state/snapshot-schedule';
+import { LocalPurge } from '@grove/engine/dist/maintenance/local-purge';
+import { LogReplay } from '@grove/engine/dist/log/log-replay';
+import { SnapshotSchedule } from '@grove/engine/dist/snapshots/snapshot-schedule';
 import { Tree } from '@grove/tree';
 import type { Context } from '@grove/engine/dist/context';
 import { WALL_START_MS } from '../environment/simulated-replica';
@@ -61,7 +61,7 @@ export const BACKUP_FAULTS: Readonly<Record<string, BackupFault>> = {
     seed: 1,
     plant: () =>
       replace(
-        exportsOf('@grove/engine/dist/state/new-cluster'),
+        exportsOf('@grove/engine/dist/startup/new-cluster'),
         'beginRecoveredCluster',
         (begin: typeof beginRecoveredCluster): typeof begin =>
           (options, ports, { tree, lineage, term }, done) =>

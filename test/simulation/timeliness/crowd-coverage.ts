@@ -1,4 +1,4 @@
-import { AttachQueue } from '@grove/engine/dist/clients/session-attach-queue';
+import { AttachQueue } from '@grove/engine/dist/sessions/session-attach-queue';
 import { OutgoingFrames } from '@grove/engine/dist/delivery/outgoing-frames';
 
 export interface CrowdCounts {

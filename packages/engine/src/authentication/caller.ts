@@ -1,7 +1,7 @@
-import { sha1 } from '@noble/hashes/legacy';
 import { ErrorCode, decodeUtf8 } from '@grove/wire';
-import { fixedLimits } from '../defaults';
+import { sha1 } from '@noble/hashes/legacy';
 import type { Caller, Credential } from '../api';
+import { fixedLimits } from '../defaults';
 
 /** The superuser identity, which bypasses ACL checks. Only the server configuration can grant it. */
 export const SUPER_IDENTITY = 'super:';

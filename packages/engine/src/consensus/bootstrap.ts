@@ -1,6 +1,6 @@
 import type { ClusterConfig, Member, ReplicaId } from '@grove/raft';
 import { decodeConfig, encodeConfig } from '@grove/storage';
-import { encodeControl, BOOTSTRAP_LINEAGE } from '@grove/wire';
+import { BOOTSTRAP_LINEAGE, encodeControl } from '@grove/wire';
 import type { ControlMessage, Lineage } from '@grove/wire';
 import type { EngineOptions } from '../options';
 import type { Clock, Host, PeerTransport, TimerHandle } from '../ports';

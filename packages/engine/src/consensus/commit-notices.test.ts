@@ -1,5 +1,5 @@
 import type { Message } from '@grove/raft';
-import { CommitNotices, isCommitNotice, NOTICE_DELAY_MS_MAX } from './commit-notices';
+import { CommitNotices, NOTICE_DELAY_MS_MAX, isCommitNotice } from './commit-notices';
 
 type Heartbeat = Extract<Message, { type: 'heartbeat' }>;
 type Append = Extract<Message, { type: 'append' }>;

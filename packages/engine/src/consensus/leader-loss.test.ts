@@ -1,4 +1,4 @@
-import { decodeAppend, ErrorCode } from '@grove/wire';
+import { ErrorCode, decodeAppend } from '@grove/wire';
 import { TestClient, TestCluster, create } from '../testing/test-cluster';
 
 function cluster(): { testCluster: TestCluster; leader: number; others: number[] } {

@@ -1,6 +1,6 @@
+import type { PeerStatus } from '../ports';
 import { TestCluster } from '../testing/test-cluster';
 import type { TestReplica } from '../testing/test-cluster';
-import type { PeerStatus } from '../ports';
 import { statusByLineage } from './lineage';
 
 function started(featureLevel: number, seed: number): TestCluster {

@@ -1,4 +1,4 @@
-import type { BufferedConnection } from '../clients/connection-roles';
+import type { BufferedConnection } from '../connections/connection-roles';
 import type { Context } from '../context';
 
 /**

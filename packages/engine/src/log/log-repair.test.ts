@@ -1,4 +1,5 @@
-import { TestClient, TestCluster, create, type TestReplica } from '../testing/test-cluster';
+import { TestClient, TestCluster, create } from '../testing/test-cluster';
+import type { TestReplica } from '../testing/test-cluster';
 
 /** Block keys consist of `b` and the block's first index. */
 const isBlock = (key: Uint8Array): boolean => key[0] === 0x62;

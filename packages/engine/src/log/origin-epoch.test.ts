@@ -1,5 +1,5 @@
-import { epochAbove, epochOf } from '../state/startup';
-import { address, requestChange, cluster, awaitSuccess, seenBy } from '../testing/member-commands';
+import { epochAbove, epochOf } from '../startup/startup';
+import { address, awaitSuccess, cluster, requestChange, seenBy } from '../testing/member-commands';
 import { TestClient, create } from '../testing/test-cluster';
 import type { TestCluster, TestReplica } from '../testing/test-cluster';
 

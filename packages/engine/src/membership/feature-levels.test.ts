@@ -1,6 +1,6 @@
 import { FEATURE_LEVEL_NEWEST } from '@grove/tree';
 import { ErrorCode } from '@grove/wire';
-import { requestChange, codeOf, awaitSuccess, list, outcome } from '../testing/member-commands';
+import { awaitSuccess, codeOf, list, outcome, requestChange } from '../testing/member-commands';
 import { TestClient, TestCluster, create } from '../testing/test-cluster';
 import type { TestReplica } from '../testing/test-cluster';
 

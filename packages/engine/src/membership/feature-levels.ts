@@ -1,6 +1,6 @@
 import type { ReplicaId } from '@grove/raft';
 import type { Context } from '../context';
-import { levelBlockBody } from '../state/cluster-id';
+import { levelBlockBody } from '../log/cluster-id';
 
 export interface LevelBlocker {
   readonly text: string;

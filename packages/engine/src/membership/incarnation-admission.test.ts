@@ -1,6 +1,6 @@
 import { encodeConfig } from '@grove/storage';
 import { encodeControl } from '@grove/wire';
-import { address, requestChange, cluster, awaitSuccess, seenBy } from '../testing/member-commands';
+import { address, awaitSuccess, cluster, requestChange, seenBy } from '../testing/member-commands';
 import { TestClient, create } from '../testing/test-cluster';
 import type { TestCluster, TestReplica } from '../testing/test-cluster';
 

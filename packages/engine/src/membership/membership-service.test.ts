@@ -3,16 +3,16 @@ import type { ControlMessage, MembershipChange } from '@grove/wire';
 import type { EngineOptions } from '../options';
 import {
   address,
-  ordinaryCaller,
-  requestChange,
+  awaitSuccess,
   change,
   cluster,
   codeOf,
-  awaitSuccess,
   latestMembers,
   list,
   membersOf,
+  ordinaryCaller,
   outcome,
+  requestChange,
   seenBy,
   superuser,
 } from '../testing/member-commands';

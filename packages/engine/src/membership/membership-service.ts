@@ -3,13 +3,13 @@ import { decodeConfig } from '@grove/storage';
 import { ErrorCode, decodeMembershipChange, encodeControl } from '@grove/wire';
 import type { ControlMessage, Membership, MembershipChange } from '@grove/wire';
 import type { MembershipCall, SessionResult } from '../api';
-import { failureOf } from '../clients/pending-calls';
-import type { Fail } from '../clients/pending-calls';
-import { LINEARIZABLE } from '../clients/unary-calls';
-import type { ReadConsistency } from '../clients/unary-calls';
 import { probeReply } from '../consensus/bootstrap';
 import { REMOVED_GRACE_MS } from '../consensus/peer-addresses';
 import type { Context } from '../context';
+import { failureOf } from '../unary/pending-calls';
+import type { Fail } from '../unary/pending-calls';
+import { LINEARIZABLE } from '../unary/unary-calls';
+import type { ReadConsistency } from '../unary/unary-calls';
 import { clusterMembers, versionOf } from './configuration-rules';
 
 type Message = Extract<ControlMessage, { type: 'membershipChange' | 'membershipChangeReply' | 'probeReply' }>;

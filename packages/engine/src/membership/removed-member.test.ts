@@ -1,4 +1,4 @@
-import { ordinaryCaller, requestChange, cluster, awaitSuccess, membersOf } from '../testing/member-commands';
+import { awaitSuccess, cluster, membersOf, ordinaryCaller, requestChange } from '../testing/member-commands';
 import { TestClient, create } from '../testing/test-cluster';
 
 test('a replica that was removed while down is notified whenever it reconnects', () => {

@@ -1,6 +1,6 @@
 import { ErrorCode, decodeControl, decodeMembershipChange, encodeControl, encodeMembershipChange } from '@grove/wire';
 import type { MembershipChange } from '@grove/wire';
-import { address, requestChange, cluster, codeOf, awaitSuccess, list, membersOf, outcome, seenBy } from '../testing/member-commands';
+import { address, awaitSuccess, cluster, codeOf, list, membersOf, outcome, requestChange, seenBy } from '../testing/member-commands';
 import { TestClient, create } from '../testing/test-cluster';
 import type { TestCluster, TestReplica } from '../testing/test-cluster';
 

@@ -1,4 +1,4 @@
-import { decodeWatchResponse, decodeResult, encodeOperation, answerToUnaryResponse, ErrorCode } from '@grove/wire';
+import { ErrorCode, answerToUnaryResponse, decodeResult, decodeWatchResponse, encodeOperation } from '@grove/wire';
 import type { Operation } from '@grove/wire';
 import type { UnaryCall, WatchCall } from '../api';
 import { TestClient, TestCluster, create } from '../testing/test-cluster';

@@ -1,4 +1,4 @@
-import { SILENT_ELECTION_TIMEOUTS } from '../clients/known-leader';
+import { SILENT_ELECTION_TIMEOUTS } from '../consensus/known-leader';
 import type { Context } from '../context';
 
 /**

@@ -1,4 +1,5 @@
-import { encodeOperation, type Operation } from '@grove/wire';
+import { encodeOperation } from '@grove/wire';
+import type { Operation } from '@grove/wire';
 import { TrafficSampler } from './traffic-sampler';
 
 let nowMs = 0;

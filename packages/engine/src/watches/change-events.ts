@@ -1,5 +1,6 @@
 import { EventType } from '@grove/tree';
 import type { ChangeRecord, EventTypeNumber } from '@grove/tree';
+import { isWithin, parentOf } from '@grove/wire';
 import type { EncodedEventDetails } from '@grove/wire';
 
 /** `ordinal` is the position of the change within its zxid. It is absent for the events of one-shot watches. */
@@ -9,7 +10,7 @@ export type Emit = (type: EventTypeNumber, path: string, zxid: number, details?:
 export function replay(kind: string, watched: string, change: ChangeRecord, emit: Emit): void {
   if (change.kind === 'aclChanged' || change.kind === 'sequenceAdvanced') return;
   if (kind === 'persistentRecursive') {
-    if (isAtOrBelow(change.path, watched)) emit(eventOf(change), change.path, change.zxid);
+    if (isWithin(change.path, watched)) emit(eventOf(change), change.path, change.zxid);
     return;
   }
   if (kind !== 'persistent') return;
@@ -19,13 +20,4 @@ export function replay(kind: string, watched: string, change: ChangeRecord, emit
 
 export function eventOf(change: ChangeRecord): EventTypeNumber {
   return change.kind === 'created' ? EventType.created : change.kind === 'deleted' ? EventType.deleted : EventType.dataChanged;
-}
-
-export function isAtOrBelow(path: string, root: string): boolean {
-  return root === '/' || path === root || (path.length > root.length && path.charCodeAt(root.length) === 47 && path.startsWith(root));
-}
-
-export function parentOf(path: string): string {
-  const at = path.lastIndexOf('/');
-  return at <= 0 ? '/' : path.slice(0, at);
 }

@@ -1,5 +1,5 @@
 import type { ChangeRecord } from '@grove/tree';
-import { POLICY_ACL, SessionResponseBuilder, POLICY_PATH, encodePolicy, rightNames } from '@grove/wire';
+import { POLICY_ACL, POLICY_PATH, SessionResponseBuilder, encodePolicy, rightNames } from '@grove/wire';
 import type { AccessRule } from '@grove/wire';
 import { TestClient, TestCluster, create } from '../testing/test-cluster';
 import { SharedEvent } from './encoded-events';

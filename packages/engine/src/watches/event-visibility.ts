@@ -1,6 +1,7 @@
 import { EventType, Visibility } from '@grove/tree';
 import type { ChangeRecord, EventTypeNumber, ReadCaller, TreeApi } from '@grove/tree';
-import { ByteReader, ByteWriter, type EncodedEventDetails } from '@grove/wire';
+import { ByteReader, ByteWriter } from '@grove/wire';
+import type { EncodedEventDetails } from '@grove/wire';
 import { eventDetails } from './event-details';
 
 /** Event visibility. A change is filtered by the ACL at the time of the change and by the current access policy. */

@@ -1,9 +1,8 @@
 import { EventType, WatchTable } from '@grove/tree';
 import type { ChangeRecord, ReadCaller, TreeApi } from '@grove/tree';
-import { POLICY_PATH } from '@grove/wire';
+import { POLICY_PATH, parentOf } from '@grove/wire';
 import type { ChangePosition } from '../ports';
 import { readWork } from '../reads/read-budget';
-import { parentOf } from './change-events';
 import type { Emit } from './change-events';
 import { detailsBytes } from './event-details';
 import { isVisible, mayReceive, visibleDetails } from './event-visibility';

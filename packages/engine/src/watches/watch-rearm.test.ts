@@ -1,7 +1,8 @@
+import { isWithin } from '@grove/wire';
 import { Tree, WatchTable } from '@grove/tree';
 import type { Outcome, WatchKind } from '@grove/tree';
-import { encodeOperation, ErrorCode, decodeCursor, encodeCursor } from '@grove/wire';
-import { isAtOrBelow, parentOf, replay } from './change-events';
+import { ErrorCode, decodeCursor, encodeCursor, encodeOperation, parentOf } from '@grove/wire';
+import { replay } from './change-events';
 import { rearm } from './watch-rearm';
 
 test.each([
@@ -12,7 +13,7 @@ test.each([
   ['/x', '/', true],
   ['/a', '/a/b', false],
 ])('%s at or below %s: %s', (path, root, expected) => {
-  expect(isAtOrBelow(path, root)).toBe(expected);
+  expect(isWithin(path, root)).toBe(expected);
 });
 
 test('parentOf returns the parent path', () => {

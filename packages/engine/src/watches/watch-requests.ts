@@ -1,6 +1,6 @@
+import type { WatchKind, WatchOptions } from '@grove/tree';
 import { ByteReader, WatchEventTypeNumber, decodeOperation } from '@grove/wire';
 import type { AddWatchOperation, WatcherType } from '@grove/wire';
-import type { WatchKind, WatchOptions } from '@grove/tree';
 
 /** A watch to register. */
 export interface WatchToSet {

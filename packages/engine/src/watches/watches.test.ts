@@ -1,8 +1,8 @@
 import { ErrorCode, decodeWatchResponse, encodeUtf8 } from '@grove/wire';
 import type { Acl, MultiPart, Operation, SetWatchesOperation, WatchEvent } from '@grove/wire';
+import type { WatchCall } from '../api';
 import { CHANGES_PER_TURN, EVENTS_PER_TURN } from '../delivery/event-dispatch';
 import { FRAMES_PER_TURN } from '../delivery/outgoing-frames';
-import type { WatchCall } from '../api';
 import { TestClient, TestCluster } from '../testing/test-cluster';
 
 function cluster(overrides = {}): TestCluster {

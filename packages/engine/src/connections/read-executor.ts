@@ -1,0 +1,183 @@
+import type { ReadOutcome } from '@grove/tree';
+import { END_OF_ZXID, ErrorCode, OperationField, encodeCursor, withRemedy } from '@grove/wire';
+import type { SessionResponseBuilder } from '@grove/wire';
+import type { Context } from '../context';
+import { readWork } from '../reads/read-budget';
+import { emptyAnswer } from '../responses/empty-answer';
+import { explained } from '../responses/failed-answer';
+import type { Emit } from '../watches/change-events';
+import type { AlreadyReplayed } from '../watches/missed-changes';
+import { Replay } from '../watches/replay-limits';
+import type { ReadingConnection, SessionWatcher } from './connection-roles';
+import { OVER_BUDGET, changeWatches, hasCapacityFor, isWatchOperation, setWatches } from './watch-operations';
+import type { WatchContext } from './watch-operations';
+
+/** A frame is sent once it reaches this size, so large responses in one tick are split across frames. */
+export const FRAME_BYTES_MAX = 512 * 1024;
+
+const EMPTY = new Uint8Array(0);
+
+/** Scratch result shared by all sessions. It is valid only until the next read. */
+const outcome: ReadOutcome = { code: 0, answer: EMPTY, rows: 0, watch: null };
+
+/** Executes one session's reads and registers their watches. `SessionReads` decides when each read runs. */
+export class ReadExecutor {
+  /** The setWatches request at the head of the queue, if that request is being processed over several ticks. Otherwise null. */
+  private pendingSetWatches: Generator<undefined, number> | null = null;
+  private holdsApply = false;
+  /** The setWatches requests of the last replay from disk, and its result. */
+  fromDisk: { readonly requestIds: ReadonlySet<number>; readonly replayed: AlreadyReplayed } | null = null;
+
+  constructor(
+    private readonly context: Context,
+    private readonly watcher: ReadingConnection,
+    private readonly builder: SessionResponseBuilder,
+  ) {}
+
+  /** Executes a read against the current state. Returns the cost to charge against this tick's read budget. */
+  read(id: number, field: number, frame: Uint8Array, start: number, end: number): number {
+    const { context, watcher } = this;
+    let work = 1;
+    if (field === OperationField.sync || isWatchOperation(field)) {
+      this.respondToWatchRequest(
+        id,
+        field,
+        field === OperationField.sync ? 0 : changeWatches(field, frame.subarray(start, end), this.watching()),
+      );
+    } else {
+      context.tree.read(frame, start, end, outcome, watcher.reader);
+      work = readWork(outcome.rows, outcome.answer.length);
+      const watch = outcome.watch;
+      if (watch === null || (outcome.code !== 0 && (watch.kind !== 'exists' || outcome.code !== ErrorCode.NONODE))) {
+        this.builder.answer(id, explained(outcome, field));
+      } else if (
+        !hasCapacityFor(watch.kind, watch.path, watcher, context.watches, context.options.maxWatchesPerSession, context.watchBudget)
+      ) {
+        this.refuseWatch(id);
+      } else {
+        this.builder.answer(id, outcome.answer);
+        // ZooKeeper registers an exists watch on an existing znode as a data watch. The difference does not matter here, because both kinds
+        // of watch fire on the same events.
+        context.watches.add(watch.kind, watch.path, watcher);
+      }
+    }
+    context.readBudget.spend(work);
+    context.frames.markDirty(watcher);
+    return work;
+  }
+
+  get isSettingWatches(): boolean {
+    return this.pendingSetWatches !== null;
+  }
+
+  /**
+   * Restores watches and replays missed events within this tick's budget. Returns false if the request must continue in a later tick. The
+   * apply loop is paused until the request finishes, so the request sees a single state and live events follow the replayed ones.
+   */
+  setWatches(id: number, operation: Uint8Array): boolean {
+    const { context, watcher } = this;
+    const pendingSetWatches = this.pendingSetWatches ?? this.begin(id, operation);
+    const step = pendingSetWatches.next();
+    // If restoring one-shot watches fails, clients do not report the error to the application. End the stream instead of returning an
+    // error, so that the client reconnects, possibly to a replica that has capacity.
+    if (step.value === OVER_BUDGET) watcher.end(ErrorCode.THROTTLEDOP, context.watchBudget.refusal);
+    if (step.value === ErrorCode.THROTTLEDOP) watcher.end(ErrorCode.THROTTLEDOP, this.countRefusal());
+    if (step.done === true || watcher.isEnded) context.watchBudget.release(watcher);
+    if (watcher.isEnded) {
+      // The connection has ended, so remove any watches that the last step of the setWatches request added afterwards.
+      context.watches.removeWatcher(watcher);
+      return false;
+    }
+    context.frames.markDirty(watcher);
+    if (step.done !== true) {
+      this.hold(pendingSetWatches);
+      return false;
+    }
+    this.pendingSetWatches = null;
+    this.release(pendingSetWatches);
+    this.respondToWatchRequest(id, OperationField.setWatches, step.value);
+    return true;
+  }
+
+  /** Defers a setWatches request to a later tick, and pauses the apply loop so that the request still sees the current state. */
+  setWatchesLater(id: number, operation: Uint8Array): void {
+    this.hold(this.begin(id, operation));
+  }
+
+  /** Called when the connection ends. Releases the reserved watch memory and lets the apply loop resume. */
+  abort(): void {
+    this.context.watchBudget.release(this.watcher);
+    if (this.pendingSetWatches !== null) this.release(this.pendingSetWatches);
+    this.pendingSetWatches = null;
+  }
+
+  private begin(id: number, operation: Uint8Array): Generator<undefined, number> {
+    const replayed = this.fromDisk?.requestIds.has(id) === true ? this.fromDisk.replayed : undefined;
+    const pendingSetWatches = setWatches(operation, { ...this.watching(), replayed }, this.replay(), this.context.readBudget, () => {
+      const { appliedZxid } = this.context.tree;
+      this.watcher.bookmark(appliedZxid, encodeCursor(appliedZxid, END_OF_ZXID), true);
+    });
+    this.pendingSetWatches = pendingSetWatches;
+    return pendingSetWatches;
+  }
+
+  private hold(pendingSetWatches: object): void {
+    if (this.holdsApply) return;
+    this.holdsApply = true;
+    this.context.apply.hold(pendingSetWatches);
+  }
+
+  private release(pendingSetWatches: object): void {
+    if (!this.holdsApply) return;
+    this.holdsApply = false;
+    this.context.writes.releaseApply(pendingSetWatches);
+  }
+
+  private watching(): WatchContext<SessionWatcher> {
+    const { watches, options, authenticator, watchBudget: budget } = this.context;
+    const { watcher } = this;
+    return {
+      tree: this.context.tree,
+      watches,
+      watcher,
+      reader: watcher.reader,
+      authenticator,
+      budget,
+      maxWatches: options.maxWatchesPerSession,
+    };
+  }
+
+  /**
+   * Returns the function that sends replayed events. These events are exempt from the backlog limit, because otherwise a client that missed
+   * many events could never resume.
+   */
+  private replay(): Emit {
+    const { builder, watcher } = this;
+    let [lastZxid, lastOrdinal] = [0, 0];
+    return new Replay(this.context.options.maxClientBacklogBytes, (type, path, zxid, details, ordinal) => {
+      // The two events of one change share a cursor, so they must stay in the same frame.
+      if (builder.byteLength >= FRAME_BYTES_MAX && (zxid !== lastZxid || ordinal !== lastOrdinal)) watcher.sendBuffered();
+      if (watcher.isEnded) return;
+      [lastZxid, lastOrdinal] = [zxid, ordinal ?? 0];
+      const hasCursor = watcher.hasEventCursors && ordinal !== undefined;
+      builder.event(type, path, zxid, hasCursor ? { ...details, cursor: encodeCursor(zxid, ordinal) } : details);
+    }).emit;
+  }
+
+  private respondToWatchRequest(id: number, field: number, code: number): void {
+    const { appliedZxid } = this.context.tree;
+    if (code === 0) this.builder.answer(id, emptyAnswer(appliedZxid, field));
+    else if (code === ErrorCode.THROTTLEDOP) this.refuseWatch(id);
+    else this.builder.failure(id, appliedZxid, code, withRemedy(code, '', field), 0);
+  }
+
+  private countRefusal(): string {
+    return `a session can have at most ${this.context.options.maxWatchesPerSession} watches: remove some watches, or increase --session-watches-max`;
+  }
+
+  private refuseWatch(id: number): void {
+    const { options, admission, watches, watchBudget } = this.context;
+    const message = watches.countOf(this.watcher) >= options.maxWatchesPerSession ? this.countRefusal() : watchBudget.refusal;
+    this.builder.failure(id, this.context.tree.appliedZxid, ErrorCode.THROTTLEDOP, message, admission.retryAfterMs());
+  }
+}

@@ -1,0 +1,100 @@
+import { ErrorCode } from '@grove/wire';
+import type { Context } from '../context';
+
+export const REMOVED = 'this replica was removed from the cluster: connect to another replica';
+const RESTORING = 'this replica is receiving a snapshot from the leader';
+const BEHIND = 'this replica is not keeping up with the leader';
+const CUT_OFF = 'this replica has no leader, or cannot reach it';
+
+/** A snapshot transfer is considered abandoned if no chunk has arrived for this long. */
+const CHUNK_GAP_MS = 2_000;
+
+/**
+ * Sends clients away if this replica cannot serve them but another replica might (P13). They then attach elsewhere before their sessions
+ * are suspended, and keep their locks (P14). Clients that allow stale reads may stay.
+ */
+export class ClientEviction {
+  /** Why this replica does not serve clients, or null if it does. */
+  cause: string | null = null;
+  /** Why calls and new sessions are rejected unless they allow stale reads, or null if they are accepted. */
+  refusal: string | null = null;
+  private lastChunkMs = -Infinity;
+  private quorumDownMs = -Infinity;
+
+  constructor(private readonly context: Context) {}
+
+  /** True while no stream can start, not even one that allows stale reads. */
+  get isRestoring(): boolean {
+    return this.cause === RESTORING;
+  }
+
+  /** Ends all client streams so that the clients reconnect to another replica. */
+  endAll(message: string): void {
+    this.context.sessions.endAll(message);
+    this.context.watchStreams.endAll(ErrorCode.CONNECTIONLOSS, message);
+  }
+
+  onSnapshotChunk(): void {
+    this.lastChunkMs = this.context.nowMs();
+  }
+
+  onSnapshotInstalled(): void {
+    this.lastChunkMs = -Infinity;
+  }
+
+  /** Sends clients away if this replica has stopped keeping up, and accepts them again once it has. Called periodically and after each heartbeat. */
+  check(nowMs: number): void {
+    const { freshness, lag, leader, sessions, watchStreams } = this.context;
+    this.measureLag(nowMs);
+    const cause = this.findCause(nowMs);
+    const message = cause === null ? null : `${cause}: connect to another replica`;
+    if (cause !== this.cause) this.onChanged(cause);
+    // If no quorum is running, no other replica can do better, so calls and new sessions wait here until the voters have returned and
+    // have had time to elect a leader.
+    if (cause === CUT_OFF && freshness.isQuorumDown()) this.quorumDownMs = nowMs;
+    this.setRefusal(cause === CUT_OFF && nowMs - this.quorumDownMs < lag.cutOffMs ? null : message);
+    if (message === null) {
+      if (leader.isServing) sessions.endReadOnly();
+      return;
+    }
+    if (this.isRestoring) this.endAll(message);
+    sessions.endHosted(message);
+    sessions.startReadOnly();
+    watchStreams.endUnlessStaleAllowed(ErrorCode.CONNECTIONLOSS, message);
+  }
+
+  private measureLag(nowMs: number): void {
+    const { apply, forwarder, lag, progress, raft, sessions } = this.context;
+    if (forwarder.pendingCount === 0) lag.onForwardsSettled();
+    if (raft.role === 'leader') lag.onLeading(progress.pendingMs);
+    const highestCommit = Math.max(raft.commitIndex, raft.leaderCommit, progress.peerCommitIndex);
+    lag.evaluate(raft.role === 'leader', highestCommit, apply.appliedIndex, forwarder.queueDelayMs, sessions.hostedCount);
+    progress.forwardDelayMs = Math.max(0, forwarder.oldestSentMsAgo(nowMs) - lag.explainedMs);
+  }
+
+  /** Also fails the calls and new sessions that are waiting. */
+  private setRefusal(refusal: string | null): void {
+    if (refusal === this.refusal) return;
+    this.refusal = refusal;
+    if (refusal === null) return;
+    this.context.sessions.endStarting(refusal);
+    this.context.unary.failAll(refusal);
+  }
+
+  private findCause(nowMs: number): string | null {
+    const { freshness, lag } = this.context;
+    if (this.context.snapshotSchedule.isInstalling || nowMs - this.lastChunkMs < CHUNK_GAP_MS) return RESTORING;
+    // A replica that has just started lets its clients wait for the first election.
+    if (lag.isCutOff) return freshness.wasFresh ? CUT_OFF : null;
+    return lag.isBehind ? BEHIND : null;
+  }
+
+  private onChanged(cause: string | null): void {
+    this.cause = cause;
+    if (cause === null) this.context.host.log('info', 'this replica is serving clients again');
+    else if (cause !== RESTORING) {
+      const remedy = cause === BEHIND ? 'check its disk, its CPU and its link to the leader' : 'check the other replicas and the network';
+      this.context.host.log('warn', `${cause}, so it disconnects its clients; ${remedy}`, { sessions: this.context.sessions.hostedCount });
+    }
+  }
+}

@@ -1,0 +1,427 @@
+import { ErrorCode, answerToUnaryResponse, encodeOperation } from '@grove/wire';
+import { cluster } from '../testing/member-commands';
+import { TestClient, create } from '../testing/test-cluster';
+import type { TestCluster, TestReplica } from '../testing/test-cluster';
+
+const MEGABIT_BYTES_PER_MS = 125;
+const EXISTS = { type: 'exists', path: '/lock', watch: false } as const;
+
+type Cluster = ReturnType<typeof cluster>;
+
+function holderAt(testCluster: TestCluster, replica: TestReplica): TestClient {
+  const client = new TestClient(testCluster).open(replica.id, 10_000);
+  expect(client.do(create('/lock', '', 'ephemeral')).code).toBe(0);
+  return client;
+}
+
+function writerAt(testCluster: TestCluster, replica: TestReplica): TestClient {
+  const client = new TestClient(testCluster).open(replica.id, 10_000);
+  expect(client.do(create('/data')).code).toBe(0);
+  return client;
+}
+
+function write(client: TestClient, bytes = 1): number {
+  const id = client.add({ type: 'setData', path: '/data', data: new Uint8Array(bytes), version: null });
+  client.flush();
+  return id;
+}
+
+/** Runs for `durationMs`, and calls `step` every 100 ms. */
+function runWith(testCluster: TestCluster, durationMs: number, step: () => void): void {
+  for (let elapsedMs = 0; elapsedMs < durationMs; elapsedMs += 100) {
+    step();
+    testCluster.clock.run(100);
+  }
+}
+
+/** Returns the code of a sessionless read, or null if it is still waiting after `waitMs`. */
+function unaryRead(testCluster: TestCluster, replica: TestReplica, allowReadOnly = false, waitMs = 5): number | null {
+  let code: number | null = null;
+  const call = { sessionId: 0, sessionSecret: new Uint8Array(0), linearizable: false, minZxid: 0, allowReadOnly };
+  replica.engine?.call(
+    { ...call, operation: encodeOperation(EXISTS) },
+    (answer) => (code = answerToUnaryResponse('exists', answer)?.code ?? null),
+  );
+  testCluster.clock.run(waitMs);
+  return code;
+}
+
+const terms = ({ replicas }: TestCluster) => replicas.map(({ engine }) => engine?.status().term);
+
+describe.each<[string, (at: Cluster) => void]>([
+  ['its disk hangs', ({ follower }) => (follower.syncMs = 3_600_000)],
+  ['each sync takes 3 s', ({ follower }) => (follower.syncMs = 3_000)],
+  ['the link from the leader is slow', (at) => at.testCluster.throttle(at.leader.id, at.follower.id, MEGABIT_BYTES_PER_MS / 4)],
+  ['the appends are lost', (at) => at.testCluster.cutChannel(at.leader.id, at.follower.id, 'append')],
+  ['the heartbeats are lost', (at) => at.testCluster.cutChannel(at.leader.id, at.follower.id, 'control')],
+  ['its session reports are lost', (at) => at.testCluster.cutChannel(at.follower.id, at.leader.id, 'control')],
+  ['it is partitioned from the leader', (at) => at.testCluster.partition(at.follower.id, at.leader.id)],
+])('a follower that falls behind because %s', (_, impair) => {
+  test('P13 P14 sends its clients away within 2 s, and serves only stale reads that are allowed', () => {
+    const at = cluster();
+    const { testCluster, leader, follower, other } = at;
+    const holder = holderAt(testCluster, follower);
+    const writer = writerAt(testCluster, other);
+    impair(at);
+    runWith(testCluster, 2_000, () => write(writer, 20_000));
+    expect(holder.ended?.code).toBe(ErrorCode.CONNECTIONLOSS);
+    expect(holder.attach(leader.id).do(EXISTS).code).toBe(0);
+    runWith(testCluster, 5_000, () => {
+      write(writer, 20_000);
+      expect(testCluster.replicas.filter(({ engine }) => engine?.isReady !== true)).toEqual([follower]);
+    });
+    expect(new TestClient(testCluster).open(follower.id).ended?.code).toBe(ErrorCode.CONNECTIONLOSS);
+    expect([unaryRead(testCluster, follower), unaryRead(testCluster, follower, true)]).toEqual([ErrorCode.CONNECTIONLOSS, 0]);
+    const readOnly = new TestClient(testCluster).open(follower.id, 10_000, true);
+    runWith(testCluster, 500, () => write(writer, 20_000));
+    expect([readOnly.readOnly, readOnly.do(EXISTS).code]).toEqual([true, 0]);
+    expect(writer.ended).toBeNull();
+  });
+});
+
+test('P13 a follower of an idle cluster sends a client away if its write is lost, and recovers with the connection', () => {
+  const { testCluster, leader, follower } = cluster();
+  const writer = writerAt(testCluster, follower);
+  testCluster.clock.run(2_000);
+  testCluster.cutChannel(follower.id, leader.id, 'append');
+  write(writer);
+  testCluster.clock.run(2_000);
+  expect(writer.ended?.code).toBe(ErrorCode.CONNECTIONLOSS);
+  testCluster.heal();
+  testCluster.clock.run(1_000);
+  expect(follower.engine?.isReady).toBe(true);
+});
+
+test('P13 a leader whose disk hangs is replaced, and then sends its clients away', () => {
+  const { testCluster, leader, other } = cluster();
+  const writer = writerAt(testCluster, leader);
+  leader.syncMs = 3_600_000;
+  write(writer);
+  testCluster.clock.run(1_500);
+  expect(writer.ended?.code).toBe(ErrorCode.CONNECTIONLOSS);
+  expect(writer.attach(other.id).do(create('/next')).code).toBe(0);
+});
+
+test.each<[string, string, (at: Cluster) => void]>([
+  ['is replaced', 'cut off from it', (at) => at.testCluster.cutChannel(at.leader.id, at.follower.id, 'append')],
+  ['keeps leading', 'down', (at) => at.follower.crash()],
+])('P13 a leader whose syncs take 450 ms %s if a follower is %s', (outcome, _, impair) => {
+  const at = cluster();
+  const writer = writerAt(at.testCluster, at.other);
+  at.leader.syncMs = 450;
+  impair(at);
+  runWith(at.testCluster, 2_000, () => write(writer));
+  expect(at.testCluster.leader?.id).toBe((outcome === 'is replaced' ? at.other : at.leader).id);
+  expect(writer.ended).toBeNull();
+});
+
+test('P13 an isolated leader sends its clients away as soon as an isolated follower would', () => {
+  const { testCluster, leader, follower, other } = cluster();
+  const holder = holderAt(testCluster, leader);
+  for (const { id } of [follower, other]) testCluster.partition(leader.id, id);
+  testCluster.clock.run(1_600);
+  expect(holder.ended?.code).toBe(ErrorCode.CONNECTIONLOSS);
+});
+
+test('P13 a leader whose write has been pending sends its clients away as soon as it steps down', () => {
+  const { testCluster, leader, follower, other } = cluster();
+  const writer = writerAt(testCluster, leader);
+  testCluster.hold('append');
+  write(writer);
+  testCluster.clock.run(1_500);
+  for (const { id } of [follower, other]) testCluster.partition(leader.id, id);
+  testCluster.clock.run(700);
+  expect(writer.ended?.code).toBe(ErrorCode.CONNECTIONLOSS);
+});
+
+test('P13 a session does not read from a replica that was paused until it has caught up', () => {
+  const { testCluster, follower, other } = cluster();
+  const reader = holderAt(testCluster, follower);
+  follower.pause();
+  const { zxid } = writerAt(testCluster, other).do(create('/new'));
+  testCluster.clock.run(2_000);
+  const id = reader.add({ type: 'exists', path: '/new', watch: false });
+  reader.flush();
+  follower.resume();
+  expect(reader.answerTo(id)).toMatchObject({ code: 0, zxid });
+});
+
+test.each([
+  ['keeps its clients after one pause', 'follower', [2_500], true],
+  ['sends its clients away after repeated pauses', 'follower', [800, 800], false],
+  ['keeps its clients if all replicas pause repeatedly', 'all', [800, 800, 800, 800], true],
+] as const)('P13 a follower %s', (_, who, pausesMs, staysConnected) => {
+  const { testCluster, follower } = cluster();
+  const holder = holderAt(testCluster, follower);
+  const paused = who === 'all' ? testCluster.replicas : [follower];
+  for (const pauseMs of pausesMs) {
+    for (const replica of paused) replica.pause();
+    testCluster.clock.run(pauseMs);
+    for (const replica of paused) replica.resume();
+    testCluster.clock.run(20);
+  }
+  testCluster.clock.run(1_000);
+  expect([holder.ended === null, follower.engine?.isReady]).toEqual([staysConnected, true]);
+});
+
+test.each([
+  [1_000, 1_700],
+  [5_000, 6_000],
+])('P13 with a lag limit of %i ms, a follower whose disk hangs counts its pauses, and evicts within %i ms', (lagMsMax, limitMs) => {
+  const { testCluster, follower, other } = cluster();
+  follower.crash();
+  follower.overrides = { lagMsMax };
+  follower.start();
+  testCluster.untilReady();
+  const [holder, writer] = [holderAt(testCluster, follower), writerAt(testCluster, other)];
+  follower.syncMs = 3_600_000;
+  for (let elapsedMs = 0; elapsedMs < limitMs; elapsedMs += 100) {
+    if (elapsedMs % 2_200 === 0) follower.pause();
+    if (elapsedMs % 2_200 === 1_200) follower.resume();
+    write(writer);
+    testCluster.clock.run(100);
+  }
+  expect(holder.ended?.code).toBe(ErrorCode.CONNECTIONLOSS);
+});
+
+test('an observer with a raised --lag-max-ms keeps its clients', () => {
+  const { testCluster, follower, other } = cluster();
+  follower.kill();
+  follower.overrides = { lagMsMax: 10_000 };
+  follower.start();
+  testCluster.untilReady();
+  const holder = holderAt(testCluster, follower);
+  const writer = writerAt(testCluster, other);
+  follower.syncMs = 2_000;
+  runWith(testCluster, 8_000, () => {
+    write(writer);
+    holder.ping();
+  });
+  expect([holder.ended, follower.engine?.isReady]).toEqual([null, true]);
+});
+
+test('a replica serves sessionless reads if it knows that no quorum is running', () => {
+  const { testCluster, leader, follower, other } = cluster();
+  holderAt(testCluster, follower);
+  leader.kill();
+  other.kill();
+  testCluster.clock.run(3_000);
+  expect(unaryRead(testCluster, follower)).toBe(0);
+});
+
+describe.each<[string, (testCluster: TestCluster) => void]>([
+  [
+    'all disks stall for 6 s',
+    (testCluster) => testCluster.replicas.forEach((replica) => (replica.stalledUntilMs = testCluster.clock.nowMs + 6_000)),
+  ],
+  [
+    'the disks of the leader and of one follower are slow',
+    ({ leader, replicas }) =>
+      [leader, replicas.find((replica) => replica !== leader)].forEach((replica) => Object.assign(replica ?? {}, { syncMs: 3_000 })),
+  ],
+  [
+    "every disk is slow, and a follower's even more so",
+    ({ leader, replicas }) => replicas.forEach((replica) => (replica.syncMs = replica.id === ((leader?.id ?? 0) % 3) + 1 ? 5_000 : 1_500)),
+  ],
+  ['every sync takes over 2 s', ({ replicas }) => replicas.forEach((replica) => (replica.syncMs = 2_000 + 50 * replica.id))],
+])('if %s', (_, impair) => {
+  test.each(['leader', 'follower'] as const)(
+    'P14 there is no election, and all sessions stay confirmed during writes at the %s',
+    (role) => {
+      const at = cluster();
+      const { testCluster } = at;
+      const idle = testCluster.replicas.map(({ id }) => new TestClient(testCluster).open(id, 10_000));
+      const writer = writerAt(testCluster, at[role]);
+      const termsBefore = terms(testCluster);
+      impair(testCluster);
+      runWith(testCluster, 12_000, () => {
+        write(writer);
+        for (const client of idle) client.ping();
+      });
+      expect([writer, ...idle].map(({ ended }) => ended)).toEqual([null, null, null, null]);
+      expect(terms(testCluster)).toEqual(termsBefore);
+      expect(writer.answers.length).toBeGreaterThan(5);
+    },
+  );
+});
+
+test('P14 confirmations do not wait for the disks', () => {
+  const { testCluster, follower } = cluster();
+  const writer = writerAt(testCluster, follower);
+  for (const replica of testCluster.replicas) if (replica !== testCluster.leader) replica.syncMs = 6_000;
+  write(writer);
+  runWith(testCluster, 5_000, () => writer.ping());
+  expect(writer.confirmedMsAgo).toBeLessThan(500);
+});
+
+test('P14 sessions survive a freeze of all replicas that is longer than their timeout', () => {
+  const { testCluster, follower } = cluster();
+  const holder = holderAt(testCluster, follower);
+  testCluster.clock.run(1_000);
+  for (const replica of testCluster.replicas) replica.pause();
+  testCluster.clock.run(15_000);
+  holder.disconnect();
+  for (const replica of testCluster.replicas) replica.resume();
+  testCluster.clock.run(2_000);
+  expect(holder.attach(follower.id).do(EXISTS).code).toBe(0);
+});
+
+test('a session expires about a timeout after its client has died together with its follower', () => {
+  const { testCluster, leader, follower } = cluster();
+  holderAt(testCluster, follower);
+  follower.kill();
+  testCluster.clock.run(9_900);
+  expect(leader.engine?.status().sessions).toBe(1);
+  testCluster.clock.run(1_400);
+  expect(leader.engine?.status().sessions).toBe(0);
+});
+
+function throttleAll(testCluster: TestCluster, senders = testCluster.replicas): void {
+  for (const from of senders) for (const to of testCluster.replicas) testCluster.throttle(from.id, to.id, MEGABIT_BYTES_PER_MS);
+}
+
+test('a leader is replaced if only its links are slow', () => {
+  const { testCluster, leader, follower } = cluster();
+  const writer = writerAt(testCluster, follower);
+  throttleAll(testCluster, [leader]);
+  const id = write(writer, 1_000_000);
+  testCluster.clock.run(1_500);
+  expect(writer.answers.at(-1)).toMatchObject({ id, code: 0 });
+});
+
+test('P13 a follower takes over if its large write is slow to reach the leader, but not the other follower', () => {
+  const { testCluster, leader, follower } = cluster();
+  const writer = writerAt(testCluster, follower);
+  testCluster.throttle(follower.id, leader.id, MEGABIT_BYTES_PER_MS);
+  const id = write(writer, 1_000_000);
+  testCluster.clock.run(1_500);
+  expect(writer.answers.at(-1)).toMatchObject({ id, code: 0 });
+  expect(testCluster.leader).toBe(follower);
+});
+
+test.each([
+  [25_000, 1],
+  [2_000, 12],
+  [100, 200],
+])('P13 a leader with slow links is replaced if writes of %d bytes queue up at a follower', (bytes, writesPerStep) => {
+  const { testCluster, leader, follower, other } = cluster();
+  const writer = writerAt(testCluster, follower);
+  throttleAll(testCluster, [leader]);
+  for (const { id } of [follower, other]) testCluster.throttle(id, leader.id, MEGABIT_BYTES_PER_MS);
+  let lastId = 0;
+  runWith(testCluster, 3_000, () => {
+    for (let count = 0; count < writesPerStep; count += 1) lastId = write(writer, bytes);
+  });
+  expect(writer.answers.at(-1)).toMatchObject({ id: lastId, code: 0 });
+});
+
+test("P13 a follower whose large write is slow takes over soon after the other follower's disk has recovered", () => {
+  const { testCluster, leader, follower, other } = cluster();
+  const writer = writerAt(testCluster, follower);
+  testCluster.throttle(follower.id, leader.id, MEGABIT_BYTES_PER_MS);
+  other.stalledUntilMs = testCluster.clock.nowMs + 2_000;
+  write(writer);
+  testCluster.clock.run(400);
+  const id = write(writer, 1_000_000);
+  testCluster.clock.run(1_600);
+  expect(testCluster.leader?.id).toBe(leader.id);
+  testCluster.clock.run(2_000);
+  expect(writer.answers.at(-1)).toMatchObject({ id, code: 0 });
+});
+
+describe('a leader that was replaced because of its slow links', () => {
+  function replacedLeader(): Cluster & { holder: TestClient; writer: TestClient } {
+    const at = cluster();
+    const { testCluster, leader, other } = at;
+    const [writer, holder] = [writerAt(testCluster, other), holderAt(testCluster, leader)];
+    throttleAll(testCluster, [leader]);
+    for (const { id } of testCluster.replicas) testCluster.throttle(id, leader.id, MEGABIT_BYTES_PER_MS);
+    for (let step = 0; step < 30 && [leader, null, undefined].includes(testCluster.leader); step += 1) {
+      write(writer, 25_000);
+      testCluster.clock.run(100);
+    }
+    expect(testCluster.leader?.id ?? leader.id).not.toBe(leader.id);
+    return { ...at, holder, writer };
+  }
+
+  test('P13 sends its clients away within half a second, accepts none while they are moving, and recovers', () => {
+    const { testCluster, leader, other, holder } = replacedLeader();
+    testCluster.clock.run(500);
+    expect(holder.ended?.code).toBe(ErrorCode.CONNECTIONLOSS);
+    runWith(testCluster, 1_000, () => expect(leader.engine?.isReady).toBe(false));
+    expect(holder.attach(other.id).do(EXISTS).code).toBe(0);
+    testCluster.clock.run(4_000);
+    expect(leader.engine?.isReady).toBe(true);
+  });
+
+  test('keeps its clients if its links have recovered meanwhile', () => {
+    const { testCluster, holder, writer } = replacedLeader();
+    for (const from of testCluster.replicas) for (const to of testCluster.replicas) testCluster.throttle(from.id, to.id, Infinity);
+    runWith(testCluster, 3_000, () => write(writer, 25_000));
+    expect(holder.ended).toBeNull();
+  });
+});
+
+test('a large write causes no election if all links of its follower are slow', () => {
+  const { testCluster, follower } = cluster();
+  const writer = writerAt(testCluster, follower);
+  const termsBefore = terms(testCluster);
+  throttleAll(testCluster, [follower]);
+  const id = write(writer, 1_000_000);
+  runWith(testCluster, 9_000, () => writer.ping());
+  expect(writer.answers.at(-1)).toMatchObject({ id, code: 0 });
+  expect(terms(testCluster)).toEqual(termsBefore);
+});
+
+test('if all links are slow, a large write causes no election although the links of the leader stop for a second', () => {
+  const { testCluster, leader, follower } = cluster();
+  const writer = writerAt(testCluster, follower);
+  const termsBefore = terms(testCluster);
+  throttleAll(testCluster);
+  const id = write(writer, 500_000);
+  testCluster.clock.run(3_500);
+  testCluster.hold('append', leader.id);
+  testCluster.clock.run(1_500);
+  expect(terms(testCluster)).toEqual(termsBefore);
+  testCluster.release();
+  testCluster.clock.run(4_500);
+  expect(writer.answers.at(-1)).toMatchObject({ id, code: 0 });
+});
+
+test.each(['leader', 'follower'] as const)('if all links are slow, writes at the %s cause no election and evict nobody', (role) => {
+  const at = cluster();
+  const { testCluster } = at;
+  const idle = testCluster.replicas.map(({ id }) => new TestClient(testCluster).open(id, 10_000));
+  const writer = writerAt(testCluster, at[role]);
+  const termsBefore = terms(testCluster);
+  throttleAll(testCluster);
+  runWith(testCluster, 30_000, () => {
+    write(writer, 20_000);
+    for (const client of idle) client.ping();
+  });
+  expect([writer, ...idle].map(({ ended }) => ended)).toEqual([null, null, null, null]);
+  expect(terms(testCluster)).toEqual(termsBefore);
+  expect(writer.answers.length).toBeGreaterThan(100);
+});
+
+test('a follower keeps up while its acknowledgements wait behind a large forwarded write', () => {
+  const { testCluster, leader, follower } = cluster();
+  const local = writerAt(testCluster, leader);
+  const remote = new TestClient(testCluster).open(follower.id, 10_000);
+  remote.do(EXISTS);
+  throttleAll(testCluster);
+  write(remote, 1_000_000);
+  runWith(testCluster, 3_000, () => write(local));
+  testCluster.clock.run(2_000);
+  write(local);
+  testCluster.clock.run(2_500);
+  expect([remote.ended, follower.engine?.isReady]).toEqual([null, true]);
+});
+
+test('P13 a follower whose slow links hold up its writes sends its clients away', () => {
+  const { testCluster, follower } = cluster();
+  const writer = writerAt(testCluster, follower);
+  throttleAll(testCluster, [follower]);
+  runWith(testCluster, 3_000, () => write(writer, 25_000));
+  expect(writer.ended?.code).toBe(ErrorCode.CONNECTIONLOSS);
+});
