@@ -30,7 +30,7 @@ export class FeatureLevels {
     if (level >= context.tree.featureLevel) this.warned.delete(from);
     else if (!this.warned.has(from)) {
       this.warned.add(from);
-      const fields: Record<string, number> = { replica: from, supports: level, level: context.tree.featureLevel };
+      const fields = { replica: from, supports: level, featureLevel: context.tree.featureLevel };
       context.host.log(
         'warn',
         'a replica cannot replicate because its version does not support the cluster feature level; upgrade it',
