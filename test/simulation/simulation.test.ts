@@ -18,6 +18,9 @@ const built = join(__dirname, '..', 'dist', 'simulation');
 const regressions: [string, number][] = [
   ['P13 serves no read after a lost connection until it has applied what it missed', 55_001_365],
   ['P13 replaces a leader whose slow disk is needed for a quorum because it cannot reach a follower', 57_000_110],
+  ['P13 leaves an isolated leader in time although it freezes just before it would send its clients away', 17_914],
+  ['P13 leaves a follower with a hung disk in time although it then freezes', 2_272],
+  ['P13 skips a frozen leader after leaving a follower that was cut off from it', 27_266],
   ['corrects a stale address that blocks a move', 4_300_106],
   ['corrects a stale address that blocks a swap', 4_300_977],
   ['expires a session whose replica is unreachable at a stale address', 76],

@@ -7121,8 +7121,11 @@ type Pong struct {
 	// An upper bound on the time since the leader last confirmed that this session is alive, in milliseconds. A client
 	// may rely on its ephemeral znodes and locks only while this time is less than two thirds of the session timeout.
 	ConfirmedMsAgo int32 `protobuf:"varint,3,opt,name=confirmed_ms_ago,json=confirmedMsAgo,proto3" json:"confirmed_ms_ago,omitempty"`
-	unknownFields  protoimpl.UnknownFields
-	sizeCache      protoimpl.SizeCache
+	// How long the replica has been failing to keep up with the cluster, in milliseconds, or 0. The replica ends the stream
+	// if that lasts. If it falls silent first, the client has already waited this long, and should leave sooner.
+	BehindMs      int32 `protobuf:"varint,4,opt,name=behind_ms,json=behindMs,proto3" json:"behind_ms,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Pong) Reset() {
@@ -7172,6 +7175,13 @@ func (x *Pong) GetZxid() int64 {
 func (x *Pong) GetConfirmedMsAgo() int32 {
 	if x != nil {
 		return x.ConfirmedMsAgo
+	}
+	return 0
+}
+
+func (x *Pong) GetBehindMs() int32 {
+	if x != nil {
+		return x.BehindMs
 	}
 	return 0
 }
@@ -8571,11 +8581,12 @@ const file_grove_v1_coordination_proto_rawDesc = "" +
 	"\x14previous_data_absent\x18\t \x01(\bR\x12previousDataAbsent\x12\x17\n" +
 	"\ano_data\x18\n" +
 	" \x01(\bR\x06noData\x12(\n" +
-	"\x10no_previous_data\x18\v \x01(\bR\x0enoPreviousData\"T\n" +
+	"\x10no_previous_data\x18\v \x01(\bR\x0enoPreviousData\"q\n" +
 	"\x04Pong\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x03R\x02id\x12\x12\n" +
 	"\x04zxid\x18\x02 \x01(\x03R\x04zxid\x12(\n" +
-	"\x10confirmed_ms_ago\x18\x03 \x01(\x05R\x0econfirmedMsAgo\"]\n" +
+	"\x10confirmed_ms_ago\x18\x03 \x01(\x05R\x0econfirmedMsAgo\x12\x1b\n" +
+	"\tbehind_ms\x18\x04 \x01(\x05R\bbehindMs\"]\n" +
 	"\bBookmark\x12\x12\n" +
 	"\x04zxid\x18\x01 \x01(\x03R\x04zxid\x12\x16\n" +
 	"\x06cursor\x18\x02 \x01(\fR\x06cursor\x12%\n" +

@@ -239,7 +239,7 @@ test.each([true, false])('server frames are decoded in the order in which they w
   builder.event(2, '/c', 9, { previousData: Uint8Array.of(2), dataAbsent: true });
   builder.event(3, '/d', 9, { data: Uint8Array.of(), noData: true, previousData: Uint8Array.of(), noPreviousData: true });
   builder.failure(1, 9, -101, 'no', 5);
-  builder.pong(2, 10, 30);
+  builder.pong(2, 10, 30, 400);
   builder.bookmark(11, Uint8Array.of(7));
   builder.ended(-112, 'gone');
   expect(builder.byteLength).toBeGreaterThan(0);
@@ -264,7 +264,7 @@ test.each([true, false])('server frames are decoded in the order in which they w
       plain(['deleted', '/c', 9, { previousData: Uint8Array.of(2), dataAbsent: true }]),
       plain(['dataChanged', '/d', 9, { data: Uint8Array.of(), noData: true, previousData: Uint8Array.of(), noPreviousData: true }]),
       [1, 9, -101, 'no', 5, 0],
-      [2, 10, 30],
+      [2, 10, 30, 400],
       [11, [7]],
       [-112, 'gone'],
     ]);

@@ -9,8 +9,8 @@ export const SERVED_WITHIN_MS = 3_000;
 /** P13 with the default settings: no read is staler than this, unless it allows stale reads. */
 export const STALENESS_MS_MAX = defaultEngineOptions.lagMsMax + 2 * defaultEngineOptions.electionTimeoutMsMax;
 
-/** A replica counts as keeping up until it is this far behind, which is the longest that it may be cut off and still serve clients. */
-const UP_TO_DATE_MS = defaultEngineOptions.electionTimeoutMsMax + 1_000;
+/** A replica counts as keeping up until it is this far behind. */
+const UP_TO_DATE_MS = 250;
 
 /** What a client may expect under a given impairment. */
 export interface Expectations {

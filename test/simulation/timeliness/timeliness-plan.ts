@@ -38,6 +38,9 @@ const DRAWN: readonly Impairment[] = [
 /** Impairments of a minority that leave its processes running, so that they can be combined with each other. */
 const OF_RUNNING_REPLICAS: readonly Impairment[] = ['hungDisk', 'slowDisk', 'slowPeerLink', 'lostConnection', 'partition', 'starvation'];
 
+/** Impairments during which a replica keeps answering pings promptly until it sends its clients away. */
+const BEFORE_A_FREEZE: readonly Impairment[] = ['hungDisk', 'slowDisk', 'lostConnection', 'partition'];
+
 export const BYTES_PER_MS_AT_1_MBIT = 125;
 
 /** The parameters that a seed fixes for its timeliness scenario. Replicas and clients have the default settings. */
@@ -45,6 +48,8 @@ export interface TimelinessPlan {
   readonly impairment: Impairment;
   /** Further impairments that begin at the same time: of the same minority, or of clients' links. */
   readonly overlapping: readonly Impairment[];
+  /** If not null, the impaired replicas also freeze after this time, which may be just before they would send their clients away. */
+  readonly freezeAfterMs: number | null;
   readonly scope: 'minority' | 'clients' | 'all';
   readonly replicas: number;
   readonly impairedReplicas: number;
@@ -72,6 +77,8 @@ export function timelinessPlanOf(seed: number): TimelinessPlan {
   const scope = isIn(OF_A_MINORITY) ? 'minority' : isIn(OF_CLIENTS) ? 'clients' : 'all';
   const overlapRandom = new SeededRandom(seed, 32);
   const overlapping = scope === 'minority' && overlapRandom.chance(0.4) ? drawOverlapping(impairment, overlapRandom) : [];
+  const freezeRandom = new SeededRandom(seed, 33);
+  const mayFreeze = overlapping.length === 0 && isIn(BEFORE_A_FREEZE);
   const replicas = random.chance(overlapping.length > 0 ? 0.6 : 1 / 6) ? 5 : 3;
   const hasCrowd = random.chance(0.15) && scope === 'minority';
   // A crowd forms a backlog only if its attach requests arrive together.
@@ -79,6 +86,7 @@ export function timelinessPlanOf(seed: number): TimelinessPlan {
   return {
     impairment,
     overlapping,
+    freezeAfterMs: mayFreeze && freezeRandom.chance(0.4) ? freezeRandom.between(300, 1_500) : null,
     scope,
     replicas,
     impairedReplicas: replicas === 5 && random.chance(overlapping.length > 0 ? 0.8 : 0.5) ? 2 : 1,

@@ -1,7 +1,7 @@
 import { SeededRandom } from '@grove/test-kit';
 import { shortenCheckpoints } from '../checkpoints';
 import { internalsOf } from '../environment/engine-internals';
-import { EventQueue } from '../environment/event-queue';
+import { EventQueue, Phase } from '../environment/event-queue';
 import type { SimulatedReplica } from '../environment/simulated-replica';
 import { SERVED_WITHIN_MS, STALENESS_MS_MAX, type Expectations } from '../invariants/timeliness';
 import { Trace } from '../trace';
@@ -83,6 +83,11 @@ class TimelinessRun {
     const variant = [IMPAIR[plan.impairment](context), ...plan.overlapping.map((kind) => `${kind}: ${IMPAIR[kind](context)}`)].join('; ');
     const where = plan.scope === 'minority' ? ` of r${impaired.map(({ id }) => id).join(', r')}` : '';
     this.situation = `${plan.impairment}${where} from ${startMs} to ${Math.round(untilMs)} ms under leader r${leader.id}: ${variant}`;
+    const { freezeAfterMs } = plan;
+    if (freezeAfterMs !== null) {
+      this.situation += `; freeze after ${Math.round(freezeAfterMs)} ms`;
+      queue.after(freezeAfterMs, null, Phase.io, () => impaired.forEach((replica) => replica.pause(untilMs - queue.nowMs)));
+    }
     this.trace.add('world', this.situation);
     if (victim !== null) this.awaitExpiry(victim, healthy, term, untilMs);
     this.advance(untilMs - queue.nowMs);

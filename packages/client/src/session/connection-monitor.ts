@@ -104,6 +104,7 @@ export class ConnectionMonitor {
       if (this.purpose === 'search') this.stopRenewing();
       return;
     }
+    rotation.wasReplicaBehind = pings.replicaBehindMs > 0;
     // A slow link also delays the next attach. And after a stall, there is no time to find out that the next replica has stalled too.
     const needsSearch = rotation.candidateCount > 1 && pings.hasStalled(nowMs, this.limits);
     this.purpose = pings.isCongested ? 'renewal' : 'search';

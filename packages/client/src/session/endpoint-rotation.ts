@@ -5,6 +5,8 @@ const QUICK_ATTEMPT_SHARE = 0.4;
 
 /** Round-robin endpoint selection, with exponential backoff after each full round of failures. */
 export class EndpointRotation {
+  /** True if the last replica was behind before the session left it. The cause may be a failing leader, which may be the next endpoint. */
+  wasReplicaBehind = false;
   private readonly endpoints: readonly string[];
   private next = 0;
   private failures = 0;
@@ -73,7 +75,7 @@ export class EndpointRotation {
     // A cluster of five or more works with further hung replicas besides the one that the session has left. An election can make
     // one more attempt time out at a healthy replica.
     const furtherFailures = Math.floor((endpoints.length - 1) / 2) - 1;
-    if (sessionTimeoutMs > 0 && furtherFailures > 0 && timeouts <= furtherFailures)
+    if (sessionTimeoutMs > 0 && (furtherFailures > 0 || this.wasReplicaBehind) && timeouts <= furtherFailures)
       return Math.floor(QUICK_ATTEMPT_SHARE * attemptTimeoutMs);
     if (2 * timeouts < endpoints.length || (timeouts + 1) * attemptTimeoutMs < sessionTimeoutMs) return attemptTimeoutMs;
     const longestMs = Math.min(3 * attemptTimeoutMs, (2 * sessionTimeoutMs) / 3);

@@ -151,6 +151,18 @@ test('P13 leaves a frozen replica within 2.2 s after a request', () => {
   expect(run(10_000, () => undefined)).toBeLessThanOrEqual(2_200);
 });
 
+test.each([
+  [0, 2_170],
+  [600, 1_570],
+  [1_400, 1_170],
+])('P13 leaves a replica that freezes after %d ms of lag within another %d ms', (behindMs, limitMs) => {
+  const { first, run, write } = setUp();
+  write(1);
+  run(670, () => undefined);
+  first.pong(10, 0, first.pings.at(-1), behindMs).flush();
+  expect(Math.abs(run(10_000, () => undefined) - limitMs)).toBeLessThanOrEqual(20);
+});
+
 test('P13 skips a second frozen replica of five', () => {
   const { clock, transport, run, write } = setUp(['a:1', 'b:2', 'c:3', 'd:4', 'e:5']);
   write(1);

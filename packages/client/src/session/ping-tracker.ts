@@ -11,6 +11,8 @@ const STALL_MS = 300;
  * so sudden silence means a freeze, and leaving sooner leaves more of the 3 s (P13) for the attach.
  */
 const SUDDEN_SILENCE_SHARE = 0.75;
+/** The time for which the replica was already behind is deducted from that share, down to this one. */
+const SILENCE_SHARE_MIN = 0.25;
 
 /** Tracks the pings of one connection, and derives from their pongs whether the replica is silent, slow to reach, or cut off. */
 export class PingTracker {
@@ -21,6 +23,8 @@ export class PingTracker {
   isCongested = false;
   /** True if the replica responds promptly, but has not got a ping confirmed by the leader in time. */
   isUnconfirmed = false;
+  /** How long the replica had been failing to keep up, according to its last pong. */
+  replicaBehindMs = 0;
   /** When the replica last resumed after a stall. */
   private stalledAtMs = -Infinity;
   private wasResponsive = false;
@@ -76,8 +80,10 @@ export class PingTracker {
     return this.silentSinceMs + this.silenceLimitMs(limits);
   }
 
-  silenceLimitMs(limits: LivenessLimits): number {
-    return limits.silenceMs * (this.wasResponsive ? SUDDEN_SILENCE_SHARE : 1);
+  silenceLimitMs({ silenceMs }: LivenessLimits): number {
+    return this.wasResponsive
+      ? Math.max(silenceMs * SUDDEN_SILENCE_SHARE - this.replicaBehindMs, silenceMs * SILENCE_SHARE_MIN)
+      : silenceMs;
   }
 
   /** Returns true if the replica has stalled within the silence limit. Little of the time for a failover (P13) is then left. */

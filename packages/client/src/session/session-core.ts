@@ -510,10 +510,11 @@ export class SessionCore implements SessionResponseVisitor {
     for (const listener of listeners) guard(this.ports.clock, () => listener(delivered));
   }
 
-  onPong(id: number, zxid: number, confirmedMsAgo: number): void {
+  onPong(id: number, zxid: number, confirmedMsAgo: number, behindMs = 0): void {
     const attempt = this.attempt;
     if (attempt === null) return;
     this.position.observe(zxid);
+    attempt.pings.replicaBehindMs = behindMs;
     if (!this.monitor.onPong(attempt, id, confirmedMsAgo)) return;
     if (this.pending.size === 0) attempt.hasServed = true;
     this.updateState();

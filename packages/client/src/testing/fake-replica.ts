@@ -151,8 +151,8 @@ export class FakeConnection {
     return this;
   }
 
-  pong(zxid: number, confirmedMsAgo: number, id = this.pings[this.pings.length - 1] ?? 0): this {
-    this.builder.pong(id, zxid, confirmedMsAgo);
+  pong(zxid: number, confirmedMsAgo: number, id = this.pings[this.pings.length - 1] ?? 0, behindMs = 0): this {
+    this.builder.pong(id, zxid, confirmedMsAgo, behindMs);
     return this;
   }
 

@@ -356,7 +356,8 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
     if (!this.isServed) return;
     const isAlone = !this.dirty && this.builder.byteLength === 0;
     const nowMs = this.context.nowMs();
-    this.builder.pong(id, this.replay?.deliveredZxid ?? this.context.events.deliveredZxid, this.confirmedMsAgo(nowMs));
+    const zxid = this.replay?.deliveredZxid ?? this.context.events.deliveredZxid;
+    this.builder.pong(id, zxid, this.confirmedMsAgo(nowMs), this.isLive ? this.context.lag.behindMs : 0);
     // A lone pong skips the queue of outgoing frames, because a long queue pauses the apply loop.
     if (isAlone && this.requestsInTurn === 0) this.flush(nowMs);
     else this.context.frames.markDirty(this);

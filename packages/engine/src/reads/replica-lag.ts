@@ -28,6 +28,8 @@ export class ReplicaLag {
   isBehind = false;
   /** True while messages do not get to a leader and back. */
   isCutOff = false;
+  /** For how long clients may have waited because of this replica, or 0 if that is normal. Pongs report it, in case it freezes next. */
+  behindMs = 0;
   readonly cutOffMs: number;
   /** How long it would take to move this replica's sessions. A shorter delay is better waited out, so it extends the limits. */
   moveMs = 0;
@@ -129,7 +131,7 @@ export class ReplicaLag {
     this.areForwardsLost = false;
   }
 
-  /** Updates the three flags. `commitIndex` is the highest that any replica has reported. Called periodically and after each heartbeat. */
+  /** Updates the public fields. `commitIndex` is the highest that any replica has reported. Called periodically and after each heartbeat. */
   evaluate(isLeader: boolean, commitIndex: number, appliedIndex: number, queueDelayMs: number, sessions: number): void {
     const nowMs = this.clock.nowMs();
     this.moveMs = sessions * MOVE_MS_PER_SESSION;
@@ -161,5 +163,8 @@ export class ReplicaLag {
     const canMove = this.isBehind || leaderDelayMs < this.lagMsMax;
     this.isBehind = !isLeader && canMove && Math.max(waitedMs, pauses.count > 1 ? pauses.totalMs : 0) > toleratedMs;
     this.isCutOff = !isLeader && (this.areForwardsLost || nowMs - this.roundTripMs > this.cutOffMs + this.moveMs);
+    const ownDelayMs = isLeader ? this.pendingAsLeaderMs : Math.max(waitedMs - leaderDelayMs, nowMs - this.roundTripMs);
+    const isReported = canMove && ownDelayMs - this.moveMs > CATCH_UP_MS && (!isLeader || ownDelayMs < this.lagMsMax);
+    this.behindMs = isReported ? Math.ceil(ownDelayMs - this.moveMs) : 0;
   }
 }

@@ -99,7 +99,7 @@ export interface SessionResponseVisitor {
    * not copies.
    */
   onEvent(type: WatchEventType, path: string, zxid: number, details?: EventDetails): void;
-  onPong(id: number, zxid: number, confirmedMsAgo: number): void;
+  onPong(id: number, zxid: number, confirmedMsAgo: number, behindMs: number): void;
   onBookmark(zxid: number, cursor: Uint8Array, accessChanged: boolean): void;
   onEnded(code: number, message: string): void;
 }
@@ -174,13 +174,15 @@ function readItem(reader: ByteReader, answer: AnswerView, visitor: SessionRespon
         let id = 0;
         let zxid = 0;
         let confirmedMsAgo = 0;
+        let behindMs = 0;
         while (reader.next()) {
           if (reader.key === 1 << 3) id = reader.unsigned();
           else if (reader.key === 2 << 3) zxid = reader.unsigned();
           else if (reader.key === 3 << 3) confirmedMsAgo = reader.int32();
+          else if (reader.key === 4 << 3) behindMs = reader.int32();
           else reader.skip();
         }
-        if (!reader.failed) visitor.onPong(id, zxid, confirmedMsAgo);
+        if (!reader.failed) visitor.onPong(id, zxid, confirmedMsAgo, behindMs);
         break;
       }
       case 5: {

@@ -286,13 +286,14 @@ export class SessionResponseBuilder {
     writer.append(event);
   }
 
-  pong(id: number, zxid: number, confirmedMsAgo: number): void {
+  pong(id: number, zxid: number, confirmedMsAgo: number, behindMs = 0): void {
     const writer = (this.writer ??= writerPool.take());
     const outer = writer.beginMessage(1);
     const inner = writer.beginMessage(4);
     writer.integerField(1, id);
     writer.integerField(2, zxid);
     writer.integerField(3, confirmedMsAgo);
+    writer.integerField(4, behindMs);
     writer.endMessage(inner);
     writer.endMessage(outer);
   }

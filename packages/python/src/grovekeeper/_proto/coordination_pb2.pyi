@@ -1078,14 +1078,16 @@ class WatchEvent(_message.Message):
     def __init__(self, type: _Optional[_Union[EventType, str]] = ..., path: _Optional[str] = ..., zxid: _Optional[int] = ..., cursor: _Optional[bytes] = ..., data: _Optional[bytes] = ..., stat: _Optional[_Union[Stat, _Mapping]] = ..., previous_data: _Optional[bytes] = ..., data_absent: bool = ..., previous_data_absent: bool = ..., no_data: bool = ..., no_previous_data: bool = ...) -> None: ...
 
 class Pong(_message.Message):
-    __slots__ = ("id", "zxid", "confirmed_ms_ago")
+    __slots__ = ("id", "zxid", "confirmed_ms_ago", "behind_ms")
     ID_FIELD_NUMBER: _ClassVar[int]
     ZXID_FIELD_NUMBER: _ClassVar[int]
     CONFIRMED_MS_AGO_FIELD_NUMBER: _ClassVar[int]
+    BEHIND_MS_FIELD_NUMBER: _ClassVar[int]
     id: int
     zxid: int
     confirmed_ms_ago: int
-    def __init__(self, id: _Optional[int] = ..., zxid: _Optional[int] = ..., confirmed_ms_ago: _Optional[int] = ...) -> None: ...
+    behind_ms: int
+    def __init__(self, id: _Optional[int] = ..., zxid: _Optional[int] = ..., confirmed_ms_ago: _Optional[int] = ..., behind_ms: _Optional[int] = ...) -> None: ...
 
 class Bookmark(_message.Message):
     __slots__ = ("zxid", "cursor", "access_changed")
