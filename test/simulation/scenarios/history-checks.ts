@@ -142,6 +142,6 @@ async function refusalOf(query: Promise<unknown>): Promise<string | null> {
   } catch (error) {
     if (error instanceof HistoryError && error.code === ErrorCode.COMPACTED && !error.message.includes('inconsistent'))
       return error.message;
-    throw error instanceof AssertionError ? new ViolationError('reference', `${error.message}`) : error;
+    throw error instanceof AssertionError ? new ViolationError('reference', error.message) : error;
   }
 }
