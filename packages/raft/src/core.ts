@@ -122,6 +122,8 @@ export class Core {
   role: Role;
   leader: ReplicaId | null = null;
   candidacy: Candidacy | null = null;
+  /** This term's election after it has timed out. Its votes still count until the next term, because the voters' disks may be slow. */
+  overdueElection: Candidacy | null = null;
   leading: LeaderState | null = null;
   following: FollowerState;
   incoming: IncomingSnapshot | null = null;
@@ -354,6 +356,11 @@ export class Core {
     return this.persists.progressMs + this.options.persistStallMs + this.persists.allowanceMs;
   }
 
+  /** True while this replica's vote is being written. The election for which it was cast cannot have failed yet. */
+  get isVotePending(): boolean {
+    return this.votedFor !== null && this.persists.hardStateToken !== 0;
+  }
+
   /** True if pending writes have made no progress for too long. */
   get diskStalled(): boolean {
     return this.persists.count > 0 && this.nowMs >= this.diskStallsAtMs;
@@ -464,7 +471,9 @@ export class Core {
 
   /** Becomes a candidate, in the current term for a pre-vote or in the next term for an election. */
   becomeCandidate(term: number): void {
+    const election = this.candidacy?.phase === 'real' ? this.candidacy : this.overdueElection;
     this.leaveRole(term, null);
+    if (election?.term === term) this.overdueElection = election;
     this.role = 'candidate';
     this.reportRole();
   }
@@ -481,6 +490,7 @@ export class Core {
     const leaderState = this.leading;
     this.leading = null;
     this.candidacy = null;
+    this.overdueElection = null;
     this.leader = leader;
     this.leaderContactMs = leader === null ? -Infinity : this.nowMs;
     this.following = newFollowerState(this.commitIndex);

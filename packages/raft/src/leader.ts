@@ -10,6 +10,7 @@ import { LeaderReads } from './read-queue';
 export function becomeLeader(core: Core): void {
   const noop = core.log.lastIndex + 1;
   core.candidacy = null;
+  core.overdueElection = null;
   core.role = 'leader';
   core.leader = core.options.id;
   core.leaderContactMs = -Infinity;

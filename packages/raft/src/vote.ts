@@ -13,7 +13,7 @@ export function campaign(core: Core, transfer: boolean): void {
     return;
   }
   // A candidate must persist its own vote, so do not campaign while the disk is stalled.
-  if (core.diskStalled) {
+  if (core.diskStalled || core.isVotePending) {
     core.scheduleElection();
     return;
   }
@@ -97,7 +97,8 @@ export function onOwnVotePersisted(core: Core): void {
 /** Handles a vote or pre-vote request (Raft §3.4, §3.6.1, §9.6). */
 export function onVote(core: Core, from: ReplicaId, vote: Vote): void {
   if (vote.preVote) {
-    const granted = vote.term > core.term && mayVote(core, vote) && core.leading === null && !holdsLease(core) && isUpToDate(core, vote);
+    const isTermOver = core.leading === null && !holdsLease(core) && !core.isVotePending;
+    const granted = vote.term > core.term && isTermOver && mayVote(core, vote) && isUpToDate(core, vote);
     core.send(from, { type: 'voteReply', term: granted ? vote.term : core.term, preVote: true, granted });
     breakPreVoteTie(core, from, vote, granted);
     return;
@@ -152,7 +153,7 @@ export function onVoteReply(core: Core, from: ReplicaId, reply: VoteReply): void
     core.yieldToCandidate();
     return;
   }
-  const { candidacy } = core;
+  const candidacy = !reply.preVote && reply.granted ? (core.overdueElection ?? core.candidacy) : core.candidacy;
   if (candidacy === null || reply.preVote !== (candidacy.phase === 'pre') || !core.isOtherVoter(from)) return;
   if (!reply.granted) {
     if (candidacy.phase === 'real' && reply.term === candidacy.term) {

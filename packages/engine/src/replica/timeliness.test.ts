@@ -1,7 +1,7 @@
 import { ErrorCode, answerToUnaryResponse, encodeOperation } from '@grove/wire';
 import { cluster } from '../testing/member-commands';
-import { TestClient, create } from '../testing/test-cluster';
-import type { TestCluster, TestReplica } from '../testing/test-cluster';
+import { TestClient, TestCluster, create } from '../testing/test-cluster';
+import type { TestReplica } from '../testing/test-cluster';
 
 const MEGABIT_BYTES_PER_MS = 125;
 const EXISTS = { type: 'exists', path: '/lock', watch: false } as const;
@@ -113,6 +113,25 @@ test.each<[string, string, (at: Cluster) => void]>([
   runWith(at.testCluster, 2_000, () => write(writer));
   expect(at.testCluster.leader?.id).toBe((outcome === 'is replaced' ? at.other : at.leader).id);
   expect(writer.ended).toBeNull();
+});
+
+test.each<[string, number[]]>([
+  ['all disks need 300 ms per sync', [300, 300]],
+  ['all disks need 600 ms per sync', [600, 600]],
+  ['all disks need 3 s per sync', [3_000, 3_000]],
+  ['one of the two remaining disks is slow', [1, 1_000]],
+  ['two of the four remaining disks are slow', [1, 1_000, 1, 1_000]],
+  ['the four remaining disks differ', [200, 1_500, 700, 1_000]],
+])('a leader is elected within a few syncs if %s', (_, syncsMs) => {
+  const testCluster = new TestCluster(syncsMs.length + 1, {});
+  testCluster.start();
+  testCluster.untilReady();
+  const { leader } = testCluster;
+  const survivors = testCluster.replicas.filter((replica) => replica !== leader);
+  for (const [at, replica] of survivors.entries()) replica.syncMs = syncsMs[at] ?? 0;
+  leader?.crash();
+  testCluster.clock.run(1_000 + 6 * Math.max(...syncsMs));
+  expect(survivors.map(({ engine }) => engine?.status())).toContainEqual(expect.objectContaining({ role: 'leader', ready: true }));
 });
 
 test('P13 an isolated leader sends its clients away as soon as an isolated follower would', () => {
