@@ -15,7 +15,7 @@ import { Authenticator } from './authentication/authenticator';
 import { CallerIdentities } from './authentication/caller';
 import type { SessionWatcher } from './connections/connection-roles';
 import { ResumeGate } from './connections/resume-gate';
-import { SessionManager } from './connections/session-manager';
+import { HostedSessions } from './connections/hosted-sessions';
 import { BusyHeartbeats } from './consensus/busy-heartbeats';
 import { CommitNotices } from './consensus/commit-notices';
 import { CommitWatchdog } from './consensus/commit-watchdog';
@@ -104,8 +104,8 @@ export interface Startup {
 /**
  * The shared state and the components of a replica that is a member of a cluster. Components take the context, and call each other through it.
  *
- * The shared state is created first. A component's constructor may read that, but must not use another component or have any effect.
- * `LiveReplica.start` begins the work.
+ * The fields are initialized in order, after the constructor's parameters (`useDefineForClassFields` is off), so the shared state exists
+ * first. A component's constructor may read that, but must not call another component or have any effect. `LiveReplica.start` begins the work.
  */
 export class Context {
   readonly replica: ReplicaId = this.options.replica;
@@ -117,7 +117,7 @@ export class Context {
   /** A random number that distinguishes this process's session reports from those of an earlier process. */
   readonly nonce: number = 1 + Math.floor(this.ports.random.next() * 2 ** 40);
   readonly raft: Raft = createRaft(this);
-  /** Replaced when a snapshot is installed, so it must not be kept beyond the current tick. */
+  /** Replaced when a snapshot is installed, so a component that keeps it must be reset in `LiveReplica.onSnapshotInstalled`. */
   tree: TreeApi = this.startup.recovered.tree;
   /**
    * The configuration as of the applied index. It is tracked here because Raft first reports the new commit index, and only then reports
@@ -203,7 +203,7 @@ export class Context {
   readonly trafficSampler = new TrafficSampler(this.clock);
 
   // Sessions and unary calls.
-  readonly sessions = new SessionManager(this);
+  readonly sessions = new HostedSessions(this);
   readonly reports = new SessionReports(this);
   readonly reporter = new ReportSender(this);
   readonly ledger = new SilenceLedger();

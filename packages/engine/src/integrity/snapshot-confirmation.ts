@@ -92,6 +92,7 @@ export class SnapshotConfirmation implements SnapshotApproval {
     if (pending === null || context.historyGuard.check()) return;
     pending.isConfirmed ||= this.isConfirmed(pending);
     if (!pending.isConfirmed && this.isOvertaken(pending)) {
+      // The peers have moved past this zxid, so take a later snapshot instead.
       this.isRetake = true;
       this.onEnded();
       context.snapshots.cancel();

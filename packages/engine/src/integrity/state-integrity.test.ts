@@ -133,6 +133,26 @@ test.each([
   expect(linesWith(three.leader, 'will not vote')).toEqual([]);
 });
 
+test('P11: one corrupted replica of two voters repairs itself, although no majority can outvote it', () => {
+  const cluster = new TestCluster(2, {});
+  cluster.start();
+  cluster.untilReady();
+  const client = new TestClient(cluster).open(1, 40_000);
+  expect(client.do(create('/k', 'right')).code).toBe(0);
+  const wrong = cluster.replica(2);
+  cluster.untilConverged();
+  diverge(wrong);
+  // Without a later write, the replica would notice that its digest differs from the one that both had agreed on.
+  expect(client.do(create('/later')).code).toBe(0);
+  cluster.clock.run(10_000);
+  expect([cluster.replica(1).fatal, wrong.fatal.splice(0)]).toEqual([[], [expect.stringContaining('state diverged from the log')]]);
+  wrong.crash();
+  wrong.start();
+  cluster.untilReady();
+  cluster.untilConverged();
+  expect(new TestClient(cluster).open(2).do(create('/next')).code).toBe(0);
+});
+
 test('P11: a corrupted value does not reach a backup', () => {
   const { cluster, leader } = new Three();
   flipValue(leader);

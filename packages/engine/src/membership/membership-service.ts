@@ -180,6 +180,7 @@ export class MembershipService {
     if (version < versionOf(this.context.tree)) return;
     if (!this.wasRemoved) {
       this.wasRemoved = true;
+      // The request for this removal must be answered before the streams end.
       this.context.defer(() => {
         if (this.wasRemoved) this.context.live.onRemoved();
       });

@@ -7,7 +7,7 @@ import { SessionLeadership } from '../sessions/session-leadership';
 import type { SessionConnection } from './session-connection';
 
 /** Tracks the sessions connected to this replica and reports their activity to the leader. */
-export class SessionManager {
+export class HostedSessions {
   /** Null unless this replica is the leader and has committed its no-op entry. */
   leadership: SessionLeadership | null = null;
   private readonly hosted = new Map<number, SessionConnection>();
