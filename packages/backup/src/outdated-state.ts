@@ -1,5 +1,5 @@
 import { SnapshotScanner } from '@grove/tree';
-import type { TreeApi } from '@grove/tree';
+import type { Tree } from '@grove/tree';
 
 /** The root, /zookeeper, /zookeeper/config and /zookeeper/quota. */
 const BUILT_IN_ZNODES = 4;
@@ -24,7 +24,7 @@ export function beginsOutdatedState(chunk: Uint8Array): boolean {
 }
 
 /** Returns why a saved state is not what clients saw at its time, or null if it is. */
-export function whyOutdated({ imports }: TreeApi): string | null {
+export function whyOutdated({ imports }: Tree): string | null {
   if (imports.phase !== 'importing') return null;
   return imports.lastSourceZxid === 0
     ? "ZooKeeper was authoritative: the import had not finished, so the backup has only an incomplete copy of ZooKeeper's data"

@@ -1,5 +1,5 @@
 import { UnsupportedSnapshotFormatError, SnapshotLoader } from '@grove/tree';
-import type { ReadCaller, ReadOutcome, TreeApi } from '@grove/tree';
+import type { ReadCaller, ReadOutcome, Tree } from '@grove/tree';
 import { ByteReader, ErrorCode, OperationField, decodeResult, encodeOperation, readStat } from '@grove/wire';
 import type { Acl, Operation, OperationResult, ResultOf, Stat } from '@grove/wire';
 import { BackupError } from './backup-error';
@@ -28,7 +28,7 @@ export class SavedState {
 
   constructor(
     readonly header: BackupHeader,
-    private readonly tree: TreeApi,
+    private readonly tree: Tree,
   ) {}
 
   /** Loads a backup, or throws a BackupError. `onProgress` receives the bytes loaded so far, out of `backup.bytes`. */

@@ -1,7 +1,7 @@
 import { votersOf } from '@grove/raft';
 import type { ClusterConfig, Input, Raft, ReplicaId } from '@grove/raft';
 import type { LogStore } from '@grove/storage';
-import type { TreeApi, WatchTable } from '@grove/tree';
+import type { Tree, WatchTable } from '@grove/tree';
 import { SavedSnapshots } from './administration/saved-snapshots';
 import { StateImport } from './administration/state-import';
 import { Admission } from './admission/admission';
@@ -13,7 +13,7 @@ import { RequestMemory } from './admission/request-memory';
 import { SessionAdmission } from './admission/session-admission';
 import { Authenticator } from './authentication/authenticator';
 import { CallerIdentities } from './authentication/caller';
-import type { SessionWatcher } from './connections/connection-roles';
+import type { SessionWatcher } from './connections/session-watcher';
 import { ResumeGate } from './connections/resume-gate';
 import { HostedSessions } from './connections/hosted-sessions';
 import { BusyHeartbeats } from './consensus/busy-heartbeats';
@@ -118,7 +118,7 @@ export class Context {
   readonly nonce: number = 1 + Math.floor(this.ports.random.next() * 2 ** 40);
   readonly raft: Raft = createRaft(this);
   /** Replaced when a snapshot is installed, so a component that keeps it must be reset in `LiveReplica.onSnapshotInstalled`. */
-  tree: TreeApi = this.startup.recovered.tree;
+  tree: Tree = this.startup.recovered.tree;
   /**
    * The configuration as of the applied index. It is tracked here because Raft first reports the new commit index, and only then reports
    * that the configuration is committed. A snapshot taken between the two reports would omit the configuration change, and log compaction

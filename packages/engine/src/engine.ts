@@ -1,5 +1,5 @@
 import type { Block, ClusterConfig, ReplicaId } from '@grove/raft';
-import type { TreeApi } from '@grove/tree';
+import type { Tree } from '@grove/tree';
 import { ErrorCode, SessionResponseBuilder } from '@grove/wire';
 import type { Affiliation, ImportBatch, ImportPhase, Lineage, Membership, MembershipChange } from '@grove/wire';
 import { BackupFeed } from './administration/backup-feed';
@@ -437,7 +437,7 @@ export class Engine implements EngineApi {
     return this.context === null ? startingStatus(this.options, this.recovered, lifecycle) : memberStatus(this.context, lifecycle);
   }
 
-  private get tree(): TreeApi | undefined {
+  private get tree(): Tree | undefined {
     return (this.context ?? this.recovered)?.tree;
   }
 

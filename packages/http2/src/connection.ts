@@ -20,7 +20,7 @@ import { HeaderBlock } from './header-block';
 import { constantHeaders, HeaderDecoder, LIST_BYTES_MAX } from './header-codec';
 import type { HeaderField, Headers } from './header-fields';
 import { Keepalive } from './keepalive';
-import { noopEvents, OpenCall, type CallOwner } from './open-call';
+import { noopEvents, OpenCall } from './open-call';
 import { Outbox } from './outbox';
 import { errorCode, ProtocolError, INVALID_PREFACE, type ErrorCode } from './protocol-error';
 import type { Reader, ReadScheduler } from './read-scheduler';
@@ -110,7 +110,7 @@ const noBytes = Buffer.alloc(0);
  * omits priorities, server push and the HPACK dynamic table for sent headers. Received data is delivered immediately, so flow-control
  * windows are replenished as data arrives.
  */
-export class Connection implements FrameEvents, Reader, CallOwner {
+export class Connection implements FrameEvents, Reader {
   readonly outbox: Outbox;
   readonly reassembly: ReassemblyShare;
   private readonly calls = new Map<number, OpenCall>();
@@ -454,6 +454,7 @@ export class Connection implements FrameEvents, Reader, CallOwner {
     call.takeEnd();
   }
 
+  /** Called when this side has half-closed or reset the stream. */
   readonly localEnd = (call: OpenCall): void => {
     if (!call.isRemoteEnded) {
       if (!call.isClosed && this.role === 'client') return;

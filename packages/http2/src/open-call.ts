@@ -1,27 +1,16 @@
 import { BodyReader } from './body-reader';
 import type { ByteCall, CallEvents } from './call';
+import type { Connection } from './connection';
 import { flag, frameType, INITIAL_FRAME_BYTES_MAX, numberFrame, smallFrame } from './frame';
 import { encodeHeaders } from './header-codec';
 import type { HeaderField } from './header-fields';
 import { MessageReader, type MessageEvents, type MessageFault } from './message-reader';
-import type { Outbox } from './outbox';
 import { errorCode, type ErrorCode } from './protocol-error';
 import type { SendQueue } from './send-queue';
-import type { ReassemblyShare } from './reassembly-budget';
 
 const noBytes = Buffer.alloc(0);
 const noTrailers: readonly HeaderField[] = [];
 export const noopEvents: CallEvents = { onMessage: () => undefined, onEnd: () => undefined, onLost: () => undefined };
-
-/** The fields and methods of a connection that its calls may use. */
-export interface CallOwner {
-  readonly outbox: Outbox;
-  readonly hasOneCall: boolean;
-  readonly reassembly: ReassemblyShare;
-  /** Called when this side has half-closed or reset the stream. */
-  readonly localEnd: (call: OpenCall) => void;
-  readonly hold: () => () => void;
-}
 
 /** The state of one stream, from when it opens until both sides have half-closed it or it is reset. */
 export class OpenCall implements ByteCall, MessageEvents {
@@ -39,7 +28,7 @@ export class OpenCall implements ByteCall, MessageEvents {
     readonly stream: number,
     public events: CallEvents,
     readonly queue: SendQueue,
-    private readonly owner: CallOwner,
+    private readonly owner: Connection,
     messageBytesMax: number,
     preallocatedBytesMax: number,
   ) {

@@ -4,6 +4,8 @@ export { UnsupportedSnapshotFormatError, checkSnapshotFormat, summaryOf } from '
 export type { SnapshotSummary } from './snapshot/snapshot-format';
 export { SnapshotLoader } from './snapshot-loader';
 export { Tree } from './tree';
+export type { ImportView } from './imports/import-view';
+export type { HistoryView } from './state/change-history';
 export { WatchTable, textBytes } from './watch-table';
 export {
   CREATED_PARENTS_MAX,

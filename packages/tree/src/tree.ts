@@ -25,9 +25,10 @@ import { ZnodeReaper } from './operations/znode-reaper';
 import { SnapshotWriter } from './snapshot/snapshot-writer';
 import { recomputeDigest } from './snapshot/state-audit';
 import { StateVerifier } from './snapshot/state-verifier';
+import type { HistoryView } from './state/change-history';
 import { Compaction } from './state/compaction';
 import { estimateMemory } from './state/memory-usage';
-import { REQUEST_ID_BYTES, type OperationHash } from './state/request-ids';
+import { REQUEST_ID_BYTES, type OperationHash, type RequestIdView } from './state/request-ids';
 import type { Session } from './state/session-table';
 import { CONFIG_ROW, TreeState, type Checkpoint } from './state/tree-state';
 import { STORED_ANSWER_BYTES_MAX } from './tree-limits';
@@ -35,7 +36,6 @@ import type {
   CacheLimits,
   ChangeValues,
   EntryView,
-  HistoryApi,
   Origin,
   Outcome,
   OwnedEphemerals,
@@ -43,11 +43,9 @@ import type {
   ReadCaller,
   ReadOutcome,
   ReapableZnode,
-  RequestIdView,
   SessionChange,
   SessionView,
   SnapshotCursor,
-  TreeApi,
   TreeMemory,
   TreeOptions,
   ZnodeValue,
@@ -70,8 +68,9 @@ const INT32_MAX = 0x7fffffff;
  * 4. The write's sequence number.
  * 5. The operation's own checks.
  */
-export class Tree implements TreeApi {
+export class Tree {
   readonly callers: CallerViews;
+  /** Audit settings, which are not replicated. The auditor receives denied reads, and the writes applied while auditing is enabled. */
   readonly audit: OperationAudit;
   readonly imports: ImportView;
   private readonly state: TreeState;
@@ -139,10 +138,12 @@ export class Tree implements TreeApi {
     return this.state.sessions.size;
   }
 
+  /** The cluster's current feature level, which every member supports. The value is 0 until the level is first raised. */
   get featureLevel(): number {
     return this.state.featureLevel;
   }
 
+  /** The cluster ID that clients see, a UUID. Empty below feature level 4. */
   get clusterId(): string {
     return this.state.clusterId;
   }
@@ -151,30 +152,36 @@ export class Tree implements TreeApi {
     return this.state.requestIds;
   }
 
+  /** The zxid of the last purge entry, or 0 if there was none. */
   get purgeZxid(): number {
     return this.state.purgeZxid;
   }
 
+  /** The lowest number in a new sequential name. It is 0 unless the cluster was recovered at feature level 5 or above. */
   get sequenceFloor(): number {
     return this.state.store.sequenceFloor;
   }
 
+  /** Returns the next sequence number of each parent, by path, unless that is the floor. It scans all znodes. */
   sequenceCounters(): Map<string, number> {
     return sequenceCounters(this.state);
   }
 
+  /** Timestamp of the last applied entry, in milliseconds since the Unix epoch: the time recorded in the log plus `clockOffsetMs`. */
   get lastTimeMs(): number {
     return this.state.timeMs;
   }
 
+  /** Offset in milliseconds that is added to the time passed to `apply` to get a timestamp. It is 0 until the clock is first corrected. */
   get clockOffsetMs(): number {
     return this.state.store.reapable.clockOffsets.currentMs;
   }
 
-  get history(): HistoryApi {
+  get history(): HistoryView {
     return this.state.history;
   }
 
+  /** Starts caching the Stat and data of each change. The cache size is limited to the smaller of `valueHistoryMaxBytes` and `maxBytes`. */
   keepValues(maxBytes = Number.POSITIVE_INFINITY): void {
     const bound = Math.min(maxBytes, this.options.valueHistoryMaxBytes ?? 0);
     if (this.commands.values !== null) {
@@ -189,14 +196,20 @@ export class Tree implements TreeApi {
     this.commands.values = new ValueRecorder(ring, this.state.store, this.encoder);
   }
 
+  /** Stops caching the values of changes and discards the cache. */
   dropValues(): void {
     this.commands.values = null;
   }
 
+  /** Returns the values of the change at a history position, or null if they are not cached. Valid until the next `apply`. */
   valuesAt(position: number): ChangeValues | null {
     return this.commands.values?.ring.at(position) ?? null;
   }
 
+  /**
+   * Applies one log entry. Never throws on malformed input, which yields MARSHALLINGERROR instead. `zxid` is the entry's log index and must
+   * be greater than all earlier zxids.
+   */
   apply(zxid: number, timeMs: number, origin: Origin, entry: EntryView, outcome: Outcome): void {
     this.advanceZxid(zxid);
     outcome.code = ErrorCode.OK;
@@ -210,6 +223,10 @@ export class Tree implements TreeApi {
     this.state.checkpoint();
   }
 
+  /**
+   * Sets `outcome` to the result that applying the entry would have, if the entry's request ID is retained. Returns false otherwise. Does
+   * not change the state.
+   */
   findRetry(entry: EntryView, outcome: Outcome): boolean {
     const { requestIds, appliedZxid } = this.state;
     if (!requestIds.find(entry.requestId)) return false;
@@ -222,6 +239,7 @@ export class Tree implements TreeApi {
     return true;
   }
 
+  /** Sets the offset that is added to the times of later log entries to get their timestamps. Ignored below feature level 4. */
   setClockOffset(offsetMs: number): void {
     const { state } = this;
     if (state.featureLevel < Feature.clockOffset) {
@@ -231,11 +249,13 @@ export class Tree implements TreeApi {
     state.store.reapable.clockOffsets.set(state.appliedZxid + 1, offsetMs);
   }
 
+  /** Applies a Raft no-op or the last index of a skipped range, which only advances the zxid. */
   applyNoop(zxid: number): void {
     this.advanceZxid(zxid);
     this.state.checkpoint();
   }
 
+  /** Raises the feature level to `level` if the current level is lower. From level 4 on, a cluster without an ID takes `clusterId`. */
   applyLevel(zxid: number, level: number, clusterId = ''): void {
     this.advanceZxid(zxid);
     this.state.raiseFeatureLevel(level);
@@ -243,6 +263,7 @@ export class Tree implements TreeApi {
     this.state.checkpoint();
   }
 
+  /** Applies a cluster configuration by storing it as the data of /zookeeper/config. */
   applyConfig(zxid: number, timeMs: number, text: Uint8Array): void {
     this.advanceZxid(zxid);
     this.commands.begin(zxid, this.advanceTime(timeMs));
@@ -250,6 +271,11 @@ export class Tree implements TreeApi {
     this.state.checkpoint();
   }
 
+  /**
+   * Turns the state into the initial state of a new cluster, without sessions or history. Unlike the `apply` methods, this method does not
+   * correspond to a log entry. The cluster ID is kept, unless `clusterId` is given and the feature level is at least 4. Sequential
+   * names skip `skip` numbers, above the counter in `knownCounters` for a parent that is listed there.
+   */
   beginNewCluster(zxid: number, clusterId = this.state.clusterId, skip = 0, knownCounters: ReadonlyMap<string, number> = new Map()): void {
     this.advanceZxid(zxid);
     this.setClusterId(clusterId);
@@ -259,14 +285,21 @@ export class Tree implements TreeApi {
     this.state.checkpoint();
   }
 
+  /**
+   * Serves a read (exists, getData, getChildren, multiRead, …) from the current state. The input is the `operation` oneof of a Request,
+   * including its tag. The output is a grove.v1.Answer without its `id`, valid until the next call. Without a caller, the read is
+   * authorized as `world:anyone`.
+   */
   read(buffer: Uint8Array, operationStart: number, operationEnd: number, out: ReadOutcome, caller = ANYONE): void {
     this.reader.read(buffer, operationStart, operationEnd, out, caller);
   }
 
+  /** Returns the quota limits that are currently exceeded, for metrics and warnings. Iterates over all quotas. */
   quotaOverruns(): readonly QuotaOverrun[] {
     return this.state.quotas.overruns();
   }
 
+  /** Returns true if an ACL from a change record grants READ to the caller. Checking the open ACL (ID 0) takes only one comparison. */
   mayRead(acl: number, caller: ReadCaller): boolean {
     if (acl === 0) {
       return true;
@@ -275,6 +308,7 @@ export class Tree implements TreeApi {
     return this.access.grants(acl, Permission.read);
   }
 
+  /** Returns a znode's zxids and ACL ID for restoring watches, or null if it does not exist. */
   lookup(path: string): { readonly czxid: number; readonly mzxid: number; readonly pzxid: number; readonly acl: number } | null {
     const row = this.rowOf(path);
     const { columns } = this.state.store;
@@ -289,6 +323,7 @@ export class Tree implements TreeApi {
     };
   }
 
+  /** Returns a znode's current value, or null if it does not exist. */
   currentValue(path: string): ZnodeValue | null {
     const row = this.rowOf(path);
     const { columns, arena } = this.state.store;
@@ -307,31 +342,43 @@ export class Tree implements TreeApi {
     };
   }
 
+  /** Returns the data size of a znode in bytes, or 0 if it does not exist. */
   dataLength(path: string): number {
     const row = this.rowOf(path);
     return row === 0 ? 0 : this.state.store.columns.get(row, Field.dataLength);
   }
 
+  /** Does a bounded amount of memory defragmentation. Returns true if more remains to be done. */
   compact(): boolean {
     this.compaction.step();
     return this.compaction.isRunning;
   }
 
+  /**
+   * Verifies the next part of the state in memory, with about as much work as hashing `bytes` bytes. Returns true if that completes a pass
+   * over the whole state. Throws if the state is corrupted.
+   */
   verify(bytes: number): boolean {
     return this.verifier.step(bytes);
   }
 
+  /**
+   * Drops the oldest cache entries to meet `limits`. Call it periodically. Changes made since the previous call are never dropped from the
+   * history.
+   */
   shrinkCaches(limits: CacheLimits): void {
     this.state.history.shrink(limits.historyBytes, limits.historyAclBytes);
     this.commands.values?.ring.shrink(limits.valueBytes);
   }
 
+  /** Drops the change history and the cached values up to the last purge. Snapshots omit those changes even before this call. */
   dropPurgedChanges(): void {
     const { history, purgeZxid, positionAfterPurge } = this.state;
     history.dropUpTo(purgeZxid, positionAfterPurge);
     this.commands.values?.ring.dropBefore(positionAfterPurge);
   }
 
+  /** Estimates memory usage. The call takes time proportional to the total size of paths and data, so avoid it on the hot path. */
   memory(): TreeMemory {
     return estimateMemory(this.state, this.commands.values?.ring.heldBytes ?? 0);
   }
@@ -345,12 +392,14 @@ export class Tree implements TreeApi {
     return this.state.store.index.find(this.pathBytes, 0, length, this.commands.scan.hash);
   }
 
+  /** Returns true if the path is valid by ZooKeeper's rules. */
   isValidPath(path: string): boolean {
     // Encode the path before reading `this.pathBytes`, because encoding may reallocate that buffer.
     const length = this.encodePath(path);
     return this.commands.isValidPath(this.pathBytes, 0, length, false);
   }
 
+  /** Returns the checksum (digest) of the replicated state at `appliedZxid`, as 16 hexadecimal digits. */
   digest(): string {
     return this.state.digest();
   }
@@ -363,6 +412,7 @@ export class Tree implements TreeApi {
     return recomputeDigest(this.state);
   }
 
+  /** Returns the last 64 state checksums, oldest first. A checksum is recorded at each applied zxid that is divisible by 1,024. */
   checkpoints(): readonly Checkpoint[] {
     return this.state.checkpoints;
   }
@@ -371,6 +421,7 @@ export class Tree implements TreeApi {
     return this.state.sessions.get(id);
   }
 
+  /** Returns true if the session exists and has this secret hash. */
   sessionSecretMatches(id: number, secretHash: Uint8Array): boolean {
     const session = this.state.sessions.get(id);
     return session !== undefined && this.state.sessions.secretMatches(session, secretHash);
@@ -382,23 +433,40 @@ export class Tree implements TreeApi {
     }
   }
 
+  /**
+   * Returns the session's ephemeral znodes at or under the path `below` (empty for all), listing at most `max` paths. Filtering by path
+   * scans all of the session's ephemeral znodes; without a filter, only the returned znodes are visited.
+   */
   ephemeralsOf(sessionId: number, below: string, max: number): OwnedEphemerals {
     const session = this.state.sessions.get(sessionId);
     return session === undefined ? { count: 0, paths: [] } : ownedEphemerals(this.state.store, session, below, max);
   }
 
+  /** Returns and clears the session changes since the last call. If there are none, returns a shared empty array. */
   takeSessionChanges(): readonly SessionChange[] {
     return this.sessionEntries.takeChanges();
   }
 
+  /**
+   * Returns the number of the last applied entry that `replica` originated in the given epoch (process lifetime), or 0 if there is none.
+   */
   lastOriginNumber(replica: number, epoch: number): number {
     return this.state.origins.lastNumber(replica, epoch);
   }
 
+  /** Returns the epoch (process lifetime) of the last applied entry that `replica` originated, or 0 if there is none. */
   lastOriginEpoch(replica: number): number {
     return this.state.origins.lastEpoch(replica);
   }
 
+  /**
+   * Returns up to `max` container and TTL znodes that have expired at `nowMs`. `nowMs` must not be ahead of the clock that timestamps
+   * entries, because expiry is checked again when the entry that deletes the znodes is applied.
+   *
+   * Each call scans a bounded number of znodes, and the next call resumes from there. `reapPassPending` is false once the scan is complete.
+   * Only a znode without children can expire. A TTL znode expires once it has been unmodified for its TTL. An empty container expires
+   * immediately if it has ever had a child, and otherwise after a grace period.
+   */
   reapable(nowMs: number, max: number): readonly ReapableZnode[] {
     return this.reaper.due(nowMs, max);
   }
@@ -407,6 +475,7 @@ export class Tree implements TreeApi {
     return this.state.store.reapable.passPending;
   }
 
+  /** Starts a point-in-time snapshot of the current state. Only one may be in progress at a time. */
   beginSnapshot(): SnapshotCursor {
     if (this.snapshot !== null) {
       throw new Error('a snapshot is already in progress');

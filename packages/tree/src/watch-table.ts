@@ -1,13 +1,5 @@
 import { parentOf } from '@grove/wire';
-import {
-  EventType,
-  RequestedValues,
-  type ChangeRecord,
-  type EventTypeNumber,
-  type WatchKind,
-  type WatchOptions,
-  type WatchTableApi,
-} from './types';
+import { EventType, RequestedValues, type ChangeRecord, type EventTypeNumber, type WatchKind, type WatchOptions } from './types';
 
 type Emit<W> = (watcher: W, type: EventTypeNumber, path: string, requestedValues: number) => void;
 
@@ -63,7 +55,8 @@ interface Watcher {
  * its watches. A reverse index from watcher to paths makes the cost of a client's disconnect proportional to the number of that client's
  * watches.
  */
-export class WatchTable<W> implements WatchTableApi<W> {
+export class WatchTable<W> {
+  /** Heap memory used by all watches. */
   bytes = 0;
   private readonly byPath = new Map<string, PathWatchers<W>>();
   private readonly byWatcher = new Map<W, Watcher>();
@@ -104,16 +97,19 @@ export class WatchTable<W> implements WatchTableApi<W> {
     return this.watchesInZooKeeper;
   }
 
+  /** Number of watchers with at least one watch. */
   get watchers(): number {
     return this.byWatcher.size;
   }
 
+  /** Returns how much `bytes` would grow if the watcher added a watch on this path. */
   bytesToAdd(path: string, watcher: W): number {
     const watchers = this.byPath.get(path);
     if (watchers === undefined) return PATH_BYTES + textBytes(path) + WATCHER_ON_PATH_BYTES;
     return watchers.has(watcher) ? 0 : WATCHER_ON_PATH_BYTES;
   }
 
+  /** Adds a watch. Adding a persistent watch again merges the old and new options. */
   add(kind: WatchKind, path: string, watcher: W, options?: WatchOptions): void {
     if (options?.withData === true || options?.withPreviousData === true) this.onValuesRequested();
     this.onWatchAdded();
@@ -137,6 +133,7 @@ export class WatchTable<W> implements WatchTableApi<W> {
     this.setBits(path, watchers, watcher, bits, optionBits | KindBit[kind]);
   }
 
+  /** Removes the watcher's watches of the given kinds (all kinds by default) from the path. Returns false if there was no such watch. */
   remove(path: string, watcher: W, kinds?: readonly WatchKind[]): boolean {
     const watchers = this.byPath.get(path);
     const bits = watchers?.get(watcher) ?? 0;
@@ -170,6 +167,10 @@ export class WatchTable<W> implements WatchTableApi<W> {
     return ((this.byPath.get(path)?.get(watcher) ?? 0) & KindBit[kind]) !== 0;
   }
 
+  /**
+   * Visits each (path, watcher) pair until `visit` returns false. `ofZnode` is false if the watcher watches only the znode's children, not
+   * the znode itself.
+   */
   forEach(visit: (path: string, watcher: W, ofZnode: boolean) => boolean): void {
     for (const [path, watchers] of this.byPath) {
       for (const [watcher, bits] of watchers) if (!visit(path, watcher, (bits & OF_ZNODE) !== 0)) return;
@@ -190,10 +191,18 @@ export class WatchTable<W> implements WatchTableApi<W> {
     }
   }
 
+  /** Returns the number of watches that a watcher has. */
   countOf(watcher: W): number {
     return this.byWatcher.get(watcher)?.watches ?? 0;
   }
 
+  /**
+   * Emits the events for one change and removes the one-shot watches that fired. A watcher with both data and child watches gets a single
+   * NodeDeleted. `requestedValues` combines the `RequestedValues` bits of all watches that fired.
+   *
+   * `shouldYield` is called after each watcher. If it returns true, delivery pauses and this method returns false. The caller must then
+   * finish with `resumeDelivery` before passing another change.
+   */
   onChange(change: ChangeRecord, emit: Emit<W>, shouldYield: () => boolean = never): boolean {
     if (this.watches === 0) {
       return true;

@@ -13,7 +13,7 @@ import {
   type Operation,
   type RestoreFields,
 } from '@grove/wire';
-import { Feature, type TreeApi } from '@grove/tree';
+import { Feature, type Tree } from '@grove/tree';
 import type { SeededRandom } from '@grove/test-kit';
 import { Workload, USERS, digestOf } from '../../simulation/clients/workload';
 import { randomLogin, randomPolicyWrite } from './access-entries';
@@ -73,7 +73,7 @@ export class RandomEntries {
   }
 
   /** Returns the next entry. `tree` is the state before that entry is applied. */
-  next(tree: TreeApi): RandomEntry {
+  next(tree: Tree): RandomEntry {
     const { random } = this;
     this.timeMs += random.chance(0.01) ? 400_000 : random.below(50);
     // Occasionally simulate a leader whose clock is behind.
@@ -104,7 +104,7 @@ export class RandomEntries {
     return { ...origin };
   }
 
-  private entry(tree: TreeApi): LoggedEntry {
+  private entry(tree: Tree): LoggedEntry {
     const { random } = this;
     const first = this.preparation.shift();
     if (first !== undefined) return first;
@@ -143,7 +143,7 @@ export class RandomEntries {
     return { kind: EntryKind.sessionAttach, operation };
   }
 
-  private sessionExpire(tree: TreeApi): LoggedEntry {
+  private sessionExpire(tree: Tree): LoggedEntry {
     const { random } = this;
     const sessionIds = [random.pick(this.sessions), random.pick(this.sessions)];
     const generations = sessionIds.map((id) => (tree.session(id)?.generation ?? 1) - (random.chance(0.3) ? 1 : 0));
@@ -168,7 +168,7 @@ export class RandomEntries {
     return identified;
   }
 
-  private sessionWrite(tree: TreeApi): LoggedEntry {
+  private sessionWrite(tree: Tree): LoggedEntry {
     const { random } = this;
     const sessionId = random.pick(this.sessions);
     const last = this.sequences.get(sessionId) ?? 0;

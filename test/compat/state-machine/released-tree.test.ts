@@ -1,5 +1,5 @@
 import * as treeNow from '@grove/tree';
-import type { ChangeRecord, Outcome, SnapshotCursor, TreeApi, TreeOptions } from '@grove/tree';
+import type { ChangeRecord, Outcome, SnapshotCursor, Tree, TreeOptions } from '@grove/tree';
 import * as wireNow from '@grove/wire';
 import { SeededRandom } from '@grove/test-kit';
 import { RELEASES, ReleasedFile, releasedProgram } from '../release';
@@ -24,7 +24,7 @@ const now: Version = { tree: treeNow, wire: wireNow };
 
 /** One replica's tree. */
 class Replica {
-  tree: TreeApi;
+  tree: Tree;
   private readonly outcome: Outcome = { disposition: 'applied', code: 0, answer: new Uint8Array(0), repeated: false };
 
   constructor(private readonly version: Version) {

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 import { credentials, loadPackageDefinition, type Client, type ClientReadableStream } from '@grpc/grpc-js';
 import { loadSync } from '@grpc/proto-loader';
-import { SnapshotLoader, type TreeApi } from '@grove/tree';
+import { SnapshotLoader, type Tree } from '@grove/tree';
 import { WriteLoad } from '../../cluster/acknowledged-writes';
 import { repositoryRoot } from '../../cluster/repository';
 import { UnaryClient } from '../../cluster/unary-client';
@@ -46,7 +46,7 @@ function save(endpoint: string, call: object): Promise<Part[]> {
 }
 
 /** Loads the saved snapshot into a tree and verifies its state checksum. */
-function loaded(parts: readonly Part[]): TreeApi {
+function loaded(parts: readonly Part[]): Tree {
   const loader = new SnapshotLoader({ maxDataBytes: 1e9, maxMultiParts: 1e6, historyMaxBytes: 1e7 });
   const chunks = parts.flatMap(({ chunk }) => (chunk === undefined ? [] : [chunk]));
   for (const chunk of chunks) loader.add(chunk);

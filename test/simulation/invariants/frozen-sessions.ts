@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { TreeApi } from '@grove/tree';
+import type { Tree } from '@grove/tree';
 import type { ImportedSession } from '@grove/wire';
 import type { Report } from '../violation';
 import { CLOCK_RATE_MAX } from './imported-state';
@@ -18,7 +18,7 @@ export class FrozenSessions {
     return this.frozen?.sessions.length ?? 0;
   }
 
-  onState(replica: number, { imports, appliedZxid }: TreeApi, nowMs: number): void {
+  onState(replica: number, { imports, appliedZxid }: Tree, nowMs: number): void {
     const sessions = (): ImportedSession[] => imports.sessions().sort((one, other) => (one.id < other.id ? -1 : 1));
     if (imports.phase === 'exporting') this.frozen ??= { zxid: appliedZxid, sessions: sessions() };
     if (this.frozen === null || appliedZxid < this.frozen.zxid) return;

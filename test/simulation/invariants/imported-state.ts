@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { TreeApi } from '@grove/tree';
+import type { Tree } from '@grove/tree';
 import type { ImportedZnode } from '@grove/wire';
 import type { ImportSource } from '../scenarios/import-source';
 import type { Report } from '../violation';
@@ -21,7 +21,7 @@ export class ImportedState {
     private readonly source: ImportSource,
   ) {}
 
-  onState(replica: number, { imports }: TreeApi, nowMs: number): void {
+  onState(replica: number, { imports }: Tree, nowMs: number): void {
     if (imports.phase !== 'finished') return;
     const { source } = this;
     this.finishedZxid = Math.min(this.finishedZxid, imports.finishedZxid);

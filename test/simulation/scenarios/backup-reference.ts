@@ -1,4 +1,4 @@
-import type { TreeApi } from '@grove/tree';
+import type { Tree } from '@grove/tree';
 import type { ReferenceTree } from '@grove/tree/dist/testing/reference-tree';
 import { BlockBodyReader } from '@grove/wire';
 import { bodyOfBlock, type DurableBlock } from '../environment/durable-log';
@@ -72,7 +72,7 @@ export class ReferenceTimeline {
   }
 
   /** Describes the first difference between a tree and the reference tree at its zxid, or returns null. */
-  differenceOf(tree: TreeApi): string | null {
+  differenceOf(tree: Tree): string | null {
     if (tree.appliedZxid < this.firstZxid || tree.appliedZxid > this.lastZxid) return 'the cluster never committed this zxid';
     const { znodes } = this.treeAt(tree.appliedZxid);
     if (tree.znodeCount !== znodes.size) return `it has ${tree.znodeCount} znodes instead of ${znodes.size}`;

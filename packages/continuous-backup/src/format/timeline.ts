@@ -2,7 +2,7 @@ import { PassThrough } from 'node:stream';
 import { BackupError, readBackupStream, streamBackup } from '@grove/backup';
 import type { BackupHeader } from '@grove/backup';
 import type { Block } from '@grove/raft';
-import type { SnapshotLoader, TreeApi } from '@grove/tree';
+import type { SnapshotLoader, Tree } from '@grove/tree';
 import { SettingError } from '../storage/location';
 import { MissingObjectError, ObjectError, StorageError, WrongIdentityError, collect, messageOf } from '../storage/object-storage';
 import type { ObjectStorage } from '../storage/object-storage';
@@ -17,7 +17,7 @@ import type { LogObject, SnapshotObject } from './object-names';
 
 export interface LoadedSnapshot {
   readonly header: BackupHeader;
-  readonly tree: TreeApi;
+  readonly tree: Tree;
 }
 
 /** The objects of one cluster between two recoveries. It cannot reach any object outside its own directory. */

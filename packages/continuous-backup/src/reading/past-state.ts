@@ -3,7 +3,7 @@ import type { BackupHeader } from '@grove/backup';
 import { LogReplay, clusterMembers, defaultEngineOptions, savedStateLoader } from '@grove/engine';
 import type { EngineOptions } from '@grove/engine';
 import { openBlock } from '@grove/storage';
-import type { SnapshotLoader, TreeApi } from '@grove/tree';
+import type { SnapshotLoader, Tree } from '@grove/tree';
 import { covers, logPath } from '../format/log-path';
 import type { LogObject, SnapshotObject } from '../format/object-names';
 import type { LoadedSnapshot } from '../format/timeline';
@@ -31,7 +31,7 @@ export interface ReadOptions {
 }
 
 export interface PastState {
-  readonly tree: TreeApi;
+  readonly tree: Tree;
   /** The header of a backup file of this state. */
   readonly header: Omit<BackupHeader, 'savedMs'>;
   /** Describes the damaged objects that other objects made up for. */

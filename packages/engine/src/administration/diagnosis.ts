@@ -1,5 +1,5 @@
 import type { ReplicaId } from '@grove/raft';
-import type { ReadOutcome, TreeApi } from '@grove/tree';
+import type { ReadOutcome, Tree } from '@grove/tree';
 import { ErrorCode, childrenTokenUpTo, decodeUnaryAnswer, encodeOperation } from '@grove/wire';
 import type { Operation, QuotaUse, SessionsPage, SessionsQuery, Traffic, TrafficShare } from '@grove/wire';
 import { sha256 } from '@noble/hashes/sha2';
@@ -102,7 +102,7 @@ export class Diagnosis implements DiagnosisApi {
   }
 }
 
-function readAsSuperuser(tree: TreeApi, request: Operation): Uint8Array {
+function readAsSuperuser(tree: Tree, request: Operation): Uint8Array {
   const operation = encodeOperation(request);
   const outcome: ReadOutcome = { code: 0, answer: operation, rows: 0, watch: null };
   tree.read(operation, 0, operation.length, outcome, { sessionId: 0, identities: [SUPER_IDENTITY] });

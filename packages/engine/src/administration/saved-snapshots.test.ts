@@ -1,5 +1,5 @@
 import { SnapshotLoader } from '@grove/tree';
-import type { TreeApi } from '@grove/tree';
+import type { Tree } from '@grove/tree';
 import { ErrorCode, decodeSavedSnapshotPart } from '@grove/wire';
 import type { SavedSnapshotHeader } from '@grove/wire';
 import type { MembershipCall } from '../api';
@@ -54,7 +54,7 @@ class Saver {
   }
 
   /** Loads the saved snapshot and verifies its checksum. */
-  load(): TreeApi {
+  load(): Tree {
     expect(this.outcome).toEqual({ code: ErrorCode.OK, message: '', retryAfterMs: 0 });
     const bytes = this.chunks.reduce((sum, chunk) => sum + chunk.length, 0);
     expect(this.end).toMatchObject({ chunks: this.chunks.length, bytes });

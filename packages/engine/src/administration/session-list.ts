@@ -1,4 +1,4 @@
-import type { SessionView, TreeApi } from '@grove/tree';
+import type { SessionView, Tree } from '@grove/tree';
 import type { SessionDetails, SessionsPage, SessionsQuery } from '@grove/wire';
 import type { Context } from '../context';
 
@@ -38,7 +38,7 @@ export function listSessions(context: Context, query: SessionsQuery): SessionsPa
 }
 
 /** Returns the `max` lowest session IDs above `after`, in ascending order. */
-function idsAfter(tree: TreeApi, after: number, max: number): number[] {
+function idsAfter(tree: Tree, after: number, max: number): number[] {
   const ids: number[] = [];
   let bound = Infinity;
   const sortAndTrim = (): void => {

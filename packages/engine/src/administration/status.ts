@@ -1,4 +1,4 @@
-import type { TreeApi } from '@grove/tree';
+import type { Tree } from '@grove/tree';
 import { PressureFlag } from '@grove/wire';
 import type { EngineStatus } from '../api';
 import type { Context } from '../context';
@@ -81,7 +81,7 @@ export function memberStatus(context: Context, lifecycle: Lifecycle): EngineStat
   };
 }
 
-function treeStatus(tree: TreeApi | undefined): Pick<EngineStatus, TreeField> {
+function treeStatus(tree: Tree | undefined): Pick<EngineStatus, TreeField> {
   return {
     digest: tree?.digest() ?? '',
     digestZxid: tree?.appliedZxid ?? 0,

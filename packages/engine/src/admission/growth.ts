@@ -1,4 +1,4 @@
-import type { TreeApi } from '@grove/tree';
+import type { Tree } from '@grove/tree';
 import { OperationField, PressureFlag, decodeOperation } from '@grove/wire';
 
 /** Operations that never increase resource usage, whatever their arguments. */
@@ -16,7 +16,7 @@ const MAY_GROW: ReadonlySet<number> = new Set([OperationField.setData, Operation
  *
  * This function is called only under resource pressure, so the cost of decoding the operation is acceptable.
  */
-export function grows(exhausted: number, field: number, operation: Uint8Array, tree: Pick<TreeApi, 'dataLength' | 'lookup'>): boolean {
+export function grows(exhausted: number, field: number, operation: Uint8Array, tree: Pick<Tree, 'dataLength' | 'lookup'>): boolean {
   if (NEVER_GROWS.has(field)) return false;
   const decoded = MAY_GROW.has(field) ? decodeOperation(operation) : null;
   const replaces = (path: string, data: Uint8Array): boolean =>

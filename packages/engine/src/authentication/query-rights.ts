@@ -1,5 +1,5 @@
 import { withoutReplacedToken } from '@grove/tree';
-import type { PolicyView, Principal, ReadCaller, TreeApi } from '@grove/tree';
+import type { PolicyView, Principal, ReadCaller, Tree } from '@grove/tree';
 import { POLICY_PATH, decodePolicy } from '@grove/wire';
 import type { QueryView } from '../ports';
 
@@ -22,7 +22,7 @@ export class QueryRights {
   private readonly rules: string;
 
   constructor(
-    tree: TreeApi,
+    tree: Tree,
     private readonly caller: ReadCaller,
   ) {
     const { data, rules } = policyDocumentOf(tree);
@@ -34,7 +34,7 @@ export class QueryRights {
   }
 
   /** Returns false if the caller may have lost a permission. A change that concerns only other users or their roles has no effect. */
-  isCurrent(tree: TreeApi): boolean {
+  isCurrent(tree: Tree): boolean {
     const before = this.principal;
     const now = tree.callers.principalOf(this.caller);
     if (now === before || (now.isSuperuser && before.isSuperuser)) return true;
@@ -47,7 +47,7 @@ export class QueryRights {
   }
 }
 
-function policyDocumentOf(tree: TreeApi): PolicyDocument {
+function policyDocumentOf(tree: Tree): PolicyDocument {
   const { policy } = tree.callers;
   if (policy === null) return NO_POLICY;
   let document = documents.get(policy);

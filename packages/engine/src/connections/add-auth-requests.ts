@@ -1,27 +1,12 @@
-import type { ReadCaller } from '@grove/tree';
 import { EntryKind, ErrorCode, encodeSessionAuthenticated, withRemedy } from '@grove/wire';
 import type { RequestView } from '@grove/wire';
-import type { Refusal } from '../admission/admission';
 import { mergeIdentities } from '../authentication/authenticator';
 import type { CallerResult } from '../authentication/caller';
 import type { Context } from '../context';
 import { fixedLimits } from '../defaults';
 import { decodeCredential } from './credential';
+import type { SessionConnection } from './session-connection';
 import type { SessionLogin } from './session-login';
-import type { SessionReads } from './session-reads';
-
-export interface AddAuthConnection {
-  readonly sessionId: number;
-  /** False on a read-only connection. */
-  readonly isLive: boolean;
-  /** True if requests wait for capacity instead of being rejected. */
-  readonly waits: boolean;
-  readonly outstanding: number;
-  readonly reads: Pick<SessionReads, 'fail'>;
-  reader: ReadCaller;
-  onIdentities(): void;
-  forward(kind: number, refusal: Refusal | null, request: RequestView, buffer: Uint8Array, start: number, end: number): void;
-}
 
 /** Verifies the credentials of one stream's addAuth requests, and adds the resulting identities to its session. */
 export class AddAuthRequests {
@@ -32,7 +17,7 @@ export class AddAuthRequests {
 
   constructor(
     private readonly context: Context,
-    private readonly connection: AddAuthConnection,
+    private readonly connection: SessionConnection,
     private readonly login: SessionLogin,
   ) {}
 

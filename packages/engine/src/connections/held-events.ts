@@ -2,7 +2,7 @@ import type { ReadCaller } from '@grove/tree';
 import type { Context } from '../context';
 import type { SharedEvent } from '../watches/encoded-events';
 import type { WatchToSet } from '../watches/watch-requests';
-import type { SessionWatcher } from './connection-roles';
+import type { SessionWatcher } from './session-watcher';
 import { FRAME_BYTES_MAX } from './read-executor';
 
 /** Estimated memory overhead of one held event. */
@@ -39,28 +39,8 @@ export class HeldEvents implements SessionWatcher {
     return this.connection.sessionId;
   }
 
-  get generation(): number {
-    return this.connection.generation;
-  }
-
   get reader(): ReadCaller {
     return this.connection.reader;
-  }
-
-  get isStarting(): boolean {
-    return this.connection.isStarting;
-  }
-
-  get isServed(): boolean {
-    return this.connection.isServed;
-  }
-
-  get isEnded(): boolean {
-    return this.connection.isEnded;
-  }
-
-  end(code: number, message: string): void {
-    this.connection.end(code, message);
   }
 
   event(shared: SharedEvent): void {

@@ -8,7 +8,8 @@ import { explained } from '../responses/failed-answer';
 import type { Emit } from '../watches/change-events';
 import type { AlreadyReplayed } from '../watches/missed-changes';
 import { Replay } from '../watches/replay-limits';
-import type { ReadingConnection, SessionWatcher } from './connection-roles';
+import type { SessionWatcher } from './session-watcher';
+import type { SessionConnection } from './session-connection';
 import { OVER_BUDGET, changeWatches, hasCapacityFor, isWatchOperation, setWatches } from './watch-operations';
 import type { WatchContext } from './watch-operations';
 
@@ -30,7 +31,7 @@ export class ReadExecutor {
 
   constructor(
     private readonly context: Context,
-    private readonly watcher: ReadingConnection,
+    private readonly watcher: SessionConnection,
     private readonly builder: SessionResponseBuilder,
   ) {}
 

@@ -4,19 +4,13 @@ import { isWrite } from '../admission/admission';
 import type { Context } from '../context';
 import { rateLimitMessage } from '../fairness/fair-scheduler';
 import type { IdentityShare, ShareWaiter } from '../fairness/identity-share';
-import type { ClientConnection } from './connection-roles';
+import type { SessionConnection } from './session-connection';
 
 /** Number of requests that a session may start before the identity's next waiter has its turn. */
 const REQUESTS_PER_TURN = 64;
 /** If this many requests are waiting, further frames can wait undecoded. */
 const BACKED_UP_REQUESTS = 1_024;
 const NO_FRAME = new Uint8Array(0);
-
-export interface GatedConnection extends ClientConnection {
-  /** Number of requests that have started but are not answered yet. */
-  readonly outstanding: number;
-  takeRequest(frame: Uint8Array, request: RequestView): void;
-}
 
 interface Waiting {
   readonly frame: Uint8Array;
@@ -43,7 +37,7 @@ export class RequestGate implements ShareWaiter {
 
   constructor(
     private readonly context: Context,
-    private readonly connection: GatedConnection,
+    private readonly connection: SessionConnection,
   ) {}
 
   get share(): IdentityShare | null {

@@ -1,5 +1,5 @@
 import { fakeContext } from '../testing/fake-context';
-import type { BufferedConnection } from './connection-roles';
+import type { BufferedConnection } from './session-connection';
 import { ResumeGate } from './resume-gate';
 
 const MIB = 1024 * 1024;

@@ -1,5 +1,5 @@
 import type { Context } from '../context';
-import type { BufferedConnection } from './connection-roles';
+import type { BufferedConnection } from './session-connection';
 
 /** The most output that is held for all sessions together. A session that adds more is sent all of its output. */
 const HELD_BYTES_MAX = 32 * 1024 * 1024;

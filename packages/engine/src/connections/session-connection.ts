@@ -15,7 +15,6 @@ import type { Activity } from '../sessions/session-reports';
 import type { SharedEvent } from '../watches/encoded-events';
 import { AddAuthRequests } from './add-auth-requests';
 import { ClientBacklog } from './client-backlog';
-import type { AuthenticatingConnection, ReadingConnection } from './connection-roles';
 import { CountedResponses } from './counted-responses';
 import { HeldFrames } from './held-frames';
 import { FRAME_BYTES_MAX } from './read-executor';
@@ -27,6 +26,7 @@ import { SessionReplay } from './session-replay';
 import type { ReplayDeps } from './session-replay';
 import { SessionStart } from './session-start';
 import type { StartedSession } from './session-start';
+import type { SessionWatcher } from './session-watcher';
 import { SessionWrites } from './session-writes';
 
 /** A frame of up to this size, such as a ping, does not wait for the write window, which one large write can fill for seconds. */
@@ -45,6 +45,9 @@ const CLIENT_NOT_READING = 'the client is not reading its responses';
 const NO_IDENTITIES: readonly string[] = [];
 const DEFAULT_OPTIONS: StreamOptions = {};
 
+/** A connection whose output is buffered until the end of the tick. */
+export type BufferedConnection = Pick<SessionConnection, 'dirty' | 'endOfTurn'>;
+
 /**
  * One client's session stream. Requests take effect and are answered in the order sent (P2), and a watch event precedes any response that
  * shows the change (P6). Both guarantees hold because all output is appended to a single frame builder, in the order in which this replica
@@ -53,7 +56,7 @@ const DEFAULT_OPTIONS: StreamOptions = {};
  * Writes are forwarded to the leader immediately. A read waits until this replica has applied the session's earlier writes, and runs before
  * the session's next write is applied.
  */
-export class SessionConnection implements SessionStream, EntryOwner, SessionRequestVisitor, ReadingConnection, AuthenticatingConnection {
+export class SessionConnection implements SessionStream, EntryOwner, SessionRequestVisitor, SessionWatcher {
   sessionId = 0;
   generation = 0;
   timeoutMs = 0;
@@ -61,6 +64,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
   dirty = false;
   /** True if the stream was ended with an error while its session was live. */
   private wasCutOff = false;
+  /** True if the client has requested a cursor with every event. */
   hasEventCursors = false;
   private phase: 'new' | 'starting' | 'live' | 'readOnly' | 'ended' = 'new';
   /** Null until the session is live. */
@@ -141,6 +145,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
     return this.start.requestedAtMs;
   }
 
+  /** False for a read-only connection, whose client allows stale reads. */
   get isLive(): boolean {
     return this.phase === 'live';
   }
@@ -154,10 +159,12 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
     return this.phase === 'ended';
   }
 
+  /** The identity to which the connection's requests are charged. */
   get identity(): string {
     return this.gate.share?.name ?? '';
   }
 
+  /** Number of requests that have started but are not answered yet. */
   get outstanding(): number {
     return this.queue.length;
   }
@@ -455,6 +462,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
     this.addAuth.take(frame, request);
   }
 
+  /** True if requests wait for capacity instead of being rejected. */
   get waits(): boolean {
     return this.options.waitsForCapacity === true;
   }

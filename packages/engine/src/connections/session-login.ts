@@ -5,7 +5,7 @@ import type { Credential, StreamOptions } from '../api';
 import { ANONYMOUS } from '../authentication/authenticator';
 import type { CallerResult } from '../authentication/caller';
 import type { Context } from '../context';
-import type { AuthenticatingConnection } from './connection-roles';
+import type { SessionConnection } from './session-connection';
 
 /**
  * How long a session may stay anonymous. A grace period is needed because clients authenticate after the session starts. The session has no
@@ -30,7 +30,7 @@ export class SessionLogin {
 
   constructor(
     private readonly context: Context,
-    private readonly connection: AuthenticatingConnection,
+    private readonly connection: SessionConnection,
     private readonly options: StreamOptions,
   ) {}
 

@@ -7,10 +7,10 @@ import type { WaitingReader } from '../reads/read-budget';
 import { emptyAnswer } from '../responses/empty-answer';
 import type { AlreadyReplayed } from '../watches/missed-changes';
 import type { ClientBacklog } from './client-backlog';
-import type { ReadingConnection } from './connection-roles';
 import { FRAME_BYTES_MAX, ReadExecutor } from './read-executor';
 import { QueuedKind } from './request-queue';
 import type { QueuedKindNumber, RequestQueue } from './request-queue';
+import type { SessionConnection } from './session-connection';
 
 const TOO_MANY_BLOCKING_READS = 'too many reads are queued before a write in this session: wait for their responses before writing';
 /** If queued reads already retain this many bytes of frames, a new read copies its operation instead of retaining its whole frame. */
@@ -33,7 +33,7 @@ export class SessionReads implements WaitingReader {
 
   constructor(
     private readonly context: Context,
-    private readonly connection: ReadingConnection,
+    private readonly connection: SessionConnection,
     private readonly queue: RequestQueue,
     private readonly builder: SessionResponseBuilder,
     private readonly backlog: ClientBacklog,

@@ -11,9 +11,9 @@ import { isPersistent, positionOf } from '../watches/watch-rearm';
 import { decodeSetWatches } from '../watches/watch-requests';
 import type { SetWatches, WatchToSet } from '../watches/watch-requests';
 import type { ClientBacklog } from './client-backlog';
-import type { AuthenticatingConnection, ReadingConnection } from './connection-roles';
 import { HeldEvents } from './held-events';
 import type { RequestQueue } from './request-queue';
+import type { SessionConnection } from './session-connection';
 
 /**
  * The session's other requests wait for the replay, so it is abandoned after this long. Its setWatches requests then continue from memory,
@@ -24,7 +24,7 @@ const REPLAY_MS_MAX = 60_000;
 /** The parts of a connection that a replay uses. */
 export interface ReplayDeps {
   readonly context: Context;
-  readonly connection: ReadingConnection & AuthenticatingConnection;
+  readonly connection: SessionConnection;
   readonly queue: RequestQueue;
   readonly builder: SessionResponseBuilder;
   readonly backlog: ClientBacklog;

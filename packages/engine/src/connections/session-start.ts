@@ -8,7 +8,7 @@ import type { EntryOwner } from '../log/forwarder';
 import type { BarrierWaiter } from '../reads/read-barrier';
 import type { QueuedAttach } from '../sessions/session-attach-queue';
 import { hashSessionSecret, newSessionSecret } from '../sessions/session-secret';
-import type { ClientConnection } from './connection-roles';
+import type { SessionConnection } from './session-connection';
 
 /** Request IDs of the log entries that open or attach a session. They are negative so that they cannot collide with client request IDs. */
 const OPEN_REQUEST = -1;
@@ -62,7 +62,7 @@ export class SessionStart {
 
   constructor(
     private readonly context: Context,
-    private readonly connection: ClientConnection & EntryOwner,
+    private readonly connection: SessionConnection & EntryOwner,
   ) {}
 
   open(timeoutMs: number, identities: readonly string[]): void {

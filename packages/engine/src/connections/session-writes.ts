@@ -3,11 +3,10 @@ import type { RequestView } from '@grove/wire';
 import type { Refusal } from '../admission/admission';
 import type { Context } from '../context';
 import { slotsOf } from '../fairness/identity-share';
-import type { EntryOwner } from '../log/forwarder';
-import type { ClientConnection } from './connection-roles';
 import type { RequestGate } from './request-gate';
 import { QueuedKind } from './request-queue';
 import type { RequestQueue } from './request-queue';
+import type { SessionConnection } from './session-connection';
 import { hasTooManyStoredAnswers } from './stored-answers';
 
 /**
@@ -24,7 +23,7 @@ export class SessionWrites {
 
   constructor(
     private readonly context: Context,
-    private readonly owner: ClientConnection & EntryOwner,
+    private readonly owner: SessionConnection,
     private readonly queue: RequestQueue,
     private readonly gate: RequestGate,
     private readonly quotaWarnsOnly: boolean,

@@ -1,4 +1,4 @@
-import type { ReadCaller, TreeApi, WatchKind, WatchTableApi } from '@grove/tree';
+import type { ReadCaller, Tree, WatchKind, WatchTable } from '@grove/tree';
 import { ErrorCode, OperationField } from '@grove/wire';
 import type { Authenticator } from '../authentication/authenticator';
 import type { ReadBudget } from '../reads/read-budget';
@@ -22,8 +22,8 @@ export function isWatchOperation(field: number): boolean {
 
 /** The state and limits needed to change one session's watches. */
 export interface WatchContext<W> {
-  readonly tree: TreeApi;
-  readonly watches: WatchTableApi<W>;
+  readonly tree: Tree;
+  readonly watches: WatchTable<W>;
   readonly watcher: W;
   readonly reader: ReadCaller;
   readonly authenticator: Authenticator;
@@ -38,7 +38,7 @@ export function hasCapacityFor<W>(
   kind: WatchKind,
   path: string,
   watcher: W,
-  watches: WatchTableApi<W>,
+  watches: WatchTable<W>,
   maxWatches: number,
   budget: WatchBudget,
 ): boolean {

@@ -1,7 +1,7 @@
 import { EventType, WatchTable } from '@grove/tree';
 import type { ChangeRecord, EventTypeNumber } from '@grove/tree';
 import { END_OF_ZXID, POLICY_PATH, encodeCursor } from '@grove/wire';
-import type { SessionWatcher } from '../connections/connection-roles';
+import type { SessionWatcher } from '../connections/session-watcher';
 import type { Context } from '../context';
 import { SharedEvents } from '../watches/encoded-events';
 import { isVisible, mayReceive } from '../watches/event-visibility';

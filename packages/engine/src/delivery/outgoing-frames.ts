@@ -1,4 +1,4 @@
-import type { BufferedConnection } from '../connections/connection-roles';
+import type { BufferedConnection } from '../connections/session-connection';
 import type { Context } from '../context';
 
 /**

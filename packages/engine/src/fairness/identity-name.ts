@@ -1,5 +1,5 @@
 import { decodeLogin, isLogin, parseOpenerMarker } from '@grove/tree';
-import type { ReadCaller, TreeApi } from '@grove/tree';
+import type { ReadCaller, Tree } from '@grove/tree';
 import { SUPER_IDENTITY } from '../authentication/caller';
 
 /**
@@ -23,7 +23,7 @@ export function identityName(identities: readonly string[]): string {
 }
 
 /** Returns a caller's own identities, followed by those of its session. The session's secret must have been verified. */
-export function withSessionIdentities(tree: Pick<TreeApi, 'session'>, { sessionId, identities }: ReadCaller): readonly string[] {
+export function withSessionIdentities(tree: Pick<Tree, 'session'>, { sessionId, identities }: ReadCaller): readonly string[] {
   const session = sessionId === 0 ? undefined : tree.session(sessionId);
   return session === undefined ? identities : [...identities, ...session.identities];
 }

@@ -2,7 +2,7 @@ import type { LogPosition } from '@grove/raft';
 import { openChunk, sealChunk } from '@grove/storage';
 import type { SnapshotInfo } from '@grove/storage';
 import { summaryOf } from '@grove/tree';
-import type { TreeApi } from '@grove/tree';
+import type { Tree } from '@grove/tree';
 import type { Context } from '../context';
 import type { BaseSink, HistoryStore } from '../ports';
 
@@ -29,7 +29,7 @@ export class BaseCopier {
   }
 
   /** Starts a base at or after `minZxid`. The tree must be at `position`, and the store must have received all of its changes. */
-  begin(minZxid: number, tree: TreeApi, position: LogPosition): void {
+  begin(minZxid: number, tree: Tree, position: LogPosition): void {
     if (this.encodeSmallState(tree, position)) return;
     const { snapshots, snapshotSchedule } = this.context;
     const index = Math.max(minZxid, this.unreadableIndex + 1);
@@ -59,7 +59,7 @@ export class BaseCopier {
   }
 
   /** Returns false if the state is not small. A new cluster gets its first base in this way, before its first write. */
-  private encodeSmallState(tree: TreeApi, { index: zxid, chain }: LogPosition): boolean {
+  private encodeSmallState(tree: Tree, { index: zxid, chain }: LogPosition): boolean {
     const { snapshots } = this.context;
     if (snapshots.isTaking || (snapshots.newest?.bytes ?? 0) > SMALL_STATE_BYTES) return false;
     const cursor = tree.beginSnapshot();

@@ -1,5 +1,5 @@
 import type { Block } from '@grove/raft';
-import type { ChangeColumns, ChangeReader, TreeApi } from '@grove/tree';
+import type { ChangeColumns, ChangeReader, Tree } from '@grove/tree';
 import { EntryKind } from '@grove/wire';
 import type { EntryView } from '@grove/wire';
 import type { RecordedChanges, SessionIdentities } from '../ports';
@@ -71,7 +71,7 @@ export class PendingChanges implements ChangeReader {
 
   /** `after` is the zxid of the tree, which must be at the end of a block. */
   constructor(
-    private readonly tree: TreeApi,
+    private readonly tree: Tree,
     private after: number,
   ) {
     this.firstPosition = tree.history.nextPosition;

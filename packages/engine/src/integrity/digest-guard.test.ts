@@ -1,4 +1,4 @@
-import type { TreeApi } from '@grove/tree';
+import type { Tree } from '@grove/tree';
 import { fakeContext } from '../testing/fake-context';
 import { DigestGuard } from './digest-guard';
 import type { Divergence } from './divergence';
@@ -9,7 +9,7 @@ type Checkpoints = readonly { readonly zxid: number; readonly digest: string }[]
 function guarded(checkpoints: Checkpoints, voters = [1, 2, 3]): { guard: DigestGuard; alarms: string[]; outvoted: string[] } {
   const alarms: string[] = [];
   const outvoted: string[] = [];
-  const tree: Pick<TreeApi, 'checkpoints'> = { checkpoints: () => checkpoints };
+  const tree: Pick<Tree, 'checkpoints'> = { checkpoints: () => checkpoints };
   const log = (_level: string, _message: string, { peer, zxid, mine, theirs }: Record<string, string>) =>
     alarms.push(`${peer} at ${zxid}: ${mine}, ${theirs}`);
   const onOutvoted: Divergence['onOutvoted'] = (zxid, localDigest, peerDigest, lastMatchingZxid) =>

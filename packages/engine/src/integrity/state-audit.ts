@@ -1,6 +1,5 @@
 import { LOG_ORIGIN } from '@grove/storage';
 import { Tree } from '@grove/tree';
-import type { TreeApi } from '@grove/tree';
 import type { DigestCheckpoint } from '../consensus/peer-codec';
 import type { Context } from '../context';
 import { LogReplay } from '../log/log-replay';
@@ -35,7 +34,7 @@ export class StateAudit {
     const { logStore, options, snapshots } = this.context;
     const base = snapshots.soundestFrom(logStore.logStart.index);
     const start = base?.meta ?? LOG_ORIGIN;
-    const replay = (tree: TreeApi): void => {
+    const replay = (tree: Tree): void => {
       this.replay(new LogReplay(tree, start, { zxid: request.zxid, timeMs: Infinity }), request, start.index);
     };
     this.isRunning = true;

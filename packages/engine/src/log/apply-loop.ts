@@ -1,7 +1,7 @@
 import { votersOf } from '@grove/raft';
 import type { Block, ClusterConfig, LogPosition } from '@grove/raft';
 import { bodyOf } from '@grove/storage';
-import type { EntryView, Outcome, TreeApi } from '@grove/tree';
+import type { EntryView, Outcome, Tree } from '@grove/tree';
 import { BlockBodyReader, EntryKind, clusterIdText, encodeUtf8 } from '@grove/wire';
 import type { Context } from '../context';
 import type { Clock } from '../ports';
@@ -91,7 +91,7 @@ export class ApplyLoop {
   private readonly outcome: Outcome = { disposition: 'applied', code: 0, answer: new Uint8Array(0), repeated: false };
 
   constructor(
-    private tree: TreeApi,
+    private tree: Tree,
     start: LogPosition,
     blocks: readonly Block[],
     private readonly clock: Clock,
@@ -146,7 +146,7 @@ export class ApplyLoop {
    * Restarts from an installed snapshot and drops all unapplied blocks. Even blocks beyond the snapshot can be dropped. Raft accepts no new
    * blocks before this call, so all of those blocks belong to the discarded log.
    */
-  restart(tree: TreeApi, position: LogPosition): void {
+  restart(tree: Tree, position: LogPosition): void {
     this.tree = tree;
     this.position = position;
     this.blocks = [];

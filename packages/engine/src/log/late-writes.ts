@@ -1,5 +1,5 @@
 import { REQUEST_ID_KEPT_MS } from '@grove/tree';
-import type { TreeApi } from '@grove/tree';
+import type { Tree } from '@grove/tree';
 import { EntryGroupBuilder, EntryKind, ErrorCode, encodeBlockBody, readGroupHeader, visitBlockBody } from '@grove/wire';
 
 const REFUSED = {
@@ -19,7 +19,7 @@ const REFUSED = {
  */
 export function withoutLateWrites(
   groups: readonly Uint8Array[],
-  tree: Pick<TreeApi, 'requestIds' | 'lastTimeMs' | 'clockOffsetMs'>,
+  tree: Pick<Tree, 'requestIds' | 'lastTimeMs' | 'clockOffsetMs'>,
   unapplied: number,
   count: number,
   timeMs: number,

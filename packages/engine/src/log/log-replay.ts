@@ -1,6 +1,6 @@
 import type { Block, ClusterConfig, LogPosition } from '@grove/raft';
 import { bodyOf } from '@grove/storage';
-import type { TreeApi } from '@grove/tree';
+import type { Tree } from '@grove/tree';
 import { BlockBodyReader } from '@grove/wire';
 import type { Clock } from '../ports';
 import { ApplyLoop } from './apply-loop';
@@ -44,7 +44,7 @@ export class LogReplay {
   private isBeforeLaterBlock = false;
 
   constructor(
-    readonly tree: TreeApi,
+    readonly tree: Tree,
     start: LogPosition,
     private readonly limit: ReplayLimit,
   ) {

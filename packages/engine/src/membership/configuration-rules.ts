@@ -1,7 +1,7 @@
 import { completed, stepTowards, votersOf } from '@grove/raft';
 import type { ClusterConfig, Member, Raft, ReplicaId } from '@grove/raft';
 import { Feature } from '@grove/tree';
-import type { TreeApi } from '@grove/tree';
+import type { Tree } from '@grove/tree';
 import type { ClusterMember, MemberAddress, MembershipChange } from '@grove/wire';
 
 const REPLICA_MAX = 9;
@@ -19,12 +19,12 @@ const LEVEL_NEEDED = `feature level ${Feature.jointMembership}; upgrade all repl
 const CONFIG_PATH = '/zookeeper/config';
 
 /** Returns the membership version: the zxid of the last applied configuration. */
-export function versionOf(tree: TreeApi): number {
+export function versionOf(tree: Tree): number {
   return tree.lookup(CONFIG_PATH)?.mzxid ?? 0;
 }
 
 /** Returns true if the feature level allows joint consensus (changing several voters at once) and observers. */
-export function hasJoint(tree: Pick<TreeApi, 'featureLevel'>): boolean {
+export function hasJoint(tree: Pick<Tree, 'featureLevel'>): boolean {
   return tree.featureLevel >= Feature.jointMembership;
 }
 

@@ -1,5 +1,5 @@
 import type { ClusterConfig, ReplicaId, Role, SnapshotMeta } from '@grove/raft';
-import type { TreeApi } from '@grove/tree';
+import type { Tree } from '@grove/tree';
 import { ErrorCode } from '@grove/wire';
 import type { Context } from '../context';
 import { versionOf } from '../membership/configuration-rules';
@@ -169,7 +169,7 @@ export class LiveReplica {
   // The state.
 
   /** Switches to the state of an installed snapshot. Clients reattach and get the outcomes of in-flight writes from the stored responses. */
-  onSnapshotInstalled(tree: TreeApi, meta: SnapshotMeta): void {
+  onSnapshotInstalled(tree: Tree, meta: SnapshotMeta): void {
     const { context } = this;
     const { forwarder, writes } = context;
     context.committedConfig = meta.config;

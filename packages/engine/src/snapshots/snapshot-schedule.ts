@@ -1,6 +1,6 @@
 import type { SnapshotMeta } from '@grove/raft';
 import type { Provenance, SnapshotInfo } from '@grove/storage';
-import type { TreeApi } from '@grove/tree';
+import type { Tree } from '@grove/tree';
 import type { Context } from '../context';
 import type { TimerHandle } from '../ports';
 import { treeOptions } from './tree-options';
@@ -73,7 +73,7 @@ export class SnapshotSchedule {
    * Takes the feature level from a loaded state and records it in the log store. A level that this version does not support is not
    * recorded, because this version would then refuse to start.
    */
-  private noteLevelOf({ featureLevel }: TreeApi): void {
+  private noteLevelOf({ featureLevel }: Tree): void {
     if (featureLevel <= this.context.options.featureLevel) this.context.logStore.noteLevel(featureLevel);
   }
 
@@ -327,7 +327,7 @@ export class SnapshotSchedule {
     });
   }
 
-  private takeOver(tree: TreeApi, meta: SnapshotMeta): void {
+  private takeOver(tree: Tree, meta: SnapshotMeta): void {
     const log = this.context.logStore;
     const reset = (): void => {
       log.resetTo({ index: meta.index, term: meta.term, chain: meta.chain }, meta.config, (error) => {

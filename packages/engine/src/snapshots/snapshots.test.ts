@@ -1,6 +1,5 @@
 import { CallbackQueue, MemoryKeyValueStore } from '@grove/storage';
 import { Tree } from '@grove/tree';
-import type { TreeApi } from '@grove/tree';
 import { defaultEngineOptions } from '../defaults';
 import type { Clock, Host } from '../ports';
 import { Snapshots } from './snapshots';
@@ -100,7 +99,7 @@ test('writes one slice of a snapshot per event loop iteration, so a chunk takes 
     },
   };
   let chunks = 0;
-  snapshots.take({ beginSnapshot: () => cursor } as unknown as TreeApi, { index: 7, term: 1, chain: 7 }, CONFIG, (error, stored) => {
+  snapshots.take({ beginSnapshot: () => cursor } as unknown as Tree, { index: 7, term: 1, chain: 7 }, CONFIG, (error, stored) => {
     ended(error);
     chunks = stored?.chunks ?? 0;
   });

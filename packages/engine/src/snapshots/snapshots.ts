@@ -2,14 +2,14 @@ import type { ClusterConfig, LogPosition, SnapshotMeta } from '@grove/raft';
 import { CONFIRMED, SnapshotStore, UNCONFIRMED, openChunk } from '@grove/storage';
 import type { Attempted, KeyValueStore, Provenance, SnapshotInfo } from '@grove/storage';
 import { SnapshotLoader, UnsupportedSnapshotFormatError, checkSnapshotFormat } from '@grove/tree';
-import type { TreeApi, TreeOptions } from '@grove/tree';
+import type { Tree, TreeOptions } from '@grove/tree';
 import type { DigestCheckpoint } from '../consensus/peer-codec';
 import type { Clock, Host } from '../ports';
 
 export interface LoadedSnapshot {
   readonly meta: SnapshotMeta;
   readonly chunks: number;
-  readonly tree: TreeApi;
+  readonly tree: Tree;
 }
 
 /** The reason why a snapshot cannot be loaded. An `otherFormat` snapshot is intact, and another version of Grove can read it. */
@@ -214,12 +214,7 @@ export class Snapshots {
    * Writes a snapshot of the current state, which must correspond to `position`. Passes the stored snapshot to `done`, or null if it was
    * aborted.
    */
-  take(
-    tree: TreeApi,
-    position: LogPosition,
-    config: ClusterConfig,
-    done: (error: Error | null, stored: SnapshotInfo | null) => void,
-  ): void {
+  take(tree: Tree, position: LogPosition, config: ClusterConfig, done: (error: Error | null, stored: SnapshotInfo | null) => void): void {
     if (this.stopped) {
       done(null, null);
       return;
@@ -420,7 +415,7 @@ export class Snapshots {
         this.clock.defer(finish);
         return;
       }
-      let tree: TreeApi;
+      let tree: Tree;
       try {
         tree = loader.finish(stored.meta.index, stored.digest);
       } catch (cause) {
@@ -467,7 +462,7 @@ export class Snapshots {
    * Reads all chunks of a snapshot. The fault of a bad read may be in a cache, so the snapshot is deleted only to make way for an identical
    * one, which `tree` must be able to provide.
    */
-  discardIfCorrupted(lastIndex: number, tree: TreeApi, done: (error: Error | null, isKept: boolean) => void): void {
+  discardIfCorrupted(lastIndex: number, tree: Tree, done: (error: Error | null, isKept: boolean) => void): void {
     const store = this.opened();
     const info = store.list().find(({ meta }) => meta.index === lastIndex);
     store.verify(lastIndex, (error, isIntact) => {

@@ -2,7 +2,7 @@ import { votersOf } from '@grove/raft';
 import type { ClusterConfig, LogPosition, Member } from '@grove/raft';
 import { LogStore } from '@grove/storage';
 import { CREATIONS_MAX, Feature, SnapshotLoader } from '@grove/tree';
-import type { TreeApi } from '@grove/tree';
+import type { Tree } from '@grove/tree';
 import { clusterIdText, encodeUtf8 } from '@grove/wire';
 import type { Lineage } from '@grove/wire';
 import { ApplyLoop, configText, entryCountOf } from '../log/apply-loop';
@@ -16,7 +16,7 @@ import { newIncarnation, recoverOffline } from './startup';
 
 /** The state that a recovered cluster starts from, read from a data directory or a backup. */
 export interface RescuedState {
-  readonly tree: TreeApi;
+  readonly tree: Tree;
   readonly lineage: Lineage;
   /** The term of the last entry. */
   readonly term: number;
@@ -98,7 +98,7 @@ export function sequenceMarksOf({ tree, lineage, isUnusedRecovery = false }: Omi
 }
 
 /** Returns true if a parent's children have changed within the in-memory history, which a recovery clears. */
-function mayHaveIssuedNames(tree: TreeApi): boolean {
+function mayHaveIssuedNames(tree: Tree): boolean {
   return [...tree.sequenceCounters().keys()].some((path) => (tree.lookup(path)?.pzxid ?? 0) >= tree.history.firstZxid);
 }
 
@@ -152,7 +152,7 @@ function sequenceSkip(rescued: RescuedState, wallMs: number): { skip: number; ou
 }
 
 /** Names the parents of a recovered tree whose sequential names can repeat. That is no reason to refuse a recovery. */
-function sequenceWarnings(tree: TreeApi, outliers: ReadonlyMap<string, number>, skip: number): string[] {
+function sequenceWarnings(tree: Tree, outliers: ReadonlyMap<string, number>, skip: number): string[] {
   const exhausted = [...tree.sequenceCounters()].filter(([, counter]) => counter > CREATIONS_MAX).map(([path]) => path);
   const subjects = tree.sequenceFloor > CREATIONS_MAX ? ['every parent'] : exhausted;
   return [

@@ -2,7 +2,6 @@ import type { Block, ClusterConfig, HardState, LogPosition, SnapshotMeta } from 
 import { JournaledStore, LOG_ORIGIN, LogStore } from '@grove/storage';
 import type { KeyValueStore, OpenedLog } from '@grove/storage';
 import { Tree } from '@grove/tree';
-import type { TreeApi } from '@grove/tree';
 import type { EngineOptions } from '../options';
 import type { EnginePorts } from '../ports';
 import type { LoadedSnapshot, Snapshots } from '../snapshots/snapshots';
@@ -28,7 +27,7 @@ export interface Recovered {
   /** True if the replica may bootstrap a cluster. Relevant only if `config` is null. */
   readonly mayBootstrap: boolean;
   readonly snapshot: { readonly meta: SnapshotMeta; readonly chunks: number } | null;
-  readonly tree: TreeApi;
+  readonly tree: Tree;
   /** The log position that `tree` reflects. */
   readonly position: LogPosition;
 }

@@ -1,4 +1,4 @@
-import type { Outcome, TreeApi } from '@grove/tree';
+import type { Outcome, Tree } from '@grove/tree';
 import { ErrorCode, REQUEST_ID_FORGOTTEN } from '@grove/wire';
 import type { Context } from '../context';
 import { CALL_TIMEOUT_MS } from './pending-calls';
@@ -66,7 +66,7 @@ export class IdempotentWrites {
 }
 
 /** Returns the outcome of a retry, or null if the write's request ID is not retained. */
-function storedOutcome(tree: TreeApi, write: Write): Outcome | null {
+function storedOutcome(tree: Tree, write: Write): Outcome | null {
   if (tree.requestIds.zxidOf(write.requestId) === null) return null;
   const { operation: buffer } = write;
   const entry = { ...write, generation: 0, sequence: 0, acknowledgedSequence: 0, refusalCode: 0 };

@@ -1,4 +1,4 @@
-import type { ReadCaller, TreeApi } from '@grove/tree';
+import type { ReadCaller, Tree } from '@grove/tree';
 import { ErrorCode, OperationField, answerToUnaryResponse, encodeOperation, encodeUtf8 } from '@grove/wire';
 import type { Operation } from '@grove/wire';
 import { Admission } from '../admission/admission';
@@ -46,7 +46,7 @@ function setUp(sessions: { sessionSecretMatches?: () => boolean; session?: () =>
       out.answer = new Uint8Array(0);
     },
     ...sessions,
-  } as unknown as TreeApi;
+  } as unknown as Tree;
   const clock = { nowMs: 0 };
   const context = fakeContext({
     options: { identityWindow: 0 },

@@ -1,4 +1,4 @@
-import type { HistoryApi, ReadCaller, TreeApi } from '@grove/tree';
+import type { HistoryView, ReadCaller, Tree } from '@grove/tree';
 import { ByteWriter, END_OF_ZXID, ErrorCode } from '@grove/wire';
 import { QueryRights } from '../authentication/query-rights';
 import type { Context } from '../context';
@@ -14,12 +14,12 @@ export function firstMissedZxid({ zxid, ordinal }: ChangePosition): number {
 }
 
 /** Returns true if the in-memory history has every change after this position. */
-export function isInMemory(history: HistoryApi, position: ChangePosition): boolean {
+export function isInMemory(history: HistoryView, position: ChangePosition): boolean {
   return firstMissedZxid(position) >= history.firstZxid;
 }
 
 /** Returns true if the in-memory history has every change after this position, and their values. Values are dropped oldest first. */
-export function isInMemoryWithValues(tree: TreeApi, position: ChangePosition): boolean {
+export function isInMemoryWithValues(tree: Tree, position: ChangePosition): boolean {
   const { history } = tree;
   if (!isInMemory(history, position)) return false;
   const first = history.positionAfter(position.zxid, position.ordinal);

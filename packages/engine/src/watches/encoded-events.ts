@@ -1,4 +1,4 @@
-import type { ChangeRecord, EventTypeNumber, ReadCaller, TreeApi } from '@grove/tree';
+import type { ChangeRecord, EventTypeNumber, ReadCaller, Tree } from '@grove/tree';
 import { ByteWriter, encodeCursor, pooledCopy, writeWatchEvent } from '@grove/wire';
 import type { EncodedEventDetails, SessionResponseBuilder } from '@grove/wire';
 import { detailsBytes } from './event-details';
@@ -60,7 +60,7 @@ export class SharedEvents {
   private readonly variants = new Map<number, SharedEvent>();
 
   constructor(
-    private readonly tree: TreeApi,
+    private readonly tree: Tree,
     private readonly position: number,
     readonly change: ChangeRecord,
   ) {}

@@ -1,5 +1,5 @@
 import { EventType, RequestedValues } from '@grove/tree';
-import type { ChangeRecord, EventTypeNumber, TreeApi, ZnodeValue } from '@grove/tree';
+import type { ChangeRecord, EventTypeNumber, Tree, ZnodeValue } from '@grove/tree';
 import type { EncodedEventDetails } from '@grove/wire';
 
 /**
@@ -16,7 +16,7 @@ const SAME_ZXID_MAX = 64;
  * Unavailable values are marked absent.
  */
 export function eventDetails(
-  tree: TreeApi,
+  tree: Tree,
   position: number,
   change: ChangeRecord,
   type: EventTypeNumber,
@@ -46,19 +46,13 @@ export function eventDetails(
 }
 
 /** Returns true if `eventDetails` would mark a requested value as absent. */
-export function lacksValues(
-  tree: TreeApi,
-  position: number,
-  change: ChangeRecord,
-  type: EventTypeNumber,
-  requestedValues: number,
-): boolean {
+export function lacksValues(tree: Tree, position: number, change: ChangeRecord, type: EventTypeNumber, requestedValues: number): boolean {
   const details = eventDetails(tree, position, change, type, requestedValues);
   return details?.dataAbsent === true || details?.previousDataAbsent === true;
 }
 
 /** Returns the znode's current value if it is still the one that the change wrote. */
-function valueNow(tree: TreeApi, position: number, change: ChangeRecord): ZnodeValue | null {
+function valueNow(tree: Tree, position: number, change: ChangeRecord): ZnodeValue | null {
   const now = tree.currentValue(change.path);
   if (now === null || now.mzxid !== change.zxid) return null;
   // Check whether a later operation of the same multi wrote the znode again.

@@ -1,5 +1,5 @@
 import { EventType, Visibility } from '@grove/tree';
-import type { ChangeRecord, EventTypeNumber, ReadCaller, TreeApi } from '@grove/tree';
+import type { ChangeRecord, EventTypeNumber, ReadCaller, Tree } from '@grove/tree';
 import { ByteReader, ByteWriter } from '@grove/wire';
 import type { EncodedEventDetails } from '@grove/wire';
 import { eventDetails } from './event-details';
@@ -12,18 +12,18 @@ const CHILD_STAT_FIELDS = [3, 7, 13];
 /**
  * Returns true if the access policy lets the reader see a change to `path`. A hidden change produces no child event for the parent either.
  */
-export function isVisible(tree: TreeApi, reader: ReadCaller, path: string, isDataChange: boolean): boolean {
+export function isVisible(tree: Tree, reader: ReadCaller, path: string, isDataChange: boolean): boolean {
   return tree.callers.visibilityOf(path, reader) > (isDataChange ? Visibility.name : Visibility.none);
 }
 
-export function mayReceive(tree: TreeApi, reader: ReadCaller, change: ChangeRecord, type: EventTypeNumber): boolean {
+export function mayReceive(tree: Tree, reader: ReadCaller, change: ChangeRecord, type: EventTypeNumber): boolean {
   const acl = type === EventType.childrenChanged ? change.parentAcl : change.acl;
   return isVisible(tree, reader, change.path, type === EventType.dataChanged) && tree.mayRead(acl, reader);
 }
 
 /** Like `eventDetails`, but omits what the access policy hides. */
 export function visibleDetails(
-  tree: TreeApi,
+  tree: Tree,
   reader: ReadCaller,
   position: number,
   change: ChangeRecord,

@@ -1,5 +1,5 @@
 import { EventType, WatchTable } from '@grove/tree';
-import type { ChangeRecord, ReadCaller, TreeApi } from '@grove/tree';
+import type { ChangeRecord, ReadCaller, Tree } from '@grove/tree';
 import { POLICY_PATH, parentOf } from '@grove/wire';
 import type { ChangePosition } from '../ports';
 import { readWork } from '../reads/read-budget';
@@ -56,7 +56,7 @@ export function* replayMissed(
   request: SetWatches,
   after: ChangePosition,
   delivered: ChangePosition,
-  tree: TreeApi,
+  tree: Tree,
   emit: Emit,
   reader: ReadCaller,
   turn: ReplayBudget,

@@ -1,5 +1,5 @@
 import { EventType, Visibility } from '@grove/tree';
-import type { EventTypeNumber, ReadCaller, TreeApi } from '@grove/tree';
+import type { EventTypeNumber, ReadCaller, Tree } from '@grove/tree';
 import { eventOf } from './change-events';
 import type { AlreadyReplayed, MissedChanges } from './missed-changes';
 import type { SetWatches, WatchToSet } from './watch-requests';
@@ -17,7 +17,7 @@ export class OneShotWatches {
 
   constructor(
     private readonly request: SetWatches,
-    private readonly tree: TreeApi,
+    private readonly tree: Tree,
     private readonly reader: ReadCaller,
     private readonly missed: MissedChanges,
     /** True if the history in memory reaches back to the request's position. */

@@ -1,4 +1,4 @@
-import type { ReadCaller, TreeApi, WatchTableApi } from '@grove/tree';
+import type { ReadCaller, Tree, WatchTable } from '@grove/tree';
 import { END_OF_ZXID, ErrorCode, decodeCursor } from '@grove/wire';
 import type { ChangePosition } from '../ports';
 import type { Emit } from './change-events';
@@ -39,8 +39,8 @@ export function isPersistent({ kind }: WatchToSet): boolean {
  */
 export function* rearm<W>(
   request: SetWatches,
-  tree: TreeApi,
-  table: WatchTableApi<W>,
+  tree: Tree,
+  table: WatchTable<W>,
   watcher: W,
   emit: Emit,
   reader: ReadCaller,

@@ -1,5 +1,5 @@
 import { RequestedValues, textBytes } from '@grove/tree';
-import type { ChangeRecord, ReadCaller, TreeApi } from '@grove/tree';
+import type { ChangeRecord, ReadCaller, Tree } from '@grove/tree';
 import { ByteWriter, END_OF_ZXID, ErrorCode, decodeCursor, encodeCursor, withRemedy } from '@grove/wire';
 import { sha256 } from '@noble/hashes/sha2';
 import type { WatchCall, WatchSink } from '../api';
@@ -385,7 +385,7 @@ export class WatchStreams {
     else this.fail(stream, ErrorCode.CONNECTIONLOSS, NOT_FRESH, RETRY_AFTER_MS);
   }
 
-  private advance(stream: Stream, tree: TreeApi, recordAt: (position: number) => SharedEvents, nowMs: number, records: number): void {
+  private advance(stream: Stream, tree: Tree, recordAt: (position: number) => SharedEvents, nowMs: number, records: number): void {
     const history = tree.history;
     const until = Math.min(history.nextPosition, stream.position + records);
     // The buffer for encoded events is allocated lazily, because most streams have no events in most ticks.
@@ -420,7 +420,7 @@ export class WatchStreams {
   }
 
   /** Returns true if memory lacks a value for an event of the stream's next change, as it does for the changes in a snapshot. */
-  private needsValuesFromDisk(stream: Stream, tree: TreeApi, change: ChangeRecord): boolean {
+  private needsValuesFromDisk(stream: Stream, tree: Tree, change: ChangeRecord): boolean {
     const { position, requestedValues } = stream;
     if (requestedValues === 0 || position < stream.valuesGoneBefore || tree.valuesAt(position) !== null) return false;
     // A replica that is configured to keep no values must not run a query for every live event.
@@ -499,7 +499,7 @@ function detached(call: WatchCall): WatchCall {
 }
 
 /** Emits the events of a change that the stream has requested and may receive. */
-function forEachEvent({ call, reader }: Stream, tree: TreeApi, change: ChangeRecord, emit: Emit): void {
+function forEachEvent({ call, reader }: Stream, tree: Tree, change: ChangeRecord, emit: Emit): void {
   replay(call.recursive ? 'persistentRecursive' : 'persistent', call.path, change, (type, path, zxid) => {
     if ((call.types.length === 0 || call.types.includes(type)) && mayReceive(tree, reader, change, type)) emit(type, path, zxid);
   });
@@ -515,7 +515,7 @@ function requiredZxidOf({ minZxid, startCursor }: WatchCall): number {
 }
 
 /** Advances the stream's cursor to the applied zxid if the stream has examined every change. */
-function advanceToApplied(stream: Stream, tree: TreeApi): void {
+function advanceToApplied(stream: Stream, tree: Tree): void {
   if (stream.position !== tree.history.nextPosition || tree.appliedZxid < stream.zxid) return;
   stream.zxid = tree.appliedZxid;
   stream.ordinal = END_OF_ZXID;

@@ -5,7 +5,7 @@ import { memberContextOf } from '@grove/engine/dist/testing/engine-context';
 import { importedZnode, requestImport } from '@grove/engine/dist/testing/import-batches';
 import { ROOT, awaitSuccess, requestChange, superuser } from '@grove/engine/dist/testing/member-commands';
 import { create, TestCluster } from '@grove/engine/dist/testing/test-cluster';
-import { summaryOf, type TreeApi } from '@grove/tree';
+import { summaryOf } from '@grove/tree';
 import { decodeUtf8, encodeUtf8, ErrorCode, Right, type ImportBatch } from '@grove/wire';
 import type { ChangeSource } from '../history-source';
 import { Moments } from '../query/moments';

@@ -4,14 +4,14 @@ import { readUtf8, utf8Bytes } from '../memory/utf8';
 import { Field, NumberField } from '../memory/znode-columns';
 import type { PolicyZnode } from '../policy/policy-znode';
 import { CONFIG_ROW, ROOT_ROW, type TreeState } from '../state/tree-state';
-import type { ImportsApi, SessionView } from '../types';
+import type { SessionView } from '../types';
 import { whyClosed } from './import-executor';
 
 const NO_BYTES = new Uint8Array(0);
 const OPEN_ACL: readonly Acl[] = [];
 
 /** Presents the state in the form in which it is imported, so that it can be compared with ZooKeeper's. */
-export class ImportView implements ImportsApi {
+export class ImportView {
   constructor(
     private readonly state: TreeState,
     private readonly policyZnode: PolicyZnode,
@@ -21,14 +21,17 @@ export class ImportView implements ImportsApi {
     return this.state.imports.phase;
   }
 
+  /** The zxid at which the import finished, or 0. Every imported zxid is lower. */
   get finishedZxid(): number {
     return this.state.imports.finishedZxid;
   }
 
+  /** ZooKeeper's last zxid at the finish, or after a handover the zxid of the snapshot that it got. It is 0 below feature level 5. */
   get lastSourceZxid(): number {
     return this.state.imports.lastSourceZxid;
   }
 
+  /** Returns the reason why this cluster accepts no further batch of any run, or null. */
   whyClosed(): string | null {
     return whyClosed(this.state, this.policyZnode);
   }
@@ -37,6 +40,7 @@ export class ImportView implements ImportsApi {
     return this.state.sessions.imported(zookeeperId);
   }
 
+  /** Returns the imported sessions that have not ended. */
   sessions(): ImportedSession[] {
     const found: ImportedSession[] = [];
     for (const { zookeeperId, timeoutMs } of this.state.sessions.values()) {
@@ -45,11 +49,16 @@ export class ImportView implements ImportsApi {
     return found;
   }
 
+  /**
+   * Returns a znode's stored fields, or null if it does not exist or is Grove's own (/zookeeper/config and the access policy). The data is
+   * a view that is valid until the next change to the tree.
+   */
   znode(path: string): ImportedZnode | null {
     const row = this.state.store.rowOf(utf8Bytes(path));
     return row === 0 || this.isOwn(row) ? null : this.znodeAt(row);
   }
 
+  /** Yields every znode that `znode` returns, parents first. The tree must not change meanwhile. */
   *znodes(): Iterable<ImportedZnode> {
     const { columns } = this.state.store;
     for (let row = ROOT_ROW; row !== 0;) {

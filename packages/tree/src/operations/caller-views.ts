@@ -3,7 +3,7 @@ import { writeUtf8 } from '../memory/utf8';
 import { SubtreeFlag } from '../policy/grants';
 import type { ResolvedPrincipal } from '../policy/principals';
 import type { SessionTable } from '../state/session-table';
-import { Visibility, type CallersApi, type EntryView, type PolicyView, type ReadCaller } from '../types';
+import { Visibility, type EntryView, type PolicyView, type ReadCaller } from '../types';
 import { Permission, type AccessCheck } from './access-check';
 import { rightToRead } from './command-executor';
 import { isRead } from './operation';
@@ -12,7 +12,7 @@ import type { OperationDecoder } from './operation-decoder';
 const NO_IDENTITIES: readonly string[] = [];
 
 /** Evaluates the access policy outside the execution of an operation, namely for watch events, logins and replayed responses. */
-export class CallerViews implements CallersApi {
+export class CallerViews {
   /** The most recently checked path. Its encoded form is cached, because the same change is checked for many watchers. */
   private path = '';
   private pathBytes = new Uint8Array(1024);
@@ -32,6 +32,7 @@ export class CallerViews implements CallersApi {
     return this.access.policyZnode.principals.of(this.sessions.get(sessionId)?.identities ?? NO_IDENTITIES, identities);
   }
 
+  /** Returns how much of the znode at `path` the caller may see, as a `Visibility` value. */
   visibilityOf(path: string, caller: ReadCaller): number {
     const grants = this.policy === null ? null : this.principalOf(caller).grants;
     if (grants === null) return Visibility.full;

@@ -15,7 +15,6 @@ import type { UndoLog } from '../state/undo-log';
 import type { ZnodeStore } from '../state/znode-store';
 import type { TreeOptions } from '../types';
 import { Permission, type AccessCheck } from './access-check';
-import type { CreationContext, DeletionContext } from './command-context';
 import { CHECK_FIELD, CHECK_NOT_EXISTS_FIELD, type Operation } from './operation';
 import type { ValueRecorder } from './value-recorder';
 import { ZnodeCreation } from './znode-creation';
@@ -32,7 +31,7 @@ const PATH_BYTES_MAX = 1024 * 1024 - 1;
  *
  * All validation runs before any state is changed.
  */
-export class CommandExecutor implements CreationContext, DeletionContext {
+export class CommandExecutor {
   /** Row number of the znode that the last successful operation created, changed or read. A delete does not set it. */
   row = 0;
   /** Error message that accompanies the error code. It is stored in replicated state and hashed, so existing messages must not change. */

@@ -8,7 +8,7 @@ const SLASH = 0x2f;
 
 /**
  * Counts the session's ephemeral znodes at or under the path `below`, and lists at most `max` of their paths. Implements
- * `TreeApi.ephemeralsOf`.
+ * `Tree.ephemeralsOf`.
  */
 export function ownedEphemerals({ columns, arena }: ZnodeStore, session: Session, below: string, max: number): OwnedEphemerals {
   const prefix = encodeUtf8(below === '/' ? '' : below);

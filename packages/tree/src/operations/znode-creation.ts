@@ -13,7 +13,7 @@ import type { ZnodeStore } from '../state/znode-store';
 import { CREATED_PARENTS_MAX, TTL_MS_MAX } from '../tree-limits';
 import { Permission, type AccessCheck } from './access-check';
 import { AclRequest } from './acl-request';
-import type { CreationContext } from './command-context';
+import type { CommandExecutor } from './command-executor';
 import type { Operation } from './operation';
 
 const SEQUENCE_DIGITS = 10;
@@ -34,7 +34,7 @@ export class ZnodeCreation {
   private missing = 0;
 
   constructor(
-    private readonly commands: CreationContext,
+    private readonly commands: CommandExecutor,
     private readonly store: ZnodeStore,
     private readonly access: AccessCheck,
     private readonly quotas: QuotaTable,

@@ -7,7 +7,7 @@ import { LAST_RESERVED_ROW, ROOT_ROW } from '../state/tree-state';
 import type { ZnodeStore } from '../state/znode-store';
 import { SUBTREE_DELETIONS_MAX } from '../tree-limits';
 import { Permission, type AccessCheck } from './access-check';
-import type { DeletionContext } from './command-context';
+import type { CommandExecutor } from './command-executor';
 import type { Operation } from './operation';
 
 /** Implements delete for a single znode or an entire subtree. */
@@ -18,7 +18,7 @@ export class ZnodeDeletion {
   private deletedBySubtrees = 0;
 
   constructor(
-    private readonly commands: DeletionContext,
+    private readonly commands: CommandExecutor,
     private readonly store: ZnodeStore,
     private readonly access: AccessCheck,
   ) {}

@@ -1,4 +1,5 @@
 import { Feature } from '../feature-level';
+import type { ImportView } from '../imports/import-view';
 import type { PathIndex } from '../memory/path-index';
 import { PathScan } from '../memory/path-scan';
 import { RecordReader } from '../memory/record-codec';
@@ -9,7 +10,7 @@ import { QUOTA_ZNODE_PATH_BYTES_MIN } from '../state/quota-znodes';
 import { ReapableZnodes } from '../state/reapable-znodes';
 import { REQUEST_ID_BYTES } from '../state/request-ids';
 import { RESERVED_PATHS, ROOT_ROW, TreeState } from '../state/tree-state';
-import type { ImportsApi, TreeOptions } from '../types';
+import type { TreeOptions } from '../types';
 import { RecordType, NO_DATA_FLAG, SnapshotFormat, readSummary } from './snapshot-format';
 
 /**
@@ -191,7 +192,7 @@ export class StateLoader {
   }
 
   /** Valid after the header has been added. */
-  get imports(): Pick<ImportsApi, 'phase' | 'finishedZxid'> {
+  get imports(): Pick<ImportView, 'phase' | 'finishedZxid'> {
     return this.state.imports;
   }
 

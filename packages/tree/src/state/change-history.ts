@@ -1,7 +1,7 @@
 import { copyBytes } from '../memory/byte-arena';
 import { invalidReference } from '../memory/invalid-reference';
 import { readUtf8, utf8Bytes } from '../memory/utf8';
-import type { ChangeKind, ChangeReader, ChangeRecord, HistoryApi } from '../types';
+import type { ChangeKind, ChangeReader, ChangeRecord } from '../types';
 import type { AclTable } from './acl-table';
 
 /**
@@ -63,11 +63,22 @@ export interface HistoryTail {
   readonly firstZxid: number;
 }
 
-export class ChangeHistory implements HistoryApi {
+/** The members of the history that may be used outside the tree. */
+export type HistoryView = Readonly<
+  Pick<ChangeHistory, 'firstZxid' | 'heldBytes' | 'oldestPosition' | 'nextPosition' | 'at' | 'positionAfter' | 'setReader' | 'drain'>
+>;
+
+/** A size-limited list of change records, oldest first. */
+export class ChangeHistory {
+  /**
+   * Position of the oldest retained record. The retained records are at positions [oldestPosition, nextPosition), and `nextPosition` is
+   * also the number of changes ever recorded.
+   */
   oldestPosition = 0;
   nextPosition = 0;
+  /** All changes from this zxid on are retained. */
   firstZxid = 1;
-  /** Total size of the retained records: their path bytes plus RECORD_BYTES each. */
+  /** Total size of the retained records, as counted against the history's size limit: their path bytes plus RECORD_BYTES each. */
   heldBytes = 0;
 
   private segments: HistorySegment[] = [];
@@ -125,11 +136,13 @@ export class ChangeHistory implements HistoryApi {
     }
   }
 
+  /** Sets the reader of all later records, or removes it. A record is passed to the reader by `drain`, or else before it is dropped. */
   setReader(reader: ChangeReader | null): void {
     this.reader = reader;
     this.unreadPosition = this.nextPosition;
   }
 
+  /** Passes the records that the reader has not received yet. */
   drain(): void {
     while (this.reader !== null && this.unreadPosition < this.nextPosition) {
       const segment = this.segmentOf(this.unreadPosition);
@@ -147,6 +160,7 @@ export class ChangeHistory implements HistoryApi {
     return copy;
   };
 
+  /** Returns the record at a position. This allocates strings, so call it only if there are watchers. */
   at(position: number): ChangeRecord {
     const segment = this.segmentOf(position);
     const index = position - segment.firstPosition;
@@ -160,6 +174,7 @@ export class ChangeHistory implements HistoryApi {
     };
   }
 
+  /** Returns the first position whose (zxid, ordinal) is greater than the given pair. */
   positionAfter(zxid: number, ordinal: number): number {
     let low = this.oldestPosition;
     let high = this.nextPosition;

@@ -13,7 +13,7 @@ import {
   type QuotaZnode,
 } from './quota-znodes';
 import type { UndoLog } from './undo-log';
-import type { RowObserver, ZnodeStore } from './znode-store';
+import type { ZnodeStore } from './znode-store';
 
 /** Maximum number of quotas. */
 export const QUOTAS_MAX = 10_000;
@@ -48,7 +48,7 @@ export interface QuotaEntry {
  * Usage comes from the descendant counts that every znode keeps, so setting a quota does not scan its subtree. Usage is written to the
  * `zookeeper_stats` znodes after each log entry.
  */
-export class QuotaTable implements RowObserver {
+export class QuotaTable {
   private readonly byPath = new Map<string, QuotaEntry>();
   /** Quotas indexed by the hash of their path. The quota on `/` is kept in `root` instead. */
   private readonly byHash = new Map<number, QuotaEntry[]>();
@@ -101,6 +101,10 @@ export class QuotaTable implements RowObserver {
     return znode?.kind === 'limits' ? this.validateNewQuota(znode.path) : '';
   }
 
+  /**
+   * Called after a znode is created, changed or deleted. The znode's path and data are readable during the call, even if it was just
+   * deleted.
+   */
   rowChanged(row: number, exists: boolean): void {
     const { columns, arena } = this.store;
     const length = columns.get(row, Field.pathLength);
@@ -121,6 +125,7 @@ export class QuotaTable implements RowObserver {
     }
   }
 
+  /** Called after a znode's data is replaced by data of the same length. */
   dataOverwritten(row: number): void {
     const znode = this.byPath.size === 0 ? null : this.quotaZnodeIn(row);
     if (znode !== null) {

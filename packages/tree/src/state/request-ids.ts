@@ -1,6 +1,5 @@
 import { ByteReader } from '@grove/wire';
 import { invalidReference } from '../memory/invalid-reference';
-import type { RequestIdView } from '../types';
 import { ItemSeed, type DigestSum, type ItemHasher } from './digest';
 import { authenticatedNames } from './identity';
 
@@ -62,12 +61,17 @@ export class RequestIdSegment {
   }
 }
 
-export class RequestIds implements RequestIdView {
+export class RequestIds {
   /** Position of the oldest retained record. The retained records are at positions [oldestPosition, nextPosition). */
   oldestPosition = 0;
   nextPosition = 0;
   heldBytes = 0;
+  /** No ID that was recorded after this zxid has been evicted. */
   forgottenZxid = 0;
+  /**
+   * True from the first eviction at feature level 5. The tree then refuses a write whose ID may have been evicted. Until then,
+   * `forgottenZxid` is a local upper bound, and the leader must keep such writes out of the log.
+   */
   isForgottenZxidReplicated = false;
   /** Error code stored in the record that the last successful `find` located. */
   foundCode = 0;
@@ -95,11 +99,16 @@ export class RequestIds implements RequestIdView {
     else this.forgottenZxid = this.count === 0 ? snapshotZxid : this.zxidAt(this.oldestPosition) - 1;
   }
 
+  /** Returns the zxid at which an ID was recorded, or null if the ID is not retained. */
   zxidOf(id: Uint8Array): number | null {
     const position = this.count === 0 ? undefined : this.positions.get(keyOf(id));
     return position === undefined ? null : this.zxidAt(position);
   }
 
+  /**
+   * Returns true if an ID recorded at or after `fromZxid` may be evicted once `addedRecords` more IDs are recorded and log time reaches
+   * `timeMs`. Assumes that the added responses take less than half of the size limit.
+   */
   mayForget(fromZxid: number, addedRecords: number, timeMs: number): boolean {
     if (this.forgottenZxid >= fromZxid) return true;
     let position = this.oldestPosition;
@@ -302,3 +311,6 @@ export function hashRecord(hasher: ItemHasher, segment: RequestIdSegment, index:
 function keyOf(id: Uint8Array): string {
   return String.fromCharCode(...id);
 }
+
+/** The retained request IDs, read-only. IDs are evicted in the order in which they were recorded. */
+export type RequestIdView = Readonly<Pick<RequestIds, 'forgottenZxid' | 'isForgottenZxidReplicated' | 'zxidOf' | 'mayForget'>>;

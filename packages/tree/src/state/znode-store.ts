@@ -6,6 +6,7 @@ import { Field, HASHED_START, NO_DATA_LOW, NumberField, RowKind, STRIDE, ZnodeCo
 import { AclTable } from './acl-table';
 import type { DigestSum, ItemHasher } from './digest';
 import { ItemSeed } from './digest';
+import type { QuotaTable } from './quota-table';
 import { ReapableZnodes } from './reapable-znodes';
 import type { Session, SessionTable } from './session-table';
 
@@ -15,17 +16,6 @@ const { min } = Math;
 export interface RowSaver {
   beforeRowChange(row: number): void;
   rowCreated(row: number): void;
-}
-
-/** Observes creations, data changes and deletions of znodes, including those caused by a rollback. */
-export interface RowObserver {
-  /**
-   * Called after a znode is created, changed or deleted. The znode's path and data are readable during the call, even if it was just
-   * deleted.
-   */
-  rowChanged(row: number, exists: boolean): void;
-  /** Called after a znode's data is replaced by data of the same length. */
-  dataOverwritten(row: number): void;
 }
 
 /**
@@ -52,7 +42,8 @@ export class ZnodeStore {
   ruleMatchCache: RowCache | null = null;
   znodeCount = 0;
   saver: RowSaver | null = null;
-  observer: RowObserver | null = null;
+  /** Observes creations, data changes and deletions of znodes, including those caused by a rollback. */
+  observer: QuotaTable | null = null;
 
   constructor(
     private readonly sessions: SessionTable,

@@ -4,7 +4,7 @@ import { ErrorCode } from '@grove/wire';
 import { PAUSE_MS_MAX, TURN_MS, missedEventsPort } from './missed-events';
 import { QueryCall, STALLED_MS } from './query-call';
 import type { QueryDeps } from './query-deps';
-import type { QueryRunner } from './query-process';
+import type { QueryProcess } from './query-process';
 import { LONG_MS, QuerySlots } from './query-slots';
 
 jest.mock('node:timers/promises', () => ({ setTimeout: (ms: number) => new Promise((resolve) => setTimeout(resolve, ms)) }));
@@ -44,7 +44,7 @@ function replica() {
   const deps: QueryDeps = {
     history: { info: () => info, flush: () => state.flush },
     slots: new QuerySlots(2, 1),
-    runner: { run } as QueryRunner,
+    runner: { run } as QueryProcess,
   };
   return Object.assign(state, { deps });
 }

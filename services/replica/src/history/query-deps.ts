@@ -1,5 +1,5 @@
 import type { HistoryInfo } from '@grove/wire';
-import type { QueryRunner } from './query-process';
+import type { QueryProcess } from './query-process';
 import type { QuerySlots } from './query-slots';
 
 /** The part of the history's recording that queries depend on. */
@@ -13,7 +13,7 @@ export interface RecordedHistory {
 export interface QueryDeps {
   readonly history: RecordedHistory;
   readonly slots: QuerySlots;
-  readonly runner: QueryRunner;
+  readonly runner: QueryProcess;
 }
 
 /** Flushes the history up to `zxid`. Rejects as soon as `signal` is aborted, even if the disk hangs. */

@@ -20,11 +20,6 @@ const CRASHED: QueryFailure = {
   message: "the history query process exited unexpectedly: repeat the call, and see the replica's log",
 };
 
-/** Runs queries. A query yields its parts, and throws a `HistoryError` if it fails or the reason of `signal` if that is aborted. */
-export interface QueryRunner {
-  run<Each extends Query>(query: Each, view: QueryView, signal: AbortSignal): AsyncIterable<PartOf<Each['type']>>;
-}
-
 /** The events of one query that its consumer has not taken yet. There are at most two. */
 class Inbox {
   readonly events: Exclude<QueryEvent, { type: 'beat' }>[] = [];
@@ -48,7 +43,7 @@ class Child extends SupervisedChild<QueryCommand> {
 }
 
 /** Runs queries in a child process, which starts on demand and stops when idle. If it exits, only its current queries fail. */
-export class QueryProcess implements QueryRunner {
+export class QueryProcess {
   private child: Child | null = null;
   private idleTimer: NodeJS.Timeout | undefined;
   private lastId = 0;
@@ -61,7 +56,10 @@ export class QueryProcess implements QueryRunner {
     private readonly idleMs = IDLE_MS,
   ) {}
 
-  /** The iteration ends only after the query has stopped in the process, so that a cancelled query still counts as running until then. */
+  /**
+   * Yields the parts of a query. Throws a `HistoryError` if the query fails, or the reason of `signal` if that is aborted. The iteration
+   * ends only after the query has stopped in the process, so that a cancelled query still counts as running until then.
+   */
   async *run<Each extends Query>(query: Each, view: QueryView, signal: AbortSignal): AsyncGenerator<PartOf<Each['type']>> {
     signal.throwIfAborted();
     clearTimeout(this.idleTimer);

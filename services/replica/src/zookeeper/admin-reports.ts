@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { TLSSocket } from 'node:tls';
 import { formatRemoteAddress } from '../connections/caller-identity';
 import type { Json, JsonObject } from './admin-json';
-import type { ConnectionHandle } from './connection-handle';
+import type { ZooKeeperConnection } from './connection';
 import { EMULATED_VERSION, groupPairs, modeOf, outstanding, type ServerFacts } from './server-facts';
 
 /** The bodies of the AdminServer commands, with the field names of ZooKeeper 3.9. */
@@ -95,7 +95,7 @@ export function connections(facts: ServerFacts): JsonObject {
   });
 }
 
-function listConnections(facts: ServerFacts, describe: (connection: ConnectionHandle) => JsonObject): JsonObject {
+function listConnections(facts: ServerFacts, describe: (connection: ZooKeeperConnection) => JsonObject): JsonObject {
   const all = [...facts.state().connections];
   return {
     connections: all.filter(({ socket }) => !(socket instanceof TLSSocket)).map(describe),
@@ -103,7 +103,7 @@ function listConnections(facts: ServerFacts, describe: (connection: ConnectionHa
   };
 }
 
-function connectionSummary({ socket, statistics, sessionId, outstanding }: ConnectionHandle): JsonObject {
+function connectionSummary({ socket, statistics, sessionId, outstanding }: ZooKeeperConnection): JsonObject {
   return {
     remote_socket_address: formatRemoteAddress(socket),
     interest_ops: sessionId === 0 ? 0 : 1,

@@ -1,7 +1,7 @@
 import type { EngineApi } from '@grove/engine';
 import type { TotalBacklog } from '../connections/write-backlog';
 import type { KerberosService } from '../kerberos/kerberos-service';
-import type { ConnectionHandle } from './connection-handle';
+import type { ZooKeeperConnection } from './connection';
 import type { IgnoredLocks } from './ignored-locks';
 import type { ShownSessionIds } from './shown-session-ids';
 
@@ -42,5 +42,5 @@ export interface ConnectionServices {
   readonly reconfigDistance: (() => number) | null;
   /** Returns the response to a four-letter-word command, or null if the command is unknown. */
   runFourLetterWord(word: string): string | Promise<string> | null;
-  closed(connection: ConnectionHandle): void;
+  closed(connection: ZooKeeperConnection): void;
 }

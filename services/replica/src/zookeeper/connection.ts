@@ -21,7 +21,6 @@ import { WriteBacklog } from '../connections/write-backlog';
 import { inActiveScope } from '../process/fault-scope';
 import { countSessionStream } from '../process/v8-settings';
 import { logClampedTimeout } from '../process/misdirected-clients';
-import type { ConnectionHandle } from './connection-handle';
 import type { ConnectionServices } from './connection-services';
 import { LockObserver } from './lock-observer';
 import { ReplySource, PendingReplies } from './pending-replies';
@@ -82,8 +81,9 @@ const PING_MS = 1_000;
  * Writes carry no sequence numbers, because ZooKeeper clients never resend requests after a lost connection. While the connection lasts,
  * the replica itself ensures that each write is applied once, even across leader changes.
  */
-export class ZooKeeperConnection implements ClientSink, FrameListener, ConnectionHandle {
+export class ZooKeeperConnection implements ClientSink, FrameListener {
   readonly statistics: ConnectionStatistics;
+  /** Grove's ID of the connection's session, or 0 if it has no session. */
   sessionId = 0;
   timeoutMs = 0;
   /** The timeout that the client requested for a new session, or 0. */
@@ -168,6 +168,7 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
     socket.once('close', () => this.onSocketClosed());
   }
 
+  /** Number of unanswered requests. */
   get outstanding(): number {
     return this.pending.length;
   }
@@ -624,7 +625,7 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
     if (stream !== null) setImmediate(() => stream.disconnected());
   }
 
-  /** Closes the connection because the replica is shutting down. */
+  /** Closes the connection after its pending output has been sent, because the replica is shutting down. */
   close(): void {
     this.disconnect();
   }

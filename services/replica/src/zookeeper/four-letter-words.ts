@@ -3,7 +3,7 @@ import { logDisabledWord } from '../process/misdirected-clients';
 import { fourLetterWords } from '../configuration/zookeeper-words';
 import { formatRemoteAddress } from '../connections/caller-identity';
 import { zooKeeperConfig } from './config-text';
-import type { ConnectionHandle } from './connection-handle';
+import type { ZooKeeperConnection } from './connection';
 import { EMULATED_VERSION, NOT_SERVING, PATH_WORDS, environment, groupPairs, modeOf, outstanding, type ServerFacts } from './server-facts';
 
 /** Implements the four-letter-word commands enabled by `--four-letter-words`, in ZooKeeper's output format. */
@@ -84,7 +84,7 @@ export class FourLetterWords {
     ]);
   }
 
-  private clients(line: (connection: ConnectionHandle) => string): string {
+  private clients(line: (connection: ZooKeeperConnection) => string): string {
     return [...this.facts.state().connections].map((connection) => ` ${line(connection)}\n`).join('');
   }
 
@@ -160,12 +160,12 @@ function grouped(pairs: readonly (readonly [string, string])[]): string {
   return [...groupPairs(pairs)].map(([key, values]) => `${key}\n${values.map((value) => `\t${value}\n`).join('')}`).join('');
 }
 
-function connectionSummary({ socket, statistics, outstanding, sessionId }: ConnectionHandle): string {
+function connectionSummary({ socket, statistics, outstanding, sessionId }: ZooKeeperConnection): string {
   const { packetsReceived, packetsSent } = statistics;
   return `/${formatRemoteAddress(socket)}[${sessionId === 0 ? 0 : 1}](queued=${outstanding},recved=${packetsReceived},sent=${packetsSent})`;
 }
 
-function full(connection: ConnectionHandle, shownId: string, nowMs: number): string {
+function full(connection: ZooKeeperConnection, shownId: string, nowMs: number): string {
   const { statistics, sessionId, timeoutMs } = connection;
   if (sessionId === 0) return connectionSummary(connection);
   const { latency, lastXid, lastZxid, lastOperation } = statistics;

@@ -4,7 +4,7 @@ import type { EngineApi, EngineStatus } from '@grove/engine';
 import { votersOf } from '@grove/raft';
 import type { Configuration } from '../configuration/configuration';
 import { release, version } from '../version';
-import type { ConnectionHandle } from './connection-handle';
+import type { ZooKeeperConnection } from './connection';
 import { fileDescriptors, directoryBytes } from './host-stats';
 import type { ShownSessionIds } from './shown-session-ids';
 import type { ServerStatistics } from './statistics';
@@ -23,7 +23,7 @@ export interface ServerState {
   readonly tlsPort: number | null;
   /** Offset from the gRPC port to the ZooKeeper port, or null if members' client addresses are not published. */
   readonly distance: number | null;
-  readonly connections: ReadonlySet<ConnectionHandle>;
+  readonly connections: ReadonlySet<ZooKeeperConnection>;
   readonly sessionIds: ShownSessionIds;
   readonly nowMs: number;
 }
@@ -121,7 +121,7 @@ export function modeOf({ role, ready, config }: EngineStatus): string {
   return role === 'leader' ? 'leader' : role === 'learner' ? 'observer' : 'follower';
 }
 
-export function outstanding(connections: ReadonlySet<ConnectionHandle>): number {
+export function outstanding(connections: ReadonlySet<ZooKeeperConnection>): number {
   let sum = 0;
   for (const connection of connections) sum += connection.outstanding;
   return sum;

@@ -15,7 +15,6 @@ import { RefusalLog } from '../process/refusal-log';
 import { aheadClientReporter } from './ahead-clients';
 import { parseMembers, zooKeeperConfig } from './config-text';
 import { OUTSTANDING_MAX, ZooKeeperConnection } from './connection';
-import type { ConnectionHandle } from './connection-handle';
 import type { ConnectionServices } from './connection-services';
 import { FourLetterWords } from './four-letter-words';
 import type { SuspendableListener } from './gated-port';
@@ -38,7 +37,7 @@ export class ZooKeeperServer {
   private readonly acceptor: ConnectionAcceptor;
   /** The listener of `--zookeeper-tls-port`, or null. `port` is the configured port until it is bound. */
   private readonly tlsListener: { readonly acceptor: ConnectionAcceptor; port: number } | null;
-  private readonly connections = new Set<ConnectionHandle>();
+  private readonly connections = new Set<ZooKeeperConnection>();
   private readonly addressLimit: AddressLimit;
   private readonly statistics: ServerStatistics;
   private readonly words: FourLetterWords;

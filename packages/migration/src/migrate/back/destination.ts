@@ -1,4 +1,4 @@
-import type { ImportsApi } from '@grove/tree';
+import type { ImportView } from '@grove/tree';
 import { isQuorum } from '../../ensemble/membership';
 import type { DirectoryListing } from '../../writing/directory-listing';
 import type { Context } from '../context';
@@ -32,7 +32,7 @@ export class Destination {
   }
 
   /** Finds what would make the servers lose data, or serve anything but the cluster's state. */
-  async assess(context: Context, clusterId: string, imports: ImportsApi, result: Assessment, signal: AbortSignal): Promise<void> {
+  async assess(context: Context, clusterId: string, imports: ImportView, result: Assessment, signal: AbortSignal): Promise<void> {
     const { source, listings } = this;
     for (const reason of await whyUnwritable(source)) result.find('blocker', 'files', reason);
     const noQuorum = this.whyNoQuorum();
@@ -79,7 +79,7 @@ export class Destination {
 async function assessUnfenced(
   context: Context,
   source: Source,
-  imports: ImportsApi,
+  imports: ImportView,
   result: Assessment,
   signal: AbortSignal,
 ): Promise<void> {

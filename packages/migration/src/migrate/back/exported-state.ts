@@ -1,4 +1,4 @@
-import type { TreeApi } from '@grove/tree';
+import type { Tree } from '@grove/tree';
 import type { ImportedSession, ImportedZnode } from '@grove/wire';
 import type { Content } from '../source/selection';
 
@@ -7,7 +7,7 @@ export class ExportedState implements Content {
   /** The sessions that were opened on Grove. ZooKeeper does not accept their passwords. */
   readonly ownSessions: { readonly id: number; readonly timeoutMs: number; readonly ephemeralCount: number }[] = [];
 
-  constructor(readonly tree: TreeApi) {
+  constructor(readonly tree: Tree) {
     tree.forEachSession(({ id, zookeeperId, timeoutMs, ephemeralCount }) => {
       if (zookeeperId === null) this.ownSessions.push({ id, timeoutMs, ephemeralCount });
     });

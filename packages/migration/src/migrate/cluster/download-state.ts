@@ -1,6 +1,6 @@
 import { ErrorCode, GroveError, saveSnapshot } from '@grove/client';
 import { SnapshotLoader } from '@grove/tree';
-import type { ImportsApi, TreeApi } from '@grove/tree';
+import type { ImportView, Tree } from '@grove/tree';
 import type { Context } from '../context';
 import { OperatorError } from '../../operator-error';
 import { megabytes } from '../wording';
@@ -9,8 +9,8 @@ import { megabytes } from '../wording';
 const TREE_OPTIONS = { maxDataBytes: 0, maxMultiParts: 0, historyMaxBytes: 16 * 1024 * 1024 };
 
 export interface ClusterState {
-  readonly tree: TreeApi;
-  readonly imports: ImportsApi;
+  readonly tree: Tree;
+  readonly imports: ImportView;
   readonly zxid: number;
   readonly znodes: number;
 }
