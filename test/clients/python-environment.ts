@@ -1,7 +1,7 @@
 import { spawnSync, type SpawnSyncReturns } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
 import { repositoryRoot } from '../cluster/repository';
 
 /**
@@ -10,21 +10,28 @@ import { repositoryRoot } from '../cluster/repository';
  */
 export function pythonWith(requirements: string): { readonly python: string } | { readonly missing: string } {
   const version = createHash('sha256').update(readFileSync(requirements)).digest('hex').slice(0, 12);
-  const directory = join(repositoryRoot, '.grove', `python-${version}`);
-  const python = join(directory, 'bin', 'python');
-  const complete = join(directory, 'complete');
-  if (existsSync(complete)) return { python };
-  rmSync(directory, { recursive: true, force: true });
-  mkdirSync(directory, { recursive: true });
+  const link = join(repositoryRoot, '.grove', `venv-${version}`);
+  const python = join(link, 'bin', 'python');
+  if (existsSync(link)) return { python };
+  // Several processes may install at once, so each uses its own directory. It is linked instead of renamed, because its scripts name it.
+  mkdirSync(dirname(link), { recursive: true });
+  const directory = mkdtempSync(`${link}-`);
   const steps: readonly (readonly [string, readonly string[]])[] = [
     ['python3', ['-m', 'venv', directory]],
-    [python, ['-m', 'pip', 'install', '--quiet', '--disable-pip-version-check', '-r', requirements]],
+    [join(directory, 'bin', 'python'), ['-m', 'pip', 'install', '--quiet', '--disable-pip-version-check', '-r', requirements]],
   ];
   for (const [file, args] of steps) {
     const done = spawnSync(file, args, { encoding: 'utf8' });
-    if (done.status !== 0) return { missing: `"${file} ${args.join(' ')}" failed:\n${outputOf(done)}` };
+    if (done.status === 0) continue;
+    rmSync(directory, { recursive: true });
+    return { missing: `"${file} ${args.join(' ')}" failed:\n${outputOf(done)}` };
   }
-  writeFileSync(complete, '');
+  try {
+    symlinkSync(basename(directory), link);
+  } catch (error) {
+    rmSync(directory, { recursive: true });
+    if (!existsSync(link)) throw error;
+  }
   return { python };
 }
 

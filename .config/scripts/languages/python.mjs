@@ -1,8 +1,8 @@
 /** The checks and fixes for Python code. The tools are installed once, into a virtual environment under `.grove/`. */
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
 import { repositoryRoot, SetupError } from '../setup.mjs';
 
 const project = join(repositoryRoot, 'packages', 'python');
@@ -42,22 +42,28 @@ export function fixes() {
 }
 
 /**
- * Returns the interpreter of the environment. The tests use the same directory (test/clients/python-environment.ts).
+ * Returns the interpreter of the environment. The tests use the same one, and may install it at the same time
+ * (test/clients/python-environment.ts).
  * @returns {string}
  */
 function pythonWithTools() {
   const version = createHash('sha256').update(readFileSync(requirements)).digest('hex').slice(0, 12);
-  const directory = join(repositoryRoot, '.grove', `python-${version}`);
-  const python = join(directory, 'bin', 'python');
-  const complete = join(directory, 'complete');
-  if (existsSync(complete)) return python;
-  rmSync(directory, { recursive: true, force: true });
+  const link = join(repositoryRoot, '.grove', `venv-${version}`);
+  const python = join(link, 'bin', 'python');
+  if (existsSync(link)) return python;
+  mkdirSync(dirname(link), { recursive: true });
+  const directory = mkdtempSync(`${link}-`);
   for (const [file, ...args] of [
     ['python3', '-m', 'venv', directory],
-    [python, '-m', 'pip', 'install', '--quiet', '--disable-pip-version-check', '-r', requirements],
+    [join(directory, 'bin', 'python'), '-m', 'pip', 'install', '--quiet', '--disable-pip-version-check', '-r', requirements],
   ]) {
     if (spawnSync(file, args, { stdio: 'inherit' }).status !== 0) throw new SetupError(`Could not install the tools in ${requirements}.`);
   }
-  writeFileSync(complete, '');
+  try {
+    symlinkSync(basename(directory), link);
+  } catch (error) {
+    rmSync(directory, { recursive: true });
+    if (!existsSync(link)) throw error;
+  }
   return python;
 }
