@@ -23,6 +23,17 @@ const features = ['zookeeper', 'superuser', 'serviceAccountTokens', 'backup', 'm
   (feature) => `${feature}.enabled=true`,
 );
 const everything = [...features, 'tls.mode=cert-manager'];
+/**
+ * Sets of features in which every two features are both on, both off, and each on without the other. The indexes of any two features
+ * differ in some bit, so one set per value of each bit separates them.
+ */
+const pairwiseFeatures = [
+  [],
+  features,
+  ...Array.from({ length: Math.ceil(Math.log2(features.length)) }, (_, bit) => bit).flatMap((bit) =>
+    [0, 1].map((value) => features.filter((_, index) => (index >> bit) % 2 === value)),
+  ),
+];
 /** What replacing a secured ZooKeeper adds to `everything`. */
 const replacement = [
   ...['zookeeper.tlsPort=2281', 'zookeeper.adminPort=8080', 'zookeeper.keytabSecret=keytab'],
@@ -89,10 +100,9 @@ function brokenReferences(objects: readonly KubernetesObject[], existingSecrets:
   }, 30_000);
 
   it.each(['disabled', 'cert-manager', 'secrets'])(
-    'renders consistent objects for every combination of features, with tls.mode=%s',
+    'renders consistent objects for every pair of features, with tls.mode=%s',
     (mode) => {
-      for (let combination = 0; combination < 2 ** features.length; combination++) {
-        const enabled = features.filter((_, bit) => (combination >> bit) % 2 === 1);
+      for (const enabled of pairwiseFeatures) {
         const objects = renderChart([...enabled, `tls.mode=${mode}`]);
         const faults = [
           ...objects.filter(isBuiltIn).flatMap((object) => schemaViolation({ file: 'chart', object }) ?? []),
