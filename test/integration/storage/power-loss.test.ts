@@ -29,7 +29,7 @@ const onThisMachine = library === null ? describe.skip : describe;
  * the last sync.
  */
 onThisMachine('power loss of all replicas at once (needs Linux and a C compiler)', () => {
-  test(`every acknowledged write survives (${ROUNDS} rounds on the same data)`, async () => {
+  test(`P5 every acknowledged write survives (${ROUNDS} rounds on the same data, and one in which the replicas are only killed)`, async () => {
     await withPreloadedCluster(
       'power-loss',
       async (cluster) => {
@@ -38,7 +38,10 @@ onThisMachine('power loss of all replicas at once (needs Linux and a C compiler)
           await writeAndLosePower(cluster, `/round${round}`, acknowledged);
           await checkAfterRestart(cluster, acknowledged, READY_MS);
         }
-        expect(acknowledged.size).toBeGreaterThanOrEqual(ROUNDS * WRITES_A_ROUND);
+        // Without a power loss, the replicas also find the writes that they had not synced.
+        await writeAndKill(cluster, '/killed', acknowledged, MANY);
+        await checkAfterRestart(cluster, acknowledged, READY_MS);
+        expect(acknowledged.size).toBeGreaterThanOrEqual((ROUNDS + 1) * WRITES_A_ROUND);
         expect(readdirSync(join(cluster.dataDirectory(1), 'log')).filter((name) => name.startsWith('stretch-')).length).toBeGreaterThan(1);
       },
       SHORT_SEGMENTS,
@@ -165,11 +168,17 @@ function withPreloadedCluster(name: string, body: (cluster: GroveCluster) => Pro
   return withCluster({ name, flags, envOf: (dataDir) => shimEnvironment(library, shimFiles(dataDir)) }, body);
 }
 
-async function writeAndLosePower(
+async function writeAndLosePower(cluster: GroveCluster, root: string, acknowledged: Map<string, string>, amount = MANY): Promise<void> {
+  await writeAndKill(cluster, root, acknowledged, amount);
+  for (const id of cluster.ids) losePower(cluster.dataDirectory(id), shimFiles(cluster.dataDirectory(id)));
+}
+
+/** Kills the replicas under load, so that there are writes in flight at every stage between the client and the disk. */
+async function writeAndKill(
   cluster: GroveCluster,
   root: string,
   acknowledged: Map<string, string>,
-  { workers, writes } = MANY,
+  { workers, writes }: typeof MANY,
 ): Promise<void> {
   const client = new UnaryClient(cluster.endpoint(1));
   await client.create(root);
@@ -179,7 +188,6 @@ async function writeAndLosePower(
   await cluster.killAll();
   await load.stop();
   for (const [path, data] of load.acknowledged) acknowledged.set(path, data);
-  for (const id of cluster.ids) losePower(cluster.dataDirectory(id), shimFiles(cluster.dataDirectory(id)));
 }
 
 /** @throws If the cluster does not restart, or any replica is missing an acknowledged write. */
