@@ -1,7 +1,7 @@
 import { connect, type GroveClient } from '@grove/client';
 import type { Browser, Locator, Page } from 'playwright-core';
 import { GroveCluster } from '../cluster/grove-cluster';
-import { describeInBrowser, startBrowser } from './chromium';
+import { describeInBrowser, startHeadlessShell } from './chromium';
 import { RunningConsole } from './running-console';
 
 const minutes = 60_000;
@@ -15,7 +15,7 @@ describeInBrowser('the History tab in a browser', () => {
   let client: GroveClient;
 
   beforeAll(async () => {
-    [cluster, browser] = await Promise.all([GroveCluster.start({ name: 'console-history', replicas: 1 }), startBrowser()]);
+    [cluster, browser] = await Promise.all([GroveCluster.start({ name: 'console-history', replicas: 1 }), startHeadlessShell()]);
     grove = await RunningConsole.start(cluster.endpoints());
     client = await connect({ endpoints: cluster.endpoints(), auth: [{ scheme: 'digest', credential: '<u>ann:secret' }] });
     page = await browser.newPage();

@@ -8,7 +8,7 @@ import { repositoryRoot } from '../cluster/repository';
 import { superuser } from '../cluster/superuser';
 import { UnaryClient } from '../cluster/unary-client';
 import { until } from '../cluster/until';
-import { describeInBrowser, startBrowser } from './chromium';
+import { describeInBrowser, startHeadlessShell } from './chromium';
 import { RunningConsole } from './running-console';
 import { aclCases } from './tree-cases/acl-cases';
 import { browsingCases } from './tree-cases/browsing-cases';
@@ -34,7 +34,7 @@ describeInBrowser('the console in a browser', () => {
     client = await connect({ endpoints: cluster.endpoints(), auth: superuser.auth });
     other = new UnaryClient(cluster.endpoint(3));
     grove = await RunningConsole.start(cluster.endpoints());
-    browser = await startBrowser();
+    browser = await startHeadlessShell();
   }, 2 * minutes);
   afterAll(async () => {
     await browser.close();

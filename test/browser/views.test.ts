@@ -3,7 +3,7 @@ import type { Browser, Page } from 'playwright-core';
 import { GroveCluster } from '../cluster/grove-cluster';
 import { UnaryClient } from '../cluster/unary-client';
 import { until } from '../cluster/until';
-import { describeInBrowser, startBrowser } from './chromium';
+import { describeInBrowser, startHeadlessShell } from './chromium';
 import { cutOffText } from './cut-off';
 import { hideLoadWarnings } from './machine-load';
 import { RunningConsole } from './running-console';
@@ -20,7 +20,7 @@ describeInBrowser('the Locks, Sessions, Services and Cluster views in a browser'
   beforeAll(async () => {
     cluster = await GroveCluster.start({ name: 'views' });
     grove = await RunningConsole.start(cluster.endpoints());
-    browser = await startBrowser();
+    browser = await startHeadlessShell();
     for (const id of cluster.ids) clients.push(await connectRecipes({ endpoints: [cluster.endpoint(id)], clientName: `<i>app-${id}</i>` }));
   }, 2 * minutes);
   afterAll(async () => {
