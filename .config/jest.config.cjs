@@ -40,6 +40,7 @@ const testFile = (name) => `<rootDir>/test/${name}.test.ts`;
 /** Together, these use each feature once on real replicas. They need only Node.js. */
 const smoke = [
   'smoke/smoke',
+  'smoke/simulator',
   'integration/packaging/npm-start',
   'integration/server/import-state',
   'integration/server/tls-transition',
@@ -49,6 +50,13 @@ const thorough = [
   ...['simulation/scenarios/', 'exploration/', 'fuzz/', 'compat/state-machine/'].map((directory) => `<rootDir>/test/${directory}`),
   ...['repository/import-rules', 'repository/shell-scripts', 'repository/tiers', 'repository/workflows'].map(testFile),
 ];
+/** The unit tests that compute for the longest. They are in `thorough`, to keep `npm test` short. */
+const heavyUnits = [
+  'packages/engine/src/**/{large-znodes,new-cluster,session-mass-reconnect,state-integrity,timeliness,wrong-clock}',
+  'packages/history/src/query/{recorded,seeded}-queries',
+  'packages/tree/src/differential',
+  'services/replica/src/disk/{large-log-damage,retained-segment}',
+].map((glob) => `**/${glob}.test.ts`);
 const kubernetes = '<rootDir>/test/kubernetes/';
 /** Tests that assert on latency or use every core. */
 const underLoad = [
@@ -80,6 +88,7 @@ const long = [
   'clients/java',
   'clients/python',
   'clients/python-servers',
+  'compat/upgrade/earlier-releases',
   'integration/backup/repeated-recovery',
   'integration/storage/background-errors',
   'integration/server/certificate-renewal',
@@ -97,7 +106,8 @@ const long = [
 ].map(testFile);
 
 /** Disables V8's optimizing compiler for replicas that run for only seconds, too briefly for it to pay off. */
-const shortLived = { ...shared, globals: { replicaNodeArgs: ['--no-opt'] } };
+const shortLived = ['--no-opt'];
+const codeCache = ['--require', join(rootDir, 'test', 'cluster', 'code-cache.cjs')];
 
 module.exports = {
   rootDir,
@@ -114,16 +124,22 @@ module.exports = {
         '<rootDir>/packages/console/page/**/*.test.ts',
         '<rootDir>/services/*/src/**/*.test.ts',
         ...withoutCluster.map((directory) => `${directory}/**/*.test.ts`),
+        ...heavyUnits.map((glob) => `!${glob}`),
       ],
       testPathIgnorePatterns: ['/node_modules/', seeds, planted, ...thorough],
     },
     { ...shared, displayName: 'simulation', testMatch: [seeds] },
-    { ...shortLived, displayName: 'smoke', testMatch: smoke },
-    { ...shared, displayName: 'thorough', testMatch: thorough.map((path) => (path.endsWith('/') ? `${path}**/*.test.ts` : path)) },
+    { ...shared, displayName: 'smoke', globals: { replicaNodeArgs: shortLived }, testMatch: smoke },
+    {
+      ...shared,
+      displayName: 'thorough',
+      testMatch: [...thorough.map((path) => (path.endsWith('/') ? `${path}**/*.test.ts` : path)), ...heavyUnits],
+    },
     { ...shared, displayName: 'planted', testMatch: [planted] },
     {
-      ...shortLived,
+      ...shared,
       displayName: 'cluster',
+      globals: { replicaNodeArgs: [...shortLived, ...codeCache] },
       testMatch: ['<rootDir>/test/**/*.test.ts'],
       testPathIgnorePatterns: ['/node_modules/', ...withoutCluster, ...smoke, ...underLoad, ...long, kubernetes],
     },

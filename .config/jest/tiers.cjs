@@ -4,15 +4,24 @@
  * @type {Record<string, { script: string, runsOn: 'commit' | 'schedule', workers: Record<string, number> }>}
  */
 exports.tiers = {
-  basic: { script: 'test', runsOn: 'commit', workers: { unit: 3, simulation: 1, smoke: 2 } },
-  extended: { script: 'test:extended', runsOn: 'commit', workers: { thorough: 2, planted: 1, cluster: 3, load: 1 } },
+  basic: { script: 'test', runsOn: 'commit', workers: { unit: 3, smoke: 2 } },
+  extended: { script: 'test:extended', runsOn: 'commit', workers: { simulation: 1, thorough: 2, cluster: 3, planted: 1, load: 1 } },
   long: { script: 'test:long', runsOn: 'schedule', workers: { long: 1 } },
   kubernetes: { script: 'test:kubernetes', runsOn: 'schedule', workers: { kubernetes: 1 } },
 };
 
-/** The npm scripts that CI runs for every commit, in order. */
-exports.commitScripts = [
-  'verify',
-  ...Object.values(exports.tiers).flatMap(({ script, runsOn }) => (runsOn === 'commit' ? [script] : [])),
-  'test:other-nodes',
+/**
+ * What CI runs for every commit, in order: an npm script, or one project of it. A background step only computes, and asserts on no time,
+ * so it can use the CPU time that the following steps leave idle. `npm test` comes first, because it installs and builds.
+ * @type {{ script: string, project?: string, isBackground?: boolean }[]}
+ */
+exports.commitSteps = [
+  { script: exports.tiers.basic.script },
+  { script: 'verify', isBackground: true },
+  { script: 'test:other-nodes' },
+  ...Object.keys(exports.tiers.extended.workers).map((project) => ({
+    script: exports.tiers.extended.script,
+    project,
+    isBackground: project === 'planted',
+  })),
 ];

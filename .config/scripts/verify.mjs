@@ -22,6 +22,8 @@ const checks = [
       '--log-level',
       'warn',
       '.',
+      // Prettier would list even an ignored directory, and running tests change this one.
+      '!.grove',
     ),
   },
   { name: 'build (tsc -b)', command: node(tool('typescript-native', 'bin/tsc'), '-b') },

@@ -18,6 +18,7 @@ jobs:
         command:
           - npm run verify -- --no-skips
           - npm run test -- --no-skips
+          - npm run test:extended -- --no-skips --project simulation
           - npm run test:extended -- --no-skips --project thorough
           - npm run test:extended -- --no-skips --project planted
           - npm run test:extended -- --no-skips --project cluster --shard 1/3

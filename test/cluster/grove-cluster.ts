@@ -1,7 +1,7 @@
 import { mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { freePorts } from './ports';
-import { REPLICA_PROGRAM, whyNotRunnable } from './replica-program';
+import { REPLICA_NODE_ARGS, REPLICA_PROGRAM, whyNotRunnable } from './replica-program';
 import { newDataDirectory } from './repository';
 import { ServerProcess, type ExitStatus } from './server-process';
 import { FatalProbeError, until } from './until';
@@ -10,8 +10,6 @@ const START_MS = 30_000;
 const STOP_MS = 20_000;
 const STATUS_MS = 2_000;
 const STABLE_LEADER_FLAGS = { 'election-timeout-min-ms': 1_500, 'election-timeout-max-ms': 2_000 };
-/** Extra Node.js arguments for replicas. The jest configuration sets them for tests with short-lived replicas. */
-const NODE_ARGS = (globalThis as { replicaNodeArgs?: readonly string[] }).replicaNodeArgs ?? [];
 
 /** The fields of the `/status` response that tests use. */
 export interface ReplicaStatus {
@@ -184,7 +182,7 @@ export class GroveCluster {
     if (reason !== null) throw new Error(reason);
     const member = this.member(id);
     mkdirSync(this.dataDirectory(id), { recursive: true });
-    const nodeArgs = [...NODE_ARGS, ...(this.options.nodeArgs ?? []), ...(this.options.nodeArgsOf?.(id) ?? [])];
+    const nodeArgs = [...REPLICA_NODE_ARGS, ...(this.options.nodeArgs ?? []), ...(this.options.nodeArgsOf?.(id) ?? [])];
     const [file = process.execPath, ...args] = [
       ...this.host(id).launcher,
       ...(this.options.command === undefined ? [process.execPath, ...nodeArgs, program] : [this.options.command]),

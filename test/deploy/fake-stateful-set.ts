@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ReplicaStatus } from '../cluster/grove-cluster';
-import { REPLICA_PROGRAM } from '../cluster/replica-program';
+import { REPLICA_NODE_ARGS, REPLICA_PROGRAM } from '../cluster/replica-program';
 import { repositoryRoot } from '../cluster/repository';
 import { ServerProcess, type ExitStatus } from '../cluster/server-process';
 import { FatalProbeError, until } from '../cluster/until';
@@ -78,7 +78,7 @@ export class FakeStatefulSet {
     return new ServerProcess({
       name: pod.hostname,
       file: process.execPath,
-      args: ['--require', join(repositoryRoot, 'test', 'deploy', 'pod-network.cjs'), REPLICA_PROGRAM, ...args],
+      args: [...REPLICA_NODE_ARGS, '--require', join(repositoryRoot, 'test', 'deploy', 'pod-network.cjs'), REPLICA_PROGRAM, ...args],
       env: { ...pod.env, ...account, ...this.env, GROVE_DATA_DIR: dataDir, POD_NETWORK: network },
       cwd: join(this.directory, pod.hostname),
       logFile: join(this.directory, `${pod.hostname}.log`),

@@ -9,15 +9,17 @@ interface Tier {
   readonly runsOn: string;
   readonly workers: Record<string, number>;
 }
+interface Step {
+  readonly script: string;
+  readonly project?: string;
+}
 interface Job {
   readonly strategy?: { readonly matrix: { readonly command: string[] } };
   readonly steps: { readonly run?: string }[];
 }
 
 const root = join(__dirname, '..', '..');
-const { tiers, commitScripts } = jest.requireActual<{ tiers: Record<string, Tier>; commitScripts: string[] }>(
-  '../../.config/jest/tiers.cjs',
-);
+const { tiers, commitSteps } = jest.requireActual<{ tiers: Record<string, Tier>; commitSteps: Step[] }>('../../.config/jest/tiers.cjs');
 const run = (program: string, ...args: string[]): string => execFileSync(program, args, { cwd: root, encoding: 'utf8', stdio: 'pipe' });
 
 /** Returns the commands of a workflow that run an npm script. */
@@ -43,7 +45,7 @@ const files = repositoryFiles().filter((file) => /[.](test|spec)[.]/.test(file))
   120_000,
 );
 
-test.each(commitScripts)('a GitHub job runs `npm run %s` for every commit', (script) => {
+test.each([...new Set(commitSteps.map(({ script }) => script))])('a GitHub job runs `npm run %s` for every commit', (script) => {
   expect(commandsOf('commit.yml', script)).not.toEqual([]);
 });
 
@@ -51,6 +53,11 @@ describe.each(Object.entries(tiers))('the %s tier', (name, { script, runsOn, wor
   test('has an npm script', () => {
     const { scripts } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { scripts: Record<string, string> };
     expect(scripts[script]).toBe(`node .config/scripts/test/main.mjs ${name}`);
+  });
+
+  test.each(Object.keys(workers))(`runs the %s project ${runsOn === 'commit' ? 'once' : 'never'} in \`npm run test:all\``, (project) => {
+    const steps = commitSteps.filter((step) => step.script === script && (step.project ?? project) === project);
+    expect(steps).toHaveLength(runsOn === 'commit' ? 1 : 0);
   });
 
   test.each(Object.keys(workers))('has exactly one GitHub job for each share of the %s project', (project) => {

@@ -1,5 +1,5 @@
 /** Prints and stores the duration of each test file. */
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { repositoryRoot } from '../setup.mjs';
 
@@ -31,7 +31,9 @@ function update(file, durations, secondsMin) {
     .sort();
   const path = join(repositoryRoot, file);
   mkdirSync(dirname(path), { recursive: true });
-  writeFileSync(path, `${JSON.stringify(Object.fromEntries(entries), null, 2)}\n`);
+  // Another run may be reading the file.
+  writeFileSync(`${path}.${process.pid}`, `${JSON.stringify(Object.fromEntries(entries), null, 2)}\n`);
+  renameSync(`${path}.${process.pid}`, path);
 }
 
 /** @returns {string[]} */

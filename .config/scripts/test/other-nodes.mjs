@@ -1,16 +1,19 @@
 /**
- * Runs the unit, smoke and thorough projects on the oldest and newest supported Node versions, skipping the version that is running this
- * script. The Node binaries are installed from npm into node_modules/.cache.
+ * Runs the tests of the unit, smoke and thorough projects that do I/O on the oldest and newest supported Node versions, skipping the
+ * version that is running this script. The Node binaries are installed from npm into node_modules/.cache.
  *
  * `--no-skips` makes it a failure if a version cannot be installed. The flag is also passed to main.mjs.
  */
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { purePackages } from '../../pure-code.cjs';
 import { ensureInstalled, oldestNode, repositoryRoot } from '../setup.mjs';
 import { checkArguments, finish, summaryOf } from './summary.mjs';
 
 const newestNode = '26.10.0';
+/** Matches the test files that use Node's APIs. The pure packages use none, nor do the directories of test/ that only drive them. */
+const withIo = `^(services|packages/(?!(${purePackages.join('|')})/)[^/]+|test/(bench|fuzz|integration|repository|smoke))/`;
 
 /** Returns the path of the Node binary for `version`, or null if npm has no binary for this platform. */
 function fetchNode(version) {
@@ -40,7 +43,14 @@ for (const version of [oldestNode(), newestNode]) {
     continue;
   }
   for (const [project, tier] of Object.entries({ unit: 'basic', smoke: 'basic', thorough: 'extended' })) {
-    const { passed, failures } = summaryOf(program, ['.config/scripts/test/main.mjs', tier, '--project', project, ...noSkips]);
+    const { passed, failures } = await summaryOf(program, [
+      '.config/scripts/test/main.mjs',
+      tier,
+      '--project',
+      project,
+      ...noSkips,
+      withIo,
+    ]);
     sum.passed += passed;
     sum.failures.push(...failures.map((failure) => `Node ${version}: ${failure}`));
   }

@@ -1,6 +1,7 @@
 /** The result of a test script. A script that runs others collects their results through `--summary FILE`. */
-import { spawnSync } from 'node:child_process';
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { closeSync, existsSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { repositoryRoot } from '../setup.mjs';
@@ -35,17 +36,23 @@ export function finish({ passed, failures }) {
  * Runs a script that calls `finish`. A script that exits without a summary counts as one failure.
  * @param {string} program
  * @param {string[]} args
- * @returns {Summary}
+ * @param {{ capturesOutput?: boolean }} [options] With `capturesOutput`, the script's output is returned instead of printed.
+ * @returns {Promise<Summary & { output: string }>}
  */
-export function summaryOf(program, args) {
+export async function summaryOf(program, args, { capturesOutput = false } = {}) {
   const directory = mkdtempSync(join(tmpdir(), 'grove-summary-'));
-  const file = join(directory, 'summary.json');
+  const [file, outputFile] = [join(directory, 'summary.json'), join(directory, 'output')];
+  const descriptor = openSync(outputFile, 'a');
   try {
     const shell = process.platform === 'win32' && program === 'npm';
-    spawnSync(program, [...args, '--summary', file], { cwd: repositoryRoot, stdio: 'inherit', shell });
-    if (existsSync(file)) return JSON.parse(readFileSync(file, 'utf8'));
-    return { passed: 0, failures: [`\`${[program, ...args].join(' ')}\` exited without results`] };
+    const stdio = capturesOutput ? ['ignore', descriptor, descriptor] : 'inherit';
+    const child = spawn(program, [...args, '--summary', file], { cwd: repositoryRoot, stdio, shell });
+    await once(child, 'exit').catch((error) => console.error(error.message));
+    const output = readFileSync(outputFile, 'utf8');
+    if (existsSync(file)) return { ...JSON.parse(readFileSync(file, 'utf8')), output };
+    return { passed: 0, failures: [`\`${[program, ...args].join(' ')}\` exited without results`], output };
   } finally {
+    closeSync(descriptor);
     rmSync(directory, { recursive: true });
   }
 }

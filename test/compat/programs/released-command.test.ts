@@ -142,26 +142,30 @@ function observed(steps: readonly Step[], ran: readonly Ran[]): object {
   );
 }
 
+/** Each release's steps extend those of the release before it, so one run of the current CLI serves all releases. */
+const allSteps = Object.values(stepsOf).reduce((longest, steps) => (steps.length > longest.length ? steps : longest));
+let withCurrentCommand: Promise<readonly Ran[]> | undefined;
+
 test.each(RELEASES)(
   'scripts written for the CLI of release $commit keep working, with both the released and the current CLI',
   async ({ commit }) => {
     const steps = stepsOf[commit];
+    expect(allSteps.slice(0, steps.length)).toEqual(steps);
     // eslint-disable-next-line @typescript-eslint/no-require-imports -- a program of its own, unpacked when it is needed
     const released = require(releasedProgram(commit, ReleasedFile.command)) as Command;
     const releasedResult = await runAll(steps, released, releasedProgram(commit, ReleasedFile.replica));
     expect(steps.map(({ args }, n) => [args.join(' '), releasedResult[n]?.code])).toEqual(
       steps.map(({ args, expected = 0 }) => [args.join(' '), expected]),
     );
-    for (const command of [released, commandNow]) {
-      // A released CLI cannot read backups of a later feature level. Steps that inspect a backup therefore run against a cluster that was
-      // upgraded without raising its feature level.
-      const needsOwnLevel = command === released && steps.some(({ args }) => args.includes('inspect'));
-      const now = needsOwnLevel
-        ? await runAll(steps, command, releasedProgram(commit, ReleasedFile.replica), REPLICA_PROGRAM)
-        : await runAll(steps, command, REPLICA_PROGRAM);
-      // Use a partial match, because additional output fields are not a breaking change.
+    // A released CLI cannot read backups of a later feature level. Steps that inspect a backup therefore run against a cluster that was
+    // upgraded without raising its feature level.
+    const withReleasedCommand = steps.some(({ args }) => args.includes('inspect'))
+      ? await runAll(steps, released, releasedProgram(commit, ReleasedFile.replica), REPLICA_PROGRAM)
+      : await runAll(steps, released, REPLICA_PROGRAM);
+    withCurrentCommand ??= runAll(allSteps, commandNow, REPLICA_PROGRAM);
+    // Use a partial match, because additional output fields are not a breaking change.
+    for (const now of [withReleasedCommand, await withCurrentCommand])
       expect(observed(steps, now)).toMatchObject(observed(steps, releasedResult));
-    }
   },
   240_000,
 );

@@ -1,17 +1,14 @@
-import { changeMembers, listMembers } from '@grove/client';
+/** Checks of the access policy, the locks and the recipe data in a recorded cluster of three replicas. */
 import { connectRecipes, WaitTimeoutError } from '@grove/recipes';
-import { FEATURE_LEVEL_NEWEST } from '@grove/tree';
 import type { GroveCluster } from '../../cluster/grove-cluster';
 import { hold } from '../hold-call';
-import { RELEASES } from '../release';
 import { Login } from './access-policy';
 import type { RecordedHold } from './recorded-state';
-import { listAll } from './listing';
-import { connectAs, openRecording, RAISE, start, SUPERUSER_AUTH } from './recorded-cluster';
+import { connectAs } from './recorded-cluster';
 
 const NOAUTH = { name: 'NOAUTH' };
 
-async function expectPolicyEnforced(cluster: GroveCluster): Promise<void> {
+export async function expectPolicyEnforced(cluster: GroveCluster): Promise<void> {
   const [alice, bob, anonymous] = [await connectAs(cluster, Login.alice), await connectAs(cluster, Login.bob), await connectAs(cluster)];
   expect(Buffer.from((await alice.getData('/billing/keys')).data).toString()).toBe('private');
   await alice.getData('/billing/by-role');
@@ -24,14 +21,14 @@ async function expectPolicyEnforced(cluster: GroveCluster): Promise<void> {
   for (const client of [alice, bob, anonymous]) await client.close();
 }
 
-async function expectHoldsRenewed(cluster: GroveCluster, holds: readonly RecordedHold[]): Promise<void> {
+export async function expectHoldsRenewed(cluster: GroveCluster, holds: readonly RecordedHold[]): Promise<void> {
   expect(holds).toHaveLength(8);
   for (const { request, ...response } of holds) {
     expect(await hold(cluster.endpoint(2), { ...request, token: response.token })).toMatchObject(response);
   }
 }
 
-async function expectRecipesContinue(cluster: GroveCluster): Promise<void> {
+export async function expectRecipesContinue(cluster: GroveCluster): Promise<void> {
   const recipes = await connectRecipes({ endpoints: cluster.endpoints() });
   try {
     const now = { timeoutMs: 0 };
@@ -55,35 +52,12 @@ async function expectRecipesContinue(cluster: GroveCluster): Promise<void> {
   }
 }
 
-test.each(RELEASES.filter(({ hasRecipes }) => hasRecipes))(
-  'the policy, locks and recipe data of $commit keep working, before and after the feature level is raised',
-  async ({ commit, featureLevel: recordedLevel }) => {
-    const { cluster, state } = await openRecording(commit, 'three.br', 3);
-    const { holds = [] } = state;
-    await start(cluster);
-    expect((await listMembers(cluster.endpoints(), { auth: [SUPERUSER_AUTH] })).featureLevel).toBe(recordedLevel);
-    await expectPolicyEnforced(cluster);
-    await expectHoldsRenewed(cluster, holds);
-    await expectRecipesContinue(cluster);
-
-    const admin = await connectAs(cluster, SUPERUSER_AUTH);
-    const { featureLevel } = await changeMembers(cluster.endpoints(), RAISE, { auth: [SUPERUSER_AUTH] });
-    expect(featureLevel).toBe(FEATURE_LEVEL_NEWEST);
-    const listing = await listAll(admin);
-    await admin.close();
-    await cluster.killAll();
-    await start(cluster);
-    expect(await listAll(await connectAs(cluster, SUPERUSER_AUTH))).toEqual(listing);
-    await expectPolicyEnforced(cluster);
-    await expectHoldsRenewed(cluster, holds);
-
-    const [holder, waiter] = holds.filter(({ request }) => request.path === '/recipes/hold');
-    if (holder === undefined || waiter === undefined) throw new Error('the recording has no holder and waiter at /recipes/hold');
-    const released = await hold(cluster.endpoint(1), { ...holder.request, token: holder.token, release: true });
-    expect(released.state).toBe('HOLD_STATE_LOST');
-    const admitted = await hold(cluster.endpoint(1), { ...waiter.request, token: waiter.token, waitMs: 10_000 });
-    expect(admitted).toMatchObject({ state: 'HOLD_STATE_HELD', token: waiter.token });
-    await cluster.waitSameDigest();
-  },
-  180_000,
-);
+/** Releases a recorded holder, and checks that the recorded waiter is admitted. */
+export async function expectWaiterAdmitted(cluster: GroveCluster, holds: readonly RecordedHold[]): Promise<void> {
+  const [holder, waiter] = holds.filter(({ request }) => request.path === '/recipes/hold');
+  if (holder === undefined || waiter === undefined) throw new Error('the recording has no holder and waiter at /recipes/hold');
+  const released = await hold(cluster.endpoint(1), { ...holder.request, token: holder.token, release: true });
+  expect(released.state).toBe('HOLD_STATE_LOST');
+  const admitted = await hold(cluster.endpoint(1), { ...waiter.request, token: waiter.token, waitMs: 10_000 });
+  expect(admitted).toMatchObject({ state: 'HOLD_STATE_HELD', token: waiter.token });
+}

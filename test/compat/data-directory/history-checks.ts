@@ -1,0 +1,34 @@
+/** Checks of the history in a recorded cluster. */
+import { connect } from '@grove/client';
+import type { GroveCluster } from '../../cluster/grove-cluster';
+import { SUPERUSER_AUTH } from './recorded-cluster';
+import { queryHistory } from './recorded-history';
+import type { RecordedState } from './recorded-state';
+
+const auth = [SUPERUSER_AUTH];
+
+/** Asks each replica separately, because each has its own history. */
+export async function expectRecordedAnswers(cluster: GroveCluster, { history, clusterId }: RecordedState): Promise<void> {
+  if (history === undefined) throw new Error('the recording has no history');
+  for (const endpoint of cluster.endpoints()) {
+    const client = await connect({ endpoints: [endpoint], auth });
+    try {
+      expect(client.clusterId).toBe(clusterId);
+      expect(await queryHistory(client, history.moments)).toMatchObject(history.answers);
+    } finally {
+      await client.close();
+    }
+  }
+}
+
+/** Restores a deleted subtree. This changes the answers that `expectRecordedAnswers` checks. */
+export async function expectPastRestorable(cluster: GroveCluster, { history }: RecordedState): Promise<void> {
+  const client = await connect({ endpoints: cluster.endpoints(), auth });
+  try {
+    await client.history.restore('/past/deleted', history?.moments.earlier ?? 0);
+    expect((await client.getData('/past/deleted/child', { consistency: 'linearizable' })).text).toBe('restorable');
+    expect((await client.create('/past/job-', '', { sequential: true })).path).toBe('/past/job-0000005003');
+  } finally {
+    await client.close();
+  }
+}

@@ -1,0 +1,3 @@
+import { testMixedClusters } from './mixed-clusters';
+
+testMixedClusters('recent');
