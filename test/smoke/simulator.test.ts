@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { repositoryRoot } from '../cluster/repository';
 
 /** The `simulation` project runs more seeds, and checks their coverage. */
-const SEEDS = 8;
+const SEEDS = 4;
 
 test(`the simulator finds no violation in its first ${SEEDS} seeds`, () => {
   const main = join(repositoryRoot, 'test', 'dist', 'simulation', 'main.js');
