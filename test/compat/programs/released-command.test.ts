@@ -66,7 +66,8 @@ async function runStep({ run }: Command, { args, stdin = '', plain }: Step, endp
  */
 async function runAll(steps: readonly Step[], command: Command, program: string, upgrade?: string): Promise<readonly Ran[]> {
   const ran: Ran[] = [];
-  const flags = { 'superuser-digest': digestIdentity('admin', 'secret').id };
+  // The reaper would remove empty containers only in a slow run, and so change the output.
+  const flags = { 'superuser-digest': digestIdentity('admin', 'secret').id, 'reap-interval-ms': 86_400_000 };
   await withCluster(
     { name: 'commands', replicas: 2, initialMemberCount: 1, program, flags, zooKeeper: true },
     async (cluster: GroveCluster) => {
