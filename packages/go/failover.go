@@ -98,7 +98,7 @@ func (p *pool) retire(conn *connection) {
 	if wasCurrent {
 		p.current = nil
 		// After a crash, all clients reconnect at once and slow the next replica down, so earlier dials would multiply the
-		// connections. With up to three replicas, a second stalled one leaves no majority.
+		// connections. With up to three replicas, at most one is frozen, so there is time for hedgeDelay.
 		p.hasStalled = conn.hasServed.Load() && !conn.meter.isBroken.Load() && len(p.config.Endpoints) > 3
 	}
 	p.mu.Unlock()

@@ -1,3 +1,6 @@
+import { once } from 'node:events';
+import { createServer } from 'node:net';
+import type { AddressInfo } from 'node:net';
 import { eventLoopTime } from '@grove/test-kit';
 import { ErrorCode, GroveError, MultiError, connect, serverInfo, status, watchStream } from './index';
 import type { GroveClient, WatchEvent } from './index';
@@ -122,7 +125,7 @@ describe('a watch stream', () => {
 
 describe('an idle watch stream', () => {
   test.each([
-    [undefined, 833],
+    [undefined, 500],
     [300, 100],
     [Infinity, 715_827_882],
   ])('with silenceMsMax %p requests a bookmark every %p ms', async (silenceMsMax, bookmarkIntervalMs) => {
@@ -143,6 +146,21 @@ describe('an idle watch stream', () => {
     while (server.watchRequests.length < 2) await new Promise((resolve) => setTimeout(resolve, 20));
     expect(server.watchRequests[1]).toMatchObject({ startCursor: Buffer.of(37), minZxid: 37 });
     await stream.return();
+  });
+
+  test('P13 leaves a silent replica after 1.5 s, and a frozen next endpoint after 1 s', async () => {
+    await using frozen = createServer((socket) => socket.resume().on('error', () => undefined)).listen(0, '127.0.0.1');
+    await once(frozen, 'listening');
+    const endpoints = [endpoint, `127.0.0.1:${(frozen.address() as AddressInfo).port}`];
+    await using stream = watchStream('/w', { endpoints });
+    await stream.live();
+    const msUntilLoss = (): Promise<number> => {
+      const startMs = performance.now();
+      return new Promise((resolve) => (stream.onContact = () => resolve(performance.now() - startMs)));
+    };
+    // The timer checks every 150 ms.
+    expect(Math.abs((await msUntilLoss()) - 1_500)).toBeLessThanOrEqual(150);
+    expect(Math.abs((await msUntilLoss()) - 1_000)).toBeLessThanOrEqual(150);
   });
 
   test('P13 keeps the same limit after repeated timeouts', async () => {

@@ -29,9 +29,11 @@ import { channelCredentials } from './tls';
 import type { TlsOptions } from './tls';
 import { serverInfo } from './unary';
 
-/** Leaves 500 ms for resuming on another replica, so that a frozen replica delays events by at most 3 s. */
-const SILENCE_MS_MAX = 2_500;
+/** Half of the 3 s of P13, because a replica can be behind for 1.45 s before it freezes. Replicas send at most two heartbeats per second. */
+const SILENCE_MS_MAX = 1_500;
 const HEARTBEATS_PER_SILENCE = 3;
+/** After a stream is lost, the next replica gets this share of the limit for its first byte. It may be the leader that caused the loss. */
+const FIRST_BYTE_SHARE = 2 / 3;
 
 /** Options for {@link watchStream}. */
 export interface WatchStreamOptions {
@@ -61,7 +63,7 @@ export interface WatchStreamOptions {
   readonly credentials?: ChannelCredentials;
   /**
    * Fail over to another replica after this many milliseconds without receiving a byte. The replica sends three heartbeats per interval.
-   * Default: 2,500.
+   * Default: 1,500.
    */
   readonly silenceMsMax?: number;
   /** Fail if no replica has been available for this many milliseconds. Default: retry forever. */
@@ -241,11 +243,12 @@ export class WatchStream implements AsyncIterableIterator<StreamEvent>, AsyncDis
   }
 
   private dial(): void {
+    const firstByteMs = this.silenceMsMax * (this.wasAdmitted ? FIRST_BYTE_SHARE : 1);
     this.wasAdmitted = false;
     const remainingMs = this.unusableSinceMs + (this.options.giveUpAfterMs ?? Infinity) - performance.now();
     credentialsWithin(this.options.auth, remainingMs, this.closing.signal)
       .then((credentials) => {
-        if (!this.isDone && this.failure === null) this.open(credentials);
+        if (!this.isDone && this.failure === null) this.open(credentials, firstByteMs);
       })
       .catch((error: unknown) => {
         // If the token source has worked before, treat its failure as transient.
@@ -254,7 +257,7 @@ export class WatchStream implements AsyncIterableIterator<StreamEvent>, AsyncDis
       });
   }
 
-  private open(credentials: readonly Credential[]): void {
+  private open(credentials: readonly Credential[], firstByteMs: number): void {
     const endpoint = this.rotation.take();
     const target = { endpoint, cluster: this.cluster, chroot: this.chroot };
     const meter = new SocketMeter();
@@ -317,10 +320,13 @@ export class WatchStream implements AsyncIterableIterator<StreamEvent>, AsyncDis
       }
       return hasReceived;
     };
-    this.silence = new SilenceTimer(this.silenceMsMax, takeProgress, () => {
+    const onSilent = (): void => {
       if (!this.wasAdmitted) this.unansweredCalls += 1;
       this.onLost(new GroveError(ErrorCode.CONNECTIONLOSS, this.path, `${endpoint} stopped responding`));
-    });
+      // Closing the channel leaves a socket open if the replica has never responded on it.
+      meter.destroySockets();
+    };
+    this.silence = new SilenceTimer(this.silenceMsMax, takeProgress, onSilent, firstByteMs);
   }
 
   /** If the cluster tolerates several failures, the next endpoint may be frozen too. Makes one that responds the next to be tried. */

@@ -188,6 +188,28 @@ def test_the_silence_limit_allows_for_the_last_response_time_but_does_not_grow()
     assert silences == pytest.approx([1.4, 1.4, 1.4, 2.1, 1.4], abs=0.15)
 
 
+@pytest.mark.parametrize(("behind_ms", "limit"), [([0], 1.0), ([300], 0.7), ([1400], 0.5), ([1400, 0], 1.0)])
+def test_the_lag_in_the_last_pong_shortens_the_silence_limit(behind_ms: list[int], limit: float) -> None:
+    monitor, now = Monitor(), 0.0
+    monitor.connect(now)
+    monitor.start(pb.SessionStarted(timeout_ms=10_000), now)
+
+    def next_ping() -> pb.Ping:
+        nonlocal now
+        while not monitor.is_ping_due:
+            monitor.tick(0, True, now := now + TICK_INTERVAL)
+        return monitor.ping()
+
+    for each in behind_ms:
+        monitor.pong(pb.Pong(id=next_ping().id, behind_ms=each), now)
+        monitor.last_frame = now
+    next_ping()
+    for elapsed in (limit / 3, limit * 2 / 3, limit - 0.01):
+        monitor.tick(0, True, now + elapsed)
+    with pytest.raises(GroveError, match="did not respond"):
+        monitor.tick(0, True, now + limit + 0.01)
+
+
 def test_a_write_that_needs_level_4_is_sent_only_once_the_cluster_has_it() -> None:
     world = World(1)
     for has_level_4 in (False, True):

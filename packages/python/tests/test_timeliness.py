@@ -80,6 +80,18 @@ def test_a_lock_outlives_several_frozen_replicas(grove_replica: Replica) -> None
             assert lock.held
 
 
+def test_a_frozen_next_endpoint_of_three_is_skipped(grove_replica: Replica, caplog: pytest.LogCaptureFixture) -> None:
+    with contextlib.ExitStack() as stack:
+        proxies = [stack.enter_context(contextlib.closing(Proxy(grove_replica.endpoints[0]))) for _ in range(3)]
+        remote = stack.enter_context(connect([each.endpoint for each in proxies]))
+        remote.exists("/")
+        proxies[0].down = proxies[1].down = True
+        with caplog.at_level("INFO", "grovekeeper"):
+            assert remote.exists("/") is not None
+        assert f"leaving {proxies[0].endpoint}:" in caplog.text
+        assert f"leaving {proxies[1].endpoint}:" not in caplog.text
+
+
 def test_a_crash_costs_one_connection_although_the_next_replica_is_slow(grove_replica: Replica) -> None:
     with contextlib.ExitStack() as stack:
         proxies = [stack.enter_context(contextlib.closing(Proxy(grove_replica.endpoints[0]))) for _ in range(5)]

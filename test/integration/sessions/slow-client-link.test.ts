@@ -85,14 +85,15 @@ test('P13 a unary write leaves a frozen replica early, and a watch stream skips 
       const endpoints = [proxy.endpoint, second.endpoint, cluster.endpoint(1), `localhost:${port}`];
       await using stream = watchStream('/a', { endpoints });
       await stream.live();
+      const failures: string[] = [];
+      stream.onContact = (failure) => failure !== null && failures.push(failure.message);
       proxy.toClient.limit(0);
       const write = { type: 'put', path: '/a', data: 'x' } as const;
       const result = writeOnce([proxy.endpoint, cluster.endpoint(1)], write, { attemptTimeoutMs: 20_000, timeoutMs: 10_000 });
       await expect(result).resolves.toMatchObject({ result: { type: 'put' } });
-      const writtenAtMs = performance.now();
       await stream.next().finally(() => second.close());
-      // Both have waited for one frozen replica. An attempt on the second would take another 2.5 s.
-      expect(performance.now() - writtenAtMs).toBeLessThan(1_500);
+      // Only the first replica has failed the stream. An attempt on the second would be another failure.
+      expect(failures).toEqual([expect.stringContaining(proxy.endpoint)]);
     });
   });
 });

@@ -37,6 +37,8 @@ type monitor struct {
 	confirmed time.Time
 	// latency is how long the last pong or the start of the session took.
 	latency time.Duration
+	// behind is how long the replica had been failing to keep up, according to its last pong.
+	behind time.Duration
 
 	// lastProgress is the time of the last frame, or of a later sign that a frame is on its way.
 	connected, lastFrame, lastProgress, lastTick, lastPing time.Time
@@ -66,7 +68,7 @@ func (m *monitor) isCongested(now time.Time) bool {
 
 func (m *monitor) connect(now time.Time) {
 	m.connected, m.lastFrame, m.lastProgress, m.lastTick, m.lastPing, m.unconfirmedPing = now, now, now, now, now, now
-	m.pings, m.isPingDue, m.wasPongLate, m.isDoubted = nil, false, false, false
+	m.pings, m.isPingDue, m.wasPongLate, m.isDoubted, m.behind = nil, false, false, false, 0
 }
 
 func (m *monitor) start(started *pb.SessionStarted, now time.Time) {
@@ -98,7 +100,7 @@ func (m *monitor) pong(pong *pb.Pong, isReadOnly bool, now time.Time) error {
 		return nil
 	}
 	sent := m.pings[index]
-	m.latency = now.Sub(sent)
+	m.latency, m.behind = now.Sub(sent), time.Duration(pong.BehindMs)*time.Millisecond
 	m.pings, m.wasPongLate = slices.Delete(m.pings, 0, index+1), now.Sub(sent) >= m.pongTimeout()
 	if isReadOnly {
 		return nil
@@ -128,7 +130,9 @@ func (m *monitor) tick(l *link, hasInFlight, isWaitedOn bool, now time.Time) err
 	silence := now.Sub(m.lastProgress)
 	// A replica before version 0.4.0 acknowledges a large request only once per 128 KiB.
 	upload := time.Duration(l.inFlightBytes) * time.Second >> 20
-	limit := min(m.pongTimeout()+min(m.latency+upload, pongTimeout), m.timeout/3)
+	// Requests have already waited for as long as the replica was behind.
+	remaining := max(m.pongTimeout()-m.behind, m.pongTimeout()/2)
+	limit := min(remaining+min(m.latency+upload, pongTimeout), m.timeout/3)
 	switch {
 	case !l.isStarted:
 		if silence >= leaderTimeout {

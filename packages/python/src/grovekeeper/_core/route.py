@@ -87,9 +87,9 @@ class Route:
             link.skip_address()
             self._retire_link()
             # After a crash, all clients reconnect at once and slow the next replica down, so a search by each of them
-            # would multiply the connections. With up to three replicas, a second stalled one leaves no majority.
+            # would multiply the connections. After a stall, the next endpoint may be the leader that caused it.
             has_stalled = link.has_served and not isinstance(error, BrokenConnectionError)
-            self._needs_search = self._needs_leader or (has_stalled and len(self._settings.endpoints) > 3)
+            self._needs_search = self._needs_leader or (has_stalled and len(self._settings.endpoints) > 1)
             self._has_timed_out = isinstance(error, OperationTimeoutError)
             self._index = ((self._index or 0) + 1) % len(self._settings.endpoints)
 

@@ -50,6 +50,8 @@ class Monitor:
         """True while this replica does not get the session confirmed."""
         self._confirmed_elsewhere = math.inf
         """When another replica last confirmed the session while this one was doubted."""
+        self._behind = 0.0
+        """How long the replica had been failing to keep up, according to its last pong."""
         self.is_started = self.is_read_only = self.is_ping_due = self._was_pong_late = False
 
     @property
@@ -91,7 +93,7 @@ class Monitor:
             return
         sent = self._pings[index]
         del self._pings[: index + 1]
-        self._latency = now - sent
+        self._latency, self._behind = now - sent, pong.behind_ms / 1000
         self._was_pong_late = self._latency >= self._pong_timeout
         if self.is_read_only:
             return
@@ -122,7 +124,9 @@ class Monitor:
         silence = now - max(self.last_frame, self.last_progress)
         # A replica before version 0.4.0 acknowledges a large request only once per 128 KiB.
         upload = bytes_in_flight / (1 << 20)
-        limit = min(self._pong_timeout + min(self._latency + upload, _PONG_TIMEOUT), self.timeout / 3)
+        # Requests have already waited for as long as the replica was behind.
+        remaining = max(self._pong_timeout - self._behind, self._pong_timeout / 2)
+        limit = min(remaining + min(self._latency + upload, _PONG_TIMEOUT), self.timeout / 3)
         if not self.is_started:
             if silence >= _LEADER_TIMEOUT:
                 raise OperationTimeoutError("the session did not start in time")
