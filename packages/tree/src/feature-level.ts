@@ -60,10 +60,12 @@ export const Feature = {
   zookeeperExport: 5,
   /** Data that is written from this level on is hashed in four parallel stripes. */
   stripedHash: 5,
+  /** Responses that are stored from this level on omit the error message, so its wording is not part of the state. */
+  unstoredMessages: 6,
 } as const;
 
 /** The feature level that each operation requires, or 0, indexed by field number. */
 export const OPERATION_LEVELS = byOperationField(({ featureLevel }) => featureLevel, 0);
 
 /** The highest feature level that this version supports. Levels 0 and 1 both mean the first release. */
-export const FEATURE_LEVEL_NEWEST = 5;
+export const FEATURE_LEVEL_NEWEST = 6;

@@ -234,6 +234,7 @@ export class Tree {
       outcome.repeated = true;
       outcome.code = requestIds.foundCode;
       outcome.answer = requestIds.foundBytes;
+      if (this.state.featureLevel >= Feature.unstoredMessages) this.restoreMessage(entry, outcome);
       this.hideIfUnreadable(appliedZxid, entry, outcome);
     } else this.reject(appliedZxid, ErrorCode.BADARGUMENTS, outcome, REQUEST_ID_REUSED);
     return true;
@@ -577,7 +578,27 @@ export class Tree {
     // The response to a duplicate of a session's write is stored in the session and is not in the encoder.
     if (outcome.repeated) return;
     const timeMs = this.state.timeMs - this.clockOffsetMs;
-    requestIds.append(timeMs, requestId, this.hashOperation(entry), outcome.code, this.encoder.words, outcome.answer.length);
+    this.omitMessage(outcome);
+    requestIds.append(timeMs, requestId, this.hashOperation(entry), outcome.code, this.encoder.words, this.encoder.length);
+  }
+
+  /** Removes the error message from the response in the encoder, before that response is stored. The outcome keeps the message. */
+  private omitMessage(outcome: Outcome): void {
+    if (this.encoder.messageBytes === 0 || this.state.featureLevel < Feature.unstoredMessages) return;
+    outcome.answer = outcome.answer.slice();
+    this.encoder.removeMessage();
+  }
+
+  /**
+   * Adds the message to the stored response of a request ID if clients retry its code automatically. They stop retrying when they see
+   * REQUEST_ID_FORGOTTEN, and otherwise report the last attempt's message.
+   */
+  private restoreMessage({ requestId }: EntryView, outcome: Outcome): void {
+    const { requestIds, imports } = this.state;
+    const zxid = requestIds.zxidOf(requestId) ?? 0;
+    const { code } = outcome;
+    if (code === ErrorCode.OUTCOMEUNKNOWN) this.reject(zxid, code, outcome, REQUEST_ID_FORGOTTEN);
+    else if (code === ErrorCode.NOTREADONLY && isMigrating(imports.phase)) this.reject(zxid, code, outcome, imports.whyNotWritable);
   }
 
   private hashOperation({ sessionId, caller, buffer, operationStart, operationEnd }: EntryView): OperationHash {
@@ -651,7 +672,8 @@ export class Tree {
     }
     if (!session.ended) {
       session.lastSequence = entry.sequence;
-      session.answers.append(session.id, outcome.code, this.encoder.words, outcome.answer.length, this.state.hasher, this.state.sum);
+      this.omitMessage(outcome);
+      session.answers.append(session.id, outcome.code, this.encoder.words, this.encoder.length, this.state.hasher, this.state.sum);
       this.state.sessions.changed(session);
     }
   }

@@ -80,7 +80,7 @@ export class SubtreeRun {
     const random = (this.random = new SeededRandom(seed, 1));
     const job = random.pick(JOBS);
     this.stats = { job, crashes: 0, lateWrites: 0, rivalWrites: 0, converged: 0 };
-    this.level = random.pick(job === 'restore' ? [4, 5, 5, 5] : [3, 4, 5, 5, 5]);
+    this.level = random.pick(job === 'restore' ? [4, 5, 6, 6] : [3, 4, 5, 6, 6]);
     this.caller = random.pick([SUPERUSER, SUPERUSER, ANN, ANN, ['ip:10.0.0.1']]);
     this.maxMultiParts = random.pick([4, 8, 20, 1_000]);
     this.overwrites = random.chance(0.6);

@@ -18,7 +18,7 @@ function statusAt(server: TestReplica, { id, engine }: TestReplica): PeerStatus 
   return status;
 }
 
-test.each([1, 3, 4, 5])('a replica of another cluster with the same members is rejected at feature level %i', (featureLevel) => {
+test.each([1, 3, 4, 6])('a replica of another cluster with the same members is rejected at feature level %i', (featureLevel) => {
   const own = started(featureLevel, 1);
   const other = started(featureLevel, 2);
   expect(statusAt(own.replica(1), other.replica(2))).toBe('foreign');

@@ -19,7 +19,7 @@ export function failedAnswer(zxid: number, code: number, message: string, retryA
   return writer.take();
 }
 
-/** Returns the tree's response to an operation, with the remedy if it failed. The stored response is hashed, so it stays unchanged. */
+/** Returns the tree's response to an operation, with the remedy if it failed. The tree's own bytes stay unchanged. */
 export function explained({ code, answer }: { readonly code: number; readonly answer: Uint8Array }, field: number): Uint8Array {
   if (code === ErrorCode.OK || !(code === ErrorCode.DATATOOLARGE || mayHaveRemedy(code, field))) return answer;
   const reader = new ByteReader(answer);

@@ -64,7 +64,7 @@ test('S45 applies a write with a request ID once, even if it is retried on anoth
   testCluster.assertHealthy();
 });
 
-describe.each([4, 5])('P8 at feature level %i', (featureLevel) => {
+describe.each([4, 5, 6])('P8 at feature level %i', (featureLevel) => {
   const set = (value: number): Operation => ({ type: 'setData', path: '/k', data: Uint8Array.of(value), version: -1 });
 
   function started(): { testCluster: TestCluster; leader: number; follower: number } {

@@ -1,6 +1,7 @@
 import { SeededRandom } from '@grove/test-kit';
 import { EntryKind, ErrorCode, POLICY_PATH, encodeImportBatch, encodeSessionAttached, encodeUtf8 } from '@grove/wire';
 import type { Acl, ExportStep, ImportBatch, ImportChange, ImportedZnode } from '@grove/wire';
+import { Feature } from '../feature-level';
 import { importedSecretHash } from '../state/imported-secret';
 import { TreeDriver, loadSnapshot } from '../testing/tree-driver';
 import { storedAcl, whyNotImportable } from './importable';
@@ -65,6 +66,15 @@ test('until the finish, writes are refused, nothing is reaped and imported sessi
   importer.expire(id);
   expect(importer.tree.znodeCount).toBe(4);
   expect(importer.tree.imports.sessionOf(OWNER)).toBeUndefined();
+});
+
+test('the retry of a refused write names the migration, although its message is not stored', () => {
+  const importer = new Importer(Feature.unstoredMessages);
+  importer.send([put('/a')]);
+  const fields = { requestId: new Uint8Array(16) };
+  const { answer } = importer.create('/mine', {}, fields);
+  expect(answer?.message).toContain('see grove migrate run');
+  expect(importer.create('/mine', {}, fields)).toMatchObject({ repeated: true, answer });
 });
 
 test("the finish ends the cluster's own sessions and its history, because their watches missed the import", () => {

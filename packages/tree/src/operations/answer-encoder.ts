@@ -31,7 +31,10 @@ const WORDWISE_BYTES_MAX = 240;
 
 export class AnswerEncoder {
   length = 0;
+  /** Size of the response's error message field, or 0 if it has none. */
+  messageBytes = 0;
 
+  private messageStart = 0;
   private bytes = new Uint8Array(INITIAL_BYTES);
   private views: (Uint8Array | undefined)[] = [];
   private readonly statWords = new Int32Array(STAT_BYTES_MAX / 4);
@@ -77,6 +80,7 @@ export class AnswerEncoder {
 
   begin(zxid: number, code: number, message: string): void {
     this.length = 0;
+    this.messageBytes = 0;
     if (this.bytes.length > KEPT_BYTES_MAX) {
       this.useBytes(new Uint8Array(INITIAL_BYTES));
     }
@@ -90,10 +94,19 @@ export class AnswerEncoder {
   }
 
   private putMessage(message: string): void {
+    this.messageStart = this.length;
     this.bytes[this.length++] = TAG_MESSAGE;
     // Error messages are ASCII and short, so the length always fits in one byte.
     this.bytes[this.length++] = message.length;
     this.length = writeUtf8(message, this.bytes, this.length);
+    this.messageBytes = this.length - this.messageStart;
+  }
+
+  /** Removes the error message from the response. The results of a failed multi, which follow the message, remain. */
+  removeMessage(): void {
+    this.bytes.copyWithin(this.messageStart, this.messageStart + this.messageBytes, this.length);
+    this.length -= this.messageBytes;
+    this.messageBytes = 0;
   }
 
   /**

@@ -34,7 +34,7 @@ const PATH_BYTES_MAX = 1024 * 1024 - 1;
 export class CommandExecutor {
   /** Row number of the znode that the last successful operation created, changed or read. A delete does not set it. */
   row = 0;
-  /** Error message that accompanies the error code. It is stored in replicated state and hashed, so existing messages must not change. */
+  /** Error message that accompanies the error code. Below feature level 6, it is replicated state (see released-messages.ts). */
   reason = '';
   zxid = 0;
   timeMs = 0;

@@ -1,6 +1,7 @@
 /**
- * The error messages of failed writes are hashed into the state checksum, so all replicas must produce the same bytes. Below feature level
- * 4, the cluster may include replicas that run version 0.1.0, so every replica must use that version's wording.
+ * Below feature level 6, the error messages of failed writes are hashed into the state checksum, so all replicas must produce the same
+ * bytes. Levels 4 and 5 use the current wording. Below level 4, the cluster may include replicas that run version 0.1.0, so every replica
+ * must use that version's wording.
  *
  * Each entry pairs a fragment of a current message with the corresponding text in version 0.1.0.
  */

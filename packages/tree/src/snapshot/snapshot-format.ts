@@ -17,14 +17,23 @@ import { readUtf8 } from '../memory/utf8';
  *   offsets and the progress of an import.
  * - `forgottenRequestIds`: the header ends with the zxid of the last evicted request ID, the sequence floor, ZooKeeper's last zxid and the
  *   zxid that enabled the striped hash.
+ * - `unstoredMessages`: has the same records. Older versions must reject the snapshot, because they would go on to store error messages.
  */
-export const SnapshotFormat = { first: 3, absentData: 4, accessPolicy: 5, clockOffset: 6, forgottenRequestIds: 7 } as const;
+export const SnapshotFormat = {
+  first: 3,
+  absentData: 4,
+  accessPolicy: 5,
+  clockOffset: 6,
+  forgottenRequestIds: 7,
+  unstoredMessages: 8,
+} as const;
 
 /** Flag in a znode's kind byte that marks null data, from format `absentData` on. */
 export const NO_DATA_FLAG = 0x80;
 
 /** Returns the snapshot format to write at a feature level. */
 export function snapshotFormatAt(featureLevel: number): number {
+  if (featureLevel >= Feature.unstoredMessages) return SnapshotFormat.unstoredMessages;
   if (featureLevel >= Feature.forgottenRequestIds) return SnapshotFormat.forgottenRequestIds;
   if (featureLevel >= Feature.clockOffset) return SnapshotFormat.clockOffset;
   if (featureLevel >= Feature.accessPolicy) return SnapshotFormat.accessPolicy;
@@ -32,7 +41,7 @@ export function snapshotFormatAt(featureLevel: number): number {
 }
 
 export function isKnownFormat(format: number): boolean {
-  return format >= SnapshotFormat.first && format <= SnapshotFormat.forgottenRequestIds;
+  return format >= SnapshotFormat.first && format <= SnapshotFormat.unstoredMessages;
 }
 
 /**
@@ -42,7 +51,7 @@ export function isKnownFormat(format: number): boolean {
 export class UnsupportedSnapshotFormatError extends Error {
   constructor(readonly format: number) {
     super(
-      `the snapshot has format ${format}, but this version of Grove reads only formats ${SnapshotFormat.first} to ${SnapshotFormat.forgottenRequestIds}`,
+      `the snapshot has format ${format}, but this version of Grove reads only formats ${SnapshotFormat.first} to ${SnapshotFormat.unstoredMessages}`,
     );
   }
 }

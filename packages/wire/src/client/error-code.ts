@@ -116,11 +116,11 @@ export function grpcStatusOf(code: number): number {
 }
 
 /**
- * The message of the BADARGUMENTS error that is returned if a request ID was already used for a different operation. The message is stored
- * in replicated state, so it must not change.
+ * The message of the BADARGUMENTS error that is returned if a request ID was already used for a different operation. Callers match the
+ * message, so it must not change.
  */
 export const REQUEST_ID_REUSED = 'the request id was used for another operation';
 
-/** The message of the OUTCOMEUNKNOWN error for a write whose request ID may have been evicted. It is stored too, and must not change. */
+/** The message of the OUTCOMEUNKNOWN error for a write whose request ID may have been evicted. Clients match it, so it must not change. */
 export const REQUEST_ID_FORGOTTEN =
   'the write was delayed beyond the retention of request IDs; do not retry it, because another attempt may have been applied';

@@ -2,9 +2,9 @@ import { ErrorCode } from './error-code';
 import { OperationField } from './operation-table';
 
 /**
- * Remedies for the refusals whose own text cannot be changed: the message of a write that fails when it is applied is hashed into the state
- * digest, and some of these messages are empty. A replica appends the remedy to the response that it sends, and the TypeScript client does
- * the same for older replicas. Every other refusal states its remedy where it is raised.
+ * Remedies for the refusals whose own text cannot be changed: below feature level 6, the message of a write that fails when it is applied
+ * is hashed into the state digest, and some of these messages are empty. A replica appends the remedy to the response that it sends, and
+ * the TypeScript client does the same for older replicas. Every other refusal states its remedy where it is raised.
  *
  * An entry is selected by the cause, never by the code alone: by a pattern of the message, or by the field number of an operation that
  * fails without a message. The last alternative of a pattern is often the wording below feature level 4.
