@@ -6,7 +6,7 @@ import { runSeeds, seedRange } from './runner';
 import { describeViolation, Summary } from './summary';
 
 /**
- * Number of seeds that `npm test` runs. The range is fixed, so that a commit does not fail for a known, rare violation.
+ * Number of seeds that CI runs. The range is fixed, so that a commit does not fail for a known, rare violation.
  * Use `npm run simulate` to run more seeds. Seeds run as compiled code in separate processes, which is several times faster
  * than running them in Jest's sandbox.
  */
