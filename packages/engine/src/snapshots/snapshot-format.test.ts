@@ -61,7 +61,7 @@ test.each([
     cluster.clock.run(2_000);
     expect(replica.fatal).toHaveLength(start);
     expect(replica.fatal[start - 1]).toMatch(
-      new RegExp(`has format ${format}, but this version of Grove reads only formats 3 to 7.*Start the version of Grove that wrote it`),
+      new RegExp(`has format ${format}, but this version of Grove reads only formats 3 to 8.*Start the version of Grove that wrote it`),
     );
     expect(replica.snapshots.dump()).toEqual(before);
     replica.crash();
