@@ -88,7 +88,7 @@ export class CountedCluster extends TestCluster {
     return counts;
   }
 
-  private countDisk({ log, witness, journal }: TestReplica): void {
+  private countDisk({ log, tailMarker, journal }: TestReplica): void {
     const append = journal.write.bind(journal);
     journal.write = (pages, offset, done) => {
       this.counts.fsyncs += 1;
@@ -104,8 +104,8 @@ export class CountedCluster extends TestCluster {
       for (const operation of operations) counts.rowBytes += operation.type === 'put' ? operation.value.length : 0;
       batch(operations, sync, done);
     };
-    const write = witness.write.bind(witness);
-    witness.write = (content, sync, done) => {
+    const write = tailMarker.write.bind(tailMarker);
+    tailMarker.write = (content, sync, done) => {
       this.counts.tailMarkerWrites += 1;
       if (sync) this.counts.fsyncs += 1;
       write(content, sync, done);

@@ -32,7 +32,7 @@ describe('the membership reconciler on a leader', () => {
   beforeEach(async () => {
     api = await KubernetesApi.start({ replicas: 3 });
     engine = new FakeEngine();
-    engine.lineage = { clusterId: '', earlierClusterIds: [] };
+    engine.lineage = { id: '', earlierIds: [] };
     running.clear();
     const statefulSet = api.statefulSetOf(0);
     reconciler = new MembershipReconciler({

@@ -104,7 +104,7 @@ export function peerMessages(): readonly Uint8Array[] {
       version: 7,
       challenge: 8,
       featureLevel: 2,
-      lineage: { clusterId: 'c2', earlierClusterIds: ['', 'c1'] },
+      lineage: { id: 'c2', earlierIds: ['', 'c1'] },
     }),
     encodeAppend({ type: 'append', term: 1, prevIndex: 0, prevTerm: 0, prevChain: 0, commitIndex: 0, blocks: [block.bytes] }),
     encodeAppend({ type: 'appendReply', term: 1, accepted: false, index: 3, hintTerm: 1, hintChain: 7, refusedIndex: 4 }),

@@ -1,4 +1,4 @@
-import type { ClusterMember, Lineage } from '@grove/wire';
+import type { ClusterMember, StoredLineage } from '@grove/wire';
 
 /** The end of a log block, and the cumulative checksum of the log up to there. */
 export interface FeedPosition {
@@ -34,7 +34,7 @@ export type FeedBlocks =
   /** The position is not in this cluster's log. */
   | { readonly type: 'different' };
 
-export interface FeedSnapshotHeader extends Lineage {
+export interface FeedSnapshotHeader extends StoredLineage {
   readonly cluster: string;
   readonly clusterUuid: string;
   readonly timeMs: number;

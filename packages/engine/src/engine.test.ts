@@ -408,7 +408,7 @@ describe('a cluster of engines', () => {
     Object.assign(testCluster.replica(lost), {
       log: freshStore(testCluster, 'log', fresh),
       snapshots: freshStore(testCluster, 'snapshots', fresh),
-      witness: freshStore(testCluster, 'witness', fresh),
+      tailMarker: freshStore(testCluster, 'tailMarker', fresh),
     });
     testCluster.replica(lost).start();
     testCluster.clock.until(() => {
@@ -548,7 +548,7 @@ describe('a cluster of engines', () => {
 
   test('a graceful shutdown updates the tail marker after the last log write, and closes each store after its last write', () => {
     const testCluster = cluster(1);
-    const { log, witness, snapshots, engine } = testCluster.replica(1);
+    const { log, tailMarker, snapshots, engine } = testCluster.replica(1);
     const client = new TestClient(testCluster).open(1, 40_000);
     testCluster.clock.until(() => client.sessionId > 0);
     const done: string[] = [];
@@ -559,14 +559,14 @@ describe('a cluster of engines', () => {
         callback(error);
       });
     };
-    const write = witness.write.bind(witness);
-    witness.write = (content, sync, callback) => {
+    const write = tailMarker.write.bind(tailMarker);
+    tailMarker.write = (content, sync, callback) => {
       write(content, sync, (error) => {
-        done.push(sync ? 'witness on disk' : 'witness written');
+        done.push(sync ? 'tailMarker on disk' : 'tailMarker written');
         callback(error);
       });
     };
-    for (const [name, part] of Object.entries({ log, witness, snapshots })) {
+    for (const [name, part] of Object.entries({ log, tailMarker, snapshots })) {
       const close = part.close.bind(part);
       part.close = (callback) => {
         close((error) => {
@@ -585,22 +585,22 @@ describe('a cluster of engines', () => {
       stopped = true;
     });
     testCluster.clock.until(() => stopped);
-    expect(done.filter((step) => step !== 'witness written')).toEqual([
+    expect(done.filter((step) => step !== 'tailMarker written')).toEqual([
       'log written',
       // The second log write records the commit index.
       'log written',
       'log closed',
-      'witness on disk',
+      'tailMarker on disk',
       'snapshots closed',
-      'witness closed',
+      'tailMarker closed',
     ]);
   });
 });
 
 function freshStore(
   testCluster: TestCluster,
-  part: 'log' | 'snapshots' | 'witness',
-  from: { log: unknown; snapshots: unknown; witness: unknown },
+  part: 'log' | 'snapshots' | 'tailMarker',
+  from: { log: unknown; snapshots: unknown; tailMarker: unknown },
 ): unknown {
   // Make the new, empty store use the existing cluster's options, including the cluster's clock.
   const store = from[part] as { options: unknown };

@@ -515,7 +515,7 @@ export class Engine implements EngineApi {
   private closeStores(context: Context | null, done: () => void): void {
     const closeOthers = (): void => {
       this.ports.snapshots.close(() => {
-        this.ports.witness.close(() => {
+        this.ports.tailMarker.close(() => {
           done();
         });
       });

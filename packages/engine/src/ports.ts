@@ -402,7 +402,7 @@ export interface EnginePorts {
   readonly transport: PeerTransport;
   readonly log: KeyValueStore;
   readonly snapshots: KeyValueStore;
-  readonly witness: TailMarkerFile;
+  readonly tailMarker: TailMarkerFile;
   /**
    * A journal file that makes small log writes durable before they reach the key-value store. If absent, the store syncs these writes
    * itself.

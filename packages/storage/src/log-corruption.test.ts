@@ -23,7 +23,7 @@ function written(): Machine {
   finish(machine, (done) => store.persist({ term: 3, votedFor: 2 }, FIRST[2]?.firstIndex ?? 0, BLOCKS, done));
   finish(machine, (done) => store.compactTo(endOf(FIRST[1] ?? never()), done));
   machine.kv.crash('all');
-  machine.witness.crash('all');
+  machine.tailMarker.crash('all');
   return machine;
 }
 
@@ -33,7 +33,7 @@ function never(): never {
 
 const INTACT = written();
 const ROWS = INTACT.kv.dump();
-const TAIL_MARKER = INTACT.witness.content() ?? never();
+const TAIL_MARKER = INTACT.tailMarker.content() ?? never();
 
 /** Returns a fresh copy of the data directory that `written()` builds, without repeating the writes. */
 function volume(): Machine {
@@ -45,7 +45,7 @@ function volume(): Machine {
       done,
     ),
   );
-  machine.witness.replace(TAIL_MARKER);
+  machine.tailMarker.replace(TAIL_MARKER);
   return machine;
 }
 
@@ -120,8 +120,8 @@ test('S23 corrupting any byte, length or page of any row yields the original sta
 test('S23 corrupting any byte, length or page of the tail marker yields reported corruption or a refusal', () => {
   for (const { name, value } of corruptions(TAIL_MARKER)) {
     const machine = volume();
-    machine.witness.replace(value);
-    expect(classify(machine, `witness, ${name}`)).not.toBe('intact');
+    machine.tailMarker.replace(value);
+    expect(classify(machine, `tail marker, ${name}`)).not.toBe('intact');
   }
 });
 
@@ -156,11 +156,11 @@ test('S23 detects the loss of any range of blocks', () => {
 
 test('S23 a stale copy of any row or of the tail marker is never accepted as current', () => {
   const { store, ...machine } = formattedMachine();
-  const old: { rows: typeof ROWS; witness: Uint8Array }[] = [];
+  const old: { rows: typeof ROWS; tailMarker: Uint8Array }[] = [];
   const keep = (): void => {
     old.push({
       rows: machine.kv.dump().map((row) => ({ key: row.key, value: row.value.slice() })),
-      witness: machine.witness.content() ?? never(),
+      tailMarker: machine.tailMarker.content() ?? never(),
     });
   };
   finish(machine, (done) => store.persist(null, null, FIRST, done));
@@ -169,7 +169,7 @@ test('S23 a stale copy of any row or of the tail marker is never accepted as cur
   keep();
   finish(machine, (done) => store.persist({ term: 3, votedFor: 2 }, FIRST[2]?.firstIndex ?? 0, BLOCKS.slice(0, 3), done));
   keep();
-  for (const { rows, witness } of old) {
+  for (const { rows, tailMarker } of old) {
     for (const row of rows) {
       const later = volume();
       if (!later.kv.dump().some((now) => Buffer.compare(now.key, row.key) === 0)) continue;
@@ -177,7 +177,7 @@ test('S23 a stale copy of any row or of the tail marker is never accepted as cur
       classify(later, `an older ${Buffer.from(row.key).toString('latin1')}`);
     }
     const later = volume();
-    later.witness.replace(witness);
-    classify(later, 'an older witness');
+    later.tailMarker.replace(tailMarker);
+    classify(later, 'an older tail marker');
   }
 });

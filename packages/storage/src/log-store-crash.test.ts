@@ -276,7 +276,7 @@ function sameBlocks(a: readonly Block[], b: readonly Block[]): boolean {
 
 test.each([
   ['the log', false, (machine: Machine, nth: number) => machine.kv.failWrite(nth, new Error('ENOSPC'))],
-  ['the tail marker', false, (machine: Machine, nth: number) => machine.witness.failWrite(nth, new Error('ENOSPC'))],
+  ['the tail marker', false, (machine: Machine, nth: number) => machine.tailMarker.failWrite(nth, new Error('ENOSPC'))],
   ['the journaled log', true, (machine: Machine, nth: number) => machine.kv.failWrite(nth, new Error('ENOSPC'))],
   ['the journal', true, (machine: Machine, nth: number) => machine.journal?.failWrite(nth, new Error('ENOSPC'))],
 ])(
@@ -335,7 +335,7 @@ test('skipping fsync loses acknowledged writes, and the tail marker detects the 
   machine.kv.skipSync = true;
   finish(machine, (done) => store.persist(null, null, LOG, done));
   machine.kv.crash('none');
-  machine.witness.crash('all');
+  machine.tailMarker.crash('all');
   expect(open(machine)).toMatchObject({ blocks: [], damaged: true });
 });
 

@@ -10,7 +10,7 @@ test('a formatted data directory keeps its identity and counts each boot', () =>
   expect(machine.store.boots).toBe(1);
   for (const boots of [2, 3]) {
     machine.kv.crash();
-    machine.witness.crash();
+    machine.tailMarker.crash();
     const opened = open(machine);
     expect(machine.store.lineage).toEqual(LINEAGE);
     expect(opened).toMatchObject({
@@ -32,7 +32,7 @@ test('refuses a data directory of another cluster or format version', () => {
   const machine = formattedMachine();
   machine.kv.reopen();
   let opened: OpenedLog | null = null;
-  LogStore.open(machine.kv, machine.witness, { clusterName: 'other' }, (_, result) => (opened = result));
+  LogStore.open(machine.kv, machine.tailMarker, { clusterName: 'other' }, (_, result) => (opened = result));
   machine.queue.runAll();
   expect(opened).toEqual({ kind: 'refused', reason: expect.stringContaining('belongs to cluster test') as string });
 });
@@ -83,7 +83,7 @@ test('S07 truncating at any block boundary keeps exactly the earlier blocks, als
     finish(machine, (done) => machine.store.persist({ term: 2, votedFor: null }, end.index + 1, replacement, done));
     expect(machine.kv.dump().filter((row) => row.key[0] === BLOCKS_START[0]).length).toBe(keep + 2);
     machine.kv.crash('none');
-    machine.witness.crash('none');
+    machine.tailMarker.crash('none');
     const opened = open(machine);
     expect(opened).toMatchObject({ damaged: false, hardState: { term: 2, votedFor: null } });
     expect(opened.blocks).toEqual([...prefix, ...replacement]);
@@ -119,7 +119,7 @@ test('S18 compaction preserves the new start and later blocks across a crash', (
   expect(machine.store.logStart).toEqual(middle);
   expect(machine.store.blockCount).toBe(laterBlocks.length);
   machine.kv.crash('none');
-  machine.witness.crash('none');
+  machine.tailMarker.crash('none');
   const opened = open(machine);
   expect(opened).toMatchObject({ logStart: middle, damaged: false });
   expect(opened.blocks).toEqual(laterBlocks);
@@ -149,7 +149,7 @@ test('after a reset the log continues from the snapshot position', () => {
   const next = blocksAfter(position, 1, 3);
   finish(machine, (done) => machine.store.persist(null, null, next, done));
   machine.kv.crash('none');
-  machine.witness.crash('none');
+  machine.tailMarker.crash('none');
   const opened = open(machine);
   expect(opened).toMatchObject({ logStart: position, startConfig: CONFIG, damaged: false });
   expect(opened.blocks).toEqual(next);
@@ -175,7 +175,7 @@ test('a read that races with truncation or compaction returns only blocks that a
 
 test('writes the tail marker at most once per fsync', () => {
   const machine = formattedMachine();
-  const before = { writes: machine.witness.writes, syncs: machine.witness.syncs, logSyncs: machine.kv.syncs };
+  const before = { writes: machine.tailMarker.writes, syncs: machine.tailMarker.syncs, logSyncs: machine.kv.syncs };
   let end = LOG_ORIGIN;
   for (let n = 0; n < 50; n++) {
     const blocks = blocksAfter(end, 1, 1, n);
@@ -183,8 +183,8 @@ test('writes the tail marker at most once per fsync', () => {
     finish(machine, (done) => machine.store.persist(null, null, blocks, done));
   }
   expect(machine.kv.syncs - before.logSyncs).toBe(50);
-  expect(machine.witness.writes - before.writes).toBeLessThanOrEqual(50);
-  expect(machine.witness.syncs - before.syncs).toBe(0);
+  expect(machine.tailMarker.writes - before.writes).toBeLessThanOrEqual(50);
+  expect(machine.tailMarker.syncs - before.syncs).toBe(0);
 });
 
 test.each([
@@ -205,14 +205,14 @@ test.each([
   expect(results).not.toContain('late');
   // All acknowledged blocks survive, without gaps.
   machine.kv.crash('none');
-  machine.witness.crash('none');
+  machine.tailMarker.crash('none');
   expect(open(machine)).toMatchObject({ damaged: false, blocks: blocks.slice(0, nth - 1) });
 });
 
 test('S08 a vote is not acknowledged if the tail marker write fails', () => {
   const machine = formattedMachine();
   const results: string[] = [];
-  machine.witness.failWrite(1, new Error('ENOSPC'));
+  machine.tailMarker.failWrite(1, new Error('ENOSPC'));
   machine.store.persist({ term: 2, votedFor: 3 }, null, [], (error) => results.push(error?.message ?? 'ok'));
   machine.queue.runAll();
   expect(results).toEqual(['ENOSPC']);
@@ -221,12 +221,12 @@ test('S08 a vote is not acknowledged if the tail marker write fails', () => {
 test('S54 reports a failed background write', () => {
   const machine = formattedMachine();
   machine.kv.crash('all');
-  machine.witness.crash('all');
+  machine.tailMarker.crash('all');
   const results: string[] = [];
   const { store } = open(machine, (error) => results.push(error.message));
   machine.queue.runAll();
   // The append succeeds. Only the unsynced background write of the tail marker (the file that records the end of the log) fails.
-  machine.witness.failWrite(1, new Error('EIO'));
+  machine.tailMarker.failWrite(1, new Error('EIO'));
   store.persist(null, null, blocksAfter(LOG_ORIGIN, 1, 1), (error) => results.push(error?.message ?? 'ok'));
   machine.queue.runAll();
   expect(results).toEqual(['ok', 'EIO']);
@@ -236,7 +236,7 @@ test.each([false, true])('graceful shutdown finishes queued writes and ignores l
   const machine = formattedMachine(undefined, journaled);
   const failures: string[] = [];
   machine.kv.crash('all');
-  machine.witness.crash('all');
+  machine.tailMarker.crash('all');
   machine.journal?.crash('all');
   const { store } = open(machine, (error) => failures.push(error.message));
   const results: string[] = [];
@@ -299,7 +299,7 @@ describe('data loss detection', () => {
     const cut = blocks[6] ?? fail();
     const after = blocksAfter(endOf(blocks[5] ?? fail()), 2, 2, 60);
     finish(machine, (done) => machine.store.persist({ term: 2, votedFor: null }, cut.firstIndex, after, done));
-    machine.witness.crash('none');
+    machine.tailMarker.crash('none');
     machine.kv.loseTail(1);
     expect(open(machine)).toMatchObject({ damaged: true, hardState: { term: 2, votedFor: null } });
   });
@@ -307,7 +307,7 @@ describe('data loss detection', () => {
   test('S02 recovers a lost vote from the tail marker', () => {
     const machine = formattedMachine();
     finish(machine, (done) => machine.store.persist({ term: 7, votedFor: 2 }, null, [], done));
-    machine.witness.crash('none');
+    machine.tailMarker.crash('none');
     machine.kv.loseTail(1);
     expect(open(machine).hardState).toEqual({ term: 7, votedFor: 2 });
   });
@@ -323,13 +323,13 @@ describe('data loss detection', () => {
     const repaired = open(machine);
     finish(machine, (done) => repaired.store.markRepaired(done));
     machine.kv.crash('none');
-    machine.witness.crash('none');
+    machine.tailMarker.crash('none');
     expect(open(machine)).toMatchObject({ damaged: false, damage: null, blocks });
   });
 
   test('S13 a lost tail marker counts as corruption, and a lost log is never reported as empty', () => {
     const { machine } = filled();
-    machine.witness.lose();
+    machine.tailMarker.lose();
     expect(open(machine)).toMatchObject({ damaged: true, damage: expect.stringContaining('tail marker') as string });
 
     const other = filled().machine;
@@ -339,11 +339,11 @@ describe('data loss detection', () => {
 
     // Even if the tail marker file is missing, a log that still has any records or blocks is not reported as empty.
     const unwritten = formattedMachine();
-    unwritten.witness.lose();
+    unwritten.tailMarker.lose();
     unwritten.kv.dropRange(LogKey.identity, Uint8Array.of(...LogKey.identity, 0));
     expect(tryOpen(unwritten).kind).toBe('termLost');
     const bare = filled().machine;
-    bare.witness.lose();
+    bare.tailMarker.lose();
     bare.kv.dropRange(new Uint8Array(0), BLOCKS_START);
     bare.kv.dropRange(BLOCKS_END, Uint8Array.of(0xff));
     expect(tryOpen(bare).kind).toBe('termLost');
@@ -372,7 +372,7 @@ describe('data loss detection', () => {
     const empty = tryOpen(foreign);
     if (empty.kind !== 'empty') throw new Error(empty.kind);
     finish(foreign, (done) => empty.store.format('other', CLUSTER, done));
-    machine.witness.replace(foreign.witness.content());
+    machine.tailMarker.replace(foreign.tailMarker.content());
     expect(tryOpen(machine)).toMatchObject({ kind: 'termLost', reason: expect.stringContaining('incarnation other') as string });
   });
 
@@ -398,12 +398,12 @@ describe('data loss detection', () => {
   });
 
   test('S23 corrupting any byte of the tail marker fails log verification', () => {
-    const content = filled().machine.witness.content() ?? new Uint8Array(0);
+    const content = filled().machine.tailMarker.content() ?? new Uint8Array(0);
     for (let offset = 0; offset < content.length; offset++) {
       const { machine, blocks } = filled();
       const changed = content.slice();
       changed[offset] = (changed[offset] ?? 0) ^ 0x10;
-      machine.witness.replace(changed);
+      machine.tailMarker.replace(changed);
       expect(open(machine)).toMatchObject({ damaged: true, blocks, hardState: { term: 1, votedFor: 1 } });
     }
   });

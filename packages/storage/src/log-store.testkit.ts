@@ -12,7 +12,7 @@ import { MemoryTailMarkerFile } from './testing/memory-tail-marker-file';
 
 export const CLUSTER = 'test';
 
-export const LINEAGE: Lineage = { clusterId: 'c2', earlierClusterIds: ['', 'c1'] };
+export const LINEAGE: Lineage = { id: 'c2', earlierIds: ['', 'c1'] };
 export const CONFIG: ClusterConfig = {
   members: [{ id: 1, incarnation: 'one', voter: true, peerAddress: 'localhost:7421', clientAddress: 'localhost:7411' }],
 };
@@ -20,7 +20,7 @@ export const CONFIG: ClusterConfig = {
 export interface Machine {
   readonly queue: CallbackQueue;
   readonly kv: MemoryKeyValueStore;
-  readonly witness: MemoryTailMarkerFile;
+  readonly tailMarker: MemoryTailMarkerFile;
   /** The simulated journal file, or null if the log writes directly to its key-value store. */
   readonly journal: MemoryJournalFile | null;
 }
@@ -34,7 +34,7 @@ export function makeMachine(random = (): number => 0.5, journaled = false): Mach
   return {
     queue,
     kv: new MemoryKeyValueStore(options),
-    witness: new MemoryTailMarkerFile(options),
+    tailMarker: new MemoryTailMarkerFile(options),
     journal: journaled ? new MemoryJournalFile(options, JOURNAL_PAGES) : null,
   };
 }
@@ -47,7 +47,7 @@ export function crash(
   journalKeep?: 'all' | 'none',
 ): void {
   machine.kv.crash(keep);
-  machine.witness.crash(tailMarkerKeep);
+  machine.tailMarker.crash(tailMarkerKeep);
   machine.journal?.crash(journalKeep);
 }
 
@@ -59,9 +59,9 @@ export function beginOpen(
   done: (error: Error | null, opened: OpenedLog | null) => void,
   onFailure: (error: Error) => void = () => undefined,
 ): void {
-  const { kv, witness, journal, queue } = machine;
+  const { kv, tailMarker, journal, queue } = machine;
   const options: LogStoreOptions = { clusterName: CLUSTER, onFailure };
-  if (journal === null) return LogStore.open(kv, witness, options, done);
+  if (journal === null) return LogStore.open(kv, tailMarker, options, done);
   const { epoch } = journal;
   const later = (run: () => void): void => {
     queue.schedule({ kind: 'batch', sync: false, bytes: 0 }, () => {
@@ -71,7 +71,7 @@ export function beginOpen(
   const newGeneration = (): Uint8Array => Uint8Array.from({ length: 8 }, () => 1 + ((generation += 7) % 255));
   JournaledStore.open(kv, journal, { later, newGeneration, onFailure }, (error, opened) => {
     if (opened === null) return done(error, null);
-    LogStore.open(opened.store, witness, { ...options, lost: opened.lost }, done);
+    LogStore.open(opened.store, tailMarker, { ...options, lost: opened.lost }, done);
   });
 }
 

@@ -249,7 +249,7 @@ export class LogStore {
   saveInitialConfig(config: ClusterConfig, lineage: Lineage, done: (error: Error | null) => void): void {
     this.currentLineage = lineage;
     const ops = [put(LogKey.initialConfig, encodeConfigRecord(config))];
-    if (lineage.clusterId !== '') ops.push(put(LogKey.lineage, encodeLineage(lineage)));
+    if (lineage.id !== '') ops.push(put(LogKey.lineage, encodeLineage(lineage)));
     this.queue.write(ops, true, null, done);
   }
 

@@ -145,13 +145,13 @@ export function decodeConfigRecord(bytes: Uint8Array): ClusterConfig | null {
  * Encodes the current and earlier cluster IDs as delimited text. No escaping is needed, because cluster IDs never contain commas or
  * newlines.
  */
-export function encodeLineage({ clusterId, earlierClusterIds }: Lineage): Uint8Array {
-  return encodeText(`${clusterId}\n${earlierClusterIds.join(',')}`);
+export function encodeLineage({ id, earlierIds }: Lineage): Uint8Array {
+  return encodeText(`${id}\n${earlierIds.join(',')}`);
 }
 
 export function decodeLineage(bytes: Uint8Array): Lineage | null {
-  const [clusterId, earlier] = decodeText(bytes)?.split('\n') ?? [];
-  return clusterId === undefined || earlier === undefined ? null : { clusterId, earlierClusterIds: earlier.split(',') };
+  const [id, earlier] = decodeText(bytes)?.split('\n') ?? [];
+  return id === undefined || earlier === undefined ? null : { id, earlierIds: earlier.split(',') };
 }
 
 export function encodeText(text: string): Uint8Array {

@@ -33,13 +33,13 @@ class SegmentedLogFixture {
 
   /** Simulates a power loss and reopens the log. */
   restart(): Formed {
-    const { kv, witness, journal, queue } = this.machine;
+    const { kv, tailMarker, journal, queue } = this.machine;
     this.boot += 1;
     crash(this.machine);
     for (const segment of this.segments.values()) segment.crash();
     const results: (OpenedLog | null)[] = [];
     const openLog = (store: KeyValueStore, lost: string | null): void =>
-      LogStore.open(store, witness, { clusterName: CLUSTER, levelMax: LEVEL, lost, onFailure: unexpected }, (_, opened) =>
+      LogStore.open(store, tailMarker, { clusterName: CLUSTER, levelMax: LEVEL, lost, onFailure: unexpected }, (_, opened) =>
         results.push(opened),
       );
     SegmentedStore.open(kv, this.segmentDirectory(), { segmentBytes: 300, level: LEVEL, onFailure: unexpected }, (error, store) => {

@@ -12,7 +12,7 @@ const hello = {
   featureLevel: 1,
   process: 'b2',
   volumeAge: { starts: 2, term: 2 ** 40, lastIndex: MAX },
-  lineage: { clusterId: 'c3', earlierClusterIds: ['', 'c2'] },
+  lineage: { id: 'c3', earlierIds: ['', 'c2'] },
   joins: false,
 } as const;
 
@@ -96,7 +96,7 @@ const control: readonly ControlMessage[] = [
     version: 2 ** 40,
     challenge: 2 ** 52,
     featureLevel: 2,
-    lineage: { clusterId: '', earlierClusterIds: [] },
+    lineage: { id: '', earlierIds: [] },
   },
 ];
 

@@ -35,7 +35,11 @@ beforeEach(async () => {
   const result = readConfiguration(`${flags} --zookeeper --zookeeper-port 0`.split(' '), {}, '', '0');
   if (result.type !== 'configuration') throw new Error('invalid configuration');
   const disk = { schedule: new CallbackQueue().schedule, random: () => 0 };
-  const stores = { log: new MemoryKeyValueStore(disk), snapshots: new MemoryKeyValueStore(disk), witness: new MemoryTailMarkerFile(disk) };
+  const stores = {
+    log: new MemoryKeyValueStore(disk),
+    snapshots: new MemoryKeyValueStore(disk),
+    tailMarker: new MemoryTailMarkerFile(disk),
+  };
   engine = new FakeEngine();
   logger = new SilentLogger();
   exited = new Promise((resolve) => (exit = jest.fn(resolve)));

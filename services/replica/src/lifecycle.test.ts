@@ -18,7 +18,7 @@ import { version } from './version';
 /** Returns stores that the fake engine never uses. */
 function idleStores(): Stores {
   const disk = { schedule: new CallbackQueue().schedule, random: () => 0 };
-  return { log: new MemoryKeyValueStore(disk), snapshots: new MemoryKeyValueStore(disk), witness: new MemoryTailMarkerFile(disk) };
+  return { log: new MemoryKeyValueStore(disk), snapshots: new MemoryKeyValueStore(disk), tailMarker: new MemoryTailMarkerFile(disk) };
 }
 
 describe('lifecycle', () => {

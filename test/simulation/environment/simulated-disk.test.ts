@@ -151,7 +151,7 @@ describe('the simulated disk', () => {
 
   it('replaces the tail marker file atomically', () => {
     const { queue, disk } = setUp(1);
-    const tailMarker = new TailMarkerPort(disk.witness, process, () => {});
+    const tailMarker = new TailMarkerPort(disk.tailMarker, process, () => {});
     tailMarker.write(bytes('one'), false, () => {});
     tailMarker.write(bytes('two'), true, () => {});
     while (queue.step(Infinity));

@@ -3,7 +3,7 @@ import { Phase, type EventOwner, type EventQueue } from './event-queue';
 import type { SeededRandom } from '@grove/test-kit';
 import { SimulatedJournal, type PagesWrite } from './simulated-journal';
 
-export type StoreName = 'log' | 'snapshots' | 'witness';
+export type StoreName = 'log' | 'snapshots' | 'tailMarker';
 
 /** Disk behaviour, chosen by the seed. Times are in milliseconds. */
 export interface DiskPlan {
@@ -53,7 +53,7 @@ const SLOW_FACTOR = 30;
 export class SimulatedDisk {
   readonly log: SimulatedStore;
   readonly snapshots: SimulatedStore;
-  readonly witness: SimulatedStore;
+  readonly tailMarker: SimulatedStore;
   readonly journal: SimulatedJournal | null;
   /** The disk hangs until this time: no operation completes earlier. */
   hangsUntilMs = 0;
@@ -81,7 +81,7 @@ export class SimulatedDisk {
   ) {
     this.log = new SimulatedStore(this, 'log', observer);
     this.snapshots = new SimulatedStore(this, 'snapshots', observer);
-    this.witness = new SimulatedStore(this, 'witness', observer);
+    this.tailMarker = new SimulatedStore(this, 'tailMarker', observer);
     const { journalPages } = plan;
     this.journal =
       journalPages === null
@@ -96,13 +96,13 @@ export class SimulatedDisk {
     this.misdirectNextRead = false;
     this.hangsUntilMs = 0;
     this.delayedUntilMs = 0;
-    for (const store of [this.log, this.snapshots, this.witness]) store.crash(powerLoss);
+    for (const store of [this.log, this.snapshots, this.tailMarker]) store.crash(powerLoss);
     this.journal?.crash(powerLoss);
   }
 
   /** Erases everything, as if the disk had been replaced. */
   wipe(): void {
-    for (const store of [this.log, this.snapshots, this.witness]) store.wipe();
+    for (const store of [this.log, this.snapshots, this.tailMarker]) store.wipe();
     this.journal?.wipe();
     this.damaged = false;
     this.observer.onWiped();
@@ -112,7 +112,7 @@ export class SimulatedDisk {
   copyFrom(other: SimulatedDisk): void {
     this.log.copyFrom(other.log);
     this.snapshots.copyFrom(other.snapshots);
-    this.witness.copyFrom(other.witness);
+    this.tailMarker.copyFrom(other.tailMarker);
     if (other.journal !== null) this.journal?.copyFrom(other.journal);
   }
 
@@ -152,7 +152,7 @@ export function bytesOfKey(key: string): Uint8Array {
 const TAIL_MARKER_KEY = 'witness';
 
 /**
- * One key-value store on a simulated disk. The file `witness`, which records the end of the log, is modelled as a store with a single key.
+ * One key-value store on a simulated disk. The tail marker, which records the end of the log, is modelled as a store with a single key.
  */
 export class SimulatedStore {
   private readonly rows = new Map<string, Uint8Array>();

@@ -223,7 +223,7 @@ export class SimulatedReplica {
       transport: this.network.portOf(process, process.effect),
       log: new StorePort(disk.log, process, process.effect),
       snapshots: new StorePort(disk.snapshots, process, process.effect),
-      witness: new TailMarkerPort(disk.witness, process, process.effect),
+      tailMarker: new TailMarkerPort(disk.tailMarker, process, process.effect),
       ...(disk.journal === null ? {} : { journal: new JournalPort(disk.journal, process, process.effect) }),
       host: this.hostOf(process),
     };

@@ -206,7 +206,7 @@ export class FaultSchedule {
       case 'corruptSnapshot':
         return this.loseVolume(replica, () => disk.snapshots.corrupt(ANY_KEY, PAST_ANY_KEY));
       case 'corruptTailMarker':
-        return this.loseVolume(replica, () => disk.witness.corrupt(ANY_KEY, PAST_ANY_KEY));
+        return this.loseVolume(replica, () => disk.tailMarker.corrupt(ANY_KEY, PAST_ANY_KEY));
       case 'corruptJournal':
         return disk.journal !== null && this.loseVolume(replica, () => disk.journal?.corrupt(this.deps.journalMark(replica.id)) === true);
       case 'loseJournal':

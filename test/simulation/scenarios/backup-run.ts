@@ -1,7 +1,7 @@
 import { ApplyLoop } from '@grove/engine/dist/log/apply-loop';
 import type { Block } from '@grove/raft';
 import { SeededRandom } from '@grove/test-kit';
-import { ErrorCode, encodeOperation, encodeUtf8, type Operation } from '@grove/wire';
+import { ErrorCode, encodeOperation, encodeUtf8, lineageOf, type Operation } from '@grove/wire';
 import { decodeAnswer } from '../clients/unary-response';
 import { readBlockHeader } from '../environment/durable-log';
 import type { ReplicaListener, SimulatedReplica } from '../environment/simulated-replica';
@@ -243,7 +243,7 @@ export class BackupRun implements ReplicaListener {
     const cluster = this.newCluster();
     const replica = random.pick(cluster.replicas);
     if (this.plan.hasWrongClock && random.chance(0.3)) replica.clockErrorMs = random.between(-DAY_MS, DAY_MS);
-    const lineage = { clusterId: header.clusterId, earlierClusterIds: header.earlierClusterIds };
+    const lineage = lineageOf(header);
     const { reader, catalog } = answer;
     const moment = { type: 'zxid', zxid: header.zxid } as const;
     const otherStates = this.plan.hasBusyQueues ? await reader.otherStates(catalog, moment, { onProgress: () => {} }, () => {}) : [];

@@ -2,6 +2,7 @@ import { basename, dirname } from 'node:path';
 import { streamBackup, writeBackup } from '@grove/backup';
 import { sequenceMarksOf } from '@grove/engine';
 import type { SequenceMarks } from '@grove/engine';
+import { lineageOf } from '@grove/wire';
 import { decrypterFor } from '../format/encryption';
 import type { Cipher } from '../format/encryption';
 import { SNAPSHOTS, clusterIdOf } from '../format/object-names';
@@ -125,7 +126,7 @@ export class BackupReader {
       if (timeline === catalog.timeline && isLatest) continue;
       try {
         const { tree, header } = await readState(await readCatalog(timeline), { type: 'latest' }, { ...options, acceptsOutdated: true });
-        states.push(sequenceMarksOf({ tree, lineage: header }));
+        states.push(sequenceMarksOf({ tree, lineage: lineageOf(header) }));
       } catch (error) {
         // A damaged timeline, or one with another key, must not prevent the recovery of an intact moment.
         onUnreadable(timeline.url, messageOf(error));

@@ -2,7 +2,7 @@ import type { Block } from '@grove/raft';
 import { bodyOf, openChunk } from '@grove/storage';
 import type { SnapshotInfo } from '@grove/storage';
 import { summaryOf } from '@grove/tree';
-import { BlockBodyReader } from '@grove/wire';
+import { BlockBodyReader, toStoredLineage } from '@grove/wire';
 import type { BackupFeedApi, FeedBlocks, FeedPosition, FeedSnapshot, FeedSnapshotHeader, FeedStatus } from '../backup-feed-api';
 import type { Context } from '../context';
 import { clusterMembers } from '../membership/configuration-rules';
@@ -28,7 +28,7 @@ export class BackupFeed implements BackupFeedApi {
     const leaderTerm = leader.ledTerm;
     return {
       clusterId,
-      lineageId: logStore.lineage.clusterId,
+      lineageId: logStore.lineage.id,
       leaderTerm,
       term: raft.term,
       appliedIndex: apply.appliedIndex,
@@ -134,7 +134,18 @@ export class BackupFeed implements BackupFeedApi {
     const { zxid, timeMs, znodes, sessions, featureLevel, clusterId: clusterUuid } = summary;
     const { clusterName: cluster } = options;
     const members = clusterMembers(stored.meta.config);
-    return { cluster, timeMs, zxid, znodes, sessions, digest: stored.digest, featureLevel, clusterUuid, ...logStore.lineage, members };
+    return {
+      cluster,
+      timeMs,
+      zxid,
+      znodes,
+      sessions,
+      digest: stored.digest,
+      featureLevel,
+      clusterUuid,
+      ...toStoredLineage(logStore.lineage),
+      members,
+    };
   }
 }
 

@@ -1,7 +1,7 @@
 import { openChunk } from '@grove/storage';
 import type { SnapshotInfo } from '@grove/storage';
 import { summaryOf } from '@grove/tree';
-import { ErrorCode, encodeSavedSnapshotChunk, encodeSavedSnapshotEnd, encodeSavedSnapshotHeader } from '@grove/wire';
+import { ErrorCode, encodeSavedSnapshotChunk, encodeSavedSnapshotEnd, encodeSavedSnapshotHeader, toStoredLineage } from '@grove/wire';
 import type { MembershipCall, PartSink } from '../api';
 import type { Context } from '../context';
 import { clusterMembers } from '../membership/configuration-rules';
@@ -196,7 +196,7 @@ class SnapshotStream {
         znodes,
         sessions,
         cluster: options.clusterName,
-        ...logStore.lineage,
+        ...toStoredLineage(logStore.lineage),
         ...(clusterId !== '' && { clusterUuid: clusterId }),
         featureLevel,
         members: clusterMembers(stored.meta.config),

@@ -278,7 +278,7 @@ describe('session lifecycle', () => {
     testCluster.replica(learner).crash();
     // Create a replica that has an empty data directory, and make it use the existing cluster's clock.
     const fresh = new TestCluster(3).replica(learner);
-    for (const part of ['log', 'snapshots', 'witness'] as const) {
+    for (const part of ['log', 'snapshots', 'tailMarker'] as const) {
       const store = fresh[part] as unknown as { options: unknown };
       store.options = (testCluster.replicas[0]?.[part] as unknown as { options: unknown }).options;
       Object.assign(testCluster.replica(learner), { [part]: store });

@@ -37,11 +37,11 @@ test('a replica that has just restarted and has not applied its cluster ID rejec
 });
 
 describe('two recovered clusters', () => {
-  const cluster = (clusterId: string, earlier: string[], clusterUuid = 'one') => ({
+  const cluster = (id: string, earlier: string[], clusterUuid = 'one') => ({
     incarnation: 'i',
     process: 'p',
     volumeAge: null,
-    lineage: { clusterId, earlierClusterIds: ['', ...earlier] },
+    lineage: { id, earlierIds: ['', ...earlier] },
     affiliation: { clusterUuid, incarnations: ['i'] },
   });
 

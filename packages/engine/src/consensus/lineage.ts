@@ -11,8 +11,8 @@ import type { PeerIdentity, PeerStatus } from '../ports';
  */
 export function statusByLineage(own: Lineage | null, clusterUuid: string, peer: PeerIdentity): PeerStatus | null {
   const { lineage = BOOTSTRAP_LINEAGE } = peer;
-  if (own === null || lineage === null || own.clusterId === lineage.clusterId) return null;
-  if (own.earlierClusterIds.includes(lineage.clusterId)) return 'superseded';
+  if (own === null || lineage === null || own.id === lineage.id) return null;
+  if (own.earlierIds.includes(lineage.id)) return 'superseded';
   const peerUuid = peer.affiliation?.clusterUuid ?? '';
   const isOtherCluster = clusterUuid !== '' && peerUuid !== '' && clusterUuid !== peerUuid;
   return !isOtherCluster && isLaterRecovery(own, lineage) ? 'superseded' : 'foreign';
@@ -23,8 +23,8 @@ export function statusByLineage(own: Lineage | null, clusterUuid: string, peer: 
  * the same result, even if a clock was wrong.
  */
 function isLaterRecovery(own: Lineage, other: Lineage): boolean {
-  if (other.earlierClusterIds.includes(own.clusterId)) return false;
-  return (parseInt(own.clusterId, 36) - parseInt(other.clusterId, 36) || (own.clusterId > other.clusterId ? 1 : -1)) > 0;
+  if (other.earlierIds.includes(own.id)) return false;
+  return (parseInt(own.id, 36) - parseInt(other.id, 36) || (own.id > other.id ? 1 : -1)) > 0;
 }
 
 /**

@@ -32,9 +32,9 @@ function flipSnapshots(replica: TestReplica, prefix: number): void {
 }
 
 function corruptTailMarker(replica: TestReplica): void {
-  const content = replica.witness.content()?.slice() ?? new Uint8Array(0);
+  const content = replica.tailMarker.content()?.slice() ?? new Uint8Array(0);
   content[9] = (content[9] ?? 0) ^ 1;
-  replica.witness.replace(content);
+  replica.tailMarker.replace(content);
 }
 
 function flipJournal(replica: TestReplica, at: number): void {
@@ -48,7 +48,7 @@ const kinds: readonly (readonly [string, (replica: TestReplica) => void])[] = [
   ['a block lost from the middle', (replica) => drop(replica, [blocksOf(replica).at(-4)])],
   ['a lost tail', (replica) => drop(replica, blocksOf(replica).slice(-3))],
   ['all blocks lost', (replica) => drop(replica, blocksOf(replica))],
-  ['a lost tail marker', (replica) => replica.witness.lose()],
+  ['a lost tail marker', (replica) => replica.tailMarker.lose()],
   ['a flipped byte in a block’s header', (replica) => void replica.log.flipByte(blocksOf(replica).at(-5) ?? new Uint8Array(0), 17)],
   ['a flipped byte in the last block', (replica) => void replica.log.flipByte(blocksOf(replica).at(-1) ?? new Uint8Array(0), 41)],
   ['a flipped byte in the tail marker', (replica) => corruptTailMarker(replica)],

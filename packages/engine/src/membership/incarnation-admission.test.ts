@@ -109,7 +109,7 @@ test('a newly admitted replica without a leader ignores removal notices that pre
     version: 1,
     challenge: 0,
     featureLevel: 0,
-    lineage: { clusterId: '', earlierClusterIds: [] },
+    lineage: { id: '', earlierIds: [] },
   } as const;
   added.engine?.onPeerMessage(other.id, 'control', encodeControl({ ...reply, initialConfig: encodeConfig(before) }));
   expect(added.logLines.filter((line) => line.includes('was removed from the cluster'))).toEqual([]);

@@ -9,7 +9,7 @@ function loseLog(replica: TestReplica): void {
 }
 
 function tailMarker(replica: TestReplica): ReturnType<typeof decodeTailMarker> {
-  return decodeTailMarker(replica.witness.content() ?? new Uint8Array(0));
+  return decodeTailMarker(replica.tailMarker.content() ?? new Uint8Array(0));
 }
 
 function write(testCluster: TestCluster, path: string): void {

@@ -94,7 +94,7 @@ export function skipForAge(ageMs: number): number {
 
 export function sequenceMarksOf({ tree, lineage, isUnusedRecovery = false }: Omit<RescuedState, 'term'>): SequenceMarks {
   const { clusterId, lastTimeMs: timeMs, sequenceFloor: floor } = tree;
-  return { clusterId, lineageId: lineage.clusterId, timeMs, isUnusedRecovery, floor, counters: tree.sequenceCounters() };
+  return { clusterId, lineageId: lineage.id, timeMs, isUnusedRecovery, floor, counters: tree.sequenceCounters() };
 }
 
 /** Returns true if a parent's children have changed within the in-memory history, which a recovery clears. */
@@ -200,7 +200,7 @@ export function readDataDir(
         const replica = config.members.find(({ incarnation }) => incarnation === recovered.incarnation)?.id ?? 0;
         // Only a sole voter's intact log proves that no other replica has accepted writes.
         const hasAllWrites = damage === null && votersOf(config).join() === String(replica);
-        const isUnusedRecovery = lineage.clusterId !== '' && hasAllWrites && !mayHaveIssuedNames(tree);
+        const isUnusedRecovery = lineage.id !== '' && hasAllWrites && !mayHaveIssuedNames(tree);
         if (closeError === null)
           done(null, { replica, tree, config, committed: Math.max(committed, position.index), lineage, term, damage, isUnusedRecovery });
         else done(closeError, null);
@@ -240,7 +240,7 @@ export function beginRecoveredCluster(
   const { tree, lineage, term, needsNewClusterId = false, newest } = rescued;
   const incarnation = newIncarnation(ports);
   const { skip, outliers } = sequenceSkip(rescued, ports.clock.wallMs());
-  const own = { clusterId: newIncarnation(ports), earlierClusterIds: [...new Set([...lineage.earlierClusterIds, lineage.clusterId])] };
+  const own = { id: newIncarnation(ports), earlierIds: [...new Set([...lineage.earlierIds, lineage.id])] };
   const config: ClusterConfig = {
     members: options.initialMembers.map((member): Member =>
       member.id === options.replica ? { ...member, incarnation, voter: true } : { ...member, incarnation: '', voter: false },
@@ -271,7 +271,7 @@ export function beginRecoveredCluster(
         else fail(error);
       });
   };
-  LogStore.open(ports.log, ports.witness, { clusterName: options.clusterName, levelMax: options.featureLevel }, (error, opened) => {
+  LogStore.open(ports.log, ports.tailMarker, { clusterName: options.clusterName, levelMax: options.featureLevel }, (error, opened) => {
     if (error !== null || opened === null) {
       fail(error ?? new Error('failed to open the log'));
       return;
@@ -309,7 +309,7 @@ export function beginRecoveredCluster(
         ports.snapshots.close(next);
       },
       (next) => {
-        ports.witness.close(next);
+        ports.tailMarker.close(next);
       },
     );
     run();

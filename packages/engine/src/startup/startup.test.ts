@@ -90,7 +90,7 @@ test('a replica that crashed while it reinitialized its data directory deletes t
   const old = replica.snapshots.dump();
   for (const each of cluster.replicas) each.crash();
   replica.log.dropRange(new Uint8Array(0), Uint8Array.of(0xff));
-  replica.witness.lose();
+  replica.tailMarker.lose();
   replica.start();
   cluster.clock.run(100);
   replica.crash();

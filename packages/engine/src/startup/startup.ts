@@ -137,7 +137,7 @@ class DataDirOpener {
       ports.clock.setTimer(TAIL_MARKER_LAG_MS, run);
     };
     const settings = { clusterName: options.clusterName, onFailure, later, lost, levelMax: options.featureLevel };
-    LogStore.open(store, ports.witness, settings, this.onLogOpened);
+    LogStore.open(store, ports.tailMarker, settings, this.onLogOpened);
   }
 
   private readonly onLogOpened = (error: Error | null, opened: OpenedLog | null): void => {

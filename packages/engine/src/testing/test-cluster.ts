@@ -122,7 +122,7 @@ export class TestReplica {
   history: EnginePorts['history'];
   readonly log: MemoryKeyValueStore;
   readonly snapshots: MemoryKeyValueStore;
-  readonly witness: MemoryTailMarkerFile;
+  readonly tailMarker: MemoryTailMarkerFile;
   readonly journal: MemoryJournalFile;
 
   constructor(
@@ -141,7 +141,7 @@ export class TestReplica {
     };
     this.log = new MemoryKeyValueStore(disk);
     this.snapshots = new MemoryKeyValueStore(disk);
-    this.witness = new MemoryTailMarkerFile(disk);
+    this.tailMarker = new MemoryTailMarkerFile(disk);
     this.journal = new MemoryJournalFile(disk);
   }
 
@@ -193,7 +193,7 @@ export class TestReplica {
       ...(this.history !== undefined && { history: this.history }),
       log: this.log,
       snapshots: this.snapshots,
-      witness: this.witness,
+      tailMarker: this.tailMarker,
       journal: this.journal,
       diskSpace: {
         freeBytes: (done) => {
@@ -263,7 +263,7 @@ export class TestReplica {
     this.end();
     this.log.crash();
     this.snapshots.crash();
-    this.witness.crash();
+    this.tailMarker.crash();
   }
 
   /** Simulates killing the process: unsynced data survives. */
@@ -271,7 +271,7 @@ export class TestReplica {
     this.end();
     this.log.kill();
     this.snapshots.kill();
-    this.witness.kill();
+    this.tailMarker.kill();
   }
 
   private end(): void {

@@ -34,7 +34,7 @@ export function whyUnproven(
     const cause = `${labelOf(foreign)} and ${labelOf(chosen)} have different transactions with the same zxid`;
     return `${cause}, so they belong to different ensembles. Give the servers of one ensemble.`;
   }
-  const disqualification = whyNoWitness(chosen);
+  const disqualification = whyDisqualified(chosen);
   if (disqualification !== null)
     return `${labelOf(chosen)} ${disqualification}. Give the dataDir and dataLogDir of each server of one ensemble.`;
   const isStandalone = (mayBeAlone && sources.length === 1) || sources.every(({ view }) => (view?.currentEpoch ?? null) === null);
@@ -50,7 +50,7 @@ export function whyUnproven(
   const excluded: string[] = [];
   for (const source of sources) {
     const id = source.view?.id ?? null;
-    const reason = whyNoWitness(source) ?? whyNotCounted(id, ids, memberships);
+    const reason = whyDisqualified(source) ?? whyNotCounted(id, ids, memberships);
     if (reason !== null) excluded.push(` ${labelOf(source)} ${reason}.`);
     else if (id !== null) ids.add(id);
     if (id !== null && !memberships.some(({ membership }) => membership.members.some((member) => member.id === id))) {
@@ -72,7 +72,7 @@ export function whyUnproven(
  * not do, because halfway through a rolling restart the leader may still count the old members.
  */
 export function isSuperseded(stored: Membership, configured: readonly Membership[], sources: readonly Source[], epoch: number): boolean {
-  const current = sources.filter((source) => whyNoWitness(source) === null && isReadable(source) && epochOfView(source.view) >= epoch);
+  const current = sources.filter((source) => whyDisqualified(source) === null && isReadable(source) && epochOfView(source.view) >= epoch);
   const voters = configured.flatMap(votersOf);
   return (
     voters.every((id) => current.some(({ view }) => view?.id === id)) &&
@@ -81,7 +81,7 @@ export function isSuperseded(stored: Membership, configured: readonly Membership
 }
 
 /** Returns why the server's files say nothing about what the ensemble has acknowledged. */
-function whyNoWitness(source: Source): string | null {
+function whyDisqualified(source: Source): string | null {
   if (!isReadable(source)) return `cannot be read (${source.failure?.message ?? 'not tried'})`;
   if (source.view.lastRecord === null) return NO_LOG;
   return source.historyRelation === 'shared' ? null : 'has no transaction in common with the other servers';

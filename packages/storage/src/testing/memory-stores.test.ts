@@ -11,7 +11,7 @@ const none = (): void => undefined;
 function make(random = (): number => 0.5) {
   const queue = new CallbackQueue();
   const options = { schedule: queue.schedule, random };
-  return { queue, store: new MemoryKeyValueStore(options), witness: new MemoryTailMarkerFile(options) };
+  return { queue, store: new MemoryKeyValueStore(options), tailMarker: new MemoryTailMarkerFile(options) };
 }
 
 const held = (store: MemoryKeyValueStore): number[] => store.dump().map((row) => row.key[0] ?? -1);
@@ -90,29 +90,29 @@ test('injects errors, hangs, bit flips and lost batches', () => {
 test('after a crash the tail marker has its last synced content or a later one', () => {
   const survivors = new Set<number | undefined>();
   for (let step = 0; step < 4; step++) {
-    const { queue, witness } = make(() => step / 4);
-    witness.write(Uint8Array.of(1), true, none);
-    witness.write(Uint8Array.of(2), false, none);
-    witness.write(Uint8Array.of(3), false, none);
+    const { queue, tailMarker } = make(() => step / 4);
+    tailMarker.write(Uint8Array.of(1), true, none);
+    tailMarker.write(Uint8Array.of(2), false, none);
+    tailMarker.write(Uint8Array.of(3), false, none);
     queue.runAll();
-    witness.write(Uint8Array.of(4), true, none);
-    witness.crash();
-    survivors.add(witness.content()?.[0]);
+    tailMarker.write(Uint8Array.of(4), true, none);
+    tailMarker.crash();
+    survivors.add(tailMarker.content()?.[0]);
   }
   expect([...survivors].sort()).toEqual([1, 2, 3, 4]);
 });
 
 test('unsynced writes survive kill -9 but not a later power loss', () => {
-  const { queue, store, witness } = make(() => 0.9);
+  const { queue, store, tailMarker } = make(() => 0.9);
   store.batch([put(1)], false, none);
-  witness.write(Uint8Array.of(1), false, none);
+  tailMarker.write(Uint8Array.of(1), false, none);
   queue.runAll();
   store.kill();
-  witness.kill();
+  tailMarker.kill();
   expect(held(store)).toEqual([1]);
-  expect(witness.content()).toEqual(Uint8Array.of(1));
+  expect(tailMarker.content()).toEqual(Uint8Array.of(1));
   store.crash('none');
-  witness.crash('none');
+  tailMarker.crash('none');
   expect(held(store)).toEqual([]);
-  expect(witness.content()).toBeNull();
+  expect(tailMarker.content()).toBeNull();
 });

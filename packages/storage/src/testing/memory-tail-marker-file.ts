@@ -32,7 +32,7 @@ export class MemoryTailMarkerFile implements TailMarkerFile {
   constructor(private readonly options: MemoryDiskOptions) {}
 
   read(done: (error: Error | null, content: Uint8Array | null) => void): void {
-    this.schedule('witnessRead', false, 0, () => done(null, this.current));
+    this.schedule('tailMarkerRead', false, 0, () => done(null, this.current));
   }
 
   write(content: Uint8Array, sync: boolean, done: (error: Error | null) => void): void {
@@ -123,7 +123,7 @@ export class MemoryTailMarkerFile implements TailMarkerFile {
     this.failure = null;
   }
 
-  private schedule(kind: 'witnessRead' | 'witnessWrite' | 'close', sync: boolean, bytes: number, run: () => void): void {
+  private schedule(kind: 'tailMarkerRead' | 'tailMarkerWrite' | 'close', sync: boolean, bytes: number, run: () => void): void {
     const epoch = this.epoch;
     const alive = (): void => {
       if (epoch !== this.epoch) return;
@@ -137,7 +137,7 @@ export class MemoryTailMarkerFile implements TailMarkerFile {
     const head = this.queue[0];
     if (head === undefined) return;
     this.writing = true;
-    this.schedule('witnessWrite', head.sync, head.content.length, () => {
+    this.schedule('tailMarkerWrite', head.sync, head.content.length, () => {
       this.queue.shift();
       this.writing = false;
       head.done(this.execute(head));

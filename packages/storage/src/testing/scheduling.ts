@@ -1,6 +1,6 @@
 /** Describes a pending operation on an in-memory disk, so that the simulator can choose its latency. */
 export interface DiskOperation {
-  readonly kind: 'batch' | 'clear' | 'get' | 'scan' | 'close' | 'witnessRead' | 'witnessWrite' | 'journalRead' | 'journalWrite';
+  readonly kind: 'batch' | 'clear' | 'get' | 'scan' | 'close' | 'tailMarkerRead' | 'tailMarkerWrite' | 'journalRead' | 'journalWrite';
   readonly sync: boolean;
   /** Number of bytes that the operation writes, or 0 if it writes nothing. */
   readonly bytes: number;

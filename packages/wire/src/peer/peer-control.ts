@@ -8,7 +8,7 @@ import { readDigestSamples, writeDigestSamples } from './digest-samples';
 import type { DigestSamples } from './digest-samples';
 import { readPeerProgress, writePeerProgress } from './peer-progress';
 import type { PeerProgress } from './peer-progress';
-import { BOOTSTRAP_LINEAGE } from './peer-message';
+import { BOOTSTRAP_LINEAGE, toStoredLineage } from './peer-message';
 import type { ControlMessage, MessageOf, PeerHello } from './peer-message';
 
 /** Codecs for the Control stream. Heartbeats, read indexes, durability notices and session reports are frequent, and hand-written. */
@@ -36,9 +36,9 @@ export function writeHello(writer: ByteWriter, hello: PeerHello): void {
   const { lineage = BOOTSTRAP_LINEAGE, affiliation } = hello;
   messageCodec.write(writer, 'peer.PeerHello', {
     ...hello,
-    ...lineage,
-    // Append the cluster ID to the cluster name. Older versions compare only the name, so this lets them detect a different cluster ID too.
-    cluster: lineage.clusterId === '' ? hello.cluster : `${hello.cluster}#${lineage.clusterId}`,
+    ...toStoredLineage(lineage),
+    // Append the lineage ID to the cluster name. Older versions compare only the name, so this lets them detect a different lineage ID too.
+    cluster: lineage.id === '' ? hello.cluster : `${hello.cluster}#${lineage.id}`,
     clusterUuid: affiliation?.clusterUuid,
     memberIncarnations: affiliation?.incarnations,
   });
@@ -47,11 +47,11 @@ export function writeHello(writer: ByteWriter, hello: PeerHello): void {
 export function readHello(reader: ByteReader): PeerHello | null {
   const message = messageCodec.read(reader, 'peer.PeerHello');
   if (message === null || !isReplica(message.replica)) return null;
-  const { clusterId, earlierClusterIds, clusterUuid, memberIncarnations: incarnations, ...fields } = message;
-  const suffix = `#${clusterId}`;
-  const cluster = clusterId !== '' && fields.cluster.endsWith(suffix) ? fields.cluster.slice(0, -suffix.length) : fields.cluster;
+  const { clusterId: id, earlierClusterIds: earlierIds, clusterUuid, memberIncarnations: incarnations, ...fields } = message;
+  const suffix = `#${id}`;
+  const cluster = id !== '' && fields.cluster.endsWith(suffix) ? fields.cluster.slice(0, -suffix.length) : fields.cluster;
   const affiliation = incarnations.length > 0 && { affiliation: { clusterUuid, incarnations } };
-  return { type: 'hello', ...fields, cluster, lineage: { clusterId, earlierClusterIds }, ...affiliation };
+  return { type: 'hello', ...fields, cluster, lineage: { id, earlierIds }, ...affiliation };
 }
 
 /** Reads a message with the table-driven codec and adds its `type`. Returns null if the message is malformed. */
@@ -144,7 +144,7 @@ export function encodeControl(message: ControlMessage): Uint8Array {
       messageCodec.write(writer, 'peer.Probe', message);
       break;
     case 'probeReply':
-      messageCodec.write(writer, 'peer.ProbeReply', { ...message, ...message.lineage });
+      messageCodec.write(writer, 'peer.ProbeReply', { ...message, ...toStoredLineage(message.lineage) });
       break;
     case 'membershipChange':
       messageCodec.write(writer, 'peer.MembershipChange', message);
@@ -266,8 +266,8 @@ function readProbe(reader: ByteReader): ControlMessage | null {
 function readProbeReply(reader: ByteReader): ControlMessage | null {
   const reply = readTagged(reader, 'probeReply', 'peer.ProbeReply');
   if (reply === null || !isReplica(reply.replica)) return null;
-  const { clusterId, earlierClusterIds, ...fields } = reply;
-  return { ...fields, lineage: { clusterId, earlierClusterIds } };
+  const { clusterId: id, earlierClusterIds: earlierIds, ...fields } = reply;
+  return { ...fields, lineage: { id, earlierIds } };
 }
 
 function readMember(reader: ByteReader): ControlMessage | null {

@@ -41,18 +41,32 @@ export interface Affiliation {
 }
 
 /**
- * The current and earlier IDs of a cluster. Each recovery or restore assigns a new ID, so that the new cluster can be distinguished from
- * the old cluster of the same name.
+ * The current and earlier lineage IDs of a cluster. Each recovery or restore assigns a new lineage ID, so that the new cluster can be
+ * distinguished from the old cluster of the same name. The cluster ID that clients see is a different value, which a recovery keeps.
  */
 export interface Lineage {
   /** The random ID assigned when the cluster was recovered or restored. Empty if the cluster has never been recovered or restored. */
-  readonly clusterId: string;
+  readonly id: string;
   /** The IDs of the earlier clusters from which this cluster was recovered or restored. The original cluster has an empty ID. */
+  readonly earlierIds: readonly string[];
+}
+
+/** The lineage of a cluster that has never been recovered or restored. */
+export const BOOTSTRAP_LINEAGE: Lineage = { id: '', earlierIds: [] };
+
+/** A `Lineage` under the names that protocol messages and backup headers use. There, the cluster ID is called `clusterUuid`. */
+export interface StoredLineage {
+  readonly clusterId: string;
   readonly earlierClusterIds: readonly string[];
 }
 
-/** The cluster IDs of a cluster that has never been recovered or restored. */
-export const BOOTSTRAP_LINEAGE: Lineage = { clusterId: '', earlierClusterIds: [] };
+export function lineageOf(stored: StoredLineage): Lineage {
+  return { id: stored.clusterId, earlierIds: stored.earlierClusterIds };
+}
+
+export function toStoredLineage({ id, earlierIds }: Lineage): StoredLineage {
+  return { clusterId: id, earlierClusterIds: earlierIds };
+}
 
 /** Bit flags for the kinds of resource pressure. */
 export const PressureFlag = { memory: 1, disk: 2 } as const;
@@ -76,7 +90,7 @@ export type ControlMessage =
   | Tagged<'sessionReport', 'peer.SessionReport'>
   | Tagged<'sessionReportReply', 'peer.SessionReportReply'>
   | Tagged<'probe', 'peer.Probe'>
-  | (Omit<Tagged<'probeReply', 'peer.ProbeReply'>, keyof Lineage> & { readonly lineage: Lineage })
+  | (Omit<Tagged<'probeReply', 'peer.ProbeReply'>, keyof StoredLineage> & { readonly lineage: Lineage })
   | Tagged<'membershipChange', 'peer.MembershipChange'>
   | Tagged<'membershipChangeReply', 'peer.MembershipChangeReply'>;
 

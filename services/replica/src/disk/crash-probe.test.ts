@@ -13,8 +13,8 @@ function fail(error: Error): never {
   throw error;
 }
 
-async function close({ log, snapshots, witness, journal }: Stores): Promise<void> {
-  for (const part of [log, snapshots, witness, journal]) if (part !== undefined) await promisify(part.close.bind(part))();
+async function close({ log, snapshots, tailMarker, journal }: Stores): Promise<void> {
+  for (const part of [log, snapshots, tailMarker, journal]) if (part !== undefined) await promisify(part.close.bind(part))();
 }
 
 beforeAll(async () => {

@@ -44,8 +44,9 @@ test.each<[string, (dataDir: string) => void, RegExp]>([
     damage(dataDir);
     expect(await stores.files?.findLoss()).toMatch(expected);
   } finally {
-    const { log, snapshots, witness, journal } = stores;
-    for (const store of [log, snapshots, witness, journal]) if (store !== undefined) await new Promise((resolve) => store.close(resolve));
+    const { log, snapshots, tailMarker, journal } = stores;
+    for (const store of [log, snapshots, tailMarker, journal])
+      if (store !== undefined) await new Promise((resolve) => store.close(resolve));
   }
 });
 

@@ -44,9 +44,9 @@ function smallBuffers(path: string): Promise<RocksDbStore> {
   );
 }
 
-function openLog(stores: Pick<Stores, 'log' | 'witness'>): Promise<OpenedLog> {
+function openLog(stores: Pick<Stores, 'log' | 'tailMarker'>): Promise<OpenedLog> {
   return new Promise((resolve, reject) =>
-    LogStore.open(stores.log, stores.witness, { clusterName: 'test' }, (error, opened) =>
+    LogStore.open(stores.log, stores.tailMarker, { clusterName: 'test' }, (error, opened) =>
       opened === null ? reject(error ?? new Error('nothing')) : resolve(opened),
     ),
   );
@@ -62,7 +62,7 @@ function openSnapshots(stores: Pick<Stores, 'snapshots'>): Promise<SnapshotStore
 
 async function close(stores: Stores): Promise<void> {
   // Ignore errors from `close`, because a store that has failed reports the same failure again when it is closed.
-  const files = [stores.log, stores.snapshots, stores.witness, ...(stores.journal === undefined ? [] : [stores.journal])];
+  const files = [stores.log, stores.snapshots, stores.tailMarker, ...(stores.journal === undefined ? [] : [stores.journal])];
   for (const store of files) await run((done) => store.close(done)).catch(() => undefined);
 }
 
@@ -82,7 +82,7 @@ async function written(dataDir: string): Promise<readonly number[]> {
   const stores = {
     log: await smallBuffers(join(dataDir, 'log')),
     snapshots: await smallBuffers(join(dataDir, 'snapshots')),
-    witness: await new Promise<FileTailMarker>((resolve, reject) =>
+    tailMarker: await new Promise<FileTailMarker>((resolve, reject) =>
       openTailMarkerFile(join(dataDir, 'witness'), (error, file) => (file === null ? reject(error ?? new Error('none')) : resolve(file))),
     ),
   };

@@ -48,7 +48,7 @@ class Fixture {
       JournaledStore.open(stores.log, stores.journal, options, (_, opened) => resolve(opened?.store ?? stores.log));
     });
     const opened = await new Promise<OpenedLog | null>((resolve) =>
-      LogStore.open(store, stores.witness, { clusterName: 'test', levelMax: LEVEL }, (_, result) => resolve(result)),
+      LogStore.open(store, stores.tailMarker, { clusterName: 'test', levelMax: LEVEL }, (_, result) => resolve(result)),
     );
     if (opened === null || opened.kind === 'refused') throw new Error('cannot open the log');
     this.log = opened.store;
@@ -60,7 +60,7 @@ class Fixture {
 
   async close(): Promise<void> {
     await new Promise<void>((resolve) => this.log.syncTailMarker(resolve));
-    for (const store of [this.log, this.stores.snapshots, this.stores.witness]) await run((done) => store.close(done));
+    for (const store of [this.log, this.stores.snapshots, this.stores.tailMarker]) await run((done) => store.close(done));
     await this.retained.idle();
   }
 

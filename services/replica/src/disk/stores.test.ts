@@ -32,7 +32,7 @@ const run = (call: (done: (error: Error | null) => void) => void): Promise<void>
 
 const openLog = (stores: Stores, log: KeyValueStore = stores.log, options: Partial<LogStoreOptions> = {}): Promise<OpenedLog> =>
   new Promise((resolve, reject) =>
-    LogStore.open(log, stores.witness, { clusterName: 'test', ...options }, (error, opened) =>
+    LogStore.open(log, stores.tailMarker, { clusterName: 'test', ...options }, (error, opened) =>
       opened === null ? reject(error ?? new Error('nothing')) : resolve(opened),
     ),
   );
@@ -63,7 +63,7 @@ async function openJournaled(stores: Stores): Promise<OpenedLog> {
 async function close(stores: Stores): Promise<void> {
   await run((done) => stores.log.close(done));
   await run((done) => stores.snapshots.close(done));
-  await run((done) => stores.witness.close(done));
+  await run((done) => stores.tailMarker.close(done));
   const { journal } = stores;
   if (journal !== undefined) await run((done) => journal.close(done));
 }
@@ -226,7 +226,7 @@ onJournal('the journal beside them (needs Linux)', () => {
       await sealed(opened, all, 100 + start);
       await run((done) => opened.store.close(done));
       await run((done) => stores.snapshots.close(done));
-      await run((done) => stores.witness.close(done));
+      await run((done) => stores.tailMarker.close(done));
     }
     // After a graceful shutdown, RocksDB has all the blocks.
     const stores = await openStores(dataDir);

@@ -26,7 +26,7 @@ const SEGMENTS_PER_SNAPSHOT = 8;
 export interface Stores {
   readonly log: KeyValueStore;
   readonly snapshots: KeyValueStore;
-  readonly witness: TailMarkerFile;
+  readonly tailMarker: TailMarkerFile;
   readonly journal?: JournalFile;
   readonly files?: ExpectedFiles;
   /** Keeps the log's blocks for the history. */
@@ -82,7 +82,7 @@ export async function openStores(
   const files = new ExpectedFiles();
   // Open all stores concurrently, so that each store replays its write-ahead log on its own thread. If any store fails to open, the process
   // exits, so the other stores need no cleanup.
-  const [log, snapshots, witness, journal] = await Promise.all([
+  const [log, snapshots, tailMarker, journal] = await Promise.all([
     openOrQuarantine(dataDir, 'log', logMarker, files, { ...options, onFailure }, (first, directory, onError) =>
       openLog(first, directory, snapshotEveryBytes / SEGMENTS_PER_SNAPSHOT, retainedLog, files, onError),
     ),
@@ -93,7 +93,7 @@ export async function openStores(
   retainedLog.resume();
   for (const name of journal === null ? ['witness'] : ['witness', 'journal']) files.addOpenFile(join(dataDir, name));
   const setAside = (reason: string): void => markDiverged(dataDir, reason);
-  return { witness, log, snapshots, files, retainedLog, markStarted, setAside, ...(journal === null ? {} : { journal }) };
+  return { tailMarker, log, snapshots, files, retainedLog, markStarted, setAside, ...(journal === null ? {} : { journal }) };
 }
 
 /** Resolves to the file or store that `open` passes to its callback. `name` is for the error message. */

@@ -131,7 +131,7 @@ export class HistoryService {
       const admit: CallPlan['admit'] = (done) =>
         engine.admitHistoryCall(call, (result) => {
           const message = this.whyUnavailable(engine);
-          const origin = { isRecovered: (engine.lineage?.clusterId ?? '') !== '', importPhase: engine.importPhase };
+          const origin = { isRecovered: (engine.lineage?.id ?? '') !== '', importPhase: engine.importPhase };
           if (!result.ok) done(result);
           else if (message !== null) done({ ok: false, code: ErrorCode.UNIMPLEMENTED, message });
           else if (engine.importPhase === 'none' && this.configuration.zooKeeper.awaitsMigration)

@@ -11,7 +11,7 @@ import { SilentLogger } from '../testing/silent-logger.testkit';
 
 function memoryStores(): Stores {
   const disk = { schedule: (_operation: unknown, run: () => void) => void setImmediate(run), random: () => 0 };
-  return { log: new MemoryKeyValueStore(disk), snapshots: new MemoryKeyValueStore(disk), witness: new MemoryTailMarkerFile(disk) };
+  return { log: new MemoryKeyValueStore(disk), snapshots: new MemoryKeyValueStore(disk), tailMarker: new MemoryTailMarkerFile(disk) };
 }
 
 async function freePort(): Promise<number> {

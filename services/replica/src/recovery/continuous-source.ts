@@ -4,6 +4,7 @@ import { pointText } from '@grove/continuous-backup/dist/reading/moment';
 import { s3Options } from '@grove/continuous-backup/dist/storage/location';
 import type { Location } from '@grove/continuous-backup/dist/storage/location';
 import type { RescuedState } from '@grove/engine';
+import { lineageOf } from '@grove/wire';
 import type * as BackupProgram from '../backup-program';
 import { backupProgramPath } from '../backup-program-path';
 import type { Configuration } from '../configuration/configuration';
@@ -49,7 +50,6 @@ export async function readContinuousBackup(
         );
     const { tree, header, warnings } = await readState(catalog, source.moment, { engine, onProgress, acceptsOutdated });
     for (const warning of warnings) progress(`warning: ${warning}; other objects were used instead`);
-    const { clusterId, earlierClusterIds } = header;
     const end = catalog.periods.at(-1)?.to ?? header;
     const summary = [
       `${url} contains ${tree.znodeCount} znodes of cluster ${header.cluster} at ${pointText(header)}.`,
@@ -57,7 +57,7 @@ export async function readContinuousBackup(
         ? `The backup continues to ${pointText(end)}. Those later writes are left out.`
         : `Writes after ${new Date(end.timeMs).toISOString()} are not in the backup.`,
     ];
-    return { tree, lineage: { clusterId, earlierClusterIds }, term: 0, ...(await reader.highWaterMarks(catalog)), otherStates, summary };
+    return { tree, lineage: lineageOf(header), term: 0, ...(await reader.highWaterMarks(catalog)), otherStates, summary };
   } finally {
     reader.close();
   }

@@ -8,6 +8,7 @@ import { beginRecoveredCluster, readDataDir, savedStateLoader, sequenceMarksOf }
 import type { EnginePorts, PeerTransport, RescuedState, RescuedDataDir, SequenceMarks } from '@grove/engine';
 import { refreshHost } from '@grove/http2';
 import { votersOf } from '@grove/raft';
+import { lineageOf } from '@grove/wire';
 import type { Configuration } from '../configuration/configuration';
 import { openStores, type OpenOptions } from '../disk/stores';
 import { hostOf } from '../peers/dial-peer';
@@ -228,11 +229,10 @@ async function readBackup({ engine }: Configuration, file: string, isForced: boo
   const outdated = isForced ? null : whyOutdated(tree);
   if (outdated !== null)
     throw new Error(`when ${file} was saved, ${outdated}. Use a backup from when Grove was authoritative, or accept this one with --force`);
-  const { clusterId, earlierClusterIds } = header;
   return {
     replica: 0,
     tree,
-    lineage: { clusterId, earlierClusterIds },
+    lineage: lineageOf(header),
     term: 0,
     summary: [
       `${file} contains ${tree.znodeCount} znodes of cluster ${header.cluster}, up to zxid ${header.zxid}${writtenAt(header.timeMs)}.`,
@@ -276,8 +276,8 @@ async function withStores<T>(
     );
     return await Promise.race([result, failure]);
   } finally {
-    const { log, snapshots, witness, journal } = stores;
-    for (const store of [log, snapshots, witness, ...(journal === undefined ? [] : [journal])]) {
+    const { log, snapshots, tailMarker, journal } = stores;
+    for (const store of [log, snapshots, tailMarker, ...(journal === undefined ? [] : [journal])]) {
       await new Promise<void>((done) => store.close(() => done()));
     }
   }

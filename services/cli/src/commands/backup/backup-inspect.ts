@@ -108,10 +108,10 @@ function showAll(
 }
 
 function summary(header: BackupHeader, kinds: Readonly<Record<string, number>>, bytes: number, fileBytes: number | null): string[][] {
-  const { cluster, clusterId, clusterUuid, members, znodes, sessions } = header;
+  const { cluster, clusterId: lineageId, clusterUuid, members, znodes, sessions } = header;
   const byKind = Object.entries(kinds).map(([kind, count]) => `${count} ${kind}`);
   return [
-    ['cluster', clusterId === '' ? cluster : `${cluster}, recovered as ${clusterId}`],
+    ['cluster', lineageId === '' ? cluster : `${cluster}, recovered as ${lineageId}`],
     ['cluster ID', clusterUuid ?? 'none (requires feature level 4)'],
     ['state as of', `${header.timeMs === 0 ? 'before the first write' : new Date(header.timeMs).toISOString()}, zxid ${header.zxid}`],
     ['saved', `${new Date(header.savedMs).toISOString()}, by Grove ${header.version}, feature level ${header.featureLevel}`],
