@@ -44,7 +44,7 @@ export interface WatchedProcess {
 /** Returns the state of a process that is neither starting nor stopping. */
 export function treeOf(engine: EngineApi): Tree | null {
   const context = contextOf(engine);
-  return context === null || context.isStopped ? null : (context.tree as Tree);
+  return context === null || context.isStopped ? null : context.tree;
 }
 
 /**

@@ -1,5 +1,4 @@
 import { Feature } from '@grove/tree';
-import type { Tree } from '@grove/tree';
 import { ErrorCode } from '@grove/wire';
 import { fakeContext } from '../testing/fake-context';
 import { Authenticator } from './authenticator';
@@ -9,7 +8,7 @@ test.each([
   ['a replica that is caught up refuses the login', true, ErrorCode.AUTHFAILED],
   ['a replica that may be behind lets the client retry', false, ErrorCode.CONNECTIONLOSS],
 ])('below the feature level for Kerberos, %s', (_name, isFresh, code) => {
-  const tree = { featureLevel: Feature.kerberos - 1, callers: { policy: null } } as Tree;
+  const tree = { featureLevel: Feature.kerberos - 1, callers: { policy: null } };
   const callers = new CallerIdentities({ superuserDigest: '', superuserX509: '' });
   const authenticator = new Authenticator(fakeContext({ callers, tree, freshness: { allowsLocalReads: () => isFresh } }));
   const kerberos = { step: jest.fn(), onRefused: jest.fn() };

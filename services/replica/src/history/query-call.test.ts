@@ -44,7 +44,7 @@ function replica() {
   const deps: QueryDeps = {
     history: { info: () => info, flush: () => state.flush },
     slots: new QuerySlots(2, 1),
-    runner: { run } as QueryProcess,
+    runner: { run } as unknown as QueryProcess,
   };
   return Object.assign(state, { deps });
 }
