@@ -46,6 +46,12 @@ const regressions: [string, number][] = [
   ['P7 P11 rebuilds a replica whose history lacks a change although its digest matches again', 31_001_028],
 ];
 
+/**
+ * A corrupted replica records wrong changes and sees that its digest differs from a peer's. Before it is outvoted, a snapshot replaces its
+ * state and ends the dispute, so the wrong changes stay in its history.
+ */
+const WRONG_HISTORY_SEED = 62_000_114;
+
 beforeAll(() => {
   if (!existsSync(join(built, 'worker.js')))
     throw new Error('the simulation is not built: run `node .config/scripts/setup.mjs`, or `npm test`, which does');
@@ -56,7 +62,8 @@ describe('fixed seeds', () => {
 
   // All seeds share two workers, because a new worker needs longer to compile the simulator than to run a seed.
   beforeAll(async () => {
-    all = await runSeeds('cluster', [...seedRange(from, SEEDS), ...regressions.map(([, seed]) => seed)], { jobs: 2 });
+    const seeds = [...seedRange(from, SEEDS), ...regressions.map(([, seed]) => seed), WRONG_HISTORY_SEED];
+    all = await runSeeds('cluster', seeds, { jobs: 2 });
   }, 600_000);
 
   it(`runs ${SEEDS} seeds starting at ${from} with no violations and full coverage`, () => {
@@ -69,6 +76,10 @@ describe('fixed seeds', () => {
 
   it.each(regressions)('%s', (_, seed) => {
     expect(all.outcomes.find((outcome) => outcome.seed === seed)?.violations).toEqual([]);
+  });
+
+  it.failing('P11 keeps no wrong history if a snapshot replaces a disputed state', () => {
+    expect(all.outcomes.find((outcome) => outcome.seed === WRONG_HISTORY_SEED)?.violations).toEqual([]);
   });
 });
 
