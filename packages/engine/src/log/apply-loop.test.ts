@@ -4,20 +4,9 @@ import { Tree } from '@grove/tree';
 import { ByteReader, EntryGroupBuilder, EntryKind, encodeBlockBody, encodeOperation } from '@grove/wire';
 import type { Clock } from '../ports';
 import { ApplyLoop } from './apply-loop';
+import { noopEvents } from './log-replay';
 
 const clock: Clock = { nowMs: () => 0, wallMs: () => 0, setTimer: () => null, clearTimer: () => undefined, defer: () => undefined };
-const silent = {
-  beforeEntry: () => true,
-  onEntry: () => undefined,
-  onClockEntry: () => undefined,
-  onNewTerm: () => undefined,
-  onConfigBlock: () => undefined,
-  onBlockEnd: () => undefined,
-  onConfigApplied: () => undefined,
-  onLevelApplied: () => undefined,
-  onTimestamp: () => undefined,
-  onProgress: () => undefined,
-};
 /** A group of entries that cannot be decoded. Its entries are applied as no-ops. */
 const NOTHING = new Uint8Array(6);
 const newTree = (): Tree => new Tree({ maxDataBytes: 1000, maxMultiParts: 10, historyMaxBytes: 10_000 });
@@ -41,10 +30,10 @@ describe('the apply loop', () => {
     const change = blockCodec.seal(endOf(repeat), 1, 'config', 1, blockCodec.encodeConfig(config));
 
     const throughout = newTree();
-    new ApplyLoop(throughout, LOG_ORIGIN, [first, repeat, change], clock, silent).commitTo(3);
+    new ApplyLoop(throughout, LOG_ORIGIN, [first, repeat, change], clock, noopEvents).commitTo(3);
     const restarted = newTree();
-    new ApplyLoop(restarted, LOG_ORIGIN, [first, repeat], clock, silent).commitTo(2);
-    new ApplyLoop(restarted, endOf(repeat), [change], clock, silent).commitTo(3);
+    new ApplyLoop(restarted, LOG_ORIGIN, [first, repeat], clock, noopEvents).commitTo(2);
+    new ApplyLoop(restarted, endOf(repeat), [change], clock, noopEvents).commitTo(3);
     expect(restarted.digest()).toBe(throughout.digest());
     expect(throughout.lastTimeMs).toBe(1_000);
   });
@@ -54,7 +43,7 @@ describe('the apply loop', () => {
     const change = blockCodec.seal(LOG_ORIGIN, 1, 'config', 1, blockCodec.encodeConfig(config));
     const notifications: string[] = [];
     const events = {
-      ...silent,
+      ...noopEvents,
       onLevelApplied: () => undefined,
       onConfigApplied: ({ members }: typeof config) => void notifications.push(`config of ${members.length}`),
       onProgress: (index: number) => void notifications.push(`applied ${index}`),
@@ -64,7 +53,7 @@ describe('the apply loop', () => {
   });
 
   test('discards blocks of the old log that extend beyond an installed snapshot', () => {
-    const loop = new ApplyLoop(newTree(), LOG_ORIGIN, [], clock, silent);
+    const loop = new ApplyLoop(newTree(), LOG_ORIGIN, [], clock, noopEvents);
     const stale: Block[] = [];
     for (let at = 1; at <= 4; at += 1) {
       const prev = stale[at - 2];
@@ -93,7 +82,7 @@ describe('the apply loop', () => {
     const block = blockCodec.seal(LOG_ORIGIN, 1, 'entries', 20, encodeBlockBody(1_000, [builder.take(1, 1, 1)]));
     const tree = new Tree({ maxDataBytes: 3_000, maxMultiParts: 10, historyMaxBytes: 10_000 });
     const nowMs = (): number => 5 * Math.max(0, tree.appliedZxid - 1);
-    const loop = new ApplyLoop(tree, LOG_ORIGIN, [block], { ...clock, nowMs }, silent);
+    const loop = new ApplyLoop(tree, LOG_ORIGIN, [block], { ...clock, nowMs }, noopEvents);
     loop.commitTo(20);
     expect(tree.appliedZxid).toBe(applied);
     loop.commitTo(20);
@@ -116,7 +105,7 @@ describe('the apply loop', () => {
     const indexes: number[] = [];
     const slow: Clock = { ...clock, nowMs: () => nowMs, defer: (fire) => void deferred.push(fire) };
     const loop: ApplyLoop = new ApplyLoop(newTree(), LOG_ORIGIN, [quick, block, next], slow, {
-      ...silent,
+      ...noopEvents,
       onProgress: (index) => {
         progressReports.push([index, loop.isAtBlockEnd]);
       },
@@ -155,7 +144,7 @@ describe('the apply loop', () => {
       const fields = jest.spyOn(ByteReader.prototype, 'next');
       const deferred: (() => void)[] = [];
       const slow: Clock = { ...clock, nowMs: () => fields.mock.calls.length / 10, defer: (fire) => void deferred.push(fire) };
-      const loop = new ApplyLoop(newTree(), LOG_ORIGIN, [block], slow, silent);
+      const loop = new ApplyLoop(newTree(), LOG_ORIGIN, [block], slow, noopEvents);
       loop.commitTo(entries);
       for (const fire of deferred) fire();
       fields.mockRestore();
@@ -179,7 +168,7 @@ describe('the apply loop', () => {
       nowMs += 10;
       applied.push(zxid);
     };
-    const loop = new ApplyLoop(newTree(), LOG_ORIGIN, [block], slow, { ...silent, onEntry });
+    const loop = new ApplyLoop(newTree(), LOG_ORIGIN, [block], slow, { ...noopEvents, onEntry });
     loop.commitTo(4);
     expect(applied).toEqual([1]);
     const end = { index: 8, term: 1, chain: 3 };
