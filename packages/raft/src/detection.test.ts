@@ -258,6 +258,20 @@ describe('a hung disk', () => {
     expect(cluster.leader.appliedBodies).toEqual(['x']);
   });
 
+  it('logs a series of stalls once', () => {
+    const cluster = new TestCluster();
+    cluster.elect(1);
+    cluster.advance(500);
+    for (const id of [1, 2, 3]) cluster.hungDisks.add(id);
+    for (let round = 0; round < 6; round++) {
+      cluster.propose('x', 1);
+      cluster.advance(500);
+      for (const id of [1, 2, 3]) cluster.sync(id);
+      cluster.settle();
+    }
+    expect([cluster.leader.id, cluster.at(1).notes.filter((note) => note.includes('disk stalled')).length]).toEqual([1, 1]);
+  });
+
   it('S24 makes the leader ask the next follower if the disk of the first is stalled too', () => {
     const cluster = new TestCluster({ voters: [1, 2, 3, 4, 5] });
     cluster.elect(1);

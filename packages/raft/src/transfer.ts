@@ -45,12 +45,15 @@ export function requestSuccessor(core: Core, leaderBytesPerSecond = 0, only?: Re
   if (leading === null) return;
   const { electionTimeoutMsMin, electionTimeoutMsMax } = core.options;
   const candidates = byMatchIndex(core, leading, core.nowMs - electionTimeoutMsMin).filter((id) => id === (only ?? id));
-  const { asked, nextMs } = leading.successorRequests;
-  const isRepeated = core.nowMs < nextMs + REQUESTS_KEPT_ELECTION_TIMEOUTS * electionTimeoutMsMax;
-  const declined = isRepeated && candidates.some((id) => !asked.includes(id)) ? asked : [];
+  const { asked } = leading.successorRequests;
+  const declined = isRequestRepeated(core, leading) && candidates.some((id) => !asked.includes(id)) ? asked : [];
   const target = candidates.find((id) => !declined.includes(id));
   leading.successorRequests = { asked: target === undefined ? [] : [...declined, target], nextMs: core.nowMs + electionTimeoutMsMax };
   if (target !== undefined) core.send(target, { type: 'timeoutNow', term: core.term, checksDisk: true, leaderBytesPerSecond });
+}
+
+function isRequestRepeated({ nowMs, options }: Core, { successorRequests }: LeaderState): boolean {
+  return nowMs < successorRequests.nextMs + REQUESTS_KEPT_ELECTION_TIMEOUTS * options.electionTimeoutMsMax;
 }
 
 /**
@@ -95,7 +98,7 @@ export function diskCheckDueMs(core: Core, leading: LeaderState): number {
 /** Requests a successor while the disk is stalled, because this leader's heartbeats would otherwise prevent an election. */
 export function checkDisk(core: Core, leading: LeaderState): void {
   if (core.nowMs < diskCheckDueMs(core, leading)) return;
-  if (leading.successorRequests.nextMs <= diskDeadlineMs(core))
+  if (!isRequestRepeated(core, leading))
     core.note(`disk stalled for ${Math.round(core.nowMs - core.persists.progressMs)} ms; asking another voter to lead if its disk works`);
   requestSuccessor(core);
 }
