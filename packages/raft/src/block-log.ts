@@ -48,10 +48,6 @@ export class BlockLog {
     return last === undefined ? this.origin.index : last.lastIndex;
   }
 
-  get blockCount(): number {
-    return this.held.length;
-  }
-
   get bytesInMemory(): number {
     return this.cachedBytes;
   }

@@ -198,7 +198,8 @@ test('counts and drops only files that the live log no longer has', async () => 
   await fixture.expectMissing(dropped[0]);
   await fixture.expectReadable(cleared);
 
-  await retained.clear();
+  await retained.disable();
+  await retained.enable();
   await retained.idle();
   expect(retained.bytes()).toBe(0);
   await fixture.expectMissing(cleared[0]);
@@ -236,7 +237,8 @@ test.each(['with', 'without'])(
       expect(filesWith(secret)).not.toEqual([]);
       const [isErased, meanwhile] = await Promise.all([promisify(log.erase.bind(log))(), fixture.append(5, 200)]);
       later.push(...meanwhile, ...(await fixture.append(1, 200)));
-      await fixture.retained.clear();
+      await fixture.retained.disable();
+      await fixture.retained.enable();
       await fixture.retained.idle();
       expect({ round, isErased, files: filesWith(secret) }).toEqual({ round, isErased: true, files: [] });
       await fixture.restart();

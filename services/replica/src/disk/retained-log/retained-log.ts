@@ -65,21 +65,6 @@ export class RetainedLog implements SegmentRetention {
     });
   }
 
-  /** Durably deletes all files that are no longer part of the live log. */
-  clear(): Promise<void> {
-    this.capture();
-    return this.enqueue(async () => {
-      if (!this.isEnabled) return;
-      this.complete.clear();
-      for (const name of namesIn(this.directory)) {
-        const isHeld = this.finishing.has(name) || [...this.growing.values()].some(({ id }) => id === name);
-        if (!isHeld) await rm(join(this.directory, name), { force: true });
-      }
-      this.holdLiveLog('withTables');
-      await sync(this.directory);
-    });
-  }
-
   /** Deletes the files in which every block begins before `index`. */
   dropBefore(index: number): Promise<void> {
     return this.enqueue(async () => {
