@@ -99,6 +99,11 @@ async function replayTo(
   const base = await loadBase(catalog, limit, faults, options);
   const replay = new LogReplay(base.tree, { index: base.snapshot.index, term: 0, chain: base.snapshot.chain }, limit);
   await replayLog(catalog, replay, faults, options);
+  const { featureLevel } = replay.tree;
+  if (featureLevel > (options.engine ?? defaultEngineOptions).featureLevel)
+    throw new UnrecoverableError(
+      `the cluster had feature level ${featureLevel}, which this version cannot replay; use a newer version of Grove`,
+    );
   return { ...base, replay };
 }
 

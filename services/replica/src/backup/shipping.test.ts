@@ -6,7 +6,8 @@ import { BackupReader, Shipper, messageOf, readState, verifyTimeline } from '@gr
 import type { Catalog, Moment, PastState } from '@grove/continuous-backup';
 import { DirectoryStorage } from '@grove/continuous-backup/dist/storage/directory-storage';
 import type { ObjectBody } from '@grove/continuous-backup/dist/storage/object-storage';
-import type { EngineOptions } from '@grove/engine';
+import { defaultEngineOptions, type EngineOptions } from '@grove/engine';
+import { ROOT, awaitSuccess, requestChange } from '@grove/engine/dist/testing/member-commands';
 import { TestClient, TestCluster, create, type TestReplica } from '@grove/engine/dist/testing/test-cluster';
 import { FeedSource } from './feed-source';
 
@@ -259,6 +260,26 @@ test.each([
   setup.storage.isFull = false;
   await setup.backUp();
   expect((await catalog()).periods).toHaveLength(periods);
+});
+
+test('refuses to replay the log beyond a feature level that the reader does not support', async () => {
+  const setup = new BackedUpCluster({ featureLevel: 5, superuserX509: ROOT });
+  const { cluster } = setup;
+  const [before] = setup.write(1);
+  await setup.backUpWithSnapshot();
+  for (const replica of cluster.replicas) {
+    replica.crash();
+    replica.overrides = { featureLevel: 6 };
+    replica.start();
+  }
+  cluster.untilReady();
+  awaitSuccess(cluster, requestChange(setup.leader, { featureLevel: 6 }));
+  expect(setup.leader.logLines.join()).toContain('"featureLevel":6');
+  await setup.backUp();
+  const older = { ...quiet, engine: { ...defaultEngineOptions, replica: 0, initialMembers: [], featureLevel: 5 } };
+  await expect(readState(await catalog(), { type: 'latest' }, older)).rejects.toThrow('feature level 6, which this version cannot replay');
+  expect((await readState(await catalog(), { type: 'zxid', zxid: before?.zxid ?? 0 }, older)).header.featureLevel).toBe(5);
+  await expectLatestState(setup);
 });
 
 test('below feature level 4, the failure names the remedy', async () => {
