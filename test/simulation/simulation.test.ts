@@ -44,13 +44,8 @@ const regressions: [string, number][] = [
   ['P11 notices the wrong reference count that a corrupted ACL ID leaves after its znode is deleted', 33_000_095],
   ['does not corrupt the tree of an ended process a second time', 56_300_945],
   ['P7 P11 rebuilds a replica whose history lacks a change although its digest matches again', 31_001_028],
+  ['P11 keeps no wrong history if a snapshot replaces a disputed state', 62_000_114],
 ];
-
-/**
- * A corrupted replica records wrong changes and sees that its digest differs from a peer's. Before it is outvoted, a snapshot replaces its
- * state and ends the dispute, so the wrong changes stay in its history.
- */
-const WRONG_HISTORY_SEED = 62_000_114;
 
 beforeAll(() => {
   if (!existsSync(join(built, 'worker.js')))
@@ -62,7 +57,7 @@ describe('fixed seeds', () => {
 
   // All seeds share two workers, because a new worker needs longer to compile the simulator than to run a seed.
   beforeAll(async () => {
-    const seeds = [...seedRange(from, SEEDS), ...regressions.map(([, seed]) => seed), WRONG_HISTORY_SEED];
+    const seeds = [...seedRange(from, SEEDS), ...regressions.map(([, seed]) => seed)];
     all = await runSeeds('cluster', seeds, { jobs: 2 });
   }, 600_000);
 
@@ -76,10 +71,6 @@ describe('fixed seeds', () => {
 
   it.each(regressions)('%s', (_, seed) => {
     expect(all.outcomes.find((outcome) => outcome.seed === seed)?.violations).toEqual([]);
-  });
-
-  it.failing('P11 keeps no wrong history if a snapshot replaces a disputed state', () => {
-    expect(all.outcomes.find((outcome) => outcome.seed === WRONG_HISTORY_SEED)?.violations).toEqual([]);
   });
 });
 

@@ -29,6 +29,8 @@ export interface WatchedProcess {
   /** The tree that was corrupted, until it is known to be correct again. */
   wrongTree: Tree | null;
   wasCorrupted: boolean;
+  /** Whether the process has logged a digest mismatch since its last corruption. */
+  hasSeenMismatch: boolean;
   /** The zxid by which a corrupted item had been overwritten or deleted. */
   correctSinceZxid: number;
   /** Whether the state was wrong when the last snapshot began. The wrong item may have been overwritten since. */
@@ -84,6 +86,7 @@ export class SilentDivergence {
       ports,
       wrongTree: null,
       wasCorrupted: false,
+      hasSeenMismatch: false,
       correctSinceZxid: 0,
       isTakingWrongSnapshot: false,
       hasWrongLevel: false,
@@ -114,19 +117,26 @@ export class SilentDivergence {
 
   /**
    * Withholds the changes that a process with a wrong state records, because they are among its results. A wrong feature level can also
-   * begin a history too early, which then has a gap until the level is really raised.
+   * begin a history too early, which then has a gap until the level is really raised. A process that has seen its wrong state differ from a
+   * peer's must not keep those changes after a snapshot replaces that state.
    */
   skipCorrupted(listener: HistoryListener): HistoryListener {
     let beganWrong = false;
     return {
       onBegin: (id) => (beganWrong = this.isWrong(id)),
       onBatch: (id, end, changes) => {
-        if (!this.isWrong(id) && changes.after >= (this.processes.get(id)?.correctSinceZxid ?? 0)) listener.onBatch(id, end, changes);
+        const process = this.processes.get(id);
+        // The last batch of a tree arrives after a snapshot has replaced that tree.
+        const correctSinceZxid = process?.wrongTree?.appliedZxid ?? process?.correctSinceZxid ?? 0;
+        if (!this.isWrong(id) && changes.after >= correctSinceZxid) listener.onBatch(id, end, changes);
       },
       onBase: (...base) => listener.onBase(...base),
-      onGap: (...gap) => {
-        if (!beganWrong) listener.onGap(...gap);
-        beganWrong = this.isWrong(gap[0]);
+      onGap: (id, end, position) => {
+        if (!beganWrong) listener.onGap(id, end, position);
+        beganWrong = this.isWrong(id);
+        const process = this.processes.get(id);
+        if (process?.hasSeenMismatch === true && !beganWrong && end <= (process.wrongTree?.appliedZxid ?? -1))
+          this.report('P11', `replica ${id} kept the history of a wrong state, although that state had differed from a peer's`);
       },
     };
   }
@@ -152,6 +162,7 @@ export class SilentDivergence {
     if (!this.corruptedTrees.has(tree)) this.checkSnapshotsOf(process, tree);
     this.corruptedTrees.add(tree);
     process.wasCorrupted = true;
+    process.hasSeenMismatch = false;
     process.wrongTree = tree;
     const states: { readonly zxid: number; readonly digest: string; readonly isIntact: boolean }[] = [];
     let undetectedMs = 0;
@@ -198,7 +209,9 @@ export class SilentDivergence {
     if (isStored || (this.hasStoredWrongState && message.startsWith('installed a snapshot'))) this.mayHoldWrongSnapshot.add(id);
     if (message.endsWith('failed verification')) this.onRejected(id);
     if (message.includes('no intact snapshot reaches')) return this.outvoted.has(id);
-    return this.hasCorrupted && message.startsWith('state digest mismatch');
+    if (!message.startsWith('state digest mismatch')) return false;
+    if (process !== undefined && this.isWrong(id)) process.hasSeenMismatch = true;
+    return this.hasCorrupted;
   }
 
   /** Called when a process sends a message that exposes its state. */

@@ -38,9 +38,9 @@ export function observeRecorders(): void {
     ownerOf(this)?.onBlockApplied(block);
     onBlockApplied.call(this, block);
   };
-  HistoryRecorder.prototype.onStateReplaced = function (): void {
+  HistoryRecorder.prototype.onStateReplaced = function (wasDisputed): void {
     ownerOf(this)?.allowGap();
-    onStateReplaced.call(this);
+    onStateReplaced.call(this, wasDisputed);
   };
 }
 

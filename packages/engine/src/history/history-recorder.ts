@@ -109,9 +109,10 @@ export class HistoryRecorder implements ApplyObserver, HistorySupplier {
     if (this.waiters.length > 0) this.releaseWaiters();
   }
 
-  /** Called after an installed snapshot has replaced the state. */
-  onStateReplaced(): void {
+  /** Called after an installed snapshot has replaced the state. A disputed state can no longer be verified, so its history is deleted. */
+  onStateReplaced(wasDisputed: boolean): void {
     this.detach();
+    if (wasDisputed) this.store.discard("the state differed from a peer's, and a snapshot replaced it before it could be verified");
     this.attach();
     this.releaseWaiters();
   }

@@ -189,8 +189,9 @@ export class LiveReplica {
     forwarder.skipTo(tree.lastOriginNumber(context.replica, forwarder.epoch));
     context.stateImport.checkPhase();
     context.barrier.onApplied(tree.appliedZxid);
+    const { isDisputed: wasDisputed } = context.digestGuard;
     context.digestGuard.onStateLoaded();
-    context.recorder?.onStateReplaced();
+    context.recorder?.onStateReplaced(wasDisputed);
     context.eviction.onSnapshotInstalled();
     context.membership.onSnapshot();
     context.purge.check();

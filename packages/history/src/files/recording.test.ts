@@ -204,6 +204,30 @@ describe('recording', () => {
   });
 });
 
+test('P11 deletes the history if a snapshot replaces a disputed state, and then records again', async () => {
+  await start(3, { snapshotEveryEntries: 30, logKeepEntries: 0 });
+  const { cluster } = recorded;
+  const id = follower();
+  createAll(recorded, ['/before']);
+  cluster.untilConverged();
+  await source(id);
+  for (const other of cluster.replicas) cluster.partition(id, other.id);
+  const { digestGuard, tree } = memberContextOf(cluster.replica(id).engine);
+  digestGuard.noteMismatch(cluster.leader?.id ?? 0, { zxid: tree.appliedZxid, digest: 'other' });
+  createAll(recorded, numbered('/missed', 40));
+  await recorded.settle(6_000, 500);
+  expect(digestGuard.isDisputed).toBe(true);
+  cluster.heal();
+  cluster.untilConverged();
+  await recorded.settle();
+  createAll(recorded, ['/after']);
+  cluster.untilConverged();
+  const changes = await source(id);
+  const paths = await pathsOf(changes);
+  expect([changes.ranges.length, paths.includes('/before'), paths.at(-1)]).toEqual([1, false, '/after']);
+  expect(cluster.replica(id).logLines.join()).toContain('deleting the history, because the state differed');
+});
+
 describe('after a restart', () => {
   it('neither repeats nor loses changes, across snapshots', async () => {
     await start(1, { snapshotEveryEntries: 20, logKeepEntries: 0 });
