@@ -11,6 +11,7 @@ export {
   LOG_ORIGIN,
   openBlock,
   peekBlock,
+  peekLevel,
   type OpenedBlock,
 } from './block-codec';
 export { MemoryKeyValueStore, type MemoryDiskOptions } from './testing/memory-key-value-store';

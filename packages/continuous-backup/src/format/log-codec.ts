@@ -1,18 +1,24 @@
 import { promisify } from 'node:util';
 import { constants, gunzip, gzip } from 'node:zlib';
 import type { Block } from '@grove/raft';
-import { endOf, openBlock } from '@grove/storage';
+import { endOf, openBlock, peekLevel } from '@grove/storage';
+import { Feature } from '@grove/tree';
 import { ObjectError, messageOf } from '../storage/object-storage';
 import type { LogObject } from './object-names';
 
-const FORMAT = 1;
+/**
+ * Both formats have the same layout. Format 2 marks an object that raises the feature level to 6 or more. Versions before 0.4.0 do not check
+ * the level while they replay the log, so only an unknown format stops them from recovering a wrong state.
+ */
+const FORMATS: readonly number[] = [1, 2];
 const LENGTH_BYTES = 4;
 /** A sanity check, far above the size of any real object. */
 const DECODED_BYTES_MAX = 1024 ** 3;
 
 /** Encodes log blocks. `key` is the object's key including its timeline, so that a reader detects a misplaced object. */
 export function encodeLog(key: string, blocks: readonly Uint8Array[]): Promise<Buffer> {
-  const pieces: Uint8Array[] = [Buffer.from(`Grove log, format ${FORMAT}: ${key}\n`)];
+  const format = blocks.some((block) => peekLevel(block) >= Feature.unstoredMessages) ? 2 : 1;
+  const pieces: Uint8Array[] = [Buffer.from(`Grove log, format ${format}: ${key}\n`)];
   for (const block of blocks) {
     const length = Buffer.allocUnsafe(LENGTH_BYTES);
     length.writeUInt32LE(block.length);
@@ -30,7 +36,7 @@ export async function decodeLog(encoded: Uint8Array, key: string, object: LogObj
   const start = bytes.indexOf('\n') + 1;
   const [, format, ownKey] = /^Grove log, format (\d+): ([!-~]+)\n$/.exec(bytes.toString('latin1', 0, start)) ?? [];
   if (ownKey === undefined) throw new ObjectError(url, bytes.length === 0 ? 'is empty' : 'is not a Grove log object');
-  if (Number(format) !== FORMAT) throw new ObjectError(url, `has format ${String(format)}: use a newer version of Grove`);
+  if (!FORMATS.includes(Number(format))) throw new ObjectError(url, `has format ${String(format)}: use a newer version of Grove`);
   if (ownKey !== key) throw new ObjectError(url, `has the content of another object, ${ownKey}`);
   const blocks: Block[] = [];
   for (let at = start; at + LENGTH_BYTES <= bytes.length;) {

@@ -102,7 +102,7 @@ async function replayTo(
   const { featureLevel } = replay.tree;
   if (featureLevel > (options.engine ?? defaultEngineOptions).featureLevel)
     throw new UnrecoverableError(
-      `the cluster had feature level ${featureLevel}, which this version cannot replay; use a newer version of Grove`,
+      `the cluster had feature level ${featureLevel}, which this version cannot replay; use a newer version of Grove, or an earlier moment with --at`,
     );
   return { ...base, replay };
 }

@@ -2,6 +2,7 @@ import { cpSync, mkdtempSync, readFileSync, readdirSync, rmSync, truncateSync, w
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
+import { gunzipSync } from 'node:zlib';
 import { BackupReader, Shipper, messageOf, readState, verifyTimeline } from '@grove/continuous-backup';
 import type { Catalog, Moment, PastState } from '@grove/continuous-backup';
 import { DirectoryStorage } from '@grove/continuous-backup/dist/storage/directory-storage';
@@ -276,6 +277,9 @@ test('refuses to replay the log beyond a feature level that the reader does not 
   awaitSuccess(cluster, requestChange(setup.leader, { featureLevel: 6 }));
   expect(setup.leader.logLines.join()).toContain('"featureLevel":6');
   await setup.backUp();
+  // Earlier versions do not check the level, and stop only at an unknown format.
+  const formats = filesIn('logs').map((file) => /format (\d+)/.exec(gunzipSync(readFileSync(file)).toString('latin1'))?.[1]);
+  expect(formats.filter((format) => format !== '1')).toEqual(['2']);
   const older = { ...quiet, engine: { ...defaultEngineOptions, replica: 0, initialMembers: [], featureLevel: 5 } };
   await expect(readState(await catalog(), { type: 'latest' }, older)).rejects.toThrow('feature level 6, which this version cannot replay');
   expect((await readState(await catalog(), { type: 'zxid', zxid: before?.zxid ?? 0 }, older)).header.featureLevel).toBe(5);
