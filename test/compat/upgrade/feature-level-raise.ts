@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { changeMembers, connect, GroveError, listMembers, serverInfo } from '@grove/client';
 import { Feature, FEATURE_LEVEL_NEWEST } from '@grove/tree';
+import { grove } from '../../cluster/grove-command';
 import { REPLICA_PROGRAM } from '../../cluster/replica-program';
 import { until } from '../../cluster/until';
 import { withCluster } from '../../cluster/with-cluster';
@@ -35,6 +36,8 @@ export async function upgradeAndRaise({ commit, featureLevel }: Release): Promis
     const tooEarly = changeMembers([cluster.endpoint(1)], RAISE, asSuperuser);
     if (isOutdated) await expect(tooEarly).rejects.toBeInstanceOf(GroveError);
     else expect(await tooEarly).toMatchObject({ featureLevel });
+    const atOldReplica = await grove([cluster.endpoint(2)], '--auth', `digest:${SUPERUSER.credential}`, 'member', 'raise');
+    expect(atOldReplica).toMatchObject({ code: isOutdated ? 1 : 0 });
     for (const id of [2, 3]) await newest(id);
     expect((await listMembers(endpoints)).featureLevel).toBe(levelBefore);
     expect(client.clusterId !== null).toBe(levelBefore >= Feature.clusterId);

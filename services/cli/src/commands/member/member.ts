@@ -1,6 +1,7 @@
 import { ErrorCode, GroveError, changeMembers, listMembers } from '@grove/client';
 import type { ClusterMember, MemberAddress, Membership, MembershipChange, MembershipOptions } from '@grove/client';
 import type { Context } from '../../client/context';
+import { probeAllReplicas } from '../../diagnostics/probe-replicas';
 import { usageError } from '../../errors/cli-error';
 import { addressMistake } from '../../input/address-mistake';
 import { json, table } from '../../output/format';
@@ -83,11 +84,21 @@ export function demoteMembers(context: Context, texts: readonly string[], option
 export async function raiseLevel(context: Context, level: string | undefined, { dryRun = false }: MemberOptions): Promise<number> {
   if (level !== undefined && !/^[1-9][0-9]{0,8}$/.test(level))
     throw usageError(`invalid feature level "${level}"; expected a positive integer`);
-  const change = { version: null, ...EMPTY_EDIT, members: null, featureLevel: level === undefined ? -1 : Number(level), dryRun };
   const before = await listMembers(context.endpoints, optionsOf(context));
+  const featureLevel = level === undefined ? await highestLevel(context) : Number(level);
+  const change = { version: null, ...EMPTY_EDIT, members: null, featureLevel, dryRun };
   const after = await changeMembers(context.endpoints, change, optionsOf(context));
   const unchanged = `nothing was changed: the feature level is already ${after.featureLevel}; a higher level may need a newer version of Grove`;
   return printResult(context, after, after.featureLevel === before.featureLevel ? [unchanged] : []);
+}
+
+/**
+ * Returns the highest level that any member supports, so that an unfinished upgrade fails the raise even if an old replica receives it. If no
+ * member reports its level, -1 leaves the choice to the receiving replica.
+ */
+async function highestLevel(context: Context): Promise<number> {
+  const levels = (await probeAllReplicas(context)).map(({ examination }) => examination?.featureLevelSupported ?? 0);
+  return Math.max(-1, ...levels.filter((level) => level > 0));
 }
 
 /**
