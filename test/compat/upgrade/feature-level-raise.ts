@@ -36,9 +36,12 @@ export async function upgradeAndRaise({ commit, featureLevel }: Release): Promis
     const tooEarly = changeMembers([cluster.endpoint(1)], RAISE, asSuperuser);
     if (isOutdated) await expect(tooEarly).rejects.toBeInstanceOf(GroveError);
     else expect(await tooEarly).toMatchObject({ featureLevel });
-    const atOldReplica = await grove([cluster.endpoint(2)], '--auth', `digest:${SUPERUSER.credential}`, 'member', 'raise');
-    expect(atOldReplica).toMatchObject({ code: isOutdated ? 1 : 0 });
-    for (const id of [2, 3]) await newest(id);
+    const raiseAtOldReplica = () => grove([cluster.endpoint(2)], '--auth', `digest:${SUPERUSER.credential}`, 'member', 'raise');
+    expect(await raiseAtOldReplica()).toMatchObject({ code: isOutdated ? 1 : 0 });
+    await cluster.stopReplica(1);
+    await cluster.waitReady([2, 3]);
+    expect(await raiseAtOldReplica()).toMatchObject({ code: isOutdated ? 1 : 0 });
+    for (const id of [1, 2, 3]) await newest(id);
     expect((await listMembers(endpoints)).featureLevel).toBe(levelBefore);
     expect(client.clusterId !== null).toBe(levelBefore >= Feature.clusterId);
     expect(await clusterIds()).toEqual([client.clusterId ?? undefined]);

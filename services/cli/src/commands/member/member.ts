@@ -1,8 +1,9 @@
 import { ErrorCode, GroveError, changeMembers, listMembers } from '@grove/client';
 import type { ClusterMember, MemberAddress, Membership, MembershipChange, MembershipOptions } from '@grove/client';
+import { FEATURE_LEVEL_NEWEST } from '@grove/tree';
 import type { Context } from '../../client/context';
 import { probeAllReplicas } from '../../diagnostics/probe-replicas';
-import { usageError } from '../../errors/cli-error';
+import { CliError, usageError } from '../../errors/cli-error';
 import { addressMistake } from '../../input/address-mistake';
 import { json, table } from '../../output/format';
 import { printDryRun } from './member-dry-run';
@@ -85,10 +86,14 @@ export async function raiseLevel(context: Context, level: string | undefined, { 
   if (level !== undefined && !/^[1-9][0-9]{0,8}$/.test(level))
     throw usageError(`invalid feature level "${level}"; expected a positive integer`);
   const before = await listMembers(context.endpoints, optionsOf(context));
-  const featureLevel = level === undefined ? await highestLevel(context) : Number(level);
+  const featureLevel = level === undefined ? await highestLevel(context, before.featureLevel) : Number(level);
   const change = { version: null, ...EMPTY_EDIT, members: null, featureLevel, dryRun };
   const after = await changeMembers(context.endpoints, change, optionsOf(context));
+  if (!dryRun && after.featureLevel < featureLevel)
+    throw new CliError(`a replica of the first release ignored the request for feature level ${featureLevel}; upgrade all replicas first`);
   const unchanged = `nothing was changed: the feature level is already ${after.featureLevel}; a higher level may need a newer version of Grove`;
+  if (dryRun && featureLevel > 0)
+    context.terminal.note(`the feature level is ${before.featureLevel}, and the requested level is ${featureLevel}`);
   return printResult(context, after, after.featureLevel === before.featureLevel ? [unchanged] : []);
 }
 
@@ -96,9 +101,14 @@ export async function raiseLevel(context: Context, level: string | undefined, { 
  * Returns the highest level that any member supports, so that an unfinished upgrade fails the raise even if an old replica receives it. If no
  * member reports its level, -1 leaves the choice to the receiving replica.
  */
-async function highestLevel(context: Context): Promise<number> {
-  const levels = (await probeAllReplicas(context)).map(({ examination }) => examination?.featureLevelSupported ?? 0);
-  return Math.max(-1, ...levels.filter((level) => level > 0));
+async function highestLevel(context: Context, current: number): Promise<number> {
+  const probed = await probeAllReplicas(context);
+  const highest = Math.max(0, ...probed.map(({ examination }) => examination?.featureLevelSupported ?? 0));
+  const silent = probed.find(({ replica, status }) => replica !== null && status === null);
+  // Any actual raise fails while a member is unreachable. Without one, the command would report that there is nothing to do.
+  if (silent !== undefined && highest <= current && current < FEATURE_LEVEL_NEWEST)
+    throw new CliError(`replica ${silent.replica} is unreachable, and may support a higher feature level; start it or remove it`);
+  return highest === 0 ? -1 : highest;
 }
 
 /**
