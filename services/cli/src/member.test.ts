@@ -100,6 +100,8 @@ test('a dry run prints the outcome and the lag, and exits with 1 if the change w
 
 test('member raise requests the given feature level, or the highest level by default', async () => {
   expect((await grove('raise', '3')).err).toContain('feature level 3\n');
+  // No member reports the level that it supports.
+  fixture.server.membership = { ...fixture.server.membership, members: [] };
   await grove('raise');
   expect(fixture.server.changes.map(({ featureLevel }) => featureLevel)).toEqual([3, -1]);
 });
