@@ -9,6 +9,7 @@ import type { Context } from '../../client/context';
 import { CliError } from '../../errors/cli-error';
 import { json, table } from '../../output/format';
 import { plural } from '../../output/plural';
+import { version } from '../../version';
 
 /** Implements `grove backup list`, `verify` and `export`, which need no cluster. */
 
@@ -73,7 +74,9 @@ export async function exportMoment(context: Context, url: string, file: string, 
   if (stream === null && !replaces && existsSync(file)) throw new CliError(`${file} already exists; use --force to overwrite it`);
   const write = async (): Promise<SavedMoment> => {
     const state = await readMoment(context, url, options);
-    const writing = writeState(stream ?? file, state, replaces, progressLine(context));
+    // The header names the version that wrote the base snapshot, which may be too old to read this file.
+    const exported = { ...state, header: { ...state.header, version: version() } };
+    const writing = writeState(stream ?? file, exported, replaces, progressLine(context));
     if (stream === null) await writing;
     else
       await unlessInterrupted(terminal, writing).catch((error: unknown) => {
