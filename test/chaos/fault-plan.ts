@@ -8,7 +8,8 @@ import { shuffled, waitCaughtUp, waitVoting, type Fault, type Nemesis, type Neme
 import type { Recorder } from './recorder';
 import type { RetryWindow } from './retry-window';
 import { LONG_KEEPALIVE_TIMEOUT_MS, type Settings } from './settings';
-import { startTimelinessCheck, type TimelinessCheck } from './timeliness';
+import type { TimelinessCheck } from './timeliness';
+import { startTimelinessCheckInThread } from './timeliness-thread';
 
 const STAYS_MS = 5_000;
 const STAGGER_MS = 2_000;
@@ -144,7 +145,7 @@ export class FaultPlan {
 
   private startClients(targets: readonly number[], healthy: readonly number[], nemeses: readonly Nemesis[]): Promise<TimelinessCheck> {
     const { world, random, settings } = this.deps;
-    return startTimelinessCheck({
+    return startTimelinessCheckInThread({
       episode: ++this.episodes,
       endpoints: world.cluster.endpoints([...targets.slice(0, 1), ...shuffled([...targets.slice(1), ...healthy], random)]),
       healthyEndpoints: world.cluster.endpoints(healthy),
