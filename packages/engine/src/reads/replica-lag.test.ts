@@ -32,3 +32,21 @@ test.each([
   for (; nowMs <= trailingMs; nowMs += 50) lag.evaluate(false, 2, 1, 0, 0);
   expect(lag.isBehind).toBe(isBehind);
 });
+
+test.each([
+  ['was never slow', 0, 0, 1_050],
+  ['was slow before the lag began', 900, -100, 1_050],
+  ['was slow too, but has caught up', 900, 800, 1_950],
+  ['was slow for longer than the limit', 5_000, 800, 2_050],
+])('P13 if the leader %s (%i ms, until %i ms), a lagging follower is behind after %i ms', (_, delayMs, untilMs, expectedMs) => {
+  let nowMs = -500;
+  const lag = new ReplicaLag(defaultEngineOptions, new RunningClock({ nowMs: () => nowMs }));
+  while (!lag.isBehind && nowMs < 10_000) {
+    nowMs += 50;
+    const commitIndex = nowMs < 0 ? 1 : 2;
+    const progress = { commitIndex, delayMs: nowMs <= untilMs ? delayMs : 0, receivedBytes: 0, receivedMessages: nowMs, durableIndex: 0 };
+    lag.onHeartbeat(commitIndex, progress);
+    lag.evaluate(false, commitIndex, 1, 0, 0);
+  }
+  expect(nowMs).toBe(expectedMs);
+});

@@ -44,6 +44,9 @@ export class ReplicaLag {
   private acknowledgedIndex = Infinity;
   /** The commit index that this replica learned when it was last cut off. */
   private missedIndex = 0;
+  /** The longest delay that the leader has reported since this replica's oldest unapplied commit, and when it did. */
+  private peakLeaderDelayMs = 0;
+  private peakReportedMs = 0;
   private roundTripMs: number;
   /** When this replica first forwarded something after the leader last received any of its bytes. */
   private unreceivedSinceMs: number | null = null;
@@ -72,6 +75,7 @@ export class ReplicaLag {
     this.term = term;
     if (!hasLeaderChanged) return;
     this.leaderProgress = null;
+    this.peakLeaderDelayMs = 0;
     this.followingSinceMs = Infinity;
     this.acknowledgedIndex = Infinity;
     this.onForwardsSettled();
@@ -144,8 +148,8 @@ export class ReplicaLag {
     // Lag counts from when a commit is seen. What was committed while this replica was cut off can be much older.
     if (this.isCutOff) this.missedIndex = commitIndex;
     this.isStale = lagMs > this.lagMsMax || appliedIndex < this.missedIndex;
-    // If the whole cluster is slow, so are the leader's own writes. A replica that was behind must first halve its lag.
-    const toleratedMs = (this.isBehind ? this.lagMsMax / 2 : this.lagMsMax) + leaderDelayMs + this.moveMs;
+    // A replica that was behind must first halve its lag.
+    const toleratedMs = (this.isBehind ? this.lagMsMax / 2 : this.lagMsMax) + this.sharedDelayMs(leaderDelayMs, lagMs, nowMs) + this.moveMs;
     if (isLeader) this.appliedAsLeader = appliedIndex;
     else if (appliedIndex > this.appliedAsLeader && appliedIndex >= commitIndex) this.pendingAsLeaderMs = 0;
     const isDelayedSince = (sinceMs: number): boolean => this.isBehind || Math.min(lagMs, nowMs - sinceMs) > CATCH_UP_MS + leaderDelayMs;
@@ -166,5 +170,17 @@ export class ReplicaLag {
     const ownDelayMs = isLeader ? this.pendingAsLeaderMs : Math.max(waitedMs - leaderDelayMs, nowMs - this.roundTripMs);
     const isReported = canMove && ownDelayMs - this.moveMs > CATCH_UP_MS && (!isLeader || ownDelayMs < this.lagMsMax);
     this.behindMs = isReported ? Math.ceil(ownDelayMs - this.moveMs) : 0;
+  }
+
+  /**
+   * Returns the part of the lag that the leader had too, because the whole cluster was slow. That part still counts after the leader has
+   * caught up, because one replica is always the first to recover from an overload.
+   */
+  private sharedDelayMs(leaderDelayMs: number, lagMs: number, nowMs: number): number {
+    if (leaderDelayMs >= this.peakLeaderDelayMs || nowMs - this.peakReportedMs >= lagMs) {
+      this.peakLeaderDelayMs = leaderDelayMs;
+      this.peakReportedMs = nowMs;
+    }
+    return Math.max(leaderDelayMs, Math.min(this.peakLeaderDelayMs, this.lagMsMax));
   }
 }
