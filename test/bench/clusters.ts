@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { newDataDirectory } from '../cluster/repository';
 import { until } from '../cluster/until';
 import { etcd } from './targets/etcd';
-import { baseline, grove, groveZooKeeper } from './targets/grove';
+import { baseline, baselineZooKeeper, grove, groveZooKeeper } from './targets/grove';
 import { groveAccess } from './targets/grove-access';
 import { groveQuotas } from './targets/grove-quotas';
 import { SERVERS, type RunningTarget, type Target, type TargetName, type TargetOptions } from './targets/target';
@@ -18,6 +18,7 @@ export const TARGETS: Readonly<Record<TargetName, Target>> = {
   'grove-no-history': withFlags('grove-no-history', grove, { 'history-retention-ms': '0' }),
   'grove-limits': withFlags('grove-limits', grove, { 'identity-requests-max-per-second': '10000', 'identity-sessions-max': '100' }),
   'grove-zookeeper': groveZooKeeper,
+  'baseline-zookeeper': baselineZooKeeper,
   'grove-tls': withTls('grove-tls', grove),
   'grove-five': withFiveServers('grove-five', grove),
   zookeeper,

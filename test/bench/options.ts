@@ -3,6 +3,7 @@ import { backupSuite } from './backup';
 import { clientSuite } from './client';
 import { compareSuite } from './compare';
 import { discoverySuite } from './discovery';
+import { everydaySuite } from './everyday/suite';
 import { fleetSuite } from './fleet';
 import { growthSuite } from './growth';
 import { headlineSuite } from './headline';
@@ -25,6 +26,7 @@ import { zonesSuite } from './zones';
 
 export const SUITES: Readonly<Record<string, Suite>> = {
   headline: headlineSuite,
+  everyday: everydaySuite,
   throughput: throughputSuite,
   compare: compareSuite,
   recovery: recoverySuite,
@@ -60,17 +62,18 @@ ${Object.entries(SUITES)
   .join('\n')}
   --targets A,B      any of ${TARGET_NAMES.join(', ')}
                      (default: ${DEFAULT_TARGETS.join(', ')});
-                     grove-zookeeper uses ZooKeeper's wire protocol, baseline is the checkout in GROVE_BENCH_BASELINE,
+                     the suffix -zookeeper selects ZooKeeper's wire protocol, baseline is the checkout in GROVE_BENCH_BASELINE,
                      grove-access has 1,000 rules and the audit log, grove-quotas has ACLs and quotas,
                      grove-no-history keeps no history on disk, grove-limits limits each identity's rate and sessions,
                      -tls uses TLS on all connections, -five has five servers;
                      targets that are not installed are skipped, with installation instructions
   --rounds N         measurements per workload and target (default depends on the suite)
   --seconds S        duration of a measurement (throughput, unary: default 5; tree: 2), after a warm-up of 0.4 * S;
-                     idle: default 24, after settling for 2 * S
-  --minutes M        duration of the steady suite per target (default 10)
-  --only TEXT        only workloads (throughput, unary), faults (recovery) or parts (scale: znodes, children, sessions and
-                     watches; migration: 1,000,000 and 10,000,000) whose name contains TEXT; throughput, unary and compare
+                     idle: default 24, after settling for 2 * S; everyday: default 60
+  --minutes M        steady: duration per target (default 10); everyday: time until the later rounds begin (default 5)
+  --only TEXT        only workloads (throughput, unary), faults (recovery), clients (everyday: TypeScript, go-zookeeper
+                     and Java) or parts (scale: znodes, children, sessions and watches; migration: 1,000,000 and
+                     10,000,000) whose name contains TEXT; throughput, unary, compare and everyday
                      accept several texts, separated by commas; in recovery, "stalls" selects all client stalls
   --quick            run each suite in under three minutes, with less precise results
   --json FILE        write rows of {suite, workload, target, metric, unit, median, min, max}; existing rows of other

@@ -18,6 +18,13 @@ export function spread(values: readonly number[]): Spread {
   return { median: (lower + upper) / 2, min, max };
 }
 
+/** Returns the smallest value that is not exceeded by at least `share` of the values. @throws RangeError if `values` is empty. */
+export function percentile(values: readonly number[], share: number): number {
+  const value = [...values].sort((a, b) => a - b)[Math.max(0, Math.ceil(values.length * share) - 1)];
+  if (value === undefined) throw new RangeError('no values');
+  return value;
+}
+
 /**
  * Computes sum(values) / sum(bases) for paired samples. In the result, `median` is this ratio, and `min` and `max` are two standard errors
  * below and above it.

@@ -11,7 +11,7 @@ export interface SuiteContext {
   readonly rounds: number | undefined;
   /** Duration of one measurement, or undefined for the suite's default. */
   readonly seconds: number | undefined;
-  /** Duration of the `steady` suite in minutes, or undefined for the default. */
+  /** Duration of the `steady` suite or of the `everyday` suite's warm-up, in minutes, or undefined for the default. */
   readonly minutes: number | undefined;
   /** If true, the suite uses fewer workloads, rounds and znodes, in order to finish within three minutes. */
   readonly quick: boolean;

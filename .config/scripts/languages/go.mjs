@@ -10,6 +10,7 @@ const modules = [
   'packages/go',
   'test/clients/conformance/go',
   'test/clients/zookeeper/go',
+  'test/bench/everyday/go-zookeeper',
   'test/bench/load/go-client',
   'test/bench/targets/delay-proxy',
 ];

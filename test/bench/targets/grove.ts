@@ -28,12 +28,14 @@ export const baseline: Target = {
       : 'set GROVE_BENCH_BASELINE to another checkout of Grove, and run `node .config/scripts/setup.mjs` there',
 };
 
+export const baselineZooKeeper: Target = { ...groveBy('baseline-zookeeper', BASELINE_PROGRAM), missing: () => baseline.missing() };
+
 function tlsFlags({ cert, key }: TlsFiles): Record<string, string> {
   return { 'client-tls-cert': cert, 'client-tls-key': key, 'peer-tls-cert': cert, 'peer-tls-key': key, 'peer-tls-ca': cert };
 }
 
 function groveBy(name: TargetName, program = REPLICA_PROGRAM): Target {
-  const protocol = name === 'grove-zookeeper' ? name : 'grove';
+  const protocol = name.endsWith('-zookeeper') ? 'grove-zookeeper' : 'grove';
   return {
     name,
 

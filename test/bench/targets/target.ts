@@ -10,6 +10,7 @@ export const GROVE_TARGETS = [
   'grove-tls',
   'grove-five',
   'grove-zookeeper',
+  'baseline-zookeeper',
 ] as const;
 export const TARGET_NAMES = [...GROVE_TARGETS, 'zookeeper', 'zookeeper-tls', 'zookeeper-five', 'etcd', 'etcd-tls', 'etcd-five'] as const;
 export type TargetName = (typeof TARGET_NAMES)[number];
