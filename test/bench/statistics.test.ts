@@ -1,6 +1,6 @@
 import { LatencyHistogram } from './load/latency-histogram';
 import { table, type Row } from './report';
-import { spread } from './statistics';
+import { percentile, spread } from './statistics';
 
 test('the median of an even number of rounds lies between the middle two', () => {
   expect(spread([4, 1, 3, 2])).toEqual({ median: 2.5, min: 1, max: 4 });
@@ -50,4 +50,10 @@ test('the table aligns its columns and separates workloads', () => {
       'write     grove   throughput  12,346  1.23  56.8  op/s',
     ].join('\n'),
   );
+});
+
+test('a percentile is one of the values', () => {
+  const values = Array.from({ length: 200 }, (_, n) => 200 - n);
+  expect([0.5, 0.99, 1].map((share) => percentile(values, share))).toEqual([100, 198, 200]);
+  expect(percentile([7], 0.99)).toBe(7);
 });
