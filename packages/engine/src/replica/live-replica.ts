@@ -43,6 +43,7 @@ export class LiveReplica {
     context.readBudget.end();
     forwarder.flush(nowMs);
     if (forwarder.pendingCount > 0) context.periodicTasks.activate();
+    if (context.reports.isDue) context.sessions.report();
     context.barrier.flush();
     context.proposer.pump();
     busy.poll();

@@ -77,3 +77,28 @@ test('S34 a session connected to the leader is not confirmed while its expiry en
   expect([client.ended?.code, neighbour.ended]).toEqual([ErrorCode.SESSIONEXPIRED, null]);
   cluster.assertHealthy();
 });
+
+test.each([
+  ['leader', 'before'],
+  ['follower', 'before'],
+  ['follower', 'after'],
+])('a %s does not wait for the next report if its client sends a request %s output is held', (role, order) => {
+  const cluster = new TestCluster(3);
+  cluster.start();
+  cluster.untilReady();
+  const host = cluster.replicas.find((replica) => (replica === cluster.leader) === (role === 'leader'));
+  const client = new TestClient(cluster);
+  const stream = host?.engine?.openStream({ send: (frame) => client.see(frame), backlogBytes: () => 0, end: () => undefined });
+  if (stream === undefined) throw new Error('the replica is down');
+  client.openOver(stream, TIMEOUT_MS);
+  // The pauses differ, so that the requests arrive at every distance from the periodic report.
+  for (let pauseMs = 1_400; pauseMs < 1_500; pauseMs += 13) {
+    cluster.clock.run(pauseMs);
+    let isConfirmed = false;
+    if (order === 'before') client.ping();
+    expect(stream.awaitsConfirmation?.(TIMEOUT_MS / 3, () => (isConfirmed = true))).toBe(true);
+    if (order === 'after') client.ping();
+    cluster.clock.run(10);
+    expect(isConfirmed).toBe(true);
+  }
+});

@@ -80,3 +80,23 @@ test('activity that is never confirmed is reported for one session timeout', () 
   }
   expect(reportedAtMs).toEqual([0, 1_000, 2_000, 3_000, 4_000]);
 });
+
+test('waiters share one early report, and a refusal does not repeat it', () => {
+  const reports = reportsWith(10_000);
+  const awaitActive = (id: number): void => {
+    reports.recordActivity(id);
+    reports.whenConfirmed(id, () => undefined);
+  };
+  reports.recordActivity(6);
+  expect(reports.isDue).toBe(false);
+  awaitActive(7);
+  expect(reports.isDue).toBe(true);
+  const first = reports.take(100);
+  for (const id of [8, 9]) awaitActive(id);
+  expect(reports.isDue).toBe(false);
+  reports.onConfirmed(first.round, []);
+  expect(reports.isDue).toBe(true);
+  const second = reports.take(101);
+  reports.onConfirmed(second.round, [9]);
+  expect([second.sessionIds, reports.isDue]).toEqual([[8, 9], false]);
+});

@@ -33,6 +33,8 @@ export class SessionReports {
   private pending: Activity[] = [];
   private readonly unanswered: Report[] = [];
   private readonly waiters = new Map<number, (() => void)[]>();
+  /** True if a session that has a waiter was active since the last report. */
+  private isAwaited = false;
 
   /** The first number is random, so that a reply to an earlier process matches no report. */
   private nextRound = this.context.nonce;
@@ -58,6 +60,17 @@ export class SessionReports {
   markActive(session: Activity): void {
     if (session.pending === 'no') this.pending.push(session);
     session.pending = 'active';
+    if (this.waiters.size > 0 && this.waiters.has(session.id)) this.onAwaited();
+  }
+
+  /** True if a client waits for the next report. An unanswered report delays it, so that many waiting clients share one. */
+  get isDue(): boolean {
+    return this.isAwaited && this.unanswered.length === 0;
+  }
+
+  private onAwaited(): void {
+    this.isAwaited = true;
+    if (this.isDue) this.context.requestFlush();
   }
 
   /** Records that the leader knew the session to be alive at `atMs`. */
@@ -94,6 +107,7 @@ export class SessionReports {
     const list = this.waiters.get(sessionId);
     if (list === undefined) this.waiters.set(sessionId, [done]);
     else list.push(done);
+    if (this.sessions.get(sessionId)?.pending === 'active') this.onAwaited();
   }
 
   /** Builds the next report. An empty report is still sent, to show that this replica is alive. */
@@ -108,6 +122,7 @@ export class SessionReports {
       if (isActive || nowMs - session.reportedAtMs <= (this.context.tree.session(session.id)?.timeoutMs ?? -1)) sessions.push(session);
     }
     this.pending = [];
+    this.isAwaited = false;
     const round = this.nextRound;
     this.nextRound += 1;
     this.unanswered.push({ round, sentAtMs: nowMs, sessions });
@@ -137,6 +152,7 @@ export class SessionReports {
         }
       }
     }
+    if (this.isDue) this.context.requestFlush();
   }
 
   /** Requeues unconfirmed sessions for the report to the new leader. */
