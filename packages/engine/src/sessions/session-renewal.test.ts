@@ -92,7 +92,7 @@ test.each([
   if (stream === undefined) throw new Error('the replica is down');
   client.openOver(stream, TIMEOUT_MS);
   // The pauses differ, so that the requests arrive at every distance from the periodic report.
-  for (let pauseMs = 1_400; pauseMs < 1_500; pauseMs += 13) {
+  for (let pauseMs = 1_500; pauseMs < 1_600; pauseMs += 13) {
     cluster.clock.run(pauseMs);
     let isConfirmed = false;
     if (order === 'before') client.ping();
