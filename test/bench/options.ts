@@ -26,7 +26,6 @@ import { zonesSuite } from './zones';
 
 export const SUITES: Readonly<Record<string, Suite>> = {
   headline: headlineSuite,
-  everyday: everydaySuite,
   throughput: throughputSuite,
   compare: compareSuite,
   recovery: recoverySuite,
@@ -47,6 +46,7 @@ export const SUITES: Readonly<Record<string, Suite>> = {
   isolation: isolationSuite,
   libraries: librariesSuite,
   idle: idleSuite,
+  everyday: everydaySuite,
 };
 
 /** The targets that run by default. All other targets run only if they are requested on the command line. */

@@ -114,6 +114,7 @@ async function measureRound(
     for (const [operation, values] of latencies[at] ?? []) {
       record(`${operation} p50`, 'ms', percentile(values, 0.5));
       record(`${operation} p99`, 'ms', percentile(values, 0.99));
+      record(`${operation} max`, 'ms', percentile(values, 1));
     }
     const after = usagesOf(pair);
     const cpuMs = after.reduce((sum, usage, server) => sum + cpuMsBetween(before[at]?.[server] ?? usage, usage), 0);
