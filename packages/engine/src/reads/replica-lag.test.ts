@@ -50,3 +50,14 @@ test.each([
   }
   expect(nowMs).toBe(expectedMs);
 });
+
+test('P13 a follower keeps the allowance for a slow leader during an election', () => {
+  let nowMs = 0;
+  const lag = new ReplicaLag(defaultEngineOptions, new RunningClock({ nowMs: () => nowMs }));
+  for (; nowMs <= 1_200; nowMs += 50) {
+    if (nowMs === 1_100) lag.onRoleChanged(2, true);
+    if (nowMs < 1_100) lag.onHeartbeat(2, { commitIndex: 2, delayMs: 900, receivedBytes: 0, receivedMessages: nowMs, durableIndex: 0 });
+    lag.evaluate(false, 2, 1, 0, 0);
+  }
+  expect(lag.isBehind).toBe(false);
+});

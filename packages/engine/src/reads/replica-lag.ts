@@ -75,7 +75,6 @@ export class ReplicaLag {
     this.term = term;
     if (!hasLeaderChanged) return;
     this.leaderProgress = null;
-    this.peakLeaderDelayMs = 0;
     this.followingSinceMs = Infinity;
     this.acknowledgedIndex = Infinity;
     this.onForwardsSettled();
