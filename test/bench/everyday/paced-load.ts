@@ -81,7 +81,7 @@ export class PacedLoad {
     await this.exited;
   }
 
-  /** The intervals are exponentially distributed, so that the operations stay in step neither with a server's timers nor with another load. */
+  /** The intervals are exponentially distributed, so that the operations do not synchronize with a server's timers or with another load. */
   private schedule(operation: string, rate: number): void {
     const send = (): void => {
       this.schedule(operation, rate);
