@@ -2,7 +2,7 @@ import { BlockLog } from './block-log';
 import { ConfigHistory } from './config-history';
 import { fail } from './invariant';
 import { MovedMembers } from './moved-members';
-import { PersistQueue } from './persist-queue';
+import { LARGE_WRITE_BYTES, PersistQueue } from './persist-queue';
 import type { Progress } from './progress';
 import { electorateOf, isQuorum, reachedByQuorum, votersOf, type Electorate } from './quorum';
 import type { LeaderReads } from './read-queue';
@@ -21,6 +21,9 @@ import type {
   Role,
   SnapshotMeta,
 } from './types';
+
+/** The steps that follow from a large block, including its events and snapshots, take up to this many election timeouts. */
+const LARGE_BLOCK_ELECTION_TIMEOUTS = 10;
 
 /** An election in progress: the pre-vote (`pre`, Raft §9.6) or the actual election (`real`). */
 export interface Candidacy {
@@ -155,6 +158,7 @@ export class Core {
    * its queued messages first.
    */
   timeoutsSuspendedUntilMs = -Infinity;
+  private largeBlockMs = -Infinity;
   damaged: boolean;
   snapshot: { readonly meta: SnapshotMeta; readonly chunks: number } | null;
 
@@ -314,6 +318,14 @@ export class Core {
     return min + this.random() * (max - min);
   }
 
+  /**
+   * Multiplies the timeouts after which a leader is replaced. Hashing, writing and applying a large block are long steps on every replica,
+   * so for a while after one, a delay is weaker evidence of a failure.
+   */
+  get timeoutFactor(): number {
+    return this.nowMs - this.largeBlockMs < LARGE_BLOCK_ELECTION_TIMEOUTS * this.options.electionTimeoutMsMax ? 2 : 1;
+  }
+
   /** Restarts the election timer with a new random timeout (Raft §3.4). */
   restartElectionTimer(): void {
     this.electionTimeoutMs = this.drawElectionTimeout();
@@ -340,7 +352,7 @@ export class Core {
    */
   recordLeaderContact(): void {
     this.leaderContactMs = this.nowMs;
-    this.electionDeadlineMs = this.nowMs + this.electionTimeoutMs;
+    this.electionDeadlineMs = this.nowMs + this.timeoutFactor * this.electionTimeoutMs;
     this.fastElection = false;
     this.redialled = false;
     this.hasYielded = false;
@@ -353,7 +365,7 @@ export class Core {
 
   /** The time at which the disk counts as stalled, unless a pending write completes first. */
   get diskStallsAtMs(): number {
-    return this.persists.progressMs + this.options.persistStallMs + this.persists.allowanceMs;
+    return this.persists.progressMs + this.timeoutFactor * this.options.persistStallMs + this.persists.allowanceMs;
   }
 
   /** True while this replica's vote is being written. The election for which it was cast cannot have failed yet. */
@@ -394,6 +406,10 @@ export class Core {
     const endIndex = blocks[blocks.length - 1]?.lastIndex ?? 0;
     let bytes = 0;
     for (const block of blocks) bytes += block.bytes.length;
+    if (bytes > LARGE_WRITE_BYTES && blocks.some((block) => block.bytes.length > LARGE_WRITE_BYTES)) {
+      this.largeBlockMs = this.nowMs;
+      if (this.leading === null) this.recordLeaderContact();
+    }
     const token = this.persists.issue(this.nowMs, endIndex, hardState !== null, bytes);
     this.effects.push({ type: 'persist', token, hardState, truncateFrom, blocks });
     return token;

@@ -73,6 +73,37 @@ describe('check-quorum', () => {
     }
   });
 
+  describe('after a large block', () => {
+    /** Pauses a replica some time after a block of 5 MiB, while replica 3 is down or not. Returns the leaders and their terms. */
+    function leadersAfterPause({ paused = 1, pauseMs = 550, afterMs = 100, down = 0 }) {
+      const cluster = new TestCluster();
+      cluster.elect(1);
+      cluster.replicas.delete(down);
+      cluster.input(1, { type: 'propose', count: 1, body: new Uint8Array(5 * 1024 * 1024) });
+      cluster.advance(afterMs);
+      const replica = cluster.at(paused);
+      cluster.replicas.delete(paused);
+      cluster.advance(pauseMs);
+      cluster.replicas.set(paused, replica);
+      cluster.input(paused, { type: 'tick' });
+      cluster.advance(2000);
+      return cluster.leaders.map((leader) => [leader.id, leader.raft.term]);
+    }
+
+    it('tolerates a longer pause of the leader, or of the only follower', () => {
+      expect(leadersAfterPause({ afterMs: 0 })).toEqual([[1, 1]]);
+      expect(leadersAfterPause({ paused: 2, down: 3 })).toEqual([[1, 1]]);
+    });
+
+    it('replaces a leader that is paused for a second', () => {
+      expect(leadersAfterPause({ pauseMs: 1000 })).toEqual([[expect.any(Number), 2]]);
+    });
+
+    it('returns to the normal timeout', () => {
+      expect(leadersAfterPause({ afterMs: 5000 })).toEqual([[expect.any(Number), 2]]);
+    });
+  });
+
   it('S56 replaces a leader that is paused for 2 s, which steps down when it wakes', () => {
     const cluster = new TestCluster();
     cluster.elect(1);

@@ -10,7 +10,7 @@ import type { ReplicaId } from './types';
  * The lease only prevents needless elections. Safety never depends on it: reads are confirmed by a heartbeat round, not by a clock.
  */
 export function holdsLease(core: Core): boolean {
-  const since = core.nowMs - core.options.electionTimeoutMsMin;
+  const since = core.nowMs - core.timeoutFactor * core.options.electionTimeoutMsMin;
   if (core.leading !== null) return core.isQuorum((voter) => isActiveSince(core, voter, since));
   return core.leader !== null && core.leaderContactMs > since;
 }
@@ -42,11 +42,12 @@ export function postponeQuorumCheck(core: Core, leading: LeaderState, delayMs: n
 export function checkQuorum(core: Core): void {
   const { leading } = core;
   if (leading === null || core.nowMs < leading.quorumCheckFromMs) return;
-  const since = core.nowMs - core.options.electionTimeoutMsMax;
-  const replySince = since - core.options.electionTimeoutMsMax;
+  const timeoutMs = core.timeoutFactor * core.options.electionTimeoutMsMax;
+  const since = core.nowMs - timeoutMs;
+  const replySince = since - timeoutMs;
   const isActive = (voter: ReplicaId): boolean =>
     isActiveSince(core, voter, since) && (leading.peers.get(voter)?.lastHeartbeatReplyMs ?? Infinity) > replySince;
   if (core.isQuorum(isActive)) return;
   const activeCount = core.voters.filter(isActive).length;
-  core.stepDown(`only ${activeCount} of ${core.voters.length} voters responded within ${core.options.electionTimeoutMsMax} ms`);
+  core.stepDown(`only ${activeCount} of ${core.voters.length} voters responded within ${timeoutMs} ms`);
 }

@@ -115,6 +115,11 @@ export class Raft {
     return core.following.leaderCommit;
   }
 
+  /** The factor by which failure timeouts are extended, which is more than 1 after a large block. */
+  get timeoutFactor(): number {
+    return this.core.timeoutFactor;
+  }
+
   /** How long the pending disk writes have made no progress, in milliseconds, or 0 if no write is pending. */
   get diskWaitingMs(): number {
     return this.core.diskWaitingMs;

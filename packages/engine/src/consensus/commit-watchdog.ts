@@ -32,7 +32,7 @@ export class CommitWatchdog {
   private readonly waitMs: number;
 
   constructor(
-    private readonly raft: Pick<Raft, 'role' | 'term' | 'commitIndex' | 'lastIndex' | 'config'>,
+    private readonly raft: Pick<Raft, 'role' | 'term' | 'commitIndex' | 'lastIndex' | 'config' | 'timeoutFactor'>,
     private readonly progress: Pick<ProgressExchange, 'trafficWith' | 'forwardsOf'>,
     private readonly replica: number,
     electionTimeoutMs: number,
@@ -50,7 +50,7 @@ export class CommitWatchdog {
     const isUncommitted = raft.commitIndex < target.index;
     const senders = target.links.filter(({ id }) => progress.forwardsOf(id).delayMs >= FORWARD_DELAY_MS_MIN);
     const isWaiting = raft.term === target.term && (isUncommitted || senders.length > 0);
-    if (isWaiting && nowMs - target.sinceMs < this.waitMs) return null;
+    if (isWaiting && nowMs - target.sinceMs < raft.timeoutFactor * this.waitMs) return null;
     const links = raft.config.members
       .filter(({ id, voter }) => voter && id !== this.replica)
       .map(({ id }) => ({ id, traffic: progress.trafficWith(id), forwardedBytes: progress.forwardsOf(id).bytes }));
