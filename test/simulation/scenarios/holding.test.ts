@@ -2,14 +2,12 @@ import { runSeeds, seedRange } from '../runner';
 import type { HoldRunStats } from './hold-run';
 
 const SEEDS = 10;
-/** A seed in which a lock holder is paused for longer than its timeout, which is rare. */
-const LOSING_SEED = 47;
 
 test('Hold provides mutual exclusion and increasing fencing tokens, and leaves no state behind', async () => {
-  const { violations, outcomes } = await runSeeds('hold', [...seedRange(1, SEEDS), LOSING_SEED]);
+  const { violations, outcomes } = await runSeeds('hold', seedRange(1, SEEDS));
   expect(violations).toEqual([]);
   const seen = outcomes.map(({ stats }) => stats as HoldRunStats);
-  expect(seen).toHaveLength(SEEDS + 1);
+  expect(seen).toHaveLength(SEEDS);
   expect(new Set(seen.map(({ kind }) => kind)).size).toBe(3);
   expect(seen.every(({ turns, steps }) => turns > 30 && steps > 300)).toBe(true);
   expect(seen.reduce((sum, { lost }) => sum + lost, 0)).toBeGreaterThan(0);

@@ -217,6 +217,7 @@ export class LockCaller implements EventOwner {
       this.later(STEP_MS, () => this.work(leftMs - STEP_MS));
       return;
     }
+    if (!this.holds) this.lost += 1;
     claim.isOver = true;
     this.releases = true;
     this.call();
