@@ -192,6 +192,8 @@ describeInBrowser('the Locks, Sessions, Services and Cluster views in a browser'
       await using long = await connectRecipes({ endpoints: cluster.endpoints(), clientName });
       await long.lock(`/phone/${name}`, { data: name });
       await long.register('/phone/web', JSON.stringify({ host: `${name}.internal`, port: 8080, zone: name }));
+      // The Cluster view lists only the busiest clients, and the previous test's client has sent thousands of requests.
+      await Promise.all(Array.from({ length: 1_000 }, () => long.client.exists(`/phone/${name}`)));
       await page.setViewportSize({ width: 375, height: 667 });
       const views = [
         ['#/cluster', clientName],
