@@ -2,7 +2,7 @@ import { BlockLog } from './block-log';
 import { ConfigHistory } from './config-history';
 import { fail } from './invariant';
 import { MovedMembers } from './moved-members';
-import { LARGE_WRITE_BYTES, PersistQueue } from './persist-queue';
+import { PersistQueue } from './persist-queue';
 import type { Progress } from './progress';
 import { electorateOf, isQuorum, reachedByQuorum, votersOf, type Electorate } from './quorum';
 import type { LeaderReads } from './read-queue';
@@ -22,6 +22,8 @@ import type {
   SnapshotMeta,
 } from './types';
 
+/** The default limits on requests keep blocks below this size. */
+const LARGE_BLOCK_BYTES = 8 * 1024 * 1024;
 /** The steps that follow from a large block, including its events and snapshots, take up to this many election timeouts. */
 const LARGE_BLOCK_ELECTION_TIMEOUTS = 10;
 
@@ -406,7 +408,7 @@ export class Core {
     const endIndex = blocks[blocks.length - 1]?.lastIndex ?? 0;
     let bytes = 0;
     for (const block of blocks) bytes += block.bytes.length;
-    if (bytes > LARGE_WRITE_BYTES && blocks.some((block) => block.bytes.length > LARGE_WRITE_BYTES)) {
+    if (bytes > LARGE_BLOCK_BYTES && blocks.some((block) => block.bytes.length > LARGE_BLOCK_BYTES)) {
       this.largeBlockMs = this.nowMs;
       if (this.leading === null) this.recordLeaderContact();
     }

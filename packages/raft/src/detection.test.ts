@@ -369,7 +369,7 @@ describe('a hung disk', () => {
     cluster.elect(1);
     cluster.hungDisks.add(1);
     cluster.input(1, { type: 'propose', count: 1, body: new Uint8Array(5 * 1024 * 1024) });
-    cluster.advance(900);
+    cluster.advance(500);
     expect(cluster.at(1).raft.role).toBe('leader');
     cluster.advance(100);
     expect(cluster.at(1).raft.role).not.toBe('leader');
@@ -386,7 +386,7 @@ describe('a hung disk', () => {
       cluster.settle();
     }
     expect(cluster.at(1).raft.role).toBe('leader');
-    cluster.advance(900);
+    cluster.advance(500);
     expect(cluster.at(1).raft.role).not.toBe('leader');
   });
 

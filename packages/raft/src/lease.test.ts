@@ -74,12 +74,12 @@ describe('check-quorum', () => {
   });
 
   describe('after a large block', () => {
-    /** Pauses a replica some time after a block of 5 MiB, while replica 3 is down or not. Returns the leaders and their terms. */
-    function leadersAfterPause({ paused = 1, pauseMs = 550, afterMs = 100, down = 0 }) {
+    /** Pauses a replica some time after a block, optionally while another replica is down. Returns the leaders and their terms. */
+    function leadersAfterPause({ paused = 1, pauseMs = 550, afterMs = 100, down = 0, mebibytes = 9 }) {
       const cluster = new TestCluster();
       cluster.elect(1);
       cluster.replicas.delete(down);
-      cluster.input(1, { type: 'propose', count: 1, body: new Uint8Array(5 * 1024 * 1024) });
+      cluster.input(1, { type: 'propose', count: 1, body: new Uint8Array(mebibytes * 1024 * 1024) });
       cluster.advance(afterMs);
       const replica = cluster.at(paused);
       cluster.replicas.delete(paused);
@@ -99,7 +99,8 @@ describe('check-quorum', () => {
       expect(leadersAfterPause({ pauseMs: 1000 })).toEqual([[expect.any(Number), 2]]);
     });
 
-    it('returns to the normal timeout', () => {
+    it('uses the normal timeout later, and for the blocks that the default limits allow', () => {
+      expect(leadersAfterPause({ mebibytes: 6 })).toEqual([[expect.any(Number), 2]]);
       expect(leadersAfterPause({ afterMs: 5000 })).toEqual([[expect.any(Number), 2]]);
     });
   });

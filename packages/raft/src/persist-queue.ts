@@ -9,7 +9,7 @@ interface PendingPersist {
 }
 
 /** A write of more than this size gets extra time before the disk counts as stalled, as if the disk wrote 32 MiB/s. */
-export const LARGE_WRITE_BYTES = 4 * 1024 * 1024;
+const LARGE_WRITE_BYTES = 4 * 1024 * 1024;
 const SLOW_DISK_BYTES_PER_MS = 32 * 1024;
 
 /**
