@@ -61,3 +61,15 @@ test('P13 a follower keeps the allowance for a slow leader during an election', 
   }
   expect(lag.isBehind).toBe(false);
 });
+
+test('P13 a follower keeps its clients while it works through an overload in which the delay of the leader has varied', () => {
+  let nowMs = 0;
+  const lag = new ReplicaLag(defaultEngineOptions, new RunningClock({ nowMs: () => nowMs }));
+  // The index is the time of the commit, so the follower's lag grows to 1.2 s and then stays there.
+  for (nowMs = 50; nowMs <= 1_900; nowMs += 50) {
+    const delayMs = nowMs > 800 ? 0 : 900 - nowMs / 10;
+    lag.onHeartbeat(nowMs, { commitIndex: nowMs, delayMs, receivedBytes: 0, receivedMessages: nowMs, durableIndex: 0 });
+    lag.evaluate(false, nowMs, Math.max(0, nowMs - 1_200), 0, 0);
+    expect([nowMs, lag.isBehind]).toEqual([nowMs, false]);
+  }
+});

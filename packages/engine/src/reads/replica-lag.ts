@@ -44,7 +44,7 @@ export class ReplicaLag {
   private acknowledgedIndex = Infinity;
   /** The commit index that this replica learned when it was last cut off. */
   private missedIndex = 0;
-  /** The longest delay that the leader has reported since this replica's oldest unapplied commit, and when it did. */
+  /** The longest delay that the leader has reported since this replica's oldest unapplied commit, and when it last reported half of that. */
   private peakLeaderDelayMs = 0;
   private peakReportedMs = 0;
   private roundTripMs: number;
@@ -176,10 +176,9 @@ export class ReplicaLag {
    * caught up, because one replica is always the first to recover from an overload.
    */
   private sharedDelayMs(leaderDelayMs: number, lagMs: number, nowMs: number): number {
-    if (leaderDelayMs >= this.peakLeaderDelayMs || nowMs - this.peakReportedMs >= lagMs) {
-      this.peakLeaderDelayMs = leaderDelayMs;
-      this.peakReportedMs = nowMs;
-    }
+    const hasExpired = nowMs - this.peakReportedMs >= lagMs;
+    this.peakLeaderDelayMs = Math.max(leaderDelayMs, hasExpired ? 0 : this.peakLeaderDelayMs);
+    if (leaderDelayMs >= this.peakLeaderDelayMs / 2) this.peakReportedMs = nowMs;
     return Math.max(leaderDelayMs, Math.min(this.peakLeaderDelayMs, this.lagMsMax));
   }
 }
