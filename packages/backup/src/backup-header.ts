@@ -23,7 +23,7 @@ export interface BackupHeader {
   readonly earlierClusterIds: readonly string[];
   /** The members when the snapshot was taken. */
   readonly members: readonly ClusterMember[];
-  /** The Grove version that took the snapshot. */
+  /** The Grove version that wrote the file. */
   readonly version: string;
   /** Time when the file was written, in Unix milliseconds. For an exported moment, the last time at which it is known to have been current. */
   readonly savedMs: number;
