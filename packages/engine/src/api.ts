@@ -113,9 +113,10 @@ export interface SessionStream {
   answerIfAlone?(): void;
   /**
    * Returns true if the leader has not confirmed the session within `ageMs`. In that case, `onConfirmed` is called once, after the next
-   * confirmation or when the session ends. It is not called if the stream is already ending.
+   * confirmation or when the session ends. It is not called if the stream is already ending. The leader is asked at once, unless
+   * `isUrgent` is false.
    */
-  awaitsConfirmation?(ageMs: number, onConfirmed: () => void): boolean;
+  awaitsConfirmation?(ageMs: number, onConfirmed: () => void, isUrgent?: boolean): boolean;
   /** Signals that the connection has closed. */
   disconnected(): void;
 }

@@ -56,8 +56,8 @@ class GuardedStream implements Required<SessionStream> {
     this.guard(() => this.stream.answerIfAlone?.());
   }
 
-  awaitsConfirmation(ageMs: number, onConfirmed: () => void): boolean {
-    return this.guard(() => this.stream.awaitsConfirmation?.(ageMs, onConfirmed) ?? false);
+  awaitsConfirmation(ageMs: number, onConfirmed: () => void, isUrgent?: boolean): boolean {
+    return this.guard(() => this.stream.awaitsConfirmation?.(ageMs, onConfirmed, isUrgent) ?? false);
   }
 
   disconnected(): void {

@@ -377,9 +377,9 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
     return Math.max(0, Math.ceil(nowMs - activity.confirmedAtMs));
   }
 
-  awaitsConfirmation(ageMs: number, onConfirmed: () => void): boolean {
+  awaitsConfirmation(ageMs: number, onConfirmed: () => void, isUrgent?: boolean): boolean {
     if (!(this.isLive || this.wasCutOff) || this.confirmedMsAgo() <= ageMs) return false;
-    if (this.isLive) this.context.reports.whenConfirmed(this.sessionId, onConfirmed);
+    if (this.isLive) this.context.reports.whenConfirmed(this.sessionId, onConfirmed, isUrgent);
     return true;
   }
 

@@ -100,3 +100,17 @@ test('waiters share one early report, and a refusal does not repeat it', () => {
   reports.onConfirmed(second.round, [9]);
   expect([second.sessionIds, reports.isDue]).toEqual([[8, 9], false]);
 });
+
+test('a waiter causes an early report only once it is urgent, and is called once', () => {
+  const reports = reportsWith(10_000);
+  const done = jest.fn();
+  reports.whenConfirmed(7, done, false);
+  reports.recordActivity(7);
+  expect(reports.isDue).toBe(false);
+  reports.whenConfirmed(7, done, true);
+  expect(reports.isDue).toBe(true);
+  reports.onConfirmed(reports.take(100).round, []);
+  expect(done).toHaveBeenCalledTimes(1);
+  reports.recordActivity(7);
+  expect(reports.isDue).toBe(false);
+});

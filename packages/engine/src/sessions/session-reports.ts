@@ -32,8 +32,10 @@ export class SessionReports {
   /** The sessions of the next report. */
   private pending: Activity[] = [];
   private readonly unanswered: Report[] = [];
-  private readonly waiters = new Map<number, (() => void)[]>();
-  /** True if a session that has a waiter was active since the last report. */
+  private readonly waiters = new Map<number, Set<() => void>>();
+  /** The sessions that have an urgent waiter. */
+  private readonly urgent = new Set<number>();
+  /** True if one of those sessions was active since the last report. */
   private isAwaited = false;
 
   /** The first number is random, so that a reply to an earlier process matches no report. */
@@ -60,7 +62,7 @@ export class SessionReports {
   markActive(session: Activity): void {
     if (session.pending === 'no') this.pending.push(session);
     session.pending = 'active';
-    if (this.waiters.size > 0 && this.waiters.has(session.id)) this.onAwaited();
+    if (this.urgent.size > 0 && this.urgent.has(session.id)) this.onAwaited();
   }
 
   /** True if a client waits for the next report. An unanswered report delays it, so that many waiting clients share one. */
@@ -102,11 +104,11 @@ export class SessionReports {
     return at === undefined ? null : Math.max(0, nowMs - at);
   }
 
-  /** Calls `done` when the session is confirmed or ends. */
-  whenConfirmed(sessionId: number, done: () => void): void {
-    const list = this.waiters.get(sessionId);
-    if (list === undefined) this.waiters.set(sessionId, [done]);
-    else list.push(done);
+  /** Calls `done` when the session is confirmed or ends. Unless `isUrgent`, that takes until the next periodic report. */
+  whenConfirmed(sessionId: number, done: () => void, isUrgent = true): void {
+    this.waiters.set(sessionId, (this.waiters.get(sessionId) ?? new Set<() => void>()).add(done));
+    if (!isUrgent) return;
+    this.urgent.add(sessionId);
     if (this.sessions.get(sessionId)?.pending === 'active') this.onAwaited();
   }
 
@@ -187,6 +189,7 @@ export class SessionReports {
     const list = this.waiters.get(sessionId);
     if (list === undefined) return;
     this.waiters.delete(sessionId);
+    this.urgent.delete(sessionId);
     for (const done of list) done();
   }
 }

@@ -609,6 +609,17 @@ test("P12 holds all output while the leader's last confirmation is older than a 
   expect(client.socket.bytesRead).toBeGreaterThan(sentBefore);
 });
 
+test('P12 a held reply to a ping is not urgent until other output joins it, which does not release it', async () => {
+  const { client, stream } = await connectWithSession();
+  const urgencies: unknown[] = [];
+  stream.awaitsConfirmation = (_ageMs, _onConfirmed, isUrgent) => urgencies.push(isUrgent) === 1;
+  const sentBefore = client.socket.bytesRead;
+  for (let count = 0; count < 2; count++) sendFromEngine(stream, (builder) => builder.pong(1, 40, 0));
+  for (let count = 0; count < 2; count++) sendFromEngine(stream, (builder) => builder.event(1, '/a', 50 + count));
+  await connectWithSession();
+  expect([urgencies, client.socket.bytesRead]).toEqual([[false, true], sentBefore]);
+});
+
 test.each([
   ['discards held output when the replica ends the stream', ErrorCode.CONNECTIONLOSS, 0],
   ['discards held output when the credentials of an idle client expire', ErrorCode.AUTHFAILED, 0],

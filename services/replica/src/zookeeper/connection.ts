@@ -123,6 +123,9 @@ export class ZooKeeperConnection implements ClientSink, FrameListener {
   private isBehind = false;
   /** True while the output is held until the leader confirms the session. */
   private awaitsConfirmation = false;
+  private awaitsUrgently = false;
+  /** The part of the unsent output for which no application waits. */
+  private pingReplyBytes = 0;
   /** True if processing is scheduled to resume in a later event loop iteration. */
   private willReadOn = false;
   /** True if the current packet was delayed by backpressure and must be processed again. */
@@ -558,7 +561,9 @@ export class ZooKeeperConnection implements ClientSink, FrameListener {
 
   onPong(count: number, zxid: number): void {
     this.lastZxid = Math.max(this.lastZxid, zxid);
+    const start = this.writer.position;
     for (let left = count; left > 0; left -= 1) writeBareReply(this.writer, Xid.ping, this.lastZxid, 0);
+    this.pingReplyBytes += this.writer.position - start;
     this.statistics.sent(count);
   }
 
@@ -642,8 +647,12 @@ export class ZooKeeperConnection implements ClientSink, FrameListener {
    * session for two thirds of the timeout after any packet, and that period must end before the session can expire (P12).
    */
   private flush(): void {
-    if (this.writer.position === 0 || this.awaitsConfirmation) return;
-    this.awaitsConfirmation = this.stream?.awaitsConfirmation?.(this.timeoutMs / 3, this.onConfirmed) ?? false;
+    const isUrgent = this.writer.position > this.pingReplyBytes;
+    if (this.writer.position === 0 || (this.awaitsConfirmation && isUrgent === this.awaitsUrgently)) return;
+    this.awaitsUrgently = isUrgent;
+    const isOverdue = this.stream?.awaitsConfirmation?.(this.timeoutMs / 3, this.onConfirmed, isUrgent) ?? false;
+    // Only `onConfirmed` releases held output, because a stream that is ending reports nothing as overdue.
+    this.awaitsConfirmation ||= isOverdue;
     if (!this.awaitsConfirmation) this.writeOutput();
     // Flow control may keep the client's pings from being read. Its pending requests show that it is alive.
     else if (this.isBehind && this.backlog.bytes === 0) setImmediate(() => this.stream?.receive(pingFrame(0)));
@@ -664,6 +673,7 @@ export class ZooKeeperConnection implements ClientSink, FrameListener {
   private writeOutput(): void {
     if (this.writer.position === 0 || this.phase === 'ended') return;
     this.statistics.all.bytesSent += this.writer.position;
+    this.pingReplyBytes = 0;
     this.backlog.write(this.writer.take());
   }
 
