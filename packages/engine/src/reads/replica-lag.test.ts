@@ -62,14 +62,18 @@ test('P13 a follower keeps the allowance for a slow leader during an election', 
   expect(lag.isBehind).toBe(false);
 });
 
-test('P13 a follower keeps its clients while it works through an overload in which the delay of the leader has varied', () => {
+test.each([
+  ['falls slowly and ends', (nowMs: number) => (nowMs > 800 ? 0 : 900 - nowMs / 10), 1_200, 1_950],
+  ['falls by more than half and ends', (nowMs: number) => (nowMs > 1_100 ? 0 : nowMs > 100 ? 450 : 1_000), 1_200, 2_250],
+  ['halves and stays', (nowMs: number) => (nowMs > 100 ? 400 : 800), 1_600, 1_650],
+])("P13 a follower is allowed the leader's longest delay during its lag, if that delay %s", (_, delayAt, lagMs, expectedMs) => {
   let nowMs = 0;
   const lag = new ReplicaLag(defaultEngineOptions, new RunningClock({ nowMs: () => nowMs }));
-  // The index is the time of the commit, so the follower's lag grows to 1.2 s and then stays there.
-  for (nowMs = 50; nowMs <= 1_900; nowMs += 50) {
-    const delayMs = nowMs > 800 ? 0 : 900 - nowMs / 10;
-    lag.onHeartbeat(nowMs, { commitIndex: nowMs, delayMs, receivedBytes: 0, receivedMessages: nowMs, durableIndex: 0 });
-    lag.evaluate(false, nowMs, Math.max(0, nowMs - 1_200), 0, 0);
-    expect([nowMs, lag.isBehind]).toEqual([nowMs, false]);
+  // The index is the time of the commit, so the follower's lag grows to `lagMs` and then stays there.
+  while (!lag.isBehind && nowMs < 10_000) {
+    nowMs += 50;
+    lag.onHeartbeat(nowMs, { commitIndex: nowMs, delayMs: delayAt(nowMs), receivedBytes: 0, receivedMessages: nowMs, durableIndex: 0 });
+    lag.evaluate(false, nowMs, Math.max(0, nowMs - lagMs), 0, 0);
   }
+  expect(nowMs).toBe(expectedMs);
 });

@@ -44,9 +44,8 @@ export class ReplicaLag {
   private acknowledgedIndex = Infinity;
   /** The commit index that this replica learned when it was last cut off. */
   private missedIndex = 0;
-  /** The longest delay that the leader has reported since this replica's oldest unapplied commit, and when it last reported half of that. */
-  private peakLeaderDelayMs = 0;
-  private peakReportedMs = 0;
+  /** The leader's delays since this replica's oldest unapplied commit, without those that a later one exceeds. The first is the longest. */
+  private readonly leaderDelays: { readonly delayMs: number; readonly atMs: number }[] = [];
   private roundTripMs: number;
   /** When this replica first forwarded something after the leader last received any of its bytes. */
   private unreceivedSinceMs: number | null = null;
@@ -176,9 +175,10 @@ export class ReplicaLag {
    * caught up, because one replica is always the first to recover from an overload.
    */
   private sharedDelayMs(leaderDelayMs: number, lagMs: number, nowMs: number): number {
-    const hasExpired = nowMs - this.peakReportedMs >= lagMs;
-    this.peakLeaderDelayMs = Math.max(leaderDelayMs, hasExpired ? 0 : this.peakLeaderDelayMs);
-    if (leaderDelayMs >= this.peakLeaderDelayMs / 2) this.peakReportedMs = nowMs;
-    return Math.max(leaderDelayMs, Math.min(this.peakLeaderDelayMs, this.lagMsMax));
+    const delays = this.leaderDelays;
+    while (nowMs - (delays[0]?.atMs ?? Infinity) >= lagMs) delays.shift();
+    while ((delays.at(-1)?.delayMs ?? Infinity) <= leaderDelayMs) delays.pop();
+    delays.push({ delayMs: leaderDelayMs, atMs: nowMs });
+    return Math.max(leaderDelayMs, Math.min(delays[0]?.delayMs ?? 0, this.lagMsMax));
   }
 }
