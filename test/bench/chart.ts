@@ -1,4 +1,5 @@
-import { TIMELINE, shown, type Row } from './report';
+import { LINE_CHART_HEIGHT, lineChart, text, type Line, type LineChart } from './line-chart';
+import { KILLED, TIMELINE, shown, type Row } from './report';
 
 /** The metrics to chart. All other metrics appear only in the table. */
 const DRAWN = new Set([
@@ -27,30 +28,60 @@ const WIDTH = 980;
 const LABEL_WIDTH = 330;
 const BAR_WIDTH = 380;
 const LINE = 15;
-const TIMELINE_HEIGHT = 140;
 
 /** Renders an SVG with bars (scaled per workload, with min-max whiskers) and a line chart per timeline. */
 export function chart(rows: readonly Row[]): string {
   const page = new Page();
   for (const suite of distinct(rows.map((row) => row.suite))) {
     const own = rows.filter((row) => row.suite === suite);
-    for (const metric of distinct(own.map((row) => row.metric)).filter((name) => DRAWN.has(name))) {
-      page.heading(`${suite}: ${metric}`);
-      const drawn = own.filter((row) => row.metric === metric);
-      for (const workload of distinct(drawn.map((row) => row.workload))) {
-        page.bars(
-          workload,
-          drawn.filter((row) => row.workload === workload),
-        );
-      }
-    }
-    const lines = own.filter((row) => row.metric.startsWith(TIMELINE));
-    for (const workload of distinct(lines.map((row) => row.workload))) {
-      page.heading(`${suite}: ${workload}, writes accepted in each 100 ms (median of the rounds), seconds from the fault`);
-      page.timeline(lines.filter((row) => row.workload === workload));
-    }
+    if (suite === 'mix') drawMix(page, own);
+    else if (suite === 'failures') drawFailures(page, own);
+    else drawMetrics(page, suite, own);
   }
   return page.toString();
+}
+
+function drawMix(page: Page, rows: readonly Row[]): void {
+  const rates = rows.filter(({ metric, workload }) => metric === 'throughput' && workload.includes('% reads'));
+  page.heading('Operations per second, by the share of reads');
+  page.lines({ lines: linesOf(rates, ({ workload }) => Number.parseInt(workload, 10)), tick: 20, suffix: '%', marks: [] });
+}
+
+function drawFailures(page: Page, rows: readonly Row[]): void {
+  const marks = rows
+    .filter(({ metric, target }) => metric.startsWith(KILLED) && target === rows[0]?.target)
+    .map(({ metric, median }) => ({ x: median, label: metric.slice(KILLED.length) }));
+  page.heading('Operations per second while servers are killed (vertical lines), and restarted halfway to the next kill');
+  page.lines({ lines: linesOf(rows.filter(isTimeline), secondOf), tick: 10, suffix: ' s', marks });
+}
+
+function drawMetrics(page: Page, suite: string, rows: readonly Row[]): void {
+  for (const metric of distinct(rows.map((row) => row.metric)).filter((name) => DRAWN.has(name))) {
+    page.heading(`${suite}: ${metric}`);
+    const drawn = rows.filter((row) => row.metric === metric);
+    for (const workload of distinct(drawn.map((row) => row.workload))) {
+      page.bars(
+        workload,
+        drawn.filter((row) => row.workload === workload),
+      );
+    }
+  }
+  const timelines = rows.filter(isTimeline);
+  for (const workload of distinct(timelines.map((row) => row.workload))) {
+    page.heading(`${suite}: ${workload}, writes accepted in each 100 ms (median of the rounds)`);
+    const own = timelines.filter((row) => row.workload === workload);
+    page.lines({ lines: linesOf(own, secondOf), tick: 1, suffix: ' s', marks: [{ x: 0, label: 'fault' }] });
+  }
+}
+
+/** Returns one line per target. A target with five servers has the colour of its system, and a dashed line. */
+function linesOf(rows: readonly Row[], xOf: (row: Row) => number): Line[] {
+  return distinct(rows.map((row) => row.target)).map((target) => ({
+    label: target.replace('-five', ', five servers'),
+    colour: colourOf(target.replace('-five', '')),
+    isDashed: target.endsWith('-five'),
+    points: rows.filter((row) => row.target === target).map((row) => ({ x: xOf(row), y: row.median })),
+  }));
 }
 
 class Page {
@@ -77,29 +108,9 @@ class Page {
     this.y += 4;
   }
 
-  timeline(rows: readonly Row[]): void {
-    const times = rows.map(timeOf);
-    const from = Math.min(...times);
-    const to = Math.max(...times);
-    const max = Math.max(...rows.map((row) => row.median), 1);
-    const width = WIDTH - LABEL_WIDTH - 20;
-    const x = (time: number): number => LABEL_WIDTH + ((time - from) / Math.max(1, to - from)) * width;
-    const bottom = this.y + TIMELINE_HEIGHT;
-    const y = (value: number): number => bottom - (value / max) * TIMELINE_HEIGHT;
-    this.path(`M${n(LABEL_WIDTH)} ${n(bottom)}H${n(LABEL_WIDTH + width)}`, '#999');
-    this.path(`M${n(x(0))} ${n(this.y)}V${n(bottom)}`, '#c33');
-    for (let second = Math.ceil(from / 1000); second * 1000 <= to; second++)
-      this.text(x(second * 1000) - 4, bottom + LINE - 2, String(second));
-    distinct(rows.map((row) => row.target)).forEach((target, at) => {
-      const points = rows.filter((row) => row.target === target).sort((one, other) => timeOf(one) - timeOf(other));
-      this.path(
-        points.map((row, index) => `${index === 0 ? 'M' : 'L'}${n(x(timeOf(row)))} ${n(y(row.median))}`).join(''),
-        colourOf(target),
-      );
-      this.rectangle(10, this.y + at * LINE, 10, 10, colourOf(target));
-      this.text(26, this.y + at * LINE + 9, `${target} (max: ${shown(Math.max(...points.map((row) => row.median)))})`);
-    });
-    this.y = bottom + LINE * 2;
+  lines(content: LineChart): void {
+    this.parts.push(`<g transform="translate(0 ${n(this.y)})">`, ...lineChart(content), '</g>');
+    this.y += LINE_CHART_HEIGHT;
   }
 
   toString(): string {
@@ -112,7 +123,7 @@ class Page {
   }
 
   private text(x: number, y: number, content: string, more = ''): void {
-    this.parts.push(`<text x="${n(x)}" y="${n(y)}"${more === '' ? '' : ` ${more}`}>${escaped(content)}</text>`);
+    this.parts.push(text(x, y, content, more));
   }
 
   private rectangle(x: number, y: number, width: number, height: number, fill: string): void {
@@ -124,8 +135,12 @@ class Page {
   }
 }
 
-function timeOf({ metric }: Row): number {
-  return Number(metric.slice(TIMELINE.length));
+function isTimeline({ metric }: Row): boolean {
+  return metric.startsWith(TIMELINE);
+}
+
+function secondOf({ metric }: Row): number {
+  return Number(metric.slice(TIMELINE.length)) / 1_000;
 }
 
 function colourOf(target: string): string {
@@ -135,10 +150,6 @@ function colourOf(target: string): string {
 /** Rounds a coordinate to a tenth of a pixel. */
 function n(value: number): string {
   return String(Math.round(value * 10) / 10);
-}
-
-function escaped(text: string): string {
-  return text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
 }
 
 function distinct<T>(values: readonly T[]): T[] {

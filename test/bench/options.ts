@@ -4,6 +4,7 @@ import { clientSuite } from './client';
 import { compareSuite } from './compare';
 import { discoverySuite } from './discovery';
 import { everydaySuite } from './everyday/suite';
+import { failuresSuite } from './failures';
 import { fleetSuite } from './fleet';
 import { growthSuite } from './growth';
 import { headlineSuite } from './headline';
@@ -13,6 +14,7 @@ import { isolationSuite } from './isolation';
 import { librariesSuite } from './libraries';
 import { locksSuite } from './locks';
 import { migrationSuite } from './migration';
+import { mixSuite } from './mix';
 import { recoverySuite } from './recovery';
 import { scaleSuite } from './scale';
 import { steadySuite } from './steady';
@@ -47,6 +49,8 @@ export const SUITES: Readonly<Record<string, Suite>> = {
   libraries: librariesSuite,
   idle: idleSuite,
   everyday: everydaySuite,
+  mix: mixSuite,
+  failures: failuresSuite,
 };
 
 /** The targets that run by default. All other targets run only if they are requested on the command line. */
@@ -68,10 +72,11 @@ ${Object.entries(SUITES)
                      -tls uses TLS on all connections, -five has five servers;
                      targets that are not installed are skipped, with installation instructions
   --rounds N         measurements per workload and target (default depends on the suite)
-  --seconds S        duration of a measurement (throughput, unary: default 5; tree: 2), after a warm-up of 0.4 * S;
-                     idle: default 24, after settling for 2 * S; everyday: default 60
+  --seconds S        duration of a measurement (throughput, unary, mix: default 5; tree: 2), after a warm-up of 0.4 * S;
+                     idle: default 24, after settling for 2 * S; everyday: default 60;
+                     failures: time between a kill and the restart (default 10)
   --minutes M        steady: duration per target (default 10); everyday: time until the later rounds begin (default 5)
-  --only TEXT        only workloads (throughput, unary), faults (recovery), clients (everyday: TypeScript, go-zookeeper
+  --only TEXT        only workloads (throughput, unary, mix), faults (recovery), clients (everyday: TypeScript, go-zookeeper
                      and Java) or parts (scale: znodes, children, sessions and watches; migration: 1,000,000 and
                      10,000,000) whose name contains TEXT; throughput, unary, compare and everyday
                      accept several texts, separated by commas; in recovery, "stalls" selects all client stalls

@@ -46,4 +46,12 @@ describe('benchmark result rows', () => {
     expect(drawing).toContain('writes accepted in each 100 ms');
     expect(drawing).not.toContain('NaN');
   });
+
+  test('the chart of the mix suite scales a line from zero, in the order of the share of reads', () => {
+    const at = (percentage: number, rate: number): Row => ({
+      ...row('mix', 'grove-five', 'throughput', rate),
+      workload: `${percentage}% reads`,
+    });
+    expect(chart([at(100, 8_000), at(0, 2_000), at(50, 4_000)])).toMatch(/d="M70 181L420 126L770 16"[^>]*dasharray/);
+  });
 });

@@ -16,6 +16,8 @@ export interface Row {
  * Name prefix of the timeline metrics, which appear only in the chart. The rest of the name is the start of the interval, in milliseconds.
  */
 export const TIMELINE = 'accepted at ';
+/** Name prefix of the metrics that give the second in which servers were killed. */
+export const KILLED = 'killed ';
 
 /**
  * Merges the rows into a JSON file and returns its new contents. Existing rows of the same suites are replaced, because results from

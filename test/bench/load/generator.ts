@@ -3,6 +3,7 @@
  * result and exits.
  */
 import { alternate } from './alternate';
+import { failover } from './failover';
 import { fill } from './fill';
 import { fleet } from './fleet';
 import { flood } from './flood';
@@ -36,6 +37,8 @@ function work(job: Job): Promise<JobReport> {
       return run(job, report);
     case 'intervals':
       return intervals(job, report, nextCommand);
+    case 'failover':
+      return failover(job, report, waitForCommand('stop'));
     case 'alternate':
       return alternate(job, report);
     case 'probe':

@@ -52,6 +52,12 @@ export interface IntervalsJob extends Destination {
   readonly workload: Workload;
 }
 
+/** Runs a closed-loop workload until the command `stop`. Sessions move to the next server if theirs fails. */
+export interface FailoverJob extends Destination {
+  readonly type: 'failover';
+  readonly workload: Workload;
+}
+
 /** Runs the same workload against several destinations in alternating time slices. */
 export interface AlternateJob extends Destination {
   readonly type: 'alternate';
@@ -99,7 +105,7 @@ export interface FleetJob extends Destination {
   readonly watchesEach: number;
 }
 
-export type Job = FloodJob | FleetJob | FillJob | RunJob | IntervalsJob | AlternateJob | ProbeJob | WatchersJob | ListJob;
+export type Job = FloodJob | FleetJob | FillJob | RunJob | IntervalsJob | FailoverJob | AlternateJob | ProbeJob | WatchersJob | ListJob;
 
 export interface LoadResult {
   readonly operations: number;

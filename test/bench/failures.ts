@@ -1,0 +1,110 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { installed, withClusters } from './clusters';
+import { STEP_MS, type LoadResult } from './load/job';
+import { runJob, type GeneratorOptions } from './load/start-generator';
+import { measure, prepare } from './measure';
+import { KILLED, TIMELINE } from './report';
+import { spread } from './statistics';
+import { Figures, type Suite } from './suite';
+import type { RunningTarget } from './targets/target';
+import { workload } from './workloads';
+
+const SERVERS = 5;
+const WORKLOAD = workload('70/30', 1024, 0.7, { sessions: 30, outstanding: 100 });
+const WARM_UP_MS = 30_000;
+/** The time for which servers stay down, and the time between their restart and the next fault. */
+const PHASE_SECONDS = 10;
+const STEPS_PER_SECOND = 1_000 / STEP_MS;
+
+/** Each fault's victims, as positions in a list of the servers that starts with the leader. */
+const FAULTS = [
+  { name: 'a follower', victims: [1] },
+  { name: 'another follower', victims: [2] },
+  { name: 'the leader', victims: [0] },
+  { name: 'two followers', victims: [1, 2] },
+  { name: 'the next leader', victims: [0] },
+] as const;
+
+/** The second experiment of ZooKeeper's paper (Hunt et al., USENIX ATC 2010). */
+export const failuresSuite: Suite = {
+  summary: 'throughput of five servers in each second, while followers and leaders are killed and restarted',
+  targets: ['grove', 'zookeeper'],
+  async run(context) {
+    const figures = new Figures('failures', context.log);
+    const generator = context.generator();
+    const phaseSeconds = Math.ceil(context.seconds ?? (context.quick ? PHASE_SECONDS / 2 : PHASE_SECONDS));
+    for (figures.round = 0; figures.round < (context.rounds ?? 1); figures.round++) {
+      for (const name of installed(context.targets, context.log)) {
+        await withClusters({ ...context, targets: [name], start: { servers: SERVERS } }, async ([target]) => {
+          if (target === undefined) return;
+          await prepare(target, WORKLOAD.dataBytes, generator);
+          context.log(`${name}: warming up`);
+          await measure(WORKLOAD, target, { warmUpMs: 0, measureMs: context.quick ? WARM_UP_MS / 2 : WARM_UP_MS }, generator);
+          const load = await runWithFaults(target, phaseSeconds, generator, (fault, second) =>
+            figures.record(WORKLOAD.name, name, `${KILLED}${fault}`, 's', second),
+          );
+          if (load.failures > 0) context.failed(`${name}: ${load.failures} of ${load.operations} requests failed`);
+          noteLoad(figures, name, load, (2 * FAULTS.length + 1) * phaseSeconds);
+        });
+      }
+    }
+    return figures.rows();
+  },
+};
+
+async function runWithFaults(
+  target: RunningTarget,
+  phaseSeconds: number,
+  generator: GeneratorOptions,
+  onFault: (fault: string, second: number) => void,
+): Promise<LoadResult> {
+  const ended = new AbortController();
+  const signal = AbortSignal.any([generator.signal, ended.signal]);
+  const injectFaults = async (): Promise<void> => {
+    const startMs = performance.now();
+    let phases = 0;
+    const nextPhase = (): Promise<void> =>
+      sleep(Math.max(0, startMs + ++phases * phaseSeconds * 1_000 - performance.now()), undefined, { signal });
+    for (const { name, victims } of FAULTS) {
+      await nextPhase();
+      // Another kill could cost the quorum, and the chart would blame the wrong fault.
+      const serving = await Promise.all(target.endpoints.map((_, server) => target.serves(server).catch(() => false)));
+      if (serving.includes(false)) throw new Error(`${target.name}: a server has not recovered in ${phaseSeconds} s; raise --seconds`);
+      const leader = await target.leader();
+      const servers = victims.map((position) => (leader + position) % SERVERS);
+      onFault(name, (performance.now() - startMs) / 1_000);
+      await Promise.all(servers.map((server) => target.kill(server)));
+      await nextPhase();
+      for (const server of servers) target.restart(server);
+    }
+    await nextPhase();
+  };
+  const results: LoadResult[] = [];
+  const { protocol, endpoints } = target;
+  try {
+    await runJob({ type: 'failover', protocol, endpoints, workload: WORKLOAD }, { ...generator, signal }, (report, sendCommand) => {
+      if (report.type === 'measured') results.push(report.result);
+      if (report.type !== 'measuring') return;
+      injectFaults().then(
+        () => sendCommand('stop'),
+        (error: unknown) => ended.abort(error),
+      );
+    });
+  } finally {
+    ended.abort();
+  }
+  const [load] = results;
+  if (load === undefined) throw new Error(`${target.name}: the generator reported nothing`);
+  return load;
+}
+
+function noteLoad(figures: Figures, target: string, { steps, longestGapMs }: LoadResult, seconds: number): void {
+  const rates = Array.from({ length: seconds }, (_, second) =>
+    steps.slice(second * STEPS_PER_SECOND, (second + 1) * STEPS_PER_SECOND).reduce((sum, count) => sum + count, 0),
+  );
+  const { median, min } = spread(rates);
+  figures.record(WORKLOAD.name, target, 'median second', 'op/s', median);
+  figures.record(WORKLOAD.name, target, 'worst second', 'op/s', min);
+  figures.record(WORKLOAD.name, target, 'longest time without a response', 'ms', longestGapMs);
+  rates.forEach((rate, second) => figures.note(WORKLOAD.name, target, `${TIMELINE}${second * 1_000}`, 'op/s', rate));
+}
