@@ -163,6 +163,15 @@ test.each([
   expect(Math.abs(run(10_000, () => undefined) - limitMs)).toBeLessThanOrEqual(20);
 });
 
+test('P13 deducts the lag from the silence limit if the last pong was slow too', () => {
+  const { first, run, write } = setUp();
+  write(1);
+  run(1_100, () => undefined);
+  first.pong(10, 0, first.pings.at(-1), 1_000).flush();
+  // The next ping is due after 235 ms.
+  expect(Math.abs(run(10_000, () => undefined) - 1_235)).toBeLessThanOrEqual(20);
+});
+
 test('P13 skips a second frozen replica of five', () => {
   const { clock, transport, run, write } = setUp(['a:1', 'b:2', 'c:3', 'd:4', 'e:5']);
   write(1);

@@ -11,7 +11,7 @@ const STALL_MS = 300;
  * so sudden silence means a freeze, and leaving sooner leaves more of the 3 s (P13) for the attach.
  */
 const SUDDEN_SILENCE_SHARE = 0.75;
-/** The time for which the replica was already behind is deducted from that share, down to this one. */
+/** The time for which the replica was already behind is deducted from the limit, down to this share of it. */
 const SILENCE_SHARE_MIN = 0.25;
 
 /** Tracks the pings of one connection, and derives from their pongs whether the replica is silent, slow to reach, or cut off. */
@@ -81,9 +81,8 @@ export class PingTracker {
   }
 
   silenceLimitMs({ silenceMs }: LivenessLimits): number {
-    return this.wasResponsive
-      ? Math.max(silenceMs * SUDDEN_SILENCE_SHARE - this.replicaBehindMs, silenceMs * SILENCE_SHARE_MIN)
-      : silenceMs;
+    const share = this.wasResponsive ? SUDDEN_SILENCE_SHARE : 1;
+    return Math.max(silenceMs * share - this.replicaBehindMs, silenceMs * SILENCE_SHARE_MIN);
   }
 
   /** Returns true if the replica has stalled within the silence limit. Little of the time for a failover (P13) is then left. */
