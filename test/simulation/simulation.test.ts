@@ -45,6 +45,7 @@ const regressions: [string, number][] = [
   ['does not corrupt the tree of an ended process a second time', 56_300_945],
   ['P7 P11 rebuilds a replica whose history lacks a change although its digest matches again', 31_001_028],
   ['P11 keeps no wrong history if a snapshot replaces a disputed state', 62_000_114],
+  ['P13 leaves a partitioned leader that answers a ping late and then freezes', 67_003_902],
 ];
 
 beforeAll(() => {
