@@ -136,27 +136,6 @@ test.concurrent('a session expires on time if its client dies together with its 
   }),
 );
 
-test.concurrent('a 1 MB write crosses 1 Mbit/s peer links once, without an election', () =>
-  withScene('proxied', async ({ cluster, network, leader, followers, owned }) => {
-    const client = owned(await connect({ endpoints: cluster.endpoints([leader, ...followers]), shuffleEndpoints: false }));
-    const { term } = await cluster.status(leader);
-    for (const link of [...linksBetween([leader], followers), ...linksBetween([followers[0]], [followers[1]])])
-      network.slowLink(link, MEGABIT);
-    // The transfer takes 8 s, so a second one would not fit.
-    await client.create('/large', Buffer.alloc(1_000_000, 'x'), { signal: AbortSignal.timeout(13_000) });
-    expect((await cluster.statuses()).map((status) => status.term)).toEqual([term, term, term]);
-  }),
-);
-
-test.concurrent('P13, P14: clients leave a follower that receives 1 Mbit/s while 200 KB/s are written', () =>
-  withScene('proxied', async (scene) => {
-    const [follower] = scene.followers;
-    const probe = await startProbe(scene, follower, 200_000);
-    // The follower falls behind by 3 s in 8 s.
-    await expectClientsToMove(scene, probe, follower, 9_000, scene.network.slowLink([scene.leader, follower], MEGABIT));
-  }),
-);
-
 withShim('P14: idle ZooKeeper clients stay connected, and no client moves, if all disks stall for 6 s (needs a C compiler)', () =>
   withScene('direct', async (scene) => {
     const { cluster, owned } = scene;
@@ -193,3 +172,24 @@ withShim('P13, P14: clients leave a follower whose disk hangs before `grove lead
     await expectClientsToMove(scene, probe, impaired, TIMELINESS_MS + 1_000, heal);
   }),
 );
+
+// The proxied tests run last and alone. If another test held up this process, all of their peer links would stall and cause an election.
+
+test('a 1 MB write crosses 1 Mbit/s peer links once, without an election', () =>
+  withScene('proxied', async ({ cluster, network, leader, followers, owned }) => {
+    const client = owned(await connect({ endpoints: cluster.endpoints([leader, ...followers]), shuffleEndpoints: false }));
+    const { term } = await cluster.status(leader);
+    for (const link of [...linksBetween([leader], followers), ...linksBetween([followers[0]], [followers[1]])])
+      network.slowLink(link, MEGABIT);
+    // The transfer takes 8 s, so a second one would not fit.
+    await client.create('/large', Buffer.alloc(1_000_000, 'x'), { signal: AbortSignal.timeout(13_000) });
+    expect((await cluster.statuses()).map((status) => status.term)).toEqual([term, term, term]);
+  }));
+
+test('P13, P14: clients leave a follower that receives 1 Mbit/s while 200 KB/s are written', () =>
+  withScene('proxied', async (scene) => {
+    const [follower] = scene.followers;
+    const probe = await startProbe(scene, follower, 200_000);
+    // The follower falls behind by 3 s in 8 s.
+    await expectClientsToMove(scene, probe, follower, 9_000, scene.network.slowLink([scene.leader, follower], MEGABIT));
+  }));
