@@ -46,15 +46,18 @@ def test_the_first_client_can_be_an_asyncio_client() -> None:
     run_silently(PATCH + "import gevent_scenarios; gevent_scenarios.asyncio_application()")
 
 
-def test_a_forked_child_leaves_the_lock_to_its_parent() -> None:
-    program = """
+@pytest.mark.parametrize("blocked", [0, 0.5], ids=["gRPC is polling", "gRPC is between polls"])
+def test_a_forked_child_leaves_the_lock_to_its_parent(blocked: float) -> None:
+    program = f"""
         import os, sys, time
 
         with connect() as client, client.lock("/l") as lock:
+            monkey.get_original("time", "sleep")({blocked})
             if os.fork() == 0:
                 time.sleep(1.5)
                 sys.exit(lock.held)
             assert os.waitpid(-1, 0)[1] == 0
+            assert lock.held
         """
     done = run(PATCH + IMPORT + textwrap.dedent(program))
     assert (done.returncode, "Traceback" in done.stderr) == (0, False), done.stderr

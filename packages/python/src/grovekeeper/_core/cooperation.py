@@ -17,6 +17,7 @@ _REQUIRED_PATCHES = ("threading", "time", "queue")
 
 _open_channels = 0
 _reserved_threads = 0
+_threads_at_fork: list[threading.Thread] = []
 
 
 def uses_gevent() -> bool:
@@ -115,6 +116,21 @@ def _forward_exits_of_grpc_threads() -> None:
     threading.excepthook = hook
 
 
+def _record_threads() -> None:
+    _threads_at_fork[:] = threading.enumerate()
+
+
+def _let_inherited_threads_end() -> None:
+    """gRPC may cancel the parent's calls in a forked child, which ends their threads.
+
+    Those threads are greenlets and survive fork(), but `threading` has forgotten them, and would raise KeyError.
+    """
+    for thread in _threads_at_fork:
+        if thread is not threading.current_thread():
+            vars(thread)["_delete"] = lambda: None
+    _threads_at_fork.clear()
+
+
 class GeventLoop(asyncio.SelectorEventLoop):
     """An event loop in a greenlet that is invisible to other greenlets.
 
@@ -130,6 +146,12 @@ class GeventLoop(asyncio.SelectorEventLoop):
             )
         importlib.import_module("grpc.experimental.gevent").init_gevent()
         _forward_exits_of_grpc_threads()
+        if sys.platform != "win32":
+            os.register_at_fork(
+                before=_record_threads,
+                after_in_parent=_threads_at_fork.clear,
+                after_in_child=_let_inherited_threads_end,
+            )
         self._greenlets = importlib.import_module("greenlet")
         self._pid = os.getpid()
         self._application_loop: asyncio.AbstractEventLoop | None = None
