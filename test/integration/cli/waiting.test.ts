@@ -22,6 +22,7 @@ test('commands wait through an outage for as long as they were told to, and grov
     const watching = run(['--endpoints', endpoints.join(), '--timeout', '5m', 'watch', '/a', '--count', '1'], {}, terminal);
     await until('the watch starts', 20_000, () => progress.includes('watching'));
     await cluster.kill(1);
+    await until('the watch reports the outage', 20_000, () => notes !== '');
 
     const locks = [
       ['--timeout', '5m'],
@@ -33,7 +34,8 @@ test('commands wait through an outage for as long as they were told to, and grov
     // Without --timeout, a command that reports the current state does not wait.
     expect((await grove(endpoints, 'status')).code).toBe(1);
     await sleep(OUTAGE_MS);
-    expect(notes).toMatch(/^grove: lost contact with the cluster \(.*ECONNREFUSED.*\); retrying for up to 300 s[^\n]*\n$/);
+    // The note names the last failure so far: the dropped connection, or an attempt to reconnect.
+    expect(notes).toMatch(/^grove: lost contact with the cluster \(.*(ECONNREFUSED|Connection dropped).*\); retrying for up to 300 s.*\n$/);
     cluster.startReplica(1);
 
     const lateWatch = commands.pop();
