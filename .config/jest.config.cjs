@@ -65,6 +65,7 @@ const underLoad = [
   'integration/replication/timeliness',
   'integration/sessions/ephemerals-100000',
   'integration/recipes/client-calls',
+  'integration/server/open-file-limit',
   'integration/server/write-cost',
   'chaos/chaos',
   'clients/conformance/faults',
