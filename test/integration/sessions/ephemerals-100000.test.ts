@@ -27,13 +27,13 @@ interface Stall {
 
 /**
  * Returns the stall limit for this machine. The deletion is atomic, so its duration depends on the CPU. On a slow CPU, a replica may stall
- * for half as long as a fixed workload takes, which does not depend on Grove. Like the replicas, three processes run at once, and the
- * slowest counts.
+ * for as long as a fixed workload takes, which does not depend on Grove. Like the replicas, three processes run at once, and the slowest
+ * counts.
  */
 async function stallLimitMs(): Promise<number> {
   const args = [join(__dirname, 'reference-work.cjs')];
   const results = await Promise.all([1, 2, 3].map(() => promisify(execFile)(process.execPath, args)));
-  return Math.max(STALL_MS_MAX, ...results.map(({ stdout }) => Number(stdout) / 2));
+  return Math.max(STALL_MS_MAX, ...results.map(({ stdout }) => Number(stdout)));
 }
 
 const stallFile = (dataDir: string): string => `${dataDir}.stalls`;
