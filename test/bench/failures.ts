@@ -39,11 +39,11 @@ export const failuresSuite: Suite = {
           if (target === undefined) return;
           await prepare(target, WORKLOAD.dataBytes, generator);
           context.log(`${name}: warming up`);
-          await measure(WORKLOAD, target, { warmUpMs: 0, measureMs: context.quick ? WARM_UP_MS / 2 : WARM_UP_MS }, generator);
+          await measure(WORKLOAD, target, { warmUpMs: 0, measureMs: WARM_UP_MS }, generator);
           const load = await runWithFaults(target, phaseSeconds, generator, (fault, second) =>
             figures.record(WORKLOAD.name, name, `${KILLED}${fault}`, 's', second),
           );
-          if (load.failures > 0) context.failed(`${name}: ${load.failures} of ${load.operations} requests failed`);
+          if (load.failures > 0) throw new Error(`${name}: ${load.failures} of ${load.operations} requests failed`);
           noteLoad(figures, name, load, (2 * FAULTS.length + 1) * phaseSeconds);
         });
       }
@@ -65,11 +65,14 @@ async function runWithFaults(
     let phases = 0;
     const nextPhase = (): Promise<void> =>
       sleep(Math.max(0, startMs + ++phases * phaseSeconds * 1_000 - performance.now()), undefined, { signal });
-    for (const { name, victims } of FAULTS) {
+    // Otherwise, another kill could cost the quorum, and the chart would blame the wrong fault.
+    const recovery = async (): Promise<void> => {
       await nextPhase();
-      // Another kill could cost the quorum, and the chart would blame the wrong fault.
       const serving = await Promise.all(target.endpoints.map((_, server) => target.serves(server).catch(() => false)));
       if (serving.includes(false)) throw new Error(`${target.name}: a server has not recovered in ${phaseSeconds} s; raise --seconds`);
+    };
+    for (const { name, victims } of FAULTS) {
+      await recovery();
       const leader = await target.leader();
       const servers = victims.map((position) => (leader + position) % SERVERS);
       onFault(name, (performance.now() - startMs) / 1_000);
@@ -77,7 +80,7 @@ async function runWithFaults(
       await nextPhase();
       for (const server of servers) target.restart(server);
     }
-    await nextPhase();
+    await recovery();
   };
   const results: LoadResult[] = [];
   const { protocol, endpoints } = target;
@@ -102,6 +105,8 @@ function noteLoad(figures: Figures, target: string, { steps, longestGapMs }: Loa
   const rates = Array.from({ length: seconds }, (_, second) =>
     steps.slice(second * STEPS_PER_SECOND, (second + 1) * STEPS_PER_SECOND).reduce((sum, count) => sum + count, 0),
   );
+  // The longest gap is known only once a response has ended it.
+  if (rates.at(-1) === 0) throw new Error(`${target}: the clients had no response in the last second`);
   const { median, min } = spread(rates);
   figures.record(WORKLOAD.name, target, 'median second', 'op/s', median);
   figures.record(WORKLOAD.name, target, 'worst second', 'op/s', min);

@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { allServe, withClusters } from '../clusters';
+import { allServe, installed, withClusters } from '../clusters';
 import { cpuMsBetween, treeUsage } from '../process-tree';
 import { percentile } from '../statistics';
 import { Figures, type Suite, type SuiteContext } from '../suite';
@@ -48,12 +48,17 @@ export const everydaySuite: Suite = {
 };
 
 function selectedPairs({ only, targets, log }: SuiteContext): Pair[] {
-  const pairs = installedLibraries(only, log).flatMap((library) =>
-    SYSTEMS.filter((system) => targets.includes(system) && (library.name !== TYPESCRIPT || system !== 'zookeeper')).map((system) => ({
-      library,
-      system,
-    })),
-  );
+  const systems = installed(
+    SYSTEMS.filter((system) => targets.includes(system)),
+    log,
+  ) as System[];
+  const libraries = installedLibraries(only, log);
+  // The clusters start in this order, so a JVM has no less time than Grove to finish its startup work.
+  const pairs = systems
+    .reverse()
+    .flatMap((system) =>
+      libraries.filter(({ name }) => name !== TYPESCRIPT || system !== 'zookeeper').map((library) => ({ library, system })),
+    );
   if (pairs.length === 0) throw new RangeError(`no installed client's name contains "${only}", or it does not support the targets`);
   return pairs;
 }
@@ -96,7 +101,10 @@ async function measureRound(
   figures: Figures,
   signal: AbortSignal,
 ): Promise<void> {
-  const usagesOf = ({ cluster }: RunningPair) => cluster.pids.map(treeUsage);
+  const usagesOf = ({ library, system, cluster }: RunningPair) => {
+    if (cluster.pids.length < cluster.endpoints.length) throw new Error(`a server of ${system} has exited under the ${library.name} load`);
+    return cluster.pids.map(treeUsage);
+  };
   const before = running.map(usagesOf);
   const startMs = performance.now();
   for (const { load } of running) load.takeLatencies();
