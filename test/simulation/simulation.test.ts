@@ -86,6 +86,7 @@ describe('overlapping impairments', () => {
     ['P13 keeps no client waiting at a replica that sends a burst of events between two pauses', 41_000_423],
     ['P13 moves no client if all links are slow, and a small write is applied late because of a large one', 36_000_256],
     ['P13 replaces a leader in time if 1 MB of forwarded writes waits on its slow link', 40_001_011],
+    ['P13 moves no client of a former leader during an election after all links were slow', 67_005_176],
   ])('%s', async (_, seed) => {
     expect((await runSeeds('timeliness', [seed])).violations).toEqual([]);
   });

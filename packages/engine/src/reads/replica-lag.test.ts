@@ -22,16 +22,25 @@ test.each([
 });
 
 test.each([
-  [50, false],
-  [150, true],
-])('P13 a former leader with overdue writes that trails its successor for %i ms is behind: %s', (trailingMs, isBehind) => {
-  let nowMs = 0;
-  const lag = new ReplicaLag(defaultEngineOptions, new RunningClock({ nowMs: () => nowMs }));
-  lag.onLeading(1_500);
-  lag.evaluate(true, 1, 1, 0, 0);
-  for (; nowMs <= trailingMs; nowMs += 50) lag.evaluate(false, 2, 1, 0, 0);
-  expect(lag.isBehind).toBe(isBehind);
-});
+  [0, 50, false],
+  [0, 150, true],
+  [400, 50, false],
+  [400, 150, true],
+])(
+  'P13 after an election of %i ms, a former leader with overdue writes that trails for %i ms is behind: %s',
+  (electionMs, trailingMs, isBehind) => {
+    let nowMs = 0;
+    const lag = new ReplicaLag(defaultEngineOptions, new RunningClock({ nowMs: () => nowMs }));
+    lag.onLeading(1_500);
+    lag.evaluate(true, 1, 1, 0, 0);
+    for (; nowMs <= electionMs + trailingMs; nowMs += 50) {
+      if (nowMs >= electionMs)
+        lag.onHeartbeat(2, { commitIndex: 2, delayMs: 0, receivedBytes: 0, receivedMessages: nowMs, durableIndex: 0 });
+      lag.evaluate(false, 2, 1, 0, 0);
+    }
+    expect(lag.isBehind).toBe(isBehind);
+  },
+);
 
 test.each([
   ['was never slow', 0, 0, 1_050],

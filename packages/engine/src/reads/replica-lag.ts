@@ -154,8 +154,9 @@ export class ReplicaLag {
     const replacedLagMs = wasReplaced && isDelayedSince(this.followingSinceMs) ? REPLACED_LAG_MS : 0;
     // If this replica does not catch up after a pause, its clients have also waited through the pauses during the lag and just before it.
     const pausedMs = lagMs > 0 && isDelayedSince(this.clock.resumedMs) ? this.clock.omittedSince(nowMs - lagMs - CATCH_UP_MS) : 0;
-    // Even a healthy former leader trails its successor's first commit for a moment.
-    const inheritedMs = commitIndex > appliedIndex && lagMs > PROMPT_MS ? this.pendingAsLeaderMs : 0;
+    // Even a healthy former leader cannot catch up during the election, and trails its successor's first commit for a moment.
+    const isTrailing = commitIndex > appliedIndex && Math.min(lagMs, nowMs - this.followingSinceMs) > PROMPT_MS;
+    const inheritedMs = isTrailing ? this.pendingAsLeaderMs : 0;
     const waitedMs = Math.max(replacedLagMs, lagMs + inheritedMs + pausedMs);
     // A starved process catches up whenever it runs, but its clients wait through every pause. A single pause is no reason to move.
     const pauses = this.clock.recentPauses;
