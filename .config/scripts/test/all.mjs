@@ -6,12 +6,16 @@ import { checkArguments, finish, summaryOf } from './summary.mjs';
 const args = process.argv.slice(2);
 checkArguments('test:all');
 
+/** If `npm test` takes longer, the CPU is slow. A third cluster at a time would then starve the others, instead of using their idle time. */
+const SLOW_MACHINE_SECONDS = 240;
+
 /**
  * Runs a step. The output of a background step is returned instead of printed, so that it does not interleave with that of other steps.
  * @param {(typeof commitSteps)[number]} step
+ * @param {boolean} isMachineSlow
  */
-async function run({ script, project, isBackground }) {
-  const selection = project === undefined ? [] : ['--project', project];
+async function run({ script, project, isBackground }, isMachineSlow) {
+  const selection = project === undefined ? [] : ['--project', project, ...(isMachineSlow ? ['--workers', '2'] : [])];
   const name = ['npm run', script, ...(project === undefined ? [] : ['--', ...selection]), ...(isBackground ? ['&'] : [])].join(' ');
   console.log(`══ ${name}`);
   const startedAt = performance.now();
@@ -23,7 +27,8 @@ async function run({ script, project, isBackground }) {
 const runs = [];
 for (const step of commitSteps) {
   const isBackground = step.isBackground === true && canRunInBackground;
-  runs.push(run({ ...step, isBackground }));
+  const isMachineSlow = runs.length > 0 && (await runs[0]).seconds > SLOW_MACHINE_SECONDS;
+  runs.push(run({ ...step, isBackground }, isMachineSlow));
   if (!isBackground) await runs.at(-1);
 }
 if (canRunInBackground) restorePriority(process.pid);

@@ -20,6 +20,7 @@ const usage = `Usage: npm run ${tier.script} -- [OPTION...] [PATTERN...]
   -t NAME             run only the tests whose name matches this regular expression
   --project NAME      run only this project: ${Object.keys(tier.workers).join(', ')}
   --shard N/COUNT     run one of COUNT equal shares of the files
+  --workers N         run at most N files at a time
   --no-skips          count a test that is skipped for lack of a tool as a failure
   --record-durations  update .config/jest/durations.json
   --keep              test:kubernetes only: reuse a running cluster and its images, and leave it running`;
@@ -48,7 +49,7 @@ function exitOnSignals() {
 function readOptions() {
   const [flag, text] = [{ type: 'boolean', default: false }, { type: 'string' }];
   const options = {
-    ...{ testNamePattern: { ...text, short: 't' }, project: text, shard: text, summary: text },
+    ...{ testNamePattern: { ...text, short: 't' }, project: text, shard: text, workers: text, summary: text },
     ...{ 'no-skips': flag, 'record-durations': flag, keep: flag, help: { ...flag, short: 'h' } },
   };
   try {
@@ -57,6 +58,8 @@ function readOptions() {
     if (values.project !== undefined && !Object.hasOwn(workers, values.project)) throw new Error(`Unknown project '${values.project}'`);
     const [, share, count] = /^([1-9]\d*)\/(\d+)$/.exec(values.shard ?? '1/1') ?? [];
     if (!(Number(share) <= Number(count))) throw new Error('--shard must be N/COUNT, with N from 1 to COUNT');
+    if (!/^[1-9]\d*$/.test(values.workers ?? '1')) throw new Error('--workers must be a positive integer');
+    for (const project of Object.keys(workers)) workers[project] = Math.min(workers[project], Number(values.workers ?? Infinity));
     // Jest would run every file for an invalid pattern.
     const [selection] = [values.testNamePattern ?? '', ...positionals].map((source) => new RegExp(source, 'i'));
     return { ...values, workers, selection, patterns: positionals };
