@@ -42,6 +42,29 @@ test.each([
   },
 );
 
+/** Returns whether a former leader that applies nothing is behind, after each 50 ms of a successor with the given delays. */
+function formerLeaderIsBehind(pendingMs: number, successorDelaysMs: readonly (number | 'no leader')[]) {
+  let nowMs = 0;
+  const lag = new ReplicaLag(defaultEngineOptions, new RunningClock({ nowMs: () => nowMs }));
+  lag.onLeading(pendingMs);
+  lag.evaluate(true, 1, 1, 0, 0);
+  return successorDelaysMs.map((delayMs) => {
+    if (delayMs === 'no leader') lag.onRoleChanged(3, true);
+    else lag.onHeartbeat(2, { commitIndex: 2, delayMs, receivedBytes: 0, receivedMessages: nowMs, durableIndex: 0 });
+    lag.evaluate(false, 2, 1, 0, 0);
+    nowMs += 50;
+    return lag.isBehind;
+  });
+}
+
+test('P13 a former leader keeps its clients while its successor commits nothing either', () => {
+  expect(formerLeaderIsBehind(1_500, [0, 50, 100, 150, 200, 250])).not.toContain(true);
+});
+
+test('P13 a former leader that is behind stays behind during the next election', () => {
+  expect(formerLeaderIsBehind(900, [0, 0, 0, 0, 'no leader'])).toEqual([false, false, false, true, true]);
+});
+
 test.each([
   ['was never slow', 0, 0, 1_050],
   ['was slow before the lag began', 900, -100, 1_050],

@@ -150,12 +150,13 @@ export class ReplicaLag {
     const toleratedMs = (this.isBehind ? this.lagMsMax / 2 : this.lagMsMax) + this.sharedDelayMs(leaderDelayMs, lagMs, nowMs) + this.moveMs;
     if (isLeader) this.appliedAsLeader = appliedIndex;
     else if (appliedIndex > this.appliedAsLeader && appliedIndex >= commitIndex) this.pendingAsLeaderMs = 0;
-    const isDelayedSince = (sinceMs: number): boolean => this.isBehind || Math.min(lagMs, nowMs - sinceMs) > CATCH_UP_MS + leaderDelayMs;
+    const isDelayedSince = (sinceMs: number, graceMs = CATCH_UP_MS): boolean =>
+      this.isBehind || Math.min(lagMs, nowMs - sinceMs) > graceMs + leaderDelayMs;
     const replacedLagMs = wasReplaced && isDelayedSince(this.followingSinceMs) ? REPLACED_LAG_MS : 0;
     // If this replica does not catch up after a pause, its clients have also waited through the pauses during the lag and just before it.
     const pausedMs = lagMs > 0 && isDelayedSince(this.clock.resumedMs) ? this.clock.omittedSince(nowMs - lagMs - CATCH_UP_MS) : 0;
     // Even a healthy former leader cannot catch up during the election, and trails its successor's first commit for a moment.
-    const isTrailing = commitIndex > appliedIndex && Math.min(lagMs, nowMs - this.followingSinceMs) > PROMPT_MS;
+    const isTrailing = commitIndex > appliedIndex && lagMs > PROMPT_MS && isDelayedSince(this.followingSinceMs, PROMPT_MS);
     const inheritedMs = isTrailing ? this.pendingAsLeaderMs : 0;
     const waitedMs = Math.max(replacedLagMs, lagMs + inheritedMs + pausedMs);
     // A starved process catches up whenever it runs, but its clients wait through every pause. A single pause is no reason to move.
