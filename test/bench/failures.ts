@@ -12,6 +12,8 @@ import { workload } from './workloads';
 const SERVERS = 5;
 const WORKLOAD = workload('70/30', 1024, 0.7, { sessions: 30, outstanding: 100 });
 const WARM_UP_MS = 30_000;
+/** Not for ZooKeeper, because a cold JVM would favour Grove. */
+const QUICK_WARM_UP_MS = 4_000;
 /** The time for which servers stay down, and the time between their restart and the next fault. */
 const PHASE_SECONDS = 10;
 const STEPS_PER_SECOND = 1_000 / STEP_MS;
@@ -39,7 +41,8 @@ export const failuresSuite: Suite = {
           if (target === undefined) return;
           await prepare(target, WORKLOAD.dataBytes, generator);
           context.log(`${name}: warming up`);
-          await measure(WORKLOAD, target, { warmUpMs: 0, measureMs: WARM_UP_MS }, generator);
+          const measureMs = context.quick && name !== 'zookeeper' ? QUICK_WARM_UP_MS : WARM_UP_MS;
+          await measure(WORKLOAD, target, { warmUpMs: 0, measureMs }, generator);
           const load = await runWithFaults(target, phaseSeconds, generator, (fault, second) =>
             figures.record(WORKLOAD.name, name, `${KILLED}${fault}`, 's', second),
           );

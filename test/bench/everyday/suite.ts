@@ -34,7 +34,8 @@ export const everydaySuite: Suite = {
     const roundMs = (context.seconds ?? defaults.roundSeconds) * 1_000;
     const ageMinutes = context.minutes ?? defaults.ageMinutes;
     const figures = new Figures('everyday', log);
-    await withPairs(selectedPairs(context), context, async (running) => {
+    const pairs = selectedPairs(context);
+    await withPairs(pairs, context, async (running) => {
       const startMs = performance.now();
       await measureRound('after startup', running, roundMs, figures, signal);
       log(`waiting until the load has run for ${ageMinutes} min`);
@@ -43,7 +44,7 @@ export const everydaySuite: Suite = {
         await measureRound(`after ${ageMinutes} min`, running, roundMs, figures, signal);
       }
     });
-    return figures.rows(COMPARED_METRICS, context.targets.includes('zookeeper') ? 'zookeeper' : 'baseline');
+    return figures.rows(COMPARED_METRICS, pairs.some(({ system }) => system === 'zookeeper') ? 'zookeeper' : 'baseline');
   },
 };
 
