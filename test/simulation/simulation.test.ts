@@ -46,6 +46,7 @@ const regressions: [string, number][] = [
   ['P7 P11 rebuilds a replica whose history lacks a change although its digest matches again', 31_001_028],
   ['P11 keeps no wrong history if a snapshot replaces a disputed state', 62_000_114],
   ['P13 leaves a partitioned leader that answers a ping late and then freezes', 67_003_902],
+  ['P13 replaces a leader if one follower gets no heartbeats and the other cannot forward writes', 67_006_663],
 ];
 
 beforeAll(() => {

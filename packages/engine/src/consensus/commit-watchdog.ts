@@ -1,5 +1,6 @@
 import type { Raft, ReplicaId } from '@grove/raft';
-import type { ProgressExchange } from './progress-exchange';
+import { FORWARD_DELAY_MS_MIN, type ProgressExchange } from './progress-exchange';
+import { SplitQuorum } from './split-quorum';
 
 /**
  * A leader must commit a block within this time, or within an election timeout if that is longer. A write can wait for two blocks before
@@ -8,8 +9,7 @@ import type { ProgressExchange } from './progress-exchange';
 const WAIT_MS_MIN = 500;
 /** A leader that exchanges this much with a follower is busy, not impaired. */
 const BUSY_BYTES_PER_MS = 1024;
-/** A follower's writes count as waiting for its link from this delay. The link must also carry this much, or else it is not full. */
-const FORWARD_DELAY_MS_MIN = 100;
+/** A link that delays a follower's writes must also carry this much, or else it is not full. */
 const FORWARDED_BYTES_MIN = 4 * 1024;
 /** Packet loss can stop a slow link for a whole wait, so the leader's rate is the highest within this time. */
 const RATES_KEPT_MS = 3_000;
@@ -30,14 +30,16 @@ export class CommitWatchdog {
   private target = { sinceMs: 0, term: 0, index: 0, links: [] as readonly Link[] };
   private rates: { readonly atMs: number; readonly bytesPerMs: number }[] = [];
   private readonly waitMs: number;
+  private readonly splitQuorum: SplitQuorum;
 
   constructor(
-    private readonly raft: Pick<Raft, 'role' | 'term' | 'commitIndex' | 'lastIndex' | 'config' | 'timeoutFactor'>,
-    private readonly progress: Pick<ProgressExchange, 'trafficWith' | 'forwardsOf'>,
+    private readonly raft: Pick<Raft, 'role' | 'term' | 'commitIndex' | 'lastIndex' | 'config' | 'timeoutFactor' | 'matchIndexOf'>,
+    private readonly progress: Pick<ProgressExchange, 'trafficWith' | 'forwardsOf' | 'lastReportOf'>,
     private readonly replica: number,
     electionTimeoutMs: number,
   ) {
     this.waitMs = Math.max(WAIT_MS_MIN, electionTimeoutMs);
+    this.splitQuorum = new SplitQuorum(raft, progress, replica, this.waitMs);
   }
 
   /**
@@ -47,6 +49,8 @@ export class CommitWatchdog {
   poll(nowMs: number): { readonly leaderBytesPerSecond: number; readonly only: ReplicaId | undefined } | null {
     const { raft, target, progress } = this;
     if (raft.role !== 'leader') return null;
+    const cutOff = this.splitQuorum.poll(nowMs);
+    if (cutOff !== undefined) return { leaderBytesPerSecond: this.highestRate(nowMs), only: cutOff };
     const isUncommitted = raft.commitIndex < target.index;
     const senders = target.links.filter(({ id }) => progress.forwardsOf(id).delayMs >= FORWARD_DELAY_MS_MIN);
     const isWaiting = raft.term === target.term && (isUncommitted || senders.length > 0);
@@ -61,9 +65,14 @@ export class CommitWatchdog {
     const bytes = Math.max(0, ...target.links.map(({ id, traffic }) => progress.trafficWith(id) - traffic));
     const bytesPerMs = bytes / (nowMs - target.sinceMs);
     if (bytesPerMs >= BUSY_BYTES_PER_MS) return null;
-    this.rates = [...this.rates.filter(({ atMs }) => nowMs - atMs < RATES_KEPT_MS), { atMs: nowMs, bytesPerMs }];
-    const highestRate = Math.max(...this.rates.map((rate) => rate.bytesPerMs));
-    return { leaderBytesPerSecond: Math.ceil(1_000 * highestRate), only: isUncommitted ? undefined : sender };
+    this.rates.push({ atMs: nowMs, bytesPerMs });
+    return { leaderBytesPerSecond: this.highestRate(nowMs), only: isUncommitted ? undefined : sender };
+  }
+
+  /** Returns the highest recent rate, in bytes per second. */
+  private highestRate(nowMs: number): number {
+    this.rates = this.rates.filter(({ atMs }) => nowMs - atMs < RATES_KEPT_MS);
+    return Math.ceil(1_000 * Math.max(0, ...this.rates.map((rate) => rate.bytesPerMs)));
   }
 
   private isForwardOverdue({ id, forwardedBytes }: Link): boolean {

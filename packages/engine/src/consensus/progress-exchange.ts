@@ -4,6 +4,9 @@ import type { PeerTransport } from '../ports';
 import { IndexLag } from './index-lag';
 import type { RunningClock } from './running-clock';
 
+/** A follower's writes count as waiting for its link from this delay. */
+export const FORWARD_DELAY_MS_MIN = 100;
+
 /**
  * Builds the progress that this replica sends with heartbeats and their replies, and keeps what its peers sent. Heartbeats have their own
  * connection, so they show a follower how far behind it is even if its disk or its other connections are stuck.
@@ -44,6 +47,11 @@ export class ProgressExchange {
   /** Returns how many bytes have crossed the append and snapshot channels between this replica and the peer, in both directions. */
   trafficWith(peer: ReplicaId): number {
     return (this.reported.get(peer)?.receivedBytes ?? 0) + (this.transport.receivedBytes?.(peer) ?? 0);
+  }
+
+  /** Returns the peer's last report, which every heartbeat or reply replaces. */
+  lastReportOf(peer: ReplicaId): PeerProgress | undefined {
+    return this.reported.get(peer);
   }
 
   /** Returns how long the follower's forwarded writes take to arrive, as it last reported, and how many bytes have arrived from it. */

@@ -299,7 +299,8 @@ export class TestCluster {
   private readonly cut = new Set<string>();
   private readonly links = new Map<string, { readonly bytesPerMs: number; busyUntilMs: number }>();
   /** Messages held back until they are released. */
-  private slow: { readonly channel: PeerChannel; readonly from: number; readonly held: (() => void)[] } | null = null;
+  private holds: { readonly channel: PeerChannel; readonly from: number; readonly to: number }[] = [];
+  private readonly held: (() => void)[] = [];
 
   constructor(
     size: number,
@@ -364,7 +365,8 @@ export class TestCluster {
       arrive();
     };
     const link = channel === 'control' ? undefined : this.links.get(`${from}-${to}`);
-    if (this.slow?.channel === channel && (this.slow.from === 0 || this.slow.from === from)) this.slow.held.push(arriveAtOnce);
+    if (this.holds.some((hold) => hold.channel === channel && (hold.from || from) === from && (hold.to || to) === to))
+      this.held.push(arriveAtOnce);
     else if (link === undefined) this.clock.after(0.2, arriveAtOnce);
     else {
       for (let left = bytes.length; left > 0; left -= SEGMENT_BYTES) {
@@ -390,15 +392,14 @@ export class TestCluster {
     return this.cut.has(`${from}-${to}`);
   }
 
-  /** Holds back messages on this channel until they are released. `from` selects one sender; 0 selects all. */
-  hold(channel: PeerChannel, from = 0): void {
-    this.slow = { channel, from, held: [] };
+  /** Holds back messages on this channel until they are released. `from` and `to` select one sender and one receiver; 0 selects all. */
+  hold(channel: PeerChannel, from = 0, to = 0): void {
+    this.holds.push({ channel, from, to });
   }
 
   release(): void {
-    const held = this.slow?.held ?? [];
-    this.slow = null;
-    for (const arrive of held) this.clock.after(0.2, arrive);
+    this.holds = [];
+    for (const arrive of this.held.splice(0)) this.clock.after(0.2, arrive);
   }
 
   partition(one: number, other: number): void {
