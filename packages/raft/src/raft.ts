@@ -210,6 +210,11 @@ export class Raft {
     return this.core.leading?.peers.get(peer)?.match ?? 0;
   }
 
+  /** Returns when `peer` last replied to a heartbeat, or when the leader began to wait for that. Leader only. */
+  lastHeartbeatReplyMsOf(peer: ReplicaId): number {
+    return this.core.leading?.peers.get(peer)?.lastHeartbeatReplyMs ?? 0;
+  }
+
   /** Returns true if `peers` and this replica form a quorum of the current configuration. */
   isQuorumWith(peers: readonly ReplicaId[]): boolean {
     return this.core.reachedByQuorum((voter) => (voter === this.core.options.id || peers.includes(voter) ? 1 : 0)) === 1;

@@ -33,8 +33,11 @@ export class CommitWatchdog {
   private readonly splitQuorum: SplitQuorum;
 
   constructor(
-    private readonly raft: Pick<Raft, 'role' | 'term' | 'commitIndex' | 'lastIndex' | 'config' | 'timeoutFactor' | 'matchIndexOf'>,
-    private readonly progress: Pick<ProgressExchange, 'trafficWith' | 'forwardsOf' | 'lastReportOf'>,
+    private readonly raft: Pick<
+      Raft,
+      'role' | 'term' | 'commitIndex' | 'lastIndex' | 'config' | 'timeoutFactor' | 'matchIndexOf' | 'lastHeartbeatReplyMsOf'
+    >,
+    private readonly progress: Pick<ProgressExchange, 'trafficWith' | 'forwardsOf' | 'durableIndexOf'>,
     private readonly replica: number,
     electionTimeoutMs: number,
   ) {

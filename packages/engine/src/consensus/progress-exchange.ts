@@ -49,9 +49,9 @@ export class ProgressExchange {
     return (this.reported.get(peer)?.receivedBytes ?? 0) + (this.transport.receivedBytes?.(peer) ?? 0);
   }
 
-  /** Returns the peer's last report, which every heartbeat or reply replaces. */
-  lastReportOf(peer: ReplicaId): PeerProgress | undefined {
-    return this.reported.get(peer);
+  /** Returns the end of the follower's durable log, as it last reported. */
+  durableIndexOf(peer: ReplicaId): number {
+    return this.reported.get(peer)?.durableIndex ?? 0;
   }
 
   /** Returns how long the follower's forwarded writes take to arrive, as it last reported, and how many bytes have arrived from it. */

@@ -1,46 +1,68 @@
 import type { Raft, ReplicaId } from '@grove/raft';
-import type { PeerProgress } from '@grove/wire';
 import { FORWARD_DELAY_MS_MIN, type ProgressExchange } from './progress-exchange';
 
-/** What the leader had received from a voter when a period began. */
-interface Received {
+/** The state of a voter's connections when a period began. */
+interface Voter {
   readonly id: ReplicaId;
-  readonly report: PeerProgress | undefined;
-  readonly bytes: number;
+  readonly repliedMs: number;
+  readonly bytesFrom: number;
+  readonly traffic: number;
 }
 
 /**
  * Detects a leader that gets only heartbeat replies from some voters and only acknowledgements from others. It passes the quorum check and
- * commits, but none of those voters can serve clients, and together they may be a healthy majority (P13). The voter that is
- * asked to campaign checks that.
+ * commits, but none of those voters can serve clients, and together they may be a healthy majority (P13). The voter that is asked to
+ * campaign checks that.
  */
 export class SplitQuorum {
-  private period = { sinceMs: 0, term: 0, commitIndex: 0, voters: [] as readonly Received[] };
+  private period = { sinceMs: 0, term: 0, commitIndex: 0, voters: [] as readonly Voter[] };
+  /** A single period proves nothing, because a pause of this process can fill it. */
+  private wasSplit = false;
 
   constructor(
-    private readonly raft: Pick<Raft, 'term' | 'commitIndex' | 'config' | 'timeoutFactor' | 'matchIndexOf'>,
-    private readonly progress: Pick<ProgressExchange, 'forwardsOf' | 'lastReportOf'>,
+    private readonly raft: Pick<Raft, 'term' | 'commitIndex' | 'config' | 'timeoutFactor' | 'matchIndexOf' | 'lastHeartbeatReplyMsOf'>,
+    private readonly progress: Pick<ProgressExchange, 'forwardsOf' | 'trafficWith' | 'durableIndexOf'>,
     private readonly replica: number,
     private readonly periodMs: number,
   ) {}
 
   /** Called periodically on the leader. If the quorum is split, returns a voter that still replies, and so can be asked to campaign. */
   poll(nowMs: number): ReplicaId | undefined {
-    const { raft, progress, period } = this;
+    const { raft, progress, period, wasSplit } = this;
     if (raft.term === period.term && nowMs - period.sinceMs < raft.timeoutFactor * this.periodMs) return undefined;
+    const stuck = raft.term === period.term ? this.findStuckVoter() : undefined;
+    this.wasSplit = stuck !== undefined;
     const voters = raft.config.members
       .filter(({ id, voter }) => voter && id !== this.replica)
-      .map(({ id }) => ({ id, report: progress.lastReportOf(id), bytes: progress.forwardsOf(id).bytes }));
+      .map(({ id }) => ({
+        id,
+        repliedMs: raft.lastHeartbeatReplyMsOf(id),
+        bytesFrom: progress.forwardsOf(id).bytes,
+        traffic: progress.trafficWith(id),
+      }));
     this.period = { sinceMs: nowMs, term: raft.term, commitIndex: raft.commitIndex, voters };
-    if (raft.term !== period.term) return undefined;
-    // An older version sends no reports.
-    const replying = period.voters.filter(({ id, report }) => report === undefined || progress.lastReportOf(id) !== report);
-    if (replying.length === period.voters.length) return undefined;
-    const stuck = replying.filter(({ id, bytes }) => {
-      const forwards = progress.forwardsOf(id);
-      return forwards.bytes === bytes && (raft.matchIndexOf(id) < period.commitIndex || forwards.delayMs >= FORWARD_DELAY_MS_MIN);
-    });
-    const workingVoters = 1 + replying.length - stuck.length;
-    return 2 * workingVoters > period.voters.length + 1 ? undefined : stuck[0]?.id;
+    return wasSplit ? stuck : undefined;
+  }
+
+  private findStuckVoter(): ReplicaId | undefined {
+    const { voters } = this.period;
+    const replying = voters.filter(({ id, repliedMs }) => this.raft.lastHeartbeatReplyMsOf(id) !== repliedMs);
+    if (replying.length === voters.length) return undefined;
+    const stuck = replying.filter((voter) => this.isStuck(voter));
+    const workingCount = 1 + replying.length - stuck.length;
+    return 2 * workingCount > voters.length + 1 ? undefined : stuck[0]?.id;
+  }
+
+  /** Returns true if the append connection has carried nothing in a direction in which something was due. */
+  private isStuck({ id, bytesFrom, traffic }: Voter): boolean {
+    const { raft, progress } = this;
+    const { commitIndex } = this.period;
+    const forwards = progress.forwardsOf(id);
+    const isBehind = raft.matchIndexOf(id) < commitIndex;
+    const hasReceived = progress.trafficWith(id) - forwards.bytes !== traffic - bytesFrom;
+    const hasSent = forwards.bytes !== bytesFrom;
+    const lacksEntries = isBehind && progress.durableIndexOf(id) < commitIndex;
+    const hasOutput = (isBehind && !lacksEntries) || forwards.delayMs >= FORWARD_DELAY_MS_MIN;
+    return (lacksEntries && !hasReceived) || (hasOutput && !hasSent);
   }
 }
