@@ -1,5 +1,5 @@
-// Holds a lock like a typical application, which does its work whenever its session is connected. Appends one line to FILE each time it
-// checks the connection.
+// Holds a lock like a typical application, which does its work whenever its session is connected. Each time it checks the connection,
+// it appends a line to FILE with the time at which the check began, and the state.
 // Usage: node lock-holder.cjs ENDPOINTS FILE
 const { appendFileSync } = require('node:fs');
 const { connect } = require('@grove/client');
@@ -8,7 +8,7 @@ async function main([endpoints = '', file = '']) {
   const client = await connect({ endpoints: endpoints.split(','), sessionTimeoutMs: 4_000 });
   await client.create('/lock', 'holder', { ephemeral: true });
   setInterval(() => {
-    appendFileSync(file, `${client.state}\n`);
+    appendFileSync(file, `${process.hrtime.bigint()} ${client.state}\n`);
     if (client.state === 'EXPIRED') process.exit(0);
   }, 5);
 }

@@ -9,7 +9,11 @@ test('S66: a lock holder suspended beyond its session timeout never works concur
   await withCluster({ name: 'stopped-client', replicas: 1 }, async (cluster) => {
     const endpoints = cluster.endpoints();
     const file = join(cluster.directory, 'states');
-    const states = (): string[] => (existsSync(file) ? readFileSync(file, 'utf8').trimEnd().split('\n') : []);
+    // The holder may be stopped between a check and its line, so the order of the lines does not show when a check was made.
+    const states = (sinceNs = 0n): string[] =>
+      [...(existsSync(file) ? readFileSync(file, 'utf8') : '').matchAll(/^(\d+) (\w+)\n/gm)]
+        .filter(([, atNs = '']) => BigInt(atNs) >= sinceNs)
+        .map(([, , state = '']) => state);
     const holder = new ServerProcess({
       name: 'the lock holder',
       file: process.execPath,
@@ -28,10 +32,10 @@ test('S66: a lock holder suspended beyond its session timeout never works concur
           throw error;
         }
       });
-      const before = states().length;
+      const acquiredAtNs = process.hrtime.bigint();
       holder.signal('SIGCONT');
       await until('the holder detects that its session has expired', 20_000, () => states().includes('EXPIRED'));
-      const after = new Set(states().slice(before));
+      const after = new Set(states(acquiredAtNs));
       expect(after.has('CONNECTED')).toBe(false);
       expect([...after].every((state) => ['SUSPENDED', 'CONNECTING', 'EXPIRED'].includes(state))).toBe(true);
       await holder.ended;
