@@ -92,8 +92,8 @@ describe('overlapping impairments', () => {
     expect((await runSeeds('timeliness', [seed])).violations).toEqual([]);
   });
 
-  // The second replica responds to the client's search, and then pauses during the attach. The write takes 3.07 s.
-  it.failing('P13 serves a client in time if two of five replicas keep pausing', async () => {
+  // The second replica responds to the client's search, and then pauses during the attach.
+  it('P13 serves a client in time if two of five replicas keep pausing', async () => {
     expect((await runSeeds('timeliness', [67_010_198])).violations).toEqual([]);
   });
 });

@@ -3,6 +3,7 @@ import type { EndpointRotation } from './endpoint-rotation';
 import { livenessLimits } from './liveness-limits';
 import type { LivenessLimits } from './liveness-limits';
 import type { PendingRequests } from './pending-requests';
+import { STALL_MS } from './ping-tracker';
 import type { ClientClock, ClientTransport, TimerHandle } from './ports';
 import type { RequestWriter } from './request-writer';
 import type { SessionOptions } from './session-options';
@@ -182,15 +183,25 @@ export class ConnectionMonitor {
     if (this.deps.pending.peekUnsent() !== undefined) this.deps.scheduleFlush();
   }
 
-  /** Drops an attempt that has reached its time limit, or whose replica is slower than another to respond to a search. */
+  /** Drops an attempt that has reached its time limit, or for which a search has found a better replica. */
   private checkStart(attempt: ConnectionAttempt, nowMs: number): void {
-    const responders = this.purpose === 'search' ? this.renewers.flatMap(({ responder }) => responder ?? []) : [];
-    const waitedMs = nowMs - attempt.startedAtMs;
-    if (waitedMs >= attempt.limitMs) {
+    if (nowMs - attempt.startedAtMs >= attempt.limitMs) {
       this.deps.rotation.timedOut();
       this.leave(attempt, `could not open a session within ${attempt.limitMs} ms`);
-    } else if (responders.includes(attempt.endpoint)) this.stopRenewing();
-    else if (responders.length > 0 && waitedMs >= RENEWAL_TICK_MS / 2) this.leave(attempt, 'another replica responded first');
+      return;
+    }
+    const better = this.purpose === 'search' ? this.findBetterEndpoint(attempt, nowMs) : null;
+    if (better === null) return;
+    this.deps.rotation.prefer(better);
+    this.leave(attempt, 'another replica responded first');
+  }
+
+  /** A replica that has responded may still pause, or fail to forward the attach. It is left only for one that reaches the leader. */
+  private findBetterEndpoint({ endpoint, startedAtMs }: ConnectionAttempt, nowMs: number): string | null {
+    const hasResponded = this.renewers.some(({ responder }) => responder === endpoint);
+    if (nowMs - startedAtMs < (hasResponded ? STALL_MS : RENEWAL_TICK_MS / 2)) return null;
+    const others = this.renewers.filter(({ responder }) => responder !== null && responder !== endpoint);
+    return others.find((renewer) => !hasResponded || renewer.isConfirming(nowMs))?.responder ?? null;
   }
 
   /** Renews the session on separate connections for as long as the stream is congested or its replica is suspect. */

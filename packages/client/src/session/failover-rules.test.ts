@@ -179,6 +179,8 @@ test('P13 skips a second frozen replica of five', () => {
   transport.keepAlives.find(({ endpoint }) => endpoint === 'c:3')?.respond(0);
   clock.advance(100);
   expect(transport.connections.map(({ endpoint }) => endpoint)).toEqual(['a:1', 'c:3']);
+  transport.last.started({ timeoutMs: 10_000 }).flush();
+  clock.advance(100);
   expect(transport.keepAlives).toMatchObject([{ isClosed: true }, { isClosed: true }]);
 });
 
@@ -215,12 +217,34 @@ describe('two impaired replicas of five', () => {
     expect(transport.connections.map(({ endpoint }) => endpoint)).toEqual(['a:1', 'b:2', 'c:3', 'd:4']);
   });
 
-  test('waits for a successor that responds but is slow to start the session', () => {
+  test('P13 gives a successor that responds 0.3 s to start the session, and the next one longer', () => {
     const { clock, transport } = evictAfterStall();
     respondAt(transport, 'c:3');
     respondAt(transport, 'b:2');
+    clock.advance(280);
+    expect(transport.last.endpoint).toBe('b:2');
+    clock.advance(120);
+    expect(transport.last.endpoint).toBe('c:3');
+    clock.advance(800);
+    expect(transport.connections.map(({ endpoint }) => endpoint)).toEqual(['a:1', 'b:2', 'c:3']);
+    expect(transport.keepAlives).toMatchObject([{ isClosed: true }, { isClosed: true }]);
+  });
+
+  test('P13 does not leave a successor that responds for one that cannot reach the leader', () => {
+    const { clock, transport } = evictAfterStall();
+    transport.keepAlives.find(({ endpoint }) => endpoint === 'c:3')?.respond(5_000);
+    respondAt(transport, 'b:2');
     clock.advance(900);
     expect(transport.connections.map(({ endpoint }) => endpoint)).toEqual(['a:1', 'b:2']);
+  });
+
+  test('ends the search once the session has started', () => {
+    const { clock, transport } = evictAfterStall();
+    respondAt(transport, 'c:3');
+    respondAt(transport, 'b:2');
+    transport.last.started({ timeoutMs: 10_000 }).flush();
+    clock.advance(500);
+    expect(transport.last.endpoint).toBe('b:2');
     expect(transport.keepAlives).toMatchObject([{ isClosed: true }, { isClosed: true }]);
   });
 

@@ -5,7 +5,7 @@ const TRANSFER_BYTES_MIN = 2_048;
 /** Likewise for the requests that may be ahead of the ping, of which an unknown part has already arrived. */
 const UPLOAD_BYTES_MIN = 16_384;
 /** A replica has stalled if it sends nothing for this long after a ping. */
-const STALL_MS = 300;
+export const STALL_MS = 300;
 /**
  * The share of the silence limit that a replica gets if it answered its last ping without a stall. An overloaded replica slows down first,
  * so sudden silence means a freeze, and leaving sooner leaves more of the 3 s (P13) for the attach.

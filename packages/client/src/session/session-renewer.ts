@@ -39,6 +39,11 @@ export class SessionRenewer {
     return this.connection !== null && this.hasResponded ? this.endpoint : null;
   }
 
+  /** Returns true if the endpoint has recently got the session confirmed, so it reaches a leader. */
+  isConfirming(nowMs: number): boolean {
+    return this.confirmedAtMs !== null && nowMs - this.confirmedAtMs < this.limits.silenceMs;
+  }
+
   /** Makes the next call due, to find out whether the replica is still running. */
   callAgain(): void {
     this.hasResponded = false;
