@@ -1,11 +1,11 @@
 import { TestClient, TestCluster, create } from '../testing/test-cluster';
 
-function started(): { cluster: TestCluster; leader: number; client: TestClient } {
-  const cluster = new TestCluster(3, { sessionTimeoutMsMax: 400_000 });
+function started(size = 3): { cluster: TestCluster; leader: number; client: TestClient } {
+  const cluster = new TestCluster(size, { sessionTimeoutMsMax: 400_000 });
   cluster.start();
   cluster.untilReady();
   const leader = cluster.leader?.id ?? 0;
-  const client = new TestClient(cluster).open((leader % 3) + 1, 400_000);
+  const client = new TestClient(cluster).open((leader % size) + 1, 400_000);
   expect(client.do(create('/before')).code).toBe(0);
   return { cluster, leader, client };
 }
@@ -34,6 +34,30 @@ describe.each(['to', 'from'])('if the control connection %s one follower is stuc
     expect([first, second]).toContain(cluster.leader?.id);
   });
 
+  test('P13 with five voters, and the append connections to two others, the leader is replaced within 3 s', () => {
+    const { cluster, leader, client } = started(5);
+    const follower = (n: number): number => ((leader + n - 1) % 5) + 1;
+    cluster.hold('control', ...ends(controlDirection, leader, follower(1)));
+    for (const n of [2, 3]) cluster.hold('append', leader, follower(n));
+    client.add(create('/after'));
+    client.flush();
+    cluster.clock.run(3_000);
+    expect([1, 2, 3, 4].map(follower)).toContain(cluster.leader?.id);
+  });
+
+  test('and the append connection to the other, the leader stays if the followers could not elect each other', () => {
+    const { cluster, leader } = started();
+    const [first, second] = [(leader % 3) + 1, ((leader + 1) % 3) + 1];
+    const client = new TestClient(cluster).open(leader, 400_000);
+    for (const peer of [leader, first]) cluster.hold('control', ...ends(controlDirection, peer, second));
+    cluster.hold('append', leader, first);
+    expect(client.do(create('/after')).code).toBe(0);
+    for (let elapsedMs = 0; elapsedMs < 10_000; elapsedMs += 10) {
+      cluster.clock.run(10);
+      expect(cluster.leader?.id).toBe(leader);
+    }
+  });
+
   test('the leader stays', () => {
     const { cluster, leader, client } = started();
     cluster.hold('control', ...ends(controlDirection, leader, ((leader + 1) % 3) + 1));
@@ -43,4 +67,19 @@ describe.each(['to', 'from'])('if the control connection %s one follower is stuc
       expect(cluster.leader?.id).toBe(leader);
     }
   });
+});
+
+test.each([1, 2])('P13 with five voters, a split quorum ends although stuck follower %d reaches no majority', (isolated) => {
+  const { cluster, leader, client } = started(5);
+  const follower = (n: number): number => ((leader + n - 1) % 5) + 1;
+  for (const n of [1, 2]) cluster.hold('append', leader, follower(n));
+  for (const n of [3, 4])
+    for (const peer of [leader, follower(isolated)]) {
+      cluster.hold('control', peer, follower(n));
+      cluster.hold('control', follower(n), peer);
+    }
+  client.add(create('/after'));
+  client.flush();
+  cluster.clock.run(3_000);
+  expect([3 - isolated, 3, 4].map(follower)).toContain(cluster.leader?.id);
 });

@@ -18,6 +18,8 @@ export class SplitQuorum {
   private period = { sinceMs: 0, term: 0, commitIndex: 0, voters: [] as readonly Voter[] };
   /** A single period proves nothing, because a pause of this process can fill it. */
   private wasSplit = false;
+  /** The stuck voters take turns, because some of them may not reach a majority. */
+  private turn = 0;
 
   constructor(
     private readonly raft: Pick<Raft, 'term' | 'commitIndex' | 'config' | 'timeoutFactor' | 'matchIndexOf' | 'lastHeartbeatReplyMsOf'>,
@@ -50,7 +52,7 @@ export class SplitQuorum {
     if (replying.length === voters.length) return undefined;
     const stuck = replying.filter((voter) => this.isStuck(voter));
     const workingCount = 1 + replying.length - stuck.length;
-    return 2 * workingCount > voters.length + 1 ? undefined : stuck[0]?.id;
+    return 2 * workingCount > voters.length + 1 ? undefined : stuck[this.turn++ % stuck.length]?.id;
   }
 
   /** Returns true if the append connection has carried nothing in a direction in which something was due. */

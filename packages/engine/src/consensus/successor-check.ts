@@ -1,5 +1,5 @@
 import type { ReplicaId } from '@grove/raft';
-import { encodeAppend } from '@grove/wire';
+import { encodeAppend, encodeControl } from '@grove/wire';
 import type { Context } from '../context';
 
 /** A successor's links must be this many times as fast as the leader's. */
@@ -9,6 +9,8 @@ const PADDING_BYTES_MAX = 1024 * 1024;
 const CHEAP_BYTES_MAX = 8 * 1024;
 const RETRY_DURATIONS = 10;
 const RETRY_MS = 10_000;
+/** A probe that has its recipient's ID only asks for a reply. With the sender's ID, it would report an empty data directory. */
+const EMPTY_PROBE = { type: 'probe', incarnation: '', peerAddress: '', clientAddress: '', proof: 0, featureLevel: 0 } as const;
 
 interface Check {
   readonly term: number;
@@ -16,12 +18,15 @@ interface Check {
   readonly replied: ReplicaId[];
   /** The followers that have replied and whose disks work. */
   readonly healthy: ReplicaId[];
+  /** The followers that have replied on the control connection, which votes and heartbeats need. */
+  readonly reached: ReplicaId[];
   onPassed(): void;
 }
 
 /**
  * Tests whether this follower would do better than a leader that has asked for a successor. If most links or disks are slow, an election
- * would only add to the delay. The test forwards padding to the other followers, which reject it at once and report a slow disk.
+ * would only add to the delay. The test forwards padding to the other followers, which reject it at once and report a slow disk. It
+ * also probes their control connections.
  */
 export class SuccessorCheck {
   private running: Check | null = null;
@@ -43,17 +48,20 @@ export class SuccessorCheck {
 
   /** Calls `onPassed` if a quorum without the leader has working disks and is reachable at several times the leader's rate. */
   start(leaderBytesPerSecond: number, onPassed: () => void): void {
-    const { raft } = this.context;
+    const { raft, transport } = this.context;
     const nowMs = this.context.nowMs();
     const bytes = Math.min(PADDING_BYTES_MAX, Math.ceil((SPEEDUP_MIN * leaderBytesPerSecond * this.limitMs) / 1_000));
     if (bytes > CHEAP_BYTES_MAX) {
       if (this.costly.term === raft.term && nowMs < this.costly.untilMs) return;
       this.costly = { term: raft.term, untilMs: nowMs + RETRY_MS };
     }
-    this.running = { term: raft.term, sinceMs: nowMs, replied: [], healthy: [], onPassed };
+    this.running = { term: raft.term, sinceMs: nowMs, replied: [], healthy: [], reached: [], onPassed };
     const message = encodeAppend({ type: 'forward', term: raft.term, group: new Uint8Array(bytes + 1) });
-    for (const { id, voter } of raft.config.members)
-      if (voter && id !== this.context.replica && id !== raft.leader) this.context.transport.send(id, 'append', message);
+    for (const { id, voter } of raft.config.members) {
+      if (!voter || id === this.context.replica || id === raft.leader) continue;
+      transport.send(id, 'control', encodeControl({ ...EMPTY_PROBE, replica: id }));
+      transport.send(id, 'append', message);
+    }
   }
 
   onRejected(from: ReplicaId, isDiskSlow: boolean): void {
@@ -65,8 +73,19 @@ export class SuccessorCheck {
     if (!raft.isQuorumWith(running.replied)) return;
     const durationMs = this.context.nowMs() - running.sinceMs;
     this.costly.untilMs = Math.min(this.costly.untilMs, running.sinceMs + RETRY_DURATIONS * durationMs);
-    if (!raft.isQuorumWith(running.healthy)) return;
+    this.finishIfQuorum(running);
+  }
+
+  onProbeReply(from: ReplicaId): void {
+    const { running } = this;
+    if (running?.term !== this.context.raft.term) return;
+    running.reached.push(from);
+    this.finishIfQuorum(running);
+  }
+
+  private finishIfQuorum(check: Check): void {
+    if (!this.context.raft.isQuorumWith(check.healthy.filter((id) => check.reached.includes(id)))) return;
     this.running = null;
-    if (durationMs <= this.limitMs) running.onPassed();
+    if (this.context.nowMs() - check.sinceMs <= this.limitMs) check.onPassed();
   }
 }

@@ -236,6 +236,7 @@ export class PeerInbox {
       case 'probeReply':
         this.context.periodicTasks.activate();
         this.context.membership.onMessage(from, message, this.isMember(from, incarnation));
+        if (message.type === 'probeReply') this.context.successorCheck.onProbeReply(from);
         return;
       default:
         return;

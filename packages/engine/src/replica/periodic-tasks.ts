@@ -172,7 +172,7 @@ export class PeriodicTasks {
     context.lag.onSuccessorRequested();
     if (nowMs < this.warningDueMs) return;
     this.warningDueMs = nowMs + WARN_EVERY_MS;
-    const problem = request.only === undefined ? 'writes are not being committed' : `writes from replica ${request.only} arrive slowly`;
+    const problem = request.only === undefined ? 'writes are not being committed' : `the link to replica ${request.only} is slow or stuck`;
     context.host.log(
       'warn',
       `${problem}, so another voter is asked to lead if it can do better; check the network and the disks of the replicas`,
