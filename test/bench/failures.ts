@@ -14,8 +14,11 @@ const WORKLOAD = workload('70/30', 1024, 0.7, { sessions: 30, outstanding: 100 }
 const WARM_UP_MS = 30_000;
 /** Not for ZooKeeper, because a cold JVM would favour Grove. */
 const QUICK_WARM_UP_MS = 4_000;
-/** The time for which servers stay down, and the time between their restart and the next fault. */
-const PHASE_SECONDS = 10;
+/** The time before the first fault, and the time for which servers stay down. */
+const DOWN_SECONDS = 10;
+/** The time between a restart and the next fault. A restarted server catches up with cold code, on cores that the load saturates. */
+const RECOVERY_SECONDS = 30;
+const READY_POLL_MS = 250;
 const STEPS_PER_SECOND = 1_000 / STEP_MS;
 
 /** Each fault's victims, as positions in a list of the servers that starts with the leader. */
@@ -27,6 +30,12 @@ const FAULTS = [
   { name: 'the next leader', victims: [0] },
 ] as const;
 
+/** All targets follow the same schedule, so that one chart can show them. */
+interface Schedule {
+  readonly downSeconds: number;
+  readonly recoverySeconds: number;
+}
+
 /** The second experiment of ZooKeeper's paper (Hunt et al., USENIX ATC 2010). */
 export const failuresSuite: Suite = {
   summary: 'throughput of five servers in each second, while followers and leaders are killed and restarted',
@@ -34,7 +43,10 @@ export const failuresSuite: Suite = {
   async run(context) {
     const figures = new Figures('failures', context.log);
     const generator = context.generator();
-    const phaseSeconds = Math.ceil(context.seconds ?? (context.quick ? PHASE_SECONDS / 2 : PHASE_SECONDS));
+    const schedule = {
+      downSeconds: context.quick ? DOWN_SECONDS / 2 : DOWN_SECONDS,
+      recoverySeconds: Math.ceil(context.seconds ?? (context.quick ? (2 * RECOVERY_SECONDS) / 3 : RECOVERY_SECONDS)),
+    };
     for (figures.round = 0; figures.round < (context.rounds ?? 1); figures.round++) {
       for (const name of installed(context.targets, context.log)) {
         await withClusters({ ...context, targets: [name], start: { servers: SERVERS } }, async ([target]) => {
@@ -43,11 +55,11 @@ export const failuresSuite: Suite = {
           context.log(`${name}: warming up`);
           const measureMs = context.quick && name !== 'zookeeper' ? QUICK_WARM_UP_MS : WARM_UP_MS;
           await measure(WORKLOAD, target, { warmUpMs: 0, measureMs }, generator);
-          const load = await runWithFaults(target, phaseSeconds, generator, (fault, second) =>
-            figures.record(WORKLOAD.name, name, `${KILLED}${fault}`, 's', second),
+          const load = await runWithFaults(target, schedule, generator, (metric, seconds) =>
+            figures.record(WORKLOAD.name, name, metric, 's', seconds),
           );
           if (load.failures > 0) throw new Error(`${name}: ${load.failures} of ${load.operations} requests failed`);
-          noteLoad(figures, name, load, (2 * FAULTS.length + 1) * phaseSeconds);
+          noteLoad(figures, name, load, faultSecond(schedule, FAULTS.length));
         });
       }
     }
@@ -55,35 +67,40 @@ export const failuresSuite: Suite = {
   },
 };
 
+function faultSecond({ downSeconds, recoverySeconds }: Schedule, fault: number): number {
+  return downSeconds + fault * (downSeconds + recoverySeconds);
+}
+
 async function runWithFaults(
   target: RunningTarget,
-  phaseSeconds: number,
+  schedule: Schedule,
   generator: GeneratorOptions,
-  onFault: (fault: string, second: number) => void,
+  record: (metric: string, seconds: number) => void,
 ): Promise<LoadResult> {
   const ended = new AbortController();
   const signal = AbortSignal.any([generator.signal, ended.signal]);
   const injectFaults = async (): Promise<void> => {
     const startMs = performance.now();
-    let phases = 0;
-    const nextPhase = (): Promise<void> =>
-      sleep(Math.max(0, startMs + ++phases * phaseSeconds * 1_000 - performance.now()), undefined, { signal });
-    // Otherwise, another kill could cost the quorum, and the chart would blame the wrong fault.
-    const recovery = async (): Promise<void> => {
-      await nextPhase();
-      const serving = await Promise.all(target.endpoints.map((_, server) => target.serves(server).catch(() => false)));
-      if (serving.includes(false)) throw new Error(`${target.name}: a server has not recovered in ${phaseSeconds} s; raise --seconds`);
-    };
-    for (const { name, victims } of FAULTS) {
-      await recovery();
+    const elapsed = (): number => (performance.now() - startMs) / 1_000;
+    const untilSecond = (second: number): Promise<void> => sleep(Math.max(0, second - elapsed()) * 1_000, undefined, { signal });
+    for (const [fault, { name, victims }] of FAULTS.entries()) {
+      await untilSecond(faultSecond(schedule, fault));
       const leader = await target.leader();
       const servers = victims.map((position) => (leader + position) % SERVERS);
-      onFault(name, (performance.now() - startMs) / 1_000);
+      record(`${KILLED}${name}`, elapsed());
       await Promise.all(servers.map((server) => target.kill(server)));
-      await nextPhase();
+      await untilSecond(faultSecond(schedule, fault) + schedule.downSeconds);
+      const restartedAt = elapsed();
       for (const server of servers) target.restart(server);
+      // Otherwise, the next kill could cost the quorum, and the chart would blame the wrong fault.
+      while (!(await allServe(target))) {
+        if (elapsed() >= faultSecond(schedule, fault + 1))
+          throw new Error(`${target.name}: a server has not recovered in ${schedule.recoverySeconds} s; raise --seconds`);
+        await sleep(READY_POLL_MS, undefined, { signal });
+      }
+      record(`time to serve after restarting ${name}`, elapsed() - restartedAt);
     }
-    await recovery();
+    await untilSecond(faultSecond(schedule, FAULTS.length));
   };
   const results: LoadResult[] = [];
   const { protocol, endpoints } = target;
@@ -102,6 +119,11 @@ async function runWithFaults(
   const [load] = results;
   if (load === undefined) throw new Error(`${target.name}: the generator reported nothing`);
   return load;
+}
+
+async function allServe(target: RunningTarget): Promise<boolean> {
+  const serving = await Promise.all(target.endpoints.map((_, server) => target.serves(server).catch(() => false)));
+  return !serving.includes(false);
 }
 
 function noteLoad(figures: Figures, target: string, { steps, longestGapMs }: LoadResult, seconds: number): void {

@@ -74,7 +74,7 @@ ${Object.entries(SUITES)
   --rounds N         measurements per workload and target (default depends on the suite)
   --seconds S        duration of a measurement (throughput, unary, mix: default 5; tree: 2), after a warm-up of 0.4 * S;
                      idle: default 24, after settling for 2 * S; everyday: default 60;
-                     failures: time between a kill and the restart (default 10)
+                     failures: time between a restart and the next kill (default 30)
   --minutes M        steady: duration per target (default 10); everyday: time until the later rounds begin (default 5)
   --only TEXT        only workloads (throughput, unary, mix), faults (recovery), clients (everyday: TypeScript, go-zookeeper
                      and Java) or parts (scale: znodes, children, sessions and watches; migration: 1,000,000 and
