@@ -1,6 +1,6 @@
 import { JOURNAL_PAGE_BYTES } from '@grove/storage';
 import type { Operation } from '@grove/wire';
-import { TestClient, create } from '../../packages/engine/src/testing/test-cluster';
+import { TestClient, create } from '../../packages/engine/src/testing/test-client';
 import { CountedCluster, type OperationCounts } from './operation-counts';
 
 /**

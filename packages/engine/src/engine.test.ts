@@ -1,6 +1,7 @@
 import { ErrorCode, decodeWatchResponse, encodeOperation, encodeUtf8 } from '@grove/wire';
 import type { MultiPart, WatchResponse } from '@grove/wire';
-import { TestClient, TestCluster, create } from './testing/test-cluster';
+import { TestClient, create } from './testing/test-client';
+import { TestCluster } from './testing/test-cluster';
 
 function cluster(size = 3, overrides = {}, seed = 1): TestCluster {
   const testCluster = new TestCluster(size, overrides, seed);

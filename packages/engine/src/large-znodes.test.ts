@@ -2,7 +2,8 @@ import { ErrorCode } from '@grove/wire';
 import type { Operation } from '@grove/wire';
 import type { EngineOptions } from './options';
 import type { PeerChannel } from './ports';
-import { TestClient, TestCluster, create } from './testing/test-cluster';
+import { TestClient, create } from './testing/test-client';
+import { TestCluster } from './testing/test-cluster';
 import type { TestReplica } from './testing/test-cluster';
 
 const MIB = 1024 * 1024;

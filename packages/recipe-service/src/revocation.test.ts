@@ -1,6 +1,6 @@
 import { ErrorCode, POLICY_ACL, POLICY_PATH, decodeUtf8, encodePolicy, encodeUtf8, rightNames, type AccessUser } from '@grove/wire';
 import type { SessionResult } from '@grove/engine';
-import { TestClient, create } from '../../engine/src/testing/test-cluster';
+import { TestClient, create } from '../../engine/src/testing/test-client';
 import type { CallerAuth } from './index';
 import { RecipeTestCluster, idOf, tokenOf } from './recipe-cluster.testkit';
 

@@ -2,7 +2,8 @@ import { createHash } from 'node:crypto';
 import { ErrorCode } from '@grove/wire';
 import type { SessionsPage, SessionsQuery } from '@grove/wire';
 import type { DiagnosisApi, DiagnosisCaller } from '../api';
-import { TestClient, TestCluster } from '../testing/test-cluster';
+import { TestClient } from '../testing/test-client';
+import { TestCluster } from '../testing/test-cluster';
 
 const ALL: SessionsQuery = { sessionId: 0, owningBelow: '', limit: 0, afterSessionId: 0 };
 const ANONYMOUS_CALLER: DiagnosisCaller = { sessionId: 0, sessionSecret: new Uint8Array(0) };

@@ -1,4 +1,5 @@
-import { TestClient, TestCluster } from '../testing/test-cluster';
+import { TestClient } from '../testing/test-client';
+import { TestCluster } from '../testing/test-cluster';
 
 test('lists sessions, optionally with their ephemeral znodes and watches', () => {
   const cluster = new TestCluster(1);

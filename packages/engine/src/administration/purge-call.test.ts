@@ -2,7 +2,8 @@ import type { AuditedOperation } from '@grove/tree';
 import { ErrorCode } from '@grove/wire';
 import type { MembershipCall, SessionResult } from '../api';
 import type { EngineOptions } from '../options';
-import { TestClient, TestCluster, create } from '../testing/test-cluster';
+import { TestClient, create } from '../testing/test-client';
+import { TestCluster } from '../testing/test-cluster';
 import type { TestReplica } from '../testing/test-cluster';
 
 const SECRET = 'a-secret-that-was-deleted';

@@ -6,7 +6,8 @@ import type { MembershipCall } from '../api';
 import { defaultEngineOptions } from '../defaults';
 import type { EngineOptions } from '../options';
 import { treeOptions } from '../snapshots/tree-options';
-import { TestClient, TestCluster, create } from '../testing/test-cluster';
+import { TestClient, create } from '../testing/test-client';
+import { TestCluster } from '../testing/test-cluster';
 import type { TestReplica } from '../testing/test-cluster';
 
 const MIB = 1024 * 1024;

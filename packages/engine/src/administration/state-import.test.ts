@@ -6,7 +6,8 @@ import type { SessionResult } from '../api';
 import type { EngineOptions } from '../options';
 import { importedZnode, requestImport } from '../testing/import-batches';
 import { ROOT } from '../testing/member-commands';
-import { TestClient, TestCluster, create } from '../testing/test-cluster';
+import { TestClient, create } from '../testing/test-client';
+import { TestCluster } from '../testing/test-cluster';
 import type { TestReplica } from '../testing/test-cluster';
 
 const EPOCH = 2 ** 32;

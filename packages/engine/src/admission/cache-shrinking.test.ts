@@ -1,6 +1,7 @@
 import { ErrorCode } from '@grove/wire';
 import type { Operation } from '@grove/wire';
-import { TestClient, TestCluster, create } from '../testing/test-cluster';
+import { TestClient, create } from '../testing/test-client';
+import { TestCluster } from '../testing/test-cluster';
 
 const LIMIT = 1_000_000;
 

@@ -1,6 +1,7 @@
 import { ErrorCode } from '@grove/wire';
 import type { CreateOperation, Operation } from '@grove/wire';
-import { TestClient, TestCluster, create } from '../testing/test-cluster';
+import { TestClient, create } from '../testing/test-client';
+import { TestCluster } from '../testing/test-cluster';
 
 const LIMIT = 100;
 const NO_DATA = new Uint8Array(0);

@@ -1,6 +1,7 @@
 import { ErrorCode, answerToUnaryResponse, encodeOperation } from '@grove/wire';
 import type { Operation, UnaryKind } from '@grove/wire';
-import { TestClient, TestCluster, create } from '../testing/test-cluster';
+import { TestClient, create } from '../testing/test-client';
+import { TestCluster } from '../testing/test-cluster';
 
 const NO_BYTES = new Uint8Array(0);
 const put = { type: 'put', path: '/a', data: NO_BYTES } as const;

@@ -1,6 +1,7 @@
 import { answerToUnaryResponse, encodeOperation } from '@grove/wire';
 import type { Operation } from '@grove/wire';
-import { TestClient, TestCluster, create } from '../testing/test-cluster';
+import { TestClient, create } from '../testing/test-client';
+import { TestCluster } from '../testing/test-cluster';
 
 /** The request that a generated client sends if only the hard byte limit is set. */
 const bytesAlone: Operation = { type: 'setQuota', path: '/q', quota: { countHard: 0, countSoft: 0, bytesHard: 1000, bytesSoft: 0 } };

@@ -3,7 +3,8 @@ import type { ImportChange } from '@grove/wire';
 import type { SessionStream } from '../api';
 import { requestImport } from '../testing/import-batches';
 import { ROOT } from '../testing/member-commands';
-import { TestClient, TestCluster } from '../testing/test-cluster';
+import { TestClient } from '../testing/test-client';
+import { TestCluster } from '../testing/test-cluster';
 
 const SOURCE_ZXID = 3 * 2 ** 32 + 9;
 const SESSION_ID = -0x0100_0000_0000_0001n;

@@ -1,4 +1,5 @@
-import { TestClient, TestCluster, create } from '../testing/test-cluster';
+import { TestClient, create } from '../testing/test-client';
+import { TestCluster } from '../testing/test-cluster';
 
 test('answers a single read immediately, and batches the responses to several reads in one frame', () => {
   const cluster = new TestCluster(3, {}, 1);

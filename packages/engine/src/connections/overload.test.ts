@@ -3,7 +3,8 @@ import type { Operation } from '@grove/wire';
 import type { SessionStream } from '../api';
 import { EVENTS_PER_TURN } from '../delivery/event-dispatch';
 import { FRAMES_PER_TURN } from '../delivery/outgoing-frames';
-import { TestClient, TestCluster, create } from '../testing/test-cluster';
+import { TestClient, create } from '../testing/test-client';
+import { TestCluster } from '../testing/test-cluster';
 
 const SESSIONS = 10_000;
 const TIMEOUT_MS = 30_000;

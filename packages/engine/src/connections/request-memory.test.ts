@@ -1,6 +1,7 @@
 import { ErrorCode, encodeOperation } from '@grove/wire';
 import type { Operation } from '@grove/wire';
-import { TestClient, TestCluster, create } from '../testing/test-cluster';
+import { TestClient, create } from '../testing/test-client';
+import { TestCluster } from '../testing/test-cluster';
 
 const LIMIT = 2_000_000;
 const LARGE_READ: Operation = { type: 'exists', path: '/'.padEnd(100_000, 'p'), watch: false };

@@ -1,6 +1,7 @@
 import { ErrorCode } from '@grove/wire';
 import { SessionReports } from '../sessions/session-reports';
-import { TestClient, TestCluster, create } from '../testing/test-cluster';
+import { TestClient, create } from '../testing/test-client';
+import { TestCluster } from '../testing/test-cluster';
 
 const TIMEOUT_MS = 4_000;
 const EPHEMERALS = 5;

@@ -11,7 +11,8 @@ import {
 } from '@grove/wire';
 import type { AccessRule, Operation } from '@grove/wire';
 import type { Verifier } from '../ports';
-import { TestClient, TestCluster, create } from '../testing/test-cluster';
+import { TestClient, create } from '../testing/test-client';
+import { TestCluster } from '../testing/test-cluster';
 
 const identity = 'oidc:ann';
 const ALL: AccessRule = { path: '/app', who: identity, allow: rightNames };

@@ -2,7 +2,8 @@ import type { ClusterConfig } from '@grove/raft';
 import { encodeConfig } from '@grove/storage';
 import { BOOTSTRAP_LINEAGE } from '@grove/wire';
 import { defaultEngineOptions } from '../defaults';
-import { TestClient, TestCluster, create } from '../testing/test-cluster';
+import { TestClient, create } from '../testing/test-client';
+import { TestCluster } from '../testing/test-cluster';
 import { Bootstrap } from './bootstrap';
 
 const member = (id: number, host = `r${id}`) => ({

@@ -1,4 +1,5 @@
-import { TestClient, TestCluster, create } from '../testing/test-cluster';
+import { TestClient, create } from '../testing/test-client';
+import { TestCluster } from '../testing/test-cluster';
 
 function started(size = 3): { cluster: TestCluster; leader: number; client: TestClient } {
   const cluster = new TestCluster(size, { sessionTimeoutMsMax: 400_000 });

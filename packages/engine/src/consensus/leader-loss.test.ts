@@ -1,5 +1,6 @@
 import { ErrorCode, decodeAppend } from '@grove/wire';
-import { TestClient, TestCluster, create } from '../testing/test-cluster';
+import { TestClient, create } from '../testing/test-client';
+import { TestCluster } from '../testing/test-cluster';
 
 function cluster(): { testCluster: TestCluster; leader: number; others: number[] } {
   const testCluster = new TestCluster(3);

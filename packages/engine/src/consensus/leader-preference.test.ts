@@ -1,4 +1,5 @@
-import { TestClient, TestCluster, create } from '../testing/test-cluster';
+import { TestClient, create } from '../testing/test-client';
+import { TestCluster } from '../testing/test-cluster';
 
 /** Starts a cluster with the preference that `preferredOf` derives from the first leader's followers. */
 function preferring(preferredOf: (followers: number[]) => number[]) {

@@ -3,7 +3,8 @@ import { ErrorCode, decodeUnaryAnswer, encodeOperation } from '@grove/wire';
 import type { Operation } from '@grove/wire';
 import type { Caller } from '../api';
 import type { EngineOptions } from '../options';
-import { TestClient, TestCluster, create } from '../testing/test-cluster';
+import { TestClient, create } from '../testing/test-client';
+import { TestCluster } from '../testing/test-cluster';
 import type { TestReplica } from '../testing/test-cluster';
 import { identityName } from './identity-name';
 

@@ -5,7 +5,8 @@ import type { DigestSamples } from '@grove/wire';
 import type { EngineOptions } from '../options';
 import type { PeerChannel } from '../ports';
 import { contextOf, memberContextOf } from '../testing/engine-context';
-import { TestClient, TestCluster, create } from '../testing/test-cluster';
+import { TestClient, create } from '../testing/test-client';
+import { TestCluster } from '../testing/test-cluster';
 import type { TestReplica } from '../testing/test-cluster';
 import { StateAudit } from './state-audit';
 

@@ -1,6 +1,6 @@
 import { epochAbove, epochOf } from '../startup/startup';
 import { address, awaitSuccess, cluster, requestChange, seenBy } from '../testing/member-commands';
-import { TestClient, create } from '../testing/test-cluster';
+import { TestClient, create } from '../testing/test-client';
 import type { TestCluster, TestReplica } from '../testing/test-cluster';
 
 const HOUR_MS = 3_600_000;

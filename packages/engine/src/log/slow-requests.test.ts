@@ -1,5 +1,6 @@
 import { encodeOperation } from '@grove/wire';
-import { TestClient, TestCluster, create } from '../testing/test-cluster';
+import { TestClient, create } from '../testing/test-client';
+import { TestCluster } from '../testing/test-cluster';
 import { BlockTimes } from './block-times';
 
 const SLOW_MS = 100;

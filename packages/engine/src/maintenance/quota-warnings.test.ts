@@ -1,6 +1,7 @@
 import type { QuotaOverrun } from '@grove/tree';
 import { fakeContext } from '../testing/fake-context';
-import { TestClient, TestCluster, create } from '../testing/test-cluster';
+import { TestClient, create } from '../testing/test-client';
+import { TestCluster } from '../testing/test-cluster';
 import { QuotaWarnings } from './quota-warnings';
 
 test('logs once when a soft limit is exceeded and once when it no longer is', () => {

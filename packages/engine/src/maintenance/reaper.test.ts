@@ -1,5 +1,6 @@
 import type { Operation } from '@grove/wire';
-import { TestClient, TestCluster, create } from '../testing/test-cluster';
+import { TestClient, create } from '../testing/test-client';
+import { TestCluster } from '../testing/test-cluster';
 
 const YEAR_MS = 365 * 86_400_000;
 

@@ -2,7 +2,8 @@ import { decodeControl, decodeUnaryAnswer, encodeControl, encodeOperation } from
 import { VoterClocks } from '../log/voter-clocks';
 import { fakeContext } from '../testing/fake-context';
 import { ROOT, awaitSuccess, requestChange } from '../testing/member-commands';
-import { TestClient, TestCluster, create } from '../testing/test-cluster';
+import { TestClient, create } from '../testing/test-client';
+import { TestCluster } from '../testing/test-cluster';
 import type { TestReplica } from '../testing/test-cluster';
 
 const HOUR_MS = 3_600_000;

@@ -2,7 +2,8 @@ import { SkippedRanges } from '@grove/raft';
 import type { ClusterConfig, Member, Raft } from '@grove/raft';
 import { ErrorCode } from '@grove/wire';
 import { memberContextOf } from '../testing/engine-context';
-import { TestClient, TestCluster, create } from '../testing/test-cluster';
+import { TestClient, create } from '../testing/test-client';
+import { TestCluster } from '../testing/test-cluster';
 import type { TestReplica } from '../testing/test-cluster';
 import { promotion } from './configuration-rules';
 

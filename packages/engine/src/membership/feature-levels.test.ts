@@ -1,7 +1,8 @@
 import { FEATURE_LEVEL_NEWEST } from '@grove/tree';
 import { ErrorCode } from '@grove/wire';
 import { awaitSuccess, codeOf, list, outcome, requestChange } from '../testing/member-commands';
-import { TestClient, TestCluster, create } from '../testing/test-cluster';
+import { TestClient, create } from '../testing/test-client';
+import { TestCluster } from '../testing/test-cluster';
 import type { TestReplica } from '../testing/test-cluster';
 
 const BEFORE = 1;

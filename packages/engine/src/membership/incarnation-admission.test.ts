@@ -1,7 +1,7 @@
 import { encodeConfig } from '@grove/storage';
 import { encodeControl } from '@grove/wire';
 import { address, awaitSuccess, cluster, requestChange, seenBy } from '../testing/member-commands';
-import { TestClient, create } from '../testing/test-cluster';
+import { TestClient, create } from '../testing/test-client';
 import type { TestCluster, TestReplica } from '../testing/test-cluster';
 
 const ALL = '1,2,3';

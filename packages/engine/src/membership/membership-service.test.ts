@@ -17,7 +17,7 @@ import {
   superuser,
 } from '../testing/member-commands';
 import type { PendingChange } from '../testing/member-commands';
-import { TestClient, create } from '../testing/test-cluster';
+import { TestClient, create } from '../testing/test-client';
 import type { TestCluster, TestReplica } from '../testing/test-cluster';
 
 test.each(['leader', 'follower'] as const)('a replica added through a %s joins as a learner and is promoted after catching up', (by) => {

@@ -1,5 +1,5 @@
 import { awaitSuccess, cluster, membersOf, ordinaryCaller, requestChange } from '../testing/member-commands';
-import { TestClient, create } from '../testing/test-cluster';
+import { TestClient, create } from '../testing/test-client';
 
 test('a replica that was removed while down is notified whenever it reconnects', () => {
   const { testCluster, leader, follower, other } = cluster();

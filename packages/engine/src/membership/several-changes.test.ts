@@ -1,7 +1,7 @@
 import { ErrorCode, decodeControl, decodeMembershipChange, encodeControl, encodeMembershipChange } from '@grove/wire';
 import type { MembershipChange } from '@grove/wire';
 import { address, awaitSuccess, cluster, codeOf, list, membersOf, outcome, requestChange, seenBy } from '../testing/member-commands';
-import { TestClient, create } from '../testing/test-cluster';
+import { TestClient, create } from '../testing/test-client';
 import type { TestCluster, TestReplica } from '../testing/test-cluster';
 
 /** Starts new replicas with empty data directories. */

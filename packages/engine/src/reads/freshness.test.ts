@@ -1,7 +1,8 @@
 import { ErrorCode, answerToUnaryResponse, decodeResult, decodeWatchResponse, encodeOperation } from '@grove/wire';
 import type { Operation } from '@grove/wire';
 import type { UnaryCall, WatchCall } from '../api';
-import { TestClient, TestCluster, create } from '../testing/test-cluster';
+import { TestClient, create } from '../testing/test-client';
+import { TestCluster } from '../testing/test-cluster';
 
 function cluster(size = 3): TestCluster {
   const testCluster = new TestCluster(size);

@@ -2,7 +2,8 @@ import { Tree } from '@grove/tree';
 import { ErrorCode, encodeOperation } from '@grove/wire';
 import type { MultiPart, Operation } from '@grove/wire';
 import { fakeContext } from '../testing/fake-context';
-import { TestClient, TestCluster, create } from '../testing/test-cluster';
+import { TestClient, create } from '../testing/test-client';
+import { TestCluster } from '../testing/test-cluster';
 import { READ_WORK_PER_TURN, ReadBudget, readWork } from './read-budget';
 import type { WaitingReader } from './read-budget';
 

@@ -1,7 +1,8 @@
 import { SeededRandom } from '@grove/test-kit';
 import { ErrorCode, decodeUnaryAnswer, decodeUtf8, decodeWatchResponse, encodeOperation, encodeUtf8 } from '@grove/wire';
 import type { GetSubtreeOperation, GetSubtreeResult, MultiPart, UnaryAnswer, WatchEvent } from '@grove/wire';
-import { TestClient, TestCluster, create } from '../testing/test-cluster';
+import { TestClient, create } from '../testing/test-client';
+import { TestCluster } from '../testing/test-cluster';
 
 const NO_BYTES = new Uint8Array(0);
 

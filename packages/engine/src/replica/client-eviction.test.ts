@@ -1,7 +1,7 @@
 import { ErrorCode } from '@grove/wire';
 import { encodeRaftMessage } from '../consensus/peer-codec';
 import { address, awaitSuccess, cluster, requestChange } from '../testing/member-commands';
-import { TestClient, create } from '../testing/test-cluster';
+import { TestClient, create } from '../testing/test-client';
 import type { TestCluster, TestReplica } from '../testing/test-cluster';
 
 const TIMEOUT_MS = 6_000;

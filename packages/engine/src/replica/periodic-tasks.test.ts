@@ -1,4 +1,5 @@
-import { TestClient, TestCluster, create } from '../testing/test-cluster';
+import { TestClient, create } from '../testing/test-client';
+import { TestCluster } from '../testing/test-cluster';
 
 function idleCluster(options = {}) {
   const cluster = new TestCluster(3, options, 1);

@@ -1,6 +1,7 @@
 import { ErrorCode } from '@grove/wire';
 import type { Operation } from '@grove/wire';
-import { TestClient, TestCluster, create } from '../testing/test-cluster';
+import { TestClient, create } from '../testing/test-client';
+import { TestCluster } from '../testing/test-cluster';
 
 function session(): TestClient {
   const cluster = new TestCluster(1, { maxDataBytes: 600_000, maxPathBytes: 100, maxMultiParts: 3 });

@@ -1,5 +1,6 @@
 import type { EngineOptions } from '../options';
-import { TestClient, TestCluster } from '../testing/test-cluster';
+import { TestClient } from '../testing/test-client';
+import { TestCluster } from '../testing/test-cluster';
 
 const TIMEOUT_MS = 4_000;
 

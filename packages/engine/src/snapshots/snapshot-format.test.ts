@@ -1,5 +1,6 @@
 import { openChunk, sealChunk } from '@grove/storage';
-import { TestClient, TestCluster, create } from '../testing/test-cluster';
+import { TestClient, create } from '../testing/test-client';
+import { TestCluster } from '../testing/test-cluster';
 import type { TestReplica } from '../testing/test-cluster';
 
 const CHUNK_ROWS = 0x63;

@@ -3,7 +3,8 @@ import type { SnapshotInfo } from '@grove/storage';
 import { defaultEngineOptions } from '../defaults';
 import type { Clock } from '../ports';
 import { fakeContext } from '../testing/fake-context';
-import { TestClient, TestCluster, create } from '../testing/test-cluster';
+import { TestClient, create } from '../testing/test-client';
+import { TestCluster } from '../testing/test-cluster';
 import { SnapshotSchedule } from './snapshot-schedule';
 import type { Snapshots } from './snapshots';
 

@@ -1,6 +1,6 @@
 import { decodeTailMarker } from '@grove/storage';
 import { address, cluster, outcome, requestChange } from '../testing/member-commands';
-import { TestClient, create } from '../testing/test-cluster';
+import { TestClient, create } from '../testing/test-client';
 import type { TestCluster, TestReplica } from '../testing/test-cluster';
 
 /** Simulates a replica whose log store was moved out of its data directory. */

@@ -1,6 +1,8 @@
 import { ErrorCode } from '@grove/wire';
-import { TestClient, TestCluster, create } from '../testing/test-cluster';
-import type { TestAnswer, TestReplica } from '../testing/test-cluster';
+import { TestClient, create } from '../testing/test-client';
+import { TestCluster } from '../testing/test-cluster';
+import type { TestAnswer } from '../testing/test-client';
+import type { TestReplica } from '../testing/test-cluster';
 import { beginRecoveredCluster, firstZxid, readDataDir, sequenceMarksOf, skipForAge } from './new-cluster';
 import type { RescuedDataDir, SequenceMarks } from './new-cluster';
 

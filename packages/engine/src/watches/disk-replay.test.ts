@@ -14,7 +14,8 @@ import type { AccessRule, Operation, SetWatchesOperation } from '@grove/wire';
 import type { HistoryAccess } from '../api';
 import type { EngineOptions } from '../options';
 import type { MissedEventsEnd, MissedEventsListener, MissedEventsPort, MissedEventsRead } from '../ports';
-import { TestClient, TestCluster, create } from '../testing/test-cluster';
+import { TestClient, create } from '../testing/test-client';
+import { TestCluster } from '../testing/test-cluster';
 
 const ROOT = { identities: ['ip:10.0.0.1', 'x509:CN=root'] };
 const READER = { identities: ['ip:10.0.0.2'] };

@@ -1,7 +1,8 @@
 import type { ChangeRecord } from '@grove/tree';
 import { POLICY_ACL, POLICY_PATH, SessionResponseBuilder, encodePolicy, rightNames } from '@grove/wire';
 import type { AccessRule } from '@grove/wire';
-import { TestClient, TestCluster, create } from '../testing/test-cluster';
+import { TestClient, create } from '../testing/test-client';
+import { TestCluster } from '../testing/test-cluster';
 import { SharedEvent } from './encoded-events';
 
 test('the recipients of one change each get only the values that they requested and may read', () => {

@@ -4,7 +4,8 @@ import { ErrorCode } from '@grove/wire';
 import type { Operation } from '@grove/wire';
 import type { EngineApi } from '../api';
 import type { EngineOptions } from '../options';
-import { TestClient, TestCluster, create } from '../testing/test-cluster';
+import { TestClient, create } from '../testing/test-client';
+import { TestCluster } from '../testing/test-cluster';
 
 const MIB = 1024 * 1024;
 

@@ -3,7 +3,8 @@ import type { Acl, MultiPart, Operation, SetWatchesOperation, WatchEvent } from 
 import type { WatchCall } from '../api';
 import { CHANGES_PER_TURN, EVENTS_PER_TURN } from '../delivery/event-dispatch';
 import { FRAMES_PER_TURN } from '../delivery/outgoing-frames';
-import { TestClient, TestCluster } from '../testing/test-cluster';
+import { TestClient } from '../testing/test-client';
+import { TestCluster } from '../testing/test-cluster';
 
 function cluster(overrides = {}): TestCluster {
   const testCluster = new TestCluster(3, overrides);

@@ -1,4 +1,5 @@
-import { TestClient, type TestCluster } from '@grove/engine/dist/testing/test-cluster';
+import { TestClient } from '@grove/engine/dist/testing/test-client';
+import { type TestCluster } from '@grove/engine/dist/testing/test-cluster';
 import type { Block } from '@grove/raft';
 import { previousChainOf } from '@grove/storage/dist/block-codec';
 import { SeededRandom } from '@grove/test-kit';

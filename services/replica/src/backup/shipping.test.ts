@@ -9,7 +9,8 @@ import { DirectoryStorage } from '@grove/continuous-backup/dist/storage/director
 import type { ObjectBody } from '@grove/continuous-backup/dist/storage/object-storage';
 import { defaultEngineOptions, type EngineOptions } from '@grove/engine';
 import { ROOT, awaitSuccess, requestChange } from '@grove/engine/dist/testing/member-commands';
-import { TestClient, TestCluster, create, type TestReplica } from '@grove/engine/dist/testing/test-cluster';
+import { TestClient, create } from '@grove/engine/dist/testing/test-client';
+import { TestCluster, type TestReplica } from '@grove/engine/dist/testing/test-cluster';
 import { FeedSource } from './feed-source';
 
 const DAY = 86_400_000;
