@@ -120,18 +120,6 @@ export class HostedSessions {
     else this.leadership?.takeReport(leader, report.sessionIds, (refused) => this.context.reports.onConfirmed(report.round, refused));
   }
 
-  /**
-   * Ends a stream if the leader has not confirmed its session for two thirds of the session timeout, so that the client stops relying on
-   * its locks before the session can expire.
-   */
-  endUnconfirmed(): void {
-    const nowMs = this.context.nowMs();
-    for (const connection of [...this.hosted.values()]) {
-      if (connection.confirmedMsAgo(nowMs) * 3 > connection.timeoutMs * 2)
-        connection.end(ErrorCode.CONNECTIONLOSS, 'this replica has no leader');
-    }
-  }
-
   /** Disconnects clients that do not read their responses or whose login has expired. */
   endUnread(): void {
     const nowMs = this.context.nowMs();

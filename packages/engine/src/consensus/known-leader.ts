@@ -58,7 +58,6 @@ export class KnownLeader {
       return;
     }
     this.leaderlessSinceMs ??= nowMs;
-    sessions.endUnconfirmed();
     if (nowMs - this.leaderlessSinceMs >= electionTimeoutMsMax) sessions.startReadOnly();
   }
 }

@@ -96,12 +96,26 @@ test('P12 the last frame of a partitioned replica counts as unconfirmed', () => 
   expect([client.ended?.code, isHeld]).toEqual([ErrorCode.CONNECTIONLOSS, true]);
 });
 
-test('an election disconnects no session', () => {
-  const { testCluster, leader, follower } = cluster();
-  const client = lockHolder(testCluster, follower);
-  testCluster.clock.run(TIMEOUT_MS / 2);
+// Under overload, heartbeats wait in the sockets, and many live sessions are close to their timeout.
+test.each([0.5, 0.7])('an election disconnects no session whose last heartbeat is %d timeouts old', (age) => {
+  const { testCluster, leader, follower, other } = cluster();
+  const clients = [follower, other].map(({ id }) => new TestClient(testCluster).open(id, TIMEOUT_MS));
+  testCluster.clock.run(age * TIMEOUT_MS);
   leader.pause();
   testCluster.clock.run(2_000);
+  expect(clients.map(({ ended }) => ended)).toEqual([null, null]);
+});
+
+test('a leader that briefly loses its quorum disconnects no session whose heartbeat is late', () => {
+  const { testCluster, leader, follower, other } = cluster();
+  const client = lockHolder(testCluster, leader);
+  other.kill();
+  testCluster.clock.run(0.7 * TIMEOUT_MS);
+  follower.pause();
+  testCluster.clock.run(700);
+  expect(testCluster.leader).toBeUndefined();
+  follower.resume();
+  testCluster.clock.run(1_000);
   expect(client.ended).toBeNull();
 });
 
