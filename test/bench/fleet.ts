@@ -14,6 +14,9 @@ const MEMORY_POLL_MS = 250;
 const QUIET_MS = 5_000;
 /** The benchmark's own sessions come on top of the fleet's. */
 const FLAGS = { 'sessions-max': String(SESSIONS + 100) };
+/** These metrics must be 0, however overloaded the machine is. */
+const WRONG_EVENTS = 'events lost or repeated';
+const EVICTIONS = 'clients sent away by a replica';
 
 export const fleetSuite: Suite = {
   summary: '100,000 sessions with a 10 s timeout and 1,000,000 watches, while a follower and then the leader are killed',
@@ -27,7 +30,12 @@ export const fleetSuite: Suite = {
       for (const targetName of context.targets) {
         const start = { flags: FLAGS, profileDirectory: context.profileDirectory };
         await withClusters({ ...context, targets: [targetName], start }, async ([target]) => {
-          if (target !== undefined) await runFleet(target, sessions, generator, (...figure) => figures.record(name, targetName, ...figure));
+          if (target === undefined) return;
+          await runFleet(target, sessions, generator, (metric, unit, value) => {
+            figures.record(name, targetName, metric, unit, value);
+            if (value > 0 && (metric === WRONG_EVENTS || metric === EVICTIONS))
+              context.failed(`${name}  ${targetName}: ${value} ${metric}`);
+          });
         });
       }
     }
@@ -71,10 +79,10 @@ async function runFleet(
       if (report.name === 'checked') {
         record('sessions expired', 'sessions', expired);
         record('events expected', 'events', events);
-        record('events lost or repeated', 'events', wrong);
+        record(WRONG_EVENTS, 'events', wrong);
         record('pings before the first fault', 'pings/s', pingRate);
         record('streams that timed out', 'streams', timeouts);
-        record('clients sent away by a replica', 'streams', evictions);
+        record(EVICTIONS, 'streams', evictions);
         return;
       }
       const metric = report.name === 'open' ? 'time to open' : `time to reconnect after the ${killed?.role} is killed`;

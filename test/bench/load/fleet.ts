@@ -50,11 +50,12 @@ export async function fleet(
   for (const session of sessions) session.sync();
   await settled(sessions);
   const expected = ({ paths: own }: FleetSession): number => own.reduce((all, path) => all + (changes.get(path) ?? 0), 0);
-  const wrong = sum((session) => Math.abs(expected(session) - session.events) + session.faults);
+  // An expired session has lost its watches, so it cannot receive the remaining events.
+  const wrong = sum((session) => (session.isExpired ? 0 : Math.abs(expected(session) - session.events) + session.faults));
   step(
     'checked',
     sessions.filter(({ isExpired }) => isExpired).length,
-    sum(expected),
+    sum((session) => (session.isExpired ? 0 : expected(session))),
     wrong,
     pingRate,
     sum(({ timeouts }) => timeouts),
