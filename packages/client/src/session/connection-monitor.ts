@@ -196,7 +196,7 @@ export class ConnectionMonitor {
     this.leave(attempt, 'another replica responded first');
   }
 
-  /** A replica that has responded may still pause, or fail to forward the attach. It is left only for one that reaches the leader. */
+  /** A replica that has responded may still pause, or fail to forward the attach. It is left only for one with a recent confirmation. */
   private findBetterEndpoint({ endpoint, startedAtMs }: ConnectionAttempt, nowMs: number): string | null {
     const hasResponded = this.renewers.some(({ responder }) => responder === endpoint);
     if (nowMs - startedAtMs < (hasResponded ? STALL_MS : RENEWAL_TICK_MS / 2)) return null;

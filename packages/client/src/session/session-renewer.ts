@@ -39,7 +39,7 @@ export class SessionRenewer {
     return this.connection !== null && this.hasResponded ? this.endpoint : null;
   }
 
-  /** Returns true if the endpoint has recently got the session confirmed, so it reaches a leader. */
+  /** Returns true if the endpoint has recently got the session confirmed, so it could reach a leader then. */
   isConfirming(nowMs: number): boolean {
     return this.confirmedAtMs !== null && nowMs - this.confirmedAtMs < this.limits.silenceMs;
   }
