@@ -29,12 +29,14 @@ class Stream {
 
 /**
  * A minimal session with persistent watches, which counts its events. It pings, drops a slow replica and backs off by the rules and the
- * defaults of the TypeScript client. It never renews on a separate connection. One process could not run 100,000 instances of that client.
+ * defaults of the TypeScript client. It shares connections, and never renews on a separate one. One process could not run 100,000 instances
+ * of that client.
  */
 export class FleetSession implements SessionResponseVisitor {
   events = 0;
-  /** Events that arrived twice or out of order, and requests that failed. */
-  faults = 0;
+  /** Events that arrived twice or out of order. */
+  repeats = 0;
+  failedRequests = 0;
   isExpired = false;
   pings = 0;
   /** Streams that the session dropped because the replica did not respond in time. */
@@ -102,14 +104,14 @@ export class FleetSession implements SessionResponseVisitor {
   }
 
   onAnswer(_frame: Uint8Array, { code, zxid }: AnswerView): void {
-    if (code !== 0) this.faults += 1;
+    if (code !== 0) this.failedRequests += 1;
     this.unanswered -= 1;
     this.observe(zxid);
   }
 
   onEvent(_type: unknown, _path: string, zxid: number): void {
     if (zxid > this.lastEventZxid) this.events += 1;
-    else this.faults += 1;
+    else this.repeats += 1;
     this.lastEventZxid = Math.max(this.lastEventZxid, zxid);
     this.watchedZxid = Math.max(this.watchedZxid, zxid);
   }

@@ -50,8 +50,11 @@ export async function fleet(
   for (const session of sessions) session.sync();
   await settled(sessions);
   const expected = ({ paths: own }: FleetSession): number => own.reduce((all, path) => all + (changes.get(path) ?? 0), 0);
-  // An expired session has lost its watches, so it cannot receive the remaining events.
-  const wrong = sum((session) => (session.isExpired ? 0 : Math.abs(expected(session) - session.events) + session.faults));
+  const wrong = sum((session) => {
+    const surplus = session.events - expected(session);
+    // Expiry explains missing events and failed requests, but nothing else.
+    return session.repeats + (session.isExpired ? Math.max(0, surplus) : Math.abs(surplus) + session.failedRequests);
+  });
   step(
     'checked',
     sessions.filter(({ isExpired }) => isExpired).length,
