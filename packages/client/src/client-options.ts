@@ -16,7 +16,10 @@ export interface ConnectOptions extends Partial<Omit<SessionOptions, 'endpoints'
    * first 128 characters are sent. Default: the host, program and process ID, such as `web-1/server.js[4711]`.
    */
   readonly clientName?: string;
-  /** Time limit for opening and authenticating the session, in milliseconds. Default: 10,000. */
+  /**
+   * Time limit for opening and authenticating the session, in milliseconds. A frozen replica takes up 2.5 s of it before the next endpoint is
+   * tried. Default: 10,000.
+   */
   readonly connectTimeoutMs?: number;
   /** Aborts `connect`, which then rejects with the signal's reason. The signal has no effect after `connect` has resolved. */
   readonly signal?: AbortSignal;

@@ -49,7 +49,7 @@ export async function connect(options: ConnectOptions): Promise<GroveClient> {
     await startSession(core, connectTimeoutMs, { endpoints, credentials });
     const elapsedMs = performance.now() - startMs;
     // Check the other endpoints before any credential is sent. Leave at least half of the remaining time for authentication.
-    const waitMs = Math.min(waitAfter(elapsedMs), (connectTimeoutMs - elapsedMs) / 2);
+    const waitMs = Math.min(waitAfter(core.startDelayMs ?? elapsedMs), (connectTimeoutMs - elapsedMs) / 2);
     if (!skipsOtherClusters)
       await confirmCluster(client, core, checkEndpoints(endpoints, credentials, core.cluster, waitMs, core.endpoint));
     const { endpoint } = core;

@@ -57,9 +57,12 @@ export class SessionStream implements ClientConnection {
     const target = { ...dialOptions(), ...address };
     this.socket = tls === undefined ? connectTcp({ ...target, noDelay: true }) : openTlsSocket(target, tls);
     this.demoteAddress = addressDemoter(address.host, this.socket);
-    this.socket.on('data', () => {
-      this.hasPartialInput = true;
-    });
+    // A TLS socket reports its handshake separately from the data.
+    for (const event of ['secureConnect', 'data']) {
+      this.socket.on(event, () => {
+        this.hasPartialInput = true;
+      });
+    }
     this.socket.once('data', (first: Buffer) => {
       if (first.toString('latin1', 0, HTTP1.length) === HTTP1)
         this.handleClose(

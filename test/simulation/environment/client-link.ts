@@ -50,6 +50,8 @@ export class ClientLink implements ClientConnection {
       return;
     }
     this.toServer(() => {
+      // Stands for the HTTP/2 handshake.
+      this.hasProgress = true;
       if (process.engine !== null) this.stream = service(process.engine, this.sinkOf(process));
     });
   }

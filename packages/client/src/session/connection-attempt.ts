@@ -19,6 +19,7 @@ export class ConnectionAttempt {
   /** The maximum size of an encoded operation that this replica accepts. */
   operationBytesMax = operationBytesMax();
   readonly pings: PingTracker;
+  private hasResponded = false;
 
   constructor(
     readonly endpoint: string,
@@ -28,5 +29,11 @@ export class ConnectionAttempt {
     readonly limitMs: number,
   ) {
     this.pings = new PingTracker(startedAtMs);
+  }
+
+  /** Returns `limitMs`, but at most `silentMsMax` until the replica has sent something. A busy replica sends a handshake; a frozen one does not. */
+  currentLimitMs(silentMsMax: number): number {
+    this.hasResponded ||= this.connection.takeProgress?.() ?? true;
+    return this.hasResponded ? this.limitMs : Math.min(this.limitMs, silentMsMax);
   }
 }

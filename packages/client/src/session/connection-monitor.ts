@@ -74,8 +74,10 @@ export class ConnectionMonitor {
       const { limits } = this;
       const dueMs = Math.min(attempt.pings.nextPingAtMs(limits, this.isInUse), attempt.pings.silentAtMs(limits));
       delayMs = Math.min(delayMs, Math.max(10, Math.ceil(dueMs - nowMs) + 1));
-    } else if (!wasLate && attempt !== null)
-      delayMs = Math.min(delayMs, Math.max(10, Math.ceil(attempt.startedAtMs + attempt.limitMs - nowMs)));
+    } else if (!wasLate && attempt !== null) {
+      const dueMs = attempt.startedAtMs + attempt.currentLimitMs(this.options.attemptTimeoutMs);
+      delayMs = Math.min(delayMs, Math.max(10, Math.ceil(dueMs - nowMs)));
+    }
     if (this.renewers.length > 0) delayMs = Math.min(delayMs, RENEWAL_TICK_MS);
     this.tickDueMs = nowMs + delayMs;
     this.tickTimer = clock.setTimer(delayMs, () => {
@@ -185,9 +187,10 @@ export class ConnectionMonitor {
 
   /** Drops an attempt that has reached its time limit, or for which a search has found a better replica. */
   private checkStart(attempt: ConnectionAttempt, nowMs: number): void {
-    if (nowMs - attempt.startedAtMs >= attempt.limitMs) {
+    const limitMs = attempt.currentLimitMs(this.options.attemptTimeoutMs);
+    if (nowMs - attempt.startedAtMs >= limitMs) {
       this.deps.rotation.timedOut();
-      this.leave(attempt, `could not open a session within ${attempt.limitMs} ms`);
+      this.leave(attempt, `could not open a session within ${limitMs} ms`);
       return;
     }
     const better = this.purpose === 'search' ? this.findBetterEndpoint(attempt, nowMs) : null;

@@ -11,6 +11,7 @@ export class EndpointRotation {
   private next = 0;
   private failures = 0;
   private timeouts = 0;
+  private hasRoundTimedOut = false;
 
   constructor(
     endpoints: readonly string[],
@@ -58,11 +59,13 @@ export class EndpointRotation {
   succeeded(): void {
     this.failures = 0;
     this.timeouts = 0;
+    this.hasRoundTimedOut = false;
   }
 
   /** Records that an attempt has reached its time limit. */
   timedOut(): void {
     this.timeouts += 1;
+    this.hasRoundTimedOut = true;
   }
 
   /**
@@ -82,13 +85,17 @@ export class EndpointRotation {
     return Math.max(attemptTimeoutMs, Math.floor(longestMs * (0.75 + this.random.next() / 4)));
   }
 
-  /** Records a failure and returns the delay before the next attempt: 0 until every endpoint has failed, then a jittered backoff. */
+  /**
+   * Records a failure and returns the delay before the next attempt: 0 until every endpoint has failed, then a jittered backoff. A round
+   * that included a timeout has already waited, and the next one may have to wait for the same hung replica.
+   */
   failed(): number {
     this.failures++;
-    const rounds = Math.floor(this.failures / this.endpoints.length);
-    if (rounds === 0) return 0;
     if (this.failures % this.endpoints.length !== 0) return 0;
-    const delayMs = Math.min(this.backoffMsMax, this.backoffMsMin * 2 ** (rounds - 1));
+    const { hasRoundTimedOut } = this;
+    this.hasRoundTimedOut = false;
+    if (hasRoundTimedOut) return 0;
+    const delayMs = Math.min(this.backoffMsMax, this.backoffMsMin * 2 ** (this.failures / this.endpoints.length - 1));
     return delayMs * (0.5 + this.random.next() / 2);
   }
 }

@@ -269,3 +269,36 @@ describe('two impaired replicas of five', () => {
     expect(states).toEqual(['CONNECTING']);
   });
 });
+
+describe('an outage', () => {
+  /** Loses the session's replica, and lets every attempt time out for 20 s. */
+  function afterOutage() {
+    const context = setUp();
+    context.first.break('reset');
+    context.clock.advance(20_000);
+    return context;
+  }
+
+  /** Runs until the next attempt begins, and returns the elapsed time. */
+  function untilNextAttempt({ clock, transport }: ReturnType<typeof setUp>): number {
+    const { last } = transport;
+    const startMs = clock.nowMs();
+    while (transport.last === last) clock.advance(STEP_MS);
+    return clock.nowMs() - startMs;
+  }
+
+  test('P13 a frozen replica costs no more than 2.5 s, however long the outage has lasted', () => {
+    const context = afterOutage();
+    untilNextAttempt(context);
+    expect(Array.from({ length: 4 }, () => untilNextAttempt(context))).toEqual([2_500, 2_500, 2_500, 2_500]);
+  });
+
+  test('the time spent at frozen replicas does not count as the delay of the next one', () => {
+    const context = afterOutage();
+    untilNextAttempt(context);
+    expect(context.core.startDelayMs).toBeNull();
+    context.clock.advance(30);
+    context.transport.last.started({ timeoutMs: 10_000 }).flush();
+    expect(context.core.startDelayMs).toBe(30);
+  });
+});

@@ -199,7 +199,7 @@ describe('a lost connection', () => {
     expect(transport.connections[1]?.endpoint).toBe('b:2');
   });
 
-  test('waits longer for a replica after two reconnects have timed out', () => {
+  test('waits longer for a replica that responds after two reconnects have timed out', () => {
     const { transport, clock, connect } = setUp();
     connect();
     const untilNextAttempt = (): number => {
@@ -210,6 +210,7 @@ describe('a lost connection', () => {
     untilNextAttempt();
     expect(untilNextAttempt()).toBeLessThanOrEqual(3_100);
     expect(untilNextAttempt()).toBeLessThanOrEqual(3_100);
+    transport.last.isTransferring = true;
     expect(untilNextAttempt()).toBeGreaterThanOrEqual(3_500);
   });
 

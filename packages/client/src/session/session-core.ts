@@ -186,6 +186,11 @@ export class SessionCore implements SessionResponseVisitor {
     return this.attempt?.isStarted === true ? this.attempt.endpoint : null;
   }
 
+  /** How long the current replica took to start the session, or null while disconnected. Attempts at other replicas do not count. */
+  get startDelayMs(): number | null {
+    return this.attempt?.isStarted === true ? this.attempt.acceptedAtMs - this.attempt.startedAtMs : null;
+  }
+
   /** The session's cluster; null until the options or a replica name it. */
   get cluster(): ExpectedCluster | null {
     return this.expectedCluster;

@@ -22,10 +22,10 @@ export interface SessionOptions {
   readonly allowReadOnly: boolean;
   /**
    * The time limit for one connection attempt, from dialing until the session starts. After repeated timeouts, further attempts get
-   * up to three times as long. Default: 2,500.
+   * up to three times as long if their replica completes the handshake. Default: 2,500.
    */
   readonly attemptTimeoutMs: number;
-  /** The initial delay after every endpoint has failed. It doubles with each failed round. Default: 50. */
+  /** The initial delay after every endpoint has failed without a timeout. It doubles with each failed round. Default: 50. */
   readonly backoffMsMin: number;
   /** The maximum delay between rounds of connection attempts. Default: 1,000. */
   readonly backoffMsMax: number;
