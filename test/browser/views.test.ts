@@ -152,6 +152,8 @@ describeInBrowser('the Locks, Sessions, Services and Cluster views in a browser'
   test(
     'lists 1,000 locks of one session in the order of the tree, and reads only the holders that it shows',
     async () => {
+      // The list of all locks would poll while these are being created, and read other holders than the final list shows.
+      await page.goto('about:blank');
       await using many = await connectRecipes({ endpoints: cluster.endpoints() });
       const paths = Array.from({ length: 1_000 }, (_, at) => `/jobs/job-${at}`);
       const options = { ephemeral: true, sequential: true, parents: true };
