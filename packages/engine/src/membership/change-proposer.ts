@@ -15,8 +15,8 @@ interface Verdict {
   readonly successors: readonly ReplicaId[];
 }
 
-/** Maximum number of membership change requests whose replies are remembered in one term. */
-const REMEMBERED_MAX = 100;
+/** Maximum number of replies that are remembered in one term. It far exceeds the requests that arrive while one is being resent. */
+const REMEMBERED_MAX = 1_000;
 /**
  * A membership change is rejected only after a quorum has been unreachable for this many polls (50 ms apart). The delay is needed because
  * peers can briefly appear unreachable after this replica was paused.
@@ -33,7 +33,10 @@ const NO_SUCCESSOR =
 
 /** The leader's side of a membership change: validates each request and proposes it at most once. */
 export class ChangeProposer {
-  /** Replies sent in this term, keyed by requester and request token, so that a retry after a lost reply is idempotent. */
+  /**
+   * Replies sent in this term, keyed by requester and request token. A request is resent until its reply arrives, and every copy must get
+   * the same reply. Otherwise a copy could be applied after the request was reported as rejected.
+   */
   private readonly replies = new Map<string, MembershipReply>();
   /** Voters that were already tried as successors for a leader that is being removed. */
   private readonly declined = new Set<ReplicaId>();
@@ -59,9 +62,7 @@ export class ChangeProposer {
    * ignored, and the requester must find out their outcome itself. Must not be called from within a Raft step.
    */
   take(from: ReplicaId, term: number, token: number, change: MembershipChange, isMember: boolean): MembershipReply | null {
-    const { context } = this;
-    const { raft } = context;
-    if (term !== raft.term || !context.leader.isReadyLeader) return null;
+    if (term !== this.context.raft.term || !this.context.leader.isReadyLeader) return null;
     const key = `${from} ${token}`;
     const before = this.replies.get(key);
     if (before !== undefined) return before;
@@ -76,6 +77,14 @@ export class ChangeProposer {
       index,
       entryTerm,
     });
+    const reply = this.decide(change, key, buildReply);
+    if (reply !== null && change.dryRun !== true) this.remember(key, reply);
+    return reply;
+  }
+
+  private decide(change: MembershipChange, key: string, buildReply: ReplyBuilder): MembershipReply | null {
+    const { context } = this;
+    const { raft } = context;
     // The latest configuration must be applied before its version can be read from the tree.
     const current = raft.blockerOf(raft.config);
     if (current?.kind === 'inProgress')
@@ -109,7 +118,7 @@ export class ChangeProposer {
     // Raft validates the change again when it is proposed, and may reject it if this process was paused since the first validation. The
     // requester then retries.
     if (raft.config !== config) return null;
-    return this.remember(key, buildReply(0, '', raft.configIndex, raft.term));
+    return buildReply(0, '', raft.configIndex, raft.term);
   }
 
   /**
@@ -177,14 +186,13 @@ export class ChangeProposer {
     if (rejection !== null) return buildReply(ErrorCode.BADARGUMENTS, rejection.text);
     const before = raft.lastIndex;
     context.levels.propose(featureLevel);
-    return raft.lastIndex === before ? null : this.remember(key, buildReply(0, '', raft.lastIndex, raft.term));
+    return raft.lastIndex === before ? null : buildReply(0, '', raft.lastIndex, raft.term);
   }
 
-  private remember(key: string, reply: MembershipReply): MembershipReply {
+  private remember(key: string, reply: MembershipReply): void {
     const [oldest] = this.replies.keys();
     if (this.replies.size >= REMEMBERED_MAX && oldest !== undefined) this.replies.delete(oldest);
     this.replies.set(key, reply);
-    return reply;
   }
 
   /**
