@@ -31,7 +31,7 @@ export class ConnectionAttempt {
     this.pings = new PingTracker(startedAtMs);
   }
 
-  /** Returns `limitMs`, but at most `silentMsMax` until the replica has sent something. A busy replica sends a handshake; a frozen one does not. */
+  /** Returns `limitMs`, but at most `silentMsMax` until the replica has sent something, which a frozen one never does. */
   currentLimitMs(silentMsMax: number): number {
     this.hasResponded ||= this.connection.takeProgress?.() ?? true;
     return this.hasResponded ? this.limitMs : Math.min(this.limitMs, silentMsMax);
