@@ -1,8 +1,10 @@
 import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, rmSync } from 'node:fs';
-import { connect, createServer, type Server } from 'node:net';
+import { connect, createServer, type AddressInfo, type Server } from 'node:net';
 import { join } from 'node:path';
+import type { Readable } from 'node:stream';
+import { text } from 'node:stream/consumers';
 import { freePorts } from '../../cluster/ports';
 import { newDataDirectory, repositoryRoot } from '../../cluster/repository';
 import { UnaryClient } from '../../cluster/unary-client';
@@ -228,6 +230,8 @@ describe('grove start', () => {
 });
 
 describe('immediate exit of a replica', () => {
+  const exitNow = JSON.stringify(join(repositoryRoot, 'services', 'replica', 'dist', 'process', 'exit-now.js'));
+
   test('succeeds even if a worker thread is stuck in disk I/O, which would block a normal exit forever', async () => {
     const directory = newDataDirectory('exit');
     const fifo = join(directory, 'fifo');
@@ -236,12 +240,27 @@ describe('immediate exit of a replica', () => {
     const script = (exit: string): string => `
       require('node:fs').open(${JSON.stringify(fifo)}, 'r', () => undefined);
       setTimeout(() => { ${exit} }, 100);`;
-    const exitNow = JSON.stringify(join(repositoryRoot, 'services', 'replica', 'dist', 'process', 'exit-now.js'));
     const ordinary = spawnSync(process.execPath, ['-e', script('process.exit(1)')], { timeout: 2_500, killSignal: 'SIGKILL' });
     const ours = spawnSync(process.execPath, ['-e', script(`require(${exitNow}).exitNow(1)`)], { timeout: 10_000, killSignal: 'SIGTERM' });
     rmSync(directory, { recursive: true });
     expect(ordinary.error).toMatchObject({ code: 'ETIMEDOUT' });
     expect({ error: ours.error, signal: ours.signal }).toEqual({ error: undefined, signal: 'SIGKILL' });
+  }, 30_000);
+
+  test('closes its connections first, but not the pipes that it has inherited', async () => {
+    const server = createServer((socket) => socket.resume().on('end', () => child.stdin?.end('closed'))).listen(0, '127.0.0.1');
+    await once(server, 'listening');
+    // The exit blocks until this test has seen the connection close. A stub replaces the watchdog, which would race with the test.
+    const script = `
+      const fs = require('node:fs');
+      require('node:child_process').spawn = () => ({ pid: 1, once() {}, unref() {} });
+      process.on('exit', () => fs.writeSync(4, fs.readFileSync(0)));
+      require('node:net').connect(${(server.address() as AddressInfo).port}, '127.0.0.1', () => require(${exitNow}).exitNow(1));`;
+    const child = spawn(process.execPath, ['-e', script], { stdio: ['pipe', 'ignore', 'ignore', 'ignore', 'pipe'], timeout: 20_000 });
+    child.stdin?.on('error', () => undefined);
+    const [output] = await Promise.all([text(child.stdio[4] as Readable), once(child, 'exit')]);
+    server.close();
+    expect({ output, code: child.exitCode }).toEqual({ output: 'closed', code: 1 });
   }, 30_000);
 });
 
