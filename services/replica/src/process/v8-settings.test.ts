@@ -26,19 +26,13 @@ const CALLS_UNTIL_COMPILED = `
   process.stdout.write(String(calls));
 `;
 
-const countsCalls = Number.parseInt(process.versions.v8, 10) >= 12;
-
-(countsCalls ? test.skip : test)('on Node.js 20, functions are optimized after far fewer calls', () => {
+test('functions are optimized no sooner than by default, because that would keep the compiler busy under a light load', () => {
   // Run single-threaded, so that the count does not depend on background compilation.
   const calls = (...flags: string[]): number =>
     Number(node('--allow-natives-syntax', '--single-threaded', '--eval', CALLS_UNTIL_COMPILED, '--', ...flags).stdout);
-  const [unset, set] = [calls(), calls(...appliedFlags)];
+  const unset = calls();
   expect(unset).toBeGreaterThan(50);
-  expect(set).toBeGreaterThan(0);
-  expect(set).toBeLessThan(unset / 3);
-  setImporting(true);
   expect(calls(...appliedFlags)).toBe(unset);
-  setImporting(false);
 });
 
 /** A script that applies the flags, allocates many objects, retains every tenth for a while, and prints the young generation's size. */

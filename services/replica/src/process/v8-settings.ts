@@ -9,14 +9,6 @@ import { setFlagsFromString } from 'node:v8';
 const HEAP_GROWTH_PERCENT = 300;
 
 /**
- * Bytes of bytecode that a function executes before V8 considers optimizing it (default 67,584). With the default, functions that run once
- * per message stay unoptimized for minutes. V8 12 (Node.js 22) and later count calls instead of bytes. Grove leaves their call threshold
- * unchanged, because lowering it had no net benefit. See DESIGN.md, "Compilation".
- */
-const INTERRUPT_BUDGET_BYTES = 8_192;
-const countsCalls = Number.parseInt(process.versions.v8, 10) >= 12;
-
-/**
  * Keeps V8's young generation at its initial 2 MiB instead of letting it grow to 48 MiB. Few objects outlive one event loop iteration, so a
  * larger size only costs memory. See DESIGN.md, "Garbage collection".
  */
@@ -29,7 +21,7 @@ const NEW_SPACE_GROWTH_FACTOR = 1;
 const INLINED_BYTES_MAX = 1_000;
 const INLINED_TOGETHER_BYTES_MAX = 3_000;
 
-const V8_DEFAULTS = { interruptBudgetBytes: 67_584, newSpaceGrowthFactor: 2, inlinedBytes: 460, inlinedTogetherBytes: 920 } as const;
+const V8_DEFAULTS = { newSpaceGrowthFactor: 2, inlinedBytes: 460, inlinedTogetherBytes: 920 } as const;
 
 /**
  * From this many session streams on, the young generation may grow. The cost of a minor collection rises with the size of the heap, and
@@ -50,7 +42,7 @@ export function setUpV8(): void {
 
 /**
  * Restores V8's defaults during an import from ZooKeeper. A decoded batch would fill the small young generation, and move to the old one.
- * Eager compilation would spend a quarter of the import's CPU time on code that runs once per batch.
+ * More inlining would only lengthen the compilation of code that runs once per batch.
  */
 export function setImporting(isImporting: boolean): void {
   phase.isImporting = isImporting;
@@ -79,7 +71,6 @@ function applyFlags(): void {
   setFlagsFromString(
     `--semi-space-growth-factor=${isImporting || phase.streams >= MANY_STREAMS ? V8_DEFAULTS.newSpaceGrowthFactor : NEW_SPACE_GROWTH_FACTOR}`,
   );
-  if (!countsCalls) setFlagsFromString(`--interrupt-budget=${isImporting ? V8_DEFAULTS.interruptBudgetBytes : INTERRUPT_BUDGET_BYTES}`);
   if (!isReady) return;
   setFlagsFromString(`--max-inlined-bytecode-size=${isImporting ? V8_DEFAULTS.inlinedBytes : INLINED_BYTES_MAX}`);
   setFlagsFromString(
