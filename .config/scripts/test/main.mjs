@@ -3,7 +3,6 @@ import { spawnSync } from 'node:child_process';
 import { constants } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { unexpectedSkips } from '../../jest/expected-skips.cjs';
 import { tiers } from '../../jest/tiers.cjs';
 import { ensureAll, ensureInstalled, ensureNodeVersion, repositoryRoot, SetupError } from '../setup.mjs';
 import { reportDurations } from './durations.mjs';
@@ -138,7 +137,7 @@ async function main(options) {
     reportDurations(Object.assign({}, ...results.map(({ durations }) => durations)), options['record-durations']);
   if (skipped.length > 0) console.log(`Skipped (the test name or an earlier line names the missing tool):\n  ${skipped.join('\n  ')}`);
   if (options['no-skips'])
-    failures.push(...unexpectedSkips(skipped).map((test) => `${test}: skipped; install the tool that it needs (docs/contributing.md)`));
+    failures.push(...skipped.map((test) => `${test}: skipped; install the tool that it needs (docs/contributing.md)`));
   if (passed + failures.length === 0) failures.push(skipped.length > 0 ? 'every selected test was skipped' : 'no test matches the options');
   if (tier === tiers.basic && args.length === 0) console.log('This was the basic tier. `npm run test:all` runs everything that CI runs.');
   finish({ passed, failures });

@@ -26,7 +26,7 @@ const CALLS_UNTIL_COMPILED = `
   process.stdout.write(String(calls));
 `;
 
-test('functions are optimized no sooner than by default, because that would keep the compiler busy under a light load', () => {
+test('functions are optimized no sooner than by default, so that a light load does not keep the compiler busy', () => {
   // Run single-threaded, so that the count does not depend on background compilation.
   const calls = (...flags: string[]): number =>
     Number(node('--allow-natives-syntax', '--single-threaded', '--eval', CALLS_UNTIL_COMPILED, '--', ...flags).stdout);
