@@ -36,6 +36,7 @@ function closeSockets(): void {
   }
 }
 
+/** The exit must go on, and closes whatever is left. For example, the descriptor that listed the directory is already closed. */
 function ignoreError<T>(action: () => T): T | undefined {
   try {
     return action();
