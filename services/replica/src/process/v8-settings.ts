@@ -15,11 +15,12 @@ const HEAP_GROWTH_PERCENT = 300;
 const NEW_SPACE_GROWTH_FACTOR = 1;
 
 /**
- * V8's inlining limits in bytes of bytecode, per function and in total (defaults 460 and 920). Applying a write calls about fifty small
+ * V8's inlining limits in bytes of bytecode, per function and in total (defaults 460 and 920). A read or a write calls about fifty small
  * functions, most of which are not inlined with the default limits. See DESIGN.md, "Compilation".
  */
 const INLINED_BYTES_MAX = 1_000;
-const INLINED_TOGETHER_BYTES_MAX = 3_000;
+/** On Node.js 20, the larger budget only adds compilation time. */
+const INLINED_TOGETHER_BYTES_MAX = Number.parseInt(process.versions.node, 10) > 20 ? 4_500 : 3_000;
 
 const V8_DEFAULTS = { newSpaceGrowthFactor: 2, inlinedBytes: 460, inlinedTogetherBytes: 920 } as const;
 
