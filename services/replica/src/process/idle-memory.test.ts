@@ -11,7 +11,13 @@ function setUp({ heapBytes = 16 * MIB, residentBytes = (): number => 80 * MIB, h
   const total = { cpuMs: 0, activeMs: 0, pageFaults: 10_000 };
   const memory = new IdleMemory({
     allocator: hasAllocator ? { tune: (activity) => calls.push(activity), trim: () => calls.push('trim') } : null,
-    collect: () => calls.push('collect'),
+    collect: () => {
+      calls.push('collect');
+      // Long enough to make the next second look busy.
+      total.cpuMs += 100;
+      total.activeMs += 100;
+    },
+    setHeapGrowth: (activity) => calls.push(`${activity} heap`),
     usage: () => ({ ...total }),
     heapBytes: () => heap.bytes,
     residentBytes,
@@ -40,16 +46,23 @@ test.each([
   ['background threads', { ...QUIET, cpuMs: 500 }],
   ['waiting for a core', { ...QUIET, activeMs: 500 }],
 ])('does not mistake %s for load', (_, each) => {
-  expect(setUp().pass(10, each)).toEqual(['idle', 'collect', 'trim']);
+  expect(setUp().pass(10, each)).toEqual(['idle', 'idle heap', 'collect', 'trim']);
 });
 
-test('collects again only after the heap has grown and twenty seconds have passed', () => {
+test('leaves the garbage of a light load to V8, because a forced collection would pause its clients', () => {
   const { pass, heap } = setUp();
   pass(10);
-  heap.bytes += 3 * MIB;
-  expect(pass(19, GROWING)).not.toContain('collect');
-  expect(pass(1, GROWING)).toEqual(['collect', 'trim']);
+  heap.bytes += 8 * MIB;
+  expect(new Set(pass(3_600, GROWING))).toEqual(new Set(['trim']));
+});
+
+test('lets the heap grow again under load, and collects afterwards only if it has grown', () => {
+  const { pass, heap } = setUp();
+  pass(10);
+  expect(pass(2, BUSY)).toEqual(['busy', 'busy heap']);
   expect(pass(60, GROWING)).not.toContain('collect');
+  heap.bytes += 3 * MIB;
+  expect(pass(1, GROWING)).toEqual(['idle heap', 'collect', 'trim']);
 });
 
 test.each([
@@ -70,7 +83,7 @@ test.each([
   ['does not collect a large heap', { heapBytes: 100 * MIB }, ['idle', 'trim']],
   ['does not pause a large process', { residentBytes: () => 2_000 * MIB }, []],
   ['survives without file descriptors', { residentBytes: outOfDescriptors }, []],
-  ['only collects without glibc', { hasAllocator: false }, ['collect']],
+  ['only collects without glibc', { hasAllocator: false }, ['idle heap', 'collect']],
 ])('%s', (_, options, calls) => {
   expect(setUp(options).pass(10)).toEqual(calls);
 });

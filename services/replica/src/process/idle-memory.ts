@@ -2,6 +2,7 @@ import { performance } from 'node:perf_hooks';
 import { getHeapSpaceStatistics } from 'node:v8';
 import { openAllocator, type Activity, type Allocator } from './allocator';
 import { runEvery } from './poll-timer';
+import { setHeapGrowth } from './v8-settings';
 
 const MIB = 1024 * 1024;
 /** A second is busy if the event loop works for longer than this. */
@@ -11,8 +12,8 @@ const IDLE_SECONDS = 10;
 /** The number of newly touched pages that is worth a release. */
 const PAGE_FAULTS_MIN = 128;
 /**
- * Minimum time between major collections. Each busy second adds as much, up to the maximum, because a collection between two bursts of load
- * can discard optimized code that the second burst needs.
+ * Each busy second postpones the collection by this much, up to the maximum, because a collection between two bursts of load can discard
+ * optimized code that the second burst needs.
  */
 const COLLECTION_GAP_SECONDS = 20;
 const COLLECTION_GAP_SECONDS_MAX = 600;
@@ -34,6 +35,7 @@ export interface IdleMemoryDeps {
   readonly allocator: Allocator | null;
   /** Runs a major garbage collection. */
   collect(): void;
+  setHeapGrowth(activity: Activity): void;
   usage(): Usage;
   /** Returns the used size of V8's old generation. */
   heapBytes(): number;
@@ -49,6 +51,8 @@ export class IdleMemory {
   /** The number of page faults at the last release. */
   private releasedFaults = 0;
   private collectedBytes = 0;
+  /** True from a forced collection until the next busy second. V8's own collections, which are incremental, keep the heap small. */
+  private isHeapTight = false;
   private secondsUntilCollection = 0;
 
   constructor(private readonly deps: IdleMemoryDeps) {
@@ -65,14 +69,18 @@ export class IdleMemory {
     this.quietSeconds = workMs > BUSY_MS ? 0 : this.quietSeconds + 1;
     if (this.quietSeconds === 0) {
       this.become('busy');
+      if (this.isHeapTight) this.deps.setHeapGrowth('busy');
+      this.isHeapTight = false;
       this.secondsUntilCollection = Math.min(COLLECTION_GAP_SECONDS_MAX, this.secondsUntilCollection + COLLECTION_GAP_SECONDS);
     }
     if (this.quietSeconds < IDLE_SECONDS || usage.pageFaults - this.releasedFaults < PAGE_FAULTS_MIN) return;
     this.releasedFaults = usage.pageFaults;
     if (!this.isSmall()) return;
     this.become('idle');
-    if (this.secondsUntilCollection === 0) this.collectGarbage();
+    if (this.secondsUntilCollection === 0 && !this.isHeapTight) this.collectGarbage();
     this.deps.allocator?.trim();
+    // Releasing memory is not load.
+    this.usage = this.deps.usage();
   }
 
   private become(activity: Activity): void {
@@ -92,8 +100,9 @@ export class IdleMemory {
     const bytes = this.deps.heapBytes();
     this.collectedBytes = Math.min(this.collectedBytes, bytes);
     if (bytes > HEAP_BYTES_MAX || bytes - this.collectedBytes < GARBAGE_BYTES_MIN) return;
+    this.deps.setHeapGrowth('idle');
     this.deps.collect();
-    this.secondsUntilCollection = COLLECTION_GAP_SECONDS;
+    this.isHeapTight = true;
     this.collectedBytes = this.deps.heapBytes();
   }
 }
@@ -102,6 +111,7 @@ export function startIdleMemory(collect: () => void): void {
   const memory = new IdleMemory({
     allocator: openAllocator(process.env),
     collect,
+    setHeapGrowth,
     usage: () => {
       const { userCPUTime, systemCPUTime, minorPageFault } = process.resourceUsage();
       return {

@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { inlineMore, setImporting, setUpV8 } from './v8-settings';
+import { inlineMore, setHeapGrowth, setImporting, setUpV8 } from './v8-settings';
 
 const appliedFlags: string[] = [];
 jest.mock('node:v8', () => ({ setFlagsFromString: (flag: string) => appliedFlags.push(flag) }));
@@ -52,4 +52,35 @@ test('the flags keep the young generation small when set at run time, except dur
   expect(bytes(...appliedFlags)).toBeGreaterThan(8 * 1024 * 1024);
   setImporting(false);
   expect(bytes(...appliedFlags)).toBeLessThanOrEqual(4 * 1024 * 1024);
+});
+
+/** A script that applies the flags, collects, slowly discards 100 MB of old objects, and prints the heap's largest growth. */
+const HEAP_GROWTH_BYTES = `
+  const v8 = require('node:v8');
+  for (const flag of process.argv.slice(1)) v8.setFlagsFromString(flag);
+  const kept = Array.from({ length: 200000 }, (_, n) => ({ n, list: [n] }));
+  gc();
+  const used = () => v8.getHeapStatistics().used_heap_size;
+  const before = used();
+  let most = before;
+  (async () => {
+    for (let n = 0; n < 1e6; n += 1) {
+      kept[n % kept.length] = { n, list: [n] };
+      if (n % 200 > 0) continue;
+      most = Math.max(most, used());
+      // V8 marks the heap in tasks of the event loop.
+      await new Promise(setImmediate);
+    }
+    process.stdout.write(String(most - before));
+  })();
+`;
+
+test('with the idle setting, V8 collects by itself long before the heap has grown as it may under load', () => {
+  const growth = (activity: 'idle' | 'busy'): number => {
+    setHeapGrowth(activity);
+    return Number(node('--expose-gc', '--single-threaded', '--eval', HEAP_GROWTH_BYTES, '--', ...appliedFlags).stdout);
+  };
+  const idle = growth('idle');
+  expect(idle).toBeGreaterThan(0);
+  expect(idle).toBeLessThan(growth('busy') / 2);
 });

@@ -1,4 +1,5 @@
 import { setFlagsFromString } from 'node:v8';
+import type { Activity } from './allocator';
 
 /**
  * Heap growth allowed between major garbage collections, in percent. V8 counts buffer memory toward this growth. The object heap is small
@@ -7,6 +8,8 @@ import { setFlagsFromString } from 'node:v8';
  * "Garbage collection".
  */
 const HEAP_GROWTH_PERCENT = 300;
+/** Heap growth allowed without load, in percent. V8 allows at least about 8 MiB. See DESIGN.md, "Idle memory". */
+const IDLE_HEAP_GROWTH_PERCENT = 10;
 
 /**
  * Keeps V8's young generation at its initial 2 MiB instead of letting it grow to 48 MiB. Few objects outlive one event loop iteration, so a
@@ -37,8 +40,13 @@ const phase = { isReady: false, isImporting: false, streams: 0 };
  * (`--max-old-space-size`).
  */
 export function setUpV8(): void {
-  setFlagsFromString(`--heap-growing-percent=${HEAP_GROWTH_PERCENT}`);
+  setHeapGrowth('busy');
   applyFlags();
+}
+
+/** Takes effect at the next major collection, in which V8 computes the threshold for the one after it. */
+export function setHeapGrowth(activity: Activity): void {
+  setFlagsFromString(`--heap-growing-percent=${activity === 'busy' ? HEAP_GROWTH_PERCENT : IDLE_HEAP_GROWTH_PERCENT}`);
 }
 
 /**
