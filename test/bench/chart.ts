@@ -51,8 +51,8 @@ function drawFailures(page: Page, rows: readonly Row[]): void {
   const marks = rows
     .filter(({ metric, target }) => metric.startsWith(KILLED) && target === rows[0]?.target)
     .map(({ metric, median }) => ({ x: median, label: metric.slice(KILLED.length) }));
-  page.heading('Operations per second while servers are killed (vertical lines), and restarted halfway to the next kill');
-  page.lines({ lines: linesOf(rows.filter(isTimeline), secondOf), tick: 10, suffix: ' s', marks });
+  page.heading('Operations per second while servers are killed (vertical lines), and restarted');
+  page.lines({ lines: linesOf(rows.filter(isTimeline), secondOf), tick: 20, suffix: ' s', marks });
 }
 
 function drawMetrics(page: Page, suite: string, rows: readonly Row[]): void {

@@ -1,4 +1,4 @@
-/** Rewrites the tables of docs/benchmarks.md and the README's chart from test/bench/results.json. */
+/** Rewrites the tables of docs/benchmarks.md and the charts from the results in test/bench. */
 import { writeFileSync } from 'node:fs';
 import { generatedFiles } from './generated-files';
 

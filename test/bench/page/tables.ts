@@ -17,9 +17,54 @@ interface TableSpec {
 const column = (title: string, target: string, metric: string): Column => ({ title, target, metric });
 const systems = (metric: string, ...names: readonly string[]): Column[] => names.map((name) => column(name, name.toLowerCase(), metric));
 const over = (name: string, metric: string): Column => column(`Grove / ${name}`, 'grove', `${metric} / ${name.toLowerCase()}`);
+const ratio = (title: string, metric: string): Column => column(title, 'grove', `${metric} / zookeeper`);
+const pair = (title: string, metric: string): Column[] =>
+  systems(metric, 'Grove', 'ZooKeeper').map((one) => ({ ...one, title: `${title}, ${one.title}` }));
+const percentiles = (operation: string): Column[] => [
+  ...pair('p50', `${operation} p50`),
+  ...pair('p99', `${operation} p99`),
+  ratio('p99, Grove / ZooKeeper', `${operation} p99`),
+];
+
+/** Returns the name under which the tables find a suite's results on the oldest supported Node.js. */
+export const onOldestNode = (suite: string): string => `${suite} on the oldest Node.js`;
 
 /** The generated tables of docs/benchmarks.md, by the name in their marker. */
 const TABLES: Readonly<Record<string, TableSpec>> = {
+  'everyday-reads': { suite: 'everyday', columns: percentiles('read') },
+  'everyday-writes': { suite: 'everyday', columns: percentiles('write') },
+  'everyday-recipes': { suite: 'everyday', only: 'min', columns: [...pair('Watch', 'watch p50'), ...pair('Lock', 'lock p50')] },
+  'everyday-cost': {
+    suite: 'everyday',
+    columns: [
+      ...pair('CPU', 'cpu of all servers'),
+      ratio('CPU, Grove / ZooKeeper', 'cpu of all servers'),
+      ...pair('Memory', 'memory per server'),
+    ],
+  },
+  'everyday-oldest': {
+    suite: onOldestNode('everyday'),
+    columns: [
+      ratio('Read p99', 'read p99'),
+      ratio('Write p50', 'write p50'),
+      ratio('Write p99', 'write p99'),
+      ratio('CPU', 'cpu of all servers'),
+      column('Memory, Grove', 'grove', 'memory per server'),
+    ],
+  },
+  'latency-oldest': {
+    suite: onOldestNode('throughput'),
+    columns: [...systems('latency p50', 'Grove', 'ZooKeeper'), over('ZooKeeper', 'latency p50')],
+  },
+  'cpu-per-read': {
+    suite: 'mix',
+    only: 'at the',
+    columns: [...systems('server cpu', 'Grove', 'ZooKeeper'), over('ZooKeeper', 'server cpu')],
+  },
+  failures: {
+    suite: 'failures',
+    columns: [...pair('Median second', 'median second'), ...pair('Longest gap', 'longest time without a response')],
+  },
   throughput: {
     suite: 'throughput',
     only: '30x100',
