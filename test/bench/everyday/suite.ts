@@ -60,7 +60,10 @@ function selectedPairs({ only, targets, log }: SuiteContext): Pair[] {
     .flatMap((system) =>
       libraries.filter(({ name }) => name !== TYPESCRIPT || system !== 'zookeeper').map((library) => ({ library, system })),
     );
-  if (pairs.length === 0) throw new RangeError(`no installed client's name contains "${only}", or it does not support the targets`);
+  if (pairs.length === 0)
+    throw new RangeError(
+      `--only "${only}" selects no installed client for these targets; the clients are TypeScript, go-zookeeper and Java`,
+    );
   return pairs;
 }
 

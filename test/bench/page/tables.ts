@@ -20,11 +20,8 @@ const over = (name: string, metric: string): Column => column(`Grove / ${name}`,
 const ratio = (title: string, metric: string): Column => column(title, 'grove', `${metric} / zookeeper`);
 const pair = (title: string, metric: string): Column[] =>
   systems(metric, 'Grove', 'ZooKeeper').map((one) => ({ ...one, title: `${title}, ${one.title}` }));
-const percentiles = (operation: string): Column[] => [
-  ...pair('p50', `${operation} p50`),
-  ...pair('p99', `${operation} p99`),
-  ratio('p99, Grove / ZooKeeper', `${operation} p99`),
-];
+const compared = (title: string, metric: string): Column[] => [...pair(title, metric), ratio(`${title}, Grove / ZooKeeper`, metric)];
+const percentiles = (operation: string): Column[] => [...compared('p50', `${operation} p50`), ...compared('p99', `${operation} p99`)];
 
 /** Returns the name under which the tables find a suite's results on the oldest supported Node.js. */
 export const onOldestNode = (suite: string): string => `${suite} on the oldest Node.js`;
@@ -33,14 +30,10 @@ export const onOldestNode = (suite: string): string => `${suite} on the oldest N
 const TABLES: Readonly<Record<string, TableSpec>> = {
   'everyday-reads': { suite: 'everyday', columns: percentiles('read') },
   'everyday-writes': { suite: 'everyday', columns: percentiles('write') },
-  'everyday-recipes': { suite: 'everyday', only: 'min', columns: [...pair('Watch', 'watch p50'), ...pair('Lock', 'lock p50')] },
+  'everyday-recipes': { suite: 'everyday', only: 'min', columns: [...compared('Watch', 'watch p50'), ...compared('Lock', 'lock p50')] },
   'everyday-cost': {
     suite: 'everyday',
-    columns: [
-      ...pair('CPU', 'cpu of all servers'),
-      ratio('CPU, Grove / ZooKeeper', 'cpu of all servers'),
-      ...pair('Memory', 'memory per server'),
-    ],
+    columns: [...compared('CPU', 'cpu of all servers'), ...pair('Memory', 'memory per server')],
   },
   'everyday-oldest': {
     suite: onOldestNode('everyday'),
@@ -63,7 +56,7 @@ const TABLES: Readonly<Record<string, TableSpec>> = {
   },
   failures: {
     suite: 'failures',
-    columns: [...pair('Median second', 'median second'), ...pair('Longest gap', 'longest time without a response')],
+    columns: [...pair('Median rate', 'median second'), ...pair('Longest gap', 'longest time without a response')],
   },
   throughput: {
     suite: 'throughput',
