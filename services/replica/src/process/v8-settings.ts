@@ -8,7 +8,7 @@ import type { Activity } from './allocator';
  * "Garbage collection".
  */
 const HEAP_GROWTH_PERCENT = 300;
-/** Heap growth allowed without load, in percent. V8 allows at least about 8 MiB. See DESIGN.md, "Idle memory". */
+/** Heap growth allowed without load, in percent. V8 always allows a few MiB. See DESIGN.md, "Idle memory". */
 const IDLE_HEAP_GROWTH_PERCENT = 10;
 
 /**
