@@ -45,7 +45,8 @@ const NEW_SPACE_BYTES = `
 `;
 
 test('the flags keep the young generation small when set at run time, except during an import', () => {
-  const bytes = (...flags: string[]): number => Number(node('--eval', NEW_SPACE_BYTES, '--', ...flags).stdout);
+  // During incremental marking, V8 lets the young generation exceed its limit until the marking ends.
+  const bytes = (...flags: string[]): number => Number(node('--no-incremental-marking', '--eval', NEW_SPACE_BYTES, '--', ...flags).stdout);
   expect(bytes()).toBeGreaterThan(8 * 1024 * 1024);
   expect(bytes(...appliedFlags)).toBeLessThanOrEqual(4 * 1024 * 1024);
   setImporting(true);
