@@ -122,6 +122,11 @@ test('the first finding names a wrong port or TLS setting', () => {
   expect(first).toMatchObject({ name: 'nobody-answers', problem: 'no replica responds at h9:7410 (the replica requires TLS)' });
 });
 
+test('names a replica whose version does not support the feature level of the cluster', () => {
+  const older = responding(2, { version: '0.1.0', featureLevel: 0, examination: { featureLevelSupported: 1 } });
+  expect(found([responding(1), older, responding(3)])).toEqual(['warning level-unsupported 2']);
+});
+
 test('reports too few voters and a feature level that can be raised', () => {
   const two = { members: members(2), inStep: [2] };
   expect(found([responding(1, { examination: two }), responding(2, { examination: two })])).toEqual(['warning no-spare']);

@@ -266,6 +266,18 @@ function* clockSkew({ probed }: ClusterOverview): Iterable<ClusterFinding> {
 
 function* versions({ probed, leader }: ClusterOverview): Iterable<ClusterFinding> {
   const responding = probed.filter(isResponding);
+  const level = Math.max(...responding.map(({ status }) => status.featureLevel));
+  const tooOld = responding.filter(({ examination }) => examination !== null && examination.featureLevelSupported < level);
+  if (tooOld.length > 0) {
+    yield {
+      severity: 'warning',
+      name: 'level-unsupported',
+      problem: `the version of Grove on ${numbersOf(tooOld)} does not support the cluster's feature level ${level}, so it cannot catch up`,
+      remedy: 'install the version that the other replicas run; the feature level cannot be lowered',
+      replicas: tooOld.map(({ status }) => status.replica),
+    };
+    return;
+  }
   const known = [...new Set(responding.map(({ status }) => status.version))];
   if (known.length > 1) {
     const each = known.map((version) => `${version} on ${numbersOf(responding.filter(({ status }) => status.version === version))}`);
@@ -278,7 +290,6 @@ function* versions({ probed, leader }: ClusterOverview): Iterable<ClusterFinding
     };
     return;
   }
-  const level = Math.max(...responding.map(({ status }) => status.featureLevel));
   const supported = Math.min(...responding.map(({ examination, status }) => examination?.featureLevelSupported ?? status.featureLevel));
   // Raising the level needs a leader, and a cluster that is not bootstrapped yet has no level.
   if (leader === 0 || supported <= level) return;
