@@ -7,6 +7,9 @@ import { LASTING_OUTAGE_MS, explainNoLeader } from './lost-quorum';
 /** Clock skew that triggers a warning. Znode timestamps and certificate expiry depend on wall clocks; sessions and elections do not. */
 const CLOCK_SKEW_WARNING_MS = 2_000;
 
+/** Findings that expect the replica to catch up or the upgrade to proceed. Neither happens if its version is too old for the cluster. */
+const TRANSIENT_FINDINGS = ['catching-up', 'replica-behind', 'versions-mixed'];
+
 const order = ['problem', 'warning', 'note'];
 
 /**
@@ -14,7 +17,12 @@ const order = ['problem', 'warning', 'note'];
  * results of checks that compare replicas.
  */
 export function diagnoseCluster(cluster: ClusterOverview): readonly ClusterFinding[] {
+  const unsupported = [...unsupportedLevel(cluster)];
+  const tooOld = unsupported.flatMap(({ replicas }) => replicas);
+  const isMisleading = ({ name, replicas }: ClusterFinding): boolean =>
+    tooOld.length > 0 && TRANSIENT_FINDINGS.includes(name) && replicas.every((replica) => tooOld.includes(replica));
   const found = [
+    ...unsupported,
     ...splitBrain(cluster),
     ...leadership(cluster),
     ...unreachableReplicas(cluster),
@@ -27,7 +35,9 @@ export function diagnoseCluster(cluster: ClusterOverview): readonly ClusterFindi
     ...versions(cluster),
     ...notExamined(cluster),
   ];
-  return found.sort((one, other) => order.indexOf(one.severity) - order.indexOf(other.severity));
+  return found
+    .filter((finding) => !isMisleading(finding))
+    .sort((one, other) => order.indexOf(one.severity) - order.indexOf(other.severity));
 }
 
 function majority({ members }: ClusterOverview): { voters: readonly ClusterMember[]; needed: number } {
@@ -264,20 +274,23 @@ function* clockSkew({ probed }: ClusterOverview): Iterable<ClusterFinding> {
   };
 }
 
-function* versions({ probed, leader }: ClusterOverview): Iterable<ClusterFinding> {
+function* unsupportedLevel({ probed }: ClusterOverview): Iterable<ClusterFinding> {
   const responding = probed.filter(isResponding);
   const level = Math.max(...responding.map(({ status }) => status.featureLevel));
-  const tooOld = responding.filter(({ examination }) => examination !== null && examination.featureLevelSupported < level);
-  if (tooOld.length > 0) {
+  for (const { status, examination } of responding) {
+    if (examination === null || examination.featureLevelSupported >= level) continue;
     yield {
       severity: 'warning',
       name: 'level-unsupported',
-      problem: `the version of Grove on ${numbersOf(tooOld)} does not support the cluster's feature level ${level}, so it cannot catch up`,
+      problem: `this replica cannot catch up: its version ${status.version} supports feature levels up to ${examination.featureLevelSupported}, but the cluster is at level ${level}`,
       remedy: 'install the version that the other replicas run; the feature level cannot be lowered',
-      replicas: tooOld.map(({ status }) => status.replica),
+      replicas: [status.replica],
     };
-    return;
   }
+}
+
+function* versions({ probed, leader }: ClusterOverview): Iterable<ClusterFinding> {
+  const responding = probed.filter(isResponding);
   const known = [...new Set(responding.map(({ status }) => status.version))];
   if (known.length > 1) {
     const each = known.map((version) => `${version} on ${numbersOf(responding.filter(({ status }) => status.version === version))}`);
@@ -290,6 +303,7 @@ function* versions({ probed, leader }: ClusterOverview): Iterable<ClusterFinding
     };
     return;
   }
+  const level = Math.max(...responding.map(({ status }) => status.featureLevel));
   const supported = Math.min(...responding.map(({ examination, status }) => examination?.featureLevelSupported ?? status.featureLevel));
   // Raising the level needs a leader, and a cluster that is not bootstrapped yet has no level.
   if (leader === 0 || supported <= level) return;
