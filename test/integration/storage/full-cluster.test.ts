@@ -1,7 +1,7 @@
 import { missingWrites, WriteLoad } from '../../cluster/acknowledged-writes';
 import { GroveCluster, type ReplicaStatus } from '../../cluster/grove-cluster';
 import { SmallVolumes } from '../../cluster/small-volumes';
-import { UnaryClient } from '../../cluster/unary-client';
+import { CallError, UnaryClient } from '../../cluster/unary-client';
 import { until } from '../../cluster/until';
 
 const MIB = 1024 * 1024;
@@ -12,6 +12,16 @@ type RejectionCause = 'refusedForMemory' | 'refusedForDisk';
 
 async function isRefused(cluster: GroveCluster, cause: RejectionCause): Promise<readonly boolean[]> {
   return (await Promise.all(cluster.ids.map((id) => cluster.status(id)))).map((status: ReplicaStatus) => status[cause]);
+}
+
+async function isThrottled(write: Promise<unknown>): Promise<boolean> {
+  try {
+    await write;
+    return false;
+  } catch (error) {
+    if (error instanceof CallError && error.reason === 'THROTTLEDOP') return true;
+    throw error;
+  }
 }
 
 /**
@@ -27,8 +37,12 @@ async function expectFillAndRecovery(cluster: GroveCluster, cause: RejectionCaus
   await client.create('/load');
   const load = new WriteLoad({ endpoints: cluster.endpoints(), closed: cluster.closed, root: '/load', workers: 12, dataBytes });
   await until('every replica rejects writes', FILLED_MS, async () => (await isRefused(cluster, cause)).every((refused) => refused));
+  // A replica that is short of disk space compacts its log, and then accepts writes until the load has used up what that freed.
+  let probes = 0;
+  for (const each of clients) {
+    await until('the replica rejects even an empty znode', FILLED_MS, () => isThrottled(each.create(`/more-${probes++}`)));
+  }
   await load.stop();
-  for (const each of clients) await expect(each.create('/more')).rejects.toMatchObject({ reason: 'THROTTLEDOP' });
   for (const id of cluster.ids) expect(await missingWrites(cluster.endpoint(id), load.acknowledged)).toEqual([]);
 
   const paths = [...load.acknowledged.keys()];
