@@ -123,7 +123,7 @@ test('the first finding names a wrong port or TLS setting', () => {
 });
 
 test('names a version that does not support the feature level as the only reason why its replica is behind', () => {
-  const catchingUp = { severity: 'warning', name: 'catching-up', problem: 'behind', remedy: 'wait' } as const;
+  const catchingUp = { severity: 'warning', name: 'catching-up', problem: 'behind', remedy: 'wait', ofCluster: false } as const;
   const older = responding(2, { version: '0.1.0', featureLevel: 0, examination: { featureLevelSupported: 1, findings: [catchingUp] } });
   const behind = [2, 3].map((replica) => ({ replica, entries: 7 }));
   expect(found([responding(1), older, responding(3)], behind)).toEqual(['warning level-unsupported 2', 'warning replica-behind 3']);
