@@ -90,6 +90,20 @@ test('a preferred replica that is not a voter is reported once', () => {
   ]);
 });
 
+test('a replica without a leader reports no preferred replica as a non-voter, because its membership may be outdated', () => {
+  const { cluster } = preferring(() => []);
+  const replica = cluster.replica(1);
+  const warnings = (): string[] => replica.logLines.filter((line) => line.includes('--preferred-leaders'));
+  for (const each of cluster.replicas) each.crash();
+  replica.overrides = { preferredLeaders: [4] };
+  replica.start();
+  cluster.clock.run(5_000);
+  expect(warnings()).toEqual([]);
+  cluster.replica(2).start();
+  cluster.clock.run(5_000);
+  expect(warnings()).toHaveLength(1);
+});
+
 test('leadership skips the second choice if the first becomes stable just after it', () => {
   const { cluster, first, best } = preferring((followers) => followers);
   cluster.replica(best).crash();

@@ -120,7 +120,7 @@ export class PeriodicTasks {
       context.sessions.endUnread();
       context.fairness.dropUnused();
       if (context.leader.isReadyLeader) this.noteAcknowledged();
-      if (context.leader.id !== 0) this.warnOfIgnoredPreferences();
+      if (context.leader.id !== null) this.warnOfIgnoredPreferences();
     }
     context.membership.poll();
     if (context.addresses.hasExpiredGrace(nowMs)) context.live.connectPeers();
