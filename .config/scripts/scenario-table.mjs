@@ -1,6 +1,6 @@
 /**
- * Fills in the last column of the scenario table in test/README.md. For each scenario, the column lists the files that have a test with the
- * scenario's number in its name. `npm run fix` writes the column, and `npm run verify` checks it.
+ * Fills in the last column of the scenario table in test/README.md. For each scenario, the column lists the files that have a test whose name
+ * starts with the scenario's number. `npm run fix` writes the column, and `npm run verify` checks it.
  */
 import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -9,6 +9,8 @@ import { repositoryRoot } from './setup.mjs';
 
 const page = 'test/README.md';
 const testFile = /[.]test[.]ts$|[.]py$/;
+/** The labels at the start of a string literal, as in `'P5 S01 S02 a power loss…'`. A scenario has two digits, so Amazon S3 is none. */
+const leadingLabels = /['"`]((?:(?:P\d{1,2}|S\d\d)\b[ ,:]*)+)/g;
 const row = /^\| (\d+) \| (.*?) \| .* \|$/;
 
 /** Returns a map from each scenario number to the files that test that scenario. */
@@ -25,9 +27,8 @@ function filesByScenario() {
     } catch {
       continue; // Skip a file that has been deleted but is still in git's index.
     }
-    // Match only string literals: a number in a comment is not a test name.
-    for (const [, quoted] of text.matchAll(/['"`]((?:[^'"`\n]*[ (])?S\d{1,2}\b[^'"`\n]*)/g)) {
-      for (const [, number] of quoted.matchAll(/\bS(\d{1,2})\b/g)) {
+    for (const [, labels] of text.matchAll(leadingLabels)) {
+      for (const [, number] of labels.matchAll(/S(\d\d)/g)) {
         const scenario = Number(number);
         scenarioFiles.set(scenario, new Set([...(scenarioFiles.get(scenario) ?? []), file]));
       }

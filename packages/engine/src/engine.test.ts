@@ -375,7 +375,7 @@ describe('a cluster of engines', () => {
     }
   });
 
-  test('S4, S5: a replica that was down while the log was compacted catches up from a snapshot', () => {
+  test('S04 S05 a replica that was down while the log was compacted catches up from a snapshot', () => {
     const testCluster = cluster(3, { snapshotEveryEntries: 300, logKeepEntries: 50 });
     const down = followerOf(testCluster);
     testCluster.replica(down).crash();
