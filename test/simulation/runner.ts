@@ -27,7 +27,7 @@ const WORKER_NODE_ARGS = [
 ];
 
 /** A process that runs the seeds of one scenario, one at a time. */
-class Worker {
+export class Worker {
   hasExited = false;
   private readonly process: ChildProcess;
   /** Resolves to the exit code or signal. Rejects if the process cannot be started. */
@@ -61,6 +61,15 @@ class Worker {
       // A send fails only if the process has exited.
       this.process.send({ seed, planted, isTraced: false } satisfies SeedTask, () => undefined);
     });
+  }
+
+  /** Runs up to `count` seeds with a planted fault, and returns the first violation. */
+  async find(fault: string, from: number, count: number): Promise<FoundViolation | undefined> {
+    for (const seed of seedRange(from, count)) {
+      const [violation] = (await this.run(seed, fault)).violations;
+      if (violation !== undefined) return { seed, ...violation };
+    }
+    return undefined;
   }
 
   async close(): Promise<void> {
@@ -103,11 +112,7 @@ export async function runSeeds(scenario: ScenarioName, seeds: Iterable<number>, 
   return summary;
 }
 
-/**
- * Searches up to `count` seeds for each planted fault, from the seed given for it, and returns the first violation of each fault that is
- * found. All faults share one worker, because a new worker needs longer to compile a scenario than to run a seed. The scenario's faults
- * must therefore be removable, which those of `cluster`, `timeliness` and `lock` are not.
- */
+/** Searches up to `count` seeds for each planted fault, from the seed given for it. Returns the first violation of each fault found. */
 export async function findFaults(
   scenario: ScenarioName,
   firstSeeds: Readonly<Record<string, number>>,
@@ -116,12 +121,8 @@ export async function findFaults(
   const found: Record<string, FoundViolation> = {};
   const worker = new Worker(scenario);
   for (const [fault, from] of Object.entries(firstSeeds)) {
-    for (const seed of seedRange(from, count)) {
-      const [violation] = (await worker.run(seed, fault)).violations;
-      if (violation === undefined) continue;
-      found[fault] = { seed, ...violation };
-      break;
-    }
+    const violation = await worker.find(fault, from, count);
+    if (violation !== undefined) found[fault] = violation;
   }
   await worker.close();
   return found;

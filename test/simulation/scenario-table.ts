@@ -1,4 +1,5 @@
 import { CLUSTER_LABELS, CLUSTER_REQUIRED } from './cluster-counts';
+import { faultSwitch } from './planted/fault-switch';
 import type { Finding, Scenario, ScenarioEntry, SeedOutcome, SeedReport, SeedTask } from './scenario';
 import type { Trace } from './trace';
 import { ViolationError, type Violation } from './violation';
@@ -78,10 +79,11 @@ async function loadCluster(): Promise<Scenario> {
   const { PLANTED_FAULTS } = await import('./plan.js');
   const { plant } = await import('./planted/planted-faults.js');
   const { runSeed } = await import('./simulation.js');
+  const switchTo = faultSwitch(PLANTED_FAULTS, plant);
   return {
     faults: PLANTED_FAULTS,
     run: async ({ seed, planted, isTraced }) => {
-      const result = runSeed(seed, { planted: plantPermanently(PLANTED_FAULTS, planted, plant), trace: isTraced });
+      const result = runSeed(seed, { planted: switchTo(planted), trace: isTraced });
       const names = [...(Object.keys(CLUSTER_LABELS) as (keyof typeof CLUSTER_LABELS)[]), 'simulatedMs'] as const;
       const stats = Object.fromEntries(names.map((name) => [name, result[name]]));
       const hasLockRun = seed % LOCK_RUN_EVERY === 0 && planted === null && !isTraced && result.violation === null;
@@ -95,10 +97,11 @@ async function loadTimeliness(): Promise<Scenario> {
   const { PLANTED_FAULTS } = await import('./plan.js');
   const { plant } = await import('./planted/planted-faults.js');
   const { runTimeliness } = await import('./timeliness/timeliness-run.js');
+  const switchTo = faultSwitch(PLANTED_FAULTS, plant);
   return {
     faults: PLANTED_FAULTS,
     run: ({ seed, planted, isTraced }) => {
-      plantPermanently(PLANTED_FAULTS, planted, plant);
+      switchTo(planted);
       const { violation, trace, ...stats } = runTimeliness(seed, isTraced);
       return { violations: findingsOf(violation), stats, trace };
     },
@@ -109,10 +112,11 @@ async function loadLock(): Promise<Scenario> {
   const { plantRenewalFault } = await import('../locks/plant-renewal-fault.js');
   const { LockRun } = await import('./scenarios/lock-run.js');
   const faults = ['deleted-lock-renewed'];
+  const switchTo = faultSwitch(faults, plantRenewalFault);
   return {
     faults,
     run: ({ seed, planted, isTraced }) => {
-      plantPermanently(faults, planted, plantRenewalFault);
+      switchTo(planted);
       return completeLockRun(new LockRun(seed, isTraced));
     },
   };
@@ -158,12 +162,13 @@ async function loadHistory(): Promise<Scenario> {
   const { observeRecorders } = await import('./scenarios/history-replica.js');
   const { HistoryRun } = await import('./scenarios/history-run.js');
   observeRecorders();
+  const switchTo = faultSwitch(PLANTED_HISTORY_FAULTS, plantHistoryFault);
   return {
     faults: PLANTED_HISTORY_FAULTS,
     run: async ({ seed, planted, isTraced }) => {
-      const remove = planted === null ? undefined : plantHistoryFault(planted);
+      switchTo(planted);
       const run = new HistoryRun(seed, isTraced);
-      const report = await complete(run).finally(remove);
+      const report = await complete(run);
       const violations = report.violations.map((each) => ({ ...each, message: `at ${Math.round(run.nowMs)} ms: ${each.message}` }));
       return { ...report, violations };
     },
@@ -216,20 +221,4 @@ function findingOf(error: unknown): Finding {
 
 function findingsOf(violation: Violation | null): Finding[] {
   return violation === null ? [] : [{ invariant: violation.invariant, message: `at ${violation.atMs} ms: ${violation.message}` }];
-}
-
-let permanentFault: string | null = null;
-
-/** Plants a fault that cannot be removed, unless it is already planted. All later seeds of this process must have the same fault. */
-function plantPermanently<Fault extends string>(
-  faults: readonly Fault[],
-  name: string | null,
-  plant: (fault: Fault) => void,
-): Fault | null {
-  const fault = faults.find((each) => each === name) ?? null;
-  if (fault === permanentFault) return fault;
-  if (fault === null || permanentFault !== null) throw new Error(`the planted fault ${permanentFault} cannot be removed`);
-  plant(fault);
-  permanentFault = fault;
-  return fault;
 }

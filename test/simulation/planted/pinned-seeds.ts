@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { PLANTED_FAULTS, type PlantedFault } from '../plan';
-import { runSeeds, seedRange } from '../runner';
+import { Worker } from '../runner';
 
 /** Each planted fault must be detected within this many seeds. */
 export const SEEDS_FOR_A_FAULT = 360;
@@ -21,17 +21,19 @@ export async function pinSeeds(sourceDirectory: string, faults: readonly Planted
   const waiting = [...faults];
   let areAllFound = true;
   const work = async (): Promise<void> => {
+    const worker = new Worker('cluster');
     for (let planted = waiting.shift(); planted !== undefined; planted = waiting.shift()) {
-      const [violation] = (await runSeeds('cluster', seedRange(1, SEEDS_FOR_A_FAULT), { planted, stopAtFirstViolation: true })).violations;
+      const violation = await worker.find(planted, 1, SEEDS_FOR_A_FAULT);
       const found =
         violation === undefined ? `not detected in ${SEEDS_FOR_A_FAULT} seeds` : `seed ${violation.seed} (${violation.invariant})`;
       console.log(`${planted}: ${found}`);
       if (violation === undefined || violation.invariant === 'exception') areAllFound = false;
-      else if ((await runSeeds('cluster', [violation.seed])).violations.length > 0) {
+      else if ((await worker.run(violation.seed, null)).violations.length > 0) {
         console.log(`${planted}: seed ${violation.seed} also has a violation without the planted fault; fix that first`);
         areAllFound = false;
       } else pinned[planted] = violation.seed;
     }
+    await worker.close();
   };
   await Promise.all(Array.from({ length: jobs }, work));
   writeFileSync(fileIn(sourceDirectory), `${JSON.stringify(pinned, [...PLANTED_FAULTS], 2)}\n`);

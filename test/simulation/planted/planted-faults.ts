@@ -60,8 +60,8 @@ import {
 import type { EngineFactory } from '../environment/simulated-replica';
 
 /**
- * Inserts a deliberate bug, to verify that the simulation detects it. The product has no test hooks, so each bug is patched in from outside
- * and lasts until the process exits. Three bugs are not patches: `fsync-skipped` and `journal-write-lost` are options of the simulated disk
+ * Inserts a deliberate bug, to verify that the simulation detects it. The product has no test hooks, so each bug is patched in from outside,
+ * and fault-switch.ts removes it. Three bugs are not patches: `fsync-skipped` and `journal-write-lost` are options of the simulated disk
  * (see DiskPlan), and `answer-before-apply` is an engine subclass.
  */
 export function plant(fault: PlantedFault): void {

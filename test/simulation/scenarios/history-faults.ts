@@ -6,9 +6,7 @@ import { Tree } from '@grove/tree';
 
 const store = FileHistoryStore.prototype;
 
-const PROTOTYPES = [FileHistoryStore, FileQueue, HistoryFiles, Moments, Tree].map(({ prototype }) => prototype);
-
-/** Deliberate bugs that the history simulation must find. Each patches one of `PROTOTYPES`. */
+/** Deliberate bugs that the history simulation must find. */
 const PATCHES: Readonly<Record<string, () => void>> = {
   /** A snapshot completes, and the log is compacted, before the history is durable. */
   'history-not-synced': () => {
@@ -61,11 +59,6 @@ const PATCHES: Readonly<Record<string, () => void>> = {
 
 export const PLANTED_HISTORY_FAULTS = Object.keys(PATCHES);
 
-/** Plants a fault. Returns a function that removes it. */
-export function plantHistoryFault(name: string): () => void {
-  const originals = PROTOTYPES.map((prototype) => [prototype, Object.getOwnPropertyDescriptors(prototype)] as const);
+export function plantHistoryFault(name: string): void {
   PATCHES[name]?.();
-  return () => {
-    for (const [prototype, descriptors] of originals) Object.defineProperties(prototype, descriptors as PropertyDescriptorMap);
-  };
 }
