@@ -49,7 +49,8 @@ if ('missing' in found) process.stderr.write(`left out: the Python package; ${fo
     expect(readdirSync(join(directory, 'dist')).sort()).toEqual([wheel, `grovekeeper-${version}.tar.gz`]);
     const installed = install('from-wheel', join(directory, 'dist', wheel));
     expect(readdirSync(join(installed, 'grovekeeper'))).toContain('py.typed');
-    const output = run(python, ['-m', 'pytest', '-q', '-p', 'no:cacheprovider', join(PACKAGE, 'tests')], {
+    // The tests mostly wait, so three processes share them. Each has its own replica.
+    const output = run(python, ['-m', 'pytest', '-q', '-p', 'no:cacheprovider', '-n', '3', '--dist', 'worksteal', join(PACKAGE, 'tests')], {
       PYTHONPATH: installed,
       GROVE_COMMAND: join(repositoryRoot, 'services', 'cli', 'bin', 'grove.cjs'),
     });
