@@ -9,6 +9,9 @@ import fileName from './eslint-file-name.mjs';
 
 const { purePackages, pureClientFiles, impureGlobals } = createRequire(import.meta.url)('./pure-code.cjs');
 
+/** `npm run test:quick` names a project that has only the changed files. */
+const tsconfig = process.env.GROVE_LINT_TSCONFIG ?? '.config/tsconfig.everything.json';
+
 export default tseslint.config(
   { ignores: ['**/node_modules/**', '**/dist/**', '.grove/**', 'coverage/**', 'packages/wire/src/generated/**'] },
   {
@@ -20,7 +23,7 @@ export default tseslint.config(
   {
     files: ['**/*.ts', '**/*.tsx'],
     extends: [tseslint.configs.strictTypeChecked],
-    languageOptions: { parserOptions: { project: ['.config/tsconfig.everything.json'], tsconfigRootDir: `${import.meta.dirname}/..` } },
+    languageOptions: { parserOptions: { project: [tsconfig], tsconfigRootDir: `${import.meta.dirname}/..` } },
     rules: {
       '@typescript-eslint/consistent-type-imports': ['error', { fixStyle: 'separate-type-imports' }],
       '@typescript-eslint/no-non-null-assertion': 'error',

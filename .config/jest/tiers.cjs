@@ -1,12 +1,18 @@
 /**
- * The test tiers. Each is one npm script, and runs its jest projects (jest.config.cjs) in sequence, with the given number of test files at
+ * The test tiers. Each is one npm script, and runs its jest projects (projects.cjs) in sequence, with the given number of test files at
  * a time. Tests that use sockets or disks often wait, so three files share two cores. Simulations start their own worker processes.
- * @type {Record<string, { script: string, runsOn: 'commit' | 'schedule', workers: Record<string, number> }>}
+ * `isOnShippedNode` selects the Node.js of the archives and the image, instead of the one that runs npm.
+ * @type {Record<string, { script: string, runsOn: 'commit' | 'schedule', isOnShippedNode?: boolean, workers: Record<string, number> }>}
  */
 exports.tiers = {
   basic: { script: 'test', runsOn: 'commit', workers: { unit: 3, smoke: 2 } },
-  extended: { script: 'test:extended', runsOn: 'commit', workers: { simulation: 1, thorough: 2, cluster: 3, planted: 1, load: 1 } },
-  long: { script: 'test:long', runsOn: 'schedule', workers: { long: 1 } },
+  extended: {
+    script: 'test:extended',
+    runsOn: 'commit',
+    isOnShippedNode: true,
+    workers: { simulation: 1, thorough: 3, planted: 1, cluster: 3, load: 1 },
+  },
+  long: { script: 'test:long', runsOn: 'schedule', isOnShippedNode: true, workers: { long: 1 } },
   kubernetes: { script: 'test:kubernetes', runsOn: 'schedule', workers: { kubernetes: 1 } },
 };
 

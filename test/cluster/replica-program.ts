@@ -10,7 +10,7 @@ export const REPLICA_PROGRAM = join(repositoryRoot, 'services', 'replica', 'dist
 /** The unbundled entry point, for tests that replace a module. */
 export const REPLICA_MODULES = join(repositoryRoot, 'services', 'replica', 'dist', 'main.js');
 
-/** Extra Node.js arguments for replicas. The jest configuration sets them for tests with short-lived replicas. */
+/** Extra Node.js arguments for replicas. The jest configuration uses them to load code-cache.cjs. */
 export const REPLICA_NODE_ARGS = (globalThis as { replicaNodeArgs?: readonly string[] }).replicaNodeArgs ?? [];
 
 const REMEDY = 'run `node .config/scripts/setup.mjs`';

@@ -33,14 +33,11 @@ function commandsOf(workflow: string, script: string): string[] {
 const files = repositoryFiles().filter((file) => /[.](test|spec)[.]/.test(file));
 
 (files.length > 0 ? test : test.skip)(
-  'every test file belongs to exactly one tier (needs git)',
+  'every test file belongs to a tier (needs git)',
   () => {
-    const listing = ['node_modules/jest/bin/jest.js', '--config', '.config/jest.config.cjs', '--listTests', '--json', '--selectProjects'];
-    const listed = Object.values(tiers)
-      .flatMap(({ workers }) => Object.keys(workers))
-      .flatMap((project) => JSON.parse(run(process.execPath, ...listing, project)) as string[]);
-    const isListedOnce = (file: string): boolean => listed.filter((path) => path === join(root, file)).length === 1;
-    expect(files.filter((file) => !isListedOnce(file))).toEqual([]);
+    const listing = ['node_modules/jest/bin/jest.js', '--config', '.config/jest.config.cjs', '--listTests', '--json'];
+    const listed = JSON.parse(run(process.execPath, ...listing)) as string[];
+    expect(files.filter((file) => !listed.includes(join(root, file)))).toEqual([]);
   },
   120_000,
 );

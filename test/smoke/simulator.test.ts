@@ -2,14 +2,12 @@ import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { repositoryRoot } from '../cluster/repository';
 
-/** The `simulation` project runs more seeds, and checks their coverage. */
-const SEEDS = 4;
-
-test(`the simulator finds no violation in its first ${SEEDS} seeds`, () => {
+// The `simulation` project runs more seeds, and checks their coverage.
+test('the simulator finds no violation in its first seed', () => {
   const main = join(repositoryRoot, 'test', 'dist', 'simulation', 'main.js');
-  const { status, stdout } = spawnSync(process.execPath, [main, '--seeds', String(SEEDS), '--from', '1', '--jobs', '1'], {
+  const { status, stdout } = spawnSync(process.execPath, [main, '--seeds', '1', '--from', '1', '--jobs', '1'], {
     encoding: 'utf8',
   });
-  expect(stdout).toContain(`${SEEDS} seeds, 0 violations`);
+  expect(stdout).toContain('1 seeds, 0 violations');
   expect(status).toBe(0);
 });

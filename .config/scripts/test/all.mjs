@@ -7,7 +7,7 @@ const args = process.argv.slice(2);
 checkArguments('test:all');
 
 /** If `npm test` takes longer, the CPU is slow. A third cluster at a time would then starve the others, instead of using their idle time. */
-const SLOW_MACHINE_SECONDS = 240;
+const SLOW_MACHINE_SECONDS = 90;
 
 /**
  * Runs a step. The output of a background step is returned instead of printed, so that it does not interleave with that of other steps.
@@ -15,7 +15,8 @@ const SLOW_MACHINE_SECONDS = 240;
  * @param {boolean} isMachineSlow
  */
 async function run({ script, project, isBackground }, isMachineSlow) {
-  const selection = project === undefined ? [] : ['--project', project, ...(isMachineSlow ? ['--workers', '2'] : [])];
+  const selection =
+    project === undefined ? [] : ['--project', project, ...(isMachineSlow && project === 'cluster' ? ['--workers', '2'] : [])];
   const name = ['npm run', script, ...(project === undefined ? [] : ['--', ...selection]), ...(isBackground ? ['&'] : [])].join(' ');
   console.log(`══ ${name}`);
   const startedAt = performance.now();

@@ -6,7 +6,7 @@ import { repositoryRoot } from '../setup.mjs';
 /** @typedef {Record<string, number>} Durations Seconds, by the path of a test file relative to the repository. */
 
 const latestFile = '.grove/test-durations.json';
-/** The committed durations of slow files. They determine the order of the files, and which ones `test:quick` omits. */
+/** The committed durations of slow files. They determine the order of the files, and which unit tests `npm test` omits. */
 const recordedFile = '.config/jest/durations.json';
 const slowSeconds = 3;
 const printedMax = 10;
@@ -34,11 +34,6 @@ function update(file, durations, secondsMin) {
   // Another run may be reading the file.
   writeFileSync(`${path}.${process.pid}`, `${JSON.stringify(Object.fromEntries(entries), null, 2)}\n`);
   renameSync(`${path}.${process.pid}`, path);
-}
-
-/** @returns {string[]} */
-export function slowFiles() {
-  return Object.keys(read(recordedFile));
 }
 
 /**

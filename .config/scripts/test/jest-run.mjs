@@ -1,9 +1,10 @@
-/** Runs one jest project and interprets its results. */
+/** Runs test files with jest and interprets the results. */
 import { spawn } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join, relative } from 'node:path';
+import { delimiter, dirname, join, relative } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
+import { projectOf } from '../../jest/projects.cjs';
 import { repositoryRoot } from '../setup.mjs';
 import { tool } from '../tools.mjs';
 
@@ -15,26 +16,38 @@ const exitGraceMs = 30_000;
 /**
  * The Node.js arguments that start jest. Its workers inherit the V8 options: a large young generation, because tests allocate many
  * short-lived objects, and bytecode that survives from one test file to the next.
+ * @param {string} version
+ * @returns {string[]}
  */
-export const jestArguments = [
+const jestArguments = (version) => [
   ...['--max-semi-space-size=64', '--no-flush-bytecode', '--single-threaded-gc'],
-  // Optimized code is discarded with each file's sandbox, so optimize only very hot functions. Later versions do not have this option.
-  ...(process.versions.node.startsWith('20.') ? ['--interrupt-budget=500000'] : []),
+  // Most files discard their optimized code with their sandbox, so optimize only very hot functions. Later versions lack this option.
+  ...(version.startsWith('20.') ? ['--interrupt-budget=500000'] : []),
   ...[tool('jest', 'bin/jest.js'), '--config', '.config/jest.config.cjs', '--passWithNoTests'],
 ];
 
 /**
- * @param {string} project
- * @param {string[]} args
- * @param {AbortSignal} [signal]
+ * @typedef {object} RunOptions
+ * @property {number} workers The number of files that run at a time.
+ * @property {import('./node-versions.mjs').NodeRuntime} node Runs jest, and every Node.js program that a test starts.
+ * @property {string[]} [args] Further arguments for jest.
+ * @property {AbortSignal} [signal]
+ */
+
+/**
+ * @param {string[]} files Relative to the repository. There must be at least one.
+ * @param {RunOptions} options
  * @returns {Promise<ProjectResult>}
  */
-export async function runProject(project, args, signal) {
+export async function runFiles(files, options) {
+  const projects = [...new Set(files.map(projectOf))];
+  const project = projects.join(', ');
   const directory = mkdtempSync(join(tmpdir(), 'grove-test-'));
   process.once('exit', () => rmSync(directory, { recursive: true, force: true }));
   const resultFile = join(directory, 'results.json');
   const reporters = ['--reporters=default', '--reporters=<rootDir>/.config/jest/results-reporter.cjs'];
-  const { hung, status } = await runJest(['--selectProjects', project, ...reporters, ...args], resultFile, signal);
+  const selection = ['--selectProjects', ...projects, `--maxWorkers=${options.workers}`, '--runTestsByPath', ...files];
+  const { hung, status } = await runJest([...reporters, ...(options.args ?? []), ...selection], resultFile, options);
 
   /** @type {ProjectResult} */
   const result = { passed: 0, failures: [], skipped: [], durations: {} };
@@ -58,15 +71,15 @@ export async function runProject(project, args, signal) {
 /**
  * @param {string[]} args
  * @param {string} resultFile
- * @param {AbortSignal} [signal]
+ * @param {RunOptions} options
  * @returns {Promise<{ hung: boolean, status: number | string | null }>} `status` is the exit code or signal.
  */
-function runJest(args, resultFile, signal) {
+function runJest(args, resultFile, { node, signal }) {
   return new Promise((resolve) => {
-    const child = spawn(process.execPath, [...jestArguments, ...args], {
+    const child = spawn(node.program, [...jestArguments(node.version), ...args], {
       cwd: repositoryRoot,
       stdio: ['ignore', 2, 2],
-      env: { ...process.env, GROVE_TEST_RESULTS: resultFile },
+      env: { ...process.env, GROVE_TEST_RESULTS: resultFile, PATH: dirname(node.program) + delimiter + process.env.PATH },
       signal,
     });
     let hung = false;

@@ -1,13 +1,14 @@
 /** Runs one tier of tests (jest/tiers.cjs): `node main.mjs TIER [OPTION…] [PATTERN…]`. The last line is `N passed, M failed`. */
-import { spawnSync } from 'node:child_process';
-import { constants } from 'node:os';
-import { join } from 'node:path';
+import { isAbsolute, join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { projectOf, testFiles } from '../../jest/projects.cjs';
 import { tiers } from '../../jest/tiers.cjs';
 import { ensureAll, ensureInstalled, ensureNodeVersion, repositoryRoot, SetupError } from '../setup.mjs';
 import { reportDurations } from './durations.mjs';
-import { jestArguments, runProject } from './jest-run.mjs';
+import { runFiles } from './jest-run.mjs';
 import { withKubernetes } from './kubernetes-cluster.mjs';
+import { currentNode, installNode, nodeOrCurrent, shippedNode } from './node-versions.mjs';
+import { exitOnSignals } from './signals.mjs';
 import { finish } from './summary.mjs';
 
 const [tierName, ...args] = process.argv.slice(2);
@@ -20,6 +21,7 @@ const usage = `Usage: npm run ${tier.script} -- [OPTION...] [PATTERN...]
   --project NAME      run only this project: ${Object.keys(tier.workers).join(', ')}
   --shard N/COUNT     run one of COUNT equal shares of the files
   --workers N         run at most N files at a time
+  --node VERSION      run on this version of Node.js, such as ${shippedNode}, or \`current\`
   --no-skips          count a test that is skipped for lack of a tool as a failure
   --record-durations  update .config/jest/durations.json
   --keep              test:kubernetes only: reuse a running cluster and its images, and leave it running`;
@@ -29,26 +31,10 @@ const kubernetesArguments = [
   ...['--testSequencer', join(repositoryRoot, '.config', 'jest', 'name-order-sequencer.cjs'), '--testTimeout', String(15 * 60_000)],
 ];
 
-const interruption = new AbortController();
-
-/** Stops jest at a signal, which in turn stops the replicas of its tests. */
-function exitOnSignals() {
-  for (const name of ['SIGINT', 'SIGTERM']) {
-    process.once(name, () => {
-      interruption.abort();
-      process.exit(128 + constants.signals[name]);
-    });
-  }
-  // npm forwards a signal only to the shell that runs the script, and that shell exits without forwarding it.
-  const parent = process.ppid;
-  if (process.env.npm_lifecycle_event !== undefined)
-    setInterval(() => process.ppid === parent || process.kill(process.pid, 'SIGTERM'), 500).unref();
-}
-
 function readOptions() {
   const [flag, text] = [{ type: 'boolean', default: false }, { type: 'string' }];
   const options = {
-    ...{ testNamePattern: { ...text, short: 't' }, project: text, shard: text, workers: text, summary: text },
+    ...{ testNamePattern: { ...text, short: 't' }, project: text, shard: text, workers: text, node: text, summary: text },
     ...{ 'no-skips': flag, 'record-durations': flag, keep: flag, help: { ...flag, short: 'h' } },
   };
   try {
@@ -58,10 +44,10 @@ function readOptions() {
     const [, share, count] = /^([1-9]\d*)\/(\d+)$/.exec(values.shard ?? '1/1') ?? [];
     if (!(Number(share) <= Number(count))) throw new Error('--shard must be N/COUNT, with N from 1 to COUNT');
     if (!/^[1-9]\d*$/.test(values.workers ?? '1')) throw new Error('--workers must be a positive integer');
+    if (!/^(current|\d+\.\d+\.\d+)$/.test(values.node ?? 'current')) throw new Error('--node must be a version X.Y.Z, or `current`');
     for (const project of Object.keys(workers)) workers[project] = Math.min(workers[project], Number(values.workers ?? Infinity));
-    // Jest would run every file for an invalid pattern.
-    const [selection] = [values.testNamePattern ?? '', ...positionals].map((source) => new RegExp(source, 'i'));
-    return { ...values, workers, selection, patterns: positionals };
+    const selection = new RegExp(values.testNamePattern ?? '', 'i');
+    return { ...values, workers, selection, patterns: positionals.map(patternOf) };
   } catch (error) {
     console.error(`${error.message.split('. ')[0]}\n${usage}`);
     process.exit(2);
@@ -69,52 +55,69 @@ function readOptions() {
 }
 
 /**
- * @param {string[]} projects
- * @param {string[]} patterns
- * @returns {boolean}
+ * Returns a test for the paths that an argument selects. A path may be absolute, or start with `./`.
+ * @param {string} source
+ * @returns {{ source: string, matches: (file: string) => boolean }}
  */
-function hasMatch(projects, patterns) {
-  const listing = [...jestArguments, '--selectProjects', ...projects, '--listTests', '--json', '--testPathPatterns', ...patterns];
-  return spawnSync(process.execPath, listing, { cwd: repositoryRoot, encoding: 'utf8' }).stdout.trim() !== '[]';
+function patternOf(source) {
+  const pattern = new RegExp(source.replace(/^\.\//, '^'), 'i');
+  return { source, matches: (file) => pattern.test(file) || (isAbsolute(source) && join(repositoryRoot, file).startsWith(source)) };
 }
 
 /**
  * @param {string[]} projects
- * @param {string} pattern
+ * @param {ReturnType<typeof patternOf>} pattern
  */
-function ensureMatch(projects, pattern) {
-  if (hasMatch(projects, [pattern])) return;
-  const other = Object.values(tiers).find(({ workers }) => hasMatch(Object.keys(workers), [pattern]));
+function ensureMatch(projects, { source, matches }) {
+  const matching = testFiles.filter(matches).map(projectOf);
+  if (projects.some((project) => matching.includes(project))) return;
+  const other = Object.values(tiers).find(({ workers }) => matching.some((project) => project in workers));
   throw new SetupError(
     other === undefined
-      ? `no test file matches '${pattern}'`
-      : `'${pattern}' matches only other projects; use \`npm run ${other.script} -- ${pattern}\``,
+      ? `no test file matches '${source}'`
+      : `'${source}' matches only other projects; use \`npm run ${other.script} -- ${source}\``,
   );
+}
+
+/**
+ * @param {string} project
+ * @param {ReturnType<typeof readOptions>} options
+ * @returns {import('./node-versions.mjs').NodeRuntime}
+ */
+function nodeFor(project, { node: chosen, 'no-skips': noSkips }) {
+  const isOnShippedNode = Object.values(tiers).some((each) => each.isOnShippedNode === true && project in each.workers);
+  if (chosen === 'current' || (chosen === undefined && !isOnShippedNode)) return currentNode;
+  if (chosen === undefined && !noSkips) return nodeOrCurrent(shippedNode);
+  const node = installNode(chosen ?? shippedNode);
+  if (node === null) throw new SetupError(`Node.js ${chosen ?? shippedNode} could not be installed from npm; use \`--node current\``);
+  return node;
 }
 
 /**
  * @param {ReturnType<typeof readOptions>} options
  * @returns {Promise<import('./jest-run.mjs').ProjectResult[]>}
  */
-async function runProjects({ project: only, workers, patterns, testNamePattern, shard, keep }) {
+async function runProjects(options) {
+  const { project: only, workers, patterns, testNamePattern, shard, keep } = options;
   const projects = only === undefined ? Object.keys(workers) : [only];
   for (const pattern of patterns) ensureMatch(projects, pattern);
-  const filters = [
+  const selected = testFiles.filter((file) => patterns.length === 0 || patterns.some(({ matches }) => matches(file)));
+  const args = [
     ...(testNamePattern === undefined ? [] : [`--testNamePattern=${testNamePattern}`]),
     ...(shard === undefined ? [] : [`--shard=${shard}`]),
-    ...patterns.map((pattern) => `--testPathPatterns=${pattern}`),
+    ...(tier === tiers.kubernetes ? kubernetesArguments : []),
   ];
+  // A Kubernetes run handles signals itself, to tear its cluster down.
+  const interruption = tier === tiers.kubernetes ? undefined : exitOnSignals();
   const results = [];
   for (const project of projects) {
-    if (patterns.length > 0 && !hasMatch([project], patterns)) continue;
-    console.error(`── ${project}`);
+    const files = selected.filter((file) => projectOf(file) === project);
+    if (files.length === 0) continue;
+    const node = nodeFor(project, options);
+    console.error(`── ${project}, on Node.js ${node.version}`);
     const startedAt = performance.now();
-    const ofProject = [`--maxWorkers=${workers[project]}`, ...filters];
-    results.push(
-      tier === tiers.kubernetes
-        ? await withKubernetes({ keep }, (signal) => runProject(project, [...kubernetesArguments, ...ofProject], signal))
-        : await runProject(project, ofProject, interruption.signal),
-    );
+    const run = (/** @type {AbortSignal} */ signal) => runFiles(files, { workers: workers[project], node, args, signal });
+    results.push(await (interruption === undefined ? withKubernetes({ keep }, run) : run(interruption)));
     console.error(`── ${project}: ${((performance.now() - startedAt) / 1000).toFixed(0)} s\n`);
   }
   return results;
@@ -125,8 +128,6 @@ async function main(options) {
   ensureNodeVersion();
   // The tests on a kept cluster run Grove from its images, which are not rebuilt either.
   await (tier === tiers.kubernetes && options.keep ? ensureInstalled() : ensureAll());
-  // A Kubernetes run handles signals itself, to tear its cluster down.
-  if (tier !== tiers.kubernetes) exitOnSignals();
   const results = await runProjects(options);
   const passed = results.reduce((sum, result) => sum + result.passed, 0);
   const failures = results.flatMap((result) => result.failures);

@@ -1,58 +1,39 @@
 /**
- * Runs the tests of the unit, smoke and thorough projects that do I/O on the oldest and newest supported Node versions, skipping the
- * version that is running this script. The Node binaries are installed from npm into node_modules/.cache.
- *
- * `--no-skips` makes it a failure if a version cannot be installed. The flag is also passed to main.mjs.
+ * `npm run test:other-nodes`: checks the oldest and the newest supported Node.js. Each runs the smoke tests, and the tests of the code that
+ * depends on details of Node.js or V8. `--no-skips` makes it a failure if a version cannot be installed.
  */
-import { spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { purePackages } from '../../pure-code.cjs';
-import { ensureInstalled, oldestNode, repositoryRoot } from '../setup.mjs';
-import { checkArguments, finish, summaryOf } from './summary.mjs';
+import { projectOf, testFiles } from '../../jest/projects.cjs';
+import { tiers } from '../../jest/tiers.cjs';
+import { ensureAll, oldestNode } from '../setup.mjs';
+import { runFiles } from './jest-run.mjs';
+import { currentNode, installNode, newestNode } from './node-versions.mjs';
+import { checkArguments, finish } from './summary.mjs';
 
-const newestNode = '26.10.0';
-/** Matches the test files that use Node's APIs. The pure packages use none, nor do the directories of test/ that only drive them. */
-const withIo = `^(services|packages/(?!(${purePackages.join('|')})/)[^/]+|test/(bench|fuzz|integration|repository|smoke))/`;
-
-/** Returns the path of the Node binary for `version`, or null if npm has no binary for this platform. */
-function fetchNode(version) {
-  const platform = `${process.platform === 'win32' ? 'win' : process.platform}-${process.arch}`;
-  const directory = join(repositoryRoot, 'node_modules', '.cache', 'grove', `node-${version}`);
-  const program = join(directory, 'node_modules', `node-${platform}`, 'bin', process.platform === 'win32' ? 'node.exe' : 'node');
-  if (existsSync(program)) return program;
-  mkdirSync(directory, { recursive: true });
-  writeFileSync(join(directory, 'package.json'), '{ "private": true }\n');
-  const args = ['install', '--ignore-scripts', '--no-audit', '--no-fund', '--loglevel=error', `node-${platform}@${version}`];
-  spawnSync('npm', args, { cwd: directory, stdio: 'inherit', shell: process.platform === 'win32' });
-  return existsSync(program) ? program : null;
-}
+const dependsOnVersion =
+  /^(packages\/http2\/|packages\/client\/src\/(tls|node-clock)|services\/cli\/src\/launcher\/|services\/replica\/src\/(process\/|native-|disk\/stores))/;
+const majorOf = (/** @type {string} */ version) => version.split('.')[0];
 
 checkArguments('test:other-nodes');
-const noSkips = process.argv.includes('--no-skips') ? ['--no-skips'] : [];
-
-await ensureInstalled();
+await ensureAll();
 const sum = { passed: 0, failures: [] };
+const skipped = [];
 for (const version of [oldestNode(), newestNode]) {
-  if (version.split('.')[0] === process.versions.node.split('.')[0]) continue;
-  console.log(`── Node ${version}`);
-  const program = fetchNode(version);
-  if (program === null) {
-    console.log(`Skipped: Node ${version} could not be installed from npm for this platform.`);
-    if (noSkips.length > 0) sum.failures.push(`Node ${version} could not be installed from npm`);
+  console.log(`── Node.js ${version}`);
+  const isCurrent = majorOf(version) === majorOf(currentNode.version);
+  const node = isCurrent ? currentNode : installNode(version);
+  if (node === null) {
+    skipped.push(`Node.js ${version}, which could not be installed from npm`);
     continue;
   }
-  for (const [project, tier] of Object.entries({ unit: 'basic', smoke: 'basic', thorough: 'extended' })) {
-    const { passed, failures } = await summaryOf(program, [
-      '.config/scripts/test/main.mjs',
-      tier,
-      '--project',
-      project,
-      ...noSkips,
-      withIo,
-    ]);
-    sum.passed += passed;
-    sum.failures.push(...failures.map((failure) => `Node ${version}: ${failure}`));
-  }
+  const files = testFiles
+    .filter((file) => projectOf(file) === 'smoke' || dependsOnVersion.test(file))
+    // `npm test` runs the basic tier on the current version.
+    .filter((file) => !(isCurrent && projectOf(file) in tiers.basic.workers));
+  const result = await runFiles(files, { workers: 2, node });
+  sum.passed += result.passed;
+  sum.failures.push(...result.failures.map((failure) => `Node.js ${version}: ${failure}`));
+  skipped.push(...result.skipped);
 }
+for (const each of skipped) console.log(`Skipped: ${each}`);
+if (process.argv.includes('--no-skips')) sum.failures.push(...skipped.map((each) => `skipped: ${each}`));
 finish(sum);

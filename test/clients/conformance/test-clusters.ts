@@ -32,8 +32,6 @@ export async function startTestClusters({ signer, file }: TestCredentials): Prom
   const [main, foreign, secure] = await Promise.all([
     GroveCluster.start({
       name: 'conformance',
-      // These replicas run long enough for the optimizing compiler to pay off.
-      nodeArgs: ['--opt'],
       flags: {
         ...superuser.flags,
         ...tokenFlags,

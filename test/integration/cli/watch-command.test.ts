@@ -14,7 +14,7 @@ let cluster: GroveCluster;
 let client: GroveClient;
 
 beforeAll(async () => {
-  cluster = await GroveCluster.start({ name: 'watch-command', replicas: 1, flags: superuser.flags, nodeArgs: ['--opt'] });
+  cluster = await GroveCluster.start({ name: 'watch-command', replicas: 1, flags: superuser.flags });
   client = await connect({ endpoints: cluster.endpoints(), auth: superuser.auth });
 });
 afterAll(async () => {

@@ -47,8 +47,6 @@ const errorOf = async (response: Response | Promise<Response>) => (await linesOf
 beforeAll(async () => {
   cluster = await GroveCluster.start({
     name: 'history-service',
-    // Checksums of the large znodes are too slow without the optimizing compiler.
-    nodeArgs: ['--opt'],
     flags: { ...superuser.flags, 'audit-log': 'audit.log', 'history-max-bytes': 65_536, 'history-queries-max': 5 },
     envOf: (_dataDir, id) => (id === WITH_WORKER ? { GROVE_CLIENT_WORKERS: '1' } : {}),
   });

@@ -21,7 +21,7 @@ let importer: StateImporter;
 beforeAll(async () => {
   // With these limits, a batch with the largest znode exceeds the frame limit.
   const flags = { ...superuser.flags, 'data-max-bytes': 2_000_000, 'frame-max-bytes': 2_000_000 + 64 * 1024 };
-  cluster = await GroveCluster.start({ name: 'import-state', replicas: 3, flags, nodeArgs: ['--opt'] });
+  cluster = await GroveCluster.start({ name: 'import-state', replicas: 3, flags });
   const leader = await cluster.leader();
   importer = new StateImporter(cluster.endpoints([leader, ...cluster.ids.filter((id) => id !== leader)]), { auth });
 }, 120_000);

@@ -20,8 +20,6 @@ beforeAll(async () => {
   cluster = await GroveCluster.start({
     name: 'large-znodes',
     replicas: 2,
-    // Without V8's optimizer, the checksums of one value block the event loop for longer than an election timeout.
-    nodeArgs: ['--opt'],
     zooKeeper: true,
     envOf: (_dataDir, id) => (id === RAISED ? { GROVE_DATA_MAX_BYTES: String(DATA_BYTES) } : {}),
   });

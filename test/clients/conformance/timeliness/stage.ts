@@ -53,7 +53,7 @@ export function describeGroups(groups: readonly Group[], { programs, replicas, s
       ...peers.environment(id),
       ...(shim !== null && shimEnvironment(shim, shimFiles(dataDir))),
     });
-    cluster = await GroveCluster.make({ name: 'client-timeliness', replicas, nodeArgs: ['--opt', '--require', PEER_ROUTE], envOf });
+    cluster = await GroveCluster.make({ name: 'client-timeliness', replicas, nodeArgs: ['--require', PEER_ROUTE], envOf });
     await peers.start(cluster);
     cluster.startAll();
   });

@@ -1,0 +1,92 @@
+/**
+ * The tests that a change can affect although they do not import the changed file, because they start it as a program or read it.
+ * `npm run test:quick` uses the first row whose `paths` match the start of the file's path. `tests` are prefixes of paths in test/.
+ * A file that matches no row selects every test, so build scripts and protocol files need none.
+ */
+
+const server = ['smoke/', 'integration/server/loaded-code'];
+const replication = [...server, 'simulation/simulation', 'integration/replication/', 'integration/sessions/', 'compat/upgrade/'];
+const storage = [...server, 'integration/storage/', 'integration/fsync-shim/', 'compat/data-directory/'];
+const cli = ['integration/cli/', 'compat/programs/released-command', 'smoke/smoke'];
+const clients = ['clients/conformance/conformance', 'clients/conformance/ordering', 'compat/public-api/'];
+/** For the part of a client that chooses a replica, reconnects and keeps the session alive. */
+const failover = ['clients/conformance/', 'compat/public-api/', 'compat/programs/current-clients'];
+const python = ['clients/python', 'compat/programs/other-languages'];
+const backups = ['smoke/smoke', 'integration/backup/', 'compat/data-directory/backup', 'compat/data-directory/continuous-backup'];
+const migration = ['migration/', 'integration/migration/', 'integration/zookeeper/'];
+const packaging = ['integration/packaging/', 'archive/'];
+
+/**
+ * `drivers` limits the conformance tests to the drivers of one language.
+ * @type {{ name: string, paths: RegExp, tests: string[], drivers?: string[] }[]}
+ */
+exports.areas = [
+  { name: 'the Python guide', paths: /docs\/guides\/python/, tests: ['clients/python-package', 'repository/links'] },
+  { name: 'the manual', paths: /docs\/|README/, tests: ['docs/', 'integration/recipes/recipes-readme', 'repository/links'] },
+  { name: 'design notes', paths: /.*[.]md$/, tests: ['repository/links'] },
+
+  { name: 'the engine', paths: /packages\/(engine|raft)\//, tests: replication },
+  { name: 'the tree', paths: /packages\/tree\//, tests: [...server, 'simulation/simulation', 'compat/data-directory/', 'differential/'] },
+  { name: 'storage', paths: /packages\/storage\/|services\/replica\/src\/disk\//, tests: [...storage, 'simulation/simulation'] },
+  { name: 'the wire format', paths: /packages\/(wire|http2)\//, tests: [...replication, ...clients, 'integration/server/', 'compat/'] },
+  {
+    name: "ZooKeeper's protocol",
+    paths: /packages\/(zookeeper-wire|gssapi)\/|services\/replica\/src\/(zookeeper|kerberos)/,
+    tests: [...server, 'integration/zookeeper/', 'clients/zookeeper/', 'differential/'],
+  },
+  {
+    name: 'backups',
+    paths: /packages\/(continuous-)?backup\/|services\/replica\/src\/(backup|recovery)|services\/cli\/src\/commands\/backup\//,
+    tests: backups,
+  },
+  {
+    name: 'the history',
+    paths: /packages\/(history|subtree)\/|services\/replica\/src\/(history|query)/,
+    tests: [...server, 'integration/history/', 'integration/cli/history', 'integration/cli/subtree', 'compat/data-directory/opens-intact'],
+  },
+  { name: 'migration', paths: /packages\/migration\/|services\/cli\/src\/(commands\/(migrate|copy)\/|zookeeper\/)/, tests: migration },
+  {
+    name: 'metrics and findings',
+    paths: /packages\/(telemetry|diagnosis)\/|services\/replica\/src\/diagnostics\//,
+    tests: [...server, 'integration/server/metrics', 'integration/server/request-metrics', 'integration/cli/diagnosis', 'deploy/alerts'],
+  },
+  {
+    name: 'deployment',
+    paths: /deploy\/(helm|kubernetes|prometheus|grafana|compose|systemd)\/|services\/replica\/src\/kubernetes\//,
+    tests: ['deploy/', 'archive/service-files', 'compat/programs/helm-values', 'kubernetes/'],
+  },
+  {
+    name: 'the replica',
+    paths: /services\/replica\/src\/|test\/cluster\/code-cache/,
+    tests: [...replication, 'integration/server/', 'integration/proxies/', 'access/', 'compat/programs/released-settings'],
+  },
+  { name: 'the local cluster', paths: /packages\/local-cluster\/|deploy\/local\//, tests: packaging },
+
+  {
+    name: 'the console',
+    paths: /packages\/console\/|services\/cli\/src\/commands\/console\//,
+    tests: ['browser/', 'integration/cli/console'],
+  },
+  { name: 'the CLI', paths: /services\/cli\/src\//, tests: cli },
+  {
+    name: 'locks and recipes',
+    paths: /packages\/(recipes|recipe-service|lock-rules)\/|services\/replica\/src\/recipes\//,
+    tests: [...clients, 'integration/recipes/', 'integration/cli/lock', 'integration/cli/register', 'compat/programs/mixed-recipes'],
+  },
+  {
+    name: 'the TypeScript client',
+    paths: /packages\/client\//,
+    tests: [...failover, 'smoke/', 'integration/sessions/', 'integration/recipes/', 'compat/programs/every-call'],
+  },
+  {
+    name: 'failover in the Python client',
+    paths:
+      /packages\/python\/src\/grovekeeper\/(_session\/|_core\/(cluster|connection|keep_alive|link|progress|retries|route|search|session))/,
+    tests: [...python, ...failover],
+    drivers: ['python', 'asyncio'],
+  },
+  { name: 'the Python client', paths: /packages\/python\//, tests: [...python, ...clients], drivers: ['python', 'asyncio'] },
+  { name: 'the Go client', paths: /packages\/go\//, tests: [...failover, 'clients/go-module', 'compat/programs/other-languages'] },
+  { name: 'the JUnit extension', paths: /packages\/java\//, tests: ['clients/java-package'] },
+  { name: 'workflows', paths: /[.]github\/|[.]ci\//, tests: ['repository/'] },
+];

@@ -1,0 +1,160 @@
+/** The checks that need no replica: formatting, types, lint rules and generated files. None changes a tracked file. */
+import { spawn } from 'node:child_process';
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { sourceFiles } from '../jest/projects.cjs';
+import { repositoryRoot } from './setup.mjs';
+import { bufArguments, node, protoBaseline, tool, toolMissingExitCode } from './tools.mjs';
+
+/**
+ * @typedef {object} Check
+ * @property {string} name
+ * @property {RegExp} inputs Matches the files whose change can make the check fail.
+ * @property {string[]} command
+ * @property {string[]} [paths] The arguments that select every file, if the command can check single files instead.
+ * @property {Record<string, string>} [env]
+ */
+/** @typedef {{ name: string, outcome: 'ok' | 'skipped' | 'FAILED', line: string }} CheckResult */
+
+const compiler = tool('typescript-native', 'bin/tsc');
+const language = (/** @type {string} */ name) => node('.config/scripts/languages/main.mjs', name);
+
+/** @type {Check} */
+export const buildCheck = { name: 'build (tsc -b)', inputs: /[.]ts$/, command: node(compiler, '-b') };
+
+/** @type {Check} */
+const lintCheck = {
+  name: 'lint (eslint)',
+  inputs: /[.](tsx?|[cm]?js)$/,
+  command: node(tool('eslint', 'bin/eslint.js'), '--config', '.config/eslint.config.mjs', '--max-warnings', '0', '--no-warn-ignored'),
+  paths: ['.'],
+};
+
+/**
+ * The slowest checks come first.
+ * @type {Check[]}
+ */
+const checks = [
+  lintCheck,
+  { name: 'Go (gofmt, go vet, staticcheck, stubs are current)', inputs: /[.]go$|^(packages\/go|proto)\//, command: language('go') },
+  {
+    name: 'format (prettier)',
+    inputs: /./,
+    command: node(
+      tool('prettier', 'bin/prettier.cjs'),
+      ...['--config', '.config/prettier.json', '--ignore-path', '.config/prettierignore'],
+      ...['--check', '--ignore-unknown', '--log-level', 'warn'],
+    ),
+    // Prettier would list even an ignored directory, and running tests change this one.
+    paths: ['.', '!.grove'],
+  },
+  {
+    name: 'type check of sources and tests (tsc)',
+    inputs: /^(?!packages\/console\/page\/).*[.](ts|proto)$/,
+    command: node(compiler, '-p', '.config/tsconfig.everything.json'),
+  },
+  { name: 'type check of the console page (tsc)', inputs: /^packages\/.*[.]tsx?$/, command: node(compiler, '-p', 'packages/console/page') },
+  {
+    name: 'import rules (dependency-cruiser)',
+    inputs: /^(packages|services|test)\/.*[.](tsx?|[cm]?js)$/,
+    command: node(tool('dependency-cruiser', 'bin/dependency-cruise.mjs'), '--config', '.config/dependency-cruiser.cjs'),
+    paths: ['packages', 'services', 'test'],
+  },
+  { name: 'protocol style (buf lint)', inputs: /^proto\//, command: node(...bufArguments('lint', 'proto')) },
+  {
+    name: 'protocol compatibility (buf breaking)',
+    inputs: /^proto\//,
+    command: node(...bufArguments('breaking', 'proto', '--against', protoBaseline)),
+  },
+  { name: 'generated code is current', inputs: /^(proto|packages\/wire)\//, command: node('packages/wire/generate.cjs', '--check') },
+  {
+    name: 'reference pages are current',
+    inputs: /^(docs\/reference|services|packages\/(client|recipes|local-cluster|lock-rules|telemetry|wire))\/(?!.*[.]test[.]ts$)/,
+    command: node('.config/scripts/reference/main.mjs', '--check'),
+  },
+  {
+    name: 'no install scripts (package-lock.json)',
+    inputs: /^package-lock[.]json$/,
+    command: node('.config/scripts/lock-file.mjs', '--check'),
+  },
+  {
+    name: 'table of scenarios is current',
+    inputs: /[.]test[.]ts$|[.]py$|^test\/README[.]md$/,
+    command: node('.config/scripts/scenario-table.mjs', '--check'),
+  },
+  { name: 'Python (ruff, mypy, stubs are current)', inputs: /[.]pyi?$|^(packages\/python|proto)\//, command: language('python') },
+  { name: 'Java (javac -Xlint, doclint)', inputs: /^packages\/java\//, command: language('java') },
+];
+
+/** @returns {Check[]} */
+export function allChecks() {
+  return checks.map((check) => ({ ...check, command: [...check.command, ...(check.paths ?? [])] }));
+}
+
+/**
+ * Returns the checks that these changes can fail. Those that can check single files check only these.
+ * @param {string[]} changed Relative to the repository. Deleted files are included.
+ * @returns {Check[]}
+ */
+export function checksOf(changed) {
+  return checks.flatMap((check) => {
+    const inputs = changed.filter((file) => check.inputs.test(file));
+    if (check.paths === undefined) return inputs.length > 0 ? [check] : [];
+    const files = inputs.filter((file) => existsSync(join(repositoryRoot, file)));
+    if (files.length === 0) return [];
+    return [{ ...check, command: [...check.command, ...files], ...(check === lintCheck && { env: narrowProgram(files) }) }];
+  });
+}
+
+/**
+ * Returns the environment in which ESLint loads the types of only these files and their imports, instead of the whole repository.
+ * @param {string[]} files
+ * @returns {Record<string, string>}
+ */
+function narrowProgram(files) {
+  const roots = [...files.filter((file) => file.endsWith('.ts')), ...sourceFiles.filter((file) => file.endsWith('.d.ts'))];
+  const config = { extends: '../.config/tsconfig.everything.json', include: [], files: roots.map((file) => `../${file}`) };
+  mkdirSync(join(repositoryRoot, '.grove'), { recursive: true });
+  writeFileSync(join(repositoryRoot, '.grove', 'tsconfig.lint.json'), JSON.stringify(config));
+  return { GROVE_LINT_TSCONFIG: '.grove/tsconfig.lint.json' };
+}
+
+/**
+ * Runs the checks, and continues after a failure.
+ * @param {Check[]} selected
+ * @param {{ maySkip: boolean, jobs?: number, signal?: AbortSignal }} options `maySkip` allows a language to be missing.
+ * @returns {Promise<CheckResult[]>}
+ */
+export async function runChecks(selected, { maySkip, jobs = 2, signal }) {
+  const waiting = [...selected];
+  const results = [];
+  const runInTurn = async () => {
+    for (let check = waiting.shift(); check !== undefined; check = waiting.shift()) {
+      const { name, command, env } = check;
+      console.log(`── ${name}`);
+      const startedAt = performance.now();
+      const code = await new Promise((resolve) => {
+        const options = { cwd: repositoryRoot, stdio: ['ignore', 'inherit', 'inherit'], env: { ...process.env, ...env }, signal };
+        spawn(command[0], command.slice(1), options)
+          .once('exit', resolve)
+          .once('error', (error) => resolve(console.error(error.message)));
+      });
+      const outcome = code === 0 ? 'ok' : code === toolMissingExitCode && maySkip ? 'skipped' : 'FAILED';
+      results.push({ name, outcome, line: `${outcome.padEnd(7)}  ${name}, ${((performance.now() - startedAt) / 1000).toFixed(1)} s` });
+      console.log(results.at(-1).line);
+    }
+  };
+  await Promise.all(Array.from({ length: jobs }, runInTurn));
+  return results;
+}
+
+/**
+ * Counts each check as a test, and prints the remedy if one has failed.
+ * @param {CheckResult[]} results
+ * @returns {import('./test/summary.mjs').Summary}
+ */
+export function summarize(results) {
+  const namesWith = (/** @type {string} */ outcome) => results.filter((result) => result.outcome === outcome).map(({ name }) => name);
+  if (namesWith('FAILED').length > 0) console.log('\n`npm run fix` fixes formatting, some lint errors and generated files.');
+  return { passed: namesWith('ok').length, failures: namesWith('FAILED') };
+}
