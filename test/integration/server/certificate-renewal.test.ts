@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, s
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { connect as connectTls } from 'node:tls';
-import { connect, type GroveClient, type TlsOptions } from '@grove/client';
+import { connect, type ConnectOptions, type GroveClient } from '@grove/client';
 import type { GroveCluster } from '../../cluster/grove-cluster';
 import { pause, until } from '../../cluster/until';
 import { withCluster } from '../../cluster/with-cluster';
@@ -25,6 +25,11 @@ const sides = ['client', 'peer'] as const;
 type Side = (typeof sides)[number];
 /** Number of concurrent request loops per long-lived client. */
 const CONCURRENCY = 8;
+/**
+ * By default, a client leaves a replica that stalls for 1.5 s, and such a replica disconnects its clients (P13). With these options and
+ * `stableLeader`, a busy machine causes neither, so a lost connection is due to the renewal.
+ */
+const STALL_TOLERANT = { silenceMsMax: 10_000, sessionTimeoutMs: 30_000 };
 const inDays = (days: number): Date => new Date(Math.floor(Date.now() / 1_000) * 1_000 + days * 86_400_000);
 
 /** Keeps one certificate directory per replica and listener (client or peer), as in a Kubernetes pod. */
@@ -83,7 +88,7 @@ class Load {
   private isOver = false;
   private readonly workers: Promise<void>[] = [];
 
-  constructor(private readonly options: (id: number) => { readonly endpoints: readonly string[]; readonly tls: TlsOptions }) {}
+  constructor(private readonly options: (id: number) => ConnectOptions) {}
 
   async start(): Promise<void> {
     for (const id of ids) {
@@ -171,6 +176,7 @@ describe('certificate renewal', () => {
       {
         name: 'certificate-renewal',
         zooKeeper: true,
+        stableLeader: true,
         env,
         envOf: (_dataDir, id) => ({ ...directories.environment(id), GROVE_CLIENT_WORKERS: id === 1 ? '1' : '0' }),
       },
@@ -178,7 +184,11 @@ describe('certificate renewal', () => {
         const startMs = performance.now();
         const ca = Buffer.concat([old.cert, next.cert]);
         let own = old.issue('CN=user');
-        const options = (id: number) => ({ endpoints: [cluster.endpoint(id)], tls: { ca, cert: own.cert, key: own.key } });
+        const options = (id: number) => ({
+          endpoints: [cluster.endpoint(id)],
+          tls: { ca, cert: own.cert, key: own.key },
+          ...STALL_TOLERANT,
+        });
         const first = await connect(options(1));
         await first.create('/load', 'x');
         await first.close();
@@ -218,13 +228,13 @@ describe('certificate renewal', () => {
         await renew('fifth', next, [next], 90);
         await isShown('fifth');
         await untilReported(90);
+        await until('enough new clients have connected', 15_000, () => load.newcomers > 30 || load.failures.length > 0);
         await load.stop();
         const seconds = ((performance.now() - startMs) / 1_000).toFixed(1);
         process.stdout.write(
           `${load.requests} requests, ${load.newcomers} new connections, ${load.failures.length} failures in ${seconds} s\n`,
         );
         expect(load.failures).toEqual([]);
-        expect(load.newcomers).toBeGreaterThan(30);
 
         // A restarted replica can reconnect to its peers, which shows that they trust the new CA.
         const follower = await cluster.follower();
