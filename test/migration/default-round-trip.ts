@@ -25,7 +25,7 @@ export class DefaultRoundTrip {
   ) {}
 
   static async start(classPath: string): Promise<DefaultRoundTrip> {
-    const ensemble = await ZooKeeperEnsemble.start({ classPath, hasDefaults: true });
+    const ensemble = await ZooKeeperEnsemble.start({ classPath, hasDefaults: true, stableLeader: true });
     const port = ensemble.members[0]?.endpoint.split(':')[1] ?? '';
     const env = { GROVE_ZOOKEEPER: 'true', GROVE_ZOOKEEPER_AWAIT_MIGRATION: 'true', GROVE_ZOOKEEPER_PORT: port };
     try {

@@ -12,6 +12,8 @@ const START_MS = 120_000;
 const STOP_MS = 15_000;
 const SUPERVISOR_MS = 500;
 const SAMPLE_CONFIG = ['tickTime=2000', 'initLimit=10', 'syncLimit=5'];
+/** Raises the time after which the servers give up on each other from 10 s to at least 2 minutes. */
+const STABLE_LEADER_CONFIG = ['syncLimit=240'];
 const TEST_CONFIG = [
   ...['tickTime=500', 'initLimit=40', 'syncLimit=20', 'maxSessionTimeout=600000'],
   ...['forceSync=no', 'maxClientCnxns=0', '4lw.commands.whitelist=*'],
@@ -33,6 +35,11 @@ export interface EnsembleOptions {
   readonly size?: number;
   /** Whether to set nothing but the addresses, the directories and what ZooKeeper's sample zoo.cfg has. Default: no. */
   readonly hasDefaults?: boolean;
+  /**
+   * Set this if the test does not need a hung server to be replaced. A server that stalls on a busy machine then causes no election, which
+   * would close every client connection. Default: no.
+   */
+  readonly stableLeader?: boolean;
   /** Additional lines of zoo.cfg, which override the defaults. */
   readonly config?: readonly string[];
   /** Returns a server's additional JVM options. */
@@ -79,6 +86,7 @@ export class ZooKeeperEnsemble {
         `dataDir=${dataDir}`,
         ...(dataLogDir === dataDir ? [] : [`dataLogDir=${dataLogDir}`]),
         ...(size === 1 ? [] : ids.map((peer) => `server.${peer}=127.0.0.1:${address(peer, 1)}:${address(peer, 2)}`)),
+        ...(options.stableLeader === true ? STABLE_LEADER_CONFIG : []),
         ...(options.config ?? []),
       ];
       mkdirSync(dataDir, { recursive: true });

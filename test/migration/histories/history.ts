@@ -58,6 +58,7 @@ export class Histories {
     const random = new SeededRandom(seed, 1);
     const ensemble = await ZooKeeperEnsemble.start({
       classPath,
+      stableLeader: true,
       config: ['snapCount=150', 'preAllocSize=256', 'reconfigEnabled=true', 'standaloneEnabled=false'],
       separatesLogs: (id) => id === 2,
       jvmOptions: () => [

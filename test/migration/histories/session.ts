@@ -9,6 +9,7 @@ const SILENCE_MS = 60_000;
 /** A superuser's ZooKeeper session on one connection. It does not reconnect, and it sends no pings. */
 export class Session {
   private constructor(
+    private readonly endpoint: string,
     readonly id: bigint,
     readonly timeoutMs: number,
     private readonly socket: Socket,
@@ -21,10 +22,10 @@ export class Session {
     const connection = new TestConnection((bytes) => socket.write(bytes));
     socket.on('data', (bytes: Buffer) => connection.take(bytes));
     socket.on('error', () => undefined);
-    socket.on('timeout', () => socket.destroy());
+    socket.on('timeout', () => socket.destroy(new Error(`no traffic for ${SILENCE_MS} ms`)));
     socket.on('close', () => connection.closed());
     const response = await connection.connect({ timeoutMs });
-    const session = new Session(response.sessionId, response.timeoutMs, socket, connection);
+    const session = new Session(endpoint, response.sessionId, response.timeoutMs, socket, connection);
     await session.send({ type: 'auth', scheme: 'digest', proof: CREDENTIAL });
     return session;
   }
@@ -41,7 +42,10 @@ export class Session {
   /** Throws unless the request succeeds. */
   async call(request: ZooKeeperRequest): Promise<{ readonly zxid: number; readonly result: ZooKeeperResult }> {
     const reply = await this.send(request);
-    if (reply === null) throw new Error(`${request.type} failed: connection lost`);
+    if (reply === null) {
+      const cause = this.socket.errored?.message ?? 'closed by the server';
+      throw new Error(`${request.type} failed: the connection to ${this.endpoint} was lost (${cause})`);
+    }
     if (reply.result === null) throw new Error(`${request.type} failed: error ${reply.error}`);
     return { zxid: reply.zxid, result: reply.result };
   }
