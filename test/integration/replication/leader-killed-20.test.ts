@@ -10,6 +10,10 @@ const IN_FLIGHT = 6;
 const PACE_MS = 100;
 const SESSION_TIMEOUT_MS = 20_000;
 const READS_IN_FLIGHT = 200;
+const STEP_MS = 30_000;
+
+// The test spends its time on starting replicas, which is slow on a busy machine. A hang is detected by the limit of each step instead.
+jest.setTimeout((KILLS + 2) * STEP_MS);
 
 /** The result of one write, as reported to the caller. */
 interface WriteResult {
@@ -113,24 +117,31 @@ describe(`the leader is killed ${KILLS} times while ${SESSIONS} sessions write`,
         await until('writes continue', 15_000, () => successes(writers) > before + SESSIONS * IN_FLIGHT);
       }
       stopped = true;
-      await load;
+      await withinStep('the last writes are answered', load);
 
       expect(writers.flatMap((writer) => writer.unexpected)).toEqual([]);
       expect(successes(writers)).toBeGreaterThan(KILLS * SESSIONS * IN_FLIGHT);
       const reader = await connect({ endpoints: cluster.endpoints(), sessionTimeoutMs: SESSION_TIMEOUT_MS });
-      await reader.sync();
-      await checkResults(reader, writers);
+      await withinStep('the results are checked', checkResults(reader, writers));
       await Promise.all([...clients, reader].map((client) => client.close()));
       await cluster.waitSameDigest();
     });
-  }, 180_000);
+  });
 });
+
+async function withinStep(description: string, work: Promise<unknown>): Promise<void> {
+  let isSettled = false;
+  void Promise.allSettled([work]).then(() => (isSettled = true));
+  await until(description, STEP_MS, () => isSettled);
+  await work;
+}
 
 function successes(writers: readonly Writer[]): number {
   return writers.reduce((sum, writer) => sum + writer.creates.length + writer.own.length, 0);
 }
 
 async function checkResults(reader: GroveClient, writers: readonly Writer[]): Promise<void> {
+  await reader.sync();
   // Each write has a unique zxid, and the zxids of a session follow its send order.
   const zxids = writers.flatMap(({ creates, own, contended }) => [...creates, ...own, ...contended].map(({ zxid }) => zxid));
   expect(new Set(zxids).size).toBe(zxids.length);
