@@ -177,6 +177,8 @@ export class GroveCluster {
 
   /** Starts one replica, optionally with a different program or different extra flags. Use `waitReady` to wait until it serves requests. */
   startReplica(id: number, program = this.options.program ?? REPLICA_PROGRAM, extraFlags = this.options.flags): void {
+    // The body of a test that has timed out keeps running. Nothing would stop a replica that it starts.
+    if (this.closed.aborted) throw new Error(`cannot start replica ${id}: the cluster is closed`);
     if (this.isRunning(id)) throw new Error(`replica ${id} is already running`);
     const reason = whyNotRunnable();
     if (reason !== null) throw new Error(reason);

@@ -1,0 +1,52 @@
+/**
+ * The Jest environment of all projects. After a file in which a test has failed, it ends what that file has left running.
+ *
+ * A test that fails or times out skips its own cleanup. Its clients would reconnect forever, and its servers would keep running, which
+ * slows down the following files and keeps Jest from exiting. A file that passes is left alone, so that a leak in it is still reported.
+ */
+'use strict';
+
+const { subscribe, unsubscribe } = require('node:diagnostics_channel');
+const TunedEnvironment = require('../../.config/jest/environment.cjs');
+
+const FAILURE_EVENTS = new Set(['test_fn_failure', 'hook_failure', 'error']);
+
+module.exports = class extends TunedEnvironment {
+  #hasFailed = false;
+  #children = new Set();
+  #intervals = new Set();
+
+  #onChild = ({ process: child }) => {
+    this.#children.add(child);
+    child.once('exit', () => this.#children.delete(child));
+  };
+
+  async setup() {
+    await super.setup();
+    subscribe('child_process', this.#onChild);
+    this.global.setInterval = (...args) => {
+      const interval = setInterval(...args);
+      this.#intervals.add(new WeakRef(interval));
+      return interval;
+    };
+  }
+
+  handleTestEvent({ name }) {
+    if (FAILURE_EVENTS.has(name)) this.#hasFailed = true;
+  }
+
+  async teardown() {
+    unsubscribe('child_process', this.#onChild);
+    await super.teardown();
+    if (!this.#hasFailed) return;
+    // Every loop that retries or polls sets a timer, so it stops at its next step. Closing the clients instead would reject promises that
+    // nothing awaits any more.
+    const neverFire = () => setTimeout(() => undefined).unref();
+    Object.assign(this.global, { setTimeout: neverFire, setInterval: neverFire, setImmediate: () => setImmediate(() => undefined) });
+    for (const interval of this.#intervals) clearInterval(interval.deref());
+    for (const child of this.#children) {
+      child.stdin?.on('error', () => undefined);
+      child.removeAllListeners().kill('SIGKILL');
+    }
+  }
+};
