@@ -3,11 +3,13 @@ import type { ChildProcess } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { GroveCluster } from '../../cluster/grove-cluster';
+import { NO_SESSION_EXPIRY } from '../../cluster/no-session-expiry';
 import { repositoryRoot } from '../../cluster/repository';
 import { until } from '../../cluster/until';
 import { shareCluster, withCluster } from '../../cluster/with-cluster';
 
-const withReplica = shareCluster({ name: 'lock-commands', replicas: 1 });
+// Sessions outlast the tests, so a lock passes to the next waiter only if its holder releases it.
+const withReplica = shareCluster({ name: 'lock-commands', replicas: 1, flags: NO_SESSION_EXPIRY });
 
 const GROVE = join(repositoryRoot, 'services', 'cli', 'bin', 'grove.cjs');
 const WAIT_MS = 30_000;
@@ -104,7 +106,7 @@ test('grove holders warns that a kazoo lock behind another naming may be held', 
   });
 });
 
-test('a failed lock attempt names the holder, and Ctrl-C releases the lock to the next waiter immediately', async () => {
+test('a failed lock attempt names the holder, and Ctrl-C releases the lock to the next waiter', async () => {
   await withReplica(async (cluster) => {
     const log = join(cluster.directory, 'log');
     const holder = grove(cluster, 'lock', '/locks/a', '--name', 'first', '--', 'sh', '-c', `echo in >> ${log}; exec sleep 60`);
@@ -129,10 +131,7 @@ test('a failed lock attempt names the holder, and Ctrl-C releases the lock to th
       code: 0,
       out: expect.not.stringContaining('first') as string,
     });
-    const releasedMs = performance.now();
     expect((await next.ended).code).toBe(0);
-    // The waiter is notified well before any session would time out (10 s).
-    expect(performance.now() - releasedMs).toBeLessThan(7_000);
     expect((await grove(cluster, 'holders', '/locks/a').ended).out).toBe('no holders or waiters\n');
   });
 }, 90_000);

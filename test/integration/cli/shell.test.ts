@@ -5,12 +5,14 @@ import { join } from 'node:path';
 import { connect } from '@grove/client';
 import { startReplica } from '@grove/local-cluster';
 import { groveProcess } from '../../cluster/grove-command';
+import { NO_SESSION_EXPIRY } from '../../cluster/no-session-expiry';
 import { repositoryRoot } from '../../cluster/repository';
 import { groveCommand, keys, runInTerminal } from '../../cluster/terminal-command';
 import type { TerminalCommand } from '../../cluster/terminal-command';
 import { until } from '../../cluster/until';
 
 const GROVE = join(repositoryRoot, 'services', 'cli', 'bin', 'grove.cjs');
+const WAIT_MS = 30_000;
 
 test('the shell runs lines in order, keeps a history file that only its user can read, and completes paths', async () => {
   const replica = await startReplica();
@@ -81,7 +83,7 @@ test('the interactive shell handles history across restarts, completion, Ctrl-C,
 describe('with a shared replica', () => {
   let replica: Awaited<ReturnType<typeof startReplica>>;
   beforeAll(async () => {
-    replica = await startReplica();
+    replica = await startReplica({ settings: NO_SESSION_EXPIRY });
     for (const path of ['/two words', '/a:b', '/a:b/c=d']) await groveProcess(replica.endpoints, 'create', path);
   }, 60_000);
   afterAll(() => replica.stop());
@@ -178,8 +180,8 @@ describe('with a shared replica', () => {
         if (ending === 'hangup') shell.kill();
         else await shell.type(`exit${keys.enter}`, '');
         await shell.ended;
-        // The session would expire only after 10 s.
-        await until('the znode is deleted', 4_000, async () => (await client.exists(path)) === null);
+        // The session cannot expire, so the shell must have closed it.
+        await until('the znode is deleted', WAIT_MS, async () => (await client.exists(path)) === null);
       } finally {
         shell.kill();
         await client.close();
