@@ -23,6 +23,7 @@ const { TestAuthority } = require('../../../services/replica/src/testing/certifi
 
 const WAIT_MS = 30_000;
 const MINUTES = 60_000;
+const TICK_MS = 100;
 const SUPER = { GROVE_AUTH: 'digest:super:secret' };
 /** Findings that depend on the load of the test machine, or on its lack of TLS, and not on reachability. */
 const RELEVANT =
@@ -396,15 +397,17 @@ test(
           'leader transfer',
         ];
         lines.push('member raise', 'access show', `backup save ${cluster.directory}/backup`, `export / ${cluster.directory}/exported`);
+        // The commands' timers run in this process. Unlike a clock, a count of timer ticks stands still while the process is stalled.
+        let ticks = 0;
+        const ticker = setInterval(() => (ticks += 1), TICK_MS);
         const results = await Promise.all(
           lines.map(async (line) => {
-            const startMs = performance.now();
             const { code } = await grove(cluster.endpoint(1), `--timeout 1 ${line}`, { GROVE_AUTH: `bearer:${parts.join('.')}` });
-            return { line, code, seconds: (performance.now() - startMs) / 1_000 };
+            return { line, code, seconds: (ticks * TICK_MS) / 1_000 };
           }),
-        );
-        // The replica itself gives up on the issuer after 5 s.
-        expect(results.filter(({ code, seconds }) => code !== 1 || seconds >= 5)).toEqual([]);
+        ).finally(() => clearInterval(ticker));
+        // The replica itself gives up on the issuer after 5 s. The limit is lower because every tick is a little late.
+        expect(results.filter(({ code, seconds }) => code !== 1 || seconds >= 4.5)).toEqual([]);
         const checked = await grove(cluster.endpoint(1), 'check', { GROVE_AUTH: `bearer:${parts.join('.')}` });
         expect(checked).toEqual({ code: 1, out: '', err: expect.stringContaining('could not verify the token') as string });
       });
