@@ -13,7 +13,6 @@ import { metricOf, untilBackedUp } from './backup-age';
 
 const URL = 's3://backups/prod/grove';
 const WAIT_MS = 30_000;
-const LOST_MS_MAX = 10_000;
 
 const GROVE = join(repositoryRoot, 'services', 'cli', 'bin', 'grove.cjs');
 
@@ -97,28 +96,21 @@ function run(...args: readonly string[]): Promise<CommandResult> {
     timeline = timelines[0]?.url ?? '';
   });
 
-  test('after all data directories are destroyed under load, recovery loses at most 10 s of acknowledged writes', async () => {
-    // Samples of how many writes were acknowledged by when.
-    const samples = [{ atMs: performance.now(), count: load.acknowledged.size }];
-    const sampler = setInterval(() => samples.push({ atMs: performance.now(), count: load.acknowledged.size }), 20);
+  // repeated-recovery.test.ts limits the loss in seconds.
+  test('after all data directories are destroyed under load, recovery restores the writes that were reported as backed up', async () => {
+    await untilMoreWrites();
+    const backedUp = new Map(load.acknowledged);
+    // On a busy machine, the first report can be a delayed one, of an upload that began before these writes. The second cannot.
     await untilBackedUp(cluster);
-    // Destroy the cluster shortly before the next upload, which is the worst moment.
-    const leader = await cluster.leader();
-    await until('an upload is due', WAIT_MS, async () => ((await metricOf(cluster, leader, 'grove_backup_age_seconds')) ?? 0) > 1.8);
+    await untilBackedUp(cluster);
     await cluster.killAll();
     await load.stop();
-    clearInterval(sampler);
     for (const id of cluster.ids) rmSync(cluster.dataDirectory(id), { recursive: true });
 
     expect(await recover(URL)).toMatchObject({ code: 0, err: expect.not.stringMatching(/warning/i) as string });
     cluster.startAll();
     await cluster.waitReady();
-    const missing = new Set(await missingWrites(cluster.endpoint(2), load.acknowledged));
-    const firstLost = [...load.acknowledged.keys()].findIndex((path) => missing.has(path));
-    const keptUntilMs = samples.filter(({ count }) => count <= firstLost).at(-1)?.atMs ?? 0;
-    const lostMs = firstLost < 0 ? 0 : load.lastAcknowledgedAtMs - keptUntilMs;
-    process.stderr.write(`lost ${missing.size} of ${load.acknowledged.size} acknowledged writes, from the last ${Math.round(lostMs)} ms\n`);
-    expect(lostMs).toBeLessThanOrEqual(LOST_MS_MAX);
+    expect(await missingWrites(cluster.endpoint(2), backedUp)).toEqual([]);
   });
 
   test('the recovered cluster writes its own timeline, and recovery does not guess between them', async () => {
