@@ -2,11 +2,12 @@ import { missingWrites, WriteLoad } from '../../cluster/acknowledged-writes';
 import { GroveCluster, type ReplicaStatus } from '../../cluster/grove-cluster';
 import { SmallVolumes } from '../../cluster/small-volumes';
 import { CallError, UnaryClient } from '../../cluster/unary-client';
-import { until } from '../../cluster/until';
+import { FatalProbeError, until } from '../../cluster/until';
 
 const MIB = 1024 * 1024;
 const FILLED_MS = 40_000;
 const BACK_MS = 30_000;
+const LOGGED_MS = 10_000;
 
 type RejectionCause = 'refusedForMemory' | 'refusedForDisk';
 
@@ -14,14 +15,33 @@ async function isRefused(cluster: GroveCluster, cause: RejectionCause): Promise<
   return (await Promise.all(cluster.ids.map((id) => cluster.status(id)))).map((status: ReplicaStatus) => status[cause]);
 }
 
-async function isThrottled(write: Promise<unknown>): Promise<boolean> {
+const MESSAGES = { refusedForMemory: 'the data has reached the memory limit', refusedForDisk: 'the disk is nearly full' } as const;
+
+async function isRejected(write: Promise<unknown>, cause: RejectionCause): Promise<boolean> {
   try {
     await write;
     return false;
   } catch (error) {
-    if (error instanceof CallError && error.reason === 'THROTTLEDOP') return true;
+    if (error instanceof CallError && error.reason === 'THROTTLEDOP' && error.message.includes(MESSAGES[cause])) return true;
     throw error;
   }
+}
+
+/**
+ * Waits until a replica reports disk pressure and rejects the next write. Compaction can end the pressure between the two, until the load
+ * has used up the freed space. The replica may therefore accept the write, but only if it logs that the pressure has cleared.
+ */
+async function expectRejectionForDisk(cluster: GroveCluster, id: number, client: UnaryClient): Promise<void> {
+  const timesCleared = (): number => cluster.readLog(id).split('resource pressure cleared').length - 1;
+  await until(`replica ${id} rejects even an empty znode`, FILLED_MS, async () => {
+    const before = timesCleared();
+    if (!(await cluster.status(id)).refusedForDisk) return false;
+    if (await isRejected(client.create('/more-', undefined, { sequential: true }), 'refusedForDisk')) return true;
+    await until('the end of the pressure is logged', LOGGED_MS, () => timesCleared() > before).catch(() => {
+      throw new FatalProbeError(`replica ${id} accepted a write while it reported disk pressure`);
+    });
+    return false;
+  });
 }
 
 /**
@@ -37,12 +57,10 @@ async function expectFillAndRecovery(cluster: GroveCluster, cause: RejectionCaus
   await client.create('/load');
   const load = new WriteLoad({ endpoints: cluster.endpoints(), closed: cluster.closed, root: '/load', workers: 12, dataBytes });
   await until('every replica rejects writes', FILLED_MS, async () => (await isRefused(cluster, cause)).every((refused) => refused));
-  // A replica that is short of disk space compacts its log, and then accepts writes until the load has used up what that freed.
-  let probes = 0;
-  for (const each of clients) {
-    await until('the replica rejects even an empty znode', FILLED_MS, () => isThrottled(each.create(`/more-${probes++}`)));
-  }
+  if (cause === 'refusedForDisk') for (const [at, each] of clients.entries()) await expectRejectionForDisk(cluster, at + 1, each);
   await load.stop();
+  // Only a deletion ends memory pressure.
+  if (cause === 'refusedForMemory') for (const each of clients) expect(await isRejected(each.create('/more'), cause)).toBe(true);
   for (const id of cluster.ids) expect(await missingWrites(cluster.endpoint(id), load.acknowledged)).toEqual([]);
 
   const paths = [...load.acknowledged.keys()];
