@@ -172,6 +172,21 @@ test('P13 deducts the lag from the silence limit if the last pong was slow too',
   expect(Math.abs(run(10_000, () => undefined) - 1_235)).toBeLessThanOrEqual(20);
 });
 
+test.each([
+  ['after 1 s if its replica was behind, because it may be the failing leader', 1_400, 1_000],
+  ['only after 2.5 s if its replica kept up', 0, 2_500],
+])('P13 skips a frozen next endpoint %s', (_, behindMs, limitMs) => {
+  const { clock, transport, first, run, write } = setUp();
+  write(1);
+  run(670, () => undefined);
+  first.pong(10, 0, first.pings.at(-1), behindMs).flush();
+  first.break('not keeping up');
+  clock.advance(limitMs - 50);
+  expect(transport.last.endpoint).toBe('b:2');
+  clock.advance(100);
+  expect(transport.last.endpoint).toBe('c:3');
+});
+
 test('P13 skips a second frozen replica of five', () => {
   const { clock, transport, run, write } = setUp(['a:1', 'b:2', 'c:3', 'd:4', 'e:5']);
   write(1);
@@ -208,6 +223,18 @@ describe('two impaired replicas of five', () => {
     clock.advance(190);
     expect(transport.connections.map(({ endpoint }) => endpoint)).toEqual(['a:1', 'b:2', 'c:3']);
     expect(transport.keepAlives.every(({ isClosed }) => isClosed)).toBe(true);
+  });
+
+  test('P13 skips a successor within 0.2 s if it has paused since it last responded', () => {
+    const { clock, transport, first, run, write } = setUp(FIVE);
+    write(1);
+    run(10_000, () => {
+      if (!first.isClosed) respondAt(transport, 'c:3');
+    });
+    expect(transport.last.endpoint).toBe('c:3');
+    respondAt(transport, 'b:2');
+    clock.advance(190);
+    expect(transport.connections.map(({ endpoint }) => endpoint)).toEqual(['a:1', 'c:3', 'b:2']);
   });
 
   test('P13 skips a hung replica within 3 s after an election has delayed the first attempt', () => {
