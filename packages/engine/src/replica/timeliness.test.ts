@@ -154,6 +154,85 @@ test('P13 a leader whose write has been pending sends its clients away as soon a
   expect(writer.ended?.code).toBe(ErrorCode.CONNECTIONLOSS);
 });
 
+test.each<[string, 'leader' | 'follower', (at: Cluster) => void]>([
+  ['whose disk hangs', 'follower', ({ follower }) => (follower.syncMs = 3_600_000)],
+  ['that is partitioned from the leader', 'follower', (at) => at.testCluster.partition(at.follower.id, at.leader.id)],
+  [
+    'that was an isolated leader',
+    'leader',
+    (at) => [at.follower, at.other].forEach(({ id }) => at.testCluster.partition(at.leader.id, id)),
+  ],
+])('P13 a replica %s reports its lag in pongs, so that its clients leave sooner if it freezes', (_, role, impair) => {
+  const at = cluster();
+  const [holder, writer] = [holderAt(at.testCluster, at[role]), writerAt(at.testCluster, at.other)];
+  holder.ping();
+  expect(holder.behindMs).toBe(0);
+  impair(at);
+  runWith(at.testCluster, 900, () => write(writer));
+  holder.ping();
+  expect(holder.ended).toBeNull();
+  expect(holder.behindMs).toBeGreaterThan(700);
+  expect(holder.behindMs).toBeLessThan(1_100);
+});
+
+describe('P13 no read is over 2 s stale while a slow link delivers old appends', () => {
+  function expectNoStaleRead(appendEveryMs: number, outageMs: number): void {
+    const { testCluster, leader, follower } = cluster();
+    const writer = writerAt(testCluster, leader);
+    testCluster.cutChannel(leader.id, follower.id, 'control');
+    testCluster.throttle(leader.id, follower.id, 10_000 / appendEveryMs);
+    for (let queuedMs = 0; queuedMs < 6_000; queuedMs += appendEveryMs) writer.answerTo(write(writer, 10_000));
+    expect(writer.do(create('/lock')).code).toBe(0);
+    testCluster.clock.after(outageMs, () => testCluster.heal());
+    testCluster.clock.run(2_000);
+    runWith(testCluster, 6_000, () => expect(unaryRead(testCluster, follower)).not.toBe(ErrorCode.NONODE));
+    testCluster.untilReady();
+    expect(unaryRead(testCluster, follower)).toBe(0);
+  }
+
+  test.each([
+    [100, 1_400],
+    [600, 3_000],
+  ])('every %i ms, and heartbeats are lost for %i ms', expectNoStaleRead);
+});
+
+test('P13 no read is over 2 s stale at a partitioned leader that keeps pausing', () => {
+  const { testCluster, leader, follower, other } = cluster();
+  const writer = writerAt(testCluster, other);
+  for (const { id } of [follower, other]) testCluster.partition(leader.id, id);
+  expect(writer.do(create('/lock')).code).toBe(0);
+  const writtenMs = testCluster.clock.nowMs;
+  // Each pause is shorter than the silence after which a follower verifies its state.
+  for (let pause = 0; pause < 5; pause += 1) {
+    leader.pause();
+    testCluster.clock.run(840);
+    leader.resume();
+    if (testCluster.clock.nowMs - writtenMs > 2_000) expect(unaryRead(testCluster, leader)).not.toBe(ErrorCode.NONODE);
+    testCluster.clock.run(40);
+  }
+});
+
+test.each([
+  ['an event', 1, 10],
+  ['400 KB of events', 40, 10_000],
+])('P13 a replica that was paused holds %s until it has caught up, because a frame restarts the wait of its client', (_, count, bytes) => {
+  const { testCluster, leader, follower, other } = cluster();
+  const [watcher, writer] = [holderAt(testCluster, follower), writerAt(testCluster, other)];
+  testCluster.untilConverged();
+  expect(watcher.do({ type: 'addWatch', path: '/data', mode: 'persistentRecursive' }).code).toBe(0);
+  follower.pause();
+  for (let n = 0; n < count; n += 1) writer.do(create(`/data/${String(n).padStart(bytes, '0')}`));
+  testCluster.clock.run(1_200);
+  testCluster.hold('control', follower.id, leader.id);
+  follower.resume();
+  testCluster.clock.run(100);
+  expect(follower.engine?.status().appliedIndex).toBe(leader.engine?.status().appliedIndex);
+  expect(watcher.events.length).toBe(0);
+  testCluster.release();
+  testCluster.clock.run(100);
+  expect([watcher.events.length, watcher.ended]).toEqual([count, null]);
+});
+
 test('P13 a session does not read from a replica that was paused until it has caught up', () => {
   const { testCluster, follower, other } = cluster();
   const reader = holderAt(testCluster, follower);
@@ -274,6 +353,20 @@ test('P14 confirmations do not wait for the disks', () => {
   expect(writer.confirmedMsAgo).toBeLessThan(500);
 });
 
+test('P14 a leader that gets acknowledgements but no heartbeat replies is replaced, so that sessions are confirmed again', () => {
+  const { testCluster, leader, follower, other } = cluster();
+  const [holder, writer] = [holderAt(testCluster, follower), writerAt(testCluster, leader)];
+  for (const { id } of [follower, other]) testCluster.cutChannel(id, leader.id, 'control');
+  runWith(testCluster, 3_000, () => {
+    write(writer);
+    if (holder.ended === null) holder.ping();
+    else holder.attach(other.id);
+  });
+  expect([follower.id, other.id]).toContain(testCluster.leader?.id);
+  expect(holder.confirmedMsAgo).toBeLessThan(500);
+  expect(holder.do(EXISTS).code).toBe(0);
+});
+
 test('P14 sessions survive a freeze of all replicas that is longer than their timeout', () => {
   const { testCluster, follower } = cluster();
   const holder = holderAt(testCluster, follower);
@@ -306,6 +399,20 @@ test('a leader is replaced if only its links are slow', () => {
   throttleAll(testCluster, [leader]);
   const id = write(writer, 1_000_000);
   testCluster.clock.run(1_500);
+  expect(writer.answers.at(-1)).toMatchObject({ id, code: 0 });
+});
+
+test('P13 a leader with slow links is replaced although it pauses so often that its timers are always late', () => {
+  const { testCluster, leader, follower } = cluster();
+  const writer = writerAt(testCluster, follower);
+  throttleAll(testCluster, [leader]);
+  const id = write(writer, 1_000_000);
+  for (let elapsedMs = 0; elapsedMs < 3_000; elapsedMs += 100) {
+    leader.pause();
+    testCluster.clock.run(90);
+    leader.resume();
+    testCluster.clock.run(10);
+  }
   expect(writer.answers.at(-1)).toMatchObject({ id, code: 0 });
 });
 
@@ -436,6 +543,23 @@ test('a follower keeps up while its acknowledgements wait behind a large forward
   write(local);
   testCluster.clock.run(2_500);
   expect([remote.ended, follower.engine?.isReady]).toEqual([null, true]);
+});
+
+test('P13 if all links are slow, a follower keeps its clients although a small write was applied late because of a large one', () => {
+  const { testCluster, leader, follower } = cluster();
+  const local = writerAt(testCluster, leader);
+  const remote = holderAt(testCluster, follower);
+  throttleAll(testCluster);
+  write(local, 40_000);
+  testCluster.clock.run(10);
+  const smallId = write(remote);
+  testCluster.clock.run(10);
+  // The follower's acknowledgements wait behind this write.
+  const largeId = write(remote, 500_000);
+  runWith(testCluster, 3_000, () => write(local));
+  expect(remote.ended).toBeNull();
+  expect(remote.answers.at(-1)).toMatchObject({ id: smallId, code: 0 });
+  expect(remote.answerTo(largeId).code).toBe(0);
 });
 
 test('P13 a follower whose slow links hold up its writes sends its clients away', () => {

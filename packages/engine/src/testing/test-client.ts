@@ -40,6 +40,8 @@ export class TestClient {
   lastSequence = 0;
   confirmedMsAgo = -1;
   pongZxid = 0;
+  /** How long the replica had been behind, according to its last pong. */
+  behindMs = 0;
   readOnly = false;
   nextId = 1;
   nextSequence = 1;
@@ -129,7 +131,8 @@ export class TestClient {
         this.details.push(details ?? {});
         this.received.push(`${type} ${path}`);
       },
-      onPong: (_id, zxid, confirmedMsAgo) => {
+      onPong: (_id, zxid, confirmedMsAgo, behindMs = 0) => {
+        this.behindMs = behindMs;
         this.pongZxid = zxid;
         this.confirmedMsAgo = confirmedMsAgo;
       },
