@@ -194,6 +194,10 @@ describe('P13 no read is over 2 s stale while a slow link delivers old appends',
     [100, 1_400],
     [600, 3_000],
   ])('every %i ms, and heartbeats are lost for %i ms', expectNoStaleRead);
+
+  // Known failure: the follower forgets its leader between two appends, and finding it again counts as a heartbeat. The heartbeats return
+  // before the follower is cut off, so its lag counts only from then. Reads are up to 2.45 s stale.
+  test.failing('every 600 ms, and heartbeats are lost for 1400 ms', () => expectNoStaleRead(600, 1_400));
 });
 
 test('P13 no read is over 2 s stale at a partitioned leader that keeps pausing', () => {
