@@ -131,7 +131,7 @@ export class TestClient {
         this.details.push(details ?? {});
         this.received.push(`${type} ${path}`);
       },
-      onPong: (_id, zxid, confirmedMsAgo, behindMs = 0) => {
+      onPong: (_id, zxid, confirmedMsAgo, behindMs) => {
         this.behindMs = behindMs;
         this.pongZxid = zxid;
         this.confirmedMsAgo = confirmedMsAgo;
