@@ -6,7 +6,6 @@ const { tiers } = require('./jest/tiers.cjs');
 const rootDir = join(__dirname, '..');
 const shared = {
   rootDir,
-  testEnvironment: '<rootDir>/.config/jest/environment.cjs',
   testEnvironmentOptions: { globalsCleanup: 'off' },
   // Print the duration of every file.
   slowTestThreshold: 0,
@@ -24,6 +23,7 @@ const shared = {
   transform: { '\\.ts$|/node_modules/jose/.+\\.js$': '<rootDir>/.config/jest/transformer.cjs' },
 };
 
+const withoutReplicas = ['unit', 'thorough', 'simulation', 'planted'];
 const codeCache = ['--require', join(rootDir, 'test', 'cluster', 'code-cache.cjs')];
 const escape = (text) => text.replace(/[.*+?^${}()|[\]\\]/g, '\\$&');
 
@@ -33,6 +33,7 @@ function project(name) {
   return {
     ...shared,
     displayName: name,
+    testEnvironment: `<rootDir>/${withoutReplicas.includes(name) ? '.config/jest' : 'test/cluster'}/environment.cjs`,
     testRegex: `^${escape(rootDir)}/(${files.map(escape).join('|')})$`,
     globals: { replicaNodeArgs: name === 'cluster' ? codeCache : [] },
   };

@@ -57,7 +57,7 @@ exports.areas = [
   },
   {
     name: 'the replica',
-    paths: /services\/replica\/src\/|test\/cluster\/code-cache/,
+    paths: /services\/replica\/src\/|test\/cluster\/(code-cache|environment)/,
     tests: [...replication, 'integration/server/', 'integration/proxies/', 'access/', 'compat/programs/released-settings'],
   },
   { name: 'the local cluster', paths: /packages\/local-cluster\/|deploy\/local\//, tests: packaging },

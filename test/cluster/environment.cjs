@@ -1,5 +1,5 @@
 /**
- * The Jest environment of all projects. After a file in which a test has failed, it ends what that file has left running.
+ * The Jest environment of the projects that start replicas. After a file in which a test has failed, it ends what that file has left running.
  *
  * A test that fails or times out skips its own cleanup. Its clients would reconnect forever, and its servers would keep running, which
  * slows down the following files and keeps Jest from exiting. A file that passes is left alone, so that a leak in it is still reported.
