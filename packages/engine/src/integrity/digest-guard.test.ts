@@ -6,7 +6,11 @@ import type { Divergence } from './divergence';
 type Checkpoints = readonly { readonly zxid: number; readonly digest: string }[];
 
 /** Creates a DigestGuard for replica 1 with these checkpoints (state checksums by zxid), and records the mismatches that it reports. */
-function guarded(checkpoints: Checkpoints, voters = [1, 2, 3]): { guard: DigestGuard; alarms: string[]; outvoted: string[] } {
+function guarded(
+  checkpoints: Checkpoints,
+  voters = [1, 2, 3],
+  learners: number[] = [],
+): { guard: DigestGuard; alarms: string[]; outvoted: string[] } {
   const alarms: string[] = [];
   const outvoted: string[] = [];
   const tree: Pick<Tree, 'checkpoints'> = { checkpoints: () => checkpoints };
@@ -14,7 +18,7 @@ function guarded(checkpoints: Checkpoints, voters = [1, 2, 3]): { guard: DigestG
     alarms.push(`${peer} at ${zxid}: ${mine}, ${theirs}`);
   const onOutvoted: Divergence['onOutvoted'] = (zxid, localDigest, peerDigest, lastMatchingZxid) =>
     void outvoted.push(`at ${zxid}: ${localDigest}, ${peerDigest}; sound ${lastMatchingZxid}`);
-  const raft = { config: { members: voters.map((id) => ({ id, voter: true })) } };
+  const raft = { config: { members: [...voters, ...learners].map((id) => ({ id, voter: voters.includes(id), incarnation: 'a' })) } };
   const guard = new DigestGuard(
     fakeContext({ tree, voters, raft, host: { log, observe: { digestDiffered: () => undefined } }, divergence: { onOutvoted } }),
   );
@@ -115,4 +119,24 @@ test.each([
   expect(alarms.length).toBeGreaterThan(0);
   expect(outvoted).toEqual([]);
   expect(guard.report().agreed).toBeNull();
+});
+
+test('P11: a copy that has passed on a later state stays one witness with its own copy, and cannot outvote their source', () => {
+  const { guard } = guarded(own);
+  for (const copy of [1, 2]) guard.witnesses.setSource(copy, 3);
+  guard.onUnconfirmedSnapshot(2048);
+  guard.onReport(3, { newest: null, agreed: { zxid: 1024, digest: 'aa' } });
+  receiveDigest(guard, 3, 2048, 'xx');
+  receiveDigest(guard, 2, 2048, 'bb');
+  expect([guard.matched, guard.report().agreed]).toEqual([own[0], null]);
+});
+
+test('P11: voters that are copies of one snapshot do not outvote a demoted replica, and need its confirmation', () => {
+  const { guard } = guarded(own, [1, 2], [3]);
+  guard.witnesses.setSource(2, 1);
+  receiveDigest(guard, 2, 1024, 'aa');
+  receiveDigest(guard, 3, 1024, 'xx');
+  expect(guard.report().agreed).toBeNull();
+  for (const peer of [2, 3]) receiveDigest(guard, peer, 2048, 'bb');
+  expect(guard.report().agreed).toEqual(own[1]);
 });

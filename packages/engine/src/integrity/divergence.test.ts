@@ -116,6 +116,20 @@ test('P11: a replica discards its buffered output when it detects divergence', (
   expect([pongZxidBefore, reader.pongZxid]).toEqual([-1, -1]);
 });
 
+test('P11: a diverged replica does not send the buffered output of a stream that has ended', () => {
+  const testCluster = cluster(3);
+  const wrong = leaderOf(testCluster);
+  const reader = new TestClient(testCluster).open(wrong.id);
+  testCluster.clock.until(() => reader.sessionId > 0);
+  reader.add({ type: 'exists', path: '/', watch: false });
+  reader.flush();
+  // The replica no longer hosts this connection, so the divergence does not discard its output.
+  reader.disconnect();
+  memberContextOf(wrong.engine).divergence.onCorrupted('a flipped bit');
+  testCluster.clock.until(() => wrong.fatal.length > 0);
+  expect(reader.received).toEqual(['started']);
+});
+
 test('P11: a diverged leader transfers leadership before it exits, and is rebuilt', () => {
   const testCluster = cluster(3);
   const wrong = leaderOf(testCluster);

@@ -251,6 +251,38 @@ test('P11: the digest of a replica that has exited does not confirm the same fau
   expect(digestGuard.isDisputed).toBe(true);
 });
 
+describe("P11: a peer's digest no longer counts", () => {
+  function isConfirmed({ engine }: TestReplica): boolean {
+    const { digestGuard, tree } = memberContextOf(engine);
+    return digestGuard.hasMajority({ zxid: tree.appliedZxid, digest: tree.digest() });
+  }
+
+  test('after its connection is reset', () => {
+    const three = new Three();
+    const { cluster, leader, second, third } = three;
+    third.crash();
+    three.write(1, 1_000);
+    expect(isConfirmed(leader)).toBe(true);
+    second.crash();
+    cluster.clock.run(20);
+    expect([cluster.leader?.id, isConfirmed(leader)]).toEqual([leader.id, false]);
+  });
+
+  test("after this replica's digest has changed to match it", () => {
+    const three = new Three();
+    const { cluster, leader, second, third } = three;
+    const { digestGuard } = memberContextOf(leader.engine);
+    third.crash();
+    three.write(1, 20);
+    diverge(second);
+    cluster.clock.until(() => digestGuard.isDisputed);
+    diverge(leader);
+    digestGuard.refresh();
+    expect(leader.engine?.status().digest).toBe(second.engine?.status().digest);
+    expect(isConfirmed(leader)).toBe(false);
+  });
+});
+
 test('P11: the sender and the recipient of an unconfirmed snapshot count as one witness, even after a restart', () => {
   // A bug in the leader would repeat the fault during the replay.
   jest.spyOn(StateAudit.prototype, 'begin').mockImplementation((request) => request.done('correct', 0));
@@ -270,6 +302,23 @@ test('P11: the sender and the recipient of an unconfirmed snapshot count as one 
     expect(third.engine?.status().digest).toBe(leader.engine?.status().digest);
     cluster.assertHealthy();
   }
+});
+
+test('P11: a copy that has stored an unconfirmed snapshot keeps its source if an earlier state is confirmed', () => {
+  const three = new Three();
+  const { cluster, leader, second, third } = three;
+  const { digestGuard } = memberContextOf(second.engine);
+  third.crash();
+  // Without the leader's samples, no majority confirms the follower's state.
+  rewriteSamples(three, () => undefined);
+  three.write(1);
+  const earlier = { zxid: digestGuard.newestBlockEnd, digest: second.engine?.status().digest ?? '' };
+  digestGuard.witnesses.setSource(second.id, leader.id);
+  three.write(18 * EVERY, 0);
+  cluster.clock.run(2_500);
+  expect(linesWith(second, 'no majority has confirmed')).not.toEqual([]);
+  digestGuard.compare(earlier);
+  expect([digestGuard.matched, digestGuard.source]).toEqual([earlier, leader.id]);
 });
 
 test('a lagging replica catches up while the third one is down, and the two then confirm snapshots', () => {
@@ -317,6 +366,23 @@ test('a snapshot that is written again at the same zxid keeps its confirmation',
   cluster.untilReady();
   expect(linesWith(leader, 'deleting it')).toHaveLength(1);
   expect(linesWith(leader, 'no majority has confirmed')).toEqual([]);
+});
+
+test.each([
+  ['is corrupted', (three: Three) => diverge(three.leader), true],
+  ['has applied an entry since', (three: Three) => three.write(1), false],
+])('P5: keeps an unreadable snapshot that the state cannot replace, because it %s', (_, change, isDiverged) => {
+  const three = new Three({ snapshotsKept: 1 });
+  const { cluster, leader } = three;
+  expect(save(cluster, leader)).toBe(ErrorCode.OK);
+  const index = newestIndex(leader);
+  damageSnapshots(leader);
+  change(three);
+  const { snapshots, tree } = memberContextOf(leader.engine);
+  const results: unknown[] = [];
+  snapshots.discardIfCorrupted(index, tree, (error, isKept) => results.push(error ?? isKept));
+  cluster.clock.until(() => results.length > 0);
+  expect([results, newestIndex(leader), leader.engine?.status().diverged]).toEqual([[true], index, isDiverged]);
 });
 
 test('backs off while a replica keeps rejecting snapshots', () => {
