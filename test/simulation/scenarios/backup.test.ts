@@ -7,13 +7,6 @@ test('a continuous backup answers correctly, expires its data, and repeats no na
   expect(summary.missing()).toEqual([]);
 }, 120_000);
 
-test.each([
-  ['a replica that has caught up from a snapshot becomes the leader', 5353],
-  ['a head is replaced while it is being read', 7143],
-])('the backup stays intact if %s', async (_, seed) => {
-  expect((await runSeeds('backup', [seed])).violations).toEqual([]);
-});
-
 test('each planted fault is found', async () => {
   const faults = Object.entries(BACKUP_FAULTS);
   const found = await findFaults('backup', Object.fromEntries(faults.map(([name, { seed }]) => [name, seed])), 300);

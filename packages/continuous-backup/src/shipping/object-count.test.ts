@@ -1,6 +1,5 @@
 import { setImmediate } from 'node:timers/promises';
-import type { ObjectStorage } from '../storage/object-storage';
-import { collect } from '../storage/object-storage';
+import { memoryStorage } from '../storage/memory-storage.testkit';
 import { Shipper } from './shipper';
 import type { ShippingSource } from './shipping-source';
 
@@ -11,24 +10,9 @@ const CLUSTER_ID = '00000000-0000-0000-0000-000000000000';
 test('20 minutes at 19 writes per second leave two log objects, and write two heads a minute after the first ten', async () => {
   let nowMs = 0;
   let index = 1;
-  let heads = 0;
   const objects = new Map<string, Uint8Array>();
-  const storage: ObjectStorage = {
-    urlOf: (key) => key,
-    async *list(directory, after = '') {
-      const names = [...objects.keys()].filter((key) => key.startsWith(directory)).map((key) => key.slice(directory.length));
-      yield* await Promise.resolve(names.filter((name) => name > after).sort());
-    },
-    put: async (key, body) => {
-      if (key.includes('/heads/')) heads += 1;
-      objects.set(key, body instanceof Uint8Array ? body : Buffer.concat(await collect(body)));
-    },
-    async *get(key) {
-      yield await Promise.resolve(objects.get(key) ?? new Uint8Array(0));
-    },
-    delete: (key) => Promise.resolve(void objects.delete(key)),
-    close: () => undefined,
-  };
+  const storage = memoryStorage(objects);
+  const put = jest.spyOn(storage, 'put');
   const ids = { clusterId: CLUSTER_ID, lineageId: '', leaderTerm: 1, term: 1, sequenceFloor: 0, purgeWaitsFor: 0 };
   const header = { cluster: '', clusterUuid: CLUSTER_ID, clusterId: '', earlierClusterIds: [], members: [], digest: '', featureLevel: 5 };
   const source: ShippingSource = {
@@ -70,5 +54,5 @@ test('20 minutes at 19 writes per second leave two log objects, and write two he
   }
   expect(failures).toEqual([]);
   expect(logs()).toHaveLength(2);
-  expect(heads).toBeLessThanOrEqual(50);
+  expect(put.mock.calls.filter(([key]) => key.includes('/heads/')).length).toBeLessThanOrEqual(50);
 });
