@@ -15,13 +15,6 @@ const FOUND_BY: Readonly<Record<string, readonly [RegExp, number]>> = {
   'recovery-keeps-history': [/abandoned/, 1],
 };
 
-test.each([
-  ['a range that an outage of the disk has ended expires on time', 100_352],
-  ['a query whose base is replaced by a purge is refused with that cause', 201_623],
-])('%s', async (_, seed) => {
-  expect((await runSeeds('history', [seed])).violations).toEqual([]);
-});
-
 test('under faults, every answer about the past equals the reference tree or is refused, and purged data is gone', async () => {
   const summary = await runSeeds('history', seedRange(1, SEEDS));
   expect(summary.violations).toEqual([]);

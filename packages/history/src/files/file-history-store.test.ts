@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { RecordedChanges } from '@grove/engine';
@@ -8,6 +8,7 @@ import { FileHistoryStore } from './file-history-store';
 import { FakeSegments } from './recorded-cluster.testkit';
 
 const MIB = 1024 * 1024;
+const RETENTION_MS = 1e9;
 
 let directory: string;
 let store: FileHistoryStore;
@@ -19,7 +20,13 @@ function beginRange(zxid: number): void {
 
 beforeEach(async () => {
   directory = mkdtempSync(join(tmpdir(), 'grove-history-'));
-  store = await FileHistoryStore.open({ directory, retentionMs: 1e9, maxBytes: 1e12, segments: new FakeSegments(), log: () => undefined });
+  store = await FileHistoryStore.open({
+    directory,
+    retentionMs: RETENTION_MS,
+    maxBytes: 1e12,
+    segments: new FakeSegments(),
+    log: () => undefined,
+  });
   store.connect('incarnation', {
     obstacle: null,
     stateBytes: 0,
@@ -102,4 +109,32 @@ it('deletes the history if the log has another block at its end', () => {
   store.stopRecording();
   expect(store.recordFrom({ index: 10, term: 1, chain: 10 })).toBe(false);
   expect([store.recordFrom({ index: 11, term: 1, chain: 99 }), store.ranges, store.isBaseDue]).toEqual([true, [], true]);
+});
+
+it('expires a range by its own end, although recording resumed much later', async () => {
+  const firstZxidsAt = async (nowMs: number): Promise<number[]> => {
+    store.poll(nowMs, nowMs);
+    await store.settled();
+    return store.ranges.map(({ first }) => first.zxid);
+  };
+  store.append(batch(11, 2_000));
+  await firstZxidsAt(0);
+  store.stopRecording();
+  await firstZxidsAt(RETENTION_MS / 2);
+  beginRange(20);
+  await store.settled();
+  expect(await firstZxidsAt(RETENTION_MS - 60_000)).toEqual([10, 20]);
+  expect(await firstZxidsAt(RETENTION_MS)).toEqual([20]);
+});
+
+it('refuses a query whose base a purge has replaced by one with the same name', async () => {
+  const bases = (): string[] => readdirSync(directory).filter((name) => name.startsWith('base'));
+  await store.settled();
+  const [source, before] = [await openChangeSource(directory), bases()];
+  for (const nowMs of [0, 1_000]) store.poll(nowMs, nowMs);
+  expect(await new Promise((resolve) => store.purge(10, resolve))).toBeNull();
+  beginRange(10);
+  await store.settled();
+  expect(bases()).toEqual(before);
+  await expect(source.baseAt(10).chunks()[Symbol.asyncIterator]().next()).rejects.toThrow('was deleted during the query');
 });
