@@ -15,7 +15,11 @@ interface Seen {
 
 function setUp(seed: number) {
   const queue = new EventQueue();
-  const network = new SimulatedNetwork(queue, new SeededRandom(seed), plan, { onSend: () => {} });
+  const unreachable = new Set<string>();
+  const network = new SimulatedNetwork(queue, new SeededRandom(seed), plan, {
+    onSend: () => {},
+    onUnreachable: (from, to) => unreachable.add(`${from} to ${to}`),
+  });
   const join = (id: number): Seen => {
     const messages: number[] = [];
     const notifications: string[] = [];
@@ -51,7 +55,7 @@ function setUp(seed: number) {
   const send = (from: Seen, to: number, count: number): void => {
     for (let n = 0; n < count; n++) from.port.send(to, 'append', Uint8Array.of(n));
   };
-  return { network, a, b, join, run, send };
+  return { network, a, b, join, run, send, unreachable };
 }
 
 const upTo = (count: number): number[] => Array.from({ length: count }, (_, n) => n);
@@ -64,6 +68,15 @@ describe('the simulated network', () => {
     run(500);
     expect(b.messages).toEqual(upTo(50));
     expect(a.messages).toEqual([]);
+  });
+
+  it('reports a replica that is dialed at a stale address, so that its sessions may expire', () => {
+    const { a, b, run, unreachable } = setUp(1);
+    expect([...unreachable]).toEqual([]);
+    Object.assign(b.process, { address: 'new' });
+    a.port.setPeers([{ id: 2, address: 'stale' }]);
+    run(500);
+    expect([...unreachable]).toEqual(['1 to 2']);
   });
 
   it('counts the bytes of an incomplete message on a slow link, but not those of the control channel', () => {
