@@ -20,6 +20,7 @@ export const RELEASES = [
   { commit: '1326590', featureLevel: 3, hasRecipes: true },
   { commit: 'a8e2c236', featureLevel: 4, hasRecipes: true },
   { commit: '626f32d8', featureLevel: 5, hasRecipes: true },
+  { commit: 'e8a65a00', featureLevel: 6, hasRecipes: true },
 ] as const satisfies readonly Release[];
 
 /** The releases that have a history, continuous backups, a Helm chart, and clients for Python and Go. */

@@ -90,3 +90,16 @@ export async function populate(
   await admin.create('/gone/with/all/below', emptyData, { parents: true });
   await admin.delete('/gone', { subtree: true });
 }
+
+/**
+ * Makes writes fail with an error message, in a session and under a request ID. From feature level 6, their responses are stored without
+ * the message. The session's response stays stored until its next write.
+ */
+export async function failWrites(library: Client, endpoints: readonly string[], client: GroveClient): Promise<void> {
+  const acl = [{ rights: library.Right.all, identity: { scheme: 'ip', id: '1.2.3' } }];
+  const create = { type: 'create', path: '/kinds/refused', data: '', kind: 'persistent', sequential: false, acl } as const;
+  const withMessage = { name: 'INVALIDACL', message: /unknown scheme/ };
+  await rejects(library.writeOnce(endpoints, create), withMessage);
+  await rejects(client.multi([{ type: 'check', path: '/kinds', version: null }, create]), { name: 'INVALIDACL' });
+  await rejects(client.create(create.path, '', { acl }), withMessage);
+}

@@ -228,9 +228,28 @@ const addedIn626f32d8: readonly Step[] = [
   step('export /p -', usage),
 ];
 
+const addedInE8a65a00: readonly Step[] = [
+  step('--chroot /p get /q'),
+  step('--endpoints SERVING/p put /inside x'),
+  step('--chroot /p ls -R /'),
+  step('--chroot /p lock /lock -- true'),
+  step('--client-name reporter get /p/inside', { plain: true }),
+  step('lock /locks/kazoo --naming kazoo -- true'),
+  step('lock /locks/kazoo --naming nonsense -- true', usage),
+  step('elect /leader --naming kazoo --once -- true'),
+  step('watch -n 1 /p/q -- grep -qx third', { plain: true }),
+  step('watch -n 1 /p/q -- grep -q "encoding":'),
+  step('watch -r -n 1 /p -- grep -q "children":', { plain: true }),
+  step('watch -n 1 /none -- false', fails),
+  step('register /services/web a:80 -- true'),
+  step('register /services/web - --check true --check-interval 1s --check-timeout 5s -- false', { stdin: 'a:81', expected: 1 }),
+  step('register /services/web a:80', usage),
+];
+
 export const stepsOf: Readonly<Record<ReleasedCommit, readonly Step[]>> = {
   '8de901c': firstSteps,
   '1326590': [...firstSteps, ...addedIn1326590],
   a8e2c236: [...firstSteps, ...addedIn1326590, ...addedInA8e2c236],
   '626f32d8': [...firstSteps, ...addedIn1326590, ...addedInA8e2c236, ...addedIn626f32d8],
+  e8a65a00: [...firstSteps, ...addedIn1326590, ...addedInA8e2c236, ...addedIn626f32d8, ...addedInE8a65a00],
 };

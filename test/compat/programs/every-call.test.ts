@@ -5,6 +5,7 @@ import { everyCall as everyCallOf1326590 } from '../1326590/every-call';
 import { everyCall as everyCallOf626f32d8 } from '../626f32d8/every-call';
 import { everyCall as everyCallOf8de901c } from '../8de901c/every-call';
 import { everyCall as everyCallOfA8e2c236 } from '../a8e2c236/every-call';
+import { everyCall as everyCallOfE8a65a00 } from '../e8a65a00/every-call';
 import { RELEASES, releasedLibrary, type Library, type ReleasedCommit } from '../release';
 
 const SUPERUSER = { user: 'admin', password: 'secret' };
@@ -13,6 +14,7 @@ const PROGRAMS = {
   '1326590': everyCallOf1326590,
   a8e2c236: everyCallOfA8e2c236,
   '626f32d8': everyCallOf626f32d8,
+  e8a65a00: everyCallOfE8a65a00,
 } satisfies Record<ReleasedCommit, unknown>;
 
 describe.each(RELEASES)('a program written for the client of release $commit', ({ commit }) => {

@@ -16,10 +16,17 @@ const RELAXABLE_LIMITS = {
   'zookeeper-buffer-max-bytes': '1048575',
   'history-queries-max': '4',
 } as const;
-const SETTING_COUNTS: Readonly<Record<ReleasedCommit, number>> = { '8de901c': 65, '1326590': 84, a8e2c236: 114, '626f32d8': 117 };
+const SETTING_COUNTS: Readonly<Record<ReleasedCommit, number>> = {
+  '8de901c': 65,
+  '1326590': 84,
+  a8e2c236: 114,
+  '626f32d8': 117,
+  e8a65a00: 119,
+};
 /** Values for settings that must be given together or that have constraints. */
 const VALUES: Readonly<Record<string, string>> = {
   ...REQUIRED,
+  'previous-members': '1=127.0.0.1:7520,2=127.0.0.1:7521',
   cluster: 'other',
   'log-level': 'debug',
   'listen-host': '127.0.0.1',

@@ -6,7 +6,7 @@ import { GroveCluster } from '../../cluster/grove-cluster';
 import { newDataDirectory } from '../../cluster/repository';
 import { untilBackedUp } from '../../integration/backup/backup-age';
 import { Login, writeAccessPolicy } from '../data-directory/access-policy';
-import { populate } from '../data-directory/populate';
+import { failWrites, populate } from '../data-directory/populate';
 import { changePast, purgeSecret, queryHistory, restorePast, writePast } from '../data-directory/recorded-history';
 import {
   BACKUP_FILE,
@@ -82,11 +82,12 @@ export async function recordDataDirectories(
     const endpoints = cluster.endpoints();
     const open = (): Promise<ClientPackage.GroveClient> => library.connect({ endpoints, sessionTimeoutMs: DAY_MS });
     const clients = [await open(), await open(), await open()] as const;
-    const [admin] = clients;
+    const [admin, anna, bert] = clients;
     await admin.addAuth('digest', `${SUPERUSER.user}:${SUPERUSER.password}`);
     await purgeSecret(admin);
     await untilBackedUp(cluster);
     await populate(library, endpoints, clients);
+    await failWrites(library, endpoints, anna);
     await writeRecipeData(await library.connectRecipes({ endpoints, sessionTimeoutMs: DAY_MS }));
     await writeAccessPolicy(library, admin);
     const alice = await library.connect({ endpoints, sessionTimeoutMs: DAY_MS, auth: [Login.alice] });
@@ -115,6 +116,8 @@ export async function recordDataDirectories(
     const changes = await nextChanges(stream, CHANGES);
     await changePast(admin);
     await restorePast(admin);
+    // The earlier failures are in a snapshot by now. These are replayed from the log.
+    await failWrites(library, endpoints, bert);
     const holds = await writeHolds(cluster.endpoint(1), DAY_MS);
     const backup = await saveBackup(commit, cluster);
 
