@@ -86,3 +86,17 @@ export function appendTo(message: Uint8Array, [field = 0, ...nestedFields]: read
   }
   return writer.take();
 }
+
+/** The field of a response that holds the error message. */
+const MESSAGE_FIELD = 4;
+
+/** Replaces the error message of an encoded response with a placeholder, because its wording may change from feature level 6. */
+export function withoutWording(answer: Uint8Array): Uint8Array {
+  const reader = new ByteReader(answer);
+  while (reader.next()) {
+    const isMessage = reader.key === ((MESSAGE_FIELD << 3) | 2);
+    reader.skip();
+    if (isMessage) return Buffer.concat([answer.subarray(0, reader.keyStart), Buffer.from('MESSAGE'), answer.subarray(reader.position)]);
+  }
+  return answer;
+}

@@ -3,7 +3,7 @@ import type { ChangeRecord, Outcome, SnapshotCursor, Tree, TreeOptions } from '@
 import * as wireNow from '@grove/wire';
 import { SeededRandom } from '@grove/test-kit';
 import { RELEASES, ReleasedFile, releasedProgram } from '../release';
-import { encodeBlock } from './entry-bytes';
+import { encodeBlock, withoutWording } from './entry-bytes';
 import { RandomEntries, type RandomEntry } from './random-entries';
 
 /** The state machine and log decoder of one version. */
@@ -32,7 +32,7 @@ class Replica {
   }
 
   /** Applies a block (a batch of log entries) that contains a single entry, and returns all observable results. */
-  apply(body: Uint8Array): object {
+  apply(body: Uint8Array): { readonly code: number; readonly repeated: boolean } {
     const { tree, outcome } = this;
     let timeMs = 0;
     this.version.wire.visitBlockBody(new Uint8Array(body), 1, {
@@ -43,15 +43,17 @@ class Replica {
       onEntry: (origin, entry) => tree.apply(tree.appliedZxid + 1, timeMs, origin, entry, outcome),
     });
     const { disposition, code, repeated } = outcome;
-    return {
+    const answer = tree.featureLevel >= treeNow.Feature.unstoredMessages ? withoutWording(outcome.answer) : outcome.answer;
+    const results = {
       disposition,
       code,
       repeated,
-      answer: Buffer.from(outcome.answer).toString('latin1'),
+      answer: Buffer.from(answer).toString('latin1'),
       digest: tree.digest(),
       // Releases before 0.2.0 do not notify the engine of logins. The notification is neither stored nor sent.
       sessions: tree.takeSessionChanges().filter(({ type }) => type !== 'authenticated'),
     };
+    return results;
   }
 
   /** Takes a complete snapshot in one step. */
@@ -82,10 +84,20 @@ interface Snapshot {
 
 const CHUNK_BYTES = 700;
 
-function expectSame(released: object, today: object, context: object): void {
+/** `context` is called only for the failure message. */
+function expectSame(released: object, today: object, context: () => object): void {
   if (JSON.stringify(released) === JSON.stringify(today)) return;
-  expect({ ...today, ...context }).toEqual({ ...released, ...context });
+  expect({ ...today, ...context() }).toEqual({ ...released, ...context() });
   throw new Error(`same values in a different order: ${JSON.stringify(released)} and ${JSON.stringify(today)}`);
+}
+
+function expectSameSnapshot(released: Snapshot, today: Snapshot, context: () => object): void {
+  const isSame =
+    released.zxid === today.zxid &&
+    released.digest === today.digest &&
+    released.chunks.length === today.chunks.length &&
+    released.chunks.every((chunk, n) => Buffer.compare(chunk, today.chunks[n] ?? chunk) === 0);
+  if (!isSame) expectSame(textOf(released), textOf(today), context);
 }
 
 function textOf({ chunks, ...otherFields }: Snapshot): object {
@@ -98,101 +110,128 @@ function describeEntry({ origin, entry }: RandomEntry): object {
   return { origin, ...entry, operation: operation ?? Buffer.from(entry.operation).toString('hex') };
 }
 
-describe.each(RELEASES)('the state machines of release $commit and of the current version', ({ commit, featureLevel: highest }) => {
+/** A release, and what the entries that it was compared on have covered. The test fails if the generator stops producing a case. */
+const releases = RELEASES.map(({ commit, featureLevel }) => ({
+  commit,
+  highest: featureLevel,
   // eslint-disable-next-line @typescript-eslint/no-require-imports -- a program of its own, unpacked when it is needed
-  const releasedModule = require(releasedProgram(commit, ReleasedFile.stateMachine)) as Version;
-  // Track what the seeds cover, so that the test fails if the generator stops producing a case.
-  const codesSeen = new Set<number>();
-  const kindsSeen = new Set<number>();
-  const levelsSeen = new Set<number>();
-  let policiesSeen = 0;
-  const importPhasesSeen = new Set<string>();
-  const levels = [...Array(highest + 1).keys()];
+  version: require(releasedProgram(commit, ReleasedFile.stateMachine)) as Version,
+  seen: {
+    codes: new Set<number>(),
+    kinds: new Set<number>(),
+    levels: new Set<number>(),
+    importPhases: new Set<string>(),
+    hasPolicy: false,
+    /** The feature levels at which a failed write was retried. */
+    retryLevels: new Set<number>(),
+  },
+}));
 
-  describe.each(levels)('at feature level %i', (featureLevel) => {
-    it.each([...Array(featureLevel === highest ? SEEDS.highest : SEEDS.lower).keys()])(
-      'produce the same results, digests and snapshots from the same entries: seed %i',
-      (seed) => {
-        const random = new SeededRandom(seed, featureLevel);
-        const entries = new RandomEntries(random.fork(), featureLevel);
-        const [released, today] = [new Replica(releasedModule), new Replica(now)];
-        // The cursors of an incremental snapshot of each tree, which is read while entries are being applied. Null if no such snapshot is
-        // in progress.
-        let cursors: readonly [SnapshotCursor, SnapshotCursor] | null = null;
-        for (let step = 0; step < STEPS; step++) {
-          const chosen = entries.next(today.tree);
-          const body = encodeBlock(chosen.timeMs, chosen.origin, chosen.entry, chosen.clockOffsetMs);
-          const [expected, seen] = [released.apply(body), today.apply(body)];
-          expectSame(expected, seen, { seed, step, entry: describeEntry(chosen) });
-          codesSeen.add((expected as Outcome).code);
-          kindsSeen.add(chosen.entry.kind);
-          importPhasesSeen.add(today.tree.imports.phase);
-          levelsSeen.add(today.tree.featureLevel);
-          if (today.tree.callers.policy !== null) policiesSeen++;
-
-          if (featureLevel >= treeNow.Feature.clusterId && today.tree.featureLevel === featureLevel && random.chance(0.01)) {
-            // A cluster takes its ID from the log block that raises the level, which is not an entry.
-            for (const { tree } of [released, today]) tree.applyLevel(tree.appliedZxid + 1, featureLevel, CLUSTER_ID);
-          }
-
-          if (cursors === null) {
-            if (random.chance(0.2)) expectSame(textOf(released.snapshot()), textOf(today.snapshot()), { seed, step });
-            if (random.chance(0.05)) cursors = [released.tree.beginSnapshot(), today.tree.beginSnapshot()];
-          } else {
-            const chunks = cursors.map((cursor) => cursor.next(300));
-            expectSame({ chunk: textOfChunk(chunks[0]) }, { chunk: textOfChunk(chunks[1]) }, { seed, step });
-            if (chunks[0] === null) cursors = null;
-          }
-          if (cursors === null && random.chance(0.02)) {
-            // Each version continues from the other's snapshot, which simulates an upgrade and a rollback.
-            const stored = [released.snapshot(), today.snapshot()] as const;
-            released.load(stored[1]);
-            today.load(stored[0]);
-          }
-        }
-        expect(today.history()).toEqual(released.history());
-        expect(today.tree.featureLevel).toBeLessThanOrEqual(featureLevel);
-      },
-    );
-  });
-
-  it('decode the same entries from a block with a corrupted body', () => {
-    const random = new SeededRandom(1);
-    const builder = new wireNow.EntryGroupBuilder();
-    const fields = { kind: 0, sessionId: 300, generation: 1, acknowledgedSequence: 0, refusalCode: 0 };
-    const groups = [1, 2, 3].map((replica) => {
-      for (let sequence = 1; sequence <= replica; sequence++) builder.add({ ...fields, sequence }, random.bytes(4), 0, 4);
-      return builder.take(replica, 7, 10);
-    });
-    for (let round = 0; round < 5_000; round++) {
-      const body = wireNow.encodeBlockBody(random.below(3) * 1_000, groups);
-      for (let n = random.below(3); n > 0; n--) body[random.below(body.length)] = random.below(256);
-      const count = 1 + random.below(9);
-      const readBy = ({ wire }: Version): unknown[] => {
-        const seen: unknown[] = [];
-        wire.visitBlockBody(body, count, {
-          onTime: (timeMs) => seen.push(timeMs),
-          onEntry: (origin, { kind, sessionId, sequence, operationStart, operationEnd }) =>
-            seen.push([{ ...origin }, kind, sessionId, sequence, operationStart, operationEnd]),
-        });
-        return seen;
-      };
-      expectSame(readBy(releasedModule), readBy(now), { round });
+/** Applies the entries of one seed to the current version and to each of the releases, and compares them after each entry. */
+function compare(compared: typeof releases, featureLevel: number, seed: number): void {
+  const random = new SeededRandom(seed, featureLevel);
+  const entries = new RandomEntries(random.fork(), featureLevel);
+  const today = new Replica(now);
+  const others = compared.map(({ commit, version, seen }) => ({ commit, seen, replica: new Replica(version) }));
+  const replicas = [today, ...others.map(({ replica }) => replica)];
+  // The cursors of an incremental snapshot of each replica, which is read while entries are being applied. Empty if no such snapshot is in
+  // progress.
+  let cursors: readonly SnapshotCursor[] = [];
+  for (let step = 0; step < STEPS; step++) {
+    const chosen = entries.next(today.tree);
+    const contextOf = (commit: string) => (): object => ({ commit, step, entry: describeEntry(chosen) });
+    const body = encodeBlock(chosen.timeMs, chosen.origin, chosen.entry, chosen.clockOffsetMs);
+    const results = today.apply(body);
+    for (const { commit, replica, seen } of others) {
+      expectSame(replica.apply(body), results, contextOf(commit));
+      seen.codes.add(results.code);
+      seen.kinds.add(chosen.entry.kind);
+      seen.importPhases.add(today.tree.imports.phase);
+      seen.levels.add(today.tree.featureLevel);
+      seen.hasPolicy ||= today.tree.callers.policy !== null;
+      if (results.repeated && results.code !== 0) seen.retryLevels.add(today.tree.featureLevel);
     }
-  });
 
-  it('the generated entries covered every entry kind and the errors of every component', () => {
-    expect([...kindsSeen]).toEqual(expect.arrayContaining(Object.values(releasedModule.wire.EntryKind)));
-    expect([...codesSeen]).toEqual(
-      expect.arrayContaining([-1005, -1003, -127, -125, -118, -114, -112, -111, -110, -103, -102, -101, -8, -6, -5, 0]),
-    );
-    expect([...levelsSeen].sort()).toEqual(levels);
-    expect(importPhasesSeen.has('finished')).toBe(highest >= treeNow.Feature.zookeeperImport);
-    expect(importPhasesSeen.has('exporting')).toBe(highest >= treeNow.Feature.zookeeperExport);
-    expect(policiesSeen > 0).toBe(highest >= treeNow.Feature.accessPolicy);
-  });
+    if (featureLevel >= treeNow.Feature.clusterId && today.tree.featureLevel === featureLevel && random.chance(0.01)) {
+      // A cluster takes its ID from the log block that raises the level, which is not an entry.
+      for (const { tree } of replicas) tree.applyLevel(tree.appliedZxid + 1, featureLevel, CLUSTER_ID);
+    }
+
+    const sameSnapshot = (): Snapshot => {
+      const snapshot = today.snapshot();
+      for (const { commit, replica } of others) expectSameSnapshot(replica.snapshot(), snapshot, contextOf(commit));
+      return snapshot;
+    };
+    if (cursors.length === 0) {
+      if (random.chance(0.2)) sameSnapshot();
+      if (random.chance(0.05)) cursors = replicas.map(({ tree }) => tree.beginSnapshot());
+    } else {
+      const [own, ...released] = cursors.map((cursor) => ({ chunk: textOfChunk(cursor.next(300)) }));
+      for (const [n, { commit }] of others.entries()) expectSame(released[n] ?? {}, own ?? {}, contextOf(commit));
+      if (own?.chunk === null) cursors = [];
+    }
+    if (cursors.length === 0 && random.chance(0.02)) {
+      // All versions write the same snapshot, so continuing from it simulates both an upgrade and a rollback.
+      const snapshot = sameSnapshot();
+      for (const replica of replicas) replica.load(snapshot);
+    }
+  }
+  const history = today.history();
+  for (const { commit, replica } of others) expect({ commit, history }).toEqual({ commit, history: replica.history() });
+  expect(today.tree.featureLevel).toBeLessThanOrEqual(featureLevel);
+}
+
+const upTo = (last: number): number[] => [...Array(last + 1).keys()];
+
+describe.each(upTo(Math.max(...releases.map(({ highest }) => highest))))('at feature level %i', (featureLevel) => {
+  const releasesFor = (seed: number): typeof releases =>
+    releases.filter(({ highest }) => highest === featureLevel || (highest > featureLevel && seed < SEEDS.lower));
+
+  it.each(upTo(SEEDS.highest - 1).filter((seed) => releasesFor(seed).length > 0))(
+    'the releases and the current version produce the same results, digests and snapshots from the same entries: seed %i',
+    (seed) => compare(releasesFor(seed), featureLevel, seed),
+  );
 });
 
-function textOfChunk(chunk: Uint8Array | null | undefined): string | null {
-  return chunk === null || chunk === undefined ? null : Buffer.from(chunk).toString('latin1');
+it('the releases and the current version decode the same entries from a block with a corrupted body', () => {
+  const random = new SeededRandom(1);
+  const builder = new wireNow.EntryGroupBuilder();
+  const fields = { kind: 0, sessionId: 300, generation: 1, acknowledgedSequence: 0, refusalCode: 0 };
+  const groups = [1, 2, 3].map((replica) => {
+    for (let sequence = 1; sequence <= replica; sequence++) builder.add({ ...fields, sequence }, random.bytes(4), 0, 4);
+    return builder.take(replica, 7, 10);
+  });
+  for (let round = 0; round < 5_000; round++) {
+    const body = wireNow.encodeBlockBody(random.below(3) * 1_000, groups);
+    for (let n = random.below(3); n > 0; n--) body[random.below(body.length)] = random.below(256);
+    const count = 1 + random.below(9);
+    const readBy = ({ wire }: Version): unknown[] => {
+      const seen: unknown[] = [];
+      wire.visitBlockBody(body, count, {
+        onTime: (timeMs) => seen.push(timeMs),
+        onEntry: (origin, { kind, sessionId, sequence, operationStart, operationEnd }) =>
+          seen.push([{ ...origin }, kind, sessionId, sequence, operationStart, operationEnd]),
+      });
+      return seen;
+    };
+    const today = readBy(now);
+    for (const { commit, version } of releases) expectSame(readBy(version), today, () => ({ commit, round }));
+  }
+});
+
+it.each(releases)('the entries for release $commit covered every entry kind and the errors of every component', (release) => {
+  const { highest, version, seen } = release;
+  expect([...seen.kinds]).toEqual(expect.arrayContaining(Object.values(version.wire.EntryKind)));
+  expect([...seen.codes]).toEqual(
+    expect.arrayContaining([-1005, -1003, -127, -125, -118, -114, -112, -111, -110, -103, -102, -101, -8, -6, -5, 0]),
+  );
+  expect([...seen.levels].sort()).toEqual(upTo(highest));
+  expect(seen.retryLevels).toContain(highest);
+  expect(seen.importPhases.has('finished')).toBe(highest >= treeNow.Feature.zookeeperImport);
+  expect(seen.importPhases.has('exporting')).toBe(highest >= treeNow.Feature.zookeeperExport);
+  expect(seen.hasPolicy).toBe(highest >= treeNow.Feature.accessPolicy);
+});
+
+function textOfChunk(chunk: Uint8Array | null): string | null {
+  return chunk === null ? null : Buffer.from(chunk).toString('latin1');
 }
