@@ -1,13 +1,23 @@
 import { join } from 'node:path';
+import { digestIdentity } from '@grove/client';
 import { grove } from '../../cluster/grove-command';
 import { recover } from '../../cluster/recover-command';
+import { shareCluster } from '../../cluster/with-cluster';
+import { emptyTree } from '../empty-tree';
+import { writeDirectory } from '../pack';
 import { RELEASES } from '../release';
 import { Login } from './access-policy';
-import { BACKUP_FILE } from './recorded-state';
+import { BACKUP_FILE, SUPERUSER } from './recorded-state';
 import { listAll, persistentContents, type Listing } from './listing';
-import { connectAs, openRecording, start, SUPERUSER_AUTH } from './recorded-cluster';
+import { connectAs, openRecording, readRecording, start, SUPERUSER_AUTH } from './recorded-cluster';
 
 const AS_SUPERUSER = ['--auth', `${SUPERUSER_AUTH.scheme}:${SUPERUSER_AUTH.credential}`];
+const withReplica = shareCluster({
+  name: 'compat-restore',
+  replicas: 1,
+  // The reaper would remove the restored znodes that have expired.
+  flags: { 'superuser-digest': digestIdentity(SUPERUSER.user, SUPERUSER.password).id, 'reap-interval-ms': 86_400_000 },
+});
 
 /**
  * Returns the properties that a restore preserves, for the znodes at and below `root`. A restore assigns new versions and zxids, and omits
@@ -20,10 +30,11 @@ function restorable({ znodes }: Listing, root: string): unknown {
 }
 
 describe.each(RELEASES.filter(({ featureLevel }) => featureLevel >= 3))('a backup written by release $commit', ({ commit }) => {
-  test('can be inspected, and its subtrees restored into a new cluster', async () => {
-    const { cluster, state } = await openRecording(commit, 'backup.br', 1);
-    const file = join(cluster.directory, BACKUP_FILE);
-    await start(cluster);
+  test('can be inspected, and its subtrees restored into another cluster', () => withReplica(async (cluster) => {
+    const { files, state } = readRecording(commit, 'backup.br');
+    writeDirectory(files, join(cluster.directory, commit));
+    const file = join(cluster.directory, commit, BACKUP_FILE);
+    await emptyTree(cluster.endpoints(), SUPERUSER_AUTH);
     const run = (...args: readonly string[]): ReturnType<typeof grove> => grove(cluster.endpoints(), ...AS_SUPERUSER, ...args);
 
     const summary = await run('snapshot', 'inspect', file, '--json');
@@ -35,7 +46,7 @@ describe.each(RELEASES.filter(({ featureLevel }) => featureLevel >= 3))('a backu
     for (const root of roots) expect(await run('snapshot', 'restore', file, root)).toMatchObject({ code: 0 });
     const restored = await listAll(await connectAs(cluster, SUPERUSER_AUTH));
     for (const root of roots) expect(restorable(restored, root)).toEqual(restorable(state.listing, root));
-  }, 120_000);
+  }), 120_000);
 
   test('recovers a cluster with its znodes, quotas and access policy', async () => {
     const { cluster, state } = await openRecording(commit, 'backup.br', 1);

@@ -37,8 +37,12 @@ describe('the TypeScript packages', () => {
 for (const language of LANGUAGES) {
   const missing = language.missing();
   (missing === null ? describe : describe.skip)(`the ${language.name} client${missing === null ? '' : ` (${missing})`}`, () => {
-    test.each(RELEASES_FROM_LEVEL_4)('has every member that release $commit exported', async ({ commit }) => {
-      const members = new Set(await listApi(language, repositoryRoot));
+    let members: ReadonlySet<string>;
+    beforeAll(async () => {
+      members = new Set(await listApi(language, repositoryRoot));
+    });
+
+    test.each(RELEASES_FROM_LEVEL_4)('has every member that release $commit exported', ({ commit }) => {
       expect(recordedApi(commit, language.name).filter((member) => !members.has(member))).toEqual([]);
     });
   });
