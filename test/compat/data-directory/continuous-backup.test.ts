@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { changeMembers } from '@grove/client';
-import { groveProcess } from '../../cluster/grove-command';
+import { grove } from '../../cluster/grove-command';
 import { recover } from '../../cluster/recover-command';
 import { untilBackedUp } from '../../integration/backup/backup-age';
 import { writeDirectory } from '../pack';
@@ -26,12 +26,14 @@ describe.each(RELEASES_FROM_LEVEL_4)('a continuous backup written by release $co
   );
 
   test('is continued by the upgraded cluster, and stays recoverable after the feature level is raised', async () => {
-    const { cluster, state } = await openRecording(commit, 'three.br', 3, (directory) => ({
-      GROVE_BACKUP_URL: join(directory, CONTINUOUS_DIRECTORY),
-      GROVE_BACKUP_INTERVAL_MS: '100',
-      // Keep the recorded objects, which are older than the default retention period.
-      GROVE_BACKUP_RETENTION_MS: '315360000000',
-    }));
+    const { cluster, state } = await openRecording(commit, 'three.br', 3, {
+      settings: (directory) => ({
+        GROVE_BACKUP_URL: join(directory, CONTINUOUS_DIRECTORY),
+        GROVE_BACKUP_INTERVAL_MS: '100',
+        // Keep the recorded objects, which are older than the default retention period.
+        GROVE_BACKUP_RETENTION_MS: '315360000000',
+      }),
+    });
     writeDirectory(readRecording(commit, 'continuous.br').files, cluster.directory);
     await start(cluster);
     await changeMembers(cluster.endpoints(), RAISE, { auth: [SUPERUSER_AUTH] });
@@ -40,7 +42,7 @@ describe.each(RELEASES_FROM_LEVEL_4)('a continuous backup written by release $co
     await cluster.killAll();
 
     const url = join(cluster.directory, CONTINUOUS_DIRECTORY);
-    const run = (...args: readonly string[]): ReturnType<typeof groveProcess> => groveProcess(cluster.endpoints(), ...args);
+    const run = (...args: readonly string[]): ReturnType<typeof grove> => grove(cluster.endpoints(), ...args);
     const verified = await run('backup', 'verify', url, '--json');
     expect(verified.code).toBe(0);
     expect(JSON.parse(verified.out)).toMatchObject({ timelines: [{ faults: [] }] });

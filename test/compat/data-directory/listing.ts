@@ -35,23 +35,24 @@ const STAT_FIELDS = [
  * Lists the cluster's state. `client` must be authenticated as the superuser; otherwise the listing omits the znodes that it cannot read.
  */
 export async function listAll(client: GroveClient): Promise<Listing> {
-  const znodes: Record<string, ListedZnode> = {};
-  const visit = async (path: string): Promise<void> => {
+  /** Returns a subtree in depth-first order. Siblings are read concurrently, so that their requests share messages. */
+  const visit = async (path: string): Promise<(readonly [string, ListedZnode])[]> => {
     const [{ data, noData, stat }, { acl }, { children }] = await Promise.all([
       client.getData(path),
       client.getAcl(path),
       client.getChildren(path),
     ]);
     const fields = stat as unknown as Readonly<Record<string, unknown>>;
-    znodes[path] = {
+    const znode: ListedZnode = {
       data: Buffer.from(data).toString('base64'),
       ...(noData && { noData }),
       stat: Object.fromEntries(STAT_FIELDS.map((field) => [field, fields[field]])),
       acl: acl.map(({ rights, identity }) => `${identity.scheme}:${identity.id}:${rights}`),
     };
-    for (const name of [...children].sort()) await visit(path === '/' ? `/${name}` : `${path}/${name}`);
+    const subtrees = await Promise.all([...children].sort().map((name) => visit(path === '/' ? `/${name}` : `${path}/${name}`)));
+    return [[path, znode], ...subtrees.flat()];
   };
-  await visit('/');
+  const znodes = Object.fromEntries(await visit('/'));
   const quotas = [...(await client.listQuotas('/'))].sort((a, b) => (a.path < b.path ? -1 : 1));
   return { znodes, quotas: quotas.map((quota) => ({ ...quota })) };
 }

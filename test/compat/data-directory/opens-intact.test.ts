@@ -1,4 +1,4 @@
-import { rmSync } from 'node:fs';
+import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { changeMembers, listMembers } from '@grove/client';
 import { FEATURE_LEVEL_NEWEST } from '@grove/tree';
@@ -10,10 +10,13 @@ import { RELEASES, type Release } from '../release';
 import { expectPastRestorable, expectRecordedAnswers } from './history-checks';
 import { listAll, persistentContents, type ListedZnode, type Listing } from './listing';
 import { expectHoldsRenewed, expectPolicyEnforced, expectRecipesContinue, expectWaiterAdmitted } from './recipe-checks';
-import { connectAs, DAY_MS, openRecording, RAISE, start, SUPERUSER_AUTH } from './recorded-cluster';
+import { connectAs, openRecording, RAISE, start, SUPERUSER_AUTH } from './recorded-cluster';
 import { nextChanges, type RecordedState } from './recorded-state';
 
-const DIGEST_LOGGING_REPLICA = join(__dirname, 'digest-logging-replica.cjs');
+/** The path is part of the option, so that test/cluster/code-cache.cjs keeps a separate cache for the changed bundle. */
+const INSTRUMENTED = `--require=${join(__dirname, 'instrumented-replica.cjs')}`;
+/** The reaper runs after this file is created in the cluster's directory. */
+const REAPER_FILE = 'reaper-enabled';
 const REAPED_MS = 20_000;
 /**
  * Znodes that expired long before the test opens the data directory. They still exist until the test enables the reaper, which deletes
@@ -114,17 +117,16 @@ async function expectFeaturesKept(cluster: GroveCluster, state: RecordedState, {
   if (hasHistory) await expectPastRestorable(cluster, state);
 }
 
-/** Closes the recorded sessions, restarts with the reaper, and checks that exactly the ephemeral and the expired znodes are removed. */
-async function expectRemovals(cluster: GroveCluster, state: RecordedState, enableReaper: () => void): Promise<void> {
+/** Closes the recorded sessions, enables the reaper, and checks that exactly the ephemeral and the expired znodes are removed. */
+async function expectRemovals(cluster: GroveCluster, state: RecordedState): Promise<void> {
   const before = await list(cluster);
   const unary = new UnaryClient(cluster.endpoint(1));
   for (const { id, secret } of state.sessions)
     await unary.call('CloseSession', { session_id: id, session_secret: Buffer.from(secret, 'base64') });
   unary.close();
-  enableReaper();
-  await cluster.killAll();
-  await start(cluster);
+  writeFileSync(join(cluster.directory, REAPER_FILE), '');
   const client = await connectAs(cluster, SUPERUSER_AUTH);
+  await client.sync();
   await until('expired znodes are removed', REAPED_MS, async () =>
     (await Promise.all(REAPED.map((path) => client.exists(path)))).every((stat) => stat === null),
   );
@@ -147,19 +149,18 @@ describe.each(RELEASES)('data stored by release $commit', (release) => {
   ])(
     'opens intact and keeps working: %s',
     async (pack, replicas) => {
-      let reaperIntervalMs = DAY_MS;
-      const { cluster, state } = await openRecording(release.commit, pack, replicas, () => ({
-        GROVE_REAP_INTERVAL_MS: String(reaperIntervalMs),
-      }));
-      for (const id of cluster.ids) cluster.startReplica(id, DIGEST_LOGGING_REPLICA);
-      await cluster.waitReady();
+      const { cluster, state } = await openRecording(release.commit, pack, replicas, {
+        settings: (directory) => ({ GROVE_REAP_INTERVAL_MS: '100', GROVE_TEST_REAPER_FILE: join(directory, REAPER_FILE) }),
+        nodeArgs: [INSTRUMENTED],
+      });
+      await start(cluster);
       await expectRecordedDigest(cluster, state);
       await expectRecordedSessions(cluster, state);
       await expectRecordedTree(cluster, state);
       await expectWritesAccepted(cluster, state);
       if (replicas === 3 && release.hasRecipes) await expectFeaturesKept(cluster, state, release);
       else await expectRestartSurvived(cluster);
-      await expectRemovals(cluster, state, () => (reaperIntervalMs = 100));
+      await expectRemovals(cluster, state);
       await cluster.waitSameDigest();
     },
     180_000,

@@ -7,7 +7,7 @@ import { unpack, writeDirectory, type Files } from '../pack';
 import { recordedFile } from '../release';
 import { SUPERUSER, type RecordedState } from './recorded-state';
 
-export const DAY_MS = 86_400_000;
+const DAY_MS = 86_400_000;
 export const SUPERUSER_AUTH = { scheme: 'digest', credential: `${SUPERUSER.user}:${SUPERUSER.password}` } as const;
 /** The membership change that raises the feature level as far as possible. */
 export const RAISE = { version: null, joining: [], leaving: [], members: null, featureLevel: -1 };
@@ -26,27 +26,32 @@ export function readRecording(commit: string, pack: string): { readonly files: F
   return { files, state };
 }
 
+interface RecordingOptions {
+  /** Returns further environment variables of the replicas. It receives the cluster's directory. */
+  readonly settings?: (directory: string) => Readonly<Record<string, string>>;
+  /** Further Node.js arguments of the replicas. */
+  readonly nodeArgs?: readonly string[];
+}
+
 /**
  * Unpacks a recording into a new cluster of the current version. The cluster is not started, and is closed after the test. Each replica
  * gets new ports, and connections to its recorded peer address are redirected to its new peer port.
- *
- * @param settings Returns further environment variables whenever a replica starts. It receives the cluster's directory.
  */
 export async function openRecording(
   commit: string,
   pack: string,
   replicas: number,
-  settings: (directory: string) => Readonly<Record<string, string>> = () => ({}),
+  { settings, nodeArgs = [] }: RecordingOptions = {},
 ): Promise<{ readonly cluster: GroveCluster; readonly state: RecordedState }> {
   const { files, state } = readRecording(commit, pack);
   const cluster = await GroveCluster.make({
     name: `compat-${commit}`,
     replicas,
     flags: { 'superuser-digest': digestIdentity(SUPERUSER.user, SUPERUSER.password).id, 'session-timeout-max-ms': DAY_MS },
-    nodeArgs: ['--require', PEER_ROUTE],
+    nodeArgs: ['--require', PEER_ROUTE, ...nodeArgs],
     envOf: () => ({
       GROVE_REAP_INTERVAL_MS: String(DAY_MS),
-      ...settings(cluster.directory),
+      ...settings?.(cluster.directory),
       GROVE_TEST_ROUTES: JSON.stringify(
         Object.fromEntries(cluster.ids.map((id) => [state.peerAddresses[id - 1], Number(cluster.peerAddress(id).split(':')[1])])),
       ),
