@@ -30,23 +30,28 @@ function restorable({ znodes }: Listing, root: string): unknown {
 }
 
 describe.each(RELEASES.filter(({ featureLevel }) => featureLevel >= 3))('a backup written by release $commit', ({ commit }) => {
-  test('can be inspected, and its subtrees restored into another cluster', () => withReplica(async (cluster) => {
-    const { files, state } = readRecording(commit, 'backup.br');
-    writeDirectory(files, join(cluster.directory, commit));
-    const file = join(cluster.directory, commit, BACKUP_FILE);
-    await emptyTree(cluster.endpoints(), SUPERUSER_AUTH);
-    const run = (...args: readonly string[]): ReturnType<typeof grove> => grove(cluster.endpoints(), ...AS_SUPERUSER, ...args);
+  test(
+    'can be inspected, and its subtrees restored into another cluster',
+    () =>
+      withReplica(async (cluster) => {
+        const { files, state } = readRecording(commit, 'backup.br');
+        writeDirectory(files, join(cluster.directory, commit));
+        const file = join(cluster.directory, commit, BACKUP_FILE);
+        await emptyTree(cluster.endpoints(), SUPERUSER_AUTH);
+        const run = (...args: readonly string[]): ReturnType<typeof grove> => grove(cluster.endpoints(), ...AS_SUPERUSER, ...args);
 
-    const summary = await run('snapshot', 'inspect', file, '--json');
-    expect(summary.code).toBe(0);
-    expect(JSON.parse(summary.out)).toMatchObject({ znodes: Object.keys(state.listing.znodes).length });
-    expect(await run('snapshot', 'inspect', file, '/recipes/counter', '--data')).toMatchObject({ code: 0, out: '41' });
+        const summary = await run('snapshot', 'inspect', file, '--json');
+        expect(summary.code).toBe(0);
+        expect(JSON.parse(summary.out)).toMatchObject({ znodes: Object.keys(state.listing.znodes).length });
+        expect(await run('snapshot', 'inspect', file, '/recipes/counter', '--data')).toMatchObject({ code: 0, out: '41' });
 
-    const roots = ['/kinds', '/data', '/lists', '/recipes'];
-    for (const root of roots) expect(await run('snapshot', 'restore', file, root)).toMatchObject({ code: 0 });
-    const restored = await listAll(await connectAs(cluster, SUPERUSER_AUTH));
-    for (const root of roots) expect(restorable(restored, root)).toEqual(restorable(state.listing, root));
-  }), 120_000);
+        const roots = ['/kinds', '/data', '/lists', '/recipes'];
+        for (const root of roots) expect(await run('snapshot', 'restore', file, root)).toMatchObject({ code: 0 });
+        const restored = await listAll(await connectAs(cluster, SUPERUSER_AUTH));
+        for (const root of roots) expect(restorable(restored, root)).toEqual(restorable(state.listing, root));
+      }),
+    120_000,
+  );
 
   test('recovers a cluster with its znodes, quotas and access policy', async () => {
     const { cluster, state } = await openRecording(commit, 'backup.br', 1);
