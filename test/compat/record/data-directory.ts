@@ -1,6 +1,5 @@
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import type * as CommandPackage from '@grove/cli';
 import type * as ClientPackage from '@grove/client';
 import { GroveCluster } from '../../cluster/grove-cluster';
 import { newDataDirectory } from '../../cluster/repository';
@@ -19,6 +18,7 @@ import {
 import { listAll } from '../data-directory/listing';
 import { writeHolds, writeRecipeData } from '../data-directory/recipe-data';
 import { readDirectory, type Files } from '../pack';
+import { releasedCommand } from '../programs/run-commands';
 import { ReleasedFile, releasedLibrary, releasedProgram } from '../release';
 
 const DAY_MS = 86_400_000;
@@ -33,8 +33,7 @@ const CHANGES = 330;
 
 /** Runs the released `grove snapshot save`, and returns the file. */
 async function saveBackup(commit: string, cluster: GroveCluster): Promise<Uint8Array> {
-  // eslint-disable-next-line @typescript-eslint/no-require-imports -- a program of its own, unpacked when it is needed
-  const { run } = require(releasedProgram(commit, ReleasedFile.command)) as typeof CommandPackage;
+  const { run } = releasedCommand(commit);
   const file = join(cluster.directory, BACKUP_FILE);
   const code = await run(
     ['snapshot', 'save', file],
