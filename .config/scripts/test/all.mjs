@@ -7,7 +7,7 @@ const args = process.argv.slice(2);
 checkArguments('test:all');
 
 /** If `npm test` takes longer, the CPU is slow. A third cluster at a time would then starve the others, instead of using their idle time. */
-const SLOW_MACHINE_SECONDS = 90;
+const SLOW_MACHINE_SECONDS = 65;
 
 /**
  * Runs a step. The output of a background step is returned instead of printed, so that it does not interleave with that of other steps.
