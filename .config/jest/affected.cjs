@@ -5,12 +5,19 @@
  */
 
 const server = ['smoke/', 'integration/server/loaded-code'];
-const replication = [...server, 'simulation/simulation', 'integration/replication/', 'integration/sessions/', 'compat/upgrade/'];
+const replication = [
+  ...server,
+  'simulation/simulation',
+  'integration/replication/',
+  'integration/sessions/',
+  'compat/upgrade/',
+  'chaos/chaos',
+];
 const storage = [...server, 'integration/storage/', 'integration/fsync-shim/', 'compat/data-directory/'];
 const cli = ['integration/cli/', 'compat/programs/released-command', 'smoke/smoke'];
 const clients = ['clients/conformance/conformance', 'clients/conformance/ordering', 'compat/public-api/'];
 /** For the part of a client that chooses a replica, reconnects and keeps the session alive. */
-const failover = ['clients/conformance/', 'compat/public-api/', 'compat/programs/current-clients'];
+const failover = ['clients/conformance/', 'clients/examples/', 'compat/public-api/', 'compat/programs/current-clients'];
 const python = ['clients/python', 'compat/programs/other-languages'];
 const backups = ['smoke/smoke', 'integration/backup/', 'compat/data-directory/backup', 'compat/data-directory/continuous-backup'];
 const migration = ['migration/', 'integration/migration/', 'integration/zookeeper/'];
@@ -23,16 +30,25 @@ const packaging = ['integration/packaging/', 'archive/'];
 exports.areas = [
   { name: 'the Python guide', paths: /docs\/guides\/python/, tests: ['clients/python-package', 'repository/links'] },
   { name: 'the manual', paths: /docs\/|README/, tests: ['docs/', 'integration/recipes/recipes-readme', 'repository/links'] },
-  { name: 'design notes', paths: /.*[.]md$/, tests: ['repository/links'] },
+  { name: 'other documents', paths: /.*[.]md$/, tests: ['repository/links'] },
 
+  {
+    name: 'the examples',
+    paths: /packages\/\w+\/examples\//,
+    tests: ['clients/examples/', 'clients/go-module', 'clients/java-package', 'clients/python-package'],
+  },
   { name: 'the engine', paths: /packages\/(engine|raft)\//, tests: replication },
   { name: 'the tree', paths: /packages\/tree\//, tests: [...server, 'simulation/simulation', 'compat/data-directory/', 'differential/'] },
   { name: 'storage', paths: /packages\/storage\/|services\/replica\/src\/disk\//, tests: [...storage, 'simulation/simulation'] },
-  { name: 'the wire format', paths: /packages\/(wire|http2)\//, tests: [...replication, ...clients, 'integration/server/', 'compat/'] },
+  {
+    name: 'the wire format',
+    paths: /packages\/(wire|http2)\//,
+    tests: [...replication, ...clients, 'integration/server/', 'integration/slow-lookups', 'compat/'],
+  },
   {
     name: "ZooKeeper's protocol",
     paths: /packages\/(zookeeper-wire|gssapi)\/|services\/replica\/src\/(zookeeper|kerberos)/,
-    tests: [...server, 'integration/zookeeper/', 'clients/zookeeper/', 'differential/'],
+    tests: [...server, 'integration/zookeeper/', 'integration/migration/', 'clients/zookeeper/', 'differential/'],
   },
   {
     name: 'backups',
@@ -58,7 +74,16 @@ exports.areas = [
   {
     name: 'the replica',
     paths: /services\/replica\/src\/|test\/cluster\/(code-cache|environment)/,
-    tests: [...replication, 'integration/server/', 'integration/proxies/', 'access/', 'compat/programs/released-settings'],
+    tests: [
+      ...replication,
+      'integration/server/',
+      'integration/proxies/',
+      'clients/grpc/',
+      'clients/java.test',
+      'integration/slow-lookups',
+      'access/',
+      'compat/programs/released-settings',
+    ],
   },
   { name: 'the local cluster', paths: /packages\/local-cluster\/|deploy\/local\//, tests: packaging },
 
@@ -67,11 +92,20 @@ exports.areas = [
     paths: /packages\/console\/|services\/cli\/src\/commands\/console\//,
     tests: ['browser/', 'integration/cli/console'],
   },
+  { name: 'membership commands', paths: /services\/cli\/src\/commands\/member\//, tests: [...cli, 'integration/replication/member'] },
+  { name: 'access commands', paths: /services\/cli\/src\/commands\/(access|acl)\//, tests: [...cli, 'access/'] },
   { name: 'the CLI', paths: /services\/cli\/src\//, tests: cli },
   {
     name: 'locks and recipes',
     paths: /packages\/(recipes|recipe-service|lock-rules)\/|services\/replica\/src\/recipes\//,
-    tests: [...clients, 'integration/recipes/', 'integration/cli/lock', 'integration/cli/register', 'compat/programs/mixed-recipes'],
+    tests: [
+      ...clients,
+      'clients/examples/',
+      'integration/recipes/',
+      'integration/cli/lock',
+      'integration/cli/register',
+      'compat/programs/mixed-recipes',
+    ],
   },
   {
     name: 'the TypeScript client',

@@ -53,7 +53,11 @@ const checks = [
     inputs: /^(?!packages\/console\/page\/).*[.](ts|proto)$/,
     command: node(compiler, '-p', '.config/tsconfig.everything.json'),
   },
-  { name: 'type check of the console page (tsc)', inputs: /^packages\/.*[.]tsx?$/, command: node(compiler, '-p', 'packages/console/page') },
+  {
+    name: 'type check of the console page (tsc)',
+    inputs: /^packages\/(?!.*[.]test[.]ts$).*[.]tsx?$|^packages\/console\//,
+    command: node(compiler, '-p', 'packages/console/page'),
+  },
   {
     name: 'import rules (dependency-cruiser)',
     inputs: /^(packages|services|test)\/.*[.](tsx?|[cm]?js)$/,
@@ -82,7 +86,11 @@ const checks = [
     inputs: /[.]test[.]ts$|[.]py$|^test\/README[.]md$/,
     command: node('.config/scripts/scenario-table.mjs', '--check'),
   },
-  { name: 'Python (ruff, mypy, stubs are current)', inputs: /[.]pyi?$|^(packages\/python|proto)\//, command: language('python') },
+  {
+    name: 'Python (ruff, mypy, stubs are current)',
+    inputs: /[.]pyi?$|^(packages\/python|proto)\/(?!.*[.]md$)/,
+    command: language('python'),
+  },
   { name: 'Java (javac -Xlint, doclint)', inputs: /^packages\/java\//, command: language('java') },
 ];
 
@@ -137,7 +145,7 @@ export async function runChecks(selected, { maySkip, jobs = 2, signal }) {
         const options = { cwd: repositoryRoot, stdio: ['ignore', 'inherit', 'inherit'], env: { ...process.env, ...env }, signal };
         spawn(command[0], command.slice(1), options)
           .once('exit', resolve)
-          .once('error', (error) => resolve(console.error(error.message)));
+          .once('error', (error) => resolve(signal?.aborted === true ? null : console.error(error.message)));
       });
       const outcome = code === 0 ? 'ok' : code === toolMissingExitCode && maySkip ? 'skipped' : 'FAILED';
       results.push({ name, outcome, line: `${outcome.padEnd(7)}  ${name}, ${((performance.now() - startedAt) / 1000).toFixed(1)} s` });

@@ -19,6 +19,8 @@ const cases = [
   ['docs/guides/go.md', 'test/clients/go-module', 'test/clients/python-package'],
   ['test/cluster/power-loss.ts', 'test/integration/storage/power-loss', 'test/browser/tree'],
   ['test/clients/conformance/python/driver.py', 'test/clients/conformance/conformance', 'test/clients/go-module'],
+  ['test/cluster/slow-resolver.cjs', 'test/integration/slow-lookups', 'test/browser/tree'],
+  ['packages/python/examples/scheduler.py', 'test/clients/examples/examples', 'test/browser/tree'],
   ['packages/raft/src/vote.test.ts', 'packages/raft/src/vote', 'packages/raft/src/commit'],
 ] as const;
 const unknown = ['package.json', 'proto/grove/v1/coordination.proto', 'packages/new/src/index.ts'];
@@ -55,7 +57,7 @@ test('every entry of the table selects a test', () => {
 test.each([
   ['no/such/file.ts', 'does not exist'],
   ['--sinse HEAD', "Unknown option '--sinse'"],
-  ['--since no-such-commit', 'git could not list the changes'],
+  ['--since no-such-commit', 'no-such-commit is not a commit'],
 ])('`test:quick -- %s` is a usage error', (args, message) => {
   const script = join(repositoryRoot, '.config', 'scripts', 'test', 'quick.mjs');
   const { status, stderr } = spawnSync(process.execPath, [script, '--list', ...args.split(' ')], { cwd: repositoryRoot, encoding: 'utf8' });

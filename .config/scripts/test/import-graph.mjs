@@ -1,4 +1,4 @@
-/** Finds the files that import a source file. Imports of types do not count, because the type check covers them. */
+/** Finds the tests that depend on a file. Imports of types do not count, because the type check covers them. */
 import { readFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import config from '../../jest.config.cjs';
@@ -7,8 +7,8 @@ import { repositoryRoot } from '../setup.mjs';
 
 const typeImport = /^(import|export) type [^;]*;/gm;
 const specifier = /\b(?:from |import |(?:import|require\w*(?:<.*>)?)\()'([^']+)'/g;
-/** A test that reads a page of the manual names it in a string. */
-const pageName = /['/]([\w-]+[.]md)'/g;
+/** A test that reads or starts a file has the end of its path in a string, such as `'slow-resolver.cjs'`. */
+const fileName = /'(?:[.]+\/)*([\w./-]+[.]\w+)'/g;
 const mappings = Object.entries(config.projects[0].moduleNameMapper).map(([pattern, path]) => [new RegExp(pattern), path]);
 const known = new Set(sourceFiles);
 
@@ -25,23 +25,29 @@ function resolve(name, importer) {
   return ['', '.ts', '.tsx', '/index.ts'].map((suffix) => path + suffix).find((file) => known.has(file));
 }
 
-/** @type {Map<string, string[]>} By the path of a source file, or by the name of a page. */
-const directImporters = new Map();
-const addEdge = (/** @type {string} */ to, /** @type {string} */ from) =>
-  directImporters.set(to, [...(directImporters.get(to) ?? []), from]);
+/** @type {Map<string, string[]>} The files that import each source file. */
+const importers = new Map(sourceFiles.map((file) => [file, []]));
+/** @type {{ name: string, by: string }[]} */
+const mentions = [];
 for (const file of sourceFiles) {
   const source = readFileSync(join(repositoryRoot, file), 'utf8').replace(typeImport, '');
-  for (const [, name] of source.matchAll(specifier)) addEdge(resolve(name, file) ?? name, file);
-  if (file.startsWith('test/')) for (const [, page] of source.matchAll(pageName)) addEdge(page, file);
+  for (const [, name] of source.matchAll(specifier)) importers.get(resolve(name, file))?.push(file);
+  if (file.startsWith('test/')) for (const [, name] of source.matchAll(fileName)) mentions.push({ name, by: file });
 }
 
 /**
- * Returns the files that import `file`, directly or indirectly. Reading a page of the manual counts as an import.
- * @param {string} file
+ * Returns the tests that are among these files, or import one of them directly or indirectly.
+ * @param {string[]} files
  * @returns {string[]}
  */
-export function importersOf(file) {
-  const found = new Set(directImporters.get(file.startsWith('docs/') ? posix.basename(file) : file));
-  for (const importer of found) for (const next of directImporters.get(importer) ?? []) found.add(next);
-  return [...found];
+function testsReaching(files) {
+  const found = new Set(files);
+  for (const file of found) for (const importer of importers.get(file) ?? []) found.add(importer);
+  return [...found].filter((file) => file.endsWith('.test.ts'));
 }
+
+/** @type {(file: string) => string[]} */
+export const testsImporting = (file) => testsReaching([file]);
+
+/** @type {(file: string) => string[]} */
+export const testsNaming = (file) => testsReaching(mentions.filter(({ name }) => `/${file}`.endsWith(`/${name}`)).map(({ by }) => by));

@@ -7,7 +7,7 @@ import { ensureAll, ensureInstalled, ensureNodeVersion, repositoryRoot, SetupErr
 import { reportDurations } from './durations.mjs';
 import { runFiles } from './jest-run.mjs';
 import { withKubernetes } from './kubernetes-cluster.mjs';
-import { currentNode, installNode, nodeOrCurrent, shippedNode } from './node-versions.mjs';
+import { checkNodeOption, chooseNode } from './node-versions.mjs';
 import { exitOnSignals } from './signals.mjs';
 import { finish } from './summary.mjs';
 
@@ -21,7 +21,8 @@ const usage = `Usage: npm run ${tier.script} -- [OPTION...] [PATTERN...]
   --project NAME      run only this project: ${Object.keys(tier.workers).join(', ')}
   --shard N/COUNT     run one of COUNT equal shares of the files
   --workers N         run at most N files at a time
-  --node VERSION      run on this version of Node.js, such as ${shippedNode}, or \`current\`
+  --node VERSION      run on this Node.js: current, shipped or X.Y.Z
+                      (default: current for unit and smoke, otherwise shipped)
   --no-skips          count a test that is skipped for lack of a tool as a failure
   --record-durations  update .config/jest/durations.json
   --keep              test:kubernetes only: reuse a running cluster and its images, and leave it running`;
@@ -44,7 +45,7 @@ function readOptions() {
     const [, share, count] = /^([1-9]\d*)\/(\d+)$/.exec(values.shard ?? '1/1') ?? [];
     if (!(Number(share) <= Number(count))) throw new Error('--shard must be N/COUNT, with N from 1 to COUNT');
     if (!/^[1-9]\d*$/.test(values.workers ?? '1')) throw new Error('--workers must be a positive integer');
-    if (!/^(current|\d+\.\d+\.\d+)$/.test(values.node ?? 'current')) throw new Error('--node must be a version X.Y.Z, or `current`');
+    checkNodeOption(values.node);
     for (const project of Object.keys(workers)) workers[project] = Math.min(workers[project], Number(values.workers ?? Infinity));
     const selection = new RegExp(values.testNamePattern ?? '', 'i');
     return { ...values, workers, selection, patterns: positionals.map(patternOf) };
@@ -86,11 +87,7 @@ function ensureMatch(projects, { source, matches }) {
  */
 function nodeFor(project, { node: chosen, 'no-skips': noSkips }) {
   const isOnShippedNode = Object.values(tiers).some((each) => each.isOnShippedNode === true && project in each.workers);
-  if (chosen === 'current' || (chosen === undefined && !isOnShippedNode)) return currentNode;
-  if (chosen === undefined && !noSkips) return nodeOrCurrent(shippedNode);
-  const node = installNode(chosen ?? shippedNode);
-  if (node === null) throw new SetupError(`Node.js ${chosen ?? shippedNode} could not be installed from npm; use \`--node current\``);
-  return node;
+  return chooseNode(chosen ?? (isOnShippedNode ? 'shipped' : 'current'), { mayFallBack: chosen === undefined && !noSkips });
 }
 
 /**

@@ -2,9 +2,9 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { report, repositoryRoot } from '../setup.mjs';
+import { nodeVersion as shippedNode } from '../archives/node-runtime.mjs';
+import { report, repositoryRoot, SetupError } from '../setup.mjs';
 
-export { nodeVersion as shippedNode } from '../archives/node-runtime.mjs';
 export const newestNode = '26.10.0';
 
 /** @typedef {{ version: string, program: string }} NodeRuntime */
@@ -33,12 +33,23 @@ export function installNode(version) {
 }
 
 /**
- * Like `installNode`, but falls back to the running version, and says so.
- * @param {string} version
+ * Throws if `choice` is not a value of the `--node` option.
+ * @param {string | undefined} choice
+ */
+export function checkNodeOption(choice = 'current') {
+  if (!/^(current|shipped|\d+\.\d+\.\d+)$/.test(choice)) throw new Error('--node must be current, shipped or a version X.Y.Z');
+}
+
+/**
+ * @param {string} choice A value of the `--node` option.
+ * @param {{ mayFallBack: boolean }} options Whether to use the running version, and say so, if the chosen one cannot be installed.
  * @returns {NodeRuntime}
  */
-export function nodeOrCurrent(version) {
+export function chooseNode(choice, { mayFallBack }) {
+  const version = { current: currentNode.version, shipped: shippedNode }[choice] ?? choice;
   const node = installNode(version);
-  if (node === null) report(`Node.js ${version} could not be installed from npm, so the tests run on ${currentNode.version}`);
-  return node ?? currentNode;
+  if (node !== null) return node;
+  if (!mayFallBack) throw new SetupError(`Node.js ${version} could not be installed from npm; use \`--node current\``);
+  report(`Node.js ${version} could not be installed from npm, so the tests run on ${currentNode.version}`);
+  return currentNode;
 }

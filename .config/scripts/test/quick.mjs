@@ -7,21 +7,23 @@ import { projectOf } from '../../jest/projects.cjs';
 import { allChecks, checksOf, runChecks, summarize } from '../checks.mjs';
 import { ensureAll, repositoryRoot, SetupError } from '../setup.mjs';
 import { runFiles } from './jest-run.mjs';
-import { nodeOrCurrent, shippedNode } from './node-versions.mjs';
+import { checkNodeOption, chooseNode } from './node-versions.mjs';
 import { reasonsFor } from './selection.mjs';
 import { exitOnSignals } from './signals.mjs';
 import { finish } from './summary.mjs';
 
 const usage = `Usage: npm run test:quick -- [OPTION...] [PATH...]
 
-Lints the changed files, and runs the tests that they can affect. By default,
-these are the uncommitted changes or, if there are none, the last commit.
+Lints and type-checks the changed files, and runs the tests that they are likely
+to affect. By default, these are the uncommitted changes or, if there are none,
+the last commit.
 
   PATH            treat this file or directory as changed instead
   --since COMMIT  use all changes since COMMIT instead, committed or not
   --long          also run the long tests that are affected
   --list          print every selected file, and run nothing
-  --workers N     run at most N files at a time (default: 3)`;
+  --workers N     run at most N files at a time (default: 3)
+  --node VERSION  run on this Node.js: current, shipped or X.Y.Z (default: shipped)`;
 
 /** The projects that run together, in order. Computing would starve the replicas of other tests, and timing tests need the whole machine. */
 const phases = [
@@ -66,6 +68,11 @@ function filesAt(path) {
 function findChanges(paths, since) {
   if (paths.length > 0 && since !== undefined) throw new UsageError('Use either paths or --since.');
   if (paths.length > 0) return { source: 'Named files', files: [...new Set(paths.flatMap(filesAt))] };
+  if (
+    since !== undefined &&
+    spawnSync('git', ['rev-parse', '--verify', '--quiet', `${since}^{commit}`], { cwd: repositoryRoot }).status === 1
+  )
+    throw new UsageError(`${since} is not a commit. Check its name, or run \`git fetch\`.`);
   const names = ['--name-only', '--no-renames'];
   const files = [...git('diff', ...names, since ?? 'HEAD', '--'), ...git('ls-files', '--others', '--exclude-standard')];
   if (since !== undefined) return { source: `Changes since ${since}`, files };
@@ -87,7 +94,7 @@ function explain(changes, listsTests) {
       `    ${why}: ${count(tests)}`,
       ...(listsTests ? tests.map((test) => `      ${test} (${projectOf(test)})`) : []),
     ]);
-    const text = lines.join('\n');
+    const text = lines.join('\n') || '    no tests';
     groups.set(text, [...(groups.get(text) ?? []), file]);
   }
   for (const [text, files] of groups) {
@@ -98,10 +105,11 @@ function explain(changes, listsTests) {
 
 function readOptions() {
   const [flag, text] = [{ type: 'boolean', default: false }, { type: 'string' }];
-  const options = { since: text, workers: text, long: flag, list: flag, help: { ...flag, short: 'h' } };
+  const options = { since: text, workers: text, node: text, long: flag, list: flag, help: { ...flag, short: 'h' } };
   try {
     const { values, positionals } = parseArgs({ options, allowPositionals: true });
     if (!/^[1-9]\d*$/.test(values.workers ?? '1')) throw new Error('--workers must be a positive integer');
+    checkNodeOption(values.node);
     return { ...values, paths: positionals };
   } catch (error) {
     throw new UsageError(`${error.message.split('. ')[0]}\n${usage}`);
@@ -109,7 +117,7 @@ function readOptions() {
 }
 
 /** @param {ReturnType<typeof readOptions>} options */
-async function main({ paths, since, long, list, workers: workersMax = Infinity }) {
+async function main({ paths, since, long, list, node: nodeChoice, workers: workersMax = Infinity }) {
   const { source, files } = findChanges(paths, since);
   const changes = files.map((file) => ({ file, reasons: reasonsFor(file) }));
   console.log(`${source}:${files.length === 0 ? ' none' : ''}`);
@@ -132,10 +140,11 @@ async function main({ paths, since, long, list, workers: workersMax = Infinity }
   console.log([`Tests: ${count(selected)}`, `Checks: ${checks.map(({ name }) => name).join('; ') || 'none'}`, ...notRun].join('\n'));
   if (list) return;
 
-  await ensureAll();
   const signal = exitOnSignals();
+  console.log('── build');
+  await ensureAll();
+  const node = chooseNode(nodeChoice ?? 'shipped', { mayFallBack: nodeChoice === undefined });
   const checked = runChecks(checks, { maySkip: true, jobs: 1, signal });
-  const node = nodeOrCurrent(shippedNode);
   const results = [];
   for (const { projects, workers } of phases) {
     const tests = selected.filter((test) => projects.includes(projectOf(test)));

@@ -2,7 +2,7 @@
 import { posix } from 'node:path';
 import { areas } from '../../jest/affected.cjs';
 import { projectOf, testFiles } from '../../jest/projects.cjs';
-import { importersOf } from './import-graph.mjs';
+import { testsImporting, testsNaming } from './import-graph.mjs';
 
 /**
  * @typedef {object} Reason
@@ -23,23 +23,32 @@ const testsBelow = (/** @type {string} */ prefix) => testFiles.filter((test) => 
  * @returns {Reason[]}
  */
 export function reasonsFor(file) {
-  if (file.endsWith('.test.ts')) return [{ why: 'the test itself', tests: testFiles.filter((test) => test === file) }];
-  const importers = importersOf(file).filter((each) => each.endsWith('.test.ts'));
-  if (testSupport.test(file) && importers.length > 0) return [{ why: 'tests that import it', tests: importers }];
+  if (file.endsWith('.test.ts')) return testFiles.includes(file) ? [{ why: 'the test itself', tests: [file] }] : [];
+  const isSupport = testSupport.test(file);
+  const importing = testsImporting(file).filter((test) => isSupport || inProcess.includes(projectOf(test)));
+  const importsSuffice = isSupport && importing.length > 0;
+  const byPath = importsSuffice ? [] : reasonsByPath(file);
+  if (byPath.length === 0 && !importsSuffice)
+    return [{ why: 'every test, because .config/jest/affected.cjs does not list this path', tests: testFiles, isUnknown: true }];
+  return [
+    { why: `${isSupport ? 'tests' : 'unit tests'} that import it`, tests: importing },
+    { why: 'tests that name it', tests: testsNaming(file) },
+    ...byPath,
+  ].filter(({ tests }) => tests.length > 0);
+}
 
+/**
+ * @param {string} file
+ * @returns {Reason[]} Empty if the path is unknown.
+ */
+function reasonsByPath(file) {
   const area = areas.find(({ paths }) => file.search(paths) === 0);
   if (area !== undefined)
-    return [
-      file.startsWith('docs/')
-        ? { why: 'tests that read it', tests: importers }
-        : { why: 'unit tests that import it', tests: importers.filter((test) => inProcess.includes(projectOf(test))) },
-      { why: `tests of ${area.name}`, tests: area.tests.flatMap((prefix) => testsBelow(`test/${prefix}`)), drivers: area.drivers },
-    ].filter(({ tests }) => tests.length > 0);
-
+    return [{ why: `tests of ${area.name}`, tests: area.tests.flatMap((prefix) => testsBelow(`test/${prefix}`)), drivers: area.drivers }];
   // A program or a data file of the tests belongs to the nearest directory that has tests.
   for (let directory = posix.dirname(file); directory.startsWith('test/'); directory = posix.dirname(directory)) {
     const tests = testsBelow(`${directory}/`);
     if (tests.length > 0) return [{ why: `tests in ${directory}`, tests }];
   }
-  return [{ why: 'every test, because .config/jest/affected.cjs does not list this path', tests: testFiles, isUnknown: true }];
+  return [];
 }

@@ -8,6 +8,7 @@ export function exitOnSignals() {
   const interruption = new AbortController();
   for (const name of ['SIGINT', 'SIGTERM']) {
     process.once(name, () => {
+      console.error('Interrupted.');
       interruption.abort();
       process.exit(128 + constants.signals[name]);
     });
