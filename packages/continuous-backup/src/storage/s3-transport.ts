@@ -2,6 +2,7 @@ import type { ClientRequest, IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
 import { checkServerIdentity } from 'node:tls';
 import { proxyFor, withoutBrackets } from '@grove/http2/dist/proxy-selection';
+import { afterHandshake } from '@grove/http2/dist/tunnel-handshake';
 import { NodeHttpHandler } from '@smithy/node-http-handler';
 import { HttpsProxyAgent } from 'https-proxy-agent';
 
@@ -118,7 +119,7 @@ class TunnelAgent extends HttpsProxyAgent<string> {
     };
     try {
       const socket = await super.connect(request, { ...options, ...checks });
-      if (status === 200) return socket;
+      if (status === 200) return await afterHandshake(socket);
       throw refusal(status);
     } catch (error) {
       // A proxy that closes the connection causes an error without a code, which the SDK would not retry.
