@@ -10,7 +10,7 @@ exports.tiers = {
     script: 'test:extended',
     runsOn: 'commit',
     isOnShippedNode: true,
-    workers: { simulation: 1, thorough: 3, planted: 1, cluster: 3, load: 1 },
+    workers: { simulation: 1, thorough: 3, cluster: 3, planted: 1, load: 1 },
   },
   long: { script: 'test:long', runsOn: 'schedule', isOnShippedNode: true, workers: { long: 1 } },
   kubernetes: { script: 'test:kubernetes', runsOn: 'schedule', workers: { kubernetes: 1 } },
