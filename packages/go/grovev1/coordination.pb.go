@@ -1203,6 +1203,9 @@ type DeleteRequest struct {
 	ExpectedMzxid *int64 `protobuf:"varint,4,opt,name=expected_mzxid,json=expectedMzxid,proto3,oneof" json:"expected_mzxid,omitempty"`
 	// As in CheckRequest.
 	ExpectedAversion *int32 `protobuf:"varint,5,opt,name=expected_aversion,json=expectedAversion,proto3,oneof" json:"expected_aversion,omitempty"`
+	// If true, only an ephemeral znode of the calling session is deleted, and no permission is required, because closing
+	// the session would delete it too. Any other path fails with NONODE. Ignored below feature level 7.
+	AsOwner bool `protobuf:"varint,6,opt,name=as_owner,json=asOwner,proto3" json:"as_owner,omitempty"`
 	// Options for unary calls.
 	Call          *CallOptions `protobuf:"bytes,15,opt,name=call,proto3" json:"call,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -1272,6 +1275,13 @@ func (x *DeleteRequest) GetExpectedAversion() int32 {
 		return *x.ExpectedAversion
 	}
 	return 0
+}
+
+func (x *DeleteRequest) GetAsOwner() bool {
+	if x != nil {
+		return x.AsOwner
+	}
+	return false
 }
 
 func (x *DeleteRequest) GetCall() *CallOptions {
@@ -8181,13 +8191,14 @@ const file_grove_v1_coordination_proto_rawDesc = "" +
 	"\x0eCreateResponse\x12\x12\n" +
 	"\x04path\x18\x01 \x01(\tR\x04path\x12\"\n" +
 	"\x04stat\x18\x02 \x01(\v2\x0e.grove.v1.StatR\x04stat\x12\x12\n" +
-	"\x04zxid\x18\x0f \x01(\x03R\x04zxid\"\x9a\x02\n" +
+	"\x04zxid\x18\x0f \x01(\x03R\x04zxid\"\xb5\x02\n" +
 	"\rDeleteRequest\x12\x12\n" +
 	"\x04path\x18\x01 \x01(\tR\x04path\x12\x1d\n" +
 	"\aversion\x18\x02 \x01(\x05H\x00R\aversion\x88\x01\x01\x12\x18\n" +
 	"\asubtree\x18\x03 \x01(\bR\asubtree\x12*\n" +
 	"\x0eexpected_mzxid\x18\x04 \x01(\x03H\x01R\rexpectedMzxid\x88\x01\x01\x120\n" +
-	"\x11expected_aversion\x18\x05 \x01(\x05H\x02R\x10expectedAversion\x88\x01\x01\x12)\n" +
+	"\x11expected_aversion\x18\x05 \x01(\x05H\x02R\x10expectedAversion\x88\x01\x01\x12\x19\n" +
+	"\bas_owner\x18\x06 \x01(\bR\aasOwner\x12)\n" +
 	"\x04call\x18\x0f \x01(\v2\x15.grove.v1.CallOptionsR\x04callB\n" +
 	"\n" +
 	"\b_versionB\x11\n" +

@@ -62,10 +62,12 @@ export const Feature = {
   stripedHash: 5,
   /** Responses that are stored from this level on omit the error message, so its wording is not part of the state. */
   unstoredMessages: 6,
+  /** A session may delete its own ephemeral znode without any permission. */
+  deleteAsOwner: 7,
 } as const;
 
 /** The feature level that each operation requires, or 0, indexed by field number. */
 export const OPERATION_LEVELS = byOperationField(({ featureLevel }) => featureLevel, 0);
 
 /** The highest feature level that this version supports. Levels 0 and 1 both mean the first release. */
-export const FEATURE_LEVEL_NEWEST = 6;
+export const FEATURE_LEVEL_NEWEST = 7;

@@ -117,7 +117,8 @@ exports.omittedIfZero = [
 
 /** Fields that are encoded but not decoded, because another field implies their value or only the tree's decoder needs them. */
 exports.writeOnly = [
-  ...['PastZnode.unreadable', 'CreateRequest.nextSequence', 'DeleteRequest.expectedAversion'],
+  ...['PastZnode.unreadable', 'CreateRequest.nextSequence'],
+  ...fieldsOf('DeleteRequest', 'expectedAversion', 'asOwner'),
   ...fieldsOf('CheckRequest', 'expectedAversion', 'expectedCzxid'),
 ];
 

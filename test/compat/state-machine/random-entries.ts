@@ -222,10 +222,15 @@ function withEmptyData(operation: Operation): Operation {
   return operation.type === 'create' || operation.type === 'setData' ? { ...operation, data: new Uint8Array(0) } : operation;
 }
 
-/** Adds the conditions and the sequence counter that take effect from feature level 5. */
+/** Adds the conditions and the sequence counter that take effect from feature level 5, and the delete as owner of level 7. */
 function withRestoreFields(operation: Operation, random: SeededRandom): Operation {
   const fields = (): RestoreFields =>
-    random.pick([{ nextSequence: 1 + random.below(100) }, { expectedAversion: random.below(2) }, { expectedCzxid: 1 + random.below(20) }]);
+    random.pick([
+      { nextSequence: 1 + random.below(100) },
+      { expectedAversion: random.below(2) },
+      { expectedCzxid: 1 + random.below(20) },
+      { asOwner: true },
+    ]);
   if (operation.type === 'multi') return { ...operation, parts: operation.parts.map((part) => ({ ...part, ...fields() })) };
   return { ...operation, ...fields() };
 }

@@ -126,7 +126,7 @@ export class CommandExecutor {
       case OperationField.create:
         return this.creation.create(buffer, operation, session);
       case OperationField.delete:
-        return this.deletion.delete(buffer, operation);
+        return this.deletion.delete(buffer, operation, session);
       case OperationField.put:
         return this.put(buffer, operation, session);
       case CHECK_FIELD:
@@ -263,6 +263,11 @@ export class CommandExecutor {
     if (!this.access.rules.allowsRow(row, Permission.read) || !this.access.allows(row, Permission.read)) {
       return ErrorCode.NOAUTH;
     }
+    return this.compareMzxid(expected, row);
+  }
+
+  /** Like `checkMzxid`, for a caller that needs no permission. */
+  compareMzxid(expected: number, row: number): number {
     const found = this.store.columns.getNumber(row, NumberField.mzxid);
     return found === expected ? ErrorCode.OK : this.badVersion(`expected mzxid ${expected}, but the znode has mzxid ${found}`);
   }

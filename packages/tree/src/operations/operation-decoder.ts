@@ -252,6 +252,9 @@ export class OperationDecoder {
       case Slot.expectedCzxid:
         operation.expectedCzxid = this.signed();
         return;
+      case Slot.asOwner:
+        operation.asOwner = truth;
+        return;
       case Slot.maxDepth:
         operation.maxDepth = this.low | 0;
         return;

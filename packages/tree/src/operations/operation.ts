@@ -32,6 +32,7 @@ export const Slot = {
   nextSequence: 19,
   expectedAversion: 20,
   expectedCzxid: 21,
+  asOwner: 22,
 } as const;
 
 /** The slot of each request field, by its name in the operation table. */
@@ -76,6 +77,7 @@ export class Operation {
   /** For a check or a delete, or -1 for any. */
   expectedAversion = -1;
   expectedCzxid: number | null = null;
+  asOwner = false;
 
   reset(field: number): void {
     this.field = field;
@@ -105,5 +107,6 @@ export class Operation {
     this.nextSequence = 0;
     this.expectedAversion = -1;
     this.expectedCzxid = null;
+    this.asOwner = false;
   }
 }

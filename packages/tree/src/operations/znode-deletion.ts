@@ -1,8 +1,9 @@
 import { ErrorCode } from '@grove/wire';
 import { Feature } from '../feature-level';
-import { Field } from '../memory/znode-columns';
+import { Field, RowKind } from '../memory/znode-columns';
 import { SubtreeFlag } from '../policy/grants';
 import { POLICY_IN_MULTI } from '../policy/policy-znode';
+import type { Session } from '../state/session-table';
 import { LAST_RESERVED_ROW, ROOT_ROW } from '../state/tree-state';
 import type { ZnodeStore } from '../state/znode-store';
 import { SUBTREE_DELETIONS_MAX } from '../tree-limits';
@@ -28,7 +29,7 @@ export class ZnodeDeletion {
     this.deletedBySubtrees = 0;
   }
 
-  delete(buffer: Uint8Array, operation: Operation): number {
+  delete(buffer: Uint8Array, operation: Operation, session: Session | null): number {
     const { commands } = this;
     const { columns, index } = this.store;
     const { pathStart, pathEnd } = operation;
@@ -40,31 +41,18 @@ export class ZnodeDeletion {
     if (expectedMzxid !== null && expectedMzxid < 0) {
       return commands.badArguments('the expected mzxid of a delete must not be negative; omit it to accept any mzxid');
     }
-    // Deny the delete if the policy hides or protects a descendant. Otherwise NOTEMPTY or the deletion count would reveal that descendant.
-    const needed = operation.subtree ? Permission.delete | Permission.read : Permission.delete;
-    if ((this.access.rules.at(buffer, pathStart, pathEnd) & (needed | SubtreeFlag.protectedBelow)) !== needed) {
-      return ErrorCode.NOAUTH;
-    }
-    const parent = pathEnd - pathStart === 1 ? ROOT_ROW : commands.parentRow(buffer, pathStart);
     const row = index.find(buffer, pathStart, pathEnd, commands.scan.hash);
-    if (row !== 0 && row <= LAST_RESERVED_ROW) {
-      return commands.badArguments('a reserved znode cannot be deleted');
-    }
-    if (parent === 0) {
-      return ErrorCode.NONODE;
-    }
-    if (!this.access.allows(parent, Permission.delete)) {
-      return ErrorCode.NOAUTH;
-    }
-    if (row === 0) {
-      return ErrorCode.NONODE;
+    const asOwner = operation.asOwner && commands.featureLevel >= Feature.deleteAsOwner;
+    const refusal = asOwner ? this.checkOwner(row, session) : this.checkAccess(buffer, operation, row);
+    if (refusal !== ErrorCode.OK) {
+      return refusal;
     }
     if (!commands.versionMatches(operation.version, columns.get(row, Field.version))) {
       return ErrorCode.BADVERSION;
     }
-    const mzxidFault = expectedMzxid === null ? ErrorCode.OK : commands.checkMzxid(expectedMzxid, row);
-    if (mzxidFault !== ErrorCode.OK) {
-      return mzxidFault;
+    if (expectedMzxid !== null) {
+      const mzxidFault = asOwner ? commands.compareMzxid(expectedMzxid, row) : commands.checkMzxid(expectedMzxid, row);
+      if (mzxidFault !== ErrorCode.OK) return mzxidFault;
     }
     if (!commands.isExpected(operation, row)) {
       return ErrorCode.BADVERSION;
@@ -84,6 +72,32 @@ export class ZnodeDeletion {
     commands.endRemovals();
     this.deleted = 1;
     return ErrorCode.OK;
+  }
+
+  /** Another owner's znode is reported as missing, so that a caller without permissions cannot learn which paths exist. */
+  private checkOwner(row: number, session: Session | null): number {
+    const isEphemeral = row !== 0 && this.store.columns.get(row, Field.kind) === RowKind.ephemeral;
+    return isEphemeral && this.store.ownerOf(row) === session ? ErrorCode.OK : ErrorCode.NONODE;
+  }
+
+  /** Checks that the caller may delete the path, and then that it exists. `row` is 0 if it does not. */
+  private checkAccess(buffer: Uint8Array, { pathStart, pathEnd, subtree }: Operation, row: number): number {
+    // Deny the delete if the policy hides or protects a descendant. Otherwise NOTEMPTY or the deletion count would reveal that descendant.
+    const needed = subtree ? Permission.delete | Permission.read : Permission.delete;
+    if ((this.access.rules.at(buffer, pathStart, pathEnd) & (needed | SubtreeFlag.protectedBelow)) !== needed) {
+      return ErrorCode.NOAUTH;
+    }
+    if (row !== 0 && row <= LAST_RESERVED_ROW) {
+      return this.commands.badArguments('a reserved znode cannot be deleted');
+    }
+    const parent = pathEnd - pathStart === 1 ? ROOT_ROW : this.commands.parentRow(buffer, pathStart);
+    if (parent === 0) {
+      return ErrorCode.NONODE;
+    }
+    if (!this.access.allows(parent, Permission.delete)) {
+      return ErrorCode.NOAUTH;
+    }
+    return row === 0 ? ErrorCode.NONODE : ErrorCode.OK;
   }
 
   /** Deletes a subtree from the leaves up, like a series of single deletes. Nothing is deleted unless all checks pass. */

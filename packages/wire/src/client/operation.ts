@@ -81,7 +81,7 @@ export interface ReadPart {
 /** One operation of a multi: `create`, `delete`, `setData`, `check`, `checkNotExists` or a read. */
 export type MultiPart = CreateOperation | DeleteOperation | SetDataOperation | CheckOperation | CheckNotExistsOperation | ReadPart;
 
-/** The fields that copies and restores use from feature level 5. They are not part of the clients' APIs. */
+/** The fields that only copies, restores and recipes use. They are not part of the clients' APIs. */
 export interface RestoreFields {
   /** For a create: the number of the znode's first sequential child. */
   readonly nextSequence?: number;
@@ -89,6 +89,8 @@ export interface RestoreFields {
   readonly expectedAversion?: number;
   /** For a check. */
   readonly expectedCzxid?: number;
+  /** For a delete. */
+  readonly asOwner?: boolean;
 }
 
 export type GetChildrenOperation = Tagged<'getChildren', 'GetChildrenRequest'>;
@@ -177,6 +179,7 @@ function writePart(writer: ByteWriter, field: number, part: MultiPart & RestoreF
       writer.booleanField(3, part.subtree ?? false);
       if (part.expectedMzxid !== undefined) writer.presentIntegerField(4, part.expectedMzxid);
       if (part.expectedAversion !== undefined) writer.presentIntegerField(5, part.expectedAversion);
+      writer.booleanField(6, part.asOwner ?? false);
       break;
     case 'setData':
       writer.stringField(1, part.path);

@@ -246,20 +246,22 @@ class CreateResponse(_message.Message):
     def __init__(self, path: _Optional[str] = ..., stat: _Optional[_Union[Stat, _Mapping]] = ..., zxid: _Optional[int] = ...) -> None: ...
 
 class DeleteRequest(_message.Message):
-    __slots__ = ("path", "version", "subtree", "expected_mzxid", "expected_aversion", "call")
+    __slots__ = ("path", "version", "subtree", "expected_mzxid", "expected_aversion", "as_owner", "call")
     PATH_FIELD_NUMBER: _ClassVar[int]
     VERSION_FIELD_NUMBER: _ClassVar[int]
     SUBTREE_FIELD_NUMBER: _ClassVar[int]
     EXPECTED_MZXID_FIELD_NUMBER: _ClassVar[int]
     EXPECTED_AVERSION_FIELD_NUMBER: _ClassVar[int]
+    AS_OWNER_FIELD_NUMBER: _ClassVar[int]
     CALL_FIELD_NUMBER: _ClassVar[int]
     path: str
     version: int
     subtree: bool
     expected_mzxid: int
     expected_aversion: int
+    as_owner: bool
     call: CallOptions
-    def __init__(self, path: _Optional[str] = ..., version: _Optional[int] = ..., subtree: bool = ..., expected_mzxid: _Optional[int] = ..., expected_aversion: _Optional[int] = ..., call: _Optional[_Union[CallOptions, _Mapping]] = ...) -> None: ...
+    def __init__(self, path: _Optional[str] = ..., version: _Optional[int] = ..., subtree: bool = ..., expected_mzxid: _Optional[int] = ..., expected_aversion: _Optional[int] = ..., as_owner: bool = ..., call: _Optional[_Union[CallOptions, _Mapping]] = ...) -> None: ...
 
 class DeleteResponse(_message.Message):
     __slots__ = ("deleted", "zxid")
