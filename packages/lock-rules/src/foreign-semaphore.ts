@@ -13,10 +13,15 @@ export const KAZOO_PERMIT = /^[0-9a-f]{12}4[0-9a-f]{3}[89ab][0-9a-f]{15}$/;
 
 /** What must be read to tell a foreign semaphore from an application's own znodes with similar names. */
 export interface SemaphoreEvidence {
-  /** The children of `CURATOR_LEASES`. */
+  /** The ephemeral children of `CURATOR_LEASES`; see `ephemeralNames`. */
   readonly leases?: readonly string[];
   /** True if a znode exists at the lock path plus `KAZOO_MUTEX_SUFFIX`. */
   readonly hasKazooMutex?: boolean;
+}
+
+/** Returns the names of the children that can be permits. An unreadable child has no Stat, and may be one. */
+export function ephemeralNames(children: readonly { readonly name: string; readonly stat: { readonly kind: string } | null }[]): string[] {
+  return children.filter(({ stat }) => stat === null || stat.kind === 'ephemeral').map(({ name }) => name);
 }
 
 /** Returns which evidence a lock must read before it is granted, given the children of its path. Usually there is none. */

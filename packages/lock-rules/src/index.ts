@@ -1,6 +1,6 @@
 export { recipeOfName, recognizes } from './foreign-recipe';
 export type { ForeignRecipe } from './foreign-recipe';
-export { CURATOR_LEASES, KAZOO_MUTEX_SUFFIX, foreignSemaphoreClues, foreignSemaphoreRefusal } from './foreign-semaphore';
+export { CURATOR_LEASES, KAZOO_MUTEX_SUFFIX, ephemeralNames, foreignSemaphoreClues, foreignSemaphoreRefusal } from './foreign-semaphore';
 export type { SemaphoreEvidence } from './foreign-semaphore';
 export { ELECTION_TAG, canSharePath, lockTag, nameTag, parseLockNode } from './lock-node';
 export type { LockKind, LockNaming, LockNode } from './lock-node';

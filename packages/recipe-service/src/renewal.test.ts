@@ -132,10 +132,15 @@ describe.each([
 ])('P12 beside $recipe', ({ recipe, parent, permit }) => {
   const refusal = { code: ErrorCode.BADARGUMENTS, message: expect.stringContaining(recipe) as string };
   let world: RecipeTestCluster;
-  const create = (path: string): unknown => world.do({ type: 'create', path, data: NO_BYTES, kind: 'persistent', sequential: false });
+  let session: { sessionId: number; sessionSecret: Uint8Array } | undefined;
+  const create = (path: string): unknown =>
+    world.do({ type: 'create', path, data: NO_BYTES, kind: path === permit ? 'ephemeral' : 'persistent', sequential: false }, '', session);
 
   beforeEach(() => {
     world = new RecipeTestCluster();
+    session = undefined;
+    world.cluster.replica(1).engine?.openSession(30_000, (opened) => (session = opened.ok ? opened.value : undefined));
+    world.cluster.clock.until(() => session !== undefined);
     create('/lock');
     create(parent);
   });
@@ -167,7 +172,13 @@ describe.each([
 
 test("grants a lock beside an application's own znodes that resemble a semaphore's", () => {
   const world = new RecipeTestCluster();
-  for (const path of ['/lock', '/lock/leases', '/lock/leases/host-a', '/lock/0123456789ab4def8123456789abcdef']) {
+  for (const path of [
+    '/lock',
+    '/lock/leases',
+    '/lock/leases/host-a',
+    '/lock/leases/lease-0000000000',
+    '/lock/0123456789ab4def8123456789abcdef',
+  ]) {
     world.do({ type: 'create', path, data: NO_BYTES, kind: 'persistent', sequential: false });
   }
   expect(world.held(1, {}).state).toBe('held');

@@ -1,5 +1,5 @@
-import { CURATOR_LEASES, KAZOO_MUTEX_SUFFIX, foreignSemaphoreClues, foreignSemaphoreRefusal } from '@grove/lock-rules';
-import { ErrorCode, childrenTokenUpTo, type UnaryAnswer } from '@grove/wire';
+import { CURATOR_LEASES, KAZOO_MUTEX_SUFFIX, ephemeralNames, foreignSemaphoreClues, foreignSemaphoreRefusal } from '@grove/lock-rules';
+import { ErrorCode, childrenTokenUpTo, type ResultOf, type UnaryAnswer } from '@grove/wire';
 import { PAGE_CHILDREN, childOf } from './path-queue';
 import type { CallerAuth, Result } from './ports';
 import type { TreeCalls } from './tree-calls';
@@ -22,19 +22,19 @@ export function checkForeignSemaphores(
       if (code === ErrorCode.OK || code === ErrorCode.NONODE || code === ErrorCode.NOAUTH) next(result);
       else done({ ok: false, code, message, retryAfterMs });
     };
-  const list = (parent: string, next: (names: readonly string[]) => void): void => {
-    const page = { pageSize: PAGE_CHILDREN, pageToken: childrenTokenUpTo(zxid) };
-    const onListed = orAbsent<{ readonly children: readonly string[] }>((result) => next(result?.children ?? []));
-    calls.do({ type: 'getChildren', path: parent, watch: false, ...page }, auth, onListed);
+  const list = (parent: string, withStat: boolean, next: (result: ResultOf<'getChildren'> | null) => void): void => {
+    const page = { pageSize: PAGE_CHILDREN, pageToken: childrenTokenUpTo(zxid), withStat };
+    calls.do({ type: 'getChildren', path: parent, watch: false, ...page }, auth, orAbsent(next));
   };
-  list(path, (names) =>
-    list(childOf(path, CURATOR_LEASES), (leases) => {
+  list(path, false, (listed) =>
+    list(childOf(path, CURATOR_LEASES), true, (permits) => {
+      const leases = ephemeralNames(permits?.entries ?? []);
       const decide = (hasKazooMutex: boolean): void => {
         const message = foreignSemaphoreRefusal({ leases, hasKazooMutex });
         done(message === null ? { ok: true, value: null } : { ok: false, code: ErrorCode.BADARGUMENTS, message });
       };
       const onMutexRead = orAbsent<unknown>((result) => decide(result !== null));
-      if (!foreignSemaphoreClues(names).includes('hasKazooMutex')) decide(false);
+      if (!foreignSemaphoreClues(listed?.children ?? []).includes('hasKazooMutex')) decide(false);
       else calls.do({ type: 'exists', path: path + KAZOO_MUTEX_SUFFIX, watch: false }, auth, onMutexRead);
     }),
   );

@@ -1,7 +1,14 @@
 import { randomUUID } from 'node:crypto';
 import { ErrorCode, GroveError, checkOptions, optionTypes } from '@grove/client';
 import type { DataInput, GroveClient } from '@grove/client';
-import { CURATOR_LEASES, KAZOO_MUTEX_SUFFIX, LockQueue, foreignSemaphoreClues, foreignSemaphoreRefusal } from '@grove/lock-rules';
+import {
+  CURATOR_LEASES,
+  KAZOO_MUTEX_SUFFIX,
+  LockQueue,
+  ephemeralNames,
+  foreignSemaphoreClues,
+  foreignSemaphoreRefusal,
+} from '@grove/lock-rules';
 import { afterAccessChange } from './access-changes';
 import type { LockType } from './lock-types';
 import { endsSession, hasCode } from './errors';
@@ -151,7 +158,7 @@ class AcquireAttempt {
     const clues = foreignSemaphoreClues(names);
     try {
       return foreignSemaphoreRefusal({
-        ...(clues.includes('leases') && { leases: await listChildNames(client, `${path}/${CURATOR_LEASES}`) }),
+        ...(clues.includes('leases') && { leases: await listEphemeralChildren(client, `${path}/${CURATOR_LEASES}`) }),
         ...(clues.includes('hasKazooMutex') && { hasKazooMutex: (await client.exists(path + KAZOO_MUTEX_SUFFIX)) !== null }),
       });
     } catch (error) {
@@ -211,5 +218,11 @@ export async function listChildNames(client: GroveClient, path: string): Promise
   }
   const names: string[] = [];
   for await (const { name } of client.children(path)) names.push(name);
+  return names;
+}
+
+async function listEphemeralChildren(client: GroveClient, path: string): Promise<string[]> {
+  const names: string[] = [];
+  for await (const { children } of client.getChildrenPages(path, { withStat: true })) names.push(...ephemeralNames(children));
   return names;
 }

@@ -58,7 +58,11 @@ test("a lock with kazoo's naming has a persistent path, and excludes a lock with
 });
 
 test("a lock is refused on the path of Curator's semaphore", async () => {
-  await grove.client.create('/semaphore/leases/_c_0b0f6a52-6f0e-4c0b-9d53-1f2a3b4c5d6e-lease-', '', { parents: true, sequential: true });
+  await grove.client.create('/semaphore/leases/_c_0b0f6a52-6f0e-4c0b-9d53-1f2a3b4c5d6e-lease-', '', {
+    parents: true,
+    sequential: true,
+    ephemeral: true,
+  });
   await expect(grove.lock('/semaphore')).rejects.toMatchObject({ name: 'BADARGUMENTS', path: '/semaphore' });
   await until('the lock node is deleted', 10_000, async () => (await grove.client.exists('/semaphore'))?.numChildren === 1);
 });
