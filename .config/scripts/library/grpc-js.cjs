@@ -2,14 +2,27 @@
  * Stands for @grpc/grpc-js in the npm packages' entry points. grpc-js is not bundled, so esbuild cannot substitute its timers
  * (real-timers.mjs). Under Jest and Vitest, this module loads a second instance of it, in which real timers shadow the globals.
  */
-const { readFileSync } = require('node:fs');
 const { createRequire } = require('node:module');
 const { dirname } = require('node:path');
+const { runInThisContext } = require('node:vm');
 const installed = require('@grpc/grpc-js');
 const { 'process.nextTick': nextTick, ...timers } = require('./real-timers.mjs');
 
 /** Both instances use these modules, so that each accepts the other's credentials. Credentials look up the resolver of their target. */
 const SHARED = /[\\/](channel-credentials|call-credentials|metadata|resolver)\.js$/;
+
+/** Tests often mock `fs`, or replace `readFileSync` on the real module. This function is affected by neither. */
+function readSource(file) {
+  const { openSync, fstatSync, readSync, closeSync } = runInThisContext('process').getBuiltinModule('node:fs');
+  const descriptor = openSync(file);
+  try {
+    const source = Buffer.alloc(fstatSync(descriptor).size);
+    if (readSync(descriptor, source) !== source.length) throw new Error(`could not read ${file}`);
+    return source.toString();
+  } finally {
+    closeSync(descriptor);
+  }
+}
 
 function loadWithRealTimers(entry) {
   const globals = { ...timers, process: Object.create(process, { nextTick: { value: nextTick } }) };
@@ -24,20 +37,20 @@ function loadWithRealTimers(entry) {
       return path === null || SHARED.test(path) ? plainRequire(name) : load(path);
     };
     const scope = { ...globals, module: loaded, exports: loaded.exports, require: ownRequire, __dirname: dirname(file) };
-    new Function(...Object.keys(scope), readFileSync(file, 'utf8'))(...Object.values(scope));
+    new Function(...Object.keys(scope), readSource(file))(...Object.values(scope));
     return loaded.exports;
   };
   return load(entry);
 }
 
-/** Returns the entry point of grpc-js, or null in an application's bundle that has no files to load it from. */
-function findEntry() {
+/** The second instance only adds support for fake timers, so a bundle without files or a test that mocks more falls back to the first. */
+function loadForTests() {
   try {
-    return createRequire(__filename).resolve('@grpc/grpc-js');
+    const loaded = loadWithRealTimers(createRequire(__filename).resolve('@grpc/grpc-js'));
+    return loaded.Client === undefined ? installed : loaded;
   } catch {
-    return null;
+    return installed;
   }
 }
 
-const entry = process.env.JEST_WORKER_ID === undefined && process.env.VITEST === undefined ? null : findEntry();
-module.exports = entry === null ? installed : loadWithRealTimers(entry);
+module.exports = process.env.JEST_WORKER_ID === undefined && process.env.VITEST === undefined ? installed : loadForTests();

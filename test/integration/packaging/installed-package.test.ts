@@ -79,12 +79,15 @@ test(
   minutes,
 );
 
-test(
-  "Jest's fake timers neither stop the client nor expire its session",
-  () => {
+test.each([
+  ["Jest's fake timers neither stop the client nor expire its session", 'jest-timers.cjs', 4],
+  ['a Jest test that stubs fs can import the client', 'jest-mocks.cjs', 3],
+])(
+  '%s',
+  (_, file, count) => {
     const jestProgram = join(repositoryRoot, 'node_modules', 'jest', 'bin', 'jest.js');
-    const config = { transform: {}, testMatch: ['**/jest-timers.cjs'] };
-    expect(run(process.execPath, [jestProgram, '--config', JSON.stringify(config), '--json'])).toContain('"numPassedTests":4');
+    const config = { transform: {}, testMatch: [`**/${file}`] };
+    expect(run(process.execPath, [jestProgram, '--config', JSON.stringify(config), '--json'])).toContain(`"numPassedTests":${count}`);
   },
   minutes,
 );
