@@ -105,12 +105,20 @@ exports.areas = [
       'integration/cli/lock',
       'integration/cli/register',
       'compat/programs/mixed-recipes',
+      'compat/programs/behaviour',
     ],
   },
   {
     name: 'the TypeScript client',
     paths: /packages\/client\//,
-    tests: [...failover, 'smoke/', 'integration/sessions/', 'integration/recipes/', 'compat/programs/every-call'],
+    tests: [
+      ...failover,
+      'smoke/',
+      'integration/sessions/',
+      'integration/recipes/',
+      'compat/programs/every-call',
+      'compat/programs/behaviour-typescript',
+    ],
   },
   {
     name: 'failover in the Python client',

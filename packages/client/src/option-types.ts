@@ -40,6 +40,7 @@ export const connectTypes: TypesOf<ConnectOptions> = {
   signal,
   shuffleEndpoints: flag,
   allowReadOnly: flag,
+  strictReadOrder: flag,
   attemptTimeoutMs: number,
   backoffMsMin: number,
   backoffMsMax: number,

@@ -13,10 +13,13 @@ const data = (changes: Partial<Stat> = {}): OperationResult => ({
 });
 
 /** Opens a session at zxid 10. */
-function setUp() {
+function setUp(strictReadOrder = true) {
   const clock = new FakeClock();
   const transport = new FakeTransport();
-  const core = new SessionCore({ ...defaultSessionOptions, endpoints: ['a:1', 'b:2'] }, { clock, transport, random: { next: () => 0.5 } });
+  const core = new SessionCore(
+    { ...defaultSessionOptions, endpoints: ['a:1', 'b:2'], strictReadOrder },
+    { clock, transport, random: { next: () => 0.5 } },
+  );
   core.hasLevel4 = true;
   core.start();
   transport.last.started({ zxid: 10 }).flush();
@@ -98,6 +101,29 @@ test.each<[string, Call, OperationResult | undefined, Call, boolean]>([
   const replica = reconnect(1);
   replica.answer(replica.requests[0], 30, result, result === undefined ? ErrorCode.NONODE : 0).flush();
   expect(await read).toBe(isDelivered ? (result === undefined ? 'NONODE' : undefined) : 'overtaken');
+});
+
+const children: Call = (client) => client.getChildren('/a');
+const subtree: Call = (client) => client.getSubtree('/a');
+const changed = { ...stat, mzxid: 11, pzxid: 11 };
+const changedChildren = { type: 'getChildren', children: [], stat: changed } as OperationResult;
+
+test.each<[string, Call, OperationResult | undefined, Call, string | undefined]>([
+  ['a write to another path', get, data(changed), (client) => client.put('/heartbeat', ''), undefined],
+  ['a write to a sibling', get, data(changed), (client) => client.delete('/a/c'), undefined],
+  ['new data of its parent', get, data(changed), (client) => client.setData('/a', ''), undefined],
+  ['new data of a listed child', children, changedChildren, (client) => client.setData('/a/b', ''), undefined],
+  ['a new child', children, changedChildren, (client) => client.create('/a/b', ''), 'overtaken'],
+  ['new data of its znode', get, data(changed), (client) => client.setData('/a/b', ''), 'overtaken'],
+  ['new data in its subtree', subtree, undefined, (client) => client.setData('/a/b', ''), 'overtaken'],
+  ['the deletion of an ancestor', get, undefined, (client) => client.delete('/a', { subtree: true }), 'overtaken'],
+])('P2: by default, a read of a changed znode fails only after a related write: %s', async (_, call, result, write, expected) => {
+  const { client, reconnect } = setUp(false);
+  const read = outcomeOf(call(client).then(() => null));
+  void write(client);
+  const replica = reconnect(1);
+  replica.answer(replica.requests[0], 30, result, result === undefined ? ErrorCode.NONODE : 0).flush();
+  expect(await read).toBe(expected);
 });
 
 test('P2: a second reconnect proves nothing more, but the response to an earlier write does', async () => {

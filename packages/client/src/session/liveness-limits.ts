@@ -1,7 +1,11 @@
+import { defaultSessionOptions } from './session-options';
+
 /** The time limits of the failover rules (docs/reference/failover.md), in milliseconds. */
 export interface LivenessLimits {
   /** How long a replica may send nothing after a ping. */
   readonly silenceMs: number;
+  /** True if the application has chosen `silenceMs`, for example to outlast pauses. It is then never shortened. */
+  readonly isSilenceFixed: boolean;
   /** The interval between pings while the session is in use. A ping that is unanswered for this long is late. */
   readonly activeIntervalMs: number;
   /**
@@ -17,6 +21,7 @@ export function livenessLimits(silenceMsMax: number, sessionTimeoutMs: number): 
   const silenceMs = Math.min(silenceMsMax, sessionTimeoutMs / 3);
   return {
     silenceMs,
+    isSilenceFixed: silenceMsMax !== defaultSessionOptions.silenceMsMax,
     activeIntervalMs: silenceMs / 3,
     idleIntervalMs: sessionTimeoutMs / 6,
     confirmationMs: Math.min(1_000, Math.max(250, sessionTimeoutMs / 10)),

@@ -20,8 +20,8 @@ interface OvertakenRead {
 
 /**
  * Keeps a read that is resent after a reconnect from returning the effect of a later write of its session (P2). The replica cannot read
- * the earlier state again. A result with a Stat is therefore usable if the Stat proves that nothing has changed since before that write.
- * A result without one is usable if no such write could have changed it.
+ * the earlier state again. A result is therefore usable if its Stats prove that nothing has changed since before that write, or if no
+ * such write can have changed it. A strict read with Stats always needs the proof, because another client may have reacted to the write.
  */
 export class OvertakenReads {
   private reads = new Map<PendingRequest, OvertakenRead>();
@@ -47,7 +47,7 @@ export class OvertakenReads {
         // Only an attach through the log stops the writes of earlier connections. A replica without a leader may still apply them.
         mayBeApplied = isApplied || started.readOnly;
         if (mayBeApplied) for (const effect of effectsOf(operationOf(request))) this.effects.push(effect);
-      } else if (mayBeApplied && !request.isWrite && request.isOrdered && !STATELESS.has(request.type)) {
+      } else if (mayBeApplied && !request.isWrite && request.order !== 'none' && !STATELESS.has(request.type)) {
         // For a read that was already overtaken, `seenZxid` includes states from after the write.
         const precedingZxid = isApplied ? (earlier.get(request)?.precedingZxid ?? seenZxid) : started.zxid;
         this.reads.set(request, { precedingZxid, effectCount: this.effects.length });
@@ -77,14 +77,20 @@ export class OvertakenReads {
       if (operation === null || !('path' in operation)) return false;
       const prefix = prefixOf(operation.path);
       if (prefix !== '/' && overlap(prefix, QUOTA_PREFIX)) return false;
+      // A quota on an ancestor also counts the znodes outside the path that was read.
+      const quotas = result?.type === 'listQuotas' ? result.quotas : [];
+      const prefixes = [prefix, ...quotas.map(({ path }) => prefixOf(chroot?.toServer(path) ?? path))];
+      const related = effects.filter((effect) =>
+        effect.kind === 'data' && readsOneZnode(operation.type, result)
+          ? effect.prefix === prefix
+          : prefixes.some((each) => overlap(each, effect.prefix)),
+      );
+      if (related.length === 0 && request.order !== 'strict') return true;
       const stats = statsOf(result);
       if (stats.some((stat) => stat !== null && (stat.mzxid > zxid || stat.pzxid > zxid))) return false;
       // A later page of a subtree lacks the parents whose Stats would show a deletion.
       const isDated = !stats.includes(null) && !(operation.type === 'getSubtree' && operation.pageToken !== undefined);
-      // A quota on an ancestor also counts the znodes outside the path that was read.
-      const quotas = result?.type === 'listQuotas' ? result.quotas : [];
-      const prefixes = [prefix, ...quotas.map(({ path }) => prefixOf(chroot?.toServer(path) ?? path))];
-      return !effects.some((effect) => (effect.isUndated || !isDated) && prefixes.some((each) => overlap(each, effect.prefix)));
+      return !related.some((effect) => effect.kind === 'undated' || !isDated);
     };
     return isUsable(operationOf(request), response.code === 0 ? response.result() : null);
   }
@@ -92,6 +98,12 @@ export class OvertakenReads {
 
 function operationOf({ buffer, start, end }: PendingRequest): Operation | null {
   return decodeOperation(buffer, start, end);
+}
+
+/** Returns true if the result has the data and the Stat of no other znode than the one that is read. */
+function readsOneZnode(type: OperationType, result: OperationResult | null): boolean {
+  if (result?.type === 'getChildren') return (result.entries ?? []).length === 0;
+  return type === 'exists' || type === 'getData' || type === 'getAcl' || type === 'getChildren';
 }
 
 /** Returns the Stats that cover everything in a result. Null stands for a part that has none. */

@@ -80,7 +80,8 @@ export class PingTracker {
     return this.silentSinceMs + this.silenceLimitMs(limits);
   }
 
-  silenceLimitMs({ silenceMs }: LivenessLimits): number {
+  silenceLimitMs({ silenceMs, isSilenceFixed }: LivenessLimits): number {
+    if (isSilenceFixed) return silenceMs;
     const share = this.wasResponsive ? SUDDEN_SILENCE_SHARE : 1;
     return Math.max(silenceMs * share - this.replicaBehindMs, silenceMs * SILENCE_SHARE_MIN);
   }

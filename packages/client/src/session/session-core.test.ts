@@ -755,6 +755,25 @@ describe('a replica without a leader', () => {
   });
 });
 
+test.each([
+  [{}, 1_500],
+  [{ silenceMsMax: 1_800 }, 1_800],
+])('with the options %j, a replica that suddenly falls silent is left %i ms after the ping', (options, limitMs) => {
+  const { transport, clock, connect } = setUp(options);
+  connect();
+  const replica = transport.last;
+  const awaitPing = (): void => {
+    for (const count = replica.pings.length; replica.pings.length === count;) clock.advance(10);
+  };
+  awaitPing();
+  replica.pong(10, 0).flush();
+  awaitPing();
+  clock.advance(limitMs - 50);
+  expect(transport.connections).toHaveLength(1);
+  clock.advance(100);
+  expect(transport.connections).toHaveLength(2);
+});
+
 test('a rejected credential closes the client with AUTH_FAILED', () => {
   const { transport, clock, submit, connect, states, answers } = setUp();
   connect();

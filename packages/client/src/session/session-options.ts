@@ -21,6 +21,11 @@ export interface SessionOptions {
   /** Allow stale reads from a replica that has no leader (state `CONNECTED_READ_ONLY`). Default: false. */
   readonly allowReadOnly: boolean;
   /**
+   * After a reconnect, fail a read with {@link ReadOvertakenError} if its znode has changed since any later write of this client, even a
+   * write to another path. Default: false.
+   */
+  readonly strictReadOrder?: boolean;
+  /**
    * The time limit for one connection attempt, from dialing until the session starts. After repeated timeouts, further attempts get
    * up to three times as long if their replica completes the handshake. Default: 2,500.
    */
@@ -30,8 +35,8 @@ export interface SessionOptions {
   /** The maximum delay between rounds of connection attempts. Default: 1,000. */
   readonly backoffMsMax: number;
   /**
-   * Switch to another replica if a ping is outstanding and the replica has sent nothing for this long, or for three quarters of it if the
-   * previous pong was prompt. The value is capped at a third of the session timeout. Default: 2,000.
+   * Switch to another replica if a ping is outstanding and the replica has sent nothing for this long. The value is capped at a third of
+   * the session timeout. Default: 2,000. The default, but no other value, is shortened if the silence is sudden or follows a lag.
    */
   readonly silenceMsMax: number;
   /** Close the client with CONNECTIONLOSS if no replica has been available for this long. Default: Infinity. */

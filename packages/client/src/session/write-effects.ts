@@ -7,8 +7,8 @@ const SYSTEM_PREFIX = '/zookeeper/';
 export interface WriteEffect {
   /** The paths that it concerns; see `prefixOf`. */
   readonly prefix: string;
-  /** True if it may change a result without setting an mzxid or a pzxid. */
-  readonly isUndated: boolean;
+  /** `data` changes only the znode itself. `undated` may change a result without setting an mzxid or a pzxid. */
+  readonly kind: 'data' | 'dated' | 'undated';
   readonly createsOrDeletes: boolean;
 }
 
@@ -34,13 +34,14 @@ export function effectsOf(write: Operation | MultiPart | null): WriteEffect[] {
     case 'getChildren':
       return [];
     case 'addAuth':
-      return [{ prefix: '/', isUndated: true, createsOrDeletes: false }];
+      return [{ prefix: '/', kind: 'undated', createsOrDeletes: false }];
     default:
   }
-  if (write === null || !('path' in write)) return [{ prefix: '/', isUndated: true, createsOrDeletes: true }];
+  if (write === null || !('path' in write)) return [{ prefix: '/', kind: 'undated', createsOrDeletes: true }];
   const { type, path } = write;
   const createsOrDeletes = type === 'create' || type === 'delete';
-  if (path.startsWith(SYSTEM_PREFIX)) return [{ prefix: '/', isUndated: true, createsOrDeletes }];
+  if (path.startsWith(SYSTEM_PREFIX)) return [{ prefix: '/', kind: 'undated', createsOrDeletes }];
   const prefix = write.type === 'create' && write.sequential ? path : prefixOf(path);
-  return [{ prefix, isUndated: type === 'setAcl' || type === 'advanceSequence', createsOrDeletes }];
+  const kind = type === 'setData' ? 'data' : type === 'setAcl' || type === 'advanceSequence' ? 'undated' : 'dated';
+  return [{ prefix, kind, createsOrDeletes }];
 }

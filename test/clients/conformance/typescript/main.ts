@@ -31,6 +31,8 @@ const handlers: Partial<Record<string, (fields: never, call: Call) => Promise<un
 
 function connect({ user, password = '', token, ...options }: ConnectArguments): Promise<Recipes> {
   return connectRecipes({
+    // The `pipeline` call stands for an explicit pipeline, which is strict in the other clients.
+    strictReadOrder: true,
     ...options,
     ...(user !== undefined && { auth: [{ scheme: 'password', credential: `${user}:${password}` }] }),
     ...(token !== undefined && { auth: [{ scheme: 'bearer', credential: token }] }),

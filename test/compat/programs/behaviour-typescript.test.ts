@@ -1,0 +1,54 @@
+/** Behaviour that programs written for 0.3.0 rely on, with that release's TypeScript client and with the current one. */
+import * as clientNow from '@grove/client';
+import * as recipesNow from '@grove/recipes';
+import { ClientNetwork } from '../../clients/conformance/client-network';
+import { until } from '../../cluster/until';
+import { shareCluster } from '../../cluster/with-cluster';
+import { releasedLibrary, type Library } from '../release';
+
+const withReplica = shareCluster({ name: 'behaviour-typescript', replicas: 1 });
+
+describe.each([
+  ['current', (): Library => ({ ...clientNow, ...recipesNow })],
+  ['626f32d8', (): Library => releasedLibrary('626f32d8')],
+])('with the %s client', (name, library) => {
+  test(
+    'a read survives a reconnect, although an independent task has written another znode',
+    () =>
+      withReplica(async (cluster) => {
+        const [config, heartbeat] = [`/${name}-config`, `/${name}-heartbeat`];
+        const network = await ClientNetwork.start(cluster.endpoints());
+        const admin = await library().connect({ endpoints: cluster.endpoints() });
+        const client = await library().connect({ endpoints: network.endpoints });
+        try {
+          await admin.put(config, 'old');
+          const sent = network.loseResponseTo(config);
+          const calls = Promise.all([client.getData(config), client.put(heartbeat, 'alive')]);
+          await sent;
+          await until('the write is applied', 10_000, async () => (await admin.exists(heartbeat)) !== null);
+          await admin.put(config, 'new');
+          network.cut();
+          expect((await calls)[0].text).toBe('new');
+        } finally {
+          await Promise.all([client.close(), admin.close()]);
+          network.close();
+        }
+      }),
+    60_000,
+  );
+
+  test(
+    "a lock is granted above the application's own persistent leases",
+    () =>
+      withReplica(async (cluster) => {
+        const grove = await library().connectRecipes({ endpoints: cluster.endpoints() });
+        try {
+          await grove.client.create(`/${name}-devices/leases/lease-`, '', { parents: true, sequential: true });
+          expect(await grove.lock(`/${name}-devices`, () => 'held')).toBe('held');
+        } finally {
+          await grove.close();
+        }
+      }),
+    60_000,
+  );
+});
