@@ -7,7 +7,6 @@ function variablesOf({ options, commands }: Command): string[] {
 }
 
 test('the list of known variables has exactly those of the options', () => {
-  // The CLI shares the S3 variables with the server, whose list has them.
-  const own = variablesOf(describeProgram()).filter((name) => !name.startsWith('GROVE_BACKUP_S3_'));
+  const own = variablesOf(describeProgram());
   expect([...CLI_VARIABLES].sort()).toEqual([...new Set(own)].sort());
 });

@@ -1,32 +1,28 @@
-import { ignoredVariables } from './environment-variables';
+import { CLI_VARIABLES, REPLICA_VARIABLES, ignoredVariables } from './environment-variables';
 
 test.each([
   ['grove-replica', 'GROVE_BACKUP_ULR', 'GROVE_BACKUP_URL'],
-  ['grove-replica', 'GROVE_BACKUP_DIR', 'GROVE_BACKUP_URL'],
   ['grove-replica', 'GROVE_BACKUP_RETENTION', 'GROVE_BACKUP_RETENTION_MS'],
-  ['grove-replica', 'GROVE_S3_ENDPOINT', 'GROVE_BACKUP_S3_ENDPOINT'],
   ['grove-replica', 'GROVE_AUDITLOG', 'GROVE_AUDIT_LOG'],
-  ['grove-replica', 'GROVE_AUDIT_LOG_FILE', 'GROVE_AUDIT_LOG'],
   ['grove-replica', 'GROVE_MAX_SESSIONS', 'GROVE_SESSIONS_MAX'],
-  ['grove-replica', 'GROVE_CLUSTER_NAME', 'GROVE_CLUSTER'],
-  ['grove-replica', 'GROVE_REPLICA_ID', 'GROVE_REPLICA'],
   ['grove-replica', 'GROOVE_AUDIT_LOG', 'GROVE_AUDIT_LOG'],
   ['grove-replica', 'grove_audit-log', 'GROVE_AUDIT_LOG'],
-  ['grove', 'GROVE_AUDIT_LOG_FILE', 'GROVE_AUDIT_LOG'],
-  ['grove', 'GROVE_TLS', 'the option --tls'],
-  ['grove', 'GROVE_READ_ONLY', 'the option --read-only'],
-  ['grove', 'GROVE_TIMEOUT', 'the option --timeout'],
   ['grove', 'GROVE_ENDPOINT', 'GROVE_ENDPOINTS'],
-  ['grove', 'GROVE_TLS_CACERT', 'GROVE_TLS_CERT'],
-  ['grove', 'GROVE_TOKEN', 'GROVE_TOKEN_FILE'],
+  ['grove', 'GROVE_TLS_CRT', 'GROVE_TLS_CERT'],
 ] as const)('%s takes %s for %s', (program, variable, intended) => {
   expect(ignoredVariables({ [variable]: 'secret' }, program)).toEqual([
     { variable, message: `ignoring the unknown environment variable ${variable}; did you mean ${intended}?` },
   ]);
 });
 
-test.each(['GROVE_COLOUR', 'GROVE_PORT'])('%s is reported without a far-fetched suggestion', (variable) => {
-  expect(ignoredVariables({ [variable]: '1' }, 'grove')[0]?.message).toMatch(/; remove it, or see grove --help$/);
+test.each(['grove', 'grove-replica'] as const)("%s accepts a script's own variables", (program) => {
+  const names = `VERSION HOME DIR URL IMAGE BIN PATH PID LOG ROOT HOST PORT USER TOKEN TIMEOUT OUTPUT DATA JOB LOG_FILE BACKUP_DIR HTTP_HOST
+    CLUSTER_NAME LOCK_PATH LOCK_ZNODE LOCK_NAME WATCH_PATH WATCH_EXISTS COMMAND`;
+  expect(ignoredVariables(Object.fromEntries(names.split(/\s+/).map((name) => [`GROVE_${name}`, '1'])), program)).toEqual([]);
+});
+
+test('a near miss is accepted if the real variable is set, or belongs to the other program', () => {
+  expect(ignoredVariables({ GROVE_ENDPOINT: 'a:1', GROVE_ENDPOINTS: 'a:1', GROVE_REPLICAS: '3' }, 'grove')).toEqual([]);
 });
 
 test.each(['grove', 'grove-replica'] as const)("%s accepts the other program's variables, and those of Kubernetes", (program) => {
@@ -41,12 +37,12 @@ test.each(['grove', 'grove-replica'] as const)("%s accepts the other program's v
     [`${service}_PORT_53_UDP_PROTO`, 'udp'],
   ]);
   const others = {
-    GROVE_DATA_DIR: '/data',
-    GROVE_AUTH: 'a',
     GROVE_LOCK_TOKEN: '7',
     GROVE_TEST_SEED: '1',
     GROVE_EMPTY: '',
     GRPC_TRACE: 'a',
   };
-  expect(ignoredVariables({ ...Object.fromEntries(links), ...others, GROUP: 'a', GROOVY_HOME: 'a' }, program)).toEqual([]);
+  const known = [...CLI_VARIABLES, ...REPLICA_VARIABLES].map((name) => [name, 'a']);
+  const variables = [...links, ...known, ...Object.entries({ ...others, GROUP: 'a', GROOVY_HOME: 'a' })];
+  expect(variables.flatMap(([name = '', value]) => ignoredVariables({ [name]: value }, program))).toEqual([]);
 });

@@ -1,5 +1,5 @@
 /**
- * Finds misspelt `GROVE_*` variables. The server and the CLI often share an environment, so each must know the variables of the other.
+ * Finds misspelt `GROVE_*` variables. Scripts also use the prefix for their own variables, so only near misses are reported.
  * The lists omit the prefix. Tests compare them with the settings and options of both programs.
  */
 const PREFIX = 'GROVE_';
@@ -28,6 +28,7 @@ export const REPLICA_VARIABLES: readonly string[] = namesIn(`
 
 export const CLI_VARIABLES: readonly string[] = [
   ...namesIn('AUTH AUTH_FILE CHROOT CLIENT_NAME CLUSTER_ID ENDPOINTS TLS_CA TLS_CERT TLS_KEY TLS_SERVER_NAME TOKEN_FILE'),
+  ...namesIn('BACKUP_S3_ENDPOINT BACKUP_S3_REGION'),
   ...['FROM', 'TO'].flatMap((direction) =>
     namesIn(
       'AUTH AUTH_FILE SASL SASL_PASSWORD SASL_PASSWORD_FILE SASL_SERVICE SASL_USER TLS_CA TLS_CERT TLS_KEY TLS_SERVER_NAME',
@@ -36,47 +37,24 @@ export const CLI_VARIABLES: readonly string[] = [
   ),
 ];
 
-/** Options of the CLI that have no variable. */
-const CLI_FLAGS = namesIn('JSON OUTPUT READ_ONLY TIMEOUT TLS');
-
-/** Variables of `grove lock`'s jobs, the clients' test fixtures, the native binding, and Grove's own tests. */
-const OTHER_VARIABLES = namesIn(`
-  LOCK_PATH LOCK_TOKEN LOCK_ZNODE COMMAND NATIVE_CACHE ROCKSDB_MODULE
-  BROWSER BROWSER_REQUIRED CLIENTS CLOCK_OFFSET DEAD_NAMES GOLDEN HISTORY_SEEDS KUBERNETES_DIR KUBERNETES_INSIDE RAFT_SEEDS
-`);
-const TEST_VARIABLE = /^GROVE_(TEST|BENCH|CHAOS|SHIM)_/;
-
-/** Names that differ by at most this many letters are taken for the same name. */
-const TYPO_LETTERS_MAX = 2;
-/** In a name up to this length, two other letters make another word, such as FORM and PORT. */
-const SHORT_NAME_LENGTH = PREFIX.length + 4;
-
 export interface IgnoredVariable {
   readonly variable: string;
   /** Never contains the value, which may be a secret. */
   readonly message: string;
 }
 
-/** Returns the variables that seem to be meant for Grove, but that nothing reads. Suggestions prefer the variables of `program`. */
+/** Returns the variables that are near misses of a variable of `program`, unless that variable is set too. */
 export function ignoredVariables(
   environment: Readonly<Record<string, string | undefined>>,
   program: 'grove' | 'grove-replica',
 ): IgnoredVariable[] {
-  const [own, other] = program === 'grove' ? [CLI_VARIABLES, REPLICA_VARIABLES] : [REPLICA_VARIABLES, CLI_VARIABLES];
-  const known = [...own, ...other, ...OTHER_VARIABLES];
+  const known = program === 'grove' ? CLI_VARIABLES : REPLICA_VARIABLES;
   return Object.entries(environment).flatMap(([variable, value = '']) => {
-    if (!/^gr/i.test(variable) || value === '' || known.includes(variable)) return [];
-    if (TEST_VARIABLE.test(variable) || isServiceLink(variable, value)) return [];
+    if (!/^gr/i.test(variable) || value === '' || known.includes(variable) || isServiceLink(variable, value)) return [];
     const name = variable.toUpperCase().replaceAll(/[-.]/g, '_');
-    const hasPrefix = variable.startsWith(PREFIX);
-    // A variable without the exact prefix may belong to another program, so it must be nearly right.
-    const typo = nearest(name, known, hasPrefix && name.length > SHORT_NAME_LENGTH ? TYPO_LETTERS_MAX : 1);
-    if (!hasPrefix && typo === undefined) return [];
-    const flag = program === 'grove' && CLI_FLAGS.includes(name) ? `the option ${flagOf(name)}` : undefined;
-    // The CLI also runs in a replica's environment.
-    const intended = flag ?? typo ?? withSimilarWords(name, own) ?? (program === 'grove' ? withSimilarWords(name, other) : undefined);
-    const remedy = intended === undefined ? `remove it, or see ${program} --help` : `did you mean ${intended}?`;
-    return [{ variable, message: `ignoring the unknown environment variable ${variable}; ${remedy}` }];
+    const intended = known.find((each) => isOneTypoApart(name, each) || wordsOf(name) === wordsOf(each));
+    if (intended === undefined || environment[intended]) return [];
+    return [{ variable, message: `ignoring the unknown environment variable ${variable}; did you mean ${intended}?` }];
   });
 }
 
@@ -86,10 +64,6 @@ export function isServiceLink(variable: string, value: string): boolean {
   return /_(SERVICE_(HOST|PORT(_\w+)?)|PORT_\d+_(TCP|UDP|SCTP)(_ADDR|_PORT|_PROTO)?)$/.test(variable);
 }
 
-function flagOf(variable: string): string {
-  return `--${variable.slice(PREFIX.length).toLowerCase().replaceAll('_', '-')}`;
-}
-
 function namesIn(list: string, prefix = PREFIX): string[] {
   return list
     .trim()
@@ -97,42 +71,23 @@ function namesIn(list: string, prefix = PREFIX): string[] {
     .map((name) => prefix + name);
 }
 
-/** Returns the first of the candidates that differ least from `name`, unless it differs by more than `lettersMax` letters. */
-function nearest(name: string, candidates: readonly string[], lettersMax = Infinity): string | undefined {
-  const distances = candidates.map((candidate) =>
-    // The shortcut matters, because every command checks unrelated variables such as GRADLE_HOME.
-    Math.abs(candidate.length - name.length) > lettersMax ? Infinity : editDistance(name, candidate),
-  );
-  const least = Math.min(...distances);
-  return least <= lettersMax ? candidates[distances.indexOf(least)] : undefined;
+/** Returns the words of a name in a canonical order, without a unit of time or size. */
+function wordsOf(name: string): string {
+  return name
+    .replace(/_(MS|SECONDS|HOURS|BYTES)$/, '')
+    .split('_')
+    .sort()
+    .join();
 }
 
-/** Finds a name despite a missing, extra or wrong word, such as a unit, or another order of words. */
-function withSimilarWords(name: string, candidates: readonly string[]): string | undefined {
-  const words = name.split('_').slice(1);
-  const scores = candidates.map((candidate) => {
-    const others = candidate.split('_').slice(1);
-    const shared = words.filter((word) => others.includes(word)).length;
-    // One shared word counts only at the start, because many names end in the same word.
-    return shared > 1 || words[0] === others[0] ? shared : 0;
-  });
-  const best = Math.max(1, ...scores);
-  return nearest(
-    name,
-    candidates.filter((_, at) => scores[at] === best),
-  );
-}
-
-/** Returns the number of letters that must be inserted, deleted or replaced to turn one text into the other. */
-function editDistance(one: string, other: string): number {
-  let above = Array.from({ length: other.length + 1 }, (_, at) => at);
-  for (let row = 0; row < one.length; row += 1) {
-    const current = [row + 1];
-    for (let at = 0; at < other.length; at += 1) {
-      const replaced = (above[at] ?? 0) + (one[row] === other[at] ? 0 : 1);
-      current.push(Math.min(replaced, (above[at + 1] ?? 0) + 1, (current[at] ?? 0) + 1));
-    }
-    above = current;
-  }
-  return above[other.length] ?? 0;
+/**
+ * Returns true if at most one letter is added, omitted, replaced or swapped with its neighbor. Two letters often make another word, as in
+ * ROOT and CHROOT, or HTTP_HOST and HTTP_PORT.
+ */
+function isOneTypoApart(one: string, other: string): boolean {
+  let at = 0;
+  while (at < one.length && one[at] === other[at]) at += 1;
+  const isSameAfter = (skipped: number, otherSkipped: number): boolean => one.slice(at + skipped) === other.slice(at + otherSkipped);
+  const isSwap = one[at] === other[at + 1] && one[at + 1] === other[at];
+  return isSameAfter(1, 0) || isSameAfter(0, 1) || isSameAfter(1, 1) || (isSwap && isSameAfter(2, 2));
 }
