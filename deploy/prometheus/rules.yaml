@@ -4,8 +4,11 @@ groups:
     rules:
       - alert: GroveClusterDown
         # The range remembers the labels of targets that have left discovery. The Helm chart fills in the namespace for the last case.
+        # Targets without a namespace that have left discovery are the same cluster as the job's targets with one: they were relabeled.
         expr: >-
           max by (job, namespace) (max_over_time(up{job="grove"}[1d])) unless on (job, namespace) up{job="grove"} == 1
+          unless on (job, namespace)
+          (max by (job) (max_over_time(up{job="grove", namespace!=""}[1d])) unless on (job, namespace) up{job="grove"})
           or label_replace(absent_over_time(up{job="grove"}[1d]), "namespace", "", "", "")
         for: 1m
         labels:

@@ -49,6 +49,39 @@ describe('the Prometheus configuration', () => {
     60_000,
   );
 
+  // 0.3.0's prometheus.yaml set no namespace. A series maps a namespace to its values of `up`, one per minute.
+  withPromtool.each<[string, Record<string, string>, string[]]>([
+    ['a reload adds the namespace', { '': '1x9 stale', prod: '_x10 1x30' }, []],
+    ['a restart adds the namespace', { '': '1x9', prod: '_x11 1x30' }, []],
+    ['the cluster disappears after it got a namespace', { '': '1x9 stale', prod: '_x10 1x2 stale' }, ['prod']],
+    ['the cluster goes down after it got a namespace', { '': '1x9 stale', prod: '_x10 1x2 0x30' }, ['prod']],
+    ['one of two namespaces disappears', { dev: '1x9 stale', prod: '1x40' }, ['dev']],
+    ['a cluster without a namespace goes down beside one with it', { '': '1x9 0x30', prod: '1x40' }, ['']],
+  ])('GroveClusterDown names only clusters that are down if %s (needs promtool)', (_, series, down) => {
+    const copy = newDataDirectory('relabelled-alerts');
+    const labelOf = (namespace: string): string => (namespace === '' ? '' : `, namespace="${namespace}"`);
+    const firing = 'count by (job, namespace) (max_over_time(ALERTS{alertname="GroveClusterDown", alertstate="firing"}[30m]))';
+    const scenario = {
+      interval: '1m',
+      input_series: Object.entries(series).map(([namespace, values]) => ({
+        series: `up{job="grove", instance="grove-0"${labelOf(namespace)}}`,
+        values,
+      })),
+      promql_expr_test: [
+        {
+          expr: firing,
+          eval_time: '30m',
+          exp_samples: down.map((namespace) => ({ labels: `{job="grove"${labelOf(namespace)}}`, value: 1 })),
+        },
+        { expr: 'ALERTS{alertname!~"GroveClusterDown|GroveReplicaDown"}', eval_time: '30m', exp_samples: [] },
+      ],
+    };
+    writeFileSync(join(copy, 'test.yaml'), JSON.stringify({ rule_files: [join(directory, 'rules.yaml')], tests: [scenario] }));
+    const result = promtool('test', 'rules', join(copy, 'test.yaml'));
+    rmSync(copy, { recursive: true });
+    expect(result).toEqual({ status: 0, output: expect.stringContaining('SUCCESS') as string });
+  });
+
   it('the alerts use only exported metrics', () => {
     const metrics = createMetrics(() => null);
     declareCertificateExpiry(metrics.registry, () => []);

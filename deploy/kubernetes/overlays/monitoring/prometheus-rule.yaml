@@ -12,7 +12,7 @@ spec:
     - name: grove
       rules:
         - alert: GroveClusterDown
-          expr: max by (job, namespace) (max_over_time(up{job="grove"}[1d])) unless on (job, namespace) up{job="grove"} == 1 or label_replace(absent_over_time(up{job="grove"}[1d]), "namespace", "", "", "")
+          expr: max by (job, namespace) (max_over_time(up{job="grove"}[1d])) unless on (job, namespace) up{job="grove"} == 1 unless on (job, namespace) (max by (job) (max_over_time(up{job="grove", namespace!=""}[1d])) unless on (job, namespace) up{job="grove"}) or label_replace(absent_over_time(up{job="grove"}[1d]), "namespace", "", "", "")
           for: 1m
           labels:
             severity: critical
