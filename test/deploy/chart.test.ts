@@ -19,6 +19,13 @@ interface Certificate {
   readonly spec: { readonly secretName: string; readonly dnsNames?: readonly string[] };
 }
 
+interface ServiceMonitor {
+  readonly spec: {
+    readonly selector: { readonly matchLabels: object };
+    readonly endpoints: readonly { readonly relabelings: readonly { action: string; sourceLabels: string[]; regex: string }[] }[];
+  };
+}
+
 const features = ['zookeeper', 'superuser', 'serviceAccountTokens', 'backup', 'monitoring', 'networkPolicy'].map(
   (feature) => `${feature}.enabled=true`,
 );
@@ -216,12 +223,21 @@ function brokenReferences(objects: readonly KubernetesObject[], existingSecrets:
     expect([...new Set(jobs)]).toEqual(['prod/other-grove']);
   });
 
-  it('scrapes only its own headless Service after Argo CD has overwritten the instance label', () => {
+  it('scrapes only its own headless Service, even if Argo CD has overwritten the instance label, or the Service is from 0.3.0', () => {
     const [own = [], other = []] = ['grove', 'other'].map((release) => renderChart(['monitoring.enabled=true'], release));
-    const [monitor] = ofKind<{ spec: { selector: { matchLabels: object } } }>(own, 'ServiceMonitor');
+    const [monitor] = ofKind<ServiceMonitor>(own, 'ServiceMonitor');
+    const filters = monitor?.spec.endpoints[0]?.relabelings.filter(({ action }) => action === 'keep') ?? [];
     const matched = ofKind<IService>([...own, ...other], 'Service').filter(({ metadata }) => {
-      const labels: Record<string, string> = { ...metadata?.labels, 'app.kubernetes.io/instance': 'application' };
-      return Object.entries(monitor?.spec.selector.matchLabels ?? {}).every(([key, value]) => labels[key] === value);
+      const labels: Record<string, string | undefined> = {
+        ...metadata?.labels,
+        'app.kubernetes.io/instance': 'application',
+        'grove/peers-of': undefined,
+        __meta_kubernetes_service_name: metadata?.name,
+      };
+      return (
+        Object.entries(monitor?.spec.selector.matchLabels ?? {}).every(([key, value]) => labels[key] === value) &&
+        filters.every(({ sourceLabels, regex }) => new RegExp(`^(?:${regex})$`).test(sourceLabels.map((key) => labels[key]).join(';')))
+      );
     });
     expect(matched.map(({ metadata }) => metadata?.name)).toEqual(['grove-peers']);
   });

@@ -40,8 +40,10 @@ function comparable(value: unknown, version: string): unknown {
       }),
     );
   }
-  const names = value.map(nameOf);
-  const items = value.map((item) => comparable(item, version));
+  // A `keep` rule is a part of the ServiceMonitor's selector.
+  const compared = (value as ({ action?: string } | null)[]).filter((item) => item?.action !== 'keep');
+  const names = compared.map(nameOf);
+  const items = compared.map((item) => comparable(item, version));
   const isNamed = !names.includes(undefined) && new Set(names).size === names.length;
   return isNamed ? Object.fromEntries(names.map((name, n) => [name, items[n]])) : items;
 }

@@ -19,7 +19,7 @@ app.kubernetes.io/name: grove
 app.kubernetes.io/instance: {{ include "grove.name" . | quote }}
 {{- end -}}
 
-{{/* Selects the headless Service. Argo CD overwrites app.kubernetes.io/instance on the objects that it applies, though not on their pods. */}}
+{{/* Identifies the headless Service even under Argo CD, which overwrites app.kubernetes.io/instance. The ServiceMonitor of 0.4.0 selects it. */}}
 {{- define "grove.peersLabel" -}}
 grove/peers-of: {{ include "grove.name" . | quote }}
 {{- end -}}

@@ -8,12 +8,15 @@ spec:
   selector:
     matchLabels:
       app.kubernetes.io/name: grove
-      {{- include "grove.peersLabel" . | nindent 6 }}
   endpoints:
     # Only the headless Service has this port. It also lists pods that are not ready.
     - port: http
       interval: 15s
       relabelings:
+        # Select the Service by name. Argo CD overwrites app.kubernetes.io/instance, and older Services have no other label of their own.
+        - action: keep
+          sourceLabels: [__meta_kubernetes_service_name]
+          regex: {{ printf "%s-peers" (include "grove.name" .) | quote }}
         - action: replace
           targetLabel: job
           replacement: {{ $job | quote }}

@@ -11,11 +11,14 @@ spec:
   selector:
     matchLabels:
       app.kubernetes.io/name: grove
-      grove/peers-of: grove
   endpoints:
     - port: http
       interval: 15s
       relabelings:
+        - action: keep
+          sourceLabels:
+            - __meta_kubernetes_service_name
+          regex: grove-peers
         - action: replace
           targetLabel: job
           replacement: grove
