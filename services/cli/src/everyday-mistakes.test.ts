@@ -4,7 +4,8 @@ import { join } from 'node:path';
 import { ErrorCode, GroveError, digestIdentity } from '@grove/client';
 import { CliError, formatError } from './errors/cli-error';
 import { explainForCommand } from './client/command-remedies';
-import { parseAcl } from './input/acl-text';
+import type { Context } from './client/context';
+import { checkIdentityArguments } from './input/identity-mistakes';
 import { newCliFixture } from './run-grove.testkit';
 import type { CliFixture, RunResult } from './run-grove.testkit';
 
@@ -27,14 +28,14 @@ beforeAll(async () => {
 afterAll(() => fixture.stop());
 
 test.each([
-  ['acl set /a digest:bob:secret:cdrwa', 2, 'openssl dgst'],
-  ['acl set /a digest:bob:x:cdrwa', 2, 'placeholder'],
-  ['create /b --acl world:anyone:r,digest:bob:secret:cdrwa', 2, 'not the password'],
-  ['put /b x --acl digest:bob:secret:r', 2, 'not the password'],
-  ['cp /a /b --acl digest:bob:secret:r', 2, 'not the password'],
-  ['access grant /a digest:bob:secret all', 2, 'not the password'],
-  ['access role add staff digest:bob:secret', 2, 'not the password'],
-  ['access init digest:bob:secret', 2, 'not the password'],
+  ['--strict acl set /a digest:bob:secret:cdrwa', 2, 'openssl dgst'],
+  ['--strict acl set /a digest:bob:x:cdrwa', 2, 'placeholder'],
+  ['--strict create /b --acl world:anyone:r,digest:bob:secret:cdrwa', 2, 'not the password'],
+  ['--strict put /b x --acl digest:bob:secret:r', 2, 'not the password'],
+  ['--strict cp /a /b --acl digest:bob:secret:r', 2, 'not the password'],
+  ['--strict access grant /a digest:bob:secret all', 2, 'not the password'],
+  ['--strict access role add staff digest:bob:secret', 2, 'not the password'],
+  ['--strict access init digest:bob:secret', 2, 'not the password'],
   ['acl set -r /a world:anyone:r -v 9', 1, 'aversion'],
   ['lock /l ls -l', 2, 'put -- before the command'],
   ['snapshot restore DIR/text --data-dir d', 2, 'grove-replica recover'],
@@ -67,6 +68,8 @@ test.each([
   ['--tls-cert DIR/key --tls-key DIR/cert ls', 2, 'swapped'],
   ['--tls-cert DIR/cert --tls-key DIR/encrypted ls', 2, 'openssl pkey'],
   ['create /subject --acl world:anyone:r,x509:/O=acme/CN=bob:cdrwa', 0, 'mean "CN=bob,O=acme"'],
+  ['--strict create /refused --acl x509:bob:r', 2, 'mean "CN=bob"'],
+  ['create /digest --acl digest:bob:secret:r', 0, 'not the password'],
   ['access grant /a x509:bob read', 1, 'mean "CN=bob"'],
   ['create /short -t 30', 0, 'write 30s'],
   ['put /at @DIR/text', 0, 'use --file'],
@@ -74,18 +77,18 @@ test.each([
   ['quota set /a --count 5 --count-soft 10', 0, 'below the hard limit'],
   ['lock /l true --timeout 5', 0, 'put -- before true'],
 ])('grove %s exits with %d and names the remedy', async (line, code, remedy) => {
-  const ran = await grove(line);
+  const ran = await grove(`--hints ${line}`);
   expect(ran.err.split('\n')[0]).toContain(remedy);
   expect(ran.err).not.toContain('secret');
   expect(ran.code).toBe(code);
 });
 
 test('every SHA-1 hash is accepted, and a longer hash only for ZooKeeper', () => {
-  for (let password = 0; password < 200; password++)
-    expect(parseAcl(`digest:${digestIdentity('bob', String(password)).id}:r`)).toHaveLength(1);
-  const sha256 = `digest:bob:${Buffer.alloc(32).toString('base64')}:r`;
-  expect(parseAcl(sha256, 'zookeeper')).toHaveLength(1);
-  expect(() => parseAcl(sha256)).toThrow('no login can match');
+  const check = (name: string, id: string) => (): void => checkIdentityArguments({ isStrict: true } as Context, name, [], `digest:${id}:r`);
+  for (let password = 0; password < 200; password++) expect(check('create', digestIdentity('bob', String(password)).id)).not.toThrow();
+  const sha256 = `bob:${Buffer.alloc(32).toString('base64')}`;
+  expect(check('export', sha256)).not.toThrow();
+  expect(check('import', sha256)).toThrow('no login can match');
 });
 
 describe.each([

@@ -161,10 +161,10 @@ test.each([
   ['raise 2', 0, /nothing was changed: the feature level is already 2/],
   ['add 4=::1:7420', 2, /in brackets/],
 ])('member %s exits with %d and names the next step', async (line, code, note) => {
-  expect(await grove(...line.split(' '))).toMatchObject({ code, err: expect.stringMatching(note) as string });
+  expect(await grove(...line.split(' '), '--hints')).toMatchObject({ code, err: expect.stringMatching(note) as string });
 });
 
 test('promoting a replica that has not joined says to start it', async () => {
   await grove('add', '4=h4:7420');
-  expect((await grove('promote', '4')).err).toContain('nothing was changed: replica 4 has not joined yet; start it');
+  expect((await grove('promote', '4', '--hints')).err).toContain('nothing was changed: replica 4 has not joined yet; start it');
 });

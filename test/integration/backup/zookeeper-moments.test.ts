@@ -78,7 +78,7 @@ beforeAll(async () => {
   const flags = { ...superuser.flags, 'backup-url': url, 'backup-interval-ms': 1_000 };
   cluster = await GroveCluster.start({ name: 'zookeeper-moments', replicas: 1, flags });
   await untilBackedUp(cluster);
-  emptySave = await grove('backup', 'save', join(directory, 'empty.backup'));
+  emptySave = await grove('--hints', 'backup', 'save', join(directory, 'empty.backup'));
   at.beforeImport = await moment();
   await migrate(EPOCH + 9, app('imported', EPOCH + 5));
   at.duringImport = await moment();
@@ -123,7 +123,7 @@ describe('after a return', () => {
     const warned = { code: 0, err: expect.stringContaining('the backup is empty') as string };
     expect(emptySave).toMatchObject(warned);
     for (const command of ['drill', 'verify', 'inspect'])
-      expect(await grove('backup', command, join(directory, 'empty.backup'))).toMatchObject(warned);
+      expect(await grove('--hints', 'backup', command, join(directory, 'empty.backup'))).toMatchObject(warned);
     expect((await grove('backup', 'inspect', join(directory, 'empty.backup'))).out).not.toContain('1970-');
   });
 

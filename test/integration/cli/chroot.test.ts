@@ -211,9 +211,9 @@ test('an export under a chroot warns if the access policy can hide znodes', asyn
   expect(await under('', 'access init')).toMatchObject({ code: 0 });
   const open = await grove(cluster.endpoints(), '--chroot', CHROOT, 'export', '/a', join(cluster.directory, 'unrestricted'));
   expect(open).toMatchObject({ code: 0, err: expect.not.stringContaining('incomplete') as string });
-  expect((await grove(cluster.endpoints(), 'tree', '/')).err).not.toContain('incomplete');
+  expect((await grove(cluster.endpoints(), '--hints', 'tree', '/')).err).not.toContain('incomplete');
   expect(await under('', `access deny ${CHROOT}/a/hidden world:anyone read`)).toMatchObject({ code: 0 });
-  expect((await grove(cluster.endpoints(), 'tree', '/')).err).toContain('incomplete');
+  expect((await grove(cluster.endpoints(), '--hints', 'tree', '/')).err).toContain('incomplete');
   const directory = join(cluster.directory, 'restricted');
   const result = await grove(cluster.endpoints(), '--chroot', CHROOT, 'export', '/a', directory);
   expect(result).toMatchObject({ code: 0, err: expect.stringContaining('the export may be incomplete') as string });

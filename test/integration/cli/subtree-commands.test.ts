@@ -313,7 +313,7 @@ test.each(['', ' -r'])('acl set%s warns only if the new ACL locks the caller out
   const path = `/handed-over${option.trim()}`;
   const acl = `digest:${digestIdentity('bob', 'secret').id}:cdrwa`;
   await grove(`create ${path}`);
-  const locked = await grove(`acl set ${path} ${acl}${option}`);
+  const locked = await grove(`--hints acl set ${path} ${acl}${option}`);
   expect(locked).toMatchObject({ code: 0, err: expect.stringContaining(`you can no longer read ${path}`) as string });
-  expect(await grove(`--auth digest:bob:secret acl set ${path} ${acl}${option}`)).toMatchObject({ code: 0, err: '' });
+  expect(await grove(`--hints --auth digest:bob:secret acl set ${path} ${acl}${option}`)).toMatchObject({ code: 0, err: '' });
 });

@@ -19,7 +19,7 @@ test('commands wait through an outage for as long as they were told to, and grov
       readStdin: () => Promise.resolve(new Uint8Array(0)),
       interrupted: new Promise(() => undefined),
     };
-    const watching = run(['--endpoints', endpoints.join(), '--timeout', '5m', 'watch', '/a', '--count', '1'], {}, terminal);
+    const watching = run(['--endpoints', endpoints.join(), '--timeout', '5m', '--hints', 'watch', '/a', '--count', '1'], {}, terminal);
     await until('the watch starts', 20_000, () => progress.includes('watching'));
     await cluster.kill(1);
     await until('the watch reports the outage', 20_000, () => notes !== '');
@@ -29,7 +29,7 @@ test('commands wait through an outage for as long as they were told to, and grov
       ['--wait', '5m'],
     ].map((limit) => groveProcess(endpoints, 'lock', '/lock', ...limit, '--', 'true'));
     const commands = [['put', '/a', 'x'], ['status'], ['member', 'list'], ['leader'], ['watch', '/later', '--count', '1']].map((args) =>
-      grove(endpoints, '--timeout', '5m', ...args),
+      grove(endpoints, '--timeout', '5m', '--hints', ...args),
     );
     // Without --timeout, a command that reports the current state does not wait.
     expect((await grove(endpoints, 'status')).code).toBe(1);

@@ -144,7 +144,7 @@ describe('permissions', () => {
     const at = String((await admin.create('/unrestricted', '')).zxid);
     for (const command of [['diff', '--from', at], ['log', '-r'], ['tree'], ['tree', '--at', at], ['ls', '-R']]) {
       const warns = async (path: string, ...auth: readonly string[]): Promise<boolean> => {
-        const { code, err } = await grove(cluster.endpoints(), ...auth, ...command, path);
+        const { code, err } = await grove(cluster.endpoints(), '--hints', ...auth, ...command, path);
         expect(code).toBe(0);
         return err.includes('the result may be incomplete');
       };

@@ -25,6 +25,8 @@ export interface GlobalOptions {
   readonly clientName?: string;
   readonly output: OutputFormat;
   readonly json?: boolean;
+  readonly hints?: boolean;
+  readonly strict?: boolean;
   /** Seconds to wait for a usable replica before failing. */
   readonly timeout: number;
   /** The credentials from --auth, each in the form `scheme:credential`. */
@@ -56,6 +58,8 @@ export interface Context extends Chrooted {
   /** The options that make another command reach the same cluster and chroot. They contain file names, but no secrets. */
   readonly connectionArguments: readonly string[];
   readonly allowReadOnly: boolean;
+  /** True if an identity that no client can have is an error instead of a warning. */
+  readonly isStrict?: boolean;
   readonly terminal: Screen;
   readonly environment: Readonly<Record<string, string | undefined>>;
   /** Set only in `grove shell`. Like `withClient`, but the session stays open until the shell exits. */
@@ -171,7 +175,8 @@ export function newContext(
     auth: [...options.auth.map((each) => parseAuth(each)), ...authOfFile(options), ...tokenOf(options)],
     connectionArguments: connectionArgumentsOf(options, hasDefaultEndpoints),
     allowReadOnly: options.readOnly === true,
-    terminal: screenOf(terminal),
+    isStrict: options.strict === true,
+    terminal: screenOf(terminal, options.hints),
     environment,
   };
 }

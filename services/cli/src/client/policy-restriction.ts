@@ -21,7 +21,7 @@ export async function isRestrictedByPolicy(client: GroveClient): Promise<boolean
 }
 
 /** Returns whether a rule denies the caller a read in a subtree, or undefined if the replica cannot tell, as in earlier releases. */
-async function isDeniedUnder({ history }: GroveClient, path: string): Promise<boolean | undefined> {
+export async function isDeniedUnder({ history }: GroveClient, path: string): Promise<boolean | undefined> {
   const info = await history.info({}, path).catch((error: unknown) => {
     if (!(error instanceof GroveError)) throw error;
   });
@@ -33,9 +33,9 @@ export async function mayHideZnodes(context: Context, client: GroveClient, path:
   return (await withWholeTree(context, client, isRestrictedByPolicy)) && (await isDeniedUnder(client, path)) !== false;
 }
 
-/** Warns if a rule restricts the caller in a subtree. A replica that cannot tell causes no warning. */
+/** Prints a hint if a rule restricts the caller's reads in a subtree. A replica that cannot tell causes no hint. */
 export async function warnIfPartial({ terminal }: Context, client: GroveClient, path: string): Promise<void> {
-  if ((await isDeniedUnder(client, path)) === true) terminal.note(incompleteExportWarning(path, 'result'));
+  if (terminal.showsHints && (await isDeniedUnder(client, path)) === true) terminal.hint(incompleteExportWarning(path, 'result'));
 }
 
 export function incompleteExportWarning(path: string, action: 'export' | 'restore' | 'copy' | 'result' = 'export'): string {

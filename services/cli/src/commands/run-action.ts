@@ -8,7 +8,7 @@ import { resolveCluster } from '../client/resolve-cluster';
 import { awaitCluster, isSessionless } from '../diagnostics/await-cluster';
 import { CliError, formatErrorLines } from '../errors/cli-error';
 import { fullName } from '../errors/usage-hints';
-import { subjectWarnings } from '../input/subject-warnings';
+import { checkIdentityArguments } from '../input/identity-mistakes';
 import { colored } from '../output/piece';
 import { screenOf } from '../output/screen';
 import type { Terminal } from '../output/terminal';
@@ -39,7 +39,9 @@ export function contextOf(program: Command, { environment, terminal, shell }: Co
 
 /** Returns a key that is equal for command lines that connect to the same cluster with the same credentials. */
 function sessionKeyOf(program: Command): string {
-  const options = Object.entries(program.opts()).filter(([name]) => !['output', 'json', 'timeout', 'readOnly'].includes(name));
+  const options = Object.entries(program.opts()).filter(
+    ([name]) => !['output', 'json', 'hints', 'strict', 'timeout', 'readOnly'].includes(name),
+  );
   return JSON.stringify(options.sort());
 }
 
@@ -55,7 +57,7 @@ export async function runAction(
   const command = received.at(-1) as Command;
   const name = fullName(command).slice('grove '.length);
   const allowed = applyChrootRule(name, contextOf(program, inputs), program.opts<GlobalOptions>());
-  for (const warning of subjectWarnings(name, command.args, command.opts<{ acl?: string }>().acl)) allowed.terminal.note(warning);
+  checkIdentityArguments(allowed, name, command.args, command.opts<{ acl?: string }>().acl);
   const resolved = mode === 'offline' ? allowed : await resolveCluster(allowed, (chosen) => awaitCluster(name, chosen));
   try {
     return await handler(resolved, ...(received.slice(0, -1) as never[]));

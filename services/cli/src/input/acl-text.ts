@@ -21,37 +21,16 @@ export function formatAcl(acl: Acl): string {
   return `${acl.identity.scheme}:${acl.identity.id}:${formatRights(acl.rights)}`;
 }
 
-/** Padded base64 up to the length of a SHA-1 hash. Released scripts also pass shorter placeholders. */
-const PADDED_HASH = /^[A-Za-z0-9+/]{1,27}=$/;
-/** The base64 form of a hash of 224 to 512 bits, which ZooKeeper uses if its `digestAlg` is set. */
-const LONGER_HASH = /^[A-Za-z0-9+/]{38,86}={0,2}$/;
-
-/** Refuses a digest ID that no login can match. The message omits the hash, because it is probably a password. */
-export function checkDigestId(id: string, target: 'grove' | 'zookeeper' = 'grove'): void {
-  const [, user, hash = ''] = /^([^:]*):(.*)$/s.exec(id) ?? [];
-  if (PADDED_HASH.test(hash) || (target === 'zookeeper' && LONGER_HASH.test(hash))) return;
-  const cause =
-    hash === 'x'
-      ? 'x is the placeholder for a hash that you may not read'
-      : 'HASH must be the base64-encoded SHA-1 of USER:PASSWORD, not the password';
-  const name = user ?? 'USER';
-  throw usageError(
-    `no login can match digest:${name}:HASH, because ${cause}. Compute HASH with ` +
-      `\`printf %s '${name}:PASSWORD' | openssl dgst -binary -sha1 | openssl base64\`. In a znode's ACL, you can instead write auth::cdrwa and pass --auth digest:${name}:PASSWORD`,
-  );
-}
-
 /**
  * Parses a comma-separated list of ACL entries. An ID can contain commas (certificate subjects) and colons (IPv6 addresses), so a comma
  * ends an entry only if it follows the permission letters.
  */
-export function parseAcl(text: string, target: 'grove' | 'zookeeper' = 'grove'): Acl[] {
+export function parseAcl(text: string): Acl[] {
   const list: Acl[] = [];
   let unparsed = text;
   while (unparsed !== '') {
     const [matched, scheme, id, rights] = /^([^:,]+):(.*?):([cdrwa]+)(?:,|$)/s.exec(unparsed) ?? [];
     if (matched === undefined || scheme === undefined || id === undefined || rights === undefined) break;
-    if (scheme.trim() === 'digest') checkDigestId(id, target);
     list.push({
       rights: letters.reduce((sum, [letter, right]) => (rights.includes(letter) ? sum | right : sum), 0),
       identity: { scheme: scheme.trim(), id },

@@ -16,14 +16,21 @@ export interface Screen extends Omit<Terminal, 'out' | 'note' | 'drained'> {
   out(...content: readonly (Piece | Uint8Array | Table)[]): void;
   /** Writes one line to stderr. */
   note(...line: readonly Piece[]): void;
+  /**
+   * Like `note`, for advice or a status that is no failure. Unless `showsHints` is true, it writes nothing, because cron and many scripts
+   * treat any output on stderr as a failure.
+   */
+  hint(line: string): void;
+  readonly showsHints: boolean;
   /** Erases a terminal and moves the cursor to the top. Does nothing if stdout is not a terminal. */
   clear(): void;
 }
 
 const CODES: Readonly<Record<Color, number>> = { red: 31, green: 32, yellow: 33, cyan: 36, grey: 90 };
 
-export function screenOf(terminal: Terminal): Screen {
+export function screenOf(terminal: Terminal, forcesHints = false): Screen {
   const { ask } = terminal;
+  const showsHints = forcesHints || terminal.isNoteInteractive === true;
   const paint = (piece: Piece, text: string): string =>
     typeof piece === 'string' || terminal.hasColors !== true ? text : `\x1b[${CODES[piece.color]}m${text}\x1b[0m`;
   const forTerminal = (part: Piece | Uint8Array | Table): string => {
@@ -38,6 +45,11 @@ export function screenOf(terminal: Terminal): Screen {
     if (typeof part === 'string' || part instanceof Uint8Array) return part;
     return 'color' in part ? part.text : renderTable(part, (cell) => ({ text: textOf(cell), width: textOf(cell).length }));
   };
+  const note: Screen['note'] = (...line) => {
+    terminal.note(
+      line.map((piece) => (terminal.isNoteInteractive === true ? paint(piece, escapeControls(textOf(piece))) : textOf(piece))).join(''),
+    );
+  };
   return {
     out: (...content) => {
       for (const part of content) terminal.out(terminal.isInteractive ? forTerminal(part) : forPipe(part));
@@ -46,11 +58,11 @@ export function screenOf(terminal: Terminal): Screen {
     ...(terminal.requireOutput !== undefined && { requireOutput: terminal.requireOutput }),
     ...(terminal.outRequired !== undefined && { outRequired: terminal.outRequired }),
     ...(terminal.outputFiles !== undefined && { outputFiles: terminal.outputFiles }),
-    note: (...line) => {
-      terminal.note(
-        line.map((piece) => (terminal.isNoteInteractive === true ? paint(piece, escapeControls(textOf(piece))) : textOf(piece))).join(''),
-      );
+    note,
+    hint: (line) => {
+      if (showsHints) note(line);
     },
+    showsHints,
     clear: () => {
       if (terminal.isInteractive) terminal.out('\x1b[H\x1b[J');
     },

@@ -7,7 +7,6 @@ import { parseJsonFile } from '../../input/json-file';
 import { editPolicy, withPolicy } from '../../client/policy-edit';
 import { withoutRights } from './access-rules';
 import { withPassword, type PasswordOptions } from './access-users';
-import { checkDigestId } from '../../input/acl-text';
 
 const ANYONE = 'world:anyone';
 
@@ -30,7 +29,6 @@ export async function initAccess(
   options: PasswordOptions & { readonly closed?: boolean } = {},
 ): Promise<void> {
   const name = administrator.replace(/^user:/, '');
-  if (name.startsWith('digest:')) checkDigestId(name.slice('digest:'.length));
   const isOpen = options.closed !== true;
   const create = (password?: string): Promise<void> =>
     withPolicy(

@@ -2,7 +2,6 @@ import { rightNames, type AccessRule, type RightName } from '@grove/wire';
 import { checkPath, type Context } from '../../client/context';
 import { CliError, usageError } from '../../errors/cli-error';
 import { editPolicy } from '../../client/policy-edit';
-import { checkDigestId } from '../../input/acl-text';
 
 export const grant = ruleAdder('allow');
 export const deny = ruleAdder('deny');
@@ -77,7 +76,6 @@ export function removeFromRole(context: Context, name: string, members: readonly
 function checkIdentity(identity: string): void {
   if (!identity.includes(':'))
     throw usageError(`"${identity}" needs a scheme, for example user:${identity} or role:${identity}; see grove access --help`);
-  if (identity.startsWith('digest:')) checkDigestId(identity.slice('digest:'.length));
 }
 
 function parsePermissions(text: string): RightName[] {

@@ -3,7 +3,7 @@ import type { Acl, GroveClient } from '@grove/client';
 import { formatAcl, formatRights, parseAcl } from '../../input/acl-text';
 import { checkPath, withClient } from '../../client/context';
 import type { Context } from '../../client/context';
-import { warnIfPartial } from '../../client/policy-restriction';
+import { incompleteExportWarning, isDeniedUnder } from '../../client/policy-restriction';
 import { withReader } from '../../client/znode-reader';
 import type { AtOption } from '../../client/znode-reader';
 import { hasCode } from '../../errors/cli-error';
@@ -39,7 +39,7 @@ export async function setAcl(
       if ((options.version ?? -1) !== -1 && (await client.getAcl(path)).stat.aversion !== options.version)
         throw new GroveError(ErrorCode.BADVERSION, path);
       const changed = await setAclRecursively(client, path, acl);
-      await warnIfPartial(context, client, path);
+      if ((await isDeniedUnder(client, path)) === true) terminal.note(incompleteExportWarning(path, 'result'));
       if (context.output === 'json') terminal.out(json({ path, changed }));
       return warnIfLockedOut(context, client, path, acl);
     }
@@ -52,10 +52,10 @@ export async function setAcl(
 
 /** Handing a znode over to another identity is legitimate, so losing access to it is only a warning. */
 async function warnIfLockedOut({ terminal }: Context, client: GroveClient, path: string, acl: readonly Acl[]): Promise<void> {
-  if (acl.some(({ identity }) => identity.scheme === 'world' || identity.scheme === 'auth')) return;
+  if (!terminal.showsHints || acl.some(({ identity }) => identity.scheme === 'world' || identity.scheme === 'auth')) return;
   await client.getAcl(path).catch((error: unknown) => {
     if (!hasCode(error, ErrorCode.NOAUTH)) return;
-    terminal.note(
+    terminal.hint(
       `warning: you can no longer read ${path} or change its ACL. To undo this, authenticate with --auth as an identity that has the admin permission (a) in the new ACL, or as the superuser`,
     );
   });

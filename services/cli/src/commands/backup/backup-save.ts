@@ -85,7 +85,7 @@ export async function saveBackup(context: Context, file: string | undefined, opt
   terminal.progress('');
   if (dir !== undefined) await unlessInterrupted(terminal, reportBackup(context));
   const warning = emptyStateWarning(header.znodes);
-  if (warning !== null) terminal.note(warning);
+  if (warning !== null) terminal.hint(warning);
   for (const fault of retained.damaged) terminal.note(`not deleted: ${fault}`);
   const report = (text: string): void => printSummary(terminal, stream, text);
   if (context.output === 'json') {

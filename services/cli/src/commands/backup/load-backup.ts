@@ -21,7 +21,7 @@ export interface LoadedBackup {
 
 export async function warnIfEmpty({ terminal }: Context, znodes: number): Promise<void> {
   const warning = (await backupPackage()).emptyStateWarning(znodes);
-  if (warning !== null) terminal.note(warning);
+  if (warning !== null) terminal.hint(warning);
 }
 
 /** Like `loadIntact`, but also refuses a file that was saved while ZooKeeper was authoritative. */

@@ -49,7 +49,7 @@ export async function mirror(
   const path = checkPath(grovePath ?? address.path);
   if (isReservedIn(context, path)) throw usageError(`${path} is reserved by Grove; choose another path`);
   const isImport = security.prefix === '--from';
-  const acl: readonly Acl[] | null = options.acl === undefined ? null : parseAcl(options.acl, isImport ? 'grove' : 'zookeeper');
+  const acl: readonly Acl[] | null = options.acl === undefined ? null : parseAcl(options.acl);
   const identities = digestIdentitiesOf(security.auth);
   const zooKeeper = zooKeeperSides({ address, security, identities, giveUpAfterMs: context.timeoutMs, note: terminal.note });
   const grove = groveSides(context, path);

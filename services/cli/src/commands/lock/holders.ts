@@ -95,7 +95,7 @@ function noteKazoo({ terminal }: Context, queue: readonly Holder[]): void {
   const isKazoo = ({ znode }: Holder): boolean => parseLockNode(znode)?.isKazoo === true;
   const firstKazoo = queue.find(isKazoo);
   if (firstKazoo?.holds !== false) return;
-  terminal.note(
+  terminal.hint(
     `${firstKazoo.znode} has kazoo's naming, and the holder does not. If it belongs to kazoo without extra_lock_patterns, it holds the lock too; run \`grove check\``,
   );
 }

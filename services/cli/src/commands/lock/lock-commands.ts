@@ -90,7 +90,7 @@ export function addLockCommands(program: Command, toAction: ToAction, args: read
       const rest = args.slice(args.indexOf(name ?? '', args.indexOf(path) + 1));
       const taken = args.includes('--') ? undefined : rest.find((word) => /^--?[a-z]/i.test(word));
       if (taken !== undefined)
-        context.terminal.note(
+        context.terminal.hint(
           `warning: ${taken.split('=')[0]} is taken as an option of grove; to pass it to ${name}, put -- before ${name}`,
         );
       return handler(context, ...received);

@@ -93,7 +93,7 @@ export async function raiseLevel(context: Context, level: string | undefined, { 
     throw new CliError(`a replica of the first release ignored the request for feature level ${featureLevel}; upgrade all replicas first`);
   const unchanged = `nothing was changed: the feature level is already ${after.featureLevel}; a higher level may need a newer version of Grove`;
   if (dryRun && featureLevel > 0)
-    context.terminal.note(`the feature level is ${before.featureLevel}, and the requested level is ${featureLevel}`);
+    context.terminal.hint(`the feature level is ${before.featureLevel}, and the requested level is ${featureLevel}`);
   return printResult(context, after, after.featureLevel === before.featureLevel ? [unchanged] : []);
 }
 
@@ -134,7 +134,7 @@ async function applyEdit(context: Context, { version, dryRun = false }: MemberOp
 function printResult(context: Context, membership: Membership, notes: readonly string[]): number {
   if (membership.dryRun !== undefined) return printDryRun(context, membership, membership.dryRun);
   show(context, membership);
-  for (const note of notes) context.terminal.note(note);
+  for (const note of notes) context.terminal.hint(note);
   return 0;
 }
 

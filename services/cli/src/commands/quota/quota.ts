@@ -18,7 +18,7 @@ export async function setQuota(
     throw usageError('specify at least one limit: --count, --count-soft, --bytes or --bytes-soft');
   const { zxid } = await withClient(context, (client) => client.setQuota(path, quota));
   if ((count > 0 && countSoft > count) || (bytes > 0 && bytesSoft > bytes))
-    context.terminal.note('warning: a soft limit is above its hard limit, so it never warns; set it below the hard limit');
+    context.terminal.hint('warning: a soft limit is above its hard limit, so it never warns; set it below the hard limit');
   if (context.output === 'json') context.terminal.out(json({ path, quota, zxid }));
 }
 

@@ -60,7 +60,7 @@ export function addWatchCommand(program: Command, toAction: ToAction): void {
       toAction(async (context: Context, path: string, options: WatchCommandOptions) => {
         const command = watch.args.slice(1);
         if (rawArgumentsOf(watch).at(-1) === '--' && command.length === 0)
-          context.terminal.note('grove: warning: no command follows --, so events are printed instead');
+          context.terminal.hint('grove: warning: no command follows --, so events are printed instead');
         if (command.length === 0) return (await import('./watch.js')).watch(context, path, options);
         return (await import('./watch-and-run.js')).watchAndRun(context, path, command, options);
       }),

@@ -68,7 +68,7 @@ function reportOutages({ terminal, timeoutMs }: Context, stream: WatchStream): (
     isReported = true;
     terminal.progress('');
     const problem = wasLive ? 'lost contact with the cluster' : 'cannot reach the cluster';
-    terminal.note(`grove: ${problem} (${lastFailure}); retrying for up to ${timeoutMs / 1_000} s in total (--timeout)`);
+    terminal.hint(`grove: ${problem} (${lastFailure}); retrying for up to ${timeoutMs / 1_000} s in total (--timeout)`);
   };
   stream.onContact = (failure) => {
     if (failure !== null) {
@@ -77,7 +77,7 @@ function reportOutages({ terminal, timeoutMs }: Context, stream: WatchStream): (
       return;
     }
     clearTimeout(timer);
-    if (isReported) terminal.note(wasLive ? 'grove: reconnected; the watch continues where it stopped' : 'grove: connected');
+    if (isReported) terminal.hint(wasLive ? 'grove: reconnected; the watch continues where it stopped' : 'grove: connected');
     [timer, wasLive, isReported] = [undefined, true, false];
   };
   return () => clearTimeout(timer);

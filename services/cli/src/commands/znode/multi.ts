@@ -2,7 +2,8 @@ import { readFile } from 'node:fs/promises';
 import { MultiError } from '@grove/client';
 import type { MultiPart, MultiPartResult } from '@grove/client';
 import { errorName } from '@grove/wire';
-import { parseAcl } from '../../input/acl-text';
+import { formatAcl, parseAcl } from '../../input/acl-text';
+import { checkIdentities } from '../../input/identity-mistakes';
 import { checkPath, withClient } from '../../client/context';
 import type { Context } from '../../client/context';
 import { CliError, usageError } from '../../errors/cli-error';
@@ -94,6 +95,7 @@ function line({ result }: MultiPartResult): string {
 export async function multi(context: Context, file: string): Promise<void> {
   const bytes = file === '-' ? await context.terminal.readStdin() : await readFile(file);
   const parts = parseMulti(parseJsonFile(bytes, file === '-' ? 'standard input' : file));
+  for (const part of parts) if (part.type === 'create') checkIdentities(context, (part.acl ?? []).map(formatAcl).join());
   const hasEphemeral = parts.some((part) => part.type === 'create' && part.kind === 'ephemeral');
   const inSession = (hasEphemeral ? context.withShellClient : undefined) ?? withClient;
   try {
@@ -101,7 +103,7 @@ export async function multi(context: Context, file: string): Promise<void> {
     if (context.output === 'json') context.terminal.out(json({ zxid, results: results.map(jsonResult) }));
     else for (const result of results) context.terminal.out(`${line(result)}\n`);
     if (hasEphemeral && context.withShellClient === undefined)
-      context.terminal.note(
+      context.terminal.hint(
         'warning: the ephemeral znodes were deleted when this command closed its session; to keep them, use `grove shell` or `grove create -e`',
       );
   } catch (error) {

@@ -15,11 +15,11 @@ import { json, jsonData, statTable } from '../../output/format';
 /** Reads the data from a file, from stdin (`-`) or from the argument. Defaults to empty data. */
 async function dataFrom(context: Context, argument: string | undefined, file: string | undefined): Promise<Uint8Array> {
   if (file !== undefined && (argument ?? '') !== '')
-    context.terminal.note('warning: the data argument is ignored, because --file was given; remove one of them');
+    context.terminal.hint('warning: the data argument is ignored, because --file was given; remove one of them');
   if (file !== undefined) return readFile(file);
   // consul and curl read @FILE from the file.
   if (argument?.startsWith('@') === true && existsSync(argument.slice(1)))
-    context.terminal.note(`warning: the data is the text "${argument}"; to store the content of the file, use --file ${argument.slice(1)}`);
+    context.terminal.hint(`warning: the data is the text "${argument}"; to store the content of the file, use --file ${argument.slice(1)}`);
   if (argument === '-') return context.terminal.readStdin();
   return Buffer.from(argument ?? '', 'utf8');
 }
@@ -132,7 +132,7 @@ export async function create(context: Context, path: string, argument: string | 
     const created = await client.create(path, data, kind);
     terminal.out(context.output === 'json' ? json(created) : `${created.path}\n`);
     if (options.ttl !== undefined && options.ttl < SHORT_TTL_MS)
-      terminal.note(`warning: the TTL is only ${options.ttl} ms; a bare number is milliseconds, so write ${options.ttl}s for seconds`);
+      terminal.hint(`warning: the TTL is only ${options.ttl} ms; a bare number is milliseconds, so write ${options.ttl}s for seconds`);
     if (!isEphemeral || withShellClient !== undefined) return;
     terminal.note('The ephemeral znode exists as long as this session. Press Ctrl-C to close the session and delete it.');
     await heldUntilInterrupted(client, context);
