@@ -291,6 +291,8 @@ export interface HistorySupplier {
   readonly purgedZxid: number;
   /** Calls `done` after all changes that are applied now have been passed to the store. The call may be synchronous. */
   passOn(done: () => void): void;
+  /** Calls `done` after the blocks that are applied now are durable in the log. The call may be synchronous. */
+  afterLogSync(done: () => void): void;
   /** Calls `done` after another process can read all applied blocks in the log. */
   flushLog(done: () => void): void;
   /** Offers the current position to the store, if the store is not recording. */

@@ -343,14 +343,18 @@ export class LogStore {
     });
   }
 
+  /** Calls back once everything passed to `persist` so far is durable, or has failed. The call may be synchronous. */
+  whenDurable(done: (error: Error | null) => void): void {
+    this.queue.complete(this.queue.reserve(done));
+  }
+
   /**
    * Calls back once every block passed to `persist` has reached the key-value store, whose files another process can read. A block may be
    * applied before this replica has written it, and then stays in the journal for a moment.
    */
   flush(done: (error: Error | null) => void): void {
     // A read makes the journal flush its records.
-    const job = this.queue.reserve((error) => (error === null ? this.kv.get(LogKey.base, (readError) => done(readError)) : done(error)));
-    this.queue.complete(job);
+    this.whenDurable((error) => (error === null ? this.kv.get(LogKey.base, (readError) => done(readError)) : done(error)));
   }
 
   /**

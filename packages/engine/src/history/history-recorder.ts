@@ -42,7 +42,6 @@ export class HistoryRecorder implements ApplyObserver, HistorySupplier {
 
   start(): void {
     this.context.apply.observer = this;
-    this.context.snapshots.beforeCompletion = (proceed): void => this.sync(proceed);
     this.store.connect(this.context.startup.recovered.incarnation, this);
     this.poll(this.context.clock.nowMs());
   }
@@ -73,6 +72,10 @@ export class HistoryRecorder implements ApplyObserver, HistorySupplier {
     }
     this.appendBatch();
     done();
+  }
+
+  afterLogSync(done: () => void): void {
+    this.context.writes.afterLogSync(done);
   }
 
   flushLog(done: () => void): void {

@@ -20,6 +20,8 @@ export class LiveReplica {
     context.consensus.schedule();
     context.digestGuard.onStateLoaded();
     context.snapshots.approval = context.confirmation;
+    context.snapshots.beforeCompletion = (proceed): void =>
+      context.writes.afterLogSync(() => (context.recorder === null ? proceed() : context.recorder.sync(proceed)));
     context.snapshots.onCorrupted = (cause): void => context.divergence.onCorrupted(cause);
     context.snapshotSchedule.start();
     this.connectPeers();

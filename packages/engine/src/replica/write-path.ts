@@ -80,6 +80,14 @@ export class WritePath {
     proposer.pump();
   }
 
+  /** Calls `done` once the applied blocks are on this replica's disk. Whatever is stored about them must wait for that. */
+  afterLogSync(done: () => void): void {
+    const { logStore, raft, tree } = this.context;
+    // The log store reports its own failures.
+    if (tree.appliedZxid <= raft.durableIndex) done();
+    else logStore.whenDurable((error) => error === null && done());
+  }
+
   /** Called if commit notices are waiting. They are sent now if no append in this tick will carry the commit index. */
   onCommitNotices(): void {
     const { consensus, forwarder, proposer } = this.context;

@@ -32,6 +32,7 @@ beforeEach(async () => {
     stateBytes: 0,
     purgedZxid: 0,
     passOn: (done) => done(),
+    afterLogSync: (done) => done(),
     flushLog: (done) => done(),
     resume: () => undefined,
   });

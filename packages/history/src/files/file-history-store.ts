@@ -196,6 +196,9 @@ export class FileHistoryStore implements HistoryStore {
       this.noteInterruption(DISK_SLOW);
       this.stopRecording();
     } else {
+      // The records refer to log blocks for their values, so they must not outlast those blocks in a power loss.
+      const isLogSynced = new Promise<void>((resolve) => this.engine?.supplier.afterLogSync(resolve));
+      files.queue.run(() => isLogSynced);
       files.append(run, changes, changeFileBytes(this.limits.maxBytes));
     }
   }
