@@ -31,7 +31,7 @@ import { SessionExpiry } from './invariants/session-expiry';
 import { SilentDivergence } from './invariants/silent-divergence';
 import { StateDigests } from './invariants/state-digests';
 import { checkStrayVolumes } from './invariants/stray-volumes';
-import { internalsOf } from './environment/engine-internals';
+import { durableCopyOf, internalsOf } from './environment/engine-internals';
 import { JournalOverlay } from './environment/journal-overlay';
 import { MembershipRequests } from './faults/membership-requests';
 import { MembershipChanges } from './faults/membership-changes';
@@ -441,8 +441,8 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
         `${status.role} of term ${status.term}, leader ${status.leader}, log ${log.lastIndex}, commit ${status.commitIndex}, applied ${status.appliedIndex}`,
       );
     }
-    // Use the applied index, because the commit index may be ahead of the replica's own durable log.
-    this.committed.onApplied(replica.id, status.term, log, status.appliedIndex);
+    const applied = durableCopyOf(replica, this.logs, status.appliedIndex);
+    if (applied !== undefined) this.committed.onApplied(replica.id, status.term, applied, status.appliedIndex);
     this.commits.onApplied(this.committed.lastIndex, this.queue.nowMs);
     checkLogGrowth(this.committed.entries, this.report);
     this.commitRule.onState(replica.id, status.role, status.term, status.commitIndex, log);
@@ -508,7 +508,7 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
     // Also consider `digestZxid`, because `appliedIndex` only marks the end of the last fully applied log block. A response can be sent
     // partway through a block, when the state is ahead of `appliedIndex`.
     process.appliedIndex = Math.max(status.appliedIndex, status.digestZxid);
-    this.answerAfterCommit.onAnswer({ id: replica.id, appliedIndex: process.appliedIndex, commitIndex: status.commitIndex }, zxid);
+    this.answerAfterCommit.onAnswer(replica, { appliedIndex: process.appliedIndex, commitIndex: status.commitIndex }, zxid);
   }
 
   committedZxid(): number {

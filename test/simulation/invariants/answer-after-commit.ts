@@ -1,8 +1,9 @@
 import type { DurableLog } from '../environment/durable-log';
+import { durableCopyOf, logOf } from '../environment/engine-internals';
+import type { SimulatedReplica } from '../environment/simulated-replica';
 import type { Report } from '../violation';
 
-export interface RespondingReplica {
-  readonly id: number;
+interface Indexes {
   readonly appliedIndex: number;
   readonly commitIndex: number;
 }
@@ -27,26 +28,22 @@ export class AnswerAfterCommit {
     return zxid <= this.durableUpTo;
   }
 
-  onAnswer(replica: RespondingReplica, zxid: number): void {
-    if (zxid > replica.appliedIndex) {
-      this.report('answer after commit', `replica ${replica.id} responded at zxid ${zxid} but has applied only ${replica.appliedIndex}`);
+  onAnswer(replica: SimulatedReplica, { appliedIndex, commitIndex }: Indexes, zxid: number): void {
+    if (zxid > appliedIndex) {
+      this.report('answer after commit', `replica ${replica.id} responded at zxid ${zxid} but has applied only ${appliedIndex}`);
     }
-    // Skip the commit index check if the state came from a snapshot. Such state is served as soon as it is loaded, and Raft's commit index
-    // catches up slightly later.
-    const isAppliedFromLog = (this.logs.get(replica.id)?.lastIndex ?? 0) >= replica.appliedIndex;
-    if (isAppliedFromLog && replica.appliedIndex > replica.commitIndex) {
-      this.report(
-        'answer after commit',
-        `replica ${replica.id} has applied ${replica.appliedIndex} but committed only ${replica.commitIndex}`,
-      );
+    // A snapshot is served as soon as it is loaded, and Raft's commit index catches up slightly later.
+    const logStart = logOf(replica)?.logStart.index ?? 0;
+    if (appliedIndex > Math.max(commitIndex, logStart)) {
+      this.report('answer after commit', `replica ${replica.id} has applied ${appliedIndex} but committed only ${commitIndex}`);
     }
-    if (zxid <= this.durableUpTo) return;
-    const own = this.logs.get(replica.id)?.blockAt(zxid);
-    // An entry that is not in the replica's log came from a snapshot, so it was committed earlier.
-    if (own === undefined) return;
+    // An entry before the start of the log came from a snapshot, so it was committed earlier.
+    if (zxid <= Math.max(this.durableUpTo, logStart)) return;
+    const block = durableCopyOf(replica, this.logs, zxid)?.blockAt(zxid);
+    const lastIndex = block?.lastIndex ?? zxid;
     let copies = 0;
     for (const log of this.logs.values()) {
-      if (log.blockAt(own.lastIndex)?.chain === own.chain || log.startIndex >= own.lastIndex) copies++;
+      if ((block !== undefined && log.blockAt(lastIndex)?.chain === block.chain) || log.startIndex >= lastIndex) copies++;
     }
     if (copies < this.quorum()) {
       this.report(
@@ -55,6 +52,6 @@ export class AnswerAfterCommit {
       );
       return;
     }
-    this.durableUpTo = own.lastIndex;
+    this.durableUpTo = lastIndex;
   }
 }

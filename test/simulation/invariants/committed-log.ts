@@ -43,6 +43,7 @@ export class CommittedLog {
     this.checkedUpTo.delete(replica);
   }
 
+  /** `log` is a durable log that has the blocks that the replica has applied; see `durableCopyOf`. */
   onApplied(replica: number, term: number, log: DurableLog, appliedIndex: number): void {
     const from = this.checkedUpTo.get(replica) ?? 0;
     if (appliedIndex <= from) return;

@@ -77,14 +77,15 @@ export class BackedUpCluster {
     return result;
   }
 
-  /** Crashes, pauses or isolates a replica, usually the leader. Resolves after the fault has ended. */
+  /** Crashes, pauses or isolates a replica, usually the leader, or hangs its disk. Resolves after the fault has ended. */
   async disturb(durationMs: number): Promise<void> {
     const { random, network } = this;
     const victim = (random.chance(0.7) ? this.leader : undefined) ?? random.pick(this.replicas);
     const links = this.ids.filter((id) => id !== victim.id).flatMap((id) => [[id, victim.id] as const, [victim.id, id] as const]);
-    const kind = random.pick(['crash', 'pause', 'isolate'] as const);
+    const kind = random.pick(['crash', 'pause', 'isolate', 'hang'] as const);
     if (kind === 'crash') victim.crash('a crash', random.chance(0.5));
     else if (kind === 'pause') victim.pause(durationMs);
+    else if (kind === 'hang') victim.disk.hangsUntilMs = this.loop.nowMs + durationMs;
     else for (const [from, to] of links) network.block(from, to);
     await this.loop.pause(durationMs);
     if (kind === 'isolate') for (const [from, to] of links) network.unblock(from, to);

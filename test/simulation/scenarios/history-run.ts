@@ -22,7 +22,19 @@ const UNLIMITED = { retentionMs: 86_400_000, maxBytes: 2 ** 30 };
 /** The time by which a replica's polls and file operations may shift an expiry. */
 const RETENTION_SLACK_MS = 600;
 
-const FAULTS = ['crash', 'crash', 'crashAll', 'isolateLeader', 'outage', 'outage', 'replaceDisk', 'purge', 'purge', 'recover'] as const;
+const FAULTS = [
+  'crash',
+  'crash',
+  'crashAll',
+  'isolateLeader',
+  'logHangs',
+  'outage',
+  'outage',
+  'replaceDisk',
+  'purge',
+  'purge',
+  'recover',
+] as const;
 type Fault = (typeof FAULTS)[number];
 export type HistoryRunCounts = Record<Fault | keyof HistoryChecks['counts'], number>;
 
@@ -110,6 +122,11 @@ export class HistoryRun implements HistoryWorld, CheckedRun {
         this.later(random.between(400, 1_200), () => links.forEach(([from, to]) => this.network.unblock(from, to)));
         return;
       }
+      case 'logHangs':
+        // The replica applies and records what its log loses in the power loss.
+        victim.replica.disk.hangsUntilMs = this.queue.nowMs + 2_000;
+        if (random.chance(0.5)) this.later(random.between(100, 2_000), () => void this.inject('crash', victim));
+        return;
       case 'outage':
         return victim.beginOutage(random.pick(['failing', 'failing', 'hung'] as const), random.between(100, 1_500));
       case 'purge':

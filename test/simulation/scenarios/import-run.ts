@@ -3,7 +3,7 @@ import { SeededRandom } from '@grove/test-kit';
 import { EntryKind, ErrorCode, visitBlockBody, type ImportBatch } from '@grove/wire';
 import { shortenCheckpoints } from '../checkpoints';
 import { DurableLog, bodyOfBlock, type DurableBlock, type LogListener } from '../environment/durable-log';
-import { internalsOf } from '../environment/engine-internals';
+import { durableCopyOf, internalsOf } from '../environment/engine-internals';
 import { engineOptionsOf } from '../environment/engine-options';
 import { EventQueue, Phase } from '../environment/event-queue';
 import { JournalOverlay } from '../environment/journal-overlay';
@@ -169,10 +169,11 @@ export class ImportRun implements ReplicaListener, LogListener {
     this.await(`batch ${batch.sequence} is confirmed`, () => isConfirmed);
   }
 
-  private onConfirmed({ id, status }: SimulatedReplica, { sequence, sourceZxid }: ImportBatch, zxid: number): void {
+  private onConfirmed(replica: SimulatedReplica, { sequence, sourceZxid }: ImportBatch, zxid: number): void {
+    const { status } = replica;
     if (zxid <= sourceZxid) this.report('import', `batch ${sequence} got zxid ${zxid}, which is not above ${sourceZxid}`);
     // A response is sent before the rest of its block has been applied.
-    if (status !== null) this.answers.onAnswer({ id, appliedIndex: status.digestZxid, commitIndex: status.commitIndex }, zxid);
+    if (status !== null) this.answers.onAnswer(replica, { appliedIndex: status.digestZxid, commitIndex: status.commitIndex }, zxid);
   }
 
   private onCommitted(block: DurableBlock): void {
@@ -287,7 +288,8 @@ export class ImportRun implements ReplicaListener, LogListener {
     const log = this.logs.get(id);
     const tree = internalsOf(replica)?.tree;
     if (log === undefined || tree === undefined) return;
-    this.committed.onApplied(id, term, log, appliedIndex);
+    const applied = durableCopyOf(replica, this.logs, appliedIndex);
+    if (applied !== undefined) this.committed.onApplied(id, term, applied, appliedIndex);
     this.commitRule.onState(id, role, term, commitIndex, log);
     if (role === 'leader' && this.elections.onLeader(id, term)) this.completeness.onElected(id, term, log);
     if (digestZxid > 0) this.digests.onApplied(id, digestZxid, digest);

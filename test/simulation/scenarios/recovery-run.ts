@@ -154,7 +154,8 @@ export class RecoveryRun implements ReplicaListener {
     if (this.queue.nowMs + waitMs > untilMs - 500) return;
     this.queue.after(waitMs, null, Phase.io, () => {
       const victim = this.replicas.get(this.random.pick(IDS));
-      if (victim !== undefined && [...this.replicas.values()].every(({ alive }) => alive)) {
+      if (victim !== undefined && this.random.chance(0.3)) victim.disk.hangsUntilMs = this.queue.nowMs + this.random.between(100, 3_000);
+      else if (victim !== undefined && [...this.replicas.values()].every(({ alive }) => alive)) {
         victim.crash('a crash', this.random.chance(0.5));
         this.queue.after(this.random.between(10, 1_500), null, Phase.io, () => {
           if (this.isWriting) victim.start();
