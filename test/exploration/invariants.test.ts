@@ -21,7 +21,7 @@ describe('the invariants', () => {
     ['leader completeness', [committed, seen(2, { term: 2, isLeader: true })]],
     ['leader completeness', [seen(2, { term: 2, isLeader: true }), committed]],
     ['state machine safety', [committed, seen(2, { term: 2, log: [{ term: 2, chain: 8 }], commitIndex: 1 })]],
-    ['state machine safety', [seen(1, { log: blocks(7), commitIndex: 1, applied: 1 })]],
+    ['state machine safety', [seen(1, { applied: 1 })]],
     ['linearizable reads', [committed, seen(2, {}, [{ token: 1, index: 'started' }]), seen(2, {}, [{ token: 1, index: 2 }])]],
   ])('detect a violation of %s (case %#)', (invariant, observations) => {
     expect(() => observations.reduce(extend, EMPTY_HISTORY)).toThrow(`${invariant}: `);

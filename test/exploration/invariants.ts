@@ -79,9 +79,6 @@ function recordCommits(history: History, { id, view }: Observation): History['co
     if (chain === undefined || chain !== (earlier?.chain ?? chain)) {
       throw new Violation('state machine safety', `replica ${id} committed index ${at + 1} without the block that was committed there`);
     }
-    if (at < view.applied && view.disk[at]?.chain !== chain) {
-      throw new Violation('state machine safety', `replica ${id} applied index ${at + 1}, which is not on its disk`);
-    }
     committed[at] = { chain, inTerm: Math.min(view.term, earlier?.inTerm ?? Infinity) };
   }
   return committed;

@@ -69,17 +69,15 @@ describe('append on the follower', () => {
     expect(sends(cluster.receive(1, 2, append(1, start, [a])))).toMatchObject([{ after: 0, message: { accepted: true, index: 1 } }]);
   });
 
-  it('commits up to min(leader commit, last matched), limited to durable blocks (§3.5)', () => {
+  it('commits up to min(leader commit, last matched) without waiting for its own disk (§3.5)', () => {
     const [a, b] = chainOf([
       [1, 1],
       [1, 1],
     ]) as [Block, Block];
     const cluster = clusterWithLog([], false);
     const effects = cluster.receive(1, 2, append(1, start, [a, b], 9));
-    expect(effectsOf(effects, 'commit')).toEqual([]);
-    cluster.sync(1);
-    expect(cluster.at(1).appliedIndex).toBe(2);
-    expect(cluster.at(1).raft.commitIndex).toBe(2);
+    expect(effectsOf(effects, 'commit')).toEqual([{ type: 'commit', index: 2 }]);
+    expect(cluster.at(1).raft.durableIndex).toBe(0);
   });
 
   it("does not assume that its log matches the leader's just because it is long enough (§3.5)", () => {
@@ -204,12 +202,8 @@ describe('append on the follower', () => {
       cluster.receive(1, 2, { type: 'heartbeat', term: 1, commitIndex: prev.index, round: 0 });
       prev = endOf(block);
     }
-    const applied: number[] = [];
-    cluster.watch = (_, effect) => {
-      if (effect.type === 'commit') applied.push(effect.index);
-    };
     for (let count = 0; count < 4; count++) cluster.sync(1, 1);
-    expect(applied).toEqual([1, 2, 3]);
+    expect(cluster.at(1).appliedBodies).toHaveLength(3);
     cluster.receive(1, 2, { type: 'heartbeat', term: 1, commitIndex: 4, round: 0 });
     expect(cluster.at(1).appliedBodies).toHaveLength(4);
   });

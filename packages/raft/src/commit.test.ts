@@ -1,3 +1,4 @@
+import { raftDefaults } from './defaults';
 import { configOfIds, TestCluster } from './testing/cluster';
 import { effectsOf } from './testing/expect';
 import { emptyDisk, type TestMessage } from './testing/replica';
@@ -20,19 +21,20 @@ describe('commit', () => {
     expect(cluster.at(1).raft.commitIndex).toBe(2);
   });
 
-  it("does not need the leader's fsync, but the leader applies only durable entries (§10.2.1)", () => {
+  it.each([1, 2])('is applied by replica %d while its disk hangs, until a window of blocks waits for that disk (§10.2.1)', (id) => {
     const cluster = new TestCluster();
-    const leader = cluster.elect(1);
-    cluster.hungDisks.add(1);
+    cluster.elect(1);
+    const replica = cluster.at(id);
+    cluster.hungDisks.add(id);
     cluster.propose('x');
     cluster.settle();
-    expect(leader.raft.commitIndex).toBe(2);
-    expect(leader.raft.durableIndex).toBe(1);
-    expect(leader.appliedIndex).toBe(1);
-    expect(cluster.at(2).appliedIndex).toBe(2);
+    expect([replica.raft.durableIndex, replica.appliedIndex]).toEqual([1, 2]);
+    cluster.input(1, { type: 'propose', count: 1, body: new Uint8Array(raftDefaults.appendWindowBytes) });
+    cluster.settle();
+    expect([replica.raft.commitIndex, replica.appliedIndex]).toEqual([3, 2]);
     cluster.hungDisks.clear();
-    cluster.sync(1);
-    expect(leader.appliedIndex).toBe(2);
+    cluster.sync(id);
+    expect(replica.appliedIndex).toBe(3);
   });
 
   it('is announced to followers immediately, not with the next block', () => {

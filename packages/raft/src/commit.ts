@@ -63,9 +63,9 @@ export function learnRepairTarget(following: FollowerState, append: Extract<Mess
  */
 export function checkLogRepaired(core: Core): void {
   const { learnedCommit, leaderEnd } = core.following;
-  if (!core.damaged || learnedCommit === 0 || leaderEnd === 0 || core.reportedCommit < Math.max(learnedCommit, leaderEnd)) return;
+  if (!core.damaged || learnedCommit === 0 || leaderEnd === 0 || core.durableCommit < Math.max(learnedCommit, leaderEnd)) return;
   if (core.log.positionAt(learnedCommit)?.term !== core.term) return;
   core.damaged = false;
-  core.note(`the damaged log has been repaired up to index ${core.reportedCommit}`);
+  core.note(`the damaged log has been repaired up to index ${core.durableCommit}`);
   core.restartElectionTimer();
 }

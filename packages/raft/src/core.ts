@@ -133,8 +133,9 @@ export class Core {
   following: FollowerState;
   incoming: IncomingSnapshot | null = null;
 
-  /** Highest index known to be committed. The commit index reported to the caller is capped at the local durable index. */
+  /** Highest index known to be committed. It may exceed the local durable index, because a quorum need not include this replica. */
   commitIndex: number;
+  /** The index of the last `commit` effect. */
   reportedCommit: number;
   private configReportedCommit: number;
 
@@ -370,6 +371,11 @@ export class Core {
     return this.persists.progressMs + this.timeoutFactor * this.options.persistStallMs + this.persists.allowanceMs;
   }
 
+  /** True if so much of the log waits for the disk that only durable blocks are applied. The rest of the log must stay in memory. */
+  get isFarAheadOfDisk(): boolean {
+    return this.persists.bytes > this.options.appendWindowBytes;
+  }
+
   /** True while this replica's vote is being written. The election for which it was cast cannot have failed yet. */
   get isVotePending(): boolean {
     return this.votedFor !== null && this.persists.hardStateToken !== 0;
@@ -538,9 +544,14 @@ export class Core {
 
   // --- Commit index ---
 
-  /** Reports to the caller the highest index that is both committed and locally durable. */
+  /** The highest reported commit index that is also on the local disk. */
+  get durableCommit(): number {
+    return Math.min(this.reportedCommit, this.persists.durableIndex);
+  }
+
+  /** Reports the commit index without waiting for the local disk: a committed block is already durable on a quorum. */
   reportCommit(): void {
-    const index = Math.min(this.commitIndex, this.persists.durableIndex);
+    const index = this.isFarAheadOfDisk ? Math.min(this.commitIndex, this.persists.durableIndex) : this.commitIndex;
     if (index > this.reportedCommit) {
       this.reportedCommit = index;
       this.effects.push({ type: 'commit', index });

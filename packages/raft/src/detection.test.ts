@@ -208,18 +208,18 @@ describe('a connection reset from the leader', () => {
 });
 
 describe('a hung disk', () => {
-  it('S24 makes the leader transfer leadership within the stall limit (hashicorp/raft 503, 612, 666; tarantool 9399; lavinmq 2151)', () => {
+  it('S24 makes the leader transfer leadership after 10 s if the followers commit without it (hashicorp/raft 503, 612, 666; tarantool 9399; lavinmq 2151)', () => {
     const cluster = new TestCluster();
     const old = cluster.elect(1);
     cluster.advance(500);
     cluster.hungDisks.add(1);
     cluster.propose('x', 1);
     cluster.settle();
-    cluster.advance(390);
+    cluster.advance(9_990);
     expect(old.raft.role).toBe('leader');
     cluster.advance(60);
     expect(old.raft.role).not.toBe('leader');
-    expect(old.notes.join()).toMatch(/disk stalled for 40\d ms; asking another voter to lead/);
+    expect(old.notes.join()).toMatch(/disk stalled for 1000\d ms; asking another voter to lead/);
     expect(cluster.leaders.map((leader) => leader.raft.ready)).toEqual([true]);
     // Entries that were durable on a majority survive.
     expect(cluster.leader.appliedBodies).toEqual(['x']);
@@ -239,7 +239,7 @@ describe('a hung disk', () => {
     }
     for (const id of [2, 3]) cluster.hungDisks.add(id);
     if (!isCommitted) cluster.propose('x', 1);
-    cluster.advance(6_000);
+    cluster.advance(12_000);
     const views = () => [...cluster.replicas.values()].map(({ raft }) => [raft.term, raft.leader]);
     expect(views()).toEqual([
       [1, 1],
@@ -280,7 +280,7 @@ describe('a hung disk', () => {
     cluster.propose('x', 1);
     cluster.settle();
     cluster.hungDisks.add(2);
-    cluster.advance(900);
+    cluster.advance(10_500);
     expect([cluster.leader.id, cluster.leader.appliedBodies]).toEqual([3, ['x']]);
   });
 
@@ -326,7 +326,7 @@ describe('a hung disk', () => {
     expect([cluster.leader.id, cluster.leader.appliedBodies]).toEqual([2, ['x']]);
   });
 
-  it('deposes the leader at its next request after equally slow followers have overtaken it', () => {
+  it('keeps the leader once equally slow followers have overtaken it', () => {
     const cluster = new TestCluster();
     cluster.elect(1);
     for (const id of [1, 2, 3]) cluster.hungDisks.add(id);
@@ -336,9 +336,8 @@ describe('a hung disk', () => {
       cluster.hungDisks.delete(id);
       cluster.sync(id);
     }
-    cluster.advance(400);
-    expect(cluster.at(1).raft.role).not.toBe('leader');
-    expect(cluster.leader.appliedBodies).toEqual(['x']);
+    cluster.advance(2_000);
+    expect([cluster.leader.id, cluster.leader.appliedBodies]).toEqual([1, ['x']]);
   });
 
   it('S24 does not block commits if it occurs on a follower', () => {
@@ -364,8 +363,8 @@ describe('a hung disk', () => {
     expect(cluster.leaders.map((leader) => [leader.id, leader.raft.term])).toEqual([[1, 1]]);
   });
 
-  it('allows a large write more time, but still deposes the leader within a second', () => {
-    const cluster = new TestCluster();
+  it('allows a large write more time, but deposes the leader within a second if it is too far ahead of its disk', () => {
+    const cluster = new TestCluster({ options: { appendWindowBytes: 1024 * 1024 } });
     cluster.elect(1);
     cluster.hungDisks.add(1);
     cluster.input(1, { type: 'propose', count: 1, body: new Uint8Array(5 * 1024 * 1024) });
@@ -376,7 +375,7 @@ describe('a hung disk', () => {
   });
 
   it('is not suspected because the event loop paused during a large write', () => {
-    const cluster = new TestCluster();
+    const cluster = new TestCluster({ options: { appendWindowBytes: 1024 * 1024 } });
     cluster.elect(1);
     cluster.hungDisks.add(1);
     cluster.input(1, { type: 'propose', count: 1, body: new Uint8Array(5 * 1024 * 1024) });

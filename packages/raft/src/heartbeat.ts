@@ -29,19 +29,22 @@ export function beginRound(core: Core, leading: LeaderState): void {
   if (core.ready) leading.reads.join(leading.round, Math.max(core.commitIndex, leading.announcedIndex));
   for (const [id, progress] of leading.peers) {
     const commitIndex = Math.min(progress.match, core.commitIndex);
-    progress.sentCommit = Math.max(progress.sentCommit, commitIndex);
+    // If this is less than a notice has carried, the notice is sent again, in case it was lost.
+    progress.sentCommit = commitIndex;
     core.send(id, { type: 'heartbeat', term: core.term, commitIndex, round: leading.round });
   }
 }
 
 /**
  * Sends the new commit index to the followers immediately instead of with the next append, because the followers' clients are waiting for
- * the commit. The heartbeat has round number 0, which means that no reply is needed. A follower that commits early needs no notice.
+ * the commit. The heartbeat has round number 0, which means that no reply is needed. A notice also covers blocks that the follower has not
+ * acknowledged, because it can apply them while its disk is slow. A follower that has committed early needs no notice.
  */
 export function broadcastCommit(core: Core, leading: LeaderState): void {
   for (const [id, progress] of leading.peers) {
-    const commitIndex = Math.min(progress.match, core.commitIndex);
-    if (progress.state !== 'replicate' || commitIndex <= Math.max(progress.sentCommit, progress.announcedIndex)) continue;
+    const commitIndex = Math.min(progress.next - 1, core.commitIndex);
+    const committedEarly = Math.min(progress.match, progress.announcedIndex);
+    if (progress.state !== 'replicate' || commitIndex <= Math.max(progress.sentCommit, committedEarly)) continue;
     progress.sentCommit = commitIndex;
     core.send(id, { type: 'heartbeat', term: core.term, commitIndex, round: 0 });
   }

@@ -4,7 +4,6 @@ interface PendingPersist {
   readonly token: number;
   /** Last log index that this write makes durable. Lowered if the log is truncated while the write is pending. */
   endIndex: number;
-  readonly hasHardState: boolean;
   readonly bytes: number;
 }
 
@@ -21,8 +20,11 @@ export class PersistQueue {
   durableIndex: number;
   /** Time at which the disk last made progress. Distinguishes a slow disk from a stalled one. */
   progressMs = 0;
+  /** The total size of the blocks that are not durable yet. */
+  bytes = 0;
   private readonly pending: PendingPersist[] = [];
   private lastToken = 0;
+  private lastHardStateToken = 0;
   private confirmedToken = 0;
 
   constructor(durableIndex: number) {
@@ -54,16 +56,14 @@ export class PersistQueue {
 
   /** Token of the latest pending hard state write, or 0 if the hard state is durable. */
   get hardStateToken(): number {
-    for (let at = this.pending.length - 1; at >= 0; at--) {
-      const persist = this.pending[at];
-      if (persist !== undefined && persist.hasHardState) return persist.token;
-    }
-    return 0;
+    return this.isDurable(this.lastHardStateToken) ? 0 : this.lastHardStateToken;
   }
 
   /** Returns the token of the write that makes the log durable up to `index`, or 0 if the log is already durable up to that index. */
   tokenFor(index: number): number {
     if (index <= this.durableIndex) return 0;
+    // A hung disk can have very many pending writes. Nearly every call is for the newest.
+    if (this.pending.at(-1)?.endIndex === index) return this.lastToken;
     for (const persist of this.pending) if (persist.endIndex >= index) return persist.token;
     return fail(`index ${index} is neither durable (durable index ${this.durableIndex}) nor part of a pending write`);
   }
@@ -76,7 +76,9 @@ export class PersistQueue {
   issue(nowMs: number, endIndex: number, hasHardState: boolean, bytes = 0): number {
     if (this.pending.length === 0) this.progressMs = nowMs;
     this.lastToken += 1;
-    this.pending.push({ token: this.lastToken, endIndex, hasHardState, bytes });
+    if (hasHardState) this.lastHardStateToken = this.lastToken;
+    this.pending.push({ token: this.lastToken, endIndex, bytes });
+    this.bytes += bytes;
     return this.lastToken;
   }
 
@@ -86,6 +88,7 @@ export class PersistQueue {
       const first = this.pending[0];
       if (first === undefined || first.token > token) break;
       this.durableIndex = Math.max(this.durableIndex, first.endIndex);
+      this.bytes -= first.bytes;
       this.pending.shift();
     }
     this.confirmedToken = Math.max(this.confirmedToken, token);

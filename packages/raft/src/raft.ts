@@ -388,8 +388,8 @@ export class Raft {
 
   private snapshotTaken(meta: SnapshotMeta, chunks: number, compactTo: LogPosition): void {
     const { core } = this;
-    if (meta.index > core.reportedCommit)
-      fail(`the snapshot at index ${meta.index} is beyond the reported commit index ${core.reportedCommit}`);
+    if (meta.index > core.durableCommit)
+      fail(`the snapshot at index ${meta.index} is beyond the durable commit index ${core.durableCommit}`);
     if (compactTo.index > meta.index)
       fail(`cannot compact the log to index ${compactTo.index}, which is beyond the snapshot at index ${meta.index}`);
     // Record this snapshot only if no newer snapshot was installed while it was being written.

@@ -215,7 +215,7 @@ const UNNEEDED_BYTES_KEPT = 256 * 1024;
 /** Evicts the blocks that no follower needs from the cache. Releasing their buffers early avoids major garbage collections. */
 export function releaseBlocks(core: Core): void {
   if (core.log.bytesInMemory <= UNNEEDED_BYTES_KEPT) return;
-  let index = core.reportedCommit;
+  let index = core.durableCommit;
   if (core.leading !== null) for (const { match } of core.leading.peers.values()) index = Math.min(index, match);
   core.log.release(index, UNNEEDED_BYTES_KEPT);
 }

@@ -4,6 +4,8 @@ import { campaign } from './vote';
 
 /** For this long, a follower that has not taken over is asked again only after the others. */
 const REQUESTS_KEPT_ELECTION_TIMEOUTS = 10;
+/** A leader rides out a stall of its disk for this long. After an election, it could not store the new term, and so would serve nobody. */
+const HIDDEN_STALL_MS_MAX = 10_000;
 
 /**
  * Starts a leadership transfer (Raft §3.10): the leader stops accepting proposals, waits until the target has caught up, and then asks the
@@ -83,11 +85,14 @@ export function handOver(core: Core, reason: string): void {
 }
 
 /**
- * Returns the time from which the leader looks for a successor because of its disk. This leader cannot tell whether the others would do
- * better, because a healthy follower may be cut off from it, so the successor decides that.
+ * Returns the time from which the leader looks for a successor because of its disk. A stall is hidden while the followers commit without
+ * that disk and the leader still applies. The successor decides whether it would do better, because it may be cut off from this leader.
  */
 export function diskDeadlineMs(core: Core): number {
-  return core.persists.count === 0 || core.isSoleVoter ? Infinity : core.diskStallsAtMs;
+  const { persists } = core;
+  if (persists.count === 0 || core.isSoleVoter) return Infinity;
+  const isHidden = core.commitIndex > persists.durableIndex && !core.isFarAheadOfDisk;
+  return Math.max(core.diskStallsAtMs, isHidden ? persists.progressMs + HIDDEN_STALL_MS_MAX : 0);
 }
 
 /** Returns the time at which `checkDisk` must run next. */

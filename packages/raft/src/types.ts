@@ -259,7 +259,7 @@ export type Effect =
       readonly blocks: readonly Block[];
     }
   | { readonly type: 'send'; readonly to: ReplicaId; readonly message: Message; readonly after: number }
-  /** Apply all blocks up to this index, in order. The index is always the last index of a block that is committed and locally durable. */
+  /** Apply all blocks up to this index, in order. The index is always the last index of a committed block, which may not be on the local disk yet. */
   | { readonly type: 'commit'; readonly index: number }
   /** An uncommitted tail of the log was replaced. The core asserts that no applied entry is affected. */
   | { readonly type: 'truncated'; readonly fromIndex: number }
@@ -301,9 +301,9 @@ export interface RaftOptions {
   readonly electionTimeoutMsMax: number;
   /** Upper bound of the random delay before each pre-vote after the connection to the leader has been reset. */
   readonly quickElectionDelayMsMax: number;
-  /** A leader whose disk makes no progress for this long requests a successor, later if its followers are no further ahead. */
+  /** A disk that makes no progress for this long is stalled. Its replica does not campaign, and as leader it may request a successor. */
   readonly persistStallMs: number;
-  /** Maximum unacknowledged bytes per follower. */
+  /** Maximum unacknowledged bytes per follower. A replica also applies blocks ahead of its own disk only while at most this much waits for it. */
   readonly appendWindowBytes: number;
   /** Maximum total size of the log blocks in one append message, in bytes. */
   readonly appendMessageBytesMax: number;

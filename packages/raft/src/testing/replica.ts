@@ -235,11 +235,6 @@ export class TestReplica {
         throw new Error(
           `replica ${this.id} applied the block at index ${block.firstIndex}, which does not directly follow its applied index ${this.appliedIndex}`,
         );
-      let position = this.disk.blocks.length - 1;
-      while ((this.disk.blocks[position]?.lastIndex ?? 0) > block.lastIndex) position -= 1;
-      if (this.disk.blocks[position]?.chain !== block.chain) {
-        throw new Error(`replica ${this.id} applied index ${block.lastIndex}, which is not on its disk`);
-      }
       this.appliedIndex = block.lastIndex;
       this.appliedChain = block.chain;
       if (block.type === 'entries') this.appliedBodies.push(bodyText(block));
