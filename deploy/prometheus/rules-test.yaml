@@ -263,6 +263,25 @@ tests:
             exp_annotations:
               summary: The p99 fsync latency on grove-0 is above 100 ms.
               description: Every write waits for an fsync on a majority of replicas, so slow disks increase write latency.
+  - name: the disk stalls once
+    interval: 1m
+    input_series:
+      - series: grove_fsync_seconds_count{job="grove", instance="grove-0"}
+        values: 0+100x20
+      - series: grove_fsync_seconds_bucket{job="grove", instance="grove-0", le="2.5"}
+        values: 0+100x4 499+100x15
+    alert_rule_test:
+      - eval_time: 4m
+        alertname: GroveDiskStalled
+      - eval_time: 6m
+        alertname: GroveDiskStalled
+        exp_alerts:
+          - exp_labels: { severity: warning, job: grove, instance: grove-0 }
+            exp_annotations:
+              summary: An fsync on grove-0 took over 2.5 s in the last 10 minutes.
+              description: The other replicas commit without this disk, but one more slow disk would stop all writes. Check the volume and the node's kernel log.
+      - eval_time: 16m
+        alertname: GroveDiskStalled
   - name: the disk hangs
     interval: 15s
     input_series:

@@ -112,6 +112,15 @@ groups:
           summary: "The p99 fsync latency on {{ $labels.instance }} is above 100 ms."
           description: Every write waits for an fsync on a majority of replicas, so slow disks increase write latency.
 
+      - alert: GroveDiskStalled
+        # A replica serves its clients through a stall of its own disk, so no latency shows that the cluster has lost its spare.
+        expr: increase(grove_fsync_seconds_count{job="grove"}[10m]) - ignoring (le) increase(grove_fsync_seconds_bucket{job="grove", le="2.5"}[10m]) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "An fsync on {{ $labels.instance }} took over 2.5 s in the last 10 minutes."
+          description: The other replicas commit without this disk, but one more slow disk would stop all writes. Check the volume and the node's kernel log.
+
       - alert: GroveDiskHangs
         # A hung fsync never completes, so it does not appear in grove_fsync_seconds.
         expr: grove_disk_waiting_seconds{job="grove"} > 5
