@@ -14,7 +14,6 @@ import { SessionAdmission } from './admission/session-admission';
 import { Authenticator } from './authentication/authenticator';
 import { CallerIdentities } from './authentication/caller';
 import type { SessionWatcher } from './connections/session-watcher';
-import { ResumeGate } from './connections/resume-gate';
 import { HostedSessions } from './connections/hosted-sessions';
 import { BusyHeartbeats } from './consensus/busy-heartbeats';
 import { CommitNotices } from './consensus/commit-notices';
@@ -62,14 +61,14 @@ import { IncarnationAdmission } from './membership/incarnation-admission';
 import { MembershipService } from './membership/membership-service';
 import type { EngineOptions } from './options';
 import type { Clock, EnginePorts, Host, PeerTransport } from './ports';
-import { Freshness } from './reads/freshness';
+import { Lease } from './reads/lease';
 import { ReadBarrier } from './reads/read-barrier';
 import { ReadBudget } from './reads/read-budget';
-import { ReplicaLag } from './reads/replica-lag';
 import { ClientEviction } from './replica/client-eviction';
 import { LiveReplica } from './replica/live-replica';
 import { PeerInbox } from './replica/peer-inbox';
 import { PeriodicTasks } from './replica/periodic-tasks';
+import { ReplicaHealth } from './replica/replica-health';
 import { WritePath } from './replica/write-path';
 import { ReportSender } from './sessions/report-sender';
 import { AttachQueue } from './sessions/session-attach-queue';
@@ -183,8 +182,7 @@ export class Context {
 
   // Reads.
   readonly barrier = new ReadBarrier(this);
-  readonly freshness = new Freshness(this);
-  readonly lag = new ReplicaLag(this.options, this.runningClock);
+  readonly lease = new Lease(this);
   readonly readBudget = new ReadBudget(this);
 
   // Callers and their limits.
@@ -208,7 +206,6 @@ export class Context {
   readonly reporter = new ReportSender(this);
   readonly ledger = new SilenceLedger();
   readonly attaches = new AttachQueue(this);
-  readonly resumeGate = new ResumeGate(this);
   readonly unary = new UnaryCalls(this);
   readonly unarySessions = new UnarySessions(this);
 
@@ -232,6 +229,7 @@ export class Context {
   readonly savedSnapshots = new SavedSnapshots(this);
 
   // Events that concern several components.
+  readonly health = new ReplicaHealth(this);
   readonly eviction = new ClientEviction(this);
   readonly inbox = new PeerInbox(this);
   readonly periodicTasks = new PeriodicTasks(this);

@@ -38,7 +38,7 @@ import { RollbackDetector } from './consensus/rollback-detector';
 import { Context } from './context';
 import type { EngineOptions } from './options';
 import type { DataDirProgress, EnginePorts, PeerChannel, PeerIdentity, PeerStatus } from './ports';
-import { RETRY_AFTER_MS } from './reads/freshness';
+import { RETRY_AFTER_MS } from './reads/lease';
 import { REMOVED } from './replica/client-eviction';
 import { failedAnswer } from './responses/failed-answer';
 import { Snapshots } from './snapshots/snapshots';

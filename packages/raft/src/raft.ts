@@ -115,6 +115,13 @@ export class Raft {
     return core.following.leaderCommit;
   }
 
+  /** Leader only: the commit index, or an index that a silent follower may have committed early without being able to report it. */
+  get possibleCommitIndex(): number {
+    const { commitIndex, leading, nowMs, options } = this.core;
+    const silent = [...(leading?.peers.values() ?? [])].filter((peer) => nowMs - peer.lastHeartbeatReplyMs > options.electionTimeoutMsMax);
+    return Math.max(commitIndex, ...silent.map(({ announcedIndex }) => announcedIndex));
+  }
+
   /** The factor by which failure timeouts are extended, which is more than 1 after a large block. */
   get timeoutFactor(): number {
     return this.core.timeoutFactor;
@@ -208,11 +215,6 @@ export class Raft {
   matchIndexOf(peer: ReplicaId): number {
     if (peer === this.core.options.id) return this.core.persists.durableIndex;
     return this.core.leading?.peers.get(peer)?.match ?? 0;
-  }
-
-  /** Returns when `peer` last replied to a heartbeat, or when the leader began to wait for that. Leader only. */
-  lastHeartbeatReplyMsOf(peer: ReplicaId): number {
-    return this.core.leading?.peers.get(peer)?.lastHeartbeatReplyMs ?? 0;
   }
 
   /** Returns true if `peers` and this replica form a quorum of the current configuration. */

@@ -111,6 +111,7 @@ exports.omittedIfZero = [
   ...['peer.Vote.voterIncarnation', 'peer.VoteReply.wallMs', 'peer.HeartbeatReply.wallMs', 'peer.MembershipChangeReply.dryRun'],
   ...fieldsOf('peer.TimeoutNow', 'checksDisk', 'leaderBytesPerSecond'),
   ...fieldsOf('peer.SessionReport', 'leaderPriority', 'connectedMembers'),
+  'peer.SessionReportReply.index',
   ...fieldsOf('peer.SnapshotChunk', 'confirmed', 'source'),
   ...fieldsOf('peer.SessionAttached', 'superuser', 'generation'),
 ];

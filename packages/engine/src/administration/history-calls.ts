@@ -5,7 +5,7 @@ import { QueryRights } from '../authentication/query-rights';
 import type { Context } from '../context';
 import { withSessionIdentities } from '../fairness/identity-name';
 import type { Refusal } from '../ports';
-import { RETRY_AFTER_MS } from '../reads/freshness';
+import { RETRY_AFTER_MS } from '../reads/lease';
 import { failureOf } from '../unary/pending-calls';
 
 const PERMISSIONS_CHANGED: Refusal = {

@@ -6,7 +6,7 @@ import type { MembershipCall, PartSink } from '../api';
 import type { Context } from '../context';
 import { clusterMembers } from '../membership/configuration-rules';
 import type { TimerHandle } from '../ports';
-import { RETRY_AFTER_MS } from '../reads/freshness';
+import { RETRY_AFTER_MS } from '../reads/lease';
 import { LINEARIZABLE } from '../unary/unary-calls';
 
 /** Maximum concurrent snapshot streams. Each one reads from disk and pins a snapshot. */

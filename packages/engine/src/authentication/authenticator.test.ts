@@ -10,7 +10,7 @@ test.each([
 ])('below the feature level for Kerberos, %s', (_name, isFresh, code) => {
   const tree = { featureLevel: Feature.kerberos - 1, callers: { policy: null } };
   const callers = new CallerIdentities({ superuserDigest: '', superuserX509: '' });
-  const authenticator = new Authenticator(fakeContext({ callers, tree, freshness: { allowsLocalReads: () => isFresh } }));
+  const authenticator = new Authenticator(fakeContext({ callers, tree, lease: { allowsLocalReads: () => isFresh } }));
   const kerberos = { step: jest.fn(), onRefused: jest.fn() };
   const done = jest.fn();
   authenticator.ofCredential({ scheme: 'kerberos', credential: Uint8Array.of(1) }, undefined, { kerberos }, done);

@@ -46,7 +46,7 @@ export class Authenticator {
     if (caller?.authenticated !== undefined) done({ ok: true, identities: caller.authenticated });
     else if (credentials !== undefined && credentials.length > fixedLimits.maxIdentities) {
       done({ ok: false, code: ErrorCode.BADARGUMENTS, message: `a call can carry at most ${fixedLimits.maxIdentities} credentials` });
-    } else if (this.dependsOnNewerState(caller) && !this.context.freshness.allowsLocalReads())
+    } else if (this.dependsOnNewerState(caller) && !this.context.lease.allowsLocalReads())
       this.context.unary.catchUp(() => this.authenticate(caller, credentials, done, isWaiting));
     else this.authenticate(caller, credentials, done, isWaiting);
   }
@@ -151,7 +151,7 @@ export class Authenticator {
   }
 
   private refusedByState(reason: string): CallerResult {
-    return this.context.freshness.allowsLocalReads() ? authFailure(reason) : BEHIND;
+    return this.context.lease.allowsLocalReads() ? authFailure(reason) : BEHIND;
   }
 
   private get isSupported(): boolean {

@@ -116,8 +116,9 @@ export class HostedSessions {
     this.keepalives.poll(this.context.attaches.takeWasBacklogged());
     if (leader === null || (leader === this.context.replica && this.leadership === null)) return;
     const report = this.context.reports.take(this.context.nowMs());
-    if (leader !== this.context.replica) this.context.reporter.send(leader, report);
-    else this.leadership?.takeReport(leader, report.sessionIds, (refused) => this.context.reports.onConfirmed(report.round, refused));
+    const { reporter, reports } = this.context;
+    if (leader !== this.context.replica) reporter.send(leader, report);
+    else this.leadership?.takeReport(leader, report, (refused) => reports.onConfirmed(report.round, refused, reporter.acknowledgedIndex));
   }
 
   /** Disconnects clients that do not read their responses or whose login has expired. */
@@ -131,9 +132,12 @@ export class HostedSessions {
     for (const connection of [...this.hosted.values(), ...this.readOnly]) if (connection.outstanding > 0) connection.reads.drain();
   }
 
-  /** Ends the connections that have an attached session. */
-  endHosted(message: string): void {
-    for (const connection of [...this.hosted.values()]) connection.end(ErrorCode.CONNECTIONLOSS, message);
+  /** Ends the connections that have an attached session. `isPatient` spares those of ZooKeeper clients whose session is not at risk. */
+  endHosted(message: string, isPatient: boolean): void {
+    for (const connection of [...this.hosted.values()]) {
+      const stays = isPatient && connection.caller?.protocol === 'zookeeper' && 3 * connection.confirmedMsAgo() < 2 * connection.timeoutMs;
+      if (!stays) connection.end(ErrorCode.CONNECTIONLOSS, message);
+    }
   }
 
   /** Ends the connections that are waiting for their session to start, unless they can be served read-only. */

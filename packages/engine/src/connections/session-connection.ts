@@ -102,8 +102,6 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
   private wasDrained = false;
   private hasSentSinceKeepalive = false;
   private echoedAtMs = 0;
-  /** Frames that the resume gate holds, oldest first. They precede the output in `builder`. */
-  private gatedFrames: Uint8Array[] | null = null;
   private hasWritten = false;
   private requestsInTurn = 0;
   private requestsInLastTurn = 0;
@@ -364,9 +362,9 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
     const isAlone = !this.dirty && this.builder.byteLength === 0;
     const nowMs = this.context.nowMs();
     const zxid = this.replay?.deliveredZxid ?? this.context.events.deliveredZxid;
-    this.builder.pong(id, zxid, this.confirmedMsAgo(nowMs), this.isLive ? this.context.lag.behindMs : 0);
+    this.builder.pong(id, zxid, this.confirmedMsAgo(nowMs), this.isLive ? this.context.health.behindMs : 0);
     // A lone pong skips the queue of outgoing frames, because a long queue pauses the apply loop.
-    if (isAlone && this.requestsInTurn === 0) this.flush(nowMs);
+    if (isAlone && this.requestsInTurn === 0) this.flush();
     else this.context.frames.markDirty(this);
   }
 
@@ -618,31 +616,19 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
     }
     this.isSending = true;
     this.hasSentSinceKeepalive = true;
-    this.sendFrames();
+    this.sendFrame();
     this.isSending = false;
   }
 
-  private sendFrames(): void {
-    const wasGated = this.gatedFrames !== null;
-    // Remove the frames one at a time, because the sink may end the stream, which sends the rest.
-    for (let frame = this.gatedFrames?.shift(); frame !== undefined; frame = this.gatedFrames?.shift()) this.sendFrame(frame);
-    this.gatedFrames = null;
-    if (!wasGated || this.builder.byteLength > 0) this.sendFrame(this.builder.take());
-  }
-
-  private sendFrame(frame: Uint8Array): void {
+  private sendFrame(): void {
+    const frame = this.builder.take();
     this.backlog.onSending(frame.length);
     this.sink.send(frame);
   }
 
   /** Sends the buffered output, and disconnects the client if its backlog exceeds the limit. */
-  flush(nowMs?: number): void {
-    const { byteLength } = this.builder;
-    if (byteLength === 0 && this.gatedFrames === null) return;
-    if (this.isLive && this.context.resumeGate.holds(this, byteLength, nowMs)) {
-      if (byteLength > 0) (this.gatedFrames ??= []).push(this.builder.take());
-      return;
-    }
+  flush(): void {
+    if (this.builder.byteLength === 0) return;
     this.sendBuffered();
     if (this.phase !== 'ended' && this.backlog.isOverLimit) {
       this.end(ErrorCode.THROTTLEDOP, CLIENT_NOT_READING);
@@ -653,7 +639,6 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
    * Discards the buffered output. Called if this replica's state has diverged, so that clients never see results from the diverged state.
    */
   discardOutput(): void {
-    this.gatedFrames = null;
     if (this.builder.byteLength > 0) this.builder.take();
   }
 
@@ -663,7 +648,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
     this.wasCutOff = this.isLive && code !== 0;
     this.phase = 'ended';
     this.builder.ended(code, message);
-    this.sendFrames();
+    this.sendFrame();
     this.sink.end();
     this.release();
   }

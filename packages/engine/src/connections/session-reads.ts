@@ -66,7 +66,7 @@ export class SessionReads implements WaitingReader {
     if (
       field === OperationField.sync ||
       request.consistency === 2 ||
-      (!this.context.freshness.allowsLocalReadsInTurn() && this.connection.isLive)
+      (!this.context.lease.allowsLocalReadsInTurn() && this.connection.isLive)
     ) {
       const ticket = this.enqueue(QueuedKind.linearizable, frame, request);
       // Request the read index now, so that this wait overlaps with the wait for earlier writes.

@@ -24,26 +24,20 @@ test('P10 a leader whose heartbeats arrive but whose appends do not is replaced 
 describe.each(['to', 'from'])('if the control connection %s one follower is stuck', (controlDirection) => {
   const ends = (direction: string, leader: number, follower: number) => (direction === 'to' ? [leader, follower] : [follower, leader]);
 
-  test.each(['to', 'from'])('P13 and the append connection %s the other, one of them leads within 3 s', (appendDirection) => {
+  test.each(['to', 'from'])('P13 and the append connection %s the other, the leader serves the clients of both', (appendDirection) => {
     const { cluster, leader, client } = started();
     const [first, second] = [(leader % 3) + 1, ((leader + 1) % 3) + 1];
+    const clients = [client, new TestClient(cluster).open(second, 400_000)];
     cluster.hold('control', ...ends(controlDirection, leader, second));
     cluster.hold('append', ...ends(appendDirection, leader, first));
     client.add(create('/after'));
     client.flush();
-    cluster.clock.run(3_000);
-    expect([first, second]).toContain(cluster.leader?.id);
-  });
-
-  test('P13 with five voters, and the append connections to two others, the leader is replaced within 3 s', () => {
-    const { cluster, leader, client } = started(5);
-    const follower = (n: number): number => ((leader + n - 1) % 5) + 1;
-    cluster.hold('control', ...ends(controlDirection, leader, follower(1)));
-    for (const n of [2, 3]) cluster.hold('append', leader, follower(n));
-    client.add(create('/after'));
-    client.flush();
-    cluster.clock.run(3_000);
-    expect([1, 2, 3, 4].map(follower)).toContain(cluster.leader?.id);
+    new TestClient(cluster).open(leader).do(create('/other'));
+    cluster.clock.run(2_000);
+    for (const [at, each] of clients.entries()) {
+      expect(each.ended).not.toBeNull();
+      expect(each.attach(leader).do({ type: 'exists', path: '/other', watch: at === 0 }).code).toBe(0);
+    }
   });
 
   test('and the append connection to the other, the leader stays if the followers could not elect each other', () => {
@@ -68,19 +62,4 @@ describe.each(['to', 'from'])('if the control connection %s one follower is stuc
       expect(cluster.leader?.id).toBe(leader);
     }
   });
-});
-
-test.each([1, 2])('P13 with five voters, a split quorum ends although stuck follower %d reaches no majority', (isolated) => {
-  const { cluster, leader, client } = started(5);
-  const follower = (n: number): number => ((leader + n - 1) % 5) + 1;
-  for (const n of [1, 2]) cluster.hold('append', leader, follower(n));
-  for (const n of [3, 4])
-    for (const peer of [leader, follower(isolated)]) {
-      cluster.hold('control', peer, follower(n));
-      cluster.hold('control', follower(n), peer);
-    }
-  client.add(create('/after'));
-  client.flush();
-  cluster.clock.run(3_000);
-  expect([3 - isolated, 3, 4].map(follower)).toContain(cluster.leader?.id);
 });

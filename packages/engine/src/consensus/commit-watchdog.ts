@@ -1,6 +1,5 @@
 import type { Raft, ReplicaId } from '@grove/raft';
 import { FORWARD_DELAY_MS_MIN, type ProgressExchange } from './progress-exchange';
-import { SplitQuorum } from './split-quorum';
 
 /**
  * A leader must commit a block within this time, or within an election timeout if that is longer. A write can wait for two blocks before
@@ -30,19 +29,14 @@ export class CommitWatchdog {
   private target = { sinceMs: 0, term: 0, index: 0, links: [] as readonly Link[] };
   private rates: { readonly atMs: number; readonly bytesPerMs: number }[] = [];
   private readonly waitMs: number;
-  private readonly splitQuorum: SplitQuorum;
 
   constructor(
-    private readonly raft: Pick<
-      Raft,
-      'role' | 'term' | 'commitIndex' | 'lastIndex' | 'config' | 'timeoutFactor' | 'matchIndexOf' | 'lastHeartbeatReplyMsOf'
-    >,
-    private readonly progress: Pick<ProgressExchange, 'trafficWith' | 'forwardsOf' | 'durableIndexOf'>,
+    private readonly raft: Pick<Raft, 'role' | 'term' | 'commitIndex' | 'lastIndex' | 'config' | 'timeoutFactor'>,
+    private readonly progress: Pick<ProgressExchange, 'trafficWith' | 'forwardsOf'>,
     private readonly replica: number,
     electionTimeoutMs: number,
   ) {
     this.waitMs = Math.max(WAIT_MS_MIN, electionTimeoutMs);
-    this.splitQuorum = new SplitQuorum(raft, progress, replica, this.waitMs);
   }
 
   /**
@@ -52,8 +46,6 @@ export class CommitWatchdog {
   poll(nowMs: number): { readonly leaderBytesPerSecond: number; readonly only: ReplicaId | undefined } | null {
     const { raft, target, progress } = this;
     if (raft.role !== 'leader') return null;
-    const cutOff = this.splitQuorum.poll(nowMs);
-    if (cutOff !== undefined) return { leaderBytesPerSecond: this.highestRate(nowMs), only: cutOff };
     const isUncommitted = raft.commitIndex < target.index;
     const senders = target.links.filter(({ id }) => progress.forwardsOf(id).delayMs >= FORWARD_DELAY_MS_MIN);
     const isWaiting = raft.term === target.term && (isUncommitted || senders.length > 0);

@@ -18,6 +18,7 @@ export class ProgressExchange {
   pendingMs = 0;
   /** On a follower, how long its oldest forwarded write has waited for its link to the leader. */
   forwardDelayMs = 0;
+  /** Only followers of version 0.4.0 use these counts. */
   private readonly controlMessages = new Map<ReplicaId, number>();
   private readonly reported = new Map<ReplicaId, PeerProgress>();
   /** On the leader, how long its blocks take from the append until they are applied. */
@@ -49,11 +50,6 @@ export class ProgressExchange {
     return (this.reported.get(peer)?.receivedBytes ?? 0) + (this.transport.receivedBytes?.(peer) ?? 0);
   }
 
-  /** Returns the end of the follower's durable log, as it last reported. */
-  durableIndexOf(peer: ReplicaId): number {
-    return this.reported.get(peer)?.durableIndex ?? 0;
-  }
-
   /** Returns how long the follower's forwarded writes take to arrive, as it last reported, and how many bytes have arrived from it. */
   forwardsOf(peer: ReplicaId): { readonly delayMs: number; readonly bytes: number } {
     return { delayMs: this.reported.get(peer)?.delayMs ?? 0, bytes: this.transport.receivedBytes?.(peer) ?? 0 };
@@ -66,7 +62,7 @@ export class ProgressExchange {
     this.pendingMs = this.writeDelay.observe(lastIndex, appliedIndex, this.clock.nowMs());
     return {
       commitIndex: Math.max(commitIndex, this.peerCommitIndex),
-      delayMs: Math.ceil(Math.max(this.pendingMs, this.writeDelay.lastLagMs, this.clock.recentPauses.totalMs)),
+      delayMs: Math.ceil(Math.max(this.pendingMs, this.writeDelay.lastLagMs, this.clock.recentPausesMs)),
       receivedBytes: this.transport.receivedBytes?.(to) ?? 0,
       receivedMessages: this.controlMessages.get(to) ?? 0,
       durableIndex: 0,

@@ -11,7 +11,8 @@ const CHUNK_GAP_MS = 2_000;
 
 /**
  * Sends clients away if this replica cannot serve them but another replica might (P13). They then attach elsewhere before their sessions
- * are suspended, and keep their locks (P14). Clients that allow stale reads may stay.
+ * are suspended, and keep their locks (P14). Clients that allow stale reads may stay. ZooKeeper's clients stay for as long as they would
+ * on ZooKeeper, because their applications give up leadership at every disconnect.
  */
 export class ClientEviction {
   /** Why this replica does not serve clients, or null if it does. */
@@ -42,51 +43,41 @@ export class ClientEviction {
     this.lastChunkMs = -Infinity;
   }
 
-  /** Sends clients away if this replica has stopped keeping up, and accepts them again once it has. Called periodically and after each heartbeat. */
+  /** Sends clients away if this replica has stopped keeping up, and accepts them again once it has. Called periodically and after each confirmation. */
   check(nowMs: number): void {
-    const { freshness, lag, leader, sessions, watchStreams } = this.context;
-    this.measureLag(nowMs);
+    const { health, leader, lease, sessions, watchStreams } = this.context;
+    health.update(nowMs);
     const cause = this.findCause(nowMs);
     const message = cause === null ? null : `${cause}: connect to another replica`;
     if (cause !== this.cause) this.onChanged(cause);
     // If no quorum is running, no other replica can do better, so calls and new sessions wait here until the voters have returned and
     // have had time to elect a leader.
-    if (cause === CUT_OFF && freshness.isQuorumDown()) this.quorumDownMs = nowMs;
-    this.setRefusal(cause === CUT_OFF && nowMs - this.quorumDownMs < lag.cutOffMs ? null : message);
+    if (cause === CUT_OFF && lease.isQuorumDown()) this.quorumDownMs = nowMs;
+    this.setRefusal(cause === CUT_OFF && nowMs - this.quorumDownMs < lease.durationMs ? null : message);
     if (message === null) {
       if (leader.isServing) sessions.endReadOnly();
       return;
     }
     if (this.isRestoring) this.endAll(message);
-    sessions.endHosted(message);
+    sessions.endHosted(message, health.state !== 'failed');
     sessions.startReadOnly();
     watchStreams.endUnlessStaleAllowed(ErrorCode.CONNECTIONLOSS, message);
   }
 
-  private measureLag(nowMs: number): void {
-    const { apply, forwarder, lag, progress, raft, sessions } = this.context;
-    if (forwarder.pendingCount === 0) lag.onForwardsSettled();
-    if (raft.role === 'leader') lag.onLeading(progress.pendingMs);
-    const highestCommit = Math.max(raft.commitIndex, raft.leaderCommit, progress.peerCommitIndex);
-    lag.evaluate(raft.role === 'leader', highestCommit, apply.appliedIndex, forwarder.queueDelayMs, sessions.hostedCount);
-    progress.forwardDelayMs = Math.max(0, forwarder.oldestSentMsAgo(nowMs) - lag.explainedMs);
-  }
-
-  /** Also fails the calls and new sessions that are waiting. */
+  /** Also fails the waiting sessions, and the waiting calls that are safe to repeat. */
   private setRefusal(refusal: string | null): void {
     if (refusal === this.refusal) return;
     this.refusal = refusal;
     if (refusal === null) return;
     this.context.sessions.endStarting(refusal);
-    this.context.unary.failAll(refusal);
+    this.context.unary.failRepeatable(refusal);
   }
 
   private findCause(nowMs: number): string | null {
-    const { freshness, lag } = this.context;
+    const { health, lease } = this.context;
     if (this.context.snapshotSchedule.isInstalling || nowMs - this.lastChunkMs < CHUNK_GAP_MS) return RESTORING;
-    // A replica that has just started lets its clients wait for the first election.
-    if (lag.isCutOff) return freshness.wasFresh ? CUT_OFF : null;
-    return lag.isBehind ? BEHIND : null;
+    if (!health.isImpaired) return null;
+    return lease.isCutOff(nowMs) ? CUT_OFF : BEHIND;
   }
 
   private onChanged(cause: string | null): void {

@@ -9,6 +9,7 @@ import { REMOVED } from './client-eviction';
 export class LiveReplica {
   /** The latest configuration reported by Raft, committed or not. */
   private latestConfig: ClusterConfig = this.context.raft.config;
+  private term = this.context.raft.term;
 
   constructor(private readonly context: Context) {}
 
@@ -41,7 +42,7 @@ export class LiveReplica {
     const nowMs = context.nowMs();
     context.writes.resend(nowMs);
     context.fairness.endTick(nowMs);
-    context.freshness.endTick();
+    context.lease.endTick();
     context.readBudget.end();
     forwarder.flush(nowMs);
     if (forwarder.pendingCount > 0) context.periodicTasks.activate();
@@ -62,13 +63,13 @@ export class LiveReplica {
 
   /** True if the replica has a leader, has caught up with it, and is not being rebuilt. */
   get isReady(): boolean {
-    const { apply, divergence, eviction, freshness, isStopped, leader, membership, snapshotSchedule, tree } = this.context;
+    const { apply, divergence, eviction, isStopped, leader, lease, membership, snapshotSchedule, tree } = this.context;
     if (isStopped || divergence.isDiverged || !leader.isServing || snapshotSchedule.isInstalling) return false;
     if (membership.isRemoved || eviction.cause !== null) return false;
     // A new cluster's ID commits just after the first leader's no-op entry. Wait for it, so that the first client sees the ID.
     if (tree.lastTimeMs === 0 && apply.hasUnappliedClusterId) return false;
     // A replica that is only as stale as the leader stays ready, because overload would otherwise make all replicas unready.
-    return freshness.isFresh(this.context.nowMs());
+    return lease.wasValid && !lease.isCutOff(this.context.nowMs());
   }
 
   // Peers.
@@ -99,7 +100,8 @@ export class LiveReplica {
     const wasLeader = leader.id === context.replica;
     const hasLeaderChanged = leaderId !== leader.id;
     leader.id = leaderId;
-    context.lag.onRoleChanged(term, hasLeaderChanged);
+    if (term > this.term || (hasLeaderChanged && leaderId !== null)) context.health.onElection();
+    this.term = term;
     context.periodicTasks.activate();
     if (leaderId !== null) context.startup.rollbackDetector.onLed(leaderId, term);
     if (isLeader !== wasLeader) context.proposer.reset();
@@ -114,7 +116,6 @@ export class LiveReplica {
       this.connectPeers();
     }
     leader.evaluate(nowMs);
-    if (isLeader ? ready : leaderId !== null) context.freshness.touch(nowMs);
     if (hasLeaderChanged) {
       const message =
         leaderId === null ? 'no leader' : isLeader ? 'this replica is now the leader' : `replica ${leaderId} is now the leader`;

@@ -69,26 +69,16 @@ export class PeerInbox {
   private deliver(from: ReplicaId, message: Message): void {
     const { clock, consensus, leader, successorCheck } = this.context;
     if (from === leader.id) leader.lastContactMs = clock.nowMs();
-    if (message.type === 'timeoutNow') this.onTransfer(message.term + 1);
-    else if (message.type === 'vote' && message.transfer) this.onTransfer(message.term);
+    if (message.type === 'timeoutNow') leader.transferTerm = message.term + 1;
+    else if (message.type === 'vote' && message.transfer) leader.transferTerm = message.term;
     const input = { type: 'message', from, message } as const;
     if (message.type !== 'timeoutNow' || message.checksDisk !== true || from !== leader.id) consensus.step(input);
     else successorCheck.start(message.leaderBytesPerSecond ?? 0, () => consensus.step(input));
   }
 
-  /** Called if the election for this term is a leadership transfer. */
-  private onTransfer(term: number): void {
-    this.context.lag.onTransfer();
-    this.context.leader.transferTerm = term;
-  }
-
-  /** Called after a heartbeat of the current leader. */
-  private onHeartbeat(commitIndex: number, progress: PeerProgress | undefined): void {
-    const { clock, eviction, freshness, lag } = this.context;
-    const nowMs = clock.nowMs();
-    freshness.touch(nowMs);
-    lag.onHeartbeat(commitIndex, progress);
-    eviction.check(nowMs);
+  /** The highest commit index that any replica has reported. */
+  private get reportedCommitIndex(): number {
+    return Math.max(this.context.raft.leaderCommit, this.context.progress.peerCommitIndex);
   }
 
   /** Handles the digests in a heartbeat or in its reply. */
@@ -145,7 +135,7 @@ export class PeerInbox {
       const { message } = decoded;
       this.deliver(from, message);
       if (message.type === 'heartbeat' && message.round !== 0 && from === raft.leader && message.term === raft.term)
-        this.onHeartbeat(message.commitIndex, decoded.progress);
+        this.context.health.onHeartbeat(decoded.progress, this.context.nowMs());
     } else this.onControl(from, decoded.message, incarnation);
   }
 
@@ -209,7 +199,7 @@ export class PeerInbox {
         this.context.notices.onReport(from, message.commitsUnhurried);
         if (message.valuesWanted) this.context.values.activate();
         this.context.pressure.recordReport(from, message.shortage);
-        this.context.sessions.leadership?.takeReport(from, message.sessionIds, (refusedIds) =>
+        this.context.sessions.leadership?.takeReport(from, message, (refusedIds) =>
           this.context.reporter.reply(from, message.round, refusedIds),
         );
         return;
@@ -219,7 +209,7 @@ export class PeerInbox {
         if (from !== this.context.leader.id || message.term !== raft.term) return;
         if (message.valuesWanted) this.context.values.activate();
         this.context.pressure.onDecision({ flags: message.shortage, shortReplicas: message.shortReplicas });
-        this.context.reports.onConfirmed(message.round, message.refusedSessionIds);
+        this.context.reports.onConfirmed(message.round, message.refusedSessionIds, message.index ?? this.reportedCommitIndex);
         return;
       case 'probe': {
         this.context.periodicTasks.activate();

@@ -17,7 +17,7 @@ const WARN_EVERY_MS = 10_000;
 const ROUNDS_PER_CLEANUP = 20;
 /** A replica stays active for this many timer intervals after an event, which covers the grace periods and notices that follow from it. */
 const ACTIVE_ROUNDS = 24;
-/** The most timer intervals that an idle replica sleeps. A sleep is also limited to an election timeout, to keep a leader's reads fresh. */
+/** The most timer intervals that an idle replica sleeps. A sleep is also limited to an election timeout, so that the lease is renewed in time. */
 const IDLE_ROUNDS_MAX = 10;
 
 /**
@@ -77,7 +77,7 @@ export class PeriodicTasks {
     const { context } = this;
     return (
       !context.leader.isServing ||
-      !context.freshness.allowsLocalReads() ||
+      context.health.state !== 'healthy' ||
       context.forwarder.pendingCount > 0 ||
       (context.pressure.own | context.pressure.refused) !== 0 ||
       context.apply.appliedIndex < context.raft.lastIndex ||
@@ -99,7 +99,6 @@ export class PeriodicTasks {
     context.traffic.report(nowMs);
     if (context.watchStreams.size > 0) context.requestFlush();
     if (!context.leader.isReadyLeader) return;
-    context.freshness.touchAsLeader(nowMs);
     // Skip session expiry after the event loop was blocked, because reports of active sessions may still be waiting to be read. If the
     // timer is always late, expire sessions occasionally anyway.
     this.lateRounds = late ? this.lateRounds + 1 : 0;
@@ -169,7 +168,6 @@ export class PeriodicTasks {
     // If disks are full, the followers refuse appends, and another leader would not help.
     if (request === null || (context.pressure.refused & PressureFlag.disk) !== 0) return;
     context.step({ type: 'requestSuccessor', ...request });
-    context.lag.onSuccessorRequested();
     if (nowMs < this.warningDueMs) return;
     this.warningDueMs = nowMs + WARN_EVERY_MS;
     const problem = request.only === undefined ? 'writes are not being committed' : `the link to replica ${request.only} is slow or stuck`;

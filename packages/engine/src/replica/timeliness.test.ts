@@ -50,8 +50,6 @@ function unaryRead(testCluster: TestCluster, replica: TestReplica, allowReadOnly
 const terms = ({ replicas }: TestCluster) => replicas.map(({ engine }) => engine?.status().term);
 
 describe.each<[string, (at: Cluster) => void]>([
-  ['its disk hangs', ({ follower }) => (follower.syncMs = 3_600_000)],
-  ['each sync takes 3 s', ({ follower }) => (follower.syncMs = 3_000)],
   ['the link from the leader is slow', (at) => at.testCluster.throttle(at.leader.id, at.follower.id, MEGABIT_BYTES_PER_MS / 4)],
   ['the appends are lost', (at) => at.testCluster.cutChannel(at.leader.id, at.follower.id, 'append')],
   ['the heartbeats are lost', (at) => at.testCluster.cutChannel(at.leader.id, at.follower.id, 'control')],
@@ -93,14 +91,76 @@ test('P13 a follower of an idle cluster sends a client away if its write is lost
   expect(follower.engine?.isReady).toBe(true);
 });
 
-test('P13 a leader whose disk hangs is replaced, and then sends its clients away', () => {
-  const { testCluster, leader, other } = cluster();
-  const writer = writerAt(testCluster, leader);
-  leader.syncMs = 3_600_000;
-  write(writer);
-  testCluster.clock.run(1_500);
-  expect(writer.ended?.code).toBe(ErrorCode.CONNECTIONLOSS);
-  expect(writer.attach(other.id).do(create('/next')).code).toBe(0);
+describe.each(['leader', 'follower'] as const)('if the disk of the %s hangs', (role) => {
+  test('P13 its clients are served for 8 s as if it did not', () => {
+    const at = cluster();
+    const writer = writerAt(at.testCluster, at[role]);
+    const termsBefore = terms(at.testCluster);
+    at[role].stalledUntilMs = at.testCluster.clock.nowMs + 8_000;
+    runWith(at.testCluster, 9_000, () => {
+      const startMs = at.testCluster.clock.nowMs;
+      expect(writer.answerTo(write(writer, 20_000)).code).toBe(0);
+      expect(at.testCluster.clock.nowMs - startMs).toBeLessThan(20);
+    });
+    expect(terms(at.testCluster)).toEqual(termsBefore);
+  });
+
+  test('P13 it sends its clients away once 16 MiB wait for the disk', () => {
+    const at = cluster();
+    const [holder, writer] = [holderAt(at.testCluster, at[role]), writerAt(at.testCluster, at.other)];
+    at[role].syncMs = 3_600_000;
+    for (let count = 0; count < 17; count += 1) writer.answerTo(write(writer, 1_000_000));
+    runWith(at.testCluster, 3_000, () => write(writer));
+    expect(holder.ended?.code).toBe(ErrorCode.CONNECTIONLOSS);
+    expect(holder.attach(at.other.id).do(EXISTS).code).toBe(0);
+  });
+
+  test('P5 a power loss of all replicas loses none of the writes that it has acknowledged', () => {
+    const at = cluster();
+    const { testCluster } = at;
+    const writer = writerAt(testCluster, at[role]);
+    at[role].syncMs = 3_600_000;
+    for (let count = 0; count < 200; count += 1) expect(writer.answerTo(write(writer, 50_000)).code).toBe(0);
+    for (const replica of testCluster.replicas) replica.crash();
+    at[role].syncMs = 1;
+    // Without one of the two intact copies, the other must win the election.
+    for (const replica of testCluster.replicas) if (replica !== at.other) replica.start();
+    testCluster.clock.run(3_000);
+    const { result } = new TestClient(testCluster).open(at[role].id).do({ type: 'exists', path: '/data', watch: false });
+    expect(result).toMatchObject({ stat: { version: 200 } });
+  });
+});
+
+describe('a ZooKeeper client at a follower that is cut off', () => {
+  function cutOff(timeoutMs: number): Cluster & { client: TestClient } {
+    const at = cluster();
+    const client = new TestClient(at.testCluster);
+    client.caller = { identities: [], protocol: 'zookeeper' };
+    client.open(at.follower.id, timeoutMs);
+    at.testCluster.partition(at.follower.id, at.leader.id);
+    return { ...at, client };
+  }
+
+  test('P13 keeps its connection for 10 s, and gets the response that it waited for', () => {
+    const { testCluster, client } = cutOff(30_000);
+    const id = client.add(create('/late'));
+    client.flush();
+    testCluster.clock.run(10_000);
+    testCluster.heal();
+    expect(client.answerTo(id).code).toBe(0);
+  });
+
+  test.each([
+    ['after 10 s of impairment', 30_000, 11_000],
+    ['in time to keep a short session', 9_000, 5_500],
+  ])('P13 P14 is sent away %s', (_, timeoutMs, keptMs) => {
+    const { testCluster, leader, client } = cutOff(timeoutMs);
+    testCluster.clock.run(keptMs);
+    expect(client.ended).toBeNull();
+    testCluster.clock.run(1_000);
+    expect(client.ended?.code).toBe(ErrorCode.CONNECTIONLOSS);
+    expect(client.attach(leader.id).do(create('/kept')).code).toBe(0);
+  });
 });
 
 test.each<[string, string, (at: Cluster) => void]>([
@@ -143,19 +203,8 @@ test('P13 an isolated leader sends its clients away as soon as an isolated follo
   expect(holder.ended?.code).toBe(ErrorCode.CONNECTIONLOSS);
 });
 
-test('P13 a leader whose write has been pending sends its clients away as soon as it steps down', () => {
-  const { testCluster, leader, follower, other } = cluster();
-  const writer = writerAt(testCluster, leader);
-  testCluster.hold('append');
-  write(writer);
-  testCluster.clock.run(1_500);
-  for (const { id } of [follower, other]) testCluster.partition(leader.id, id);
-  testCluster.clock.run(700);
-  expect(writer.ended?.code).toBe(ErrorCode.CONNECTIONLOSS);
-});
-
 test.each<[string, 'leader' | 'follower', (at: Cluster) => void]>([
-  ['whose disk hangs', 'follower', ({ follower }) => (follower.syncMs = 3_600_000)],
+  ['whose appends are lost', 'follower', (at) => at.testCluster.cutChannel(at.leader.id, at.follower.id, 'append')],
   ['that is partitioned from the leader', 'follower', (at) => at.testCluster.partition(at.follower.id, at.leader.id)],
   [
     'that was an isolated leader',
@@ -192,12 +241,9 @@ describe('P13 no read is over 2 s stale while a slow link delivers old appends',
 
   test.each([
     [100, 1_400],
+    [600, 1_400],
     [600, 3_000],
   ])('every %i ms, and heartbeats are lost for %i ms', expectNoStaleRead);
-
-  // Known failure: the follower forgets its leader between two appends, and finding it again counts as a heartbeat. The heartbeats return
-  // before the follower is cut off, so its lag counts only from then. Reads are up to 2.45 s stale.
-  test.failing('every 600 ms, and heartbeats are lost for 1400 ms', () => expectNoStaleRead(600, 1_400));
 });
 
 test('P13 no read is over 2 s stale at a partitioned leader that keeps pausing', () => {
@@ -206,7 +252,6 @@ test('P13 no read is over 2 s stale at a partitioned leader that keeps pausing',
   for (const { id } of [follower, other]) testCluster.partition(leader.id, id);
   expect(writer.do(create('/lock')).code).toBe(0);
   const writtenMs = testCluster.clock.nowMs;
-  // Each pause is shorter than the silence after which a follower verifies its state.
   for (let pause = 0; pause < 5; pause += 1) {
     leader.pause();
     testCluster.clock.run(840);
@@ -214,27 +259,6 @@ test('P13 no read is over 2 s stale at a partitioned leader that keeps pausing',
     if (testCluster.clock.nowMs - writtenMs > 2_000) expect(unaryRead(testCluster, leader)).not.toBe(ErrorCode.NONODE);
     testCluster.clock.run(40);
   }
-});
-
-test.each([
-  ['an event', 1, 10],
-  ['400 KB of events', 40, 10_000],
-])('P13 a replica that was paused holds %s until it has caught up, because a frame restarts the wait of its client', (_, count, bytes) => {
-  const { testCluster, leader, follower, other } = cluster();
-  const [watcher, writer] = [holderAt(testCluster, follower), writerAt(testCluster, other)];
-  testCluster.untilConverged();
-  expect(watcher.do({ type: 'addWatch', path: '/data', mode: 'persistentRecursive' }).code).toBe(0);
-  follower.pause();
-  for (let n = 0; n < count; n += 1) writer.do(create(`/data/${String(n).padStart(bytes, '0')}`));
-  testCluster.clock.run(1_200);
-  testCluster.hold('control', follower.id, leader.id);
-  follower.resume();
-  testCluster.clock.run(100);
-  expect(follower.engine?.status().appliedIndex).toBe(leader.engine?.status().appliedIndex);
-  expect(watcher.events.length).toBe(0);
-  testCluster.release();
-  testCluster.clock.run(100);
-  expect([watcher.events.length, watcher.ended]).toEqual([count, null]);
 });
 
 test('P13 a session does not read from a replica that was paused until it has caught up', () => {
@@ -251,7 +275,7 @@ test('P13 a session does not read from a replica that was paused until it has ca
 
 test.each([
   ['keeps its clients after one pause', 'follower', [2_500], true],
-  ['sends its clients away after repeated pauses', 'follower', [800, 800], false],
+  ['keeps its clients if it catches up between pauses', 'follower', [800, 800], true],
   ['keeps its clients if all replicas pause repeatedly', 'all', [800, 800, 800, 800], true],
 ] as const)('P13 a follower %s', (_, who, pausesMs, staysConnected) => {
   const { testCluster, follower } = cluster();
@@ -267,26 +291,6 @@ test.each([
   expect([holder.ended === null, follower.engine?.isReady]).toEqual([staysConnected, true]);
 });
 
-test.each([
-  [1_000, 1_700],
-  [5_000, 6_000],
-])('P13 with a lag limit of %i ms, a follower whose disk hangs counts its pauses, and evicts within %i ms', (lagMsMax, limitMs) => {
-  const { testCluster, follower, other } = cluster();
-  follower.crash();
-  follower.overrides = { lagMsMax };
-  follower.start();
-  testCluster.untilReady();
-  const [holder, writer] = [holderAt(testCluster, follower), writerAt(testCluster, other)];
-  follower.syncMs = 3_600_000;
-  for (let elapsedMs = 0; elapsedMs < limitMs; elapsedMs += 100) {
-    if (elapsedMs % 2_200 === 0) follower.pause();
-    if (elapsedMs % 2_200 === 1_200) follower.resume();
-    write(writer);
-    testCluster.clock.run(100);
-  }
-  expect(holder.ended?.code).toBe(ErrorCode.CONNECTIONLOSS);
-});
-
 test('an observer with a raised --lag-max-ms keeps its clients', () => {
   const { testCluster, follower, other } = cluster();
   follower.kill();
@@ -295,7 +299,7 @@ test('an observer with a raised --lag-max-ms keeps its clients', () => {
   testCluster.untilReady();
   const holder = holderAt(testCluster, follower);
   const writer = writerAt(testCluster, other);
-  follower.syncMs = 2_000;
+  testCluster.hold('append', testCluster.leader?.id, follower.id);
   runWith(testCluster, 8_000, () => {
     write(writer);
     holder.ping();
@@ -475,13 +479,12 @@ describe('a leader that was replaced because of its slow links', () => {
     return { ...at, holder, writer };
   }
 
-  test('P13 sends its clients away within half a second, accepts none while they are moving, and recovers', () => {
-    const { testCluster, leader, other, holder } = replacedLeader();
-    testCluster.clock.run(500);
+  test('P13 sends its clients away if it falls behind, and recovers', () => {
+    const { testCluster, leader, other, holder, writer } = replacedLeader();
+    runWith(testCluster, 1_800, () => write(writer, 25_000));
     expect(holder.ended?.code).toBe(ErrorCode.CONNECTIONLOSS);
-    runWith(testCluster, 1_000, () => expect(leader.engine?.isReady).toBe(false));
     expect(holder.attach(other.id).do(EXISTS).code).toBe(0);
-    testCluster.clock.run(4_000);
+    testCluster.clock.run(8_000);
     expect(leader.engine?.isReady).toBe(true);
   });
 

@@ -24,11 +24,11 @@ export class WritePath {
 
   /** Passes a group of entries to the leader, which may be this replica. If that fails, the forwarder resends the group later. */
   send(group: Uint8Array): void {
-    const { busy, lag, leader, raft, replica, transport } = this.context;
+    const { busy, health, leader, raft, replica, transport } = this.context;
     busy.onStep(group.length);
     if (leader.id === replica) this.accept(group);
     else if (leader.id !== null) {
-      lag.onForwarded();
+      health.onForwarded();
       transport.send(leader.id, 'append', encodeAppend({ type: 'forward', term: raft.term, group }));
     }
   }

@@ -36,12 +36,17 @@ export class ReportSender {
     return members;
   }
 
+  /** Leader only: the index that covers every write that a replica may have acknowledged. */
+  get acknowledgedIndex(): number {
+    return Math.max(this.context.raft.possibleCommitIndex, this.context.progress.peerCommitIndex);
+  }
+
   /** Leader only: confirms the sessions of a report, except `refusedSessionIds`. */
   reply(to: ReplicaId, round: number, refusedSessionIds: readonly number[]): void {
     const { pressure, raft, transport, values } = this.context;
     const { flags, shortReplicas } = pressure.decide();
     const reply = { term: raft.term, round, refusedSessionIds, valuesWanted: values.isActive, shortage: flags, shortReplicas };
-    transport.send(to, 'control', encodeControl({ type: 'sessionReportReply', ...reply }));
+    transport.send(to, 'control', encodeControl({ type: 'sessionReportReply', ...reply, index: this.acknowledgedIndex }));
   }
 
   /** Announces that a watch needs znode values. A follower notifies the leader, and the leader notifies all voters. */

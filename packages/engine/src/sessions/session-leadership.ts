@@ -24,7 +24,6 @@ export class SessionLeadership {
   private silence: SilenceReporter | null = null;
   /** All reports that were sent to this leader before this time have been read, as far as it can tell. */
   private readUpToMs: number;
-  private waitingReplies = 0;
   private hasEnded = false;
 
   constructor(
@@ -68,23 +67,23 @@ export class SessionLeadership {
    * confirmation to its report, so `reply` waits until a quorum has answered a heartbeat round that began after the report arrived. Any
    * later leader is then elected after that date, and cannot expire the session sooner than one timeout after it.
    */
-  takeReport(from: ReplicaId, sessionIds: readonly number[], reply: (refusedIds: readonly number[]) => void): void {
+  takeReport(
+    from: ReplicaId,
+    { sessionIds }: { readonly sessionIds: readonly number[] },
+    reply: (refusedIds: readonly number[]) => void,
+  ): void {
     const silence = this.beginIfUpToDate();
     if (silence === null) return;
     const nowMs = this.context.runningClock.nowMs();
     this.expiry.onReport(from, nowMs);
     const refusedIds = sessionIds.filter((id) => !this.expiry.touch(id, from, nowMs) || !silence.onActive(id));
-    // A reply that confirms nothing needs no quorum, but must not overtake an earlier reply.
-    if (refusedIds.length === sessionIds.length && this.waitingReplies === 0) reply(refusedIds);
-    else this.afterQuorumRound(() => reply(refusedIds));
+    this.afterQuorumRound(() => reply(refusedIds));
   }
 
   private afterQuorumRound(callback: () => void): void {
-    this.waitingReplies += 1;
     this.context.barrier.linearizable({
       needsNoState: true,
       onBarrier: () => {
-        this.waitingReplies -= 1;
         if (!this.hasEnded) callback();
       },
       isGone: () => this.hasEnded,

@@ -2,7 +2,13 @@ import { fakeContext } from '../testing/fake-context';
 import { SessionReports } from './session-reports';
 
 function reportsWith(timeoutMs: number, exists: (id: number) => boolean = () => true): SessionReports {
-  return new SessionReports(fakeContext({ nonce: 1, tree: { session: (id: number) => (exists(id) ? { timeoutMs } : undefined) } }));
+  return new SessionReports(
+    fakeContext({
+      nonce: 1,
+      lease: { onConfirmed: () => undefined },
+      tree: { session: (id: number) => (exists(id) ? { timeoutMs } : undefined) },
+    }),
+  );
 }
 
 test('a session confirmation is timestamped with the time at which the report was sent', () => {
@@ -10,7 +16,7 @@ test('a session confirmation is timestamped with the time at which the report wa
   reports.recordActivity(7);
   const report = reports.take(100);
   expect(report.sessionIds).toEqual([7]);
-  reports.onConfirmed(report.round, []);
+  reports.onConfirmed(report.round, [], 0);
   expect(reports.confirmedAt(7)).toBe(100);
 });
 
@@ -20,7 +26,7 @@ test('the sessions of a lost report are reported again', () => {
   reports.take(100);
   const second = reports.take(200);
   expect(second.sessionIds).toEqual([]);
-  reports.onConfirmed(second.round, []);
+  reports.onConfirmed(second.round, [], 0);
   expect(reports.confirmedAt(7)).toBeUndefined();
   expect(reports.take(300).sessionIds).toEqual([7]);
 });
@@ -38,7 +44,7 @@ test('a waiter is called when its session is confirmed or ends', () => {
   const called: string[] = [];
   reports.recordActivity(7);
   reports.whenConfirmed(7, () => called.push('confirmed'));
-  reports.onConfirmed(reports.take(100).round, []);
+  reports.onConfirmed(reports.take(100).round, [], 0);
   reports.whenConfirmed(8, () => called.push('ended'));
   reports.forget(8);
   expect(called).toEqual(['confirmed', 'ended']);
@@ -51,7 +57,7 @@ test('a confirmation for an ended session leaves no state behind', () => {
   const report = reports.take(100);
   sessions.delete(7);
   reports.forget(7);
-  reports.onConfirmed(report.round, []);
+  reports.onConfirmed(report.round, [], 0);
   expect(reports.confirmedAt(7)).toBeUndefined();
 });
 
@@ -62,11 +68,11 @@ test('S34 a session that the leader refuses to confirm keeps its old confirmatio
     reports.recordActivity(id);
     reports.whenConfirmed(id, () => called.push(id));
   }
-  reports.onConfirmed(reports.take(100).round, [8]);
+  reports.onConfirmed(reports.take(100).round, [8], 0);
   expect([reports.confirmedAt(7), reports.confirmedAt(8), called]).toEqual([100, undefined, [7]]);
   const again = reports.take(200);
   expect(again.sessionIds).toEqual([8]);
-  reports.onConfirmed(again.round, []);
+  reports.onConfirmed(again.round, [], 0);
   expect([reports.confirmedAt(8), called]).toEqual([200, [7, 8]]);
 });
 
@@ -94,10 +100,10 @@ test('waiters share one early report, and a refusal does not repeat it', () => {
   const first = reports.take(100);
   for (const id of [8, 9]) awaitActive(id);
   expect(reports.isDue).toBe(false);
-  reports.onConfirmed(first.round, []);
+  reports.onConfirmed(first.round, [], 0);
   expect(reports.isDue).toBe(true);
   const second = reports.take(101);
-  reports.onConfirmed(second.round, [9]);
+  reports.onConfirmed(second.round, [9], 0);
   expect([second.sessionIds, reports.isDue]).toEqual([[8, 9], false]);
 });
 
@@ -109,7 +115,7 @@ test('a waiter causes an early report only once it is urgent, and is called once
   expect(reports.isDue).toBe(false);
   reports.whenConfirmed(7, done, true);
   expect(reports.isDue).toBe(true);
-  reports.onConfirmed(reports.take(100).round, []);
+  reports.onConfirmed(reports.take(100).round, [], 0);
   expect(done).toHaveBeenCalledTimes(1);
   reports.recordActivity(7);
   expect(reports.isDue).toBe(false);

@@ -134,9 +134,9 @@ export class SessionReports {
 
   /**
    * Handles the leader's reply to a report. `refusedIds` are sessions that the leader cannot confirm yet, has ended or is expiring. They are
-   * reported again for as long as they exist in this replica's state.
+   * reported again for as long as they exist in this replica's state. The lease is renewed once `index` is applied.
    */
-  onConfirmed(round: number, refusedIds: readonly number[]): void {
+  onConfirmed(round: number, refusedIds: readonly number[], index: number): void {
     const refused = new Set(refusedIds);
     while (this.unanswered.length > 0) {
       const report = this.unanswered[0];
@@ -146,6 +146,7 @@ export class SessionReports {
         this.requeue(report);
         continue;
       }
+      this.context.lease.onConfirmed(report.sentAtMs, index);
       for (const session of report.sessions) {
         if (refused.has(session.id)) this.reportAgain(session);
         else {

@@ -3,7 +3,7 @@ import { REQUEST_MEMORY_FULL, TOO_MANY_CALLS } from '../admission/admission';
 import type { Context } from '../context';
 import { rateLimitMessage } from '../fairness/fair-scheduler';
 import type { IdentityShare, ShareWaiter } from '../fairness/identity-share';
-import { RETRY_AFTER_MS } from '../reads/freshness';
+import { RETRY_AFTER_MS } from '../reads/lease';
 
 export interface DelayedCall {
   readonly share: IdentityShare;

@@ -1,5 +1,5 @@
 import type { Outcome } from '@grove/tree';
-import { ErrorCode } from '@grove/wire';
+import { EntryKind, ErrorCode } from '@grove/wire';
 import type { SessionResult } from '../api';
 import type { Context } from '../context';
 import type { EntryOwner } from '../log/forwarder';
@@ -35,6 +35,8 @@ interface Pending {
    * Resubmits the call if its outcome is unknown. Null if the call has no request ID, because only calls with a request ID are idempotent.
    */
   readonly retry: (() => void) | null;
+  /** False for a write that would take effect twice if its caller repeated it. */
+  readonly isRepeatable: boolean;
 }
 
 /** Placeholder callback that marks a pending call as a read. A read changes nothing, so it can be retried on another replica. */
@@ -54,7 +56,7 @@ export class PendingCalls implements EntryOwner {
   constructor(private readonly context: Context) {}
 
   submit(submission: Submission, applied: Applied, failed: Fail, deadlineMs?: number, retry: (() => void) | null = null): void {
-    const id = this.add(applied, failed, deadlineMs, retry);
+    const id = this.add(applied, failed, deadlineMs, retry, retry !== null || submission.kind !== EntryKind.command);
     const { kind, sessionId, operation, requestId = NO_BYTES, firstUncheckedZxid = 0, caller = NO_IDENTITIES } = submission;
     const entry = {
       kind,
@@ -92,10 +94,16 @@ export class PendingCalls implements EntryOwner {
     else call.failed(ErrorCode.OUTCOMEUNKNOWN, 'the replica installed a snapshot; the write may or may not have been applied');
   }
 
-  add(applied: Applied, failed: Fail, deadlineMs = this.context.nowMs() + CALL_TIMEOUT_MS, retry: (() => void) | null = null): number {
+  add(
+    applied: Applied,
+    failed: Fail,
+    deadlineMs = this.context.nowMs() + CALL_TIMEOUT_MS,
+    retry: (() => void) | null = null,
+    isRepeatable = true,
+  ): number {
     const id = this.nextId;
     this.nextId += 1;
-    this.pending.set(id, { call: { deadlineMs, applied, failed, retry } });
+    this.pending.set(id, { call: { deadlineMs, applied, failed, retry, isRepeatable } });
     return id;
   }
 
@@ -123,11 +131,12 @@ export class PendingCalls implements EntryOwner {
     }
   }
 
-  failAll(reason: string): void {
-    for (const id of [...this.pending.keys()]) {
-      const call = this.settle(id);
-      if (call?.applied === NOT_LOGGED) call.failed(ErrorCode.CONNECTIONLOSS, reason);
-      else call?.failed(ErrorCode.OUTCOMEUNKNOWN, `${reason}; the write may still be applied`);
+  fail(reason: string, which: 'all' | 'repeatable'): void {
+    for (const [id, { call }] of [...this.pending]) {
+      if (call === null || (which === 'repeatable' && !call.isRepeatable)) continue;
+      this.settle(id);
+      if (call.applied === NOT_LOGGED) call.failed(ErrorCode.CONNECTIONLOSS, reason);
+      else call.failed(ErrorCode.OUTCOMEUNKNOWN, `${reason}; the write may still be applied`);
     }
   }
 }

@@ -56,7 +56,7 @@ function setUp(sessions: { sessionSecretMatches?: () => boolean; session?: () =>
     forwarder,
     barrier: { linearizable: () => undefined },
     pressure: { refused: 0, reason: '' },
-    freshness: { allowsLocalReads: () => isFresh, isQuorumDown: () => false },
+    lease: { allowsLocalReads: () => isFresh, isQuorumDown: () => false },
     callers: new CallerIdentities(defaultEngineOptions),
     requestMemory: new RequestMemory(defaultEngineOptions.maxBacklogBytes),
   });

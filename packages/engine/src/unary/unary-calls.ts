@@ -8,7 +8,7 @@ import type { Context } from '../context';
 import { withSessionIdentities } from '../fairness/identity-name';
 import { slotsOf } from '../fairness/identity-share';
 import type { IdentityShare } from '../fairness/identity-share';
-import { FRESH_WAIT_MS, NOT_FRESH, RETRY_AFTER_MS } from '../reads/freshness';
+import { FRESH_WAIT_MS, NOT_FRESH, RETRY_AFTER_MS } from '../reads/lease';
 import { readWork } from '../reads/read-budget';
 import { emptyAnswer } from '../responses/empty-answer';
 import { explained, failedAnswer } from '../responses/failed-answer';
@@ -284,9 +284,9 @@ export class UnaryCalls {
     const { linearizable, minZxid, allowReadOnly = false } = consistency;
     if (!linearizable && minZxid <= this.context.tree.appliedZxid) {
       const mayBeBehind = consistency.sessionId === 0 || minZxid > 0;
-      const isNow = this.context.freshness.allowsLocalReads()
+      const isNow = this.context.lease.allowsLocalReads()
         ? mayBeBehind
-        : allowReadOnly || (mayBeBehind && this.context.freshness.isQuorumDown());
+        : allowReadOnly || (mayBeBehind && this.context.lease.isQuorumDown());
       if (isNow) callback();
       else this.whenCaughtUp({ allowReadOnly, mayBeBehind }, fail, callback);
       return;
@@ -350,7 +350,7 @@ export class UnaryCalls {
   sweep(nowMs: number): void {
     this.idempotent.poll(nowMs);
     this.delayed.sweep(nowMs);
-    const isQuorumDown = this.catchingUp.size > 0 && this.context.freshness.isQuorumDown();
+    const isQuorumDown = this.catchingUp.size > 0 && this.context.lease.isQuorumDown();
     for (const [id, read] of this.catchingUp) {
       const isAllowed = read.allowReadOnly || (isQuorumDown && read.mayBeBehind);
       if (read.deadlineMs > nowMs && !isQuorumDown) break;
@@ -363,12 +363,19 @@ export class UnaryCalls {
   }
 
   /** Fails all pending calls when the replica stops serving. */
-  failAll(reason = 'this replica has stopped serving: call another replica'): void {
+  failAll(): void {
+    const reason = 'this replica has stopped serving: call another replica';
+    this.failRepeatable(reason);
+    this.pending.fail(reason, 'all');
+  }
+
+  /** Fails the calls that can be repeated elsewhere. A write without a request ID keeps waiting, because its outcome would be unknown. */
+  failRepeatable(reason: string): void {
     this.delayed.failAll();
     for (const [id, read] of [...this.catchingUp]) {
       if (this.catchingUp.delete(id)) read.failed(ErrorCode.CONNECTIONLOSS, reason);
     }
-    this.pending.failAll(reason);
+    this.pending.fail(reason, 'repeatable');
   }
 }
 

@@ -38,7 +38,7 @@ class Watched {
       callers: new CallerIdentities(defaultEngineOptions),
       watchBudget: { admits: () => true },
       fairness: { rateRefusal: () => null },
-      freshness: { allowsLocalReads: () => this.isFresh },
+      lease: { allowsLocalReads: () => this.isFresh },
       values: { activate: () => undefined },
       commits: { onWatch: () => undefined },
     });

@@ -7,7 +7,7 @@ import type { CallerResult } from '../authentication/caller';
 import type { Context } from '../context';
 import { identityName, withSessionIdentities } from '../fairness/identity-name';
 import type { MissedWatch } from '../ports';
-import { FRESH_WAIT_MS, NOT_FRESH, RETRY_AFTER_MS } from '../reads/freshness';
+import { FRESH_WAIT_MS, NOT_FRESH, RETRY_AFTER_MS } from '../reads/lease';
 import { replay } from './change-events';
 import type { Emit } from './change-events';
 import { DiskReplay, eventsField, isInMemory, isOnDisk, isOnOwnDisk } from './disk-replay';
@@ -170,7 +170,7 @@ export class WatchStreams {
       if (
         requiredZxid <= this.context.tree.appliedZxid &&
         knowsSession &&
-        (this.context.freshness.allowsLocalReads() ? isSeen : allowReadOnly)
+        (this.context.lease.allowsLocalReads() ? isSeen : allowReadOnly)
       ) {
         this.start(stream, nowMs);
       } else {
@@ -309,7 +309,7 @@ export class WatchStreams {
     if (this.backlog.bytes > 0) this.backlog.recount(nowMs);
     if (this.streams.size === 0) return;
     const { tree } = this.context;
-    const isFresh = this.context.freshness.allowsLocalReads();
+    const isFresh = this.context.lease.allowsLocalReads();
     if (isFresh && nowMs < this.idleUntilMs && tree.appliedZxid === this.idleZxid) return;
     const history = tree.history;
     const cache = new Map<number, SharedEvents>();

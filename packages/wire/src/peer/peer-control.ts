@@ -139,6 +139,7 @@ export function encodeControl(message: ControlMessage): Uint8Array {
       writer.booleanField(4, message.valuesWanted);
       writer.integerField(5, message.shortage);
       writePackedIntegers(writer, 6, message.shortReplicas);
+      writer.integerField(7, message.index ?? 0);
       break;
     case 'probe':
       messageCodec.write(writer, 'peer.Probe', message);
@@ -247,15 +248,26 @@ function readSessionReportReply(reader: ByteReader): MessageOf<ControlMessage, '
   const refusedSessionIds: number[] = [];
   let valuesWanted = false;
   let shortage = 0;
+  let index = 0;
   const shortReplicas: number[] = [];
   while (reader.next()) {
     if (reader.key === ((1 << 3) | 0)) term = reader.unsigned();
     else if (reader.key === ((2 << 3) | 0)) round = reader.unsigned();
     else if (reader.key === 4 << 3) valuesWanted = reader.boolean();
     else if (reader.key === 5 << 3) shortage = reader.int32();
+    else if (reader.key === 7 << 3) index = reader.unsigned();
     else if (!readRepeatedInteger(reader, 3, refusedSessionIds) && !readRepeatedInteger(reader, 6, shortReplicas)) reader.skip();
   }
-  return { type: 'sessionReportReply', term, round, refusedSessionIds, valuesWanted, shortage, shortReplicas };
+  return {
+    type: 'sessionReportReply',
+    term,
+    round,
+    refusedSessionIds,
+    valuesWanted,
+    shortage,
+    shortReplicas,
+    ...(index !== 0 && { index }),
+  };
 }
 
 function readProbe(reader: ByteReader): ControlMessage | null {
