@@ -7,7 +7,14 @@ import { PRODUCTION_LIMITS, type FixedLimits } from './fixed-limits';
 import { defaultTimeouts, type Timeouts } from './settings';
 
 /** The planted faults that only the timeliness scenario detects. */
-export const PLANTED_IN_TIMELINESS = ['bad-disk-tolerated', 'commit-index-capped', 'pong-behind-events', 'cut-off-replica-kept'] as const;
+export const PLANTED_IN_TIMELINESS = [
+  'apply-waits-for-disk',
+  'lease-ignores-applied',
+  'lease-dated-on-arrival',
+  'zookeeper-client-evicted',
+  'pong-behind-events',
+  'cut-off-replica-kept',
+] as const;
 
 /** Deliberate bugs, used to verify that the simulation detects them. */
 export const PLANTED_FAULTS = [
@@ -42,6 +49,7 @@ export const PLANTED_FAULTS = [
   'own-clock-trusted',
   'history-not-synced',
   'purge-keeps-snapshots',
+  'uncommitted-block-applied',
   'unsynced-block-announced',
   'read-index-below-announced',
   'early-commit-without-quorum',

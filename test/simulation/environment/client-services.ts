@@ -9,6 +9,10 @@ export function sessionService(address: string): ClientService {
   return (engine, sink) => engine.openStream(sink, { identities: [address] });
 }
 
+/** Serves a session as the ZooKeeper front end opens it. */
+export const zookeeperService: ClientService = (engine, sink) =>
+  engine.openStream(sink, { identities: ['ip:10.0.4.3'], protocol: 'zookeeper' });
+
 /** Serves one KeepAlive call per frame. A failed call ends the connection. */
 export const keepAliveService: ClientService = (engine, sink) => ({
   receive: (frame) => {

@@ -98,6 +98,7 @@ export class SimulatedNetwork {
   private readonly blackHoled = new Map<string, number>();
   /** The directions with limited bandwidth. Several directions can share one bottleneck. */
   private readonly bottlenecks = new Map<string, Bottleneck>();
+  private readonly addedDelays = new Map<string, (nowMs: number) => number>();
   /** For each process and peer, the bytes received on the append and snapshot channels. */
   private readonly receivedBytes = new WeakMap<NetworkProcess, number[]>();
   /** For each process and peer, the time at which the lookup of the peer's name completes. */
@@ -204,6 +205,11 @@ export class SimulatedNetwork {
       if (isAffected && connection.from.isOnSeparateMachine !== true)
         connection.lastArrivalMs = Math.max(connection.lastArrivalMs, untilMs);
     }
+  }
+
+  /** Delays every message from `from` to `to` by what `delayAt` returns for the time at which it is sent. Nothing is lost. */
+  addDelay(from: number, to: number, delayAt: (nowMs: number) => number): void {
+    this.addedDelays.set(`${from}>${to}`, delayAt);
   }
 
   /** Routes the traffic from `from` to `to` through a bottleneck, unless an earlier limit is still in effect. */
@@ -458,7 +464,9 @@ export class SimulatedNetwork {
   private deliverLater(connection: Connection, message: MessageInFlight): void {
     const { peer } = connection;
     const lateMs = this.random.chance(this.plan.lateChance) ? this.random.next() * this.plan.lateMs : 0;
-    connection.lastArrivalMs = Math.max(connection.lastArrivalMs, this.queue.nowMs + this.delayMs() + lateMs);
+    const addedMs =
+      this.addedDelays.size === 0 ? 0 : (this.addedDelays.get(`${connection.from.id}>${connection.to}`)?.(this.queue.nowMs) ?? 0);
+    connection.lastArrivalMs = Math.max(connection.lastArrivalMs, this.queue.nowMs + this.delayMs() + lateMs + addedMs);
     const { inFlight } = connection;
     message.event = this.queue.at(connection.lastArrivalMs, peer, Phase.io, () => {
       inFlight.shift();

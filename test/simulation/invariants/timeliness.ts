@@ -6,6 +6,13 @@ import type { Report } from '../violation';
 
 /** P13 with the default settings: a client is served by an up-to-date replica again within this time. */
 export const SERVED_WITHIN_MS = 3_000;
+/** The same after overlapping faults. */
+export const SERVED_AFTER_OVERLAP_MS = 5_000;
+/** A ZooKeeper client keeps its connection through a fault of this length. After a longer one, it waits this much more than others. */
+export const ZOOKEEPER_PATIENCE_MS = 10_000;
+/** While one disk hangs for up to `HIDDEN_HANG_MS`, every client is served within `SERVED_DURING_HANG_MS`. */
+export const HIDDEN_HANG_MS = 8_000;
+export const SERVED_DURING_HANG_MS = 300;
 /** P13 with the default settings: no read is staler than this, unless it allows stale reads. */
 export const STALENESS_MS_MAX = defaultEngineOptions.lagMsMax + 2 * defaultEngineOptions.electionTimeoutMsMax;
 

@@ -40,6 +40,18 @@ export function announceUnsynced(): void {
   });
 }
 
+/** Deliberate bug: the leader counts its own copy before its sync, and so applies a block that no quorum has stored. */
+export function countUnsyncedCopy(): void {
+  const commit = raftModuleExporting('commit.js', 'advanceCommit');
+  const advance = commit.advanceCommit as (core: Core) => void;
+  commit.advanceCommit = (core: Core): void => {
+    const { durableIndex } = core.persists;
+    core.persists.durableIndex = core.log.lastIndex;
+    advance(core);
+    core.persists.durableIndex = durableIndex;
+  };
+}
+
 /** Deliberate bug: a read index covers only the leader's commit index. */
 export function readBelowAnnounced(): void {
   wrapAnnounce((announce) => (core, leading) => {

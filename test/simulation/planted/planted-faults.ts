@@ -23,6 +23,7 @@ import {
   commitEarlyWhileDamaged,
   commitEarlyWithAnyone,
   commitLate,
+  countUnsyncedCopy,
   readBelowAnnounced,
 } from './planted-early-commit-faults';
 import {
@@ -42,7 +43,14 @@ import {
   skipSnapshotConfirmation,
   skipSnapshotVerification,
 } from './planted-divergence-faults';
-import { capCommitIndex, keepCutOffReplicas, tolerateBadDisks, waitForPongs } from './planted-timeliness-faults';
+import {
+  applyAfterSync,
+  dateLeaseOnArrival,
+  evictZooKeeperClients,
+  keepCutOffReplicas,
+  renewWithoutApplying,
+  waitForPongs,
+} from './planted-timeliness-faults';
 import { wrapJournalEarly, ignoreJournal } from './planted-journal-faults';
 import { changeMembersEarly, forgetJointMajority, raftModuleExporting } from './planted-membership-faults';
 import {
@@ -97,6 +105,7 @@ const PLANTS: Readonly<Partial<Record<PlantedFault, () => void>>> = {
   'journal-not-replayed': ignoreJournal,
   'journal-begins-again-early': wrapJournalEarly,
   'own-clock-trusted': trustOwnClock,
+  'uncommitted-block-applied': countUnsyncedCopy,
   'unsynced-block-announced': announceUnsynced,
   'read-index-below-announced': () => {
     commitLate();
@@ -119,8 +128,10 @@ const PLANTS: Readonly<Partial<Record<PlantedFault, () => void>>> = {
   'snapshot-not-audited': skipSnapshotAudit,
   'copy-is-a-witness': countCopiesAsWitnesses,
   'outvoted-data-deleted': keepNoOutvotedData,
-  'bad-disk-tolerated': tolerateBadDisks,
-  'commit-index-capped': capCommitIndex,
+  'apply-waits-for-disk': applyAfterSync,
+  'lease-ignores-applied': renewWithoutApplying,
+  'lease-dated-on-arrival': dateLeaseOnArrival,
+  'zookeeper-client-evicted': evictZooKeeperClients,
   'pong-behind-events': waitForPongs,
   'cut-off-replica-kept': keepCutOffReplicas,
 };

@@ -1,49 +1,49 @@
 import { PingTracker } from '@grove/client/dist/session/ping-tracker';
-import { ProgressExchange } from '@grove/engine/dist/consensus/progress-exchange';
+import { HostedSessions } from '@grove/engine/dist/connections/hosted-sessions';
+import type { Context } from '@grove/engine/dist/context';
+import { Lease } from '@grove/engine/dist/reads/lease';
 import { ClientEviction } from '@grove/engine/dist/replica/client-eviction';
-import { ReplicaLag } from '@grove/engine/dist/reads/replica-lag';
+import { raftModuleExporting } from './planted-membership-faults';
 
 /** This file patches in deliberate bugs that strand the clients of a slow replica or link (P13 and P14). */
 
-/** The private members of `ClientEviction` that the lag check uses. */
-interface LagCheck {
-  readonly context: { readonly raft: { readonly diskWaitingMs: number } };
-  measureLag(nowMs: number): void;
+const contextOf = (component: object): Context => (component as { context: Context }).context;
+
+/** Deliberate bug: a replica applies only the blocks that are on its own disk. */
+export function applyAfterSync(): void {
+  const { prototype } = raftModuleExporting('core.js', 'Core').Core as { prototype: object };
+  Object.defineProperty(prototype, 'isFarAheadOfDisk', { value: true });
 }
 
-const HUNG_DISK_MS = 10_000;
-
-/** Deliberate bug: a replica that waits for its disk keeps serving its clients, until one write has taken 10 s. */
-export function tolerateBadDisks(): void {
-  const eviction = ClientEviction.prototype as unknown as LagCheck;
-  const { measureLag } = eviction;
-  const { evaluate } = ReplicaLag.prototype;
-  let isTolerated = false;
-  eviction.measureLag = function (nowMs): void {
-    const { diskWaitingMs } = this.context.raft;
-    isTolerated = diskWaitingMs > 0 && diskWaitingMs < HUNG_DISK_MS;
-    measureLag.call(this, nowMs);
-  };
-  ReplicaLag.prototype.evaluate = function (...args): void {
-    evaluate.apply(this, args);
-    if (isTolerated) this.isStale = this.isBehind = false;
+/** Deliberate bug: a confirmation renews the lease although its commit index is not applied. */
+export function renewWithoutApplying(): void {
+  const { onConfirmed } = Lease.prototype;
+  Lease.prototype.onConfirmed = function (sentAtMs): void {
+    onConfirmed.call(this, sentAtMs, 0);
   };
 }
 
-/** Deliberate bug: heartbeats carry only the commit index that the follower has reached, so it cannot tell that it lags. */
-export function capCommitIndex(): void {
-  const { forHeartbeat } = ProgressExchange.prototype;
-  ProgressExchange.prototype.forHeartbeat = function (...args) {
-    return { ...forHeartbeat.apply(this, args), commitIndex: 0 };
+/** Deliberate bug: the lease dates from the arrival of a confirmation, which hides a steady delay. */
+export function dateLeaseOnArrival(): void {
+  const { onConfirmed } = Lease.prototype;
+  Lease.prototype.onConfirmed = function (_sentAtMs, index): void {
+    onConfirmed.call(this, contextOf(this).nowMs(), index);
+  };
+}
+
+/** Deliberate bug: ZooKeeper's clients are sent away as soon as native ones. */
+export function evictZooKeeperClients(): void {
+  const { endHosted } = HostedSessions.prototype;
+  HostedSessions.prototype.endHosted = function (message): void {
+    endHosted.call(this, message, false);
   };
 }
 
 /** Deliberate bug: neither a follower that cannot reach the leader nor its clients notice that. */
 export function keepCutOffReplicas(): void {
-  const { evaluate } = ReplicaLag.prototype;
-  ReplicaLag.prototype.evaluate = function (...args): void {
-    evaluate.apply(this, args);
-    this.isCutOff = false;
+  const { check } = ClientEviction.prototype;
+  ClientEviction.prototype.check = function (nowMs): void {
+    if (!contextOf(this).lease.isCutOff(nowMs)) check.call(this, nowMs);
   };
   const { isCutOff } = PingTracker.prototype;
   PingTracker.prototype.isCutOff = function (...args): boolean {

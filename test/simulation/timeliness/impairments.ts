@@ -43,6 +43,16 @@ export const IMPAIR: Readonly<Record<Impairment, (context: ImpairmentContext) =>
     const links = drawLinks(context);
     return `${limit(context, links)}, ${overload(context)}`;
   },
+  growingDelay: (context) => {
+    const { cluster, queue, random, untilMs } = context;
+    const links = drawLinks(context);
+    // Heartbeats then keep arriving within the election timeout.
+    const growth = random.between(0.1, 1);
+    const [startMs, delayMsMax] = [queue.nowMs, random.between(300, 5_000)];
+    const delayAt = (nowMs: number): number => Math.max(0, Math.min(growth * (nowMs - startMs), delayMsMax, untilMs - nowMs));
+    for (const [from, to] of links) cluster.network.addDelay(from, to, delayAt);
+    return `${describe(links)} by ${Math.round(1_000 * growth)} ms per second, up to ${Math.round(delayMsMax)} ms`;
+  },
   lostConnection: ({ impaired, leader, healthy, random, cluster, plan }) => {
     const channel = random.pick(CHANNELS.filter((each) => each !== 'snapshot'));
     const links = impaired.map((replica): Link => {
@@ -96,7 +106,7 @@ export const IMPAIR: Readonly<Record<Impairment, (context: ImpairmentContext) =>
     const { random, workload, plan, queue } = context;
     const writeBytes = random.pick([50_000, 300_000, defaultEngineOptions.maxDataBytes]);
     const writes = Math.max(1, Math.floor((plan.bytesPerMs * plan.durationMs) / writeBytes));
-    const probe = random.pick(workload.probes.filter(({ role }) => role === 'writer'));
+    const probe = random.pick(workload.probes.filter(({ role, client }) => role === 'writer' && !client.isZooKeeper));
     probe.client.routes.uplink = new Bottleneck(queue, plan.bytesPerMs, Infinity);
     allowTransfer(context, probe, withRepeats(plan, writes * writeBytes));
     for (let n = 0; n < writes; n++) workload.write(probe, writeBytes);
@@ -115,9 +125,10 @@ export const IMPAIR: Readonly<Record<Impairment, (context: ImpairmentContext) =>
   },
   allRestart: (context) => restartWithSlowLookups({ ...context, impaired: context.cluster.replicas }),
   allLinksSlow: (context) => `${limit(context, allLinks(context))}, ${overload(context)}`,
+  allLinksDown: (context) => block(context, allLinks(context)),
   largeWrite: (context) => {
     const { workload, random, plan, leader } = context;
-    const probe = random.pick(workload.probes.filter(({ role }) => role === 'writer'));
+    const probe = random.pick(workload.probes.filter(({ role, client }) => role === 'writer' && !client.isZooKeeper));
     const bytes = Math.min(defaultEngineOptions.maxDataBytes, Math.floor(plan.bytesPerMs * plan.durationMs * 0.7));
     // A follower first forwards the write to the leader. All other writes wait behind it.
     for (const each of workload.probes) allowTransfer(context, each, probe.home === leader ? bytes : 2 * bytes);
@@ -139,8 +150,8 @@ function drawMajority({ cluster: { replicas }, random }: ImpairmentContext): Sim
 }
 
 /** An operator who notices a bad disk may move the leadership. */
-function maybeTransferLeadership({ random, queue, cluster, healthy }: ImpairmentContext): string {
-  if (!random.chance(0.4)) return '';
+function maybeTransferLeadership({ plan, random, queue, cluster, healthy }: ImpairmentContext): string {
+  if (!plan.transfersLeadership) return '';
   const afterMs = random.between(0, 2_000);
   queue.after(afterMs, null, Phase.io, () => {
     const process = cluster.leader?.process ?? null;
@@ -209,7 +220,9 @@ function withRepeats({ scope, impairedReplicas }: TimelinessPlan, bytes: number)
 
 /** Lets a client wait for as long as a slow link needs for `bytes`. */
 function allowTransfer({ plan }: ImpairmentContext, { timeliness }: Probe, bytes: number): void {
-  timeliness.expected = { ...timeliness.expected, servedWithinMs: SERVED_WITHIN_MS + (TRANSFER_TIME_FACTOR * bytes) / plan.bytesPerMs };
+  const { expected } = timeliness;
+  const withoutTransferMs = plan.scope === 'all' ? SERVED_WITHIN_MS : expected.servedWithinMs;
+  timeliness.expected = { ...expected, servedWithinMs: withoutTransferMs + (TRANSFER_TIME_FACTOR * bytes) / plan.bytesPerMs };
 }
 
 function describe(links: readonly Link[]): string {

@@ -4,7 +4,7 @@ import type { SeededRandom } from '@grove/test-kit';
 import { encodeOperation, isWrite, type Operation } from '@grove/wire';
 import { ClientLink } from '../environment/client-link';
 import { ClientRoutes } from '../environment/client-routes';
-import { keepAliveService, sessionService, type ClientService } from '../environment/client-services';
+import { keepAliveService, sessionService, zookeeperService, type ClientService } from '../environment/client-services';
 import { internalsOf } from '../environment/engine-internals';
 import { Phase, isSimulatedEvent, type EventOwner, type EventQueue } from '../environment/event-queue';
 import type { SimulatedReplica } from '../environment/simulated-replica';
@@ -16,7 +16,13 @@ export interface ProbeEnvironment {
   readonly delayMsMax: number;
 }
 
-/** A client that runs the client package's session logic with its default options, and starts at a chosen replica. */
+/** The timeout of a ZooKeeper session. With a shorter one, P12 does not leave time for ZooKeeper's limits. */
+const ZOOKEEPER_OPTIONS = { sessionTimeoutMs: 30_000, silenceMsMax: 10_000 };
+
+/**
+ * A client that runs the client package's session logic with its default options, and starts at a chosen replica. In place of a ZooKeeper
+ * client, it makes no KeepAlive calls, and leaves a replica only if that ends the connection or is silent for 10 s.
+ */
 export class ProbeClient implements EventOwner {
   alive = true;
   readonly pausedUntilMs = 0;
@@ -41,9 +47,13 @@ export class ProbeClient implements EventOwner {
     sessionTimeoutMs: number,
     private readonly random: SeededRandom,
     private readonly environment: ProbeEnvironment,
+    readonly isZooKeeper = false,
   ) {
     const endpoints = replicas.map(({ id }) => `r${id}`);
-    this.core = new SessionCore({ ...defaultSessionOptions, endpoints, shuffleEndpoints: false, sessionTimeoutMs }, this.ports());
+    this.core = new SessionCore(
+      { ...defaultSessionOptions, endpoints, shuffleEndpoints: false, sessionTimeoutMs, ...(isZooKeeper && ZOOKEEPER_OPTIONS) },
+      this.ports(),
+    );
     this.core.onState((state) => environment.trace.add(name, `session ${this.core.id} is ${state}`));
     this.core.start();
   }
@@ -99,9 +109,9 @@ export class ProbeClient implements EventOwner {
       transport: {
         connect: (endpoint, events) => {
           this.dials++;
-          return this.connect(endpoint, sessionService('ip:10.0.4.1'), events);
+          return this.connect(endpoint, this.isZooKeeper ? zookeeperService : sessionService('ip:10.0.4.1'), events);
         },
-        connectForKeepAlive: (endpoint, events) => this.connect(endpoint, keepAliveService, events),
+        ...(!this.isZooKeeper && { connectForKeepAlive: (endpoint, events) => this.connect(endpoint, keepAliveService, events) }),
       },
     };
   }

@@ -60,13 +60,13 @@ export class ProbeWorkload {
   }
 
   /** Connects a client to `replicas[0]`. It must be added before the watched znode first changes. */
-  add(role: Role, replicas: readonly SimulatedReplica[], expected: Expectations): Probe {
+  add(role: Role, replicas: readonly SimulatedReplica[], expected: Expectations, isZooKeeper = false): Probe {
     const { plan, queue, trace, report } = this;
     const [home] = replicas;
     if (home === undefined) throw new Error('a client needs a replica');
-    const name = `${role}${this.probes.length + 1}`;
+    const name = `${isZooKeeper ? 'zookeeper-' : ''}${role}${this.probes.length + 1}`;
     const environment = { queue, trace, delayMsMax: plan.network.delayMsMax };
-    const client = new ProbeClient(name, replicas, plan.sessionTimeoutMs, this.random.fork(), environment);
+    const client = new ProbeClient(name, replicas, plan.sessionTimeoutMs, this.random.fork(), environment, isZooKeeper);
     const probe: Probe = {
       role,
       home,

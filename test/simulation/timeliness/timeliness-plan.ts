@@ -8,6 +8,7 @@ const OF_A_MINORITY = [
   'hungDisk',
   'slowDisk',
   'slowPeerLink',
+  'growingDelay',
   'lostConnection',
   'partition',
   'freeze',
@@ -19,7 +20,7 @@ const OF_A_MINORITY = [
 /** Impairments of some clients' own links. P14 applies, and P13 applies to the other clients. */
 const OF_CLIENTS = ['slowDownlink', 'slowUplink'] as const;
 /** Impairments of all replicas alike. No replica is better than another, so clients must stay where they are. */
-const OF_ALL = ['allDisksSlow', 'allDisksStall', 'allFreeze', 'allRestart', 'allLinksSlow', 'largeWrite'] as const;
+const OF_ALL = ['allDisksSlow', 'allDisksStall', 'allFreeze', 'allRestart', 'allLinksSlow', 'allLinksDown', 'largeWrite'] as const;
 
 export const IMPAIRMENTS = [...OF_A_MINORITY, ...OF_CLIENTS, ...OF_ALL] as const;
 export type Impairment = (typeof IMPAIRMENTS)[number];
@@ -36,7 +37,15 @@ const DRAWN: readonly Impairment[] = [
 ];
 
 /** Impairments of a minority that leave its processes running, so that they can be combined with each other. */
-const OF_RUNNING_REPLICAS: readonly Impairment[] = ['hungDisk', 'slowDisk', 'slowPeerLink', 'lostConnection', 'partition', 'starvation'];
+const OF_RUNNING_REPLICAS: readonly Impairment[] = [
+  'hungDisk',
+  'slowDisk',
+  'slowPeerLink',
+  'growingDelay',
+  'lostConnection',
+  'partition',
+  'starvation',
+];
 
 /** Impairments during which a replica keeps answering pings promptly until it sends its clients away. */
 const BEFORE_A_FREEZE: readonly Impairment[] = ['hungDisk', 'slowDisk', 'lostConnection', 'partition'];
@@ -50,6 +59,8 @@ export interface TimelinessPlan {
   readonly overlapping: readonly Impairment[];
   /** If not null, the impaired replicas also freeze after this time, which may be just before they would send their clients away. */
   readonly freezeAfterMs: number | null;
+  /** Whether an operator transfers the leadership during a fault of a disk. */
+  readonly transfersLeadership: boolean;
   readonly scope: 'minority' | 'clients' | 'all';
   readonly replicas: number;
   readonly impairedReplicas: number;
@@ -87,6 +98,7 @@ export function timelinessPlanOf(seed: number): TimelinessPlan {
     impairment,
     overlapping,
     freezeAfterMs: mayFreeze && freezeRandom.chance(0.4) ? freezeRandom.between(300, 1_500) : null,
+    transfersLeadership: freezeRandom.chance(0.4),
     scope,
     replicas,
     impairedReplicas: replicas === 5 && random.chance(overlapping.length > 0 ? 0.8 : 0.5) ? 2 : 1,

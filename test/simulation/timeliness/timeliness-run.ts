@@ -3,10 +3,10 @@ import { shortenCheckpoints } from '../checkpoints';
 import { internalsOf } from '../environment/engine-internals';
 import { EventQueue, Phase } from '../environment/event-queue';
 import type { SimulatedReplica } from '../environment/simulated-replica';
-import { SERVED_WITHIN_MS, STALENESS_MS_MAX, type Expectations } from '../invariants/timeliness';
 import { Trace } from '../trace';
 import type { Violation } from '../violation';
 import { countCrowdPaths, type CrowdCounts } from './crowd-coverage';
+import { expectationsOf, RECOVERY_MS_MAX, zookeeperExpectationsOf } from './expectations';
 import { IMPAIR } from './impairments';
 import { ProbeWorkload, ROLES, UNWATCHED_PATH, WATCHED_PATH, type Probe } from './probe-workload';
 import { TimelinessCluster } from './timeliness-cluster';
@@ -14,8 +14,6 @@ import { timelinessPlanOf, type TimelinessPlan } from './timeliness-plan';
 
 const POLL_EVERY_MS = 100;
 const START_MS_MAX = 5_000;
-/** Time limit, after an impairment, for all replicas to be ready and for all clients to be served. */
-const RECOVERY_MS_MAX = 5_000;
 /** Sessions are still checked for this long after the recovery, because a replica that resumes may expire them. */
 const AFTERMATH_MS = 1_500;
 /** A dead client's session may outlast its timeout by this much. */
@@ -124,6 +122,7 @@ class TimelinessRun {
     ];
     for (const replica of cluster.replicas) {
       for (const role of impaired.includes(replica) ? ROLES : [random.pick(ROLES)]) workload.add(role, startingAt(replica), expected);
+      workload.add(random.pick(['reader', 'writer']), startingAt(replica), zookeeperExpectationsOf(plan), true);
     }
     const crowdOrder = startingAt(random.pick(impaired));
     for (let n = 0; n < plan.crowd; n++) workload.add(n % 16 === 0 ? 'observer' : 'watcher', crowdOrder, expected);
@@ -177,13 +176,4 @@ class TimelinessRun {
     const left = [...items];
     return items.flatMap(() => left.splice(this.random.below(left.length), 1));
   }
-}
-
-function expectationsOf({ scope, impairment, durationMs }: TimelinessPlan): Expectations {
-  const guaranteed = { servedWithinMs: SERVED_WITHIN_MS, stalenessMsMax: STALENESS_MS_MAX, keepsLocks: true };
-  if (scope !== 'all') return { ...guaranteed, staysConnected: scope === 'clients' };
-  // Without a healthy majority, requests may wait until the impairment ends. Replicas that are not running can neither confirm a session
-  // nor keep its connection.
-  const areRunning = impairment !== 'allFreeze' && impairment !== 'allRestart';
-  return { ...guaranteed, servedWithinMs: durationMs + RECOVERY_MS_MAX, keepsLocks: areRunning, staysConnected: areRunning };
 }
