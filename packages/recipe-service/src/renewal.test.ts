@@ -175,6 +175,7 @@ test("grants a lock beside an application's own znodes that resemble a semaphore
   for (const path of [
     '/lock',
     '/lock/leases',
+    '/lock-__lock__',
     '/lock/leases/host-a',
     '/lock/leases/lease-0000000000',
     '/lock/0123456789ab4def8123456789abcdef',

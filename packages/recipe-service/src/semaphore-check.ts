@@ -33,7 +33,11 @@ export function checkForeignSemaphores(
         const message = foreignSemaphoreRefusal({ leases, hasKazooMutex });
         done(message === null ? { ok: true, value: null } : { ok: false, code: ErrorCode.BADARGUMENTS, message });
       };
-      const onMutexRead = orAbsent<unknown>((result) => decide(result !== null));
+      const onMutexRead = orAbsent<unknown>((mutex) =>
+        mutex === null
+          ? decide(false)
+          : list(path, true, (found) => decide(foreignSemaphoreClues(ephemeralNames(found?.entries ?? [])).includes('hasKazooMutex'))),
+      );
       if (!foreignSemaphoreClues(listed?.children ?? []).includes('hasKazooMutex')) decide(false);
       else calls.do({ type: 'exists', path: path + KAZOO_MUTEX_SUFFIX, watch: false }, auth, onMutexRead);
     }),

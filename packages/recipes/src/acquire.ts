@@ -159,7 +159,7 @@ class AcquireAttempt {
     try {
       return foreignSemaphoreRefusal({
         ...(clues.includes('leases') && { leases: await listEphemeralChildren(client, `${path}/${CURATOR_LEASES}`) }),
-        ...(clues.includes('hasKazooMutex') && { hasKazooMutex: (await client.exists(path + KAZOO_MUTEX_SUFFIX)) !== null }),
+        ...(clues.includes('hasKazooMutex') && { hasKazooMutex: await hasKazooPermit(client, path) }),
       });
     } catch (error) {
       // A lock needs no permission to read the other children of its path.
@@ -225,4 +225,9 @@ async function listEphemeralChildren(client: GroveClient, path: string): Promise
   const names: string[] = [];
   for await (const { children } of client.getChildrenPages(path, { withStat: true })) names.push(...ephemeralNames(children));
   return names;
+}
+
+async function hasKazooPermit(client: GroveClient, path: string): Promise<boolean> {
+  if ((await client.exists(path + KAZOO_MUTEX_SUFFIX)) === null) return false;
+  return foreignSemaphoreClues(await listEphemeralChildren(client, path)).includes('hasKazooMutex');
 }
