@@ -52,8 +52,6 @@ export interface LeaderState {
   /** Number of the latest heartbeat round. */
   round: number;
   heartbeatDueMs: number;
-  /** The last index, and the time from which heartbeats may slow down if the log still ends there. */
-  idle: { readonly index: number; readonly fromMs: number };
   /**
    * The leader does not check for a quorum before this time. If this process was paused, the delay allows a new heartbeat round to complete
    * before the check.

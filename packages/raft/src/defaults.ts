@@ -2,7 +2,7 @@ import type { RaftOptions } from './types';
 
 /**
  * Production defaults. They tolerate an event loop stall of 200 ms, because such a stall plus one heartbeat interval does not exceed the
- * minimum election timeout, even on an idle leader. A hung leader is replaced within half a second.
+ * minimum election timeout. A hung leader is replaced within half a second.
  */
 export const raftDefaults: Omit<RaftOptions, 'id' | 'incarnation'> = {
   heartbeatIntervalMs: 50,

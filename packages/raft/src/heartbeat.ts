@@ -5,27 +5,13 @@ import type { Message, ReplicaId } from './types';
 type Heartbeat = Extract<Message, { type: 'heartbeat' }>;
 type HeartbeatReply = Extract<Message, { type: 'heartbeatReply' }>;
 
-/** A leader is idle after this many heartbeat intervals without an append, a lagging member or a late round. */
-const IDLE_AFTER_INTERVALS = 20;
-
-/** Returns the time until the next round. An idle leader doubles its interval, but still sends three rounds per election timeout. */
-function nextIntervalMs(core: Core, leading: LeaderState): number {
-  const { heartbeatIntervalMs, electionTimeoutMsMin } = core.options;
-  const index = core.log.lastIndex;
-  let isActive = index !== leading.idle.index || core.nowMs - leading.heartbeatDueMs > heartbeatIntervalMs / 2;
-  for (const { state, match } of leading.peers.values()) isActive ||= state !== 'replicate' || match < index;
-  if (isActive) leading.idle = { index, fromMs: core.nowMs + IDLE_AFTER_INTERVALS * heartbeatIntervalMs };
-  if (core.nowMs < leading.idle.fromMs) return heartbeatIntervalMs;
-  return Math.max(heartbeatIntervalMs, Math.min(2 * heartbeatIntervalMs, electionTimeoutMsMin / 3));
-}
-
 /**
  * Sends a round of heartbeats to all members (Raft §3.4). Replies echo the round number, and replies from a quorum confirm that this
  * replica was still the leader when the round began (§6.4). Reads that are waiting for this confirmation are attached to the round.
  */
 export function beginRound(core: Core, leading: LeaderState): void {
   leading.round += 1;
-  leading.heartbeatDueMs = core.nowMs + nextIntervalMs(core, leading);
+  leading.heartbeatDueMs = core.nowMs + core.options.heartbeatIntervalMs;
   if (core.ready) leading.reads.join(leading.round, Math.max(core.commitIndex, leading.announcedIndex));
   for (const [id, progress] of leading.peers) {
     const commitIndex = Math.min(progress.match, core.commitIndex);

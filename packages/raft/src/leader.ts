@@ -24,7 +24,6 @@ export function becomeLeader(core: Core): void {
     announcedIndex: 0,
     round: 0,
     heartbeatDueMs: core.nowMs,
-    idle: { index: -1, fromMs: Infinity },
     quorumCheckFromMs: core.nowMs + core.options.electionTimeoutMsMax,
     postponedAtMs: -Infinity,
     transfer: null,

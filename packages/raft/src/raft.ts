@@ -252,7 +252,7 @@ export class Raft {
         finishDiskCheck(core);
         return;
       case 'readIndex':
-        requestReadIndex(core, input.token, input.needsNoIndex === true);
+        requestReadIndex(core, input.token, input.needsNoIndex === true, input.canWait === true);
         return;
       case 'transferLeadership':
         transferLeadership(core, input.to);

@@ -6,8 +6,8 @@ type ReadIndex = Extract<Message, { type: 'readIndex' }>;
 type ReadIndexReply = Extract<Message, { type: 'readIndexReply' }>;
 
 /** Requests a read index for a local reader: an index that covers every acknowledged write (Raft §6.4). */
-export function requestReadIndex(core: Core, token: number, needsNoIndex: boolean): void {
-  if (core.leading !== null) core.leading.reads.add(0, token, needsNoIndex);
+export function requestReadIndex(core: Core, token: number, needsNoIndex: boolean, canWait: boolean): void {
+  if (core.leading !== null) core.leading.reads.add(0, token, needsNoIndex, canWait);
   else if (core.leader === null) core.effects.push({ type: 'readReady', token, index: null });
   else core.followerReads.add(token);
 }
@@ -36,7 +36,7 @@ export function serveReads(core: Core, leading: LeaderState): void {
       const confirmed = leading.reads.confirm(confirmedRound(core, leading), core.commitIndex);
       for (const read of confirmed) core.answerRead(read.origin, read.token, read.index);
     }
-    if (!core.ready || !leading.reads.hasWaiting || leading.reads.roundInProgress) return;
+    if (!core.ready || !leading.reads.needsRound || leading.reads.roundInProgress) return;
     beginRound(core, leading);
   }
 }

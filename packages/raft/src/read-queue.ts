@@ -23,22 +23,21 @@ export interface ConfirmedRead extends PendingRead {
 export class LeaderReads {
   private waiting: PendingRead[] = [];
   private batches: ReadBatch[] = [];
-
-  get hasWaiting(): boolean {
-    return this.waiting.length > 0;
-  }
+  /** True if a waiting read must not wait for the next regular round. */
+  needsRound = false;
 
   get roundInProgress(): boolean {
     return this.batches.length > 0;
   }
 
   /** Queues a request. A follower's retry of a pending request is ignored. */
-  add(origin: ReplicaId, token: number, needsNoIndex = false): void {
+  add(origin: ReplicaId, token: number, needsNoIndex = false, canWait = false): void {
     if (origin !== 0) {
       const same = (read: PendingRead): boolean => read.origin === origin && read.token === token;
       if (this.waiting.some(same) || this.batches.some((batch) => batch.reads.some(same))) return;
     }
     this.waiting.push({ origin, token, needsNoIndex });
+    this.needsRound ||= !canWait;
   }
 
   /** Attaches the waiting reads to a heartbeat round that starts now. */
@@ -49,6 +48,7 @@ export class LeaderReads {
       if (reads.length > 0) this.batches.push({ round, index: needsNoIndex ? 0 : index, reads });
     }
     this.waiting = [];
+    this.needsRound = false;
   }
 
   /**
@@ -69,6 +69,7 @@ export class LeaderReads {
     const all = [...this.batches.flatMap((batch) => batch.reads), ...this.waiting];
     this.batches = [];
     this.waiting = [];
+    this.needsRound = false;
     return all;
   }
 }

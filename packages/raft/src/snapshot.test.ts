@@ -236,7 +236,7 @@ describe('snapshots', () => {
     const { raft } = cluster.at(1);
     const meta = { ...raft.lastPosition, index: 99, config: raft.config };
     expect(() => raft.step(cluster.nowMs, { type: 'snapshotTaken', meta, chunks: 1, compactTo: raft.logStart })).toThrow(
-      /beyond the reported commit index/,
+      /beyond the durable commit index/,
     );
   });
 });

@@ -204,9 +204,10 @@ export type Input =
   | { readonly type: 'persisted'; readonly token: number }
   /**
    * Requests an index that covers all acknowledged writes. The result is a `readReady` effect with the same token. With `needsNoIndex`, a
-   * leader only has a quorum confirm its leadership and returns index 0, which does not depend on any disk.
+   * leader only has a quorum confirm its leadership and returns index 0, which does not depend on any disk. With `canWait`, it starts no
+   * heartbeat round for the request.
    */
-  | { readonly type: 'readIndex'; readonly token: number; readonly needsNoIndex?: boolean }
+  | { readonly type: 'readIndex'; readonly token: number; readonly needsNoIndex?: boolean; readonly canWait?: boolean }
   | { readonly type: 'transferLeadership'; readonly to: ReplicaId | null }
   /**
    * Asks a follower with a working disk to campaign without catching up first. The leader keeps leading until that election begins. If
