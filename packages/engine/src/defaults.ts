@@ -15,7 +15,7 @@ export const defaultEngineOptions: Omit<EngineOptions, 'replica' | 'initialMembe
   mayFormAlone: false,
   featureLevel: FEATURE_LEVEL_NEWEST,
   clusterName: 'grove',
-  heartbeatIntervalMs: 50,
+  heartbeatIntervalMs: 100,
   electionTimeoutMsMin: 300,
   electionTimeoutMsMax: 450,
   quickElectionDelayMsMax: 20,

@@ -140,7 +140,7 @@ export interface Host {
   fatal(reason: string, error: Error | null): void;
   /** Called before `fatal` if the data predates a recovery. The host must durably refuse to start with that data again. */
   markSuperseded?(): void;
-  /** Called every 50 ms while the replica is not idle, so that the host can follow its status without polling. */
+  /** Called every 100 ms while the replica is not idle, so that the host can follow its status without polling. */
   onActive?(): void;
   log(level: LogLevel, message: string, fields?: LogFields): void;
   /** Receives metrics once per batch or event, never per request. */

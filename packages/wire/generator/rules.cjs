@@ -110,7 +110,7 @@ exports.omittedIfZero = [
   ...['SetDataRequest.noData', 'SetAclRequest.expectedCzxid', 'RemoveWatchesRequest.type', 'CheckWatchesRequest.type'],
   ...['peer.Vote.voterIncarnation', 'peer.VoteReply.wallMs', 'peer.HeartbeatReply.wallMs', 'peer.MembershipChangeReply.dryRun'],
   ...fieldsOf('peer.TimeoutNow', 'checksDisk', 'leaderBytesPerSecond'),
-  ...fieldsOf('peer.SessionReport', 'leaderPriority', 'connectedMembers'),
+  ...fieldsOf('peer.SessionReport', 'leaderPriority', 'connectedMembers', 'canWait'),
   'peer.SessionReportReply.index',
   ...fieldsOf('peer.SnapshotChunk', 'confirmed', 'source'),
   ...fieldsOf('peer.SessionAttached', 'superuser', 'generation'),

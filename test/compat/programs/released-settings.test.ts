@@ -15,6 +15,7 @@ const RELAXABLE_LIMITS = {
   'session-watches-max': '100000',
   'zookeeper-buffer-max-bytes': '1048575',
   'history-queries-max': '4',
+  'heartbeat-interval-ms': '50',
 } as const;
 const SETTING_COUNTS: Readonly<Record<ReleasedCommit, number>> = {
   '8de901c': 65,

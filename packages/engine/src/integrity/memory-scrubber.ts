@@ -1,9 +1,9 @@
 import type { Context } from '../context';
 
 /** The work per poll, in bytes of hashing. */
-const STEP_BYTES = 256 * 1024;
+const STEP_BYTES = 512 * 1024;
 /** If this many entries were applied since the last poll, a step does an eighth of the work. Frequent snapshots then verify the items. */
-const BUSY_ENTRIES = 250;
+const BUSY_ENTRIES = 500;
 /** A small state is verified once per this interval. */
 const PASS_INTERVAL_MS = 1_000;
 

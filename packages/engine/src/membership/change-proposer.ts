@@ -18,7 +18,7 @@ interface Verdict {
 /** Maximum number of replies that are remembered in one term. It far exceeds the requests that arrive while one is being resent. */
 const REMEMBERED_MAX = 1_000;
 /**
- * A membership change is rejected only after a quorum has been unreachable for this many polls (50 ms apart). The delay is needed because
+ * A membership change is rejected only after a quorum has been unreachable for this many polls (100 ms apart). The delay is needed because
  * peers can briefly appear unreachable after this replica was paused.
  */
 const NO_QUORUM_POLLS = 3;
@@ -26,7 +26,7 @@ const NO_QUORUM_POLLS = 3;
  * Number of polls to wait for a member's first report of its supported feature level, if the member has just started or just found this
  * leader.
  */
-const NO_REPORT_POLLS = 20;
+const NO_REPORT_POLLS = 10;
 
 const NO_SUCCESSOR =
   'the change affects the leader and requires a leadership transfer, but no other voter can take over; run `grove check`, or change the other members first';

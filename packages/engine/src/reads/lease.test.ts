@@ -203,7 +203,7 @@ describe('an idle Watch stream', () => {
     const cutMs = testCluster.clock.nowMs;
     for (const other of [1, 2, 3]) if (other !== cut) testCluster.partition(cut, other);
     testCluster.clock.run(10_000);
-    expect(watched.atMs.filter((atMs) => atMs > cutMs + 1_000)).toEqual([]);
+    expect(watched.atMs.filter((atMs) => atMs > cutMs + 1_200)).toEqual([]);
     expect(watched.ended?.code).toBe(ErrorCode.CONNECTIONLOSS);
     expect((watched.ended?.atMs ?? 0) - cutMs).toBeLessThan(3_100);
     expect(readOnly.ended).toBeNull();

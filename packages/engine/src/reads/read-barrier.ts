@@ -8,6 +8,8 @@ export interface BarrierWaiter {
   isGone?(): boolean;
   /** If true, `linearizable` notifies the waiter as soon as a quorum has confirmed the leader, without waiting for the state. */
   readonly needsNoState?: boolean;
+  /** If true, the waiter causes no heartbeat round, and waits for the next regular one. */
+  readonly canWait?: boolean;
 }
 
 interface Waiting {
@@ -56,7 +58,7 @@ export class ReadBarrier {
       const token = this.nextToken;
       this.nextToken += 1;
       this.inFlight.set(token, waiters);
-      this.context.step({ type: 'readIndex', token, needsNoIndex: needsNoState });
+      this.context.step({ type: 'readIndex', token, needsNoIndex: needsNoState, canWait: waiters.every(({ canWait }) => canWait) });
     }
   }
 

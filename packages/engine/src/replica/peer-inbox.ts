@@ -1,7 +1,7 @@
 import type { Message, ReplicaId } from '@grove/raft';
 import { UNCONFIRMED } from '@grove/storage';
 import { encodeAppend } from '@grove/wire';
-import type { ControlMessage, PeerProgress } from '@grove/wire';
+import type { ControlMessage } from '@grove/wire';
 import { isCommitNotice } from '../consensus/commit-notices';
 import { decodeAppendMessage, decodeControlMessage, decodeSnapshotMessage } from '../consensus/peer-codec';
 import type { DigestReport } from '../consensus/peer-codec';

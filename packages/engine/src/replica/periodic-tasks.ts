@@ -3,10 +3,8 @@ import type { Context } from '../context';
 import { promotion } from '../membership/configuration-rules';
 import { INTERVAL_MS, PeriodicTimer } from './periodic-timer';
 
-/** Number of timer intervals between the reports of active sessions to the leader. */
-const ROUNDS_PER_REPORT = 2;
 /** If the timer fires late this many times in a row, the cause is assumed to be an overloaded machine rather than a single pause. */
-const LATE_ROUNDS_MAX = 10;
+const LATE_ROUNDS_MAX = 5;
 /** If rounds keep running late, the commit watchdog runs in every second one. A leader that keeps pausing must be replaced too. */
 const LATE_ROUNDS_TO_WATCH = 2;
 /** Interval between leadership transfer attempts when the leader's disk is nearly full. Each attempt briefly stalls writes. */
@@ -14,14 +12,14 @@ const HANDOVER_EVERY_MS = 10_000;
 /** The shortest interval between warnings about overdue commits. */
 const WARN_EVERY_MS = 10_000;
 /** Number of timer intervals between cleanups, such as dropping abandoned reads. */
-const ROUNDS_PER_CLEANUP = 20;
+const ROUNDS_PER_CLEANUP = 10;
 /** A replica stays active for this many timer intervals after an event, which covers the grace periods and notices that follow from it. */
-const ACTIVE_ROUNDS = 24;
+const ACTIVE_ROUNDS = 12;
 /** The most timer intervals that an idle replica sleeps. A sleep is also limited to an election timeout, so that the lease is renewed in time. */
-const IDLE_ROUNDS_MAX = 10;
+const IDLE_ROUNDS_MAX = 5;
 
 /**
- * Runs the periodic tasks. Housekeeping runs every 50 ms while the replica is active, and about twice per second while it is idle, so a
+ * Runs the periodic tasks. Housekeeping runs every 100 ms while the replica is active, and about twice per second while it is idle, so a
  * missed event delays a task but never omits it. The tasks that serve clients keep their own pace for as long as there are clients.
  */
 export class PeriodicTasks {
@@ -30,7 +28,7 @@ export class PeriodicTasks {
   private readonly isPreferred = this.context.options.preferredLeaders.includes(this.context.replica);
   /** The number of timer intervals until this replica is idle. */
   private activeRounds = ACTIVE_ROUNDS;
-  private readonly dueRound = { report: ROUNDS_PER_REPORT, housekeeping: 0, cleanup: ROUNDS_PER_CLEANUP };
+  private readonly dueRound = { housekeeping: 0, cleanup: ROUNDS_PER_CLEANUP };
   private lateRounds = 0;
   private handoverDueMs = 0;
   private warningDueMs = 0;
@@ -55,7 +53,7 @@ export class PeriodicTasks {
   private runRound(round: number, late: boolean): number {
     const { context } = this;
     const nowMs = context.nowMs();
-    this.serveClients(round, nowMs, late);
+    this.serveClients(nowMs, late);
     const isScrubbing = !context.divergence.isDiverged && context.scrubber.poll(nowMs);
     if (this.activeRounds > 0 || round >= this.dueRound.housekeeping) {
       this.dueRound.housekeeping = round + this.idleRounds;
@@ -67,9 +65,9 @@ export class PeriodicTasks {
       context.host.onActive?.();
       return 1;
     }
-    if (isScrubbing || context.watchStreams.size > 0) return 1;
     // A session expires only after a report from its replica, and a gap in the reports disqualifies a preferred leader.
-    return (context.tree.sessionCount > 0 || this.isPreferred ? this.dueRound.report : this.dueRound.housekeeping) - round;
+    const isNeeded = isScrubbing || context.watchStreams.size > 0 || context.tree.sessionCount > 0 || this.isPreferred;
+    return isNeeded ? 1 : this.dueRound.housekeeping - round;
   }
 
   /** Returns true while this replica waits for something that housekeeping must retry, continue or time out. */
@@ -86,12 +84,9 @@ export class PeriodicTasks {
     );
   }
 
-  private serveClients(round: number, nowMs: number, late: boolean): void {
+  private serveClients(nowMs: number, late: boolean): void {
     const { context } = this;
-    if (round >= this.dueRound.report) {
-      this.dueRound.report = round + ROUNDS_PER_REPORT;
-      context.sessions.report();
-    }
+    context.sessions.report();
     context.eviction.check(nowMs);
     context.barrier.retry();
     context.unary.sweep(nowMs);

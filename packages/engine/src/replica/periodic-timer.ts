@@ -1,7 +1,7 @@
 import type { Clock, TimerHandle } from '../ports';
 
-/** The shortest interval for periodic tasks such as session reports, expiry, retries and promotions. */
-export const INTERVAL_MS = 50;
+/** The beat of periodic tasks such as session reports, expiry, retries and promotions. It is also the default interval of heartbeats. */
+export const INTERVAL_MS = 100;
 /** A timer that fires this late indicates that the event loop was blocked. */
 const LATE_TIMER_MS = 20;
 

@@ -2,6 +2,7 @@ import type { ReplicaId } from '@grove/raft';
 import { encodeControl } from '@grove/wire';
 import { leaderPriorityOf } from '../consensus/leader-preference';
 import type { Context } from '../context';
+import type { SessionReport } from './session-reports';
 
 /** Sends session reports and their replies, which also carry this replica's health, its resource pressure and the needs of its watches. */
 export class ReportSender {
@@ -10,7 +11,7 @@ export class ReportSender {
 
   constructor(private readonly context: Context) {}
 
-  send(leader: ReplicaId, report: { readonly round: number; readonly sessionIds: readonly number[] }): void {
+  send(leader: ReplicaId, report: SessionReport): void {
     const { commits, disk, divergence, options, pressure, raft, transport, values } = this.context;
     const isHealthy = raft.canVote && raft.diskWaitingMs < options.persistStallMs && !disk.isReached && !divergence.isDiverged;
     const message = encodeControl({

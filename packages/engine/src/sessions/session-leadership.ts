@@ -3,6 +3,7 @@ import type { SessionView } from '@grove/tree';
 import { EntryKind, encodeSessionsExpired, isMigrating } from '@grove/wire';
 import type { Context } from '../context';
 import { NO_OWNER } from '../log/forwarder';
+import type { SessionReport } from './session-reports';
 import { SessionExpiry } from './session-expiry';
 import { SilenceReporter } from './silence-reporter';
 
@@ -13,6 +14,8 @@ import { SilenceReporter } from './silence-reporter';
  */
 const EXPIRED_PER_ENTRY = 100;
 const EPHEMERALS_PER_ENTRY = 2_000;
+/** If heartbeats are further apart, every report starts a round of its own. */
+const ROUND_WAIT_MS_MAX = 100;
 
 /**
  * Confirms and expires sessions during one term of this replica as leader. It uses the running clock, because a client could not have renewed
@@ -67,22 +70,19 @@ export class SessionLeadership {
    * confirmation to its report, so `reply` waits until a quorum has answered a heartbeat round that began after the report arrived. Any
    * later leader is then elected after that date, and cannot expire the session sooner than one timeout after it.
    */
-  takeReport(
-    from: ReplicaId,
-    { sessionIds }: { readonly sessionIds: readonly number[] },
-    reply: (refusedIds: readonly number[]) => void,
-  ): void {
+  takeReport(from: ReplicaId, { sessionIds, canWait = false }: SessionReport, reply: (refusedIds: readonly number[]) => void): void {
     const silence = this.beginIfUpToDate();
     if (silence === null) return;
     const nowMs = this.context.runningClock.nowMs();
     this.expiry.onReport(from, nowMs);
     const refusedIds = sessionIds.filter((id) => !this.expiry.touch(id, from, nowMs) || !silence.onActive(id));
-    this.afterQuorumRound(() => reply(refusedIds));
+    this.afterQuorumRound(() => reply(refusedIds), canWait && this.context.options.heartbeatIntervalMs <= ROUND_WAIT_MS_MAX);
   }
 
-  private afterQuorumRound(callback: () => void): void {
+  private afterQuorumRound(callback: () => void, canWait: boolean): void {
     this.context.barrier.linearizable({
       needsNoState: true,
+      canWait,
       onBarrier: () => {
         if (!this.hasEnded) callback();
       },

@@ -5,7 +5,7 @@ function reportsWith(timeoutMs: number, exists: (id: number) => boolean = () => 
   return new SessionReports(
     fakeContext({
       nonce: 1,
-      lease: { onConfirmed: () => undefined },
+      lease: { onConfirmed: () => undefined, allowsLocalReads: () => true },
       tree: { session: (id: number) => (exists(id) ? { timeoutMs } : undefined) },
     }),
   );

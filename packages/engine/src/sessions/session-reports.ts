@@ -17,8 +17,16 @@ export interface Activity {
   clientName: string | undefined;
 }
 
+export interface SessionReport {
+  readonly round: number;
+  readonly sessionIds: readonly number[];
+  /** True if nothing waits for the reply, so that the leader's next regular heartbeat round can confirm the report. */
+  readonly canWait?: boolean;
+}
+
 interface Report {
   readonly round: number;
+  readonly isAwaited: boolean;
   readonly sentAtMs: number;
   readonly sessions: readonly Activity[];
 }
@@ -65,9 +73,9 @@ export class SessionReports {
     if (this.urgent.size > 0 && this.urgent.has(session.id)) this.onAwaited();
   }
 
-  /** True if a client waits for the next report. An unanswered report delays it, so that many waiting clients share one. */
+  /** True if a client waits for the next report. An unanswered report of that kind delays it, so that many waiting clients share one. */
   get isDue(): boolean {
-    return this.isAwaited && this.unanswered.length === 0;
+    return this.isAwaited && !this.unanswered.some(({ isAwaited }) => isAwaited);
   }
 
   private onAwaited(): void {
@@ -113,7 +121,7 @@ export class SessionReports {
   }
 
   /** Builds the next report. An empty report is still sent, to show that this replica is alive. */
-  take(nowMs: number): { round: number; sessionIds: readonly number[] } {
+  take(nowMs: number): SessionReport {
     const sessions: Activity[] = [];
     for (const session of this.pending) {
       const isActive = session.pending === 'active';
@@ -123,13 +131,14 @@ export class SessionReports {
       // Activity that is older than the timeout no longer renews a session. Otherwise lost replies would keep a dead session alive.
       if (isActive || nowMs - session.reportedAtMs <= (this.context.tree.session(session.id)?.timeoutMs ?? -1)) sessions.push(session);
     }
+    const { isAwaited } = this;
     this.pending = [];
     this.isAwaited = false;
     const round = this.nextRound;
     this.nextRound += 1;
-    this.unanswered.push({ round, sentAtMs: nowMs, sessions });
+    this.unanswered.push({ round, isAwaited, sentAtMs: nowMs, sessions });
     while (this.unanswered.length > ROUNDS_KEPT) this.requeue(this.unanswered.shift());
-    return { round, sessionIds: sessions.map(({ id }) => id) };
+    return { round, sessionIds: sessions.map(({ id }) => id), canWait: !isAwaited && this.context.lease.allowsLocalReads() };
   }
 
   /**

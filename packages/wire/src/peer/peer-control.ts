@@ -131,6 +131,7 @@ export function encodeControl(message: ControlMessage): Uint8Array {
       writer.integerField(8, message.shortage);
       writer.integerField(9, message.leaderPriority ?? 0);
       writer.integerField(10, message.connectedMembers ?? 0);
+      writer.booleanField(11, message.canWait ?? false);
       break;
     case 'sessionReportReply':
       writer.integerField(1, message.term);
@@ -227,19 +228,26 @@ function readSessionReport(reader: ByteReader): MessageOf<ControlMessage, 'sessi
   let shortage = 0;
   let leaderPriority = 0;
   let connectedMembers = 0;
+  let canWait = false;
   while (reader.next()) {
     if (reader.key === ((1 << 3) | 0)) term = reader.unsigned();
     else if (reader.key === ((2 << 3) | 0)) round = reader.unsigned();
     else if (reader.key === 8 << 3) shortage = reader.int32();
     else if (reader.key === 9 << 3) leaderPriority = reader.int32();
     else if (reader.key === 10 << 3) connectedMembers = reader.int32();
+    else if (reader.key === 11 << 3) canWait = reader.boolean();
     else if (reader.key === 5 << 3) valuesWanted = reader.boolean();
     else if (reader.key === 6 << 3) commitsUnhurried = reader.boolean();
     else if (reader.key === 7 << 3) featureLevel = reader.int32();
     else if (!readRepeatedInteger(reader, 3, sessionIds)) reader.skip();
   }
   const report = { type: 'sessionReport' as const, term, round, sessionIds, valuesWanted, commitsUnhurried, featureLevel, shortage };
-  return { ...report, ...(leaderPriority !== 0 && { leaderPriority }), ...(connectedMembers !== 0 && { connectedMembers }) };
+  return {
+    ...report,
+    ...(leaderPriority !== 0 && { leaderPriority }),
+    ...(connectedMembers !== 0 && { connectedMembers }),
+    ...(canWait && { canWait }),
+  };
 }
 
 function readSessionReportReply(reader: ByteReader): MessageOf<ControlMessage, 'sessionReportReply'> {

@@ -6,7 +6,7 @@ import { backupSettings, type BackupSettings } from './backup-settings';
 import { parseOrigins } from './browser-origins';
 import { parseCommandLine, type EarlyExit, type Environment } from './command-line';
 import { ConfigurationError } from './configuration-error';
-import { validateNames, validatePorts, validateTimeouts } from './constraints';
+import { validateNames, validatePorts, validateTimeouts, withDerivedHeartbeat } from './constraints';
 import { kerberosSettings, type KerberosSettings } from './kerberos';
 import { defaultListenHost } from './listen-host';
 import { parseBootstrapSettings, parseMoves, parsePreferredLeaders, parseStatefulSet, type Move } from './member-settings';
@@ -92,7 +92,7 @@ export function readConfiguration(
   if (parsed.type !== 'settings') return parsed;
   const { given, asGiven } = parsed;
   try {
-    const values = withMemoryLimits(withDerivedSizes(parsed.values, given), memoryBytes);
+    const values = withMemoryLimits(withDerivedSizes(withDerivedHeartbeat(parsed.values, given), given), memoryBytes);
     const configuration = buildConfiguration(values, environment, hostname);
     const warnings = settingWarnings(values, given, configuration.engine, configuration.listenHost).map(asGiven);
     return { type: 'configuration', configuration, warnings };

@@ -49,6 +49,13 @@ export function zooKeeperTlsPort(values: SettingValues): number | null {
   return port;
 }
 
+/** Lowers the default heartbeat interval for a short election timeout. */
+export function withDerivedHeartbeat(values: SettingValues, given: readonly SettingName[]): SettingValues {
+  if (given.includes('heartbeat-interval-ms')) return values;
+  const intervalMs = Math.min(values['heartbeat-interval-ms'], Math.floor(values['election-timeout-min-ms'] / 3));
+  return { ...values, 'heartbeat-interval-ms': intervalMs };
+}
+
 export function validateTimeouts(values: SettingValues): void {
   mustNotExceed(values, 'election-timeout-min-ms', 'election-timeout-max-ms');
   mustNotExceed(values, 'session-timeout-min-ms', 'session-timeout-default-ms');

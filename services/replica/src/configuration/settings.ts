@@ -148,7 +148,7 @@ export const settingGroups = {
   'Elections and replication': {
     'heartbeat-interval-ms': engineNumber(
       { option: 'heartbeatIntervalMs', min: 5, max: 60_000 },
-      "Interval between the leader's heartbeats, in milliseconds. Must be at most a third of --election-timeout-min-ms. An idle leader doubles it, up to that limit.",
+      "Interval between the leader's heartbeats, in milliseconds. Must be at most a third of --election-timeout-min-ms; the default is lowered to that.",
     ),
     'election-timeout-min-ms': engineNumber(
       { option: 'electionTimeoutMsMin', min: 20, max: 600_000 },
@@ -168,11 +168,11 @@ export const settingGroups = {
     ),
     'persist-stall-ms': engineNumber(
       { option: 'persistStallMs', min: 50, max: 600_000 },
-      'Time after which a leader whose disk writes make no progress asks a follower with a working disk to take over, in milliseconds. A write of more than 4 MiB gets 32 ms more per MiB.',
+      'Time after which a leader whose disk writes make no progress asks a follower with a working disk to take over, in milliseconds. It waits for at least 10 s while the followers commit without it. A write of more than 4 MiB gets 32 ms more per MiB.',
     ),
     'lag-max-ms': engineNumber(
       { option: 'lagMsMax', min: 100, max: 86_400_000 },
-      "Time for which this replica may stay behind the leader's commits before it becomes unready and disconnects its clients, in milliseconds. Raise it on a remote observer. At least twice --election-timeout-max-ms applies.",
+      'Time for which this replica may stay behind the cluster before its local reads wait and it sends its clients away, in milliseconds. Raise it on a remote observer. At least twice --election-timeout-max-ms applies.',
     ),
     'append-window-bytes': engineNumber(
       { option: 'appendWindowBytes', min: 65_536, max: gibibyte },
