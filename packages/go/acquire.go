@@ -43,7 +43,7 @@ func (c *Client) lock(ctx, parent context.Context, path string, o *options) (*Lo
 	for losses := 0; ; losses++ {
 		// The first request has a time limit, like any other. Once the caller has been queued, it waits through outages.
 		// kazoo needs a persistent path, because it does not expect the deletion of a container.
-		creating := &options{parents: o.isKazoo, isBackground: losses > 0, needsLeader: true}
+		creating := &options{parents: o.isKazoo, isBackground: losses > 0, needsLeader: true, isRecipe: true}
 		var first *Pending[*pb.GetChildrenResponse]
 		name := protectedName(lockrules.Tag(o.kindOfLock(), o.permits, o.isKazoo))
 		node, err := c.createChild(ctx, path, name, o.holderData, creating, func() { first = c.startNearby(ctx, path, nil, creating) })
@@ -123,14 +123,14 @@ func (w *waiter) position(ctx context.Context) (*lockrules.Position, []string, e
 			return w.positionAmongAll(ctx)
 		}
 		var err error
-		if page, err = w.client.startNearby(ctx, w.lockPath, childrenUpTo(w.stat.Czxid), backgroundOptions).waitRetrying(); err != nil {
+		if page, err = w.client.startNearby(ctx, w.lockPath, childrenUpTo(w.stat.Czxid), recipeOptions).waitRetrying(); err != nil {
 			return nil, nil, err
 		}
 	}
 }
 
 func (w *waiter) positionAmongAll(ctx context.Context) (*lockrules.Position, []string, error) {
-	children, err := w.client.Children(ctx, w.lockPath, inBackground)
+	children, err := w.client.Children(ctx, w.lockPath, inRecipe)
 	if p, ok := lockrules.PositionOf(children, w.name()); ok {
 		return &p, children, nil
 	}
@@ -142,10 +142,10 @@ func (w *waiter) foreignSemaphoreRefusal(ctx context.Context, children []string)
 	var mutex *Stat
 	needsLeases, needsMutex := lockrules.ForeignSemaphoreClues(children)
 	if needsLeases {
-		leases, err = w.client.Children(ctx, childPrefix(w.lockPath)+lockrules.CuratorLeases, inBackground)
+		leases, err = w.client.Children(ctx, childPrefix(w.lockPath)+lockrules.CuratorLeases, inRecipe)
 	}
 	if needsMutex && err == nil {
-		mutex, err = w.client.Exists(ctx, w.lockPath+lockrules.KazooMutexSuffix, inBackground)
+		mutex, err = w.client.Exists(ctx, w.lockPath+lockrules.KazooMutexSuffix, inRecipe)
 	}
 	// A lock needs no permission to read the other children of its path.
 	return lockrules.ForeignSemaphoreRefusal(leases, mutex != nil), ignoring(err, ErrNoNode, ErrNoAuth)
@@ -161,7 +161,7 @@ func (w *waiter) awaitTurn(ctx context.Context, blocker string) (err error) {
 	}
 	if blocker == "" {
 		err = w.awaitPermit(waiting)
-	} else if err = w.client.awaitDeletion(waiting, childPrefix(w.lockPath)+blocker); codeOf(err) == ErrNoAuth {
+	} else if err = w.client.recipes.awaitDeletion(waiting, childPrefix(w.lockPath)+blocker); codeOf(err) == ErrNoAuth {
 		// The deletion of an unreadable lock node has no event.
 		sleep(waiting, recoveryInterval)
 		return nil
@@ -176,7 +176,7 @@ func (w *waiter) awaitTurn(ctx context.Context, blocker string) (err error) {
 func (w *waiter) awaitPermit(ctx context.Context) error {
 	own, _ := lockrules.Parse(w.name())
 	deleted, needed := 0, math.MaxInt
-	t := w.client.newTrigger(w.lockPath, true, func(event *pb.WatchEvent) bool {
+	t := w.client.recipes.newTrigger(w.lockPath, true, func(event *pb.WatchEvent) bool {
 		if !isDeletion(event) || session.ParentOf(event.Path) != w.lockPath {
 			return false
 		}

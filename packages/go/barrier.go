@@ -44,7 +44,7 @@ func (b Barrier) Wait(ctx context.Context) error {
 	if stat, err := b.client.Exists(ctx, b.path, Linearizable()); stat == nil {
 		return err
 	}
-	return b.client.awaitDeletion(ctx, b.path)
+	return b.client.main.awaitDeletion(ctx, b.path)
 }
 
 // WithDoubleBarrier calls fn once a group of `members` participants has arrived at path, and returns once all of them have
@@ -54,7 +54,7 @@ func (c *Client) WithDoubleBarrier(ctx context.Context, path string, members int
 	if members < 1 {
 		return newError(ErrBadArguments, path, "members is %d; use a positive number", members)
 	}
-	for o := defaultOptions; ; o = backgroundOptions {
+	for o := firstRecipeOptions; ; o = recipeOptions {
 		node, err := c.createChild(ctx, path, protectedName("member-"), nil, o, nil)
 		if err != nil {
 			return err
@@ -70,7 +70,7 @@ func (c *Client) WithDoubleBarrier(ctx context.Context, path string, members int
 		err = membership.run(fn)
 		for _, name := range group {
 			if err == nil && name != node.name() {
-				err = c.awaitDeletion(ctx, childPrefix(path)+name)
+				err = c.main.awaitDeletion(ctx, childPrefix(path)+name)
 			}
 		}
 		return err
@@ -81,7 +81,7 @@ func (c *Client) WithDoubleBarrier(ctx context.Context, path string, members int
 func (n *ownedNode) joinGroup(parent context.Context, path string, members int) (membership *Lock, group []string, err error) {
 	ctx, cancel := bind(parent, n.ctx)
 	defer cancel()
-	t := n.client.newTrigger(n.path, false, func(*pb.WatchEvent) bool { return true })
+	t := n.client.recipes.newTrigger(n.path, false, func(*pb.WatchEvent) bool { return true })
 	defer t.stop()
 	for membership == nil && err == nil {
 		var own Node
@@ -105,7 +105,7 @@ func (n *ownedNode) joinGroup(parent context.Context, path string, members int) 
 // has left or already belongs to a group, so a group starts with all its members or not at all.
 func (c *Client) formGroup(ctx context.Context, path string, members int) (isComplete bool, err error) {
 	var waiting []*pb.Child
-	for page, err := range c.childPages(ctx, path, true, backgroundOptions) {
+	for page, err := range c.childPages(ctx, path, true, recipeOptions) {
 		if err != nil {
 			return false, err
 		}

@@ -202,7 +202,7 @@ func (c *Cache) subscribe() {
 			signal(c.stale)
 		},
 	}
-	c.client.subscribe(c.subscription)
+	c.client.main.subscribe(c.subscription)
 }
 
 func (c *Cache) unsubscribe() {

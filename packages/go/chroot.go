@@ -132,8 +132,9 @@ func (root chroot) decodeError(err error, endpoint, path string) *Error {
 	return failure
 }
 
-// subscribe adds a subscription that has a relative path to the main session. It requires c.mu.
-func (c *Client) subscribe(sub *session.Subscription) {
+// subscribe adds a subscription that has a relative path to the session. It requires client.mu.
+func (s *sessionStream) subscribe(sub *session.Subscription) {
+	c := s.client
 	if onEvent := sub.OnEvent; c.root != "" {
 		sub.Request = c.root.outgoing(sub.Request).(*pb.AddWatchRequest)
 		sub.OnEvent = func(event *pb.WatchEvent) {
@@ -143,5 +144,5 @@ func (c *Client) subscribe(sub *session.Subscription) {
 			onEvent(event)
 		}
 	}
-	c.main.core.Subscribe(sub)
+	s.core.Subscribe(sub)
 }

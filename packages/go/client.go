@@ -23,9 +23,10 @@ type Client struct {
 	nameHeader       string
 	// pool carries sessions and watches, and control the renewals that must not wait behind their messages.
 	pool, control *pool
-	// main carries the recipes, and all requests that do not concern the ephemeral znodes of a Session.
-	main      *sessionStream
-	hasLevel4 atomic.Bool
+	// recipes owns the ephemeral znodes of the recipes, and carries their reads and watches. main carries all other
+	// requests that do not concern the ephemeral znodes of a Session.
+	main, recipes *sessionStream
+	hasLevel4     atomic.Bool
 	// ctx ends when Close is called.
 	ctx    context.Context
 	cancel context.CancelCauseFunc
@@ -33,12 +34,17 @@ type Client struct {
 	// mu guards queue, its sessions and the watchers. It also orders additions to owned before the wait in Close.
 	mu    sync.Mutex
 	queue session.Queue
+	// progress is signaled after requests may have been answered or given up.
+	progress sync.Cond
 	// owned counts the sessions that have not been released yet.
 	owned sync.WaitGroup
-	// isClosing, dropped and listeners require mu.
+	// isClosing, dropped, listeners, state and stateSource require mu.
 	isClosing bool
 	dropped   droppedWrites
 	listeners stateListeners
+	state     State
+	// stateSource is the session whose state the client reports.
+	stateSource *sessionStream
 
 	closing  sync.Once
 	closeErr error
@@ -53,6 +59,7 @@ func Connect(ctx context.Context, config Config) (*Client, error) {
 		return nil, err
 	}
 	c := &Client{config: config, root: chroot(config.Chroot), fixedCredentials: config.fixedCredentials()}
+	c.progress.L = &c.mu
 	c.nameHeader = clientNameHeader(config.ClientName)
 	c.pool, c.control = newPools(config)
 	c.ctx, c.cancel = context.WithCancelCause(context.Background())
@@ -99,9 +106,14 @@ func (c *Client) handshake(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	// Until the session owns a znode, it lasts as long as a request is retried, so that the request's outcome stays known.
-	c.owned.Add(1)
-	c.main = c.openSession(max(c.config.RetryTimeout, cmp.Or(c.config.SessionTimeout, 10*time.Second)), true)
+	// The main session owns no znodes. It lasts as long as a request is retried, so that the request's outcome stays known.
+	timeout := max(c.config.RetryTimeout, cmp.Or(c.config.SessionTimeout, 10*time.Second))
+	c.owned.Add(2)
+	c.locked(func() {
+		c.main = c.openSession(session.Options{Timeout: timeout, Renewable: true})
+		c.recipes = c.openSession(session.Options{Timeout: c.config.SessionTimeout, Renewable: true, Independent: true})
+		c.stateSource = c.main
+	})
 	_, err = c.WhoAmI(ctx)
 	return err
 }

@@ -2,7 +2,6 @@ package grove
 
 import (
 	"context"
-	"time"
 
 	"grovekeeper.example/grove/internal/session"
 )
@@ -28,7 +27,7 @@ func (d *droppedWrites) add(r *session.Request, count int) {
 func (c *Client) Close() error {
 	c.closing.Do(func() {
 		c.locked(func() { c.isClosing = true })
-		c.settle(context.Background(), (*session.Request).IsPendingPipelinedWrite)
+		c.settle(context.Background(), idempotent, func(r *session.Request) bool { return r.IsWrite && r.IsPendingPipelined() })
 		c.locked(func() { c.cancel(newError(ErrClosed, "", clientClosed)) })
 		c.owned.Wait()
 		c.pool.close()
@@ -42,26 +41,4 @@ func (c *Client) Close() error {
 		}
 	})
 	return c.closeErr
-}
-
-// settle waits until none of the requests that have been submitted so far matches, for at most the retry timeout.
-func (c *Client) settle(ctx context.Context, matches func(*session.Request) bool) error {
-	ctx, cancel := c.callContext(ctx, idempotent)
-	defer cancel()
-	var tickets int64
-	c.locked(func() { tickets = c.queue.Tickets() })
-	for pause := time.Millisecond; ; pause = min(2*pause, 50*time.Millisecond) {
-		var isPending bool
-		c.locked(func() {
-			if isPending = c.queue.Has(tickets, matches); isPending && c.main.core.IsDormant() {
-				c.main.core.Resume()
-			}
-		})
-		if !isPending {
-			return nil
-		}
-		if !sleep(ctx, pause) {
-			return contextError(ctx, "")
-		}
-	}
 }

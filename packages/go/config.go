@@ -50,13 +50,9 @@ type Config struct {
 	Credentials []string
 	// SessionTimeout is how long sessions, locks and registrations outlive a client that has crashed or is cut off. The
 	// server clamps it, by default to between 4 and 40 s. Default: the server's default, normally 10 s.
-	//
-	// From the client's first lock or registration on, its own session has this timeout too. A write that is cut off for
-	// longer then fails with [ErrOutcomeUnknown], even if RetryTimeout has not passed.
 	SessionTimeout time.Duration
 	// RetryTimeout limits how long a request is retried, unless its context ends earlier. The time that a slow link
 	// takes to carry messages does not count. Established watches and queued lock requests are retried without a limit.
-	// Until the client's first lock or registration, it is also the timeout of its session; see SessionTimeout.
 	// Default: 30 s.
 	RetryTimeout time.Duration
 	// Logger receives warnings about failures in the background, such as a cache that has lost access. Default:

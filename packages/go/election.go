@@ -100,7 +100,7 @@ func (c *Client) ObserveLeader(ctx context.Context, path string) (*LeaderObserve
 	}
 	// Other candidates can come and go without a read. leaderNode requires c.mu, and is empty during a read.
 	var leaderNode string
-	t := c.newTrigger(path, true, func(event *pb.WatchEvent) bool { return leaderNode == "" || event.Path == leaderNode })
+	t := c.main.newTrigger(path, true, func(event *pb.WatchEvent) bool { return leaderNode == "" || event.Path == leaderNode })
 	read := func(ctx context.Context, option ReadOption) (*Leader, error) {
 		c.locked(func() { leaderNode = "" })
 		leader, node, err := c.readLeader(ctx, path, option)

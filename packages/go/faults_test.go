@@ -361,7 +361,7 @@ func TestCloseReportsIncompletePipelinedWrites(t *testing.T) {
 	}
 }
 
-func TestStateListenersSeeAnExpiryButNotThePlannedReplacement(t *testing.T) {
+func TestStateListenersFollowTheSessionOfTheRecipes(t *testing.T) {
 	server := (&scripted{}).onDelete(func(context.Context, *pb.Request, int32) []*pb.Item {
 		return []*pb.Item{ended(grove.ErrSessionExpired)}
 	})
@@ -369,10 +369,14 @@ func TestStateListenersSeeAnExpiryButNotThePlannedReplacement(t *testing.T) {
 	c.OnState(func(grove.State, grove.State) { panic("failure") })
 	c.OnState(func(state, previous grove.State) { states <- string(previous + ">" + state) })
 	c.OnState(func(grove.State, grove.State) { t.Error("a removed listener was called") })()
-	if must(c.Register(t.Context(), "/service", nil)); server.starts.Load() != 2 {
+	registration := must(c.Register(t.Context(), "/service", nil))
+	if server.starts.Load() != 2 {
 		t.Fatalf("%d sessions were started", server.starts.Load())
 	}
+	// Each delete ends its session. The end of the main session costs no lock, and is not reported.
 	c.Delete(t.Context(), "/a")
+	must(c.WhoAmI(t.Context()))
+	registration.Close()
 	got := <-states + " " + <-states
 	c.Close()
 	if got += " " + <-states; got != "CONNECTED>EXPIRED EXPIRED>CONNECTED CONNECTED>CLOSED" || c.State() != grove.StateClosed {

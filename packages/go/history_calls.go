@@ -64,7 +64,7 @@ func (h History) invoke(ctx context.Context, path string, send historyAttempt) e
 // write is like invoke, for a call that changes the tree or the history and is safe to repeat. It fails with
 // ErrOutcomeUnknown unless every attempt that was sent was refused before its first response.
 func (h History) write(ctx context.Context, path string, hasResponded func() bool, send historyAttempt) error {
-	if err := h.client.settle(ctx, (*session.Request).PrecedesOtherCalls); err != nil {
+	if err := h.client.settle(ctx, idempotent, (*session.Request).PrecedesOtherCalls); err != nil {
 		return atPath(err, path)
 	}
 	mayHaveApplied := false

@@ -72,11 +72,15 @@ func (l *Lock) run(fn func(context.Context, *Lock) error) (err error) {
 // hold turns a node that has been granted into a Lock. If the session is suspended, the grant may be stale, so hold only
 // waits for the next state. It returns no lock then, or if the session has ended.
 func (n *ownedNode) hold(ctx, parent context.Context, path string) (l *Lock, err error) {
+	// A cache must show the previous holder's writes.
+	if err := n.client.catchUp(ctx, path); err != nil {
+		return nil, err
+	}
 	var changed chan struct{}
 	n.client.locked(func() {
-		main, now := n.client.main, clock.Now()
-		main.refresh(now)
-		if changed = main.stateChanged; n.ctx.Err() != nil || !main.core.IsValid(now) {
+		recipes, now := n.client.recipes, clock.Now()
+		recipes.refresh(now)
+		if changed = recipes.stateChanged; n.ctx.Err() != nil || !recipes.core.IsValid(now) {
 			return
 		}
 		l = &Lock{node: n, path: path}
@@ -101,14 +105,14 @@ func (l *Lock) watch() {
 	n := l.node
 	c, parent := n.client, session.ParentOf(n.path)
 	// The watch on the parent makes the replica report changes of its ACL, which fire every trigger of the session.
-	own, access := c.newTrigger(n.path, false, isDeletion), c.newTrigger(parent, false, isDeletion, pb.EventType(EventDeleted))
+	own, access := c.recipes.newTrigger(n.path, false, isDeletion), c.recipes.newTrigger(parent, false, isDeletion, pb.EventType(EventDeleted))
 	defer own.stop()
 	defer access.stop()
 	var err error
 	for err == nil {
 		access.arm()
 		// Both reads share a round trip with the watches.
-		path := c.blocking().Exists(n.ctx, parent, inBackground)
+		path := c.blocking().Exists(n.ctx, parent, inRecipe)
 		if _, err = n.read(n.ctx); err == nil {
 			_, err = path.waitRetrying()
 		}
@@ -158,7 +162,7 @@ func (l *Lock) Unlock() error {
 	l.release.Do(func() {
 		l.mu.Lock()
 		l.check()
-		wasHeld, validUntil := l.lost == nil, *l.node.client.main.validUntil.Load()
+		wasHeld, validUntil := l.lost == nil, *l.node.client.recipes.validUntil.Load()
 		l.unlocked = true
 		l.end(l.releasedError())
 		l.mu.Unlock()
@@ -188,7 +192,7 @@ func (l *Lock) releasedError() error { return newError(ErrClosed, l.path, "the l
 func (l *Lock) check() {
 	if c := l.node.client; c.ctx.Err() != nil {
 		l.loseLocked(context.Cause(c.ctx))
-	} else if clock.Until(*c.main.validUntil.Load()) <= 0 {
+	} else if clock.Until(*c.recipes.validUntil.Load()) <= 0 {
 		l.loseLocked(errSuspended)
 	}
 }

@@ -71,7 +71,7 @@ func TestNextHoldersCacheShowsThePreviousHoldersMulti(t *testing.T) {
 	}
 }
 
-func TestFirstLockReplacesTheSessionWithoutLosingWritesOrEvents(t *testing.T) {
+func TestLockFollowsPipelinedWritesInASessionOfItsOwn(t *testing.T) {
 	ctx, client, root := setUp(t)
 	watcher := must(client.Watch(ctx, root, grove.OnlyTypes(grove.EventDataChanged)))
 	var writes []*grove.Pending[grove.Stat]
@@ -79,6 +79,9 @@ func TestFirstLockReplacesTheSessionWithoutLosingWritesOrEvents(t *testing.T) {
 		writes = append(writes, client.Pipeline().Set(ctx, root, nil))
 	}
 	lock := must(client.Lock(ctx, root))
+	if last := must(writes[199].Wait()).Mzxid; lock.Token() < last {
+		t.Fatalf("the lock node, %d, precedes the write %d", lock.Token(), last)
+	}
 	writes = append(writes, client.Pipeline().Set(ctx, root, nil))
 	for _, write := range writes {
 		if stat, event := must(write.Wait()), must(watcher.Next(ctx)); event.Zxid != stat.Mzxid {
@@ -160,7 +163,7 @@ func TestReplacedLockNodeIsALossAndIsNotDeleted(t *testing.T) {
 	ctx, client, root := setUp(t)
 	for name, waits := range map[string]bool{"/watched": true, "/released": false} {
 		lock := must(client.Lock(ctx, root+name))
-		// The pipeline puts the replacement before the holder's first read and before the release.
+		// The release follows the pipelined replacement.
 		client.Pipeline().Multi(ctx, grove.OpDelete(lock.Node()), grove.OpCreate(lock.Node(), nil))
 		if waits {
 			eventually(t, func() bool { return lock.Err() != nil })

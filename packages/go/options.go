@@ -127,6 +127,8 @@ type options struct {
 
 	// isBackground lifts the retry timeout, for the requests of a recipe that waits through outages.
 	isBackground bool
+	// isRecipe selects the recipes' session.
+	isRecipe bool
 	// sessionID makes a request fail if that session has ended.
 	sessionID int64
 
@@ -153,9 +155,12 @@ func collect[O option](list []O) *options {
 
 var (
 	defaultOptions = &options{}
-	// inBackground is the option for the reads of recipes.
-	inBackground      ReadOption = setter(func(o *options) { o.isBackground, o.needsLeader = true, true })
-	backgroundOptions            = collect([]ReadOption{inBackground})
+	// inBackground is the option for the reads of an observer, and inRecipe for those of a recipe that owns a znode.
+	inBackground  ReadOption = setter(func(o *options) { o.isBackground = true })
+	inRecipe      ReadOption = setter(func(o *options) { o.isBackground, o.needsLeader, o.isRecipe = true, true, true })
+	recipeOptions            = collect([]ReadOption{inRecipe})
+	// firstRecipeOptions is for a recipe's first request, which has a time limit like any other.
+	firstRecipeOptions = &options{isRecipe: true}
 )
 
 // readOnlyOptions is like collect, for a caller that does not modify the result. Most calls have no options, and allocate none.

@@ -16,7 +16,7 @@ import (
 	"grovekeeper.example/grove/internal/session"
 )
 
-// ownedNode is an ephemeral znode that a recipe has created in the client's main session.
+// ownedNode is an ephemeral znode that a recipe has created in the recipes' session.
 type ownedNode struct {
 	client *Client
 	path   string
@@ -101,13 +101,14 @@ func withoutOutcome(err error) error {
 	return err
 }
 
-// createOwned sends an ephemeral create, or a multi that starts with one. If it fails, no znode remains.
+// createOwned sends an ephemeral create, or a multi that starts with one, after the client's pipelined requests. If it
+// fails, no znode remains.
 func (c *Client) createOwned(ctx context.Context, op operation, afterSend func()) (*ownedNode, error) {
-	n, main := &ownedNode{client: c, removed: make(chan struct{})}, c.main
-	c.locked(func() {
-		main.core.SetTimeout(c.config.SessionTimeout)
-		main.nodes[n] = struct{}{}
-	})
+	if err := c.settle(ctx, background, (*session.Request).IsPendingPipelined); err != nil {
+		return nil, atPath(err, op.path)
+	}
+	n, recipes := &ownedNode{client: c, removed: make(chan struct{})}, c.recipes
+	c.locked(func() { recipes.nodes[n] = struct{}{} })
 	op.isWrite, op.onLateAnswer = true, func(answer *pb.Answer) {
 		n.adopt(answer)
 		n.startRemoval()
@@ -124,19 +125,19 @@ func (c *Client) createOwned(ctx context.Context, op operation, afterSend func()
 	case codeOf(err) == ErrOutcomeUnknown:
 		n.awaitRemoval()
 	default:
-		c.locked(func() { main.forget(n) })
+		c.locked(func() { recipes.forget(n) })
 	}
 	return nil, withoutOutcome(err)
 }
 
 // adopt applies the answer to the create, which can be nil or a failure. It requires client.mu.
 func (n *ownedNode) adopt(answer *pb.Answer) {
-	created, main := answer.GetCreate(), n.client.main
+	created, recipes := answer.GetCreate(), n.client.recipes
 	if results := answer.GetMulti().GetResults(); len(results) > 0 && answer.Code == 0 {
 		created = results[0].GetCreate()
 	}
 	n.path, n.stat = created.GetPath(), decodeStat(created.GetStat())
-	if n.ctx, n.cancel = context.WithCancel(main.ownership); !main.core.Owns(n.stat.OwnerSessionID) {
+	if n.ctx, n.cancel = context.WithCancel(recipes.ownership); !recipes.core.Owns(n.stat.OwnerSessionID) {
 		n.cancel()
 	}
 }
@@ -163,14 +164,14 @@ func (n *ownedNode) awaitRemoval() error {
 	case <-n.removed:
 		return n.removalErr
 	case <-limit.C:
-	case <-n.client.main.released:
+	case <-n.client.recipes.released:
 	}
 	return nil
 }
 
 // delete retries for as long as the session lasts, because a leftover lock node would block all later waiters.
 func (n *ownedNode) delete() {
-	c, main := n.client, n.client.main
+	c, recipes := n.client, n.client.recipes
 	isFinal := func(err error) bool {
 		return err == nil || errors.Is(err, ErrNoNode) || errors.Is(err, ErrSessionExpired) || c.ctx.Err() != nil
 	}
@@ -179,13 +180,16 @@ func (n *ownedNode) delete() {
 	n.removalErr = err
 	c.locked(func() {
 		if isLeftOver {
-			main.leftovers[n] = struct{}{}
+			recipes.leftovers[n] = struct{}{}
 		}
-		if main.forget(n); isLeftOver && !main.core.Owns(n.stat.OwnerSessionID) {
+		if recipes.forget(n); isLeftOver && !recipes.core.Owns(n.stat.OwnerSessionID) {
 			n.removalErr, isLeftOver = nil, false
-			delete(main.leftovers, n)
+			delete(recipes.leftovers, n)
 		}
 	})
+	if err == nil {
+		c.catchUp(c.ctx, n.path)
+	}
 	if close(n.removed); !isLeftOver {
 		return
 	}
@@ -193,17 +197,28 @@ func (n *ownedNode) delete() {
 	for !isFinal(err) && sleep(c.ctx, recoveryInterval) {
 		err = n.tryDelete()
 	}
-	c.locked(func() { delete(main.leftovers, n) })
+	c.locked(func() { delete(recipes.leftovers, n) })
+}
+
+// followEarlierRequests waits until none of the client's earlier requests can take effect under the next holder. It returns
+// nil as soon as the znode's session has ended.
+func (n *ownedNode) followEarlierRequests(kind callKind) error {
+	return n.client.settle(context.Background(), kind, func(r *session.Request) bool {
+		return r.PrecedesOtherCalls() && n.client.recipes.core.Owns(n.stat.OwnerSessionID)
+	})
 }
 
 // tryDelete fails with ErrNoNode if the znode is gone, also if another one has taken its name.
 func (n *ownedNode) tryDelete() error {
-	c, o := n.client, &options{isBackground: true, linearizable: true, sessionID: n.stat.OwnerSessionID}
+	c, o := n.client, &options{isBackground: true, isRecipe: true, linearizable: true, sessionID: n.stat.OwnerSessionID}
 	if n.isDeleted.Load() {
 		return nil
 	}
+	if err := n.followEarlierRequests(background); err != nil {
+		return err
+	}
 	var isOwned bool
-	if c.locked(func() { isOwned = c.main.core.Owns(o.sessionID) }); !isOwned {
+	if c.locked(func() { isOwned = c.recipes.core.Owns(o.sessionID) }); !isOwned {
 		return newError(ErrSessionExpired, n.path, "")
 	}
 	send := func(request proto.Message, isWrite bool) (*pb.Answer, error) {
@@ -238,7 +253,7 @@ func (s *sessionStream) forget(n *ownedNode) {
 
 // read fails with ErrNoNode if the znode is gone, also if another one has taken its name.
 func (n *ownedNode) read(ctx context.Context) (Node, error) {
-	node, err := n.client.Get(ctx, n.path, inBackground)
+	node, err := n.client.Get(ctx, n.path, inRecipe)
 	if err == nil && node.Stat.Czxid != n.stat.Czxid {
 		return Node{}, newError(ErrNoNode, n.path, "")
 	}

@@ -139,7 +139,9 @@ func (e *exchange) prepare() *Error {
 		return newError(ErrBadArguments, e.path, "cannot encode the request").causedBy(err)
 	}
 	stream := c.main
-	if o.session != nil {
+	if o.isRecipe {
+		stream = c.recipes
+	} else if o.session != nil {
 		if stream = o.session.stream; stream.client != c {
 			return newError(ErrBadArguments, e.path, "the session belongs to another client; open one with this client")
 		}
@@ -175,7 +177,7 @@ func (e *exchange) submit() {
 	e.done = make(chan struct{})
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	for c.queue.Len() >= maxQueued && !hasEnded(e.ctx) && c.ctx.Err() == nil {
+	for e.sent.Session.Unsent() >= maxQueued && !hasEnded(e.ctx) && c.ctx.Err() == nil {
 		c.mu.Unlock()
 		time.Sleep(time.Millisecond)
 		c.mu.Lock()
@@ -189,6 +191,8 @@ func (e *exchange) submit() {
 	}
 	if token != "" {
 		e.sent.Session.SetToken(token)
+		// A holder may make no further request in the recipes' session.
+		c.recipes.core.SetToken(token)
 	}
 	c.queue.Submit(e.sent)
 }

@@ -112,10 +112,13 @@ type claim struct {
 // complete removes the entry. It uses the session of the claim, so it fails if the claim was lost.
 func (c *claim) complete() error {
 	n := c.node
-	inSession := setter(func(o *options) { o.sessionID = n.stat.OwnerSessionID })
+	inSession := setter(func(o *options) { o.sessionID, o.isRecipe = n.stat.OwnerSessionID, true })
 	ops := []Op{OpDelete(n.path, inSession), OpDelete(c.path)}
 	if c.recordPath != "" {
 		ops = append(ops, OpDelete(c.recordPath))
+	}
+	if err := n.followEarlierRequests(idempotent); err != nil {
+		return atPath(err, c.path)
 	}
 	_, err := n.client.Multi(context.Background(), ops...)
 	if c.recordPath != "" && (codeOf(err) == ErrNoNode || codeOf(err) == ErrNoAuth) {

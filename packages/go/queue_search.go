@@ -25,7 +25,7 @@ func (q *Queue) next(ctx context.Context) (*claim, error) {
 		return nil, err
 	}
 	defer turn.Unlock()
-	t := c.newTrigger(q.path, true, func(event *pb.WatchEvent) bool { return !strings.HasPrefix(event.Path, q.line+"/") })
+	t := c.recipes.newTrigger(q.path, true, func(event *pb.WatchEvent) bool { return !strings.HasPrefix(event.Path, q.line+"/") })
 	defer t.stop()
 	for {
 		s := queueSearch{Queue: q, ctx: ctx, pause: clockValidity}
@@ -59,7 +59,7 @@ type queueSearch struct {
 // children returns the children of a directory by name. It is empty if the directory does not exist.
 func (s *queueSearch) children(path string) (map[string]Node, error) {
 	nodes := map[string]Node{}
-	for node, err := range s.client.ChildNodes(s.ctx, path, inBackground) {
+	for node, err := range s.client.ChildNodes(s.ctx, path, inRecipe) {
 		if err != nil {
 			return nodes, ignoring(err, ErrNoNode)
 		}
@@ -69,7 +69,7 @@ func (s *queueSearch) children(path string) (map[string]Node, error) {
 }
 
 func (s *queueSearch) names(path string) ([]string, error) {
-	names, err := s.client.Children(s.ctx, path, inBackground)
+	names, err := s.client.Children(s.ctx, path, inRecipe)
 	return names, ignoring(err, ErrNoNode)
 }
 
@@ -77,7 +77,7 @@ func (s *queueSearch) names(path string) ([]string, error) {
 func (s *queueSearch) leaderTime() (time.Time, error) {
 	sample := s.clock.Load()
 	if sample == nil || clock.Now().Sub(sample.local) > clockValidity {
-		node, err := s.client.createChild(s.ctx, s.line, "clock-", nil, backgroundOptions, nil)
+		node, err := s.client.createChild(s.ctx, s.line, "clock-", nil, recipeOptions, nil)
 		if err != nil {
 			return time.Time{}, err
 		}
@@ -189,7 +189,7 @@ func (s *queueSearch) claimNext() (*claim, error) {
 
 // claim sets c.Lock, unless another worker has claimed or completed the entry since it was listed.
 func (s *queueSearch) claim(c *claim, name string, previous *attemptRecord) error {
-	entry, err := s.client.Get(s.ctx, s.entries+"/"+name, inBackground)
+	entry, err := s.client.Get(s.ctx, s.entries+"/"+name, inRecipe)
 	if err != nil {
 		return ignoring(err, ErrNoNode)
 	}
@@ -210,7 +210,7 @@ func (s *queueSearch) claim(c *claim, name string, previous *attemptRecord) erro
 	default:
 		multi.Parts = append(multi.Parts, OpSet(c.recordPath, data, IfVersion(previous.stat.Version)).part)
 	}
-	node, err := s.client.createOwned(s.ctx, operation{path: entry.Path, request: multi, options: backgroundOptions}, nil)
+	node, err := s.client.createOwned(s.ctx, operation{path: entry.Path, request: multi, options: recipeOptions}, nil)
 	if c.recordPath != "" && (codeOf(err) == ErrNoAuth || codeOf(err) == ErrQuotaExceeded) {
 		c.recordPath = ""
 		return s.claim(c, name, nil)

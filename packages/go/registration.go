@@ -29,10 +29,12 @@ type registrationUpdate struct {
 // Register adds an instance with data, such as its address, to the service at path, until the registration is closed.
 func (c *Client) Register(ctx context.Context, path string, data []byte) (*Registration, error) {
 	r := &Registration{view: newView(c, path), updates: make(chan registrationUpdate), released: make(chan struct{})}
-	if err := r.create(ctx, data, defaultOptions); err != nil {
+	if err := r.create(ctx, data, firstRecipeOptions); err != nil {
 		r.cancel(err)
 		return nil, err
 	}
+	// The instance is registered even if this wait is interrupted.
+	c.catchUp(ctx, path)
 	go r.keep(bytes.Clone(data))
 	return r, nil
 }
@@ -111,7 +113,7 @@ func (r *Registration) reconcile(ctx context.Context, data []byte) error {
 		r.deletion.stop()
 		r.node.isDeleted.Store(true)
 		r.node.startRemoval()
-		if err := r.create(ctx, data, backgroundOptions); err != nil {
+		if err := r.create(ctx, data, recipeOptions); err != nil {
 			return err
 		}
 	}
@@ -122,7 +124,7 @@ func (r *Registration) create(ctx context.Context, data []byte, o *options) erro
 	if err != nil {
 		return err
 	}
-	r.node, r.deletion = node, r.client.newTrigger(node.path, false, isDeletion)
+	r.node, r.deletion = node, r.client.recipes.newTrigger(node.path, false, isDeletion)
 	r.update(func() bool {
 		r.znode = node.path
 		return true

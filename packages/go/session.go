@@ -22,7 +22,7 @@ func (c *Client) NewSession(ctx context.Context) (*Session, error) {
 	}
 	ctx, cancel := c.transferContext(ctx)
 	defer cancel()
-	s := &Session{stream: c.openSession(c.config.SessionTimeout, false)}
+	s := &Session{stream: c.openSession(session.Options{Timeout: c.config.SessionTimeout})}
 	select {
 	case <-s.stream.ready:
 		c.locked(func() { s.id = s.stream.core.ID })
@@ -63,7 +63,9 @@ func (s *Session) Ephemerals(ctx context.Context, prefix string) ([]string, erro
 // Close waits for the session's pipelined writes like [Client.Close], which reports those that fail. It then ends the
 // session and deletes its ephemeral znodes. If the cluster is unreachable, the session is left to expire. It always returns nil.
 func (s *Session) Close() error {
-	s.stream.client.settle(s.stream.ctx, func(r *session.Request) bool { return r.Session == s.stream.core && r.IsPendingPipelinedWrite() })
+	s.stream.client.settle(s.stream.ctx, idempotent, func(r *session.Request) bool {
+		return r.Session == s.stream.core && r.IsWrite && r.IsPendingPipelined()
+	})
 	s.stream.cancel(newError(ErrClosed, "", "the session was closed"))
 	<-s.stream.released
 	return nil

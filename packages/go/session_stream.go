@@ -58,21 +58,23 @@ type sessionStream struct {
 }
 
 // openSession starts a session in the background. The caller must have called c.own.
-func (c *Client) openSession(timeout time.Duration, isRenewable bool) *sessionStream {
+func (c *Client) openSession(options session.Options) *sessionStream {
 	s := &sessionStream{
-		client: c, isRenewable: isRenewable, drop: func(error) {},
+		client: c, isRenewable: options.Renewable, drop: func(error) {},
 		wakeup: make(chan struct{}, 1), ready: make(chan struct{}), released: make(chan struct{}),
 		nodes: map[*ownedNode]struct{}{}, leftovers: map[*ownedNode]struct{}{}, stateChanged: make(chan struct{}),
 	}
 	s.ctx, s.cancel = context.WithCancelCause(c.ctx)
 	s.ownership, s.endOwnership = context.WithCancel(s.ctx)
 	s.validUntil.Store(&time.Time{})
-	wake := func() { signal(s.wakeup) }
-	s.core = session.New(&c.queue, session.Options{Timeout: timeout, Credentials: c.fixedCredentials, Renewable: isRenewable, Wake: wake})
-	go s.tick()
+	options.Credentials, options.Wake = c.fixedCredentials, func() { signal(s.wakeup) }
+	s.core = session.New(&c.queue, options)
 	go func() {
 		defer c.owned.Done()
-		s.run()
+		if s.awaitDemand() {
+			go s.tick()
+			s.run()
+		}
 		s.release()
 	}()
 	return s
@@ -140,7 +142,7 @@ func (s *sessionStream) replaceIfRetired() {
 		request := &pb.CloseSessionRequest{SessionId: s.core.ID, SessionSecret: s.core.Secret}
 		s.disown(errReplaced)
 		s.core.Expire(errReplaced, clock.Now())
-		s.client.owned.Go(func() { s.client.closeSession(cleanup, request) })
+		s.client.owned.Go(func() { s.close(cleanup, request) })
 	}
 }
 
@@ -297,12 +299,16 @@ func (s *sessionStream) release() {
 		s.refresh(clock.Now())
 		request.SessionId, request.SessionSecret, hasWrites = s.core.ID, s.core.Secret, s.core.HasWrites()
 	})
+	expire := func() {
+		s.core.Expire(cause, clock.Now())
+		c.progress.Broadcast()
+	}
 	var err error
 	if request.SessionId != 0 && codeOf(cause) != ErrSessionExpired {
-		err = c.closeSession(cleanup, request)
+		err = s.close(cleanup, request)
 	}
 	if err == nil || !hasWrites {
-		c.locked(func() { s.core.Expire(cause, clock.Now()) })
+		c.locked(expire)
 	}
 	if close(s.released); err == nil {
 		return
@@ -312,14 +318,22 @@ func (s *sessionStream) release() {
 	}
 	// The client's later requests wait until the outcome of these writes is final.
 	for hasWrites && sleep(c.ctx, backoff(6)) {
-		if c.closeSession(background, request) == nil {
-			c.locked(func() { s.core.Expire(cause, clock.Now()) })
+		if s.close(background, request) == nil {
+			c.locked(expire)
 			return
 		}
 	}
 }
 
-func (c *Client) closeSession(kind callKind, request *pb.CloseSessionRequest) error {
+// close ends a session of this stream in the cluster.
+func (s *sessionStream) close(kind callKind, request *pb.CloseSessionRequest) error {
+	c := s.client
+	if s == c.recipes {
+		// Closing the session releases its locks, which must follow the holders' writes.
+		if err := c.settle(c.ctx, kind, (*session.Request).MayHaveApplied); err != nil {
+			return err
+		}
+	}
 	err := c.invoke(c.ctx, call{kind: kind, anonymous: true, silence: time.Second}, func(ctx context.Context, conn *connection, _ *pb.CallOptions) error {
 		_, err := conn.tree.CloseSession(ctx, request)
 		return err

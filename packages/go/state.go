@@ -31,12 +31,13 @@ const (
 	StateClosed State = "CLOSED"
 )
 
-// State returns the current state of the session that carries the client's requests, watches and locks.
+// State returns the current state of the session that owns the client's locks and registrations. Until the client has opened
+// that session, it returns the state of the session that carries its other requests.
 func (c *Client) State() State {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.main.refresh(clock.Now())
-	return c.main.state
+	c.stateSource.refresh(clock.Now())
+	return c.state
 }
 
 // OnState calls listener after each later change of [Client.State], and returns a function that removes it. The calls of
@@ -56,8 +57,13 @@ type stateListeners struct {
 	notified chan struct{}
 }
 
-// announce requires c.mu.
-func (c *Client) announce(state, previous State) {
+// announce sets the client's state. It requires c.mu.
+func (c *Client) announce(state State) {
+	previous := c.state
+	if state == previous {
+		return
+	}
+	c.state = state
 	listeners, earlier, notified := slices.Clone(c.listeners.all), c.listeners.notified, make(chan struct{})
 	c.listeners.notified = notified
 	notify := func(listener *func(State, State)) {
@@ -84,6 +90,8 @@ func (c *Client) announce(state, previous State) {
 
 // refresh publishes the session's validity and state. It requires client.mu.
 func (s *sessionStream) refresh(now time.Time) {
+	c := s.client
+	c.progress.Broadcast()
 	if until := s.core.ValidUntil(); until != *s.validUntil.Load() {
 		s.validUntil.Store(new(until))
 	}
@@ -92,7 +100,7 @@ func (s *sessionStream) refresh(now time.Time) {
 	}
 	state := StateConnecting
 	switch isValid := s.core.IsValid(now); {
-	case s.ctx.Err() != nil:
+	case s.ctx.Err() != nil || c.ctx.Err() != nil:
 		state = StateClosed
 	case s.setback != StateAuthFailed && (!isValid || s.setback == StateExpired) && s.core.IsReadOnly():
 		state = StateConnectedReadOnly
@@ -103,14 +111,20 @@ func (s *sessionStream) refresh(now time.Time) {
 	case s.core.IsConnected():
 		state = StateConnected
 	}
+	// A dormant session of the recipes reports its failure once. Other calls may succeed afterwards, without reviving it.
+	if s == c.recipes && s.core.IsReady() {
+		c.stateSource = s
+	}
+	if s == c.stateSource {
+		if c.announce(state); s.core.IsDormant() {
+			c.stateSource = c.main
+		}
+	}
 	if state == s.state {
 		return
 	}
 	if state == StateSuspended || state == StateConnectedReadOnly {
 		s.loseLocks(errSuspended)
-	}
-	if s.isRenewable {
-		s.client.announce(state, s.state)
 	}
 	s.state = state
 	close(s.stateChanged)

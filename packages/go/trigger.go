@@ -8,9 +8,10 @@ import (
 	"grovekeeper.example/grove/internal/session"
 )
 
-// trigger tells a recipe when to read again. Its watch precedes the reads that follow newTrigger or wait.
+// trigger tells a recipe when to read again. Its watch precedes the reads of its session that follow newTrigger or wait.
 type trigger struct {
 	client  *Client
+	stream  *sessionStream
 	request *pb.AddWatchRequest
 	// matches selects the events that fire the trigger. It is called with client.mu held.
 	matches func(*pb.WatchEvent) bool
@@ -22,9 +23,9 @@ type trigger struct {
 }
 
 // newTrigger watches a znode, or its subtree, for some types of events or all. The caller must call stop.
-func (c *Client) newTrigger(path string, isRecursive bool, matches func(*pb.WatchEvent) bool, types ...pb.EventType) *trigger {
+func (s *sessionStream) newTrigger(path string, isRecursive bool, matches func(*pb.WatchEvent) bool, types ...pb.EventType) *trigger {
 	request := &pb.AddWatchRequest{Path: path, Mode: watchMode(isRecursive), Types: types}
-	t := &trigger{client: c, request: request, matches: matches, fired: make(chan struct{}, 1)}
+	t := &trigger{client: s.client, stream: s, request: request, matches: matches, fired: make(chan struct{}, 1)}
 	t.arm()
 	return t
 }
@@ -53,7 +54,7 @@ func (t *trigger) arm() {
 			time.AfterFunc(recoveryInterval, fire)
 		},
 	}
-	t.client.subscribe(t.subscription)
+	t.stream.subscribe(t.subscription)
 }
 
 // wait returns nil after the trigger has fired.
@@ -72,17 +73,21 @@ func (t *trigger) wait(ctx context.Context) error {
 func (t *trigger) stop() {
 	t.client.locked(func() {
 		if t.subscription != nil {
-			t.client.main.core.Unsubscribe(t.subscription)
+			t.stream.core.Unsubscribe(t.subscription)
 		}
 	})
 }
 
 // awaitDeletion returns nil once a znode has been deleted, or if it does not exist.
-func (c *Client) awaitDeletion(ctx context.Context, path string) error {
-	t := c.newTrigger(path, false, isDeletion)
+func (s *sessionStream) awaitDeletion(ctx context.Context, path string) error {
+	c, option := s.client, inBackground
+	if s == c.recipes {
+		option = inRecipe
+	}
+	t := s.newTrigger(path, false, isDeletion)
 	defer t.stop()
 	for isDeleted := false; !isDeleted; c.locked(func() { isDeleted = t.hasMatched }) {
-		_, err := c.Get(ctx, path, inBackground)
+		_, err := c.Get(ctx, path, option)
 		if err == nil {
 			err = t.wait(ctx)
 		}

@@ -118,7 +118,7 @@ func (w *Watcher) subscribe() {
 		Request: request, OnStart: w.onStart, OnEvent: w.onEvent, OnEnd: w.onEnd,
 		OnAccessChange: func() { core.Authorize(w.subscription) },
 	}
-	w.client.subscribe(w.subscription)
+	w.client.main.subscribe(w.subscription)
 }
 
 func watchMode(isRecursive bool) pb.WatchMode {

@@ -95,7 +95,7 @@ func (s *Session) nextList(now time.Time) *[]*Request {
 	}
 	list, r := &s.resend, firstUsable(&s.resend, now)
 	if r == nil && (!s.isRetired || s.ID == 0) {
-		list, r = &s.queue.waiting, s.queue.peek(s, now)
+		list, r = &s.lane.waiting, s.lane.peek(s, now)
 	}
 	switch {
 	case r == nil:
@@ -123,7 +123,7 @@ func (s *Session) appendRequest(frame []byte, r *Request) []byte {
 	l.inFlightBytes += len(r.Operation)
 	s.inFlight = append(s.inFlight, r)
 	if !r.isControl {
-		s.queue.active = s
+		s.lane.active = s
 	}
 	var buffer [48]byte
 	header := appendNumber(buffer[:0], 1, r.id)

@@ -81,10 +81,10 @@ func (r *Request) Finish(answer *pb.Answer, err error) {
 // isWithdrawn reports whether the request can be dropped without leaving a gap in the sequence numbers.
 func (r *Request) isWithdrawn() bool { return r.isFinished && r.sequence == 0 }
 
-// IsPendingPipelinedWrite reports whether the request is a pipelined write that has no result yet.
-func (r *Request) IsPendingPipelinedWrite() bool { return r.IsPipelined && r.IsWrite && !r.isFinished }
+// IsPendingPipelined reports whether the request is pipelined and has no result yet.
+func (r *Request) IsPendingPipelined() bool { return r.IsPipelined && !r.isFinished }
 
-// PrecedesOtherCalls reports whether a write outside the session must wait for the request: a write that can still take
+// PrecedesOtherCalls reports whether a write outside the lane must wait for the request: a write that can still take
 // effect, or a pipelined read.
 func (r *Request) PrecedesOtherCalls() bool { return (r.IsWrite || r.IsPipelined) && !r.isWithdrawn() }
 
@@ -114,17 +114,22 @@ func (r *Request) hasContextEnded() bool {
 	return r.Context.Err() != nil || (ok && time.Until(deadline) <= 0)
 }
 
-// Queue orders the requests of all sessions of one client. Only one session at a time has requests outstanding.
-type Queue struct {
-	// Zxid is the highest zxid that the client has seen. No read is served from an older state.
-	Zxid int64
-	// Congestion is the total time for which a slow link has delayed the answers of a responsive replica.
-	Congestion time.Duration
-	congested  time.Time
+// lane orders the requests of its sessions. Only one of them at a time has requests outstanding.
+type lane struct {
 	// waiting holds the requests that have never been sent.
 	waiting []*Request
 	// active is the session that took the last request.
-	active                    *Session
+	active *Session
+}
+
+// Queue holds what the sessions of one client share. Its lane orders all sessions except the independent ones.
+type Queue struct {
+	lane
+	// Zxid is the highest zxid that the client has seen. No read is served from an older state.
+	Zxid int64
+	// Congestion is the total time for which a slow link has delayed the answers of a responsive replica.
+	Congestion                time.Duration
+	congested                 time.Time
 	tickets                   int64
 	syncsRequested, syncsDone int64
 }
@@ -137,16 +142,14 @@ func (q *Queue) Submit(r *Request) int64 {
 		r.Finish(nil, err)
 		return r.ticket
 	}
-	q.waiting = append(q.waiting, r)
+	l := r.Session.lane
+	l.waiting = append(l.waiting, r)
 	r.Session.Resume()
-	if q.active != nil && q.active != r.Session && q.active.isBusy() {
-		q.active.Resume()
+	if l.active != nil && l.active != r.Session && l.active.isBusy() {
+		l.active.Resume()
 	}
 	return r.ticket
 }
-
-// Len returns the number of requests that have not been sent yet.
-func (q *Queue) Len() int { return len(q.waiting) }
 
 // Tickets returns the number of requests so far.
 func (q *Queue) Tickets() int64 { return q.tickets }
@@ -163,7 +166,8 @@ func (q *Queue) noteCongestion(now time.Time) {
 // RequireSync makes the next read linearizable. It stands in for Observe if a call reports no zxid.
 func (q *Queue) RequireSync() { q.syncsRequested++ }
 
-// Has reports whether one of the first `tickets` requests is unanswered and satisfies a condition.
+// Has reports whether one of the first `tickets` requests is unanswered and satisfies a condition. It ignores
+// independent sessions.
 func (q *Queue) Has(tickets int64, condition func(*Request) bool) bool {
 	matches := func(r *Request) bool { return r.ticket <= tickets && condition(r) }
 	return slices.ContainsFunc(q.waiting, matches) ||
@@ -171,10 +175,10 @@ func (q *Queue) Has(tickets int64, condition func(*Request) bool) bool {
 }
 
 // peek returns the next request if the session may send it.
-func (q *Queue) peek(s *Session, now time.Time) *Request {
-	r := firstUsable(&q.waiting, now)
+func (l *lane) peek(s *Session, now time.Time) *Request {
+	r := firstUsable(&l.waiting, now)
 	switch {
-	case r == nil || (q.active != nil && q.active != r.Session && q.active.isBusy()):
+	case r == nil || (l.active != nil && l.active != r.Session && l.active.isBusy()):
 	case r.Session == s:
 		return r
 	default:
@@ -184,7 +188,7 @@ func (q *Queue) peek(s *Session, now time.Time) *Request {
 }
 
 // advance wakes the session whose turn it is, after the active session has become idle.
-func (q *Queue) advance(now time.Time) { q.peek(nil, now) }
+func (l *lane) advance(now time.Time) { l.peek(nil, now) }
 
 // firstUsable drops withdrawn requests from the head of a list, and returns the first other request, or nil.
 func firstUsable(list *[]*Request, now time.Time) *Request {

@@ -16,6 +16,9 @@ type Options struct {
 	Credentials []*pb.Credential
 	// Renewable makes the session continue as a new one after it has expired, and read from a replica without a leader.
 	Renewable bool
+	// Independent makes the session's requests neither wait for those of other sessions nor delay them. The session is
+	// dormant until its first request.
+	Independent bool
 	// Wake is called if NextFrame may have a frame, or if IsDormant has become false.
 	Wake func()
 }
@@ -32,6 +35,7 @@ type Session struct {
 	LastError error
 
 	queue   *Queue
+	lane    *lane
 	options Options
 	logins  logins
 	monitor monitor
@@ -66,7 +70,10 @@ type Limits struct{ FrameBytes, Requests int }
 
 // New returns a session that is not open yet.
 func New(queue *Queue, options Options) *Session {
-	s := &Session{queue: queue, options: options}
+	s := &Session{queue: queue, lane: &queue.lane, options: options}
+	if options.Independent {
+		s.lane, s.dormant = &lane{}, true
+	}
 	s.Watches.session = s
 	s.logins.reset(options.Credentials)
 	return s
@@ -84,13 +91,8 @@ func (s *Session) ValidUntil() time.Time { return s.monitor.validUntil() }
 // Owns reports whether the ephemeral znodes of the session with an ID are still kept alive.
 func (s *Session) Owns(id int64) bool { return id != 0 && id == s.ID && !s.isRetired && s.ended == nil }
 
-// SetTimeout makes the requests that have not been sent yet use a session with this timeout.
-func (s *Session) SetTimeout(timeout time.Duration) {
-	if timeout != s.options.Timeout {
-		s.options.Timeout = timeout
-		s.Retire()
-	}
-}
+// Unsent returns the number of unsent requests that a new request would follow.
+func (s *Session) Unsent() int { return len(s.lane.waiting) }
 
 // Retire makes the requests that have not been sent yet use a new session. It requires Options.Renewable.
 func (s *Session) Retire() {
@@ -108,7 +110,7 @@ func (s *Session) IsConnected() bool { return s.failures == 0 }
 // IsReadOnly reports whether the session is connected to a replica without a leader.
 func (s *Session) IsReadOnly() bool { return s.link != nil && s.link.isReadOnly }
 
-// IsDormant reports whether the session needs no connection, because it has failed and has had no request since.
+// IsDormant reports whether the session needs no connection, because it has had no request yet, or none since it failed.
 func (s *Session) IsDormant() bool { return s.dormant }
 
 // IsReady reports whether the session is connected to a replica that has a leader, and has logged in.
@@ -146,20 +148,20 @@ func (s *Session) Disconnect(err error, now time.Time) {
 	s.resend = slices.DeleteFunc(append(s.inFlight, s.resend...), func(r *Request) bool { return r.isControl || r.isWithdrawn() })
 	s.inFlight = nil
 	s.noteLostReads()
-	s.queue.advance(now)
+	s.lane.advance(now)
 }
 
 // Fail completes all requests and watches of the session with an error, and makes it dormant.
 func (s *Session) Fail(err error, now time.Time) {
 	s.Watches.endAll(err)
-	for _, r := range slices.Concat(s.inFlight, s.resend, s.queue.waiting) {
+	for _, r := range slices.Concat(s.inFlight, s.resend, s.lane.waiting) {
 		if r.Session == s && !r.isControl {
 			r.Finish(nil, err)
 		}
 	}
 	s.resend = slices.DeleteFunc(s.resend, (*Request).isWithdrawn)
 	s.dormant = true
-	s.queue.advance(now)
+	s.lane.advance(now)
 }
 
 // End is like Fail, and also fails all later requests. Other sessions wait for the writes in flight until Expire.
@@ -189,21 +191,21 @@ func (s *Session) Expire(err error, now time.Time) {
 	}
 	// The next read must see the writes that did take effect.
 	s.queue.RequireSync()
-	s.queue.advance(now)
+	s.lane.advance(now)
 }
 
 // Tick gives up overdue requests, and checks the connection. It must be called about every TickInterval.
 func (s *Session) Tick(now time.Time) error {
-	for _, r := range slices.Concat(s.inFlight, s.resend, s.queue.waiting) {
+	for _, r := range slices.Concat(s.inFlight, s.resend, s.lane.waiting) {
 		r.expire(now)
 	}
 	s.resend = slices.DeleteFunc(s.resend, (*Request).isWithdrawn)
-	s.queue.waiting = slices.DeleteFunc(s.queue.waiting, (*Request).isWithdrawn)
-	s.queue.advance(now)
+	s.lane.waiting = slices.DeleteFunc(s.lane.waiting, (*Request).isWithdrawn)
+	s.lane.advance(now)
 	if s.link == nil {
 		return nil
 	}
-	isWaitedOn := s.isBusy() || len(s.queue.waiting) > 0 || len(s.subscriptions) > 0
+	isWaitedOn := s.isBusy() || len(s.lane.waiting) > 0 || len(s.subscriptions) > 0
 	err := s.monitor.tick(s.link, len(s.inFlight) > 0, isWaitedOn, now)
 	if s.monitor.isPingDue {
 		s.wake()
@@ -270,7 +272,7 @@ func (s *Session) Receive(frame *pb.SessionResponse, now time.Time) (err error) 
 			return err
 		}
 	}
-	if len(s.link.control)+len(s.resend)+len(s.queue.waiting) > 0 {
+	if len(s.link.control)+len(s.resend)+len(s.lane.waiting) > 0 {
 		s.wake()
 	}
 	return nil

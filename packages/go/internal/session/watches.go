@@ -53,6 +53,11 @@ type Watches struct {
 // Position returns the position up to which the started subscriptions have received their events.
 func (w *Watches) Position() Position { return w.position }
 
+// IsBehind reports whether a subscription may still receive an event up to a zxid.
+func (w *Watches) IsBehind(zxid int64) bool {
+	return len(w.subscriptions) > 0 && w.position.Before(After(zxid))
+}
+
 // Subscribe adds a subscription. Its watch is set in order with the other requests.
 func (w *Watches) Subscribe(sub *Subscription) {
 	if w.bytes+sub.bytes() > maxWatchBytes {

@@ -1,0 +1,49 @@
+package grove
+
+import (
+	"context"
+
+	"grovekeeper.example/grove/internal/session"
+)
+
+// settle waits until none of the unanswered requests that have been submitted so far matches, for at most the time limit of
+// a kind of call. It ignores the recipes' session. matches is called with c.mu held.
+func (c *Client) settle(ctx context.Context, kind callKind, matches func(*session.Request) bool) error {
+	c.mu.Lock()
+	tickets := c.queue.Tickets()
+	isPending := c.queue.Has(tickets, matches)
+	if c.mu.Unlock(); !isPending {
+		return nil
+	}
+	ctx, cancel := c.callContext(ctx, kind)
+	defer cancel()
+	defer context.AfterFunc(ctx, func() { c.locked(c.progress.Broadcast) })()
+	c.locked(func() {
+		for ; ; c.progress.Wait() {
+			if isPending = c.queue.Has(tickets, matches); !isPending || ctx.Err() != nil {
+				return
+			}
+			if c.main.core.IsDormant() {
+				c.main.core.Resume()
+			}
+		}
+	})
+	if isPending {
+		return contextError(ctx, "")
+	}
+	return nil
+}
+
+// catchUp waits until the watches and caches, which use the main session, have the changes that the recipes' session has seen.
+// It fails only if ctx ends.
+func (c *Client) catchUp(ctx context.Context, path string) error {
+	var isBehind bool
+	if c.locked(func() { isBehind = c.main.core.IsBehind(c.queue.Zxid) }); !isBehind {
+		return nil
+	}
+	// A read carries the client's zxid, and its answer follows the events up to that zxid, even if it is a refusal.
+	if _, err := c.Exists(ctx, path, inBackground); hasEnded(ctx) {
+		return err
+	}
+	return nil
+}
