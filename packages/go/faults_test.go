@@ -345,9 +345,9 @@ func TestTLSFailureIsNotRetried(t *testing.T) {
 	}
 }
 
-func TestCloseReportsIncompletePipelinedWrites(t *testing.T) {
+func TestStrictCloseReportsIncompletePipelinedWrites(t *testing.T) {
 	server := (&scripted{}).onDelete(func(context.Context, *pb.Request, int32) []*pb.Item { return []*pb.Item{} })
-	client := server.connect(t, grove.Config{Logger: slog.New(slog.DiscardHandler)})
+	client := server.connect(t, grove.Config{StrictClose: true, Logger: slog.New(slog.DiscardHandler)})
 	ctx, cancel := context.WithCancel(t.Context())
 	client.Pipeline().Delete(ctx, "/sent")
 	eventually(t, func() bool { return server.deletes.Load() > 0 })

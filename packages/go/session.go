@@ -63,9 +63,7 @@ func (s *Session) Ephemerals(ctx context.Context, prefix string) ([]string, erro
 // Close waits for the session's pipelined writes like [Client.Close], which reports those that fail. It then ends the
 // session and deletes its ephemeral znodes. If the cluster is unreachable, the session is left to expire. It always returns nil.
 func (s *Session) Close() error {
-	s.stream.client.settle(s.stream.ctx, idempotent, func(r *session.Request) bool {
-		return r.Session == s.stream.core && r.IsWrite && r.IsPendingPipelined()
-	})
+	s.stream.client.flush(s.stream.ctx, s.stream.core)
 	s.stream.cancel(newError(ErrClosed, "", "the session was closed"))
 	<-s.stream.released
 	return nil

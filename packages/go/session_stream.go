@@ -55,6 +55,8 @@ type sessionStream struct {
 	// setback is StateExpired or StateAuthFailed until the next login, and otherwise empty.
 	state, setback State
 	stateChanged   chan struct{}
+	// lastReady is when the session was last known to be connected to a replica with a leader.
+	lastReady time.Time
 }
 
 // openSession starts a session in the background. The caller must have called c.own.

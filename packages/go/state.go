@@ -96,7 +96,7 @@ func (s *sessionStream) refresh(now time.Time) {
 		s.validUntil.Store(new(until))
 	}
 	if s.core.IsReady() {
-		s.setback = ""
+		s.setback, s.lastReady = "", now
 	}
 	state := StateConnecting
 	switch isValid := s.core.IsValid(now); {
