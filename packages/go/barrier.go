@@ -81,7 +81,7 @@ func (c *Client) WithDoubleBarrier(ctx context.Context, path string, members int
 func (n *ownedNode) joinGroup(parent context.Context, path string, members int) (membership *Lock, group []string, err error) {
 	ctx, cancel := bind(parent, n.ctx)
 	defer cancel()
-	t := n.client.recipes.newTrigger(n.path, false, func(*pb.WatchEvent) bool { return true })
+	t := n.client.recipes.newTrigger(n.path, false, anyEvent)
 	defer t.stop()
 	for membership == nil && err == nil {
 		var own Node

@@ -59,7 +59,8 @@ func (c *Client) LeadWith(ctx context.Context, path string, data []byte, fn func
 	}
 }
 
-// Leader returns the current leader of the election at path, or nil if there is none.
+// Leader returns the current leader of the election at path, or nil if there is none. If the path has only registrations,
+// the oldest instance counts as the leader.
 func (c *Client) Leader(ctx context.Context, path string) (*Leader, error) {
 	if err := c.Sync(ctx); err != nil {
 		return nil, err
@@ -68,16 +69,19 @@ func (c *Client) Leader(ctx context.Context, path string) (*Leader, error) {
 	return leader, err
 }
 
-// readLeader also returns the path of the leader's lock node.
+// readLeader also returns the path of the leader's lock node, or an empty string if a new candidate would lead at once.
 func (c *Client) readLeader(ctx context.Context, path string, option ReadOption) (*Leader, string, error) {
 	for {
 		children, err := c.Children(ctx, path, option)
 		queue := lockrules.Queue(children)
-		first := slices.IndexFunc(queue, func(node lockrules.Node) bool { return node.Kind != lockrules.Instance })
-		if first < 0 {
+		if len(queue) == 0 {
 			return nil, "", ignoring(err, ErrNoNode)
 		}
-		node, err := c.Get(ctx, childPrefix(path)+queue[first].Name, option)
+		candidate := slices.IndexFunc(queue, func(node lockrules.Node) bool { return node.Kind != lockrules.Instance })
+		node, err := c.Get(ctx, childPrefix(path)+queue[max(candidate, 0)].Name, option)
+		if candidate < 0 {
+			node.Path = ""
+		}
 		if err == nil {
 			return &Leader{Data: node.Data, Token: node.Stat.Czxid}, node.Path, nil
 		}

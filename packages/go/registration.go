@@ -9,15 +9,16 @@ import (
 )
 
 // Registration keeps a service instance registered. If the instance's znode expires or is deleted, the client registers
-// the instance again. Err returns an error while that fails, for example because of a full quota.
+// the instance again, and if its data is overwritten, the client restores it. Err returns an error while that fails, for
+// example because of a full quota.
 type Registration struct {
 	*view
 	znode    string
 	updates  chan registrationUpdate
 	released chan struct{}
-	// Only keep uses node and deletion, which watches node.
-	node     *ownedNode
-	deletion *trigger
+	// Only keep uses node and changes, which watches node.
+	node    *ownedNode
+	changes *trigger
 }
 
 type registrationUpdate struct {
@@ -83,8 +84,8 @@ func (r *Registration) keep(data []byte) {
 		case <-r.ctx.Done():
 		case <-retry:
 		case <-sessionEnded:
-		case <-r.deletion.fired:
-			r.deletion.arm()
+		case <-r.changes.fired:
+			r.changes.arm()
 		case update := <-r.updates:
 			err := r.reconcile(update.ctx, update.data)
 			if err == nil {
@@ -93,7 +94,7 @@ func (r *Registration) keep(data []byte) {
 			update.result <- err
 		}
 	}
-	r.deletion.stop()
+	r.changes.stop()
 	r.node.remove()
 }
 
@@ -110,7 +111,7 @@ func (r *Registration) reconcile(ctx context.Context, data []byte) error {
 			}
 			return err
 		}
-		r.deletion.stop()
+		r.changes.stop()
 		r.node.isDeleted.Store(true)
 		r.node.startRemoval()
 		if err := r.create(ctx, data, recipeOptions); err != nil {
@@ -124,7 +125,7 @@ func (r *Registration) create(ctx context.Context, data []byte, o *options) erro
 	if err != nil {
 		return err
 	}
-	r.node, r.deletion = node, r.client.recipes.newTrigger(node.path, false, isDeletion)
+	r.node, r.changes = node, r.client.recipes.newTrigger(node.path, false, anyEvent)
 	r.update(func() bool {
 		r.znode = node.path
 		return true

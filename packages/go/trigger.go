@@ -30,6 +30,8 @@ func (s *sessionStream) newTrigger(path string, isRecursive bool, matches func(*
 	return t
 }
 
+func anyEvent(*pb.WatchEvent) bool { return true }
+
 func isDeletion(event *pb.WatchEvent) bool { return EventType(event.Type) == EventDeleted }
 
 // arm sets the watch, unless it is set.
