@@ -137,18 +137,39 @@ func (w *waiter) positionAmongAll(ctx context.Context) (*lockrules.Position, []s
 	return nil, nil, ignoring(err, ErrNoNode)
 }
 
+// foreignSemaphoreRefusal considers only ephemeral znodes, because an application's own znodes can be named like permits.
 func (w *waiter) foreignSemaphoreRefusal(ctx context.Context, children []string) (refusal string, err error) {
 	var leases []string
 	var mutex *Stat
 	needsLeases, needsMutex := lockrules.ForeignSemaphoreClues(children)
 	if needsLeases {
-		leases, err = w.client.Children(ctx, childPrefix(w.lockPath)+lockrules.CuratorLeases, inRecipe)
+		leases, err = w.ephemeralChildren(ctx, childPrefix(w.lockPath)+lockrules.CuratorLeases)
 	}
 	if needsMutex && err == nil {
 		mutex, err = w.client.Exists(ctx, w.lockPath+lockrules.KazooMutexSuffix, inRecipe)
 	}
+	hasKazooPermit := false
+	if mutex != nil {
+		children, err = w.ephemeralChildren(ctx, w.lockPath)
+		_, hasKazooPermit = lockrules.ForeignSemaphoreClues(children)
+	}
 	// A lock needs no permission to read the other children of its path.
-	return lockrules.ForeignSemaphoreRefusal(leases, mutex != nil), ignoring(err, ErrNoNode, ErrNoAuth)
+	return lockrules.ForeignSemaphoreRefusal(leases, hasKazooPermit), ignoring(err, ErrNoNode, ErrNoAuth)
+}
+
+// ephemeralChildren omits the children that the client may not read.
+func (w *waiter) ephemeralChildren(ctx context.Context, path string) (names []string, err error) {
+	for page, err := range w.client.childPages(ctx, &pb.GetChildrenRequest{Path: path, WithStat: true}, recipeOptions) {
+		if err != nil {
+			return nil, err
+		}
+		for _, child := range page.Entries {
+			if child.Stat.GetKind() == pb.NodeKind_NODE_KIND_EPHEMERAL {
+				names = append(names, child.Name)
+			}
+		}
+	}
+	return names, nil
 }
 
 // awaitTurn waits until the position may have changed, the session has ended, or MaxWait has passed.

@@ -105,7 +105,7 @@ func (n *ownedNode) joinGroup(parent context.Context, path string, members int) 
 // has left or already belongs to a group, so a group starts with all its members or not at all.
 func (c *Client) formGroup(ctx context.Context, path string, members int) (isComplete bool, err error) {
 	var waiting []*pb.Child
-	for page, err := range c.childPages(ctx, path, true, recipeOptions) {
+	for page, err := range c.childPages(ctx, &pb.GetChildrenRequest{Path: path, WithStat: true}, recipeOptions) {
 		if err != nil {
 			return false, err
 		}

@@ -113,14 +113,22 @@ func TestKazooNaming(t *testing.T) {
 
 func TestLockIsRefusedBesideAForeignSemaphore(t *testing.T) {
 	ctx, client, root := setUp(t)
-	must(client.Create(ctx, root+"/curator/leases/_c_x-lease-", nil, grove.Parents(), grove.Sequential()))
+	ephemeral := grove.Ephemeral(must(client.NewSession(ctx)))
+	must(client.Create(ctx, root+"/curator/leases/_c_x-lease-", nil, grove.Parents(), grove.Sequential(), ephemeral))
 	must(client.Create(ctx, root+"/kazoo-__lock__", nil))
-	must(client.Create(ctx, root+"/kazoo/0123456789ab4def8123456789abcdef", nil, grove.Parents()))
+	must(client.Create(ctx, root+"/kazoo/0123456789ab4def8123456789abcdef", nil, grove.Parents(), ephemeral))
 	for _, path := range []string{root + "/curator", root + "/kazoo"} {
 		if expect(t, errorOf(client.Lock(ctx, path)), grove.ErrBadArguments); len(must(client.Children(ctx, path))) != 1 {
 			t.Fatalf("a lock node is left in %s", path)
 		}
 	}
+}
+
+func TestLockIsGrantedBesideAPersistentZnodeNamedLikeAPermitOfKazoo(t *testing.T) {
+	ctx, client, root := setUp(t)
+	must(client.Create(ctx, root+"/lock-__lock__", nil))
+	must(client.Create(ctx, root+"/lock/0123456789ab4def8123456789abcdef", nil, grove.Parents()))
+	expect(t, errorOf(client.Lock(ctx, root+"/lock")), nil)
 }
 
 func anyone(permissions grove.Permissions) []grove.ACL {

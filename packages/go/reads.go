@@ -45,7 +45,7 @@ func (p Pipeline) Exists(ctx context.Context, path string, opts ...ReadOption) *
 // during the call may or may not be listed.
 func (c *Client) Children(ctx context.Context, path string, opts ...ReadOption) ([]string, error) {
 	names := []string{}
-	for page, err := range c.childPages(ctx, path, false, readOnlyOptions(opts)) {
+	for page, err := range c.childPages(ctx, &pb.GetChildrenRequest{Path: path}, readOnlyOptions(opts)) {
 		if err != nil {
 			return nil, err
 		}
@@ -59,7 +59,7 @@ func (c *Client) Children(ctx context.Context, path string, opts ...ReadOption) 
 // ends the iteration.
 func (c *Client) ChildNodes(ctx context.Context, path string, opts ...ReadOption) iter.Seq2[Node, error] {
 	return func(yield func(Node, error) bool) {
-		for page, err := range c.childPages(ctx, path, true, readOnlyOptions(opts)) {
+		for page, err := range c.childPages(ctx, &pb.GetChildrenRequest{Path: path, WithData: true, WithStat: true}, readOnlyOptions(opts)) {
 			if err != nil {
 				yield(Node{}, err)
 				return
@@ -75,15 +75,14 @@ func (c *Client) ChildNodes(ctx context.Context, path string, opts ...ReadOption
 
 func childPrefix(path string) string { return strings.TrimSuffix(path, "/") + "/" }
 
-func (c *Client) childPages(ctx context.Context, path string, withData bool, o *options) iter.Seq2[*pb.GetChildrenResponse, error] {
+// childPages reads the pages of a listing. It modifies request, so the result can be iterated only once.
+func (c *Client) childPages(ctx context.Context, request *pb.GetChildrenRequest, o *options) iter.Seq2[*pb.GetChildrenResponse, error] {
 	return func(yield func(*pb.GetChildrenResponse, error) bool) {
-		var token []byte
+		request.PageSize = cmp.Or(o.pageSize, defaultPageSize)
 		for {
-			answer, err := c.read(ctx, path, o, &pb.GetChildrenRequest{
-				Path: path, PageSize: cmp.Or(o.pageSize, defaultPageSize), PageToken: token, WithData: withData, WithStat: withData,
-			})
+			answer, err := c.read(ctx, request.Path, o, request)
 			page := answer.GetGetChildren()
-			if token = page.GetNextPageToken(); !yield(page, err) || len(token) == 0 {
+			if request.PageToken = page.GetNextPageToken(); !yield(page, err) || len(request.PageToken) == 0 {
 				return
 			}
 		}
