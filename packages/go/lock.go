@@ -155,9 +155,9 @@ func (l *Lock) Context() context.Context { return lockContext{l.ctx, l} }
 // client's earlier writes. If that takes more than 3 s, the release continues in the background, and a recent deletion of
 // the lock node goes unnoticed. Further calls return the same result.
 //
-// Without [PermDelete] on the lock's path, the client releases the lock by replacing its session. If it has other locks
-// or registrations, Unlock returns [ErrNoAuth] instead, and the lock passes on once they have ended or the permission is
-// granted.
+// From feature level 7, a release needs no permission. At a lower level, a client without [PermDelete] on the lock's path
+// releases the lock by replacing its session. If it has other locks or registrations, Unlock returns [ErrNoAuth] instead,
+// and the lock passes on once they have ended or the permission is granted.
 func (l *Lock) Unlock() error {
 	l.release.Do(func() {
 		l.mu.Lock()

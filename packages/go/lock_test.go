@@ -138,33 +138,11 @@ func anyone(permissions grove.Permissions) []grove.ACL {
 func TestLockIsReleasedWithoutThePermissionToDelete(t *testing.T) {
 	ctx, client, root := setUp(t)
 	must(client.SetACL(ctx, root, anyone(grove.PermRead|grove.PermCreate)))
+	other := must(client.Lock(ctx, root+"-other"))
 	for range 2 {
 		expect(t, must(client.Lock(ctx, root)).Unlock(), nil)
 	}
-}
-
-func TestDeniedReleaseIsReportedWhileTheSessionOwnsOtherNodes(t *testing.T) {
-	ctx, client, root := setUp(t)
-	registration, other := must(client.Register(ctx, root+"/service", nil)), must(client.Lock(ctx, root+"/other"))
-	instance := registration.Node()
-	work := func(context.Context, *grove.Lock) error { return nil }
-	for path, use := range map[string]func(string) error{
-		root + "/a": func(path string) error { return must(client.Lock(ctx, path)).Unlock() },
-		root + "/b": func(path string) error { return client.WithLock(ctx, path, work) },
-		root + "/c": func(path string) error { return client.Lead(ctx, path, nil, work) },
-	} {
-		must(client.Create(ctx, path, nil))
-		must(client.SetACL(ctx, path, anyone(grove.PermAll&^grove.PermDelete)))
-		if err := use(path); !errors.Is(err, grove.ErrNoAuth) || !strings.Contains(err.Error(), "DELETE permission on "+path) {
-			t.Fatalf("%s: got %v", path, err)
-		}
-	}
-	must(client.SetACL(ctx, root+"/a", anyone(grove.PermAll)))
-	eventually(t, func() bool { return len(must(client.Children(ctx, root+"/a"))) == 0 })
-	expect(t, errorOf(client.Get(ctx, instance)), nil)
-	registration.Close()
 	expect(t, other.Unlock(), nil)
-	eventually(t, func() bool { return len(must(client.Children(ctx, root+"/b"))) == 0 })
 }
 
 func TestReplacedLockNodeIsALossAndIsNotDeleted(t *testing.T) {

@@ -208,7 +208,8 @@ func (n *ownedNode) followEarlierRequests(kind callKind) error {
 	})
 }
 
-// tryDelete fails with ErrNoNode if the znode is gone, also if another one has taken its name.
+// tryDelete fails with ErrNoNode if the znode is gone, also if another one has taken its name. It needs a permission only
+// below feature level 7.
 func (n *ownedNode) tryDelete() error {
 	c, o := n.client, &options{isBackground: true, isRecipe: true, linearizable: true, sessionID: n.stat.OwnerSessionID}
 	if n.isDeleted.Load() {
@@ -226,7 +227,7 @@ func (n *ownedNode) tryDelete() error {
 	}
 	if c.hasLevel4.Load() {
 		// The condition saves the read, unless the data has changed or may not be read.
-		_, err := send(&pb.DeleteRequest{Path: n.path, ExpectedMzxid: &n.stat.Mzxid}, true)
+		_, err := send(&pb.DeleteRequest{Path: n.path, ExpectedMzxid: &n.stat.Mzxid, AsOwner: true}, true)
 		if code := codeOf(err); code != ErrBadVersion && code != ErrNoAuth {
 			return err
 		}
@@ -234,7 +235,7 @@ func (n *ownedNode) tryDelete() error {
 	if answer, err := send(&pb.ExistsRequest{Path: n.path}, false); err == nil && answer.GetExists().GetStat().GetCzxid() != n.stat.Czxid {
 		return newError(ErrNoNode, n.path, "")
 	}
-	_, err := send(&pb.DeleteRequest{Path: n.path}, true)
+	_, err := send(&pb.DeleteRequest{Path: n.path, AsOwner: true}, true)
 	return err
 }
 

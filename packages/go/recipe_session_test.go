@@ -1,0 +1,88 @@
+package grove_test
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"path"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"grovekeeper.example/grove"
+	pb "grovekeeper.example/grove/grovev1"
+)
+
+// grantingLocks returns a server that grants each lock at once. respond is like scripted.onRequest.
+func grantingLocks(respond func(*pb.Request) []*pb.Item) *scripted {
+	var node atomic.Value
+	return &scripted{onRequest: func(_ context.Context, request *pb.Request) []*pb.Item {
+		if items := respond(request); items != nil {
+			return items
+		}
+		item := answered(request, 0)
+		switch {
+		case request.GetCreate() != nil:
+			created := &pb.CreateResponse{Path: request.GetCreate().Path + "0000000000", Stat: &pb.Stat{OwnerSessionId: 1}}
+			node.Store(path.Base(created.Path))
+			item.GetAnswer().Result = &pb.Answer_Create{Create: created}
+		case request.GetGetChildren() != nil:
+			item.GetAnswer().Result = &pb.Answer_GetChildren{GetChildren: &pb.GetChildrenResponse{Children: []string{node.Load().(string)}}}
+		}
+		return []*pb.Item{item}
+	}}
+}
+
+func TestUnansweredLockRequestDoesNotDelayOtherCalls(t *testing.T) {
+	var creates atomic.Int32
+	client := grantingLocks(func(request *pb.Request) []*pb.Item {
+		if request.GetCreate() == nil {
+			return nil
+		}
+		creates.Add(1)
+		return []*pb.Item{}
+	}).connect(t, grove.Config{})
+	go client.Lock(t.Context(), "/lock")
+	eventually(t, func() bool { return creates.Load() > 0 })
+	expect(t, client.Delete(within(t, 10*time.Second), "/a"), nil)
+}
+
+func TestReleaseWaitsForAnAbandonedWriteThatDoesNotCostTheLock(t *testing.T) {
+	var isAnswered atomic.Bool
+	server := grantingLocks(func(request *pb.Request) []*pb.Item {
+		if request.GetSetData() != nil && !isAnswered.Load() {
+			return []*pb.Item{}
+		}
+		return nil
+	})
+	client := server.connect(t, grove.Config{})
+	lock := must(client.Lock(t.Context(), "/lock"))
+	expect(t, errorOf(client.Set(within(t, time.Second), "/a", nil)), grove.ErrOutcomeUnknown)
+	if expect(t, lock.Unlock(), nil); server.deletes.Load() > 0 {
+		t.Fatal("the release has overtaken the write")
+	}
+	isAnswered.Store(true)
+	eventually(t, func() bool { return server.deletes.Load() > 0 })
+}
+
+// A cluster below feature level 7 ignores as_owner.
+func TestDeniedReleaseIsReportedUntilTheSessionCanBeReplaced(t *testing.T) {
+	server := grantingLocks(func(request *pb.Request) []*pb.Item {
+		if !strings.HasPrefix(request.GetDelete().GetPath(), "/denied/") {
+			return nil
+		}
+		return []*pb.Item{answered(request, grove.ErrNoAuth)}
+	})
+	ctx, client := t.Context(), server.connect(t, grove.Config{Logger: slog.New(slog.DiscardHandler)})
+	other := must(client.Lock(ctx, "/other"))
+	work := func(context.Context, *grove.Lock) error { return nil }
+	for _, err := range []error{must(client.Lock(ctx, "/denied")).Unlock(), client.WithLock(ctx, "/denied", work), client.Lead(ctx, "/denied", nil, work)} {
+		if !errors.Is(err, grove.ErrNoAuth) || !strings.Contains(err.Error(), "DELETE permission on /denied") {
+			t.Fatalf("got %v", err)
+		}
+	}
+	starts := server.starts.Load()
+	expect(t, other.Unlock(), nil)
+	eventually(t, func() bool { return server.starts.Load() > starts })
+}
