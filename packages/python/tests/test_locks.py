@@ -37,7 +37,7 @@ def test_a_lock_is_refused_beside_a_foreign_semaphore(client: Client) -> None:
         assert len(client.children(path)) == 1
 
 
-def test_the_first_lock_shortens_the_session_and_keeps_order_and_watches(client: Client, proxy: Proxy) -> None:
+def test_a_lock_follows_earlier_writes_and_has_the_session_timeout(client: Client, proxy: Proxy) -> None:
     client.create("/n")
     with connect(proxy.endpoint, timeout=40, session_timeout=2) as remote, remote.watch("/n") as watch:
         writes = [remote.pipeline.set("/n", "") for _ in range(300)]
@@ -101,7 +101,7 @@ def test_a_lock_node_that_is_replaced_before_its_watch_is_set_is_lost(
 ) -> None:
     # A free lock on an existing path sets its watch at the next tick.
     client.multi([op.create("/l"), op.create("/m")])
-    monkeypatch.setattr(client._connection.main, "on_tick", lambda: None)
+    monkeypatch.setattr(client._connection.owner, "on_tick", lambda: None)
     lock, rewritten = client.lock("/l"), client.lock("/m")
     client.multi([op.delete(lock.znode), op.create(lock.znode), op.set(rewritten.znode, "new")])
     if is_watched:

@@ -43,7 +43,7 @@ class Cluster:
         """Guards `queue`, its sessions and their subscribers."""
         self.queue = Queue()
         self.inbox: deque[Request] = deque()
-        """The requests that other threads have submitted, on their way to `queue`."""
+        """The requests that other threads have submitted, on their way to the queues of their sessions."""
         self.data = Route(settings)
         self.control = Route(settings, guide=self.data)
         """Carries the calls that keep a session alive while its own stream is stuck behind large messages."""
@@ -89,7 +89,8 @@ class Cluster:
         """Requires the mutex. Returns True if there was a request."""
         count = len(self.inbox)
         for _ in range(count):
-            self.queue.submit(self.inbox.popleft())
+            request = self.inbox.popleft()
+            request.session.queue.submit(request)
         return count > 0
 
     def encode(self, request: Any) -> bytes:

@@ -1,4 +1,4 @@
-"""A client's connection to a cluster: opening and closing it, and the requests of its main session."""
+"""A client's connection to a cluster: opening and closing it, its two sessions, and their requests."""
 
 from __future__ import annotations
 
@@ -11,8 +11,10 @@ from typing import Protocol
 from .. import _errors as errors
 from .._arguments import checked_duration, checked_flag, checked_int
 from .._proto import coordination_pb2 as pb
-from .._session.queue import Request
+from .._session.position import after
+from .._session.queue import Request, SideQueue
 from .._settings import Settings
+from .._types import State
 from .cluster import CLOSED, SILENCE, Cluster
 from .drain import Drain
 from .exchange import Exchange, exchange_factory
@@ -33,7 +35,7 @@ class Stoppable(Protocol):
 
 
 class Connection(Cluster):
-    """Adds the main session to the cluster, and owns the client's resources."""
+    """Adds the main session and the session of the recipes to the cluster, and owns the client's resources."""
 
     def __init__(self, settings: Settings) -> None:
         super().__init__(settings)
@@ -42,12 +44,20 @@ class Connection(Cluster):
         self.last_submitted: Request | None = None
         self.deferred: deque[Callable[[], None]] = deque()
         """Work for the next tick. Any thread may add to it without waking the background loop."""
-        # Until it owns a znode, the session lasts as long as a request is retried, so that the outcome stays known.
+        # The session owns no znodes. It lasts as long as a request is retried, so that the outcome stays known.
         self.main = SessionStream(self, min(max(settings.timeout, settings.session_timeout), 3600), renewable=True)
         self.main.core.watches.chroot = self.chroot
-        self.main.on_tick = self._tick
-        self.nodes = OwnedNodes(self, self.main)
-        self._main_task: asyncio.Task[None] | None = None
+        self.owner = SessionStream(self, min(settings.session_timeout, 3600), True, SideQueue(self.queue))
+        """The session that creates and deletes the ephemeral znodes of the recipes."""
+        self.owner.on_tick = self._tick
+        # Closing the session releases its locks, which must follow the client's earlier writes.
+        self.owner.before_close = self.settle_writes
+        self.nodes = OwnedNodes(self, self.owner)
+        self._tasks: dict[SessionStream, asyncio.Task[None]] = {}
+        self.listeners: dict[Callable[[State], object], None] = {}
+        """Called after each change of the state. They must return at once. Any thread may change the dictionary."""
+        self._reported: State = "CONNECTING"
+        self.main.core.on_state = self.owner.core.on_state = self._report_state
         self.history_failures: dict[str, float] = {}
         """The endpoints that did not answer their last history call, with the time of that failure."""
         self.drain = Drain(settings.timeout)
@@ -56,6 +66,23 @@ class Connection(Cluster):
         while self.deferred:
             self.deferred.popleft()()
         self.nodes.check_validity()
+
+    def state(self, time: float) -> State:
+        """Returns the state of the recipes' session if that has been opened. Safe in any thread."""
+        stream = self.main if math.isinf(self.owner.core.monitor.valid_until) else self.owner
+        return stream.core.state(time)
+
+    def _report_state(self, time: float) -> None:
+        if (state := self.state(time)) != self._reported:
+            self._reported = state
+            for listener in list(self.listeners):
+                listener(state)
+
+    def _on_main_ready(self) -> None:
+        """The cluster accepts the credentials, so a session of the recipes that has failed can be replaced."""
+        with self.mutex:
+            if self.owner.core.id and self.owner.core.dormant and self.owner.core.ended is None:
+                self.owner.core.resume()
 
     def deadline(self, timeout: float | None = None) -> float:
         if timeout is None:
@@ -92,7 +119,8 @@ class Connection(Cluster):
             await self.refresh_info(deadline)
             # A cluster that refuses anonymous clients still lets a session start, so that it can log in.
             await self.call("WhoAmI", pb.WhoAmIRequest(), pb.WhoAmIResponse, deadline, is_patient=True)
-            self._main_task = asyncio.create_task(self.main.run())
+            self._tasks[self.main] = asyncio.create_task(self.main.run(self._on_main_ready))
+            self._tasks[self.owner] = asyncio.create_task(self.owner.run())
             await self.read(pb.Request(who_am_i=pb.WhoAmIRequest()), "", deadline, needs_leader=False)
         except UNAVAILABLE as error:
             raise errors.ConnectionLossError(
@@ -118,7 +146,7 @@ class Connection(Cluster):
     def new_write(
         self, request: pb.Request, path: str, deadline: float, owner: SessionStream | None = None
     ) -> Exchange:
-        if owner is not None and owner.core.queue is not self.queue:
+        if owner is not None and owner.core.queue.main is not self.queue:
             raise ValueError("the session belongs to another client; open one with this client")
         return self.new_exchange(owner or self.main, request, path, True, deadline)
 
@@ -141,13 +169,32 @@ class Connection(Cluster):
 
     async def write(self, request: pb.Request, path: str, deadline: float, node: OwnedNode | None = None) -> pb.Answer:
         """Writes on behalf of the background loop. With `node`, the write is sent only in that node's session."""
-        exchange = self.new_write(request, path, deadline)
+        exchange = self.new_write(request, path, deadline, None if node is None else self.owner)
         exchange.parts = [path] * len(request.multi.parts)
         return await self._send(exchange, node)
 
+    def start_catch_up(self, deadline: float) -> Exchange | None:
+        """Safe in any thread. Returns a read after which watches and caches show all that the client has seen.
+
+        Returns None if they do already. Otherwise they can lag behind the answers of the recipes' session.
+        """
+        watches = self.main.core.watches
+        if not watches.bytes or watches.position >= after(self.queue.zxid):
+            return None
+        # Every read carries the client's zxid, and this one needs no permission.
+        self.main.submit(read := self.new_read(pb.Request(who_am_i=pb.WhoAmIRequest()), "", deadline))
+        return read
+
+    async def catch_up(self, deadline: float = math.inf) -> None:
+        while (read := self.start_catch_up(deadline)) is not None:
+            await read.future()
+            if (delay := read.retry_delay()) is None:
+                return
+            await asyncio.sleep(delay)
+
     async def _send(self, exchange: Exchange, node: OwnedNode | None = None) -> pb.Answer:
         while True:
-            self.main.submit(exchange if node is None else node.bind(exchange))
+            exchange.stream.submit(exchange if node is None else node.bind(exchange))
             try:
                 await exchange.future()
             except asyncio.CancelledError:
@@ -166,7 +213,7 @@ class Connection(Cluster):
     async def settle_writes(self, deadline: float = math.inf) -> None:
         """Waits until none of the client's writes so far can still take effect."""
         writes, pause = self.unsettled_writes(), 0.001
-        while writes := [write for write in writes if not write.is_settled and (write.sequence or not write.finished)]:
+        while writes := [write for write in writes if write.can_take_effect]:
             if now() >= deadline:
                 raise errors.OperationTimeoutError("the outcome of an earlier write is still unknown")
             with self.mutex:
@@ -181,11 +228,10 @@ class Connection(Cluster):
         await done_within(self._closing, math.inf)
         self.drain.report()
 
-    async def _close_main(self) -> None:
-        if self._main_task is not None:
-            self._main_task.cancel()
-            await done_within(self._main_task, math.inf)
-            await self.main.close()
+    async def _close_stream(self, stream: SessionStream) -> None:
+        self._tasks[stream].cancel()
+        await done_within(self._tasks[stream], math.inf)
+        await stream.close()
 
     async def _close(self) -> None:
         with self.mutex:
@@ -195,8 +241,9 @@ class Connection(Cluster):
             releases = [node.settled for node in self.nodes.owned if node.is_unwanted]
         await self.drain.wait(self.unsettled_writes(), releases)
         self.main.end(errors.ClosedError(CLOSED))
+        self.owner.end(errors.ClosedError(CLOSED))
         stops = [resource.stop(CLOSED) for resource in list(self.resources)]
-        stops.append(asyncio.create_task(self._close_main()))
+        stops += [asyncio.create_task(self._close_stream(stream)) for stream in self._tasks]
         stopping = asyncio.gather(*stops, return_exceptions=True)
         if not await done_within(stopping, _CLOSE_TIMEOUT):
             log.warning("closed without reaching the cluster; locks and sessions remain until they expire")

@@ -1,4 +1,4 @@
-"""An ephemeral znode of the main session, from its creation to its certain deletion."""
+"""An ephemeral znode of a recipe, from its creation to its certain deletion."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ _MAX_REMOVAL_PAUSE = 10.0
 
 
 class OwnedNodes:
-    """The ephemeral znodes of the main session."""
+    """The ephemeral znodes of the recipes, and the session that owns them."""
 
     def __init__(self, cluster: Cluster, stream: SessionStream) -> None:
         self.cluster = cluster
@@ -33,6 +33,8 @@ class OwnedNodes:
         self.undeletable: set[OwnedNode] = set()
         """The nodes in `owned` whose deletion was denied. Requires the mutex."""
         stream.core.on_loss = self._on_session_loss
+        # The session is opened by its first request.
+        stream.core.owns_znodes = stream.core.dormant = True
 
     def check_validity(self) -> None:
         """Ends the granted nodes if the session is no longer confirmed."""
@@ -77,7 +79,6 @@ class OwnedNode:
         self.creation.on_finish = self._on_created
 
     def create(self) -> None:
-        self._session.prepare_to_own(self._cluster.settings.session_timeout)
         self._nodes.stream.submit(self.creation)
 
     def end_reason(self) -> str | None:
@@ -100,7 +101,7 @@ class OwnedNode:
         if not self.znode:
             self._cluster.scope.call_soon(self._withdraw)
         elif self._first_removal.acquire(blocking=False):
-            self._delete(0.125, self.is_granted and self._cluster.queue.has_level_4)
+            self._delete(0.125, self.is_granted and self._session.queue.has_level_4)
 
     def denial(self) -> NoAuthError:
         return NoAuthError(

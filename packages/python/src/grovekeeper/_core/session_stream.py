@@ -6,13 +6,13 @@ import asyncio
 import contextlib
 import math
 import queue
-from collections.abc import Callable, Iterator
+from collections.abc import Awaitable, Callable, Iterator
 from typing import Any
 
 from .._errors import ConnectionLossError, GroveError, SessionExpiredError
 from .._proto import coordination_pb2 as pb
 from .._session.monitor import TICK_INTERVAL
-from .._session.queue import Request
+from .._session.queue import Queue, Request
 from .._session.session import RetirementError, Session
 from .cluster import Cluster
 from .keep_alive import keep_alive
@@ -30,14 +30,16 @@ _START_LIMIT = 10.0
 class SessionStream:
     """Frames are built in gRPC's sending thread and handled in a receiving thread, both under `cluster.mutex`."""
 
-    def __init__(self, cluster: Cluster, timeout: float, renewable: bool) -> None:
+    def __init__(self, cluster: Cluster, timeout: float, renewable: bool, requests: Queue | None = None) -> None:
         self._cluster = cluster
         self._renewable = renewable
-        self.core = Session(cluster.queue, timeout, cluster.settings.credentials, renewable, self.wake)
+        self.core = Session(requests or cluster.queue, timeout, cluster.settings.credentials, renewable, self.wake)
         self.endpoint: str | None = None
         """The endpoint of the current connection."""
         self.on_tick: Callable[[], None] = lambda: None
         """Called on the background loop at each tick, without the mutex."""
+        self.before_close: Callable[[float], Awaitable[None]] | None = None
+        """Awaited with a deadline before a session is closed. After an error, the session is left to expire."""
         self._wakeups: queue.SimpleQueue[None] = queue.SimpleQueue()
         self._failure: asyncio.Future[GroveError] | None = None
         self._gauge: Gauge | None = None
@@ -68,6 +70,7 @@ class SessionStream:
         """Makes one connection after another. Unless the session is renewable, it raises the error that ends it."""
         cluster, core = self._cluster, self.core
         retries = cluster.retries(math.inf)
+        await self._await_demand()
         ticking = asyncio.create_task(self._tick())
         try:
             while True:
@@ -117,6 +120,8 @@ class SessionStream:
                 core.expire(core.ended, now())
 
     async def _close_session(self, request: pb.CloseSessionRequest, deadline: float) -> None:
+        if self.before_close is not None:
+            await self.before_close(deadline)
         with contextlib.suppress(SessionExpiredError):
             await self._cluster.call("CloseSession", request, pb.CloseSessionResponse, deadline, silence=1)
 
@@ -140,7 +145,7 @@ class SessionStream:
         cluster, core = self._cluster, self.core
         while True:
             # The ticks are most of an idle client's CPU time.
-            is_idle = core.monitor.is_quiet and not core.is_busy and not cluster.queue.waiting
+            is_idle = core.monitor.is_quiet and not core.is_busy and not core.queue.waiting
             await asyncio.sleep(2 * TICK_INTERVAL if is_idle else TICK_INTERVAL)
             self.on_tick()
             if self._is_used:

@@ -47,8 +47,9 @@ class LockKeeper(HoldKeeper):
     def enqueue(self) -> Exchange:
         """Sends the create together with the first read, and returns that read. Safe in any thread."""
         self.start_sequential_node(*self._template)
-        self._first_read = read = self.connection.new_read(self._listing(), self.path, self.deadline)
-        self.connection.main.submit(read)
+        owner = self.connection.owner
+        self._first_read = read = self.connection.new_exchange(owner, self._listing(), self.path, False, self.deadline)
+        owner.submit(read)
         return read
 
     def grant_if_alone(self) -> bool:

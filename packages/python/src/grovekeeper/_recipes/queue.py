@@ -112,6 +112,7 @@ class ClaimKeeper(HoldKeeper):
                 await self._write(*parts[:2])
             with self.connection.mutex:
                 self.node.forget(RELEASED)
+            await self.connection.catch_up(self.connection.deadline())
         except errors.NoNodeError:
             self.node.late_loss = DELETED
         except errors.GroveError as error:

@@ -47,6 +47,7 @@ class Recipe(Resource):
     async def clean_up(self) -> None:
         if self.node is not None:
             await done_within(asyncio.wrap_future(self.node.settled), math.inf)
+            await self.connection.catch_up()
 
     def on_node_end(self) -> None:
         """Runs in any thread."""
@@ -110,6 +111,8 @@ class Recipe(Resource):
             if node.creation.parts:
                 raise
             await create_containers(self.connection, self.path)
+        else:
+            await self.connection.catch_up()
         return node.end_reason() is None
 
     async def watch_node(self, node: OwnedNode, is_due: Callable[[], bool] = lambda: False) -> None:
@@ -151,7 +154,7 @@ class HoldKeeper(Recipe):
 
     def grant(self) -> bool:
         """Returns False unless the session is confirmed for long enough to be of use. Safe in any thread."""
-        monitor = self.connection.main.core.monitor
+        monitor = self.connection.owner.core.monitor
         self.node.is_granted = monitor.valid_until - now() > monitor.timeout / 8
         return self.node.is_granted and self.held
 
@@ -193,7 +196,7 @@ class HoldKeeper(Recipe):
         if (reason := node.end_reason()) != RELEASED and not self.connection.scope.closed:
             log.warning("the lock %r was lost: %s", self.path, reason)
             # The holder has as long to stop as it would have before the expiry of its session.
-            asyncio.get_running_loop().call_later(self.connection.main.core.monitor.timeout / 3, node.remove)
+            asyncio.get_running_loop().call_later(self.connection.owner.core.monitor.timeout / 3, node.remove)
 
     def on_node_end(self) -> None:
         if self._is_watched:

@@ -74,6 +74,8 @@ class Request:
     is_settled = False
     """True once a write that was sent can no longer take effect."""
     syncs = 0
+    awaited: list[Request]
+    """For a write in a `SideQueue`: the earlier writes of the main queue that may still take effect."""
 
     def __init__(self, session: Sender, operation: bytes, is_write: bool = False, deadline: float = math.inf) -> None:
         self.session = session
@@ -91,6 +93,11 @@ class Request:
             self.finished = True
             if self.on_finish is not None:
                 self.on_finish()
+
+    @property
+    def can_take_effect(self) -> bool:
+        """For a write: False once its outcome is final."""
+        return not self.is_settled and (self.sequence > 0 or not self.finished)
 
     def is_withdrawn(self, now: float = -math.inf) -> bool:
         """Gives up an overdue request. Returns True if it can be dropped without a gap in the sequence numbers."""
@@ -117,9 +124,12 @@ def without_withdrawn(requests: deque[Request], now: float) -> deque[Request]:
 
 
 class Queue:
-    """Orders the requests of all sessions of one client. Only one session at a time has requests outstanding."""
+    """Orders the requests of several sessions of one client. Only one session at a time has requests outstanding."""
 
     def __init__(self) -> None:
+        self.main = self
+        """The queue that has the client's zxid, pending syncs and congestion."""
+        self.side: SideQueue | None = None
         self.zxid = 0
         """The highest zxid that the client has seen. No read is served from an older state."""
         self.has_level_4 = False
@@ -145,7 +155,9 @@ class Queue:
 
     def due(self, deadline: float) -> float:
         """Returns the time at which a deadline currently passes."""
-        return deadline + self.congestion - deadline.congestion if isinstance(deadline, DefaultDeadline) else deadline
+        if isinstance(deadline, DefaultDeadline):
+            return deadline + self.main.congestion - deadline.congestion
+        return deadline
 
     def submit(self, request: Request) -> None:
         session, active = request.session, self.active
@@ -176,3 +188,26 @@ class Queue:
             return request
         request.session.wake()
         return None
+
+
+class SideQueue(Queue):
+    """Its writes follow the earlier writes of the main queue, but no request of the main queue waits for it."""
+
+    def __init__(self, main: Queue) -> None:
+        super().__init__()
+        self.main, main.side = main, self
+
+    def submit(self, request: Request) -> None:
+        request.awaited = self.main.unsettled_writes() if request.is_write else []
+        super().submit(request)
+
+    def peek(self, session: Sender | None, now: float) -> Request | None:
+        request = first_usable(self.waiting, now)
+        while request is not None and request.awaited:
+            if (write := request.awaited[-1]).can_take_effect:
+                # Only a connection can settle the write.
+                if write.session.dormant and write.session.ended is None:
+                    write.session.resume()
+                return None
+            request.awaited.pop()
+        return super().peek(session, now)

@@ -58,11 +58,11 @@ class Session(SessionState):
         """True if the session is connected to a replica that has a leader, and has logged in."""
         self.on_loss: Callable[[GroveError], None] = lambda _: None
         """Called when the session's ephemeral znodes can no longer be relied on."""
-        self.listeners: dict[Callable[[State], object], None] = {}
-        """Called after each change of the state. They must return at once. Any thread may change the dictionary."""
-        self._reported: State = "CONNECTING"
+        self.on_state: Callable[[float], None] = lambda _: None
+        """Called with the current time whenever `state` may have changed."""
         self._has_expired = False
         self.owns_znodes = False
+        """True for the session of the recipes."""
         self._credentials = list(credentials)
         self._missing = list(self._credentials)
         """The credentials that the session has not logged in with yet. The cluster keeps accepted identities."""
@@ -90,18 +90,8 @@ class Session(SessionState):
         # A planned replacement is not reported.
         return "CONNECTED" if self.has_leader or isinstance(self.last_error, RetirementError) else "CONNECTING"
 
-    def _report_state(self, now: float) -> None:
-        if (state := self.state(now)) != self._reported:
-            self._reported = state
-            for listener in list(self.listeners):
-                listener(state)
-
-    def prepare_to_own(self, timeout: float) -> None:
-        """Makes later requests use a session with at most this timeout. Safe in any thread."""
-        self.owns_znodes, self._timeout = True, min(self._timeout, timeout)
-
     def retire(self, reason: GroveError) -> None:
-        self._is_retired = True
+        self.is_retiring = True
         self.on_loss(reason)
         self.wake()
 
@@ -127,14 +117,13 @@ class Session(SessionState):
                 pb.AttachSession(
                     session_id=self.id,
                     session_secret=self.secret,
-                    last_zxid_seen=self.queue.zxid,
+                    last_zxid_seen=self.queue.main.zxid,
                     allow_read_only=read_only,
                 )
             )
         else:
-            self._opened_timeout, self._is_retired = self._timeout, False
-            timeout_ms = round(self._opened_timeout * 1000)
-            start.open.CopyFrom(pb.OpenSession(timeout_ms=timeout_ms, allow_read_only=read_only))
+            self.is_retiring = False
+            start.open.CopyFrom(pb.OpenSession(timeout_ms=round(self._timeout * 1000), allow_read_only=read_only))
         self._writer = Writer(self, start.SerializeToString(), max_frame_bytes, max_requests)
         self.control = self._writer.control
         self.monitor.connect(now)
@@ -159,7 +148,7 @@ class Session(SessionState):
         self.in_flight = deque()
         self.queue.peek(None, now)
         if not isinstance(error, SessionExpiredError):
-            self._report_state(now)
+            self.on_state(now)
 
     def fail(self, error: GroveError, now: float) -> None:
         """Completes all requests and watches of the session with an error, and makes it dormant."""
@@ -172,7 +161,7 @@ class Session(SessionState):
                 request.finish(None, error)
         self.resend = without_withdrawn(self.resend, now)
         self.dormant = True
-        self._report_state(now)
+        self.on_state(now)
         self.queue.peek(None, now)
 
     def end(self, error: GroveError, now: float) -> None:
@@ -194,14 +183,14 @@ class Session(SessionState):
         else:
             self.end(error, now)
         self._has_expired = True
-        self._report_state(now)
+        self.on_state(now)
         # The next read must see the writes that did take effect.
-        self.queue.require_sync()
+        self.queue.main.require_sync()
         self.queue.peek(None, now)
 
     def tick(self, now: float) -> None:
         """Gives up overdue requests, and checks the connection. It must be called about every TICK_INTERVAL."""
-        self._report_state(now)
+        self.on_state(now)
         queue = self.queue
         is_waited_on = self.is_busy or bool(queue.waiting)
         if is_waited_on:
@@ -214,7 +203,7 @@ class Session(SessionState):
             if self.monitor.is_ping_due:
                 self.wake()
             if self.monitor.is_congested(now):
-                queue.note_congestion(now)
+                queue.main.note_congestion(now)
 
     def needs_keep_alive(self, now: float) -> bool:
         return self._writer is not None and self.id != 0 and self.ended is None and self.monitor.needs_keep_alive(now)
@@ -247,6 +236,8 @@ class Session(SessionState):
                 raise error_for_number(code, item.ended.message)
         if self.resend or self.queue.waiting or self.is_retiring:
             self.wake()
+        if (side := self.queue.side) is not None and side.waiting:
+            side.peek(None, now)
 
     def _start_over(self) -> None:
         self.id, self.secret, self.sequence, self.acknowledged = 0, b"", 0, 0
@@ -255,10 +246,10 @@ class Session(SessionState):
     def _observe(self, zxid: int) -> None:
         if zxid > self.zxid:
             self.zxid = zxid
-            self.queue.zxid = max(self.queue.zxid, zxid)
+            self.queue.main.zxid = max(self.queue.main.zxid, zxid)
 
     def _start(self, started: pb.SessionStarted, now: float) -> None:
-        if started.read_only and started.zxid < self.queue.zxid:
+        if started.read_only and started.zxid < self.queue.main.zxid:
             raise ConnectionLossError("the replica has no leader, and is behind the state that the client has seen")
         self._observe(started.zxid)
         self.monitor.start(started, now)
@@ -269,7 +260,7 @@ class Session(SessionState):
             mark_overtaken(self.resend, started.last_sequence)
             if not self.id:
                 self.id, self.secret = started.session_id, started.session_secret
-        self._report_state(now)
+        self.on_state(now)
         for credential in self._missing:
             self._log_in(credential)
         self._restore_if_logged_in()

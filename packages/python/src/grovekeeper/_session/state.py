@@ -22,8 +22,9 @@ class SessionState(Sender):
         """The current connection's control requests that have not been sent. None while there is no connection."""
         self.pending_logins = 0
         """The logins on this connection that have no answer. Other requests wait for them."""
-        self._timeout = self._opened_timeout = timeout
-        self._is_retired = False
+        self._timeout = timeout
+        self.is_retiring = False
+        """True if the session takes no more requests, and is replaced as soon as all earlier ones are answered."""
 
     @property
     def has_leader(self) -> bool:
@@ -33,11 +34,6 @@ class SessionState(Sender):
     def has_writes(self) -> bool:
         """True if the session has sent a write that can still take effect."""
         return any(request.sequence for request in chain(self.in_flight, self.resend))
-
-    @property
-    def is_retiring(self) -> bool:
-        """True if the session takes no more requests, and is replaced as soon as all earlier ones are answered."""
-        return self._is_retired or self._timeout < self._opened_timeout
 
     def send_control(self, operation: pb.Request, on_answer: Callable[[pb.Answer], None] | None = None) -> None:
         """Sends a request ahead of the others, on this connection only."""

@@ -86,7 +86,7 @@ class Writer:
             is_local = not (request.is_write or request.needs_leader or self._is_linearizable(request))
             # This replica does not know which writes have been applied, so it could show a later one.
             is_local = is_local and not (request.is_ordered and session.has_writes)
-            return source if is_local and max(request.min_zxid, queue.zxid) <= session.zxid else None
+            return source if is_local and max(request.min_zxid, queue.main.zxid) <= session.zxid else None
         if request.is_write and not request.sequence:
             if now >= session.monitor.valid_until:
                 # If the session has expired, sending the write would only make its outcome unknown.
@@ -128,6 +128,6 @@ class Writer:
         if self._is_linearizable(request):
             request.syncs = queue.syncs_requested
             header += _LINEARIZABLE
-        if request.min_zxid > session.zxid or queue.zxid > session.zxid:
-            header += _MIN_ZXID + varint(max(request.min_zxid, queue.zxid))
+        if request.min_zxid > session.zxid or queue.main.zxid > session.zxid:
+            header += _MIN_ZXID + varint(max(request.min_zxid, queue.main.zxid))
         return header

@@ -56,7 +56,7 @@ class Client(Tree):
 
     @property
     def state(self) -> State:
-        """The state of the session that carries the client's requests, watches, locks and registrations.
+        """The state of the session that owns the client's locks and registrations, or else of its main session.
 
         - `CONNECTED`: connected, and the leader has confirmed the session recently.
         - `CONNECTING`: between two replicas. Locks are still valid.
@@ -66,7 +66,7 @@ class Client(Tree):
         - `AUTH_FAILED`: the cluster has rejected the credentials. The next call tries again.
         - `CLOSED`: the client was closed.
         """
-        return self._connection.main.core.state(now())
+        return self._connection.state(now())
 
     def add_state_listener(self, listener: Callable[[State], object]) -> Callable[[], None]:
         """Calls `listener` with each new `state`, in order. Returns a function that removes the listener.
@@ -76,7 +76,7 @@ class Client(Tree):
         """
         if not callable(listener) or inspect.iscoroutinefunction(listener):
             raise TypeError("the listener must be a plain function that takes the new state")
-        listeners = self._connection.main.core.listeners
+        listeners = self._connection.listeners
 
         def call(state: State) -> None:
             try:
@@ -290,7 +290,9 @@ class Client(Tree):
         self._scope.check_usable()
         try:
             await finish(keeper.enqueue())
-            if keeper.grant_if_alone():
+            if (read := self._connection.start_catch_up(keeper.deadline)) is not None:
+                await finish(read)
+            if (read is None or (read.answer is not None and not read.answer.code)) and keeper.grant_if_alone():
                 return lock
         except BaseException:
             await lock._close(ABORT_WAIT)
@@ -334,9 +336,7 @@ async def connect(
             takes to carry messages does not count.
         connect_timeout: Seconds for which `connect` waits for a replica.
         session_timeout: Seconds without contact after which the client's sessions, locks and registrations expire.
-            The server clamps the value, by default to between 4 and 40. From its first lock or registration on,
-            the session that carries the client's requests has this timeout too, so a write that is cut off for longer
-            raises OutcomeUnknownError, even if `timeout` has not elapsed.
+            The server clamps the value, by default to between 4 and 40.
 
     Raises:
         ConnectionLossError, AuthFailedError, TlsError or WrongClusterError. RuntimeError under eventlet.

@@ -162,7 +162,7 @@ class Watch(Handle[EventBuffer]):
 
 
 class Lock(Handle[HoldKeeper]):
-    """A lock, semaphore permit or leadership that has been acquired. It is valid while the client's session is.
+    """A lock, semaphore permit or leadership that has been acquired. It is valid while its session is.
 
     Leaving its block releases it, and raises LockLostError if it was lost. With asyncio, a loss also cancels the block.
     A lost lock is never restored.
@@ -227,9 +227,12 @@ class Lock(Handle[HoldKeeper]):
     async def _release(self, succeeded: bool) -> None:
         if not self._scope.detached:
             limit = CLOSE_WAIT if succeeded else ABORT_WAIT
+            deadline = now() + limit
             self._resource.node.remove()
             if not await wait_directly(self._resource.node.settled, limit):
                 await self._close(limit)
+            elif now() < deadline and (read := self._resource.connection.start_catch_up(deadline)) is not None:
+                await finish(read)
 
     async def __aenter__(self: L) -> L:
         if self._guard is not None:
