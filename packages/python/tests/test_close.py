@@ -104,3 +104,17 @@ def test_a_resent_read_never_shows_a_later_write(client: Client, proxy: Proxy) -
                 read.result()
         assert absent.result() is None
         assert (kept.result().text, writes[0].result(), later.result().text) == ("earlier", 1, "new")
+
+
+@pytest.mark.parametrize("is_strict", [False, True])
+def test_an_unrelated_write_fails_only_a_strict_read(client: Client, proxy: Proxy, is_strict: bool) -> None:
+    async def main() -> list[object]:
+        async with aio.connect(proxy.endpoint, strict_read_order=is_strict) as remote:
+            proxy.drop_responses()
+            client.set("/config", "new")
+            pipelined = remote.pipeline.get("/config")
+            calls = pipelined.result(), remote.get("/config"), remote.put("/heartbeat", "")
+            return list(await asyncio.gather(*calls, return_exceptions=True))
+
+    client.create("/config")
+    assert [isinstance(each, ReadOvertakenError) for each in asyncio.run(main())] == [True, is_strict, False]

@@ -50,15 +50,48 @@ HIDDEN = 'get_subtree {nodes {path: "/a" stat {mzxid: 5}} nodes {path: "/a/b" un
 def test_a_result_is_delivered_unless_it_may_show_the_write(
     read: str, answer: str, write: str, is_delivered: bool
 ) -> None:
+    assert is_result_delivered(read, answer, write, is_strict=True) == is_delivered
+
+
+GET, CHANGED = 'get_data {path: "/a"}', "get_data {stat {mzxid: 6}}"
+NAMES, NEW_NAMES = 'get_children {path: "/a"}', "get_children {stat {mzxid: 5 pzxid: 6}}"
+
+
+@pytest.mark.parametrize(
+    ("read", "answer", "write", "is_delivered"),
+    [
+        (GET, CHANGED, 'put {path: "/x"}', True),
+        (GET, CHANGED, 'set_data {path: "/"}', True),
+        (GET, CHANGED, 'set_data {path: "/a/b"}', True),
+        (GET, CHANGED, 'multi {parts {check {path: "/a"}} parts {create {path: "/x"}}}', True),
+        (GET, CHANGED, 'set_data {path: "/a"}', False),
+        (GET, CHANGED, 'create {path: "/a/b"}', False),
+        (GET, CHANGED, 'set_data {path: "/zookeeper/access"}', False),
+        (EXISTS, OLD, 'set_data {path: "/a/b1"}', True),
+        (EXISTS, MISSING, 'set_data {path: "/a"}', True),
+        (EXISTS, MISSING, 'delete {path: "/a"}', False),
+        (NAMES, NEW_NAMES, 'set_data {path: "/a/b"}', True),
+        ('get_children {path: "/a" with_data: true}', NEW_NAMES, 'set_data {path: "/a/b"}', False),
+        (SUBTREE, HIDDEN, 'set_data {path: "/a/b"}', False),
+        (QUOTAS, 'list_quotas {quotas {path: "/a"}}', 'create {path: "/a/c"}', False),
+    ],
+)
+def test_an_awaited_read_fails_only_if_the_write_can_have_changed_it(
+    read: str, answer: str, write: str, is_delivered: bool
+) -> None:
+    assert is_result_delivered(read, answer, write, is_strict=False) == is_delivered
+
+
+def is_result_delivered(read: str, answer: str, write: str, is_strict: bool) -> bool:
     session = Session(Queue(), 4, [], True, lambda: None)
 
     def request(text: str, sequence: int) -> Request:
         built = Request(session, Parse(text, pb.Request()).SerializeToString(), sequence > 0)
-        built.sequence, built.is_ordered = sequence, True
+        built.sequence, built.is_ordered, built.is_strict = sequence, True, is_strict
         return built
 
     resent = request(read, 0)
     mark_overtaken(deque([resent, request(write, 1), request('delete {path: "/"}', 2)]), 1)
     # The next session no longer has the first write in its queue.
     mark_overtaken(deque([resent, request('delete {path: "/unrelated"}', 1)]), 1)
-    assert predates_later_writes(resent, Parse(answer, pb.Answer()), 5) == is_delivered
+    return predates_later_writes(resent, Parse(answer, pb.Answer()), 5)

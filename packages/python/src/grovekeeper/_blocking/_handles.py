@@ -111,7 +111,8 @@ class Session(Handle[SessionKeeper]):
         connection = self._resource.connection
         request = pb.Request(get_ephemerals=pb.GetEphemeralsRequest(prefix=prefix))
         exchange = connection.new_exchange(self._stream(), request, "", False, connection.deadline(timeout))
-        exchange.is_ordered = CALLS_OVERLAP
+        exchange.is_ordered = True
+        connection.mark_awaited(exchange, CALLS_OVERLAP)
         connection.submit(exchange)
         finish(exchange)
         return sorted(exchange.outcome().get_ephemerals.paths)

@@ -150,6 +150,11 @@ class Connection(Cluster):
             raise ValueError("the session belongs to another client; open one with this client")
         return self.new_exchange(owner or self.main, request, path, True, deadline)
 
+    def mark_awaited(self, exchange: Exchange, calls_overlap: bool) -> None:
+        """Relaxes the order of a request that its caller waits for. Concurrent callers are usually independent."""
+        exchange.is_strict = self.settings.strict_read_order and not exchange.is_write
+        exchange.is_ordered &= calls_overlap or exchange.is_strict
+
     def submit(self, exchange: Exchange) -> None:
         """Safe in any thread."""
         self.scope.check_usable()

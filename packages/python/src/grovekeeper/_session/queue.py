@@ -58,6 +58,8 @@ class Request:
     """Marks a request that belongs to one connection, and is not resent."""
     is_ordered = False
     """True if the caller may issue further requests before this one has finished, and relies on their order."""
+    is_strict = False
+    """True for a pipelined request. A strict read must predate all later writes, and not only the related ones."""
     preceding_zxid = 0
     """For a read that is resent: a zxid that precedes all later writes of the client."""
     overtaken_by: tuple[tuple[str, str], ...] = ()

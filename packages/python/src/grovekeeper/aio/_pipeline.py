@@ -25,7 +25,7 @@ class Pending(Generic[T]):
     def __init__(
         self, connection: Connection, exchange: Exchange, decode: Callable[[pb.Answer], T], _is_ordered: bool = True
     ) -> None:
-        exchange.is_ordered = _is_ordered
+        exchange.is_ordered, exchange.is_strict = _is_ordered, True
         self._connection = connection
         self._exchange = exchange
         self._decode = decode
@@ -40,7 +40,7 @@ class Pending(Generic[T]):
 
     async def _repeated(self) -> T:
         """Like `result`, but repeats a throttled request, provided that it then overtakes no later one."""
-        self._exchange.is_ordered &= CALLS_OVERLAP
+        self._connection.mark_awaited(self._exchange, CALLS_OVERLAP)
         while True:
             exchange = self._exchange
             if not exchange.finished:
