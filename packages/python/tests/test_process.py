@@ -5,6 +5,7 @@ import socket
 import subprocess
 import sys
 import textwrap
+from importlib.metadata import version
 from pathlib import Path
 
 import pytest
@@ -191,7 +192,7 @@ def test_closing_during_the_exit_is_silent(name: str, client: Client, grove_repl
     run_silently(EXPIRING_PROGRAMS[name], grove_replica)
 
 
-def test_a_child_can_connect_while_its_parent_has_a_client(client: Client, grove_replica: Replica) -> None:
+def test_a_child_can_connect_unless_grpc_would_hang(client: Client, grove_replica: Replica) -> None:
     program = """
         def in_child(action):
             if os.fork() == 0:
@@ -213,7 +214,9 @@ def test_a_child_can_connect_while_its_parent_has_a_client(client: Client, grove
     done = run(PRELUDE + textwrap.dedent(program), *grove_replica.endpoints)
     assert (done.returncode, "Traceback" in done.stderr) == (0, False), done.stderr
     created, beside_parent, inherited, after_close = done.stdout.splitlines()
-    assert created == beside_parent == after_close == "/child"
+    minor, refusal = int(version("grpcio").split(".")[1]), "parent had an open Grove client"
+    assert created == after_close == "/child"
+    assert ("/child" if minor >= 86 else refusal) in beside_parent
     assert "created before fork()" in inherited
 
 

@@ -39,6 +39,7 @@ log = logging.getLogger("grovekeeper")
 
 _loops: dict[int, asyncio.AbstractEventLoop] = {}
 """The loop of each process ID. A forked child inherits the parent's entry, but not the thread that runs it."""
+_open_scopes: set[Scope] = set()
 _cleanup_deadlines: dict[concurrent.futures.Future[None], float] = {}
 _idle_channels: list[grpc.Channel] = []
 _closing_channels: set[grpc.Channel] = set()
@@ -59,15 +60,26 @@ def now() -> float:
         return time.monotonic()
 
 
+def _check_fork() -> None:
+    """Fails if gRPC would hang or crash in this process, whose parent has used a client."""
+    version = tuple(int(part) for part in grpc.__version__.split(".")[:2])
+    remedy = "connect only after forking, or use the spawn start method of multiprocessing"
+    if uses_gevent():
+        raise RuntimeError(f"under gevent, gRPC cannot work if the parent used a Grove client before fork(); {remedy}")
+    # Before 1.86, gRPC skips its fork handlers while a stream is open.
+    if _open_scopes and version < (1, 86):
+        raise RuntimeError(
+            f"gRPC {grpc.__version__} cannot work in this process, because its parent had an open Grove client at "
+            f"fork(); close that client first, upgrade grpcio to 1.86, {remedy}"
+        )
+
+
 def _process_loop() -> asyncio.AbstractEventLoop:
     pid = os.getpid()
     check_support()
     if pid not in _loops and not sys.is_finalizing():
-        if _loops.keys() - {pid} and uses_gevent():
-            raise RuntimeError(
-                "under gevent, gRPC cannot work if the parent used a Grove client before fork(); "
-                "connect only after forking, or use the spawn start method of multiprocessing"
-            )
+        if _loops.keys() - {pid}:
+            _check_fork()
         loop = GeventLoop() if uses_gevent() else asyncio.new_event_loop()
         if _loops.setdefault(pid, loop) is loop:
             _keep_grpc_initialized()
@@ -217,6 +229,7 @@ class Scope:
         self._calls: set[asyncio.Task[Any]] = set()
         self._cleanups: set[asyncio.Task[Any]] = set()
         self.closed = False
+        _open_scopes.add(self)
 
     @property
     def inherited(self) -> bool:
@@ -246,6 +259,7 @@ class Scope:
 
     def close(self) -> None:
         self.closed = True
+        _open_scopes.discard(self)
         for task in self._calls:
             task.cancel()
 
