@@ -8,7 +8,7 @@ from .._core.mirrors import Mirror
 from .._proto import coordination_pb2 as pb
 from .._types import Holder
 from .changes import POLL_INTERVAL, Changes
-from .lock_rules import first_candidate
+from .lock_rules import first_candidate, first_instance
 from .znodes import child_of, list_children, read_znode
 
 
@@ -23,16 +23,25 @@ class LeaderMirror(Mirror):
 
     async def follow(self) -> None:
         with Changes(self, self.path, (pb.EVENT_TYPE_NODE_CHILDREN_CHANGED,)) as arrivals:
-            if (name := first_candidate((await list_children(self.connection, self.path)).children)) is None:
-                await self._show(None, arrivals)
+            names = (await list_children(self.connection, self.path)).children
+            if (name := first_candidate(names)) is None:
+                # The oldest instance of a service stands in for the leader, until a candidate arrives.
+                await self._follow_holder(first_instance(names), arrivals)
                 return
+        await self._follow_holder(name)
+
+    async def _follow_holder(self, name: str | None, *others: Changes) -> None:
+        if name is None:
+            await self._show(None, *others)
+            return
         znode = child_of(self.path, name)
         with Changes(self, znode, (pb.EVENT_TYPE_NODE_DELETED, pb.EVENT_TYPE_NODE_DATA_CHANGED)) as changes:
             if (found := await read_znode(self.connection, znode)) is not None:
-                await self._show(Holder(znode, found.stat.czxid, found.data), changes)
+                await self._show(Holder(znode, found.stat.czxid, found.data), changes, *others)
 
-    async def _show(self, leader: Holder | None, changes: Changes) -> None:
+    async def _show(self, leader: Holder | None, *watches: Changes) -> None:
         """Publishes the leader, and waits for the next change."""
         changed, self.leader = leader != self.leader, leader
         self.publish(changed)
-        await self.until(lambda: changes.has_fired, POLL_INTERVAL if changes.is_refused else math.inf)
+        timeout = POLL_INTERVAL if any(each.is_refused for each in watches) else math.inf
+        await self.until(lambda: any(each.has_fired for each in watches), timeout)

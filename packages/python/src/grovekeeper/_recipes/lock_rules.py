@@ -72,7 +72,15 @@ def sequence_distance(sequence: int, origin: int) -> int:
 
 def first_candidate(names: Sequence[str]) -> str | None:
     """Returns the name of the leader's lock node."""
-    nodes = [node for node in map(parse_lock_node, names) if node is not None and node.kind != "instance"]
+    return _oldest([node for node in map(parse_lock_node, names) if node is not None and node.kind != "instance"])
+
+
+def first_instance(names: Sequence[str]) -> str | None:
+    """Returns the name of the oldest registration."""
+    return _oldest([node for node in map(parse_lock_node, names) if node is not None and node.kind == "instance"])
+
+
+def _oldest(nodes: Sequence[LockNode]) -> str | None:
     return min(nodes, key=lambda node: sequence_distance(node.sequence, nodes[0].sequence)).name if nodes else None
 
 

@@ -11,15 +11,16 @@ from .._core.resource import Resource
 from .._core.runtime import log, now
 from .._errors import DataTooLargeError, GroveError, NoNodeError
 from .._proto import coordination_pb2 as pb
+from .changes import Changes
 from .lock_rules import INSTANCE_TAG
 from .recipe import Recipe
-from .znodes import is_session_end
+from .znodes import is_session_end, read_znode
 
 _RETRY_INTERVAL = 2.0
 
 
 class InstanceKeeper(Recipe):
-    """Keeps a service instance registered, and registers it again whenever its znode is lost."""
+    """Keeps a service instance registered, and restores its znode whenever that is lost or overwritten."""
 
     start_timed_out = Resource.start_timed_out
 
@@ -39,7 +40,7 @@ class InstanceKeeper(Recipe):
                 if (node := await self._store()) is not None:
                     self.error, self.ready = None, True
                     self.notify()
-                    await self.watch_node(node, lambda: self._stored < self._requested)
+                    await self._watch_data(node)
             except GroveError as error:
                 if is_session_end(error):
                     continue
@@ -61,6 +62,18 @@ class InstanceKeeper(Recipe):
         requested = self._requested
         self.notify()
         await self.wait(lambda: self._stored >= requested, deadline - now())
+
+    async def _watch_data(self, node: OwnedNode) -> None:
+        """Returns once the node has ended, or its data must be stored or checked again."""
+        with Changes(self, node.znode, (pb.EVENT_TYPE_NODE_DELETED, pb.EVENT_TYPE_NODE_DATA_CHANGED)) as changes:
+            found = await read_znode(self.connection, node.znode)
+            if found is None or found.stat.czxid != node.token:
+                with self.connection.mutex:
+                    node.forget(DELETED)
+            elif found.data != self._data:
+                self._requested += 1
+            else:
+                await self.await_change(changes, is_due=lambda: self._stored < self._requested)
 
     async def _store(self) -> OwnedNode | None:
         """Returns the node once it has the latest data, or None in order to be called again."""

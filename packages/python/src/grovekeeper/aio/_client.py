@@ -220,7 +220,7 @@ class Client(Tree):
         return await Observer(mirror)._start(self._connection.deadline(timeout))
 
     async def leader(self, path: str, *, timeout: float | None = None) -> Holder | None:
-        """Returns the current leader of an election, or None if there is none."""
+        """Returns the current leader of an election, or else the oldest instance registered there, or else None."""
         deadline = self._connection.deadline(timeout)
         mirror = LeaderMirror(self._connection, checked_path(path))
         await self.sync(timeout=timeout)
