@@ -28,8 +28,9 @@ def test_kazoo_naming_creates_a_persistent_path(client: Client) -> None:
 
 
 def test_a_lock_is_refused_beside_a_foreign_semaphore(client: Client) -> None:
-    client.create("/curator/leases/_c_x-lease-", sequential=True, parents=True)
-    client.create("/kazoo/0123456789ab4def8123456789abcdef", parents=True)
+    session = client.session()
+    client.create("/curator/leases/_c_x-lease-", sequential=True, parents=True, ephemeral=session)
+    client.create("/kazoo/0123456789ab4def8123456789abcdef", parents=True, ephemeral=session)
     client.create("/kazoo-__lock__")
     for path in ("/curator", "/kazoo"):
         with pytest.raises(grovekeeper.BadArgumentsError, match="Semaphore"):

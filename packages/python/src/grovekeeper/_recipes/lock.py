@@ -22,7 +22,7 @@ from .lock_rules import (
     parse_lock_node,
 )
 from .recipe import HoldKeeper
-from .znodes import PAGE_SIZE, child_of, list_children, name_of, read_stat
+from .znodes import PAGE_SIZE, child_of, list_ephemeral, name_of, read_stat
 
 _NEARBY_NODES = 8
 """The size of the first page of children. Pages list the newest child first."""
@@ -135,13 +135,14 @@ class LockKeeper(HoldKeeper):
         return position
 
     async def _foreign_semaphore_refusal(self, names: list[str]) -> str | None:
+        """The permits of other libraries are ephemeral. Other znodes with such names belong to the application."""
         clues, leases, has_mutex = foreign_semaphore_clues(names), [], False
         # A lock needs no permission to read the other children of its path.
         with contextlib.suppress(NoAuthError):
-            if "hasKazooMutex" in clues:
-                has_mutex = await read_stat(self.connection, self.path + KAZOO_MUTEX_SUFFIX) is not None
+            if "hasKazooMutex" in clues and await read_stat(self.connection, self.path + KAZOO_MUTEX_SUFFIX):
+                has_mutex = "hasKazooMutex" in foreign_semaphore_clues(await list_ephemeral(self.connection, self.path))
             if "leases" in clues:
-                leases = list((await list_children(self.connection, child_of(self.path, CURATOR_LEASES))).children)
+                leases = await list_ephemeral(self.connection, child_of(self.path, CURATOR_LEASES))
         return foreign_semaphore_refusal(leases, has_mutex)
 
     def _listing(self) -> pb.Request:

@@ -40,9 +40,13 @@ async def read_stat(connection: Connection, path: str, linearizable: bool = Fals
         return None
 
 
-async def list_children(connection: Connection, path: str, with_data: bool = False) -> pb.GetChildrenResponse:
+async def list_children(
+    connection: Connection, path: str, with_data: bool = False, with_stat: bool = False
+) -> pb.GetChildrenResponse:
     """Merges all pages. The result is empty if the znode does not exist."""
-    listing = pb.GetChildrenRequest(path=path, page_size=PAGE_SIZE, with_data=with_data, with_stat=with_data)
+    listing = pb.GetChildrenRequest(
+        path=path, page_size=PAGE_SIZE, with_data=with_data, with_stat=with_data or with_stat
+    )
     request, merged = pb.Request(get_children=listing), pb.GetChildrenResponse()
     with contextlib.suppress(NoNodeError):
         while True:
@@ -52,6 +56,12 @@ async def list_children(connection: Connection, path: str, with_data: bool = Fal
                 break
             request.get_children.page_token = page.next_page_token
     return merged
+
+
+async def list_ephemeral(connection: Connection, path: str) -> list[str]:
+    """Returns the names of the readable children that are ephemeral."""
+    children = (await list_children(connection, path, with_stat=True)).entries
+    return [child.name for child in children if child.stat.kind == pb.NODE_KIND_EPHEMERAL]
 
 
 async def create_containers(connection: Connection, path: str, deadline: float = math.inf) -> None:
