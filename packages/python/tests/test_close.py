@@ -39,8 +39,8 @@ def test_closing_a_session_waits_for_its_pipelined_writes(client: Client) -> Non
     assert client.get("/n").stat.version == 500
 
 
-def test_a_normal_close_counts_the_writes_that_it_could_not_complete(proxy: Proxy) -> None:
-    remote = connect(proxy.endpoint, timeout=1)
+def test_a_strict_close_counts_the_writes_that_it_could_not_complete(proxy: Proxy) -> None:
+    remote = connect(proxy.endpoint, timeout=1, strict_close=True)
     proxy.down = True
     writes = [remote.pipeline.set("/", "") for _ in range(2100)]
     with pytest.raises(OutcomeUnknownError, match="2000 have an unknown outcome, and 100 were never sent"):
@@ -79,7 +79,7 @@ def test_an_interrupting_close_is_prompt_and_logs(
 ) -> None:
     monkeypatch.setattr("grovekeeper._core.drain._BRIEF_WAIT", 0.1)
     monkeypatch.setattr("grovekeeper._core.connection._CLOSE_TIMEOUT", 0.1)
-    remote, started = connect(proxy.endpoint), time.monotonic()
+    remote, started = connect(proxy.endpoint, strict_close=True), time.monotonic()
     proxy.down = True
     remote.pipeline.set("/", "")
     close(remote)

@@ -28,6 +28,7 @@ from .session_stream import SessionStream
 _PROBE_GRACE = 0.25
 """Seconds that `open` waits for the other endpoints after the first one has responded."""
 _CLOSE_TIMEOUT = 3.0
+"""Seconds that a close waits for a silent cluster. The wait for writes counts, but leaves a sixth for the sessions."""
 
 
 class Stoppable(Protocol):
@@ -60,7 +61,7 @@ class Connection(Cluster):
         self.main.core.on_state = self.owner.core.on_state = self._report_state
         self.history_failures: dict[str, float] = {}
         """The endpoints that did not answer their last history call, with the time of that failure."""
-        self.drain = Drain(settings.timeout)
+        self.drain = Drain(settings)
 
     def _tick(self) -> None:
         while self.deferred:
@@ -244,13 +245,13 @@ class Connection(Cluster):
                 if node.is_granted:
                     node.end(CLOSED)
             releases = [node.settled for node in self.nodes.owned if node.is_unwanted]
-        await self.drain.wait(self.unsettled_writes(), releases)
+        silence = await self.drain.wait(self.unsettled_writes(), releases)
         self.main.end(errors.ClosedError(CLOSED))
         self.owner.end(errors.ClosedError(CLOSED))
         stops = [resource.stop(CLOSED) for resource in list(self.resources)]
         stops += [asyncio.create_task(self._close_stream(stream)) for stream in self._tasks]
         stopping = asyncio.gather(*stops, return_exceptions=True)
-        if not await done_within(stopping, _CLOSE_TIMEOUT):
+        if not await done_within(stopping, max(_CLOSE_TIMEOUT - silence, _CLOSE_TIMEOUT / 6)):
             log.warning("closed without reaching the cluster; locks and sessions remain until they expire")
             for stop in stops:
                 asyncio.ensure_future(stop).cancel()

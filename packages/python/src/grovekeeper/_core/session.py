@@ -14,7 +14,7 @@ class SessionKeeper(Resource):
     def __init__(self, connection: Connection, timeout: float) -> None:
         super().__init__(connection, "")
         self.stream = SessionStream(connection, connection.granted_timeout(timeout), renewable=False)
-        self.drain = Drain(connection.settings.timeout)
+        self.drain = Drain(connection.settings)
 
     @property
     def alive(self) -> bool:

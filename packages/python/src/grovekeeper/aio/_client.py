@@ -264,9 +264,9 @@ class Client(Tree):
     async def close(self) -> None:
         """Waits for pipelined writes, ends every other call, and releases all locks, registrations and sessions.
 
-        Raises OutcomeUnknownError if pipelined writes do not complete within the `timeout` of `connect`. While an
-        exception is being handled, and in a finalizer or a signal handler, it waits 1 s for them and logs a warning
-        instead. The rest takes at most 3 s.
+        It waits for the writes for at most the `timeout` of `connect`, and logs a warning if some do not complete; see
+        `strict_close`. While an exception is being handled, and in a finalizer or a signal handler, it waits only 1 s
+        for them and never raises. The rest takes about 3 s at most.
         """
         if not self._scope.detached:
             await self._close(is_interrupting())
@@ -316,6 +316,7 @@ async def connect(
     connect_timeout: float = 10,
     session_timeout: float = 10,
     strict_read_order: bool = False,
+    strict_close: bool = False,
 ) -> Client:
     """Connects to a cluster, and verifies the cluster ID and the credentials.
 
@@ -341,6 +342,8 @@ async def connect(
         strict_read_order: Treat every read like a pipelined one, which raises ReadOvertakenError after a reconnect if
             it may show a state from after any later write of this client. By default, a coroutine's read raises it
             only if that write can itself have changed the result, and a blocking read never does.
+        strict_close: Make `close` raise OutcomeUnknownError if writes of the pipeline or of coroutines do not complete
+            within `timeout`. By default, it logs a warning.
 
     Raises:
         ConnectionLossError, AuthFailedError, TlsError or WrongClusterError. RuntimeError under eventlet.
@@ -359,6 +362,7 @@ async def connect(
         timeout=timeout,
         session_timeout=session_timeout,
         strict_read_order=strict_read_order,
+        strict_close=strict_close,
     )
     connection = Connection(settings)
     client = Client(connection)
