@@ -141,3 +141,42 @@ def test_a_pipeline_respects_a_small_frame_limit() -> None:
         client.create("/a")
         writes = [client.pipeline.set("/a", bytes(4096)) for _ in range(500)]
         assert writes[-1].result().stat.version == 500
+
+
+@pytest.mark.parametrize(
+    ("build", "error"),
+    [
+        (lambda stat, off: op.set("/a", "", version=stat.version + off), grovekeeper.BadVersionError),
+        (lambda stat, off: op.delete("/a", version=stat.version + off), grovekeeper.BadVersionError),
+        (lambda stat, off: op.delete("/a", expected_mzxid=stat.mzxid + off), grovekeeper.BadVersionError),
+        (lambda stat, off: op.check("/a", version=stat.version + off), grovekeeper.BadVersionError),
+        (lambda _, off: op.check("/b" if off else "/a"), grovekeeper.NoNodeError),
+        (lambda _, off: op.check_not_exists("/a" if off else "/b"), grovekeeper.NodeExistsError),
+    ],
+    ids=["set version", "delete version", "delete mzxid", "check version", "check", "check_not_exists"],
+)
+def test_an_operation_is_applied_only_if_its_condition_holds(
+    client: Client, build: Callable[[grovekeeper.Stat, int], op.Operation], error: type[Exception]
+) -> None:
+    client.create("/a")
+    stat = client.set("/a", "").stat
+    for offset in (-1, 1):
+        with pytest.raises(error):
+            client.multi([build(stat, offset)])
+    client.multi([build(stat, 0)])
+
+
+def test_a_write_is_applied_only_if_its_condition_holds(client: Client) -> None:
+    client.create("/a")
+    stat = client.set("/a", "kept").stat
+    writes: list[Callable[[], object]] = [
+        lambda: client.set("/a", "", version=0),
+        lambda: client.put("/a", "", expected_mzxid=stat.czxid),
+        lambda: client.delete("/a", version=0),
+        lambda: client.delete("/a", expected_mzxid=stat.czxid),
+        lambda: client.set_acl("/a", client.get_acl("/a").acl, aversion=1),
+    ]
+    for write in writes:
+        with pytest.raises(grovekeeper.BadVersionError):
+            write()
+    assert client.get("/a").stat == stat
