@@ -15,10 +15,24 @@ import subprocess
 import sys
 import threading
 from collections import deque
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
 from pathlib import Path
 
-from . import Acl, AuthFailedError, BadArgumentsError, Client, NoAuthError, NoNodeError, Permission, connect
+from . import (
+    Acl,
+    AuthFailedError,
+    BadArgumentsError,
+    Client,
+    GroveError,
+    NoAuthError,
+    NoNodeError,
+    Permission,
+    Quota,
+    connect,
+)
+from ._core.resource import Resource
+from ._recipes.changes import Changes
 
 __all__ = ["Replica", "start_replica"]
 
@@ -26,7 +40,37 @@ _CLIENT_PORT_OFFSET = 11
 _PORT_ATTEMPTS = 5
 _SUPERUSER = "grovekeeper-testing"
 _POLICY = "/zookeeper/access"
-_OPEN_ACL = [Acl("world", "anyone", Permission.ALL)]
+_POLICY_ACL = [Acl("role", "admin", Permission.ALL)]
+
+
+@dataclass
+class _Baseline:
+    """What remains in an emptied tree, by default as in a new cluster. Unreadable parts are None, and left alone."""
+
+    policy: bytes | None = None
+    """None if there is no access policy."""
+    root_acl: Sequence[Acl] | None = field(default_factory=lambda: [Acl("world", "anyone", Permission.ALL)])
+    root_aversion: int = -1
+    root_data: bytes | None = b""
+    quotas: dict[str, Quota] | None = field(default_factory=dict)
+    reserved: Sequence[str] | None = ("config", "quota")
+    """The children of /zookeeper."""
+
+
+class _PolicyCopy:
+    """Only a superuser may read the policy, which takes two restarts. But every watch is notified of a change."""
+
+    def __init__(self, endpoints: list[str], data: bytes) -> None:
+        self.data = data
+        self.client = connect(endpoints)
+        self._watch = Changes(Resource(self.client._connection, ""), "/zookeeper/config").__enter__()
+        self.client.sync()
+
+    def is_current(self) -> bool:
+        with contextlib.suppress(GroveError):
+            self.client.sync()
+            return not (self._watch.has_fired or self._watch.is_refused)
+        return False
 
 
 class Replica:
@@ -51,34 +95,76 @@ class Replica:
             errors="replace",
             start_new_session=True,
         )
+        self._policy: _PolicyCopy | None = None
         self._started: queue.SimpleQueue[bool] = queue.SimpleQueue()
         threading.Thread(target=self._read_output, name="grovekeeper-replica", daemon=True).start()
 
     def stop(self) -> None:
         """Stops the replica and waits until its data is deleted."""
         assert self._process.stdin is not None
+        self._remember_policy(None)
         self._process.terminate()
         self._process.stdin.close()
         self._process.wait()
 
     def reset(self) -> None:
         """Deletes all znodes, quotas and the access policy. If permissions prevent that, it takes two restarts."""
-        with contextlib.suppress(NoAuthError, AuthFailedError), connect(self.endpoints) as client:
-            return _empty_tree(client)
-        # A permanent superuser would change what the tests' own clients may do.
-        credential = f"{_SUPERUSER}:{secrets.token_hex(16)}"
-        self._restart(f"{_SUPERUSER}:{base64.b64encode(hashlib.sha1(credential.encode()).digest()).decode()}")
-        try:
-            with connect(self.endpoints, auth=[f"digest:{credential}"]) as client:
-                _empty_tree(client)
-        finally:
-            self._restart("")
+        self._restore(_Baseline())
 
     def __enter__(self) -> Replica:
         return self
 
     def __exit__(self, *_: object) -> None:
         self.stop()
+
+    @contextlib.contextmanager
+    def _isolated_client(self) -> Iterator[Client]:
+        """Yields a client. Afterwards, deletes all znodes, and undoes the changes to the access settings."""
+        with connect(self.endpoints) as client:
+            baseline = _read_baseline(client, self._read_policy(client))
+        try:
+            with connect(self.endpoints) as client:
+                yield client
+        finally:
+            self._restore(baseline)
+
+    def _read_policy(self, client: Client) -> bytes | None:
+        if self._policy is None or not self._policy.is_current():
+            data = None
+            try:
+                client.exists(_POLICY, linearizable=True)
+            except NoAuthError:
+                with self._superuser() as superuser:
+                    data = superuser.get(_POLICY).data
+            self._remember_policy(data)
+        return None if self._policy is None else self._policy.data
+
+    def _remember_policy(self, data: bytes | None) -> None:
+        if self._policy is not None:
+            self._policy.client.close()
+        self._policy = None if data is None else _PolicyCopy(self.endpoints, data)
+
+    def _restore(self, baseline: _Baseline) -> None:
+        copy = self._policy
+        with contextlib.suppress(NoAuthError, AuthFailedError), connect(self.endpoints) as client:
+            if copy is None or copy.data != baseline.policy or not copy.is_current():
+                _restore_policy(client, baseline.policy)
+            return _empty_tree(client, baseline)
+        with self._superuser() as client:
+            _restore_policy(client, baseline.policy)
+            _empty_tree(client, baseline)
+        self._remember_policy(baseline.policy)
+
+    @contextlib.contextmanager
+    def _superuser(self) -> Iterator[Client]:
+        # A permanent superuser would change what the tests' own clients may do.
+        credential = f"{_SUPERUSER}:{secrets.token_hex(16)}"
+        self._restart(f"{_SUPERUSER}:{base64.b64encode(hashlib.sha1(credential.encode()).digest()).decode()}")
+        try:
+            with connect(self.endpoints, auth=[f"digest:{credential}"]) as client:
+                yield client
+        finally:
+            self._restart("")
 
     def _restart(self, superuser_digest: str) -> None:
         assert self._process.stdin is not None
@@ -97,17 +183,58 @@ class Replica:
         self._started.put(False)
 
 
-def _empty_tree(client: Client) -> None:
-    # The policy comes first, because it can hide znodes.
-    with contextlib.suppress(NoNodeError):
-        client.delete(_POLICY, version=client.get(_POLICY).stat.version)
-    for usage in client.list_quotas():
-        client.remove_quota(usage.path)
-    if client.get_acl("/").acl != _OPEN_ACL:
-        client.set_acl("/", _OPEN_ACL)
-    if client.get("/").data:
-        client.set("/", b"")
-    reserved = [f"/zookeeper/{name}" for name in client.children("/zookeeper") if name not in ("config", "quota")]
+def _read_baseline(client: Client, policy: bytes | None) -> _Baseline:
+    baseline = _Baseline(policy, root_acl=None, root_data=None, quotas=None, reserved=None)
+    with contextlib.suppress(NoAuthError):
+        root = client.get_acl("/")
+        baseline.root_acl, baseline.root_aversion = root.acl, root.stat.aversion
+    with contextlib.suppress(NoAuthError):
+        baseline.root_data = client.get("/").data
+    with contextlib.suppress(NoAuthError):
+        # A caller that may not read this znode gets incomplete lists.
+        client.get("/zookeeper/quota")
+        baseline.quotas = {usage.path: usage.quota for usage in client.list_quotas()}
+        baseline.reserved = client.children("/zookeeper")
+    return baseline
+
+
+def _restore_policy(client: Client, policy: bytes | None) -> None:
+    current = client.exists(_POLICY)
+    if policy is None:
+        if current is not None:
+            client.delete(_POLICY, version=current.version)
+    elif current is None:
+        client.create(_POLICY, policy, acl=_POLICY_ACL)
+    else:
+        client.set(_POLICY, policy, version=current.version)
+
+
+def _empty_tree(client: Client, baseline: _Baseline) -> None:
+    """The policy must have been restored, because it can hide znodes."""
+    if baseline.root_acl is not None:
+        root = client.get_acl("/")
+        if root.acl != baseline.root_acl and root.stat.aversion != baseline.root_aversion:
+            client.set_acl("/", baseline.root_acl)
+    if baseline.root_data is not None and client.get("/").data != baseline.root_data:
+        client.set("/", baseline.root_data)
+    missing: list[tuple[str, Quota]] = []
+    if baseline.quotas is not None:
+        quotas = {usage.path: usage.quota for usage in client.list_quotas()}
+        for path, _ in quotas.items() - baseline.quotas.items():
+            client.remove_quota(path)
+        missing = list(baseline.quotas.items() - quotas.items())
+    _delete_znodes(client, baseline)
+    for path, quota in missing:
+        # A quota outlives its znode, but cannot be set without it.
+        if not client.exists(path):
+            client.create(path, parents=True)
+        client.set_quota(path, quota)
+        _delete_znodes(client, baseline)
+
+
+def _delete_znodes(client: Client, baseline: _Baseline) -> None:
+    names = set() if baseline.reserved is None else {*client.children("/zookeeper")} - {*baseline.reserved, "access"}
+    reserved = [f"/zookeeper/{name}" for name in names]
     for path in reserved + [f"/{name}" for name in client.children("/") if name != "zookeeper"]:
         with contextlib.suppress(NoNodeError):
             try:

@@ -29,11 +29,9 @@ def grove_replica(grove_settings: dict[str, str | int]) -> Iterator[Replica]:
 
 @pytest.fixture
 def grove_client(grove_replica: Replica) -> Iterator[Client]:
-    """A blocking client for `grove_replica`. After the test, it is closed and the replica's tree is emptied."""
-    from grovekeeper import connect
+    """A blocking client for `grove_replica`. After the test, it is closed and the replica's tree is emptied.
 
-    try:
-        with connect(grove_replica.endpoints) as client:
-            yield client
-    finally:
-        grove_replica.reset()
+    The access policy, the quotas and the root's ACL are restored to what they were before the test.
+    """
+    with grove_replica._isolated_client() as client:
+        yield client
