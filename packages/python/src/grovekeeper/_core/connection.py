@@ -82,8 +82,8 @@ class Connection(Cluster):
     def _on_main_ready(self) -> None:
         """The cluster accepts the credentials, so a session of the recipes that has failed can be replaced."""
         with self.mutex:
-            if self.owner.core.id and self.owner.core.dormant and self.owner.core.ended is None:
-                self.owner.core.resume()
+            if (owner := self.owner.core).monitor.timeout and owner.dormant and owner.ended is None:
+                owner.resume()
 
     def deadline(self, timeout: float | None = None) -> float:
         if timeout is None:
