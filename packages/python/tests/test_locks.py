@@ -11,10 +11,17 @@ import pytest
 
 import grovekeeper
 from grovekeeper import Acl, Client, Permission, aio, connect, op
+from grovekeeper._proto import coordination_pb2 as pb
 from grovekeeper.testing import Replica
 
 from proxy import Proxy
 from waiting import eventually
+
+
+@pytest.fixture
+def _below_level_7(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Such a cluster ignores `as_owner`."""
+    monkeypatch.setattr("grovekeeper._core.owned_node.own_deletion", lambda path: pb.DeleteRequest(path=path))
 
 
 def test_kazoo_naming_creates_a_persistent_path(client: Client) -> None:
@@ -53,11 +60,54 @@ def test_a_lock_follows_earlier_writes_and_has_the_session_timeout(client: Clien
 
 def test_a_release_needs_no_permission_to_delete(client: Client) -> None:
     client.create("/l", acl=[Acl("world", "anyone", Permission.READ | Permission.CREATE)])
+    with client.lock("/other") as other:
+        client.lock("/l").release()
+        client.register("/l").close()
+        assert (client.children("/l"), other.held) == ([], True)
+
+
+def test_a_release_follows_a_write_that_is_resent(client: Client, proxy: Proxy) -> None:
+    client.create("/n")
+    with connect(proxy.endpoint) as remote, client.watch("/", recursive=True) as watch:
+        lock = remote.lock("/l")
+        # Only the main session stalls, so the release could overtake the write.
+        with remote._connection.mutex:
+            remote._connection.main.core.pending_logins += 1
+        write = remote.pipeline.set("/n", "")
+        lock.close()
+        assert client.exists(lock.znode) is not None
+        proxy.drop_responses()
+        events = iter(lambda: watch.next(20), None)
+        assert next(event for event in events if event.type == "deleted").zxid > write.result().zxid
+
+
+def test_a_waiting_release_does_not_block_other_requests(client: Client) -> None:
+    lock = client.lock("/l")
+    with client._connection.mutex:
+        client._connection.owner.core.pending_logins += 1
+    lock.close()
+    client.put("/n", "", timeout=5)
+    assert client.exists(lock.znode, timeout=5) is not None
+
+
+def test_a_cache_shows_the_clients_own_recipes_at_once(client: Client) -> None:
+    client.create("/s")
+    with client.cache("/s") as cache:
+        for method in ["lock", "register"] * 10:
+            with getattr(client, method)("/s"):
+                assert len(cache.children()) == 1
+            assert not cache.children()
+
+
+@pytest.mark.usefixtures("_below_level_7")
+def test_a_denied_release_replaces_a_session_that_owns_nothing_else(client: Client) -> None:
+    client.create("/l", acl=[Acl("world", "anyone", Permission.READ | Permission.CREATE)])
     for _ in range(2):
         client.lock("/l", timeout=10).release()
     eventually(lambda: not client.children("/l"), 5)
 
 
+@pytest.mark.usefixtures("_below_level_7")
 @pytest.mark.parametrize("other", ["lock", "register"])
 def test_a_denied_release_is_reported_and_completes_with_the_last_other_node(client: Client, other: str) -> None:
     for path in ("/l", "/m", "/n"):
@@ -75,6 +125,7 @@ def test_a_denied_release_is_reported_and_completes_with_the_last_other_node(cli
     eventually(lambda: not any(client.children(path) for path in ("/l", "/m", "/n")), 5)
 
 
+@pytest.mark.usefixtures("_below_level_7")
 def test_a_denied_release_completes_once_it_is_permitted(client: Client) -> None:
     client.create("/l", acl=[Acl("world", "anyone", Permission.READ | Permission.CREATE | Permission.ADMIN)])
     with client.lock("/other"):

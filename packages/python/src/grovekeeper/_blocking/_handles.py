@@ -208,8 +208,8 @@ class Lock(Handle[HoldKeeper]):
     def release(self) -> None:
         """Releases the lock. Raises LockLostError if it was lost. If the cluster is unreachable, the lock expires.
 
-        Raises NoAuthError if the client lacks DELETE on the path and has other locks, waiters or registrations. The
-        lock node then remains until the permission is granted or the last of those has ended.
+        Below feature level 7, raises NoAuthError if the client lacks DELETE on the path and has other locks, waiters
+        or registrations. The lock node then remains until the permission is granted or the last of those has ended.
         """
         self._release(succeeded=True)
         if (loss := self._resource.loss()) is not None:

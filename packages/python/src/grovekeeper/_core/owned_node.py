@@ -21,6 +21,11 @@ _UNCONFIRMED = "the cluster did not confirm it in time, because it was unreachab
 _MAX_REMOVAL_PAUSE = 10.0
 
 
+def own_deletion(path: str) -> pb.DeleteRequest:
+    """From feature level 7, the session that owns the znode needs no permission. Lower levels ignore the flag."""
+    return pb.DeleteRequest(path=path, as_owner=True)
+
+
 class OwnedNodes:
     """The ephemeral znodes of the recipes, and the session that owns them."""
 
@@ -105,8 +110,8 @@ class OwnedNode:
 
     def denial(self) -> NoAuthError:
         return NoAuthError(
-            "the znode cannot be deleted without the DELETE permission on its parent; it remains until that is "
-            "granted, or until this client has no other lock, waiter or registration",
+            "below feature level 7, the znode cannot be deleted without the DELETE permission on its parent; it "
+            "remains until that is granted, or until this client has no other lock, waiter or registration",
             self.znode,
         )
 
@@ -161,8 +166,7 @@ class OwnedNode:
                 self.creation.finish(None)
 
     def _delete(self, pause: float, is_conditional: bool = False) -> None:
-        request = pb.Request()
-        request.delete.path = self.znode
+        request = pb.Request(delete=own_deletion(self.znode))
         if is_conditional:
             request.delete.expected_mzxid = self.token
         deletion = self._nodes.new_exchange(self._nodes.stream, request, self.znode, True, math.inf)

@@ -12,7 +12,7 @@ import uuid
 
 from .. import _errors as errors
 from .._core.connection import Connection
-from .._core.owned_node import DELETED, RELEASED
+from .._core.owned_node import DELETED, RELEASED, own_deletion
 from .._core.runtime import now
 from .._proto import coordination_pb2 as pb
 from .changes import Changes
@@ -104,7 +104,8 @@ class ClaimKeeper(HoldKeeper):
         if not self.held:
             return
         self.node.end(RELEASED)
-        parts = [_deletion(self._path(f"{directory}/{self._name}")) for directory in ("taken", "entries", "attempts")]
+        parts = [pb.MultiPart(delete=own_deletion(self.node.znode))]
+        parts += [_deletion(self._path(f"{directory}/{self._name}")) for directory in ("entries", "attempts")]
         try:
             try:
                 await self._write(*parts[: 3 if self._is_recorded else 2])
