@@ -1,6 +1,7 @@
 from __future__ import annotations
 
 import os
+import re
 import sys
 from pathlib import Path
 
@@ -85,3 +86,10 @@ def test_default_client_name_has_no_arguments(monkeypatch: pytest.MonkeyPatch, f
     monkeypatch.setattr(sys, "executable", "/usr/bin/python3")
     monkeypatch.setattr("socket.gethostname", lambda: "web-1")
     assert settings().client_name_header == f"web-1/{program}[{os.getpid()}]"
+
+
+def test_the_oldest_accepted_dependencies_are_the_tested_ones() -> None:
+    package = Path(__file__).parents[1]
+    tested = re.findall(r"(?m)^(?:grpcio|protobuf)==.*", (package / "requirements-minimum.txt").read_text("utf-8"))
+    accepted = re.findall(r'"((?:grpcio|protobuf)>=.*?)"', (package / "pyproject.toml").read_text("utf-8"))
+    assert [each.replace(">=", "==") for each in accepted] == tested
