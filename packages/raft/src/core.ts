@@ -339,12 +339,13 @@ export class Core {
     else this.restartElectionTimer();
   }
 
-  /** Postpones this replica's campaign long enough for another candidate to win. */
+  /**
+   * Postpones this replica's campaign long enough for another candidate to win. The candidate's vote request can take a round trip and a
+   * disk write to arrive, and the election timeout is the only setting that covers both. The wait does not delay that candidate.
+   */
   yieldToCandidate(): void {
     this.hasYielded = true;
-    if (!this.fastElection) return;
-    const waitMs = (2 + this.random()) * this.options.quickElectionDelayMsMax;
-    this.electionDeadlineMs = Math.max(this.electionDeadlineMs, this.nowMs + waitMs);
+    this.electionDeadlineMs = Math.max(this.electionDeadlineMs, this.nowMs + this.electionTimeoutMs);
   }
 
   /**

@@ -91,8 +91,8 @@ describe('a connection reset from the leader', () => {
     const cluster = withoutLeader();
     const request = { type: 'vote', term: 2, preVote: true, lastIndex: 1, lastTerm: 1, transfer: false } as const;
     expect(sentOf(cluster.receive(2, 3, request), 'voteReply')).toMatchObject([{ granted: true }]);
-    expect(cluster.at(2).raft.nextDeadlineMs).toBeGreaterThanOrEqual(cluster.nowMs + 40);
-    expect(cluster.at(2).raft.nextDeadlineMs).toBeLessThan(cluster.nowMs + 60);
+    expect(cluster.at(2).raft.nextDeadlineMs).toBeGreaterThanOrEqual(cluster.nowMs + 300);
+    expect(cluster.at(2).raft.nextDeadlineMs).toBeLessThan(cluster.nowMs + 450);
     startCampaign(cluster, 2);
     expect(sentOf(cluster.receive(2, 3, request), 'voteReply')).toMatchObject([{ granted: true }]);
     expect(cluster.at(2).raft.nextDeadlineMs).toBeLessThan(cluster.nowMs + 20);
@@ -103,7 +103,7 @@ describe('a connection reset from the leader', () => {
     startCampaign(cluster, 2);
     cluster.receive(2, 3, { type: 'voteReply', term: 2, preVote: true, granted: false });
     expect(cluster.at(2).raft).toMatchObject({ role: 'follower', term: 2 });
-    expect(cluster.at(2).raft.nextDeadlineMs).toBeGreaterThanOrEqual(cluster.nowMs + 40);
+    expect(cluster.at(2).raft.nextDeadlineMs).toBeGreaterThanOrEqual(cluster.nowMs + 300);
   });
 
   it('starts a late pre-vote without the grace period for local pauses', () => {
