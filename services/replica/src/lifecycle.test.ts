@@ -172,15 +172,15 @@ describe('lifecycle', () => {
     expect(logger.lines).toContainEqual({ level: 'error', message: 'fatal: fsync failed', fields: { error: 'EIO' } });
   });
 
-  test('during shutdown, existing ZooKeeper clients are served and new ones are refused', async () => {
+  test('during the leadership transfer, existing ZooKeeper clients are served and new ones are refused', async () => {
     const { zooKeeperPort } = ports;
     const dial = (): Socket => connect(zooKeeperPort ?? 0, '127.0.0.1');
     const old = dial();
     void new TestConnection((bytes) => old.write(bytes)).connect();
     await engine.current.until(() => engine.current.streams.length === 1);
-    const stopping = new Promise<() => void>((resolve) => (engine.current.stop = resolve));
+    const retiring = new Promise<() => void>((resolve) => (engine.current.retire = resolve));
     const stopped = replica.stop();
-    const drained = await stopping;
+    const retired = await retiring;
     const [error] = (await once(dial(), 'error')) as [NodeJS.ErrnoException];
     expect(error.code).toBe('ECONNREFUSED');
     const builder = new SessionResponseBuilder();
@@ -195,7 +195,7 @@ describe('lifecycle', () => {
     });
     engine.current.streams[0]?.sink.send(builder.take());
     expect((await once(old, 'data'))[0]).toHaveLength(41);
-    drained();
+    retired();
     await stopped;
   });
 

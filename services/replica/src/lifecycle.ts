@@ -278,10 +278,14 @@ export class Replica {
     this.traces?.stop();
     const features = [...this.features].reverse();
     for (const feature of features) feature.beforeDrain?.();
-    const drained = this.clients?.drain(Math.min(drainMsMax, (shutdownTimeoutMs - shutdownPauseMs) / 2));
+    const drainMs = Math.min(drainMsMax, (shutdownTimeoutMs - shutdownPauseMs) / 2);
+    const drainEndMs = this.clock.nowMs() + drainMs;
+    const drained = this.clients?.drain(drainMs);
+    const drainFeatures = (proceed: () => void): void =>
+      void Promise.all(features.map(async (feature) => feature.drain?.(Math.max(0, drainEndMs - this.clock.nowMs())))).then(proceed);
     const { engine } = this;
     if (engine !== null) {
-      await new Promise<void>((resolve) => engine.retire(resolve));
+      await new Promise<void>((resolve) => engine.retire(resolve, drainFeatures));
       await drained;
       for (const feature of features) await feature.afterDrain?.();
       await waitUntilSpare();

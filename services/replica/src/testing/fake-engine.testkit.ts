@@ -253,8 +253,8 @@ export class FakeEngine implements EngineApi {
     done({ ok: true, value: to ?? 1 });
   }
 
-  retire(done: () => void): void {
-    setImmediate(done);
+  retire(done: () => void, beforeStreamsEnd = (proceed: () => void): void => proceed()): void {
+    setImmediate(beforeStreamsEnd, done);
   }
 
   stop(done: () => void): void {

@@ -133,6 +133,8 @@ export class ZooKeeperConnection implements ClientSink, FrameListener {
   private readonly backpressure: CapacityWait;
   /** True while an input chunk is being processed. Responses are flushed at the end. */
   private isReading = false;
+  /** True after `drain`. No further request is processed. */
+  private isDraining = false;
 
   constructor(
     readonly socket: Socket,
@@ -278,7 +280,7 @@ export class ZooKeeperConnection implements ClientSink, FrameListener {
     const nowMs = host.nowMs();
     const isFull = (): boolean =>
       pending.length >= host.outstandingMax || pending.bytes >= OUTSTANDING_BYTES_MAX || this.isUnread || this.admission.change !== null;
-    let full = isFull();
+    let full = this.isDraining || isFull();
     while (!full && (this.isHeld || this.nextPacket())) {
       const size = packets.end - packets.start;
       isMalformed = !this.requests.begin(packets.buffer, packets.start, packets.end);
@@ -630,6 +632,21 @@ export class ZooKeeperConnection implements ClientSink, FrameListener {
     if (stream !== null) setImmediate(() => stream.disconnected());
   }
 
+  /**
+   * Stops processing requests, and closes the connection after those in progress are answered. A client retries every request that has no
+   * reply, so each request must be either answered or never executed. Resolves after the client has closed its side too, because an exit
+   * before that resets the connection and can lose replies.
+   */
+  async drain(): Promise<void> {
+    if (this.stream === null) return;
+    const closed = new Promise((resolve) => this.socket.once('close', resolve));
+    this.isDraining = true;
+    // Held output would otherwise wait for the client's next ping, which is no longer read.
+    if (this.awaitsConfirmation) this.stream.receive(pingFrame(0));
+    this.readOn();
+    await closed;
+  }
+
   /** Closes the connection after its pending output has been sent, because the replica is shutting down. */
   close(): void {
     this.disconnect();
@@ -681,7 +698,12 @@ export class ZooKeeperConnection implements ClientSink, FrameListener {
   private updateFlowControl(): void {
     if (this.phase === 'ended') return;
     const { pending, host } = this;
+    if (this.isDraining && pending.length === 0 && this.writer.position === this.pingReplyBytes) {
+      this.disconnectDeferred();
+      return;
+    }
     const hasCapacity =
+      !this.isDraining &&
       pending.length <= host.outstandingMax / 2 &&
       pending.bytes <= OUTSTANDING_BYTES_MAX / 2 &&
       !this.isUnread &&

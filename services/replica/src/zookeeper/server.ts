@@ -1,4 +1,5 @@
 import type { Socket } from 'node:net';
+import { setTimeout as pause } from 'node:timers/promises';
 import type { EngineApi } from '@grove/engine';
 import { zooKeeperReasons, type CountRefusal, type Logger } from '@grove/telemetry';
 import { encodeUtf8 } from '@grove/wire';
@@ -160,6 +161,12 @@ export class ZooKeeperServer {
   /** Stops accepting connections, so that new clients go elsewhere. Existing connections are still served. */
   stopListening(): void {
     for (const acceptor of this.acceptors) acceptor.stopListening();
+  }
+
+  /** Drains every connection that has a session. Resolves when they have closed, or after `msMax` milliseconds. */
+  async drain(msMax: number): Promise<void> {
+    const closed = Promise.all([...this.connections].map((connection) => connection.drain()));
+    await Promise.race([closed, pause(msMax, undefined, { ref: false })]);
   }
 
   /** Releases `--zookeeper-port` and closes its connections. `listen` may be called again. */

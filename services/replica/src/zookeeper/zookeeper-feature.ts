@@ -40,6 +40,10 @@ export class ZooKeeperFeature implements ReplicaFeature {
     this.frontEnd?.stopListening();
   }
 
+  async drain(msMax: number): Promise<void> {
+    await this.frontEnd?.server.drain(msMax);
+  }
+
   async closeConnections(graceMs: number): Promise<void> {
     await this.frontEnd?.close(graceMs);
   }
