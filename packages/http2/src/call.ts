@@ -58,6 +58,8 @@ export interface ByteCall {
    * being processed are still delivered.
    */
   hold(): () => void;
+  /** On a server, makes the client use a new connection for later calls. The connection's open calls continue. */
+  drainConnection(): void;
   /** Resets the stream with `code` (default CANCEL) and drops any data blocked by flow control. */
   cancel(code?: ErrorCode): void;
 }

@@ -218,7 +218,7 @@ export class Connection implements FrameEvents, Reader {
    */
   drain(drained?: () => void): void {
     if (drained !== undefined) this.whenDrained.push(drained);
-    if (this.isClosed) this.notifyDrained();
+    if (this.isClosed || this.isDrained) this.notifyDrained();
     if (this.isClosed || this.drainState !== 'no') return;
     this.drainState = 'announced';
     this.sendGoaway(errorCode.noError, WINDOW_BYTES_MAX);
@@ -438,8 +438,12 @@ export class Connection implements FrameEvents, Reader {
     return call;
   }
 
+  private get isDrained(): boolean {
+    return this.drainState === 'acknowledged' && this.calls.size === 0;
+  }
+
   private endIfDrained(): void {
-    if (this.drainState !== 'acknowledged' || this.calls.size > 0 || this.isClosed) return;
+    if (!this.isDrained || this.isClosed) return;
     // Flush and close the outbox before ending the socket. A write after `socket.end()` would destroy the socket and lose its unsent data.
     this.outbox.flush();
     this.outbox.close();

@@ -112,6 +112,10 @@ export class OpenCall implements ByteCall, MessageEvents {
     });
   }
 
+  drainConnection(): void {
+    this.owner.drain();
+  }
+
   cancel(code: ErrorCode = errorCode.cancel): void {
     if (this.isClosed) return;
     this.isClosed = true;

@@ -121,6 +121,11 @@ export class Http1Call implements ByteCall, MessageEvents {
     };
   }
 
+  /** Has no effect after the headers were sent, because closing a connection without notice could lose the next response. */
+  drainConnection(): void {
+    this.response.shouldKeepAlive = false;
+  }
+
   cancel(): void {
     this.isFinished = true;
     this.request.socket.destroy();

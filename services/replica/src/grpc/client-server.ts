@@ -8,6 +8,7 @@ import { containedMethod } from './contained-method';
 import { coordinationRoutes, maintenanceRoutes } from './core-routes';
 import type { Method } from './grpc-call';
 import { HealthService } from './health';
+import { RedirectingCall } from './redirecting-call';
 import { ReflectionService } from './reflection';
 import { sessionMethod } from './session-method';
 import { StreamLimit } from './stream-limit';
@@ -54,7 +55,8 @@ export class ClientServer {
 
   /** Serves a method that manages its own call, because it waits or streams without a time limit. */
   addMethod(service: Service, name: string, method: Method): void {
-    this.port.add(methodPath(service, name), containedMethod(clusterChecked(this.engine, method)));
+    const redirecting: Method = (call) => method(new RedirectingCall(call, this.engine));
+    this.port.add(methodPath(service, name), containedMethod(clusterChecked(this.engine, redirecting)));
   }
 
   /** Sets the status that the health service reports. */

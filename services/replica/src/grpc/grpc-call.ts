@@ -42,6 +42,8 @@ export interface Call {
   fail(failure: CallFailure): void;
   /** Ends the call immediately and discards pending messages. */
   abort(): void;
+  /** Makes the client use a new connection for later calls: GOAWAY, or `Connection: close` in HTTP/1.1. Open calls continue. */
+  drainConnection(): void;
 }
 
 /** Handles a new call and returns the handler for its events. The call may already have finished by the time the function returns. */
@@ -188,6 +190,10 @@ export class GrpcCall implements Call, CallEvents, Expiring {
     if (this.isOver) return;
     this.call.cancel(errorCode.enhanceYourCalm);
     this.over();
+  }
+
+  drainConnection(): void {
+    this.call.drainConnection();
   }
 
   /** While a large Session message arrives slowly, passes empty messages to the handler. They renew the session and get a response. */

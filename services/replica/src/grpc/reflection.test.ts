@@ -42,6 +42,7 @@ class Stream {
       end: () => (this.status = GrpcStatus.OK),
       fail: ({ code }) => (this.status = code),
       abort: () => (this.status = GrpcStatus.ABORTED),
+      drainConnection: () => undefined,
     };
     this.handler = (methods.get(`/${service}/ServerReflectionInfo`) as Method)(call);
   }

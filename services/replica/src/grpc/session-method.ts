@@ -35,7 +35,7 @@ class ClientStream implements CallHandler, ClientSink, DrainListener {
 
   constructor(
     private readonly call: Call,
-    engine: EngineApi,
+    private readonly engine: EngineApi,
     private readonly metrics: Metrics,
     private readonly unwritten: TotalBacklog,
     private readonly closed: () => void,
@@ -79,6 +79,8 @@ class ClientStream implements CallHandler, ClientSink, DrainListener {
   end(): void {
     if (!this.isAttached) return;
     this.isAttached = false;
+    // A Session stream reports its error in a frame and ends with OK, which `RedirectingCall` does not recognize.
+    if (!this.engine.isReady) this.call.drainConnection();
     this.finish();
   }
 

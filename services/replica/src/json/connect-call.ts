@@ -135,6 +135,10 @@ export class ConnectCall implements Call, CallEvents, Expiring {
     this.over();
   }
 
+  drainConnection(): void {
+    this.call.drainConnection();
+  }
+
   onMessage(message: Buffer): void {
     this.receive(message, this.request.isSingleMessage && this.request.compression !== 'identity' && message.length > 0);
   }

@@ -25,7 +25,7 @@ export class MethodCaller {
   private isClosed = false;
   private cancel: (() => void) | null = null;
 
-  constructor(private readonly request: Pick<NonGrpcRequest, 'caller' | 'methodOf'>) {}
+  constructor(private readonly request: Pick<NonGrpcRequest, 'call' | 'caller' | 'methodOf'>) {}
 
   /** @throws HttpError if the call fails */
   async call<Kind extends UnaryKind>(
@@ -71,7 +71,7 @@ export class MethodCaller {
     matches: (response: Uint8Array) => boolean,
     timeoutMs: number | null,
   ): Promise<Uint8Array | null> {
-    const { caller, methodOf } = this.request;
+    const { call, caller, methodOf } = this.request;
     const method = methodOf(methodPath(clientServices[0], name));
     if (method === undefined) throw refusal(501, 'UNIMPLEMENTED', `the server does not implement the method ${name}`);
     const open: { handler?: CallHandler; timer?: NodeJS.Timeout } = {};
@@ -93,6 +93,7 @@ export class MethodCaller {
           end: () => resolve(null),
           fail: (failure) => reject(httpErrorOf(failure)),
           abort: cancel,
+          drainConnection: () => call.drainConnection(),
         });
         open.handler.onMessage(asBuffer(request));
         open.handler.onEnd();

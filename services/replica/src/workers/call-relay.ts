@@ -69,6 +69,7 @@ export class CallRelay {
     else if (kind === RecordKind.message) open.call.write(Buffer.from(payload));
     else if (kind === RecordKind.end) open.call.end();
     else if (kind === RecordKind.fail) open.call.fail(decodeFailure(payload));
+    else if (kind === RecordKind.drainConnection) open.call.drainConnection();
     else open.call.abort();
   }
 

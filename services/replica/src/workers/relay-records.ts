@@ -13,6 +13,8 @@ export const RecordKind = {
   fail: 6,
   /** Sent in both directions when the call is closed. */
   gone: 7,
+  /** Sent by the replica to drain the call's connection. */
+  drainConnection: 8,
 } as const;
 
 const HEAD_BYTES = 9;

@@ -126,6 +126,10 @@ class RelayedCall implements Call {
     this.over();
   }
 
+  drainConnection(): void {
+    this.relay.send(RecordKind.drainConnection, this.number);
+  }
+
   over(): void {
     if (this.state === 'over') return;
     this.state = 'over';
