@@ -237,6 +237,36 @@ describe('lifecycle', () => {
     expect(engine.current.stopped).toBe(true);
   });
 
+  test('a write that arrives on an idle HTTP/1.1 connection after the drain is answered before the engine stops', async () => {
+    await replica.stop();
+    const fake = new FakeEngine();
+    const forwarded = new Promise<(answer: Uint8Array) => void>((resolve) => (fake.call = (_call, done) => resolve(done)));
+    const sendLateWrite: ReplicaFeature = {
+      afterDrain: async () => {
+        socket.write('DELETE /v1/nodes/a HTTP/1.1\r\nHost: localhost\r\n\r\n');
+        await forwarded;
+      },
+    };
+    const deps = { openStores: () => Promise.resolve(idleStores()), createEngine: () => fake, exit: () => undefined };
+    replica = new Replica(configuration(), { ...deps, createFeatures: (core) => [...createFeatures(core), sendLateWrite] }, logger);
+    ports = await replica.start();
+    const [socket, later] = [connect(ports.clientPort, '127.0.0.1'), connect(ports.clientPort, '127.0.0.1')];
+    const responseOn = async (each: Socket): Promise<string> => String((await once(each, 'data'))[0]);
+    for (const each of [socket, later]) {
+      each.write('OPTIONS /v1/nodes/a HTTP/1.1\r\nHost: localhost\r\n\r\n');
+      await responseOn(each);
+    }
+    const stopped = replica.stop();
+    const respond = await forwarded;
+    fake.call = () => undefined;
+    later.write('DELETE /v1/nodes/b HTTP/1.1\r\nHost: localhost\r\n\r\n');
+    const rejection = await Promise.race([responseOn(later), stopped]);
+    expect([fake.stopped, rejection]).toEqual([false, expect.stringContaining('HTTP/1.1 503')]);
+    respond(new Uint8Array(0));
+    expect(await responseOn(socket)).toContain('HTTP/1.1 204');
+    await stopped;
+  });
+
   test.each([
     ['serves', 2, true],
     ['has had no leader for a while', 0, false],

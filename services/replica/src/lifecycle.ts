@@ -280,15 +280,19 @@ export class Replica {
     for (const feature of features) feature.beforeDrain?.();
     const drainMs = Math.min(drainMsMax, (shutdownTimeoutMs - shutdownPauseMs) / 2);
     const drainEndMs = this.clock.nowMs() + drainMs;
+    const drainLeftMs = (): number => Math.max(0, drainEndMs - this.clock.nowMs());
     const drained = this.clients?.drain(drainMs);
     const drainFeatures = (proceed: () => void): void =>
-      void Promise.all(features.map(async (feature) => feature.drain?.(Math.max(0, drainEndMs - this.clock.nowMs())))).then(proceed);
+      void Promise.all(features.map(async (feature) => feature.drain?.(drainLeftMs()))).then(proceed);
     const { engine } = this;
     if (engine !== null) {
       await new Promise<void>((resolve) => engine.retire(resolve, drainFeatures));
       await drained;
       for (const feature of features) await feature.afterDrain?.();
+      // A wait for the quorum does not count toward the limit.
+      const lateCallsMs = drainLeftMs();
       await waitUntilSpare();
+      await this.clients?.finishCalls(lateCallsMs);
       for (const feature of features) await feature.beforeEngineStop?.(deadline.endMs - closeMs);
       await new Promise<void>((resolve) => engine.stop(resolve));
     }

@@ -105,7 +105,11 @@ test.each([0, 1])(
       }).toEqual({ afterWatch: status.OK, afterSession: status.OK, grpc: ['14 UNAVAILABLE', true], http: [503, 201], json: [503, 200] });
 
       const [staleBalancer, probeBalancer, httpBalancer] = [await balance(), await balance(), await balance()];
-      const [stale, probe, http] = [unaryClient(staleBalancer.endpoint), rawClient(probeBalancer.endpoint), httpClient(httpBalancer.endpoint)];
+      const [stale, probe, http] = [
+        unaryClient(staleBalancer.endpoint),
+        rawClient(probeBalancer.endpoint),
+        httpClient(httpBalancer.endpoint),
+      ];
       for (let round = 0; round < 2; round++) {
         await stale.call('GetData', { path: '/', call: { allow_read_only: true } });
         await expect(stale.call('GetData', { path: '/grpc', call: { allow_read_only: true } })).rejects.toMatchObject({ reason: 'NONODE' });

@@ -1,12 +1,14 @@
 import type { Clock, EngineApi } from '@grove/engine';
 import type { Logger, Metrics } from '@grove/telemetry';
+import { ErrorCode } from '@grove/wire';
 import type { Configuration } from '../configuration/configuration';
+import { callFailure, retryAfterMs } from './call-failure';
 import { clientPort, type ClientPort } from './client-port';
 import { clientServices, methodPath } from './client-protocol';
 import { clusterChecked } from './cluster-check';
 import { containedMethod } from './contained-method';
 import { coordinationRoutes, maintenanceRoutes } from './core-routes';
-import type { Method } from './grpc-call';
+import { noopHandler, type Call, type CallHandler, type Method } from './grpc-call';
 import { HealthService } from './health';
 import { RedirectingCall } from './redirecting-call';
 import { ReflectionService } from './reflection';
@@ -23,6 +25,7 @@ export class ClientServer {
   readonly routes = new Map<string, UnaryRoute>();
   private readonly health = new HealthService();
   private readonly reflection: ReflectionService;
+  private isRejecting = false;
 
   constructor(
     private readonly engine: EngineApi,
@@ -55,7 +58,7 @@ export class ClientServer {
 
   /** Serves a method that manages its own call, because it waits or streams without a time limit. */
   addMethod(service: Service, name: string, method: Method): void {
-    const redirecting: Method = (call) => method(new RedirectingCall(call, this.engine));
+    const redirecting: Method = (call) => (this.isRejecting ? rejectAtShutdown(call) : method(new RedirectingCall(call, this.engine)));
     this.port.add(methodPath(service, name), containedMethod(clusterChecked(this.engine, redirecting)));
   }
 
@@ -70,9 +73,23 @@ export class ClientServer {
     return this.port.drain(msMax);
   }
 
-  /** Rejects new calls and waits up to `graceMs` for active ones. */
+  /**
+   * Rejects new calls, and waits up to `msMax` for those that began after the drain on connections that it could not notify, such as idle
+   * HTTP/1.1 connections. Stopping the engine would leave the outcome of their writes unknown.
+   */
+  finishCalls(msMax: number): Promise<void> {
+    this.isRejecting = true;
+    return this.port.drain(msMax);
+  }
+
+  /** Waits up to `graceMs` for the last responses to be sent, and closes all connections. */
   close(graceMs: number): Promise<void> {
     this.reflection.close();
     return this.port.close(graceMs);
   }
+}
+
+function rejectAtShutdown(call: Call): CallHandler {
+  call.fail(callFailure({ code: ErrorCode.CONNECTIONLOSS, message: 'this replica is shutting down', retryAfterMs }));
+  return noopHandler;
 }
