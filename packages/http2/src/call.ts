@@ -58,7 +58,7 @@ export interface ByteCall {
    * being processed are still delivered.
    */
   hold(): () => void;
-  /** On a server, makes the client use a new connection for later calls. The connection's open calls continue. */
+  /** On a server, makes the client use a new connection for later calls (see `Connection.drainPaced`). Open calls continue. */
   drainConnection(): void;
   /** Resets the stream with `code` (default CANCEL) and drops any data blocked by flow control. */
   cancel(code?: ErrorCode): void;

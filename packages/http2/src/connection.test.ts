@@ -711,6 +711,17 @@ describe('handcrafted frames', () => {
     expect([isDrained, echo.calls.map(({ words }) => words)]).toEqual([true, [['end'], ['end']]]);
   });
 
+  test('a call drains its connection no sooner than 500 ms after the connection opened', async () => {
+    const echo = new Echo();
+    const startMs = performance.now();
+    const client = await raw(await echo.listen());
+    client.socket.write(Buffer.concat([PREFACE, call(1)]));
+    await until(() => echo.open.length === 1);
+    echo.open[0]?.drainConnection();
+    await until(() => client.received().includes('farewell'));
+    expect(performance.now() - startMs).toBeGreaterThan(450);
+  });
+
   test('refuses new calls while too much output is waiting for a client that does not read', async () => {
     const client = new BlockedSocket();
     let taken = 0;

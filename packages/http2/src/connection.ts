@@ -95,6 +95,8 @@ const PING_BYTES = 8;
 const DRAIN_PING = Buffer.from('farewell', 'latin1');
 /** Maximum time to wait for the ACK of `DRAIN_PING`. */
 const DRAIN_PING_TIMEOUT_MS = 1_000;
+/** The minimum age of a connection at which `drainPaced` sends GOAWAY. */
+const DRAIN_AGE_MS_MIN = 500;
 /**
  * Number of parser steps between checks of whether the connection's time slice has ended. Parsing one frame takes two steps, for its header
  * and its data. Most socket reads contain only one frame, so they skip the check.
@@ -148,6 +150,7 @@ export class Connection implements FrameEvents, Reader {
    * has acknowledged that GOAWAY.
    */
   private drainState: 'no' | 'announced' | 'acknowledged' = 'no';
+  private readonly openedMs = performance.now();
   private drainTimer: NodeJS.Timeout | null = null;
   private readonly whenDrained: (() => void)[] = [];
   private readonly keepalive: Keepalive;
@@ -225,6 +228,16 @@ export class Connection implements FrameEvents, Reader {
     this.outbox.push(smallFrame(frameType.ping, 0, 0, DRAIN_PING));
     this.drainTimer = setTimeout(() => this.onDrainAcknowledged(), DRAIN_PING_TIMEOUT_MS);
     this.drainTimer.unref();
+  }
+
+  /**
+   * Like `drain`, but postponed on a new connection. gRPC clients reconnect without backoff after a GOAWAY, so a client that can reach no
+   * other server would otherwise open a connection for every call.
+   */
+  drainPaced(): void {
+    const waitMs = this.openedMs + DRAIN_AGE_MS_MIN - performance.now();
+    if (waitMs <= 0) this.drain();
+    else this.drainTimer ??= setTimeout(() => this.drain(), waitMs).unref();
   }
 
   /**

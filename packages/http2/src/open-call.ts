@@ -113,7 +113,7 @@ export class OpenCall implements ByteCall, MessageEvents {
   }
 
   drainConnection(): void {
-    this.owner.drain();
+    this.owner.drainPaced();
   }
 
   cancel(code: ErrorCode = errorCode.cancel): void {

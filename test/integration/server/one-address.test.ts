@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { Agent, request, type IncomingMessage } from 'node:http';
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
+import { setTimeout as pause } from 'node:timers/promises';
 import { Client, credentials, status, type ServiceError } from '@grpc/grpc-js';
 import { SessionRequestBuilder } from '@grove/wire';
 import { UnaryClient } from '../../cluster/unary-client';
@@ -62,6 +63,8 @@ function httpClient(endpoint: string): (method: string, path: string, json?: obj
   };
 }
 
+/** A connection gets no GOAWAY until it is this old. */
+const NEW_CONNECTION_MS = 500;
 const SERVICE = '/grove.v1.CoordinationService';
 /** A request whose only field is the path `/`. */
 const ROOT = Buffer.from('\n\x01/');
@@ -85,13 +88,16 @@ test.each([0, 1])(
       session.write(Buffer.from(open.take()));
       await once(session, 'data');
 
+      const writer = unaryClient((await balance()).endpoint);
+      await writer.connected();
+      await pause(NEW_CONNECTION_MS);
+
       isolate(bad);
       expect((await watchEnded)[0].code).toBe(status.UNAVAILABLE);
       await sessionEnded;
       const direct = rawClient(cluster.endpoint(bad));
       await until('the replica rejects calls', 10_000, async () => (await rawCall(direct, `${SERVICE}/Exists`, ROOT)) !== status.OK);
 
-      const writer = unaryClient((await balance()).endpoint);
       const [nodes, json] = [httpClient((await balance()).endpoint), httpClient((await balance()).endpoint)];
       const create = (): Promise<unknown> => writer.create('/grpc').then(Boolean, (error: ServiceError) => error.message.slice(0, 14));
       const put = () => nodes('PUT', '/v1/nodes/http');
@@ -110,7 +116,8 @@ test.each([0, 1])(
         rawClient(probeBalancer.endpoint),
         httpClient(httpBalancer.endpoint),
       ];
-      for (let round = 0; round < 2; round++) {
+      for (let round = 0; round < 3; round++) {
+        if (round === 1) await pause(NEW_CONNECTION_MS);
         await stale.call('GetData', { path: '/', call: { allow_read_only: true } });
         await expect(stale.call('GetData', { path: '/grpc', call: { allow_read_only: true } })).rejects.toMatchObject({ reason: 'NONODE' });
         expect(await rawCall(probe, '/grpc.health.v1.Health/Check')).toBe(status.OK);
