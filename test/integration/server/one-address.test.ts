@@ -4,7 +4,7 @@ import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
 import { setTimeout as pause } from 'node:timers/promises';
 import { Client, credentials, status, type ServiceError } from '@grpc/grpc-js';
 import { SessionRequestBuilder } from '@grove/wire';
-import { UnaryClient } from '../../cluster/unary-client';
+import { UnaryClient, type CallError } from '../../cluster/unary-client';
 import { until } from '../../cluster/until';
 import { withPartitionableCluster } from '../replication/partitionable-cluster';
 
@@ -99,7 +99,7 @@ test.each([0, 1])(
       await until('the replica rejects calls', 10_000, async () => (await rawCall(direct, `${SERVICE}/Exists`, ROOT)) !== status.OK);
 
       const [nodes, json] = [httpClient((await balance()).endpoint), httpClient((await balance()).endpoint)];
-      const create = (): Promise<unknown> => writer.create('/grpc').then(Boolean, (error: ServiceError) => error.message.slice(0, 14));
+      const create = (): Promise<unknown> => writer.create('/grpc').then(Boolean, (error: unknown) => (error as CallError).reason);
       const put = () => nodes('PUT', '/v1/nodes/http');
       const post = () => json('POST', `${SERVICE}/Create`, { path: '/json' });
       expect({
@@ -108,7 +108,7 @@ test.each([0, 1])(
         grpc: [await create(), await create()],
         http: [await put(), await put()],
         json: [await post(), await post()],
-      }).toEqual({ afterWatch: status.OK, afterSession: status.OK, grpc: ['14 UNAVAILABLE', true], http: [503, 201], json: [503, 200] });
+      }).toEqual({ afterWatch: status.OK, afterSession: status.OK, grpc: ['CONNECTIONLOSS', true], http: [503, 201], json: [503, 200] });
 
       const [staleBalancer, probeBalancer, httpBalancer] = [await balance(), await balance(), await balance()];
       const [stale, probe, http] = [
