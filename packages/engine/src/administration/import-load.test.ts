@@ -67,7 +67,7 @@ test('every replica repeats its heartbeat or reply after a slow batch, without w
   send();
   cluster.clock.run(200);
   let isSameTick = false;
-  slowDownImports(cluster, 60, () => {
+  slowDownImports(cluster, 110, () => {
     isSameTick = true;
     cluster.clock.after(-Infinity, () => (isSameTick = false));
   });

@@ -23,7 +23,7 @@ function setUp(role: Role) {
   );
   if (role === 'leader') busy.onSent(2, { type: 'heartbeat', term: 3, commitIndex: 5, round: 7 });
   else busy.onSent(1, { type: 'heartbeatReply', term: 3, round: 7 });
-  state.nowMs = 60;
+  state.nowMs = 110;
   return { state, sent, busy };
 }
 
@@ -38,7 +38,7 @@ test.each([
   busy.onStep(LARGE);
   busy.poll();
   expect(sent).toEqual([repeated]);
-  state.nowMs += 60;
+  state.nowMs += 110;
   busy.poll();
   expect(sent).toEqual([repeated, repeated]);
 });

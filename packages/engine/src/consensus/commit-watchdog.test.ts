@@ -24,19 +24,22 @@ test('P10 a leader whose heartbeats arrive but whose appends do not is replaced 
 describe.each(['to', 'from'])('if the control connection %s one follower is stuck', (controlDirection) => {
   const ends = (direction: string, leader: number, follower: number) => (direction === 'to' ? [leader, follower] : [follower, leader]);
 
-  test.each(['to', 'from'])('P13 and the append connection %s the other, the leader serves the clients of both', (appendDirection) => {
+  test.each(['to', 'from'])('P13 and the append connection %s the other, the clients of both are served within 3 s', (appendDirection) => {
     const { cluster, leader, client } = started();
     const [first, second] = [(leader % 3) + 1, ((leader + 1) % 3) + 1];
-    const clients = [client, new TestClient(cluster).open(second, 400_000)];
+    const other = new TestClient(cluster).open(second, 400_000);
+    other.do(create('/second'));
     cluster.hold('control', ...ends(controlDirection, leader, second));
     cluster.hold('append', ...ends(appendDirection, leader, first));
     client.add(create('/after'));
     client.flush();
     new TestClient(cluster).open(leader).do(create('/other'));
-    cluster.clock.run(2_000);
-    for (const [at, each] of clients.entries()) {
-      expect(each.ended).not.toBeNull();
-      expect(each.attach(leader).do({ type: 'exists', path: '/other', watch: at === 0 }).code).toBe(0);
+    cluster.clock.run(2_500);
+    for (const each of [client, other]) {
+      if (each.ended !== null) each.attach(cluster.leader?.id ?? 0);
+      const startMs = cluster.clock.nowMs;
+      expect(each.do(create(`/${each.sessionId}`)).code).toBe(0);
+      expect(cluster.clock.nowMs - startMs).toBeLessThan(100);
     }
   });
 

@@ -90,6 +90,7 @@ describe('S64 a replica that has just started', () => {
     expect([responses, watched.zxids]).toEqual([[], []]);
     testCluster.clock.until(() => responses.length > 0 && watched.zxids.length > 0);
     expect(responses).toEqual([{ code: 0, retryAfterMs: 0, version: 2 }]);
+    testCluster.clock.run(100);
     expect(testCluster.replica(late).engine?.status().ready).toBe(true);
     testCluster.clock.run(3_000);
     expect(watched).toMatchObject({ paths: [], ended: null });

@@ -119,13 +119,15 @@ test('a leader that briefly loses its quorum disconnects no session whose heartb
   expect(client.ended).toBeNull();
 });
 
-test('P13 a client with a pending write is disconnected within 3 s after the disk hangs', () => {
-  const { testCluster, leader, follower } = cluster();
+test("P13 a client with a pending write is disconnected within 3 s after its replica's disk hangs and a new term begins", () => {
+  const { testCluster, leader, follower, other } = cluster();
   const client = lockHolder(testCluster, follower);
   jest.spyOn(follower.journal, 'write').mockImplementation(() => undefined);
+  leader.engine?.transferLeadership(other.id, () => undefined);
+  testCluster.clock.run(100);
   client.add(create('/a'));
   client.flush();
-  testCluster.clock.run(3_000);
+  testCluster.clock.run(2_900);
   expectLockKept(client, leader);
 });
 

@@ -136,7 +136,7 @@ describe('a ZooKeeper client at a follower that is cut off', () => {
     const at = cluster();
     const client = new TestClient(at.testCluster);
     client.caller = { identities: [], protocol: 'zookeeper' };
-    client.open(at.follower.id, timeoutMs);
+    client.open(at.follower.id, timeoutMs).do(EXISTS);
     at.testCluster.partition(at.follower.id, at.leader.id);
     return { ...at, client };
   }

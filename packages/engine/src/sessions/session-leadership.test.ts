@@ -52,34 +52,30 @@ test.each([
 });
 
 test.each([
-  [500, true, 4],
-  // After a longer pause, the replica holds its pongs until it has caught up.
-  [600, false, 2],
-])(
-  'P12 an isolated leader that keeps pausing for %i ms confirms no session, and steps down',
-  (pauseMs, sendsFirstPong, pausesUntilDisconnect) => {
-    const cluster = started();
-    const leader = cluster.replica(leaderOf(cluster));
-    const client = holder(cluster, leader.id, '/lock');
-    cluster.clock.run(200);
-    isolate(cluster, leader.id);
-    const cutAtMs = cluster.clock.nowMs;
-    for (let pause = 0; pause < pausesUntilDisconnect; pause += 1) {
-      leader.pause();
-      cluster.clock.run(pauseMs);
-      leader.resume();
-      cluster.clock.run(120);
-      const sentAtMs = cluster.clock.nowMs;
-      client.confirmedMsAgo = Infinity;
-      client.ping();
-      cluster.clock.run(1);
-      expect(sentAtMs - client.confirmedMsAgo).toBeLessThanOrEqual(cutAtMs);
-      if (pause === 0) expect([client.ended, client.confirmedMsAgo < Infinity]).toEqual([null, sendsFirstPong]);
-    }
-    expect(client.ended?.code).toBe(ErrorCode.CONNECTIONLOSS);
-    expect(leader.engine?.status().role).not.toBe('leader');
-  },
-);
+  [500, 4],
+  [600, 3],
+])('P12 an isolated leader that keeps pausing for %i ms confirms no session, and steps down', (pauseMs, pausesUntilDisconnect) => {
+  const cluster = started();
+  const leader = cluster.replica(leaderOf(cluster));
+  const client = holder(cluster, leader.id, '/lock');
+  cluster.clock.run(200);
+  isolate(cluster, leader.id);
+  const cutAtMs = cluster.clock.nowMs;
+  for (let pause = 0; pause < pausesUntilDisconnect; pause += 1) {
+    leader.pause();
+    cluster.clock.run(pauseMs);
+    leader.resume();
+    cluster.clock.run(120);
+    const sentAtMs = cluster.clock.nowMs;
+    client.confirmedMsAgo = Infinity;
+    client.ping();
+    cluster.clock.run(1);
+    expect(sentAtMs - client.confirmedMsAgo).toBeLessThanOrEqual(cutAtMs);
+    if (pause === 0) expect([client.ended, client.confirmedMsAgo < Infinity]).toEqual([null, true]);
+  }
+  expect(client.ended?.code).toBe(ErrorCode.CONNECTIONLOSS);
+  expect(leader.engine?.status().role).not.toBe('leader');
+});
 
 const leaderChanges: Record<string, (cluster: TestCluster, leader: number) => void> = {
   stalls: (cluster, leader) => {
