@@ -18,7 +18,7 @@ const cli = ['integration/cli/', 'compat/programs/released-command', 'compat/pro
 const clients = ['clients/conformance/conformance', 'clients/conformance/ordering', 'compat/public-api/'];
 /** For the part of a client that chooses a replica, reconnects and keeps the session alive. */
 const failover = ['clients/conformance/', 'clients/examples/', 'compat/public-api/', 'compat/programs/current-clients'];
-const python = ['clients/python', 'compat/programs/other-languages'];
+const python = ['clients/python', 'compat/programs/other-languages', 'compat/programs/behaviour-python'];
 const backups = ['smoke/smoke', 'integration/backup/', 'compat/data-directory/backup', 'compat/data-directory/continuous-backup'];
 const migration = ['migration/', 'integration/migration/', 'integration/zookeeper/'];
 const packaging = ['integration/packaging/', 'archive/'];
@@ -128,7 +128,11 @@ exports.areas = [
     drivers: ['python', 'asyncio'],
   },
   { name: 'the Python client', paths: /packages\/python\//, tests: [...python, ...clients], drivers: ['python', 'asyncio'] },
-  { name: 'the Go client', paths: /packages\/go\//, tests: [...failover, 'clients/go-module', 'compat/programs/other-languages'] },
+  {
+    name: 'the Go client',
+    paths: /packages\/go\//,
+    tests: [...failover, 'clients/go-module', 'compat/programs/other-languages', 'compat/programs/behaviour-go'],
+  },
   { name: 'the JUnit extension', paths: /packages\/java\//, tests: ['clients/java-package'] },
   { name: 'workflows', paths: /[.]github\/|[.]ci\//, tests: ['repository/'] },
 ];

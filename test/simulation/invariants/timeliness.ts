@@ -1,4 +1,3 @@
-import { defaultSessionOptions } from '@grove/client/dist/session';
 import { defaultEngineOptions } from '@grove/engine';
 import type { ProbeClient } from '../timeliness/probe-client';
 import type { CommitTimes } from '../timeliness/commit-times';
@@ -16,9 +15,6 @@ export const SERVED_DURING_HANG_MS = 300;
 /** P13 with the default settings: no read is staler than this, unless it allows stale reads. */
 export const STALENESS_MS_MAX = defaultEngineOptions.lagMsMax + 2 * defaultEngineOptions.electionTimeoutMsMax;
 
-/** A replica counts as keeping up until it is this far behind. */
-const UP_TO_DATE_MS = 250;
-
 /** What a client may expect under a given impairment. */
 export interface Expectations {
   /** The longest wait for a response or an event. */
@@ -32,9 +28,6 @@ export interface Expectations {
 
 /** Checks P13 and P14 for one client, as its application sees them. */
 export class Timeliness {
-  /** When the client's replica was last keeping up and serving it, before it was paused. */
-  private keptUpUntilMs = 0;
-
   constructor(
     private readonly client: ProbeClient,
     public expected: Expectations,
@@ -48,10 +41,6 @@ export class Timeliness {
   poll(nowMs: number): void {
     const { client, expected } = this;
     if (!client.alive) return;
-    const { lastSent } = client;
-    if (lastSent !== null && (lastSent.replica.process?.pausedUntilMs ?? 0) > nowMs) {
-      if (this.commits.stalenessMs(lastSent.appliedZxid, lastSent.atMs) <= UP_TO_DATE_MS) this.keptUpUntilMs = lastSent.atMs;
-    }
     this.checkSession();
     this.checkWait('a response', client.unansweredSinceMs[0] ?? nowMs, nowMs);
     if (expected.staysConnected && client.dials > 1)
@@ -63,9 +52,7 @@ export class Timeliness {
 
   checkWait(awaited: string, sinceMs: number, nowMs: number): void {
     const { client, expected } = this;
-    // P13 counts from when the replica stopped keeping up. The cap keeps a series of pauses from excusing an endless wait.
-    const startMs = Math.max(sinceMs, Math.min(this.keptUpUntilMs, sinceMs + defaultSessionOptions.silenceMsMax));
-    if (nowMs - startMs <= expected.servedWithinMs) return;
+    if (nowMs - sinceMs <= expected.servedWithinMs) return;
     const place = client.core.endpoint ?? `no replica (${client.core.lastConnectionFailure})`;
     this.report('timeliness', `${client.name} has waited ${Math.round(nowMs - sinceMs)} ms for ${awaited}, and is connected to ${place}`);
   }

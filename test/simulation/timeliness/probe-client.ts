@@ -5,7 +5,6 @@ import { encodeOperation, isWrite, type Operation } from '@grove/wire';
 import { ClientLink } from '../environment/client-link';
 import { ClientRoutes } from '../environment/client-routes';
 import { keepAliveService, sessionService, zookeeperService, type ClientService } from '../environment/client-services';
-import { internalsOf } from '../environment/engine-internals';
 import { Phase, isSimulatedEvent, type EventOwner, type EventQueue } from '../environment/event-queue';
 import type { SimulatedReplica } from '../environment/simulated-replica';
 import type { Trace } from '../trace';
@@ -36,8 +35,6 @@ export class ProbeClient implements EventOwner {
   lookupMs = 0;
   /** When a replica last read a frame from this client. */
   lastHeardMs = 0;
-  /** When a replica last sent a frame on the Session stream, and how far it had applied the log. */
-  lastSent: { readonly replica: SimulatedReplica; readonly atMs: number; readonly appliedZxid: number } | null = null;
   private links: ClientLink[] = [];
 
   /** The client tries `replicas` in the given order. */
@@ -125,10 +122,6 @@ export class ProbeClient implements EventOwner {
         `connects to ${endpoint} ${service === keepAliveService ? 'for KeepAlive' : `(${this.core.lastConnectionFailure})`}`,
       );
     const link = new ClientLink(queue, this.random, this, replica, delayMsMax, service, events, {
-      onServerSends: () => {
-        const appliedZxid = internalsOf(replica)?.tree.appliedZxid ?? 0;
-        if (service !== keepAliveService) this.lastSent = { replica, atMs: queue.nowMs, appliedZxid };
-      },
       onServerReceives: () => (this.lastHeardMs = queue.nowMs),
     });
     link.hold(true, false, this.lookupMs);
