@@ -125,8 +125,9 @@ export class HistoryRun implements HistoryWorld, CheckedRun {
       case 'logHangs':
         // The replica applies and records what its log loses in the power loss.
         victim.replica.disk.hangsUntilMs = this.queue.nowMs + 2_000;
-        if (random.chance(0.5)) this.later(random.between(100, 2_000), () => void this.inject('crash', victim));
-        return;
+        if (random.chance(0.5)) return;
+        await this.advance(random.between(100, 2_000));
+        return this.inject('crash', victim);
       case 'outage':
         return victim.beginOutage(random.pick(['failing', 'failing', 'hung'] as const), random.between(100, 1_500));
       case 'purge':
