@@ -11,6 +11,7 @@ describe('the command line of the benchmark', () => {
     [['--rounds', '1.5'], '--rounds: "1.5" is not an integer'],
     [['--minutes=-1'], '--minutes: "-1" is not a positive number'],
     [['--seconds', 'Infinity'], '--seconds: "Infinity" is not a positive number'],
+    [['--session-seconds', '30s'], '--session-seconds: "30s" is not a positive number'],
     [['--frob'], "Unknown option '--frob'"],
     [['quick'], 'Unexpected argument'],
   ])('rejects %j with a one-line error', (args, message) => {

@@ -3,6 +3,8 @@ import { backupSuite } from './backup';
 import { clientSuite } from './client';
 import { compareSuite } from './compare';
 import { discoverySuite } from './discovery';
+import { FAULTS, nameOf } from './disturbances/faults';
+import { disturbancesSuite } from './disturbances/suite';
 import { everydaySuite } from './everyday/suite';
 import { failuresSuite } from './failures';
 import { fleetSuite } from './fleet';
@@ -51,6 +53,7 @@ export const SUITES: Readonly<Record<string, Suite>> = {
   everyday: everydaySuite,
   mix: mixSuite,
   failures: failuresSuite,
+  disturbances: disturbancesSuite,
 };
 
 /** The targets that run by default. All other targets run only if they are requested on the command line. */
@@ -74,11 +77,14 @@ ${Object.entries(SUITES)
   --rounds N         measurements per workload and target (default depends on the suite)
   --seconds S        duration of a measurement (throughput, unary, mix: default 5; tree: 2), after a warm-up of 0.4 * S;
                      idle: default 24, after settling for 2 * S; everyday: default 60;
-                     failures: time between a restart and the next kill (default 30)
+                     failures: time between a restart and the next kill (default 30);
+                     disturbances: duration of each stall, hang, outage and pause (default 1.75 to 8)
   --minutes M        steady: duration per target (default 10); everyday: time until the later rounds begin (default 5)
-  --only TEXT        only workloads (throughput, unary, mix), faults (recovery), clients (everyday: TypeScript, go-zookeeper
-                     and Java) or parts (scale: znodes, children, sessions and watches; migration: 1,000,000 and
-                     10,000,000) whose name contains TEXT; throughput, unary, compare and everyday
+  --session-seconds S
+                     disturbances: session timeout of the clients (default 30)
+  --only TEXT        only workloads (throughput, unary, mix), faults (recovery, disturbances), clients (everyday: TypeScript,
+                     go-zookeeper and Java) or parts (scale: znodes, children, sessions and watches; migration: 1,000,000
+                     and 10,000,000) whose name contains TEXT; throughput, unary, compare, everyday and disturbances
                      accept several texts, separated by commas; in recovery, "stalls" selects all client stalls
   --quick            run each suite in under three minutes, with less precise results
   --json FILE        write rows of {suite, workload, target, metric, unit, median, min, max}; existing rows of other
@@ -90,6 +96,8 @@ ${Object.entries(SUITES)
 The table goes to standard output, progress to standard error. Exit codes: 0 success, 1 failed or interrupted, 2 usage error.
 Workloads of the throughput suite:
 ${WORKLOADS.map(({ name }) => `  ${name}`).join('\n')}
+Faults of the disturbances suite:
+${FAULTS.map((fault) => `  ${nameOf(fault)}`).join('\n')}
 Results depend on the machine. Compare ratios within a run, not absolute numbers across runs.
 `;
 
@@ -102,6 +110,7 @@ export interface BenchOptions {
   readonly rounds: number | undefined;
   readonly seconds: number | undefined;
   readonly minutes: number | undefined;
+  readonly sessionSeconds: number | undefined;
   readonly only: string;
   readonly quick: boolean;
   readonly json: string | undefined;
@@ -129,6 +138,7 @@ export function readOptions(args: readonly string[]): BenchOptions | string {
     rounds,
     seconds: optionalNumber('seconds', values.seconds),
     minutes: optionalNumber('minutes', values.minutes),
+    sessionSeconds: optionalNumber('session-seconds', values['session-seconds']),
     only: values.only,
     quick: values.quick,
     json: values.json,
@@ -147,6 +157,7 @@ function parse(args: readonly string[]) {
         rounds: { type: 'string' },
         seconds: { type: 'string' },
         minutes: { type: 'string' },
+        'session-seconds': { type: 'string' },
         only: { type: 'string', default: '' },
         quick: { type: 'boolean', default: false },
         json: { type: 'string' },

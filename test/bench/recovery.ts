@@ -1,17 +1,14 @@
-import { spawn } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { buildShim } from '../cluster/power-loss';
 import { pause } from '../cluster/until';
 import { allServe, endpointOf, withClusters } from './clusters';
+import { runInHub } from './hub';
 import { STEP_MS, type ProbedWrite } from './load/job';
 import { nowOfMachineMs } from './load/machine-clock';
 import { resultOf, runJob, type GeneratorOptions } from './load/start-generator';
-import { readRows, TIMELINE, type Row } from './report';
+import { TIMELINE, type Row } from './report';
 import { diskStalls, linkStalls, SLOW_LINK_SELECTOR } from './stalls';
 import { Figures, type Suite, type SuiteContext } from './suite';
-import { commandInHub, Namespaces, namespacesMissing, isInHub } from './targets/namespaces';
+import { Namespaces, namespacesMissing, isInHub } from './targets/namespaces';
 import { SERVERS, type RunningTarget } from './targets/target';
 
 const ROUNDS = 20;
@@ -60,9 +57,9 @@ export const recoverySuite: Suite = {
     const chosen = [KILL, STOP, DISK].filter(({ name }) => name.includes(context.only));
     const rows: Row[] = [];
     if (chosen.length > 0) rows.push(...(await localSuite(chosen, context, generator)));
-    if (PARTITION.includes(context.only)) rows.push(...(await runInHub(PARTITION, context)));
+    if (PARTITION.includes(context.only)) rows.push(...(await networkFault(PARTITION, context)));
     rows.push(...(await diskStalls(context)));
-    if (SLOW_LINK_SELECTOR.includes(context.only)) rows.push(...(await runInHub(SLOW_LINK_SELECTOR, context)));
+    if (SLOW_LINK_SELECTOR.includes(context.only)) rows.push(...(await networkFault(SLOW_LINK_SELECTOR, context)));
     if (rows.length === 0) throw new RangeError(`no fault matches "${context.only}"`);
     return rows;
   },
@@ -73,7 +70,7 @@ function localSuite(faults: readonly Fault[], context: SuiteContext, generator: 
   return withClusters({ ...context, start: shim === null ? {} : { shim } }, (running) => faultsInTurn(faults, running, context, generator));
 }
 
-/** Runs the one network fault that `runInHub` selected. */
+/** Runs the one network fault that `networkFault` selected. */
 async function networkSuite(context: SuiteContext, generator: GeneratorOptions): Promise<Row[]> {
   const namespaces = await Namespaces.make();
   try {
@@ -91,35 +88,12 @@ async function networkSuite(context: SuiteContext, generator: GeneratorOptions):
   }
 }
 
-/** Reruns this script in a private network namespace, for one fault. */
-async function runInHub(fault: string, context: SuiteContext): Promise<Row[]> {
+/** Runs one network fault in the hub, or skips it if namespaces are unavailable. */
+async function networkFault(fault: string, context: SuiteContext): Promise<Row[]> {
   const missing = namespacesMissing();
-  if (missing !== null) {
-    context.log(`${fault}: SKIPPED: ${missing}`);
-    return [];
-  }
-  const directory = mkdtempSync(join(tmpdir(), 'grove-bench-'));
-  const json = join(directory, 'rows.json');
-  try {
-    const { file, args, env } = commandInHub([
-      ...['--suite', 'recovery', '--only', fault, '--json', json, '--targets', context.targets.join(',')],
-      ...(context.rounds === undefined ? [] : ['--rounds', String(context.rounds)]),
-      ...(context.quick ? ['--quick'] : []),
-    ]);
-    const child = spawn(file, args, { env, stdio: ['ignore', 'ignore', 'inherit'] });
-    const onAbort = (): void => void child.kill('SIGTERM');
-    context.signal.addEventListener('abort', onAbort, { once: true });
-    const code = await new Promise((resolve, reject) => {
-      child.once('error', reject);
-      child.once('exit', resolve);
-    });
-    context.signal.removeEventListener('abort', onAbort);
-    context.signal.throwIfAborted();
-    if (code !== 0) throw new Error(`${fault}: the benchmark failed in its network namespace`);
-    return readRows(json);
-  } finally {
-    rmSync(directory, { recursive: true, force: true });
-  }
+  if (missing === null) return await runInHub('recovery', { ...context, only: fault });
+  context.log(`${fault}: SKIPPED: ${missing}`);
+  return [];
 }
 
 async function faultsInTurn(

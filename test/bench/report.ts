@@ -18,6 +18,8 @@ export interface Row {
 export const TIMELINE = 'accepted at ';
 /** Name prefix of the metrics that give the second in which servers were killed. */
 export const KILLED = 'killed ';
+/** The unit of a count that is summed over all rounds. Its median, minimum and maximum are all that sum. */
+export const TOTAL = 'total';
 
 /**
  * Merges the rows into a JSON file and returns its new contents. Existing rows of the same suites are replaced, because results from

@@ -13,6 +13,8 @@ export interface SuiteContext {
   readonly seconds: number | undefined;
   /** Duration of the `steady` suite or of the `everyday` suite's warm-up, in minutes, or undefined for the default. */
   readonly minutes: number | undefined;
+  /** Session timeout of the `disturbances` suite's clients, or undefined for the default. */
+  readonly sessionSeconds: number | undefined;
   /** If true, the suite uses fewer workloads, rounds and znodes, in order to finish within three minutes. */
   readonly quick: boolean;
   /** Run only workloads whose name contains this text. */

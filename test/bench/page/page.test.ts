@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { TOTAL } from '../report';
 import { generatedFiles } from './generated-files';
 import { withTables } from './tables';
 
@@ -14,6 +15,11 @@ test('a table shows the median and the range, and the text around it is kept', (
   expect(withTables(PAGE, [row])).toBe(
     'before\n<!-- table: locks -->\n\n| Workload | Time |\n| --- | --- |\n| 9 waiters | 2.00 s (1.50–12.0) |\n\n<!-- end -->\nafter',
   );
+});
+
+test('a total is shown as a plain integer', () => {
+  const row = { suite: 'locks', workload: '9 waiters', target: 'grove', metric: 'time', unit: TOTAL, median: 3, min: 3, max: 3 };
+  expect(withTables(PAGE, [row])).toContain('| 9 waiters | 3 |');
 });
 
 test('a table without results is an error', () => {

@@ -1,4 +1,4 @@
-import { shown, type Row } from '../report';
+import { shown, TOTAL, type Row } from '../report';
 
 interface Column {
   readonly title: string;
@@ -22,6 +22,11 @@ const pair = (title: string, metric: string): Column[] =>
   systems(metric, 'Grove', 'ZooKeeper').map((one) => ({ ...one, title: `${title}, ${one.title}` }));
 const compared = (title: string, metric: string): Column[] => [...pair(title, metric), ratio(`${title}, Grove / ZooKeeper`, metric)];
 const percentiles = (operation: string): Column[] => [...compared('p50', `${operation} p50`), ...compared('p99', `${operation} p99`)];
+const holders = (metric: string): Column[] => [
+  column('Grove, native', 'grove', metric),
+  column('Grove, Curator', 'grove-zookeeper', metric),
+  column('ZooKeeper, Curator', 'zookeeper', metric),
+];
 
 /** Returns the name under which the tables find a suite's results on the oldest supported Node.js. */
 export const onOldestNode = (suite: string): string => `${suite} on the oldest Node.js`;
@@ -137,6 +142,10 @@ const TABLES: Readonly<Record<string, TableSpec>> = {
       ...['Grove', 'ZooKeeper'].map((name) => column(`Disconnected, ${name}`, name.toLowerCase(), 'clients disconnected')),
     ],
   },
+  'disturbances-leaderships': { suite: 'disturbances', columns: holders('lost leaderships') },
+  'disturbances-disconnects': { suite: 'disturbances', columns: holders('disconnects') },
+  'disturbances-failed-writes': { suite: 'disturbances', columns: holders('failed writes') },
+  'disturbances-slowest-write': { suite: 'disturbances', columns: holders('slowest write') },
   fleet: { suite: 'fleet' },
   locks: { suite: 'locks', columns: [column('Time', 'grove', 'time')] },
   discovery: {
@@ -179,6 +188,7 @@ function byMetric(rows: readonly Row[]): string[][] {
 function cell(row: Row | undefined): string {
   if (row === undefined) return '';
   const { median, min, max, unit } = row;
+  if (unit === TOTAL) return String(median);
   const text = (value: number): string => (value === 0 || unit.startsWith('of ') ? String(value) : shown(value));
   const range = min === max || unit === 'op/s' ? '' : ` (${text(min)}–${text(max)})`;
   return `${text(median)}${unit === 'x' ? '' : ` ${unit}`}${range}`;

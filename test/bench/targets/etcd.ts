@@ -93,6 +93,7 @@ export const etcd: Target = {
         ),
       loopStallMs: () => Promise.resolve(null),
       kill: (server) => servers.kill(server),
+      shutDown: (server) => servers.shutDown(server),
       restart: (server) => servers.restart(server),
       signal: (server, signal) => servers.signal(server, signal),
       // Disk hangs cannot be injected into etcd, because Go makes system calls directly and so bypasses the preloaded fault injection

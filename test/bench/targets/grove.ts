@@ -84,6 +84,7 @@ function groveBy(name: TargetName, program = REPLICA_PROGRAM): Target {
         protocol,
         endpoints:
           protocol === 'grove' ? cluster.endpoints() : SERVERS.map((server) => `${hostOf(options, server).address}:${ports[server]}`),
+        nativeEndpoints: cluster.endpoints(),
         get pids() {
           return cluster.pids;
         },
@@ -95,6 +96,9 @@ function groveBy(name: TargetName, program = REPLICA_PROGRAM): Target {
         loopStallMs: async () => Math.max(...(await metrics('grove_event_loop_lag_max_seconds'))) * 1000,
         watchTurns: uninstrumented ? undefined : watchTurns,
         kill: (server) => cluster.kill(server + 1),
+        shutDown: async (server) => {
+          await cluster.stopReplica(server + 1);
+        },
         restart: (server) => cluster.startReplica(server + 1),
         signal: (server, signal) => (signal === 'SIGSTOP' ? cluster.pause(server + 1) : cluster.resume(server + 1)),
         delaySyncs: shim === undefined ? null : (server, ms) => setSyncDelay(cluster.dataDirectory(server + 1), ms),

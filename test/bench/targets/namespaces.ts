@@ -3,6 +3,7 @@ import { unregisterProcess, registerProcess } from '../../cluster/reaper';
 import { SERVERS, type Host } from './target';
 
 const HUB_ADDRESS = '10.213.7.254';
+const HUB_MAC_ADDRESS = '02:00:00:00:00:fe';
 const addressOf = (server: number): string => `10.213.7.${server + 1}`;
 const portOf = (server: number): string => `hub${server}`;
 
@@ -52,7 +53,12 @@ export class Namespaces {
   static async make(): Promise<Namespaces> {
     if (!isInHub()) throw new Error('server namespaces can be created only inside the hub namespace');
     ip('link', 'set', 'lo', 'up');
-    ip('link', 'add', 'hub', 'type', 'bridge');
+    // By default, a bridge takes the MAC address of a port, and changes it if that port is cut off. The servers would keep the old one.
+    ip('link', 'add', 'hub', 'address', HUB_MAC_ADDRESS, 'type', 'bridge');
+    // An unused port keeps the bridge's carrier up while all servers are cut off.
+    ip('link', 'add', 'spare', 'type', 'veth', 'peer', 'name', 'spare-peer');
+    ip('link', 'set', 'spare', 'master', 'hub', 'up');
+    ip('link', 'set', 'spare-peer', 'up');
     ip('address', 'add', `${HUB_ADDRESS}/24`, 'dev', 'hub');
     ip('link', 'set', 'hub', 'up');
     const holders: ChildProcess[] = [];
@@ -104,6 +110,7 @@ export class Namespaces {
 
   close(): void {
     end(this.holders);
+    ip('link', 'delete', 'spare');
     ip('link', 'delete', 'hub');
   }
 }

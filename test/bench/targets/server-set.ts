@@ -22,6 +22,10 @@ export class ServerSet {
     await this.at(server).stop('SIGKILL', STOP_MS);
   }
 
+  async shutDown(server: number): Promise<void> {
+    await this.at(server).stop('SIGTERM', STOP_MS);
+  }
+
   restart(server: number): void {
     const command = this.commands[server];
     if (command === undefined || this.at(server).exitStatus === null) throw new Error(`server ${server} cannot be started`);

@@ -21,6 +21,8 @@ export interface RunningTarget {
   readonly protocol: Protocol;
   /** The client host:port of each server. */
   readonly endpoints: readonly string[];
+  /** The gRPC host:port of each server, whichever protocol `endpoints` are for (Grove only). */
+  readonly nativeEndpoints?: readonly string[];
   readonly entry?: ConnectionAuth;
   /** Process IDs of the running servers. */
   readonly pids: readonly number[];
@@ -42,7 +44,9 @@ export interface RunningTarget {
   readonly watchTurns?: (() => () => number[]) | undefined;
   /** Kills the server with SIGKILL. */
   kill(server: number): Promise<void>;
-  /** Restarts a killed server. Poll `serves` for readiness. */
+  /** Stops the server gracefully, with SIGTERM. */
+  shutDown(server: number): Promise<void>;
+  /** Restarts a stopped server. Poll `serves` for readiness. */
   restart(server: number): void;
   signal(server: number, signal: 'SIGSTOP' | 'SIGCONT'): void;
   /** Delays each disk sync of the server by `ms`. `Infinity` blocks them, and 0 ends the fault. Null if unsupported. */

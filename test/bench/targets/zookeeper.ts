@@ -103,6 +103,7 @@ export const zookeeper: Target = {
         ),
       loopStallMs: () => Promise.resolve(null),
       kill: (server) => servers.kill(server),
+      shutDown: (server) => servers.shutDown(server),
       restart: (server) => servers.restart(server),
       signal: (server, signal) => servers.signal(server, signal),
       delaySyncs: options.shim === undefined ? null : (server, ms) => setSyncDelay(homeOf(server), ms),
