@@ -21,6 +21,7 @@ const failover = ['clients/conformance/', 'clients/examples/', 'compat/public-ap
 const python = ['clients/python', 'compat/programs/other-languages', 'compat/programs/behaviour-python'];
 const backups = ['smoke/smoke', 'integration/backup/', 'compat/data-directory/backup', 'compat/data-directory/continuous-backup'];
 const migration = ['migration/', 'integration/migration/', 'integration/zookeeper/'];
+const disturbances = 'integration/replication/disturbances';
 const packaging = ['integration/packaging/', 'archive/'];
 
 /**
@@ -48,7 +49,7 @@ exports.areas = [
   {
     name: "ZooKeeper's protocol",
     paths: /packages\/(zookeeper-wire|gssapi)\/|services\/replica\/src\/(zookeeper|kerberos)/,
-    tests: [...server, 'integration/zookeeper/', 'integration/migration/', 'clients/zookeeper/', 'differential/'],
+    tests: [...server, disturbances, 'integration/zookeeper/', 'integration/migration/', 'clients/zookeeper/', 'differential/'],
   },
   {
     name: 'backups',
@@ -134,5 +135,6 @@ exports.areas = [
     tests: [...failover, 'clients/go-module', 'compat/programs/other-languages', 'compat/programs/behaviour-go'],
   },
   { name: 'the JUnit extension', paths: /packages\/java\//, tests: ['clients/java-package'] },
+  { name: 'the disturbances suite', paths: /test\/bench\/(disturbances\/|hub|targets\/)/, tests: ['bench/', disturbances] },
   { name: 'workflows', paths: /[.]github\/|[.]ci\//, tests: ['repository/'] },
 ];
