@@ -1,6 +1,5 @@
 /** Tests every client against the numbered rules of docs/reference/failover.md. Rule 6 needs a fake clock, so each client tests it itself. */
 import { linksBetween } from '../../chaos/network';
-import { buildShim, clearFault, delaySyncs, shimFiles } from '../../cluster/power-loss';
 import { driverPrograms } from './driver-programs';
 import { checkFailover, FAILOVER_MS_MAX } from './timeliness/failover';
 import { slowLinkScenarios } from './timeliness/slow-links';
@@ -13,17 +12,15 @@ const TRANSFER_MS = 11_000;
 const STALL_MS = 3_000;
 
 const programs = driverPrograms();
-const shim = buildShim();
-if (shim === null) test.skip('a follower with a slow disk (needs Linux and a C compiler)', () => undefined);
 
-const slowDisk: Group = {
+const fallingBehind: Group = {
   'P13, P14, rule 3: leaves a follower that falls behind': (scene) => {
-    const { cluster, follower, together, afterwards } = scene;
-    const files = shimFiles(cluster.dataDirectory(follower));
+    const { peers, leader, follower, admin, sharedPath, together, afterwards } = scene;
     return checkFailover(scene, () =>
       together(() => {
-        delaySyncs(files, 5_000);
-        afterwards(() => clearFault(files));
+        afterwards(peers.slowLink([leader, follower], 1_000));
+        // This takes 7 s to reach the follower.
+        return admin.setData(sharedPath, Buffer.alloc(900_000));
       }),
     );
   },
@@ -61,7 +58,7 @@ describe('replicas', () => {
           return checkFailover(scene, () => together(() => afterwards(peers.cut(linksBetween([leader], [follower])))));
         },
       },
-      ...(shim === null ? [] : [slowDisk]),
+      fallingBehind,
       {
         'P14: outlasts a stall of the whole cluster': (scene) => {
           const { cluster, together } = scene;
@@ -73,7 +70,7 @@ describe('replicas', () => {
         },
       },
     ],
-    { programs, replicas: 3, shim },
+    { programs, replicas: 3 },
   );
 });
 

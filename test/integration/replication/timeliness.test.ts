@@ -16,6 +16,8 @@ import { pause, until } from '../../cluster/until';
 const SESSION_TIMEOUT_MS = 10_000;
 const WAIT_MS = 30_000;
 const MEGABIT = 1_000;
+/** A client that is sent to another replica waits at least this long. */
+const EVICTION_MS = 1_200;
 const shim = buildShim();
 const withShim = shim === null ? test.skip : test.concurrent;
 
@@ -154,11 +156,17 @@ withShim('P14: idle ZooKeeper clients stay connected, and no client moves, if al
 withShim.each([
   ['follower', 'takes 3 s per sync', 3_000],
   ['leader', 'hangs', Infinity],
-] as const)('P13, P14: clients leave a %s whose disk %s (needs a C compiler)', (role, _, syncMs) =>
+] as const)('P13: clients stay at a %s whose disk %s, and do not wait for it (needs a C compiler)', (role, _, syncMs) =>
   withScene('direct', async (scene) => {
     const impaired = role === 'leader' ? scene.leader : scene.followers[0];
     const probe = await startProbe(scene, impaired);
-    await expectClientsToMove(scene, probe, impaired, TIMELINESS_MS + 1_000, scene.slowDisks([impaired], syncMs));
+    const heal = scene.slowDisks([impaired], syncMs);
+    await pause(TIMELINESS_MS + 1_000);
+    const result = probe.result();
+    const { status } = await fetch(scene.cluster.httpUrl(impaired, '/readyz'));
+    heal();
+    const violations = timelinessViolations(result, EVICTION_MS);
+    expect({ violations, disconnected: result.disconnected, status }).toEqual({ violations: [], disconnected: 0, status: 200 });
   }),
 );
 

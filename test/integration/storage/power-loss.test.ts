@@ -65,6 +65,34 @@ onThisMachine('power loss of all replicas at once (needs Linux and a C compiler)
     });
   }, 120_000);
 
+  test.each(['leader', 'follower'] as const)(
+    'P5 every write survives that a %s has acknowledged far ahead of its disk',
+    async (role) => {
+      await withPreloadedCluster(
+        'power-loss-ahead',
+        async (cluster) => {
+          const ahead = await cluster[role]();
+          const files = shimFiles(cluster.dataDirectory(ahead));
+          const client = new UnaryClient(cluster.endpoint(ahead));
+          await client.create('/ahead');
+          client.close();
+          setFault(files, 'hang');
+          const endpoints = cluster.endpoints([ahead]);
+          const load = new WriteLoad({ endpoints, closed: cluster.closed, root: '/ahead', workers: 24, dataBytes: 10_000 });
+          await until('5 MB are acknowledged', 20_000, () => load.acknowledged.size >= 500);
+          await cluster.killAll();
+          await load.stop();
+          clearFault(files);
+          for (const id of cluster.ids) losePower(cluster.dataDirectory(id), shimFiles(cluster.dataDirectory(id)));
+          expect(storesContaining([...load.acknowledged.keys()].pop() ?? '', cluster.dataDirectory(ahead))).toEqual([]);
+          await checkAfterRestart(cluster, load.acknowledged, READY_MS);
+        },
+        SHORT_SEGMENTS,
+      );
+    },
+    90_000,
+  );
+
   test.each([
     ['many writers', MANY],
     ['a lone writer', LONE],
@@ -142,19 +170,17 @@ onThisMachine('disk failure (needs Linux and a C compiler)', () => {
     });
   }, 60_000);
 
-  test('S24 a leader whose disk hangs transfers leadership, and writes continue', async () => {
+  test('S24 a leader whose disk hangs keeps accepting writes, and transfers leadership after 10 s', async () => {
     await withPreloadedCluster('hung-disk', async (cluster) => {
-      const client = new UnaryClient(cluster.endpoint(await cluster.follower()));
-      await client.create('/before');
       const leader = await cluster.leader();
+      const client = new UnaryClient(cluster.endpoint(leader));
+      await client.create('/before');
       const files = shimFiles(cluster.dataDirectory(leader));
       setFault(files, 'hang');
-      const start = performance.now();
-      await until('a write is accepted', 10_000, async () =>
-        client.call('Create', { path: `/during-${Math.round(performance.now() * 1000)}` }, 500),
-      );
-      process.stderr.write(`leader's disk hung: next accepted write after ${(performance.now() - start).toFixed(0)} ms\n`);
-      await until('another replica is the leader', 10_000, async () => (await cluster.status(await cluster.follower())).leader !== leader);
+      const startMs = performance.now();
+      for (let count = 0; count < 10; count++) await client.create(`/during-${count}`);
+      await until('another replica is the leader', 20_000, async () => (await cluster.status(await cluster.follower())).leader !== leader);
+      expect(performance.now() - startMs).toBeGreaterThan(9_000);
       clearFault(files);
       await cluster.waitReady();
       await cluster.waitSameDigest();
