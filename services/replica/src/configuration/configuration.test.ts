@@ -81,8 +81,8 @@ describe('configuration', () => {
     for (const [flag, setting] of settings) {
       // The TLS port needs a certificate, so the tests of the TLS settings cover it.
       if (setting.kind !== 'number' || flag === 'zookeeper-tls-port') continue;
-      // Use the default plus one as the test value: it differs from the default and still satisfies all constraints between settings.
-      const value = flag === 'zookeeper-buffer-max-bytes' ? 65_537 : setting.initial + 1;
+      // The test value must differ from the default, and still satisfy all constraints between settings.
+      const value = { 'zookeeper-buffer-max-bytes': 65_537, 'heartbeat-interval-ms': 99 }[flag] ?? setting.initial + 1;
       const args = flag.startsWith('kubernetes-')
         ? ['--kubernetes-service', 'peers', '--data-dir', '/tmp/grove']
         : flag === 'data-max-bytes'
