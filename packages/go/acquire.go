@@ -37,6 +37,9 @@ func (c *Client) lock(ctx, parent context.Context, path string, o *options) (*Lo
 		// The margin lets a replica answer, so that only an outage ends with a timeout instead of ErrLockBusy.
 		var cancel context.CancelFunc
 		busyAt = time.Now().Add(max(*o.maxWait, 0))
+		if c.awaitPipeline(ctx) && time.Now().After(busyAt) {
+			busyAt = time.Now()
+		}
 		ctx, cancel = context.WithDeadline(ctx, busyAt.Add(defaultSilence))
 		defer cancel()
 	}

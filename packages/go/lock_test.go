@@ -188,6 +188,34 @@ func TestHolderLosesTheLockWithItsPermissions(t *testing.T) {
 	}
 }
 
+func TestRecipesFailAtOnceIfThePolicyDeniesReading(t *testing.T) {
+	t.Parallel()
+	ctx, hash := within(t, 20*time.Second), sha1.Sum([]byte("super:secret"))
+	own := grovetest.Start(t, grovetest.Options{Settings: map[string]string{"superuser-digest": "super:" + base64.StdEncoding.EncodeToString(hash[:])}})
+	admin := must(grove.Connect(ctx, grove.Config{Endpoints: own.Endpoints, Credentials: []string{"digest:super:secret"}}))
+	defer admin.Close()
+	must(admin.Create(ctx, "/hidden", nil))
+	policy := `{"anonymous": true, "roles": [{"name": "admin", "members": ["oidc:operator"]}],
+		"rules": [{"path": "/hidden", "who": "world:anyone", "allow": ["write", "create", "delete"]}]}`
+	must(admin.Create(ctx, "/zookeeper/access", []byte(policy), grove.WithACL(grove.ACL{Scheme: "role", ID: "admin", Permissions: grove.PermAll})))
+	client := own.Connect(t)
+	expect(t, errorOf(client.Lock(ctx, "/hidden")), grove.ErrNoAuth)
+	expect(t, errorOf(client.Register(ctx, "/hidden", nil)), grove.ErrNoAuth)
+	if names := must(admin.Children(ctx, "/hidden")); len(names) > 0 {
+		t.Errorf("%d znodes remain", len(names))
+	}
+}
+
+func TestMaxWaitDoesNotCountTheWaitForEarlierPipelinedWrites(t *testing.T) {
+	t.Parallel()
+	ctx := within(t, time.Minute)
+	client := grovetest.Start(t, grovetest.Options{Settings: map[string]string{"identity-requests-max-per-second": "100"}}).Connect(t)
+	for range 500 {
+		client.Pipeline().Create(ctx, "/item-", nil, grove.Sequential())
+	}
+	expect(t, errorOf(client.Lock(ctx, "/free", grove.MaxWait(0))), nil)
+}
+
 func TestDoubleBarrierWaitsForAllMembersToArriveAndToLeave(t *testing.T) {
 	ctx, client, root := setUp(t)
 	gate := client.Barrier(root + "/gates/a")

@@ -308,7 +308,7 @@ func HolderData(data []byte) LockOption {
 
 // MaxWait fails with [ErrLockBusy] if others still hold the lock after d. MaxWait(0) only takes a lock that is free.
 // If the cluster does not respond, the call fails with [ErrOperationTimeout] up to 5 s after d, which includes the
-// attempt to leave the queue.
+// attempt to leave the queue. The call also waits for the client's earlier pipelined requests, as long as they make progress.
 func MaxWait(d time.Duration) LockOption { return setter(func(o *options) { o.maxWait = &d }) }
 
 // Priority sets the priority of an item, from 0 to 999. Lower values are taken first. Default: 100.

@@ -34,6 +34,22 @@ func (c *Client) settle(ctx context.Context, kind callKind, matches func(*sessio
 	return nil
 }
 
+// awaitPipeline waits for the pipelined requests that have been submitted so far. It returns false if the cluster stops
+// making progress, or ctx ends.
+func (c *Client) awaitPipeline(ctx context.Context) bool {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	go func() {
+		defer cancel()
+		for before, zxid := int64(-1), int64(0); ; before = zxid {
+			if c.locked(func() { zxid = c.queue.Zxid }); zxid == before || !sleep(ctx, defaultSilence) {
+				return
+			}
+		}
+	}()
+	return c.settle(ctx, background, (*session.Request).IsPendingPipelined) == nil
+}
+
 // catchUp waits until the watches and caches, which use the main session, have the changes that the recipes' session has seen.
 // It fails only if ctx ends.
 func (c *Client) catchUp(ctx context.Context, path string) error {

@@ -120,8 +120,11 @@ func (c *Client) createOwned(ctx context.Context, op operation, afterSend func()
 	answer, err := pending.waitRetrying()
 	switch {
 	case err == nil:
-		c.locked(func() { n.adopt(answer) })
-		return n, nil
+		if c.locked(func() { n.adopt(answer) }); n.stat.Czxid != 0 {
+			return n, nil
+		}
+		n.remove()
+		err = newError(ErrNoAuth, op.path, "the access policy does not let this client read the path, which recipes require")
 	case codeOf(err) == ErrOutcomeUnknown:
 		n.awaitRemoval()
 	default:
@@ -137,6 +140,10 @@ func (n *ownedNode) adopt(answer *pb.Answer) {
 		created = results[0].GetCreate()
 	}
 	n.path, n.stat = created.GetPath(), decodeStat(created.GetStat())
+	if created != nil && n.stat.Czxid == 0 {
+		// The access policy hides the Stat, but the znode must still be deleted.
+		n.stat.OwnerSessionID = recipes.core.ID
+	}
 	if n.ctx, n.cancel = context.WithCancel(recipes.ownership); !recipes.core.Owns(n.stat.OwnerSessionID) {
 		n.cancel()
 	}
