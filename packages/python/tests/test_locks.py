@@ -12,7 +12,7 @@ import pytest
 import grovekeeper
 from grovekeeper import Acl, Client, Permission, aio, connect, op
 from grovekeeper._proto import coordination_pb2 as pb
-from grovekeeper.testing import Replica
+from grovekeeper.testing import Replica, start_replica
 
 from proxy import Proxy
 from waiting import eventually
@@ -228,3 +228,11 @@ def test_waiters_for_permits_never_exceed_them(client: Client, grove_replica: Re
 
     asyncio.run(main())
     assert (max(holders), len(holders)) == (12, 121)
+
+
+def test_the_timeout_does_not_count_the_wait_for_earlier_pipelined_writes() -> None:
+    with start_replica(settings={"identity-requests-max-per-second": "100"}) as own, connect(own.endpoints) as client:
+        for _ in range(500):
+            client.pipeline.put("/busy", "")
+        with client.lock("/free", timeout=0) as lock:
+            assert lock.held

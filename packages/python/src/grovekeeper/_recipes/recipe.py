@@ -13,11 +13,9 @@ from .._core.resource import Resource
 from .._core.runtime import done_within, log, now
 from .._errors import GroveError, LockLostError, NoNodeError, WaitTimeoutError
 from .._proto import coordination_pb2 as pb
+from .._session.queue import TRY_TIMEOUT, RecipeDeadline
 from .changes import POLL_INTERVAL, Changes
 from .znodes import child_of, create_containers, is_session_end, read_stat
-
-_TRY_TIMEOUT = 2.0
-"""Seconds that the cluster has to respond, however short the wait for other clients is."""
 
 
 class Recipe(Resource):
@@ -30,7 +28,7 @@ class Recipe(Resource):
         self.node: OwnedNode | None = None
         self.wait_limit = wait
         self.give_up_at = now() + wait
-        self.deadline = now() + max(wait + 0.25, _TRY_TIMEOUT)
+        self.deadline = RecipeDeadline(now() + max(wait + 0.25, TRY_TIMEOUT))
         """The limit for `start`."""
         self.is_blocked = False
         self._refusals = 0

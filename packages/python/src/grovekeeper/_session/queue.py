@@ -11,6 +11,9 @@ from .._errors import GroveError
 from .._proto import coordination_pb2 as pb
 from .monitor import PAUSE
 
+TRY_TIMEOUT = 2.0
+"""Seconds that the cluster has to respond to a recipe, however short the wait for other clients is."""
+
 
 class DefaultDeadline(float):
     """A deadline that the caller has not chosen. It does not count the time that a slow link takes; see `Queue.due`."""
@@ -18,6 +21,12 @@ class DefaultDeadline(float):
     __slots__ = ("congestion",)
     congestion: float
     """The value of `Queue.congestion` when the deadline was set."""
+
+
+class RecipeDeadline(float):
+    """A deadline that does not pass while the recipe waits for earlier writes of its client that make progress."""
+
+    __slots__ = ()
 
 
 class Sender:
@@ -144,6 +153,8 @@ class Queue:
         self.congestion = 0.0
         """The total time for which a slow link has delayed the answers of a responsive replica."""
         self._congested = -math.inf
+        self.side_waited = -math.inf
+        """When a frame last arrived while a write of the side queue was waiting for this queue."""
 
     def note_congestion(self, now: float) -> None:
         """Counts the tick that ends now, once for all sessions."""
@@ -159,6 +170,8 @@ class Queue:
         """Returns the time at which a deadline currently passes."""
         if isinstance(deadline, DefaultDeadline):
             return deadline + self.main.congestion - deadline.congestion
+        if isinstance(deadline, RecipeDeadline):
+            return max(deadline, self.main.side_waited + TRY_TIMEOUT)
         return deadline
 
     def submit(self, request: Request) -> None:

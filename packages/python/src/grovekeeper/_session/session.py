@@ -237,6 +237,8 @@ class Session(SessionState):
         if self.resend or self.queue.waiting or self.is_retiring:
             self.wake()
         if (side := self.queue.side) is not None and side.waiting:
+            if side.waiting[0].awaited:
+                self.queue.side_waited = now
             side.peek(None, now)
 
     def _start_over(self) -> None:
