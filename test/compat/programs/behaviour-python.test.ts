@@ -1,24 +1,24 @@
-import { execFile } from "node:child_process";
-import { join } from "node:path";
-import { promisify } from "node:util";
-import { pythonWith } from "../../clients/python-environment";
-import { repositoryRoot } from "../../cluster/repository";
-import { shareCluster } from "../../cluster/with-cluster";
-import { recordedFile, ReleasedFile, releasedProgram } from "../release";
+import { execFile } from 'node:child_process';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { pythonWith } from '../../clients/python-environment';
+import { repositoryRoot } from '../../cluster/repository';
+import { shareCluster } from '../../cluster/with-cluster';
+import { recordedFile, ReleasedFile, releasedProgram } from '../release';
 
-const COMMIT = "626f32d8";
+const COMMIT = '626f32d8';
 const CASES = 11;
 
 // An application may have pinned the oldest versions that the release accepted.
-const found = pythonWith(join(repositoryRoot, "packages", "python", "requirements-minimum.txt"));
-const python = "python" in found ? found.python : "";
-if ("missing" in found) process.stderr.write(`left out: the behaviour of the Python client; ${found.missing}\n`);
+const found = pythonWith(join(repositoryRoot, 'packages', 'python', 'requirements-minimum.txt'));
+const python = 'python' in found ? found.python : '';
+if ('missing' in found) process.stderr.write(`left out: the behaviour of the Python client; ${found.missing}\n`);
 
-("missing" in found ? describe.skip : describe).each([
-  ["newest", (): string => repositoryRoot],
-  ["released", (): string => releasedProgram(COMMIT, ReleasedFile.root)],
-])("on the %s Python client (needs Python 3.10 or later)", (_, root: () => string) => {
-  const withReplica = shareCluster({ name: "behaviour-python", replicas: 1 });
+('missing' in found ? describe.skip : describe).each([
+  ['newest', (): string => repositoryRoot],
+  ['released', (): string => releasedProgram(COMMIT, ReleasedFile.root)],
+])('on the %s Python client (needs Python 3.10 or later)', (_, root: () => string) => {
+  const withReplica = shareCluster({ name: 'behaviour-python', replicas: 1 });
 
   test(
     `programs written for release ${COMMIT} behave as they did`,
@@ -26,11 +26,11 @@ if ("missing" in found) process.stderr.write(`left out: the behaviour of the Pyt
       withReplica(async (cluster) => {
         const env = {
           ...process.env,
-          PYTHONPATH: join(root(), "packages", "python", "src"),
-          PYTHONDONTWRITEBYTECODE: "1",
-          GROVE_COMMAND: join(repositoryRoot, "services", "cli", "bin", "grove.cjs"),
+          PYTHONPATH: join(root(), 'packages', 'python', 'src'),
+          PYTHONDONTWRITEBYTECODE: '1',
+          GROVE_COMMAND: join(repositoryRoot, 'services', 'cli', 'bin', 'grove.cjs'),
         };
-        const { stdout } = await promisify(execFile)(python, [recordedFile(COMMIT, "behaviour.py"), cluster.endpoint(1)], { env });
+        const { stdout } = await promisify(execFile)(python, [recordedFile(COMMIT, 'behaviour.py'), cluster.endpoint(1)], { env });
         expect(stdout).not.toMatch(/^failed /m);
         expect(stdout.match(/^ok /gm)).toHaveLength(CASES);
       }),
