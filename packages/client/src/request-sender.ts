@@ -88,6 +88,7 @@ export class RequestSender {
         // The level may just have been raised. If so, the response to this sync reports it before the request is due.
         this.call({ type: 'sync', path: '/' }, '/', signalOf(options), done).catch(() => undefined);
       }
+      if (request.isWrite) this.core.noteWrite(resolved);
       if (signal && request instanceof AbortableRequest) request.listen(signal, this.core);
       this.core.request(request);
     } catch (error) {

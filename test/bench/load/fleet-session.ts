@@ -8,7 +8,7 @@ import type { ByteCall } from '@grove/http2';
 import type { MultiplexedConnections } from './multiplexed-connections';
 
 const { sessionTimeoutMs, silenceMsMax, attemptTimeoutMs, backoffMsMin, backoffMsMax } = defaultSessionOptions;
-const limits = livenessLimits(silenceMsMax, sessionTimeoutMs);
+const limits = livenessLimits(silenceMsMax, sessionTimeoutMs, false);
 /** A client that has watches pings at this interval. */
 const PING_INTERVAL_MS = limits.activeIntervalMs;
 export const TICK_MS = PING_INTERVAL_MS / 4;

@@ -28,6 +28,8 @@ export interface ConnectionMonitorDeps {
   readonly writer: RequestWriter;
   /** Returns the current connection, or null between attempts. */
   attempt(): ConnectionAttempt | null;
+  /** Returns true if the session may hold a lock, and is not being closed. */
+  isHolder(): boolean;
   updateState(): void;
   scheduleFlush(): void;
   /** Ends the session and returns true if no replica has been usable for `giveUpAfterMs`. */
@@ -41,6 +43,8 @@ export class ConnectionMonitor {
   private tickDueMs = 0;
   private isStopped = false;
   private renewers: readonly SessionRenewer[] = NO_RENEWERS;
+  /** One renewer for each endpoint while a holder's confirmation is old. Unlike `renewers`, they never cut an attempt short. */
+  private holderRenewers: readonly SessionRenewer[] = NO_RENEWERS;
   /** The most recent confirmation that a renewer has received. */
   private renewed: { readonly endpoint: string; readonly atMs: number } | null = null;
   /** Why the renewers outlast a lost connection: to renew over a slow link, or only to find a replica that responds. */
@@ -53,7 +57,7 @@ export class ConnectionMonitor {
   ) {}
 
   private get limits(): LivenessLimits {
-    return livenessLimits(this.options.silenceMsMax, this.deps.confirmation.timeoutMs);
+    return livenessLimits(this.options.silenceMsMax, this.deps.confirmation.timeoutMs, this.deps.isHolder());
   }
 
   private get isInUse(): boolean {
@@ -78,7 +82,7 @@ export class ConnectionMonitor {
       const dueMs = attempt.startedAtMs + attempt.currentLimitMs(this.options.attemptTimeoutMs);
       delayMs = Math.min(delayMs, Math.max(10, Math.ceil(dueMs - nowMs)));
     }
-    if (this.renewers.length > 0) delayMs = Math.min(delayMs, RENEWAL_TICK_MS);
+    if (this.renewers.length + this.holderRenewers.length > 0) delayMs = Math.min(delayMs, RENEWAL_TICK_MS);
     this.tickDueMs = nowMs + delayMs;
     this.tickTimer = clock.setTimer(delayMs, () => {
       this.tickTimer = null;
@@ -93,6 +97,7 @@ export class ConnectionMonitor {
     if (this.tickTimer !== null) this.clock.clearTimer(this.tickTimer);
     this.tickTimer = null;
     this.stopRenewing();
+    this.stopRenewingEverywhere();
   }
 
   /** Called when a connection is lost or dropped. The next attempt goes to the replica that has confirmed the session most recently. */
@@ -113,7 +118,7 @@ export class ConnectionMonitor {
     this.purpose = pings.isCongested ? 'renewal' : 'search';
     if (attempt.isReadOnly || !(pings.isCongested || needsSearch)) this.stopRenewing();
     else {
-      if (successor === endpoint) this.startRenewers(endpoint, true);
+      if (successor === endpoint || this.renewers.length === 0) this.startRenewers(endpoint, true);
       for (const renewer of this.renewers) {
         renewer.callAgain();
         renewer.poll(nowMs, false);
@@ -154,6 +159,7 @@ export class ConnectionMonitor {
   private tick(isLate: boolean): void {
     const nowMs = this.clock.nowMs();
     this.deps.updateState();
+    this.renewEverywhereIfNeeded(nowMs, isLate);
     const attempt = this.deps.attempt();
     if (attempt === null || !attempt.isStarted) {
       if (this.deps.giveUpIfOverdue(nowMs)) return;
@@ -225,12 +231,35 @@ export class ConnectionMonitor {
 
   /** Replaces the renewers with one for `endpoint`, or with one for each of the candidates after it if it is suspect. */
   private startRenewers(endpoint: string, isSuspect: boolean): void {
-    const { session, rotation, transport } = this.deps;
-    const onRenewed: RenewedSession['onRenewed'] = (...response) => this.onRenewed(...response);
-    const renewed = { credentials: session.credentials, cluster: session.cluster, onRenewed };
+    const { rotation } = this.deps;
     const firsts = isSuspect ? Array.from({ length: rotation.candidateCount }, (_, at) => rotation.after(endpoint, at + 1)) : [endpoint];
     this.stopRenewing();
-    this.renewers = firsts.map((first) => new SessionRenewer(first, renewed, rotation, this.limits, { clock: this.clock, transport }));
+    this.renewers = firsts.map((first) => this.createRenewer(first, rotation));
+  }
+
+  /**
+   * Renews a holder at every endpoint, whatever the state of its stream: an attach needs a commit, and may wait at a frozen replica. The
+   * calls end once the session may have expired, so that they do not add to the reconnects after a long outage.
+   */
+  private renewEverywhereIfNeeded(nowMs: number, isLate: boolean): void {
+    const { confirmation, rotation } = this.deps;
+    if (this.isStopped || !this.deps.isHolder() || confirmation.isRecent(nowMs) || confirmation.mayHaveExpired(nowMs))
+      this.stopRenewingEverywhere();
+    else if (this.holderRenewers.length === 0 && confirmation.isAging(nowMs))
+      this.holderRenewers = rotation.endpoints.map((endpoint) => this.createRenewer(endpoint, null));
+    for (const renewer of this.holderRenewers) renewer.poll(nowMs, isLate);
+  }
+
+  private stopRenewingEverywhere(): void {
+    for (const renewer of this.holderRenewers) renewer.close();
+    this.holderRenewers = NO_RENEWERS;
+  }
+
+  private createRenewer(endpoint: string, rotation: EndpointRotation | null): SessionRenewer {
+    const { session, transport } = this.deps;
+    const onRenewed: RenewedSession['onRenewed'] = (...response) => this.onRenewed(...response);
+    const renewed = { credentials: session.credentials, cluster: session.cluster, onRenewed };
+    return new SessionRenewer(endpoint, renewed, rotation, this.limits, { clock: this.clock, transport });
   }
 
   private onRenewed(sentAtMs: number, confirmedMsAgo: number, endpoint: string): void {

@@ -7,7 +7,7 @@ const QUICK_ATTEMPT_SHARE = 0.4;
 export class EndpointRotation {
   /** True if the last replica was behind before the session left it. The cause may be a failing leader, which may be the next endpoint. */
   wasReplicaBehind = false;
-  private readonly endpoints: readonly string[];
+  readonly endpoints: readonly string[];
   private next = 0;
   private failures = 0;
   private timeouts = 0;

@@ -37,7 +37,7 @@ function setUp(endpoints = ['a:1', 'b:2', 'c:3']) {
   };
   const submit = (operation: Operation): void => core.submit(operation.type, true, encodeOperation(operation), 0, 0, () => undefined);
   const write = (bytes: number): void => submit({ type: 'setData', path: '/a', data: new Uint8Array(bytes), version: null });
-  return { clock, transport, core, first, states, run, answerPings, write };
+  return { clock, transport, core, first, states, run, answerPings, submit, write };
 }
 
 describe('a slow link', () => {
@@ -294,6 +294,63 @@ describe('two impaired replicas of five', () => {
     }
     expect(transport.connections[1]?.endpoint).toBe('c:3');
     expect(states).toEqual(['CONNECTING']);
+  });
+});
+
+describe('a lock holder', () => {
+  const LOCK = { type: 'create', path: '/lock', data: new Uint8Array(0), kind: 'ephemeral', sequential: false } as const;
+  const openEndpoints = ({ keepAlives }: FakeTransport): string[] =>
+    keepAlives.filter(({ isClosed }) => !isClosed).map(({ endpoint }) => endpoint);
+
+  /** Loses the session's replica, after which no attach succeeds, and waits until the confirmation is old. */
+  function withOldConfirmation(operation: Operation = LOCK) {
+    const context = setUp();
+    context.submit(operation);
+    context.first.break('reset');
+    context.clock.advance(3_300);
+    expect(context.transport.keepAlives).toEqual([]);
+    context.clock.advance(500);
+    return context;
+  }
+
+  test.each<[string, Operation, string[]]>([
+    ['an ephemeral create', LOCK, ['a:1', 'b:2', 'c:3']],
+    ['a multi with an ephemeral create', { type: 'multi', parts: [LOCK] }, ['a:1', 'b:2', 'c:3']],
+    ['a persistent create', { ...LOCK, kind: 'persistent' }, []],
+  ])('is recognized by its writes: %s', (_, operation, endpoints) => {
+    expect(openEndpoints(withOldConfirmation(operation).transport)).toEqual(endpoints);
+  });
+
+  test('P12 dates a renewal from its call, and stops renewing once it is recent', () => {
+    const { clock, transport, core } = withOldConfirmation();
+    const call = transport.keepAlives[2];
+    clock.advance(600);
+    call?.respond(100);
+    clock.advance(100);
+    expect(openEndpoints(transport)).toEqual([]);
+    // The call was sent between 3.33 and 3.8 s, and answered at 4.4 s.
+    clock.advance(5_300);
+    expect(core.state).toBe('CONNECTING');
+    clock.advance(600);
+    expect(core.state).toBe('SUSPENDED');
+  });
+
+  test.each<[string, (context: ReturnType<typeof setUp>) => void]>([
+    ['it is being closed', ({ core }) => core.close(() => undefined)],
+    ['it is abandoned', ({ core }) => core.abandon()],
+    ['it may have expired', ({ clock }) => clock.advance(6_200)],
+  ])('stops renewing its session once %s', (_, end) => {
+    const context = withOldConfirmation();
+    end(context);
+    context.clock.advance(100);
+    expect(openEndpoints(context.transport)).toEqual([]);
+  });
+
+  test('opens no further connection while it is healthy and idle', () => {
+    const { core, transport, run, answerPings } = setUp();
+    core.noteWrite(LOCK);
+    run(60_000, () => answerPings(true));
+    expect(transport.keepAlives).toEqual([]);
   });
 });
 

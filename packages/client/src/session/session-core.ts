@@ -1,5 +1,13 @@
-import { ErrorCode, closeOperation, clusterIdOf, errorName } from '@grove/wire';
-import type { AnswerView, EventDetails, OperationType, SessionResponseVisitor, SessionStarted, WatchEventType } from '@grove/wire';
+import { ErrorCode, closeOperation, clusterIdOf, decodeOperation, errorName } from '@grove/wire';
+import type {
+  AnswerView,
+  EventDetails,
+  Operation,
+  OperationType,
+  SessionResponseVisitor,
+  SessionStarted,
+  WatchEventType,
+} from '@grove/wire';
 import { detachEvent } from './buffer-views';
 import { Chroot } from './chroot';
 import { ClusterMismatchError, describeMismatch, pinnedCluster } from './cluster-mismatch-error';
@@ -29,6 +37,7 @@ import { StateNotifier } from './state-notifier';
 import { WatchPosition } from './watch-position';
 import { WatchRegistry } from './watch-registry';
 import { beginWatchReplay } from './watch-replay';
+import { createsEphemeral } from './write-effects';
 
 const CLOSED_MESSAGE = 'the client was closed';
 
@@ -97,6 +106,8 @@ export class SessionCore implements SessionResponseVisitor {
   private expectedCluster: ExpectedCluster | null;
   private fatalMismatch: ClusterMismatchError | null = null;
   private closeRequested = false;
+  /** True once the session has requested an ephemeral znode. Deletions are not tracked, because other clients can make them too. */
+  private mayOwnZnodes = false;
   private end: { readonly code: number; readonly message: string } | null = null;
 
   constructor(
@@ -129,6 +140,7 @@ export class SessionCore implements SessionResponseVisitor {
       watches: this.watches,
       writer: this.writer,
       attempt: () => this.attempt,
+      isHolder: () => this.mayOwnZnodes && !this.closeRequested,
       updateState: () => this.updateState(),
       scheduleFlush: () => this.scheduleFlush(),
       giveUpIfOverdue: (nowMs) => this.giveUpIfOverdue(nowMs),
@@ -228,7 +240,13 @@ export class SessionCore implements SessionResponseVisitor {
     callback: RequestCallback,
     deliveryMode: ResponseHandler = 'callback',
   ): void {
+    if (!this.mayOwnZnodes && (type === 'create' || type === 'multi')) this.noteWrite(decodeOperation(operation));
     this.request(new CallbackRequest(type, isWrite, consistency, minZxid, deliveryMode, operation, callback));
+  }
+
+  /** Must be called for each write that is passed to `request`, so that a session that may hold a lock is renewed as such. */
+  noteWrite(operation: Operation | null): void {
+    this.mayOwnZnodes ||= createsEphemeral(operation);
   }
 
   /** Like `submit`, for a request object that handles its own response. */

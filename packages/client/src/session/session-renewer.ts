@@ -29,7 +29,8 @@ export class SessionRenewer {
   constructor(
     private endpoint: string,
     private readonly session: RenewedSession,
-    private readonly rotation: EndpointRotation,
+    /** The endpoints to continue with after a failure, or null to call only `endpoint`. */
+    private readonly rotation: EndpointRotation | null,
     private readonly limits: LivenessLimits,
     private readonly ports: { readonly clock: ClientClock; readonly transport: ClientTransport },
   ) {}
@@ -102,9 +103,10 @@ export class SessionRenewer {
     this.session.onRenewed(sentAtMs, response.confirmedMsAgo, this.endpoint);
   }
 
-  /** Moves on to the next endpoint: at once, or after a pause if every endpoint has been tried. */
+  /** Moves on to the next endpoint: at once, or after a pause if every endpoint has been tried. A fixed endpoint keeps its pace. */
   private skipEndpoint(): void {
     this.close();
+    if (this.rotation === null) return;
     this.endpoint = this.rotation.after(this.endpoint);
     this.failures += 1;
     this.nextCallAtMs = this.ports.clock.nowMs() + (this.failures % this.rotation.size === 0 ? this.limits.silenceMs : 0);

@@ -35,6 +35,11 @@ export class Confirmation {
     return this.confirmedAtMs !== null && nowMs - this.confirmedAtMs >= this.timeoutMs / 3;
   }
 
+  /** Returns true if the confirmation is at most half as old as one that `isAging`. */
+  isRecent(nowMs: number): boolean {
+    return this.confirmedAtMs !== null && nowMs - this.confirmedAtMs < this.timeoutMs / 6;
+  }
+
   isSuspended(nowMs: number): boolean {
     return this.confirmedAtMs !== null && nowMs - this.confirmedAtMs >= this.timeoutMs * (2 / 3);
   }

@@ -22,6 +22,11 @@ export function overlap(first: string, second: string): boolean {
   return first.startsWith(second) || second.startsWith(first);
 }
 
+export function createsEphemeral(operation: Operation | MultiPart | null): boolean {
+  if (operation?.type === 'multi') return operation.parts.some(createsEphemeral);
+  return operation?.type === 'create' && operation.kind === 'ephemeral';
+}
+
 /** Returns the possible effects of a write. Null stands for an unknown write, which may change anything. */
 export function effectsOf(write: Operation | MultiPart | null): WriteEffect[] {
   switch (write?.type) {

@@ -1,0 +1,82 @@
+import { defaultSessionOptions } from '@grove/client/dist/session';
+import { SeededRandom } from '@grove/test-kit';
+import { EventQueue } from '../environment/event-queue';
+import type { SimulatedReplica } from '../environment/simulated-replica';
+import { Trace } from '../trace';
+import { ProbeClient } from './probe-client';
+import { TimelinessCluster } from './timeliness-cluster';
+import { timelinessPlanOf } from './timeliness-plan';
+
+const SEEDS = Array.from({ length: 20 }, (_, at) => at + 1);
+const AFTERMATH_MS = 15_000;
+
+type Fault = (replicas: readonly SimulatedReplica[], leader: SimulatedReplica, random: SeededRandom) => void;
+
+/** Injects a fault into three replicas with one lock holder each. A lock is lost if its holder is suspended. */
+function runFault(seed: number, hasWatch: boolean, fault: Fault): { readonly lostLocks: number; readonly terms: number } {
+  const queue = new EventQueue();
+  const random = new SeededRandom(seed, 34);
+  const trace = new Trace(false, () => queue.nowMs);
+  const plan = { ...timelinessPlanOf(seed), replicas: 3 };
+  const holders: ProbeClient[] = [];
+  const report = (invariant: string, message: string): void => {
+    throw new Error(`seed ${seed}: ${invariant}: ${message}`);
+  };
+  const cluster = new TimelinessCluster(plan, queue, random.fork(), trace, report, () => holders.forEach((each) => each.onReplicaEnded()));
+  const advance = (durationMs: number): void => {
+    const endMs = Math.ceil(queue.nowMs + durationMs);
+    while (queue.step(endMs));
+    queue.nowMs = endMs;
+  };
+  const { replicas } = cluster;
+  for (const replica of replicas) replica.start();
+  advance(3_000);
+  const lost = new Set<ProbeClient>();
+  for (const home of replicas) {
+    const others = replicas.filter((each) => each !== home);
+    const order = [home, ...(random.chance(0.5) ? others : others.reverse())];
+    const environment = { queue, trace, delayMsMax: plan.network.delayMsMax };
+    const holder = new ProbeClient(`c${home.id}`, order, defaultSessionOptions.sessionTimeoutMs, random.fork(), environment);
+    const path = `/lock-${home.id}`;
+    holder.submit({ type: 'create', path, data: new Uint8Array(0), kind: 'ephemeral', sequential: false }, ({ code }) => {
+      expect(code).toBe(0);
+    });
+    if (hasWatch) holder.watch(path, jest.fn(), jest.fn());
+    holder.core.onState((state) => {
+      if (state !== 'CONNECTED' && state !== 'CONNECTING') lost.add(holder);
+    });
+    holders.push(holder);
+    advance(random.between(0, 1_700));
+  }
+  advance(random.between(4_000, 6_000));
+  const { leader, term } = cluster;
+  if (leader === undefined) throw new Error(`seed ${seed}: no leader: ${cluster.describe()}`);
+  fault(replicas, leader, random);
+  advance(AFTERMATH_MS);
+  return { lostLocks: lost.size, terms: cluster.term - term };
+}
+
+const crashWithSlowSyncs: Fault = (replicas, leader) => {
+  for (const { disk } of replicas) disk.slowSyncs = { extraMs: 1_000, untilMs: Infinity };
+  leader.crash('crash', true);
+};
+
+const outageWithFrozenReplica: Fault = (replicas, _, random) => {
+  const frozen = random.pick(replicas);
+  for (const replica of replicas) replica.pause(replica === frozen ? AFTERMATH_MS : 4_500);
+};
+
+describe.each([
+  ['with a watch', true],
+  ['without a watch', false],
+])('lock holders %s', (_, hasWatch) => {
+  test.each([
+    ['a leader crash with syncs of 1 s', crashWithSlowSyncs],
+    ['an outage of 4.5 s after which one replica stays frozen', outageWithFrozenReplica],
+  ])('keep their locks through %s', (_name, fault) => {
+    // With slow syncs, a second election can leave the cluster without a leader for longer than a lock is valid.
+    const runs = SEEDS.map((seed) => runFault(seed, hasWatch, fault)).filter(({ terms }) => terms <= 1);
+    expect(runs.length).toBeGreaterThanOrEqual(SEEDS.length / 2);
+    expect(runs.reduce((sum, { lostLocks }) => sum + lostLocks, 0)).toBe(0);
+  });
+});
