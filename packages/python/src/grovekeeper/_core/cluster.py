@@ -18,6 +18,7 @@ from .._session.queue import Queue, Request
 from .._settings import Settings
 from .credentials import Credentials
 from .link import Link, Metadata, Stream
+from .renewal_links import RenewalLinks
 from .retries import Retries
 from .route import Route
 from .runtime import Scope
@@ -47,6 +48,7 @@ class Cluster:
         self.data = Route(settings)
         self.control = Route(settings, guide=self.data)
         """Carries the calls that keep a session alive while its own stream is stuck behind large messages."""
+        self.renewals = RenewalLinks(self.control)
         self._closing: asyncio.Task[None] | None = None
 
     @property

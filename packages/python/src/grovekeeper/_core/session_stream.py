@@ -15,7 +15,7 @@ from .._session.monitor import TICK_INTERVAL
 from .._session.queue import Queue, Request
 from .._session.session import RetirementError, Session
 from .cluster import Cluster
-from .keep_alive import keep_alive
+from .keep_alive import keep_alive, renew_everywhere
 from .link import Link
 from .progress import UPLOAD_BYTES, Gauge
 from .runtime import done_within, in_thread, now, resolve
@@ -45,6 +45,7 @@ class SessionStream:
         self._gauge: Gauge | None = None
         """Follows the current connection."""
         self._keep_alive: asyncio.Task[None] | None = None
+        self._renewal: asyncio.Task[None] | None = None
         self._retirement: asyncio.Task[None] | None = None
         self._resumed = asyncio.Event()
         self._is_waiting_for_demand = False
@@ -94,6 +95,7 @@ class SessionStream:
                     retries.reset()
         finally:
             ticking.cancel()
+            self._set_renewal(False)
             if self._keep_alive is not None:
                 self._keep_alive.cancel()
 
@@ -159,6 +161,7 @@ class SessionStream:
                     if cluster.empty_inbox():
                         self.wake()
                     core.set_token(cluster.credentials.token)
+                    self._set_renewal(core.needs_renewal_everywhere(self._renewal is not None, now()))
                     core.tick(now())
             except GroveError as error:
                 if self._failure is not None:
@@ -166,6 +169,13 @@ class SessionStream:
             else:
                 if (self._keep_alive is None or self._keep_alive.done()) and core.needs_keep_alive(now()):
                     self._keep_alive = asyncio.create_task(keep_alive(cluster, core))
+
+    def _set_renewal(self, is_needed: bool) -> None:
+        if self._renewal is not None and (not is_needed or self._renewal.done()):
+            self._renewal.cancel()
+            self._renewal = None
+        elif is_needed and self._renewal is None:
+            self._renewal = asyncio.create_task(renew_everywhere(self._cluster, self.core))
 
     async def _await_start(self, link: Link, failure: asyncio.Future[GroveError]) -> None:
         """Keeps the session at a responsive replica until it has started, which takes a commit, however slow."""

@@ -30,6 +30,8 @@ class Monitor:
         self.timeout = 0.0
         self.valid_until = -math.inf
         """Two thirds of the timeout after the leader's last confirmation."""
+        self.may_hold_locks = False
+        """True for an explicit session, and for the session of the recipes."""
         self.was_used = False
         """True if a request was answered since the last ping."""
         self._confirmed = -math.inf
@@ -61,7 +63,7 @@ class Monitor:
     @property
     def is_quiet(self) -> bool:
         """True if no pong is awaited, and the session's timeout leaves room to skip a tick."""
-        return self.is_started and not self._pings and self.timeout >= 30 * TICK_INTERVAL
+        return self.is_started and not self._pings and self.timeout >= 50 * TICK_INTERVAL
 
     def is_overdue(self, now: float) -> bool:
         """Returns whether the replica has owed a frame for a tick, so that signs of progress matter."""
@@ -76,6 +78,13 @@ class Monitor:
         """Returns whether the session must be renewed by other means, because its connection does not achieve that."""
         is_start_late = not self.is_started and now - self._connected >= _PONG_TIMEOUT
         return self._is_doubted or is_start_late or self.is_congested(now)
+
+    def is_aging(self, was_aging: bool, now: float) -> bool:
+        """Returns True from a confirmation's age of a third of the timeout until its age is below a sixth again.
+
+        It is False once the session may have expired, so that renewals do not add to the reconnects after an outage.
+        """
+        return self.timeout / (6 if was_aging else 3) <= now - self._confirmed < self.timeout
 
     def start(self, started: pb.SessionStarted, now: float) -> None:
         self._latency = now - self._connected
@@ -141,8 +150,9 @@ class Monitor:
             self.is_ping_due, self._last_ping, self.was_used = True, now, False
 
     def _needs_ping(self, is_waited_on: bool, now: float) -> bool:
-        # A confirmation can already be one interval old, so a third of the timeout would leave no margin.
-        if now - self._last_ping >= self.timeout / 6:
+        # A pong confirms the previous ping, so a confirmation becomes two intervals old. That must stay well below two
+        # thirds of the timeout, and for a holder below a third.
+        if now - self._last_ping >= self.timeout / (10 if self.may_hold_locks else 6):
             return True
         is_active = is_waited_on or self.was_used or self._was_pong_late or self._is_doubted
         return not self._pings and (

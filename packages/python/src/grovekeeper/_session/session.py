@@ -63,6 +63,9 @@ class Session(SessionState):
         self._has_expired = False
         self.owns_znodes = False
         """True for the session of the recipes."""
+        self.is_holder: Callable[[], bool] = lambda: not renewable
+        """Returns whether the session is explicit, or has a znode that a recipe still wants."""
+        self.monitor.may_hold_locks = not renewable
         self._credentials = list(credentials)
         self._missing = list(self._credentials)
         """The credentials that the session has not logged in with yet. The cluster keeps accepted identities."""
@@ -207,6 +210,11 @@ class Session(SessionState):
 
     def needs_keep_alive(self, now: float) -> bool:
         return self._writer is not None and self.id != 0 and self.ended is None and self.monitor.needs_keep_alive(now)
+
+    def needs_renewal_everywhere(self, is_renewing: bool, now: float) -> bool:
+        """Returns whether KeepAlive must be called at every endpoint, whatever the state of the connection."""
+        is_wanted = self.id != 0 and self.ended is None and not self.is_retiring and not self.dormant
+        return is_wanted and self.monitor.is_aging(is_renewing, now) and self.is_holder()
 
     def receive(self, frame: pb.SessionResponse, now: float) -> None:
         self.monitor.last_frame = now
