@@ -38,7 +38,7 @@ class OwnedNodes:
         self.undeletable: set[OwnedNode] = set()
         """The nodes in `owned` whose deletion was denied. Requires the mutex."""
         stream.core.on_loss = self._on_session_loss
-        # If all znodes await deletion, the session should expire rather than outlive a deletion that cannot be delivered.
+        # Unwanted znodes do not count, so that they expire if their deletion cannot be delivered.
         stream.core.is_holder = lambda: any(not node.is_unwanted for node in self.owned)
         stream.core.monitor.may_hold_locks = True
         # The session is opened by its first request.
