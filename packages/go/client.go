@@ -23,6 +23,7 @@ type Client struct {
 	nameHeader       string
 	// pool carries sessions and watches, and control the renewals that must not wait behind their messages.
 	pool, control *pool
+	renewals      renewalPool
 	// recipes owns the ephemeral znodes of the recipes, and carries their reads and watches. main carries all other
 	// requests that do not concern the ephemeral znodes of a Session.
 	main, recipes *sessionStream

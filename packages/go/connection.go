@@ -19,7 +19,7 @@ import (
 // maxReceiveBytes fits a watch event with the new and the previous data at the largest configurable size.
 const maxReceiveBytes = 130 << 20
 
-// connection is a gRPC channel on which a replica has responded.
+// connection is a gRPC channel to one endpoint.
 type connection struct {
 	endpoint string
 	channel  *grpc.ClientConn
@@ -37,6 +37,20 @@ type connection struct {
 
 // dial opens a new connection and waits for the replica's first response. The caller must release the connection.
 func dial(ctx context.Context, endpoint string, tlsConfig *tls.Config, names *resolver) (*connection, *Error) {
+	conn, failure := newConnection(endpoint, tlsConfig, names)
+	if failure != nil {
+		return nil, failure
+	}
+	var err error
+	if conn.info, err = conn.tree.GetServerInfo(ctx, &pb.GetServerInfoRequest{}); err != nil {
+		conn.release()
+		return nil, decodeError(err, endpoint, "")
+	}
+	return conn, nil
+}
+
+// newConnection returns a connection without info, which its first call opens. The caller must release it.
+func newConnection(endpoint string, tlsConfig *tls.Config, names *resolver) (*connection, *Error) {
 	transport := insecure.NewCredentials()
 	if tlsConfig != nil {
 		transport = credentials.NewTLS(tlsConfig)
@@ -60,10 +74,6 @@ func dial(ctx context.Context, endpoint string, tlsConfig *tls.Config, names *re
 	}
 	conn.channel, conn.tree = channel, pb.NewCoordinationServiceClient(channel)
 	conn.users.Store(1)
-	if conn.info, err = conn.tree.GetServerInfo(ctx, &pb.GetServerInfoRequest{}); err != nil {
-		conn.release()
-		return nil, decodeError(err, endpoint, "")
-	}
 	return conn, nil
 }
 

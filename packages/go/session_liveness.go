@@ -34,6 +34,7 @@ func (s *sessionStream) tick() {
 func (s *sessionStream) check() {
 	now := clock.Now()
 	s.refresh(now)
+	s.updateRenewal(now)
 	if s.progress.advanced(progressThreshold(s.core.IsUploading())) {
 		s.core.Progress(now)
 	}
@@ -59,12 +60,8 @@ func (s *sessionStream) confirm(request *pb.KeepAliveRequest, timeout time.Durat
 			if err != nil {
 				return err
 			}
-			age := fromMillis(response.ConfirmedMsAgo)
-			c.locked(func() {
-				s.core.Confirm(request.SessionId, sent, age, clock.Now())
-				s.refresh(clock.Now())
-			})
-			if age <= min(session.FreshAge, timeout/4) {
+			c.locked(func() { s.recordKeepAlive(request, sent, response) })
+			if fromMillis(response.ConfirmedMsAgo) <= min(session.FreshAge, timeout/4) {
 				return nil
 			}
 			sleep(ctx, reportDelay)
@@ -73,6 +70,13 @@ func (s *sessionStream) confirm(request *pb.KeepAliveRequest, timeout time.Durat
 	})
 	sleep(s.ctx, min(timeout/8, session.FreshAge/2))
 	c.locked(func() { s.isConfirming = false })
+}
+
+// recordKeepAlive requires client.mu.
+func (s *sessionStream) recordKeepAlive(request *pb.KeepAliveRequest, sent time.Time, response *pb.KeepAliveResponse) {
+	now := clock.Now()
+	s.core.Confirm(request.SessionId, sent, fromMillis(response.ConfirmedMsAgo), now)
+	s.refresh(now)
 }
 
 // awaitStart keeps a session at a responsive replica until it has started, which takes a commit, however slow that is.

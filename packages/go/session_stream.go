@@ -26,12 +26,14 @@ var errReplaced = newError(ErrSessionExpired, "", "the client has replaced its s
 // sessionStream connects one session.Session to the network and the clock.
 type sessionStream struct {
 	client *Client
-	// core, progress, isConfirming and drop require client.mu.
+	// core, progress, isConfirming, stopRenewal and drop require client.mu.
 	core *session.Session
 	// progress follows the current connection.
 	progress gauge
 	// isConfirming is true during a KeepAlive call, and until the next one may start.
 	isConfirming bool
+	// stopRenewal is nil, or ends the KeepAlive calls at every endpoint.
+	stopRenewal context.CancelFunc
 	// drop ends the current connection, if there is one.
 	drop context.CancelCauseFunc
 	// ctx ends when the session does.

@@ -144,5 +144,6 @@ func (s *sessionStream) loseLocks(reason error) {
 func (s *sessionStream) disown(reason error) {
 	s.loseLocks(reason)
 	s.endOwnership()
+	s.stopRenewal = nil
 	s.ownership, s.endOwnership = context.WithCancel(s.ctx)
 }

@@ -35,6 +35,8 @@ const (
 type monitor struct {
 	timeout   time.Duration
 	confirmed time.Time
+	// mayHoldLocks is true for an explicit session, and for the session of the recipes.
+	mayHoldLocks bool
 	// latency is how long the last pong or the start of the session took.
 	latency time.Duration
 	// behind is how long the replica had been failing to keep up, according to its last pong.
@@ -57,6 +59,22 @@ type monitor struct {
 func (m *monitor) validUntil() time.Time { return m.confirmed.Add(m.timeout * 2 / 3) }
 
 func (m *monitor) isConfirmed(now time.Time) bool { return now.Before(m.validUntil()) }
+
+// isAging is true from an age of a third of the timeout until the age is below a sixth again. It is false once the session
+// may have expired, so that renewals do not add to the reconnects after a long outage.
+func (m *monitor) isAging(wasAging bool, now time.Time) bool {
+	age := now.Sub(m.confirmed)
+	return age < m.timeout && (age >= m.timeout/3 || (wasAging && age >= m.timeout/6))
+}
+
+// idleInterval is the time between pings of an idle session. A pong confirms the previous ping, so a confirmation becomes
+// two intervals old. That must stay well below two thirds of the timeout, and for a holder below a third.
+func (m *monitor) idleInterval() time.Duration {
+	if m.mayHoldLocks {
+		return m.timeout / 10
+	}
+	return m.timeout / 6
+}
 
 func (m *monitor) pongTimeout() time.Duration { return min(pongTimeout, m.timeout/4) }
 
@@ -151,8 +169,7 @@ func (m *monitor) tick(l *link, hasInFlight, isWaitedOn bool, now time.Time) err
 }
 
 func (m *monitor) needsPing(l *link, isWaitedOn bool, now time.Time) bool {
-	// A confirmation can already be one interval old, so an interval of a third of the timeout would leave no margin.
-	if now.Sub(m.lastPing) >= m.timeout/6 {
+	if now.Sub(m.lastPing) >= m.idleInterval() {
 		return true
 	}
 	switch {

@@ -74,6 +74,7 @@ func New(queue *Queue, options Options) *Session {
 	if options.Independent {
 		s.lane, s.dormant = &lane{}, true
 	}
+	s.monitor.mayHoldLocks = options.Independent || !options.Renewable
 	s.Watches.session = s
 	s.logins.reset(options.Credentials)
 	return s
@@ -230,8 +231,13 @@ func (s *Session) NeedsKeepAlive(now time.Time) bool {
 	if s.link == nil || s.ID == 0 || s.ended != nil {
 		return false
 	}
-	return s.monitor.isDoubted || s.monitor.isCongested(now) || (s.link.isReadOnly && s.monitor.isConfirmed(now)) ||
-		(!s.link.isStarted && now.Sub(s.monitor.connected) >= pongTimeout)
+	return s.monitor.isDoubted || s.monitor.isCongested(now) || (!s.link.isStarted && now.Sub(s.monitor.connected) >= pongTimeout)
+}
+
+// NeedsRenewalEverywhere reports whether a holder must call KeepAlive at every endpoint, whatever the state of its
+// connection. isRenewing is true if it already does.
+func (s *Session) NeedsRenewalEverywhere(isRenewing bool, now time.Time) bool {
+	return s.Owns(s.ID) && !s.dormant && s.monitor.isAging(isRenewing, now)
 }
 
 // Confirm records the response to a KeepAlive call for the session with that ID.
