@@ -43,6 +43,8 @@ def connect_options(request: Json) -> Json:
         "connect_timeout": seconds(request, "connectTimeoutMs"),
         "cluster_id": request.get("clusterId"),
         "client_name": request.get("clientName"),
+        # The `pipeline` call stands for an explicit pipeline, whose reads are strict. The asyncio style uses tasks.
+        "strict_read_order": True,
         "user": request.get("user"),
         "password": request.get("password"),
         "token": request.get("token"),
