@@ -345,6 +345,10 @@ export class Core {
    */
   yieldToCandidate(): void {
     this.hasYielded = true;
+    this.postponeElection();
+  }
+
+  postponeElection(): void {
     this.electionDeadlineMs = Math.max(this.electionDeadlineMs, this.nowMs + this.electionTimeoutMs);
   }
 

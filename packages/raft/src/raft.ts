@@ -247,6 +247,8 @@ export class Raft {
         if (this.canPropose && input.to > core.log.lastIndex) core.appendAsLeader('skip', input.to - core.log.lastIndex, new Uint8Array(0));
         return;
       case 'persisted':
+        // A vote is sent only once it is durable, so its election has not had any time yet.
+        if (core.isVotePending) core.postponeElection();
         core.persists.confirm(core.nowMs, input.token);
         onOwnVotePersisted(core);
         finishDiskCheck(core);

@@ -13,7 +13,7 @@ const AFTERMATH_MS = 15_000;
 type Fault = (replicas: readonly SimulatedReplica[], leader: SimulatedReplica, random: SeededRandom) => void;
 
 /** Injects a fault into three replicas with one lock holder each. A lock is lost if its holder is suspended. */
-function runFault(seed: number, hasWatch: boolean, fault: Fault): { readonly lostLocks: number; readonly terms: number } {
+function lostLocks(seed: number, hasWatch: boolean, fault: Fault): number {
   const queue = new EventQueue();
   const random = new SeededRandom(seed, 34);
   const trace = new Trace(false, () => queue.nowMs);
@@ -49,11 +49,11 @@ function runFault(seed: number, hasWatch: boolean, fault: Fault): { readonly los
     advance(random.between(0, 1_700));
   }
   advance(random.between(4_000, 6_000));
-  const { leader, term } = cluster;
+  const { leader } = cluster;
   if (leader === undefined) throw new Error(`seed ${seed}: no leader: ${cluster.describe()}`);
   fault(replicas, leader, random);
   advance(AFTERMATH_MS);
-  return { lostLocks: lost.size, terms: cluster.term - term };
+  return lost.size;
 }
 
 const crashWithSlowSyncs: Fault = (replicas, leader) => {
@@ -74,9 +74,6 @@ describe.each([
     ['a leader crash with syncs of 1 s', crashWithSlowSyncs],
     ['an outage of 4.5 s after which one replica stays frozen', outageWithFrozenReplica],
   ])('keep their locks through %s', (_name, fault) => {
-    // With slow syncs, a second election can leave the cluster without a leader for longer than a lock is valid.
-    const runs = SEEDS.map((seed) => runFault(seed, hasWatch, fault)).filter(({ terms }) => terms <= 1);
-    expect(runs.length).toBeGreaterThanOrEqual(SEEDS.length / 2);
-    expect(runs.reduce((sum, { lostLocks }) => sum + lostLocks, 0)).toBe(0);
+    expect(SEEDS.filter((seed) => lostLocks(seed, hasWatch, fault) > 0)).toEqual([]);
   });
 });
