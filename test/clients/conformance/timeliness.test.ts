@@ -27,7 +27,7 @@ const fallingBehind: Group = {
 };
 
 const lostConnection: Group = {
-  'P13, P14, rules 2, 8 and 9: leaves a connection that is lost silently': (scene) =>
+  'P13, P14, rules 2, 9 and 10: leaves a connection that is lost silently': (scene) =>
     checkFailover(scene, () => {
       const [proxy] = scene.tenant.proxies;
       for (const direction of [proxy?.toClient, proxy?.toServer]) direction?.limit(0);
@@ -42,7 +42,7 @@ describe('replicas', () => {
   describeGroups(
     [
       {
-        'P13, P14, rules 2, 8 and 9: leaves a frozen replica': (scene) => {
+        'P13, P14, rules 2, 9 and 10: leaves a frozen replica': (scene) => {
           const { cluster, follower, together, afterwards } = scene;
           return checkFailover(scene, () =>
             together(() => {

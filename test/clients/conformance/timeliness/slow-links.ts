@@ -114,7 +114,7 @@ async function checkTransfer(transfer: Transfer, scene: Scene, durationMs: numbe
 export function slowLinkScenarios(durationMs: number): Group {
   return Object.fromEntries(
     Object.entries(transfers).map(([title, transfer]) => [
-      `P14, rules 1, 2, 5, 7 and 8: ${title} in ${durationMs / 1000} s`,
+      `P14, rules 1, 2, 5, 7 and 9: ${title} in ${durationMs / 1000} s`,
       (scene: Scene) => checkTransfer(transfer, scene, durationMs),
     ]),
   );

@@ -1,7 +1,6 @@
 import { connect, type GroveClient } from '@grove/client';
 import { PEER_ROUTE, ProxiedNetwork } from '../../../chaos/proxied-network';
 import { GroveCluster } from '../../../cluster/grove-cluster';
-import { shimEnvironment, shimFiles } from '../../../cluster/power-loss';
 import { Driver } from '../driver';
 import type { DriverProgram } from '../driver-programs';
 import { Rendezvous } from '../rendezvous';
@@ -34,14 +33,12 @@ export interface StageOptions {
   readonly programs: readonly DriverProgram[];
   /** A single replica plays all roles, which is enough for faults of a client's link. */
   readonly replicas: 1 | 3 | 5;
-  /** The library that injects disk faults, if a scenario needs it. */
-  readonly shim?: string | null;
   /** The limit for a driver's response. Default: that of `Driver`. */
   readonly responseMsMax?: number;
 }
 
 /** Declares one test per scenario and client. The groups run in turn, on one cluster with default settings. */
-export function describeGroups(groups: readonly Group[], { programs, replicas, shim = null, responseMsMax }: StageOptions): void {
+export function describeGroups(groups: readonly Group[], { programs, replicas, responseMsMax }: StageOptions): void {
   const peers = new ProxiedNetwork();
   let drivers: Driver[];
   let cluster: GroveCluster;
@@ -49,10 +46,7 @@ export function describeGroups(groups: readonly Group[], { programs, replicas, s
 
   beforeAll(async () => {
     drivers = programs.map((program) => new Driver(program, [], responseMsMax));
-    const envOf = (dataDir: string, id: number): Record<string, string> => ({
-      ...peers.environment(id),
-      ...(shim !== null && shimEnvironment(shim, shimFiles(dataDir))),
-    });
+    const envOf = (_: string, id: number): Record<string, string> => peers.environment(id);
     cluster = await GroveCluster.make({ name: 'client-timeliness', replicas, nodeArgs: ['--require', PEER_ROUTE], envOf });
     await peers.start(cluster);
     cluster.startAll();
