@@ -70,10 +70,16 @@ export class RecoveryRun implements ReplicaListener {
     this.write();
     this.disturb(this.queue.nowMs + OLD_CLUSTER_RUN_MS);
     this.advance(OLD_CLUSTER_RUN_MS);
+    const survivor = this.replicas.get(this.random.pick(IDS)) as SimulatedReplica;
+    if (this.seed % 3 === 0) {
+      // The survivor loses writes that it has applied ahead of its disk.
+      survivor.disk.hangsUntilMs = this.queue.nowMs + 1_000;
+      this.advance(500);
+      survivor.crash('a power loss', true);
+    }
 
     this.stopAll();
     const before = new Map(this.acknowledged);
-    const survivor = this.replicas.get(this.random.pick(IDS)) as SimulatedReplica;
     const rescued = this.read(survivor);
     const has = (path: string): boolean => rescued.tree.lookup(path) !== null;
     for (const [path, zxid] of before) {
