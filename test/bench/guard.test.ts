@@ -209,9 +209,8 @@ describe('cost of a 1 KiB write on three replicas', () => {
     const unwatched = consecutiveWrites(false);
     const watched = consecutiveWrites(true);
     expect([unwatched.messages, watched.messages]).toEqual([2 * PIPELINED + 4, 4 * PIPELINED]);
-    // The follower that completes the quorum is notified of the commit immediately. The other follower learns of it from the next append,
-    // except for the first write, which it has acknowledged too.
-    expect([unwatched.controlMessages, watched.controlMessages]).toEqual([1, PIPELINED]);
+    // A follower with watchers is notified at once, even before it has acknowledged the write, because its disk may be slow.
+    expect([unwatched.controlMessages, watched.controlMessages]).toEqual([1, 2 * PIPELINED]);
   });
 
   test('many writes in one frame on the leader: one block and one fsync per replica', () => {

@@ -36,7 +36,7 @@ describe.each(['to', 'from'])('if the control connection %s one follower is stuc
     new TestClient(cluster).open(leader).do(create('/other'));
     cluster.clock.run(2_500);
     for (const each of [client, other]) {
-      if (each.ended !== null) each.attach(cluster.leader?.id ?? 0);
+      if (each.ended !== null) each.nextSequence = each.attach(cluster.leader?.id ?? 0).lastSequence + 1;
       const startMs = cluster.clock.nowMs;
       expect(each.do(create(`/${each.sessionId}`)).code).toBe(0);
       expect(cluster.clock.nowMs - startMs).toBeLessThan(100);
