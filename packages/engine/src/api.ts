@@ -420,9 +420,8 @@ export interface EngineApi extends PeerEvents {
   transferLeadership(to: ReplicaId | null, done: (result: SessionResult<ReplicaId>) => void): void;
   /**
    * First step of a graceful shutdown: transfers leadership, ends client streams and rejects new ones. Unary calls are served until `stop`.
-   * `beforeStreamsEnd` runs after the transfer, and the open streams are served until it calls `proceed`.
    */
-  retire(done: () => void, beforeStreamsEnd?: (proceed: () => void) => void): void;
+  retire(done: () => void): void;
   /** Completes a graceful shutdown: retires the replica if necessary, answers pending calls and closes the stores. */
   stop(done: () => void): void;
 }

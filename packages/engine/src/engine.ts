@@ -466,7 +466,7 @@ export class Engine implements EngineApi {
    * First step of a graceful shutdown: transfers leadership, then ends client streams so that the clients attach to another replica. Unary
    * calls are still served.
    */
-  retire(done: () => void, beforeStreamsEnd = (proceed: () => void): void => proceed()): void {
+  retire(done: () => void): void {
     this.retiring = true;
     const { context } = this;
     if (context === null) {
@@ -474,12 +474,11 @@ export class Engine implements EngineApi {
       return;
     }
     context.reporter.isRetiring = true;
-    const endStreams = (): void => {
+    const finish = (): void => {
       context.eviction.endAll(SHUTTING_DOWN);
       context.savedSnapshots.endAll(SHUTTING_DOWN);
       done();
     };
-    const finish = (): void => beforeStreamsEnd(endStreams);
     if (context.raft.role !== 'leader' || context.voters.length < 2) {
       finish();
       return;

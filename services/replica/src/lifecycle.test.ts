@@ -172,29 +172,17 @@ describe('lifecycle', () => {
     expect(logger.lines).toContainEqual({ level: 'error', message: 'fatal: fsync failed', fields: { error: 'EIO' } });
   });
 
-  test('during the leadership transfer, existing ZooKeeper clients are served and new ones are refused', async () => {
+  test('before the leadership transfer, ZooKeeper clients are drained and new ones are refused', async () => {
     const { zooKeeperPort } = ports;
     const dial = (): Socket => connect(zooKeeperPort ?? 0, '127.0.0.1');
-    const old = dial();
+    const old = dial().resume();
     void new TestConnection((bytes) => old.write(bytes)).connect();
     await engine.current.until(() => engine.current.streams.length === 1);
     const retiring = new Promise<() => void>((resolve) => (engine.current.retire = resolve));
     const stopped = replica.stop();
     const retired = await retiring;
     const [error] = (await once(dial(), 'error')) as [NodeJS.ErrnoException];
-    expect(error.code).toBe('ECONNREFUSED');
-    const builder = new SessionResponseBuilder();
-    builder.started({
-      sessionId: 5,
-      sessionSecret: new Uint8Array(16),
-      timeoutMs: 9_000,
-      generation: 1,
-      lastSequence: 0,
-      zxid: 1,
-      replica: 1,
-    });
-    engine.current.streams[0]?.sink.send(builder.take());
-    expect((await once(old, 'data'))[0]).toHaveLength(41);
+    expect([error.code, old.readableEnded]).toEqual(['ECONNREFUSED', true]);
     retired();
     await stopped;
   });

@@ -280,17 +280,16 @@ export class Replica {
     for (const feature of features) feature.beforeDrain?.();
     const drainMs = Math.min(drainMsMax, (shutdownTimeoutMs - shutdownPauseMs) / 2);
     const drainEndMs = this.clock.nowMs() + drainMs;
-    const drainLeftMs = (): number => Math.max(0, drainEndMs - this.clock.nowMs());
     const drained = this.clients?.drain(drainMs);
-    const drainFeatures = (proceed: () => void): void =>
-      void Promise.all(features.map(async (feature) => feature.drain?.(drainLeftMs()))).then(proceed);
+    // This precedes the transfer, after which a replica with a stalled disk could answer nothing.
+    await Promise.all(features.map(async (feature) => feature.drain?.(drainMs)));
     const { engine } = this;
     if (engine !== null) {
-      await new Promise<void>((resolve) => engine.retire(resolve, drainFeatures));
+      await new Promise<void>((resolve) => engine.retire(resolve));
       await drained;
       for (const feature of features) await feature.afterDrain?.();
       // A wait for the quorum does not count toward the limit.
-      const lateCallsMs = drainLeftMs();
+      const lateCallsMs = Math.max(0, drainEndMs - this.clock.nowMs());
       await waitUntilSpare();
       await this.clients?.finishCalls(lateCallsMs);
       for (const feature of features) await feature.beforeEngineStop?.(deadline.endMs - closeMs);

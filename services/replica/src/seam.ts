@@ -71,7 +71,7 @@ export interface ReplicaFeature {
 
   /** Shutdown: the core is about to drain its clients. */
   beforeDrain?(): void;
-  /** Shutdown: a leader has transferred leadership, and the engine is about to end its streams. Drains the feature's own within `msMax`. */
+  /** Shutdown: the engine is about to transfer leadership and to end its streams. Drains the feature's own within `msMax`. */
   drain?(msMax: number): Promise<void>;
   /** Shutdown: the clients are drained. Ends the calls that remain. */
   afterDrain?(): Promise<void>;

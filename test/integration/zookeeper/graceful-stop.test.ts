@@ -1,5 +1,6 @@
 import { connect } from 'node:net';
 import { TestConnection } from '@grove/zookeeper-wire/dist/testing/test-connection';
+import { buildShim, clearFault, setFault, shimEnvironment, shimFiles } from '../../cluster/power-loss';
 import { UnaryClient } from '../../cluster/unary-client';
 import { until } from '../../cluster/until';
 import { withCluster } from '../../cluster/with-cluster';
@@ -32,7 +33,9 @@ async function createUntilClosed(endpoint: string, parent: string, depth: number
 }
 
 test('a graceful shutdown answers every write of a ZooKeeper client that it applies, so a retry creates no duplicate', async () => {
-  await withCluster({ name: 'zookeeper-stop', zooKeeper: true, stableLeader: true }, async (cluster) => {
+  const shim = buildShim();
+  const envOf = (dataDir: string): Record<string, string> => (shim === null ? {} : shimEnvironment(shim, shimFiles(dataDir)));
+  await withCluster({ name: 'zookeeper-stop', zooKeeper: true, stableLeader: true, envOf }, async (cluster) => {
     const unanswered = { follower: 0, leader: 0 };
     for (const role of ['follower', 'leader'] as const) {
       const stopped = await cluster[role]();
@@ -43,8 +46,13 @@ test('a graceful shutdown answers every write of a ZooKeeper client that it appl
       const load = Promise.all(PIPELINE_DEPTHS.map((depth) => createUntilClosed(endpoint, `/${role}`, depth, () => (created += 1))));
       await until('writes are acknowledged', 20_000, () => created > 500);
 
-      expect(await cluster.stopReplica(stopped)).toEqual({ code: 0, signal: null });
+      // If there is a C compiler, the replica's disk also hangs until its clients have left.
+      const disk = shimFiles(cluster.dataDirectory(stopped));
+      setFault(disk, 'hang');
+      const exit = cluster.stopReplica(stopped);
       await load;
+      clearFault(disk);
+      expect(await exit).toEqual({ code: 0, signal: null });
       cluster.startReplica(stopped);
       await cluster.waitReady();
       const { stat } = await observer.exists(`/${role}`, { consistency: 'CONSISTENCY_LINEARIZABLE' });

@@ -173,7 +173,7 @@ function* clusterTime({ status: { clusterTimeOffsetMs: offsetMs = 0, featureLeve
 /** A disk that needs seconds per fsync completes few of them, so one is enough, even if it has not finished. */
 function describeSlowSyncs({ syncs, slowSyncs, stalledSyncs }: RecentCounts, waitingMs: number): string | null {
   if (stalledSyncs > 0) return `${stalledSyncs} of ${syncs} log fsyncs took over ${stalledSeconds} s in the last five minutes`;
-  if (waitingMs > 1_000 * stalledSeconds) return `a log fsync has been running for over ${stalledSeconds} s`;
+  if (waitingMs > 1_000 * stalledSeconds) return `a log fsync has been running for ${Math.floor(waitingMs / 1_000)} s`;
   if (slowSyncs < slowSyncsMin || slowSyncs <= slowShare * syncs) return null;
   return `${slowSyncs} of ${syncs} log fsyncs took over 100 ms in the last five minutes`;
 }
@@ -192,7 +192,7 @@ function* disk({ status, recent, diskReserveBytes }: HealthInputs): Iterable<Rep
     yield {
       severity: 'warning',
       name: 'disk-slow',
-      problem: `${slowness}; every write waits for an fsync on a majority of replicas`,
+      problem: `${slowness}; writes wait for this disk if another replica is slow or down`,
       remedy: 'check for other load on the disk (`iostat -x 1`), or use a faster disk',
     };
   }

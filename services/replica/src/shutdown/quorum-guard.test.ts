@@ -9,7 +9,10 @@ jest.useFakeTimers(eventLoopTime);
 const pause = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
 
 /** Returns the guards of three voters that probe each other. Replicas in `down` do not respond. */
-function createCluster(waitMs: number): { guardOf: (replica: number) => QuorumGuard; down: Set<number>; logger: SilentLogger } {
+function createCluster(
+  waitMs: number,
+  stalled = 0,
+): { guardOf: (replica: number) => QuorumGuard; down: Set<number>; logger: SilentLogger } {
   const members = [1, 2, 3].map((id) => ({ id, voter: true, incarnation: 'i', peerAddress: `r${id}:7420`, clientAddress: `r${id}:7410` }));
   const down = new Set<number>();
   const logger = new SilentLogger();
@@ -20,7 +23,7 @@ function createCluster(waitMs: number): { guardOf: (replica: number) => QuorumGu
       new QuorumGuard({
         waitMs,
         logger,
-        status: () => ({ ...new FakeEngine().state, replica, config: { members } }),
+        status: () => ({ ...new FakeEngine().state, replica, config: { members }, diskWaitingMs: replica === stalled ? 3_000 : 0 }),
         isReady: () => true,
         availabilityOf: (peer) => Promise.resolve(down.has(peer) ? null : guardOf(peer).availability),
         nowMs: () => performance.now(),
@@ -40,6 +43,12 @@ test('the wait ends at its limit, logs its reason once, and is not repeated', as
     expect.stringContaining('replica 1 is down'),
     expect.stringContaining('stopped waiting'),
   ]);
+});
+
+test('a voter with a stalled disk does not count toward the quorum', async () => {
+  const { guardOf, logger } = createCluster(700, 1);
+  await guardOf(3).waitUntilSpare();
+  expect(logger.lines[0]?.message).toContain('replica 1 is not caught up');
 });
 
 test('a later check waits for a voter that has failed since the first', async () => {

@@ -27,6 +27,8 @@ export interface QuorumGuardDeps {
 }
 
 const POLL_MS = 500;
+/** A voter whose disk is stalled for this long still serves its clients, but cannot take this replica's place in a quorum. */
+const DISK_STALL_MS = 1_000;
 
 const descriptions: { readonly [State in MemberState['availability']]: string } = {
   down: 'is down',
@@ -52,7 +54,8 @@ export class QuorumGuard {
   get availability(): Availability {
     if (this.phase === 'leaving') return 'leaving';
     if (!this.deps.isReady()) return 'unready';
-    return this.phase === 'waiting' ? 'waiting' : 'ready';
+    if (this.phase === 'waiting') return 'waiting';
+    return this.deps.status().diskWaitingMs >= DISK_STALL_MS ? 'unready' : 'ready';
   }
 
   /** Resolves once this replica may exit. Call it again before each later step of the shutdown, because a peer may have failed since. */

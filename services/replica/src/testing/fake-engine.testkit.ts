@@ -253,8 +253,8 @@ export class FakeEngine implements EngineApi {
     done({ ok: true, value: to ?? 1 });
   }
 
-  retire(done: () => void, beforeStreamsEnd = (proceed: () => void): void => proceed()): void {
-    setImmediate(beforeStreamsEnd, done);
+  retire(done: () => void): void {
+    setImmediate(done);
   }
 
   stop(done: () => void): void {
