@@ -45,8 +45,11 @@ export class ClientEviction {
 
   /** Sends clients away if this replica has stopped keeping up, and accepts them again once it has. Called periodically and after each confirmation. */
   check(nowMs: number): void {
-    const { health, leader, lease, sessions, watchStreams } = this.context;
+    const { health, host, leader, lease, sessions, watchStreams } = this.context;
+    const hadFailed = health.state === 'failed';
     health.update(nowMs);
+    if (!hadFailed && health.state === 'failed' && sessions.hostedCount > 0)
+      host.log('warn', 'this replica is over 10 s behind, so it disconnects its ZooKeeper clients', { sessions: sessions.hostedCount });
     const cause = this.findCause(nowMs);
     const message = cause === null ? null : `${cause}: connect to another replica`;
     if (cause !== this.cause) this.onChanged(cause);
@@ -85,7 +88,9 @@ export class ClientEviction {
     if (cause === null) this.context.host.log('info', 'this replica is serving clients again');
     else if (cause !== RESTORING) {
       const remedy = cause === BEHIND ? 'check its disk, its CPU and its link to the leader' : 'check the other replicas and the network';
-      this.context.host.log('warn', `${cause}, so it disconnects its clients; ${remedy}`, { sessions: this.context.sessions.hostedCount });
+      this.context.host.log('warn', `${cause}, so it disconnects its native clients; ${remedy}`, {
+        sessions: this.context.sessions.hostedCount,
+      });
     }
   }
 }

@@ -9,8 +9,10 @@ const LATE_ROUNDS_MAX = 5;
 const LATE_ROUNDS_TO_WATCH = 2;
 /** Interval between leadership transfer attempts when the leader's disk is nearly full. Each attempt briefly stalls writes. */
 const HANDOVER_EVERY_MS = 10_000;
-/** The shortest interval between warnings about overdue commits. */
+/** The shortest interval between warnings about overdue commits or a stalled disk. */
 const WARN_EVERY_MS = 10_000;
+/** Clients do not notice one stalled disk, so a stall of this length is logged. */
+const DISK_STALL_MS = 2_500;
 /** Number of timer intervals between cleanups, such as dropping abandoned reads. */
 const ROUNDS_PER_CLEANUP = 10;
 /** A replica stays active for this many timer intervals after an event, which covers the grace periods and notices that follow from it. */
@@ -120,6 +122,7 @@ export class PeriodicTasks {
     if (context.addresses.hasExpiredGrace(nowMs)) context.live.connectPeers();
     context.recorder?.poll(nowMs);
     context.disk.poll(nowMs);
+    if (!late) this.warnOfStalledDisk(nowMs);
     if (!context.divergence.isDiverged) this.checkIntegrity();
     context.memory.poll();
     context.pressure.poll();
@@ -170,6 +173,13 @@ export class PeriodicTasks {
       'warn',
       `${problem}, so another voter is asked to lead if it can do better; check the network and the disks of the replicas`,
     );
+  }
+
+  private warnOfStalledDisk(nowMs: number): void {
+    const stalledMs = Math.round(this.context.raft.diskWaitingMs);
+    if (stalledMs < DISK_STALL_MS || nowMs < this.warningDueMs) return;
+    this.warningDueMs = nowMs + WARN_EVERY_MS;
+    this.context.host.log('warn', 'the disk is stalled, so writes depend on the disks of the other voters; check it', { stalledMs });
   }
 
   private transferIfPreferred(nowMs: number): void {

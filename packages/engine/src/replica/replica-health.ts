@@ -3,7 +3,7 @@ import type { Context } from '../context';
 
 /** A healthy replica renews its lease within this time after a pause. */
 const CATCH_UP_MS = 250;
-/** ZooKeeper's usual `syncLimit`, for which its followers keep their clients without the leader. */
+/** ZooKeeper's usual `syncLimit`: its followers keep their clients until they lag by this much. */
 const PATIENCE_MS = 10_000;
 /** An impaired replica has recovered once its delay is below this share of the lease's duration. */
 const RECOVERED_SHARE = 0.75;
@@ -17,7 +17,7 @@ const MOVE_MS_PER_SESSION = 0.05;
  * - `healthy`: the lease is valid, and forwarded writes arrive.
  * - `suspect`: they do not, but a pause, an election or a slow cluster may explain that. Clients stay.
  * - `impaired`: another replica would do better. Clients that move unnoticed are sent away.
- * - `failed`: the impairment has lasted for `PATIENCE_MS`. All clients are sent away.
+ * - `failed`: the delay exceeds the lease's duration by `PATIENCE_MS`. All clients are sent away.
  */
 export type HealthState = 'starting' | 'healthy' | 'suspect' | 'impaired' | 'failed';
 
@@ -94,7 +94,7 @@ export class ReplicaHealth {
     if (confirmedMs === -Infinity) return 'starting';
     const isImpaired = grace !== 'leads' && this.isImpaired;
     if (delayMs <= (isImpaired ? RECOVERED_SHARE : 1) * durationMs) return 'healthy';
-    if (isImpaired) return inStateMs >= PATIENCE_MS ? 'failed' : this.state;
+    if (isImpaired) return delayMs >= durationMs + PATIENCE_MS ? 'failed' : 'impaired';
     return grace !== 'leads' && this.state === 'suspect' && inStateMs >= grace ? 'impaired' : 'suspect';
   }
 

@@ -103,6 +103,7 @@ describe.each(['leader', 'follower'] as const)('if the disk of the %s hangs', (r
       expect(at.testCluster.clock.nowMs - startMs).toBeLessThan(20);
     });
     expect(terms(at.testCluster)).toEqual(termsBefore);
+    expect(at[role].logLines.filter((line) => line.includes('the disk is stalled'))).toHaveLength(1);
   });
 
   test('P13 it sends its clients away once 16 MiB wait for the disk', () => {
@@ -151,7 +152,7 @@ describe('a ZooKeeper client at a follower that is cut off', () => {
   });
 
   test.each([
-    ['after 10 s of impairment', 30_000, 11_000],
+    ['once the replica is over 10 s behind', 30_000, 11_000],
     ['in time to keep a short session', 9_000, 5_500],
   ])('P13 P14 is sent away %s', (_, timeoutMs, keptMs) => {
     const { testCluster, leader, client } = cutOff(timeoutMs);
@@ -161,6 +162,22 @@ describe('a ZooKeeper client at a follower that is cut off', () => {
     expect(client.ended?.code).toBe(ErrorCode.CONNECTIONLOSS);
     expect(client.attach(leader.id).do(create('/kept')).code).toBe(0);
   });
+});
+
+test('P13 a ZooKeeper client stays at a follower that lags steadily by 3 s, and is served', () => {
+  const { testCluster, leader, follower } = cluster();
+  const [writer, client] = [writerAt(testCluster, leader), new TestClient(testCluster)];
+  client.caller = { identities: [], protocol: 'zookeeper' };
+  client.open(follower.id, 30_000).do(EXISTS);
+  testCluster.throttle(leader.id, follower.id, MEGABIT_BYTES_PER_MS);
+  write(writer, 3_000 * MEGABIT_BYTES_PER_MS);
+  runWith(testCluster, 20_000, () => {
+    write(writer, 99 * MEGABIT_BYTES_PER_MS);
+    client.ping();
+    client.flush();
+  });
+  expect([follower.engine?.status().ready, client.ended]).toEqual([false, null]);
+  expect(client.do(create('/served')).code).toBe(0);
 });
 
 test.each<[string, string, (at: Cluster) => void]>([
