@@ -21,6 +21,8 @@ type ownedNode struct {
 	client *Client
 	path   string
 	stat   Stat
+	// isHidden is true if the access policy has hidden the Stat.
+	isHidden bool
 	// ctx ends with the session, or when the removal starts.
 	ctx    context.Context
 	cancel context.CancelFunc
@@ -120,7 +122,7 @@ func (c *Client) createOwned(ctx context.Context, op operation, afterSend func()
 	answer, err := pending.waitRetrying()
 	switch {
 	case err == nil:
-		if c.locked(func() { n.adopt(answer) }); n.stat.Czxid != 0 {
+		if c.locked(func() { n.adopt(answer) }); !n.isHidden {
 			return n, nil
 		}
 		n.remove()
@@ -140,8 +142,8 @@ func (n *ownedNode) adopt(answer *pb.Answer) {
 		created = results[0].GetCreate()
 	}
 	n.path, n.stat = created.GetPath(), decodeStat(created.GetStat())
-	if created != nil && n.stat.Czxid == 0 {
-		// The access policy hides the Stat, but the znode must still be deleted.
+	if n.isHidden = created != nil && n.stat.OwnerSessionID == 0; n.isHidden {
+		// The znode must still be deleted.
 		n.stat.OwnerSessionID = recipes.core.ID
 	}
 	if n.ctx, n.cancel = context.WithCancel(recipes.ownership); !recipes.core.Owns(n.stat.OwnerSessionID) {
