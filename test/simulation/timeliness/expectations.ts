@@ -41,8 +41,9 @@ export function zookeeperExpectationsOf(plan: TimelinessPlan): Expectations {
   };
 }
 
-function isOverlap({ overlapping, freezeAfterMs, impairedReplicas }: TimelinessPlan): boolean {
-  return overlapping.length > 0 || freezeAfterMs !== null || impairedReplicas > 1;
+/** A starved replica pauses again before it has recovered from its last pause. */
+function isOverlap({ impairment, overlapping, freezeAfterMs, impairedReplicas }: TimelinessPlan): boolean {
+  return impairment === 'starvation' || overlapping.length > 0 || freezeAfterMs !== null || impairedReplicas > 1;
 }
 
 /** After an election, a replica with a hung disk cannot store the new term. */

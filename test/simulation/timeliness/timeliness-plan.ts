@@ -82,6 +82,15 @@ export interface TimelinessPlan {
 }
 
 export function timelinessPlanOf(seed: number): TimelinessPlan {
+  const plan = drawPlan(seed);
+  const random = new SeededRandom(seed, 35);
+  if (plan.impairment !== 'hungDisk' || random.chance(0.5)) return plan;
+  // Clients must not notice a single short hang, which the draw alone rarely produces.
+  const durationMs = random.between(2_000, 8_000);
+  return { ...plan, durationMs, overlapping: [], freezeAfterMs: null, transfersLeadership: false, impairedReplicas: 1 };
+}
+
+function drawPlan(seed: number): TimelinessPlan {
   const random = new SeededRandom(seed, 30);
   const impairment = random.pick(DRAWN);
   const isIn = (kinds: readonly Impairment[]): boolean => kinds.includes(impairment);
