@@ -1,4 +1,5 @@
 import type { EngineApi, EngineOptions } from '@grove/engine';
+import type { BarrierWaiter } from '@grove/engine/dist/reads/read-barrier';
 import { contextOf } from '@grove/engine/dist/testing/engine-context';
 import type { DurableLog } from '../environment/durable-log';
 import type { Report } from '../violation';
@@ -11,9 +12,9 @@ interface EngineBuffers {
   readonly forwarder: { readonly pendingBytes: number; readonly pendingCount: number };
   readonly unary: { readonly pending: { readonly pending: ReadonlyMap<number, unknown> } };
   readonly barrier: {
-    readonly queued: readonly unknown[];
+    readonly queued: readonly BarrierWaiter[];
     readonly waiting: readonly unknown[];
-    readonly inFlight: ReadonlyMap<number, unknown>;
+    readonly inFlight: ReadonlyMap<number, readonly BarrierWaiter[]>;
   };
   readonly tree: { readonly state: { readonly history: { readonly heldBytes: number }; readonly requestIds: { readonly count: number } } };
 }
@@ -26,6 +27,8 @@ const OVERSHOOT_BYTES = 512 * 1024;
 /** The watch history can exceed its limit by up to one segment. */
 const HISTORY_SEGMENT_BYTES = 64 * 1024;
 const REQUEST_IDS_MAX = 100_000;
+/** Even an idle leader has about one session report per member that waits for the next heartbeat round. */
+const WAITING_REPORTS_MAX = 20;
 
 /**
  * Checks that queues, backlogs, stored responses and logs stay within their configured limits, and that queues are empty when the cluster
@@ -69,10 +72,12 @@ export class MemoryBounds {
     const buffers = buffersOf(engine);
     if (buffers === null) return;
     const { barrier } = buffers;
+    const readers = [barrier.queued, ...barrier.inFlight.values()].flat();
+    const reports = readers.filter(({ canWait }) => canWait === true).length;
     const left: readonly (readonly [string, number])[] = [
       ['forwarded entries', buffers.forwarder.pendingCount],
       ['unary calls', buffers.unary.pending.pending.size],
-      ['pending reads', barrier.queued.length + barrier.waiting.length + barrier.inFlight.size],
+      ['pending reads', readers.length + barrier.waiting.length - Math.min(reports, WAITING_REPORTS_MAX)],
     ];
     for (const [label, found] of left) {
       if (found !== 0)
