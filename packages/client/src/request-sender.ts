@@ -9,7 +9,7 @@ import type { ResponseHook, ResultMapper } from './promised-request';
 import { RequestedWatches } from './requested-watches';
 import { done } from './result-mappers';
 import { GroveError } from './session';
-import type { ResponseHandler, ReadOrder, SessionCore, WatchListener } from './session';
+import type { ResponseHandler, SessionCore, WatchListener } from './session';
 
 /** Shared placeholder for calls without options. */
 export const noOptions: ReadOptions = {};
@@ -35,7 +35,7 @@ export class RequestSender {
   readonly requestedWatches: RequestedWatches;
   /** `isUnknown` is true once a write has failed with OUTCOMEUNKNOWN for another reason than an abort. */
   readonly writeOutcome: { isUnknown: boolean };
-  private readonly order: ReadOrder;
+  private readonly isOrdered: boolean;
   private readonly noteOutcome: ResponseHook = (code) => {
     if (code === ErrorCode.OUTCOMEUNKNOWN) this.writeOutcome.isUnknown = true;
   };
@@ -47,7 +47,7 @@ export class RequestSender {
   ) {
     this.requestedWatches = ordered?.requestedWatches ?? new RequestedWatches(core);
     this.writeOutcome = ordered?.writeOutcome ?? { isUnknown: false };
-    this.order = ordered === undefined ? core.readOrder : 'none';
+    this.isOrdered = ordered === undefined;
   }
 
   /**
@@ -77,7 +77,8 @@ export class RequestSender {
       signal?.throwIfAborted();
       const Request = signal ? AbortableRequest : PromisedRequest;
       const request = new Request(type, isWrite(type), options, mode, path, outcome, resolve, reject);
-      request.order = this.order;
+      request.isOrdered = this.isOrdered;
+      request.isStrict = this.core.isReadOrderStrict;
       const { chroot } = this.core;
       encodeOperationInto(chroot === null ? resolved : chroot.operationToServer<Operation>(resolved), request);
       if (typeof watch === 'function') request.onResponse = this.oneShotHook(type, path, watch);

@@ -47,7 +47,7 @@ export class OvertakenReads {
         // Only an attach through the log stops the writes of earlier connections. A replica without a leader may still apply them.
         mayBeApplied = isApplied || started.readOnly;
         if (mayBeApplied) for (const effect of effectsOf(operationOf(request))) this.effects.push(effect);
-      } else if (mayBeApplied && !request.isWrite && request.order !== 'none' && !STATELESS.has(request.type)) {
+      } else if (mayBeApplied && !request.isWrite && request.isOrdered && !STATELESS.has(request.type)) {
         // For a read that was already overtaken, `seenZxid` includes states from after the write.
         const precedingZxid = isApplied ? (earlier.get(request)?.precedingZxid ?? seenZxid) : started.zxid;
         this.reads.set(request, { precedingZxid, effectCount: this.effects.length });
@@ -85,7 +85,7 @@ export class OvertakenReads {
           ? effect.prefix === prefix
           : prefixes.some((each) => overlap(each, effect.prefix)),
       );
-      if (related.length === 0 && request.order !== 'strict') return true;
+      if (related.length === 0 && !request.isStrict) return true;
       const stats = statsOf(result);
       if (stats.some((stat) => stat !== null && (stat.mzxid > zxid || stat.pzxid > zxid))) return false;
       // A later page of a subtree lacks the parents whose Stats would show a deletion.

@@ -5,13 +5,6 @@ import type { ResponseHandler } from './delivery-order';
 import { RETAINED_BYTES_MIN } from './buffer-views';
 import { READ_OVERTAKEN } from './read-overtaken-error';
 
-/**
- * The later writes of its session that a read must precede, even if it is resent after a reconnect: all of them, only those that can
- * change its result, or none.
- * @internal
- */
-export type ReadOrder = 'strict' | 'related' | 'none';
-
 const noBytes: Uint8Array = new Uint8Array(0);
 /** The maximum size of a result that is decoded from a shared copy of the frame, in bytes. */
 const COPIED_BYTES_MAX = RETAINED_BYTES_MIN / 4;
@@ -119,7 +112,10 @@ export abstract class PendingRequest implements OperationSlice {
   sequence = 0;
   /** True if the request must fail locally unless the cluster is known to be at feature level 4. */
   needsLevel4 = false;
-  order: ReadOrder = 'strict';
+  /** False for a read that may return the effect of a later write after a reconnect. */
+  isOrdered = true;
+  /** False for an ordered read that only the later writes to related paths can overtake. */
+  isStrict = true;
 
   constructor(
     readonly type: OperationType,

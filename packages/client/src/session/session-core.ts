@@ -24,7 +24,7 @@ import { needsAccessors, reachesApplication } from './internal-listeners';
 import { guard, throwLater } from './listener-errors';
 import { OvertakenReads } from './overtaken-reads';
 import { Answer, CallbackRequest, PendingRequests } from './pending-requests';
-import type { PendingRequest, ReadOrder, RequestCallback } from './pending-requests';
+import type { PendingRequest, RequestCallback } from './pending-requests';
 import type { ClientClock, ClientConnection, ClientRandom, ClientTransport, ConnectionEvents, TimerHandle } from './ports';
 import { ReadOnlyLogins } from './read-only-logins';
 import { READ_OVERTAKEN } from './read-overtaken-error';
@@ -166,8 +166,8 @@ export class SessionCore implements SessionResponseVisitor {
     return this.position.lastZxid;
   }
 
-  get readOrder(): ReadOrder {
-    return this.options.strictReadOrder === true ? 'strict' : 'related';
+  get isReadOrderStrict(): boolean {
+    return this.options.strictReadOrder === true;
   }
 
   /** The sequence number of the last write that was answered. */
