@@ -89,7 +89,9 @@ spec:
             summary: The p99 fsync latency on {{ $labels.instance }} is above 100 ms.
             description: Every write waits for an fsync on a majority of replicas, so slow disks increase write latency.
         - alert: GroveDiskStalled
-          expr: increase(grove_fsync_seconds_count{job="grove"}[10m]) - ignoring (le) increase(grove_fsync_seconds_bucket{job="grove", le="2.5"}[10m]) > 0
+          expr: |
+            increase(grove_fsync_seconds_count{job="grove"}[10m]) - ignoring (le) increase(grove_fsync_seconds_bucket{job="grove", le="2.5"}[10m]) > 0
+            unless max_over_time(grove_event_loop_lag_max_seconds{job="grove"}[11m]) > 2
           labels:
             severity: warning
           annotations:
