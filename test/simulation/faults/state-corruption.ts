@@ -146,7 +146,8 @@ export class StateCorruption {
     const { queue, random } = this.context;
     queue.after(afterMs + random.exponential(EVERY_MS), null, Phase.io, () => {
       if (queue.nowMs >= endMs) return;
-      const replica = (random.chance(0.5) ? this.cluster.leader() : null) ?? random.pick(this.context.replicas);
+      const strikesLeader = random.chance(0.5) || this.context.plan.planted === 'copy-is-a-witness';
+      const replica = (strikesLeader ? this.cluster.leader() : null) ?? random.pick(this.context.replicas);
       queue.after(0, replica.process, Phase.io, () => {
         if (queue.nowMs < endMs) this.strike(replica, endMs);
       });
@@ -180,7 +181,10 @@ export class StateCorruption {
     // A replica that is absent cannot break the tie, and later needs a snapshot.
     const absent = random.pick(replicas.filter((other) => other !== replica));
     if (exposing === undefined && !random.chance(0.5)) return;
-    const pauseMs = Math.min(drawDurationMs(context, 500, 12_000), endMs - queue.nowMs);
+    const pauseMs = Math.min(
+      drawDurationMs(context, context.plan.planted === 'copy-is-a-witness' ? 6_000 : 500, 12_000),
+      endMs - queue.nowMs,
+    );
     trace.add(`r${absent.id}`, `paused for ${pauseMs.toFixed(0)} ms`);
     context.disturbed([absent.id], queue.nowMs + pauseMs);
     absent.pause(pauseMs);

@@ -37,7 +37,14 @@ describe('a relayed call', () => {
       identities: ['x509:CN=a\nbearer'],
       authorization: { scheme: 'password', credential: Buffer.from('a:\n\xff', 'latin1') },
     };
-    const outer = { caller, write: jest.fn<undefined, Parameters<Call['write']>>(), end: jest.fn(), fail: jest.fn(), abort: jest.fn() };
+    const outer = {
+      caller,
+      write: jest.fn<undefined, Parameters<Call['write']>>(),
+      end: jest.fn(),
+      fail: jest.fn(),
+      abort: jest.fn(),
+      drainConnection: jest.fn(),
+    };
     const client = worker.method('/m')(outer);
     await jest.runAllTimersAsync();
     const inner = method.mock.lastCall?.[0];
