@@ -414,7 +414,7 @@ export function planOf(seed: number, planted: PlantedFault | null = null): Simul
     largeWrites: 0,
     idlePeriod: null,
     readOnlyChance: random.chance(0.6) ? 0.6 : 0,
-    corruptsMemory: random.chance(MEMORY_CORRUPTED_CHANCE),
+    corruptsMemory: random.chance(MEMORY_CORRUPTED_CHANCE) || planted === 'copy-is-a-witness',
     recordsHistory,
     purgeEveryMs: hasPurges ? random.between(1_000, 8_000) : null,
     planted,

@@ -1,7 +1,12 @@
 /** Finds identities that no client can have. They are stored like any other, so they cause a warning, or an error with --strict. */
 import { subjectMistake } from '@grove/wire';
-import type { Context } from '../client/context';
 import { usageError } from '../errors/cli-error';
+
+/** The parts of a command's context that decide how a mistake is reported. */
+interface Context {
+  readonly terminal: { note(text: string): void };
+  readonly isStrict?: boolean | undefined;
+}
 
 /** The commands whose arguments add identities. Other commands have them only in --acl. */
 const TAKES_IDENTITIES = /^(acl set|setAcl|access (init|grant|deny|role add))$/;
