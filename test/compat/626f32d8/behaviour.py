@@ -22,6 +22,8 @@ from grovekeeper import Acl, Permission, connect
 ENDPOINT = sys.argv[1]
 SOON = 20
 CASES = []
+# The error depends on whether the write was sent before the close.
+UNFINISHED = (grovekeeper.OutcomeUnknownError, grovekeeper.ClosedError)
 
 
 def case(function):
@@ -227,7 +229,7 @@ def an_unfinished_pipelined_write_does_not_fail_the_close(_):
     with connect(proxy.endpoint, timeout=1) as remote:
         proxy.fail()
         write = remote.pipeline.put("/unfinished", "")
-    with contextlib.suppress(grovekeeper.OutcomeUnknownError):
+    with contextlib.suppress(*UNFINISHED):
         raise AssertionError(write.result())
 
 
@@ -238,7 +240,7 @@ def a_writing_task_does_not_delay_the_close_during_an_outage(_):
             proxy.fail()
             heartbeat = asyncio.create_task(remote.put("/unfinished", ""))
             await asyncio.sleep(0)
-        with contextlib.suppress(grovekeeper.OutcomeUnknownError):
+        with contextlib.suppress(*UNFINISHED):
             raise AssertionError(await heartbeat)
 
     proxy, started = Proxy(), time.monotonic()
