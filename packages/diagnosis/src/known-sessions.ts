@@ -8,14 +8,19 @@ export interface KnownSession extends SessionDetails {
 
 /**
  * Adds one replica's report of a session to `known`. If several replicas report the same session, the report with the most recent activity
- * is kept. If that report has no client name, the name comes from another report.
+ * is kept. If that report has no client name or no identities, they come from another report.
  */
 export function addSession(known: Map<number, KnownSession>, session: SessionDetails, replica: number | null): void {
   const other = known.get(session.sessionId);
   const isNearer = (session.silentMs ?? Infinity) < (other?.silentMs ?? Infinity);
   const kept = other === undefined || isNearer ? { ...session, replica: session.silentMs === null ? null : replica } : other;
   const clientName = kept.clientName ?? session.clientName ?? other?.clientName;
-  known.set(session.sessionId, clientName === undefined ? kept : { ...kept, clientName });
+  const identities = kept.identities ?? session.identities ?? other?.identities;
+  known.set(session.sessionId, {
+    ...kept,
+    ...(clientName !== undefined && { clientName }),
+    ...(identities !== undefined && { identities }),
+  });
 }
 
 /** Returns the merged sessions, sorted by ID. */

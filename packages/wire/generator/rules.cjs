@@ -98,7 +98,7 @@ exports.omittedIfZero = [
   ...fieldsOf('ChangeMembersRequest', 'featureLevel', 'observing', 'promoting', 'replacing'),
   ...['FollowHoldersRequest.heartbeatIntervalMs', 'ListTrafficResponse.identities'],
   ...['ListChangesRequest.writer', 'GetHistoryInfoResponse.dataCopies'],
-  ...['SessionDetails.clientName', 'TrafficShare.clientName'],
+  ...['SessionDetails.clientName', 'SessionDetails.identities', 'TrafficShare.clientName'],
   ...['GetHistoryInfoRequest.path', 'ImportStateRequest.lastSourceZxid'],
   ...fieldsOf('CreateRequest', 'ttlMs', 'acl', 'parents', 'noData'),
   ...fieldsOf('DeleteRequest', 'subtree', 'expectedMzxid'),

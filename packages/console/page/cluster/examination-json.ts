@@ -28,7 +28,7 @@ export interface ExaminationJson {
   readonly inStep?: readonly number[];
   readonly featureLevelSupported?: number;
 }
-export type SessionJson = Json<SessionDetails, 'address' | 'clientName' | 'protocol' | 'paths'>;
+export type SessionJson = Json<SessionDetails, 'address' | 'clientName' | 'identities' | 'protocol' | 'paths'>;
 type ShareJson = Json<Omit<TrafficShare, 'sessionIds'>, 'name' | 'clientName'> & { readonly sessionIds?: readonly Integer[] };
 export interface TrafficJson {
   readonly periodMs?: Integer;
@@ -107,6 +107,7 @@ export function sessionOf(json: SessionJson): SessionDetails {
     timeoutMs: Number(json.timeoutMs ?? 0),
     address: json.address ?? '',
     ...clientNameOf(json.clientName),
+    ...(json.identities !== undefined && { identities: json.identities }),
     protocol: json.protocol ?? '',
     silentMs: json.silentMs === undefined ? null : Number(json.silentMs),
     outstandingRequests: Number(json.outstandingRequests ?? 0),

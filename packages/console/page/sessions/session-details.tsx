@@ -85,6 +85,8 @@ function SessionFields({ session, onTerminate }: { readonly session: KnownSessio
       <dl>
         <dt>Client name</dt>
         <dd>{clientName === undefined ? <span class="faint">unknown</span> : <UserText text={clientName} />}</dd>
+        <dt>Identities</dt>
+        <dd>{session.identities === undefined ? <span class="faint">unknown</span> : <UserText text={session.identities.join(', ')} />}</dd>
         <dt>Address</dt>
         <dd>{address || <span class="faint">unknown</span>}</dd>
         <dt>Connected to</dt>

@@ -18,8 +18,8 @@ export function selectSessions(sessions: Iterable<KnownSession>, search: string,
   return selected.sort((one, other) => sign * compare(one, other) || one.sessionId - other.sessionId);
 }
 
-function has({ address, clientName = '', sessionId, protocol, paths }: KnownSession, query: string): boolean {
-  return [address, clientName, String(sessionId), protocol, ...paths].some((text) => text.toLowerCase().includes(query));
+function has({ address, clientName = '', identities = [], sessionId, protocol, paths }: KnownSession, query: string): boolean {
+  return [address, clientName, String(sessionId), protocol, ...identities, ...paths].some((text) => text.toLowerCase().includes(query));
 }
 
 const natural = new Intl.Collator('en', { numeric: true });

@@ -1,3 +1,4 @@
+import { redactSessionNames } from '@grove/tree';
 import type { SessionView, Tree } from '@grove/tree';
 import type { SessionDetails, SessionsPage, SessionsQuery } from '@grove/wire';
 import type { Context } from '../context';
@@ -69,6 +70,7 @@ function detailsOf(
     timeoutMs: session.timeoutMs,
     address: connection?.caller?.address ?? hostOf(session),
     ...(clientName !== undefined && { clientName }),
+    identities: redactSessionNames(session.identities),
     protocol: connection === undefined ? '' : (connection.caller?.protocol ?? 'grpc'),
     silentMs: silentMs === null ? null : Math.round(silentMs),
     outstandingRequests: connection?.queue.length ?? 0,

@@ -98,7 +98,7 @@ export class Authenticator {
 
   /** Returns the reason why one of the principal's logins has expired or was revoked, or null if all are valid. */
   expiryReasonOf({ isRevoked, isOpenerRemoved, expiresAtMs }: Principal): string | null {
-    if (isRevoked || isOpenerRemoved) return 'the user was removed';
+    if (isRevoked || isOpenerRemoved) return 'the user was removed, or its sessions were closed';
     return expiresAtMs !== Infinity && expiresAtMs <= this.context.clock.wallMs() ? EXPIRED : null;
   }
 

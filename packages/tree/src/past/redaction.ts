@@ -35,6 +35,16 @@ export function redactCredentials(credentials: readonly string[]): readonly Iden
   return [...new Set(subjects.map(redactSubject))].map(identityOf);
 }
 
+/** Returns the names of a session as `scheme:id` strings. A login appears under its first identity, without its groups. */
+export function redactSessionNames(credentials: readonly string[]): readonly string[] {
+  const names = credentials.map((credential) => {
+    const opener = parseOpenerMarker(credential);
+    if (opener !== null) return `user:${opener.name}`;
+    return isLogin(credential) ? (decodeLogin(credential).identities[0] ?? '') : credential;
+  });
+  return [...new Set(names.map(redactSubject))];
+}
+
 /** Returns an access policy document without its hashes. Data that is not a policy is returned unchanged. */
 export function redactPolicy(data: Uint8Array): Uint8Array {
   const policy = decodePolicy(data);

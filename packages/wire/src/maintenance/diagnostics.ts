@@ -31,6 +31,8 @@ export interface SessionDetails {
   readonly address: string;
   /** The name that the client sent to the queried replica. Absent if it sent none. The client chooses it, so it is not an identity. */
   readonly clientName?: string;
+  /** The session's authenticated names and its address, such as `user:alice` and `ip:10.0.0.5`. Absent before version 0.5.0. */
+  readonly identities?: readonly string[];
   /** The client's protocol: `grpc` or `zookeeper`. Empty if the session has no stream to the queried replica. */
   readonly protocol: string;
   /**

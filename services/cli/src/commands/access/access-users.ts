@@ -47,8 +47,8 @@ export function addUser(context: Context, name: string, options: PasswordOptions
   );
 }
 
-export function setPassword(context: Context, name: string, options: PasswordOptions): Promise<void> {
-  return withPassword(context, name, options, (password) =>
+export async function setPassword(context: Context, name: string, options: PasswordOptions): Promise<void> {
+  await withPassword(context, name, options, (password) =>
     withPolicy(context, async (client) => {
       const hadSasl = userOf((await readPolicy(client)).policy, name).sasl !== undefined;
       const user = await newUser(name, password, { sasl: options.sasl ?? hadSasl });
@@ -58,6 +58,7 @@ export function setPassword(context: Context, name: string, options: PasswordOpt
       });
     }),
   );
+  context.terminal.note(`Sessions that used the old password stay open. If it has leaked, run \`grove session close --user ${name}\``);
 }
 
 export function removeUser(context: Context, name: string): Promise<void> {

@@ -49,6 +49,7 @@ Examples:
 const sessionsHelp = `
 Columns:
   CLIENT NAME the name that the client chose, by default HOST/PROGRAM[PID]; in a pipe, use clientName of --json
+  IDENTITY    the names under which the session has authenticated; in a pipe, use identities of --json
   ADDRESS     the client's host:port, or only its host while it is disconnected
   REPLICA     the replica that the client is or was last connected to
   CLIENT      the protocol, grpc or zookeeper; "-" if the client uses unary calls (such as RecipeService) or has
@@ -71,6 +72,9 @@ Examples:
 const sessionCloseHelp = `
 The session's ephemeral znodes are deleted, and its client gets SESSIONEXPIRED. To find session IDs, use
 \`grove sessions\` or \`grove holders\`.
+
+With --user, all sessions of that user are closed. For a user with a password, its watch streams end too.
+Clients that still have a valid credential log in again, so change a leaked password first.
 
 Warning: ${FENCING_WARNING}
 
@@ -122,13 +126,15 @@ export function addDiagnosisCommands(program: Command, toAction: ToAction): void
   program
     .command('sessions [path]')
     .description('list client sessions; if a path is given, list only the sessions that own ephemeral znodes under it')
+    .option('--user <name>', 'list only the sessions of a user, or of an identity such as oidc:alice')
     .addHelpText('after', sessionsHelp)
     .action(toAction(sessions));
   program
     .command('session')
     .description("manage other clients' sessions")
     .command('close')
-    .argument('<id>', 'session ID', parseSessionId)
+    .argument('[id]', 'session ID', parseSessionId)
+    .option('--user <name>', 'close all sessions of a user, or of an identity such as oidc:alice')
     .description('close a session, which releases its locks and deletes its ephemeral znodes')
     .addHelpText('after', sessionCloseHelp)
     .action(toAction(closeSession));

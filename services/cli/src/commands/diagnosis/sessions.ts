@@ -9,16 +9,18 @@ import { CliError } from '../../errors/cli-error';
 import { json, table } from '../../output/format';
 import { knownSessions } from '../../diagnostics/list-sessions';
 import type { KnownSessions } from '../../diagnostics/list-sessions';
+import { sessionsOfUser } from '../../diagnostics/sessions-of-user';
 import { requireSuperuser } from './check';
 
 /** Number of ephemeral znode paths shown for each session in table output. JSON output has up to 100 paths per session. */
 const PATHS_SHOWN = 3;
 
 /** Prints the sessions and their ephemeral znodes. With a path, prints only sessions that own an ephemeral znode at or below it. */
-export async function sessions(context: Context, path: string | undefined): Promise<void> {
+export async function sessions(context: Context, path: string | undefined, { user }: { readonly user?: string } = {}): Promise<void> {
   const { terminal } = context;
   if (path !== undefined) checkPath(path);
-  const { sessions: found, missing } = await unlessInterrupted(terminal, everySession(context, path));
+  const { sessions: all, missing } = await unlessInterrupted(terminal, everySession(context, path));
+  const found = user === undefined ? all : sessionsOfUser(all, user);
   if (context.output === 'json') terminal.out(json(found.map(asJson)));
   else terminal.out(found.length === 0 ? 'no sessions\n' : table([headings(context), ...found.map((each) => row(context, each))]));
   for (const each of missing) {
@@ -28,7 +30,7 @@ export async function sessions(context: Context, path: string | undefined): Prom
   }
 }
 
-async function everySession(context: Context, path: string | undefined): ReturnType<typeof knownSessions> {
+export async function everySession(context: Context, path: string | undefined): ReturnType<typeof knownSessions> {
   const probed = await probeAllReplicas(context);
   requireSuperuser(context, probed);
   const known = await sessionsInChroot(context, probed, path);
@@ -59,17 +61,31 @@ async function sessionsInChroot(context: Context, probed: readonly ProbedReplica
 
 function headings(context: Context): string[] {
   const name = clientNameCell(context, CLIENT_NAME_HEADING);
-  return ['SESSION', ...name, 'ADDRESS', 'REPLICA', 'CLIENT', 'TIMEOUT', 'IDLE', 'PENDING', 'WATCHES', 'EPHEMERALS'];
+  return [
+    'SESSION',
+    ...name,
+    ...(context.terminal.isInteractive ? ['IDENTITY'] : []),
+    'ADDRESS',
+    'REPLICA',
+    'CLIENT',
+    'TIMEOUT',
+    'IDLE',
+    'PENDING',
+    'WATCHES',
+    'EPHEMERALS',
+  ];
 }
 
 function row(context: Context, session: KnownSession): string[] {
   const { sessionId, clientName, address, replica, protocol, timeoutMs, silentMs, outstandingRequests, watches, ephemerals, paths } =
     session;
+  const names = session.identities?.filter((identity) => !/^(ip|super):/.test(identity)) ?? [];
   const shown = paths.slice(0, PATHS_SHOWN).join(' ');
   const more = ephemerals > PATHS_SHOWN ? ` and ${ephemerals - PATHS_SHOWN} more` : '';
   return [
     String(sessionId),
     ...clientNameCell(context, clientName),
+    ...(context.terminal.isInteractive ? [names.join(', ') || '-'] : []),
     address || '-',
     String(replica ?? '-'),
     protocol || '-',
@@ -85,7 +101,7 @@ function secondsText(ms: number): string {
   return `${Number((ms / 1_000).toFixed(1))} s`;
 }
 
-function asJson({ sessionId, address, replica, protocol, clientName, ...otherFields }: KnownSession): unknown {
+function asJson({ sessionId, address, replica, protocol, clientName, identities, ...otherFields }: KnownSession): unknown {
   return {
     session: sessionId,
     address: address || null,
@@ -93,5 +109,6 @@ function asJson({ sessionId, address, replica, protocol, clientName, ...otherFie
     protocol: protocol || null,
     ...otherFields,
     clientName: clientName ?? null,
+    identities: identities ?? [],
   };
 }
