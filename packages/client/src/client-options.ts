@@ -44,25 +44,37 @@ export interface AuthOptions {
 
 /** A source of bearer tokens that the client renews automatically. */
 export interface TokenSource {
-  /** The authentication scheme. It is always `bearer`, because only bearer tokens can be renewed. */
+  /** The authentication scheme. It is always `bearer`. */
   readonly scheme: 'bearer';
   /** Returns the current token. Called once initially, and again before each token expires. */
   readonly credential: () => string | Promise<string>;
 }
 
-/** A fixed credential or a source of bearer tokens. */
-export type Auth = AuthOptions | TokenSource;
+/** A source of passwords, so that a running program picks up a new one. */
+export interface PasswordSource {
+  /** The authentication scheme. */
+  readonly scheme: 'password' | 'digest';
+  /** Returns the current `user:password`. Called for each new session, and for each connection of a watch stream. */
+  readonly credential: () => string | Promise<string>;
+}
 
-export function isTokenSource(auth: Auth): auth is TokenSource {
+/** A fixed credential, or a source of bearer tokens or passwords. */
+export type Auth = AuthOptions | TokenSource | PasswordSource;
+
+/**
+ * Returns true if the credential comes from a function, so that a later login can succeed after an earlier one was rejected.
+ * @internal
+ */
+export function isRenewable(auth: Auth): auth is TokenSource | PasswordSource {
   return typeof auth.credential === 'function';
 }
 
-/** Resolves token sources and returns the credentials in wire format. */
+/** Calls the sources, and returns the credentials in wire format. */
 export function credentialsOf(auth: readonly Auth[] = []): Promise<Credential[]> {
   return Promise.all(
     auth.map(async (each) => ({
       scheme: each.scheme,
-      credential: credentialBytes(isTokenSource(each) ? await each.credential() : each.credential),
+      credential: credentialBytes(isRenewable(each) ? await each.credential() : each.credential),
     })),
   );
 }

@@ -1,7 +1,7 @@
 import { ErrorCode } from '@grove/wire';
 import { unlessAborted } from './abort-listeners';
 import { credentialBytes } from './client-options';
-import type { AbortOptions, Auth, AuthOptions, TokenSource } from './client-options';
+import type { AbortOptions, Auth, AuthOptions, PasswordSource, TokenSource } from './client-options';
 import type { GrpcTransport } from './grpc-transport';
 import { noOptions, signalOf } from './request-sender';
 import type { RequestSender } from './request-sender';
@@ -27,7 +27,14 @@ export class SessionAuth {
     if (typeof credential !== 'function')
       return this.send({ scheme, credential }, signalOf(options), () => this.remember({ scheme, credential }));
     if (scheme === 'bearer') return this.startTokenRenewal({ scheme, credential }, signalOf(options));
-    return Promise.reject(new GroveError(ErrorCode.BADARGUMENTS, '', 'a credential function is supported only for the bearer scheme'));
+    if (scheme === 'password' || scheme === 'digest') return this.sendPassword({ scheme, credential }, signalOf(options));
+    const message = 'a credential function is supported only for the schemes bearer, password and digest';
+    return Promise.reject(new GroveError(ErrorCode.BADARGUMENTS, '', message));
+  }
+
+  private async sendPassword(source: PasswordSource, options: AbortOptions): Promise<void> {
+    const credential = await unlessAborted(options.signal, () => this.sender.whileOpen(source.credential()));
+    await this.send({ scheme: source.scheme, credential }, options, () => this.remember(source));
   }
 
   private send({ scheme, credential }: AuthOptions, options = noOptions, onAuthenticated: () => void = () => undefined): Promise<void> {

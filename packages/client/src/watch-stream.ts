@@ -3,7 +3,7 @@ import { ErrorCode, clusterIdOf, decodeWatchResponse, encodeWatchRequest } from 
 import type { Credential, WatchEvent, WatchEventType } from '@grove/wire';
 import { onAbort } from './abort-listeners';
 import { checkOptions } from './argument-checks';
-import { isTokenSource } from './client-options';
+import { isRenewable } from './client-options';
 import type { Auth } from './client-options';
 import { checkEndpoints } from './cluster-check';
 import { credentialsWithin } from './credential-deadline';
@@ -31,6 +31,8 @@ import { serverInfo } from './unary';
 
 /** Half of the 3 s of P13, because a replica can be behind for 1.45 s before it freezes. Replicas send at most two heartbeats per second. */
 const SILENCE_MS_MAX = 1_500;
+/** The delay before a refused stream is tried again. */
+const REFUSED_RETRY_MS = 1_000;
 const HEARTBEATS_PER_SILENCE = 3;
 /** After a stream is lost, the next replica gets this share of the limit for its first byte. It may be the leader that caused the loss. */
 const FIRST_BYTE_SHARE = 2 / 3;
@@ -113,6 +115,7 @@ export class WatchStream implements AsyncIterableIterator<StreamEvent>, AsyncDis
   /** True once the server has accepted the current call's credentials. */
   private wasAdmitted = false;
   private failure: Error | null = null;
+  private isFailureReported = false;
   private isDone = false;
   private readonly closing = new AbortController();
   private waiting: { resolve: (result: IteratorResult<StreamEvent, undefined>) => void; reject: (error: Error) => void } | null = null;
@@ -192,12 +195,17 @@ export class WatchStream implements AsyncIterableIterator<StreamEvent>, AsyncDis
 
   /**
    * Returns the next event. Only one call may be pending at a time.
-   * @throws {@link GroveError} COMPACTED, NOAUTH, AUTHFAILED, WRONGCLUSTER, or the last connection error after `giveUpAfterMs`.
+   * @throws {@link GroveError} COMPACTED, NOAUTH, AUTHFAILED, WRONGCLUSTER, or the last connection error after `giveUpAfterMs`. After
+   * NOAUTH or AUTHFAILED, a further call tries to resume the stream where it stopped.
    */
   next(): Promise<IteratorResult<StreamEvent, undefined>> {
     const event = this.take();
     if (event !== null) return Promise.resolve({ value: event, done: false });
-    if (this.failure !== null) return Promise.reject(this.failure);
+    if (this.isFailureReported) this.resumeIfRefused();
+    if (this.failure !== null) {
+      this.isFailureReported = true;
+      return Promise.reject(this.failure);
+    }
     if (this.isDone) return Promise.resolve({ value: undefined, done: true });
     if (this.waiting !== null) return Promise.reject(new Error('next() was called while a previous call was still pending'));
     return new Promise((resolve, reject) => (this.waiting = { resolve, reject }));
@@ -221,6 +229,24 @@ export class WatchStream implements AsyncIterableIterator<StreamEvent>, AsyncDis
   /** Closes the stream, for `await using`. */
   async [Symbol.asyncDispose](): Promise<void> {
     await this.return();
+  }
+
+  private resumeIfRefused(): void {
+    const {
+      failure,
+      options: { signal },
+    } = this;
+    const isRefused = failure instanceof GroveError && (failure.code === ErrorCode.NOAUTH || failure.code === ErrorCode.AUTHFAILED);
+    if (!isRefused || this.isDone || !this.isLive || this.currentCursor.length === 0) return;
+    if (signal?.aborted === true) {
+      this.abort(signal);
+      return;
+    }
+    if (signal) this.stopListening = onAbort(signal, () => this.abort(signal));
+    this.failure = null;
+    this.isFailureReported = false;
+    this.unusableSinceMs = performance.now();
+    this.timer = setTimeout(() => this.dial(), REFUSED_RETRY_MS);
   }
 
   private abort(signal: AbortSignal): void {
@@ -397,13 +423,15 @@ export class WatchStream implements AsyncIterableIterator<StreamEvent>, AsyncDis
   private onLost(error: GroveError): void {
     this.disconnect();
     if (this.isDone || this.failure !== null) return;
-    const hasExpired = error.code === ErrorCode.AUTHFAILED && this.wasAdmitted && this.options.auth?.some(isTokenSource) === true;
+    // A login that has ended is repeated once. A rejected login is repeated only if the credentials can change.
+    const mayLogIn =
+      error.code === ErrorCode.AUTHFAILED && this.isLive && (this.wasAdmitted || this.options.auth?.some(isRenewable) === true);
     const isForeign = error.code === ErrorCode.WRONGCLUSTER;
     if (!isForeign) this.foreignStreak.reset();
     this.lastError = error;
     const mayRetry = isForeign
       ? !this.foreignStreak.record(performance.now(), this.silenceMsMax)
-      : isTransient(error) || hasExpired || (isPeerPort(error) && this.rotation.size > 1);
+      : isTransient(error) || mayLogIn || (isPeerPort(error) && this.rotation.size > 1);
     if (!mayRetry || performance.now() - this.unusableSinceMs >= (this.options.giveUpAfterMs ?? Infinity)) {
       this.fail(error);
       return;
@@ -432,6 +460,7 @@ export class WatchStream implements AsyncIterableIterator<StreamEvent>, AsyncDis
     this.stopListening();
     this.stopWatchingForMistakes();
     this.failure = error;
+    this.isFailureReported = this.waiting !== null;
     for (const waiter of this.liveWaiters.splice(0)) waiter.reject(error);
     this.waiting?.reject(error);
     this.waiting = null;

@@ -11,11 +11,12 @@ import {
 } from '@grove/lock-rules';
 import { afterAccessChange } from './access-changes';
 import type { LockType } from './lock-types';
-import { endsSession, hasCode } from './errors';
+import { hasCode } from './errors';
 import { Hold } from './hold';
+import { keepWaiting } from './keep-waiting';
 import type { Sessions } from './sessions';
-import { Deadline, nextChange, untilConfirmed, abortable, whileAlive } from './waiting';
-import type { WaitOptions } from './waiting';
+import { Deadline, nextChange, untilConfirmed, whileAlive } from './waiting';
+import type { WaitOptions, WaitProgress } from './waiting';
 import { afterThrottling, checkedPath, createWithParents, nameOf, remove } from './znodes';
 
 /** Options for acquiring a lock, permit or leadership. */
@@ -34,9 +35,15 @@ export interface HoldOptions extends WaitOptions {
  * ephemeral sequential lock node and watches the preceding node, so that a release wakes only one waiter. If the session ends, the caller
  * rejoins at the end of the queue.
  */
-export async function acquire(sessions: Sessions, path: string, rule: LockType, options: HoldOptions = {}): Promise<Hold> {
+export async function acquire(
+  sessions: Sessions,
+  path: string,
+  rule: LockType,
+  options: HoldOptions = {},
+  progress?: WaitProgress,
+): Promise<Hold> {
   checkedPath(path);
-  const deadline = new Deadline(path, options, sessions.draining);
+  const deadline = new Deadline(path, options, sessions.draining, progress);
   try {
     // If a misspelling of `naming` were ignored, kazoo would not wait for the lock.
     checkOptions(options, { naming: optionTypes.unchecked });
@@ -44,15 +51,9 @@ export async function acquire(sessions: Sessions, path: string, rule: LockType, 
     const data = options.data ?? null;
     if (!['curator', 'kazoo'].includes(naming)) throw new TypeError(`naming must be 'curator' or 'kazoo', not ${JSON.stringify(naming)}`);
     const tag = rule.tag(naming);
-    for (;;) {
-      const client = await abortable(deadline.signal, sessions.client());
-      try {
-        const hold = await new AcquireAttempt(sessions, client, path, deadline).run(tag, data, naming === 'kazoo');
-        if (hold !== null) return hold;
-      } catch (error) {
-        if (!endsSession(error) || deadline.signal.aborted) throw error;
-      }
-    }
+    return await keepWaiting(sessions, deadline, (client) =>
+      new AcquireAttempt(sessions, client, path, deadline).run(tag, data, naming === 'kazoo'),
+    );
   } finally {
     deadline.end();
   }
@@ -115,7 +116,7 @@ class AcquireAttempt {
       const refusal = position.queue.refusalAt(position.index) ?? (await this.guarded(this.foreignSemaphoreRefusal(position.names)));
       if (refusal !== null) throw new GroveError(ErrorCode.BADARGUMENTS, path, refusal);
       if (position.queue.ahead(position.index) > 0) {
-        if (this.deadline.isImmediate) throw this.deadline.timeoutError();
+        this.deadline.beginWaiting();
         await this.waitFor(position, znode);
       } else if (client.state === 'CONNECTED' || client.state === 'CONNECTING') {
         return new Hold(sessions, client, path, znode, czxid);

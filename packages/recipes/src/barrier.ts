@@ -1,7 +1,8 @@
 import { ErrorCode } from '@grove/client';
 import type { GroveClient } from '@grove/client';
 import { boundedCall } from './bounded-call';
-import { endsSession, hasCode } from './errors';
+import { hasCode } from './errors';
+import { keepWaiting } from './keep-waiting';
 import type { Sessions } from './sessions';
 import { Deadline, nextChange, abortable, whileAlive } from './waiting';
 import type { WaitOptions } from './waiting';
@@ -46,19 +47,14 @@ export class Barrier {
   async wait(options: WaitOptions = {}): Promise<void> {
     const deadline = new Deadline(this.path, options);
     try {
-      for (;;) {
-        const client = await abortable(deadline.signal, this.sessions.client());
-        try {
-          // Use a linearizable read, because the barrier may just have been created through another replica.
-          const stat = await whileAlive(client, deadline.signal, client.exists(this.path, { consistency: 'linearizable' }));
-          if (stat === null) return;
-          if (deadline.isImmediate) throw deadline.timeoutError();
-          while ((await whileAlive(client, deadline.signal, nextChange(client, this.path, deadline.signal))) !== 'deleted');
-          return;
-        } catch (error) {
-          if (!endsSession(error) || deadline.signal.aborted) throw error;
-        }
-      }
+      await keepWaiting(this.sessions, deadline, async (client) => {
+        // Use a linearizable read, because the barrier may just have been created through another replica.
+        const stat = await whileAlive(client, deadline.signal, client.exists(this.path, { consistency: 'linearizable' }));
+        if (stat === null) return true;
+        deadline.beginWaiting();
+        while ((await whileAlive(client, deadline.signal, nextChange(client, this.path, deadline.signal))) !== 'deleted');
+        return true;
+      });
     } finally {
       deadline.end();
     }

@@ -1,4 +1,4 @@
-import { connect, pause } from '@grove/client';
+import { connect, isRenewable, pause } from '@grove/client';
 import type { Acl, ConnectOptions } from '@grove/client';
 import { Recipes } from './recipes';
 import { Sessions } from './sessions';
@@ -17,7 +17,9 @@ export interface RecipesOptions extends ConnectOptions {
 export async function connectRecipes(options: RecipesOptions): Promise<Recipes> {
   if ('naming' in options) throw new TypeError('naming is an option of each lock and election, not of connectRecipes');
   const { acl, ...clientOptions } = options;
+  const first = await connect(clientOptions);
   const ports: SessionsPorts = {
+    hasRenewableCredentials: options.auth?.some(isRenewable) === true,
     open: (signal) => {
       const { clusterId } = sessions.latest;
       return connect({
@@ -28,6 +30,6 @@ export async function connectRecipes(options: RecipesOptions): Promise<Recipes> 
     },
     sleep: (ms, signal) => pause(ms, signal).catch(() => undefined),
   };
-  const sessions: Sessions = new Sessions(await connect(clientOptions), ports, acl);
+  const sessions: Sessions = new Sessions(first, ports, acl);
   return new Recipes(sessions);
 }

@@ -2,10 +2,11 @@ import { randomUUID } from 'node:crypto';
 import { ErrorCode, checkFunction } from '@grove/client';
 import type { GroveClient } from '@grove/client';
 import { textOf } from './cached-znodes';
-import { endsSession, hasCode } from './errors';
+import { hasCode } from './errors';
 import { Hold } from './hold';
+import { keepWaiting } from './keep-waiting';
 import type { Sessions } from './sessions';
-import { Deadline, nextChange, readAndWatch, abortable, whileAlive } from './waiting';
+import { Deadline, nextChange, readAndWatch, whileAlive } from './waiting';
 import type { WaitOptions } from './waiting';
 import { checkedPath, createWithParents, nameOf, remove } from './znodes';
 
@@ -28,20 +29,9 @@ export async function doubleBarrier<T>(
   checkedPath(path);
   if (!Number.isInteger(members) || members < 1) throw new RangeError(`members must be a positive integer, not ${members}`);
   const deadline = new Deadline(path, options, sessions.draining);
-  let group: Group | null = null;
-  try {
-    while (group === null) {
-      const client = await abortable(deadline.signal, sessions.client());
-      try {
-        group = await joinGroup(sessions, client, path, members, deadline);
-      } catch (error) {
-        if (!endsSession(error) || deadline.signal.aborted) throw error;
-      }
-    }
-  } finally {
-    deadline.end();
-  }
-  const { client, membership, others } = group;
+  const { membership, others } = await keepWaiting(sessions, deadline, (client) =>
+    joinGroup(sessions, client, path, members, deadline),
+  ).finally(() => deadline.end());
   let result: T;
   try {
     result = await work(membership);
@@ -50,18 +40,16 @@ export async function doubleBarrier<T>(
     await membership.release();
   }
   // Restart the timeout, so that the time spent in `work` does not count against it.
-  const leaving = new Deadline(path, options);
-  try {
-    const { signal } = leaving;
+  const leaving = new Deadline(path, options, undefined, { isEstablished: true });
+  const { signal } = leaving;
+  await keepWaiting(sessions, leaving, async (client) => {
     for (const other of others) while ((await whileAlive(client, signal, nextChange(client, `${path}/${other}`, signal))) !== 'deleted');
-  } finally {
-    leaving.end();
-  }
+    return true;
+  }).finally(() => leaving.end());
   return result;
 }
 
 interface Group {
-  readonly client: GroveClient;
   readonly membership: Hold;
   readonly others: readonly string[];
 }
@@ -84,11 +72,11 @@ async function joinGroup(
       if (node.data.length > 0) {
         const names = JSON.parse(textOf(node.data)) as readonly string[];
         const others = names.filter((name) => name !== nameOf(znode));
-        return { client, others, membership: new Hold(sessions, client, path, znode, stat.czxid) };
+        return { others, membership: new Hold(sessions, client, path, znode, stat.czxid) };
       }
       const waiting = await until(waitingMembers(client, path));
       if (waiting.length < members) {
-        if (deadline.isImmediate) throw deadline.timeoutError();
+        deadline.beginWaiting();
         await until(changed);
       } else await until(formGroup(client, path, waiting.slice(0, members)));
     }

@@ -26,8 +26,8 @@ export async function elect<T>(
   options: HoldOptions = {},
 ): Promise<T> {
   checkFunction(lead, 'the work argument');
-  for (;;) {
-    const leadership = await acquire(sessions, path, electionLock, options);
+  for (let isEstablished = false; ; isEstablished = true) {
+    const leadership = await acquire(sessions, path, electionLock, options, { isEstablished });
     const recall = (): void => leadership.recall();
     options.signal?.addEventListener('abort', recall, { once: true });
     try {
@@ -39,7 +39,11 @@ export async function elect<T>(
       if (leadership.isHeld) throw error;
     } finally {
       options.signal?.removeEventListener('abort', recall);
-      await leadership.release();
+      // A refused deletion is retried in the background, so it need not end an election that continues.
+      const isLost = !leadership.isHeld;
+      await leadership.release().catch((error: unknown) => {
+        if (!isLost) throw error;
+      });
     }
     options.signal?.throwIfAborted();
   }

@@ -10,9 +10,6 @@ export class QueueCall {
   /** A signal that is aborted when the call is cancelled. Its reason is the error with which the call rejects. */
   readonly signal: AbortSignal;
   readonly deadline: Deadline;
-  private readonly controller = new AbortController();
-  private readonly sources: readonly AbortSignal[];
-  private readonly abort = (): void => this.controller.abort(this.sources.find(({ aborted }) => aborted)?.reason);
 
   constructor(
     private readonly sessions: Sessions,
@@ -20,13 +17,8 @@ export class QueueCall {
     options: WaitOptions,
     closing: AbortSignal,
   ) {
-    this.signal = this.controller.signal;
-    this.deadline = new Deadline(path, options);
-    this.sources = [this.deadline.signal, closing];
-    for (const source of this.sources) {
-      if (source.aborted) this.abort();
-      else source.addEventListener('abort', this.abort);
-    }
+    this.deadline = new Deadline(path, options, closing);
+    this.signal = this.deadline.signal;
   }
 
   client(): Promise<GroveClient> {
@@ -60,7 +52,6 @@ export class QueueCall {
   }
 
   end(): void {
-    for (const source of this.sources) source.removeEventListener('abort', this.abort);
     this.deadline.end();
   }
 }

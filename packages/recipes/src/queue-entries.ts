@@ -17,8 +17,13 @@ export function entryOf(name: string): Entry | null {
   return found === undefined ? null : { name, priority: Number(priority), delayMs: Number(delayMs), sequence: Number(sequence) };
 }
 
+/** Orders entries by priority, and then by age. */
+export function byPriority(one: Entry, other: Entry): number {
+  return one.priority - other.priority || (one.sequence - other.sequence) | 0;
+}
+
 /** Returns the names that are valid queue entry names, ordered by priority and then by age. */
 export function inOrder(names: readonly string[]): readonly string[] {
   const entries = names.map(entryOf).filter((entry) => entry !== null);
-  return entries.sort((one, other) => one.priority - other.priority || (one.sequence - other.sequence) | 0).map(({ name }) => name);
+  return entries.sort(byPriority).map(({ name }) => name);
 }

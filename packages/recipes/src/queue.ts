@@ -4,14 +4,16 @@ import { afterAccessChange } from './access-changes';
 import { acquire, listChildNames } from './acquire';
 import { textOf } from './cached-znodes';
 import { exclusiveLock } from './lock-types';
-import { endsSession, hasCode } from './errors';
+import { hasCode } from './errors';
 import type { Hold } from './hold';
+import { keepWaiting } from './keep-waiting';
 import { QueueCall } from './queue-call';
 import { Claim, readRecords } from './queue-claim';
 import type { ClaimRequest } from './queue-claim';
 import { ensureDirectories } from './queue-directories';
-import { entryOf, entryPrefix, inOrder } from './queue-entries';
+import { entryPrefix, inOrder } from './queue-entries';
 import type { Entry } from './queue-entries';
+import { memoryOf } from './queue-memory';
 import { checkPutOptions, checkTakeArguments } from './queue-options';
 import type { PutOptions, TakeOptions } from './queue-options';
 import { backoffMs, claimOrder, remainingBackoffMs } from './queue-retries';
@@ -69,6 +71,10 @@ interface ClaimedItem {
 
 /** How long a sample of the leader's clock stays valid. The sample must be refreshed because clocks drift and the leader may change. */
 const CLOCK_VALID_MS = 60_000;
+/** The number of untried entries that one search considers. It needs two: one to claim, and one that goes before a retry. */
+const CANDIDATES_MAX = 4;
+/** The number of due items that are read at once. */
+const MOVES_MAX = 16;
 
 /**
  * A priority queue with at-least-once delivery. Items are taken by priority, then oldest first, and are removed after their handler
@@ -81,7 +87,6 @@ export class Queue {
   private readonly entries: string;
   private readonly taken: string;
   private readonly delayed: string;
-  private clock: { readonly leaderMs: number; readonly atMs: number } | null = null;
 
   /**
    * Use {@link Recipes.queue} instead.
@@ -163,23 +168,21 @@ export class Queue {
     }
   }
 
-  private async next(call: QueueCall): Promise<ClaimedItem> {
+  private next(call: QueueCall): Promise<ClaimedItem> {
+    const { sessions, path } = this;
     const { signal, deadline } = call;
-    for (;;) {
-      const client = await call.client();
+    return keepWaiting(sessions, deadline, async (client) => {
+      await call.wait(ensureDirectories(sessions, client, path));
+      // Only the first waiting worker searches for items, so that a new item does not wake all workers.
+      const searchLock = deadline.isImmediate
+        ? null
+        : await acquire(sessions, `${path}/line`, exclusiveLock, { signal }, deadline.progress);
       try {
-        await call.wait(ensureDirectories(this.sessions, client, this.path));
-        // Only the first waiting worker searches for items, so that a new item does not wake all workers.
-        const searchLock = deadline.isImmediate ? null : await acquire(this.sessions, `${this.path}/line`, exclusiveLock, { signal });
-        try {
-          return await this.search(client, call);
-        } finally {
-          searchLock?.release().catch(() => undefined);
-        }
-      } catch (error) {
-        if (!endsSession(error) || signal.aborted) throw error;
+        return await this.search(client, call);
+      } finally {
+        searchLock?.release().catch(() => undefined);
       }
-    }
+    });
   }
 
   private async search(client: GroveClient, { signal, deadline }: QueueCall): Promise<ClaimedItem> {
@@ -197,7 +200,7 @@ export class Queue {
           throw error;
         });
         if ('claim' in found) return found;
-        if (deadline.isImmediate) throw deadline.timeoutError();
+        deadline.beginWaiting();
         if (watch === null) {
           const options = { recursive: true, types: ['created', 'deleted'] as const, onLost: () => wake() };
           watch = client.addWatch(this.path, ({ path }) => path.startsWith(`${this.path}/line/`) || wake(), options);
@@ -225,14 +228,17 @@ export class Queue {
    * backoff.
    */
   private async claimNext(client: GroveClient, signal: AbortSignal): Promise<ClaimedItem | { readonly retryInMs: number }> {
-    const [readable, names, takenNames] = await Promise.all([
+    const { ready } = memoryOf(client, this.path);
+    const [readable, , takenNames] = await Promise.all([
       readRecords(client, this.path),
-      listChildNames(client, this.entries),
+      ready.refresh(client),
       listChildNames(client, this.taken),
     ]);
     const records = readable ?? new Map<string, AttemptRecord>();
     const taken = new Set(takenNames);
-    this.removeOrphans(client, records, new Set([...names, ...takenNames]));
+    this.removeOrphans(client, records, (name) => taken.has(name) || ready.has(name));
+    const first = await ready.firstExisting(client, CANDIDATES_MAX, ({ name }) => !taken.has(name) && !records.has(name));
+    const names = [...first.map(({ name }) => name), ...[...records.keys()].filter((name) => ready.has(name))];
     const available: string[] = [];
     let retryInMs = Infinity;
     for (const name of inOrder(names)) {
@@ -251,7 +257,8 @@ export class Queue {
       const found = await this.claim(client, request);
       if (found !== null) return found;
     }
-    return { retryInMs };
+    // Other workers have claimed all candidates first, but there may be more entries.
+    return first.length === CANDIDATES_MAX ? this.claimNext(client, signal) : { retryInMs };
   }
 
   /** Claims an entry. Returns null if another worker has already claimed or completed it. */
@@ -274,9 +281,9 @@ export class Queue {
   }
 
   /** Deletes the attempt records of entries that were consumed by a client that does not maintain such records, such as kazoo. */
-  private removeOrphans(client: GroveClient, records: ReadonlyMap<string, AttemptRecord>, inUse: ReadonlySet<string>): void {
+  private removeOrphans(client: GroveClient, records: ReadonlyMap<string, AttemptRecord>, isInUse: (name: string) => boolean): void {
     for (const name of records.keys()) {
-      if (inUse.has(name)) continue;
+      if (isInUse(name)) continue;
       const entryIsGone = { type: 'checkNotExists', path: `${this.entries}/${name}` } as const;
       client.multi([entryIsGone, { type: 'delete', path: `${this.path}/attempts/${name}`, version: null }]).catch(() => undefined);
     }
@@ -286,19 +293,32 @@ export class Queue {
    * Moves delayed items that are due into `entries/`. Returns the time until the next delayed item is due, or Infinity if there is none.
    */
   private async moveDue(client: GroveClient): Promise<number> {
-    let nextMs = Infinity;
-    if (((await client.exists(this.delayed))?.numChildren ?? 0) === 0) return nextMs;
+    const { delayed } = memoryOf(client, this.path);
+    await delayed.refresh(client);
+    if (delayed.items.length === 0) return Infinity;
     const nowMs = await this.leaderMs(client);
-    const due: { entry: Entry; data: Uint8Array }[] = [];
-    for await (const { name, stat, data } of client.children(this.delayed, { withData: true })) {
-      const entry = entryOf(name);
-      if (entry === null || stat === null) continue;
-      const leftMs = stat.ctimeMs + entry.delayMs - nowMs;
-      if (leftMs <= 0) due.push({ entry, data });
-      else nextMs = Math.min(nextMs, leftMs);
+    for (;;) {
+      const due = delayed.items.slice(0, MOVES_MAX).filter(({ dueMs }) => dueMs <= nowMs);
+      if (due.length === 0) return (delayed.items[0]?.dueMs ?? Infinity) - nowMs;
+      const reads = await Promise.all(due.map((item) => this.readDelayed(client, item, nowMs)));
+      for (const [at, item] of due.entries()) {
+        const data = reads[at] ?? null;
+        if (data !== null) await this.move(client, item, data);
+        delayed.forget(item);
+      }
     }
-    for (const { entry, data } of due) await this.move(client, entry, data);
-    return nextMs;
+  }
+
+  /** Returns null if the item is unreadable, was moved by another worker, or was replaced by one that is not due. */
+  private async readDelayed(client: GroveClient, { name, delayMs }: Entry, nowMs: number): Promise<Uint8Array | null> {
+    try {
+      const { data, stat } = await client.getData(`${this.delayed}/${name}`);
+      return stat.ctimeMs + delayMs <= nowMs ? data : null;
+    } catch (error) {
+      if (hasCode(error, ErrorCode.NOAUTH)) memoryOf(client, this.path).delayed.invalidate();
+      else if (!hasCode(error, ErrorCode.NONODE)) throw error;
+      return null;
+    }
   }
 
   private async move(client: GroveClient, { name, priority }: Entry, data: Uint8Array): Promise<void> {
@@ -317,14 +337,15 @@ export class Queue {
 
   /** Returns a lower bound on the leader's clock, extrapolated from the creation time of a temporary znode. */
   private async leaderMs(client: GroveClient): Promise<number> {
-    if (this.clock === null || performance.now() - this.clock.atMs > CLOCK_VALID_MS) {
+    const memory = memoryOf(client, this.path);
+    if (memory.clock === null || performance.now() - memory.clock.atMs > CLOCK_VALID_MS) {
       const { path, stat } = await createWithParents(this.sessions, client, `${this.path}/line/clock-`, null, {
         ephemeral: true,
         sequential: true,
       });
-      this.clock = { leaderMs: stat.ctimeMs, atMs: performance.now() };
+      memory.clock = { leaderMs: stat.ctimeMs, atMs: performance.now() };
       remove(this.sessions, client, path).catch(() => undefined);
     }
-    return this.clock.leaderMs + performance.now() - this.clock.atMs;
+    return memory.clock.leaderMs + performance.now() - memory.clock.atMs;
   }
 }

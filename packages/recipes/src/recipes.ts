@@ -1,4 +1,4 @@
-import type { DataInput, GroveClient } from '@grove/client';
+import type { DataInput, GroveClient, SessionState, StateListener } from '@grove/client';
 import { acquire } from './acquire';
 import type { HoldOptions } from './acquire';
 import { Barrier } from './barrier';
@@ -43,9 +43,25 @@ export class Recipes implements AsyncDisposable {
     this.closing = sessions.draining;
   }
 
-  /** The client of the current session, for direct operations. Do not store it: it changes when the session is replaced. */
+  /**
+   * The client of the current session, for direct operations. Do not store it: it changes when the session is replaced. Its listeners and
+   * `addWatch` watches end with its session; `onState` and `cache` outlast it.
+   */
   get client(): GroveClient {
     return this.sessions.latest;
+  }
+
+  /** The state of the current session. */
+  get state(): SessionState {
+    return this.sessions.state;
+  }
+
+  /**
+   * Calls `listener` on every state change, across all sessions: for example, EXPIRED is followed by CONNECTED once the session has been
+   * replaced. Returns a function that removes the listener.
+   */
+  onState(listener: StateListener): () => void {
+    return this.sessions.onState(listener);
   }
 
   /** Calls `listener` when the session is replaced or a recipe cannot be restored. Returns a function that removes the listener. */
@@ -120,11 +136,11 @@ export class Recipes implements AsyncDisposable {
   }
 
   /**
-   * Waits until this process is the leader, once. The caller must release the result.
+   * Waits until this process is the leader, once. The caller must release the result. `isRejoining` is true after an earlier term.
    * @internal
    */
-  campaign(path: string, options?: HoldOptions): Promise<Hold> {
-    return acquire(this.sessions, path, electionLock, options);
+  campaign(path: string, options?: HoldOptions, isRejoining = false): Promise<Hold> {
+    return acquire(this.sessions, path, electionLock, options, { isEstablished: isRejoining });
   }
 
   /** Returns the current leader of an election, or null if there is none. */

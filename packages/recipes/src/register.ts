@@ -3,6 +3,7 @@ import { ErrorCode, bytesOf } from '@grove/client';
 import type { DataInput, GroveClient } from '@grove/client';
 import { boundedWait } from './bounded-call';
 import { endsSession, hasCode } from './errors';
+import { REFUSED_RETRY_MS, isSessionEnded } from './sessions';
 import type { Sessions } from './sessions';
 import { SetupLoop } from './setup-loop';
 import { readAndWatch } from './waiting';
@@ -92,12 +93,19 @@ export class Registration implements AsyncDisposable {
   }
 
   private async watchDeletion(client: GroveClient, znode: string): Promise<void> {
-    try {
-      while ((await (await readAndWatch(client, znode)).changed) !== 'deleted');
-      if (!this.isRemoved) this.setupLoop.rerun();
-    } catch {
-      // Stop watching the znode. Either the session lacks READ permission, so a deletion cannot be detected, or the session has ended, in
-      // which case `SetupLoop` registers the instance again.
+    let wasReadable = false;
+    while (!this.isRemoved && !this.sessions.isClosed) {
+      try {
+        const { changed } = await readAndWatch(client, znode);
+        wasReadable = true;
+        if ((await changed) !== 'deleted') continue;
+        this.setupLoop.rerun();
+        return;
+      } catch (error) {
+        // If the session has ended, `SetupLoop` registers the instance again. A client without READ permission cannot detect a deletion.
+        if (isSessionEnded(client.state) || (hasCode(error, ErrorCode.NOAUTH) && !wasReadable)) return;
+        await this.sessions.sleep(REFUSED_RETRY_MS);
+      }
     }
   }
 }

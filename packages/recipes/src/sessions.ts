@@ -1,6 +1,6 @@
 import { setMaxListeners } from 'node:events';
 import { ErrorCode, GroveError, checkFunction } from '@grove/client';
-import type { Acl, GroveClient, SessionState } from '@grove/client';
+import type { Acl, GroveClient, SessionState, StateListener } from '@grove/client';
 import type { RecipesCloseOptions } from './close-options';
 import { closedError, endsSession } from './errors';
 import { abortable } from './abortable';
@@ -16,22 +16,28 @@ export interface SessionsPorts {
   open(signal?: AbortSignal): Promise<GroveClient>;
   /** Sleeps for `ms` milliseconds. May resolve early if `signal` is aborted. */
   sleep(ms: number, signal?: AbortSignal): Promise<void>;
+  /** True if `open` can use other credentials than before, so that it is worth retrying after a rejection. */
+  readonly hasRenewableCredentials?: boolean;
 }
 
 /**
- * An event from {@link Recipes.onEvent}: the session was replaced (`renewed`), or a registration or cache could not be restored
- * (`failed`).
+ * An event from {@link Recipes.onEvent}: the session was replaced (`renewed`), or something could not be restored and is
+ * tried again (`failed`).
  */
 export type RecipeEvent =
   /** The session ended and was replaced. All locks, permits and leaderships are lost; registrations and caches are being restored. */
   | { readonly type: 'renewed'; readonly sessionId: number; readonly previousSessionId: number }
-  /** A registration or cache could not be restored. The recipe tries again every second. */
+  /** A registration, cache or waiting call could not be restored, and tries again. `path` is `/` if the session could not be replaced. */
   | { readonly type: 'failed'; readonly path: string; readonly error: unknown };
 
 /** `close` waits for writing calls until none has ended for this long. */
 const WRITES_IDLE_MS = 5_000;
 const RETRY_MS_MIN = 50;
 const RETRY_MS_MAX = 2_000;
+/** The delay before a recipe repeats something that the cluster has refused. */
+export const REFUSED_RETRY_MS = 1_000;
+/** The longest delay between logins that no call waits for. Each wrong password costs a replica 0.25 s of CPU time. */
+const LOGIN_RETRY_MS_MAX = 4_000;
 /** The maximum delay that `setTimeout` supports. */
 const TIMER_MS_MAX = 2 ** 31 - 1;
 
@@ -56,6 +62,8 @@ export class Sessions {
   /** A signal that is aborted when `close` has stopped waiting for holders. */
   readonly closed: AbortSignal = this.closing.signal;
   private readonly listeners = new Set<(event: RecipeEvent) => void>();
+  private readonly stateListeners = new Set<StateListener>();
+  private reportedState: SessionState;
 
   constructor(
     private current: GroveClient,
@@ -64,6 +72,18 @@ export class Sessions {
     readonly acl?: readonly Acl[],
   ) {
     setMaxListeners(0, this.closed, this.draining);
+    this.reportedState = current.state;
+    this.follow(current);
+  }
+
+  get hasRenewableCredentials(): boolean {
+    return this.ports.hasRenewableCredentials === true;
+  }
+
+  /** The state of the current session, or CLOSED after `close`. */
+  get state(): SessionState {
+    const { state } = this.current;
+    return this.isClosed && isSessionEnded(state) ? 'CLOSED' : state;
   }
 
   /** The most recent client, even if its session has ended. */
@@ -92,6 +112,12 @@ export class Sessions {
     return () => this.listeners.delete(listener);
   }
 
+  onState(listener: StateListener): () => void {
+    checkFunction(listener, 'the listener');
+    this.stateListeners.add(listener);
+    return () => this.stateListeners.delete(listener);
+  }
+
   notify(event: RecipeEvent): void {
     for (const listener of [...this.listeners]) listener(event);
   }
@@ -109,6 +135,46 @@ export class Sessions {
     this.closing.abort(closedError());
     // Do not wait a second time for a cluster that is unreachable.
     await this.current.close(isStalled && this.current.state !== 'CONNECTED' ? 0 : {});
+    this.reportState('CLOSED');
+  }
+
+  /** Reports the states of a session, and replaces it when it ends. A session that the application has closed is replaced on demand. */
+  private follow(client: GroveClient): void {
+    const stop = client.onState((state) => {
+      if (client === this.current) this.reportState(state);
+      if (!isSessionEnded(state)) return;
+      stop();
+      if (!client.closing.aborted) void this.replace(client);
+    });
+  }
+
+  private async replace(ended: GroveClient): Promise<void> {
+    const isWanted = (): boolean => this.current === ended && !this.draining.aborted && !ended.closing.aborted;
+    for (let delayMs = REFUSED_RETRY_MS; isWanted(); delayMs = Math.min(LOGIN_RETRY_MS_MAX, delayMs * 2)) {
+      try {
+        await this.client();
+      } catch (error) {
+        if (!isWanted()) return;
+        this.notify({ type: 'failed', path: '/', error });
+        await this.sleep(delayMs);
+      }
+    }
+  }
+
+  private reportState(state: SessionState): void {
+    const previous = this.reportedState;
+    if (state === previous) return;
+    this.reportedState = state;
+    for (const listener of [...this.stateListeners]) {
+      try {
+        listener(state, previous);
+      } catch (error) {
+        // The error is uncaught, as from any event listener, but must not interrupt the replacement of the session.
+        queueMicrotask(() => {
+          throw error;
+        });
+      }
+    }
   }
 
   /** Waits for the calls that are writing. Returns false if they have stalled. */
@@ -146,7 +212,10 @@ export class Sessions {
         client = await this.ports.open(this.closed);
         await abortable(this.closed, waitForZxid(client, previous.lastZxid));
         if (previous.hasAbandonedWrites) await this.supersede(client, previous);
+        if (isSessionEnded(client.state)) continue;
         this.current = client;
+        this.follow(client);
+        this.reportState(client.state);
         this.notify({ type: 'renewed', sessionId: client.sessionId, previousSessionId: previous.sessionId });
         return client.unordered;
       } catch (error) {

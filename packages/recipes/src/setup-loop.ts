@@ -1,9 +1,7 @@
 import type { GroveClient } from '@grove/client';
 import { endsSession } from './errors';
-import { isSessionEnded } from './sessions';
+import { REFUSED_RETRY_MS, isSessionEnded } from './sessions';
 import type { Sessions } from './sessions';
-
-const RETRY_MS = 1_000;
 
 /** Runs a setup function, and reruns it after each session loss or `rerun` call, until stopped. */
 export class SetupLoop {
@@ -50,7 +48,7 @@ export class SetupLoop {
         }
         this.sessions.notify({ type: 'failed', path: this.path, error });
         if (!this.isRerunRequested)
-          await Promise.race([this.sessions.sleep(RETRY_MS), new Promise<void>((resolve) => (this.wake = resolve))]);
+          await Promise.race([this.sessions.sleep(REFUSED_RETRY_MS), new Promise<void>((resolve) => (this.wake = resolve))]);
       }
     }
   }

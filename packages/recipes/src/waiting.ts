@@ -25,6 +25,11 @@ export interface WaitOptions {
 /** Validators for WaitOptions. `timeoutMs` has no validator here, because its range is checked separately. */
 const waitTypes = { timeoutMs: optionTypes.unchecked, signal: optionTypes.signal };
 
+/** Records whether a call has begun to wait for other clients. From then on, a refusal is temporary rather than a mistake in the setup. */
+export interface WaitProgress {
+  isEstablished: boolean;
+}
+
 /** Combines the caller's timeout and abort signal into one signal. */
 export class Deadline {
   readonly signal: AbortSignal;
@@ -36,10 +41,11 @@ export class Deadline {
   private readonly onClosing = (): void => this.controller.abort(this.closing?.reason);
 
   constructor(
-    private readonly path: string,
+    readonly path: string,
     private readonly options: WaitOptions,
     /** A second signal that ends the wait. */
     private readonly closing?: AbortSignal,
+    readonly progress: WaitProgress = { isEstablished: false },
   ) {
     checkOptions(options, waitTypes);
     const { signal, timeoutMs } = options;
@@ -55,6 +61,12 @@ export class Deadline {
     else signal?.addEventListener('abort', this.giveUp, { once: true });
     if (closing?.aborted === true) this.onClosing();
     else closing?.addEventListener('abort', this.onClosing, { once: true });
+  }
+
+  /** Call this before waiting for other clients. Throws if the call must not wait. */
+  beginWaiting(): void {
+    if (this.isImmediate) throw this.timeoutError();
+    this.progress.isEstablished = true;
   }
 
   timeoutError(): WaitTimeoutError {

@@ -1,10 +1,10 @@
-import type { AuthOptions, GroveClient, TlsOptions } from '@grove/client';
+import type { Auth, GroveClient, TlsOptions } from '@grove/client';
 import type { KnownSession, ProbedReplica } from '@grove/diagnosis';
 
 /** The cluster and the operator of a migration. The CLI implements it in services/cli/src/commands/migrate/migration-context.ts. */
 export interface Context {
   readonly endpoints: readonly string[];
-  readonly auth: readonly (AuthOptions | { readonly scheme: 'bearer'; readonly credential: () => string })[];
+  readonly auth: readonly Auth[];
   /** Options for every connection to the cluster. */
   readonly connection: { readonly tls?: TlsOptions; readonly clusterId?: string; readonly clientName?: string };
   readonly timeoutMs: number;
