@@ -2,6 +2,7 @@
 import { X509Certificate } from 'node:crypto';
 import { ErrorCode, GroveError, currentPems } from '@grove/client';
 import { subjectOfLines } from '@grove/wire';
+import { passwordsOf } from './context';
 import type { Context } from './context';
 import { CliError, formatErrorLines, hasWildcard } from '../errors/cli-error';
 
@@ -77,9 +78,7 @@ function withCommandRemedy(name: string, auth: Context['auth'], error: unknown):
 }
 
 function usersOf(auth: Context['auth'], wanted: 'digest' | 'password'): string[] {
-  return auth.flatMap(({ scheme, credential }) =>
-    scheme === wanted && typeof credential === 'string' ? [`"${credential.slice(0, credential.indexOf(':'))}"`] : [],
-  );
+  return passwordsOf(auth, wanted).map((credential) => `"${credential.slice(0, credential.indexOf(':'))}"`);
 }
 
 const DIGEST_SETTING =

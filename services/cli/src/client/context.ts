@@ -1,6 +1,6 @@
-import { readFileSync } from 'node:fs';
+import { readFileSync, statSync } from 'node:fs';
 import { connect, currentPems } from '@grove/client';
-import type { AuthOptions, GroveClient, TlsOptions } from '@grove/client';
+import type { AuthOptions, GroveClient, PasswordSource, TlsOptions, TokenSource } from '@grove/client';
 import { cleanSetting, isClusterId } from '@grove/wire';
 import { CliError, formatError, usageError } from '../errors/cli-error';
 import { withoutChroot } from './chroot';
@@ -54,7 +54,7 @@ export interface Context extends Chrooted {
   readonly hasDefaultTimeout?: boolean;
   /** Options for every connection. `tls` is set if any TLS option was given, and `clusterId` if the cluster's ID is known. */
   readonly connection: { readonly tls?: TlsOptions; readonly clusterId?: string; readonly clientName?: string };
-  readonly auth: readonly (AuthOptions | { readonly scheme: 'bearer'; readonly credential: () => string })[];
+  readonly auth: readonly (AuthOptions | ((TokenSource | PasswordSource) & { readonly credential: () => string }))[];
   /** The options that make another command reach the same cluster and chroot. They contain file names, but no secrets. */
   readonly connectionArguments: readonly string[];
   readonly allowReadOnly: boolean;
@@ -101,9 +101,44 @@ function tokenOf({ tokenFile }: GlobalOptions): Context['auth'] {
   return [{ scheme: 'bearer', credential }];
 }
 
-/** Reads the credentials from --auth-file, one per line. Blank lines and whitespace around a line are ignored. */
-function authOfFile({ authFile }: GlobalOptions): AuthOptions[] {
+/**
+ * Returns the credentials for --auth-file. Each login reads the file again, so that a running command picks up a new password. While the
+ * file is missing or malformed, as during its replacement, the previous content applies. A pipe can be read only once.
+ */
+function authOfFile({ authFile }: GlobalOptions): Context['auth'] {
   if (authFile === undefined) return [];
+  const first = readAuthFile(authFile);
+  if (!statSync(authFile).isFile()) return first;
+  return first.map((entry, at) => {
+    const { scheme } = entry;
+    if (scheme !== 'password' && scheme !== 'digest' && scheme !== 'bearer') return entry;
+    const position = first.slice(0, at).filter((other) => other.scheme === scheme).length;
+    let current = entry;
+    const credential = (): string => {
+      try {
+        current = readAuthFile(authFile).filter((other) => other.scheme === scheme)[position] ?? current;
+      } catch {
+        // Keep the previous credential.
+      }
+      return String(current.credential);
+    };
+    return { scheme, credential } as Context['auth'][number];
+  });
+}
+
+/** Returns the `user:password` texts that a login would now send for a scheme. */
+export function passwordsOf(
+  auth: readonly { readonly scheme: string; readonly credential: unknown }[],
+  wanted: 'digest' | 'password',
+): string[] {
+  return auth
+    .filter(({ scheme }) => scheme === wanted)
+    .map(({ credential }) => (typeof credential === 'function' ? (credential as () => unknown)() : credential))
+    .filter((credential) => typeof credential === 'string');
+}
+
+/** Reads one credential per line. Blank lines and whitespace around a line are ignored. */
+function readAuthFile(authFile: string): AuthOptions[] {
   const source = `--auth-file: ${authFile}`;
   const lines = textOfFile(bytesOfFile('--auth-file', authFile), source).split(/\r\n?|\n/);
   const auth = lines.flatMap((line, at) => (line.trim() === '' ? [] : [parseAuth(line.trim(), `${source}, line ${at + 1}`)]));

@@ -5,6 +5,7 @@ import { Cluster, SubtreeError } from '@grove/subtree';
 import type { Answer, Request } from '@grove/subtree';
 import { isReservedIn } from './chroot';
 import { withClient } from './context';
+import { passwordsOf } from './context';
 import type { Context } from './context';
 
 /** Enough to fill the session's batches, and below its limit on outstanding requests. */
@@ -39,10 +40,9 @@ export function rethrowForUser(error: unknown): never {
 
 /** Returns the identities of the `digest` credentials, whose hashes servers do not report. */
 export function digestIdentitiesOf(auth: readonly { readonly scheme: string; readonly credential: unknown }[]): Identity[] {
-  return auth.flatMap(({ scheme, credential }) => {
-    if (scheme !== 'digest' || typeof credential !== 'string') return [];
+  return passwordsOf(auth, 'digest').map((credential) => {
     const colon = credential.indexOf(':');
-    return [digestIdentity(credential.slice(0, colon), credential.slice(colon + 1))];
+    return digestIdentity(credential.slice(0, colon), credential.slice(colon + 1));
   });
 }
 

@@ -24,7 +24,8 @@ export function hasCode(error: unknown, ...codes: readonly number[]): boolean {
 
 const IDENTITY_HINT = 'check your identity with `grove whoami`';
 const LOGIN_HINT = 'authenticate with --auth password:USER:PASSWORD, --auth-file, --token-file or --auth digest:USER:PASSWORD';
-const NO_REPLICA_HINT = 'check that a replica is running at --endpoints (GROVE_ENDPOINTS), or start a local cluster with `grove start`';
+export const LOCAL_CLUSTER_HINT = ', or start a local cluster with `grove start`';
+const NO_REPLICA_HINT = `check that a replica is running at --endpoints (GROVE_ENDPOINTS)${LOCAL_CLUSTER_HINT}`;
 
 /** The meanings of the errors that arrive with only a code. An error that has its own message never gets one of these. */
 const meanings: ReadonlyMap<number, string> = new Map([

@@ -101,6 +101,21 @@ export function isInBackground(): boolean {
   return own !== null && own.group !== own.foregroundGroup;
 }
 
+/** Returns the processes of a POSIX session that have no children, not even ones that have exited and are yet to be reaped. */
+export function leavesOf(session: number): number[] {
+  const members = membersOf(session);
+  const parents = new Set([...members, ...zombies()].map(({ parent }) => parent));
+  return members.map(({ pid }) => pid).filter((pid) => !parents.has(pid));
+}
+
+/** Returns the processes that have exited, and that their parents have not reaped yet. */
+export function zombies(): { readonly pid: number; readonly parent: number }[] {
+  return readdirSync('/proc').flatMap((name) => {
+    const [, parent] = (/^\d+$/.test(name) && /\) Z (\d+) [^)]*$/.exec(readProcessFile(Number(name), 'stat'))) || [];
+    return parent === undefined ? [] : [{ pid: Number(name), parent: Number(parent) }];
+  });
+}
+
 function membersOf(session: number): ProcessStatus[] {
   return readdirSync('/proc').flatMap((name) => {
     const status = /^\d+$/.test(name) ? statusOf(Number(name)) : null;

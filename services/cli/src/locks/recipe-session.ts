@@ -3,25 +3,32 @@ import type { Recipes } from '@grove/recipes';
 import { explainNoSession } from '../client/connection-error';
 import { clientOptions, reportingDelay } from '../client/context';
 import type { Context } from '../client/context';
-import { formatError } from '../errors/cli-error';
+import { CliError, LOCAL_CLUSTER_HINT, formatError } from '../errors/cli-error';
 import { recipesPackage } from './load-recipes';
 import type { CommandOptions } from './run-command';
 
 /** The session of the subcommands that run a command: `lock`, `elect`, `register` and `watch`. It is replaced if it expires. */
 
 const POLL_INTERVAL_MS = 2_000;
+/** A shorter interruption is not reported. */
+const OUTAGE_MS_MIN = 1_000;
 const CLOSE_MS_MAX = 2_000;
+/** A timer can fire slightly early. */
+const TIMER_SLACK_MS = 50;
 
 /** Connects to the cluster. Rejects with the reason of `stopping` if that is aborted first. */
 export async function openRecipes(context: Context, connectTimeoutMs: number, stopping: AbortSignal): Promise<Recipes> {
   const { connectRecipes } = await recipesPackage();
   stopping.throwIfAborted();
+  const startMs = performance.now();
   const connecting = connectRecipes({
     ...clientOptions(context),
     shuffleEndpoints: false,
     connectTimeoutMs,
   }).catch(async (error: unknown) => {
-    throw await explainNoSession(context, error);
+    const hasTimedOut = performance.now() - startMs >= connectTimeoutMs - TIMER_SLACK_MS;
+    const explained = await explainNoSession(context, error);
+    throw hasTimedOut ? withWaitHint(context, explained) : explained;
   });
   const interrupted = new Promise<never>((_, reject) => {
     stopping.addEventListener('abort', () => reject(stopping.reason as Error), { once: true });
@@ -30,9 +37,15 @@ export async function openRecipes(context: Context, connectTimeoutMs: number, st
   return reportingDelay(context.terminal, Promise.race([connecting, interrupted]));
 }
 
+/** These commands often start at boot, before the cluster does. */
+function withWaitHint({ fallbackEndpoint }: Context, error: unknown): CliError {
+  const message = fallbackEndpoint === null ? formatError(error).replace(LOCAL_CLUSTER_HINT, '') : formatError(error);
+  return new CliError(`${message}. To wait for a cluster that is still starting, pass a longer --timeout, such as --timeout 10m`);
+}
+
 /** Closes the session, which deletes its ephemeral znodes. Returns false if no replica responded in time; the session then expires. */
 export function closeRecipes(grove: Recipes): Promise<boolean> {
-  const wasConnected = grove.client.state === 'CONNECTED';
+  const wasConnected = grove.state === 'CONNECTED';
   return Promise.race([grove.close().then(() => wasConnected), sleep(CLOSE_MS_MAX, false, { ref: false })]);
 }
 
@@ -54,16 +67,24 @@ export function commandOptions(context: Context, grove: Recipes): Pick<CommandOp
  */
 export function reportOutages({ terminal, endpoints }: Context, grove: Recipes, consequence: string): () => void {
   let wasReachable = true;
-  const timer = setInterval(() => {
-    const { state } = grove.client;
+  let timer: NodeJS.Timeout | undefined;
+  const report = (): void => {
+    timer = undefined;
+    const { state } = grove;
     // Neither is an outage: the recipes report rejected credentials, and only this process closes its session.
     if (state === 'AUTH_FAILED' || state === 'CLOSED') return;
     const isReachable = state === 'CONNECTED' || state === 'CONNECTING';
     if (isReachable === wasReachable) return;
     wasReachable = isReachable;
     terminal.note(`grove: ${isReachable ? 'reconnected' : `no replica at ${endpoints.join(', ')} is available; ${consequence}`}`);
-  }, POLL_INTERVAL_MS);
-  return () => clearInterval(timer);
+  };
+  const reportLater = (): void => void (timer ??= setTimeout(report, OUTAGE_MS_MIN));
+  const stopListening = grove.onState(reportLater);
+  reportLater();
+  return () => {
+    stopListening();
+    clearTimeout(timer);
+  };
 }
 
 /** Reports a failure that is retried: each new cause once, and then the recovery. */

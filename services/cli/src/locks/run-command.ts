@@ -1,5 +1,5 @@
 import { spawn } from 'node:child_process';
-import type { StdioOptions } from 'node:child_process';
+import type { ChildProcess, StdioOptions } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { constants } from 'node:os';
@@ -7,8 +7,10 @@ import { delimiter, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isatty } from 'node:tty';
 import { formatError, usageError } from '../errors/cli-error';
+import { isUnderNohup, survivesHangup } from '../output/hangup';
+import { reportZombies } from './first-process';
 import { startWatchdog } from './job-watchdog';
-import { isInBackground, ownSession, sharedSession } from './job-processes';
+import { isInBackground, leavesOf, ownSession, sharedSession } from './job-processes';
 import type { JobProcesses } from './job-processes';
 
 /** The forwarded signals that always ask a program to exit. SIGHUP is not among them, because many services reload on it. */
@@ -29,7 +31,19 @@ export const FORWARDED_SIGNALS = [
   'SIGPWR',
 ] as const;
 
+/**
+ * Signals that some services use as commands: Apache stops on SIGWINCH, and Gunicorn changes its number of workers on SIGTTIN and SIGTTOU.
+ * They go only to the command itself. At a terminal, they keep their meaning for job control, and reach the command directly.
+ */
+export const CONTROL_SIGNALS = ['SIGWINCH', 'SIGTTIN', 'SIGTTOU'] as const;
+
+/** Replaces the shell with a command that ignores SIGHUP unless it installs a handler, as under `nohup`. */
+const NOHUP_SCRIPT = 'trap "" HUP; exec "$@"';
+
 const EXIT_POLL_MS = 50;
+/** The time for a shell to reap a child that was killed, and the deepest nesting that is ended in that way. */
+const LEAF_ROUND_MS = 25;
+const LEAF_ROUNDS = 20;
 /** How often to send the current list of the command's processes to the watchdog, if the command runs at a terminal. */
 const TRACK_EVERY_MS = 1_000;
 /** Time to wait for child processes after the command has exited, before printing a message that they are still running. */
@@ -62,7 +76,7 @@ export interface CommandOptions {
  * with setsid) have also exited.
  */
 export async function runCommand(command: readonly string[], options: CommandOptions): Promise<number> {
-  const [file = '', ...args] = command;
+  const [file = ''] = command;
   const { environment, signal, graceMs, note, holds, onSignal } = options;
   if (file === '') throw usageError('the command is empty; check the variable that should name it');
   // At a terminal, the command stays in the foreground process group so that it can read input and receive Ctrl-C. Without a terminal, the
@@ -70,14 +84,18 @@ export async function runCommand(command: readonly string[], options: CommandOpt
   const hasTerminal = [0, 1, 2].some((descriptor) => isatty(descriptor));
   const isAtTerminal = hasTerminal && options.isDetached !== true;
   let job: JobProcesses = { targets: () => [] };
+  let child: ChildProcess | undefined;
   const kill = (name: NodeJS.Signals): void => job.targets().forEach((target) => sendSignal(target, name));
   // Forward signals to the command. Do not forward SIGINT if this process runs in the foreground of a terminal: Ctrl-C then already reaches
   // the command directly, and many programs treat a second SIGINT as a request to skip their cleanup.
   const forwardSignal = (name: NodeJS.Signals): void => {
     if (name === 'SIGINT' && isAtTerminal && !isInBackground()) return;
-    if (onSignal === undefined) kill(name);
-    else onSignal(name, () => kill(name));
+    if (name === 'SIGHUP' && survivesHangup() && !isUnderNohup) return;
+    const forward = (): void => (CONTROL_SIGNALS.some((each) => each === name) ? void child?.kill(name) : kill(name));
+    if (onSignal === undefined) forward();
+    else onSignal(name, forward);
   };
+  const forwarded = isAtTerminal ? FORWARDED_SIGNALS : [...FORWARDED_SIGNALS, ...CONTROL_SIGNALS];
   // Refuse to be suspended (Ctrl-Z). If this process were suspended, its session would expire, and the command could run concurrently with
   // the next lock holder.
   const refuseToSuspend = (): void => {
@@ -88,6 +106,15 @@ export async function runCommand(command: readonly string[], options: CommandOpt
   let killTimer: NodeJS.Timeout | undefined;
   let trackTimer: NodeJS.Timeout | undefined;
   const end = (): void => {
+    // Node.js cannot reap orphans. As a container's first process, it would inherit every process that dies after its parent.
+    if (process.pid === 1 && graceMs === 0) killLeaves(LEAF_ROUNDS);
+    else terminate();
+  };
+  const killLeaves = (rounds: number): void => {
+    for (const pid of leavesOf(child?.pid ?? 0)) sendSignal(pid, 'SIGKILL');
+    killTimer = setTimeout(() => (rounds > 1 ? killLeaves(rounds - 1) : terminate()), LEAF_ROUND_MS);
+  };
+  const terminate = (): void => {
     kill('SIGTERM');
     const killAll = (): void => {
       kill('SIGKILL');
@@ -95,30 +122,34 @@ export async function runCommand(command: readonly string[], options: CommandOpt
     };
     killTimer = setTimeout(killAll, graceMs);
   };
-  for (const name of FORWARDED_SIGNALS) process.on(name, forwardSignal);
+  for (const name of forwarded) process.on(name, forwardSignal);
   if (holds !== undefined) process.on('SIGTSTP', refuseToSuspend);
+  reportZombies(note);
   const watchdog = startWatchdog(graceMs, isAtTerminal ? environment : null);
   try {
-    const child = spawn(file, args, {
+    const [program = '', ...programArgs] =
+      isUnderNohup && existsSync('/bin/sh') ? ['/bin/sh', '-c', NOHUP_SCRIPT, 'grove', ...command] : command;
+    const started = spawn(program, programArgs, {
       stdio: options.stdio ?? 'inherit',
       env: { ...process.env, ...options.settings, ...environment },
       detached: !isAtTerminal,
     });
-    if (child.pid === undefined) {
-      const [error] = (await once(child, 'error')) as [NodeJS.ErrnoException];
+    child = started;
+    if (started.pid === undefined) {
+      const [error] = (await once(started, 'error')) as [NodeJS.ErrnoException];
       const candidates = file.includes('/') ? [file] : (process.env['PATH'] ?? '').split(delimiter).map((each) => join(each, file));
       const missing = candidates.some((each) => existsSync(each)) ? 'the interpreter in its #! line was not found' : 'command not found';
       note(`grove: ${file}: ${error.code === 'ENOENT' ? missing : formatError(error)}`);
       return error.code === 'ENOENT' ? 127 : 126;
     }
     job = isAtTerminal
-      ? sharedSession(child.pid, () => child.exitCode === null && child.signalCode === null, environment)
-      : ownSession(child.pid);
-    watchdog.watch([isAtTerminal ? child.pid : -child.pid]);
+      ? sharedSession(started.pid, () => started.exitCode === null && started.signalCode === null, environment)
+      : ownSession(started.pid);
+    watchdog.watch([isAtTerminal ? started.pid : -started.pid]);
     if (isAtTerminal) trackTimer = setInterval(() => watchdog.watch(job.targets()), TRACK_EVERY_MS);
     if (signal.aborted) end();
     else signal.addEventListener('abort', end, { once: true });
-    const [code, endedBy] = (await once(child, 'exit')) as [number | null, NodeJS.Signals | null];
+    const [code, endedBy] = (await once(started, 'exit')) as [number | null, NodeJS.Signals | null];
     options.onExit?.();
     await untilExited(job, (targets) => {
       const names = targets.map((target) => (target < 0 ? `process group ${-target}` : `process ${target}`)).join(', ');
@@ -133,7 +164,7 @@ export async function runCommand(command: readonly string[], options: CommandOpt
     clearTimeout(killTimer);
     clearInterval(trackTimer);
     signal.removeEventListener('abort', end);
-    for (const name of FORWARDED_SIGNALS) process.off(name, forwardSignal);
+    for (const name of forwarded) process.off(name, forwardSignal);
     process.off('SIGTSTP', refuseToSuspend);
   }
 }

@@ -22,7 +22,7 @@ export class ServiceInstance {
     private readonly path: string,
     private readonly data: Uint8Array,
   ) {
-    const isRegistered = (): boolean => (this.registration?.znode ?? null) !== null && grove.client.state === 'CONNECTED';
+    const isRegistered = (): boolean => (this.registration?.znode ?? null) !== null && grove.state === 'CONNECTED';
     this.retries = new RetryReport(context, `register under ${path}`, isRegistered);
     this.stopReportingOutages = reportOutages(context, grove, 'the command keeps running');
     grove.onEvent((event) => {

@@ -2,6 +2,7 @@ import { fstatSync } from 'node:fs';
 import type { BigIntStats } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { isatty } from 'node:tty';
+import { survivesHangup } from './hangup';
 import { truncateToWidth } from './text-width';
 import { failOnClosedPipe, hangUpOnClosedPipe, outputFlushed, writeNote, writeOutput } from './standard-output';
 
@@ -41,7 +42,7 @@ export interface Terminal {
   readonly readLines?: (() => AsyncIterable<string>) | undefined;
   /** Asks a question and returns the answer, or null if the input ends. Absent unless stdin and stderr are TTYs. */
   readonly ask?: ((question: string) => Promise<string | null>) | undefined;
-  /** Resolves at the first SIGINT, SIGTERM or SIGHUP. */
+  /** Resolves at the first SIGINT or SIGTERM, or at a SIGHUP unless this process runs under `nohup`. */
   readonly interrupted: Promise<void>;
 }
 
@@ -98,7 +99,13 @@ export function processTerminal(): Terminal {
           }
         : undefined,
     interrupted: new Promise((resolve) => {
-      for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.once(signal, () => resolve());
+      for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => resolve());
+      const onHangup = (): void => {
+        if (survivesHangup()) return;
+        process.off('SIGHUP', onHangup);
+        resolve();
+      };
+      process.on('SIGHUP', onHangup);
     }),
   };
 }

@@ -6,7 +6,7 @@ import type { Context } from '../../client/context';
 import { CliError, formatError, usageError } from '../../errors/cli-error';
 import { recipesPackage } from '../../locks/load-recipes';
 import { duration, readQueue, shownName } from '../../locks/lock-queue';
-import { closeRecipes, commandOptions, openRecipes, reportOutages } from '../../locks/recipe-session';
+import { RetryReport, closeRecipes, commandOptions, openRecipes, reportOutages } from '../../locks/recipe-session';
 import { runCommand } from '../../locks/run-command';
 
 /** Implements `grove lock` and `grove elect`. */
@@ -34,7 +34,7 @@ const EX_TEMPFAIL = 75;
 const QUIET_MS = 500;
 const POLL_INTERVAL_MS = 2_000;
 
-type Acquire = (grove: Recipes, options: HoldOptions) => Promise<Hold>;
+type Acquire = (grove: Recipes, options: HoldOptions, isRejoining: boolean) => Promise<Hold>;
 
 export function lock(context: Context, path: string, command: readonly string[], options: LockOptions): Promise<number> {
   const { shared, permits } = options;
@@ -48,7 +48,9 @@ export function lock(context: Context, path: string, command: readonly string[],
 }
 
 export function elect(context: Context, path: string, command: readonly string[], options: ElectOptions): Promise<number> {
-  return holdAndRun(context, path, command, options, options.once === true, (grove, waiting) => grove.campaign(path, waiting));
+  return holdAndRun(context, path, command, options, options.once === true, (grove, waiting, isRejoining) =>
+    grove.campaign(path, waiting, isRejoining),
+  );
 }
 
 async function holdAndRun(
@@ -76,8 +78,8 @@ async function holdAndRun(
     ...(wait !== undefined && { timeoutMs: Math.round(Math.max(0, wait - spentSeconds) * 1000) }),
   };
   try {
-    for (;;) {
-      const hold = await withProgress(context, grove, path, acquire(grove, waiting));
+    for (let isRejoining = false; ; isRejoining = true) {
+      const hold = await withProgress(context, grove, path, acquire(grove, waiting, isRejoining));
       // Check for cancellation again, because Ctrl-C may have arrived just as the lock was acquired.
       stopping.signal.throwIfAborted();
       const code = await runCommand(command, {
@@ -125,10 +127,16 @@ async function withProgress(context: Context, grove: Recipes, path: string, acqu
   // Ignore errors from the progress report, because the pending call to acquire the lock reports the same errors.
   report().catch(() => undefined);
   const stopReporting = reportOutages(context, grove, `still waiting for ${path} (use --wait to set a time limit)`);
+  const retries = new RetryReport(context, `wait for ${path}`, () => false);
+  const stopListening = grove.onEvent((event) => {
+    if (event.type === 'failed') retries.failed(event.error);
+  });
   try {
     return await acquired;
   } finally {
     done.abort();
+    stopListening();
+    retries.stop();
     stopReporting();
     terminal.progress('');
   }

@@ -7,7 +7,7 @@ import { formatError, usageError } from '../../errors/cli-error';
 import { ChangeFlag } from '../../locks/change-flag';
 import { openInputFile } from '../../locks/input-file';
 import { RetryReport, closeRecipes, commandOptions, openRecipes, reportOutages } from '../../locks/recipe-session';
-import { FORWARDED_SIGNALS, STOP_SIGNALS, runCommand } from '../../locks/run-command';
+import { CONTROL_SIGNALS, FORWARDED_SIGNALS, STOP_SIGNALS, runCommand } from '../../locks/run-command';
 import { jsonData } from '../../output/format';
 import type { WatchCommandOptions } from './watch';
 
@@ -43,7 +43,7 @@ export async function watchAndRun(
   const onSignal = (name: NodeJS.Signals): void => {
     if (STOP_SIGNALS.has(name)) stop();
   };
-  for (const name of FORWARDED_SIGNALS) process.on(name, onSignal);
+  for (const name of [...FORWARDED_SIGNALS, ...CONTROL_SIGNALS]) process.on(name, onSignal);
   let grove: Recipes | undefined;
   try {
     const { signal } = stopping;
@@ -56,7 +56,7 @@ export async function watchAndRun(
     throw error;
   } finally {
     if (grove !== undefined) await closeRecipes(grove);
-    for (const name of FORWARDED_SIGNALS) process.off(name, onSignal);
+    for (const name of [...FORWARDED_SIGNALS, ...CONTROL_SIGNALS]) process.off(name, onSignal);
   }
 }
 

@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { watchStream } from '@grove/client';
+import { ErrorCode, watchStream } from '@grove/client';
 import type { WatchStream, WatchEvent } from '@grove/client';
 import { checkPath, clientOptions } from '../../client/context';
 import type { Context } from '../../client/context';
-import { CliError } from '../../errors/cli-error';
+import { CliError, formatError, hasCode } from '../../errors/cli-error';
 import { jsonData, megabytes, table } from '../../output/format';
 import { colored, textOf } from '../../output/piece';
 import { clockTime } from '../../output/times';
@@ -83,10 +83,34 @@ function reportOutages({ terminal, timeoutMs }: Context, stream: WatchStream): (
   return () => clearTimeout(timer);
 }
 
-async function printEvents({ terminal, output }: Context, stream: WatchStream, options: WatchCommandOptions): Promise<void> {
+/** Yields the stream's events. A lost permission is treated as an outage: it is reported, and ends the watch only after --timeout. */
+async function* throughRefusals({ terminal, timeoutMs }: Context, stream: WatchStream): AsyncGenerator<WatchEvent> {
+  await stream.live();
+  let refusedAtMs: number | null = null;
+  const { onContact } = stream;
+  stream.onContact = (failure) => {
+    onContact(failure);
+    if (failure !== null || refusedAtMs === null) return;
+    refusedAtMs = null;
+    terminal.hint('grove: access is restored; the watch continues where it stopped');
+  };
+  for (;;) {
+    try {
+      yield* stream;
+      return;
+    } catch (error) {
+      if (!hasCode(error, ErrorCode.NOAUTH) || performance.now() - (refusedAtMs ?? Infinity) >= timeoutMs) throw error;
+      if (refusedAtMs === null) terminal.note(`grove: ${formatError(error)}; retrying for up to ${timeoutMs / 1_000} s (--timeout)`);
+      refusedAtMs ??= performance.now();
+    }
+  }
+}
+
+async function printEvents(context: Context, stream: WatchStream, options: WatchCommandOptions): Promise<void> {
+  const { terminal, output } = context;
   let left = options.count ?? Infinity;
   const widths = [0, 0, words.dataChanged.text.length];
-  for await (const event of stream) {
+  for await (const event of throughRefusals(context, stream)) {
     const time = options.time === true ? new Date().toISOString() : null;
     const { type, path: changed, zxid } = event;
     if (output === 'json') terminal.out(`${JSON.stringify({ ...(time !== null && { time }), ...jsonEvent(event) })}\n`);
