@@ -44,6 +44,7 @@ const long = [
   'archive/archives',
   'archive/release',
   'browser/tree-100000',
+  'clients/conformance/healing-soak',
   'clients/conformance/many-waiters',
   'clients/conformance/ordering-seeds',
   'clients/conformance/very-slow-links',

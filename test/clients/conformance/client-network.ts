@@ -11,6 +11,8 @@ export class ClientNetwork {
   readonly endpoints: string[] = [];
   /** Called once per connection. Returns a listener for the bytes that the client sends on that connection. */
   tap: (() => (bytes: Buffer) => void) | null = null;
+  /** The number of bytes that the replicas have sent to the client. */
+  receivedBytes = 0;
   /** While true, new connections are reset. */
   private isDown = false;
   private readonly servers: Server[] = [];
@@ -125,6 +127,7 @@ export class ClientNetwork {
     });
     replica.on('data', (bytes) => {
       if (isMuted) return;
+      this.receivedBytes += bytes.length;
       client.write(bytes);
       if (this.traced !== null && bytes.includes(this.traced.marker)) this.traced.onSeen(index);
     });

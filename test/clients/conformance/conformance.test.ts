@@ -11,6 +11,7 @@ import { interoperationScenarios } from './scenarios/interoperation';
 import { lockSessionScenarios } from './scenarios/lock-sessions';
 import { lockScenarios } from './scenarios/locks';
 import { orderScenarios } from './scenarios/order';
+import { queueCostScenarios } from './scenarios/queue-cost';
 import { sessionScenarios } from './scenarios/sessions';
 import { treeScenarios } from './scenarios/tree';
 import { watchScenarios } from './scenarios/watches';
@@ -29,6 +30,7 @@ const table: Scenarios = {
   ...lockScenarios,
   ...lockSessionScenarios,
   ...coordinationScenarios,
+  ...queueCostScenarios,
   ...chrootScenarios,
   ...interoperationScenarios,
   ...failoverScenarios,

@@ -98,7 +98,7 @@ export interface ClientOperations {
     { operations: PipelinedOperation[]; watch?: number; cache?: number; tasks?: boolean; close?: boolean },
     { outcomes: PipelineOutcome[]; closeError?: ErrorReport },
   ];
-  watch: [AtPath & { recursive?: boolean; cursor?: string }, object];
+  watch: [AtPath & { recursive?: boolean; cursor?: string; resume?: boolean }, object];
   polledWatch: [AtPath, object];
   cache: [AtPath, object];
   discover: [AtPath, object];

@@ -1,7 +1,9 @@
 /** The conformance driver for the TypeScript client. See ../README.md. */
 import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
-import { connectRecipes, type Recipes } from '@grove/recipes';
+import type { Auth } from '@grove/client';
+import { connectRecipes, type Recipes, type RecipesOptions } from '@grove/recipes';
 import type { ConnectArguments, HandleResults } from '../protocol';
 import { coordinationHandlers } from './coordination';
 import { reportOf, send, type Call } from './messages';
@@ -29,26 +31,24 @@ const handlers: Partial<Record<string, (fields: never, call: Call) => Promise<un
   close: (_, { grove }) => grove.close(),
 };
 
+/** Returns the options that the other clients take from the environment. */
+function environmentOptions(): Pick<RecipesOptions, 'endpoints' | 'auth'> {
+  const { GROVE_ENDPOINTS: endpoints = '', GROVE_AUTH_FILE: authFile, GROVE_TOKEN_FILE: tokenFile } = process.env;
+  const read = (file: string): string => readFileSync(file, 'utf8').trim();
+  const auth: Auth[] = [];
+  if (authFile !== undefined) auth.push({ scheme: 'password', credential: () => read(authFile).replace(/^password:/, '') });
+  if (tokenFile !== undefined) auth.push({ scheme: 'bearer', credential: () => read(tokenFile) });
+  return { endpoints, auth };
+}
+
 function connect({ user, password = '', token, ...options }: ConnectArguments): Promise<Recipes> {
   return connectRecipes({
     // The `pipeline` call stands for an explicit pipeline, which is strict in the other clients.
     strictReadOrder: true,
     ...options,
+    ...(options.endpoints.length === 0 && environmentOptions()),
     ...(user !== undefined && { auth: [{ scheme: 'password', credential: `${user}:${password}` }] }),
     ...(token !== undefined && { auth: [{ scheme: 'bearer', credential: token }] }),
-  });
-}
-
-/** Each session has its own client, so the listener is added again after the session has been replaced. */
-function reportStates(handle: number, grove: Recipes): void {
-  const report = (state: string): void => send({ handle, event: 'state', state });
-  let { client } = grove;
-  client.onState(report);
-  grove.onEvent(() => {
-    if (grove.client === client) return;
-    client = grove.client;
-    report(client.state);
-    client.onState(report);
   });
 }
 
@@ -60,8 +60,8 @@ async function execute(
   if (op === 'connect') {
     const { states = false, ...options } = fields as ConnectArguments;
     const grove = await connect(options);
-    if (states) reportStates(id, grove);
-    grove.client.onState((state) => {
+    grove.onState((state) => {
+      if (states) send({ handle: id, event: 'state', state });
       if (state === 'EXPIRED') send({ handle: id, event: 'sessionLost' });
     });
     clients.set(id, grove);

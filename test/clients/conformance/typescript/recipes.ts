@@ -9,12 +9,14 @@ const EVENT_TYPES = { created: 'created', dataChanged: 'changed', deleted: 'dele
 export const handles = new Map<number, Partial<Record<keyof HandleResults, () => unknown>>>();
 export const caches = new Map<number, Cache>();
 
-async function forwardEvents(handle: number, stream: WatchStream): Promise<void> {
+async function forwardEvents(handle: number, stream: WatchStream, resume: boolean): Promise<void> {
   try {
     for await (const { type, path, zxid, data = '', cursor } of stream)
       send({ handle, event: 'change', type: EVENT_TYPES[type], path, zxid, data, cursor });
   } catch (error) {
-    send({ handle, event: 'failed', error: reportOf(error) });
+    const report = reportOf(error);
+    send({ handle, event: 'failed', error: report });
+    if (resume && report.name === 'NOAUTH') void forwardEvents(handle, stream, resume);
   }
 }
 
@@ -33,7 +35,7 @@ function withLock(
 }
 
 export const recipeHandlers: Handlers<'watch' | 'cache' | 'discover' | 'lock' | 'leader' | 'register'> = {
-  watch: async ({ path, recursive = false, cursor }, { id, grove, signal }) => {
+  watch: async ({ path, recursive = false, cursor, resume = false }, { id, grove, signal }) => {
     const stream = grove.client.watchStream(path, {
       recursive,
       withData: true,
@@ -44,7 +46,7 @@ export const recipeHandlers: Handlers<'watch' | 'cache' | 'discover' | 'lock' | 
     handles.set(id, { stop: () => stream.return() });
     // A stream does not end with its client.
     grove.closing.addEventListener('abort', () => void stream.return());
-    void forwardEvents(id, stream);
+    void forwardEvents(id, stream, resume);
     return {};
   },
   cache: async ({ path }, { id, grove, signal }) => {
