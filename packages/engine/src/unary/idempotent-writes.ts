@@ -1,6 +1,7 @@
 import type { Outcome, Tree } from '@grove/tree';
 import { ErrorCode, REQUEST_ID_FORGOTTEN } from '@grove/wire';
 import type { Context } from '../context';
+import { NOT_FRESH } from '../reads/lease';
 import { CALL_TIMEOUT_MS } from './pending-calls';
 import type { Applied, Fail, PendingCalls, Submission } from './pending-calls';
 
@@ -19,8 +20,11 @@ type Write = Required<Omit<Submission, 'firstUncheckedZxid'>>;
 export class IdempotentWrites {
   private polledMs = this.context.nowMs();
   private backlogUntilMs = -Infinity;
-  /** The tree's `forgottenZxid` before the last pause. */
-  private forgottenBeforePause = 0;
+  /** The state before the last pause, against which the writes that have waited in the sockets are checked. */
+  private beforePause: { readonly appliedZxid: number; readonly hadId: (id: Uint8Array) => boolean } = {
+    appliedZxid: 0,
+    hadId: () => false,
+  };
 
   constructor(
     private readonly context: Context,
@@ -31,15 +35,19 @@ export class IdempotentWrites {
   poll(nowMs: number): void {
     if (nowMs - this.polledMs > PAUSE_MS) this.backlogUntilMs = nowMs + BACKLOG_MS;
     this.polledMs = nowMs;
-    if (nowMs >= this.backlogUntilMs) this.forgottenBeforePause = this.context.tree.requestIds.forgottenZxid;
+    const { requestIds, appliedZxid } = this.context.tree;
+    if (nowMs >= this.backlogUntilMs) this.beforePause = { appliedZxid, hadId: requestIds.remember() };
   }
 
   /** Returns the first zxid at which a copy of a write that arrives now may have been applied. */
   onArrival(requestId: Uint8Array): number {
     const nowMs = this.context.nowMs();
-    if (nowMs - this.polledMs > PAUSE_MS || nowMs < this.backlogUntilMs) return this.forgottenBeforePause + 1;
     const { requestIds, appliedZxid } = this.context.tree;
-    return requestIds.zxidOf(requestId) ?? appliedZxid + 1;
+    const zxid = requestIds.zxidOf(requestId);
+    if (zxid !== null) return zxid;
+    if (nowMs - this.polledMs <= PAUSE_MS && nowMs >= this.backlogUntilMs) return appliedZxid + 1;
+    // An ID that was evicted since the pause was applied at an unknown, earlier zxid.
+    return this.beforePause.hadId(requestId) ? 1 : this.beforePause.appliedZxid + 1;
   }
 
   /** `sinceZxid` is the result of `onArrival`. */
@@ -61,7 +69,15 @@ export class IdempotentWrites {
       const onApplied: Applied = (zxid, outcome) => (outcome.answer.length === 0 ? retry() : applied(zxid, outcome));
       pending.submit({ ...write, firstUncheckedZxid }, onApplied, fail, deadlineMs, retry);
     };
-    attempt(sinceZxid);
+    if (context.lease.wasValid) attempt(sinceZxid);
+    else {
+      // After a long downtime, IDs were evicted before the write arrived, not while it waited. A retry is then safe.
+      context.unary.catchUp(() => {
+        const { requestIds } = context.tree;
+        if (requestIds.forgottenZxid < sinceZxid || requestIds.zxidOf(write.requestId) !== null) attempt(sinceZxid);
+        else fail(ErrorCode.CONNECTIONLOSS, NOT_FRESH);
+      });
+    }
   }
 }
 

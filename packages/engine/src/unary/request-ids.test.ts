@@ -35,6 +35,11 @@ function call(testCluster: TestCluster, replica: number, operation: Operation, r
 
 const sequential: Operation = { type: 'create', path: '/n-', data: new Uint8Array(0), kind: 'persistent', sequential: true };
 const id = new Uint8Array(16).fill(9);
+let lastId = 0;
+
+function newId(): Uint8Array {
+  return new Uint8Array(Uint32Array.of(++lastId, 0, 0, 0).buffer);
+}
 
 test('S45 applies a write with a request ID once, even if it is retried on another replica across a leader change', () => {
   const testCluster = cluster();
@@ -125,6 +130,58 @@ describe.each([4, 5, 6])('P8 at feature level %i', (featureLevel) => {
     if (featureLevel >= 5) expect(write(testCluster, leader, set(1), id)).toBe(ErrorCode.OUTCOMEUNKNOWN);
     expect(valueAfterRecovery(testCluster)).toBe(2);
     expect(write(testCluster, follower, set(3), new Uint8Array(16).fill(3))).toBe(0);
+  });
+
+  /** Writes with a new ID every 500 ms, so that after 300 s, IDs are evicted all the time. */
+  function age(testCluster: TestCluster, leader: number, ms: number): void {
+    for (const endMs = testCluster.clock.nowMs + ms; testCluster.clock.nowMs < endMs; testCluster.clock.run(500))
+      expect(write(testCluster, leader, set(0), newId())).toBe(0);
+  }
+
+  test.each([3_000, 60_000])('after a pause of %i ms in a cluster that evicts IDs all the time, new writes succeed', (pauseMs) => {
+    const { testCluster, leader, follower } = started();
+    age(testCluster, leader, 310_000);
+    testCluster.replica(follower).pause();
+    age(testCluster, leader, pauseMs);
+    testCluster.replica(follower).resume();
+    const responses = Array.from({ length: 10 }, () => {
+      const response = call(testCluster, follower, set(1), newId());
+      testCluster.clock.run(100);
+      return response;
+    });
+    testCluster.clock.until(() => responses.every(({ length }) => length === 1));
+    expect(responses.flat().map(({ code }) => code)).toEqual(responses.map(() => 0));
+  });
+
+  test('a replica that restarts after longer than the retention refuses no new write for good while it catches up', () => {
+    const { testCluster, leader, follower } = started();
+    testCluster.replica(follower).crash();
+    age(testCluster, leader, 310_000);
+    testCluster.replica(follower).start();
+    const responses = Array.from({ length: 10 }, () => {
+      const response = call(testCluster, follower, set(1), newId());
+      testCluster.clock.run(20);
+      return response;
+    });
+    testCluster.clock.run(5_000);
+    expect(responses.flat().map(({ code }) => code)).not.toContain(ErrorCode.OUTCOMEUNKNOWN);
+  });
+
+  test.each([
+    ['a short pause at the end of its retention', 298_000, 4_000],
+    ['a pause that outlasts its retention', 1_000, 370_000],
+  ])('a retry is refused if its ID was recorded before %s', (_name, beforeMs, pauseMs) => {
+    const { testCluster, leader, follower } = started();
+    expect(write(testCluster, leader, set(1), id)).toBe(0);
+    testCluster.clock.run(beforeMs);
+    testCluster.replica(follower).pause();
+    testCluster.clock.run(pauseMs);
+    expect(write(testCluster, leader, set(2), new Uint8Array(0))).toBe(0);
+    testCluster.replica(follower).resume();
+    testCluster.clock.run(100);
+    testCluster.untilConverged();
+    expect(write(testCluster, follower, set(1), id)).toBe(ErrorCode.OUTCOMEUNKNOWN);
+    expect(valueAfterRecovery(testCluster)).toBe(2);
   });
 
   test('a delayed write is applied if only older IDs were evicted meanwhile', () => {

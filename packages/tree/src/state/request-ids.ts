@@ -227,6 +227,16 @@ export class RequestIds {
     return this.segments.slice();
   }
 
+  /** Returns a test for the IDs that are retained now, which outlasts their eviction. It builds its index at the first call. */
+  remember(): (id: Uint8Array) => boolean {
+    const segments = this.heldSegments();
+    let keys: Set<string> | null = null;
+    return (id) => {
+      keys ??= new Set(segments.flatMap((segment) => Array.from({ length: segment.count }, (_, index) => keyOf(segment.id(index)))));
+      return keys.has(keyOf(id));
+    };
+  }
+
   /** Rehashes every record from its bytes and adds the hash to `sum`. Used by consistency checks. */
   auditInto(sum: DigestSum, hasher: ItemHasher): void {
     let bytes = 0;
@@ -313,4 +323,4 @@ function keyOf(id: Uint8Array): string {
 }
 
 /** The retained request IDs, read-only. IDs are evicted in the order in which they were recorded. */
-export type RequestIdView = Readonly<Pick<RequestIds, 'forgottenZxid' | 'isForgottenZxidReplicated' | 'zxidOf' | 'mayForget'>>;
+export type RequestIdView = Readonly<Pick<RequestIds, 'forgottenZxid' | 'isForgottenZxidReplicated' | 'zxidOf' | 'mayForget' | 'remember'>>;
