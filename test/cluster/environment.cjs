@@ -23,6 +23,8 @@ module.exports = class extends TunedEnvironment {
 
   async setup() {
     await super.setup();
+    // If the tests were started with `nohup`, `grove` would infer from this variable that it should ignore SIGHUP.
+    delete this.global.process.env._;
     subscribe('child_process', this.#onChild);
     this.global.setInterval = (...args) => {
       const interval = setInterval(...args);

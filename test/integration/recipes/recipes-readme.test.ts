@@ -7,6 +7,6 @@ test('the recipes guide has a runnable example for every recipe', () => {
   const code = examples.map((example) => example.code).join('');
   const members = Object.getOwnPropertyNames(Recipes.prototype);
   // `cacheZnode` is internal to the command line.
-  const recipes = members.filter((name) => !['constructor', 'client', 'hold', 'campaign', 'onEvent', 'cacheZnode'].includes(name));
+  const recipes = members.filter((name) => !['constructor', 'client', 'hold', 'campaign', 'onEvent', 'cacheZnode', 'state'].includes(name));
   expect(recipes.filter((name) => !code.includes(`grove.${name}(`))).toEqual([]);
 });

@@ -1,17 +1,32 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { newContext } from './context';
+import { newContext, passwordsOf } from './context';
 import type { Terminal } from '../output/terminal';
 
+const directory = mkdtempSync(join(tmpdir(), 'grove-auth-'));
+const authFile = join(directory, 'auth');
+
+afterAll(() => rmSync(directory, { recursive: true }));
+
+/** Reads the auth file, and returns a function that gives the passwords of the next login. */
+function passwordSource(): () => string[] {
+  const { auth } = newContext({ endpoints: '127.0.0.1:1', output: 'table', timeout: 1, auth: [], authFile }, {} as Terminal);
+  return () => passwordsOf(auth, 'password');
+}
+
 test.each(['utf8', 'utf16le'] as const)('an auth file in %s can hold a password with spaces', (encoding) => {
-  const directory = mkdtempSync(join(tmpdir(), 'grove-auth-'));
-  try {
-    const authFile = join(directory, 'auth');
-    writeFileSync(authFile, '\ufeffpassword:bob:two words \r\n\r\n', encoding);
-    const { auth } = newContext({ endpoints: '127.0.0.1:1', output: 'table', timeout: 1, auth: [], authFile }, {} as Terminal);
-    expect(auth).toEqual([{ scheme: 'password', credential: 'bob:two words' }]);
-  } finally {
-    rmSync(directory, { recursive: true });
+  writeFileSync(authFile, '\ufeffpassword:bob:two words \r\n\r\n', encoding);
+  expect(passwordSource()()).toEqual(['bob:two words']);
+});
+
+test('each login uses the newest valid content of the auth file', () => {
+  writeFileSync(authFile, 'password:ann:1\ndigest:root:x\npassword:bob:1\n');
+  const passwords = passwordSource();
+  writeFileSync(authFile, 'password:ann:2\npassword:bob:2\ndigest:root:x\n');
+  expect(passwords()).toEqual(['ann:2', 'bob:2']);
+  for (const damage of [() => writeFileSync(authFile, ''), () => writeFileSync(authFile, 'password:an'), () => rmSync(authFile)]) {
+    damage();
+    expect(passwords()).toEqual(['ann:2', 'bob:2']);
   }
 });
