@@ -22,6 +22,9 @@ func open(ctx context.Context, r *request) (*grove.Client, error) {
 		Endpoints: r.Endpoints, Chroot: r.Chroot, ClusterID: r.ClusterID, Username: r.User, Password: r.Password, Token: r.Token,
 		ClientName: r.ClientName, SessionTimeout: time.Duration(r.SessionTimeoutMs) * time.Millisecond,
 	}
+	if len(r.Endpoints) == 0 {
+		config.Endpoints = nil
+	}
 	if r.TLS != nil {
 		config.TLSFiles = &grove.TLSFiles{CA: r.TLS.CAFile, Cert: r.TLS.CertFile, Key: r.TLS.KeyFile, ServerName: r.TLS.ServerName}
 	}

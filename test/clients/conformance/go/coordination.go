@@ -192,10 +192,15 @@ func (c *client) observeLeader(ctx context.Context, r *request) error {
 		return err
 	}
 	handles.Store(r.ID, observer)
-	go observer.Wait(context.Background(), func() bool {
-		emit(object{"handle": r.ID, "event": "leader", "leader": encodeLeader(observer.Leader())})
-		return false
-	})
+	go func() {
+		// Unlike Wait, Changed continues while access is denied.
+		for changed := observer.Changed(); !errors.Is(observer.Err(), grove.ErrClosed); changed = observer.Changed() {
+			if observer.Err() == nil {
+				emit(object{"handle": r.ID, "event": "leader", "leader": encodeLeader(observer.Leader())})
+			}
+			<-changed
+		}
+	}()
 	return nil
 }
 

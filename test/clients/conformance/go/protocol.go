@@ -20,7 +20,7 @@ type request struct {
 	ClusterID, ClientName, User, Password, Token  string
 	TLS                                           *struct{ CAFile, CertFile, KeyFile, ServerName string }
 	Data, Cursor                                  []byte
-	Linearizable, Sequential, Parents             bool
+	Linearizable, Sequential, Parents, Resume     bool
 	Subtree, Recursive, Unobserved, States, Close bool
 	MinZxid, TTLMs, DelayMs, CountHard, BytesHard int64
 	PageSize, Permits                             int32

@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"io"
 	"sync/atomic"
 
@@ -72,18 +73,30 @@ func (c *client) watch(ctx context.Context, r *request) (io.Closer, error) {
 	}
 	w := &stoppableWatcher{Watcher: watcher}
 	go func() {
-		for e, err := range w.Events(context.Background()) {
-			if err == nil {
-				emit(object{
-					"handle": r.ID, "event": "change", "type": e.Type.String(), "path": e.Path, "zxid": e.Zxid,
-					"data": encodeData(e.Data), "cursor": encodeData(e.Cursor),
-				})
-			} else if !w.stopped.Load() {
-				emit(object{"handle": r.ID, "event": "failed", "error": encodeError(err)})
+		for {
+			if err := w.report(r.ID); !r.Resume || !errors.Is(err, grove.ErrNoAuth) {
+				return
 			}
 		}
 	}()
 	return w, nil
+}
+
+// report writes the events up to the next error, and returns that error.
+func (w *stoppableWatcher) report(handle int64) error {
+	for e, err := range w.Events(context.Background()) {
+		if err != nil {
+			if !w.stopped.Load() {
+				emit(object{"handle": handle, "event": "failed", "error": encodeError(err)})
+			}
+			return err
+		}
+		emit(object{
+			"handle": handle, "event": "change", "type": e.Type.String(), "path": e.Path, "zxid": e.Zxid,
+			"data": encodeData(e.Data), "cursor": encodeData(e.Cursor),
+		})
+	}
+	return nil
 }
 
 func (c *client) cache(ctx context.Context, r *request) (*grove.Cache, error) {
