@@ -18,6 +18,7 @@ const nearbyNodes = 8
 type waiter struct {
 	*ownedNode
 	lockPath string
+	recovery *recovery
 	// busyAt is when MaxWait ends, or zero.
 	busyAt time.Time
 	// nearby is the page of children that was read together with the create, until it is used.
@@ -25,7 +26,7 @@ type waiter struct {
 }
 
 // lock acquires a lock within ctx. The holder's context is derived from parent.
-func (c *Client) lock(ctx, parent context.Context, path string, o *options) (*Lock, error) {
+func (c *Client) lock(ctx, parent context.Context, path string, o *options, r *recovery) (*Lock, error) {
 	if o.lockKind == lockrules.Semaphore && o.isKazoo {
 		o.problem = "kazoo's Semaphore cannot share a path with Grove; use KazooNaming without Permits"
 	}
@@ -46,14 +47,17 @@ func (c *Client) lock(ctx, parent context.Context, path string, o *options) (*Lo
 	for losses := 0; ; losses++ {
 		// The first request has a time limit, like any other. Once the caller has been queued, it waits through outages.
 		// kazoo needs a persistent path, because it does not expect the deletion of a container.
-		creating := &options{parents: o.isKazoo, isBackground: losses > 0, needsLeader: true, isRecipe: true}
+		creating := &options{parents: o.isKazoo, isBackground: losses > 0 || r.isEstablished, needsLeader: true, isRecipe: true}
 		var first *Pending[*pb.GetChildrenResponse]
 		name := protectedName(lockrules.Tag(o.kindOfLock(), o.permits, o.isKazoo))
 		node, err := c.createChild(ctx, path, name, o.holderData, creating, func() { first = c.startNearby(ctx, path, nil, creating) })
 		if err != nil {
-			return nil, err
+			if err := r.outlast(ctx, err); err != nil {
+				return nil, err
+			}
+			continue
 		}
-		w := &waiter{ownedNode: node, lockPath: path, busyAt: busyAt}
+		w := &waiter{ownedNode: node, lockPath: path, recovery: r, busyAt: busyAt}
 		w.nearby, _ = first.Wait()
 		l, err := w.await(ctx, parent)
 		if l != nil {
@@ -64,7 +68,10 @@ func (c *Client) lock(ctx, parent context.Context, path string, o *options) (*Lo
 			return nil, newError(ErrLockBusy, path, "others still hold the lock after %v", *o.maxWait)
 		}
 		if err != nil && !hasSessionEnded {
-			return nil, atPath(err, path)
+			// A refused waiter leaves the queue, because it could not notice its turn, and would block the others.
+			if err := r.outlast(ctx, atPath(err, path)); err != nil {
+				return nil, err
+			}
 		}
 		// The caller has not used the lock yet, so it can safely join the queue again.
 		sleep(ctx, backoff(losses))
@@ -104,6 +111,7 @@ func (w *waiter) await(ctx, parent context.Context) (*Lock, error) {
 		case !w.busyAt.IsZero() && !time.Now().Before(w.busyAt):
 			err = newError(ErrLockBusy, w.lockPath, "")
 		default:
+			w.recovery.isEstablished = true
 			err = w.awaitTurn(ctx, position.Blocker)
 		}
 		if err != nil {

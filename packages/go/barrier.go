@@ -44,7 +44,7 @@ func (b Barrier) Wait(ctx context.Context) error {
 	if stat, err := b.client.Exists(ctx, b.path, Linearizable()); stat == nil {
 		return err
 	}
-	return b.client.main.awaitDeletion(ctx, b.path)
+	return b.client.newRecovery(b.path).awaitDeletion(ctx, b.path)
 }
 
 // WithDoubleBarrier calls fn once a group of `members` participants has arrived at path, and returns once all of them have
@@ -54,12 +54,16 @@ func (c *Client) WithDoubleBarrier(ctx context.Context, path string, members int
 	if members < 1 {
 		return newError(ErrBadArguments, path, "members is %d; use a positive number", members)
 	}
+	r := c.newRecovery(path)
 	for o := firstRecipeOptions; ; o = recipeOptions {
 		node, err := c.createChild(ctx, path, protectedName("member-"), nil, o, nil)
 		if err != nil {
-			return err
+			if err := r.outlast(ctx, err); err != nil {
+				return err
+			}
+			continue
 		}
-		membership, group, err := node.joinGroup(ctx, path, members)
+		membership, group, err := node.joinGroup(ctx, path, members, r)
 		if membership == nil {
 			isGone := codeOf(err) == ErrNoNode || (node.ctx.Err() != nil && !hasEnded(ctx))
 			if node.remove(); isGone {
@@ -70,15 +74,16 @@ func (c *Client) WithDoubleBarrier(ctx context.Context, path string, members int
 		err = membership.run(fn)
 		for _, name := range group {
 			if err == nil && name != node.name() {
-				err = c.main.awaitDeletion(ctx, childPrefix(path)+name)
+				err = r.awaitDeletion(ctx, childPrefix(path)+name)
 			}
 		}
 		return err
 	}
 }
 
-// joinGroup waits until the member's znode has the names of its group.
-func (n *ownedNode) joinGroup(parent context.Context, path string, members int) (membership *Lock, group []string, err error) {
+// joinGroup waits until the member's znode has the names of its group. The znode stays during a refusal, because the group
+// may already have formed.
+func (n *ownedNode) joinGroup(parent context.Context, path string, members int, r *recovery) (membership *Lock, group []string, err error) {
 	ctx, cancel := bind(parent, n.ctx)
 	defer cancel()
 	t := n.client.recipes.newTrigger(n.path, false, anyEvent)
@@ -90,6 +95,7 @@ func (n *ownedNode) joinGroup(parent context.Context, path string, members int) 
 		case len(own.Data) == 0:
 			var isComplete bool
 			if isComplete, err = n.client.formGroup(ctx, path, members); err == nil && !isComplete {
+				r.isEstablished = true
 				err = t.wait(ctx)
 			}
 		case json.Unmarshal(own.Data, &group) != nil:
@@ -97,6 +103,7 @@ func (n *ownedNode) joinGroup(parent context.Context, path string, members int) 
 		default:
 			membership, err = n.hold(ctx, parent, path)
 		}
+		err = r.outlast(ctx, err)
 	}
 	return membership, group, err
 }

@@ -16,11 +16,11 @@ const clientClosed = "the client was closed"
 
 // Client is a connection to a Grove cluster. A program normally needs only one.
 type Client struct {
-	config           Config
-	fixedCredentials []*pb.Credential
-	tokens           tokens
-	root             chroot
-	nameHeader       string
+	config     Config
+	tokens     tokens
+	logins     loginGate
+	root       chroot
+	nameHeader string
 	// pool carries sessions and watches, and control the renewals that must not wait behind their messages.
 	pool, control *pool
 	renewals      renewalPool
@@ -59,27 +59,20 @@ func Connect(ctx context.Context, config Config) (*Client, error) {
 	if err != nil {
 		return nil, err
 	}
-	c := &Client{config: config, root: chroot(config.Chroot), fixedCredentials: config.fixedCredentials()}
+	c := &Client{config: config, root: chroot(config.Chroot)}
 	c.progress.L = &c.mu
 	c.nameHeader = clientNameHeader(config.ClientName)
 	c.pool, c.control = newPools(config)
 	c.ctx, c.cancel = context.WithCancelCause(context.Background())
 	if config.TokenFunc != nil {
-		c.tokens.source = c.fetchToken
+		c.tokens.source = func(ctx context.Context) (string, error) { return c.fetch(ctx, config.TokenFunc) }
+		c.tokens.logger = config.Logger
 	}
 	if err := c.handshake(ctx); err != nil {
 		c.Close()
 		return nil, err
 	}
 	return c, nil
-}
-
-// fetchToken calls Config.TokenFunc, for no longer than a request is retried or the client is open.
-func (c *Client) fetchToken(ctx context.Context) (string, error) {
-	ctx, cancel := context.WithTimeout(ctx, c.config.RetryTimeout)
-	defer cancel()
-	defer context.AfterFunc(c.ctx, cancel)()
-	return c.config.TokenFunc(ctx)
 }
 
 func (c *Client) handshake(ctx context.Context) error {

@@ -11,8 +11,6 @@ import (
 	"strconv"
 	"strings"
 	"time"
-
-	pb "grovekeeper.example/grove/grovev1"
 )
 
 // Config configures a [Client]. The zero value connects to the cluster that the environment describes.
@@ -25,7 +23,7 @@ type Config struct {
 	// (default: ports 7411 to 7413 of 127.0.0.1), GROVE_CHROOT, GROVE_CLUSTER_ID, GROVE_CLIENT_NAME, GROVE_AUTH,
 	// GROVE_AUTH_FILE, GROVE_TOKEN_FILE, GROVE_TLS_CA, GROVE_TLS_CERT, GROVE_TLS_KEY and GROVE_TLS_SERVER_NAME. A chroot,
 	// cluster ID, client name, TLS settings or credentials in Config take precedence. If Endpoints is set, the
-	// environment is ignored.
+	// environment is ignored. GROVE_AUTH_FILE is read again for each login, unless it is a pipe.
 	Endpoints []string
 	// Chroot is the znode that the client sees as its root, such as /app. It need not exist: [Parents] and the recipes create
 	// it. Default: none.
@@ -41,6 +39,9 @@ type Config struct {
 	TLSFiles *TLSFiles
 	// Username and Password authenticate a user of the access policy.
 	Username, Password string
+	// PasswordFunc returns the current password of Username, instead of Password. It is called for each login, and after
+	// the cluster has rejected one. It can be called concurrently.
+	PasswordFunc func(context.Context) (string, error)
 	// Token is a bearer token.
 	Token string
 	// TokenFunc returns the current bearer token. It is called every 5 s while the client is in use, and after the
@@ -61,6 +62,9 @@ type Config struct {
 	// Logger receives warnings about failures in the background, such as a cache that has lost access. Default:
 	// [slog.Default].
 	Logger *slog.Logger
+
+	// authFile is nil unless GROVE_AUTH_FILE applies and names a regular file.
+	authFile *authFile
 }
 
 var (
@@ -97,7 +101,9 @@ func (c Config) resolve(getenv func(string) string) (Config, error) {
 	switch {
 	case c.ClusterID != "" && !clusterIDPattern.MatchString(c.ClusterID):
 		return c, newError(ErrBadArguments, "", "invalid cluster ID %q; use the UUID that `grove status` shows", c.ClusterID)
-	case (c.Username == "") != (c.Password == "") || strings.Contains(c.Username, ":"):
+	case c.Password != "" && c.PasswordFunc != nil:
+		return c, newError(ErrBadArguments, "", "set either Password or PasswordFunc, not both")
+	case (c.Username == "") != (c.Password == "" && c.PasswordFunc == nil) || strings.Contains(c.Username, ":"):
 		return c, newError(ErrBadArguments, "", "set Username and Password together, and use a name without a colon")
 	case c.Token != "" && c.TokenFunc != nil:
 		return c, newError(ErrBadArguments, "", "set either Token or TokenFunc, not both")
@@ -107,13 +113,8 @@ func (c Config) resolve(getenv func(string) string) (Config, error) {
 			return c, newError(ErrBadArguments, "", "%s is %v; use at least 1 ms, for example 10*time.Second", name, d)
 		}
 	}
-	for _, credential := range c.Credentials {
-		if !credentialPattern.MatchString(credential) {
-			// The message omits the credential, which is a secret.
-			return c, newError(ErrBadArguments, "",
-				"a credential in Credentials, GROVE_AUTH or GROVE_AUTH_FILE is malformed; "+
-					"use password:USER:PASSWORD, digest:USER:PASSWORD or bearer:TOKEN")
-		}
+	if err := checkCredentials(c.Credentials); err != nil {
+		return c, err
 	}
 	c.ClientName = cmp.Or(c.ClientName, defaultClientName())
 	c.RetryTimeout = cmp.Or(c.RetryTimeout, 30*time.Second)
@@ -121,23 +122,16 @@ func (c Config) resolve(getenv func(string) string) (Config, error) {
 	return c, nil
 }
 
-// fixedCredentials returns all credentials except the result of TokenFunc.
-func (c Config) fixedCredentials() []*pb.Credential {
-	var all []*pb.Credential
-	add := func(scheme, secret string) {
-		all = append(all, &pb.Credential{Scheme: scheme, Credential: []byte(secret)})
+func checkCredentials(credentials []string) error {
+	for _, credential := range credentials {
+		if !credentialPattern.MatchString(credential) {
+			// The message omits the credential, which is a secret.
+			return newError(ErrBadArguments, "",
+				"a credential in Credentials, GROVE_AUTH or GROVE_AUTH_FILE is malformed; "+
+					"use password:USER:PASSWORD, digest:USER:PASSWORD or bearer:TOKEN")
+		}
 	}
-	if c.Username != "" {
-		add("password", c.Username+":"+c.Password)
-	}
-	if c.Token != "" {
-		add("bearer", c.Token)
-	}
-	for _, credential := range c.Credentials {
-		scheme, secret, _ := strings.Cut(credential, ":")
-		add(scheme, secret)
-	}
-	return all
+	return nil
 }
 
 func parseEndpoints(entries []string) (endpoints, suffixes []string, err error) {

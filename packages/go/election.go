@@ -25,7 +25,7 @@ func (c *Client) Campaign(ctx context.Context, path string, data []byte) (*Lock,
 
 // CampaignWith is [Client.Campaign] with options.
 func (c *Client) CampaignWith(ctx context.Context, path string, data []byte, opts ...ElectionOption) (*Lock, error) {
-	return c.lock(ctx, context.WithoutCancel(ctx), path, electionOptions(data, opts))
+	return c.lock(ctx, context.WithoutCancel(ctx), path, electionOptions(data, opts), c.newRecovery(path))
 }
 
 func electionOptions(data []byte, opts []ElectionOption) *options {
@@ -36,15 +36,15 @@ func electionOptions(data []byte, opts []ElectionOption) *options {
 
 // Lead campaigns, calls fn as the leader, resigns, and returns the result of fn. The context that fn receives is canceled
 // when ctx ends or the leadership is lost. After a loss, Lead waits for fn to return, logs its result, and campaigns
-// again, also through an outage. A denied release ends it with the error of [Lock.Unlock].
+// again, also through an outage or a refusal. A denied release ends it with the error of [Lock.Unlock].
 func (c *Client) Lead(ctx context.Context, path string, data []byte, fn func(context.Context, *Lock) error) error {
 	return c.LeadWith(ctx, path, data, fn)
 }
 
 // LeadWith is [Client.Lead] with options.
 func (c *Client) LeadWith(ctx context.Context, path string, data []byte, fn func(context.Context, *Lock) error, opts ...ElectionOption) error {
-	for {
-		l, err := c.lock(ctx, ctx, path, electionOptions(data, opts))
+	for r := c.newRecovery(path); ; {
+		l, err := c.lock(ctx, ctx, path, electionOptions(data, opts), r)
 		if codeOf(err) == ErrOperationTimeout && !hasEnded(ctx) {
 			c.config.Logger.Warn("grove: still campaigning", "path", path, "error", err)
 			continue
@@ -56,6 +56,7 @@ func (c *Client) LeadWith(ctx context.Context, path string, data []byte, fn func
 			return err
 		}
 		c.config.Logger.Warn("grove: campaigning again after the leadership was lost", "path", path, "error", err)
+		r.isEstablished = true
 	}
 }
 
@@ -123,7 +124,7 @@ func (c *Client) ObserveLeader(ctx context.Context, path string) (*LeaderObserve
 			if leader, err := read(o.ctx, inBackground); err == nil {
 				o.apply(leader)
 			} else {
-				o.report(err, func() { o.leader = nil })
+				o.report(err)
 				sleep(o.ctx, recoveryInterval)
 				signal(t.fired)
 			}

@@ -35,14 +35,14 @@ func (c Config) withEnvironment(lookup func(string) string) (Config, error) {
 		c.Credentials[i] = unquote(credential)
 	}
 	if file := getenv("GROVE_AUTH_FILE"); file != "" {
-		text, err := readText("GROVE_AUTH_FILE", file)
+		credentials, err := readAuthFile(file)
 		if err != nil {
 			return c, err
 		}
-		for line := range strings.FieldsFuncSeq(text, func(r rune) bool { return r == '\r' || r == '\n' }) {
-			if line = unquote(line); line != "" {
-				c.Credentials = append(c.Credentials, line)
-			}
+		if isRegularFile(file) {
+			c.authFile = &authFile{path: file, lastGood: credentials}
+		} else {
+			c.Credentials = append(c.Credentials, credentials...)
 		}
 	}
 	if file := getenv("GROVE_TOKEN_FILE"); file != "" {

@@ -50,7 +50,7 @@ const (
 	ErrSessionExpired = Code(pb.ErrorCode_ERROR_CODE_SESSIONEXPIRED)
 	// ErrInvalidACL means that the ACL is invalid.
 	ErrInvalidACL = Code(pb.ErrorCode_ERROR_CODE_INVALIDACL)
-	// ErrAuthFailed means that the credentials were rejected, or that [Config.TokenFunc] failed.
+	// ErrAuthFailed means that the credentials were rejected, or that [Config.TokenFunc] or [Config.PasswordFunc] failed.
 	ErrAuthFailed = Code(pb.ErrorCode_ERROR_CODE_AUTHFAILED)
 	// ErrNotReadOnly means that the replica has no leader.
 	ErrNotReadOnly = Code(pb.ErrorCode_ERROR_CODE_NOTREADONLY)

@@ -85,7 +85,7 @@ func (h History) write(ctx context.Context, path string, hasResponded func() boo
 
 func (h History) try(ctx context.Context, endpoint, path string, send historyAttempt) *Error {
 	c := h.client
-	credentials, failure := c.credentials(ctx)
+	login, failure := c.currentLogin(ctx)
 	if failure != nil {
 		return failure
 	}
@@ -104,7 +104,7 @@ func (h History) try(ctx context.Context, endpoint, path string, send historyAtt
 		for progress := conn.meter.gauge(); sleep(ctx, silenceTimeout) && (conn.isResponsive(ctx, 2*defaultSilence) || progress.advanced(progressBytes)); {
 		}
 	}()
-	err := send(ctx, pb.NewHistoryServiceClient(conn.channel), &pb.CallOptions{Credentials: credentials})
+	err := send(ctx, pb.NewHistoryServiceClient(conn.channel), &pb.CallOptions{Credentials: login.encode()})
 	switch {
 	case err == nil:
 		return nil

@@ -40,15 +40,18 @@ type Lock struct {
 // Lock waits in a queue until it holds the lock at path. The lock is exclusive and not reentrant; [ForReading],
 // [ForWriting] and [Permits] select other kinds. If Lock fails, it leaves the queue before it returns. ctx limits only
 // the wait: the caller must call [Lock.Unlock]. Most callers should use [Client.WithLock].
+//
+// Once it has begun to wait, Lock outlasts outages and refusals, such as [ErrNoAuth]. It fails with [ErrAuthFailed] then
+// only if the credentials come from neither a file nor a function.
 func (c *Client) Lock(ctx context.Context, path string, opts ...LockOption) (*Lock, error) {
-	return c.lock(ctx, context.WithoutCancel(ctx), path, collect(opts))
+	return c.lock(ctx, context.WithoutCancel(ctx), path, collect(opts), c.newRecovery(path))
 }
 
 // WithLock acquires a lock like [Client.Lock], calls fn, and releases the lock after fn has returned. The context that fn
 // receives is canceled when ctx ends or the lock is lost. If the lock was lost, the result matches [ErrLockLost], even
 // if fn returned nil. A denied release is reported as by [Lock.Unlock].
 func (c *Client) WithLock(ctx context.Context, path string, fn func(context.Context, *Lock) error, opts ...LockOption) error {
-	l, err := c.lock(ctx, ctx, path, collect(opts))
+	l, err := c.lock(ctx, ctx, path, collect(opts), c.newRecovery(path))
 	if err != nil {
 		return err
 	}

@@ -20,11 +20,25 @@ type clockSample struct{ leader, local time.Time }
 // next waits until it has claimed an item. Only the first waiting worker searches, so a new item does not wake all workers.
 func (q *Queue) next(ctx context.Context) (*claim, error) {
 	c := q.client
-	turn, err := c.Lock(ctx, q.line)
-	if err != nil {
-		return nil, err
+	for r := c.newRecovery(q.path); ; {
+		turn, err := c.lock(ctx, context.WithoutCancel(ctx), q.line, &options{}, r)
+		if err != nil {
+			return nil, err
+		}
+		found, err := q.search(ctx, r)
+		// A refused worker leaves the line, so that it does not block the others.
+		if turn.Unlock(); err == nil {
+			return found, nil
+		}
+		if err := r.outlast(ctx, err); err != nil {
+			return nil, err
+		}
 	}
-	defer turn.Unlock()
+}
+
+// search makes one pass after each change to the queue, until it has claimed an item.
+func (q *Queue) search(ctx context.Context, r *recovery) (_ *claim, err error) {
+	c := q.client
 	t := c.recipes.newTrigger(q.path, true, func(event *pb.WatchEvent) bool { return !strings.HasPrefix(event.Path, q.line+"/") })
 	defer t.stop()
 	for {
@@ -40,6 +54,7 @@ func (q *Queue) next(ctx context.Context) (*claim, error) {
 		if found != nil || err != nil {
 			return found, withoutOutcome(err)
 		}
+		r.isEstablished = true
 		timer := time.AfterFunc(s.pause, func() { signal(t.fired) })
 		err = t.wait(ctx)
 		if timer.Stop(); err != nil {

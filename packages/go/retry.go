@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"math/rand/v2"
-	"slices"
 	"time"
 
 	"google.golang.org/grpc/metadata"
@@ -137,23 +136,23 @@ type retrier struct {
 	client *Client
 	call   call
 	pool   *pool
-	// renewals counts the tokens that the cluster has rejected.
+	// renewals counts the credentials that the cluster has rejected.
 	renewals int
 }
 
 func (r *retrier) try(ctx context.Context, send attempt, failures int) (failure *Error, canRetry bool) {
 	c := r.client
-	var credentials []*pb.Credential
+	var login login
 	if !r.call.anonymous {
-		credentials, failure = c.credentials(ctx)
-	}
-	if failure != nil {
-		// A token source that has worked before can recover, and a watch should survive that.
-		isRetried := r.call.kind == background
-		if isRetried && !hasEnded(ctx) {
-			c.config.Logger.Warn("grove: retrying after the token source failed", "error", failure)
+		if failures == 0 {
+			if rejection := c.logins.await(ctx); rejection != nil {
+				return atPath(rejection, r.call.path), false
+			}
 		}
-		return failure, isRetried || hasEnded(ctx)
+		if login, failure = c.currentLogin(ctx); failure != nil {
+			// A source of credentials that has worked before can recover, and a watch should survive that.
+			return failure, r.call.kind == background || hasEnded(ctx)
+		}
 	}
 	conn, failure := r.pool.acquire(ctx)
 	if failure != nil {
@@ -162,8 +161,11 @@ func (r *retrier) try(ctx context.Context, send attempt, failures int) (failure 
 	defer conn.release()
 	attemptCtx, cancel := r.attemptContext(c.withMetadata(ctx), conn)
 	defer cancel()
-	err := send(attemptCtx, conn, &pb.CallOptions{Credentials: credentials, MinZxid: c.Zxid()})
+	err := send(attemptCtx, conn, &pb.CallOptions{Credentials: login.encode(), MinZxid: c.Zxid()})
 	if err == nil {
+		if !r.call.anonymous {
+			c.logins.record(nil)
+		}
 		return nil, false
 	}
 	failure = c.root.decodeError(err, conn.endpoint, r.call.path)
@@ -184,10 +186,11 @@ func (r *retrier) try(ctx context.Context, send attempt, failures int) (failure 
 			// Without this check, a caller whose deadlines are shorter than an attempt would never leave a hung replica.
 			r.pool.probe(conn)
 		}
-	case failure.Code == ErrAuthFailed && c.tokens.source != nil && len(credentials) > 0 && r.renewals < maxTokenRenewals:
-		r.renewals++
-		token, renewal := c.tokens.renew(ctx)
-		return failure, renewal != nil || token != string(credentials[len(credentials)-1].Credential)
+	case failure.Code == ErrAuthFailed && !r.call.anonymous:
+		if r.renewals++; r.renewals > maxRenewals || !c.hasOtherLogin(ctx, login) {
+			c.recordRejection(failure)
+			return failure, false
+		}
 	default:
 		return failure, false
 	}
@@ -215,14 +218,6 @@ func (r *retrier) attemptContext(ctx context.Context, conn *connection) (context
 		}
 	})
 	return ctx, func() { timer.Stop(); stopProbing(); cancel() }
-}
-
-func (c *Client) credentials(ctx context.Context) ([]*pb.Credential, *Error) {
-	token, failure := c.tokens.current(ctx)
-	if token == "" {
-		return c.fixedCredentials, failure
-	}
-	return append(slices.Clip(c.fixedCredentials), &pb.Credential{Scheme: "bearer", Credential: []byte(token)}), nil
 }
 
 // withMetadata replaces the outgoing metadata. Metadata that the caller meant for another service, such as its

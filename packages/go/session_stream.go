@@ -17,8 +17,8 @@ import (
 	"grovekeeper.example/grove/internal/session"
 )
 
-// maxTokenRenewals limits how many new tokens are tried in a row after the cluster has rejected one.
-const maxTokenRenewals = 2
+// maxIdlePause is the longest pause between the connections that the main session makes by itself after a failure.
+const maxIdlePause = 4 * time.Second
 
 // errReplaced ends the connection of a retired session.
 var errReplaced = newError(ErrSessionExpired, "", "the client has replaced its session")
@@ -43,8 +43,10 @@ type sessionStream struct {
 	// ready is closed after the first login, and released after the session has been closed or left to expire.
 	ready, released chan struct{}
 	isRenewable     bool
-	// token is the bearer token with which the last connection started. Only run uses it.
-	token string
+	// login has the credentials with which the last connection started, and hasLoggedIn is true once the cluster has accepted
+	// them for the current session. Only run uses both.
+	login       login
+	hasLoggedIn bool
 	// validUntil is core.ValidUntil, for readers that cannot take client.mu.
 	validUntil atomic.Pointer[time.Time]
 
@@ -71,11 +73,11 @@ func (c *Client) openSession(options session.Options) *sessionStream {
 	s.ctx, s.cancel = context.WithCancelCause(c.ctx)
 	s.ownership, s.endOwnership = context.WithCancel(s.ctx)
 	s.validUntil.Store(&time.Time{})
-	options.Credentials, options.Wake = c.fixedCredentials, func() { signal(s.wakeup) }
+	options.Wake = func() { signal(s.wakeup) }
 	s.core = session.New(&c.queue, options)
 	go func() {
 		defer c.owned.Done()
-		if s.awaitDemand() {
+		if s.awaitDemand(0) {
 			go s.tick()
 			s.run()
 		}
@@ -87,7 +89,14 @@ func (c *Client) openSession(options session.Options) *sessionStream {
 // run makes one connection after another.
 func (s *sessionStream) run() {
 	c := s.client
-	for failures, renewals := 0, 0; s.awaitDemand(); failures++ {
+	for failures, renewals, idlePause := 0, 0, recoveryInterval; s.awaitDemand(idlePause); failures++ {
+		c.locked(func() { s.hasLoggedIn = s.hasLoggedIn && s.core.ID != 0 })
+		if !s.hasLoggedIn && renewals == 0 {
+			if rejection := c.logins.await(s.ctx); rejection != nil {
+				s.disconnect(rejection, true)
+				continue
+			}
+		}
 		start := time.Now()
 		failure, isFinal := s.connect(failures)
 		if failure == errReplaced {
@@ -97,42 +106,93 @@ func (s *sessionStream) run() {
 			})
 			continue
 		}
-		if time.Since(start) > time.Second && failure.Code != ErrAuthFailed {
+		if time.Since(start) > time.Second && (failure.Code != ErrAuthFailed || s.hasLoggedIn) {
 			failures, renewals = 0, 0
 		}
-		if failure.Code == ErrAuthFailed && isFinal && (renewals < maxTokenRenewals || time.Since(start) > time.Second) {
-			renewals++
-			isFinal = !s.hasOtherToken()
-		}
-		c.locked(func() {
-			now := clock.Now()
-			switch s.core.Disconnect(failure, now); {
-			case s.ctx.Err() != nil:
-			case failure.Code == ErrSessionExpired && s.core.ID != 0:
-				s.disown(failure)
-				s.core.Expire(failure, now)
-				s.setback, isFinal = StateExpired, true
-			case isFinal:
-				s.fail(failure, now)
+		if failure.Code == ErrAuthFailed && isFinal {
+			if renewals < maxRenewals && s.hasOtherLogin() {
+				renewals, isFinal = renewals+1, false
+			} else if !s.hasLoggedIn {
+				c.recordRejection(failure)
 			}
-			s.refresh(now)
-		})
-		if isFinal && !s.isRenewable {
-			s.cancel(failure)
 		}
-		if isFinal {
-			renewals = 0
+		if isFinal = s.disconnect(failure, isFinal); isFinal {
+			renewals, idlePause = 0, min(2*idlePause, maxIdlePause)
+		}
+		if s.hasLoggedIn {
+			idlePause = recoveryInterval / 2
 		}
 		sleep(s.ctx, max(backoff(failures), failure.RetryAfter))
 	}
 }
 
+// hasOtherLogin reports whether the session can continue with other credentials than the rejected ones. Once it has logged
+// in, only its token can be replaced.
+func (s *sessionStream) hasOtherLogin() bool {
+	if s.hasLoggedIn {
+		return s.client.hasOtherToken(s.ctx, s.login)
+	}
+	return s.client.hasOtherLogin(s.ctx, s.login)
+}
+
+// disconnect applies the failure of a connection. It returns true if the failure is final, or the session has expired.
+func (s *sessionStream) disconnect(failure *Error, isFinal bool) bool {
+	isLoggedOut := false
+	s.client.locked(func() {
+		now := clock.Now()
+		switch s.core.Disconnect(failure, now); {
+		case s.ctx.Err() != nil:
+		case failure.Code == ErrSessionExpired && s.core.ID != 0:
+			s.disown(failure)
+			s.core.Expire(failure, now)
+			s.setback, isFinal = StateExpired, true
+		case isFinal && failure.Code == ErrAuthFailed && s.isRenewable:
+			s.setback, isLoggedOut = StateAuthFailed, true
+			s.core.Retire()
+			// The end of an accepted login says nothing about the credentials, so the requests wait for the next session.
+			if s.disown(failure); !s.hasLoggedIn {
+				s.core.Fail(failure, now)
+			}
+		case isFinal:
+			s.fail(failure, now)
+		}
+		s.refresh(now)
+	})
+	if isLoggedOut {
+		s.abandon(newError(ErrSessionExpired, "", "the session's login has ended").causedBy(failure))
+	}
+	if isFinal && !s.isRenewable {
+		s.cancel(failure)
+	}
+	return isFinal
+}
+
+// abandon replaces a retired session that cannot be attached again. If it has writes in flight, the cluster must close it
+// first. Should that fail, the next connection leads here again, or finds the session expired.
+func (s *sessionStream) abandon(reason *Error) {
+	c := s.client
+	request := &pb.CloseSessionRequest{}
+	var hasWrites bool
+	c.locked(func() {
+		request.SessionId, request.SessionSecret, hasWrites = s.core.ID, s.core.Secret, s.core.HasWrites()
+	})
+	switch {
+	case request.SessionId == 0:
+		return
+	case !hasWrites:
+		c.owned.Go(func() { s.close(cleanup, request) })
+	case s.close(cleanup, request) != nil:
+		return
+	}
+	c.locked(func() {
+		s.core.Expire(reason, clock.Now())
+		c.progress.Broadcast()
+	})
+}
+
 // fail makes the session dormant. Its znodes cannot be deleted then, so a session that has any is closed. It requires
 // client.mu.
 func (s *sessionStream) fail(failure *Error, now time.Time) {
-	if failure.Code == ErrAuthFailed {
-		s.setback = StateAuthFailed
-	}
 	if s.core.Fail(failure, now); len(s.nodes) > 0 {
 		s.core.Retire()
 		s.disown(failure)
@@ -150,41 +210,47 @@ func (s *sessionStream) replaceIfRetired() {
 	}
 }
 
-// awaitDemand waits while the session is dormant. It returns false if the session has ended.
-func (s *sessionStream) awaitDemand() bool {
-	for s.ctx.Err() == nil {
+// awaitDemand waits while the session is dormant. The main session waits for at most idlePause, so that the state of an idle
+// client recovers too. It returns false if the session has ended.
+func (s *sessionStream) awaitDemand(idlePause time.Duration) bool {
+	for due := time.After(idlePause); s.ctx.Err() == nil; {
 		var isDormant bool
 		if s.client.locked(func() { isDormant = s.core.IsDormant() }); !isDormant {
 			return true
 		}
 		select {
 		case <-s.wakeup:
+		case <-due:
+			s.client.locked(func() {
+				if s == s.client.main {
+					s.core.Resume()
+				}
+			})
 		case <-s.ctx.Done():
 		}
 	}
 	return false
 }
 
-// hasOtherToken reports whether the token source has replaced the rejected token, or may still do so.
-func (s *sessionStream) hasOtherToken() bool {
-	token, failure := s.client.tokens.renew(s.ctx)
-	return failure != nil || token != s.token
-}
-
 // connect makes one connection, and returns why it has ended. The failure is final if a retry cannot help.
 func (s *sessionStream) connect(failures int) (failure *Error, isFinal bool) {
 	c := s.client
-	if s.token, failure = c.tokens.current(s.ctx); failure != nil {
+	if s.login.token, failure = c.tokens.current(s.ctx); failure != nil {
 		// A token source that has worked before can recover, and a session or watch should survive that.
-		c.config.Logger.Warn("grove: retrying after the token source failed", "error", failure)
 		return failure, false
+	}
+	if !s.hasLoggedIn {
+		if s.login.passwords, failure = c.passwords(s.ctx); failure != nil {
+			return failure, s.ctx.Err() == nil
+		}
+		c.locked(func() { s.core.SetCredentials(encodeCredentials(s.login.passwords)) })
 	}
 	conn, failure := c.pool.acquire(s.ctx)
 	if failure != nil {
 		return failure, !failure.Code.isTransient()
 	}
 	defer conn.release()
-	if failure = decodeError(s.serve(conn, s.token), conn.endpoint, ""); s.ctx.Err() != nil {
+	if failure = decodeError(s.serve(conn, s.login.token), conn.endpoint, ""); s.ctx.Err() != nil {
 		// The end of one session says nothing about the connection, which the others share.
 		return failure, false
 	}
@@ -281,6 +347,10 @@ func (s *sessionStream) receive(conn *connection, rpc grpc.BidiStreamingClient[p
 			if s.refresh(now); s.core.IsReady() {
 				if conn.hasServed.Store(true); !isClosed(s.ready) {
 					close(s.ready)
+				}
+				if !s.hasLoggedIn {
+					s.hasLoggedIn = true
+					c.logins.record(nil)
 				}
 			}
 		})

@@ -25,7 +25,8 @@ const (
 	StateConnectedReadOnly State = "CONNECTED_READ_ONLY"
 	// StateExpired means that the session has ended. StateConnected follows after the client has replaced it.
 	StateExpired State = "EXPIRED"
-	// StateAuthFailed means that the cluster has rejected the credentials. The client tries again at its next call.
+	// StateAuthFailed means that the cluster has rejected the credentials or ended the login. StateConnected follows after
+	// the client has logged in again.
 	StateAuthFailed State = "AUTH_FAILED"
 	// StateClosed means that the client was closed.
 	StateClosed State = "CLOSED"

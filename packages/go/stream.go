@@ -76,8 +76,8 @@ func (s *stream[R]) next() (*R, error) {
 		return nil, contextError(s.ctx, s.path)
 	case failure.Code == ErrThrottled:
 		sleep(s.ctx, failure.RetryAfter)
-	case failure.Code == ErrAuthFailed && s.client.config.TokenFunc != nil:
-		// The token has expired. If the next token is rejected too, open returns that error.
+	case failure.Code == ErrAuthFailed:
+		// The login has expired or was revoked. If the next one is rejected, open returns that error.
 	case failure.Code.isTransient() || failure.Code == ErrWrongCluster || failure.Code == ErrTLS:
 		s.client.pool.retire(conn)
 	default:

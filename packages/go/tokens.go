@@ -2,6 +2,7 @@ package grove
 
 import (
 	"context"
+	"log/slog"
 	"sync/atomic"
 	"time"
 )
@@ -12,6 +13,7 @@ const tokenReuse = 5 * time.Second
 // tokens caches the result of Config.TokenFunc. Without a source, the token is empty.
 type tokens struct {
 	source func(context.Context) (string, error)
+	logger *slog.Logger
 	latest atomic.Pointer[fetchedToken]
 }
 
@@ -32,13 +34,16 @@ func (t *tokens) renew(ctx context.Context) (string, *Error) {
 		return "", nil
 	}
 	token, err := t.source(ctx)
+	if err == nil && token != "" {
+		t.latest.Store(&fetchedToken{token, time.Now()})
+		return token, nil
+	}
+	failure := newError(ErrAuthFailed, "", "TokenFunc returned an empty token")
 	if err != nil {
-		t.latest.Store(nil)
-		return "", newError(ErrAuthFailed, "", "cannot get a token").causedBy(err)
+		failure = newError(ErrAuthFailed, "", "cannot get a token").causedBy(err)
 	}
-	if token == "" {
-		return "", newError(ErrAuthFailed, "", "TokenFunc returned an empty token")
+	if hasWorked := t.latest.Swap(nil) != nil; hasWorked && !hasEnded(ctx) {
+		t.logger.Warn("grove: retrying after the token source failed", "error", failure)
 	}
-	t.latest.Store(&fetchedToken{token, time.Now()})
-	return token, nil
+	return "", failure
 }

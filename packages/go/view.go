@@ -3,11 +3,7 @@ package grove
 import (
 	"context"
 	"sync"
-	"time"
 )
-
-// recoveryInterval is the pause between attempts to recover from an error that an operator must correct.
-const recoveryInterval = time.Second
 
 // view is the common state of the objects that a goroutine keeps up to date.
 type view struct {
@@ -34,8 +30,9 @@ func newView(c *Client, path string) *view {
 	return v
 }
 
-// Err returns nil in normal operation, including failovers and outages, during which the last known state is kept. It
-// returns an error while access is denied, and for good after [ErrAuthFailed] or [ErrClosed].
+// Err returns nil in normal operation, including failovers and outages. It returns an error while access is denied or the
+// credentials are rejected. In all these cases, the last known state is kept. [ErrClosed] is final, and so is
+// [ErrAuthFailed] unless the credentials come from a file or a function.
 func (v *view) Err() error {
 	if v.ctx.Err() != nil {
 		return context.Cause(v.ctx)
@@ -53,11 +50,14 @@ func (v *view) Changed() <-chan struct{} {
 	return v.changed
 }
 
-// Wait calls done now and after each change, until done returns true. It fails if ctx ends or Err returns an error.
+// Wait calls done now and after each change, until done returns true. It fails if ctx ends or Err returns an error, except
+// an [ErrAuthFailed] that is not final.
 func (v *view) Wait(ctx context.Context, done func() bool) error {
 	for {
 		changed := v.Changed()
-		if err := v.Err(); err != nil || done() {
+		if err := v.Err(); err == nil && done() {
+			return nil
+		} else if err != nil && (codeOf(err) != ErrAuthFailed || !v.client.isRefusal(err)) {
 			return err
 		}
 		select {
@@ -90,21 +90,19 @@ func (v *view) update(change func() bool) {
 	}
 }
 
-// report publishes and logs an error, and calls discard to drop state that can no longer be kept current. Rejected
-// credentials are final, because retrying them would look like password guessing.
-func (v *view) report(err error, discard func()) {
+// report publishes and logs an error. A rejection of fixed credentials is final, because only the application can supply others.
+func (v *view) report(err error) {
 	if v.ctx.Err() != nil {
 		return
 	}
 	v.mu.Lock()
 	isNew := codeOf(v.problem) != codeOf(err)
 	v.problem = err
-	discard()
 	if isNew {
 		v.notify()
 	}
 	v.mu.Unlock()
-	if codeOf(err) == ErrAuthFailed {
+	if codeOf(err) == ErrAuthFailed && !v.client.isRefusal(err) {
 		v.client.config.Logger.Error("grove: stopped after the credentials were rejected", "path", v.path, "error", err)
 		v.cancel(err)
 	} else if isNew {

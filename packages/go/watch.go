@@ -22,23 +22,24 @@ const (
 // Watcher reports each change once, in order, also across failovers.
 //
 // An event is available before any call of the same client returns a state that includes the change. That does not apply
-// while the watcher is catching up: after [FromCursor], or after 4 MiB of events were left unread.
+// while the watcher is catching up: after [FromCursor], after it was refused, or after 4 MiB of events were left unread.
 type Watcher struct {
 	client  *Client
 	path    string
 	options *options
-	ctx     context.Context
-	cancel  context.CancelCauseFunc
 	// progress is signaled if Next may have something to do.
 	progress chan struct{}
 
-	// The remaining fields require client.mu.
+	// The remaining fields require client.mu. ctx ends when the watcher is closed or reports a failure, and is
+	// replaced when the watcher resumes.
+	ctx    context.Context
+	cancel context.CancelCauseFunc
 	events []Event
 	bytes  int
 	// cursor is the position before events, and position the one after them.
 	cursor   Cursor
 	position session.Position
-	// failure ends the watcher after its events have been read.
+	// failure stops the watcher after its events have been read.
 	failure      error
 	subscription *session.Subscription
 	// isLive is true while the subscription supplies the events. Otherwise a Watch RPC does, while isCatchingUp is true.
@@ -57,9 +58,8 @@ func (c *Client) Watch(ctx context.Context, path string, opts ...WatchOption) (*
 	}
 	w := &Watcher{client: c, path: path, options: collect(opts), progress: make(chan struct{}, 1)}
 	w.ctx, w.cancel = context.WithCancelCause(c.ctx)
-	context.AfterFunc(w.ctx, func() { c.locked(w.unsubscribe) })
 	if err := w.start(ctx); err != nil {
-		w.cancel(err)
+		c.locked(func() { w.stop(err) })
 		return nil, err
 	}
 	return w, nil
@@ -167,11 +167,14 @@ func (w *Watcher) onEvent(event *pb.WatchEvent) {
 }
 
 func (w *Watcher) onEnd(err error) {
-	if w.isLive {
+	failure := atPath(err, w.path)
+	if w.isLive && failure.Code == ErrNoAuth {
+		w.position = w.position.Max(w.subscription.AuthorizedUpTo)
+	} else if w.isLive {
 		w.position = w.position.Max(w.client.main.core.Position())
 	}
 	w.unsubscribe()
-	if failure := atPath(err, w.path); failure.Code == ErrThrottled {
+	if failure.Code == ErrThrottled {
 		w.isStandalone = true
 	} else if failure.Code != ErrCompacted {
 		w.failure = failure
@@ -195,7 +198,8 @@ func (e *Event) bytes() int {
 	return eventOverheadBytes + len(e.Path) + len(e.Data) + len(e.PreviousData)
 }
 
-// stream returns a Watch RPC that starts at a cursor, and later resumes at the watcher's position.
+// stream returns a Watch RPC that starts at a cursor, and later resumes at the watcher's position. After Watch has returned, it
+// requires client.mu.
 func (w *Watcher) stream(cursor Cursor) *stream[pb.WatchResponse] {
 	o := w.options
 	request := func(ctx context.Context, conn *connection, call *pb.CallOptions) (grpc.ServerStreamingClient[pb.WatchResponse], error) {
@@ -218,11 +222,14 @@ func (w *Watcher) catchUp(s *stream[pb.WatchResponse], response *pb.WatchRespons
 	defer s.close()
 	var err error
 	if response == nil {
-		response, err = s.open(w.ctx, background)
+		response, err = s.open(s.ctx, background)
 	}
 	for ; ; response, err = s.next() {
 		var isDone bool
 		w.client.locked(func() {
+			if isDone = s.ctx.Err() != nil; isDone {
+				return
+			}
 			if err == nil {
 				w.accept(response)
 			} else if w.failure == nil {
@@ -249,12 +256,16 @@ func (w *Watcher) accept(response *pb.WatchResponse) {
 	w.isLive = w.handover != nil && !w.position.Before(*w.handover)
 }
 
-// take returns the next event, if there is one. Otherwise it makes sure that events are on their way.
+// take returns the next event, if there is one. Otherwise it makes sure that events are on their way, or stops the watcher.
+// It requires client.mu.
 func (w *Watcher) take() (event Event, ok bool) {
-	w.client.mu.Lock()
-	defer w.client.mu.Unlock()
+	if w.ctx.Err() != nil {
+		return event, false
+	}
 	if len(w.events) == 0 {
-		w.refill()
+		if w.refill(); w.failure != nil {
+			w.stop(w.failure)
+		}
 		return event, false
 	}
 	event, w.events[0], w.events = w.events[0], Event{}, w.events[1:]
@@ -267,9 +278,11 @@ func (w *Watcher) take() (event Event, ok bool) {
 // refill requires client.mu and an empty buffer.
 func (w *Watcher) refill() {
 	switch {
-	case w.failure != nil:
-		w.cancel(w.failure)
-	case !w.isLive && !w.isCatchingUp && w.ctx.Err() == nil:
+	case w.ctx.Err() != nil:
+	case codeOf(w.failure) == ErrAuthFailed && w.client.isRefusal(w.failure):
+		w.stop(w.failure)
+		w.resumeIfRefused()
+	case w.failure == nil && !w.isLive && !w.isCatchingUp:
 		if w.isCatchingUp = true; w.subscription == nil && !w.isStandalone {
 			w.subscribe()
 		}
@@ -277,19 +290,56 @@ func (w *Watcher) refill() {
 	}
 }
 
-// Next waits for the next event. If ctx ends first, the watcher remains usable. Any other error is final:
-// [ErrCompacted] if the watcher has fallen too far behind, [ErrNoAuth], [ErrAuthFailed] or [ErrClosed].
+// stop releases everything that the watcher uses, so that a caller can drop it after an error. It requires client.mu.
+func (w *Watcher) stop(cause error) {
+	w.cancel(cause)
+	w.unsubscribe()
+}
+
+// resumeIfRefused makes a watcher that a refusal has stopped continue from its position, after a pause. It requires client.mu.
+func (w *Watcher) resumeIfRefused() {
+	if code := codeOf(context.Cause(w.ctx)); code != ErrNoAuth && code != ErrAuthFailed {
+		return
+	}
+	ctx, cancel := context.WithCancelCause(w.client.ctx)
+	w.ctx, w.cancel, w.failure, w.isCatchingUp = ctx, cancel, nil, true
+	go func() {
+		sleep(ctx, recoveryInterval)
+		w.client.locked(func() {
+			if ctx.Err() == nil {
+				w.isCatchingUp = false
+				w.refill()
+			}
+		})
+	}()
+}
+
+// Next waits for the next event. If ctx ends first, the watcher remains usable. [ErrClosed] is final, and so is
+// [ErrCompacted], which means that the watcher has fallen too far behind.
+//
+// After [ErrNoAuth] or [ErrAuthFailed], a further call tries to resume where the watcher has stopped, after about 1 s. If the
+// credentials come from a file or a function, Next waits while they are rejected, instead of returning [ErrAuthFailed].
 func (w *Watcher) Next(ctx context.Context) (Event, error) {
-	for ctx.Err() == nil {
-		if w.ctx.Err() != nil {
-			return Event{}, context.Cause(w.ctx)
-		}
-		if event, ok := w.take(); ok {
+	for isFirst := true; ctx.Err() == nil; isFirst = false {
+		var event Event
+		var ok bool
+		var watching context.Context
+		w.client.locked(func() {
+			if isFirst {
+				w.resumeIfRefused()
+			}
+			event, ok = w.take()
+			watching = w.ctx
+		})
+		if ok {
 			return event, nil
+		}
+		if watching.Err() != nil {
+			return Event{}, context.Cause(watching)
 		}
 		select {
 		case <-w.progress:
-		case <-w.ctx.Done():
+		case <-watching.Done():
 		case <-ctx.Done():
 		}
 	}
@@ -332,6 +382,10 @@ func (w *Watcher) Cursor() Cursor {
 
 // Close stops the watch. It always returns nil.
 func (w *Watcher) Close() error {
-	w.cancel(newError(ErrClosed, w.path, "the watcher was closed"))
+	w.client.locked(func() {
+		// ErrClosed replaces a refusal, which is not final.
+		w.resumeIfRefused()
+		w.stop(newError(ErrClosed, w.path, "the watcher was closed"))
+	})
 	return nil
 }

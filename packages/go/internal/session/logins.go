@@ -8,21 +8,29 @@ import (
 
 // logins tracks the credentials of a session. The cluster keeps accepted identities across connections.
 type logins struct {
-	token *pb.Credential
+	credentials []*pb.Credential
+	token       *pb.Credential
 	// missing holds the credentials that the session has not logged in with yet.
 	missing []*pb.Credential
 	// pending counts the logins on this connection that have no answer. Other requests wait for them.
 	pending int
 }
 
-func (l *logins) reset(fixed []*pb.Credential) {
-	if l.missing = slices.Clone(fixed); l.token != nil {
+func (l *logins) reset() {
+	if l.missing = slices.Clone(l.credentials); l.token != nil {
 		l.missing = append(l.missing, l.token)
 	}
 }
 
 func (l *logins) remove(credential *pb.Credential) {
 	l.missing = slices.DeleteFunc(l.missing, func(other *pb.Credential) bool { return other == credential })
+}
+
+// SetCredentials replaces the credentials other than the token, and makes the next connection log in with all of them. It
+// requires that there is no connection.
+func (s *Session) SetCredentials(credentials []*pb.Credential) {
+	s.logins.credentials = credentials
+	s.logins.reset()
 }
 
 // SetToken makes the session log in with a bearer token before it sends further requests.
@@ -51,7 +59,7 @@ func (s *Session) logIn(credential *pb.Credential) {
 		if !s.link.isReadOnly {
 			s.logins.remove(credential)
 		}
-		s.Watches.accessChanged()
+		s.Watches.accessChanged(s.Watches.position)
 		s.restoreIfLoggedIn()
 	})
 }

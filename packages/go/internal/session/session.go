@@ -12,8 +12,7 @@ import (
 // Options configures a Session.
 type Options struct {
 	// Timeout is the requested session timeout, or 0 for the server's default.
-	Timeout     time.Duration
-	Credentials []*pb.Credential
+	Timeout time.Duration
 	// Renewable makes the session continue as a new one after it has expired, and read from a replica without a leader.
 	Renewable bool
 	// Independent makes the session's requests neither wait for those of other sessions nor delay them. The session is
@@ -76,7 +75,6 @@ func New(queue *Queue, options Options) *Session {
 	}
 	s.monitor.mayHoldLocks = options.Independent || !options.Renewable
 	s.Watches.session = s
-	s.logins.reset(options.Credentials)
 	return s
 }
 
@@ -186,7 +184,7 @@ func (s *Session) Expire(err error, now time.Time) {
 	})
 	if s.options.Renewable {
 		s.ID, s.Secret, s.sequence, s.acknowledged = 0, nil, 0, 0
-		s.logins.reset(s.options.Credentials)
+		s.logins.reset()
 	} else {
 		s.End(err, now)
 	}
@@ -267,10 +265,10 @@ func (s *Session) Receive(frame *pb.SessionResponse, now time.Time) (err error) 
 			s.Watches.advance(item.Pong.Zxid)
 			err = s.monitor.pong(item.Pong, s.link.isReadOnly, now)
 		case *pb.Item_Bookmark:
-			s.Watches.advance(item.Bookmark.Zxid)
 			if item.Bookmark.AccessChanged {
-				s.Watches.accessChanged()
+				s.Watches.accessChanged(s.Watches.position)
 			}
+			s.Watches.advance(item.Bookmark.Zxid)
 		case *pb.Item_Ended:
 			err = &Failure{item.Ended.Code, item.Ended.Message}
 		}

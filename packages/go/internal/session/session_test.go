@@ -58,8 +58,8 @@ func newWorld(t *testing.T, seed uint64) *world {
 
 func (w *world) newEnd(isRenewable bool) *end {
 	e := &end{}
-	credentials := []*pb.Credential{{Scheme: "digest"}}
-	e.Session = session.New(&w.queue, session.Options{Credentials: credentials, Renewable: isRenewable, Wake: func() { e.isWoken = true }})
+	e.Session = session.New(&w.queue, session.Options{Renewable: isRenewable, Wake: func() { e.isWoken = true }})
+	e.SetCredentials([]*pb.Credential{{Scheme: "digest"}})
 	return e
 }
 

@@ -23,6 +23,9 @@ type Subscription struct {
 	OnAccessChange func()
 	// OnEnd is called if the watch is refused or cannot continue. It is not called after Unsubscribe.
 	OnEnd func(error)
+	// AuthorizedUpTo is the position before the last change of permissions. If Authorize ends the subscription, later events
+	// may have been omitted.
+	AuthorizedUpTo Position
 
 	// adding is the addWatch request that has no answer yet, or nil.
 	adding              *Request
@@ -147,11 +150,15 @@ func (w *Watches) endAll(err error) {
 	}
 }
 
-func (w *Watches) accessChanged() {
+// accessChanged reports a change of permissions after a position.
+func (w *Watches) accessChanged(after Position) {
 	if w.isAccessChangeDue = !w.isRestored; w.isAccessChangeDue {
 		return
 	}
 	for _, sub := range w.started() {
+		if sub.adding == nil {
+			sub.AuthorizedUpTo = after
+		}
 		sub.OnAccessChange()
 	}
 }
@@ -163,6 +170,7 @@ func (w *Watches) restore() {
 		w.isAccessChangeDue = false
 		return
 	}
+	from := w.position
 	request := &pb.SetWatchesRequest{RelativeZxid: w.position.Zxid}
 	if w.position != After(w.position.Zxid) {
 		request.RelativeZxid, request.Cursor = w.position.Zxid-1, w.position.Cursor()
@@ -178,7 +186,7 @@ func (w *Watches) restore() {
 		}
 		w.isRestored = true
 		if w.advance(answer.Zxid); w.isAccessChangeDue {
-			w.accessChanged()
+			w.accessChanged(from)
 		}
 	})
 }
