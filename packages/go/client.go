@@ -46,6 +46,8 @@ type Client struct {
 	state     State
 	// stateSource is the session whose state the client reports.
 	stateSource *sessionStream
+	// queueMemories is ordered by the time of use, and requires mu.
+	queueMemories []*queueMemory
 
 	closing  sync.Once
 	closeErr error

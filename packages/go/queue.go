@@ -5,7 +5,6 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"sync/atomic"
 	"time"
 )
 
@@ -16,7 +15,6 @@ type Queue struct {
 	// Items are in entries, or in delayed until they are due. taken has the claims, attempts the attempt records, and line
 	// the lock of the one worker that searches.
 	path, entries, delayed, taken, attempts, line string
-	clock                                         atomic.Pointer[clockSample]
 }
 
 // Item is a queue item that a worker has claimed.

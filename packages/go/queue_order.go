@@ -19,19 +19,24 @@ type entry struct {
 	name, priority string
 	delayMs        int64
 	sequence       int32
+	// dueMs is when a delayed item is due, on the leader's clock.
+	dueMs int64
 }
 
-// sortedEntries returns the names that are entries, by priority and then by age.
-func sortedEntries(names []string) (entries []entry) {
-	for _, name := range names {
-		if match := entryPattern.FindStringSubmatch(name); match != nil {
-			delayMs, _ := strconv.ParseInt(match[2], 10, 48)
-			sequence, _ := strconv.ParseInt(match[3], 10, 64)
-			entries = append(entries, entry{name, match[1], delayMs, int32(sequence)})
-		}
+// parseEntry returns nil if the name is not that of an entry.
+func parseEntry(name string) *entry {
+	match := entryPattern.FindStringSubmatch(name)
+	if match == nil {
+		return nil
 	}
-	slices.SortFunc(entries, func(a, b entry) int { return cmp.Or(cmp.Compare(a.priority, b.priority), int(a.sequence-b.sequence)) })
-	return entries
+	delayMs, _ := strconv.ParseInt(match[2], 10, 48)
+	sequence, _ := strconv.ParseInt(match[3], 10, 64)
+	return &entry{name: name, priority: match[1], delayMs: delayMs, sequence: int32(sequence)}
+}
+
+// byPriority orders entries by priority and then by age. Sequence numbers can wrap around.
+func byPriority(a, b *entry) int {
+	return cmp.Or(cmp.Compare(a.priority, b.priority), int(a.sequence-b.sequence))
 }
 
 // attemptRecord is the JSON in attempts/NAME. It is written with each claim, and again if the handler fails.

@@ -3,7 +3,6 @@ package grove
 import (
 	"context"
 	"encoding/json"
-	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -12,10 +11,15 @@ import (
 	"grovekeeper.example/grove/internal/clock"
 )
 
-// clockValidity is how long a sample of the leader's clock is used, because clocks drift and the leader can change.
-const clockValidity = time.Minute
-
-type clockSample struct{ leader, local time.Time }
+const (
+	// clockValidity is how long a sample of the leader's clock is used, because clocks drift and the leader can change.
+	clockValidity = time.Minute
+	// maxCandidates is the number of untried entries that one pass considers. It needs two: one to claim, and one that goes
+	// before a retry.
+	maxCandidates = 4
+	// maxMoves is the number of due items that are read at once.
+	maxMoves = 16
+)
 
 // next waits until it has claimed an item. Only the first waiting worker searches, so a new item does not wake all workers.
 func (q *Queue) next(ctx context.Context) (*claim, error) {
@@ -42,10 +46,13 @@ func (q *Queue) search(ctx context.Context, r *recovery) (_ *claim, err error) {
 	t := c.recipes.newTrigger(q.path, true, func(event *pb.WatchEvent) bool { return !strings.HasPrefix(event.Path, q.line+"/") })
 	defer t.stop()
 	for {
-		s := queueSearch{Queue: q, ctx: ctx, pause: clockValidity}
+		s := queueSearch{Queue: q, queueMemory: q.borrowMemory(), ctx: ctx, pause: clockValidity}
 		var found *claim
 		if err = s.moveDue(); err == nil {
 			found, err = s.claimNext()
+		}
+		if c.returnMemory(s.queueMemory); s.isOutdated() {
+			s.pause = 0
 		}
 		// A worker waits through outages.
 		if code := codeOf(err); (code.isTransient() || code == ErrSessionExpired) && !hasEnded(ctx) {
@@ -66,102 +73,112 @@ func (q *Queue) search(ctx context.Context, r *recovery) (_ *claim, err error) {
 // queueSearch is one pass over a queue.
 type queueSearch struct {
 	*Queue
+	*queueMemory
 	ctx context.Context
 	// pause is the time until the next delay or backoff ends.
 	pause time.Duration
 }
 
-// children returns the children of a directory by name. It is empty if the directory does not exist.
-func (s *queueSearch) children(path string) (map[string]Node, error) {
-	nodes := map[string]Node{}
-	for node, err := range s.client.ChildNodes(s.ctx, path, inRecipe) {
-		if err != nil {
-			return nodes, ignoring(err, ErrNoNode)
-		}
-		nodes[nameOf(node.Path)] = node
-	}
-	return nodes, nil
-}
-
-func (s *queueSearch) names(path string) ([]string, error) {
-	names, err := s.client.Children(s.ctx, path, inRecipe)
-	return names, ignoring(err, ErrNoNode)
-}
-
 // leaderTime returns a lower bound on the leader's clock, extrapolated from the creation time of a temporary znode.
 func (s *queueSearch) leaderTime() (time.Time, error) {
-	sample := s.clock.Load()
-	if sample == nil || clock.Now().Sub(sample.local) > clockValidity {
+	if s.sampledAt.IsZero() || clock.Now().Sub(s.sampledAt) > clockValidity {
 		node, err := s.client.createChild(s.ctx, s.line, "clock-", nil, recipeOptions, nil)
 		if err != nil {
 			return time.Time{}, err
 		}
-		sample = &clockSample{node.stat.Created, clock.Now()}
-		s.clock.Store(sample)
+		s.leaderClock, s.sampledAt = node.stat.Created, clock.Now()
 		node.startRemoval()
 	}
-	return sample.leader.Add(clock.Now().Sub(sample.local)), nil
+	return s.leaderClock.Add(clock.Now().Sub(s.sampledAt)), nil
 }
 
 // moveDue moves the delayed items that are due into entries.
 func (s *queueSearch) moveDue() error {
-	nodes, err := s.children(s.delayed)
-	if err != nil || len(nodes) == 0 {
+	if err := s.delayedItems.refresh(s.ctx); err != nil || len(s.delayedItems.sorted) == 0 {
 		return err
 	}
 	now, err := s.leaderTime()
-	for _, e := range sortedEntries(slices.Collect(maps.Keys(nodes))) {
-		switch node := nodes[e.name]; {
-		case err != nil || node.Unreadable:
-		case node.Stat.Created.UnixMilli()+e.delayMs > now.UnixMilli():
-			s.pause = min(s.pause, time.UnixMilli(node.Stat.Created.UnixMilli()+e.delayMs).Sub(now))
-		default:
-			_, err = s.client.Multi(s.ctx, OpDelete(node.Path), OpCreate(s.entries+"/entry-"+e.priority+"-", node.Data, Sequential(), Parents()))
-			err = ignoring(err, ErrNoNode)
+	for err == nil && len(s.delayedItems.sorted) > 0 {
+		var due []*entry
+		var reads []*Pending[Node]
+		for _, e := range s.delayedItems.sorted[:min(maxMoves, len(s.delayedItems.sorted))] {
+			if e.dueMs <= now.UnixMilli() {
+				due, reads = append(due, e), append(reads, s.client.blocking().Get(s.ctx, s.delayedItems.pathOf(e), inRecipe))
+			}
 		}
+		if len(due) == 0 {
+			s.pause = min(s.pause, time.UnixMilli(s.delayedItems.sorted[0].dueMs).Sub(now))
+			break
+		}
+		for i := 0; i < len(due) && err == nil; i++ {
+			err = s.move(due[i], reads[i], now)
+		}
+	}
+	return err
+}
+
+// move skips an item that is unreadable, was moved by another worker, or was replaced by one that is not due.
+func (s *queueSearch) move(e *entry, read *Pending[Node], now time.Time) error {
+	node, err := read.waitRetrying()
+	if codeOf(err) == ErrNoAuth {
+		s.delayedItems.listedZxid, err = 0, nil
+	} else if err == nil && node.Stat.Created.UnixMilli()+e.delayMs <= now.UnixMilli() {
+		_, err = s.client.Multi(s.ctx, OpDelete(node.Path), OpCreate(s.entries+"/entry-"+e.priority+"-", node.Data, Sequential(), Parents()))
+	}
+	if err = ignoring(err, ErrNoNode); err == nil {
+		s.delayedItems.forget(e.name)
 	}
 	return err
 }
 
 // records returns nil if the worker may not read all attempt records.
 func (s *queueSearch) records() (map[string]*attemptRecord, error) {
-	nodes, err := s.children(s.attempts)
-	if err != nil {
-		return nil, ignoring(err, ErrNoAuth)
-	}
 	records := map[string]*attemptRecord{}
-	for name, node := range nodes {
-		if node.Unreadable {
-			return nil, nil
+	for node, err := range s.client.ChildNodes(s.ctx, s.attempts, inRecipe) {
+		if codeOf(err) == ErrNoNode {
+			break
+		}
+		if err != nil || node.Unreadable {
+			return nil, ignoring(err, ErrNoAuth)
 		}
 		// Invalid fields keep their defaults, so that a corrupted record does not block the queue.
-		records[name] = &attemptRecord{stat: node.Stat}
-		json.Unmarshal(node.Data, records[name])
+		record := &attemptRecord{stat: node.Stat}
+		json.Unmarshal(node.Data, record)
+		records[nameOf(node.Path)] = record
 	}
 	return records, nil
 }
 
-// available returns the entries that are neither claimed nor in a backoff, in queue order.
+// available returns the first untried entries, and the retries whose backoff has ended, in queue order. None is claimed.
 func (s *queueSearch) available(records map[string]*attemptRecord) (available []string, err error) {
-	names, err := s.names(s.entries)
+	if err := s.readyItems.refresh(s.ctx); err != nil {
+		return nil, err
+	}
+	taken, err := s.client.Children(s.ctx, s.taken, inRecipe)
+	if err := ignoring(err, ErrNoNode); err != nil {
+		return nil, err
+	}
+	isTaken := func(name string) bool { _, ok := slices.BinarySearch(taken, name); return ok }
+	candidates, err := s.readyItems.firstExisting(s.ctx, maxCandidates, func(e *entry) bool { return records[e.name] == nil && !isTaken(e.name) })
 	if err != nil {
 		return nil, err
 	}
-	taken, err := s.names(s.taken)
-	if err != nil {
-		return nil, err
+	if len(candidates) == maxCandidates {
+		// If other workers claim all candidates first, there may be more entries.
+		s.pause = 0
 	}
-	has := func(sorted []string, name string) bool { _, ok := slices.BinarySearch(sorted, name); return ok }
 	for name := range records {
-		// kazoo leaves the record of an entry that it has consumed.
-		if !has(names, name) && !has(taken, name) {
+		switch e := s.readyItems.byName[name]; {
+		case isTaken(name):
+		case e != nil:
+			candidates = append(candidates, e)
+		default:
+			// kazoo leaves the record of an entry that it has consumed.
 			s.client.Multi(s.ctx, OpCheckAbsent(s.entries+"/"+name), OpDelete(s.attempts+"/"+name))
 		}
 	}
-	for _, e := range sortedEntries(names) {
-		if has(taken, e.name) {
-			continue
-		}
+	slices.SortFunc(candidates, byPriority)
+	for _, e := range candidates {
 		if record := records[e.name]; record != nil && record.DelayMs > 0 {
 			now, err := s.leaderTime()
 			if err != nil {
@@ -205,8 +222,12 @@ func (s *queueSearch) claimNext() (*claim, error) {
 // claim sets c.Lock, unless another worker has claimed or completed the entry since it was listed.
 func (s *queueSearch) claim(c *claim, name string, previous *attemptRecord) error {
 	entry, err := s.client.Get(s.ctx, s.entries+"/"+name, inRecipe)
+	if codeOf(err) == ErrNoNode {
+		s.readyItems.forget(name)
+		return nil
+	}
 	if err != nil {
-		return ignoring(err, ErrNoNode)
+		return err
 	}
 	if previous != nil {
 		// An older record belongs to an earlier entry with this name, from before entries was recreated.
