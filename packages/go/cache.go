@@ -26,7 +26,7 @@ type Change struct {
 }
 
 // Cache is a local copy of the readable znodes of a subtree. It reloads itself if its watch falls too far behind, or if
-// permissions change. While it may not list the root, the cache keeps its last content, and Err returns the reason.
+// permissions change. While it may not list the root, the cache is empty and Err returns the reason.
 //
 // A change is in the cache before any call of the same client returns a state that includes it, unless the cache is
 // reloading. The exception is the result of a write that creates an [Ephemeral] znode.
@@ -43,7 +43,7 @@ type Cache struct {
 	// stale is signaled if the cache must be loaded again, and reportable if changes is not empty.
 	stale, reportable chan struct{}
 
-	// The remaining fields require view.mu. nodes is nil until the first load.
+	// The remaining fields require view.mu. nodes is nil while the cache has no content.
 	nodes map[string]Node
 	// backlog holds the events since the start of the load in progress. It is nil between loads.
 	backlog []*pb.WatchEvent
@@ -136,7 +136,7 @@ func (c *Cache) reload() {
 	sleep(c.ctx, backoff(3))
 	if err := c.load(c.ctx); err != nil {
 		if !codeOf(err).isTransient() {
-			c.report(err)
+			c.report(err, func() { c.replace(nil) })
 			sleep(c.ctx, recoveryInterval)
 		}
 		signal(c.stale)

@@ -124,7 +124,7 @@ func (c *Client) ObserveLeader(ctx context.Context, path string) (*LeaderObserve
 			if leader, err := read(o.ctx, inBackground); err == nil {
 				o.apply(leader)
 			} else {
-				o.report(err)
+				o.report(err, func() { o.leader = nil })
 				sleep(o.ctx, recoveryInterval)
 				signal(t.fired)
 			}

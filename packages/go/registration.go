@@ -75,7 +75,7 @@ func (r *Registration) keep(data []byte) {
 		var retry <-chan time.Time
 		var sessionEnded <-chan struct{}
 		if err := r.reconcile(r.ctx, data); err != nil {
-			r.report(err)
+			r.report(err, func() {})
 			retry = time.After(recoveryInterval)
 		} else {
 			sessionEnded = r.node.ctx.Done()

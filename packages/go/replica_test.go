@@ -213,10 +213,7 @@ func TestCacheFollowsAccessChanges(t *testing.T) {
 	grant(path, grove.PermAdmin)
 	eventually(t, func() bool { return len(cache.Children(root)) == 0 })
 	grant(root, grove.PermAdmin)
-	eventually(t, func() bool { return errors.Is(cache.Err(), grove.ErrNoAuth) })
-	if len(cache.Nodes()) != 1 {
-		t.Fatalf("the refusal has changed the content to %v", cache.Nodes())
-	}
+	eventually(t, func() bool { return errors.Is(cache.Err(), grove.ErrNoAuth) && len(cache.Nodes()) == 0 })
 	grant(path, grove.PermAll)
 	grant(root, grove.PermAll)
 	eventually(t, func() bool { return cache.Err() == nil && len(cache.Nodes()) == 2 })

@@ -71,12 +71,15 @@ export const libraryObjects: Readonly<Record<string, (opening: Opening) => Promi
   'a cache': async ({ stage, client, path }) => {
     await stage.admin.create(`${path}/setting`, 'initial');
     const cache = await client.open('cache', { path });
-    return async () => {
+    let seen = 0;
+    return async ({ revokesAccess }) => {
       const data = newValue();
       await stage.admin.setData(`${path}/setting`, data);
       await healed(() => cache.ask('cached'), { nodes: { [path]: '', [`${path}/setting`]: btoa(data) } });
-      // Configuration must never appear deleted.
-      expect(cache.received('cacheChange').filter((change) => change.data === null)).toEqual([]);
+      const changes = cache.received('cacheChange').slice(seen);
+      seen += changes.length;
+      // Configuration must not appear deleted. The exception is Go's released promise to drop what the client may no longer read.
+      if (revokesAccess !== true || client.driver.name !== 'go') expect(changes.filter((change) => change.data === null)).toEqual([]);
     };
   },
 
@@ -134,7 +137,14 @@ export const libraryObjects: Readonly<Record<string, (opening: Opening) => Promi
       const waiting = client.open('lock', { path });
       await healed(() => childCount(stage.admin, path), 2);
       return async () => {
-        await Promise.race([waiting.then(() => Promise.reject(new Error('the blocked lock was granted'))), unblock()]);
+        await Promise.race([
+          waiting.then(async () =>
+            expect((await stage.admin.getChildren(path, { consistency: 'linearizable' })).children).not.toContainEqual(
+              expect.stringContaining('_c_operator'),
+            ),
+          ),
+          unblock(),
+        ]);
         await (await answered(waiting)).ask('release');
       };
     }),
