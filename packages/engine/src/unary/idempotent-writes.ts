@@ -69,12 +69,12 @@ export class IdempotentWrites {
       const onApplied: Applied = (zxid, outcome) => (outcome.answer.length === 0 ? retry() : applied(zxid, outcome));
       pending.submit({ ...write, firstUncheckedZxid }, onApplied, fail, deadlineMs, retry);
     };
-    if (context.lease.wasValid) attempt(sinceZxid);
+    const isKnown = (): boolean => context.tree.requestIds.zxidOf(write.requestId) !== null;
+    if (context.lease.wasValid || isKnown()) attempt(sinceZxid);
     else {
       // After a long downtime, IDs were evicted before the write arrived, not while it waited. A retry is then safe.
-      context.unary.catchUp(() => {
-        const { requestIds } = context.tree;
-        if (requestIds.forgottenZxid < sinceZxid || requestIds.zxidOf(write.requestId) !== null) attempt(sinceZxid);
+      context.unary.whenFresh({ sessionId: 0, linearizable: true, minZxid: 0 }, fail, () => {
+        if (context.tree.requestIds.forgottenZxid < sinceZxid || isKnown()) attempt(sinceZxid);
         else fail(ErrorCode.CONNECTIONLOSS, NOT_FRESH);
       });
     }

@@ -56,7 +56,8 @@ function setUp(sessions: { sessionSecretMatches?: () => boolean; session?: () =>
     forwarder,
     barrier: { linearizable: () => undefined },
     pressure: { refused: 0, reason: '' },
-    lease: { allowsLocalReads: () => isFresh, isQuorumDown: () => false },
+    divergence: { isDiverged: false },
+    lease: { wasValid: true, allowsLocalReads: () => isFresh, isQuorumDown: () => false },
     callers: new CallerIdentities(defaultEngineOptions),
     requestMemory: new RequestMemory(defaultEngineOptions.maxBacklogBytes),
   });

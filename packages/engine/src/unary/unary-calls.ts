@@ -32,6 +32,8 @@ const readFields = new Set<number>(
 /** The consistency that a read requires. */
 export type ReadConsistency = Pick<UnaryCall, 'sessionId' | 'linearizable' | 'minZxid' | 'allowReadOnly'>;
 
+const NOT_SERVING = 'this replica has stopped serving: call another replica';
+
 /** The consistency options for a linearizable read. */
 export const LINEARIZABLE: ReadConsistency = { sessionId: 0, linearizable: true, minZxid: 0 };
 
@@ -114,8 +116,13 @@ export class UnaryCalls {
     fail: (code: number, message: string) => void,
     callback: (caller: ReadCaller) => void,
   ): void {
-    const { authenticator } = this.context;
+    const { authenticator, divergence } = this.context;
     authenticator.ofCall(call.caller, call.credentials, (authResult) => {
+      // Authentication can take a while, and `failAll` does not know of the calls that wait for it.
+      if (divergence.isDiverged) {
+        fail(ErrorCode.CONNECTIONLOSS, NOT_SERVING);
+        return;
+      }
       if (!authResult.ok) {
         fail(authResult.code, authResult.message);
         return;
@@ -364,9 +371,8 @@ export class UnaryCalls {
 
   /** Fails all pending calls when the replica stops serving. */
   failAll(): void {
-    const reason = 'this replica has stopped serving: call another replica';
-    this.failRepeatable(reason);
-    this.pending.fail(reason, 'all');
+    this.failRepeatable(NOT_SERVING);
+    this.pending.fail(NOT_SERVING, 'all');
   }
 
   /** Fails the calls that can be repeated elsewhere. A write without a request ID keeps waiting, because its outcome would be unknown. */
