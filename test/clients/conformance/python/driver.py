@@ -215,7 +215,7 @@ class Driver:
             case "watch":
                 options = {"recursive": request.get("recursive", False), "cursor": data_of(request, "cursor") or None}
                 self._handles[number] = await call(client.watch, path, with_data=True, **options)
-                self._spawn(self._report_events(number))
+                self._spawn(self._report_events(number, request.get("resume", False)))
             case "polledWatch":
                 self._handles[number] = await call(client.watch, path, with_data=True, recursive=True)
             case "cache":
@@ -281,7 +281,7 @@ class Driver:
                 raise ValueError(f"unknown operation {operation}")
         return {}
 
-    async def _report_events(self, number: int) -> None:
+    async def _report_events(self, number: int, resume: bool) -> None:
         def report(event: grovekeeper.Event) -> None:
             change = {"type": event.type, "path": event.path, "zxid": event.zxid, "data": encode(event.data)}
             emit({"handle": number, "event": "change", **change, "cursor": encode(event.cursor)})
@@ -290,6 +290,8 @@ class Driver:
             await self._style.each(self._handles[number], report)
         except grovekeeper.GroveError as error:
             emit({"handle": number, "event": "failed", "error": messages.error_json(error)})
+            if resume and isinstance(error, grovekeeper.NoAuthError):
+                self._spawn(self._report_events(number, resume))
 
     async def _report_cache_changes(self, number: int, changes: Any) -> None:
         def report(change: grovekeeper.CacheChange) -> None:

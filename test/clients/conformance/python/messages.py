@@ -37,7 +37,7 @@ def seconds(request: Json, field: str = "timeoutMs") -> float | None:
 def connect_options(request: Json) -> Json:
     files = request.get("tls")
     options = {
-        "endpoints": request["endpoints"],
+        "endpoints": request["endpoints"] or None,
         "chroot": request.get("chroot"),
         "session_timeout": seconds(request, "sessionTimeoutMs"),
         "connect_timeout": seconds(request, "connectTimeoutMs"),
