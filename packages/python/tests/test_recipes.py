@@ -65,7 +65,7 @@ def test_discovery_follows_updates_and_a_new_registration(client: Client) -> Non
 
 
 def test_a_cache_follows_lost_and_restored_access(client: Client, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("grovekeeper._core.mirrors._RETRY_INTERVAL", 0.1)
+    monkeypatch.setattr("grovekeeper._core.resource.RETRY_INTERVAL", 0.1)
     hidden, public = [Acl("world", "anyone", Permission.ADMIN)], [Acl("world", "anyone", Permission.ALL)]
     client.create("/c/a", "1", parents=True)
     with client.cache("/c") as cache:

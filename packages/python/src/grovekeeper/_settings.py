@@ -16,6 +16,10 @@ from ._client_name import client_name_header
 
 File = str | os.PathLike[str]
 Token = str | Callable[[], str]
+Password = Token
+Credential = tuple[str, str]
+"""A scheme and a secret."""
+CredentialSource = Callable[[], list[Credential]]
 
 _DEFAULT_ENDPOINTS = "127.0.0.1:7411,127.0.0.1:7412,127.0.0.1:7413"
 _ENDPOINT = re.compile(r"(?:\[[0-9a-fA-F:.]+\]|(?!\d+:)[\w.-]+):(\d{1,5})", re.ASCII)
@@ -82,8 +86,11 @@ class Settings:
     chroot: Chroot | None
     cluster_id: str | None
     client_name_header: str
-    credentials: list[tuple[str, str]] = field(repr=False)
-    """Pairs of a scheme and a secret."""
+    credentials: list[Credential] = field(repr=False)
+    credential_source: CredentialSource | None
+    """Returns the current replacement for `credentials`, if they can change."""
+    has_auth_file: bool
+    """True if that source reads a file, whose first content is in `credentials`. False for a password callback."""
     token_source: Callable[[], str] | None
     tls: TlsSource | None
     timeout: float
@@ -99,7 +106,7 @@ def resolve_settings(
     cluster_id: str | None = None,
     client_name: str | None = None,
     user: str | None = None,
-    password: str | None = None,
+    password: Password | None = None,
     token: Token | None = None,
     auth: Iterable[str] = (),
     tls: Tls | None = None,
@@ -113,14 +120,12 @@ def resolve_settings(
     environment = {name: value for name, text in variables if (value := _unquote(text))}
     if isinstance(auth, str):
         raise TypeError("auth must be a list of 'SCHEME:CREDENTIAL' strings, not one string")
-    entries = [*auth, *_password_entry(user, password)]
-    if isinstance(token, str):
-        entries.append(f"bearer:{token.strip()}")
-    elif token is not None and not callable(token):
+    if not (token is None or isinstance(token, str) or callable(token)):
         raise TypeError("token must be a str, or a function that returns the current token")
+    credentials, credential_source = _credentials_of(auth, user, password, token)
     token_source = token if callable(token) else None
-    if not entries and token_source is None:
-        entries, token_source = _credentials_from(environment)
+    if not credentials and credential_source is None and token_source is None:
+        (credentials, credential_source), token_source = _credentials_from(environment), _token_source_from(environment)
     tls = _tls_from(environment) if tls is None else tls
     addresses, suffixes = _parse_endpoints(
         environment.get("GROVE_ENDPOINTS", _DEFAULT_ENDPOINTS) if endpoints is None else endpoints
@@ -132,7 +137,9 @@ def resolve_settings(
         client_name_header=client_name_header(
             environment.get("GROVE_CLIENT_NAME") if client_name is None else client_name
         ),
-        credentials=[_parse_credential(entry) for entry in entries],
+        credentials=credentials,
+        credential_source=credential_source,
+        has_auth_file=credential_source is not None and not callable(password),
         token_source=token_source,
         tls=None if tls is None else TlsSource(tls),
         timeout=checked_duration("timeout", timeout),
@@ -180,15 +187,25 @@ def _parse_cluster_id(cluster_id: str | None) -> str | None:
     return str(cluster_id).lower()
 
 
-def _password_entry(user: str | None, password: str | None) -> list[str]:
+def _credentials_of(
+    auth: Iterable[str], user: str | None, password: Password | None, token: Token | None
+) -> tuple[list[Credential], CredentialSource | None]:
+    fixed = [_parse_credential(entry) for entry in auth]
+    bearer = [_parse_credential(f"bearer:{token.strip()}")] if isinstance(token, str) else []
     if user is None and password is None:
-        return []
-    if not isinstance(user, str) or not isinstance(password, str):
-        raise TypeError("user and password must both be given, as str")
-    return [f"password:{user}:{password}"]
+        return fixed + bearer, None
+    if not isinstance(user, str) or not (isinstance(password, str) or callable(password)):
+        raise TypeError("user and password must both be given, as str; password can also be a function")
+
+    def read() -> list[Credential]:
+        if not isinstance(current := password() if callable(password) else password, str):
+            raise TypeError("the password callback must be a plain function that returns a str")
+        return [*fixed, _parse_credential(f"password:{user}:{current}"), *bearer]
+
+    return ([], read) if callable(password) else (read(), None)
 
 
-def _parse_credential(entry: str) -> tuple[str, str]:
+def _parse_credential(entry: str) -> Credential:
     if not _CREDENTIAL.fullmatch(entry):
         # The message omits the entry, because it may be a secret.
         raise ValueError(
@@ -199,16 +216,26 @@ def _parse_credential(entry: str) -> tuple[str, str]:
     return scheme, secret
 
 
-def _credentials_from(environment: Mapping[str, str]) -> tuple[list[str], Callable[[], str] | None]:
-    entries = [_unquote(entry) for entry in environment.get("GROVE_AUTH", "").split()]
-    if "GROVE_AUTH_FILE" in environment:
-        lines = re.split(r"[\r\n]+", _read_text(environment["GROVE_AUTH_FILE"]))
-        entries += [_unquote(line) for line in lines if line.strip()]
-    token_file = environment.get("GROVE_TOKEN_FILE")
-    if token_file is None:
-        return entries, None
-    _read_text(token_file)
-    return entries, lambda: _unquote(_read_text(token_file))
+def _credentials_from(environment: Mapping[str, str]) -> tuple[list[Credential], CredentialSource | None]:
+    fixed = [_parse_credential(_unquote(entry)) for entry in environment.get("GROVE_AUTH", "").split()]
+    if "GROVE_AUTH_FILE" not in environment:
+        return fixed, None
+    # The process may change its working directory.
+    file = Path(environment["GROVE_AUTH_FILE"]).absolute()
+
+    def read() -> list[Credential]:
+        lines = re.split(r"[\r\n]+", _read_text(file))
+        return fixed + [_parse_credential(_unquote(line)) for line in lines if line.strip()]
+
+    # A pipe can be read only once.
+    return read(), read if file.is_file() else None
+
+
+def _token_source_from(environment: Mapping[str, str]) -> Callable[[], str] | None:
+    if (file := environment.get("GROVE_TOKEN_FILE")) is None:
+        return None
+    _read_text(file)
+    return lambda: _unquote(_read_text(file))
 
 
 def _tls_from(environment: Mapping[str, str]) -> Tls | None:

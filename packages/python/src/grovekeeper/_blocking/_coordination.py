@@ -136,7 +136,9 @@ class Membership(Lock):
         keeper, was_held = self._resource, self.held
         super()._release(succeeded)
         if succeeded and was_held and not (self._scope.detached or keeper.node.is_denied) and keeper.loss() is None:
-            _await_deletions(DeletionWait(keeper.connection, self.path, keeper.wait_limit, keeper.members))
+            departures = DeletionWait(keeper.connection, self.path, keeper.wait_limit, keeper.members)
+            departures.is_established = True
+            _await_deletions(departures)
 
 
 def _await_deletions(deletions: DeletionWait) -> None:

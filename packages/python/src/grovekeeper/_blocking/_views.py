@@ -3,7 +3,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
+import contextlib
+from collections.abc import Callable, Generator, Iterator
 from typing import Generic, TypeVar
 
 from .._arguments import checked_path, checked_wait
@@ -25,7 +26,8 @@ class View(Handle[M], Generic[M, V]):
     """A local copy that is updated in the background.
 
     During an outage, reads return the last known state. While the cluster denies access, reads raise that error; they
-    work again once access is restored.
+    work again once access is restored. A loop over the view that has begun waits instead, unless the cluster rejects
+    credentials that the client cannot renew.
     """
 
     def _value(self) -> V:
@@ -58,17 +60,26 @@ class View(Handle[M], Generic[M, V]):
 
     def __iter__(self) -> Iterator[V]:
         """Yields the value now and after changes, until the view is closed. A slow consumer skips to the latest."""
-        try:
+        with contextlib.suppress(ClosedError):
+            revision = self._resource.revision
+            yield self._value()
             while True:
+                wait(self._scope.submit(self._resource.await_revision(revision)))
                 revision = self._resource.revision
-                yield self._value()
-                self._wait_past(revision, checked_wait(None))
-        except ClosedError:
-            return
+                with self._skipping_refusals():
+                    yield self._value()
 
     def _wait_past(self, revision: int, timeout: float) -> None:
         mirror = self._resource
         wait(self._scope.submit(mirror.wait(lambda: mirror.revision > revision, timeout)))
+
+    @contextlib.contextmanager
+    def _skipping_refusals(self) -> Generator[None, None, None]:
+        try:
+            yield
+        except GroveError as error:
+            if not self._resource.connection.is_temporary(error):
+                raise
 
 
 class Cache(View[SubtreeMirror, dict[str, Znode]]):
@@ -101,15 +112,15 @@ class Cache(View[SubtreeMirror, dict[str, Znode]]):
         return self._drain(self._readable().subscribe())
 
     def _drain(self, feed: ChangeFeed) -> Iterator[CacheChange]:
-        try:
+        with contextlib.suppress(ClosedError):
             while True:
-                revision = self._readable().revision
+                revision = self._resource.revision
+                with self._skipping_refusals():
+                    self._readable()
                 if (change := feed.take()) is not None:
                     yield change
                 else:
-                    self._wait_past(revision, checked_wait(None))
-        except ClosedError:
-            return
+                    wait(self._scope.submit(self._resource.await_revision(revision)))
 
     def _value(self) -> dict[str, Znode]:
         return self.snapshot()

@@ -16,18 +16,20 @@ from .. import _errors as errors
 from .._proto import coordination_pb2 as pb
 from .._session.queue import Queue, Request
 from .._settings import Settings
-from .credentials import Credentials
+from .credentials import RENEWAL_TIMEOUT, Credentials
 from .link import Link, Metadata, Stream
+from .login_check import LoginCheck
 from .renewal_links import RenewalLinks
 from .retries import Retries
 from .route import Route
-from .runtime import Scope
+from .runtime import Scope, now
 
 R = TypeVar("R", bound=Message)
 
 SILENCE = 1.5
 """Seconds without a response or an answer to a ping after which a call moves to the next replica."""
 CLOSED = "the client was closed"
+_REFUSALS = (errors.NoAuthError, errors.QuotaExceededError, errors.NotReadOnlyError, errors.ThrottledError)
 
 
 class Cluster:
@@ -38,6 +40,7 @@ class Cluster:
         self.chroot = settings.chroot
         self.scope = Scope()
         self.credentials = Credentials(settings)
+        self.login = LoginCheck(self._log_in)
         self.cluster_id = settings.cluster_id
         self.info = pb.GetServerInfoResponse()
         self.mutex = threading.Lock()
@@ -66,6 +69,12 @@ class Cluster:
 
     def retries(self, deadline: float) -> Retries:
         return Retries(self.credentials, self.abandon, len(self.settings.endpoints), deadline)
+
+    def is_temporary(self, error: errors.GroveError) -> bool:
+        """Returns True for a refusal that can end without help from the application. Safe in any thread."""
+        cause = error.__cause__ if isinstance(error, errors.OutcomeUnknownError) else error
+        is_renewable = isinstance(cause, errors.AuthFailedError) and self.credentials.is_renewable
+        return is_renewable or isinstance(cause, _REFUSALS)
 
     def metadata(self) -> Metadata:
         name = ("grove-client-name", self.settings.client_name_header)
@@ -135,16 +144,18 @@ class Cluster:
         deadline: float,
         *,
         is_patient: bool = False,
+        may_renew: bool = True,
         silence: float = SILENCE,
     ) -> R:
         """Sends an idempotent request until a replica answers it or the deadline passes.
 
         A patient call stays at a responsive replica until the deadline, because a failover would restart its work.
+        With `may_renew`, a rejected request is repeated if other credentials are available.
         """
         retries = self.retries(deadline)
         while True:
             await self.data.recover(self.metadata(), deadline)
-            encoded, token, link = self.encode(request), self.credentials.token, self.link(self.data)
+            encoded, revision, link = self.encode(request), self.credentials.revision, self.link(self.data)
             timeout = retries.attempt_timeout(math.inf if is_patient else silence)
             if timeout <= 0:
                 raise errors.OperationTimeoutError("the timeout elapsed before a replica responded")
@@ -158,4 +169,9 @@ class Cluster:
                 return response
             if not isinstance(failure, errors.WrongClusterError):
                 self.saw(failure.zxid)
-            await retries.after(failure, link, token)
+            await retries.after(failure, link, revision if may_renew else None)
+
+    async def _log_in(self) -> None:
+        """Unlike the login of a session, this writes nothing, and fails if the cluster refuses anonymous clients."""
+        await self.credentials.renew(self.credentials.revision, now() + RENEWAL_TIMEOUT)
+        await self.call("WhoAmI", pb.WhoAmIRequest(), pb.WhoAmIResponse, math.inf, is_patient=True, may_renew=False)

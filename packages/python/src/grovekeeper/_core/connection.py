@@ -255,6 +255,7 @@ class Connection(Cluster):
             log.warning("closed without reaching the cluster; locks and sessions remain until they expire")
             for stop in stops:
                 asyncio.ensure_future(stop).cancel()
+        self.login.close()
         self.data.close()
         self.control.close()
 

@@ -50,12 +50,12 @@ async def collect(
         failures: list[errors.GroveError] = []
         endpoints = _endpoints(connection)
         for endpoint in endpoints:
-            token, link = connection.credentials.token, connection.data.new_link(endpoint)
+            revision, link = connection.credentials.revision, connection.data.new_link(endpoint)
             connection.history_failures.pop(endpoint, None)
             try:
                 return await _attempt(connection, link, method, request, response_type, timeout, on_response, delivery)
             except errors.AuthFailedError as error:
-                if not await connection.credentials.renew(token, deadline):
+                if not await connection.credentials.renew(revision, deadline):
                     raise
                 failures.append(errors.ConnectionLossError(str(error), error.path))
             except _PRECEDENCE as error:

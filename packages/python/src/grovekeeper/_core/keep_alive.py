@@ -40,7 +40,7 @@ async def keep_alive(cluster: Cluster, session: Session) -> None:
                     raise ConnectionLossError("the leader does not confirm the session through this replica")
                 break
             except GroveError as error:
-                await retries.after(error, link, cluster.credentials.token)
+                await retries.after(error, link, None)
     await asyncio.sleep(min(timeout / 8, FRESH_AGE / 2))
 
 

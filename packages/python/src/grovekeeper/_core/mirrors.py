@@ -2,14 +2,9 @@
 
 from __future__ import annotations
 
-import asyncio
-
 from .._errors import GroveError
 from .connection import Connection
 from .resource import Resource
-from .runtime import log
-
-_RETRY_INTERVAL = 2.0
 
 
 class Mirror(Resource):
@@ -34,11 +29,14 @@ class Mirror(Resource):
             except GroveError as error:
                 if not self.ready:
                     raise
-                if self.error is None:
-                    log.warning("cannot follow %r, and will retry: %s", self.path, error)
                 self.error, self._is_live = error, False
                 self.notify()
-                await asyncio.sleep(_RETRY_INTERVAL)
+                await self.pause_after(error, "follow")
+
+    async def await_revision(self, previous: int) -> None:
+        """Waits for a later revision, or for an error that is not temporary."""
+        is_temporary = self.connection.is_temporary
+        await self.until(lambda: self.revision > previous or (self.error is not None and not is_temporary(self.error)))
 
     def on_stop(self, reason: str) -> None:
         self._is_live = False
@@ -46,6 +44,6 @@ class Mirror(Resource):
     def publish(self, changed: bool) -> None:
         self._is_live = True
         if changed or not self.ready or self.error is not None:
-            self.ready, self.error = True, None
+            self.ready, self.error, self.refusal = True, None, None
             self.revision += 1
             self.notify()

@@ -8,7 +8,7 @@ import math
 import threading
 from collections.abc import Callable
 
-from .._errors import ClosedError, GroveError, NoAuthError, SessionExpiredError
+from .._errors import AuthFailedError, ClosedError, GroveError, NoAuthError, SessionExpiredError
 from .._proto import coordination_pb2 as pb
 from .cluster import Cluster
 from .exchange import Exchange, exchange_factory
@@ -53,6 +53,9 @@ class OwnedNodes:
 
     def _on_session_loss(self, error: GroveError) -> None:
         for node in list(self.owned):
+            if isinstance(error, AuthFailedError) and node.is_granted and not node.is_unwanted:
+                # The holder has as long to stop as it would have before the expiry of its session.
+                self.stream.close_after = now() + self.stream.core.monitor.timeout / 3
             node.on_session_end(error)
 
 

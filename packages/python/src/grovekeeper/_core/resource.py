@@ -9,6 +9,7 @@ from collections.abc import Callable
 
 from .._errors import ClosedError, GroveError, OperationTimeoutError, WaitTimeoutError
 from .connection import Connection
+from .retries import RETRY_INTERVAL
 from .runtime import done_within, log, now
 
 
@@ -21,6 +22,8 @@ class Resource:
         self.ready = False
         self.error: GroveError | None = None
         self.stopped = False
+        self.refusal: GroveError | None = None
+        """The error that `pause_after` has last logged. The resource clears it once it works again."""
         self._waiters: set[asyncio.Future[None]] = set()
         self._is_notify_due = False
         self._task: asyncio.Task[None] | None = None
@@ -66,6 +69,13 @@ class Resource:
     async def close(self, wait: float) -> None:
         """Stops the resource, and waits at most `wait` seconds for the cleanup, which then continues."""
         await done_within(self.stop("it was closed"), wait)
+
+    async def pause_after(self, error: GroveError, activity: str, limit: float = math.inf) -> None:
+        """Logs a new cause, and waits until the next attempt is due, or for `limit` seconds."""
+        if self.refusal is None or self.refusal.code != error.code:
+            log.warning("cannot %s %r, and will retry: %s", activity, self.path, error)
+        self.refusal = error
+        await asyncio.sleep(min(RETRY_INTERVAL, limit))
 
     def raise_error(self) -> None:
         """Raises a copy of `error`, if it is set, so that tracebacks do not accumulate. Safe in any thread."""

@@ -7,7 +7,7 @@ import random
 from collections.abc import Callable
 
 from .. import _errors as errors
-from .credentials import Credentials
+from .credentials import RENEWAL_TIMEOUT, Credentials
 from .link import Link
 from .runtime import now
 from .status import is_peer_port
@@ -22,6 +22,8 @@ UNAVAILABLE = (
     errors.NotReadOnlyError,
 )
 TRANSIENT = (*UNAVAILABLE, errors.ThrottledError)
+RETRY_INTERVAL = 1.0
+"""Seconds between the attempts of something that the cluster keeps refusing."""
 _MISCONFIGURED = (errors.WrongClusterError, errors.TlsError)
 
 
@@ -51,11 +53,14 @@ class Retries:
         remaining = self._deadline - now()
         return min(remaining, max(minimum, min(SLOW_ATTEMPT, remaining / 2)))
 
-    async def after(self, error: errors.GroveError, link: Link, token: str | None) -> None:
-        """Waits until the next attempt is due. Raises `error` if it is final or the deadline has passed."""
-        if isinstance(error, errors.AuthFailedError) and self._renewals < 2:
+    async def after(self, error: errors.GroveError, link: Link, revision: int | None) -> None:
+        """Waits until the next attempt is due. Raises `error` if it is final or the deadline has passed.
+
+        `revision` is that of the attempt's credentials. With None, a rejection is final.
+        """
+        if isinstance(error, errors.AuthFailedError) and revision is not None and self._renewals < 2:
             self._renewals += 1
-            if await self._credentials.renew(token, min(self._deadline, now() + 10)):
+            if await self._credentials.renew(revision, min(self._deadline, now() + RENEWAL_TIMEOUT)):
                 return
         is_misconfigured = isinstance(error, _MISCONFIGURED) or is_peer_port(error)
         if not isinstance(error, TRANSIENT) and not is_misconfigured:

@@ -9,7 +9,7 @@ import queue
 from collections.abc import Awaitable, Callable, Iterator
 from typing import Any
 
-from .._errors import ConnectionLossError, GroveError, SessionExpiredError
+from .._errors import AuthFailedError, ConnectionLossError, GroveError, SessionExpiredError
 from .._proto import coordination_pb2 as pb
 from .._session.monitor import TICK_INTERVAL
 from .._session.queue import Queue, Request
@@ -18,6 +18,7 @@ from .cluster import Cluster
 from .keep_alive import keep_alive, renew_everywhere
 from .link import Link
 from .progress import UPLOAD_BYTES, Gauge
+from .retries import RETRY_INTERVAL
 from .runtime import done_within, in_thread, now, resolve
 
 _LOOKUP_TIMEOUT = 1.5
@@ -25,6 +26,10 @@ _START_PROBE_INTERVAL = 0.5
 """Seconds between the pings of a replica at which the session has not started yet."""
 _START_LIMIT = 10.0
 """Seconds for which a session waits for its start at a responsive replica."""
+_RELOAD_TIMEOUT = 1.0
+"""Seconds that a new session waits for the current password, before it uses the previous one."""
+_IDLE_RETRY_INTERVAL = 4.0
+"""The longest pause of a session that has failed, if no request waits for it."""
 
 
 class SessionStream:
@@ -40,13 +45,15 @@ class SessionStream:
         """Called on the background loop at each tick, without the mutex."""
         self.before_close: Callable[[float], Awaitable[None]] | None = None
         """Awaited with a deadline before a session is closed. After an error, the session is left to expire."""
+        self.close_after = -math.inf
+        """The time before which a replaced session is not closed, unless the client is."""
         self._wakeups: queue.SimpleQueue[None] = queue.SimpleQueue()
         self._failure: asyncio.Future[GroveError] | None = None
         self._gauge: Gauge | None = None
         """Follows the current connection."""
         self._keep_alive: asyncio.Task[None] | None = None
         self._renewal: asyncio.Task[None] | None = None
-        self._retirement: asyncio.Task[None] | None = None
+        self._retirement: asyncio.Task[bool] | None = None
         self._resumed = asyncio.Event()
         self._is_waiting_for_demand = False
         self._is_used = False
@@ -73,25 +80,27 @@ class SessionStream:
         retries = cluster.retries(math.inf)
         await self._await_demand()
         ticking = asyncio.create_task(self._tick())
+        is_new = True
         try:
             while True:
                 await self._await_demand()
+                if is_new:
+                    await cluster.credentials.others.reload(now() + _RELOAD_TIMEOUT)
                 await cluster.data.recover(cluster.metadata(), math.inf)
-                link, token, started = cluster.link(cluster.data), cluster.credentials.token, now()
+                link, revision, started = cluster.link(cluster.data), cluster.credentials.revision, now()
                 error = await self._serve(link, on_ready)
-                if isinstance(error, RetirementError):
+                if is_new := isinstance(error, RetirementError):
                     continue
                 if now() - started > 1:
                     retries.reset()
                 try:
                     if isinstance(error, SessionExpiredError) and not core.id:
                         error = ConnectionLossError(error.detail)
-                    await retries.after(error, link, token)
+                    await retries.after(error, link, revision)
                 except GroveError as final:
-                    with cluster.mutex:
-                        (core.expire if isinstance(final, SessionExpiredError) else core.fail)(final, now())
-                    if not self._renewable:
-                        raise
+                    await self._recover(final)
+                    # A login check has just read the credentials.
+                    is_new = not isinstance(final, AuthFailedError)
                     retries.reset()
         finally:
             ticking.cancel()
@@ -127,21 +136,83 @@ class SessionStream:
         with contextlib.suppress(SessionExpiredError):
             await self._cluster.call("CloseSession", request, pb.CloseSessionResponse, deadline, silence=1)
 
-    async def _close_replaced(self, request: pb.CloseSessionRequest) -> None:
-        """After a failure, the session expires instead."""
+    async def _close_replaced(self, request: pb.CloseSessionRequest) -> bool:
+        """Returns False after a failure. The session then expires instead."""
+        while now() < self.close_after and self.core.ended is None:
+            await asyncio.sleep(TICK_INTERVAL)
         with contextlib.suppress(GroveError):
             await self._close_session(request, now() + 2)
+            return True
+        return False
 
-    async def _await_demand(self) -> None:
-        self._is_waiting_for_demand = True
-        while True:
-            self._resumed.clear()
+    async def _recover(self, error: GroveError) -> None:
+        """Returns when the next connection is due. Raises `error` unless the session is renewable."""
+        if self._renewable and isinstance(error, AuthFailedError):
+            await self._await_login(error)
+            await self._settle_writes()
+            return
+        with self._cluster.mutex:
+            (self.core.expire if isinstance(error, SessionExpiredError) else self.core.fail)(error, now())
+        if not self._renewable:
+            raise error
+        await self._await_demand(_IDLE_RETRY_INTERVAL)
+
+    async def _await_login(self, error: AuthFailedError) -> None:
+        """Retires the session, and waits until the cluster accepts the credentials.
+
+        A rejected attempt fails only the requests that preceded it, because the cause may have gone since it began.
+        """
+        cluster, core = self._cluster, self.core
+        since, pause = now(), RETRY_INTERVAL
+        requests: list[Request] = []
+
+        def note_requests() -> None:
+            with cluster.mutex:
+                cluster.empty_inbox()
+                requests[:] = core.unfinished()
+
+        with cluster.mutex:
+            core.end_login(error, since)
+        rejection: GroveError | None = error
+        if core.pending_logins:
+            cluster.login.note_rejection(error)
+            note_requests()
+        else:
+            # The cluster has ended an earlier login, which does not show that the credentials are invalid.
+            rejection = await cluster.login.rejection(since, note_requests)
+        while rejection is not None:
+            with cluster.mutex:
+                core.fail(rejection, now(), requests)
+            await self._await_demand(pause)
+            pause = min(2 * pause, _IDLE_RETRY_INTERVAL)
+            rejection = await cluster.login.rejection(since, note_requests)
+
+    async def _settle_writes(self) -> None:
+        """A session whose login has ended cannot be resumed, so only its end makes its unanswered writes final."""
+        core = self.core
+        with self._cluster.mutex:
+            request = pb.CloseSessionRequest(session_id=core.id, session_secret=core.secret)
+            has_writes = core.has_writes
+        if has_writes and await self._close_replaced(request):
             with self._cluster.mutex:
-                self._cluster.empty_inbox()
-            if not self.core.dormant:
-                self._is_waiting_for_demand = False
-                return
-            await self._resumed.wait()
+                core.expire(SessionExpiredError("the cluster has ended the login of the session"), now())
+
+    async def _await_demand(self, timeout: float = math.inf) -> None:
+        """Waits until the session is no longer dormant, which it stays for at most `timeout` seconds."""
+        timer = None if math.isinf(timeout) else asyncio.get_running_loop().call_later(timeout, self.core.resume)
+        self._is_waiting_for_demand = True
+        try:
+            while True:
+                self._resumed.clear()
+                with self._cluster.mutex:
+                    self._cluster.empty_inbox()
+                if not self.core.dormant:
+                    self._is_waiting_for_demand = False
+                    return
+                await self._resumed.wait()
+        finally:
+            if timer is not None:
+                timer.cancel()
 
     async def _tick(self) -> None:
         cluster, core = self._cluster, self.core
@@ -152,7 +223,7 @@ class SessionStream:
             self.on_tick()
             if self._is_used:
                 self._is_used = False
-                cluster.credentials.refresh()
+                cluster.credentials.token.refresh()
             is_uploading = core.bytes_in_flight >= UPLOAD_BYTES
             if self._gauge is not None and core.monitor.is_overdue(now()) and self._gauge.advanced(is_uploading):
                 core.monitor.last_progress = now()
@@ -160,7 +231,7 @@ class SessionStream:
                 with cluster.mutex:
                     if cluster.empty_inbox():
                         self.wake()
-                    core.set_token(cluster.credentials.token)
+                    core.set_token(cluster.credentials.token.value)
                     self._set_renewal(core.needs_renewal_everywhere(self._renewal is not None, now()))
                     core.tick(now())
             except GroveError as error:
@@ -196,13 +267,14 @@ class SessionStream:
             with cluster.mutex:
                 core.disconnect(unresolved, now())
             return unresolved
-        metadata, token = cluster.metadata(), cluster.credentials.token
+        metadata, token = cluster.metadata(), cluster.credentials.token.value
         if token is not None and core.id and token.isascii() and token.isprintable():
             # A session whose token has expired can be resumed only with a new one.
             metadata += (("authorization", f"Bearer {token}"),)
         failure = self._failure = asyncio.get_running_loop().create_future()
         with cluster.mutex:
             wakeups = self._wakeups = queue.SimpleQueue()
+            core.set_credentials(cluster.credentials.others.value)
             core.set_token(token)
             replaced = core.connect(info.max_frame_bytes, info.max_outstanding_requests, now())
         if replaced is not None:

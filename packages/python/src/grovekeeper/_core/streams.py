@@ -35,7 +35,7 @@ async def follow_changes(
     while True:
         await route.recover(connection.metadata(), math.inf)
         request.call.min_zxid = connection.queue.zxid
-        encoded, token, link = connection.encode(request), connection.credentials.token, connection.link(route)
+        encoded, revision, link = connection.encode(request), connection.credentials.revision, connection.link(route)
         try:
             await link.open(_SILENCE)
             with connection.stream(link, "Watch", encoded, request.path) as stream:
@@ -45,4 +45,4 @@ async def follow_changes(
                     retries.reset()
         except GroveError as error:
             failure = error
-        await retries.after(failure, link, token)
+        await retries.after(failure, link, revision)

@@ -6,19 +6,23 @@ its buffer was full, reads a Watch RPC until it has caught up.
 
 from __future__ import annotations
 
+import asyncio
 import contextlib
 import copy
+import math
 import threading
 from collections import deque
 
 from .._conversion import event_of
-from .._errors import CompactedError, GroveError, ThrottledError
+from .._errors import AuthFailedError, CompactedError, GroveError, NoAuthError, ThrottledError
 from .._proto import coordination_pb2 as pb
 from .._session.position import Position, after, cursor_of, position_of
 from .._session.watches import Subscription
 from .._types import Event
 from .connection import Connection
 from .resource import Resource
+from .retries import RETRY_INTERVAL
+from .runtime import now
 from .streams import follow_changes
 
 _BUFFER_BYTES = 4 << 20
@@ -55,6 +59,9 @@ class EventBuffer(Resource):
         self._is_standalone = False
         """True after the session has proved unable to supply the events."""
         self._failure: GroveError | None = None
+        self._ended_at = -math.inf
+        self._is_reported = False
+        """True after the consumer has received the error that has ended `run`."""
 
     @property
     def cursor(self) -> bytes:
@@ -74,10 +81,39 @@ class EventBuffer(Resource):
             return event
 
     async def fill(self, timeout: float) -> None:
+        """Waits for an event. After an error was raised, the next call resumes the watch, unless it is too old."""
+        if self._is_reported and not self.stopped:
+            self.error, self._is_reported = None, False
+            self.launch()
         self.notify()
-        await self.wait(lambda: bool(self._events) and not self.stopped, timeout)
+        try:
+            await self.wait(lambda: bool(self._events) and not self.stopped, timeout)
+        except GroveError:
+            if self.error is not None and not self.stopped and not isinstance(self.error, CompactedError):
+                self._is_reported = True
+                self.connection.resources.discard(self)
+            raise
 
     async def run(self) -> None:
+        while True:
+            if (pause := self._ended_at + RETRY_INTERVAL - now()) > 0:
+                await asyncio.sleep(pause)
+            try:
+                await self._follow()
+            except AuthFailedError:
+                if not self.ready:
+                    raise
+                await self._await_login()
+
+    async def _await_login(self) -> None:
+        since = now()
+        while (rejection := await self.connection.login.rejection(since)) is not None:
+            if not self.connection.is_temporary(rejection):
+                self._ended_at, error = now(), copy.copy(rejection)
+                error.path = self.path
+                raise error
+
+    async def _follow(self) -> None:
         try:
             self._subscribe()
             if not self._request.start_cursor:
@@ -94,6 +130,7 @@ class EventBuffer(Resource):
         finally:
             with self.connection.mutex:
                 self._unsubscribe()
+                self._failure, self._ended_at = None, now()
 
     def on_start(self, position: Position) -> None:
         self._handover = position
@@ -127,7 +164,8 @@ class EventBuffer(Resource):
         elif not isinstance(error, CompactedError):
             self._failure = copy.copy(error)
             self._failure.path = self.path
-        self._unsubscribe()
+        assert self._subscription is not None
+        self._unsubscribe(self._subscription.permitted_until if isinstance(error, NoAuthError) else None)
 
     def _subscribe(self) -> None:
         request = self._request

@@ -5,6 +5,7 @@ from __future__ import annotations
 import contextlib
 import json
 import math
+from functools import partial
 
 from .._core.connection import Connection
 from .._errors import BadVersionError, NodeExistsError, NoNodeError
@@ -38,8 +39,7 @@ class DeletionWait(Recipe):
 
     async def run(self) -> None:
         for znode in self._znodes:
-            while not await self._is_deleted(znode):
-                pass
+            await self.keep_trying(partial(self._is_deleted, znode))
         self.ready = True
 
     async def _is_deleted(self, znode: str) -> bool:

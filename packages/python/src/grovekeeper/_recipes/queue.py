@@ -55,6 +55,13 @@ class LeaderClock:
         return self._sample_ms + (now() - self._sampled) * 1000
 
 
+class _LineKeeper(LockKeeper):
+    """A worker's place in line. The claim decides whether to wait after a refusal."""
+
+    def outlasts(self, error: errors.GroveError) -> bool:
+        return False
+
+
 class ClaimKeeper(HoldKeeper):
     """A worker's claim on an entry: an ephemeral znode in `taken/`, and an attempt record."""
 
@@ -81,7 +88,7 @@ class ClaimKeeper(HoldKeeper):
             return await self.await_grant()
         # Only the first worker in line searches, so that a new item does not wake all of them.
         remaining = max(0, self.give_up_at - now())
-        line = LockKeeper(self.connection, self._path("line"), remaining, lock_tag("exclusive", "curator"))
+        line = _LineKeeper(self.connection, self._path("line"), remaining, lock_tag("exclusive", "curator"))
         try:
             await line.acquire()
             line.on_loss = self.notify_soon
@@ -94,9 +101,11 @@ class ClaimKeeper(HoldKeeper):
                     await self.await_change(changes, min(self._due_in, _CLOCK_VALIDITY), lambda: not line.held)
             return False
         except errors.WaitTimeoutError:
-            self.is_blocked = self.is_blocked or line.is_blocked
+            if line.is_blocked:
+                self.is_blocked, self.refusal = True, None
             raise self.start_timed_out() from None
         finally:
+            self.is_established |= line.is_established
             line.on_stop(RELEASED)
 
     async def complete(self) -> None:
@@ -137,7 +146,7 @@ class ClaimKeeper(HoldKeeper):
 
     async def _claim_next(self) -> bool:
         """Claims an entry. If there is none, sets `_due_in` to the seconds until a delay or a backoff ends."""
-        self._due_in = math.inf
+        self._due_in, self._is_recorded = math.inf, True
         await self._move_due()
         records = await self._read_records()
         names, taken = [set((await self._list(directory)).children) for directory in ("entries", "taken")]

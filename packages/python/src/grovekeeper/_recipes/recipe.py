@@ -5,7 +5,7 @@ from __future__ import annotations
 import asyncio
 import math
 import uuid
-from collections.abc import Callable
+from collections.abc import Awaitable, Callable
 
 from .._core.connection import Connection
 from .._core.owned_node import DELETED, RELEASED, OwnedNode
@@ -31,10 +31,14 @@ class Recipe(Resource):
         self.deadline = RecipeDeadline(now() + max(wait + 0.25, TRY_TIMEOUT))
         """The limit for `start`."""
         self.is_blocked = False
+        self.is_established = False
+        """True if the recipe continues an earlier one, or has begun to wait. It then outlasts refusals."""
         self._refusals = 0
 
     def start_timed_out(self) -> GroveError:
         cause = self.obstacle if self.is_blocked else "no replica responded"
+        if self.refusal is not None:
+            cause = f"the cluster refuses it ({self.refusal})"
         return WaitTimeoutError(f"{self.goal} within {self.wait_limit:g} s, because {cause}", self.path)
 
     def on_stop(self, reason: str) -> None:
@@ -53,9 +57,30 @@ class Recipe(Resource):
 
     def note_blocked(self) -> None:
         """Raises WaitTimeoutError if the caller does not wait any longer for other clients."""
-        self.is_blocked = True
+        self.is_blocked, self.is_established, self.refusal = True, True, None
         if now() >= self.give_up_at:
             raise self.start_timed_out()
+
+    async def keep_trying(self, attempt: Callable[[], Awaitable[bool]]) -> None:
+        """Repeats `attempt` until it returns True, in new sessions if necessary."""
+        while True:
+            try:
+                if await attempt():
+                    return
+            except GroveError as error:
+                if is_session_end(error):
+                    continue
+                if not self.outlasts(error):
+                    raise
+                if self.node is not None:
+                    # A waiter that cannot take its turn would block those behind it.
+                    self.node.remove()
+                await self.pause_after(error, "wait at", self.give_up_at - now())
+                if now() >= self.give_up_at:
+                    raise self.start_timed_out() from None
+
+    def outlasts(self, error: GroveError) -> bool:
+        return self.is_established and self.connection.is_temporary(error)
 
     async def await_change(
         self, changes: Changes, timeout: float = math.inf, is_due: Callable[[], bool] = lambda: False
@@ -164,12 +189,9 @@ class HoldKeeper(Recipe):
 
     async def acquire(self) -> None:
         self._is_watched = True
-        while not self.ready:
-            try:
-                self.ready = await self.try_acquire()
-            except GroveError as error:
-                if not is_session_end(error):
-                    raise
+        if not self.ready:
+            await self.keep_trying(self.try_acquire)
+        self.ready = True
         self.notify()
 
     def watch(self) -> None:

@@ -2,21 +2,18 @@
 
 from __future__ import annotations
 
-import asyncio
 import math
 
 from .._core.connection import Connection
 from .._core.owned_node import DELETED, OwnedNode
 from .._core.resource import Resource
-from .._core.runtime import log, now
+from .._core.runtime import now
 from .._errors import DataTooLargeError, GroveError, NoNodeError
 from .._proto import coordination_pb2 as pb
 from .changes import Changes
 from .lock_rules import INSTANCE_TAG
 from .recipe import Recipe
 from .znodes import is_session_end, read_znode
-
-_RETRY_INTERVAL = 2.0
 
 
 class InstanceKeeper(Recipe):
@@ -38,7 +35,7 @@ class InstanceKeeper(Recipe):
         while True:
             try:
                 if (node := await self._store()) is not None:
-                    self.error, self.ready = None, True
+                    self.ready = True
                     self.notify()
                     await self._watch_data(node)
             except GroveError as error:
@@ -46,11 +43,9 @@ class InstanceKeeper(Recipe):
                     continue
                 if not self.ready:
                     raise
-                if self.error is None:
-                    log.warning("cannot keep the instance of %r registered, and will retry: %s", self.path, error)
                 self.error = error
                 self.notify()
-                await asyncio.sleep(_RETRY_INTERVAL)
+                await self.pause_after(error, "keep an instance registered at")
 
     async def update(self, data: bytes, deadline: float) -> None:
         if self.stopped:
@@ -67,6 +62,7 @@ class InstanceKeeper(Recipe):
         """Returns once the node has ended, or its data must be stored or checked again."""
         with Changes(self, node.znode, (pb.EVENT_TYPE_NODE_DELETED, pb.EVENT_TYPE_NODE_DATA_CHANGED)) as changes:
             found = await read_znode(self.connection, node.znode)
+            self.error = self.refusal = None
             if found is None or found.stat.czxid != node.token:
                 with self.connection.mutex:
                     node.forget(DELETED)

@@ -7,7 +7,6 @@ from collections.abc import Callable, Iterable
 from itertools import chain
 
 from .._errors import (
-    AuthFailedError,
     ConnectionLossError,
     GroveError,
     ReadOvertakenError,
@@ -60,7 +59,7 @@ class Session(SessionState):
         """Called when the session's ephemeral znodes can no longer be relied on."""
         self.on_state: Callable[[float], None] = lambda _: None
         """Called with the current time whenever `state` may have changed."""
-        self._has_expired = False
+        self._has_expired = self._is_login_refused = False
         self.owns_znodes = False
         """True for the session of the recipes."""
         self.is_holder: Callable[[], bool] = lambda: not renewable
@@ -82,7 +81,7 @@ class Session(SessionState):
         """Safe in any thread."""
         if self.ended is not None:
             return "CLOSED"
-        if self.dormant and isinstance(self.last_error, AuthFailedError):
+        if self._is_login_refused:
             return "AUTH_FAILED"
         if self._has_expired:
             return "EXPIRED"
@@ -98,6 +97,19 @@ class Session(SessionState):
         self.on_loss(reason)
         self.wake()
 
+    def end_login(self, reason: GroveError, now: float) -> None:
+        """Records that the cluster does not accept the login of the session, which must be disconnected."""
+        self._is_login_refused = True
+        self.retire(reason)
+        self.on_state(now)
+
+    def set_credentials(self, credentials: Iterable[tuple[str, str]]) -> None:
+        """Applies to later sessions, and to this one unless it has logged in. The session must be disconnected."""
+        previous, self._credentials = self._credentials, list(credentials)
+        tokens = [each for each in self._missing if each not in previous]
+        if not self.id or tokens != self._missing:
+            self._missing = self._credentials + tokens
+
     def set_token(self, token: str | None) -> None:
         """Logs in with a bearer token before further requests are sent."""
         if token is None or token == self.token:
@@ -110,7 +122,7 @@ class Session(SessionState):
     def connect(self, max_frame_bytes: int, max_requests: int, now: float) -> pb.CloseSessionRequest | None:
         """Returns the request that closes the previous session, if the new connection replaces it."""
         closing = None
-        if self.id and self.is_retiring and not self.is_busy:
+        if self.id and self.is_retiring and not self.has_writes:
             closing = pb.CloseSessionRequest(session_id=self.id, session_secret=self.secret)
             self._start_over()
         start = pb.SessionRequest(event_cursors=True)
@@ -153,17 +165,20 @@ class Session(SessionState):
         if not isinstance(error, SessionExpiredError):
             self.on_state(now)
 
-    def fail(self, error: GroveError, now: float) -> None:
-        """Completes all requests and watches of the session with an error, and makes it dormant."""
+    def unfinished(self) -> list[Request]:
+        requests = chain(self.in_flight, self.resend, self.queue.waiting)
+        return [each for each in requests if each.session is self and not each.is_control and not each.finished]
+
+    def fail(self, error: GroveError, now: float, requests: list[Request] | None = None) -> None:
+        """Completes the watches and `requests` (default: all) with an error. Without others, the session is dormant."""
         if self.owns_znodes:
             # Nothing renews the session from now on, and a create without an answer may have left a znode.
             self.retire(error)
-        self.watches.end_all(error)
-        for request in [*self.in_flight, *self.resend, *self.queue.waiting]:
-            if request.session is self and not request.is_control:
-                request.finish(None, error)
+        self.watches.end_started(error)
+        for request in self.unfinished() if requests is None else requests:
+            request.finish(None, error)
         self.resend = without_withdrawn(self.resend, now)
-        self.dormant = True
+        self.dormant = not self.unfinished()
         self.on_state(now)
         self.queue.peek(None, now)
 
@@ -263,6 +278,7 @@ class Session(SessionState):
             raise ConnectionLossError("the replica has no leader, and is behind the state that the client has seen")
         self._observe(started.zxid)
         self.monitor.start(started, now)
+        self._is_login_refused = False
         if self._writer is not None and started.max_frame_bytes:
             self._writer.max_frame_bytes = started.max_frame_bytes
         if not started.read_only:

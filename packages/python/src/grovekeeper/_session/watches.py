@@ -38,6 +38,8 @@ class Subscription:
         self.adding: Request | None = None
         """The addWatch request that has no answer yet."""
         self.is_active = self.is_started = False
+        self.permitted_until = after(0)
+        """The position of the last change of permissions. If that has denied access, later events were omitted."""
 
 
 def parent_of(path: str) -> str:
@@ -105,14 +107,18 @@ class Watches:
             removal = pb.Request(remove_watches=pb.RemoveWatchesRequest(path=path, type=kind))
             self._session.send_control(self._rooted(removal))
 
-    def end_all(self, error: GroveError) -> None:
+    def end_started(self, error: GroveError) -> None:
+        """The other subscriptions end with their addWatch requests."""
         for subscription in self._all():
-            self._end(subscription, error)
+            if subscription.is_started:
+                self._end(subscription, error)
 
-    def access_changed(self) -> None:
+    def access_changed(self, since: Position | None = None) -> None:
         """Tells the subscriptions that permissions may have changed, as soon as they are restored."""
         self._is_access_change_due = not self.is_restored
         for subscription in self._all() if self.is_restored else ():
+            if subscription.adding is None:
+                subscription.permitted_until = since or self.position
             if subscription.is_started:
                 subscription.subscriber.on_access_change()
 
@@ -123,7 +129,7 @@ class Watches:
         if not started:
             self._is_access_change_due = False
             return
-        zxid = self.position[0]
+        position, zxid = self.position, self.position[0]
         request = pb.SetWatchesRequest(
             relative_zxid=zxid, persistent_watches=[pb.PersistentWatch(watch=each.request) for each in started]
         )
@@ -136,7 +142,7 @@ class Watches:
             self.is_restored = True
             self.advance(answer.zxid)
             if self._is_access_change_due:
-                self.access_changed()
+                self.access_changed(position)
 
         self._session.send_control(self._rooted(pb.Request(set_watches=request)), on_answer)
 

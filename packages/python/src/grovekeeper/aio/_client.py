@@ -21,7 +21,7 @@ from .._recipes.leader import LeaderMirror
 from .._recipes.lock import LockKeeper
 from .._recipes.lock_rules import lock_tag, semaphore_tag
 from .._recipes.registration import InstanceKeeper
-from .._settings import Tls, Token, resolve_settings
+from .._settings import Password, Tls, Token, resolve_settings
 from .._types import Data, EventType, Holder, LockNaming, State
 from ._bridge import checked_work, finish, opener, state_reporter, wait
 from ._coordination import Barrier, Membership, Queue
@@ -63,7 +63,7 @@ class Client(Tree):
         - `SUSPENDED`: the session has not been confirmed for two thirds of its timeout. All locks are lost.
         - `CONNECTED_READ_ONLY`: connected to a replica without a leader. Reads may be stale, and writes wait.
         - `EXPIRED`: the session has ended. `CONNECTED` follows once the client has replaced it.
-        - `AUTH_FAILED`: the cluster has rejected the credentials. The next call tries again.
+        - `AUTH_FAILED`: the cluster has ended the login or rejected the credentials. The client keeps trying.
         - `CLOSED`: the client was closed.
         """
         return self._connection.state(now())
@@ -204,14 +204,16 @@ class Client(Tree):
         if not callable(function):
             raise TypeError("pass the function that does the leader's work after the path, and then the data")
         work = checked_work(function)
+        leadership = await self.campaign(path, data, naming=naming, timeout=timeout)
         while True:
-            leadership = await self.campaign(path, data, naming=naming, timeout=timeout)
             try:
                 async with leadership:
                     return await work(leadership)
             except LockLostError:
                 if leadership._resource.loss() is None:
                     raise
+            tag = lock_tag("election", naming)
+            leadership = await self._acquire(path, tag, data, naming, timeout, is_established=True)
 
     @opener
     async def observe(self, path: str, *, timeout: float | None = None) -> Observer:
@@ -283,9 +285,12 @@ class Client(Tree):
     async def _close(self, is_hurried: bool) -> None:
         await close_after_writes(self._scope, self._connection.drain, self._connection.close, is_hurried)
 
-    async def _acquire(self, path: str, tag: str, data: Data, naming: LockNaming, timeout: float | None) -> Lock:
+    async def _acquire(
+        self, path: str, tag: str, data: Data, naming: LockNaming, timeout: float | None, is_established: bool = False
+    ) -> Lock:
         wait_limit, is_persistent = checked_wait(timeout), naming == "kazoo"
         keeper = LockKeeper(self._connection, checked_path(path), wait_limit, tag, checked_data(data), is_persistent)
+        keeper.is_established = is_established
         lock = Lock(keeper)
         self._scope.check_usable()
         try:
@@ -308,7 +313,7 @@ async def connect(
     cluster_id: str | None = None,
     client_name: str | None = None,
     user: str | None = None,
-    password: str | None = None,
+    password: Password | None = None,
     token: Token | None = None,
     auth: Iterable[str] = (),
     tls: Tls | None = None,
@@ -330,6 +335,8 @@ async def connect(
             It is not an identity, and only its first 128 characters are sent. Default: the host, program and process
             ID, such as `web-1/server.py[4711]`.
         user: The user name that goes with `password`.
+        password: The password, or a function that returns the current one. The function runs in a background thread,
+            before each new session and after the cluster has rejected a login.
         token: A bearer token, or a function that returns the current one. The function runs in a background thread,
             every few seconds while the client is in use, and after the cluster has rejected a token.
         auth: Further credentials, such as `"digest:USER:PASSWORD"`.

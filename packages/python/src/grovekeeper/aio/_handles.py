@@ -137,7 +137,8 @@ class Watch(Handle[EventBuffer]):
     apply while the watch is catching up: after it has started from a cursor, or 4 MiB of events were left unread.
 
     Iteration ends when the watch or its client is closed. It raises CompactedError if the watch has fallen behind the
-    retained history, and NoAuthError or AuthFailedError if access was lost.
+    retained history, NoAuthError if access was lost, and AuthFailedError if the cluster rejects credentials that the
+    client cannot renew. After the last two, reading again tries to resume the watch where it has stopped.
     """
 
     @property

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import AsyncIterator, Callable
+import contextlib
+from collections.abc import AsyncIterator, Callable, Generator
 from typing import Generic, TypeVar
 
 from .._arguments import checked_path, checked_wait
@@ -24,7 +25,8 @@ class View(Handle[M], Generic[M, V]):
     """A local copy that is updated in the background.
 
     During an outage, reads return the last known state. While the cluster denies access, reads raise that error; they
-    work again once access is restored.
+    work again once access is restored. A loop over the view that has begun waits instead, unless the cluster rejects
+    credentials that the client cannot renew.
     """
 
     def _value(self) -> V:
@@ -57,17 +59,26 @@ class View(Handle[M], Generic[M, V]):
 
     async def __aiter__(self) -> AsyncIterator[V]:
         """Yields the value now and after changes, until the view is closed. A slow consumer skips to the latest."""
-        try:
+        with contextlib.suppress(ClosedError):
+            revision = self._resource.revision
+            yield self._value()
             while True:
+                await wait(self._scope.submit(self._resource.await_revision(revision)))
                 revision = self._resource.revision
-                yield self._value()
-                await self._wait_past(revision, checked_wait(None))
-        except ClosedError:
-            return
+                with self._skipping_refusals():
+                    yield self._value()
 
     async def _wait_past(self, revision: int, timeout: float) -> None:
         mirror = self._resource
         await wait(self._scope.submit(mirror.wait(lambda: mirror.revision > revision, timeout)))
+
+    @contextlib.contextmanager
+    def _skipping_refusals(self) -> Generator[None, None, None]:
+        try:
+            yield
+        except GroveError as error:
+            if not self._resource.connection.is_temporary(error):
+                raise
 
 
 class Cache(View[SubtreeMirror, dict[str, Znode]]):
@@ -100,15 +111,15 @@ class Cache(View[SubtreeMirror, dict[str, Znode]]):
         return self._drain(self._readable().subscribe())
 
     async def _drain(self, feed: ChangeFeed) -> AsyncIterator[CacheChange]:
-        try:
+        with contextlib.suppress(ClosedError):
             while True:
-                revision = self._readable().revision
+                revision = self._resource.revision
+                with self._skipping_refusals():
+                    self._readable()
                 if (change := feed.take()) is not None:
                     yield change
                 else:
-                    await self._wait_past(revision, checked_wait(None))
-        except ClosedError:
-            return
+                    await wait(self._scope.submit(self._resource.await_revision(revision)))
 
     def _value(self) -> dict[str, Znode]:
         return self.snapshot()
