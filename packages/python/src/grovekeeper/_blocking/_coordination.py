@@ -11,7 +11,7 @@ from .._arguments import checked_int, checked_wait
 from .._core.connection import Connection
 from .._errors import GroveError, NoNodeError
 from .._recipes.barriers import DeletionWait, MemberKeeper, raise_barrier
-from .._recipes.queue import ClaimKeeper, LeaderClock
+from .._recipes.queue import ClaimKeeper
 from .._recipes.queue_rules import entry_prefix
 from .._recipes.znodes import child_of
 from .._types import Data, Stat, _Decodable
@@ -65,7 +65,6 @@ class Queue:
     def __init__(self, connection: Connection, path: str) -> None:
         self._connection = connection
         self._tree = Tree(connection)
-        self._clock = LeaderClock(connection, path)
         self.path = path
         """The path of the queue."""
 
@@ -96,7 +95,7 @@ class Queue:
                 further failure, up to `max_retry_delay`. The first retry has no delay.
         """
         backoff = _checked_delay("retry_delay", retry_delay), _checked_delay("max_retry_delay", max_retry_delay)
-        keeper = ClaimKeeper(self._connection, self.path, checked_wait(timeout), self._clock, backoff)
+        keeper = ClaimKeeper(self._connection, self.path, checked_wait(timeout), backoff)
         return QueueItem(keeper)._start(keeper.deadline)
 
 

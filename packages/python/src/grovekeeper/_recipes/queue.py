@@ -6,6 +6,7 @@ The layout is that of kazoo's LockingQueue, `entries/` and `taken/`, plus `delay
 
 from __future__ import annotations
 
+import asyncio
 import contextlib
 import math
 import uuid
@@ -18,12 +19,18 @@ from .._proto import coordination_pb2 as pb
 from .changes import Changes
 from .lock import LockKeeper
 from .lock_rules import lock_tag
+from .queue_memory import QueueMemory, memory_of
 from .queue_rules import ENTRY, Attempts, claim_order, decode_attempts, entry_prefix, in_order
 from .recipe import HoldKeeper
+from .sorted_entries import SortedEntries
 from .znodes import child_of, list_children, read_znode
 
 _CLOCK_VALIDITY = 60.0
 """Seconds for which a sample of the leader's clock is used. Clocks drift, and the leader can change."""
+_CANDIDATES = 4
+"""The untried entries that one search considers. It needs two: one to claim, and one that goes before a retry."""
+_MOVES = 16
+"""The number of due items that are read at once."""
 
 
 def _multi(*parts: pb.MultiPart) -> pb.Request:
@@ -39,22 +46,6 @@ def _deletion(path: str, version: int | None = None) -> pb.MultiPart:
     return pb.MultiPart(delete=pb.DeleteRequest(path=path, version=version))
 
 
-class LeaderClock:
-    """A lower bound for the leader's clock, from the creation time of a temporary znode."""
-
-    def __init__(self, connection: Connection, queue: str) -> None:
-        self._connection = connection
-        self._queue = queue
-        self._sample_ms, self._sampled = 0, -math.inf
-
-    async def read_ms(self) -> float:
-        if now() - self._sampled > _CLOCK_VALIDITY:
-            path = child_of(self._queue, f"line/clock-{uuid.uuid4().hex}")
-            answer = await self._connection.write(_multi(_creation(path), _deletion(path)), self._queue, math.inf)
-            self._sample_ms, self._sampled = answer.multi.results[0].create.stat.ctime_ms, now()
-        return self._sample_ms + (now() - self._sampled) * 1000
-
-
 class _LineKeeper(LockKeeper):
     """A worker's place in line. The claim decides whether to wait after a refusal."""
 
@@ -67,12 +58,9 @@ class ClaimKeeper(HoldKeeper):
 
     goal, obstacle = "no item was taken", "none is available"
 
-    def __init__(
-        self, connection: Connection, path: str, wait: float, clock: LeaderClock, backoff: tuple[float, float]
-    ) -> None:
+    def __init__(self, connection: Connection, path: str, wait: float, backoff: tuple[float, float]) -> None:
         """`backoff` has the first and the longest delay of a retry, in seconds."""
         super().__init__(connection, path, wait)
-        self._clock = clock
         self._backoff = backoff
         self._name = ""
         self._due_in = math.inf
@@ -147,32 +135,49 @@ class ClaimKeeper(HoldKeeper):
     async def _claim_next(self) -> bool:
         """Claims an entry. If there is none, sets `_due_in` to the seconds until a delay or a backoff ends."""
         self._due_in, self._is_recorded = math.inf, True
-        await self._move_due()
-        records = await self._read_records()
-        names, taken = [set((await self._list(directory)).children) for directory in ("entries", "taken")]
-        # kazoo leaves the records of the entries that it consumes.
-        for name in records.keys() - names - taken:
+        memory = memory_of(self.connection, self.path)
+        await self._move_due(memory)
+        while True:
+            records = await self._read_records()
+            await memory.ready.refresh(self.connection)
+            taken = set((await self._list("taken")).children)
+            await self._remove_orphans([name for name in records.keys() - taken if name not in memory.ready.by_name])
+            first = await memory.ready.first_existing(self.connection, _CANDIDATES, taken | records.keys())
+            retries = [name for name in records.keys() - taken if name in memory.ready.by_name]
+            if await self._claim_one(memory, first + retries, records):
+                return True
+            # If other workers have claimed all candidates first, there may be more entries.
+            if len(first) < _CANDIDATES:
+                return False
+
+    async def _remove_orphans(self, names: list[str]) -> None:
+        """kazoo leaves the records of the entries that it consumes."""
+        for name in names:
             is_gone = pb.MultiPart(check_not_exists=pb.CheckNotExistsRequest(path=self._path(f"entries/{name}")))
             with contextlib.suppress(errors.NoNodeError, errors.NodeExistsError, errors.NoAuthError):
                 await self._write(is_gone, _deletion(self._path(f"attempts/{name}")))
+
+    async def _claim_one(self, memory: QueueMemory, names: list[str], records: dict[str, Attempts]) -> bool:
         available = []
-        for name in in_order(names - taken):
+        for name in in_order(names):
             record = records.get(name)
-            if record and record.delay_ms and (left_ms := record.remaining_backoff_ms(await self._clock.read_ms())):
+            if record and record.delay_ms and (left_ms := record.remaining_backoff_ms(await self._leader_ms(memory))):
                 self._due_in = min(self._due_in, left_ms / 1000)
             else:
                 available.append(name)
         untried = dict.fromkeys(name for name in available if name not in records)
         for name in claim_order(available, records):
             untried.pop(name, None)
-            if await self._claim(name, records.get(name), next(iter(untried), None)):
+            if await self._claim(memory.ready, name, records.get(name), next(iter(untried), None)):
                 return True
             self.drop_node()
         return False
 
-    async def _claim(self, name: str, previous: Attempts | None, yield_to: str | None) -> bool:
+    async def _claim(self, ready: SortedEntries, name: str, previous: Attempts | None, yield_to: str | None) -> bool:
         """Returns False if another worker has claimed or completed the entry since it was listed."""
+        listed = ready.by_name.get(name)
         if (entry := await read_znode(self.connection, self._path(f"entries/{name}"))) is None:
+            ready.forget(listed)
             return False
         # An older record belongs to an earlier entry, from before `entries/` was deleted and created again.
         started = previous.started if previous and previous.stat.czxid > entry.stat.czxid else 0
@@ -203,17 +208,43 @@ class ClaimKeeper(HoldKeeper):
         self._is_recorded = False
         return {}
 
-    async def _move_due(self) -> None:
+    async def _move_due(self, memory: QueueMemory) -> None:
         """Moves the delayed items that are due into `entries/`."""
-        for child in reversed((await self._list("delayed", with_data=True)).entries):
-            if (entry := ENTRY.match(child.name)) is None or not child.HasField("stat"):
-                continue
-            if (left_ms := child.stat.ctime_ms + int(entry[2] or 0) - await self._clock.read_ms()) > 0:
-                self._due_in = min(self._due_in, left_ms / 1000)
-                continue
-            moved = _creation(self._path(f"entries/{entry_prefix(int(entry[1]))}"), child.data, sequential=True)
-            with contextlib.suppress(errors.NoNodeError):
-                await self._write(_deletion(self._path(f"delayed/{child.name}")), moved)
+        delayed = memory.delayed
+        await delayed.refresh(self.connection)
+        while head := delayed.entries[:_MOVES]:
+            leader_ms = await self._leader_ms(memory)
+            if not (due := [entry for entry in head if entry.rank <= leader_ms]):
+                self._due_in = (head[0].rank - leader_ms) / 1000
+                return
+            moves = await asyncio.gather(*(self._prepare_move(delayed, entry.name, leader_ms) for entry in due))
+            for entry, parts in zip(due, moves, strict=True):
+                if parts:
+                    with contextlib.suppress(errors.NoNodeError):
+                        await self._write(*parts)
+                delayed.forget(entry)
+
+    async def _prepare_move(self, delayed: SortedEntries, name: str, leader_ms: float) -> list[pb.MultiPart]:
+        """Returns no parts if the item is unreadable, has been moved, or was replaced by one that is not due."""
+        path, parsed = child_of(delayed.path, name), ENTRY.match(name)
+        assert parsed is not None
+        try:
+            item = await read_znode(self.connection, path)
+        except errors.NoAuthError:
+            delayed.invalidate()
+            return []
+        if item is None or item.stat.ctime_ms + int(parsed[2] or 0) > leader_ms:
+            return []
+        target = self._path(f"entries/{entry_prefix(int(parsed[1]))}")
+        return [_deletion(path), _creation(target, item.data, sequential=True)]
+
+    async def _leader_ms(self, memory: QueueMemory) -> float:
+        """Returns a lower bound for the leader's clock, from the creation time of a temporary znode."""
+        if now() - memory.sampled_at > _CLOCK_VALIDITY:
+            path = self._path(f"line/clock-{uuid.uuid4().hex}")
+            answer = await self.connection.write(_multi(_creation(path), _deletion(path)), self.path, math.inf)
+            memory.leader_ms, memory.sampled_at = answer.multi.results[0].create.stat.ctime_ms, now()
+        return memory.leader_ms + (now() - memory.sampled_at) * 1000
 
     def _update(self, attempts: Attempts) -> pb.MultiPart:
         path, version = self._path(f"attempts/{self._name}"), attempts.stat.version
