@@ -42,9 +42,11 @@ export const libraryObjects: Readonly<Record<string, (opening: Opening) => Promi
       await healed(() => client.call('getData', { path }), expect.objectContaining({ data }));
     }),
 
-  'a state listener': ({ client }) => {
+  'a state listener': ({ client, path }) => {
     let seen = 0;
     return Promise.resolve(async ({ endsSessions }) => {
+      // A client can report CONNECTED briefly before its login is rejected, so the report counts only once calls succeed.
+      await until('a read succeeds', HEALING_MS, () => client.call('exists', { path }));
       const states = (): string[] => client.received('state').map(({ state }) => state);
       await healed(
         () =>
