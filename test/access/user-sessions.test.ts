@@ -54,7 +54,7 @@ test("after a new password, closing a user's sessions ends every use of the old 
   await stream.live();
   expect(await operate('access', 'user', 'password', 'bob')).toMatchObject({
     code: 0,
-    err: expect.stringContaining('grove session close --user bob'),
+    err: expect.stringContaining('grove session close --user bob') as unknown,
   });
   expect(await operate('session', 'close', '--user', 'bob')).toMatchObject({ code: 0, out: 'closed 1 session of bob\n' });
   await expect(stream.next()).rejects.toMatchObject({ name: 'AUTHFAILED' });
@@ -76,7 +76,7 @@ test.each([
   [['7', '--user', 'ann'], 2, 'either a session ID or --user'],
   [[], 2, 'either a session ID or --user'],
 ])('grove session close %j fails with code %i', async (args, code, message) => {
-  expect(await operate('session', 'close', ...args)).toMatchObject({ code, err: expect.stringContaining(message) });
+  expect(await operate('session', 'close', ...args)).toMatchObject({ code, err: expect.stringContaining(message) as unknown });
 });
 
 test("a user cannot close another user's sessions", async () => {

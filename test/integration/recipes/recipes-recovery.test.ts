@@ -104,7 +104,7 @@ test('a waiting call reports a rejected password function, and close ends it', a
   );
   expect(events[0]).toMatchObject({ type: 'failed', error: { name: 'AUTHFAILED' } });
   await grove.close();
-  expect(await outcome).toMatchObject({ name: 'SESSIONEXPIRED', message: expect.stringContaining('closed') });
+  expect(await outcome).toMatchObject({ name: 'SESSIONEXPIRED', message: expect.stringContaining('closed') as unknown });
   expect(grove.state).toBe('CLOSED');
 });
 

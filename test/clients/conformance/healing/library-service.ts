@@ -10,7 +10,10 @@ const PENDING_MS_MAX = 10 * HEALING_MS;
 
 interface Opening {
   readonly stage: Stage;
+  /** The client that most objects share. */
   readonly client: Client;
+  /** Connects a further client, whose recovery no other object can cause. */
+  readonly connect: () => Promise<Client>;
   /** A znode that belongs to this object. */
   readonly path: string;
 }
@@ -35,28 +38,28 @@ async function repeatedWait(begin: () => Promise<() => Promise<void>>): Promise<
 
 /** Each entry opens an object, and returns its check. */
 export const libraryObjects: Readonly<Record<string, (opening: Opening) => Promise<Check>>> = {
-  'the client': ({ client, path }) =>
-    Promise.resolve(async () => {
+  'the client': async ({ connect, path }) => {
+    const client = await connect();
+    return async () => {
       const data = newValue();
       await until('a write succeeds', HEALING_MS, () => client.call('put', { path, data }));
       await healed(() => client.call('getData', { path }), expect.objectContaining({ data }));
-    }),
+    };
+  },
 
-  'a state listener': ({ client, path }) => {
+  'a state listener': async ({ connect, path }) => {
+    const client = await connect();
+    await client.call('sync', { path });
     let seen = 0;
-    return Promise.resolve(async ({ endsSessions }) => {
-      // A client can report CONNECTED briefly before its login is rejected, so the report counts only once calls succeed.
-      await until('a read succeeds', HEALING_MS, () => client.call('exists', { path }));
+    return async ({ endsSessions }) => {
       const states = (): string[] => client.received('state').map(({ state }) => state);
-      await healed(
-        () =>
-          states()
-            .slice(endsSessions ? seen : 0)
-            .at(-1) ?? (endsSessions ? 'no report' : 'CONNECTED'),
-        'CONNECTED',
-      );
+      const lastState = (): string | undefined => (endsSessions ? states().slice(seen) : ['CONNECTED', ...states()]).at(-1);
+      await healed(lastState, 'CONNECTED');
+      // A client can report CONNECTED briefly before its login is rejected, so the report must still hold once calls succeed.
+      await until('a read succeeds', HEALING_MS, () => client.call('exists', { path }));
+      await healed(lastState, 'CONNECTED');
       seen = states().length;
-    });
+    };
   },
 
   'a watch': async ({ stage, client, path }) => {
@@ -87,7 +90,9 @@ export const libraryObjects: Readonly<Record<string, (opening: Opening) => Promi
 
   'a registration': async ({ stage, client, path }) => {
     await client.open('register', { path, data: 'address' });
-    return async () => void (await replaceOnlyChild(stage, path));
+    return async () => {
+      await replaceOnlyChild(stage, path);
+    };
   },
 
   discovery: async ({ stage, client, path }) => {
@@ -170,22 +175,23 @@ export const libraryObjects: Readonly<Record<string, (opening: Opening) => Promi
       await stage.admin.create(`${path}/barrier`, null);
       const waiting = client.call('barrierWait', { path: `${path}/barrier` });
       return async () => {
-        if (!client.driver.isPending(waiting)) throw new Error(`the wait has ended early: ${String(await waiting.catch(String))}`);
+        if (!client.driver.isPending(waiting)) throw new Error(`the wait has ended early: ${await waiting.then(() => 'success', String)}`);
         await stage.admin.delete(`${path}/barrier`);
         await answered(waiting);
       };
     }),
 };
 
-/** Starts a driver, and opens every object in one client. */
+/** Starts a driver, and opens every object in it. */
 export async function startLibraryService(stage: Stage, program: DriverProgram, { environment }: Account, root: string): Promise<Service> {
   const driver = new Driver({ ...program, env: { ...program.env, ...environment } }, [], PENDING_MS_MAX);
-  const client = await driver.connect({ endpoints: [], states: true, sessionTimeoutMs: SESSION_TIMEOUT_MS });
+  const connect = (): Promise<Client> => driver.connect({ endpoints: [], states: true, sessionTimeoutMs: SESSION_TIMEOUT_MS });
+  const client = await connect();
   const opened = Object.entries(libraryObjects).map(async ([name, open], index) => {
     const path = `${root}/${index}`;
     await client.call('create', { path, data: '', parents: true });
     await stage.admin.sync();
-    return [name, await open({ stage, client, path })] as const;
+    return [name, await open({ stage, client, connect, path })] as const;
   });
   const checks = Object.fromEntries(await Promise.all(opened));
   return { pids: [driver.pid], checks, end: async () => expect(await driver.end()).toBe(0) };
