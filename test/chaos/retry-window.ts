@@ -1,4 +1,5 @@
 import { REQUEST_ID_KEPT_MS } from '@grove/tree';
+import { AGED_RETENTION_MS } from './settings';
 
 /**
  * Tells a caller how long it may retry a write that has a request ID. An attempt that reaches a replica after the cluster has forgotten the
@@ -24,6 +25,11 @@ export class RetryWindow {
 
   allows(firstSentMs: number): boolean {
     return firstSentMs >= this.openSinceMs && performance.now() - firstSentMs < this.lengthMs;
+  }
+
+  /** Returns true if no fault can have delayed the write beyond the retention, so that the cluster must not refuse it for that reason. */
+  excludesRefusal(firstSentMs: number): boolean {
+    return this.keptMs >= AGED_RETENTION_MS && this.allows(firstSentMs);
   }
 
   /** Forbids retries while log time may jump, which makes request IDs expire early. Returns a function that ends the ban for new writes. */

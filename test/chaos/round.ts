@@ -1,6 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
 import { check } from './checker/check';
 import { History, isWrite } from './checker/history';
 import { startAtLevel } from '../cluster/feature-level';
@@ -187,6 +188,7 @@ export async function runRound(options: RoundOptions): Promise<RoundResult> {
         workloads,
         sessionTimeoutMs: settings.sessionTimeoutMs,
       });
+      await pause(settings.agingMs, undefined, { signal: options.stopped }).catch(() => undefined);
       await injectFaults();
       await load.stop();
       for (const client of load.stuck)

@@ -12,6 +12,8 @@ export interface Settings {
   /** The session timeout of the workload clients. */
   readonly sessionTimeoutMs: number;
   readonly requestIdKeptMs: number;
+  /** How long the load runs before the first fault, so that request IDs, history, snapshots and sessions already expire. */
+  readonly agingMs: number;
   readonly hasLargeWrites: boolean;
   /** Further replica flags. */
   readonly flags: Readonly<Record<string, string | number>>;
@@ -25,6 +27,7 @@ export const DEFAULT_SETTINGS: Settings = {
   persistStallMs: 400,
   sessionTimeoutMs: 6_000,
   requestIdKeptMs: REQUEST_ID_KEPT_MS,
+  agingMs: 0,
   hasLargeWrites: false,
   flags: {},
 };
@@ -38,6 +41,8 @@ const ELECTIONS = [
   { heartbeatMs: 100, electionMsMin: 1_500, electionMsMax: 2_500 },
 ] as const;
 const SHORT_RETENTION_MS = 6_000;
+/** Twice the longest fault, so that no fault justifies the refusal of a write. */
+export const AGED_RETENTION_MS = 30_000;
 /** Keeps a peer connection open across a partition, so that its old messages arrive afterwards. */
 export const LONG_KEEPALIVE_TIMEOUT_MS = 60_000;
 const SETTINGS_STREAM = 1;
@@ -45,14 +50,17 @@ const SETTINGS_STREAM = 1;
 /** Draws a round's settings. The limits are small, so that a round includes snapshots, snapshot transfers and log truncation. */
 export function drawSettings(seed: number, replicas: number): Settings {
   const random = new SeededRandom(seed, SETTINGS_STREAM);
-  const isRetentionShort = random.chance(0.4);
+  const retention = random.next();
+  const isAged = retention >= 0.75;
+  const requestIdKeptMs = retention < 0.4 ? SHORT_RETENTION_MS : isAged ? AGED_RETENTION_MS : REQUEST_ID_KEPT_MS;
   return {
     ...DEFAULT_SETTINGS,
     ...random.pick(ELECTIONS),
     persistStallMs: random.pick([200, 400, 400, 2_000]),
     featureLevel: random.chance(0.3) ? 4 : 'newest',
     sessionTimeoutMs: random.pick([1_000, 2_000, 4_000, 6_000]),
-    requestIdKeptMs: isRetentionShort ? SHORT_RETENTION_MS : REQUEST_ID_KEPT_MS,
+    requestIdKeptMs,
+    agingMs: isAged ? AGED_RETENTION_MS + 2_000 : 0,
     hasLargeWrites: random.chance(0.3),
     flags: {
       'snapshot-every-entries': random.pick([300, 1_500]),
@@ -65,7 +73,8 @@ export function drawSettings(seed: number, replicas: number): Settings {
       'quick-election-delay-max-ms': random.pick([0, 20]),
       'peer-keepalive-ms': 500,
       'peer-keepalive-timeout-ms': random.pick([1_000, 5_000, LONG_KEEPALIVE_TIMEOUT_MS]),
-      'client-workers': !isRetentionShort && random.chance(0.4) ? 1 : 0,
+      'client-workers': requestIdKeptMs === REQUEST_ID_KEPT_MS && random.chance(0.4) ? 1 : 0,
+      ...(isAged && { 'history-retention-ms': 20_000 }),
       ...(random.chance(0.4) && { 'preferred-leaders': 1 + random.below(replicas) }),
     },
   };

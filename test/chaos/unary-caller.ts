@@ -1,7 +1,7 @@
 import { Metadata, type Client } from '@grpc/grpc-js';
 import { ErrorCode, GroveError } from '@grove/client';
 import { asBuffer, identity, openChannel, toGroveError } from '@grove/client/dist/grpc-channel';
-import { decodeUnaryResponse, encodeUnaryRequest, isWrite, unaryKinds } from '@grove/wire';
+import { REQUEST_ID_FORGOTTEN, decodeUnaryResponse, encodeUnaryRequest, isWrite, unaryKinds } from '@grove/wire';
 import type { CallOptions, UnaryKind } from '@grove/wire';
 import { UnaryClient, type SessionHandle } from '../cluster/unary-client';
 import { pause } from '../cluster/until';
@@ -92,9 +92,12 @@ export class UnaryCaller implements WorkloadClient {
     const requestId = isWrite(operation.type) && options.once === true ? textOf(newTimedRequestId()) : null;
     const firstSentMs = performance.now();
     const mayRetry = (): boolean => (requestId === null ? !isWrite(operation.type) : this.retryWindow.allows(firstSentMs));
-    const response = await this.callWith(operation, options, requestId, mayRetry);
+    const onRefused = (id: number): void => {
+      if (this.retryWindow.excludesRefusal(firstSentMs)) this.recorder.add({ type: 'refusal', client: this.number, id });
+    };
+    const response = await this.callWith(operation, options, requestId, mayRetry, onRefused);
     if (requestId !== null && response !== NEVER && !this.isOver && mayRetry() && this.random.chance(RETRY_PROBABILITY))
-      await this.callWith(operation, options, requestId, mayRetry);
+      await this.callWith(operation, options, requestId, mayRetry, onRefused);
     return response;
   }
 
@@ -140,6 +143,7 @@ export class UnaryCaller implements WorkloadClient {
     options: UnaryOptions,
     requestId: string | null,
     mayRetry: () => boolean,
+    onRefused: (id: number) => void,
   ): Promise<RecordedResponse> {
     const { recorder, random, number: client } = this;
     const { linearizable = false, minZxid = 0, as } = options;
@@ -172,7 +176,7 @@ export class UnaryCaller implements WorkloadClient {
       for (let isFirst = true; !this.isOver; isFirst = false, await pause(PAUSE_MS)) {
         if (mayRepeat && !isFirst && !mayRetry()) return null;
         attempts++;
-        const response = await send(random.pick(this.channels), operation.type, request, this.retryWindow.attemptMs);
+        const response = await send(random.pick(this.channels), operation.type, request, this.retryWindow.attemptMs, () => onRefused(id));
         if (REFUSED.includes(response.code)) continue;
         if (!UNDECIDED.includes(response.code)) return response;
         if (!mayRepeat) return null;
@@ -199,13 +203,15 @@ function isUnary(operation: Operation): operation is UnaryOperation {
   return unaryKinds.some((kind) => kind === operation.type);
 }
 
-function send(channel: Client, kind: UnaryKind, request: Buffer, timeoutMs: number): Promise<RecordedResponse> {
+/** Calls `onRefused` if the write is refused as delayed beyond the retention of request IDs. */
+function send(channel: Client, kind: UnaryKind, request: Buffer, timeoutMs: number, onRefused: () => void): Promise<RecordedResponse> {
   const method = `/grove.v1.CoordinationService/${kind.charAt(0).toUpperCase()}${kind.slice(1)}`;
   const deadline = Date.now() + timeoutMs;
   return new Promise((resolve) => {
     channel.makeUnaryRequest<Buffer, Buffer>(method, identity, identity, request, new Metadata(), { deadline }, (error, response) => {
       if (error !== null) {
         const { code, zxid } = toGroveError(error, '');
+        if (error.details.includes(REQUEST_ID_FORGOTTEN)) onRefused();
         resolve({ code, zxid, outcome: {} });
         return;
       }

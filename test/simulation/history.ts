@@ -39,8 +39,11 @@ export interface RequestRecord {
   answer: ObservedResponse | null;
   /** Responses to later attempts with the same request ID. */
   readonly repeats: ObservedResponse[];
-  /** For a write with a request ID: where each attempt arrived, and the highest zxid that any replica had applied by then. */
-  readonly arrivals: { readonly replica: number; readonly zxid: number }[];
+  /**
+   * For a write with a request ID: where each attempt arrived, the highest zxid that any replica had applied by then, and
+   * the `settledIndex` of that replica.
+   */
+  readonly arrivals: { readonly replica: number; readonly zxid: number; readonly replicaZxid: number }[];
   /** True if the session ended or the caller gave up before a response arrived. The outcome is then unknown. */
   abandoned: boolean;
 }
@@ -109,6 +112,8 @@ export class History {
   readonly sessions: SessionRecord[] = [];
   readonly watchers: WatcherRecord[] = [];
   readonly closes: CloseRecord[] = [];
+  /** The writes that were refused as delayed beyond the retention, each with the highest zxid that any replica had applied by then. */
+  readonly refusals: { readonly request: RequestRecord; readonly zxid: number }[] = [];
   /** The highest zxid of any write that has been acknowledged to a client. */
   answeredWriteZxidMax = 0;
   writesAnswered = 0;

@@ -58,6 +58,7 @@ export const PLANTED_FAULTS = [
   'early-commit-across-terms',
   'late-write-applied',
   'late-write-logged',
+  'paused-write-refused',
   'confirmed-without-quorum',
   'silent-session-confirmed',
   'timeout-restarted',
@@ -175,6 +176,8 @@ export interface SimulationPlan extends FaultMix {
   readonly smallBounds: boolean;
   /** Faults hit all replicas until this time. After that, they are healed and the cluster must recover. */
   readonly faultsEndMs: number;
+  /** How long the cluster runs before the first fault, so that request IDs, history, snapshots and sessions already expire. */
+  readonly agingMs: number;
   /** Probability that a fault is immediately followed by another. */
   readonly overlapChance: number;
   /** Probability that a fault lasts for up to 20 s instead of a few seconds. */
@@ -364,6 +367,7 @@ export function planOf(seed: number, planted: PlantedFault | null = null): Simul
     watchers: 1 + random.below(2),
     smallBounds: random.chance(0.2),
     faultsEndMs: liveness === null ? 27_000 : 17_000,
+    agingMs: 0,
     overlapChance: random.pick([0, 0.3, 0.5]),
     longFaultChance: random.pick([0, 0.05, 0.2]),
     liveness,

@@ -14,6 +14,9 @@ const ELECTION_TIMEOUT_MS_MIN = 20;
 const PERSIST_STALL_MS_MIN = 50;
 export const SESSION_TIMEOUT_MS_MIN = 100;
 
+const AGED_CHANCE = 0.15;
+const AGED_REQUEST_ID_KEPT_MS = 10_000;
+
 const SESSION_TIMEOUTS_MS = [400, 1_000, 1_000, 2_000, 2_000, 3_000, 3_000, 10_000];
 
 export function defaultTimeouts(heartbeatIntervalMs: number): Timeouts {
@@ -49,6 +52,22 @@ export function withDrawnSettings(plan: SimulationPlan): SimulationPlan {
     historyMaxBytes: random.chance(0.15) ? 1_000 + random.below(4_000) : plan.historyMaxBytes,
     // A response that exceeds the small limit on a client's backlog could never be delivered.
     largeWrites: random.chance(0.1) && !plan.smallBounds ? 1 + random.below(2) : 0,
+  };
+}
+
+/** In some seeds, lets the cluster outlive its retention periods before the faults begin. Most faults are shorter than these periods. */
+export function withDrawnAge(plan: SimulationPlan): SimulationPlan {
+  if (!new SeededRandom(plan.seed, 22).chance(AGED_CHANCE)) return plan;
+  const agingMs = AGED_REQUEST_ID_KEPT_MS + 2_000;
+  return {
+    ...plan,
+    agingMs,
+    faultsEndMs: agingMs + plan.faultsEndMs / 2,
+    limits: { ...plan.limits, requestIdsMax: PRODUCTION_LIMITS.requestIdsMax, requestIdKeptMs: AGED_REQUEST_ID_KEPT_MS },
+    historyMaxBytes: Math.min(plan.historyMaxBytes, 5_000),
+    snapshotEveryEntries: Math.min(plan.snapshotEveryEntries, 60),
+    idlePeriod: null,
+    weights: { ...plan.weights, pauseLong: plan.weights.pauseLong + 4 },
   };
 }
 

@@ -3,11 +3,11 @@ import { shortenCheckpoints } from './checkpoints';
 import { ClusterStatus } from './cluster-status';
 import { DurableLog, type LogListener } from './environment/durable-log';
 import { engineOptionsOf } from './environment/engine-options';
-import { EventQueue } from './environment/event-queue';
+import { EventQueue, Phase } from './environment/event-queue';
 import type { FaultContext } from './faults/fault-context';
 import { LivenessPeriod } from './liveness-period';
 import { withLimits } from './fixed-limits';
-import { withDrawnSettings } from './settings';
+import { withDrawnAge, withDrawnSettings } from './settings';
 import { FaultSchedule } from './faults/fault-schedule';
 import { History } from './history';
 import { checkClientHistory } from './invariants/client-history';
@@ -56,6 +56,7 @@ import { Purges } from './faults/purges';
 import { StateCorruption } from './faults/state-corruption';
 import { Strays } from './faults/strays';
 import { injectSlowdowns } from './faults/slowdowns';
+import { checkRefusals } from './invariants/needless-refusals';
 import { CommitTimes } from './timeliness/commit-times';
 import { runTimeliness } from './timeliness/timeliness-run';
 import { Trace } from './trace';
@@ -96,7 +97,7 @@ const DIVERGENCE_MS_MAX = 15_000;
  */
 export function runSeed(seed: number, options: SeedOptions = {}): SeedResult {
   const { planted = null, trace = false } = options;
-  const plan = withDrawnSettings(planOf(seed, planted));
+  const plan = withDrawnAge(withDrawnSettings(planOf(seed, planted)));
   const skipsMainRun = PLANTED_IN_TIMELINESS.some((fault) => fault === planted);
   const main = withLimits(plan.limits, () => new Simulation(plan, trace)[skipsMainRun ? 'result' : 'run']());
   if (main.violation !== null || (planted !== null && !skipsMainRun)) return main;
@@ -296,13 +297,16 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
     this.upgrades.begin(BOOTSTRAP_MS);
     for (const replica of this.replicas) replica.start();
     this.users.start();
-    this.faults.start(this.plan, this.replicas, BOOTSTRAP_MS, this.plan.faultsEndMs);
-    injectSlowdowns({ ...this.faultContext, random: new SeededRandom(this.plan.seed, 32) }, BOOTSTRAP_MS, this.plan.faultsEndMs);
+    const faultsFromMs = BOOTSTRAP_MS + this.plan.agingMs;
+    // An aged cluster has expired a session.
+    if (this.plan.agingMs > 0) this.queue.after(BOOTSTRAP_MS, null, Phase.io, () => this.users.clients[0]?.leave());
+    this.faults.start(this.plan, this.replicas, faultsFromMs, this.plan.faultsEndMs);
+    injectSlowdowns({ ...this.faultContext, random: new SeededRandom(this.plan.seed, 32) }, faultsFromMs, this.plan.faultsEndMs);
     if (this.plan.adminActionEveryMs !== null) {
-      this.membership.sendConcurrentRequests(BOOTSTRAP_MS, this.plan.adminActionEveryMs, this.plan.faultsEndMs);
+      this.membership.sendConcurrentRequests(faultsFromMs, this.plan.adminActionEveryMs, this.plan.faultsEndMs);
       this.membership.watchAddresses();
     }
-    if (this.plan.corruptsMemory) this.corruption.start(BOOTSTRAP_MS, this.plan.faultsEndMs);
+    if (this.plan.corruptsMemory) this.corruption.start(faultsFromMs, this.plan.faultsEndMs);
     if (this.plan.purgeEveryMs !== null) this.purges.start(this.plan.purgeEveryMs, this.plan.faultsEndMs);
     const wrong = this.replicas.find(({ id }) => id === this.plan.wrongClock);
     if (wrong !== undefined) stepClock(wrong, this.queue, new SeededRandom(this.plan.seed, 9), this.plan.faultsEndMs, this.trace);
@@ -585,6 +589,7 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
     const unguarded = this.committed.blocks.filter(({ term }) => this.wrongLevelTerms.has(term));
     const isUnguarded = (zxid: number): boolean => unguarded.some(({ firstIndex, lastIndex }) => firstIndex <= zxid && zxid <= lastIndex);
     checkClientHistory(this.history, replayed, this.report, isUnguarded);
+    checkRefusals(this.history, replayed, this.commits, this.report);
     checkMembershipAnswers(this.membershipRequests.all, this.committed.blocks, this.plan.replicas, this.report);
     checkStrayVolumes(this.strays.volumes, this.committed.blocks, this.report);
     this.recordedHistory.check(this.committed.blocks, replayed);

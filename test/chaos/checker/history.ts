@@ -98,6 +98,8 @@ export type Line =
       readonly atMs: number;
     }
   /** A replica's final state digest (checksum), taken when no requests are in flight. */
+  /** A write was refused as delayed beyond the retention of request IDs, although no fault lasts that long. */
+  | { readonly type: 'refusal'; readonly client: number; readonly id: number }
   | { readonly type: 'digest'; readonly replica: number; readonly zxid: number; readonly digest: string }
   | { readonly type: 'note'; readonly text: string; readonly atMs: number };
 
@@ -204,6 +206,7 @@ export class History {
         case 'digest':
           this.digests.push({ ...line, position });
           break;
+        case 'refusal':
         case 'run':
         case 'note':
           break;

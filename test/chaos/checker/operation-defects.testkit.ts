@@ -132,6 +132,7 @@ export const operationDefects: readonly Defect[] = [
       edit(lines, at, 'answer', (line) => ({ ...line, outcome: { ...line.outcome, path: '/another' } }));
     },
   ],
+  ['a write is needlessly refused as delayed', 'request ids', (lines) => void lines.push({ type: 'refusal', client: 1, id: 1 })],
   [
     'a replica without a leader accepts a write',
     'read-only',

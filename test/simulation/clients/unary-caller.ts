@@ -187,12 +187,15 @@ export class UnaryCaller {
     };
     queue.after(ATTEMPT_MS_MAX, null, Phase.io, () => settle(ErrorCode.CONNECTIONLOSS, () => undefined));
     this.reach(replica, record.sessionId, (process, arrivalZxid) => {
-      if (record.requestId !== '') record.arrivals.push({ replica: replica.id, zxid: arrivalZxid });
+      if (record.requestId !== '')
+        record.arrivals.push({ replica: replica.id, zxid: arrivalZxid, replicaZxid: process.settledIndex(queue.nowMs) });
       process.engine?.call(call, (bytes) => {
         process.effect();
         const response = decodeAnswer(bytes);
         if (!UNDECIDED.includes(response.code)) this.listener.onStateExposed(replica, process, response.zxid);
         queue.after(this.delayMs(replica), null, Phase.io, () => {
+          if (response.message === REQUEST_ID_FORGOTTEN)
+            this.history.refusals.push({ request: record, zxid: this.listener.committedZxid() });
           if (random.chance(0.03)) return;
           // This refusal is stored under the request ID, so a retry would only return it again.
           if (response.message === REQUEST_ID_FORGOTTEN) this.giveUp(record);

@@ -30,6 +30,9 @@ export interface ReplicaListener {
   onLog(replica: SimulatedReplica, level: string, message: string, fields: string): void;
 }
 
+/** The second for which a replica treats requests as delayed by its pause, with a margin for its periodic tasks. */
+const BACKLOG_MS = 1_200;
+
 /** One run of a replica's process, from start to exit, with its event loop, clock and engine. */
 export class ReplicaProcess implements NetworkProcess {
   alive = true;
@@ -40,6 +43,7 @@ export class ReplicaProcess implements NetworkProcess {
   effectsThisTurn = 0;
   /** The applied index at the last invariant check. */
   appliedIndex = 0;
+  indexBeforePause = 0;
   /** Whether the invariants must be checked after this event loop iteration. */
   dirty = false;
   isListening = false;
@@ -69,6 +73,11 @@ export class ReplicaProcess implements NetworkProcess {
 
   get isOnSeparateMachine(): boolean {
     return this.replica.isOnSeparateMachine;
+  }
+
+  /** Returns the applied index or, while the process may still be reading what arrived during a pause, the index before that pause. */
+  settledIndex(nowMs: number): number {
+    return nowMs < this.pausedUntilMs + BACKLOG_MS ? this.indexBeforePause : this.appliedIndex;
   }
 
   run(action: () => void): void {
@@ -179,7 +188,10 @@ export class SimulatedReplica {
   }
 
   pause(durationMs: number): void {
-    if (this.process !== null) this.process.pausedUntilMs = Math.max(this.process.pausedUntilMs, this.queue.nowMs + durationMs);
+    const { process, queue } = this;
+    if (process === null) return;
+    process.indexBeforePause = process.settledIndex(queue.nowMs);
+    process.pausedUntilMs = Math.max(process.pausedUntilMs, queue.nowMs + durationMs);
   }
 
   /** Starts a graceful shutdown, as on SIGTERM. Calls `done` after the process has exited. */

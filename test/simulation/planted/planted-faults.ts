@@ -32,6 +32,7 @@ import {
   confirmWithoutQuorum,
   forgetBackoff,
   logLateWrites,
+  refuseWritesAfterPause,
   restartTimeouts,
 } from './planted-overlap-faults';
 import {
@@ -117,6 +118,7 @@ const PLANTS: Readonly<Partial<Record<PlantedFault, () => void>>> = {
   'early-commit-across-terms': commitEarlyAcrossTerms,
   'late-write-applied': applyLateWrites,
   'late-write-logged': logLateWrites,
+  'paused-write-refused': refuseWritesAfterPause,
   'confirmed-without-quorum': confirmWithoutQuorum,
   'silent-session-confirmed': confirmSilentSessions,
   'timeout-restarted': restartTimeouts,

@@ -5,6 +5,7 @@ import { SessionLeadership } from '@grove/engine/dist/sessions/session-leadershi
 import { SilenceLedger } from '@grove/engine/dist/sessions/silence-ledger';
 import { SilenceReporter } from '@grove/engine/dist/sessions/silence-reporter';
 import { LeaderPreference } from '@grove/engine/dist/consensus/leader-preference';
+import { RequestIds } from '@grove/tree/dist/state/request-ids';
 import { raftModuleExporting } from './planted-membership-faults';
 
 /** This file patches in deliberate bugs that show only if faults overlap, repeat or outlast a retention period. */
@@ -22,6 +23,11 @@ export function applyLateWrites(): void {
 export function logLateWrites(): void {
   const lateWrites = load('@grove/engine/dist/log/late-writes') as { withoutLateWrites(groups: unknown): unknown };
   lateWrites.withoutLateWrites = (groups) => groups;
+}
+
+/** Deliberate bug: after a pause, a replica takes every new write for a retry whose request ID it has forgotten. */
+export function refuseWritesAfterPause(): void {
+  RequestIds.prototype.remember = () => () => true;
 }
 
 /** Deliberate bug: the leader confirms sessions without evidence of a quorum, and every pause postpones its step-down. */

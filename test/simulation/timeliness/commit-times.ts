@@ -7,8 +7,13 @@ export class CommitTimes {
     while (this.timesMs.length <= zxid) this.timesMs.push(nowMs);
   }
 
+  /** Returns when the first replica applied `zxid`, or Infinity if none has. */
+  appliedMs(zxid: number): number {
+    return this.timesMs[zxid] ?? Infinity;
+  }
+
   /** Returns for how long the state at `zxid` had been outdated at `atMs`, or 0 if it was current. */
   stalenessMs(zxid: number, atMs: number): number {
-    return Math.max(0, atMs - (this.timesMs[zxid + 1] ?? Infinity));
+    return Math.max(0, atMs - this.appliedMs(zxid + 1));
   }
 }
