@@ -185,11 +185,12 @@ module.exports = {
     },
     {
       name: 'console-imports',
-      comment: "The console's server is a proxy. It may import only types from other packages.",
+      comment: "The console's server is a proxy. It may import only the libraries that build its stubs, and types from other packages.",
       severity: 'error',
       from: { path: sourceOf(['console']), pathNot: notTests },
       to: {
         path: [sourceOf(everyPackage.filter((name) => name !== 'console')), 'node_modules/', '^packages/console/page/'],
+        pathNot: 'node_modules/(@grpc/proto-loader|protobufjs)/',
         dependencyTypesNot: ['type-only'],
       },
     },

@@ -75,7 +75,7 @@ export async function bundleCli(outfile) {
   const { metafile, outputFiles } = await build({
     ...bundleOptions(),
     entryPoints: [join(source, 'main.ts')],
-    external: ['@grpc/grpc-js'],
+    external: Object.keys(JSON.parse(readFileSync(join(repositoryRoot, 'package.json'), 'utf8')).dependencies),
     outdir,
     entryNames: '[name].bundle',
     chunkNames: '[name]-[hash].bundle',

@@ -3,7 +3,7 @@
  * alone). npm runs this as `prepare`, so `npm pack`, `npm publish` and an install from a git URL give the same result.
  *
  * Workspace packages are bundled, because they are not published. @grpc/grpc-js remains a dependency, because callers pass in its
- * credential objects.
+ * credential objects. So do @grpc/proto-loader and protobufjs, because grpc-js installs them anyway. Only the web console uses these two.
  */
 import { appendFileSync, cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
@@ -141,7 +141,7 @@ function writeClientPackage() {
       './proto/*': './proto/*',
       './package.json': './package.json',
     },
-    dependencies,
+    dependencies: { '@grpc/grpc-js': dependencies['@grpc/grpc-js'] },
   });
   cpSync(join(root, 'LICENSE'), join(clientTarget, 'LICENSE'));
   writeFileSync(

@@ -5,6 +5,13 @@ import { until } from '../cluster/until';
 
 const command = join(repositoryRoot, 'services', 'cli', 'bin', 'grove.cjs');
 
+/** Calls an RPC as the page of the console at `url` would, and returns the response body. */
+export async function callConsole(url: string, path: string): Promise<unknown> {
+  const { origin, hash } = new URL(url);
+  const headers = { origin, 'content-type': 'application/json', authorization: `Bearer ${hash.slice(1)}` };
+  return (await fetch(origin + path, { method: 'POST', headers, body: '{}' })).json();
+}
+
 /** A `grove console` child process. */
 export class RunningConsole {
   private constructor(

@@ -5,6 +5,7 @@ import { buffer } from 'node:stream/consumers';
 import { Client, credentials } from '@grpc/grpc-js';
 import { FakeEnsemble } from '@grove/migration/dist/testing/fake-ensemble';
 import { WORKER_ARGUMENT } from '@grove/replica/dist/workers/worker-protocol';
+import { callConsole } from '../browser/running-console';
 import { KerberosRealm, REALM, SERVICE_PRINCIPALS, whyNoKdc } from '../clients/zookeeper/kerberos-realm';
 import { runProgram } from '../clients/zookeeper/run-program';
 import { GroveCluster } from '../cluster/grove-cluster';
@@ -229,6 +230,8 @@ export function testShippedFeatures(installation: () => Installation): void {
       expect(await grove(`--endpoints 127.0.0.1:${port} create /started`)).toContain('/started');
       for (const name of ['', 'main.js', 'style.css', 'NOTICES.txt'])
         expect([name, (await fetch(`http://127.0.0.1:${port + 39}/${name}`)).status]).toEqual([name, 200]);
+      const [consoleUrl = ''] = /http:\S+#\S+/.exec(readFileSync(logFile, 'utf8')) ?? [];
+      expect(await callConsole(consoleUrl, '/grove.v1.MaintenanceService/Status')).toMatchObject({ role: 'leader' });
     } finally {
       await start.stop('SIGINT', WAIT_MS);
     }

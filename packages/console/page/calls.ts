@@ -24,7 +24,8 @@ export interface CallOptions {
 
 /**
  * Calls a unary RPC: `await call<GetDataResponse>('GetData', { path })`. Messages use the proto3 JSON mapping: lowerCamelCase names, 64-bit
- * integers as strings, bytes as base64, and default values present or omitted. Throws a CallError.
+ * integers as strings, bytes as base64, and default values present or omitted. The responses of MaintenanceService and
+ * DiagnosticsService have the types of `@grove/wire` instead. Throws a CallError.
  */
 export async function call<T>(method: string, request: object = {}, options: CallOptions = {}): Promise<T> {
   const response = await post(method, request, options);

@@ -1,7 +1,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { LookupFunction } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { jsonOf, type ClusterCall, type ProxiedResponse } from './cluster-call';
+import { jsonOf, jsonResponse, type ClusterCall, type ProxiedResponse } from './cluster-call';
 import { forwardStream } from './forward-stream';
 import { sendError } from './error-response';
 import { HistoryProxy, isHistoryStream } from './history-proxy';
@@ -18,6 +18,10 @@ const retryBudgetMs = 5_000;
 const pauseMs = 100;
 /** Response timeout for a relayed call: longer than the replica waits for a member (1.5 s), and shorter than the page waits (2 s). */
 const relayTimeoutMs = 1_900;
+
+/** The page's administrative RPCs. They use generated stubs; all other RPCs are forwarded as JSON. */
+const adminMethods =
+  /^grove\.v1\.(MaintenanceService\/(Status|ListMembers|TerminateSession)|DiagnosticsService\/(Examine|ListSessions|ListTraffic|Relay))$/;
 
 /** Errors that allow a retry: either another replica may succeed, or the outcome of a write is unknown. */
 const retryableErrors = new Set(['CONNECTIONLOSS', 'OPERATIONTIMEOUT', 'THROTTLEDOP', 'OUTCOMEUNKNOWN', 'NOTREADONLY', 'WRONGCLUSTER']);
@@ -48,8 +52,7 @@ export class ClusterProxy {
       endpoints: options.endpoints,
       callAny: (call, signal) => this.callWithFailover(call, signal),
       callAt: (endpoint, call, signal) => this.callReplica(endpoint, call, signal),
-      callAnonymously: (endpoint, call, signal) =>
-        this.send(endpoint, call, Buffer.from(JSON.stringify(call.body)), responseTimeoutMs, signal),
+      callAnonymously: (endpoint, call, signal) => this.send(endpoint, call, call.body, responseTimeoutMs, signal),
       relay: (field, call, signal) => this.relay(field, call, signal),
     });
   }
@@ -91,7 +94,7 @@ export class ClusterProxy {
    */
   private async callWithFailover(call: ClusterCall, signal: AbortSignal): Promise<ProxiedResponse> {
     const untilMs = performance.now() + retryBudgetMs;
-    // Every retry sends the same bytes, so a write keeps its request ID.
+    // Every retry sends the same body, so a write keeps its request ID.
     const body = this.bodyOf(call);
     const isRepeatable = isIdempotent(call.method);
     let wasSent = false;
@@ -120,22 +123,34 @@ export class ClusterProxy {
     return this.send(endpoint, call, this.bodyOf(call), isIdempotent(call.method) ? responseTimeoutMs : nonRetryableTimeoutMs, signal);
   }
 
-  private bodyOf({ method, body }: ClusterCall): Buffer {
-    return Buffer.from(JSON.stringify(withCallOptions(method, body, this.credentials)));
+  private bodyOf({ method, body }: ClusterCall): ClusterCall['body'] {
+    return withCallOptions(method, body, this.credentials);
   }
 
   private async send(
     endpoint: string,
     { service, method }: Pick<ClusterCall, 'service' | 'method'>,
-    body: Buffer,
+    body: ClusterCall['body'],
     withinMs: number,
     signal: AbortSignal,
   ): Promise<ProxiedResponse> {
-    const message = await this.connections.post(endpoint, `/${service}/${method}`, body, withinMs, signal);
+    const path = `/${service}/${method}`;
+    // Loaded on first use, because `grove start` also runs a console, and building the stubs is slow.
+    const stub = adminMethods.test(`${service}/${method}`) ? (await import('./admin-stubs.js')).stubOf(service, method) : null;
+    const message = await (stub === null
+      ? this.connections.post(endpoint, path, Buffer.from(JSON.stringify(body)), withinMs, signal)
+      : this.connections.post(endpoint, path, stub.encode(body), withinMs, signal, 'application/proto'));
     const { statusCode: status = 502, headers } = message;
     const type = headers['content-type'] ?? 'application/json';
-    const isStream = type.startsWith('application/x-ndjson');
-    return { endpoint, status, type, content: isStream ? message : await readResponseBody(message, endpoint, withinMs) };
+    if (type.startsWith('application/x-ndjson')) return { endpoint, status, type, content: message };
+    const content = await readResponseBody(message, endpoint, withinMs);
+    // An error is JSON, whatever the encoding of the request.
+    if (stub === null || status !== 200) return { endpoint, status, type, content };
+    try {
+      return jsonResponse(endpoint, status, stub.decode(content));
+    } catch {
+      throw new ReplicaUnavailableError(`${endpoint}: the response could not be decoded`, true);
+    }
   }
 
   /** Switches from `endpoint` to the next replica, unless a concurrent call has already switched. */
@@ -145,7 +160,7 @@ export class ClusterProxy {
 
   /** Sends a read-only call for a member to the current endpoint. If that endpoint cannot be reached, tries the others. */
   private async relay(field: string, call: ClusterCall, signal: AbortSignal): Promise<ProxiedResponse> {
-    const body = Buffer.from(JSON.stringify({ replica: call.replica, [field]: withCallOptions(call.method, call.body, this.credentials) }));
+    const body = { replica: call.replica, [field]: this.bodyOf(call) };
     for (let attempt = 1; ; attempt += 1) {
       const endpoint = this.endpoints[this.current] ?? '';
       try {

@@ -1,6 +1,14 @@
 import { request } from 'node:http';
+import {
+  decodeListMembersRequest,
+  decodeListSessionsRequest,
+  encodeMembership,
+  encodeRelayResponse,
+  encodeStatusResponse,
+} from '@grove/wire';
+import type { ClusterMember, RelayResponse, ReplicaStatus } from '@grove/wire';
 import { startConsole, type ConsoleOptions, type RunningConsole } from './start-console';
-import { FakeReplica, json, type RecordedRequest } from './replicas.testkit';
+import { FakeReplica, json, proto, type RecordedRequest } from './replicas.testkit';
 
 /** Stub the web page's files, because esbuild builds them in a separate step. */
 jest.mock('./page-files', () => ({ readPage: () => new Map([['/', { type: 'text/html', content: Buffer.from('<p>the page</p>') }]]) }));
@@ -56,6 +64,11 @@ function send(port: number, method: string, path: string, headers: Readonly<Reco
 }
 
 const value = (_: RecordedRequest, response: Parameters<typeof json>[0]): void => json(response, 200, { data: 'aGVsbG8=' });
+
+function membership(...members: readonly Partial<ClusterMember>[]): Uint8Array {
+  const blank = { replica: 1, voter: true, peerAddress: '', clientAddress: '', incarnation: '' };
+  return encodeMembership({ members: members.map((member) => ({ ...blank, ...member })), version: 0, featureLevel: 1 });
+}
 
 describe('request authentication', () => {
   test('forwards an RPC without the headers that authenticate the page', async () => {
@@ -170,30 +183,55 @@ describe('replica selection', () => {
     ['its own cluster', 'one', 200, ['ListMembers', 'Examine']],
     ['another cluster', 'foreign', 502, ['ListMembers']],
   ])('if the endpoint cannot relay, checks an advertised address that leads to %s', async (_, incarnation, status, calls) => {
-    const second = await fakeReplica((__, response) => json(response, 200, { members: [{ replica: 1, incarnation }] }));
-    const members = [
-      { replica: 1, incarnation: 'one' },
-      { replica: 2, clientAddress: second.endpoint },
-    ];
+    const second = await fakeReplica(({ url }, response) =>
+      proto(response, url === examine ? new Uint8Array(0) : membership({ incarnation })),
+    );
+    const members = membership({ incarnation: 'one' }, { replica: 2, clientAddress: second.endpoint });
     const first = await fakeReplica(({ url }, response) =>
-      url.endsWith('/Relay') ? json(response, 501, { code: 'unimplemented' }) : json(response, 200, { members }),
+      url.endsWith('/Relay') ? json(response, 501, { code: 'unimplemented' }) : proto(response, members),
     );
     const console = await consoleFor([first], { auth: [{ scheme: 'digest', credential: 'bob:secret' }] });
     expect(await post(console, `/replica/2${examine}`, '{}')).toMatchObject({ status, replica: second.endpoint });
     expect(second.requests.map(({ url }) => url.split('/').at(-1))).toEqual(calls);
-    expect(JSON.stringify(second.requests[0]?.body)).not.toContain('credentials');
+    expect(decodeListMembersRequest(second.requests[0]?.bytes ?? Buffer.of())).toMatchObject({ allowReadOnly: true, credentials: [] });
     expect(await post(console, `/replica/3${examine}`, '{}')).toMatchObject({
       status: 503,
       text: expect.stringContaining('no replica 3') as string,
     });
   });
 
-  test('pins the first cluster ID that a replica reports', async () => {
-    const replica = await fakeReplica((_, response) => json(response, 200, { status: { clusterId: 'first' } }));
+  test.each<[string, RelayResponse, number, string]>([
+    ['response', { method: 'Examine', response: Uint8Array.of(0x18, 7) }, 200, '"clockMs":7'],
+    ['absence', { failure: { kind: 'unreachable', reason: 'why' } }, 503, 'CONNECTIONLOSS: why'],
+    ['timeout', { failure: { kind: 'timeout', reason: 'why' } }, 504, 'OPERATIONTIMEOUT: why'],
+    ['old version', { failure: { kind: 'unsupported', reason: 'why' } }, 502, 'NOTRELAYED: why'],
+  ])("reports a member's %s as the relay saw it", async (_, outcome, status, text) => {
+    const unreachable = await fakeReplica((__, response) => response.destroy());
+    const members = membership({}, { replica: 2, clientAddress: unreachable.endpoint });
+    const relay = await fakeReplica(({ url }, response) =>
+      proto(response, url.endsWith('/Relay') ? encodeRelayResponse(outcome) : members),
+    );
+    expect(await post(await consoleFor([relay]), `/replica/2${examine}`, '{}')).toMatchObject({
+      status,
+      text: expect.stringContaining(text) as string,
+    });
+  });
+
+  test('fails over from a replica whose response cannot be decoded', async () => {
+    const truncated = await fakeReplica((_, response) => proto(response, membership({}).subarray(0, 3)));
+    const good = await fakeReplica((_, response) => proto(response, membership({})));
+    const console = await consoleFor([truncated, good]);
+    expect(await post(console, '/grove.v1.MaintenanceService/ListMembers', '{}')).toMatchObject({ status: 200, replica: good.endpoint });
+  });
+
+  test('pins the first cluster ID that a replica reports, even if the cluster had none at first', async () => {
+    const ids = ['', 'first', 'second'];
+    const replica = await fakeReplica((_, response) =>
+      proto(response, encodeStatusResponse({ role: 'leader', clusterId: ids.shift() } as ReplicaStatus)),
+    );
     const console = await consoleFor([replica]);
-    await post(console, examine, '{}');
-    await post(console, getData, '{}');
-    expect(replica.requests.map(({ headers }) => headers['grove-cluster-id'])).toEqual([undefined, 'first']);
+    for (let call = 0; call < 4; call += 1) await post(console, '/grove.v1.MaintenanceService/Status', '{}');
+    expect(replica.requests.map(({ headers }) => headers['grove-cluster-id'])).toEqual([undefined, undefined, 'first', 'first']);
   });
 });
 
@@ -201,9 +239,22 @@ test('adds the command-line credentials to every call that accepts them', async 
   const replica = await fakeReplica(value);
   const console = await consoleFor([replica], { auth: [{ scheme: 'digest', credential: 'bob:secret' }] });
   await post(console, getData, '{"path":"/a","call":{"minZxid":"7"}}');
-  await post(console, '/grove.v1.MaintenanceService/Status', '{}');
+  await post(console, '/grove.v1.CoordinationService/GetServerInfo', '{}');
   const credentials = [{ scheme: 'digest', credential: Buffer.from('bob:secret').toString('base64') }];
   expect(replica.requests.map(({ body }) => body)).toEqual([{ path: '/a', call: { minZxid: '7', credentials } }, {}]);
+});
+
+test('sends an administrative call as protobuf, with the credentials', async () => {
+  const replica = await fakeReplica((_, response) => proto(response, new Uint8Array(0)));
+  const console = await consoleFor([replica], { auth: [{ scheme: 'digest', credential: 'bob:secret' }] });
+  const query = { owningBelow: '/é', afterSessionId: Number.MAX_SAFE_INTEGER };
+  const { text } = await post(console, '/grove.v1.DiagnosticsService/ListSessions', JSON.stringify(query));
+  expect(JSON.parse(text)).toEqual({ sessions: [], nextAfter: 0 });
+  const request = decodeListSessionsRequest(replica.requests[0]?.bytes ?? Buffer.of());
+  expect(request?.query).toMatchObject(query);
+  expect(request?.call.credentials.map(({ scheme, credential }) => `${scheme} ${Buffer.from(credential).toString()}`)).toEqual([
+    'digest bob:secret',
+  ]);
 });
 
 test('fails over after a replica rejects a stream', async () => {

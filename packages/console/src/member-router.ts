@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { ClusterMember, RelayFailure } from '@grove/wire';
 import { jsonOf, jsonResponse, type ClusterCall, type ProxiedResponse } from './cluster-call';
 
 /** Refresh interval for the member list. */
@@ -16,12 +17,6 @@ const relayFields: ReadonlyMap<string, string> = new Map([
 
 const listMembers: ClusterCall = { service: 'grove.v1.MaintenanceService', method: 'ListMembers', body: {}, replica: null };
 
-interface Member {
-  readonly replica: number;
-  readonly clientAddress?: string;
-  readonly incarnation?: string;
-}
-
 export interface MemberRouterDeps {
   /** The configured endpoints. */
   readonly endpoints: readonly string[];
@@ -36,7 +31,7 @@ export interface MemberRouterDeps {
 
 /** Delivers a call to one specific member, whether or not the member's advertised address is usable from this machine. */
 export class MemberRouter {
-  private members: readonly Member[] = [];
+  private members: readonly ClusterMember[] = [];
   private readMs = -Infinity;
 
   constructor(private readonly deps: MemberRouterDeps) {}
@@ -66,12 +61,11 @@ export class MemberRouter {
     const response = await this.deps.relay(field, call, signal).catch(() => null);
     if (response?.status === 401 || response?.status === 403) return response;
     if (response?.status !== 200) return null;
-    const { failure, [field]: answer = {} } = jsonOf(response);
-    if (failure === undefined) return jsonResponse(response.endpoint, 200, answer);
-    const { kind, reason = '' } = failure as { readonly kind?: string; readonly reason?: string };
-    if (kind === 'RELAY_FAILURE_KIND_UNREACHABLE')
-      return jsonResponse(response.endpoint, 503, { code: 'unavailable', message: `CONNECTIONLOSS: ${reason}` });
-    if (kind === 'RELAY_FAILURE_KIND_TIMEOUT')
+    const { failure, [field]: answer } = jsonOf(response);
+    if (failure === undefined) return answer === undefined ? null : jsonResponse(response.endpoint, 200, answer);
+    const { kind, reason } = failure as RelayFailure;
+    if (kind === 'unreachable') return jsonResponse(response.endpoint, 503, { code: 'unavailable', message: `CONNECTIONLOSS: ${reason}` });
+    if (kind === 'timeout')
       return jsonResponse(response.endpoint, 504, { code: 'deadline_exceeded', message: `OPERATIONTIMEOUT: ${reason}` });
     return notRelayed(response.endpoint, reason);
   }
@@ -82,7 +76,7 @@ export class MemberRouter {
     if (listed.status === 503) return listed;
     // Data directory IDs are random and, unlike the cluster ID, exist at every feature level.
     const isOwn = membersOf(listed).some(
-      ({ incarnation = '' }) => incarnation !== '' && this.members.some((own) => own.incarnation === incarnation),
+      ({ incarnation }) => incarnation !== '' && this.members.some((own) => own.incarnation === incarnation),
     );
     return isOwn
       ? this.deps.callAt(address, call, signal)
@@ -100,7 +94,7 @@ export class MemberRouter {
     }
     const member = this.members.find((each) => each.replica === replica);
     if (member === undefined) throw new Error(`the cluster has no replica ${replica}`);
-    return member.clientAddress ?? '';
+    return member.clientAddress;
   }
 
   private async readMembers(signal: AbortSignal): Promise<void> {
@@ -116,9 +110,9 @@ function graceMs({ status }: ProxiedResponse): number {
   return status === 504 ? 0 : 1_000;
 }
 
-function membersOf(response: ProxiedResponse): readonly Member[] {
+function membersOf(response: ProxiedResponse): readonly ClusterMember[] {
   const { members } = jsonOf(response);
-  return Array.isArray(members) ? (members as readonly Member[]) : [];
+  return Array.isArray(members) ? (members as readonly ClusterMember[]) : [];
 }
 
 function notRelayed(endpoint: string, reason: string): ProxiedResponse {

@@ -61,11 +61,18 @@ export class ReplicaConnections {
    * Sends a POST request to a replica, and resolves when the response headers arrive. Rejects with ReplicaUnavailableError on a connection
    * failure or after `timeoutMs`, unless that is null.
    */
-  post(endpoint: string, path: string, body: Buffer, timeoutMs: number | null, signal: AbortSignal): Promise<IncomingMessage> {
+  post(
+    endpoint: string,
+    path: string,
+    body: Buffer,
+    timeoutMs: number | null,
+    signal: AbortSignal,
+    type = 'application/json',
+  ): Promise<IncomingMessage> {
     return new Promise((resolve, reject) => {
       let wasSent = false;
       const headers = {
-        'content-type': 'application/json',
+        'content-type': type,
         'content-length': body.length,
         'grove-client-name': clientName,
         ...(this.clusterId !== undefined && { 'grove-cluster-id': this.clusterId }),

@@ -5,6 +5,8 @@ import type { AddressInfo } from 'node:net';
 export interface RecordedRequest {
   readonly url: string;
   readonly headers: IncomingHttpHeaders;
+  readonly bytes: Buffer;
+  /** Empty unless the request is JSON. */
   readonly body: Readonly<Record<string, unknown>>;
 }
 
@@ -19,11 +21,13 @@ export class FakeReplica {
 
   static async start(respond: (recorded: RecordedRequest, response: ServerResponse) => void): Promise<FakeReplica> {
     const server = createServer((request, response) => {
-      let text = '';
-      request.setEncoding('utf8');
-      request.on('data', (piece: string) => (text += piece));
+      const pieces: Buffer[] = [];
+      request.on('data', (piece: Buffer) => pieces.push(piece));
       request.on('end', () => {
-        const recorded = { url: request.url ?? '', headers: request.headers, body: JSON.parse(text) as Record<string, unknown> };
+        const { url = '', headers } = request;
+        const bytes = Buffer.concat(pieces);
+        const body = headers['content-type'] === 'application/json' ? (JSON.parse(bytes.toString()) as Record<string, unknown>) : {};
+        const recorded = { url, headers, bytes, body };
         standIn.requests.push(recorded);
         respond(recorded, response);
       });
@@ -37,6 +41,12 @@ export class FakeReplica {
     this.server.closeAllConnections();
     await new Promise((resolve) => this.server.close(resolve));
   }
+}
+
+/** Sends a successful protobuf response. */
+export function proto(response: ServerResponse, message: Uint8Array): void {
+  response.writeHead(200, { 'content-type': 'application/proto' });
+  response.end(message);
 }
 
 /** Sends a JSON response. */

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { RunningConsole } from '../../browser/running-console';
+import { RunningConsole, callConsole } from '../../browser/running-console';
 import { withCluster } from '../../cluster/with-cluster';
 
 // eslint-disable-next-line @typescript-eslint/no-require-imports -- the replica's test kits are not compiled
@@ -31,11 +31,9 @@ test('the console connects over TLS with the certificate and password from its c
   await withCluster({ name: 'console-identity', replicas: 1, flags }, async (cluster) => {
     const grove = await RunningConsole.start(cluster.endpoints(), ...own, '--auth', 'digest:bob:secret');
     try {
-      const { origin, hash } = new URL(grove.url);
-      const headers = { origin, 'content-type': 'application/json', authorization: `Bearer ${hash.slice(1)}` };
       for (const prefix of ['', '/replica/1']) {
-        const response = await fetch(`${origin}${prefix}/grove.v1.CoordinationService/WhoAmI`, { method: 'POST', headers, body: '{}' });
-        const { identities } = (await response.json()) as { readonly identities: readonly { readonly id: string }[] };
+        const response = await callConsole(grove.url, `${prefix}/grove.v1.CoordinationService/WhoAmI`);
+        const { identities } = response as { readonly identities: readonly { readonly id: string }[] };
         expect(identities.map(({ id }) => id)).toEqual(expect.arrayContaining(['CN=alice', 'bob']));
       }
     } finally {

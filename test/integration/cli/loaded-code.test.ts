@@ -36,7 +36,7 @@ test('--help loads no command and no client, and writes the code cache', async (
   expect(readdirSync(join(directory, '.cache', 'grove', 'code'))).toHaveLength(1);
 });
 
-test('get loads its own command and the client, but not grpc-js, even to compare the cluster IDs of several endpoints', async () => {
+test('get loads its own command and the client, but not grpc-js, proto-loader or protobufjs, even with several endpoints', async () => {
   const replica = await startReplica();
   const endpoints = [...replica.endpoints, ...replica.endpoints].join(',');
   expect(await loadedBy('--endpoints', endpoints, 'get', '/').finally(() => replica.stop())).toEqual({

@@ -1,18 +1,18 @@
 import type { Examination } from '@grove/wire';
 import { ActivityLog } from './activity';
-import { examinationOf } from './examination-json';
+import { examination } from './examination.testkit';
 
 function counts(replica: number, uptimeMs: number, reads: number, within: readonly number[]): Examination {
   const [ms1 = 0, ms2 = 0, ms10 = 0] = within;
   const figures = {
-    'uptime-ms': String(uptimeMs),
+    'uptime-ms': uptimeMs,
     'reads-total-count': reads,
     'writes-total-count': ms10,
     'writes-within-10000-us-count': ms10,
     'writes-within-1000-us-count': ms1,
     'writes-within-2000-us-count': ms2,
   };
-  return examinationOf({ status: { replica }, figures });
+  return examination({ replica }, { figures });
 }
 
 test('computes rates between two polls, summed over all replicas', () => {

@@ -1,15 +1,15 @@
 import type { ClusterMember, ReplicaStatus } from '@grove/wire';
 import { overviewOf, type ProbedReplica, type ProbeFailure } from '@grove/diagnosis';
-import { examinationOf } from './examination-json';
+import { examination } from './examination.testkit';
 import { memberState } from './member-state';
 
 const member: ClusterMember = { replica: 2, voter: true, peerAddress: 'h:1', clientAddress: 'h:2', incarnation: 'i' };
 const leader = responding({ replica: 1, role: 'leader' }, [1]);
 
 function responding(changes: Partial<ReplicaStatus>, inStep: readonly number[] = []): ProbedReplica {
-  const empty = examinationOf({ inStep });
-  const status = { ...empty.status, replica: 2, role: 'follower', leader: 1, ...changes } as const;
-  return { endpoint: 'h:2', replica: status.replica, status, examination: { ...empty, status }, silence: null, clockAheadMs: null };
+  const report = examination({ replica: 2, role: 'follower', leader: 1, ...changes }, { inStep });
+  const { status } = report;
+  return { endpoint: 'h:2', replica: status.replica, status, examination: report, silence: null, clockAheadMs: null };
 }
 
 function silent(kind: ProbeFailure['kind']): ProbedReplica {

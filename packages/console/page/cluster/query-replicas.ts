@@ -1,7 +1,6 @@
-import type { ClusterMember } from '@grove/wire';
+import type { ClusterMember, Membership } from '@grove/wire';
 import type { ProbeFailure } from '@grove/diagnosis';
 import { CallError, call } from '../calls';
-import { memberOf, type MemberJson } from './examination-json';
 
 /** Response timeout per replica, the same as in `grove check`. */
 const RESPONSE_TIMEOUT_MS = 2_000;
@@ -23,8 +22,7 @@ export async function clusterMembers(): Promise<readonly ClusterMember[]> {
 
 async function readMembers(): Promise<void> {
   readMs = Date.now();
-  const { members = [] } = await call<{ readonly members?: readonly MemberJson[] }>('ListMembers', {}, { service: 'MaintenanceService' });
-  known = members.map(memberOf);
+  known = (await call<Membership>('ListMembers', {}, { service: 'MaintenanceService' })).members;
 }
 
 /** Replicas whose last request timed out. */

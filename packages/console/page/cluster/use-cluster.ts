@@ -1,9 +1,9 @@
 import { laggingReplicas, highestCommitIndex, isResponding, diagnoseCluster, overviewOf } from '@grove/diagnosis';
 import type { ProbedReplica, ClusterFinding, ClusterOverview } from '@grove/diagnosis';
+import type { Examination, ReplicaStatus } from '@grove/wire';
 import { Store } from '../store';
 import { ActivityLog, type Activity } from './activity';
 import { queryReplica, clusterMembers } from './query-replicas';
-import { examinationOf, statusOf, type ExaminationJson, type StatusJson } from './examination-json';
 import { usePolling } from './use-polling';
 
 const POLL_INTERVAL_MS = 2_000;
@@ -92,13 +92,12 @@ async function examineAll(): Promise<readonly ProbedReplica[]> {
 }
 
 async function examine(replica: number, endpoint: string): Promise<ProbedReplica> {
-  const { sentMs, answer, silence } = await queryReplica<ExaminationJson>(replica, 'Examine', {}, 'DiagnosticsService');
-  if (answer !== null) {
-    const examination = examinationOf(answer);
+  const { sentMs, answer: examination, silence } = await queryReplica<Examination>(replica, 'Examine', {}, 'DiagnosticsService');
+  if (examination !== null) {
     const clockAheadMs = { min: examination.clockMs - Date.now(), max: examination.clockMs - sentMs };
     return { endpoint, replica, status: examination.status, examination, silence, clockAheadMs };
   }
   const isReachable = silence.kind !== 'down' && silence.kind !== 'hangs';
-  const status = isReachable ? (await queryReplica<StatusJson>(replica, 'Status', {}, 'MaintenanceService')).answer : null;
-  return { endpoint, replica, status: status === null ? null : statusOf(status), examination: null, silence, clockAheadMs: null };
+  const status = isReachable ? (await queryReplica<ReplicaStatus>(replica, 'Status', {}, 'MaintenanceService')).answer : null;
+  return { endpoint, replica, status, examination: null, silence, clockAheadMs: null };
 }

@@ -1,7 +1,7 @@
 import { useState } from 'preact/hooks';
 import { trafficRates, type TrafficRates } from '@grove/diagnosis';
+import type { Traffic } from '@grove/wire';
 import { queryReplicas } from './query-replicas';
-import { trafficOf, type TrafficJson } from './examination-json';
 import { usePolling } from './use-polling';
 
 const POLL_INTERVAL_MS = 5_000;
@@ -18,8 +18,8 @@ export function useTraffic(): TrafficRates | null {
     POLL_INTERVAL_MS,
     async (signal) => {
       try {
-        const responses = await queryReplicas<TrafficJson>('ListTraffic', { limit: ROWS_PER_REPLICA }, 'DiagnosticsService');
-        const reports = responses.flatMap(({ replica, answer }) => (answer === null ? [] : [{ replica, traffic: trafficOf(answer) }]));
+        const responses = await queryReplicas<Traffic>('ListTraffic', { limit: ROWS_PER_REPLICA }, 'DiagnosticsService');
+        const reports = responses.flatMap(({ replica, answer }) => (answer === null ? [] : [{ replica, traffic: answer }]));
         if (!signal.aborted && reports.length > 0) setRates(trafficRates(reports));
       } catch {
         // Ignore the error, because the cluster health poll already reports unreachable replicas.

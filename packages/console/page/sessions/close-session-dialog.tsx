@@ -34,7 +34,7 @@ export function CloseSessionDialog({ session, onClose }: { readonly session: Kno
 
 async function terminate(sessionId: number): Promise<string | null> {
   try {
-    await call('TerminateSession', { sessionId: String(sessionId) }, { service: 'MaintenanceService' });
+    await call('TerminateSession', { sessionId }, { service: 'MaintenanceService' });
     return null;
   } catch (error) {
     if (error instanceof CallError && error.reason === 'SESSIONEXPIRED') return 'This session has already ended.';

@@ -1,5 +1,5 @@
+import type { SessionsPage } from '@grove/wire';
 import { call } from '../calls';
-import { sessionOf, type SessionJson } from '../cluster/examination-json';
 
 /** Maximum number of ListSessions pages to read. This many pages hold a few thousand sessions. */
 const PAGES_MAX = 20;
@@ -17,19 +17,19 @@ export interface Ephemerals {
 export async function readEphemerals(root: string, signal: AbortSignal): Promise<Ephemerals> {
   const paths: string[] = [];
   let isCut = false;
-  let afterSessionId = '0';
+  let afterSessionId = 0;
   for (let page = 0; page < PAGES_MAX; page += 1) {
-    const response = await call<{ readonly sessions?: readonly SessionJson[]; readonly nextAfter?: string }>(
+    const response = await call<SessionsPage>(
       'ListSessions',
       { afterSessionId, owningBelow: root },
       { service: 'DiagnosticsService', signal },
     );
-    for (const session of (response.sessions ?? []).map(sessionOf)) {
+    for (const session of response.sessions) {
       paths.push(...session.paths);
       isCut ||= session.ephemerals > session.paths.length;
     }
-    afterSessionId = response.nextAfter ?? '0';
-    if (afterSessionId === '0') break;
+    afterSessionId = response.nextAfter;
+    if (afterSessionId === 0) break;
   }
-  return { paths, isComplete: afterSessionId === '0' && !isCut };
+  return { paths, isComplete: afterSessionId === 0 && !isCut };
 }

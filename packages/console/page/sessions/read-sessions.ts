@@ -1,7 +1,7 @@
 import { addSession, type KnownSession } from '@grove/diagnosis';
 import type { ProbeFailure } from '@grove/diagnosis';
+import type { SessionsPage } from '@grove/wire';
 import { queryReplica, clusterMembers } from '../cluster/query-replicas';
-import { sessionOf, type SessionJson } from '../cluster/examination-json';
 
 /** Number of ephemeral znode paths shown in each row of the session table. The details panel of a session loads more paths. */
 export const PATHS_SHOWN = 3;
@@ -18,14 +18,9 @@ export interface SessionsRead {
 }
 
 export interface SessionsFilter {
-  readonly sessionId?: string;
+  readonly sessionId?: number;
   /** Selects only sessions that own an ephemeral znode at or below this path. */
   readonly owningBelow?: string;
-}
-
-interface SessionsJson {
-  readonly sessions?: readonly SessionJson[];
-  readonly nextAfter?: string;
 }
 
 /** Reads the sessions from all replicas in parallel, page by page. Calls `onProgress` after each round with the results so far. */
@@ -39,11 +34,11 @@ export async function readSessions(
   const missing: SessionsRead['missing'][number][] = [];
   let hasResponse = false;
   let hasAll = false;
-  let cursors = (await clusterMembers()).map(({ replica }) => ({ replica, afterSessionId: '0' }));
+  let cursors = (await clusterMembers()).map(({ replica }) => ({ replica, afterSessionId: 0 }));
   while (cursors.length > 0 && !signal.aborted) {
     const responses = await Promise.all(
       cursors.map(({ replica, afterSessionId }) =>
-        queryReplica<SessionsJson>(replica, 'ListSessions', { ...filter, afterSessionId }, 'DiagnosticsService'),
+        queryReplica<SessionsPage>(replica, 'ListSessions', { ...filter, afterSessionId }, 'DiagnosticsService'),
       ),
     );
     cursors = [];
@@ -53,13 +48,9 @@ export async function readSessions(
         continue;
       }
       hasResponse = true;
-      for (const json of answer.sessions ?? []) {
-        const session = sessionOf(json);
-        addSession(sessions, { ...session, paths: session.paths.slice(0, pathsKept) }, replica);
-      }
-      const { nextAfter = '0' } = answer;
-      if (nextAfter === '0') hasAll = true;
-      else cursors.push({ replica, afterSessionId: nextAfter });
+      for (const session of answer.sessions) addSession(sessions, { ...session, paths: session.paths.slice(0, pathsKept) }, replica);
+      if (answer.nextAfter === 0) hasAll = true;
+      else cursors.push({ replica, afterSessionId: answer.nextAfter });
     }
     if (!signal.aborted) onProgress({ sessions, missing, isComplete: cursors.length === 0, hasAll, hasResponse });
   }

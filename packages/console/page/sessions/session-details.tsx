@@ -45,7 +45,7 @@ export function SessionDetails({ sessionId }: { readonly sessionId: number }): J
             read,
             error: null,
           }));
-        await readSessions({ sessionId: String(sessionId) }, signal, notify, PATHS_MAX);
+        await readSessions({ sessionId }, signal, notify, PATHS_MAX);
       } catch (error) {
         if (!signal.aborted) setState((before) => ({ ...before, error }));
       }
