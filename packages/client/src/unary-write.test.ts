@@ -41,10 +41,16 @@ async function serve(handlers: Handler[], requestIds: string[]): Promise<string>
   return `127.0.0.1:${port}`;
 }
 
-function failing(grpcCode: StatusObject['code'], reason: string, retryAfterMs = 0, message = 'so'): Handler {
+function failing(
+  grpcCode: StatusObject['code'],
+  reason: string,
+  retryAfterMs = 0,
+  message = 'so',
+  more: { retryable?: false } = {},
+): Handler {
   return (done) => {
     const metadata = new Metadata();
-    const details = encodeStatusDetails({ grpcCode, message, reason, path: '/a', zxid: 0, retryAfterMs });
+    const details = encodeStatusDetails({ grpcCode, message, reason, path: '/a', zxid: 0, retryAfterMs, ...more });
     metadata.set('grpc-status-details-bin', Buffer.from(details));
     done({ code: grpcCode, details: 'so', metadata });
   };
@@ -74,7 +80,12 @@ test('S45 does not retry an error of the write itself', async () => {
   expect(ids).toHaveLength(1);
 });
 
-test('does not retry a write whose request ID may have been forgotten', async () => {
+test('does not retry an error that is marked as not retryable', async () => {
+  const endpoint = await serve([failing(status.UNKNOWN, 'OUTCOMEUNKNOWN', 0, 'any text', { retryable: false }), succeed], []);
+  await expect(writeOnce([endpoint], removal)).rejects.toThrow('any text');
+});
+
+test('does not retry a write whose request ID an older replica may have forgotten', async () => {
   const endpoint = await serve([failing(status.UNKNOWN, 'OUTCOMEUNKNOWN', 0, REQUEST_ID_FORGOTTEN), succeed], []);
   await expect(writeOnce([endpoint], removal)).rejects.toThrow(REQUEST_ID_FORGOTTEN);
 });

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import type { Client } from '@grpc/grpc-js';
-import { ErrorCode, REQUEST_ID_FORGOTTEN, decodeServerInfo, decodeUnaryResponse, encodeUnaryRequest } from '@grove/wire';
+import { ErrorCode, decodeServerInfo, decodeUnaryResponse, encodeUnaryRequest, forbidsRetry } from '@grove/wire';
 import type { Credential, Operation, OperationResult, UnaryKind } from '@grove/wire';
 import { pause, unlessAborted } from './abort-listeners';
 import { abortedWriteError } from './aborted-write';
@@ -11,7 +11,7 @@ import type { MultiPartInput, WithDataInput } from './data';
 import { findMistakes, isPeerPort } from './endpoint-mistakes';
 import { splitEndpoints } from './endpoints';
 import type { Endpoints } from './endpoints';
-import { asBuffer, connected, methods, openChannel, toGroveError } from './grpc-channel';
+import { asBuffer, connected, methods, openChannel, statusDetailsOf, toGroveError } from './grpc-channel';
 import type { CallTarget } from './grpc-channel';
 import { multiOperation, needsLevel4 } from './operations';
 import { chroot as chrootType, clientName as clientNameType, clusterIdTypes } from './option-types';
@@ -152,7 +152,7 @@ export async function writeOnce(
         if (!(error instanceof GroveError)) throw error;
         if (wasDelivered && inconclusiveCodes.has(error.code)) throw unknownOutcome(path, error);
         const isMisdirected = isPeerPort(error) && addresses.length > 1;
-        if (!(retryableCodes.has(error.code) || isMisdirected) || error.message.endsWith(REQUEST_ID_FORGOTTEN)) throw error;
+        if (!(retryableCodes.has(error.code) || isMisdirected) || finalErrors.has(error)) throw error;
         isInFlight = false;
         const isForeign = error.code === ErrorCode.WRONGCLUSTER;
         foreignInARow = isForeign ? foreignInARow + 1 : 0;
@@ -188,6 +188,9 @@ function unknownOutcome(path: string, cause: GroveError): GroveError {
   return Object.assign(new GroveError(ErrorCode.OUTCOMEUNKNOWN, path, message), { cause });
 }
 
+/** The errors that must not be retried, although their codes normally are. */
+const finalErrors = new WeakSet<GroveError>();
+
 type Replica = CallTarget & { readonly channel: Client };
 
 /** Checks the feature level before the write is sent, because an older replica would apply a delete without its `expectedMzxid`. */
@@ -207,7 +210,12 @@ async function send(
 ): Promise<{ readonly zxid: number; readonly result: OperationResult }> {
   const method = `/grove.v1.CoordinationService/${kind.charAt(0).toUpperCase()}${kind.slice(1)}`;
   const response = await exchange(replica, method, request, deadlineMs, signal);
-  if (!Buffer.isBuffer(response)) throw toGroveError(response, path, replica);
+  if (!Buffer.isBuffer(response)) {
+    const error = toGroveError(response, path, replica);
+    // Older replicas send only the message.
+    if (statusDetailsOf(response)?.retryable === false || forbidsRetry(error.code, error.message)) finalErrors.add(error);
+    throw error;
+  }
   const decoded = decodeUnaryResponse(kind, response);
   if (decoded === null) throw new GroveError(ErrorCode.MARSHALLINGERROR, path, 'the response could not be decoded');
   return replica.chroot ? { ...decoded, result: replica.chroot.resultToClient(decoded.result) } : decoded;

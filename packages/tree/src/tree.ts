@@ -1,4 +1,4 @@
-import { EntryKind, ErrorCode, OperationField, REQUEST_ID_FORGOTTEN, REQUEST_ID_REUSED, isMigrating } from '@grove/wire';
+import { EntryKind, ErrorCode, OperationField, REQUEST_ID_FORGOTTEN, REQUEST_ID_REUSED, RESPONSE_WITHHELD, isMigrating } from '@grove/wire';
 import { Feature, OPERATION_LEVELS } from './feature-level';
 import { ImportExecutor } from './imports/import-executor';
 import { ImportView } from './imports/import-view';
@@ -612,12 +612,7 @@ export class Tree {
    */
   private hideIfUnreadable(zxid: number, entry: EntryView, outcome: Outcome): void {
     if (outcome.code !== ErrorCode.OK || !this.callers.readsHidden(entry)) return;
-    this.reject(
-      zxid,
-      ErrorCode.OUTCOMEUNKNOWN,
-      outcome,
-      'the write was applied, but its response contains data that the caller may no longer read',
-    );
+    this.reject(zxid, ErrorCode.OUTCOMEUNKNOWN, outcome, RESPONSE_WITHHELD);
   }
 
   private applyWrite(zxid: number, entry: EntryView, outcome: Outcome): void {

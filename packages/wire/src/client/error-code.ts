@@ -124,3 +124,11 @@ export const REQUEST_ID_REUSED = 'the request id was used for another operation'
 /** The message of the OUTCOMEUNKNOWN error for a write whose request ID may have been evicted. Clients match it, so it must not change. */
 export const REQUEST_ID_FORGOTTEN =
   'the write was delayed beyond the retention of request IDs; do not retry it, because another attempt may have been applied';
+
+/** The message of the OUTCOMEUNKNOWN error for a retried write whose stored response the caller may no longer read. */
+export const RESPONSE_WITHHELD = 'the write was applied, but its response contains data that the caller may no longer read';
+
+/** Returns true if a retry cannot help, although the error's code normally calls for one. */
+export function forbidsRetry(code: number, message: string): boolean {
+  return code === ErrorCode.OUTCOMEUNKNOWN && (message.endsWith(REQUEST_ID_FORGOTTEN) || message.endsWith(RESPONSE_WITHHELD));
+}

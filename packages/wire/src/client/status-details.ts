@@ -24,6 +24,8 @@ export interface StatusDetails {
   readonly multiResponse: Uint8Array | null;
   /** For WRONGCLUSTER, the ID of the replica's cluster. */
   readonly clusterId?: string;
+  /** False if the call must not be retried, whatever its reason. If absent, the reason decides. */
+  readonly retryable?: false;
 }
 
 export function encodeStatusDetails(details: {
@@ -36,6 +38,7 @@ export function encodeStatusDetails(details: {
   readonly part?: number | null;
   readonly multiResponse?: Uint8Array | null;
   readonly clusterId?: string;
+  readonly retryable?: false;
 }): Uint8Array {
   const writer = new ByteWriter(256);
   writer.integerField(1, details.grpcCode);
@@ -49,6 +52,7 @@ export function encodeStatusDetails(details: {
   if (details.zxid !== undefined && details.zxid > 0) writeMetadata(writer, 'zxid', String(details.zxid));
   if (typeof details.part === 'number') writeMetadata(writer, 'part', String(details.part));
   writeMetadata(writer, 'cluster_id', details.clusterId ?? '');
+  if (details.retryable === false) writeMetadata(writer, 'retryable', 'false');
   writer.endMessage(value);
   writer.endMessage(errorInfo);
   if (details.multiResponse instanceof Uint8Array) {
@@ -89,6 +93,7 @@ interface MutableDetails {
   part: number | null;
   multiResponse: Uint8Array | null;
   clusterId?: string;
+  retryable?: false;
 }
 
 function readErrorInfo(reader: ByteReader, details: MutableDetails): void {
@@ -107,6 +112,7 @@ function readErrorInfo(reader: ByteReader, details: MutableDetails): void {
       reader.leave(outer);
       if (key === 'path') details.path = value;
       else if (key === 'cluster_id') details.clusterId = value;
+      else if (key === 'retryable' && value === 'false') details.retryable = false;
       else if (key === 'zxid' && Number.isSafeInteger(Number(value))) details.zxid = Number(value);
       else if (key === 'part' && /^[0-9]{1,9}$/.test(value)) details.part = Number(value);
     } else {

@@ -1,4 +1,4 @@
-import { encodeStatusDetails, errorName, grpcStatusOf } from '@grove/wire';
+import { encodeStatusDetails, errorName, forbidsRetry, grpcStatusOf } from '@grove/wire';
 import type { CallFailure } from './grpc-call';
 
 /**
@@ -32,8 +32,8 @@ export interface FailureDetails {
 
 /**
  * Builds the gRPC status of a failed unary call or Watch. `grpc-status-details-bin` contains a google.rpc.ErrorInfo (reason: the error
- * name; domain: grove; metadata: path, zxid, part, cluster_id). It also contains a RetryInfo if the call was throttled, and a failed multi's
- * MultiResponse if that is small enough.
+ * name; domain: grove; metadata: path, zxid, part, cluster_id, retryable). It also contains a RetryInfo if the call was throttled, and a
+ * failed multi's MultiResponse if that is small enough.
  */
 export function callFailure(facts: FailureDetails): CallFailure {
   const { zxid = 0, retryAfterMs = 0 } = facts;
@@ -52,6 +52,7 @@ export function callFailure(facts: FailureDetails): CallFailure {
     clusterId: facts.clusterId ?? '',
     part: facts.multi?.part ?? null,
     multiResponse: facts.multi !== undefined && facts.multi.response.length <= multiResponseBytesMax ? facts.multi.response : null,
+    ...(forbidsRetry(facts.code, facts.message) && { retryable: false }),
   });
   return { code, details, status, ...(retryAfterMs > 0 && { retryAfterMs }) };
 }

@@ -13,6 +13,8 @@ import {
   encodeWatchRequest,
   ErrorCode,
   GrpcStatus,
+  REQUEST_ID_FORGOTTEN,
+  RESPONSE_WITHHELD,
   rpcNameOf,
   unaryKinds,
 } from '@grove/wire';
@@ -176,6 +178,16 @@ describe('client server', () => {
       engine.answer = () => encodeAnswer({ zxid: 9, code, message: 'because', retryAfterMs: 0 });
       const failed = await failure(path('GetData'), getData);
       expect(failed).toMatchObject({ code: status, message: `${reason}: /a: because`, details: { reason, path: '/a', zxid: 9 } });
+    });
+
+    test.each([
+      [REQUEST_ID_FORGOTTEN, false],
+      [RESPONSE_WITHHELD, false],
+      ['the write may still be applied', undefined],
+    ])('OUTCOMEUNKNOWN with the message "%s" has retryable = %s', async (message, retryable) => {
+      engine.answer = () => encodeAnswer({ zxid: 9, code: ErrorCode.OUTCOMEUNKNOWN, message });
+      const failed = await failure(path('Multi'), multiOf(1));
+      expect([failed.message, failed.details?.retryable]).toEqual([`OUTCOMEUNKNOWN: ${message}`, retryable]);
     });
 
     const multiOf = (count: number) =>

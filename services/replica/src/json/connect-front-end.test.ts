@@ -1,5 +1,5 @@
 import { Client, credentials } from '@grpc/grpc-js';
-import { ByteReader, ByteWriter, ErrorCode, GrpcStatus } from '@grove/wire';
+import { ByteReader, ByteWriter, ErrorCode, GrpcStatus, REQUEST_ID_FORGOTTEN } from '@grove/wire';
 import { connect as connectHttp2, type ClientHttp2Session } from 'node:http2';
 import { connect, type Socket } from 'node:net';
 import { gzipSync } from 'node:zlib';
@@ -89,6 +89,8 @@ describe('JSON over HTTP', () => {
           call.fail(
             decodeFailure(encodeFailure(callFailure({ code: ErrorCode.THROTTLEDOP, message: '', path, zxid: 0, retryAfterMs: 1_500 }))),
           );
+        } else if (path === '/forgotten') {
+          call.fail(callFailure({ code: ErrorCode.OUTCOMEUNKNOWN, message: REQUEST_ID_FORGOTTEN }));
         } else if (path === '/none') {
           call.fail(callFailure({ code: -101, message: '', path, zxid: 7, retryAfterMs: 0 }));
         } else {
@@ -262,6 +264,11 @@ describe('JSON over HTTP', () => {
     test('a throttled call has a Retry-After header, also if a worker has relayed it', async () => {
       expect(await callMethod('GetData', '{"path": "/busy"}')).toMatchObject({ status: 429, headers: { 'retry-after': '2' } });
       expect((await callMethod('GetData', '{"path": "/none"}')).headers['retry-after']).toBeUndefined();
+    });
+
+    test('an error that must not be retried says so in its metadata', async () => {
+      const { body } = await callMethod('GetData', '{"path": "/forgotten"}');
+      expect(JSON.parse(body.toString())).toMatchObject({ details: [{ debug: { metadata: { retryable: 'false' } } }] });
     });
 
     test('rejects an unknown method, and a unary content type for a streaming method', async () => {

@@ -1,4 +1,4 @@
-import { decodeStatusDetails, REQUEST_ID_FORGOTTEN, REQUEST_ID_REUSED, type ErrorName } from '@grove/wire';
+import { decodeStatusDetails, REQUEST_ID_REUSED, type ErrorName } from '@grove/wire';
 import type { CallFailure } from '../grpc/grpc-call';
 import { connectError } from '../json/connect-error';
 
@@ -46,6 +46,8 @@ export class HttpError extends Error {
     /** The zxid of the state that was read, or 0 if there is none. */
     readonly zxid = 0,
     readonly retryAfterMs = 0,
+    /** True if the request must not be retried, whatever its status. */
+    readonly forbidsRetry = false,
   ) {
     super(message);
   }
@@ -77,9 +79,10 @@ export function httpErrorOf(failure: CallFailure): HttpError {
   if (reason === 'BADARGUMENTS' && failure.details.endsWith(REQUEST_ID_REUSED))
     return refusal(422, reason, 'the Idempotency-Key was already used for a different request; use a new key');
   const meaning = failure.details === reason || failure.details === `${reason}: ${details.path}` ? meanings.get(reason) : undefined;
-  const hint = meaning ?? (failure.details.endsWith(REQUEST_ID_FORGOTTEN) ? undefined : httpAdvice.get(reason));
+  const forbidsRetry = details.retryable === false;
+  const hint = meaning ?? (forbidsRetry ? undefined : httpAdvice.get(reason));
   const message = hint === undefined ? failure.details : `${failure.details} (${hint})`;
-  return new HttpError(statuses.get(reason) ?? httpStatus, reason, message, zxid, retryAfterMs);
+  return new HttpError(statuses.get(reason) ?? httpStatus, reason, message, zxid, retryAfterMs, forbidsRetry);
 }
 
 export function hasReason(error: unknown, reason: ErrorName): error is HttpError {

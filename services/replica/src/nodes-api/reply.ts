@@ -14,7 +14,8 @@ export const PLAIN_TEXT = 'text/plain; charset=utf-8';
 
 /** The response headers that a page from an allowed origin may read. */
 export const exposedHeaders =
-  'etag, retry-after, grove-error, grove-zxid, grove-version, grove-czxid, grove-mzxid, grove-mtime-ms, grove-kind, grove-num-children';
+  'etag, retry-after, grove-error, grove-retryable, grove-zxid, grove-version, grove-czxid, grove-mzxid, grove-mtime-ms, grove-kind, ' +
+  'grove-num-children';
 
 export function statHeaders(stat: Stat): Record<string, string> {
   return {
@@ -28,9 +29,10 @@ export function statHeaders(stat: Stat): Record<string, string> {
   };
 }
 
-export function errorReply({ status, reason, message, retryAfterMs }: HttpError): Reply {
+export function errorReply({ status, reason, message, retryAfterMs, forbidsRetry }: HttpError): Reply {
   const headers: Record<string, string> = { 'content-type': PLAIN_TEXT, 'grove-error': reason };
   if (status === 429 || status === 503) headers['retry-after'] = String(Math.max(1, Math.ceil(retryAfterMs / 1_000)));
+  if (forbidsRetry) headers['grove-retryable'] = 'false';
   // The message can quote the request, and scripts print it to terminals.
   const line = message.replace(/\p{Cc}/gu, (control) => encodeURIComponent(control));
   return { status, headers, body: Buffer.from(`${line}\n`) };
