@@ -14,6 +14,7 @@ import { callCountsOf, type CallCounts } from './call-counts';
 import { bidirectionalMethods } from './client-protocol';
 import { parseGrpcTimeout, type Deadlines, type Expiring } from './deadlines';
 import { encodings, queueDecompression, type Decompressed } from './decompression';
+import { unknownMethod } from './unknown-method';
 
 /** Receives the events of one call. */
 export interface CallHandler {
@@ -122,14 +123,15 @@ export class GrpcCall implements Call, CallEvents, Expiring {
     private readonly deps: CallDeps,
   ) {}
 
-  /** Dispatches the call to `method`, which is undefined for an unknown path. */
-  begin(method: Method | undefined, path: string, headers: Headers): void {
+  /** Dispatches the call to its method. `methodOf` returns undefined for an unknown path. */
+  begin(methodOf: (path: string) => Method | undefined, path: string, headers: Headers): void {
+    const method = methodOf(path);
     if (method !== undefined) this.counts = callCountsOf('grpc', path);
     const encoding = headers.get('grpc-encoding') ?? 'identity';
     const timeout = headers.get('grpc-timeout');
     if (timeout !== undefined && !this.applyDeadline(timeout)) return;
     if (method === undefined) {
-      this.fail({ code: GrpcStatus.UNIMPLEMENTED, details: `the server does not implement the method ${path.slice(0, PATH_LETTERS_MAX)}` });
+      this.fail(unknownMethod(path, methodOf));
     } else if (!encodings.has(encoding)) {
       const details = `unsupported message encoding ${encoding.slice(0, PATH_LETTERS_MAX)}`;
       this.fail({ code: GrpcStatus.UNIMPLEMENTED, details }, [acceptedEncodings]);

@@ -47,6 +47,7 @@ export interface NonGrpcRequest {
 /** A gRPC server on Grove's own HTTP/2 implementation. Methods are registered by path and receive messages as bytes. */
 export class GrpcServer {
   private readonly methods = new Map<string, Method>();
+  private readonly methodOf = (path: string): Method | undefined => this.methods.get(path);
   private readonly acceptor: ConnectionAcceptor;
   private readonly connections = new Set<Connection>();
   /** Connections whose protocol has not been detected yet. */
@@ -173,7 +174,7 @@ export class GrpcServer {
     if (!request.isHttp1 && request.headers.get('expect')?.toLowerCase() === '100-continue')
       request.call.sendHeaders([{ name: ':status', value: '100' }]);
     const caller = withHeaders(request.caller, request.headers);
-    return this.handleNonGrpc({ ...request, caller, messageBytesMax, methodOf: (path) => this.methods.get(path) });
+    return this.handleNonGrpc({ ...request, caller, messageBytesMax, methodOf: this.methodOf });
   }
 
   private takeHttp2(socket: Socket): void {
@@ -185,7 +186,7 @@ export class GrpcServer {
         const call = new GrpcCall(byteCall, callerWith(headers), this.callDeps);
         const path = headers.get(':path') ?? '';
         if (isCut) call.fail({ code: GrpcStatus.RESOURCE_EXHAUSTED, details: 'the request metadata is too large' });
-        else call.begin(this.methods.get(path), path, headers);
+        else call.begin(this.methodOf, path, headers);
         return call;
       },
       onClosed: (reason) => {

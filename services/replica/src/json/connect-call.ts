@@ -6,6 +6,7 @@ import { clientServices } from '../grpc/client-protocol';
 import type { Deadlines, Expiring } from '../grpc/deadlines';
 import { encodings, queueDecompression } from '../grpc/decompression';
 import { messageFaults, messageTooLarge, noopHandler, type Call, type CallFailure, type Method } from '../grpc/grpc-call';
+import { unknownMethod } from '../grpc/unknown-method';
 import type { JsonThread } from '../json-thread';
 import { FaultScope } from '../process/fault-scope';
 import type { ResponseWriter } from './response-formats';
@@ -74,12 +75,13 @@ export class ConnectCall implements Call, CallEvents, Expiring {
     private readonly counts: CallCounts,
   ) {}
 
-  /** Dispatches the call to `method`, which is undefined for an unknown path. */
-  begin(method: Method | undefined): void {
+  /** Dispatches the call to its method. `methodOf` returns undefined for an unknown path. */
+  begin(methodOf: (path: string) => Method | undefined): void {
     const { path, isJson, isSingleMessage, compression, timeoutMs } = this.request;
+    const method = methodOf(path);
     if (isSingleMessage) this.call.takeBody();
     if (method === undefined) {
-      this.fail({ code: GrpcStatus.UNIMPLEMENTED, details: `the server does not implement the method ${path}` });
+      this.fail(unknownMethod(path, methodOf));
     } else if (isJson && !clientServices.some((service) => path.startsWith(`/${service}/`))) {
       this.fail({ code: GrpcStatus.UNIMPLEMENTED, details: `${path} is available only over gRPC, not as JSON` });
     } else if (!encodings.has(compression)) {

@@ -147,7 +147,7 @@ export class ConnectFrontEnd {
     const { isJson, isSingleMessage, hasJsonErrors, answer } = form;
     const request = { path: path.slice(0, LETTERS_MAX), isJson, isSingleMessage, hasJsonErrors, compression, timeoutMs, messageBytesMax };
     const connectCall = new ConnectCall(call, caller, request, answer(call, fields), this.deps, counts);
-    connectCall.begin(methodOf(path));
+    connectCall.begin(methodOf);
     return connectCall;
   }
 }
