@@ -16,8 +16,12 @@
 // A failed unary RPC returns a gRPC status with a google.rpc.ErrorInfo: domain "grove", the
 // ErrorCode name without its prefix as the reason, and metadata "path" and "zxid". A failed multi
 // adds "part", the zero-based index of the failing part, and includes a MultiResponse in the
-// details if that fits in 2 KiB. On the Session stream, the error code is a field of the response,
-// and a failed request does not close the stream.
+// details if that fits in 2 KiB. If the metadata "retryable" is "false", do not retry the call,
+// whatever its error code. On the Session stream, the error code is a field of the response, and a
+// failed request does not close the stream.
+//
+// This directory has two gRPC service configs: service_config.json for a list of replicas, and
+// service_config_one_address.json for a load balancer. They retry reads, but never writes.
 //
 // Any call may carry the metadata "grove-cluster-id" with the ID of the cluster that the client
 // expects. A replica of another cluster rejects the call with WRONGCLUSTER before it executes
@@ -129,8 +133,8 @@ const (
 	// and then choose a later moment or use a backup.
 	ErrorCode_ERROR_CODE_COMPACTED ErrorCode = -1001
 	// The write may or may not have been applied. On the Session stream, a later read settles the outcome. A unary write
-	// can take effect even after such a read, so resend it with the same `request_id` until it gets another result, unless
-	// the message says not to.
+	// can take effect even after such a read, so resend it with the same `request_id` until it gets another result. Do
+	// not resend it if the ErrorInfo metadata `retryable` is `false`.
 	ErrorCode_ERROR_CODE_OUTCOMEUNKNOWN ErrorCode = -1002
 	// There is a gap between this write's sequence number and that of the session's previous write. Resend every write
 	// after the last one that received a response.
@@ -1351,7 +1355,7 @@ type ExistsRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The absolute path.
 	Path string `protobuf:"bytes,1,opt,name=path,proto3" json:"path,omitempty"`
-	// Set a one-shot watch, even if the znode does not exist (Session stream only).
+	// Set a one-shot watch, even if the znode does not exist. A unary call ignores this field; use the Watch RPC.
 	Watch bool `protobuf:"varint,2,opt,name=watch,proto3" json:"watch,omitempty"`
 	// Options for unary calls.
 	Call          *CallOptions `protobuf:"bytes,15,opt,name=call,proto3" json:"call,omitempty"`
@@ -1470,7 +1474,7 @@ type GetDataRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The absolute path.
 	Path string `protobuf:"bytes,1,opt,name=path,proto3" json:"path,omitempty"`
-	// Set a one-shot watch (Session stream only).
+	// Set a one-shot watch. A unary call ignores this field; use the Watch RPC.
 	Watch bool `protobuf:"varint,2,opt,name=watch,proto3" json:"watch,omitempty"`
 	// Options for unary calls.
 	Call          *CallOptions `protobuf:"bytes,15,opt,name=call,proto3" json:"call,omitempty"`
@@ -2155,8 +2159,8 @@ type GetChildrenRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The absolute path of the parent.
 	Path string `protobuf:"bytes,1,opt,name=path,proto3" json:"path,omitempty"`
-	// Sets a one-shot watch on the children (Session stream only). When paginating, set this field in the request for the
-	// first page.
+	// Sets a one-shot watch on the children. When paginating, set this field in the request for the first page. A unary
+	// call ignores this field; use the Watch RPC.
 	Watch bool `protobuf:"varint,2,opt,name=watch,proto3" json:"watch,omitempty"`
 	// The maximum number of children per page; a page may contain fewer. 0 returns all children, or
 	// fails with LISTTOOLONG if they do not fit in one message.
@@ -5935,7 +5939,7 @@ func (x *AttachSession) GetAllowReadOnly() bool {
 	return false
 }
 
-// Ping requests a Pong. Any frame renews the session, so only an idle client needs to ping, at intervals of one third
+// Ping requests a Pong. Any frame renews the session, so only an idle client needs to ping, at intervals of one sixth
 // of the session timeout.
 type Ping struct {
 	state protoimpl.MessageState `protogen:"open.v1"`

@@ -16,8 +16,12 @@
 // A failed unary RPC returns a gRPC status with a google.rpc.ErrorInfo: domain "grove", the
 // ErrorCode name without its prefix as the reason, and metadata "path" and "zxid". A failed multi
 // adds "part", the zero-based index of the failing part, and includes a MultiResponse in the
-// details if that fits in 2 KiB. On the Session stream, the error code is a field of the response,
-// and a failed request does not close the stream.
+// details if that fits in 2 KiB. If the metadata "retryable" is "false", do not retry the call,
+// whatever its error code. On the Session stream, the error code is a field of the response, and a
+// failed request does not close the stream.
+//
+// This directory has two gRPC service configs: service_config.json for a list of replicas, and
+// service_config_one_address.json for a load balancer. They retry reads, but never writes.
 //
 // Any call may carry the metadata "grove-cluster-id" with the ID of the cluster that the client
 // expects. A replica of another cluster rejects the call with WRONGCLUSTER before it executes
@@ -138,11 +142,13 @@ type CoordinationServiceClient interface {
 	ListQuotas(ctx context.Context, in *ListQuotasRequest, opts ...grpc.CallOption) (*ListQuotasResponse, error)
 	// Watch streams the changes to a znode or subtree in zxid order, and reports each change exactly once. If the replica
 	// has no leader for longer than an election takes, the stream ends with UNAVAILABLE (CONNECTIONLOSS). The client
-	// should then resume on another replica from the last cursor.
+	// should then resume on another replica from the last cursor. The stream ends with AUTHFAILED when the caller's bearer
+	// token expires; resume it in the same way, with a new token.
 	Watch(ctx context.Context, in *WatchRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[WatchResponse], error)
 	// OpenSession creates a session for use with unary RPCs. Renew it with KeepAlive.
 	OpenSession(ctx context.Context, in *OpenSessionRequest, opts ...grpc.CallOption) (*OpenSessionResponse, error)
-	// KeepAlive renews a session. Call it at intervals of one third of the session timeout. Errors: SESSIONEXPIRED.
+	// KeepAlive renews a session. Call it at intervals of one sixth of the session timeout, which leaves time to retry on
+	// another replica. Errors: SESSIONEXPIRED.
 	KeepAlive(ctx context.Context, in *KeepAliveRequest, opts ...grpc.CallOption) (*KeepAliveResponse, error)
 	// CloseSession closes a session and deletes its ephemeral znodes, under one zxid.
 	CloseSession(ctx context.Context, in *CloseSessionRequest, opts ...grpc.CallOption) (*CloseSessionResponse, error)
@@ -497,11 +503,13 @@ type CoordinationServiceServer interface {
 	ListQuotas(context.Context, *ListQuotasRequest) (*ListQuotasResponse, error)
 	// Watch streams the changes to a znode or subtree in zxid order, and reports each change exactly once. If the replica
 	// has no leader for longer than an election takes, the stream ends with UNAVAILABLE (CONNECTIONLOSS). The client
-	// should then resume on another replica from the last cursor.
+	// should then resume on another replica from the last cursor. The stream ends with AUTHFAILED when the caller's bearer
+	// token expires; resume it in the same way, with a new token.
 	Watch(*WatchRequest, grpc.ServerStreamingServer[WatchResponse]) error
 	// OpenSession creates a session for use with unary RPCs. Renew it with KeepAlive.
 	OpenSession(context.Context, *OpenSessionRequest) (*OpenSessionResponse, error)
-	// KeepAlive renews a session. Call it at intervals of one third of the session timeout. Errors: SESSIONEXPIRED.
+	// KeepAlive renews a session. Call it at intervals of one sixth of the session timeout, which leaves time to retry on
+	// another replica. Errors: SESSIONEXPIRED.
 	KeepAlive(context.Context, *KeepAliveRequest) (*KeepAliveResponse, error)
 	// CloseSession closes a session and deletes its ephemeral znodes, under one zxid.
 	CloseSession(context.Context, *CloseSessionRequest) (*CloseSessionResponse, error)

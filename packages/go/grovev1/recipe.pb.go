@@ -30,7 +30,7 @@ type HoldKind int32
 const (
 	// Treated as HOLD_KIND_EXCLUSIVE.
 	HoldKind_HOLD_KIND_UNSPECIFIED HoldKind = 0
-	// A mutex or leader election. Granted to the first caller in the queue.
+	// A mutex or, with HoldRequest.election, a leader election. Granted to the first caller in the queue.
 	HoldKind_HOLD_KIND_EXCLUSIVE HoldKind = 1
 	// A read lock. Granted if no writer is ahead in the queue.
 	HoldKind_HOLD_KIND_READ HoldKind = 2
@@ -172,13 +172,15 @@ type HoldRequest struct {
 	// lock node.
 	Token int64 `protobuf:"varint,7,opt,name=token,proto3" json:"token,omitempty"`
 	// The maximum time that the call blocks while queued, in milliseconds, capped at half of
-	// `timeout_ms`; 0 for the default of 1 second.
+	// `timeout_ms`; 0 for the default of 1 second. To try a lock without waiting, send 1. If the state is then QUEUED,
+	// send `release`, because the caller stays in the queue.
 	WaitMs int32 `protobuf:"varint,8,opt,name=wait_ms,json=waitMs,proto3" json:"wait_ms,omitempty"`
 	// If true, the caller releases the lock or leaves the queue. The state in the response is always LOST, and the
 	// request's `id` cannot be used again.
 	Release bool `protobuf:"varint,9,opt,name=release,proto3" json:"release,omitempty"`
 	// For an exclusive lock: true if it is the leadership of an election. The lock node then gets a name that Curator's
-	// LeaderLatch waits for. A replica before version 0.3.0 ignores this field.
+	// LeaderLatch waits for; without this field, a LeaderLatch on the same path leads at the same time. Only the value in
+	// the first call is used. A replica before version 0.3.0 ignores this field.
 	Election bool `protobuf:"varint,10,opt,name=election,proto3" json:"election,omitempty"`
 	// The caller's credentials. The other fields of CallOptions are ignored.
 	Call          *CallOptions `protobuf:"bytes,15,opt,name=call,proto3" json:"call,omitempty"`
@@ -312,7 +314,8 @@ type HoldResponse struct {
 	Holder []byte `protobuf:"bytes,5,opt,name=holder,proto3" json:"holder,omitempty"`
 	// If the state is LOST: a human-readable explanation of why the lock node no longer exists.
 	Reason string `protobuf:"bytes,6,opt,name=reason,proto3" json:"reason,omitempty"`
-	// The path of the lock node.
+	// The path of the lock node. To write to Grove only while holding the lock, put a `check` of this path and the write
+	// into one Multi.
 	Znode         string `protobuf:"bytes,7,opt,name=znode,proto3" json:"znode,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

@@ -40,12 +40,15 @@ type RecipeServiceClient interface {
 	// makes no call for `timeout_ms` loses its lock node.
 	// Requires READ and CREATE on the path. Errors: BADARGUMENTS (also if the path is in use by a recipe that would
 	// ignore this lock), NOAUTH. The call is idempotent, so retry it after CONNECTIONLOSS,
-	// OUTCOMEUNKNOWN, OPERATIONTIMEOUT or THROTTLEDOP, preferably on another replica.
+	// OUTCOMEUNKNOWN, OPERATIONTIMEOUT or THROTTLEDOP, preferably on another replica. If the ErrorInfo metadata
+	// `retryable` is `false`, release this `id` and start again with a new one.
+	// Give each renewal a deadline of about 1.5 seconds, and retry on a new connection, because a connection can fall
+	// silent for longer than the lock is valid.
 	Hold(ctx context.Context, in *HoldRequest, opts ...grpc.CallOption) (*HoldResponse, error)
 	// FollowHolders streams the holders and waiters of a lock. The server sends the list immediately, after changes, and
 	// every few seconds if nothing changes. Requires READ on the path and its children. A replica that loses its leader
 	// ends the stream with UNAVAILABLE (CONNECTIONLOSS). In that case, or after 15 seconds without a message, reconnect
-	// to another replica.
+	// to another replica. The stream ends with AUTHFAILED when the caller's bearer token expires; call again with a new token.
 	FollowHolders(ctx context.Context, in *FollowHoldersRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[FollowHoldersResponse], error)
 }
 
@@ -101,12 +104,15 @@ type RecipeServiceServer interface {
 	// makes no call for `timeout_ms` loses its lock node.
 	// Requires READ and CREATE on the path. Errors: BADARGUMENTS (also if the path is in use by a recipe that would
 	// ignore this lock), NOAUTH. The call is idempotent, so retry it after CONNECTIONLOSS,
-	// OUTCOMEUNKNOWN, OPERATIONTIMEOUT or THROTTLEDOP, preferably on another replica.
+	// OUTCOMEUNKNOWN, OPERATIONTIMEOUT or THROTTLEDOP, preferably on another replica. If the ErrorInfo metadata
+	// `retryable` is `false`, release this `id` and start again with a new one.
+	// Give each renewal a deadline of about 1.5 seconds, and retry on a new connection, because a connection can fall
+	// silent for longer than the lock is valid.
 	Hold(context.Context, *HoldRequest) (*HoldResponse, error)
 	// FollowHolders streams the holders and waiters of a lock. The server sends the list immediately, after changes, and
 	// every few seconds if nothing changes. Requires READ on the path and its children. A replica that loses its leader
 	// ends the stream with UNAVAILABLE (CONNECTIONLOSS). In that case, or after 15 seconds without a message, reconnect
-	// to another replica.
+	// to another replica. The stream ends with AUTHFAILED when the caller's bearer token expires; call again with a new token.
 	FollowHolders(*FollowHoldersRequest, grpc.ServerStreamingServer[FollowHoldersResponse]) error
 	mustEmbedUnimplementedRecipeServiceServer()
 }
