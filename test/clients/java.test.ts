@@ -49,7 +49,7 @@ const hasJava = ['javac', 'mvn'].every((command) => spawnSync(command, ['-versio
       run('java', ['-cp', 'target/classes:target/dependency/*', 'example.Counter', endpoints.join(','), path], { cwd: EXAMPLE });
 
     test('builds and runs with the documented commands', async () => {
-      const commands = guideBlock('java.md', 'gRPC', 'sh').replace(/127\.0\.0\.1:7411\S*/, cluster.endpoints().join(','));
+      const commands = guideBlock('grpc.md', 'Java', 'sh').replace(/127\.0\.0\.1:7411\S*/, cluster.endpoints().join(','));
       const { stdout } = await run('bash', ['-ec', commands], { cwd: repositoryRoot });
       expect(stdout).toMatch(/1\n$/);
     });

@@ -5,9 +5,13 @@ import grove.v1.Coordination.Consistency;
 import grove.v1.Coordination.GetDataRequest;
 import grove.v1.Coordination.GetDataResponse;
 import grove.v1.Coordination.PutRequest;
+import grove.v1.CoordinationServiceGrpc;
+import grove.v1.CoordinationServiceGrpc.CoordinationServiceBlockingStub;
+import io.grpc.Channel;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.Metadata;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /** Increments a counter with compare-and-set, and prints the new value. */
 public final class Counter {
@@ -36,7 +40,7 @@ public final class Counter {
                     .setData(ByteString.copyFromUtf8(Long.toString(next)))
                     .setExpectedMzxid(current == null ? ABSENT : current.getStat().getMzxid());
             try {
-                grove.call((stub, options) -> stub.put(put.setCall(options).build()));
+                grove.call((channel, options) -> stub(channel).put(put.setCall(options).build()));
                 return next;
             } catch (GroveException error) {
                 // BADVERSION means that another client wrote first, so read again.
@@ -47,10 +51,14 @@ public final class Counter {
         }
     }
 
+    private static CoordinationServiceBlockingStub stub(Channel channel) {
+        return CoordinationServiceGrpc.newBlockingStub(channel).withDeadlineAfter(GroveConnection.DEADLINE_MS, TimeUnit.MILLISECONDS);
+    }
+
     /** Returns the latest state of a znode, or null if the znode does not exist. */
     private static GetDataResponse read(GroveConnection grove, String path) throws GroveException, InterruptedException {
         try {
-            return grove.call((stub, options) -> stub.getData(GetDataRequest.newBuilder()
+            return grove.call((channel, options) -> stub(channel).getData(GetDataRequest.newBuilder()
                     .setPath(path)
                     .setCall(options.toBuilder().setConsistency(Consistency.CONSISTENCY_LINEARIZABLE))
                     .build()));

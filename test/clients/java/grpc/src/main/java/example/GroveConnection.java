@@ -1,72 +1,122 @@
 package example;
 
+import com.google.gson.Gson;
+import com.google.gson.reflect.TypeToken;
 import com.google.protobuf.ByteString;
 import grove.v1.Coordination.CallOptions;
-import grove.v1.CoordinationServiceGrpc;
-import grove.v1.CoordinationServiceGrpc.CoordinationServiceBlockingStub;
+import io.grpc.Channel;
 import io.grpc.ChannelCredentials;
+import io.grpc.ClientInterceptors;
 import io.grpc.Grpc;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
+import io.grpc.NameResolverRegistry;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.MetadataUtils;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
+import java.util.function.Supplier;
 
-/** Makes unary calls with failover. Safe for use by several threads. */
+/** A channel that is replaced after a failure. Each thread needs its own GroveConnection. */
 public final class GroveConnection implements AutoCloseable {
-    private static final long ATTEMPT_TIMEOUT_MS = 2_000;
-    private static final long RETRY_DELAY_MS = 100;
+    /** The deadline of one attempt, and the longest silence of a watch. */
+    public static final long DEADLINE_MS = 1_500;
     /** Must be shorter than the time for which Grove retains request IDs. */
     private static final long CALL_TIMEOUT_MS = 30_000;
-    /** Grove's messages can exceed gRPC's default limit of 4 MiB. */
-    private static final int MESSAGE_BYTES_MAX = 128 << 20;
+
+    static {
+        NameResolverRegistry.getDefaultRegistry().register(new ReplicaListResolver());
+    }
 
     private final SecureRandom random = new SecureRandom();
-    private final List<ManagedChannel> channels;
-    private volatile int current;
+    private final Supplier<ManagedChannel> open;
+    private final Metadata headers;
+    private ManagedChannel channel;
 
-    /** @param headers sent with every call, such as {@code authorization} and {@code grove-cluster-id} */
+    /**
+     * @param endpoints the replicas, or the one address of a load balancer
+     * @param headers sent with every call, such as {@code authorization} and {@code grove-cluster-id}
+     */
     public GroveConnection(List<String> endpoints, ChannelCredentials credentials, Metadata headers) {
-        channels = endpoints.stream()
-                .map(endpoint -> Grpc.newChannelBuilder(endpoint, credentials)
-                        .intercept(MetadataUtils.newAttachHeadersInterceptor(headers))
-                        .maxInboundMessageSize(MESSAGE_BYTES_MAX)
-                        .build())
-                .toList();
+        String target = "replicas:///" + String.join(",", endpoints);
+        String serviceConfig = resource(endpoints.size() > 1 ? "/service_config.json" : "/service_config_one_address.json");
+        this.headers = headers;
+        open = () -> openChannel(target, credentials, serviceConfig);
+        channel = open.get();
+    }
+
+    static ManagedChannel openChannel(String target, ChannelCredentials credentials, String serviceConfig) {
+        return Grpc.newChannelBuilder(target, credentials)
+                .defaultServiceConfig(new Gson().fromJson(serviceConfig, new TypeToken<Map<String, ?>>() {}))
+                .disableServiceConfigLookUp()
+                .keepAliveTime(10, TimeUnit.SECONDS)
+                .keepAliveTimeout(5, TimeUnit.SECONDS)
+                .keepAliveWithoutCalls(true)
+                .maxInboundMessageSize(128 << 20)
+                .build();
+    }
+
+    private static String resource(String name) {
+        try (InputStream file = GroveConnection.class.getResourceAsStream(name)) {
+            return new String(file.readAllBytes(), StandardCharsets.UTF_8);
+        } catch (IOException error) {
+            throw new UncheckedIOException(error);
+        }
+    }
+
+    /** Returns the current channel. */
+    public Channel channel() {
+        return ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(headers));
     }
 
     /**
-     * Runs {@code rpc} on one replica after another until it succeeds or fails permanently. Every attempt gets the same request ID in its
-     * options, so a write takes effect at most once. After OUTCOMEUNKNOWN, a write can still take effect, even after later calls.
+     * Repeats {@code attempt}, which must set a deadline, until it succeeds or fails permanently. Every attempt gets the same request ID in
+     * its options, so a write takes effect at most once. After OUTCOMEUNKNOWN, a write can still take effect, even after later calls.
      */
-    public <T> T call(BiFunction<CoordinationServiceBlockingStub, CallOptions, T> rpc) throws GroveException, InterruptedException {
+    public <T> T call(BiFunction<Channel, CallOptions, T> attempt) throws GroveException, InterruptedException {
         byte[] requestId = new byte[16];
         random.nextBytes(requestId);
         CallOptions options = CallOptions.newBuilder().setRequestId(ByteString.copyFrom(requestId)).build();
-        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(CALL_TIMEOUT_MS);
+        long giveUp = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(CALL_TIMEOUT_MS);
         boolean mayApply = false;
-        while (true) {
-            int index = current;
-            var stub = CoordinationServiceGrpc.newBlockingStub(channels.get(index));
+        for (int failures = 0; ; failures++) {
             try {
-                return rpc.apply(stub.withDeadlineAfter(ATTEMPT_TIMEOUT_MS, TimeUnit.MILLISECONDS), options);
+                return attempt.apply(channel(), options);
             } catch (StatusRuntimeException failure) {
                 GroveException error = GroveException.from(failure);
                 mayApply |= error.mayApply();
-                if (!error.isRetryable() || System.nanoTime() - deadline > 0) {
+                if (System.nanoTime() - giveUp > 0 || !recover(error, failures)) {
                     throw mayApply && !error.isDefinite() ? error.asUnknownOutcome() : error;
                 }
-                current = (index + 1) % channels.size();
-                Thread.sleep(Math.max(RETRY_DELAY_MS, error.retryAfterMs()));
             }
         }
     }
 
+    /** Prepares the next attempt, or returns false if the error must not be retried. */
+    public boolean recover(GroveException error, int failures) throws InterruptedException {
+        if (!error.isRetryable()) {
+            return false;
+        }
+        if (error.name().equals("THROTTLEDOP")) {
+            Thread.sleep(error.retryAfterMs());
+        } else {
+            channel.shutdownNow();
+            channel = open.get();
+        }
+        long backoffMs = Math.min(1_000, 100 << Math.min(failures, 4));
+        Thread.sleep(random.nextLong(backoffMs / 2, backoffMs));
+        return true;
+    }
+
     @Override
     public void close() {
-        channels.forEach(ManagedChannel::shutdownNow);
+        channel.shutdownNow();
     }
 }

@@ -10,29 +10,36 @@ import java.util.Set;
 
 /** A failed call, decoded from the details of its gRPC status. */
 public final class GroveException extends Exception {
+    /** Grove's error names, followed by the gRPC statuses of calls that got no response. */
     private static final Set<String> RETRYABLE = Set.of(
-            "CONNECTIONLOSS", "OUTCOMEUNKNOWN", "OPERATIONTIMEOUT", "THROTTLEDOP", "UNAVAILABLE", "DEADLINE_EXCEEDED");
+            "CONNECTIONLOSS", "OUTCOMEUNKNOWN", "OPERATIONTIMEOUT", "THROTTLEDOP",
+            "UNAVAILABLE", "DEADLINE_EXCEEDED", "CANCELLED", "UNKNOWN", "INTERNAL");
 
     /** Errors that a replica can return without looking up the request ID. */
     private static final Set<String> INCONCLUSIVE = Set.of(
-            "AUTHFAILED", "NOAUTH", "SESSIONEXPIRED", "NOTREADONLY", "UNIMPLEMENTED", "WRONGCLUSTER", "CANCELLED", "INTERNAL", "UNKNOWN");
+            "AUTHFAILED", "NOAUTH", "SESSIONEXPIRED", "NOTREADONLY", "UNIMPLEMENTED", "WRONGCLUSTER");
 
     private final String name;
     private final long retryAfterMs;
+    private final boolean forbidsRetry;
 
-    private GroveException(String name, long retryAfterMs, StatusRuntimeException cause) {
+    private GroveException(String name, long retryAfterMs, boolean forbidsRetry, StatusRuntimeException cause) {
         super(name + " (" + cause.getStatus().getDescription() + ")", cause);
         this.name = name;
         this.retryAfterMs = retryAfterMs;
+        this.forbidsRetry = forbidsRetry;
     }
 
     static GroveException from(StatusRuntimeException error) {
         String name = error.getStatus().getCode().name();
         long retryAfterMs = 0;
+        boolean forbidsRetry = false;
         try {
             for (Any detail : StatusProto.fromStatusAndTrailers(error.getStatus(), error.getTrailers()).getDetailsList()) {
                 if (detail.is(ErrorInfo.class)) {
-                    name = detail.unpack(ErrorInfo.class).getReason();
+                    ErrorInfo info = detail.unpack(ErrorInfo.class);
+                    name = info.getReason();
+                    forbidsRetry = "false".equals(info.getMetadataMap().get("retryable"));
                 } else if (detail.is(RetryInfo.class)) {
                     var delay = detail.unpack(RetryInfo.class).getRetryDelay();
                     retryAfterMs = delay.getSeconds() * 1_000 + delay.getNanos() / 1_000_000;
@@ -41,7 +48,7 @@ public final class GroveException extends Exception {
         } catch (InvalidProtocolBufferException malformed) {
             error.addSuppressed(malformed);
         }
-        return new GroveException(name, retryAfterMs, error);
+        return new GroveException(name, retryAfterMs, forbidsRetry, error);
     }
 
     /** Returns Grove's error name, such as NONODE, or the gRPC status code if no replica responded. */
@@ -51,7 +58,7 @@ public final class GroveException extends Exception {
 
     /** Returns true if the same request may succeed later or on another replica. A write may already have taken effect. */
     public boolean isRetryable() {
-        return RETRYABLE.contains(name) && !getMessage().contains("do not retry");
+        return RETRYABLE.contains(name) && !forbidsRetry;
     }
 
     /** Returns true if this error is the result of the operation itself, and therefore of every attempt with its request ID. */
@@ -61,11 +68,11 @@ public final class GroveException extends Exception {
 
     /** Returns true if the attempt that failed with this error may have been applied, or may be applied later. */
     boolean mayApply() {
-        return Set.of("CONNECTIONLOSS", "OUTCOMEUNKNOWN", "OPERATIONTIMEOUT", "UNAVAILABLE", "DEADLINE_EXCEEDED").contains(name);
+        return RETRYABLE.contains(name) && !name.equals("THROTTLEDOP");
     }
 
     GroveException asUnknownOutcome() {
-        return new GroveException("OUTCOMEUNKNOWN", 0, (StatusRuntimeException) getCause());
+        return new GroveException("OUTCOMEUNKNOWN", 0, forbidsRetry, (StatusRuntimeException) getCause());
     }
 
     long retryAfterMs() {

@@ -1,0 +1,92 @@
+import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process';
+import { cpSync, readdirSync } from 'node:fs';
+import { delimiter, dirname, join } from 'node:path';
+import { createInterface } from 'node:readline';
+import { repositoryRoot } from '../../cluster/repository';
+import { FatalProbeError } from '../../cluster/until';
+import { cachedBuild, runBuildCommand } from '../build-cache';
+import { guideBlock } from '../guide-blocks';
+import { pythonWith } from '../python-environment';
+import { goProgram } from './grpc-clients';
+
+const PROTO = join(repositoryRoot, 'proto');
+const CLIENTS = join(repositoryRoot, 'test', 'clients');
+const JAVA_PROJECT = join(CLIENTS, 'java', 'grpc');
+
+const filesIn = (directory: string): string[] => readdirSync(directory).map((name) => join(directory, name));
+
+/** Starts a program that works on the znode `path`. `endpoints` is a comma-separated list, or one address. */
+type Launcher = (endpoints: string, path: string) => ChildProcessWithoutNullStreams;
+
+function found<T extends object>(result: T | { readonly missing: string }): T {
+  if ('missing' in result) throw new Error(result.missing);
+  return result;
+}
+
+/** Builds the three programs. This blocks the event loop, so call it before starting a cluster. */
+export function buildPrograms(): Record<string, Launcher> {
+  const protocol = filesIn(join(PROTO, 'grove', 'v1'));
+  const { python } = found(pythonWith(join(CLIENTS, 'python', 'requirements.txt')));
+  const PATH = `${dirname(python)}${delimiter}${process.env['PATH'] ?? ''}`;
+  const stubs = found(
+    cachedBuild('grpcio-stubs', protocol, (directory) =>
+      runBuildCommand('sh', ['-ec', guideBlock('grpc.md', 'Python', 'sh')], directory, { PROTO, PATH }),
+    ),
+  );
+  const go = found(goProgram('failover'));
+  const javaSources = [join(JAVA_PROJECT, 'pom.xml'), ...filesIn(join(JAVA_PROJECT, 'src', 'main', 'java', 'example')), ...protocol];
+  const java = found(
+    cachedBuild('grpc-java-failover', javaSources, (directory) => {
+      const goals = ['compile', 'dependency:copy-dependencies', `-DoutputDirectory=${directory}`];
+      const failure = runBuildCommand('mvn', ['--quiet', '--batch-mode', ...goals], JAVA_PROJECT);
+      if (failure === null) cpSync(join(JAVA_PROJECT, 'target', 'classes'), directory, { recursive: true });
+      return failure;
+    }),
+  );
+  const jvm = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-cp', `${java.directory}${delimiter}${join(java.directory, '*')}`];
+  const env = { ...process.env, PYTHONPATH: stubs.directory, PYTHONDONTWRITEBYTECODE: '1' };
+  return {
+    grpcio: (endpoints, path) => spawn(python, [join(CLIENTS, 'grpc', 'python', 'failover.py'), endpoints, PROTO, path], { env }),
+    'grpc-go': (endpoints, path) => spawn(join(go.directory, 'failover'), [endpoints, PROTO, path]),
+    'grpc-java': (endpoints, path) => spawn('java', [...jvm, 'example.Failover', endpoints, path]),
+  };
+}
+
+/** Records the output of a running program, whose lines are an activity and an optional zxid. */
+export class RunningProgram {
+  private readonly lines: { readonly activity: string; readonly zxid: number; readonly atMs: number }[] = [];
+  private stderr = '';
+  private hasEnded = false;
+
+  constructor(
+    readonly name: string,
+    private readonly child: ChildProcessWithoutNullStreams,
+  ) {
+    createInterface(child.stdout).on('line', (line) => {
+      const [activity = '', zxid] = line.split(' ');
+      this.lines.push({ activity, zxid: Number(zxid), atMs: performance.now() });
+    });
+    child.stderr.setEncoding('utf8').on('data', (text: string) => (this.stderr += text));
+    child.on('error', ({ message }) => (this.stderr += message));
+    child.on('close', () => (this.hasEnded = true));
+  }
+
+  /** Returns when the program reported `activity` after `sinceMs`. @throws FatalProbeError if the program has exited */
+  timesOf(activity: string, sinceMs = 0): number[] {
+    if (this.hasEnded) throw new FatalProbeError(`${this.name} has exited: ${this.stderr}`);
+    return this.lines.filter((line) => line.activity === activity && line.atMs > sinceMs).map(({ atMs }) => atMs);
+  }
+
+  /** Returns the longest time without `activity` between `sinceMs` and its last report. */
+  longestGapMs(activity: string, sinceMs: number): number {
+    return Math.max(...this.timesOf(activity, sinceMs).map((atMs, index, times) => atMs - (times[index - 1] ?? sinceMs)));
+  }
+
+  zxidsOf(activity: string): number[] {
+    return this.lines.filter((line) => line.activity === activity).map(({ zxid }) => zxid);
+  }
+
+  kill(): void {
+    this.child.kill('SIGKILL');
+  }
+}

@@ -1,0 +1,179 @@
+"""Leads an election, writes under it and watches those writes with generated stubs, as docs/guides/grpc.md describes.
+
+Usage: failover.py HOST:PORT[,HOST:PORT...] PROTO_DIRECTORY PATH. See ../failover.test.ts for the output.
+"""
+
+import itertools
+import os
+import random
+import secrets
+import sys
+import threading
+import time
+import traceback
+from pathlib import Path
+
+import grpc
+from google.rpc.error_details_pb2 import ErrorInfo, RetryInfo
+from grove.v1 import coordination_pb2, recipe_pb2
+from grove.v1.coordination_pb2_grpc import CoordinationServiceStub
+from grove.v1.recipe_pb2_grpc import RecipeServiceStub
+from grpc_status import rpc_status
+
+DEADLINE = 1.5
+
+
+def open_channel(target, service_config):
+    return grpc.insecure_channel(target, [
+        ("grpc.service_config", service_config),  # the text of the file
+        ("grpc.service_config_disable_resolution", 1),
+        ("grpc.use_local_subchannel_pool", 1),
+        ("grpc.keepalive_time_ms", 10_000),
+        ("grpc.keepalive_timeout_ms", 5_000),
+        ("grpc.http2.ping_timeout_ms", 5_000),
+        ("grpc.http2.max_pings_without_data", 0),
+        ("grpc.keepalive_permit_without_calls", 1),
+        ("grpc.max_receive_message_length", 128 << 20),
+    ])
+
+
+RETRYABLE_REASONS = {"CONNECTIONLOSS", "OUTCOMEUNKNOWN", "OPERATIONTIMEOUT", "THROTTLEDOP"}
+RETRYABLE_STATUSES = {"UNAVAILABLE", "DEADLINE_EXCEEDED", "CANCELLED", "UNKNOWN", "INTERNAL"}
+
+
+class Connection:
+    """A channel that is replaced after a failure. Each thread needs its own Connection."""
+
+    def __init__(self, target, service_config):
+        self.open = lambda: open_channel(target, service_config)
+        self.channel = self.open()
+
+    def call(self, attempt):
+        """Repeats attempt(channel), which must set a deadline and always send the same request."""
+        give_up = time.monotonic() + 30
+        for failures in itertools.count():
+            try:
+                return attempt(self.channel)
+            except grpc.RpcError as error:
+                if time.monotonic() > give_up:
+                    raise
+                self.recover(error, failures)
+
+    def recover(self, error, failures):
+        """Prepares the next attempt, or raises the error if it must not be retried."""
+        info, retry = ErrorInfo(), RetryInfo()
+        status = rpc_status.from_call(error)
+        for detail in status.details if status else []:
+            detail.Unpack(info) or detail.Unpack(retry)
+        retryable = info.reason in RETRYABLE_REASONS if info.reason else error.code().name in RETRYABLE_STATUSES
+        if not retryable or info.metadata.get("retryable") == "false":
+            raise error
+        if info.reason == "THROTTLEDOP":
+            time.sleep(retry.retry_delay.ToMilliseconds() / 1000)
+        else:
+            self.channel.close()
+            self.channel = self.open()
+        time.sleep(random.uniform(0.5, 1) * min(1, 0.1 * 2 ** min(failures, 4)))
+
+
+def report(line):
+    os.write(sys.stdout.fileno(), f"{line}\n".encode())
+
+
+def hold(connection, request, deadline):
+    """Calls Hold once. Returns the response and the time until which the lock is valid."""
+
+    def attempt(channel):
+        sent = time.monotonic()
+        response = RecipeServiceStub(channel).Hold(request, timeout=deadline)
+        return response, sent + response.valid_ms / 1000
+
+    response, valid_until = connection.call(attempt)
+    if response.state == recipe_pb2.HOLD_STATE_LOST:
+        raise RuntimeError(f"the lock is lost: {response.reason}")
+    request.token = response.token
+    return response, valid_until
+
+
+def renew(connection, request, valid_until):
+    while True:
+        _, extended = hold(connection, request, DEADLINE)
+        report("renewal" if time.monotonic() < valid_until else "lapse")
+        valid_until = extended
+        time.sleep(1)
+
+
+def write(connection, path, lock_node):
+    while True:
+        request = coordination_pb2.MultiRequest(
+            parts=[{"check": {"path": lock_node}}, {"set_data": {"path": path}}],
+            call={"request_id": os.urandom(16)},
+        )
+        response = connection.call(lambda channel: CoordinationServiceStub(channel).Multi(request, timeout=DEADLINE))
+        report(f"write {response.zxid}")
+        time.sleep(0.1)
+
+
+def watch(connection, path, started):
+    request = coordination_pb2.WatchRequest(path=path, bookmark_interval_ms=500)
+    failures = 0
+    while True:
+        stream = CoordinationServiceStub(connection.channel).Watch(request)
+        try:
+            while True:
+                watchdog = threading.Timer(DEADLINE, stream.cancel)
+                watchdog.start()
+                try:
+                    response = next(stream)
+                finally:
+                    watchdog.cancel()
+                for event in response.events:
+                    report(f"event {event.zxid}")
+                request.start_cursor = response.cursor
+                failures = 0
+                started.set()
+        except grpc.RpcError as error:
+            connection.recover(error, failures)
+            failures += 1
+
+
+def read(channel):
+    """Relies on the service config and the channel settings alone."""
+    while True:
+        CoordinationServiceStub(channel).Exists(coordination_pb2.ExistsRequest(path="/"))
+        report("read")
+        time.sleep(0.1)
+
+
+def exit_on_error(failure):
+    traceback.print_exception(failure.exc_value)
+    os._exit(1)
+
+
+def main():
+    endpoints, proto, path = sys.argv[1:]
+    is_list = "," in endpoints
+    target = f"ipv4:{endpoints}" if is_list else endpoints
+    config = Path(proto, "grove/v1", "service_config.json" if is_list else "service_config_one_address.json").read_text()
+    threading.excepthook = exit_on_error
+
+    def start(task, *args):
+        threading.Thread(target=task, args=args, daemon=True).start()
+
+    started = threading.Event()
+    start(read, open_channel(target, config))
+    start(watch, Connection(target, config), path, started)
+    started.wait()
+    holder = Connection(target, config)
+    request = recipe_pb2.HoldRequest(path=f"{path}-leader", id=secrets.token_hex(16), election=True)
+    while True:
+        response, valid_until = hold(holder, request, DEADLINE + 1)
+        if response.state == recipe_pb2.HOLD_STATE_HELD:
+            break
+    start(renew, holder, request, valid_until)
+    start(write, Connection(target, config), path, response.znode)
+    sys.stdin.read()
+    os._exit(0)
+
+
+main()

@@ -1,0 +1,148 @@
+package example;
+
+import static example.GroveConnection.DEADLINE_MS;
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
+import grove.v1.Coordination.CheckRequest;
+import grove.v1.Coordination.ExistsRequest;
+import grove.v1.Coordination.MultiPart;
+import grove.v1.Coordination.MultiRequest;
+import grove.v1.Coordination.SetDataRequest;
+import grove.v1.Coordination.WatchRequest;
+import grove.v1.Coordination.WatchResponse;
+import grove.v1.CoordinationServiceGrpc;
+import grove.v1.Recipe.HoldRequest;
+import grove.v1.Recipe.HoldResponse;
+import grove.v1.Recipe.HoldState;
+import grove.v1.RecipeServiceGrpc;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.grpc.StatusException;
+import java.io.IOException;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+
+/**
+ * Leads an election, writes under it and watches those writes with generated stubs, as docs/guides/grpc.md describes.
+ *
+ * <p>Usage: Failover HOST:PORT[,HOST:PORT...] PATH. See test/clients/grpc/failover.test.ts for the output.
+ */
+public final class Failover {
+    /** @param validUntil a value of {@link System#nanoTime} */
+    private record Grant(HoldResponse response, long validUntil) {}
+
+    public static void main(String[] args) throws GroveException, InterruptedException, IOException {
+        Supplier<GroveConnection> connect =
+                () -> new GroveConnection(List.of(args[0].split(",")), InsecureChannelCredentials.create(), new Metadata());
+        String path = args[1];
+        var started = new CountDownLatch(1);
+        start(() -> read(connect.get()));
+        start(() -> watch(connect.get(), path, started));
+        started.await();
+        GroveConnection holder = connect.get();
+        var request = HoldRequest.newBuilder().setPath(path + "-leader").setId(UUID.randomUUID().toString()).setElection(true);
+        Grant grant = acquire(holder, request);
+        start(() -> renew(holder, request, grant.validUntil()));
+        start(() -> write(connect.get(), path, grant.response().getZnode()));
+        System.in.readAllBytes();
+        System.exit(0);
+    }
+
+    private static void start(Callable<Void> task) {
+        Thread thread = new Thread(() -> {
+            try {
+                task.call();
+            } catch (Exception error) {
+                error.printStackTrace();
+                System.exit(1);
+            }
+        });
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    private static Grant hold(GroveConnection grove, HoldRequest.Builder request, long deadlineMs)
+            throws GroveException, InterruptedException {
+        Grant grant = grove.call((channel, options) -> {
+            long sent = System.nanoTime();
+            var response = RecipeServiceGrpc.newBlockingStub(channel).withDeadlineAfter(deadlineMs, MILLISECONDS).hold(request.build());
+            return new Grant(response, sent + MILLISECONDS.toNanos(response.getValidMs()));
+        });
+        if (grant.response().getState() == HoldState.HOLD_STATE_LOST) {
+            throw new IllegalStateException("the lock is lost: " + grant.response().getReason());
+        }
+        request.setToken(grant.response().getToken());
+        return grant;
+    }
+
+    private static Grant acquire(GroveConnection grove, HoldRequest.Builder request) throws GroveException, InterruptedException {
+        while (true) {
+            Grant grant = hold(grove, request, DEADLINE_MS + 1_000);
+            if (grant.response().getState() == HoldState.HOLD_STATE_HELD) {
+                return grant;
+            }
+        }
+    }
+
+    private static Void renew(GroveConnection grove, HoldRequest.Builder request, long validUntil)
+            throws GroveException, InterruptedException {
+        while (true) {
+            Grant grant = hold(grove, request, DEADLINE_MS);
+            System.out.println(System.nanoTime() - validUntil < 0 ? "renewal" : "lapse");
+            validUntil = grant.validUntil();
+            Thread.sleep(1_000);
+        }
+    }
+
+    private static Void write(GroveConnection grove, String path, String lockNode) throws GroveException, InterruptedException {
+        var request = MultiRequest.newBuilder()
+                .addParts(MultiPart.newBuilder().setCheck(CheckRequest.newBuilder().setPath(lockNode)))
+                .addParts(MultiPart.newBuilder().setSetData(SetDataRequest.newBuilder().setPath(path)));
+        while (true) {
+            var response = grove.call((channel, options) -> CoordinationServiceGrpc.newBlockingStub(channel)
+                    .withDeadlineAfter(DEADLINE_MS, MILLISECONDS)
+                    .multi(request.setCall(options).build()));
+            System.out.println("write " + response.getZxid());
+            Thread.sleep(100);
+        }
+    }
+
+    private static Void watch(GroveConnection grove, String path, CountDownLatch started) throws GroveException, InterruptedException {
+        var request = WatchRequest.newBuilder().setPath(path).setBookmarkIntervalMs(500);
+        for (int failures = 0; ; failures++) {
+            var stream = CoordinationServiceGrpc.newBlockingV2Stub(grove.channel()).watch(request.build());
+            GroveException error;
+            try {
+                while (true) {
+                    WatchResponse response = stream.read(DEADLINE_MS, MILLISECONDS);
+                    response.getEventsList().forEach(event -> System.out.println("event " + event.getZxid()));
+                    request.setStartCursor(response.getCursor());
+                    failures = 0;
+                    started.countDown();
+                }
+            } catch (TimeoutException silence) {
+                stream.cancel("the watch is silent", silence);
+                error = GroveException.from(Status.DEADLINE_EXCEEDED.asRuntimeException());
+            } catch (StatusException failure) {
+                error = GroveException.from(failure.getStatus().asRuntimeException(failure.getTrailers()));
+            }
+            if (!grove.recover(error, failures)) {
+                throw error;
+            }
+        }
+    }
+
+    /** Relies on the service config and the channel settings alone. */
+    private static Void read(GroveConnection grove) throws InterruptedException {
+        while (true) {
+            CoordinationServiceGrpc.newBlockingStub(grove.channel()).exists(ExistsRequest.newBuilder().setPath("/").build());
+            System.out.println("read");
+            Thread.sleep(100);
+        }
+    }
+}
