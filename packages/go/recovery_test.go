@@ -114,6 +114,23 @@ func TestRejectedFixedCredentialsEndWaitsAndCachesButNotTheClient(t *testing.T) 
 	}
 }
 
+func TestStateIsAuthFailedWhileOnlyTheSessionOfTheLocksIsRefused(t *testing.T) {
+	server, source := newAccount(), &atomic.Value{}
+	logins := server.onRequest
+	server.onRequest = grantingLocks(func(r *pb.Request) []*pb.Item { return logins(t.Context(), r) }).onRequest
+	client, ctx := server.open(t, source), within(t, 30*time.Second)
+	lock := must(client.Lock(ctx, "/lock"))
+	server.password.Store("new")
+	// The release ends the login, whatever it returns.
+	_ = lock.Unlock()
+	eventually(t, func() bool { return server.rejections.Load() >= 2 })
+	if must(client.WhoAmI(ctx)); client.State() != grove.StateAuthFailed {
+		t.Fatalf("the state is %s", client.State())
+	}
+	source.Store("new")
+	eventually(t, func() bool { return client.State() == grove.StateConnected })
+}
+
 func TestObjectsShareTheRetriesOfARejectedPassword(t *testing.T) {
 	server, password := newAccount(), &atomic.Value{}
 	client, ctx := server.open(t, password), within(t, 30*time.Second)

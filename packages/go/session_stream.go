@@ -210,8 +210,8 @@ func (s *sessionStream) replaceIfRetired() {
 	}
 }
 
-// awaitDemand waits while the session is dormant. The main session waits for at most idlePause, so that the state of an idle
-// client recovers too. It returns false if the session has ended.
+// awaitDemand waits while the session is dormant. The main session, and one whose login was rejected, wait for at most
+// idlePause, so that the state of an idle client recovers too. It returns false if the session has ended.
 func (s *sessionStream) awaitDemand(idlePause time.Duration) bool {
 	for due := time.After(idlePause); s.ctx.Err() == nil; {
 		var isDormant bool
@@ -222,7 +222,7 @@ func (s *sessionStream) awaitDemand(idlePause time.Duration) bool {
 		case <-s.wakeup:
 		case <-due:
 			s.client.locked(func() {
-				if s == s.client.main {
+				if s == s.client.main || s.setback == StateAuthFailed {
 					s.core.Resume()
 				}
 			})

@@ -112,12 +112,13 @@ func (s *sessionStream) refresh(now time.Time) {
 	case s.core.IsConnected():
 		state = StateConnected
 	}
-	// A dormant session of the recipes reports its failure once. Other calls may succeed afterwards, without reviving it.
+	// A dormant session of the recipes reports its failure once, because other calls may succeed without reviving it. After a
+	// rejected login, it revives itself.
 	if s == c.recipes && s.core.IsReady() {
 		c.stateSource = s
 	}
 	if s == c.stateSource {
-		if c.announce(state); s.core.IsDormant() {
+		if c.announce(state); s.core.IsDormant() && s.setback != StateAuthFailed {
 			c.stateSource = c.main
 		}
 	}

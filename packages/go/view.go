@@ -90,7 +90,7 @@ func (v *view) update(change func() bool) {
 	}
 }
 
-// report publishes and logs an error. It calls discard to drop the state, unless the client only waits for new credentials.
+// report publishes and logs an error. It calls discard to drop the state, unless only the credentials were rejected.
 // A rejection of fixed credentials is final, because only the application can supply others.
 func (v *view) report(err error, discard func()) {
 	if v.ctx.Err() != nil {
@@ -99,7 +99,7 @@ func (v *view) report(err error, discard func()) {
 	v.mu.Lock()
 	isNew := codeOf(v.problem) != codeOf(err)
 	v.problem = err
-	if codeOf(err) != ErrAuthFailed || !v.client.isRefusal(err) {
+	if codeOf(err) != ErrAuthFailed {
 		discard()
 	}
 	if isNew {
