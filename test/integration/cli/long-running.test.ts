@@ -115,6 +115,34 @@ onLinux('under nohup', () => {
     await once(script, 'exit');
   });
 
+  test('a SIGHUP long after the logout reaches the service', async () => {
+    const { directory, job, pids } = newJob();
+    const service = `process.on('SIGHUP', () => console.log('reloaded')); require('child_process').spawn('${job}', { detached: true }); setInterval(() => {}, 1000)`;
+    const terminal = runInTerminal('sh -i', { environment: { ...environment, _: '' } });
+    await terminal.type(
+      `cd ${directory}; nohup ${groveCommand} register /nohup/reload host:80 -- '${process.execPath}' -e "${service}"\n`,
+      'nohup.out',
+    );
+    const [, servicePid] = await pids();
+    const grovePid = Number(statOf(servicePid)[1]);
+    started.push(grovePid);
+    terminal.kill();
+    await until('the service has reloaded', WAIT_MS, async () => {
+      process.kill(grovePid, 'SIGHUP');
+      await pause(EFFECT_MS);
+      return readFileSync(join(directory, 'nohup.out'), 'utf8').includes('reloaded');
+    });
+  });
+
+  test('without nohup, a logout from bash ends a command whose output is redirected', async () => {
+    const { job, pids } = newJob();
+    const terminal = runInTerminal('bash --norc -i', { environment: { ...environment, HISTFILE: '/dev/null' } });
+    await terminal.type(`${groveCommand} lock /nohup/redirected -- ${job} >/dev/null 2>&1 </dev/null &\n`, '[1]');
+    const both = await pids();
+    terminal.kill();
+    await until('both have exited', WAIT_MS, () => !both.some(isRunning));
+  });
+
   test('without nohup, a logout still ends the command', async () => {
     const { job, pids } = newJob();
     const terminal = runInTerminal(`${groveCommand} register /nohup/plain host:80 -- ${job}`, { environment });

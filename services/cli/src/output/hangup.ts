@@ -12,12 +12,29 @@ const SIGHUP_BIT = 1n;
 /** True if the shell has run `nohup` (bash and zsh put the command into `_`), or if the parent ignores SIGHUP, as a script under `nohup` does. */
 export const isUnderNohup = basename(process.env['_'] ?? '') === 'nohup' || parentIgnoresHangup();
 
-/** `nohup` redirects every standard stream that is a terminal. */
-const wasRedirectedFromTerminal = ![0, 1, 2].some((descriptor) => isatty(descriptor)) && hasControllingTerminal();
+/** The logout's SIGHUP arrives as the terminal disappears. A later one was sent on purpose. */
+const LOGOUT_MS_MAX = 2_000;
+const POLL_MS = 1_000;
+
+/** Other shells leave only one trace: `nohup` redirects every standard stream that is a terminal. */
+const mayBeUnderNohup =
+  !isUnderNohup &&
+  ![0, 1, 2].some((descriptor) => isatty(descriptor)) &&
+  hasControllingTerminal() &&
+  !/^(bash|zsh)$/m.test(readOrEmpty(`/proc/${process.ppid}/comm`));
+
+let logoutMs = Infinity;
+if (mayBeUnderNohup) setInterval(noteLogout, POLL_MS).unref();
 
 /** Returns true if a SIGHUP that arrives now must not end this process. */
 export function survivesHangup(): boolean {
-  return isUnderNohup || (wasRedirectedFromTerminal && !hasControllingTerminal());
+  if (!mayBeUnderNohup) return isUnderNohup;
+  noteLogout();
+  return logoutMs !== Infinity && performance.now() - logoutMs < LOGOUT_MS_MAX;
+}
+
+function noteLogout(): void {
+  if (logoutMs === Infinity && !hasControllingTerminal()) logoutMs = performance.now();
 }
 
 function parentIgnoresHangup(): boolean {
