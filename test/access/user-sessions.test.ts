@@ -1,4 +1,7 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { connect, createPolicy, newUser, watchStream, type Auth, type GroveClient } from '@grove/client';
+import { BackgroundGrove } from '../cluster/background-grove';
 import { GroveCluster } from '../cluster/grove-cluster';
 import { grove, groveAtTerminal, type CommandResult } from '../cluster/grove-command';
 import { superuser } from '../cluster/superuser';
@@ -24,7 +27,7 @@ beforeAll(async () => {
   admin = await connect({ endpoints: cluster.endpoints(), auth: superuser.auth });
   await createPolicy(admin, {
     anonymous: false,
-    users: await Promise.all(['ann', 'bob', 'root'].map((name) => newUser(name, 'secret'))),
+    users: await Promise.all(['ann', 'bob', 'eve', 'root'].map((name) => newUser(name, 'secret'))),
     roles: [{ name: 'admin', members: ['user:root'] }],
     rules: [{ path: '/', who: 'auth:', allow: ['read', 'write', 'create', 'delete'] }],
   });
@@ -60,6 +63,24 @@ test("after a new password, closing a user's sessions ends every use of the old 
   await expect(stream.next()).rejects.toMatchObject({ name: 'AUTHFAILED' });
   await until("bob's session has ended", 10_000, () => ['EXPIRED', 'AUTH_FAILED'].includes(bob.state));
   expect(await ann.exists('/of-bob', { consistency: 'linearizable' })).toBeNull();
+});
+
+test('a waiting command reports each refusal and recovery, and logs in with exactly what its auth file has', async () => {
+  const authFile = join(cluster.directory, 'auth');
+  writeFileSync(authFile, `password:eve:secret\n${superuser.args[1]}\n`);
+  await admin.create('/held', '');
+  await admin.create('/held/lock-0000000000', '', { ephemeral: true });
+  const waiter = new BackgroundGrove(cluster, ['--auth-file', authFile, 'lock', '/held', '--', 'true']);
+  await waiter.shows('err', 'waiting for /held');
+  for (const round of [1, 2]) {
+    writeFileSync(authFile, 'password:eve:wrong\n');
+    await operate('session', 'close', '--user', 'eve');
+    await waiter.shows('err', 'AUTHFAILED', round);
+    writeFileSync(authFile, 'password:eve:secret\n');
+    await waiter.shows('err', 'can wait for /held again', round);
+  }
+  expect((await operate('sessions', '--user', 'eve', '--json')).out).not.toContain('super');
+  await waiter.stop();
 });
 
 test('an administrator can close their own sessions', async () => {

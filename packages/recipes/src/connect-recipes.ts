@@ -24,6 +24,8 @@ export async function connectRecipes(options: RecipesOptions): Promise<Recipes> 
       const { clusterId } = sessions.latest;
       return connect({
         ...clientOptions,
+        // The CLI's `auth` is a getter that follows its file.
+        auth: options.auth ?? [],
         ...(clusterId !== null && { clusterId, skipOtherClusters: true }),
         ...(signal !== undefined && { signal }),
       });

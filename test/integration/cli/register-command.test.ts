@@ -157,7 +157,7 @@ test('P7 a watch follows the instances through a failover, an outage and the los
   await cluster.killAll();
   expect(await leaving.stop()).toMatchObject({
     code: 3,
-    err: expect.stringMatching(/remains until its session expires.*signalled/s) as string,
+    err: expect.stringMatching(/may remain until its session expires.*signalled/s) as string,
   });
   await Promise.all([watching.shows('err', 'still watching /web'), service.shows('err', 'the command keeps running')]);
   watching.process.kill('SIGSTOP');

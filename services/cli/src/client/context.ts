@@ -57,6 +57,8 @@ export interface Context extends Chrooted {
   readonly auth: readonly (AuthOptions | ((TokenSource | PasswordSource) & { readonly credential: () => string }))[];
   /** The options that make another command reach the same cluster and chroot. They contain file names, but no secrets. */
   readonly connectionArguments: readonly string[];
+  /** Like `auth`, but with the lines that --auth-file has now. */
+  readonly currentAuth?: () => Context['auth'];
   readonly allowReadOnly: boolean;
   /** True if an identity that no client can have is an error instead of a warning. */
   readonly isStrict?: boolean;
@@ -74,7 +76,10 @@ export function parseAuth(text: string, option = '--auth'): AuthOptions {
   const [, scheme, credential] = /^([a-z0-9]+):(.+)$/s.exec(/^\w/.test(text) ? text : cleanSetting(text)) ?? [];
   if (scheme === undefined || credential === undefined)
     throw usageError(
-      `${option} requires SCHEME:CREDENTIAL (for example digest:USER:PASSWORD). GROVE_AUTH separates credentials with spaces, so use --auth-file for a password that contains spaces`,
+      `${option} requires SCHEME:CREDENTIAL (for example digest:USER:PASSWORD)` +
+        (option.includes('-file')
+          ? ''
+          : '. GROVE_AUTH separates credentials with spaces, so use --auth-file for a password that contains spaces'),
     );
   if ((scheme === 'digest' || scheme === 'password') && !/^[^:]+:/.test(credential))
     throw usageError(`${option} ${scheme}: must be followed by USER:PASSWORD`);
@@ -102,28 +107,33 @@ function tokenOf({ tokenFile }: GlobalOptions): Context['auth'] {
 }
 
 /**
- * Returns the credentials for --auth-file. Each login reads the file again, so that a running command picks up a new password. While the
- * file is missing or malformed, as during its replacement, the previous content applies. A pipe can be read only once.
+ * Returns a function that reads the credentials of --auth-file, so that a running command picks up new ones. While the file is missing or
+ * malformed, as during its replacement, the previous content applies. A pipe can be read only once.
  */
-function authOfFile({ authFile }: GlobalOptions): Context['auth'] {
-  if (authFile === undefined) return [];
-  const first = readAuthFile(authFile);
-  if (!statSync(authFile).isFile()) return first;
-  return first.map((entry, at) => {
+function authOfFile({ authFile }: GlobalOptions, terminal: Pick<Terminal, 'note'>): () => Context['auth'] {
+  let lastValid = authFile === undefined ? [] : readAuthFile(authFile);
+  if (authFile === undefined || !statSync(authFile).isFile()) return () => lastValid;
+  let lastProblem = '';
+  const read = (): readonly AuthOptions[] => {
+    try {
+      lastValid = readAuthFile(authFile);
+      lastProblem = '';
+    } catch (error) {
+      const problem = formatError(error);
+      if (problem !== lastProblem) terminal.note(`grove: ${problem}; using the file's last valid content`);
+      lastProblem = problem;
+    }
+    return lastValid;
+  };
+  // A session asks each of its credentials for the current value, to renew a token or to open a watch stream.
+  const renewable = (entry: AuthOptions, at: number, entries: readonly AuthOptions[]): Context['auth'][number] => {
     const { scheme } = entry;
     if (scheme !== 'password' && scheme !== 'digest' && scheme !== 'bearer') return entry;
-    const position = first.slice(0, at).filter((other) => other.scheme === scheme).length;
-    let current = entry;
-    const credential = (): string => {
-      try {
-        current = readAuthFile(authFile).filter((other) => other.scheme === scheme)[position] ?? current;
-      } catch {
-        // Keep the previous credential.
-      }
-      return String(current.credential);
-    };
+    const position = entries.slice(0, at).filter((other) => other.scheme === scheme).length;
+    const credential = (): string => String((read().filter((other) => other.scheme === scheme)[position] ?? entry).credential);
     return { scheme, credential } as Context['auth'][number];
-  });
+  };
+  return () => read().map(renewable);
 }
 
 /** Returns the `user:password` texts that a login would now send for a scheme. */
@@ -201,13 +211,16 @@ export function newContext(
 ): Context {
   const tls = tlsOf(options);
   const { clientName } = options;
+  const [fixedAuth, fileAuth, token] = [options.auth.map((each) => parseAuth(each)), authOfFile(options, terminal), tokenOf(options)];
+  const currentAuth = (): Context['auth'] => [...fixedAuth, ...fileAuth(), ...token];
   return {
     ...parseEndpoints(options.endpoints, options.chroot),
     fallbackEndpoint: hasDefaultEndpoints ? defaultReplicaEndpoint : null,
     output: options.json === true ? 'json' : options.output,
     timeoutMs: Math.max(1, Math.round(options.timeout * 1000)),
     connection: { ...(tls !== null && { tls }), ...clusterIdOf(options), ...(clientName !== undefined && { clientName }) },
-    auth: [...options.auth.map((each) => parseAuth(each)), ...authOfFile(options), ...tokenOf(options)],
+    auth: currentAuth(),
+    currentAuth,
     connectionArguments: connectionArgumentsOf(options, hasDefaultEndpoints),
     allowReadOnly: options.readOnly === true,
     isStrict: options.strict === true,
@@ -272,6 +285,17 @@ export function clientOptions({
   connection,
 }: Context): Pick<Context, 'endpoints' | 'chroot' | 'auth'> & Context['connection'] {
   return { endpoints, chroot, auth, ...connection };
+}
+
+/** Adds `clientOptions` to the options of a long-running client, which reads `auth` for each login and so gets the current credentials. */
+export function longRunningOptions<T extends object>(context: Context, options: T): T & ReturnType<typeof clientOptions> {
+  return {
+    ...clientOptions(context),
+    ...options,
+    get auth() {
+      return context.currentAuth?.() ?? context.auth;
+    },
+  };
 }
 
 /** Returns the time allowed for the first connection. It is short unless --timeout was given, because the address may be mistyped. */

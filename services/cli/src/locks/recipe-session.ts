@@ -1,9 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { ErrorCode } from '@grove/client';
 import type { Recipes } from '@grove/recipes';
 import { explainNoSession } from '../client/connection-error';
-import { clientOptions, reportingDelay } from '../client/context';
+import { longRunningOptions, reportingDelay } from '../client/context';
 import type { Context } from '../client/context';
-import { CliError, LOCAL_CLUSTER_HINT, formatError } from '../errors/cli-error';
+import { CliError, LOCAL_CLUSTER_HINT, formatError, hasCode } from '../errors/cli-error';
 import { recipesPackage } from './load-recipes';
 import type { CommandOptions } from './run-command';
 
@@ -12,29 +13,34 @@ import type { CommandOptions } from './run-command';
 const POLL_INTERVAL_MS = 2_000;
 /** A shorter interruption is not reported. */
 const OUTAGE_MS_MIN = 1_000;
+/** A longer wait for the first connection is logged, because the address may be wrong. */
+const LONG_WAIT_MS = 10_000;
 const CLOSE_MS_MAX = 2_000;
 /** A timer can fire slightly early. */
 const TIMER_SLACK_MS = 50;
+
+const FIXED_CREDENTIALS_HINT =
+  '. If the credentials have changed, restart grove, which reads only a regular --auth-file or --token-file again';
 
 /** Connects to the cluster. Rejects with the reason of `stopping` if that is aborted first. */
 export async function openRecipes(context: Context, connectTimeoutMs: number, stopping: AbortSignal): Promise<Recipes> {
   const { connectRecipes } = await recipesPackage();
   stopping.throwIfAborted();
   const startMs = performance.now();
-  const connecting = connectRecipes({
-    ...clientOptions(context),
-    shuffleEndpoints: false,
-    connectTimeoutMs,
-  }).catch(async (error: unknown) => {
-    const hasTimedOut = performance.now() - startMs >= connectTimeoutMs - TIMER_SLACK_MS;
-    const explained = await explainNoSession(context, error);
-    throw hasTimedOut ? withWaitHint(context, explained) : explained;
-  });
+  const connecting = connectRecipes(longRunningOptions(context, { shuffleEndpoints: false, connectTimeoutMs })).catch(
+    async (error: unknown) => {
+      const hasTimedOut = performance.now() - startMs >= connectTimeoutMs - TIMER_SLACK_MS;
+      const explained = await explainNoSession(context, error);
+      throw hasTimedOut ? withWaitHint(context, explained) : explained;
+    },
+  );
   const interrupted = new Promise<never>((_, reject) => {
     stopping.addEventListener('abort', () => reject(stopping.reason as Error), { once: true });
   });
   interrupted.catch(() => undefined);
-  return reportingDelay(context.terminal, Promise.race([connecting, interrupted]));
+  const waiting = `grove: no replica at ${context.endpoints.join(', ')} has responded yet; retrying for up to ${connectTimeoutMs / 1_000} s`;
+  const timer = connectTimeoutMs > LONG_WAIT_MS ? setTimeout(() => context.terminal.note(waiting), LONG_WAIT_MS) : undefined;
+  return reportingDelay(context.terminal, Promise.race([connecting, interrupted])).finally(() => clearTimeout(timer));
 }
 
 /** These commands often start at boot, before the cluster does. */
@@ -90,23 +96,26 @@ export function reportOutages({ terminal, endpoints }: Context, grove: Recipes, 
 /** Reports a failure that is retried: each new cause once, and then the recovery. */
 export class RetryReport {
   private lastCause: string | null = null;
+  private failedMs = 0;
   private readonly timer: NodeJS.Timeout;
 
   /** `action` completes "cannot …", as in "read /config". */
   constructor(
     private readonly context: Context,
     private readonly action: string,
-    isRecovered: () => boolean,
+    isRecovered: (sinceFailureMs: number) => boolean,
   ) {
     this.timer = setInterval(() => {
-      if (this.lastCause === null || !isRecovered()) return;
+      if (this.lastCause === null || !isRecovered(performance.now() - this.failedMs)) return;
       this.lastCause = null;
       context.terminal.note(`grove: can ${action} again`);
     }, POLL_INTERVAL_MS);
   }
 
   failed(error: unknown): void {
-    const message = formatError(error);
+    const isFixed = hasCode(error, ErrorCode.AUTHFAILED) && this.context.auth.every(({ credential }) => typeof credential !== 'function');
+    const message = formatError(error) + (isFixed ? FIXED_CREDENTIALS_HINT : '');
+    this.failedMs = performance.now();
     // The name of a lock node or registration has a new UUID at each attempt.
     const cause = message.replace(/_c_[0-9a-f-]+/g, '');
     if (cause !== this.lastCause) this.context.terminal.note(`grove: cannot ${this.action}; retrying every second: ${message}`);

@@ -76,7 +76,7 @@ export class ServiceInstance {
     this.stopReportingOutages();
     this.ended ??= closeRecipes(this.grove).then((isClosed) => {
       if (isClosed || this.registration === null) return;
-      this.context.terminal.note('grove: no replica confirmed the removal of the registration; it remains until its session expires');
+      this.context.terminal.note('grove: no replica confirmed the removal of the registration; it may remain until its session expires');
     });
     return this.ended;
   }

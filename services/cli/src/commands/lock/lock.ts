@@ -127,7 +127,8 @@ async function withProgress(context: Context, grove: Recipes, path: string, acqu
   // Ignore errors from the progress report, because the pending call to acquire the lock reports the same errors.
   report().catch(() => undefined);
   const stopReporting = reportOutages(context, grove, `still waiting for ${path} (use --wait to set a time limit)`);
-  const retries = new RetryReport(context, `wait for ${path}`, () => false);
+  // A waiting call reports only its failures, about once per second.
+  const retries = new RetryReport(context, `wait for ${path}`, (quietMs) => grove.state === 'CONNECTED' && quietMs > 2 * POLL_INTERVAL_MS);
   const stopListening = grove.onEvent((event) => {
     if (event.type === 'failed') retries.failed(event.error);
   });

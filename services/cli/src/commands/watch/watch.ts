@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ErrorCode, watchStream } from '@grove/client';
 import type { WatchStream, WatchEvent } from '@grove/client';
-import { checkPath, clientOptions } from '../../client/context';
+import { checkPath, longRunningOptions } from '../../client/context';
 import type { Context } from '../../client/context';
 import { CliError, formatError, hasCode } from '../../errors/cli-error';
 import { jsonData, megabytes, table } from '../../output/format';
@@ -37,13 +37,15 @@ const OUTAGE_MS_MIN = 1_000;
 export async function watch(context: Context, path: string, options: WatchCommandOptions): Promise<void> {
   checkPath(path);
   const { terminal } = context;
-  const stream = watchStream(path, {
-    ...clientOptions(context),
-    recursive: options.recursive === true,
-    giveUpAfterMs: context.timeoutMs,
-    withData: options.data === true,
-    withPreviousData: options.previous === true,
-  });
+  const stream = watchStream(
+    path,
+    longRunningOptions(context, {
+      recursive: options.recursive === true,
+      giveUpAfterMs: context.timeoutMs,
+      withData: options.data === true,
+      withPreviousData: options.previous === true,
+    }),
+  );
   void terminal.interrupted.then(() => stream.return());
   stream.live().then(
     () => terminal.progress('watching; press Ctrl-C to stop'),
@@ -72,13 +74,15 @@ function reportOutages({ terminal, timeoutMs }: Context, stream: WatchStream): (
   };
   stream.onContact = (failure) => {
     if (failure !== null) {
+      if (failure.code === ErrorCode.AUTHFAILED && wasLive && failure.message !== lastFailure)
+        terminal.note(`grove: ${formatError(failure)}; retrying for up to ${timeoutMs / 1_000} s in total (--timeout)`);
       lastFailure = failure.message;
       timer ??= setTimeout(report, OUTAGE_MS_MIN);
       return;
     }
     clearTimeout(timer);
     if (isReported) terminal.hint(wasLive ? 'grove: reconnected; the watch continues where it stopped' : 'grove: connected');
-    [timer, wasLive, isReported] = [undefined, true, false];
+    [timer, wasLive, isReported, lastFailure] = [undefined, true, false, ''];
   };
   return () => clearTimeout(timer);
 }
