@@ -14,7 +14,7 @@ const load = createRequire(__filename);
 
 /** Deliberate bug: a forwarded write is applied however long it was delayed, even if its request ID has been forgotten meanwhile. */
 export function applyLateWrites(): void {
-  IdempotentWrites.prototype.submit = function (write, _sinceZxid, applied, fail): void {
+  IdempotentWrites.prototype.submit = function (write, _arrival, applied, fail): void {
     (this as unknown as { readonly pending: PendingCalls }).pending.submit(write, applied, fail);
   };
 }

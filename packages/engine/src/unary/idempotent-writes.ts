@@ -12,6 +12,14 @@ const BACKLOG_MS = 1_000;
 
 type Write = Required<Omit<Submission, 'firstUncheckedZxid'>>;
 
+/** What a replica knew when a write arrived. */
+export interface Arrival {
+  /** The first zxid at which a copy of the write may have been applied. */
+  readonly sinceZxid: number;
+  /** False if the replica had not caught up since it started. */
+  readonly wasCaughtUp: boolean;
+}
+
 /**
  * Submits unary writes that have a request ID. From the moment that a write arrives, it carries the first zxid at which another copy of it
  * may have been applied. It takes effect only if every ID since that zxid is still retained, so it is applied at most once, however long
@@ -39,8 +47,11 @@ export class IdempotentWrites {
     if (nowMs >= this.backlogUntilMs) this.beforePause = { appliedZxid, hadId: requestIds.remember() };
   }
 
-  /** Returns the first zxid at which a copy of a write that arrives now may have been applied. */
-  onArrival(requestId: Uint8Array): number {
+  onArrival(requestId: Uint8Array): Arrival {
+    return { sinceZxid: this.firstZxidOf(requestId), wasCaughtUp: this.context.lease.wasValid };
+  }
+
+  private firstZxidOf(requestId: Uint8Array): number {
     const nowMs = this.context.nowMs();
     const { requestIds, appliedZxid } = this.context.tree;
     const zxid = requestIds.zxidOf(requestId);
@@ -50,8 +61,7 @@ export class IdempotentWrites {
     return this.beforePause.hadId(requestId) ? 1 : this.beforePause.appliedZxid + 1;
   }
 
-  /** `sinceZxid` is the result of `onArrival`. */
-  submit(write: Write, sinceZxid: number, applied: Applied, fail: Fail): void {
+  submit(write: Write, { sinceZxid, wasCaughtUp }: Arrival, applied: Applied, fail: Fail): void {
     const { context, pending } = this;
     const deadlineMs = context.nowMs() + CALL_TIMEOUT_MS;
     const attempt = (fromZxid: number): void => {
@@ -70,7 +80,7 @@ export class IdempotentWrites {
       pending.submit({ ...write, firstUncheckedZxid }, onApplied, fail, deadlineMs, retry);
     };
     const isKnown = (): boolean => context.tree.requestIds.zxidOf(write.requestId) !== null;
-    if (context.lease.wasValid || isKnown()) attempt(sinceZxid);
+    if (wasCaughtUp || isKnown()) attempt(sinceZxid);
     else {
       // After a long downtime, IDs were evicted before the write arrived, not while it waited. A retry is then safe.
       context.unary.whenFresh({ sessionId: 0, linearizable: true, minZxid: 0 }, fail, () => {

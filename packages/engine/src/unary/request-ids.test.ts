@@ -70,6 +70,27 @@ test('S45 applies a write with a request ID once, even if it is retried on anoth
   testCluster.assertHealthy();
 });
 
+test('a write that waits at a lagging replica is applied after a snapshot, if the cluster has never evicted an ID', () => {
+  const testCluster = new TestCluster(3, { snapshotEveryEntries: 10, logKeepEntries: 0 });
+  testCluster.start();
+  testCluster.untilReady();
+  const leader = leaderOf(testCluster);
+  const follower = (leader % 3) + 1;
+  testCluster.replica(follower).pause();
+  testCluster.partition(leader, follower);
+  for (let count = 0; count < 50; count++) {
+    const responses = call(testCluster, leader, sequential, new Uint8Array(0));
+    testCluster.clock.until(() => responses.length === 1);
+  }
+  testCluster.clock.run(3_000);
+  testCluster.heal();
+  testCluster.replica(follower).resume();
+  testCluster.clock.run(500);
+  const responses = call(testCluster, follower, sequential, id);
+  testCluster.clock.until(() => responses.length === 1);
+  expect(responses[0]?.code).toBe(0);
+});
+
 describe.each([4, 5, 6])('P8 at feature level %i', (featureLevel) => {
   const set = (value: number): Operation => ({ type: 'setData', path: '/k', data: Uint8Array.of(value), version: -1 });
 

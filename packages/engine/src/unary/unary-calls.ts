@@ -15,6 +15,7 @@ import { explained, failedAnswer } from '../responses/failed-answer';
 import { hashSessionSecret } from '../sessions/session-secret';
 import { DelayedCalls } from './delayed-calls';
 import { IdempotentWrites } from './idempotent-writes';
+import type { Arrival } from './idempotent-writes';
 import { CALL_TIMEOUT_MS, NOT_LOGGED, PendingCalls } from './pending-calls';
 import type { Applied, Fail } from './pending-calls';
 
@@ -88,16 +89,16 @@ export class UnaryCalls {
       fail(ErrorCode.BADARGUMENTS, `a request ID must be ${REQUEST_ID_BYTES} bytes long`);
       return;
     }
-    const sinceZxid = requestId.length === 0 ? 0 : this.idempotent.onArrival(requestId);
+    const arrival = requestId.length === 0 ? null : this.idempotent.onArrival(requestId);
     this.resolveCaller(call, fail, (caller) => {
       const { identities } = caller;
       const share = this.context.fairness.shareOf(call.isExempt === true ? [] : withSessionIdentities(this.context.tree, caller));
       const writes = isWrite(field);
       // A call does not overtake waiting calls, except that a read need not wait for the write window.
       const mayStart = share.waitingCalls === 0 || (!writes && share.rate === Infinity);
-      if (mayStart && share.tryStart(writes)) this.dispatch(call, field, sinceZxid, identities, share, done, fail);
+      if (mayStart && share.tryStart(writes)) this.dispatch(call, field, arrival, identities, share, done, fail);
       else {
-        const start = (): void => this.dispatch(call, field, sinceZxid, identities, share, done, fail);
+        const start = (): void => this.dispatch(call, field, arrival, identities, share, done, fail);
         this.delayed.add({
           share,
           isWrite: writes,
@@ -161,7 +162,7 @@ export class UnaryCalls {
   private dispatch(
     call: UnaryCall,
     field: number,
-    sinceZxid: number,
+    arrival: Arrival | null,
     identities: readonly string[],
     share: IdentityShare,
     done: (answer: AnswerBytes) => void,
@@ -180,7 +181,7 @@ export class UnaryCalls {
         share.removeInFlight(slots);
         fail(code, message, retryAfterMs);
       };
-      this.write(call, field, sinceZxid, identities, onAnswer, onFailure);
+      this.write(call, field, arrival, identities, onAnswer, onFailure);
       return;
     }
     if (readFields.has(field)) {
@@ -221,7 +222,7 @@ export class UnaryCalls {
   private write(
     call: UnaryCall,
     field: number,
-    sinceZxid: number,
+    arrival: Arrival | null,
     identities: readonly string[],
     done: (answer: AnswerBytes) => void,
     fail: Fail,
@@ -231,7 +232,7 @@ export class UnaryCalls {
     const refusal = context.admission.refusal(field, call.operation, 0, call.operation.length, 0);
     if (refusal?.code === ErrorCode.UNIMPLEMENTED && !isCaughtUp) {
       // A replica that has just started or is lagging may not have applied the cluster's feature level yet.
-      this.whenFresh(LINEARIZABLE, fail, () => this.write(call, field, sinceZxid, identities, done, fail, true));
+      this.whenFresh(LINEARIZABLE, fail, () => this.write(call, field, arrival, identities, done, fail, true));
       return;
     }
     if (refusal !== null) {
@@ -250,8 +251,8 @@ export class UnaryCalls {
       context.traffic.countAnswer();
       done(pooledCopy(explained(outcome, field)));
     };
-    if (submission.requestId.length === 0) this.pending.submit(submission, applied, fail);
-    else this.idempotent.submit(submission, sinceZxid, applied, fail);
+    if (arrival === null) this.pending.submit(submission, applied, fail);
+    else this.idempotent.submit(submission, arrival, applied, fail);
   }
 
   /** Runs `callback` in this tick if the read budget allows, otherwise in a later tick. */

@@ -92,11 +92,14 @@ export class RequestIds {
     return this.isForgottenZxidReplicated ? this.forgottenZxid : 0;
   }
 
-  /** Called after the records of the snapshot at `snapshotZxid` are loaded, with the snapshot's `replicatedForgottenZxid`. */
-  restoreForgotten(replicatedZxid: number, snapshotZxid: number): void {
+  /**
+   * Called after the records of a snapshot are loaded, with its `replicatedForgottenZxid`. `unrecordedZxid` is the last zxid at which an
+   * eviction can have left no trace: the one that raised the feature level to 5, or else the snapshot's.
+   */
+  restoreForgotten(replicatedZxid: number, unrecordedZxid: number): void {
     this.isForgottenZxidReplicated = replicatedZxid !== 0;
-    if (replicatedZxid !== 0) this.forgottenZxid = replicatedZxid;
-    else this.forgottenZxid = this.count === 0 ? snapshotZxid : this.zxidAt(this.oldestPosition) - 1;
+    const beforeOldest = this.count === 0 ? Infinity : this.zxidAt(this.oldestPosition) - 1;
+    this.forgottenZxid = replicatedZxid !== 0 ? replicatedZxid : Math.min(unrecordedZxid, beforeOldest);
   }
 
   /** Returns the zxid at which an ID was recorded, or null if the ID is not retained. */
