@@ -34,9 +34,14 @@ export async function replaceOnlyChild(stage: Stage, path: string): Promise<numb
       const [{ name, stat } = { name: '', stat: null }] = children;
       return stat !== null && stat.czxid > afterZxid ? { path: `${path}/${name}`, czxid: stat.czxid } : null;
     });
-  // A child of an ended session can still expire, and is then replaced by one that is deleted in turn.
-  const { zxid } = await until(`a child of ${path} is deleted`, HEALING_MS, async () => stage.admin.delete((await onlyChild(0)).path));
-  return (await onlyChild(zxid)).czxid;
+  // A child of an ended session can still expire, and is then replaced by one that is deleted in turn. Its successor can also be created
+  // just before the deletion.
+  const deleted = await until(`a child of ${path} is deleted`, HEALING_MS, async () => {
+    const child = await onlyChild(0);
+    await stage.admin.delete(child.path);
+    return child;
+  });
+  return (await onlyChild(deleted.czxid)).czxid;
 }
 
 /** Blocks a lock with a lock node that outlasts all sessions. Returns a function that unblocks it once it has a waiter. */
