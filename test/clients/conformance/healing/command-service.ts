@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { registerProcess, unregisterProcess } from '../../../cluster/reaper';
 import { repositoryRoot } from '../../../cluster/repository';
 import { childCount } from '../scenario';
-import { blockLock, healed, newValue, replaceOnlyChild, type Check, type Service } from './service';
+import { blockLock, healed, leadsWithOnlyChild, newValue, replaceOnlyChild, type Check, type Service } from './service';
 import type { Account, Stage } from './stage';
 
 const GROVE = join(repositoryRoot, 'services', 'cli', 'bin', 'grove.cjs');
@@ -63,8 +63,8 @@ export const commandObjects: Readonly<Record<string, (opening: Opening) => Promi
     const command = start('elect', path, '--', 'sh', '-c', 'echo "$GROVE_LOCK_TOKEN"; exec sleep 3600');
     await healed(() => command.output() !== '', true);
     return async () => {
-      const token = await replaceOnlyChild(stage, path);
-      await healed(() => command.output().trim().split('\n').at(-1), String(token));
+      await replaceOnlyChild(stage, path);
+      await leadsWithOnlyChild(stage, path, () => Number(command.output().trim().split('\n').at(-1)));
     };
   },
 

@@ -2,7 +2,7 @@ import { until } from '../../../cluster/until';
 import { Driver, type Client, type Lock } from '../driver';
 import type { DriverProgram } from '../driver-programs';
 import { childCount } from '../scenario';
-import { blockLock, healed, newValue, replaceOnlyChild, type Check, type Service } from './service';
+import { blockLock, healed, leadsWithOnlyChild, newValue, replaceOnlyChild, type Check, type Service } from './service';
 import { HEALING_MS, SESSION_TIMEOUT_MS, type Account, type Stage } from './stage';
 
 /** A request waits through a whole disruption. */
@@ -110,8 +110,8 @@ export const libraryObjects: Readonly<Record<string, (opening: Opening) => Promi
     const election = await client.open('lead', { path, data: 'candidate' });
     await election.awaitEvents('leading');
     return async () => {
-      const token = await replaceOnlyChild(stage, path);
-      await healed(() => election.received('leading').at(-1)?.token, token);
+      await replaceOnlyChild(stage, path);
+      await leadsWithOnlyChild(stage, path, () => election.received('leading').at(-1)?.token);
       expect(election.received('lost')).toHaveLength(election.received('leading').length - 1);
     };
   },
