@@ -9,6 +9,7 @@ import type { Applied, Fail, PendingCalls, Submission } from './pending-calls';
 const PAUSE_MS = 2_000;
 /** Time that the replica takes to read those requests after the pause. */
 const BACKLOG_MS = 1_000;
+const SNAPSHOT_LOADED = 'this replica loaded a snapshot while the write waited; retry it with the same request ID';
 
 type Write = Required<Omit<Submission, 'firstUncheckedZxid'>>;
 
@@ -29,10 +30,7 @@ export class IdempotentWrites {
   private polledMs = this.context.nowMs();
   private backlogUntilMs = -Infinity;
   /** The state before the last pause, against which the writes that have waited in the sockets are checked. */
-  private beforePause: { readonly appliedZxid: number; readonly hadId: (id: Uint8Array) => boolean } = {
-    appliedZxid: 0,
-    hadId: () => false,
-  };
+  private beforePause: Arrival & { readonly hadId: (id: Uint8Array) => boolean } = { sinceZxid: 1, wasCaughtUp: false, hadId: () => false };
 
   constructor(
     private readonly context: Context,
@@ -43,22 +41,16 @@ export class IdempotentWrites {
   poll(nowMs: number): void {
     if (nowMs - this.polledMs > PAUSE_MS) this.backlogUntilMs = nowMs + BACKLOG_MS;
     this.polledMs = nowMs;
-    const { requestIds, appliedZxid } = this.context.tree;
-    if (nowMs >= this.backlogUntilMs) this.beforePause = { appliedZxid, hadId: requestIds.remember() };
+    if (nowMs >= this.backlogUntilMs) this.beforePause = { ...this.current(), hadId: this.context.tree.requestIds.remember() };
   }
 
   onArrival(requestId: Uint8Array): Arrival {
-    return { sinceZxid: this.firstZxidOf(requestId), wasCaughtUp: this.context.lease.wasValid };
-  }
-
-  private firstZxidOf(requestId: Uint8Array): number {
     const nowMs = this.context.nowMs();
-    const { requestIds, appliedZxid } = this.context.tree;
-    const zxid = requestIds.zxidOf(requestId);
-    if (zxid !== null) return zxid;
-    if (nowMs - this.polledMs <= PAUSE_MS && nowMs >= this.backlogUntilMs) return appliedZxid + 1;
+    const zxid = this.context.tree.requestIds.zxidOf(requestId);
+    if (zxid !== null) return { ...this.current(), sinceZxid: zxid };
+    if (nowMs - this.polledMs <= PAUSE_MS && nowMs >= this.backlogUntilMs) return this.current();
     // An ID that was evicted since the pause was applied at an unknown, earlier zxid.
-    return this.beforePause.hadId(requestId) ? 1 : this.beforePause.appliedZxid + 1;
+    return this.beforePause.hadId(requestId) ? { ...this.beforePause, sinceZxid: 1 } : this.beforePause;
   }
 
   submit(write: Write, { sinceZxid, wasCaughtUp }: Arrival, applied: Applied, fail: Fail): void {
@@ -71,7 +63,7 @@ export class IdempotentWrites {
       else if (tree.requestIds.forgottenZxid < fromZxid) forward(tree.appliedZxid + 1);
       // Let the tree refuse the write if it can. It stores the refusal, which protects against the caller's next retry too.
       else if (tree.requestIds.isForgottenZxidReplicated) forward(fromZxid);
-      else fail(ErrorCode.OUTCOMEUNKNOWN, REQUEST_ID_FORGOTTEN);
+      else fail(ErrorCode.OUTCOMEUNKNOWN, tree.requestIds.isForgottenZxidAssumed ? SNAPSHOT_LOADED : REQUEST_ID_FORGOTTEN);
     };
     const forward = (firstUncheckedZxid: number): void => {
       const retry = (): void => attempt(firstUncheckedZxid);
@@ -88,6 +80,10 @@ export class IdempotentWrites {
         else fail(ErrorCode.CONNECTIONLOSS, NOT_FRESH);
       });
     }
+  }
+
+  private current(): Arrival {
+    return { sinceZxid: this.context.tree.appliedZxid + 1, wasCaughtUp: this.context.lease.wasValid };
   }
 }
 

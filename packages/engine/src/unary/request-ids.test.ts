@@ -19,6 +19,7 @@ interface Called {
   code: number;
   zxid: number;
   path: string;
+  message: string;
 }
 
 function call(testCluster: TestCluster, replica: number, operation: Operation, requestId: Uint8Array): Called[] {
@@ -28,7 +29,12 @@ function call(testCluster: TestCluster, replica: number, operation: Operation, r
     const kind = operation.type === 'setData' ? 'setData' : 'create';
     const response = answerToUnaryResponse(kind, bytes);
     const result = response?.code === 0 ? decodeUnaryResponse(kind, response.response)?.result : undefined;
-    responses.push({ code: response?.code ?? NaN, zxid: response?.zxid ?? NaN, path: result?.type === 'create' ? result.path : '' });
+    responses.push({
+      code: response?.code ?? NaN,
+      zxid: response?.zxid ?? NaN,
+      path: result?.type === 'create' ? result.path : '',
+      message: response?.message ?? '',
+    });
   });
   return responses;
 }
@@ -70,12 +76,13 @@ test('S45 applies a write with a request ID once, even if it is retried on anoth
   testCluster.assertHealthy();
 });
 
-test('a write that waits at a lagging replica is applied after a snapshot, if the cluster has never evicted an ID', () => {
+test('a write that waits at a lagging replica can be retried after a snapshot, if the cluster has never evicted an ID', () => {
   const testCluster = new TestCluster(3, { snapshotEveryEntries: 10, logKeepEntries: 0 });
   testCluster.start();
   testCluster.untilReady();
   const leader = leaderOf(testCluster);
   const follower = (leader % 3) + 1;
+  testCluster.clock.run(500);
   testCluster.replica(follower).pause();
   testCluster.partition(leader, follower);
   for (let count = 0; count < 50; count++) {
@@ -87,8 +94,10 @@ test('a write that waits at a lagging replica is applied after a snapshot, if th
   testCluster.replica(follower).resume();
   testCluster.clock.run(500);
   const responses = call(testCluster, follower, sequential, id);
-  testCluster.clock.until(() => responses.length === 1);
-  expect(responses[0]?.code).toBe(0);
+  testCluster.clock.run(1_000);
+  const retried = call(testCluster, follower, sequential, id);
+  testCluster.clock.until(() => retried.length === 1);
+  expect([responses[0]?.message, retried[0]?.code]).toEqual([expect.stringContaining('retry it with the same request ID'), 0]);
 });
 
 describe.each([4, 5, 6])('P8 at feature level %i', (featureLevel) => {
@@ -174,19 +183,25 @@ describe.each([4, 5, 6])('P8 at feature level %i', (featureLevel) => {
     expect(responses.flat().map(({ code }) => code)).toEqual(responses.map(() => 0));
   });
 
-  test('a replica that restarts after longer than the retention refuses no new write for good while it catches up', () => {
-    const { testCluster, leader, follower } = started();
-    testCluster.replica(follower).crash();
-    age(testCluster, leader, 310_000);
-    testCluster.replica(follower).start();
-    const responses = Array.from({ length: 10 }, () => {
-      const response = call(testCluster, follower, set(1), newId());
-      testCluster.clock.run(20);
-      return response;
-    });
-    testCluster.clock.run(5_000);
-    expect(responses.flat().map(({ code }) => code)).not.toContain(ErrorCode.OUTCOMEUNKNOWN);
-  });
+  test.each([0, 3_000])(
+    'a replica that restarts after longer than the retention, and pauses for %i ms, refuses no new write for good',
+    (pauseMs) => {
+      const { testCluster, leader, follower } = started();
+      testCluster.replica(follower).crash();
+      age(testCluster, leader, 310_000);
+      testCluster.replica(follower).start();
+      testCluster.replica(follower).pause();
+      testCluster.clock.run(pauseMs);
+      testCluster.replica(follower).resume();
+      const responses = Array.from({ length: 10 }, () => {
+        const response = call(testCluster, follower, set(1), newId());
+        testCluster.clock.run(20);
+        return response;
+      });
+      testCluster.clock.run(5_000);
+      expect(responses.flat().map(({ code }) => code)).not.toContain(ErrorCode.OUTCOMEUNKNOWN);
+    },
+  );
 
   test.each([
     ['a short pause at the end of its retention', 298_000, 4_000],

@@ -180,8 +180,7 @@ export class StateLoader {
     this.reapable.forEach((row) => state.store.reapable.link(row));
     this.unsortedParents.forEach((parent) => sortSiblings(state.store.columns, parent));
     state.sessions.sort();
-    // The feature level that introduces the striped hash also records evictions.
-    state.requestIds.restoreForgotten(header.forgottenZxid, state.store.stripedHashZxid === 0 ? zxid : state.store.stripedHashZxid);
+    state.requestIds.restoreForgotten(header.forgottenZxid, zxid);
     state.appliedZxid = zxid;
     expectEqual('digest', digest, state.digest());
     return state;

@@ -73,6 +73,8 @@ export class RequestIds {
    * `forgottenZxid` is a local upper bound, and the leader must keep such writes out of the log.
    */
   isForgottenZxidReplicated = false;
+  /** True if `forgottenZxid` only reflects that a snapshot does not show whether any ID was evicted before it. */
+  isForgottenZxidAssumed = false;
   /** Error code stored in the record that the last successful `find` located. */
   foundCode = 0;
   private foundSegment: RequestIdSegment | null = null;
@@ -92,14 +94,12 @@ export class RequestIds {
     return this.isForgottenZxidReplicated ? this.forgottenZxid : 0;
   }
 
-  /**
-   * Called after the records of a snapshot are loaded, with its `replicatedForgottenZxid`. `unrecordedZxid` is the last zxid at which an
-   * eviction can have left no trace: the one that raised the feature level to 5, or else the snapshot's.
-   */
-  restoreForgotten(replicatedZxid: number, unrecordedZxid: number): void {
+  /** Called after the records of the snapshot at `snapshotZxid` are loaded, with the snapshot's `replicatedForgottenZxid`. */
+  restoreForgotten(replicatedZxid: number, snapshotZxid: number): void {
     this.isForgottenZxidReplicated = replicatedZxid !== 0;
-    const beforeOldest = this.count === 0 ? Infinity : this.zxidAt(this.oldestPosition) - 1;
-    this.forgottenZxid = replicatedZxid !== 0 ? replicatedZxid : Math.min(unrecordedZxid, beforeOldest);
+    this.isForgottenZxidAssumed = replicatedZxid === 0;
+    if (replicatedZxid !== 0) this.forgottenZxid = replicatedZxid;
+    else this.forgottenZxid = this.count === 0 ? snapshotZxid : this.zxidAt(this.oldestPosition) - 1;
   }
 
   /** Returns the zxid at which an ID was recorded, or null if the ID is not retained. */
@@ -264,6 +264,7 @@ export class RequestIds {
     this.positions.delete(keyOf(segment.id(index)));
     this.forgottenZxid = segment.zxid(index);
     this.isForgottenZxidReplicated = this.replicatesEvictions();
+    this.isForgottenZxidAssumed = false;
     this.sum.subtract(segment.itemLow[index] ?? 0, segment.itemHigh[index] ?? 0);
     this.heldBytes -= RECORD_BYTES + (((segment.lengths[index] ?? 0) + 3) & ~3);
     this.oldestPosition += 1;
@@ -326,4 +327,6 @@ function keyOf(id: Uint8Array): string {
 }
 
 /** The retained request IDs, read-only. IDs are evicted in the order in which they were recorded. */
-export type RequestIdView = Readonly<Pick<RequestIds, 'forgottenZxid' | 'isForgottenZxidReplicated' | 'zxidOf' | 'mayForget' | 'remember'>>;
+export type RequestIdView = Readonly<
+  Pick<RequestIds, 'forgottenZxid' | 'isForgottenZxidReplicated' | 'isForgottenZxidAssumed' | 'zxidOf' | 'mayForget' | 'remember'>
+>;
