@@ -25,6 +25,8 @@ afterEach(() => rmSync(work, { recursive: true, force: true }));
     'services/replica/src/version.ts',
     'packages/python/src/grovekeeper/_version.py',
     'packages/java/pom.xml',
+    'packages/java/client/pom.xml',
+    'packages/java/junit/pom.xml',
     'deploy/helm/grove/Chart.yaml',
     'deploy/kubernetes/kustomization.yaml',
     'deploy/compose/compose.yaml',

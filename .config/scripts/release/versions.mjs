@@ -10,6 +10,8 @@ const declarations = [
   ['services/replica/src/version.ts', /version: '(.+?)'/],
   ['packages/python/src/grovekeeper/_version.py', /__version__ = "(.+)"/],
   ['packages/java/pom.xml', /<version>(.+)<\/version>/],
+  ['packages/java/client/pom.xml', /<version>(.+)<\/version>/],
+  ['packages/java/junit/pom.xml', /<version>(.+)<\/version>/],
   ['deploy/helm/grove/Chart.yaml', /^version: "?([^"\s]+)/m],
   ['deploy/helm/grove/Chart.yaml', /^appVersion: "?([^"\s]+)/m],
   ['deploy/kubernetes/kustomization.yaml', /newTag: (\S+)/],

@@ -1,0 +1,112 @@
+package grovekeeper;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.SECONDS;
+
+import com.google.protobuf.Message;
+import grove.v1.Coordination.CallOptions;
+import grovekeeper.GroveException.Code;
+import io.grpc.MethodDescriptor;
+import java.util.function.Consumer;
+
+/** Sends a request until a replica gives a result that a retry cannot change. Every request must be idempotent. */
+final class Calls {
+    /** How long the first attempt waits at a responsive replica. Later ones wait longer, so that slow work completes. */
+    static final long ATTEMPT_LIMIT = SECONDS.toNanos(2);
+
+    final Failover failover;
+    private final Credentials credentials;
+
+    /** The first response of an attempt. A stream continues in {@code rpc}. */
+    record Answer<R>(R response, Rpc<R> rpc) {}
+
+    Calls(Failover failover, Credentials credentials) {
+        this.failover = failover;
+        this.credentials = credentials;
+    }
+
+    <Q extends Message, R> Answer<R> send(MethodDescriptor<Q, R> method, Q request, Deadline deadline)
+            throws InterruptedException {
+        return send(method, request, CallOptions.getDefaultInstance(), deadline, failure -> {});
+    }
+
+    /** {@code onFailure} learns how each attempt that was sent has failed, and may throw to prevent a retry. */
+    <Q extends Message, R> Answer<R> send(
+            MethodDescriptor<Q, R> method,
+            Q request,
+            CallOptions options,
+            Deadline deadline,
+            Consumer<Failure> onFailure)
+            throws InterruptedException {
+        Failure previous = null;
+        for (int stalls = 0, rejections = 0; ; ) {
+            Credentials.Login login = null;
+            Rpc<R> rpc = null;
+            try {
+                if (previous != null && previous.code() == Code.THROTTLEDOP) {
+                    deadline.sleep(MILLISECONDS.toNanos(Math.max(50, previous.retryAfterMs())));
+                }
+                login = credentials.current(deadline);
+                rpc = start(failover.connection(deadline), method, request, options, login);
+                R response = rpc.next(deadline, ATTEMPT_LIMIT << Math.min(stalls, 3));
+                failover.onSuccess();
+                return new Answer<>(response, rpc);
+            } catch (InterruptedException e) {
+                if (rpc != null) {
+                    rpc.cancel();
+                    onFailure.accept(Failure.of(Code.CLOSED, "", "interrupted"));
+                }
+                throw e;
+            } catch (GroveException e) {
+                if (rpc != null) {
+                    abort(rpc, e.failure);
+                    onFailure.accept(e.failure);
+                }
+                if (e.code() == Code.TIMEOUT && previous != null) {
+                    throw GroveException.of(Code.TIMEOUT, "", e.failure.detail() + ". The last error was " + previous);
+                }
+                boolean hasNewLogin = e.code() == Code.AUTHFAILED
+                        && rpc != null
+                        && rejections++ < 2
+                        && credentials.isRenewable()
+                        && !credentials.renew(deadline).texts().equals(login.texts());
+                if (!e.failure.isRetryable() && !hasNewLogin) {
+                    throw e;
+                }
+                stalls += e.code() == Code.OPERATIONTIMEOUT ? 1 : 0;
+                previous = e.failure;
+            }
+        }
+    }
+
+    /** Ends a failed attempt, and leaves its replica if the failure is the replica's or the connection's. */
+    void abort(Rpc<?> rpc, Failure failure) {
+        rpc.cancel();
+        switch (failure.code()) {
+            case CONNECTIONLOSS, OUTCOMEUNKNOWN, WRONGCLUSTER -> rpc.connection.abandon(failure.detail());
+            case TIMEOUT, CLOSED, OPERATIONTIMEOUT -> rpc.connection.ping();
+            default -> failover.onSuccess();
+        }
+    }
+
+    /** Puts the credentials into the request's field {@code call}. The session requests lack it, and use a header. */
+    @SuppressWarnings("unchecked")
+    private static <Q extends Message, R> Rpc<R> start(
+            Connection connection,
+            MethodDescriptor<Q, R> method,
+            Q request,
+            CallOptions options,
+            Credentials.Login login) {
+        var field = request.getDescriptorForType().findFieldByName("call");
+        if (field == null) {
+            return new Rpc<>(connection, method, request, login.authorization(), failure -> {});
+        }
+        CallOptions call = options.toBuilder().mergeFrom(login.options()).build();
+        return new Rpc<>(
+                connection,
+                method,
+                (Q) request.toBuilder().setField(field, call).build(),
+                null,
+                failure -> {});
+    }
+}

@@ -1,0 +1,19 @@
+package grovekeeper;
+
+/** Translates between the client's paths and the cluster's. {@code root} is empty if there is no chroot. */
+record Chroot(String root) {
+    /** Leaves a path without a leading slash as it is, so that the replica rejects it. */
+    String absolute(String path) {
+        if (!path.startsWith("/") || root.isEmpty()) {
+            return path;
+        }
+        return path.equals("/") ? root : root + path;
+    }
+
+    String relative(String path) {
+        if (root.isEmpty() || !(path + "/").startsWith(root + "/")) {
+            return path;
+        }
+        return path.equals(root) ? "/" : path.substring(root.length());
+    }
+}

@@ -1,0 +1,89 @@
+package grovekeeper;
+
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
+import grove.v1.Recipe.HoldRequest;
+import grove.v1.Recipe.HoldState;
+import grovekeeper.GroveException.Code;
+import java.time.Duration;
+import java.util.*;
+
+/** Waits in the queue of a lock, with a new {@link Claim} whenever it has lost its place. One thread at a time uses it. */
+final class Contender {
+    /** A wait with a time limit allows this much more for a response, so that only an outage ends with an exception. */
+    private static final Duration RESPONSE_MARGIN = Duration.ofSeconds(2);
+
+    private final Core core;
+    private final String path;
+    private final HoldRequest template;
+    private Claim claim;
+
+    Contender(Core core, String path, HoldRequest template) {
+        this.core = core;
+        this.path = path;
+        this.template = template;
+    }
+
+    /** Joins the queue, and waits. Returns nothing if others still hold the lock after {@code wait}. */
+    Optional<Lock> acquire(Duration wait) throws InterruptedException {
+        Deadline busy = core.lifecycle.deadline(wait);
+        Duration limit = Duration.ofNanos(Math.max(0, busy.remaining())).plus(RESPONSE_MARGIN);
+        Deadline deadline = core.lifecycle.deadline(limit);
+        join(Collections.min(List.of(limit, core.settings.retryTimeout())));
+        return await(busy, deadline);
+    }
+
+    /** Sends the first request. Any refusal is reported, because its cause may be a mistake in the setup. */
+    void join(Duration limit) throws InterruptedException {
+        step(1, core.lifecycle.deadline(limit));
+    }
+
+    /** Waits for the lock through outages and refusals, until {@code busy} has passed. */
+    Optional<Lock> await(Deadline busy, Deadline deadline) throws InterruptedException {
+        while (claim == null || claim.validUntil.hasPassed()) {
+            if (claim != null && busy.remaining() <= 0 && claim.response.getState() == HoldState.HOLD_STATE_QUEUED) {
+                leave();
+                return Optional.empty();
+            }
+            try {
+                step(Math.max(1, Math.min(1_000, NANOSECONDS.toMillis(busy.remaining()))), deadline);
+            } catch (GroveException e) {
+                if (!core.isTemporaryRefusal(e) && e.code() != Code.NOAUTH && e.code() != Code.QUOTAEXCEEDED) {
+                    throw e;
+                }
+                Lifecycle.LOG.warn("The wait for {} is retried in a second: {}", path, e.getMessage());
+                deadline.sleep(Background.RETRY_INTERVAL);
+            }
+        }
+        core.requests.onLockChange();
+        var lock = new Lock(claim);
+        claim = null;
+        return Optional.of(lock);
+    }
+
+    /** Calls Hold once. After a failure, it leaves the queue, because a caller that cannot renew would block the others. */
+    private void step(long waitMs, Deadline deadline) throws InterruptedException {
+        deadline.slice(0);
+        claim = claim == null ? new Claim(core, path, template) : claim;
+        try {
+            if (claim.hold(waitMs, deadline) == HoldState.HOLD_STATE_LOST) {
+                leave();
+            }
+        } catch (InterruptedException | GroveException e) {
+            if (e instanceof GroveException failure
+                    && (failure.code() == Code.TIMEOUT || failure.code() == Code.CLOSED)) {
+                claim.releaseInBackground();
+                claim = null;
+            }
+            leave();
+            throw e;
+        }
+    }
+
+    void leave() {
+        if (claim != null) {
+            claim.release();
+            claim = null;
+        }
+    }
+}

@@ -1,0 +1,49 @@
+package grovekeeper;
+
+import java.util.function.Consumer;
+
+/** The parts of a client, which its views and recipes share. */
+final class Core {
+    final Settings settings;
+    final Chroot chroot;
+    final Dialer dialer;
+    final Lifecycle lifecycle;
+    /** Reads, writes and streams, on one connection. */
+    final Requests requests;
+    /** Hold and KeepAlive have a connection of their own, because nothing can overtake a large message on the other. */
+    final Calls renewals;
+
+    final Session session;
+
+    Core(Settings settings, Consumer<SessionState> listener) {
+        this.settings = settings;
+        chroot = settings.chroot();
+        dialer = new Dialer(settings);
+        lifecycle = dialer.lifecycle;
+        requests = new Requests(new Calls(new Failover(dialer, Deadline.TICK, true), dialer.credentials), chroot);
+        // A holder with a short timeout must leave a silent replica sooner.
+        long tick = Math.max(
+                Deadline.TICK / 2,
+                Math.min(Deadline.TICK, settings.sessionTimeout().toNanos() / 30));
+        renewals = new Calls(new Failover(dialer, tick, false), dialer.credentials);
+        session = new Session(this, listener);
+    }
+
+    int sessionTimeoutMs() {
+        return (int) settings.sessionTimeout().toMillis();
+    }
+
+    /** Returns true if the client may get past a refusal without the application's help. */
+    boolean isTemporaryRefusal(GroveException e) {
+        return e.code() == GroveException.Code.WRONGCLUSTER
+                || (e.code() == GroveException.Code.AUTHFAILED && dialer.credentials.isRenewable());
+    }
+
+    void close() {
+        lifecycle.close(() -> {
+            session.report(SessionState.CLOSED);
+            requests.calls.failover.close();
+            renewals.failover.close();
+        });
+    }
+}

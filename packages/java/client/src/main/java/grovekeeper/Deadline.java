@@ -1,0 +1,62 @@
+package grovekeeper;
+
+import grovekeeper.GroveException.Code;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+
+/** Ends one thread's wait after a time limit, or once the object for which it waits is closed. Times are nanoseconds. */
+final class Deadline {
+    /** Every wait checks its deadline at least this often. */
+    static final long TICK = TimeUnit.MILLISECONDS.toNanos(200);
+
+    static final Duration NEVER = Duration.ofDays(36_500);
+
+    private final BooleanSupplier isClosed;
+    private final boolean isElastic;
+    private long end;
+
+    /** An elastic deadline does not count the time for which a slow link delays the response. */
+    Deadline(Duration limit, boolean isElastic, BooleanSupplier isClosed) {
+        this.isClosed = isClosed;
+        this.isElastic = isElastic;
+        end = System.nanoTime() + Math.min(TimeUnit.NANOSECONDS.convert(limit), NEVER.toNanos());
+    }
+
+    /** Returns a deadline for cleaning up, which continues while the client closes. */
+    static Deadline forCleanup(Duration limit) {
+        return new Deadline(limit, false, () -> false);
+    }
+
+    long remaining() {
+        return end - System.nanoTime();
+    }
+
+    /** Returns how long the thread may block before it asks again, at most {@code wanted}. Throws if the wait is over. */
+    long slice(long wanted) throws InterruptedException {
+        if (isClosed.getAsBoolean()) {
+            throw GroveException.of(Code.CLOSED, "", "the client or the watch is closed; open a new one");
+        }
+        if (Thread.interrupted()) {
+            throw new InterruptedException();
+        }
+        if (remaining() <= 0) {
+            throw GroveException.of(Code.TIMEOUT, "", "no result in time; check the cluster with `grove status`");
+        }
+        return Math.min(Math.min(wanted, TICK), remaining());
+    }
+
+    void sleep(long time) throws InterruptedException {
+        for (long until = System.nanoTime() + time; until - System.nanoTime() > 0; ) {
+            TimeUnit.NANOSECONDS.sleep(slice(until - System.nanoTime()));
+        }
+    }
+
+    void shortenTo(Duration limit) {
+        end -= Math.max(0, remaining() - limit.toNanos());
+    }
+
+    void onCongestion(long time) {
+        end += isElastic ? time : 0;
+    }
+}

@@ -1,0 +1,260 @@
+package grovekeeper;
+
+import static java.util.Objects.requireNonNull;
+import static java.util.stream.Collectors.joining;
+
+import grovekeeper.Credentials.Source;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.*;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * Configures a {@link GroveClient}. Without {@link #endpoints}, the settings that you omit come from the {@code GROVE_*}
+ * variables of the {@code grove} command. An invalid setting throws {@link IllegalArgumentException}.
+ */
+public final class GroveBuilder {
+    private final Map<String, String> environment;
+    /** The textual settings, by the names of their variables. */
+    private final Map<String, String> values = new HashMap<>();
+
+    private final List<Source> credentials = new ArrayList<>();
+    private Duration sessionTimeout = Duration.ofSeconds(10);
+    private Duration retryTimeout = Duration.ofSeconds(30);
+    private Duration connectTimeout;
+    private Consumer<SessionState> stateListener;
+
+    GroveBuilder(Map<String, String> environment) {
+        this.environment = environment;
+    }
+
+    /** Sets the replicas as {@code host:port}, or one address for all. Accepts {@code a:7411,b:7411/chroot} too. */
+    public GroveBuilder endpoints(String... endpoints) {
+        return set("GROVE_ENDPOINTS", String.join(",", endpoints));
+    }
+
+    /** Sets the znode that the client sees as its root. {@link CreateOption#PARENTS} and the recipes create it. */
+    public GroveBuilder chroot(String path) {
+        return set("GROVE_CHROOT", path);
+    }
+
+    /** Sets the UUID of the expected cluster. Default: the cluster that the client reaches first. */
+    public GroveBuilder clusterId(String id) {
+        return set("GROVE_CLUSTER_ID", id);
+    }
+
+    /** Sets the name that operators see, for example in {@code grove holders}. Default: {@code HOST/PROGRAM[PID]}. */
+    public GroveBuilder clientName(String name) {
+        return set("GROVE_CLIENT_NAME", name);
+    }
+
+    /** Enables TLS with the JVM's trust store. The other TLS settings imply TLS. Default: plaintext. */
+    public GroveBuilder tls() {
+        return set("GROVE_TLS_", "");
+    }
+
+    /** Sets the PEM bundle for verifying replicas. TLS files are read again for each connection. */
+    public GroveBuilder tlsCa(Path file) {
+        return set("GROVE_TLS_CA", file);
+    }
+
+    /** Sets the PEM files of the client certificate and its unencrypted key, for mutual TLS. */
+    public GroveBuilder tlsCertificate(Path certificate, Path key) {
+        return set("GROVE_TLS_CERT", certificate).set("GROVE_TLS_KEY", key);
+    }
+
+    /** Sets the name to verify in the replicas' certificates. Default: the endpoint's host. */
+    public GroveBuilder tlsServerName(String name) {
+        return set("GROVE_TLS_SERVER_NAME", name);
+    }
+
+    /** Authenticates as a user of the access policy. */
+    public GroveBuilder password(String user, String password) {
+        requireNonNull(password, "password");
+        return add(passwordSource(user, () -> password, false));
+    }
+
+    /** Authenticates as a user. The client calls {@code password} again after the cluster has rejected its result. */
+    public GroveBuilder password(String user, Supplier<String> password) {
+        return add(passwordSource(user, password, true));
+    }
+
+    /** Authenticates with a fixed bearer token. */
+    public GroveBuilder token(String token) {
+        return add(fixed("bearer:" + requireNonNull(token, "token")));
+    }
+
+    /** Authenticates with a bearer token. While in use, the client calls {@code token} every 5 s, and after a rejection. */
+    public GroveBuilder token(Supplier<String> token) {
+        return add(tokenSource(token));
+    }
+
+    /** Authenticates with the bearer token in a file, which may be replaced at any time. */
+    public GroveBuilder tokenFile(Path file) {
+        return add(tokenSource(TextFiles.reader("tokenFile", file)));
+    }
+
+    /** Sets the time after which the locks and ephemeral znodes of a crashed client are released. Default: 10 s. */
+    public GroveBuilder sessionTimeout(Duration timeout) {
+        sessionTimeout = checked("sessionTimeout", timeout);
+        return this;
+    }
+
+    /** Sets how long a call is retried. Time for which a slow link delays its response does not count. Default: 30 s. */
+    public GroveBuilder retryTimeout(Duration timeout) {
+        retryTimeout = checked("retryTimeout", timeout);
+        return this;
+    }
+
+    /** Sets how long {@link #connect} tries. Default: the retry timeout. */
+    public GroveBuilder connectTimeout(Duration timeout) {
+        connectTimeout = checked("connectTimeout", timeout);
+        return this;
+    }
+
+    /** Keeps the client's session open, and reports its states in order, on a thread of the library. */
+    public GroveBuilder stateListener(Consumer<SessionState> listener) {
+        stateListener = requireNonNull(listener, "listener");
+        return this;
+    }
+
+    /** Connects, and verifies the credentials and the cluster ID. */
+    public GroveClient connect() throws InterruptedException {
+        return GroveClient.open(settings(), connectTimeout == null ? retryTimeout : connectTimeout, stateListener);
+    }
+
+    Settings settings() {
+        Map<String, String> all = new HashMap<>();
+        if (!values.containsKey("GROVE_ENDPOINTS")) {
+            environment.forEach((name, value) -> all.put(name, TextFiles.unquote(value)));
+            all.values().removeIf(String::isEmpty);
+        }
+        all.putAll(values);
+        List<String> endpoints = new ArrayList<>();
+        Set<String> roots = new TreeSet<>(Set.of(all.getOrDefault("GROVE_CHROOT", "")));
+        String list = all.getOrDefault("GROVE_ENDPOINTS", "127.0.0.1:7411,127.0.0.1:7412,127.0.0.1:7413");
+        for (String entry : Stream.of(list.split(","))
+                .map(String::strip)
+                .filter(each -> !each.isEmpty())
+                .toList()) {
+            String endpoint = entry.replaceFirst("/.*", "");
+            check(
+                    endpoint.matches("([\\w.-]+|\\[[\\w:.%]+]):[1-9]\\d{0,4}")
+                            && Integer.parseInt(endpoint.replaceFirst(".*:", "")) < 65_536,
+                    "invalid endpoint \"" + entry + "\"; use host:port, for example 127.0.0.1:7411");
+            endpoints.add(endpoint);
+            roots.add(entry.substring(endpoint.length()));
+        }
+        check(!endpoints.isEmpty(), "the list of endpoints is empty; add at least one host:port");
+        roots.removeAll(Set.of("", "/"));
+        check(
+                roots.size() <= 1,
+                "the chroots " + roots + " conflict; set only one in chroot, GROVE_CHROOT and the endpoints");
+        String root = String.join("", roots);
+        check(
+                root.matches("(/(?!\\.\\.?(/|$))[^/\\p{Cc}]+)*"),
+                "invalid chroot \"" + root + "\"; use an absolute path such as /app");
+        String id = all.getOrDefault("GROVE_CLUSTER_ID", "").toLowerCase(Locale.ROOT);
+        check(
+                id.matches("|\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}"),
+                "invalid cluster ID \"" + id + "\"; use the UUID that `grove status` shows");
+        String name = all.containsKey("GROVE_CLIENT_NAME") ? all.get("GROVE_CLIENT_NAME") : defaultName();
+        name = name.codePoints().limit(128).mapToObj(Character::toString).collect(joining());
+        List<Source> sources = credentials.isEmpty() ? credentialsOf(all) : List.copyOf(credentials);
+        return new Settings(endpoints, new Chroot(root), id, name, tlsOf(all), sources, sessionTimeout, retryTimeout);
+    }
+
+    private static Tls tlsOf(Map<String, String> all) {
+        if (Stream.of("", "CA", "CERT", "KEY", "SERVER_NAME").noneMatch(name -> all.containsKey("GROVE_TLS_" + name))) {
+            return null;
+        }
+        check(
+                all.containsKey("GROVE_TLS_CERT") == all.containsKey("GROVE_TLS_KEY"),
+                "set GROVE_TLS_CERT and GROVE_TLS_KEY together");
+        String serverName = all.getOrDefault("GROVE_TLS_SERVER_NAME", "");
+        return new Tls(file(all, "GROVE_TLS_CA"), file(all, "GROVE_TLS_CERT"), file(all, "GROVE_TLS_KEY"), serverName);
+    }
+
+    private static List<Source> credentialsOf(Map<String, String> all) {
+        List<Source> sources = new ArrayList<>();
+        if (all.containsKey("GROVE_AUTH")) {
+            sources.add(fixed(unquoteEach(Stream.of(all.get("GROVE_AUTH").split("\\s+")))));
+        }
+        if (all.containsKey("GROVE_AUTH_FILE")) {
+            Supplier<String> text = file(all, "GROVE_AUTH_FILE");
+            sources.add(new Source(() -> unquoteEach(text.get().lines()), true, false));
+        }
+        if (all.containsKey("GROVE_TOKEN_FILE")) {
+            sources.add(tokenSource(file(all, "GROVE_TOKEN_FILE")));
+        }
+        return sources;
+    }
+
+    private static String unquoteEach(Stream<String> lines) {
+        return lines.map(TextFiles::unquote).collect(joining("\n"));
+    }
+
+    private static Supplier<String> file(Map<String, String> all, String name) {
+        return all.containsKey(name) ? TextFiles.reader(name, Path.of(all.get(name))) : null;
+    }
+
+    private static Source fixed(String lines) {
+        Credentials.encode(List.of(lines));
+        return new Source(() -> lines, false, false);
+    }
+
+    private static Source passwordSource(String user, Supplier<String> password, boolean isRenewable) {
+        check(user.matches("[^:]+"), "invalid user \"" + user + "\"; use a name without a colon");
+        return new Source(() -> "password:" + user + ":" + Objects.toString(password.get(), ""), isRenewable, false);
+    }
+
+    private static Source tokenSource(Supplier<String> token) {
+        return new Source(() -> "bearer:" + TextFiles.unquote(Objects.toString(token.get(), "")), true, true);
+    }
+
+    private static String defaultName() {
+        String host;
+        try {
+            host = InetAddress.getLocalHost().getHostName();
+        } catch (UnknownHostException e) {
+            // The message starts with the name that has no address.
+            host = String.valueOf(e.getMessage()).replaceFirst(":.*", "");
+        }
+        String program = System.getProperty("sun.java.command", "java")
+                .replaceAll(" .*", "")
+                .replaceAll(".*[/\\\\]", "");
+        return String.format(
+                Locale.ROOT,
+                "%.64s/%.48s[%d]",
+                host,
+                program,
+                ProcessHandle.current().pid());
+    }
+
+    private GroveBuilder set(String name, Object value) {
+        values.put(name, value.toString());
+        return this;
+    }
+
+    private GroveBuilder add(Source source) {
+        credentials.add(source);
+        return this;
+    }
+
+    private static Duration checked(String name, Duration timeout) {
+        check(
+                timeout.compareTo(Duration.ofMillis(1)) >= 0 && timeout.toDays() < 24,
+                name + " is " + timeout + "; use 1 ms to 24 days");
+        return timeout;
+    }
+
+    private static void check(boolean condition, String message) {
+        if (!condition) {
+            throw new IllegalArgumentException(message);
+        }
+    }
+}

@@ -1,0 +1,135 @@
+package grovekeeper;
+
+import com.google.protobuf.ByteString;
+import grove.v1.Coordination.CallOptions;
+import grove.v1.Coordination.GetServerInfoRequest;
+import grove.v1.CoordinationServiceGrpc;
+import grove.v1.Recipe.HoldRequest;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * A client of a Grove cluster. It is thread-safe, so one client can serve a whole process.
+ *
+ * <pre>{@code
+ * try (var grove = GroveClient.connect("127.0.0.1:7411,127.0.0.1:7412,127.0.0.1:7413");
+ *         var lock = grove.lock("/locks/report")) {
+ *     grove.multi(Op.check(lock), Op.set("/report", data, Znodes.ANY_VERSION));
+ * }
+ * }</pre>
+ */
+public final class GroveClient extends Znodes implements AutoCloseable {
+    private GroveClient(Core core) {
+        super(core, CallOptions.getDefaultInstance(), null);
+    }
+
+    /** Returns a builder for a client with further settings. */
+    public static GroveBuilder builder() {
+        return new GroveBuilder(System.getenv());
+    }
+
+    /** Connects with default settings. Without endpoints, the {@code GROVE_*} variables describe the cluster. */
+    public static GroveClient connect(String... endpoints) throws InterruptedException {
+        return (endpoints.length == 0 ? builder() : builder().endpoints(endpoints)).connect();
+    }
+
+    static GroveClient open(Settings settings, Duration timeout, Consumer<SessionState> listener)
+            throws InterruptedException {
+        var core = new Core(settings, listener);
+        var client = new GroveClient(core);
+        Deadline deadline = core.lifecycle.deadline(timeout);
+        try {
+            client.withTimeout(timeout).whoAmI();
+            if (client.clusterId().isEmpty()) {
+                var request = GetServerInfoRequest.getDefaultInstance();
+                core.dialer.verify(core.requests
+                        .calls
+                        .send(CoordinationServiceGrpc.getGetServerInfoMethod(), request, deadline)
+                        .response()
+                        .getClusterId());
+            }
+            if (listener != null) {
+                core.session.options(deadline);
+            }
+            return client;
+        } catch (InterruptedException | RuntimeException e) {
+            client.close();
+            throw e;
+        }
+    }
+
+    /** Returns the ID of the cluster. A cluster below feature level 4 has none. */
+    public Optional<String> clusterId() {
+        return Optional.of(core.dialer.clusterId.get()).filter(id -> !id.isEmpty());
+    }
+
+    /** Waits for an exclusive lock. Once the caller is queued, it outlasts outages. If it is interrupted, it leaves the queue. */
+    public Lock lock(String path) throws InterruptedException {
+        return lock(path, LockKind.EXCLUSIVE);
+    }
+
+    /** Like {@link #lock(String)}, for a read lock, a write lock or a permit of a semaphore. */
+    public Lock lock(String path, LockKind kind) throws InterruptedException {
+        return tryLock(path, kind, Deadline.NEVER).orElseThrow();
+    }
+
+    /** Returns an exclusive lock, or nothing if others still hold it after {@code wait}, which may be zero. */
+    public Optional<Lock> tryLock(String path, Duration wait) throws InterruptedException {
+        return tryLock(path, LockKind.EXCLUSIVE, wait);
+    }
+
+    /** Like {@link #tryLock(String, Duration)}, for any kind. In an outage, it throws at most 2 s after {@code wait}. */
+    public Optional<Lock> tryLock(String path, LockKind kind, Duration wait) throws InterruptedException {
+        return new Contender(core, path, kind.request).acquire(wait);
+    }
+
+    /** Waits until the caller is the leader, for one term. {@code data} describes the caller. Close the result to resign. */
+    public Lock campaign(String path, byte[] data) throws InterruptedException {
+        return new Contender(core, path, candidacy(data))
+                .acquire(Deadline.NEVER)
+                .orElseThrow();
+    }
+
+    /** Joins an election, and returns. Runs {@code task} whenever this candidate becomes the leader. */
+    public Election elect(String path, byte[] data, Election.Task task) throws InterruptedException {
+        return new Election(core, path, candidacy(data), Objects.requireNonNull(task, "task"));
+    }
+
+    /** Returns the current leader of an election. */
+    public Optional<Leader> leader(String path) throws InterruptedException {
+        try (var observer = new LeaderObserver(this, path)) {
+            return observer.leader();
+        }
+    }
+
+    /** Follows an election. {@code listener} receives the current leader and each change, on the observer's own thread. */
+    public LeaderObserver observeLeader(String path, Consumer<Optional<Leader>> listener) throws InterruptedException {
+        return new LeaderObserver(this, path).follow(path, listener);
+    }
+
+    /** Adds an instance with {@code data}, such as its address, to the service at {@code path}. */
+    public Registration register(String path, byte[] data) throws InterruptedException {
+        return new Registration(core, path, data);
+    }
+
+    /** Lists the instances of the service at {@code path}, and keeps the list up to date. */
+    public Discovery discover(String path) throws InterruptedException {
+        return new Discovery(new Cache(this, path, 1, (changed, node) -> {}), path);
+    }
+
+    /** The field {@code election} gives the lock node a name for which Curator's LeaderLatch waits. */
+    private static HoldRequest candidacy(byte[] data) {
+        return LockKind.EXCLUSIVE.request.toBuilder()
+                .setElection(true)
+                .setData(ByteString.copyFrom(data))
+                .build();
+    }
+
+    /** Ends all calls, watches and threads, and releases the client's locks, registrations and ephemeral znodes. */
+    @Override
+    public void close() {
+        core.close();
+    }
+}

@@ -1,0 +1,119 @@
+package grovekeeper;
+
+import grove.v1.Recipe.HoldState;
+import grovekeeper.GroveException.Code;
+import java.util.concurrent.*;
+import java.util.concurrent.atomic.AtomicReference;
+
+/**
+ * A held lock, semaphore permit or leadership. The client renews it until it is closed or lost, and a lost lock is never
+ * restored. It is not reentrant, and belongs to no thread.
+ */
+public final class Lock implements AutoCloseable {
+    private static final String RELEASED = "the lock was released";
+    private static final String LAPSED =
+            "the lock was not renewed in time; the cluster was unreachable or the process was paused";
+
+    final Claim claim;
+
+    private final long token;
+    private final String node;
+    /** Why the lock has ended, or null. */
+    private final AtomicReference<String> end = new AtomicReference<>();
+
+    private final CompletableFuture<GroveException> lost = new CompletableFuture<>();
+    private volatile Future<?> nextRenewal = lost.copy();
+
+    Lock(Claim claim) {
+        this.claim = claim;
+        token = claim.response.getToken();
+        node = claim.core.chroot.relative(claim.response.getZnode());
+        claim.onClose = () -> lose("the client was closed");
+        scheduleRenewal();
+    }
+
+    /** Returns the fencing token, which is greater for each later holder. Make your resource reject smaller tokens. */
+    public long token() {
+        return token;
+    }
+
+    /** Returns the path of the lock node. */
+    public String node() {
+        return node;
+    }
+
+    /** Returns true if the lock is valid now. It checks the clock, so it is accurate immediately after a pause. */
+    public boolean isHeld() {
+        if (claim.core.lifecycle.isClosed()) {
+            claim.onClose.run();
+        } else if (claim.validUntil.hasPassed()) {
+            lose(LAPSED);
+        }
+        return end.get() == null;
+    }
+
+    /** Returns a stage that completes with the cause if the lock is lost. It never completes after a normal release. */
+    public CompletionStage<GroveException> whenLost() {
+        return lost.minimalCompletionStage();
+    }
+
+    /**
+     * Releases the lock. If no replica responds within 3 s, the release continues in the background.
+     *
+     * @throws GroveException.LockLost if the lock was lost before, so that the work under it was not protected
+     */
+    @Override
+    public void close() {
+        if (!release()) {
+            throw GroveException.of(Code.LOCKLOST, claim.path, end.get());
+        }
+    }
+
+    /** Returns false if the lock was lost. */
+    boolean release() {
+        if (isHeld() && end.compareAndSet(null, RELEASED)) {
+            nextRenewal.cancel(false);
+            claim.release();
+        }
+        return end.get().equals(RELEASED);
+    }
+
+    /** Renews after a sixth of the remaining validity, which is about a tenth of the session timeout. */
+    private void scheduleRenewal() {
+        Lifecycle lifecycle = claim.core.lifecycle;
+        long delay = claim.validUntil.remaining().toNanos() / 6;
+        nextRenewal = lifecycle.onEventLoop(
+                delay, () -> lifecycle.workers.execute(() -> Lifecycle.despiteInterrupt(this::renew)));
+    }
+
+    private void renew() throws InterruptedException {
+        try {
+            if (isHeld()
+                    && claim.hold(1, new Deadline(claim.validUntil.remaining(), false, () -> !isHeld()))
+                            == HoldState.HOLD_STATE_LOST) {
+                lose(claim.response.getReason());
+            }
+        } catch (GroveException e) {
+            if (claim.core.isTemporaryRefusal(e) && claim.validUntil.remaining().toNanos() > Deadline.TICK) {
+                Lifecycle.LOG.debug("The renewal of {} is retried: {}", claim.path, e.getMessage());
+            } else {
+                lose(e.code() == Code.TIMEOUT ? LAPSED : e.getMessage());
+            }
+        }
+        if (isHeld()) {
+            scheduleRenewal();
+        }
+    }
+
+    private void lose(String reason) {
+        if (end.compareAndSet(null, reason)) {
+            nextRenewal.cancel(false);
+            if (!claim.core.lifecycle.isClosed()) {
+                Lifecycle.LOG.warn("Lost {}: {}", claim.path, reason);
+            }
+            claim.core.lifecycle.workers.execute(
+                    () -> lost.complete(GroveException.of(Code.LOCKLOST, claim.path, reason)));
+            claim.releaseInBackground();
+        }
+    }
+}

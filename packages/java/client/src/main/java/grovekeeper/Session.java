@@ -1,0 +1,129 @@
+package grovekeeper;
+
+import static grove.v1.CoordinationServiceGrpc.*;
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
+import grove.v1.Coordination.*;
+import grovekeeper.GroveException.Code;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+
+/** The session for ephemeral znodes. It opens on first use, is renewed in the background, and is replaced if it ends. */
+final class Session {
+    private final Core core;
+    private final Consumer<SessionState> listener;
+    private final Background renewer;
+    private final ReentrantLock opening = new ReentrantLock();
+    private final AtomicReference<OpenSessionResponse> current = new AtomicReference<>();
+    /** Guards {@code state}, and orders the listener's calls. */
+    private final Object reporting = new Object();
+
+    private SessionState state;
+    /** Null until the first session has opened. */
+    private volatile Moment validUntil;
+
+    Session(Core core, Consumer<SessionState> listener) {
+        this.core = core;
+        this.listener = listener;
+        renewer = new Background(core.lifecycle);
+        core.renewals.failover.onLoss = () -> report(SessionState.CONNECTING);
+    }
+
+    /** Returns the options that make a call part of the session. */
+    CallOptions options(Deadline deadline) throws InterruptedException {
+        while (!opening.tryLock(deadline.slice(Deadline.TICK), NANOSECONDS)) {
+            // Another thread is opening the session.
+        }
+        try {
+            OpenSessionResponse session = current.get();
+            session = session == null ? open(deadline) : session;
+            return CallOptions.newBuilder()
+                    .setSessionId(session.getSessionId())
+                    .setSessionSecret(session.getSessionSecret())
+                    .build();
+        } finally {
+            opening.unlock();
+        }
+    }
+
+    /** A session whose response is lost owns nothing and expires, so the request can be retried. */
+    private OpenSessionResponse open(Deadline deadline) throws InterruptedException {
+        var request = OpenSessionRequest.newBuilder()
+                .setTimeoutMs(core.sessionTimeoutMs())
+                .build();
+        var answer = core.renewals.send(getOpenSessionMethod(), request, deadline);
+        boolean isFirst = validUntil == null;
+        validUntil = answer.rpc().sent.plusMillis(answer.response().getTimeoutMs() * 2L / 3);
+        current.set(answer.response());
+        report(SessionState.CONNECTED);
+        if (isFirst) {
+            core.lifecycle.cleanups.add(() -> Lifecycle.despiteInterrupt(this::close));
+            renewer.start("renewal of the session", this::renew, () -> {});
+        }
+        return answer.response();
+    }
+
+    private void renew() throws InterruptedException {
+        renewer.forever()
+                .sleep(Math.max(Deadline.TICK / 2, validUntil.remaining().toNanos() / 6));
+        CallOptions session = options(renewer.forever());
+        var request = KeepAliveRequest.newBuilder()
+                .setSessionId(session.getSessionId())
+                .setSessionSecret(session.getSessionSecret());
+        if (validUntil.hasPassed()) {
+            report(SessionState.SUSPENDED);
+        }
+        try {
+            Deadline deadline =
+                    validUntil.hasPassed() ? renewer.forever() : core.lifecycle.deadline(validUntil.remaining());
+            var answer = core.renewals.send(getKeepAliveMethod(), request.build(), deadline);
+            long validMs = answer.response().getTimeoutMs() * 2L / 3
+                    - answer.response().getConfirmedMsAgo();
+            validUntil = validUntil.orLater(answer.rpc().sent.plusMillis(validMs));
+            report(validUntil.hasPassed() ? SessionState.SUSPENDED : SessionState.CONNECTED);
+        } catch (GroveException e) {
+            if (e.code() == Code.SESSIONEXPIRED) {
+                onExpired(session.getSessionId());
+            } else if (e.code() == Code.TIMEOUT) {
+                report(SessionState.SUSPENDED);
+            } else {
+                throw e;
+            }
+        }
+    }
+
+    void onExpired(long id) {
+        OpenSessionResponse session = current.get();
+        synchronized (reporting) {
+            if (session != null && session.getSessionId() == id && current.compareAndSet(session, null)) {
+                Lifecycle.LOG.warn("Session {} has ended, and its ephemeral znodes are gone", id);
+                report(SessionState.EXPIRED);
+            }
+        }
+    }
+
+    void report(SessionState next) {
+        synchronized (reporting) {
+            boolean isNews = switch (next) {
+                case CONNECTING -> state == SessionState.CONNECTED;
+                case CONNECTED, SUSPENDED -> current.get() != null;
+                case EXPIRED, CLOSED -> true;
+            };
+            if (isNews && next != state && state != SessionState.CLOSED && listener != null) {
+                state = next;
+                core.lifecycle.notifier.execute(() -> Background.callListener(() -> listener.accept(next)));
+            }
+        }
+    }
+
+    private void close() throws InterruptedException {
+        OpenSessionResponse session = current.getAndSet(null);
+        if (session != null) {
+            var request = CloseSessionRequest.newBuilder()
+                    .setSessionId(session.getSessionId())
+                    .setSessionSecret(session.getSessionSecret());
+            core.renewals.send(getCloseSessionMethod(), request.build(), Deadline.forCleanup(Lifecycle.CLOSE_WAIT));
+        }
+    }
+}

@@ -1,0 +1,111 @@
+package grovekeeper;
+
+import com.google.protobuf.ByteString;
+import grove.v1.Coordination.*;
+import grove.v1.CoordinationServiceGrpc;
+import grovekeeper.GroveException.Code;
+import java.time.Duration;
+import java.util.*;
+
+/**
+ * Reports each change of a znode or subtree once, in order, through any outage. One thread at a time may read it, and any
+ * thread may close it. It has no thread of its own, and unread events stay in the cluster.
+ */
+public final class Watch implements AutoCloseable {
+    /** The kinds of change. A recursive watch does not report {@code CHILDREN}. */
+    public enum Type {
+        CREATED,
+        DELETED,
+        CHANGED,
+        CHILDREN
+    }
+
+    /**
+     * A change. {@code node} is the state after a creation or an update, unless the cluster no longer has that value. A watch
+     * that starts at {@code cursor} continues after this event.
+     */
+    public record Event(Type type, String path, long zxid, Optional<Node> node, String cursor) {}
+
+    private final Core core;
+    private final Subscription<WatchRequest, WatchResponse> stream;
+    private final Queue<WatchEvent> unread = new ArrayDeque<>();
+    /** Its cursor is that of the last response. */
+    private final WatchRequest.Builder request;
+
+    private volatile boolean isClosed;
+
+    Watch(Znodes znodes, String path, boolean recursive, String cursor, Deadline deadline) throws InterruptedException {
+        core = znodes.core;
+        request = WatchRequest.newBuilder()
+                .setPath(znodes.absolute(path))
+                .setRecursive(recursive)
+                .setWithData(true)
+                .setStartCursor(ByteString.copyFrom(Base64.getDecoder().decode(cursor)))
+                .setBookmarkIntervalMs(Subscription.HEARTBEAT_MS);
+        stream = new Subscription<>(
+                core.requests, CoordinationServiceGrpc.getWatchMethod(), request::build, znodes.readOptions);
+        receive(deadline);
+    }
+
+    /**
+     * Waits for the next event. After the code {@code COMPACTED}, read the current state and start a new watch. After {@code
+     * NOAUTH}, you can call this method again, and the watch resumes where it has stopped.
+     */
+    public Event take() throws InterruptedException {
+        return poll(Deadline.NEVER).orElseThrow();
+    }
+
+    /** Like {@link #take}, but returns nothing if no event arrives in time. */
+    public Optional<Event> poll(Duration timeout) throws InterruptedException {
+        var deadline = new Deadline(timeout, false, () -> isClosed || core.lifecycle.isClosed());
+        try {
+            while (unread.isEmpty() || isClosed) {
+                receiveThroughRefusals(deadline);
+            }
+        } catch (GroveException e) {
+            if (e.code() == Code.TIMEOUT) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+        WatchEvent event = unread.remove();
+        String path = core.chroot.relative(event.getPath());
+        Type type = Type.values()[event.getTypeValue() - 1];
+        boolean hasNode = (type == Type.CREATED || type == Type.CHANGED) && !event.getDataAbsent();
+        Optional<Node> node =
+                hasNode ? Optional.of(new Node(path, event.getData(), event.getStat())) : Optional.empty();
+        return Optional.of(new Event(type, path, event.getZxid(), node, format(event.getCursor())));
+    }
+
+    private void receiveThroughRefusals(Deadline deadline) throws InterruptedException {
+        try {
+            receive(deadline);
+        } catch (GroveException e) {
+            if (!core.isTemporaryRefusal(e)) {
+                throw e;
+            }
+            Lifecycle.LOG.warn("The watch of {} is retried in a second: {}", request.getPath(), e.getMessage());
+            deadline.sleep(Background.RETRY_INTERVAL);
+        }
+    }
+
+    private void receive(Deadline deadline) throws InterruptedException {
+        WatchResponse response = stream.next(deadline);
+        unread.addAll(response.getEventsList());
+        request.setStartCursor(response.getCursor());
+        if (isClosed) {
+            stream.cancel();
+        }
+    }
+
+    static String format(ByteString cursor) {
+        return Base64.getEncoder().encodeToString(cursor.toByteArray());
+    }
+
+    /** Ends the watch. A thread that waits for an event gets an exception with the code {@code CLOSED}. */
+    @Override
+    public void close() {
+        isClosed = true;
+        stream.cancel();
+    }
+}
