@@ -15,4 +15,13 @@
     <module>junit</module>
     <module>client</module>
   </modules>
+
+  <profiles>
+    <profile>
+      <id>driver</id>
+      <modules>
+        <module>../../test/clients/conformance/java</module>
+      </modules>
+    </profile>
+  </profiles>
 </project>

@@ -4,6 +4,8 @@ import { delimiter, join } from 'node:path';
 import { repositoryRoot } from '../../cluster/repository';
 import { runBuildCommand } from '../build-cache';
 import { pythonWith } from '../python-environment';
+import type { Capability } from './capabilities';
+import { buildJavaDriver, QUICK_JVM } from './java-driver';
 
 const HERE = join(repositoryRoot, 'test', 'clients', 'conformance');
 const PYTHON_PACKAGE = join(repositoryRoot, 'packages', 'python');
@@ -16,6 +18,7 @@ export interface DriverProgram {
   readonly file: string;
   readonly args: readonly string[];
   readonly env?: Readonly<Record<string, string>>;
+  readonly lacks?: readonly Capability[];
 }
 
 /**
@@ -36,6 +39,7 @@ export function driverPrograms(): DriverProgram[] {
     python: (name) => pythonDriver(name, 'blocking'),
     asyncio: (name) => pythonDriver(name, 'asyncio'),
     go: goDriver,
+    java: javaDriver,
   };
   return (selection ?? Object.keys(builders)).flatMap((name) => {
     const built = builders[name]?.(name);
@@ -68,4 +72,11 @@ function goDriver(name: string): DriverProgram | { readonly missing: string } {
   if (failure !== null) throw new Error(failure);
   // A data race ends the driver, so its requests fail with the report.
   return { name, file, args: [], env: { GORACE: 'halt_on_error=1 atexit_sleep_ms=0' } };
+}
+
+function javaDriver(name: string): DriverProgram | { readonly missing: string } {
+  const built = buildJavaDriver(OUTPUT);
+  if ('missing' in built) return built;
+  const args = [...QUICK_JVM, '-cp', built.classPath, 'conformance.Main'];
+  return { name, file: 'java', args, lacks: ['sessionStream', 'queuesAndBarriers', 'quotas', 'kazooNaming'] };
 }

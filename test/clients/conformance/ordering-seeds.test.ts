@@ -1,8 +1,9 @@
 import { testSeed } from '@grove/test-kit';
+import { appliesTo } from './capabilities';
 import { driverPrograms } from './driver-programs';
 import { checkOrderUnderFaults } from './ordering/ordering-run';
 
-const programs = driverPrograms();
+const programs = driverPrograms().filter((program) => appliesTo(program, { needs: 'sessionStream' }));
 
 test.each([1, 2, 3].map((offset) => testSeed() + offset))(
   'P2, P4, P6, P7, P8: all clients keep their calls and events in order under overlapping faults, with seed %d',

@@ -1,3 +1,4 @@
+import { appliesTo } from './capabilities';
 import { ClientNetwork } from './client-network';
 import { Driver, type Client } from './driver';
 import { driverPrograms, type DriverProgram } from './driver-programs';
@@ -11,10 +12,10 @@ interface Participant {
   readonly client: Client;
 }
 
-/** Declares one test per scenario and client. Each scenario runs for all clients at the same time. */
+/** Declares one test per scenario and client. Each scenario runs at the same time for all clients to which it applies. */
 export function describeScenarios(table: Scenarios, startClusters: () => Promise<TestClusters>): void {
   const programs = driverPrograms();
-  const names = programs.map(({ name }) => name);
+  const namesFor = (scenario: Scenarios[string]): string[] => programs.filter((each) => appliesTo(each, scenario)).map(({ name }) => name);
   let clusters: TestClusters;
   let participants: Participant[];
 
@@ -31,7 +32,7 @@ export function describeScenarios(table: Scenarios, startClusters: () => Promise
   afterAll(async () => {
     const codes = await Promise.all(participants.map(({ driver }) => driver.end()));
     await clusters.close();
-    expect(codes).toEqual(names.map(() => 0));
+    expect(codes).toEqual(programs.map(() => 0));
   });
 
   async function run(scenario: Scenarios[string], participant: Participant, sharedRoot: string, rendezvous: Rendezvous): Promise<void> {
@@ -49,7 +50,7 @@ export function describeScenarios(table: Scenarios, startClusters: () => Promise
         admin,
         root,
         sharedRoot,
-        names,
+        names: namesFor(scenario),
         connect: async (options) => {
           const client = await participant.driver.connect({ endpoints: main.endpoints(), ...options });
           clients.push(client);
@@ -70,11 +71,14 @@ export function describeScenarios(table: Scenarios, startClusters: () => Promise
   }
 
   describe.each(Object.entries(table).map(([title, scenario], index) => ({ title, scenario, index })))('$title', ({ scenario, index }) => {
+    const names = namesFor(scenario);
+    if (names.length === 0) return;
     let outcomes: Promise<void>[];
 
     beforeAll(async () => {
-      const rendezvous = new Rendezvous(participants.length);
-      outcomes = participants.map((participant) => run(scenario, participant, `/scenario-${index}`, rendezvous));
+      const rendezvous = new Rendezvous(names.length);
+      const running = participants.filter(({ program }) => names.includes(program.name));
+      outcomes = running.map((participant) => run(scenario, participant, `/scenario-${index}`, rendezvous));
       await Promise.allSettled(outcomes);
     });
 

@@ -1,5 +1,6 @@
 import type { GroveClient } from '@grove/client';
 import { until } from '../../cluster/until';
+import type { Needs } from './capabilities';
 import type { ClientNetwork } from './client-network';
 import { ClientError, EVENTUALLY_MS, type Client, type Driver } from './driver';
 import type { DriverProgram } from './driver-programs';
@@ -33,7 +34,7 @@ export interface ScenarioContext {
 }
 
 /** Scenarios, keyed by the behaviour that they check. */
-export type Scenarios = Readonly<Record<string, (context: ScenarioContext) => Promise<void>>>;
+export type Scenarios = Readonly<Record<string, ((context: ScenarioContext) => Promise<void>) & Needs>>;
 
 /** Asserts that `request` fails within `AT_ONCE_MS` with one of the error names and a message. Returns the error. */
 export async function failure(request: Promise<unknown>, ...names: readonly string[]): Promise<ErrorReport> {

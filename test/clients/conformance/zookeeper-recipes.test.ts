@@ -4,6 +4,7 @@ import { ignoredLockCount, ignoredLockFindings, ignoredLockLog } from '../../clu
 import { pause, until } from '../../cluster/until';
 import { participantCommands, startLibrary, type Acquire, type Library } from '../zookeeper/participants';
 import { sharingRows } from '../zookeeper/sharing-table';
+import { appliesTo } from './capabilities';
 import { Driver, EVENTUALLY_MS, type Client, type Lock, type Pending } from './driver';
 import { driverPrograms } from './driver-programs';
 
@@ -54,6 +55,7 @@ afterAll(() => cluster.close());
 
 for (const program of programs) {
   describe(`the ${program.name} client`, () => {
+    const holders = HOLDERS.filter(({ request }) => !('naming' in request) || appliesTo(program, { needs: 'kazooNaming' }));
     let driver: Driver;
     let client: Client;
 
@@ -141,7 +143,7 @@ for (const program of programs) {
       const name = `${library}'s ${recipe}${patterns.length > 0 ? ' with patterns' : ''}`;
       const isSemaphore = recipe.includes('Semaphore');
       const newCases = (): { path: string; cell: string; request: (typeof HOLDERS)[number]['request'] }[] =>
-        HOLDERS.map(({ column, request }) => ({ path: newPath(), cell: cells[column] ?? '', request }));
+        holders.map(({ column, request }) => ({ path: newPath(), cell: cells[column] ?? '', request }));
 
       testWith(library, `P12 ${name} arrives after Grove`, async (acquire) => {
         const countBefore = await ignoredLockCount(cluster, 'confirmed');

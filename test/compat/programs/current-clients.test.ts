@@ -1,4 +1,5 @@
 import { connect } from '@grove/client';
+import { needing } from '../../clients/conformance/capabilities';
 import { eventually, type Scenarios } from '../../clients/conformance/scenario';
 import { describeScenarios } from '../../clients/conformance/scenario-runner';
 import { clientNameScenarios } from '../../clients/conformance/scenarios/client-names';
@@ -33,7 +34,7 @@ const table: Scenarios = {
   ...select(lockScenarios, 'granted in arrival order', 'an election has one leader'),
 
   // Release a8e2c236 sends no cursors on the Session stream, so a watch moves to the Watch RPC at its first event.
-  'a watch that is only polled receives its events': async ({ client, root: path }) => {
+  'a watch that is only polled receives its events': needing('sessionStream', async ({ client, root: path }) => {
     const watch = await client.open('polledWatch', { path });
     await client.call('setData', { path, data: '1' });
     const received: string[] = [];
@@ -43,7 +44,7 @@ const table: Scenarios = {
       return received;
     };
     await eventually(poll, ['1'], 5_000);
-  },
+  }),
 };
 
 /** Starts one released replica. The selected scenarios need neither the other clusters nor credentials. */

@@ -1,4 +1,5 @@
 import { until } from '../../../cluster/until';
+import { appliesTo, needing, type Needs } from '../capabilities';
 import { Driver, type Client, type Lock } from '../driver';
 import type { DriverProgram } from '../driver-programs';
 import { childCount } from '../scenario';
@@ -17,6 +18,8 @@ interface Opening {
   /** A znode that belongs to this object. */
   readonly path: string;
 }
+
+type Opener = ((opening: Opening) => Promise<Check>) & Needs;
 
 /** Rejects if the request fails, or has no response in time. */
 async function answered<T>(request: Promise<T>): Promise<T> {
@@ -37,7 +40,7 @@ async function repeatedWait(begin: () => Promise<() => Promise<void>>): Promise<
 }
 
 /** Each entry opens an object, and returns its check. */
-export const libraryObjects: Readonly<Record<string, (opening: Opening) => Promise<Check>>> = {
+const libraryObjects: Readonly<Record<string, Opener>> = {
   'the client': async ({ connect, path }) => {
     const client = await connect();
     return async () => {
@@ -156,7 +159,7 @@ export const libraryObjects: Readonly<Record<string, (opening: Opening) => Promi
       };
     }),
 
-  'a queue worker': ({ stage, client, path }) =>
+  'a queue worker': needing('queuesAndBarriers', ({ stage, client, path }) =>
     repeatedWait(async () => {
       await healed(() => childCount(stage.admin, `${path}/line`), 0);
       const taking = client.open('queueTake', { path });
@@ -169,8 +172,9 @@ export const libraryObjects: Readonly<Record<string, (opening: Opening) => Promi
         await item.ask('release');
       };
     }),
+  ),
 
-  'a barrier': ({ stage, client, path }) =>
+  'a barrier': needing('queuesAndBarriers', ({ stage, client, path }) =>
     repeatedWait(async () => {
       await stage.admin.create(`${path}/barrier`, null);
       const waiting = client.call('barrierWait', { path: `${path}/barrier` });
@@ -180,14 +184,20 @@ export const libraryObjects: Readonly<Record<string, (opening: Opening) => Promi
         await answered(waiting);
       };
     }),
+  ),
 };
+
+/** Returns the entries of `libraryObjects` that a client has. */
+export function objectsOf(program: DriverProgram): [string, Opener][] {
+  return Object.entries(libraryObjects).filter(([, open]) => appliesTo(program, open));
+}
 
 /** Starts a driver, and opens every object in it. */
 export async function startLibraryService(stage: Stage, program: DriverProgram, { environment }: Account, root: string): Promise<Service> {
   const driver = new Driver({ ...program, env: { ...program.env, ...environment } }, [], PENDING_MS_MAX);
   const connect = (): Promise<Client> => driver.connect({ endpoints: [], states: true, sessionTimeoutMs: SESSION_TIMEOUT_MS });
   const client = await connect();
-  const opened = Object.entries(libraryObjects).map(async ([name, open], index) => {
+  const opened = objectsOf(program).map(async ([name, open], index) => {
     const path = `${root}/${index}`;
     await client.call('create', { path, data: '', parents: true });
     await stage.admin.sync();

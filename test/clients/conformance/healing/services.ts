@@ -1,6 +1,6 @@
 import { driverPrograms } from '../driver-programs';
 import { commandObjects, startCommandService } from './command-service';
-import { libraryObjects, startLibraryService } from './library-service';
+import { objectsOf, startLibraryService } from './library-service';
 import type { Service } from './service';
 import type { Account, Stage } from './stage';
 
@@ -14,7 +14,7 @@ export interface ServiceKind {
 export function serviceKinds(): ServiceKind[] {
   const libraries = driverPrograms().map((program): ServiceKind => ({
     name: program.name,
-    objects: Object.keys(libraryObjects),
+    objects: objectsOf(program).map(([name]) => name),
     start: (stage, account, root) => startLibraryService(stage, program, account, root),
   }));
   const commands = { name: 'commands', objects: Object.keys(commandObjects), start: startCommandService };

@@ -1,5 +1,6 @@
 import { copyFileSync } from 'node:fs';
 import { connect as connectDirectly, serverInfo } from '@grove/client';
+import { needing } from '../capabilities';
 import type { ConnectArguments } from '../protocol';
 import { childCount, failure, type ScenarioContext, type Scenarios } from '../scenario';
 import { ANN, startClosedCluster } from '../test-clusters';
@@ -66,17 +67,25 @@ export const accessScenarios: Scenarios = {
     await failure(client.call('increment', { path: `${path}/counter` }), 'NOAUTH');
   },
 
-  'a full quota fails writes and locks at once, and leaves no lock node': async ({ admin, client, root: path }) => {
+  'sets, lists and removes a quota': needing('quotas', async ({ client, root: path }) => {
     await client.call('setQuota', { path, countHard: 2, bytesHard: 10 });
     await client.call('create', { path: `${path}/locks`, data: 'abc' });
     expect(await client.call('listQuotas', { path })).toMatchObject({
       quotas: [{ path, countHard: 2, bytesHard: 10, count: 2, bytes: 3 }],
     });
     await failure(client.call('create', { path: `${path}/more`, data: '' }), 'QUOTAEXCEEDED');
+    await client.call('removeQuota', { path });
+    await client.call('create', { path: `${path}/more`, data: '' });
+  }),
+
+  'a full quota fails writes and locks at once, and leaves no lock node': async ({ admin, client, root: path }) => {
+    await admin.setQuota(path, { countHard: 2, bytesHard: 10 });
+    await client.call('create', { path: `${path}/locks`, data: 'abc' });
+    await failure(client.call('create', { path: `${path}/more`, data: '' }), 'QUOTAEXCEEDED');
     await failure(client.call('put', { path, data: 'more than ten bytes' }), 'QUOTAEXCEEDED');
     await failure(client.open('lock', { path: `${path}/locks` }), 'QUOTAEXCEEDED');
     await failure(client.open('register', { path: `${path}/locks`, data: '' }), 'QUOTAEXCEEDED');
-    await client.call('removeQuota', { path });
+    await admin.removeQuota(path);
     await client.call('create', { path: `${path}/more`, data: '' });
     expect(await childCount(admin, `${path}/locks`)).toBe(0);
   },

@@ -1,3 +1,4 @@
+import { needing } from '../capabilities';
 import { fromBase64 } from '../driver';
 import { eventually, failure, type Scenarios } from '../scenario';
 
@@ -37,8 +38,12 @@ export const chrootScenarios: Scenarios = {
     await client.open('register', { path: '/service', data: 'host-a' });
     const discovery = await client.open('discover', { path: '/service' });
     expect((await discovery.ask('instances')).instances.map(fromBase64)).toEqual(['host-a']);
-    await client.call('queuePut', { path: '/queue', data: 'item' });
-    expect(await admin.exists(`${root}/app/queue/entries`, { consistency: 'linearizable' })).toMatchObject({ numChildren: 1 });
     expect((await failure(connect({ endpoints, chroot: '/other' }), 'BADARGUMENTS', 'OTHER')).message).toContain('chroot');
   },
+
+  'a chroot applies to queues': needing('queuesAndBarriers', async ({ admin, connect, root }) => {
+    const client = await connect({ chroot: `${root}/app` });
+    await client.call('queuePut', { path: '/queue', data: 'item' });
+    expect(await admin.exists(`${root}/app/queue/entries`, { consistency: 'linearizable' })).toMatchObject({ numChildren: 1 });
+  }),
 };

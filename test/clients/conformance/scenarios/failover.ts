@@ -1,3 +1,4 @@
+import { needing } from '../capabilities';
 import { childCount, eventually, upTo, type ScenarioContext, type Scenarios } from '../scenario';
 
 type ReplicaAction = (id: number) => unknown;
@@ -60,7 +61,7 @@ export const failoverScenarios: Scenarios = {
     await lock.ask('release');
   },
 
-  'P6: a read from a replica without a leader does not overtake the watch or the cache': async (context) => {
+  'P6: a read from a replica without a leader does not overtake the watch or the cache': needing('sessionStream', async (context) => {
     const { admin, clusters, connect, network, together, root: path } = context;
     const { main } = clusters;
     const [kept = 0, ...frozen] = main.ids;
@@ -88,7 +89,7 @@ export const failoverScenarios: Scenarios = {
         await main.waitReady();
       });
     }
-  },
+  }),
 
   'keeps its session, lock, watch and cache while each replica is killed in turn': (context) => {
     const { main } = context.clusters;

@@ -1,9 +1,10 @@
+import { needing } from '../capabilities';
 import { childCount, eventually, failure, upTo, type Scenarios } from '../scenario';
 
 const HANDOVERS = 10;
 
 export const lockSessionScenarios: Scenarios = {
-  'the locks and registrations of a client share one session': async ({ admin, connect, root }) => {
+  'the locks and registrations of a client share one session': needing('sessionStream', async ({ admin, connect, root }) => {
     const client = await connect();
     await client.open('register', { path: `${root}/service`, data: '' });
     await client.open('lock', { path: `${root}/lock` });
@@ -11,36 +12,39 @@ export const lockSessionScenarios: Scenarios = {
     const { nodes } = await admin.getSubtree(root, { consistency: 'linearizable' });
     const owners = nodes.flatMap(({ stat }) => (stat?.kind === 'ephemeral' ? [stat.ownerSessionId] : []));
     expect([owners.length, new Set(owners).size]).toEqual([3, 1]);
-  },
+  }),
 
   'P12: 100 waiters of one client acquire a lock in turn': async ({ client, root: path }) => {
     expect(await client.call('contend', { path, waiters: 100 })).toEqual({ acquired: 100, overlaps: 0 });
   },
 
-  "P6: after a grant, the cache shows the previous holder's writes": async ({ admin, clusters, connect, root }) => {
-    const [path, data] = [`${root}/lock`, `${root}/data`];
-    const paths = upTo(200).map((number) => `${data}/${number}`);
-    const [first, next] = [
-      await connect({ endpoints: [clusters.main.endpoint(1)] }),
-      await connect({ endpoints: [clusters.main.endpoint(2)] }),
-    ];
-    await first.call('create', { path: data, data: '' });
-    await first.call('multi', { parts: paths.map((each) => ({ op: 'create', path: each, data: '' })) });
-    const cache = await next.open('cache', { path: data });
-    for (const turn of upTo(HANDOVERS)) {
-      const value = String(turn).padEnd(200, '.');
-      const held = await first.open('lock', { path });
-      const waiting = next.open('lock', { path });
-      await eventually(() => childCount(admin, path), 2);
-      await first.call('multi', { parts: paths.map((each) => ({ op: 'setData', path: each, data: value })) });
-      const released = held.ask('release');
-      const granted = await waiting;
-      expect((await cache.ask('cached')).nodes[`${data}/200`]).toBe(btoa(value));
-      await Promise.all([released, granted.ask('release')]);
-    }
-  },
+  "P6: after a grant, the cache shows the previous holder's writes": needing(
+    'sessionStream',
+    async ({ admin, clusters, connect, root }) => {
+      const [path, data] = [`${root}/lock`, `${root}/data`];
+      const paths = upTo(200).map((number) => `${data}/${number}`);
+      const [first, next] = [
+        await connect({ endpoints: [clusters.main.endpoint(1)] }),
+        await connect({ endpoints: [clusters.main.endpoint(2)] }),
+      ];
+      await first.call('create', { path: data, data: '' });
+      await first.call('multi', { parts: paths.map((each) => ({ op: 'create', path: each, data: '' })) });
+      const cache = await next.open('cache', { path: data });
+      for (const turn of upTo(HANDOVERS)) {
+        const value = String(turn).padEnd(200, '.');
+        const held = await first.open('lock', { path });
+        const waiting = next.open('lock', { path });
+        await eventually(() => childCount(admin, path), 2);
+        await first.call('multi', { parts: paths.map((each) => ({ op: 'setData', path: each, data: value })) });
+        const released = held.ask('release');
+        const granted = await waiting;
+        expect((await cache.ask('cached')).nodes[`${data}/200`]).toBe(btoa(value));
+        await Promise.all([released, granted.ask('release')]);
+      }
+    },
+  ),
 
-  "kazoo's naming creates a persistent path, and excludes the default naming": async ({ admin, client, root }) => {
+  "kazoo's naming creates a persistent path, and excludes the default naming": needing('kazooNaming', async ({ admin, client, root }) => {
     const path = `${root}/lock`;
     for (const [kind, tag] of [
       ['exclusive', '__lock__'],
@@ -55,7 +59,7 @@ export const lockSessionScenarios: Scenarios = {
     }
     expect(await admin.exists(path, { consistency: 'linearizable' })).toMatchObject({ kind: 'persistent' });
     await failure(client.open('lock', { path, kind: 'semaphore', permits: 2, naming: 'kazoo' }), 'BADARGUMENTS', 'OTHER');
-  },
+  }),
 
   "P12: a lock is refused while Curator's semaphore has a lease on its path": async ({ admin, client, root: path }) => {
     const lease = await admin.create(`${path}/leases/_c_x-lease-`, '', { parents: true, sequential: true, ephemeral: true });

@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { until } from '../../../cluster/until';
+import { needing } from '../capabilities';
 import { Driver, EVENTUALLY_MS, fromBase64, type Client, type Handle } from '../driver';
 import { AT_ONCE_MS, childCount, eventually, failure, upTo, type ScenarioContext, type Scenarios } from '../scenario';
 import { FOREIGN_REQUESTS_PER_SECOND } from '../test-clusters';
@@ -136,38 +137,44 @@ export const lockScenarios: Scenarios = {
     for (const path of [latch, semaphore]) await eventually(() => childCount(admin, path), 1, AT_ONCE_MS);
   },
 
-  "P12: a lock stays held while its identity's reads wait for the rate limit": async ({ clusters, connect, driver, root: path }) => {
-    const [sessionTimeoutMs, readersPerClient] = [4_000, 200];
-    const options = { endpoints: clusters.foreign.endpoints(), token: clusters.signer.token({ sub: driver.name }), sessionTimeoutMs };
-    const [holder, other] = await Promise.all([connect(options), connect(options)]);
-    const lock = await holder.open('lock', { path });
-    const operations = upTo(readersPerClient).map(() => ({ op: 'getData', path, timeoutMs: 15_000 }) as const);
-    const startMs = performance.now();
-    const results = await Promise.all([holder, other].map((client) => client.call('pipeline', { operations, tasks: true })));
-    expect(results.flatMap(({ outcomes }) => outcomes.flatMap(({ error }) => error ?? []))).toEqual([]);
-    // The limit allows a burst of one second's requests. The rest takes 7 s.
-    expect(performance.now() - startMs).toBeGreaterThan(((2 * readersPerClient) / FOREIGN_REQUESTS_PER_SECOND - 2) * 1_000);
-    expect(lock.received('lost')).toEqual([]);
-    expect(await lock.ask('held')).toMatchObject({ held: true });
-    await lock.ask('release');
-  },
+  "P12: a lock stays held while its identity's reads wait for the rate limit": needing(
+    'sessionStream',
+    async ({ clusters, connect, driver, root: path }) => {
+      const [sessionTimeoutMs, readersPerClient] = [4_000, 200];
+      const options = { endpoints: clusters.foreign.endpoints(), token: clusters.signer.token({ sub: driver.name }), sessionTimeoutMs };
+      const [holder, other] = await Promise.all([connect(options), connect(options)]);
+      const lock = await holder.open('lock', { path });
+      const operations = upTo(readersPerClient).map(() => ({ op: 'getData', path, timeoutMs: 15_000 }) as const);
+      const startMs = performance.now();
+      const results = await Promise.all([holder, other].map((client) => client.call('pipeline', { operations, tasks: true })));
+      expect(results.flatMap(({ outcomes }) => outcomes.flatMap(({ error }) => error ?? []))).toEqual([]);
+      // The limit allows a burst of one second's requests. The rest takes 7 s.
+      expect(performance.now() - startMs).toBeGreaterThan(((2 * readersPerClient) / FOREIGN_REQUESTS_PER_SECOND - 2) * 1_000);
+      expect(lock.received('lost')).toEqual([]);
+      expect(await lock.ask('held')).toMatchObject({ held: true });
+      await lock.ask('release');
+    },
+  ),
 
-  "P12: a released lock passes on only after the holder's pipelined writes": async ({ clusters, connect, driver, root: path }) => {
-    const endpoints = clusters.foreign.endpoints();
-    const as = (sub: string): Promise<Client> => connect({ endpoints, token: clusters.signer.token({ sub }), sessionTimeoutMs: 4_000 });
-    const [holder, next] = await Promise.all([as(`holder-${driver.name}`), as(`next-${driver.name}`)]);
-    const lock = await holder.open('lock', { path });
-    // At the rate limit, the writes take longer than a release waits and an abandoned lock lasts.
-    const count = 11 * FOREIGN_REQUESTS_PER_SECOND;
-    const operations = upTo(count).map(() => ({ op: 'setData', path, data: '', timeoutMs: 25_000 }) as const);
-    const writing = holder.call('pipeline', { operations });
-    const version = async (): Promise<number> => (await next.call('getData', { path, linearizable: true })).stat.version;
-    await eventually(async () => (await version()) > FOREIGN_REQUESTS_PER_SECOND * 1.5, true);
-    await lock.ask('release');
-    await next.open('lock', { path });
-    expect(await version()).toBe(count);
-    await writing;
-  },
+  "P12: a released lock passes on only after the holder's pipelined writes": needing(
+    'sessionStream',
+    async ({ clusters, connect, driver, root: path }) => {
+      const endpoints = clusters.foreign.endpoints();
+      const as = (sub: string): Promise<Client> => connect({ endpoints, token: clusters.signer.token({ sub }), sessionTimeoutMs: 4_000 });
+      const [holder, next] = await Promise.all([as(`holder-${driver.name}`), as(`next-${driver.name}`)]);
+      const lock = await holder.open('lock', { path });
+      // At the rate limit, the writes take longer than a release waits and an abandoned lock lasts.
+      const count = 11 * FOREIGN_REQUESTS_PER_SECOND;
+      const operations = upTo(count).map(() => ({ op: 'setData', path, data: '', timeoutMs: 25_000 }) as const);
+      const writing = holder.call('pipeline', { operations });
+      const version = async (): Promise<number> => (await next.call('getData', { path, linearizable: true })).stat.version;
+      await eventually(async () => (await version()) > FOREIGN_REQUESTS_PER_SECOND * 1.5, true);
+      await lock.ask('release');
+      await next.open('lock', { path });
+      expect(await version()).toBe(count);
+      await writing;
+    },
+  ),
 
   'discovery lists an instance that another library has registered': async ({ admin, client, root }) => {
     // Spring Cloud ZooKeeper registers an ephemeral child that is named after the instance's ID.

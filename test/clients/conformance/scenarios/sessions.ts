@@ -1,5 +1,6 @@
 import { listSessions, terminateSession } from '@grove/client';
 import { superuser } from '../../../cluster/superuser';
+import { needing } from '../capabilities';
 import { childCount, eventually, failure, type Scenarios } from '../scenario';
 
 const TIMED_OUT = ['TIMEOUT', 'OPERATIONTIMEOUT', 'CONNECTIONLOSS'];
@@ -28,7 +29,7 @@ export const sessionScenarios: Scenarios = {
     await client.awaitEvents('sessionLost');
   },
 
-  'calls, watches and caches continue after an operator has closed the session': async (context) => {
+  'calls, watches and caches continue after an operator has closed the session': needing('sessionStream', async (context) => {
     const { admin, clusters, connect, driver, network, root: path } = context;
     const [endpoint, operator] = [clusters.main.endpoint(1), { auth: superuser.auth }];
     const proxies = await network([endpoint]);
@@ -46,7 +47,7 @@ export const sessionScenarios: Scenarios = {
     expect(outcomes).toMatchObject([{ result: { stat: { version: 2 } }, cached: { data: '2' } }]);
     expect(await watch.awaitEvents('change', 2)).toMatchObject([{ data: '1' }, { data: '2' }]);
     expect((await cache.awaitEvents('cacheChange', 2)).map(({ data }) => data)).toEqual(['1', '2']);
-  },
+  }),
 
   'P12: a partitioned client loses its lock before the next holder starts, and then its session': async (context) => {
     const { admin, connect, network, root } = context;

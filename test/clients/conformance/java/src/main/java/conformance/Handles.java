@@ -1,0 +1,152 @@
+package conformance;
+
+import static conformance.Output.object;
+
+import grovekeeper.*;
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** The operations that open long-lived objects, and the operations on those objects. */
+final class Handles {
+    private static final Map<Integer, AutoCloseable> OPEN = new ConcurrentHashMap<>();
+
+    private Handles() {}
+
+    static Object open(GroveClient client, Request request) throws InterruptedException {
+        int id = request.id();
+        String path = request.path();
+        Znodes znodes = Tree.view(client, request);
+        Optional<? extends AutoCloseable> opened = switch (request.text("op")) {
+            case "watch" ->
+                Optional.of(follow(znodes.watch(path, request.flag("recursive"), request.text("cursor")), request));
+            case "cache" ->
+                Optional.of(znodes.cache(
+                        path,
+                        (changed, node) -> Output.write(
+                                "handle",
+                                id,
+                                "event",
+                                "cacheChange",
+                                "path",
+                                changed,
+                                "data",
+                                node.map(Node::data).orElse(null))));
+            case "discover" -> Optional.of(client.discover(path));
+            case "lead" -> Optional.of(client.elect(path, request.data(), leadership -> lead(id, leadership)));
+            case "observeLeader" ->
+                Optional.of(client.observeLeader(
+                        path, leader -> Output.write("handle", id, "event", "leader", "leader", describe(leader))));
+            case "register" -> Optional.of(client.register(path, request.data()));
+            default -> lock(client, request);
+        };
+        OPEN.put(id, opened.orElseThrow(Busy::new));
+        if (opened.get() instanceof Lock lock) {
+            lock.whenLost().thenRun(() -> Output.write("handle", id, "event", "lost"));
+            return object("token", lock.token(), "znode", lock.node());
+        }
+        return object();
+    }
+
+    /** The protocol reports a lock that is still busy as an error. */
+    @SuppressWarnings("serial")
+    static final class Busy extends RuntimeException {}
+
+    static Object ask(Request request) throws Exception {
+        AutoCloseable handle = OPEN.get(request.number("handle"));
+        return switch (request.text("op")) {
+            case "held" -> object("held", ((Lock) handle).isHeld(), "token", ((Lock) handle).token());
+            case "cached" -> {
+                Map<String, String> nodes = new HashMap<>();
+                ((Cache) handle).nodes().forEach(node -> nodes.put(node.path(), Output.base64(node.data())));
+                yield object("nodes", nodes);
+            }
+            case "instances" ->
+                object(
+                        "instances",
+                        ((Discovery) handle)
+                                .instances().stream()
+                                        .map(node -> Output.base64(node.data()))
+                                        .toList());
+            default -> {
+                handle.close();
+                yield object();
+            }
+        };
+    }
+
+    static Object describe(Optional<Leader> leader) {
+        return leader.map(each -> object("data", each.data(), "token", each.token()))
+                .orElse(null);
+    }
+
+    private static Optional<Lock> lock(GroveClient client, Request request) throws InterruptedException {
+        if (request.text("kind").equals("leader")) {
+            return Optional.of(client.campaign(request.path(), request.data()));
+        }
+        LockKind kind = switch (request.text("kind")) {
+            case "read" -> LockKind.READ;
+            case "write" -> LockKind.WRITE;
+            case "semaphore" -> LockKind.semaphore(request.number("permits"));
+            default -> LockKind.EXCLUSIVE;
+        };
+        return request.has("timeoutMs")
+                ? client.tryLock(
+                        request.path(), kind, request.duration("timeoutMs").orElseThrow())
+                : Optional.of(client.lock(request.path(), kind));
+    }
+
+    private static void lead(int id, Lock leadership) throws InterruptedException {
+        Output.write("handle", id, "event", "leading", "token", leadership.token());
+        try {
+            Thread.sleep(Long.MAX_VALUE);
+        } finally {
+            if (!leadership.isHeld()) {
+                Output.write("handle", id, "event", "lost");
+            }
+        }
+    }
+
+    private static Watch follow(Watch watch, Request request) {
+        var reader = new Thread(() -> {
+            while (report(watch, request)) {}
+        });
+        reader.setDaemon(true);
+        reader.start();
+        return watch;
+    }
+
+    /** Reports the next event or error. Returns false once the watch has ended. */
+    private static boolean report(Watch watch, Request request) {
+        try {
+            Watch.Event event = watch.take();
+            String type = event.type().name().toLowerCase(Locale.ROOT);
+            byte[] data = event.node().map(Node::data).orElse(new byte[0]);
+            Output.write(
+                    "handle",
+                    request.id(),
+                    "event",
+                    "change",
+                    "type",
+                    type,
+                    "path",
+                    event.path(),
+                    "zxid",
+                    event.zxid(),
+                    "data",
+                    data,
+                    "cursor",
+                    event.cursor());
+            return true;
+        } catch (GroveException e) {
+            if (e.code() != GroveException.Code.CLOSED) {
+                Output.write("handle", request.id(), "event", "failed", "error", Output.error(e));
+            }
+            return e.code() == GroveException.Code.NOAUTH && request.flag("resume");
+        } catch (InterruptedException e) {
+            return false;
+        }
+    }
+}
