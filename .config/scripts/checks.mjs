@@ -91,7 +91,11 @@ const checks = [
     inputs: /[.]pyi?$|^(packages\/python|proto)\/(?!.*[.]md$)/,
     command: language('python'),
   },
-  { name: 'Java (javac -Xlint, doclint)', inputs: /^packages\/java\//, command: language('java') },
+  {
+    name: 'Java (Spotless, Error Prone, javac -Xlint)',
+    inputs: /^(packages\/java|test\/clients\/conformance\/java)\//,
+    command: language('java'),
+  },
 ];
 
 /** @returns {Check[]} */

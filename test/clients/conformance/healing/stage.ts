@@ -96,11 +96,10 @@ export class Stage {
     return () => this.replaceFile('auth', `password:${USER}:${password}\n`);
   }
 
-  /** Returns the IDs of the services' sessions. */
+  /** Returns the IDs of the services' sessions. They cannot be found by identity, which a token gives only to a `Session` stream. */
   async sessionIds(): Promise<number[]> {
-    const wanted = Object.values(this.accounts).map(({ identity }) => identity);
     const sessions = await listSessions(this.cluster.endpoint(await this.cluster.leader()), {}, { auth: superuser.auth });
-    return sessions.filter(({ identities = [] }) => identities.some((each) => wanted.includes(each))).map(({ sessionId }) => sessionId);
+    return sessions.map(({ sessionId }) => sessionId).filter((id) => id !== this.admin.sessionId);
   }
 
   async close(): Promise<void> {

@@ -65,8 +65,11 @@ final class Background {
     /** Interrupts the task, and waits for the cleanup. */
     void stop() {
         isStopped = true;
-        if (thread != null && !thread.equals(Thread.currentThread())) {
-            future.cancel(true);
+        if (future != null && !Thread.currentThread().equals(thread) && !lifecycle.isClosed()) {
+            // A task that has not started yet sees the flag, and still runs the cleanup.
+            if (thread != null) {
+                future.cancel(true);
+            }
             Lifecycle.despiteInterrupt(() -> ended.await(Lifecycle.CLOSE_WAIT.toSeconds(), TimeUnit.SECONDS));
         }
     }

@@ -54,7 +54,7 @@ final class Calls {
             } catch (InterruptedException e) {
                 if (rpc != null) {
                     rpc.cancel();
-                    onFailure.accept(Failure.of(Code.CLOSED, "", "interrupted"));
+                    onFailure.accept(Failure.CLOSED);
                 }
                 throw e;
             } catch (GroveException e) {

@@ -23,10 +23,7 @@ final class Claim {
     /** Is called if the client closes, before the release. */
     volatile Runnable onClose = () -> {};
 
-    private final Runnable cleanup = () -> {
-        onClose.run();
-        release();
-    };
+    private final Runnable cleanup = this::onClientClose;
     private final AtomicBoolean isReleasing = new AtomicBoolean();
     private final CountDownLatch released = new CountDownLatch(1);
 
@@ -101,6 +98,11 @@ final class Claim {
         }
         onReleased();
         return true;
+    }
+
+    private void onClientClose() {
+        onClose.run();
+        release();
     }
 
     private void onReleased() {

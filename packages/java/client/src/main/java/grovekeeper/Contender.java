@@ -13,6 +13,8 @@ final class Contender {
     /** A wait with a time limit allows this much more for a response, so that only an outage ends with an exception. */
     private static final Duration RESPONSE_MARGIN = Duration.ofSeconds(2);
 
+    private static final Set<Code> OUTLASTED = Set.of(Code.NOAUTH, Code.QUOTAEXCEEDED, Code.OUTCOMEUNKNOWN);
+
     private final Core core;
     private final String path;
     private final HoldRequest template;
@@ -48,7 +50,7 @@ final class Contender {
             try {
                 step(Math.max(1, Math.min(1_000, NANOSECONDS.toMillis(busy.remaining()))), deadline);
             } catch (GroveException e) {
-                if (!core.isTemporaryRefusal(e) && e.code() != Code.NOAUTH && e.code() != Code.QUOTAEXCEEDED) {
+                if (!core.isTemporaryRefusal(e) && !OUTLASTED.contains(e.code())) {
                     throw e;
                 }
                 Lifecycle.LOG.warn("The wait for {} is retried in a second: {}", path, e.getMessage());

@@ -65,32 +65,32 @@ final class Credentials {
 
     /** Asks all sources again. */
     Login renew(Deadline deadline) throws InterruptedException {
-        for (var result = fetch(true); ; ) {
-            try {
-                return result.get(deadline.slice(Deadline.TICK), NANOSECONDS);
-            } catch (TimeoutException stillFetching) {
-                // The next slice checks the deadline.
-            } catch (ExecutionException e) {
-                var failure = GroveException.of(Code.AUTHFAILED, "", "cannot get the credentials: " + e.getCause());
-                failure.initCause(e.getCause());
-                throw failure;
-            }
-        }
+        return deadline.await(fetch(true));
     }
 
     private CompletableFuture<Login> fetch(boolean all) {
-        var started = new CompletableFuture<Login>();
-        var result = fetching.updateAndGet(running -> running == null || running.isDone() ? started : running);
-        return !result.equals(started) ? result : started.completeAsync(() -> read(all), lifecycle.workers);
+        var running = fetching.get();
+        if (running == null || running.isDone()) {
+            var started = new CompletableFuture<Login>();
+            if (fetching.compareAndSet(running, started)) {
+                started.completeAsync(() -> read(all), lifecycle.workers);
+            }
+        }
+        return fetching.get();
     }
 
     private Login read(boolean all) {
         List<String> texts = new ArrayList<>();
-        for (Source source : sources) {
-            texts.add(all || source.expires ? source.lines.get() : latest.texts.get(texts.size()));
+        try {
+            for (Source source : sources) {
+                texts.add(all || source.expires ? source.lines.get() : latest.texts.get(texts.size()));
+            }
+            latest = encode(texts);
+            return latest;
+        } catch (RuntimeException e) {
+            throw (GroveException) GroveException.of(Code.AUTHFAILED, "", "cannot get the credentials: " + e)
+                    .initCause(e);
         }
-        latest = encode(texts);
-        return latest;
     }
 
     static Login encode(List<String> texts) {

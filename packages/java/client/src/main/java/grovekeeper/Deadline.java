@@ -2,7 +2,7 @@ package grovekeeper;
 
 import grovekeeper.GroveException.Code;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.*;
 import java.util.function.BooleanSupplier;
 
 /** Ends one thread's wait after a time limit, or once the object for which it waits is closed. Times are nanoseconds. */
@@ -35,7 +35,7 @@ final class Deadline {
     /** Returns how long the thread may block before it asks again, at most {@code wanted}. Throws if the wait is over. */
     long slice(long wanted) throws InterruptedException {
         if (isClosed.getAsBoolean()) {
-            throw GroveException.of(Code.CLOSED, "", "the client or the watch is closed; open a new one");
+            throw GroveException.of(Failure.CLOSED);
         }
         if (Thread.interrupted()) {
             throw new InterruptedException();
@@ -49,6 +49,24 @@ final class Deadline {
     void sleep(long time) throws InterruptedException {
         for (long until = System.nanoTime() + time; until - System.nanoTime() > 0; ) {
             TimeUnit.NANOSECONDS.sleep(slice(until - System.nanoTime()));
+        }
+    }
+
+    /** Returns the result of work on another thread, or throws its error. */
+    <T> T await(Future<T> work) throws InterruptedException {
+        while (true) {
+            try {
+                return work.get(work.isDone() ? 0 : slice(TICK), TimeUnit.NANOSECONDS);
+            } catch (TimeoutException stillWorking) {
+                // The next slice checks the deadline.
+            } catch (ExecutionException e) {
+                // A new exception has the stack of the waiting thread.
+                Failure failure = e.getCause() instanceof GroveException known
+                        ? known.failure
+                        : Failure.of(Code.CONNECTIONLOSS, "", e.getCause().toString());
+                throw (GroveException)
+                        GroveException.of(failure).initCause(e.getCause().getCause());
+            }
         }
     }
 

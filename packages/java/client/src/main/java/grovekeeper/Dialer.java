@@ -79,10 +79,9 @@ final class Dialer {
                         .getClusterId());
                 connection.onEstablished();
                 connection = result.complete(connection) ? null : connection;
-            } catch (GroveException e) {
-                result.completeExceptionally(e);
             } catch (UnknownHostException | InterruptedException | RuntimeException e) {
-                result.completeExceptionally(GroveException.of(Code.CONNECTIONLOSS, "", e.toString()));
+                result.completeExceptionally(
+                        e instanceof GroveException ? e : GroveException.of(Code.CONNECTIONLOSS, "", e.toString()));
             } finally {
                 if (connection != null) {
                     connection.abandon("the connection is not needed");

@@ -1,7 +1,6 @@
 package grovekeeper;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
-import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import grovekeeper.GroveException.Code;
 import java.util.*;
@@ -36,26 +35,18 @@ final class Failover {
     }
 
     Connection connection(Deadline deadline) throws InterruptedException {
+        deadline.slice(0);
         var search = current.get();
         if (search == null
-                || search.isCompletedExceptionally()
-                || (search.isDone() && search.join().closed.isDone())) {
-            deadline.slice(tick);
+                || (search.isDone()
+                        && (search.isCompletedExceptionally()
+                                || search.join().closed.isDone()))) {
             var started = new CompletableFuture<Connection>();
             if (current.compareAndSet(search, started)) {
-                dialer.lifecycle.workers.execute(() -> search(started));
-            }
-            search = current.get();
-        }
-        while (true) {
-            try {
-                return search.get(deadline.slice(tick), NANOSECONDS);
-            } catch (TimeoutException stillSearching) {
-                // The next slice checks the deadline.
-            } catch (ExecutionException e) {
-                throw GroveException.of(((GroveException) e.getCause()).failure);
+                started.completeAsync(this::search, dialer.lifecycle.workers);
             }
         }
+        return deadline.await(current.get());
     }
 
     void onSuccess() {
@@ -67,7 +58,7 @@ final class Failover {
                 .ifPresent(search -> search.thenAccept(each -> each.abandon("the client is closed")));
     }
 
-    private void search(CompletableFuture<Connection> result) {
+    private Connection search() {
         try {
             // Back off only after every endpoint has had its turn.
             int excess = searches.incrementAndGet() - Math.max(2, dialer.endpoints.size());
@@ -79,12 +70,12 @@ final class Failover {
                 Lifecycle.LOG.debug("Disconnected from {}", reason.detail());
                 onLoss.run();
             });
-            result.complete(found);
+            return found;
         } catch (GroveException e) {
             onLoss.run();
-            result.completeExceptionally(e);
-        } catch (InterruptedException | RuntimeException e) {
-            result.completeExceptionally(GroveException.of(Code.CONNECTIONLOSS, "", e.toString()));
+            throw e;
+        } catch (InterruptedException closing) {
+            throw new CompletionException(closing);
         }
     }
 

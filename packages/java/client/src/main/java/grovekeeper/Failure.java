@@ -12,6 +12,8 @@ import java.util.Arrays;
 
 /** An error as the retry rules see it. {@code part} is -1 except for a failed multi. */
 record Failure(Code code, String path, String detail, boolean isRetryable, long retryAfterMs, long zxid, int part) {
+    static final Failure CLOSED = of(Code.CLOSED, "", "the client or the watch is closed; open a new one");
+
     static Failure of(Code code, String path, String detail) {
         return new Failure(code, path, detail, isTransient(code), 0, 0, -1);
     }

@@ -4,8 +4,9 @@ import static java.util.Objects.requireNonNull;
 import static java.util.stream.Collectors.joining;
 
 import grovekeeper.Credentials.Source;
+import java.io.IOException;
 import java.net.InetAddress;
-import java.net.UnknownHostException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.*;
@@ -74,13 +75,18 @@ public final class GroveBuilder {
 
     /** Authenticates as a user of the access policy. */
     public GroveBuilder password(String user, String password) {
-        requireNonNull(password, "password");
-        return add(passwordSource(user, () -> password, false));
+        return add(fixed(prefix("password", user) + requireNonNull(password, "password")));
     }
 
     /** Authenticates as a user. The client calls {@code password} again after the cluster has rejected its result. */
     public GroveBuilder password(String user, Supplier<String> password) {
-        return add(passwordSource(user, password, true));
+        String prefix = prefix("password", user);
+        return add(new Source(() -> prefix + Objects.toString(password.get(), ""), true, false));
+    }
+
+    /** Authenticates for ACLs of ZooKeeper's scheme {@code digest}. */
+    public GroveBuilder digest(String user, String password) {
+        return add(fixed(prefix("digest", user) + requireNonNull(password, "password")));
     }
 
     /** Authenticates with a fixed bearer token. */
@@ -207,9 +213,9 @@ public final class GroveBuilder {
         return new Source(() -> lines, false, false);
     }
 
-    private static Source passwordSource(String user, Supplier<String> password, boolean isRenewable) {
+    private static String prefix(String scheme, String user) {
         check(user.matches("[^:]+"), "invalid user \"" + user + "\"; use a name without a colon");
-        return new Source(() -> "password:" + user + ":" + Objects.toString(password.get(), ""), isRenewable, false);
+        return scheme + ":" + user + ":";
     }
 
     private static Source tokenSource(Supplier<String> token) {
@@ -219,10 +225,13 @@ public final class GroveBuilder {
     private static String defaultName() {
         String host;
         try {
-            host = InetAddress.getLocalHost().getHostName();
-        } catch (UnknownHostException e) {
-            // The message starts with the name that has no address.
-            host = String.valueOf(e.getMessage()).replaceFirst(":.*", "");
+            // getLocalHost can wait for DNS.
+            Path file = Path.of("/proc/sys/kernel/hostname");
+            host = Files.exists(file)
+                    ? Files.readAllLines(file).get(0)
+                    : InetAddress.getLocalHost().getHostName();
+        } catch (IOException e) {
+            host = "unknown";
         }
         String program = System.getProperty("sun.java.command", "java")
                 .replaceAll(" .*", "")

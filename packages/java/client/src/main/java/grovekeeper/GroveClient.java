@@ -111,7 +111,7 @@ public final class GroveClient extends Znodes implements AutoCloseable {
 
     /** Adds an instance with {@code data}, such as its address, to the service at {@code path}. */
     public Registration register(String path, byte[] data) throws InterruptedException {
-        return new Registration(core, path, data);
+        return new Registration(this, path, data);
     }
 
     /** Lists the instances of the service at {@code path}, and keeps the list up to date. */

@@ -15,16 +15,15 @@ public final class LeaderObserver implements AutoCloseable {
 
     /** Reads the current leader. */
     LeaderObserver(Znodes znodes, String path) throws InterruptedException {
-        Core core = znodes.core;
+
         var request = FollowHoldersRequest.newBuilder()
                 .setPath(znodes.absolute(path))
                 .setLimit(1)
                 .setHeartbeatIntervalMs(Subscription.HEARTBEAT_MS);
-        stream = new Subscription<>(
-                core.requests, RecipeServiceGrpc.getFollowHoldersMethod(), request::build, znodes.readOptions);
-        follower = new Background(core.lifecycle);
+        stream = new Subscription<>(znodes, RecipeServiceGrpc.getFollowHoldersMethod(), request::build);
+        follower = new Background(znodes.core.lifecycle);
         znodes.sync();
-        leader = receive(znodes.deadline());
+        leader = leaderOf(stream.open(znodes.deadline()));
     }
 
     LeaderObserver follow(String path, Consumer<Optional<Leader>> listener) {
@@ -33,14 +32,14 @@ public final class LeaderObserver implements AutoCloseable {
             if (!leader.equals(reported.getAndSet(leader))) {
                 Background.callListener(() -> listener.accept(leader));
             }
-            leader = receive(follower.forever());
+            leader = leaderOf(stream.next(follower.forever()));
         };
-        follower.start("observer of " + path, step, stream::cancel);
+        follower.start("observer of " + path, step, () -> {});
         return this;
     }
 
-    private Optional<Leader> receive(Deadline deadline) throws InterruptedException {
-        return stream.next(deadline).getHoldersList().stream()
+    private static Optional<Leader> leaderOf(FollowHoldersResponse response) {
+        return response.getHoldersList().stream()
                 .findFirst()
                 .map(holder -> new Leader(holder.getToken(), holder.getData().toByteArray()));
     }
@@ -54,6 +53,6 @@ public final class LeaderObserver implements AutoCloseable {
     @Override
     public void close() {
         follower.stop();
-        stream.cancel();
+        stream.close();
     }
 }

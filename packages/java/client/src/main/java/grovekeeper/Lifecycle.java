@@ -3,7 +3,8 @@ package grovekeeper;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
-import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
+import io.grpc.netty.shaded.io.netty.channel.DefaultEventLoop;
+import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 import io.grpc.netty.shaded.io.netty.channel.nio.NioEventLoopGroup;
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import java.time.Duration;
@@ -19,7 +20,7 @@ final class Lifecycle {
     static final Duration CLOSE_WAIT = Duration.ofSeconds(3);
 
     /** Runs network I/O and timers. It never blocks, and never runs application code. */
-    final EventLoopGroup eventLoop = new NioEventLoopGroup(1, new DefaultThreadFactory("grove-io", true));
+    final EventLoop eventLoop = new EventLoopFactory().loop;
     /** Starts a thread whenever none is idle, so that a blocked callback cannot delay a renewal. */
     final ExecutorService workers = newPool("grove-worker", Integer.MAX_VALUE, new SynchronousQueue<>());
     /** Calls the state listener, in order. */
@@ -33,6 +34,24 @@ final class Lifecycle {
     /** Work that can block. */
     interface Task {
         void run() throws InterruptedException;
+    }
+
+    /**
+     * Creates a loop that belongs to no group. A group would report the loop's end on Netty's global thread, which is not a
+     * daemon and would delay the JVM's exit by a second. The group gets a stand-in that never starts.
+     */
+    private static final class EventLoopFactory extends NioEventLoopGroup {
+        EventLoop loop;
+
+        EventLoopFactory() {
+            super(1, new DefaultThreadFactory("grove-io", true));
+        }
+
+        @Override
+        protected EventLoop newChild(Executor executor, Object... args) throws Exception {
+            loop = super.newChild(executor, args);
+            return new DefaultEventLoop(this);
+        }
     }
 
     private static ExecutorService newPool(String name, int size, BlockingQueue<Runnable> queue) {

@@ -6,18 +6,18 @@ import java.util.concurrent.CountDownLatch;
 
 /** Keeps an instance of a service registered. If its znode is lost or overwritten, the client restores it. */
 public final class Registration implements AutoCloseable {
-    private final Core core;
+    private final Znodes client;
     private final String path;
     private final Background keeper;
     private volatile ByteString data;
     private volatile Lock instance;
 
-    Registration(Core core, String path, byte[] data) throws InterruptedException {
-        this.core = core;
+    Registration(Znodes client, String path, byte[] data) throws InterruptedException {
+        this.client = client;
         this.path = path;
         this.data = ByteString.copyFrom(data);
-        keeper = new Background(core.lifecycle);
-        register(core.settings.retryTimeout());
+        keeper = new Background(client.core.lifecycle);
+        register(client.core.settings.retryTimeout());
         keeper.start("registration at " + path, this::keep, () -> instance.release());
     }
 
@@ -26,12 +26,18 @@ public final class Registration implements AutoCloseable {
         return instance.node();
     }
 
-    /** Replaces the instance's data. It does not block; the next renewal stores the data, by default within about a second. */
-    public void update(byte[] data) {
+    /** Replaces the instance's data. If this method fails, the registration keeps or restores its previous data. */
+    public void update(byte[] data) throws InterruptedException {
+        try {
+            client.set(node(), data);
+        } catch (GroveException.NoNode e) {
+            // The instance is about to be registered again, with the new data.
+        }
         this.data = ByteString.copyFrom(data);
         applyData();
     }
 
+    /** Each renewal stores the data of its request. */
     private synchronized void applyData() {
         instance.claim.request =
                 instance.claim.request.toBuilder().setData(data).build();
@@ -39,7 +45,7 @@ public final class Registration implements AutoCloseable {
 
     private void register(Duration limit) throws InterruptedException {
         var request = LockKind.INSTANCE.request.toBuilder().setData(data).build();
-        var contender = new Contender(core, path, request);
+        var contender = new Contender(client.core, path, request);
         contender.join(limit);
         instance = contender.await(keeper.forever(), keeper.forever()).orElseThrow();
         applyData();

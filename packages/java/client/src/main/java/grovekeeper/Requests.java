@@ -8,7 +8,7 @@ import grovekeeper.GroveException.Code;
 import io.grpc.MethodDescriptor;
 import java.security.SecureRandom;
 import java.time.Duration;
-import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -28,8 +28,8 @@ final class Requests {
     private final AtomicLong lockChanges = new AtomicLong();
 
     private final AtomicLong lockChangesSeen = new AtomicLong();
-    /** The request IDs and paths of the writes whose callers have given up, and which could still take effect. */
-    private final Map<ByteString, String> abandoned = new ConcurrentHashMap<>();
+    /** The request IDs of the writes whose callers have given up, and which could still take effect. */
+    private final Set<ByteString> abandoned = ConcurrentHashMap.newKeySet();
 
     Requests(Calls calls, Chroot chroot) {
         this.chroot = chroot;
@@ -66,7 +66,7 @@ final class Requests {
         return answer;
     }
 
-    /** Sends a write with one request ID for all attempts. {@code path} is the cluster's path of any znode that it concerns. */
+    /** Sends a write with one request ID for all attempts. {@code path} is for the error message. */
     <Q extends Message, R extends Message> R write(
             MethodDescriptor<Q, R> method, Q request, String path, CallOptions options, Deadline deadline)
             throws InterruptedException {
@@ -100,11 +100,11 @@ final class Requests {
             }
             throw GroveException.of(
                     Code.OUTCOMEUNKNOWN,
-                    chroot.relative(path),
+                    path,
                     "the write may have been applied; read the znode to find out. The cause was " + e.getMessage());
         } finally {
             if (resendUntil.get() != null) {
-                abandoned.put(id, path);
+                abandoned.add(id);
             }
         }
     }
@@ -114,11 +114,11 @@ final class Requests {
      * uses up the write's request ID. If the write was first, the cluster rejects the multi instead.
      */
     void settleAbandonedWrites(Deadline deadline) throws InterruptedException {
-        for (var write : abandoned.entrySet()) {
+        for (var ids = abandoned.iterator(); ids.hasNext(); ids.remove()) {
             var check =
-                    MultiPart.newBuilder().setCheck(CheckRequest.newBuilder().setPath(write.getValue()));
+                    MultiPart.newBuilder().setCheck(CheckRequest.newBuilder().setPath(chroot.absolute("/")));
             var request = MultiRequest.newBuilder().addParts(check).build();
-            var options = CallOptions.newBuilder().setRequestId(write.getKey()).build();
+            var options = CallOptions.newBuilder().setRequestId(ids.next()).build();
             try {
                 observe(calls.send(CoordinationServiceGrpc.getMultiMethod(), request, options, deadline, failure -> {})
                         .response());
@@ -128,7 +128,6 @@ final class Requests {
                 }
                 observe(e.failure.zxid());
             }
-            abandoned.remove(write.getKey());
         }
     }
 }

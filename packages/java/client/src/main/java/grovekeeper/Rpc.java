@@ -29,6 +29,8 @@ final class Rpc<R> extends ClientCall.Listener<R> {
     /** The nanoseconds for which the next response has been awaited on an uncongested link. */
     private long waited;
 
+    private long checkedAt = System.nanoTime();
+
     /** Starts the call. {@code authorization} is a header or null. {@code onEnd} receives null after a success. */
     <Q extends Message> Rpc(
             Connection connection,
@@ -67,7 +69,9 @@ final class Rpc<R> extends ClientCall.Listener<R> {
     @Override
     public void onClose(Status status, Metadata trailers) {
         onAnswered();
-        if (!status.isOk() || isStream || result == null) {
+        if (isCancelled.get()) {
+            failure = Failure.CLOSED;
+        } else if (!status.isOk() || isStream || result == null) {
             Failure decoded = Failure.decode(status, trailers, connection.dialer.chroot);
             failure = decoded.code() == Code.CONNECTIONLOSS ? connection.closed.getNow(decoded) : decoded;
         }
@@ -85,30 +89,30 @@ final class Rpc<R> extends ClientCall.Listener<R> {
      * the pings are answered, because a proxy can route the calls of one connection to different replicas.
      */
     R next(Deadline deadline, long limit) throws InterruptedException {
-        while (true) {
-            long slice = deadline.slice(connection.tick);
-            Optional<R> response = responses.poll(slice, NANOSECONDS);
-            if (response != null) {
-                waited = 0;
-                R value = response.orElseThrow(() -> GroveException.of(failure));
-                if (isStream) {
-                    // Reading one message ahead leaves the backlog of a slow consumer with the replica.
-                    call.request(1);
-                }
-                return value;
-            }
+        Optional<R> response = responses.poll(0, NANOSECONDS);
+        while (response == null) {
+            // Neither a pause of the JVM nor the time between a consumer's calls counts in full.
+            long elapsed = Math.min(System.nanoTime() - checkedAt, 2 * connection.tick);
+            checkedAt = System.nanoTime();
             if (connection.isCongested()) {
-                deadline.onCongestion(slice);
-                continue;
+                deadline.onCongestion(elapsed);
+            } else {
+                waited += elapsed;
             }
-            waited += slice;
             if (waited >= limit) {
                 throw GroveException.of(Code.OPERATIONTIMEOUT, "", "the replica answers pings, but not this call");
-            }
-            if (waited >= Connection.PING_TICKS * connection.tick) {
+            } else if (waited >= Connection.PING_TICKS * connection.tick) {
                 connection.ping();
             }
+            response = responses.poll(deadline.slice(connection.tick), NANOSECONDS);
         }
+        waited = 0;
+        checkedAt = System.nanoTime();
+        if (isStream && response.isPresent()) {
+            // Reading one message ahead leaves the backlog of a slow consumer with the replica.
+            call.request(1);
+        }
+        return response.orElseThrow(() -> GroveException.of(failure));
     }
 
     void cancel() {

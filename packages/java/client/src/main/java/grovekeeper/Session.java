@@ -53,6 +53,7 @@ final class Session {
                 .setTimeoutMs(core.sessionTimeoutMs())
                 .build();
         var answer = core.renewals.send(getOpenSessionMethod(), request, deadline);
+        core.requests.observe(answer.response());
         boolean isFirst = validUntil == null;
         validUntil = answer.rpc().sent.plusMillis(answer.response().getTimeoutMs() * 2L / 3);
         current.set(answer.response());

@@ -5,8 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.shaded.io.netty.handler.ssl.*;
 import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.security.*;
 import java.security.cert.*;
 import java.security.spec.PKCS8EncodedKeySpec;
@@ -99,14 +99,18 @@ final class Tls {
         byte[] info = publicKey.getEncoded();
         int start = 2 + (info[1] < 0 ? info[1] & 0x7f : 0);
         byte[] algorithm = Arrays.copyOfRange(info, start, start + 2 + info[start + 1]);
-        var der = ByteBuffer.allocate(11 + algorithm.length + key.length);
-        der.putShort((short) 0x3082)
-                .putShort((short) (der.capacity() - 4))
-                .put(new byte[] {2, 1, 0})
-                .put(algorithm);
-        return der.putShort((short) 0x0482)
-                .putShort((short) key.length)
-                .put(key)
-                .array();
+        return element(0x30, element(0x02, new byte[] {0}), algorithm, element(0x04, key));
+    }
+
+    /** Encodes a DER element of less than 64 KiB. */
+    private static byte[] element(int tag, byte[]... parts) {
+        int size = Arrays.stream(parts).mapToInt(part -> part.length).sum();
+        int[] head = size < 128
+                ? new int[] {tag, size}
+                : size < 256 ? new int[] {tag, 0x81, size} : new int[] {tag, 0x82, size >> 8, size};
+        var der = new ByteArrayOutputStream();
+        Arrays.stream(head).forEach(der::write);
+        Arrays.stream(parts).forEach(der::writeBytes);
+        return der.toByteArray();
     }
 }

@@ -32,8 +32,6 @@ public final class Watch implements AutoCloseable {
     /** Its cursor is that of the last response. */
     private final WatchRequest.Builder request;
 
-    private volatile boolean isClosed;
-
     Watch(Znodes znodes, String path, boolean recursive, String cursor, Deadline deadline) throws InterruptedException {
         core = znodes.core;
         request = WatchRequest.newBuilder()
@@ -42,9 +40,8 @@ public final class Watch implements AutoCloseable {
                 .setWithData(true)
                 .setStartCursor(ByteString.copyFrom(Base64.getDecoder().decode(cursor)))
                 .setBookmarkIntervalMs(Subscription.HEARTBEAT_MS);
-        stream = new Subscription<>(
-                core.requests, CoordinationServiceGrpc.getWatchMethod(), request::build, znodes.readOptions);
-        receive(deadline);
+        stream = new Subscription<>(znodes, CoordinationServiceGrpc.getWatchMethod(), request::build);
+        accept(stream.open(deadline));
     }
 
     /**
@@ -57,16 +54,21 @@ public final class Watch implements AutoCloseable {
 
     /** Like {@link #take}, but returns nothing if no event arrives in time. */
     public Optional<Event> poll(Duration timeout) throws InterruptedException {
-        var deadline = new Deadline(timeout, false, () -> isClosed || core.lifecycle.isClosed());
-        try {
-            while (unread.isEmpty() || isClosed) {
-                receiveThroughRefusals(deadline);
+        var deadline = new Deadline(timeout, false, stream::isClosed);
+        while (unread.isEmpty() && !stream.isClosed()) {
+            try {
+                accept(stream.next(deadline));
+            } catch (GroveException e) {
+                if (e.code() == Code.TIMEOUT) {
+                    return Optional.empty();
+                } else if (!core.isTemporaryRefusal(e)) {
+                    throw e;
+                }
+                Lifecycle.LOG.warn("The watch of {} is retried in a second: {}", request.getPath(), e.getMessage());
             }
-        } catch (GroveException e) {
-            if (e.code() == Code.TIMEOUT) {
-                return Optional.empty();
-            }
-            throw e;
+        }
+        if (stream.isClosed()) {
+            throw GroveException.of(Failure.CLOSED);
         }
         WatchEvent event = unread.remove();
         String path = core.chroot.relative(event.getPath());
@@ -77,25 +79,9 @@ public final class Watch implements AutoCloseable {
         return Optional.of(new Event(type, path, event.getZxid(), node, format(event.getCursor())));
     }
 
-    private void receiveThroughRefusals(Deadline deadline) throws InterruptedException {
-        try {
-            receive(deadline);
-        } catch (GroveException e) {
-            if (!core.isTemporaryRefusal(e)) {
-                throw e;
-            }
-            Lifecycle.LOG.warn("The watch of {} is retried in a second: {}", request.getPath(), e.getMessage());
-            deadline.sleep(Background.RETRY_INTERVAL);
-        }
-    }
-
-    private void receive(Deadline deadline) throws InterruptedException {
-        WatchResponse response = stream.next(deadline);
+    private void accept(WatchResponse response) {
         unread.addAll(response.getEventsList());
         request.setStartCursor(response.getCursor());
-        if (isClosed) {
-            stream.cancel();
-        }
     }
 
     static String format(ByteString cursor) {
@@ -105,7 +91,6 @@ public final class Watch implements AutoCloseable {
     /** Ends the watch. A thread that waits for an event gets an exception with the code {@code CLOSED}. */
     @Override
     public void close() {
-        isClosed = true;
-        stream.cancel();
+        stream.close();
     }
 }

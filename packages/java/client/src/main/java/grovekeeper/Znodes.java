@@ -186,8 +186,7 @@ public sealed class Znodes permits GroveClient {
             var request = putRequest(path, change.apply(old == null ? null : old.data()))
                     .setExpectedMzxid(old == null ? ABSENT : old.stat().mzxid());
             try {
-                var response =
-                        core.requests.write(getPutMethod(), request.build(), absolute(path), NO_OPTIONS, deadline);
+                var response = core.requests.write(getPutMethod(), request.build(), path, NO_OPTIONS, deadline);
                 return new Node(path, request.getData(), response.getStat());
             } catch (GroveException.BadVersion conflict) {
                 // The next read sees the conflicting write, because the error has reported its zxid.
@@ -339,7 +338,7 @@ public sealed class Znodes permits GroveClient {
         Deadline deadline = deadline();
         CallOptions options = needsSession ? core.session.options(deadline) : NO_OPTIONS;
         try {
-            return core.requests.write(method, request, absolute(path), options, deadline);
+            return core.requests.write(method, request, path, options, deadline);
         } catch (GroveException e) {
             if (e.code() == Code.SESSIONEXPIRED) {
                 core.session.onExpired(options.getSessionId());

@@ -22,7 +22,7 @@ final class Contention {
             try (Lock lock = client.lock(path)) {
                 boolean overlaps = holders.incrementAndGet() > 1;
                 overlaps |= lastToken.getAndSet(lock.token()) >= lock.token();
-                Thread.yield();
+                Thread.sleep(1);
                 holders.decrementAndGet();
                 return overlaps;
             }

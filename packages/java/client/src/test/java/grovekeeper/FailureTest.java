@@ -1,0 +1,49 @@
+package grovekeeper;
+
+import static org.junit.jupiter.api.Assertions.*;
+
+import com.google.protobuf.Any;
+import com.google.rpc.ErrorInfo;
+import com.google.rpc.Status;
+import io.grpc.protobuf.StatusProto;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class FailureTest {
+    private static Failure decode(String reason, String message, Map<String, String> metadata) {
+        var info = ErrorInfo.newBuilder()
+                .setDomain("grove")
+                .setReason(reason)
+                .putAllMetadata(metadata)
+                .build();
+        var error = StatusProto.toStatusException(Status.newBuilder()
+                .setCode(2)
+                .setMessage(message)
+                .addDetails(Any.pack(info))
+                .build());
+        return Failure.decode(error.getStatus(), error.getTrailers(), new Chroot("/app"));
+    }
+
+    @Test
+    void retriesAnUnknownOutcomeUnlessTheReplicaForbidsIt() {
+        assertTrue(decode("OUTCOMEUNKNOWN", "the leader has changed", Map.of()).isRetryable());
+        assertFalse(decode("OUTCOMEUNKNOWN", "any text", Map.of("retryable", "false"))
+                .isRetryable());
+        assertFalse(decode(
+                        "OUTCOMEUNKNOWN",
+                        "the write was delayed beyond the retention of request IDs; do not retry it",
+                        Map.of())
+                .isRetryable());
+    }
+
+    @Test
+    void reportsPathsWithinTheChrootAndKeepsUnknownNames() {
+        assertEquals(
+                "NOAUTH: /a: denied",
+                decode("NOAUTH", "NOAUTH: /app/a: denied", Map.of("path", "/app/a"))
+                        .toString());
+        assertEquals(
+                "OTHER: NEWERROR: text",
+                decode("NEWERROR", "NEWERROR: text", Map.of()).toString());
+    }
+}

@@ -1,0 +1,161 @@
+package grovekeeper;
+
+import static grovekeeper.Fixtures.*;
+import static java.util.concurrent.TimeUnit.SECONDS;
+import static org.junit.jupiter.api.Assertions.*;
+
+import grovekeeper.GroveException.Code;
+import grovekeeper.junit.GroveExtension;
+import grovekeeper.junit.GroveOptions;
+import io.grpc.Context;
+import java.time.Duration;
+import java.util.*;
+import java.util.concurrent.*;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** What the conformance scenarios cannot see: callbacks, silent connections, and the parts of the API that only Java has. */
+@Timeout(60)
+@SuppressWarnings("try")
+class GroveClientTest {
+    @RegisterExtension
+    static final GroveExtension replica = new GroveExtension(Issuer.trustedBy(new GroveOptions()));
+
+    private static GroveClient connect() throws InterruptedException {
+        return builder(replica.endpoints()).connect();
+    }
+
+    @Test
+    void anInterruptedThreadStillReleasesAndKeepsItsStatus() throws Exception {
+        try (var observer = connect()) {
+            observer.put("/released", bytes(""));
+            try (var grove = connect();
+                    var lock = grove.lock("/released")) {
+                grove.create("/released/ephemeral", bytes(""), CreateOption.EPHEMERAL);
+                Thread.currentThread().interrupt();
+            }
+            assertTrue(Thread.interrupted());
+            assertEquals(List.of(), observer.children("/released"));
+        }
+    }
+
+    @Test
+    void keepsItsLeadershipIfItsConnectionsGoSilentBehindOneAddress() throws Exception {
+        try (var relay = new Relay(replica.endpoints());
+                var grove = builder(relay.endpoints()).connect();
+                var leadership = grove.campaign("/silent", bytes("a"));
+                var watch = grove.watch("/silent-data");
+                var other = connect()) {
+            Moment validUntil = leadership.claim.validUntil;
+            relay.silenceConnections();
+            other.put("/silent-data", bytes("new"));
+            // A poll that never waits must still notice the silence, and resume the watch.
+            eventually(() -> watch.poll(Duration.ZERO).isPresent());
+            eventually(validUntil::hasPassed);
+            assertTrue(leadership.isHeld());
+        }
+    }
+
+    @Test
+    void blockedCallbacksAndAStuckTokenSourceCostNoLock() throws Exception {
+        var tokens = new Semaphore(1);
+        var callbacks = new Semaphore(0);
+        var builder = builder(replica.endpoints())
+                .sessionTimeout(Duration.ofSeconds(4))
+                .stateListener(state -> callbacks.acquireUninterruptibly());
+        builder.token(() -> {
+            tokens.acquireUninterruptibly();
+            return Issuer.token("ann", Duration.ofMinutes(5));
+        });
+        try (var grove = builder.connect();
+                var lock = grove.lock("/blocked/kept")) {
+            grove.cache("/blocked", (path, node) -> callbacks.acquireUninterruptibly());
+            Lock lost = grove.lock("/blocked/lost");
+            lost.whenLost().thenRun(callbacks::acquireUninterruptibly);
+            grove.delete(lost.node());
+            eventually(() -> callbacks.getQueueLength() == 3 && tokens.hasQueuedThreads());
+            eventually(lock.claim.validUntil::hasPassed);
+            assertTrue(lock.isHeld());
+            assertThrows(GroveException.LockLost.class, lost::close);
+            callbacks.release(1_000);
+            tokens.release(1_000);
+        }
+    }
+
+    @Test
+    void tryLockDoesNotWaitAndAFencedWriteNeedsTheLock() throws Exception {
+        try (var grove = connect()) {
+            Lock lock = grove.tryLock("/try", Duration.ZERO).orElseThrow();
+            assertEquals(Optional.empty(), grove.tryLock("/try", Duration.ZERO));
+            assertEquals(1, grove.children("/try").size());
+            grove.multi(Op.check(lock), Op.create("/fenced", bytes("")));
+            lock.close();
+            lock.close();
+            var refusal = assertThrows(
+                    GroveException.NoNode.class,
+                    () -> grove.multi(Op.check(lock), Op.delete("/fenced", Znodes.ANY_VERSION)));
+            assertEquals(OptionalInt.of(0), refusal.part());
+        }
+    }
+
+    @Test
+    void aLeaderWhoseTaskFailsResignsAndCampaignsAgain() throws Exception {
+        var terms = new LinkedBlockingQueue<Long>();
+        try (var grove = connect();
+                var election = grove.elect("/failing", bytes("a"), leadership -> {
+                    terms.add(leadership.token());
+                    throw new IllegalStateException("a failure that the test has planned");
+                })) {
+            assertTrue(terms.take() < terms.take());
+        }
+    }
+
+    @Test
+    void aRegistrationKeepsItsLastValidDataAndIsGoneAfterClose() throws Exception {
+        try (var grove = connect()) {
+            grove.create("/service", bytes(""));
+            try (var registration = grove.register("/service", bytes("a"))) {
+                registration.update(bytes("b"));
+                assertEquals("b", grove.get(registration.node()).text());
+                assertFails(Code.DATATOOLARGE, () -> registration.update(new byte[2_000_000]));
+                grove.set(registration.node(), bytes("overwritten"));
+                eventually(() -> grove.get(registration.node()).text().equals("b"));
+            }
+            grove.register("/service", bytes("c")).close();
+            assertEquals(List.of(), grove.children("/service"));
+        }
+    }
+
+    @Test
+    void closingAWatchEndsItsReaderAndNothingElse() throws Exception {
+        try (var relay = new Relay(replica.endpoints());
+                var grove = builder(relay.endpoints()).connect()) {
+            Connection connection = grove.core.requests.calls.failover.connection(grove.deadline());
+            Watch watch = grove.watch("/absent");
+            Blocked reader = Blocked.start(watch::take);
+            watch.close();
+            assertEquals(Code.CLOSED, ((GroveException) reader.failure()).code());
+            assertFalse(connection.closed.isDone());
+        }
+    }
+
+    @Test
+    void ignoresTheCancellationOfTheCallersGrpcContext() throws Exception {
+        try (var grove = connect();
+                var context = Context.current().withCancellation()) {
+            context.cancel(null);
+            assertTrue(
+                    context.call(() -> grove.withTimeout(Duration.ofSeconds(10)).exists("/"))
+                            .isPresent());
+        }
+    }
+
+    @Test
+    void aValidityEndsOnEitherClock() {
+        Moment soon = Moment.now().plusMillis(SECONDS.toMillis(60));
+        assertFalse(soon.hasPassed());
+        assertTrue(new Moment(soon.nanoTime(), System.currentTimeMillis()).hasPassed());
+        assertTrue(new Moment(System.nanoTime(), soon.wallMs()).hasPassed());
+    }
+}

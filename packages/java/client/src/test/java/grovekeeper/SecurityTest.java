@@ -1,0 +1,111 @@
+package grovekeeper;
+
+import static grovekeeper.Fixtures.*;
+import static grovekeeper.SelfSigned.write;
+import static org.junit.jupiter.api.Assertions.*;
+
+import grovekeeper.GroveException.Code;
+import grovekeeper.junit.GroveOptions;
+import grovekeeper.junit.GroveReplica;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.*;
+import org.junit.jupiter.api.io.TempDir;
+
+@Timeout(60)
+class SecurityTest {
+    @TempDir
+    static Path directory;
+
+    private static SelfSigned first;
+    private static SelfSigned second;
+    private static Path ca;
+    private static GroveReplica replica;
+
+    @BeforeAll
+    static void startReplica() throws Exception {
+        first = SelfSigned.generate(directory, "first", "EC");
+        second = SelfSigned.generate(directory, "second", "RSA");
+        ca = write(directory.resolve("ca"), first.certificate() + second.certificate());
+        replica = GroveReplica.start(Issuer.trustedBy(new GroveOptions())
+                .withSetting("client-tls-cert", write(directory.resolve("server-cert"), second.certificate()))
+                .withSetting("client-tls-key", write(directory.resolve("server-key"), second.key()))
+                .withSetting("client-tls-ca", ca));
+    }
+
+    @AfterAll
+    static void stopReplica() {
+        replica.close();
+    }
+
+    @Test
+    void followsARenewalOfTheCertificateInEitherKeyFormat() throws Exception {
+        Path certificate = write(directory.resolve("cert"), first.certificate());
+        Path key = write(directory.resolve("key"), first.traditionalKey());
+        try (var relay = new Relay(replica.endpoints());
+                var grove = builder(relay.endpoints())
+                        .tlsCa(ca)
+                        .tlsCertificate(certificate, key)
+                        .connect()) {
+            assertTrue(grove.whoAmI().contains("x509:CN=first"));
+            // Until the key is renewed too, the previous pair stays in use.
+            write(certificate, second.certificate());
+            relay.disconnect();
+            assertTrue(grove.whoAmI().contains("x509:CN=first"));
+            write(key, second.traditionalKey());
+            relay.disconnect();
+            assertTrue(grove.whoAmI().contains("x509:CN=second"));
+        }
+    }
+
+    @Test
+    void rejectsAKeyOfAnotherCertificate() throws Exception {
+        var builder = builder(replica.endpoints())
+                .tlsCertificate(
+                        write(directory.resolve("other-cert"), first.certificate()),
+                        write(directory.resolve("other-key"), second.key()));
+        assertMentions("key that matches", assertThrows(IllegalArgumentException.class, builder::connect));
+    }
+
+    @Test
+    void aWatchAndALockOutlastTheTokenWithWhichTheyStarted() throws Exception {
+        Path file = Files.writeString(directory.resolve("token"), Issuer.token("ann", Duration.ofMinutes(5)));
+        var builder = builder(replica.endpoints()).tlsCa(ca).tokenFile(file);
+        // The first connection of a JVM is slow, so it gets a lasting token.
+        builder.connect().close();
+        Files.writeString(file, Issuer.token("ann", Duration.ofSeconds(3)));
+        try (var grove = builder.connect();
+                var watch = grove.watch("/renewed");
+                var lock = grove.lock("/renewed-lock")) {
+            Files.writeString(file, Issuer.token("bo", Duration.ofMinutes(5)) + "\n");
+            eventually(() -> grove.whoAmI().contains("oidc:bo"));
+            grove.put("/renewed", bytes("new"));
+            assertEquals("new", watch.take().node().orElseThrow().text());
+            assertTrue(lock.isHeld());
+        }
+    }
+
+    @Test
+    void reportsAFailingSourceOfCredentialsWithItsCause() {
+        var cause = new IllegalStateException("the vault is sealed");
+        var builder = builder(replica.endpoints()).tlsCa(ca).token(() -> {
+            throw cause;
+        });
+        assertSame(cause, assertFails(Code.AUTHFAILED, builder::connect).getCause());
+    }
+
+    @Test
+    void authenticatesForDigestAcls() throws Exception {
+        try (var owner = builder(replica.endpoints())
+                        .tlsCa(ca)
+                        .digest("ann", "secret")
+                        .connect();
+                var other = builder(replica.endpoints()).tlsCa(ca).connect()) {
+            owner.create("/private", bytes("a"), CreateOption.acl(List.of(new Acl("auth", Acl.ALL))));
+            assertEquals("a", owner.get("/private").text());
+            assertFails(Code.NOAUTH, () -> other.get("/private"));
+        }
+    }
+}
