@@ -1,6 +1,6 @@
 /**
- * Tests packages/java and the Spring and JUnit sections of the Java guide. To save time, one Maven build installs the extension, which
- * runs the extension's own tests, and then tests an application that is made of the guide's code blocks.
+ * Tests packages/java and the Java guide, except its Curator section. To save time, one Maven build installs the client and the extension,
+ * which runs their own tests, and then tests an application that is made of the guide's code blocks.
  */
 import { execFile, spawn, spawnSync } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -20,34 +20,39 @@ const PACKAGE = join(repositoryRoot, 'packages', 'java');
 const APPLICATION = join(repositoryRoot, 'test', 'clients', 'java', 'guide');
 const hasJava = ['javac', 'mvn'].every((command) => spawnSync(command, ['-version']).status === 0);
 
+const quickstart = (language: string): string => guideBlock('java.md', 'Quickstart', language);
 const spring = (language: string): string => guideBlock('java.md', 'Spring Cloud ZooKeeper', language);
 const junit = (language: string, index = 0): string => guideBlock('java.md', 'Test with JUnit', language, index);
 
-test("the JUnit extension has Grove's version, in its POM and in the guide", () => {
+test("the client and the JUnit extension have Grove's version, in their POMs and in the guide", () => {
   const { version } = JSON.parse(readFileSync(join(repositoryRoot, 'package.json'), 'utf8')) as { version: string };
-  const versions = [readFileSync(join(PACKAGE, 'pom.xml'), 'utf8'), junit('xml')].map((xml) => /<version>(.*)</.exec(xml)?.[1]);
-  expect(versions).toEqual([version, version]);
+  const poms = ['client', 'junit'].map((module) => readFileSync(join(PACKAGE, module, 'pom.xml'), 'utf8'));
+  const versions = [...poms, quickstart('xml'), junit('xml')].map((xml) => /<version>(.*)</.exec(xml)?.[1]);
+  expect(versions).toEqual([version, version, version, version]);
 });
 
-/** Writes a Maven build with two modules: the extension and the application. */
+/** Writes a Maven build of packages/java and the application. */
 function writeBuild(directory: string): void {
-  cpSync(PACKAGE, join(directory, 'extension'), { recursive: true, filter: (path) => basename(path) !== 'target' });
+  cpSync(join(repositoryRoot, 'proto'), join(directory, 'proto'), { recursive: true });
+  cpSync(PACKAGE, join(directory, 'packages', 'java'), { recursive: true, filter: (path) => basename(path) !== 'target' });
   cpSync(APPLICATION, join(directory, 'application'), { recursive: true });
   const pom = readFileSync(join(APPLICATION, 'pom.xml'), 'utf8');
   const files = {
     'pom.xml': `<project>
       <modelVersion>4.0.0</modelVersion><groupId>example</groupId><artifactId>build</artifactId><version>1</version>
       <packaging>pom</packaging><properties><maven.install.skip>true</maven.install.skip></properties>
-      <modules><module>extension</module><module>application</module></modules>
+      <modules><module>packages/java</module><module>application</module></modules>
     </project>`,
     // Spring resolves the machine's name at startup, which must not wait for DNS.
     hosts: `127.0.0.1 localhost ${hostname()}\n`,
     'application/pom.xml': pom
-      .replace("<!-- the guide's dependencies -->", spring('xml') + junit('xml'))
+      .replace("<!-- the guide's dependencies -->", quickstart('xml') + spring('xml') + junit('xml'))
       .replace("<!-- the guide's plugin -->", junit('xml', 1)),
     // Port 2181 may belong to another server, so the application must fail if it ignores the test's connect string.
     'application/src/main/resources/application.yaml': spring('yaml').replace(/127\.0\.0\.1:2181\S*/, '127.0.0.1:0'),
     'application/src/main/java/example/Reports.java': spring('java'),
+    'application/src/main/java/Quickstart.java': quickstart('java'),
+    'application/src/main/java/Worker.java': guideBlock('java.md', 'Elections, discovery and watches', 'java'),
     'application/src/test/java/ReportTest.java': junit('java'),
     'application/src/test/java/EveryCallTest.java': readFileSync(recordedFile('626f32d8', 'EveryCallTest.java'), 'utf8'),
   };
@@ -57,7 +62,7 @@ function writeBuild(directory: string): void {
   }
 }
 
-(hasJava ? describe : describe.skip)('the JUnit extension and the Spring example (needs a JDK and Maven)', () => {
+(hasJava ? describe : describe.skip)("packages/java and the guide's examples (needs a JDK and Maven)", () => {
   const environment = {
     ...Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.startsWith('GROVE_'))),
     PATH: [join(repositoryRoot, 'node_modules', '.bin'), process.env['PATH']].join(delimiter),
@@ -78,8 +83,8 @@ function writeBuild(directory: string): void {
     directory = mkdtempSync(join(tmpdir(), 'grove-java-'));
     writeBuild(directory);
     const JAVA_TOOL_OPTIONS = '-XX:TieredStopAtLevel=1 -XX:+UseSerialGC';
-    const command = junit('sh').trim().replace('packages/java', 'pom.xml');
-    const maven = spawn('sh', ['-c', `exec ${command} --batch-mode --no-transfer-progress -DargLine=-Djdk.net.hosts.file=../hosts`], {
+    const command = quickstart('sh').trim().replace('packages/java', 'pom.xml');
+    const maven = spawn('sh', ['-c', `exec ${command} --batch-mode --no-transfer-progress -DargLine=-Djdk.net.hosts.file="$PWD/hosts"`], {
       cwd: directory,
       env: { ...environment, JAVA_TOOL_OPTIONS },
       stdio: ['ignore', 'pipe', 'pipe'],
@@ -124,12 +129,15 @@ function writeBuild(directory: string): void {
     }
   });
 
-  test("the extension installs and passes its own tests, the guide's JUnit test, and a test written for release 626f32d8", async () => {
+  test("both artifacts install and pass their own tests, the guide's programs, and a test written for release 626f32d8", async () => {
     await until('Maven exits', 300_000, () => exitCode !== undefined);
     if (exitCode !== 0) throw new Error(`Maven failed:\n${output}`);
-    for (const name of ['GroveCommandTest', 'GroveExtensionTest', 'GroveReplicaTest', 'ReportTest', 'EveryCallTest']) {
+    const ofExtension = ['GroveCommandTest', 'GroveExtensionTest', 'GroveReplicaTest'];
+    const ofClient = ['FailureTest', 'GroveBuilderTest', 'GroveClientTest', 'LifecycleTest', 'SecurityTest'];
+    for (const name of [...ofExtension, ...ofClient, 'GuideProgramsTest', 'ReportTest', 'EveryCallTest']) {
       expect(output).toMatch(new RegExp(`Failures: 0, Errors: 0, Skipped: 0, .* in \\S*${name}$`, 'm'));
     }
     expect(output).toMatch(/Installing .*grove-junit-[\d.]+\.jar/);
+    expect(output).toMatch(/Installing .*grove-client-[\d.]+\.jar/);
   });
 });
