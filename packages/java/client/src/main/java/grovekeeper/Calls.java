@@ -5,6 +5,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 
 import com.google.protobuf.Message;
 import grove.v1.Coordination.CallOptions;
+import grove.v1.Recipe.HoldRequest;
 import grovekeeper.GroveException.Code;
 import io.grpc.MethodDescriptor;
 import java.util.function.Consumer;
@@ -48,7 +49,7 @@ final class Calls {
                 }
                 login = credentials.current(deadline);
                 rpc = start(failover.connection(deadline), method, request, options, login);
-                R response = rpc.next(deadline, ATTEMPT_LIMIT << Math.min(stalls, 3));
+                R response = rpc.next(deadline, waitOf(request) + (ATTEMPT_LIMIT << Math.min(stalls, 3)));
                 failover.onSuccess();
                 return new Answer<>(response, rpc);
             } catch (InterruptedException e) {
@@ -77,6 +78,11 @@ final class Calls {
                 previous = e.failure;
             }
         }
+    }
+
+    /** Returns the nanoseconds for which a request asks the replica to wait. */
+    private static long waitOf(Message request) {
+        return request instanceof HoldRequest hold ? MILLISECONDS.toNanos(hold.getWaitMs()) : 0;
     }
 
     /** Ends a failed attempt, and leaves its replica if the failure is the replica's or the connection's. */

@@ -18,23 +18,24 @@ import java.util.concurrent.atomic.AtomicLong;
  * its calls, so that they are retried elsewhere. It never reconnects; {@link Failover} replaces it.
  */
 final class Connection {
-    /** The minimum interval between pings. A ping that is unanswered for as long shows a congested or dead link. */
-    static final int PING_TICKS = 3;
-
+    private static final int PING_TICKS = 3;
     private static final int SILENCE_TICKS = 5;
     /** The slowest upload that is not mistaken for a dead connection, in bytes per tick: 128 kbit/s. */
     private static final int UPLOAD_RATE_MIN = 3_200;
 
     final Dialer dialer;
     final int endpoint;
-    /** The unit of the time limits, in nanoseconds. */
-    final long tick;
+    /** In nanoseconds. A ping that is unanswered for as long shows a congested or dead link. */
+    final long pingInterval;
 
     final ManagedChannel channel;
     /** Completes with the reason for the closing. */
     final CompletableFuture<Failure> closed = new CompletableFuture<>();
     /** The size of the requests that have no response yet. */
     final AtomicLong unansweredBytes = new AtomicLong();
+
+    /** The unit of the time limits, in nanoseconds. */
+    private final long tick;
 
     private final AtomicBoolean isPinging = new AtomicBoolean();
     private volatile long pingedAt;
@@ -46,7 +47,8 @@ final class Connection {
         this.dialer = dialer;
         this.endpoint = endpoint;
         this.tick = tick;
-        pingedAt = System.nanoTime() - PING_TICKS * tick;
+        pingInterval = PING_TICKS * tick;
+        pingedAt = System.nanoTime() - pingInterval;
         channel = builder.channelFactory(() -> new ObservedSocket()).build();
     }
 
@@ -73,13 +75,14 @@ final class Connection {
     }
 
     boolean isCongested() {
-        return isPinging.get() && System.nanoTime() - pingedAt > PING_TICKS * tick;
+        return isPinging.get() && System.nanoTime() - pingedAt > pingInterval;
     }
 
-    /** Checks the replica, because a call is slow. */
-    void ping() {
-        if (!isEstablished || System.nanoTime() - pingedAt < PING_TICKS * tick || isPinging.getAndSet(true)) {
-            return;
+    /** Checks the replica, because a call is slow. Returns the nanoseconds until the next ping is due. */
+    long ping() {
+        long untilDue = pingedAt + pingInterval - System.nanoTime();
+        if (untilDue > 0 || !isEstablished || isPinging.getAndSet(true)) {
+            return untilDue > 0 ? untilDue : pingInterval;
         }
         long at = System.nanoTime();
         pingedAt = at;
@@ -96,6 +99,7 @@ final class Connection {
             }
         });
         countSilence(at);
+        return pingInterval;
     }
 
     private void countSilence(long ping) {

@@ -48,7 +48,7 @@ final class Contender {
                 return Optional.empty();
             }
             try {
-                step(Math.max(1, Math.min(1_000, NANOSECONDS.toMillis(busy.remaining()))), deadline);
+                step(Math.max(1, Math.min(waitMs(), NANOSECONDS.toMillis(busy.remaining()))), deadline);
             } catch (GroveException e) {
                 if (!core.isTemporaryRefusal(e) && !OUTLASTED.contains(e.code())) {
                     throw e;
@@ -61,6 +61,12 @@ final class Contender {
         var lock = new Lock(claim);
         claim = null;
         return Optional.of(lock);
+    }
+
+    /** Long calls keep a long queue cheap. Near its head, short calls give the grant more of its validity. */
+    private long waitMs() {
+        return Math.min(
+                1_000 + 20L * (claim == null ? 0 : claim.response.getAhead()), core.sessionTimeoutMs() * 2L / 5);
     }
 
     /** Calls Hold once. After a failure, it leaves the queue, because a caller that cannot renew would block the others. */

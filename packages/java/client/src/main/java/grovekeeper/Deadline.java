@@ -7,7 +7,7 @@ import java.util.function.BooleanSupplier;
 
 /** Ends one thread's wait after a time limit, or once the object for which it waits is closed. Times are nanoseconds. */
 final class Deadline {
-    /** Every wait checks its deadline at least this often. */
+    /** The unit of the client's polling intervals. */
     static final long TICK = TimeUnit.MILLISECONDS.toNanos(200);
 
     static final Duration NEVER = Duration.ofDays(36_500);
@@ -43,12 +43,12 @@ final class Deadline {
         if (remaining() <= 0) {
             throw GroveException.of(Code.TIMEOUT, "", "no result in time; check the cluster with `grove status`");
         }
-        return Math.min(Math.min(wanted, TICK), remaining());
+        return Math.min(wanted, remaining());
     }
 
     void sleep(long time) throws InterruptedException {
         for (long until = System.nanoTime() + time; until - System.nanoTime() > 0; ) {
-            TimeUnit.NANOSECONDS.sleep(slice(until - System.nanoTime()));
+            TimeUnit.NANOSECONDS.sleep(slice(Math.min(TICK, until - System.nanoTime())));
         }
     }
 

@@ -92,7 +92,7 @@ final class Rpc<R> extends ClientCall.Listener<R> {
         Optional<R> response = responses.poll(0, NANOSECONDS);
         while (response == null) {
             // Neither a pause of the JVM nor the time between a consumer's calls counts in full.
-            long elapsed = Math.min(System.nanoTime() - checkedAt, 2 * connection.tick);
+            long elapsed = Math.min(System.nanoTime() - checkedAt, 2 * connection.pingInterval);
             checkedAt = System.nanoTime();
             if (connection.isCongested()) {
                 deadline.onCongestion(elapsed);
@@ -101,10 +101,9 @@ final class Rpc<R> extends ClientCall.Listener<R> {
             }
             if (waited >= limit) {
                 throw GroveException.of(Code.OPERATIONTIMEOUT, "", "the replica answers pings, but not this call");
-            } else if (waited >= Connection.PING_TICKS * connection.tick) {
-                connection.ping();
             }
-            response = responses.poll(deadline.slice(connection.tick), NANOSECONDS);
+            long untilPing = waited < connection.pingInterval ? connection.pingInterval - waited : connection.ping();
+            response = responses.poll(deadline.slice(untilPing), NANOSECONDS);
         }
         waited = 0;
         checkedAt = System.nanoTime();
