@@ -50,6 +50,7 @@ const long = [
   'clients/conformance/very-slow-links',
   'clients/conformance/zookeeper-locks',
   'clients/conformance/zookeeper-recipes',
+  'clients/examples/nine-faults',
   'clients/grpc/grpc',
   'clients/java',
   'clients/python',

@@ -27,6 +27,7 @@ afterEach(() => rmSync(work, { recursive: true, force: true }));
     'packages/java/pom.xml',
     'packages/java/client/pom.xml',
     'packages/java/junit/pom.xml',
+    'packages/java/examples/scheduler/pom.xml',
     'test/clients/conformance/java/pom.xml',
     'deploy/helm/grove/Chart.yaml',
     'deploy/kubernetes/kustomization.yaml',

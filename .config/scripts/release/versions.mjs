@@ -12,6 +12,7 @@ const declarations = [
   ['packages/java/pom.xml', /<version>(.+)<\/version>/],
   ['packages/java/client/pom.xml', /<version>(.+)<\/version>/],
   ['packages/java/junit/pom.xml', /<version>(.+)<\/version>/],
+  ['packages/java/examples/scheduler/pom.xml', /grove-client<\/artifactId>\s*<version>(.+)<\/version>/],
   ['test/clients/conformance/java/pom.xml', /grove-client<\/artifactId>\s*<version>(.+)<\/version>/],
   ['deploy/helm/grove/Chart.yaml', /^version: "?([^"\s]+)/m],
   ['deploy/helm/grove/Chart.yaml', /^appVersion: "?([^"\s]+)/m],

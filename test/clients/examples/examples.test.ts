@@ -8,9 +8,10 @@ import { compileFunction } from 'node:vm';
 import { connectRecipes, type Recipes } from '@grove/recipes';
 import { parse } from 'yaml';
 import { GroveCluster } from '../../cluster/grove-cluster';
-import { pause, until } from '../../cluster/until';
+import { until } from '../../cluster/until';
 import { PrometheusServer } from '../../deploy/prometheus-server';
 import { guideBlock } from '../guide-blocks';
+import { injectFaults, submitDuring, UNDISTURBED, type ReplicaFault } from './replica-faults';
 import { SchedulerFleet, WAIT_MS, type Scheduler } from './scheduler-fleet';
 import { schedulerPrograms, type SchedulerProgram } from './scheduler-programs';
 
@@ -19,6 +20,12 @@ jest.setTimeout(300_000);
 const programs = schedulerPrograms();
 /** Each language shares an election with the next one. It is deposed in its own row, and killed in the previous row. */
 const rows = programs.map((first, index) => ({ first, second: programs[(index + 1) % programs.length] ?? first }));
+
+/** nine-faults.test.ts has more and longer faults. */
+const FAULTS: readonly ReplicaFault[] = [
+  { action: 'freeze', role: 'leader', ms: 2_000 },
+  { action: 'kill', role: 'leader', ms: 0 },
+];
 
 let cluster: GroveCluster;
 let unfinished = 0;
@@ -76,13 +83,6 @@ async function changeLeaders(fleet: SchedulerFleet, first: SchedulerProgram, sec
   expect(workers).not.toContain('b');
   await until('the new worker receives jobs', WAIT_MS, async () => (await fleet.run(2)).includes('c'));
   return [a, c];
-}
-
-async function submitUntil(fleet: SchedulerFleet, event: Promise<unknown>): Promise<void> {
-  const progress = { hasHappened: false };
-  const happened = event.finally(() => (progress.hasHappened = true));
-  while (!progress.hasHappened) await Promise.all([fleet.submit(), pause(50)]);
-  await happened;
 }
 
 async function stopAndCheck(fleet: SchedulerFleet, running: readonly Scheduler[]): Promise<void> {
@@ -147,7 +147,7 @@ describe('P12: the scheduler follows its configuration and workers, and assigns 
   const fleets: SchedulerFleet[] = [];
   let outcomes: Promise<void>[];
 
-  // The rows run side by side, so that they share one wait for a session to expire, and one kill of Grove's leader.
+  // The rows run side by side, so that they share one wait for a session to expire, and the faults of Grove's leader.
   beforeAll(async () => {
     for (const { first } of rows) fleets.push(await SchedulerFleet.create(cluster, `/${first.language}`));
     const started = fleets.map(async (fleet, index) => {
@@ -155,18 +155,14 @@ describe('P12: the scheduler follows its configuration and workers, and assigns 
       return { fleet, running: await changeLeaders(fleet, first, second) };
     });
     const ready = Promise.allSettled(started);
-    const killed = ready.then(async () => {
-      await pause(500); // lets the flow of jobs begin
-      await cluster.kill(await cluster.leader());
-      await cluster.leader();
-    });
+    const faults = ready.then(() => injectFaults(cluster, FAULTS));
     outcomes = started.map(async (row) => {
       const { fleet, running } = await row;
       await ready;
-      await submitUntil(fleet, killed);
+      expect(await submitDuring(fleet, faults)).toMatchObject(UNDISTURBED);
       await stopAndCheck(fleet, running);
     });
-    await Promise.allSettled([killed, ...outcomes]);
+    await Promise.allSettled([faults, ...outcomes]);
   });
   afterAll(() => Promise.all(fleets.map((fleet) => fleet.close())));
 

@@ -44,11 +44,11 @@ export class SchedulerFleet {
   /** Starts a scheduler, and waits until it has registered and joined the election. */
   async start(program: SchedulerProgram, name: string): Promise<Scheduler> {
     const { cluster } = this;
-    const network = await ClientNetwork.start(program.variable === 'GROVE_ENDPOINTS' ? cluster.endpoints() : cluster.zooKeeperEndpoints());
+    const network = await ClientNetwork.start(cluster.endpoints());
     let listener: ((bytes: Buffer) => void) | undefined;
     network.tap = () => (bytes) => listener?.(bytes);
     const logFile = join(cluster.directory, `${basename(this.root)}-${name}.log`);
-    const env = { ...program.env, [program.variable]: `${network.endpoints.join(',')}${this.root}` };
+    const env = { ...program.env, GROVE_ENDPOINTS: `${network.endpoints.join(',')}${this.root}` };
     const process = new ServerProcess({ name, file: program.file, args: [...program.args, name], env, logFile });
     const lines = (): string[] => readFileSync(logFile, 'utf8').split('\n').slice(0, -1);
     const prints = (prefix: string): Promise<string> =>

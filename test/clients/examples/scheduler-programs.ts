@@ -1,9 +1,9 @@
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { repositoryRoot } from '../../cluster/repository';
-import { fetchedJars } from '../../cluster/zookeeper-jars';
 import { runBuildCommand } from '../build-cache';
-import { compiledJava } from '../compiled-java';
+import { QUICK_JVM } from '../conformance/java-driver';
+import { compiledWithJavaLibrary } from '../java-library';
 import { pythonWith } from '../python-environment';
 
 const PACKAGES = join(repositoryRoot, 'packages');
@@ -15,14 +15,10 @@ export interface SchedulerProgram {
   readonly file: string;
   readonly args: readonly string[];
   readonly env?: Readonly<Record<string, string>>;
-  /** The variable from which the program reads its servers. */
-  readonly variable: 'GROVE_ENDPOINTS' | 'ZOOKEEPER_SERVERS';
   readonly exitCodeAfterCtrlC: number;
 }
 
 type Build = Omit<SchedulerProgram, 'language'> | { readonly missing: string };
-
-const nativeClient = { variable: 'GROVE_ENDPOINTS', exitCodeAfterCtrlC: 0 } as const;
 
 /**
  * Builds the schedulers. For each language whose toolchain or dependencies are unavailable, declares a skipped test that names the cause.
@@ -51,7 +47,7 @@ function typeScript(): Build {
     ['packages/recipes/examples/scheduler.ts', '--alias:grovekeeper=./.config/published-exports.ts', ...options],
     repositoryRoot,
   );
-  return { ...nativeClient, file: process.execPath, args: [script] };
+  return { exitCodeAfterCtrlC: 0, file: process.execPath, args: [script] };
 }
 
 function python(): Build {
@@ -59,7 +55,7 @@ function python(): Build {
   const found = pythonWith(join(PACKAGES, 'python', 'requirements-dev.txt'));
   if ('missing' in found) return found;
   const env = { PYTHONPATH: join(PACKAGES, 'python', 'src'), PYTHONDONTWRITEBYTECODE: '1' };
-  return { ...nativeClient, file: found.python, args: [join(PACKAGES, 'python', 'examples', 'scheduler.py')], env };
+  return { exitCodeAfterCtrlC: 0, file: found.python, args: [join(PACKAGES, 'python', 'examples', 'scheduler.py')], env };
 }
 
 function go(): Build {
@@ -69,16 +65,12 @@ function go(): Build {
   if (missing !== null) return { missing };
   const file = join(OUTPUT, 'go-scheduler');
   compile('go', ['build', '-buildvcs=false', '-o', file, './examples/scheduler'], module);
-  return { ...nativeClient, file, args: [] };
+  return { exitCodeAfterCtrlC: 0, file, args: [] };
 }
 
 function java(): Build {
-  if (spawnSync('javac', ['-version']).status !== 0) return { missing: 'javac is not installed' };
-  const project = join(PACKAGES, 'java', 'examples', 'scheduler');
-  const jars = fetchedJars('scheduler-jars', join(project, 'pom.xml'));
-  if ('missing' in jars) return jars;
-  const compiled = compiledJava('scheduler', [join(project, 'src', 'main', 'java', 'Scheduler.java')], jars.classPath);
-  if ('missing' in compiled) throw new Error(compiled.missing);
-  const args = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-cp', compiled.classPath, 'Scheduler'];
-  return { file: 'java', args, variable: 'ZOOKEEPER_SERVERS', exitCodeAfterCtrlC: 130 };
+  const source = join(PACKAGES, 'java', 'examples', 'scheduler', 'src', 'main', 'java', 'Scheduler.java');
+  const compiled = compiledWithJavaLibrary('scheduler', [source]);
+  if ('missing' in compiled) return compiled;
+  return { exitCodeAfterCtrlC: 130, file: 'java', args: [...QUICK_JVM, '-cp', compiled.classPath, 'Scheduler'] };
 }

@@ -4,7 +4,7 @@
   <groupId>example</groupId>
   <artifactId>scheduler</artifactId>
   <version>1</version>
-  <description>A job scheduler that uses Grove through Apache Curator.</description>
+  <description>A job scheduler that uses Grove's Java client.</description>
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
@@ -13,26 +13,16 @@
 
   <dependencies>
     <dependency>
-      <groupId>org.apache.curator</groupId>
-      <artifactId>curator-recipes</artifactId>
-      <version>5.9.0</version>
+      <groupId>grovekeeper</groupId>
+      <artifactId>grove-client</artifactId>
+      <version>0.4.0</version>
     </dependency>
-    <dependency>
-      <groupId>org.apache.zookeeper</groupId>
-      <artifactId>zookeeper</artifactId>
-      <version>3.9.5</version>
-      <exclusions>
-        <exclusion>
-          <groupId>ch.qos.logback</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <!-- Discards the logs of Curator and ZooKeeper. In a real service, use your own logging backend. -->
+    <!-- Prints the client's warnings. In a real service, use your own logging backend. -->
     <dependency>
       <groupId>org.slf4j</groupId>
-      <artifactId>slf4j-nop</artifactId>
-      <version>2.0.13</version>
+      <artifactId>slf4j-simple</artifactId>
+      <version>2.0.17</version>
+      <scope>runtime</scope>
     </dependency>
   </dependencies>
 
@@ -42,11 +32,23 @@
         <artifactId>maven-compiler-plugin</artifactId>
         <version>3.14.1</version>
       </plugin>
+      <plugin>
+        <groupId>com.diffplug.spotless</groupId>
+        <artifactId>spotless-maven-plugin</artifactId>
+        <version>3.11.0</version>
+        <configuration>
+          <java>
+            <palantirJavaFormat>
+              <version>2.103.0</version>
+            </palantirJavaFormat>
+          </java>
+        </configuration>
+      </plugin>
     </plugins>
   </build>
 
   <profiles>
-    <!-- Makes warnings errors, except those about annotations that ZooKeeper's jar refers to but does not include. -->
+    <!-- Makes warnings errors, except those about annotations that the dependencies refer to but do not include. -->
     <profile>
       <id>lint</id>
       <build>
