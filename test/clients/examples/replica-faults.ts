@@ -59,12 +59,13 @@ export async function submitDuring(fleet: SchedulerFleet, faults: Promise<unknow
 
   const lines = fleet.schedulers.flatMap((scheduler, index) => scheduler.lines().slice(linesBefore[index]));
   const starting = (prefix: string): string[] => lines.filter((line) => line.startsWith(prefix));
+  const [acknowledged, started] = [starting('assigned '), starting('running ')].map((found) => found.map((line) => line.split(/[ :]/)[1]));
   // If the cluster applied a resent assignment or deletion again, that copy would fail with NONODE, and the scheduler would report it.
   const counts = jobs.map((id) => ({
     id,
     assignments: fleet.workersOf(id).length,
-    acknowledgements: starting(`assigned ${id} `).length,
-    runs: starting(`running ${id}: `).length,
+    acknowledgements: acknowledged?.filter((each) => each === id).length,
+    runs: started?.filter((each) => each === id).length,
   }));
   return {
     jobs: jobs.length,

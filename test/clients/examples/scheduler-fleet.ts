@@ -25,7 +25,8 @@ export interface Scheduler {
 export class SchedulerFleet {
   readonly submitted: string[] = [];
   readonly schedulers: Scheduler[] = [];
-  private readonly events: SessionWatchEvent[] = [];
+  /** The changes of assignments, by job. Lookups must be fast, because this process also relays the schedulers' connections. */
+  private readonly changes = new Map<string, { readonly type: SessionWatchEvent['type']; readonly worker: string }[]>();
 
   private constructor(
     private readonly cluster: GroveCluster,
@@ -37,7 +38,7 @@ export class SchedulerFleet {
     const client = await connect({ endpoints: cluster.endpoints(), chroot: root });
     const fleet = new SchedulerFleet(cluster, root, client);
     await client.create('/scheduler', '', { parents: true });
-    await client.addWatch('/scheduler', (event) => fleet.events.push(event), { recursive: true });
+    await client.addWatch('/scheduler', (event) => fleet.record(event), { recursive: true });
     return fleet;
   }
 
@@ -93,10 +94,12 @@ export class SchedulerFleet {
 
   /** Returns the worker of each assignment of a job that has been created, or deleted. */
   workersOf(id: string, type: 'created' | 'deleted' = 'created'): string[] {
-    return this.events.flatMap((event) => {
-      const [, , directory, worker = '', job] = event.path.split('/');
-      return event.type === type && directory === 'assigned' && job === id ? [worker] : [];
-    });
+    return (this.changes.get(id) ?? []).filter((change) => change.type === type).map(({ worker }) => worker);
+  }
+
+  private record({ type, path }: SessionWatchEvent): void {
+    const [, , directory, worker = '', job] = path.split('/');
+    if (directory === 'assigned' && job !== undefined) this.changes.set(job, [...(this.changes.get(job) ?? []), { type, worker }]);
   }
 
   async close(): Promise<void> {
