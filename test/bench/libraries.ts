@@ -6,12 +6,14 @@ import { pythonWith } from '../clients/python-environment';
 import { GroveCluster } from '../cluster/grove-cluster';
 import { repositoryRoot } from '../cluster/repository';
 import { buildGoProgram } from './load/build-go-program';
-import { Figures, type Suite } from './suite';
+import { JavaClient } from './load/java-client';
+import { Figures, type Suite, type SuiteContext } from './suite';
 import { BASELINE_CHECKOUT } from './targets/grove';
 
 const ROUNDS = 5;
 const SECONDS = 1;
 const IDLE_SECONDS = 3;
+const JIT_WARM_UP_SECONDS = { full: 90, quick: 3 };
 const PATH = '/bench';
 const PYTHON_PROGRAM = join('test', 'bench', 'load', 'python-client');
 
@@ -19,6 +21,7 @@ const WORKLOADS = [
   { name: 'read, 1,000 in flight', operation: 'read', count: 1_000 },
   { name: 'write, 1,000 in flight', operation: 'write', count: 1_000 },
   { name: 'read, one at a time', operation: 'read', count: 1 },
+  { name: 'write, one at a time', operation: 'write', count: 1 },
   { name: '1,000 idle watches', operation: 'watch', count: 1_000 },
   { name: 'lock and release, one at a time', operation: 'lock', count: 1 },
   { name: '300 idle locks', operation: 'idle-lock', count: 300 },
@@ -26,69 +29,85 @@ const WORKLOADS = [
 type Workload = (typeof WORKLOADS)[number];
 
 const isIdle = ({ name }: Workload): boolean => name.includes('idle');
+const numbersOf = (line: string): number[] => line.trim().split(' ').map(Number);
+
+type Command = readonly [string, ...string[]];
 
 interface Library {
   readonly name: string;
-  /** The library with which this one is compared, and the one for single reads. */
-  readonly peers?: readonly [string, string];
+  /** The ZooKeeper library with which this one is compared. */
+  readonly peer?: string;
+  /** The same library in GROVE_BENCH_BASELINE. */
+  readonly baseline?: string;
   /** The names of the workloads that it runs contain one of these texts. */
   readonly workloads: readonly string[];
   readonly usesZooKeeperPort?: boolean;
-  /** The command, to which the workload's arguments are appended, and then `last`. */
-  readonly command: readonly [string, ...string[]];
+  /** The command, to which the workload's arguments are appended, and then `last`. A JVM keeps running between measurements. */
+  readonly command: Command | JavaClient;
   readonly last?: string;
   readonly checkout?: string;
 }
 
 /** Each library runs in one process, with one client at the leader and its default settings. */
 export const librariesSuite: Suite = {
-  summary: 'the Python and Go packages, compared with kazoo, go-zookeeper and the packages in GROVE_BENCH_BASELINE',
+  summary: 'the Python, Go and Java clients, compared with kazoo, go-zookeeper, Curator and GROVE_BENCH_BASELINE',
   targets: ['grove'],
   async run(context) {
     const figures = new Figures('libraries', context.log);
     const libraries = [...pythonLibraries(context.log), ...goLibraries(context.log)];
     const cluster = await GroveCluster.start({ name: 'bench-libraries', zooKeeper: true });
     try {
+      libraries.push(...javaLibraries(context));
       const client = await connect({ endpoints: cluster.endpoints() });
       await client.create(PATH, new Uint8Array(100)).finally(() => client.close());
       const run = async (library: Library, workload: Workload): Promise<number[]> => {
         const { operation, count } = workload;
         const leader = await cluster.leader();
-        const endpoint = (library.usesZooKeeperPort === true ? cluster.zooKeeperEndpoints() : cluster.endpoints())[leader - 1];
+        const endpoint = (library.usesZooKeeperPort === true ? cluster.zooKeeperEndpoints() : cluster.endpoints())[leader - 1] ?? '';
         const seconds = isIdle(workload) ? IDLE_SECONDS : (context.seconds ?? SECONDS);
+        if (library.command instanceof JavaClient) return numbersOf(await library.command.measure(endpoint, operation, seconds, PATH));
         const [file, ...first] = library.command;
         const args = [...first, endpoint, operation, count, seconds, PATH, ...(library.last === undefined ? [] : [library.last])];
         const PYTHONPATH = join(library.checkout ?? repositoryRoot, 'packages', 'python', 'src');
         const options = { env: { ...process.env, PYTHONPATH, PYTHONDONTWRITEBYTECODE: '1' }, signal: context.signal };
-        return (await promisify(execFile)(file, args.map(String), options)).stdout.trim().split(' ').map(Number);
+        return numbersOf((await promisify(execFile)(file, args.map(String), options)).stdout);
       };
       for (const workload of WORKLOADS.filter(({ name }) => name.includes(context.only))) {
         const own = libraries.filter(({ workloads }) => workloads.some((text) => workload.name.includes(text)));
-        // The first round warms up the replicas.
+        // The first round warms up the replicas and the JVMs.
         for (let round = isIdle(workload) ? 0 : -1; round < (context.rounds ?? (context.quick ? 1 : ROUNDS)); round++) {
           const results = new Map<string, number[]>();
-          for (const library of own) results.set(library.name, await run(library, workload));
+          // The order alternates, so that a drift in the machine's speed favours no library.
+          for (const library of round % 2 === 0 ? own : [...own].reverse()) results.set(library.name, await run(library, workload));
           if (round >= 0) for (const library of own) record(figures, workload, library, results);
         }
       }
     } finally {
+      for (const { command } of libraries) if (command instanceof JavaClient) command.close();
       await cluster.close();
     }
     return figures.rows();
   },
 };
 
-function record(figures: Figures, workload: Workload, { name, peers }: Library, results: ReadonlyMap<string, readonly number[]>): void {
+function record(
+  figures: Figures,
+  workload: Workload,
+  { name, peer, baseline }: Library,
+  results: ReadonlyMap<string, readonly number[]>,
+): void {
   const [first = NaN, second = NaN] = results.get(name) ?? [];
-  const isSingleRead = workload.operation === 'read' && workload.count === 1;
-  const [peerFirst, peerSecond = NaN] = results.get(peers?.[isSingleRead ? 1 : 0] ?? '') ?? [];
+  const [peerFirst, peerSecond = NaN] = results.get(peer ?? '') ?? [];
+  const [baselineFirst] = results.get(baseline ?? '') ?? [];
   const note = (metric: string, unit: string, value: number): void => figures.record(workload.name, name, metric, unit, value);
   if (isIdle(workload)) {
     note('client cpu', '% of a core', first);
     note('threads', '', second);
   } else if (workload.count === 1) {
     note('latency', 'us', 1e6 / first);
-    if (peerFirst !== undefined) note(isSingleRead ? 'latency / baseline' : 'latency / peer', 'x', peerFirst / first);
+    note('client cpu', 'us/op', second);
+    if (peerFirst !== undefined) note('latency / peer', 'x', peerFirst / first);
+    if (baselineFirst !== undefined) note('latency / baseline', 'x', baselineFirst / first);
   } else {
     note('throughput', 'op/s', first);
     note('client cpu', 'us/op', second);
@@ -104,11 +123,11 @@ function pythonLibraries(log: (line: string) => void): Library[] {
     log(`Python: SKIPPED: ${found.missing}`);
     return [];
   }
-  const commandIn = (checkout: string): Library['command'] => [found.python, resolve(checkout, PYTHON_PROGRAM, 'main.py')];
-  const [command, peers] = [commandIn(repositoryRoot), ['kazoo', 'Python baseline']] as const;
+  const commandIn = (checkout: string): Command => [found.python, resolve(checkout, PYTHON_PROGRAM, 'main.py')];
+  const [command, peers] = [commandIn(repositoryRoot), { peer: 'kazoo', baseline: 'Python baseline' }] as const;
   return [
-    { name: 'Python', peers, workloads: [''], command, last: 'blocking' },
-    { name: 'asyncio', peers, workloads: ['in flight'], command, last: 'asyncio' },
+    { name: 'Python', ...peers, workloads: [''], command, last: 'blocking' },
+    { name: 'asyncio', ...peers, workloads: ['in flight'], command, last: 'asyncio' },
     { name: 'kazoo', workloads: ['in flight', 'at a time', 'idle locks'], usesZooKeeperPort: true, command, last: 'kazoo' },
     ...(BASELINE_CHECKOUT === ''
       ? []
@@ -129,15 +148,28 @@ function goLibraries(log: (line: string) => void): Library[] {
     log(`Go: SKIPPED: ${built.missing}`);
     return [];
   }
-  const [command, peers] = [[built.program], ['go-zookeeper', 'Go baseline']] as const;
+  const [command, peers] = [[built.program], { peer: 'go-zookeeper', baseline: 'Go baseline' }] as const;
   const baseline = BASELINE_CHECKOUT === '' ? null : buildGoProgram('load/go-client', BASELINE_CHECKOUT);
   if (baseline !== null && 'missing' in baseline) log(`Go baseline: SKIPPED: ${baseline.missing}`);
   return [
-    { name: 'Go', peers, workloads: [''], command, last: 'goroutines' },
-    { name: 'Go pipeline', peers, workloads: ['in flight'], command, last: 'pipeline' },
+    { name: 'Go', ...peers, workloads: [''], command, last: 'goroutines' },
+    { name: 'Go pipeline', ...peers, workloads: ['in flight'], command, last: 'pipeline' },
     { name: 'go-zookeeper', workloads: ['in flight', 'at a time', 'idle locks'], usesZooKeeperPort: true, command, last: 'go-zookeeper' },
     ...(baseline !== null && 'program' in baseline
       ? [{ name: 'Go baseline', workloads: ['read, one at a time'], command: [baseline.program] as const }]
       : []),
   ];
+}
+
+function javaLibraries({ log, quick, signal }: SuiteContext): Library[] {
+  const libraries = [
+    { main: 'GroveLoad', name: 'Java', peer: 'Curator' },
+    { main: 'CuratorLoad', name: 'Curator', usesZooKeeperPort: true },
+  ] as const;
+  return libraries.flatMap(({ main, ...library }) => {
+    const command = JavaClient.start(main, JIT_WARM_UP_SECONDS[quick ? 'quick' : 'full'], signal);
+    if (command instanceof JavaClient) return [{ ...library, workloads: ['at a time'], command }];
+    log(`${library.name}: SKIPPED: ${command.missing}`);
+    return [];
+  });
 }

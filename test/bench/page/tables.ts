@@ -107,6 +107,11 @@ const TABLES: Readonly<Record<string, TableSpec>> = {
     only: 'at a time',
     columns: ['Python', 'kazoo', 'Go', 'go-zookeeper'].map((name) => column(name, name, 'latency')),
   },
+  java: {
+    suite: 'libraries',
+    only: 'at a time',
+    columns: [...['Java', 'Curator'].map((name) => column(name, name, 'latency')), column('Java / Curator', 'Java', 'latency / peer')],
+  },
   'library-watches': {
     suite: 'libraries',
     only: 'watches',
