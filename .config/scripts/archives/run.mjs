@@ -26,13 +26,15 @@ export async function throwIfInterrupted() {
  * Runs a command, and shows its standard error. Rejects if the command fails or the build is interrupted.
  * @param {string} command
  * @param {string[]} args
- * @param {{ cwd?: string, env?: Record<string, string> }} options `env` is added to this process's environment.
+ * @param {{ cwd?: string, env?: Record<string, string>, showOutput?: boolean }} options `env` is added to this process's
+ *   environment. `showOutput` also shows the command's standard output, on standard error.
  * @returns {Promise<void>}
  */
-export async function run(command, args, { cwd = repositoryRoot, env = {} } = {}) {
+export async function run(command, args, { cwd = repositoryRoot, env = {}, showOutput = false } = {}) {
   await throwIfInterrupted();
+  const stdio = ['ignore', showOutput ? process.stderr.fd : 'ignore', 'inherit'];
   // The command gets its own process group, so that an interruption also stops the processes that it has started.
-  const child = spawn(command, args, { cwd, env: { ...process.env, ...env }, stdio: ['ignore', 'ignore', 'inherit'], detached: true });
+  const child = spawn(command, args, { cwd, env: { ...process.env, ...env }, stdio, detached: true });
   const stop = () => child.pid !== undefined && process.kill(-child.pid, 'SIGKILL');
   interruption.addEventListener('abort', stop);
   const [code, signal] = await once(child, 'exit')

@@ -9,6 +9,7 @@ import { writeTarball } from '../archives/tarball.mjs';
 import { rootPackage, runtimeDependencies } from '../install-package.mjs';
 import { readLibrary } from '../notices.mjs';
 import { report, repositoryRoot, SetupError } from '../setup.mjs';
+import { packJavaClient } from './java-client.mjs';
 import { requirementLicense } from './requirement-licenses.mjs';
 import { createSbom } from './sbom.mjs';
 
@@ -27,8 +28,8 @@ const bundledLibraries = (bundle) => JSON.parse(read('dist', bundle, 'libraries.
  * @param {Record<string, string>} tools
  */
 export async function buildRelease(output, workDir, commit, tools) {
-  // The packers of Go and Python omit a missing license without an error.
-  for (const file of ['packages/go/LICENSE', 'packages/python/LICENSE']) {
+  // The packers of Go, Python and Java omit a missing license without an error.
+  for (const file of ['packages/go/LICENSE', 'packages/python/LICENSE', 'packages/java/LICENSE']) {
     if (!existsSync(join(repositoryRoot, file)) || read(file) !== read('LICENSE')) {
       throw new SetupError(`${file} is missing or differs from LICENSE. Copy LICENSE there.`);
     }
@@ -37,6 +38,7 @@ export async function buildRelease(output, workDir, commit, tools) {
     await packChart(output, workDir, commit.time),
     await packGoModule(output),
     await packWheel(output, workDir, commit.time),
+    ...(await packJavaClient(output, commit.time)),
     // This also builds the bundles for the npm packages.
     ...(await packArchives(output, workDir, commit.time)),
     await packNpm(output, '.', 'grove'),

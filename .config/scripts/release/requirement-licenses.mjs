@@ -1,4 +1,4 @@
-/** The licenses of the libraries that go.mod and pyproject.toml require. Neither file records them. */
+/** The licenses of the libraries that go.mod, pyproject.toml and pom.xml require. None of these files records them. */
 import { SetupError } from '../setup.mjs';
 
 const licenses = new Map([
@@ -9,6 +9,10 @@ const licenses = new Map([
   ['google.golang.org/grpc', 'Apache-2.0'],
   ['google.golang.org/protobuf', 'BSD-3-Clause'],
   ['grpcio', 'Apache-2.0'],
+  ['io.grpc/grpc-netty-shaded', 'Apache-2.0'],
+  ['io.grpc/grpc-protobuf', 'Apache-2.0'],
+  ['io.grpc/grpc-stub', 'Apache-2.0'],
+  ['org.slf4j/slf4j-api', 'MIT'],
   ['protobuf', 'BSD-3-Clause'],
 ]);
 

@@ -1,7 +1,8 @@
-/** Identifies the tools whose versions can change the bytes of a release, because they compress the artifacts. */
+/** Identifies the tools whose versions can change the bytes of a release, because they compile or compress the artifacts. */
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import * as go from '../languages/go.mjs';
+import * as java from '../languages/java.mjs';
 import * as python from '../languages/python.mjs';
 import { repositoryRoot, SetupError } from '../setup.mjs';
 
@@ -10,13 +11,15 @@ import { repositoryRoot, SetupError } from '../setup.mjs';
  * @returns {Record<string, string>}
  */
 export function toolVersions() {
-  const missing = go.missingTool() ?? python.missingTool();
+  const missing = go.missingTool() ?? python.missingTool() ?? java.missingTool();
   if (missing !== null) throw new SetupError(`A release requires ${missing}. Install it, or add it to PATH.`);
   return {
     node: process.versions.node,
     npm: versionOf('npm', '--version'),
     go: versionOf('go', '-C', join(repositoryRoot, 'packages', 'go', 'tools'), 'version'),
     python: versionOf('python3', '--version'),
+    javac: versionOf('javac', '--version'),
+    maven: versionOf('mvn', '--version'),
     tar: versionOf('tar', '--version'),
   };
 }
@@ -28,7 +31,8 @@ export function toolVersions() {
  */
 function versionOf(command, ...args) {
   const { stdout } = spawnSync(command, args, { encoding: 'utf8', stdio: ['ignore', 'pipe', 'inherit'] });
-  const version = /\d+(\.\d+)+/.exec(stdout ?? '')?.[0];
+  // The first release of a JDK has a version without a dot.
+  const version = (/\d+(\.\d+)+/.exec(stdout ?? '') ?? /\d+/.exec(stdout ?? ''))?.[0];
   if (version === undefined) throw new SetupError(`A release requires ${command}. Install it, or add it to PATH.`);
   return version;
 }
