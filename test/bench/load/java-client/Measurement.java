@@ -13,8 +13,10 @@ import java.time.Duration;
 final class Measurement {
     /** HotSpot's optimizing compiler takes on a method after at most this many calls. */
     private static final int WARM_UP_CALLS = 15_000;
-    /** The warm-up ends after a second in which the compilers have worked for less than this. */
+    /** A second is quiet if the compilers have worked for less than this. */
     private static final long QUIET_COMPILER_MS = 20;
+    /** The warm-up ends after this many quiet seconds in a row. One is too few, because a compilation counts at its end. */
+    private static final int QUIET_SECONDS = 5;
 
     interface Call {
         void run() throws Exception;
@@ -43,13 +45,12 @@ final class Measurement {
                 connectedTo = words[0];
                 client = library.connect(connectedTo, words[4], new byte[100]);
             }
-            Call call =
-                    switch (words[1]) {
-                        case "read" -> client.read();
-                        case "write" -> client.write();
-                        case "lock" -> client.lock();
-                        default -> throw new IllegalArgumentException("unknown operation: " + words[1]);
-                    };
+            Call call = switch (words[1]) {
+                case "read" -> client.read();
+                case "write" -> client.write();
+                case "lock" -> client.lock();
+                default -> throw new IllegalArgumentException("unknown operation: " + words[1]);
+            };
             warmUp(call, Integer.parseInt(words[3]));
             measure(call, Double.parseDouble(words[2]));
         }
@@ -58,15 +59,17 @@ final class Measurement {
     private static void warmUp(Call call, int maxSeconds) throws Exception {
         var compiler = ManagementFactory.getCompilationMXBean();
         long calls = 0;
-        for (int second = 0; second < maxSeconds; second++) {
+        for (int second = 0, quiet = 0; second < maxSeconds; second++) {
             long before = compiler.getTotalCompilationTime();
             calls += repeat(call, 1);
-            if (calls >= WARM_UP_CALLS && compiler.getTotalCompilationTime() - before < QUIET_COMPILER_MS) {
+            quiet = compiler.getTotalCompilationTime() - before < QUIET_COMPILER_MS ? quiet + 1 : 0;
+            if (calls >= WARM_UP_CALLS && quiet >= QUIET_SECONDS) {
                 return;
             }
         }
         if (maxSeconds > 0) {
-            System.err.println("the JIT warm-up has reached its limit of " + maxSeconds + " s after " + calls + " calls");
+            System.err.println(
+                    "the JIT warm-up has reached its limit of " + maxSeconds + " s after " + calls + " calls");
         }
     }
 
