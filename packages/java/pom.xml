@@ -23,5 +23,11 @@
         <module>../../test/clients/conformance/java</module>
       </modules>
     </profile>
+    <profile>
+      <id>example</id>
+      <modules>
+        <module>examples/scheduler</module>
+      </modules>
+    </profile>
   </profiles>
 </project>

@@ -5,25 +5,25 @@ import { join, relative } from 'node:path';
 import { repositoryRoot } from '../setup.mjs';
 
 /** Spotless has no configuration in the other modules of packages/java. */
-const formatted = ['packages/java/client', 'test/clients/conformance/java'];
-const projects = ['packages/java', 'packages/java/examples/scheduler'];
-const linted = ['packages/java/junit', 'packages/java/examples/scheduler', ...formatted];
+const formatted = ['packages/java/client', 'packages/java/examples/scheduler', 'test/clients/conformance/java'];
+const linted = ['packages/java/junit', ...formatted];
 
 /**
- * @param {string} project
+ * Runs Maven in packages/java. The driver and the example are built there too, because they depend on the unpublished client.
  * @param {string[]} args
  * @returns {import('./main.mjs').Step}
  */
-function maven(project, ...args) {
+function maven(...args) {
   // These options halve the CPU time of a short-lived JVM.
   const options = 'JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1 -XX:+UseSerialGC';
-  return { command: ['env', options, 'mvn', '--batch-mode', '--no-transfer-progress', ...args], directory: join(repositoryRoot, project) };
+  const command = ['env', options, 'mvn', '--batch-mode', '--no-transfer-progress', '-Pdriver,example', ...args];
+  return { command, directory: join(repositoryRoot, 'packages', 'java') };
 }
 
 /** @param {'check' | 'apply'} goal */
 function spotless(goal) {
   const modules = formatted.map((path) => relative('packages/java', path)).join();
-  return maven('packages/java', '-Pdriver', '--projects', modules, `com.diffplug.spotless:spotless-maven-plugin:${goal}`);
+  return maven('--projects', modules, `com.diffplug.spotless:spotless-maven-plugin:${goal}`);
 }
 
 /** @returns {string | null} */
@@ -35,7 +35,7 @@ export function missingTool() {
 export function checks() {
   // Maven reports warnings only for the files that it recompiles.
   for (const project of linted) rmSync(join(repositoryRoot, project, 'target', 'lint'), { recursive: true, force: true });
-  return [spotless('check'), ...projects.map((project) => maven(project, '-Plint,driver', 'test-compile'))];
+  return [spotless('check'), maven('-Plint', 'test-compile')];
 }
 
 /** @returns {import('./main.mjs').Step[]} */
