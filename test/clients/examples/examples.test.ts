@@ -77,10 +77,13 @@ async function changeLeaders(fleet: SchedulerFleet, first: SchedulerProgram, sec
 
   await fleet.finished(fleet.submitted);
   await b.process.stop('SIGKILL', WAIT_MS);
+  // In Java, the registration can outlast the leadership, because each expires separately. Until then, b must get no job.
+  await fleet.drain('b');
+  // These jobs wait for the next leader, which is elected when the leadership of b expires.
+  const [c] = await Promise.all([fleet.start(second, 'c'), fleet.run(4)]);
+  await until('the registration of b expires', WAIT_MS, async () => !(await fleet.members('workers')).has('b'));
   await fleet.drain();
-  // These jobs wait for the next leader, which is elected when the session of b expires.
-  const [c, workers] = await Promise.all([fleet.start(second, 'c'), fleet.run(4)]);
-  expect(workers).not.toContain('b');
+  expect(await fleet.run(4)).not.toContain('b');
   await until('the new worker receives jobs', WAIT_MS, async () => (await fleet.run(2)).includes('c'));
   return [a, c];
 }
