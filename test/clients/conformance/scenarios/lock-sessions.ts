@@ -73,6 +73,8 @@ export const lockSessionScenarios: Scenarios = {
     const proxies = await network();
     const client = await connect({ endpoints: proxies.endpoints, sessionTimeoutMs: 4_000, states: true });
     await client.open('lock', { path });
+    // In Java, the lock has a session of its own, which can expire before the one that the listener follows.
+    await client.call('create', { path: `${path}/ephemeral`, data: '', kind: 'ephemeral' });
     await eventually(() => client.received('state').at(-1)?.state ?? 'CONNECTED', 'CONNECTED');
     const start = client.received('state').length;
     const states = (): string[] =>

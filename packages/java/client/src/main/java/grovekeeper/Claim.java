@@ -39,8 +39,8 @@ final class Claim {
     }
 
     /** Creates or renews the lock node, and waits for the lock for up to {@code waitMs}, which must be positive. */
-    HoldState hold(long waitMs, Deadline deadline) throws InterruptedException {
-        var answer = core.renewals.send(
+    HoldState hold(Calls calls, long waitMs, Deadline deadline) throws InterruptedException {
+        var answer = calls.send(
                 getHoldMethod(), request.toBuilder().setWaitMs((int) waitMs).build(), deadline);
         response = answer.response();
         if (response.getState() == HoldState.HOLD_STATE_HELD) {
@@ -82,7 +82,7 @@ final class Claim {
         try {
             // The next holder must not be overtaken by a write that this holder has given up.
             core.requests.settleAbandonedWrites(deadline);
-            core.renewals.send(
+            core.queueing.send(
                     getHoldMethod(),
                     request.toBuilder().setRelease(true).clearData().build(),
                     deadline);

@@ -74,7 +74,7 @@ final class Contender {
         deadline.slice(0);
         claim = claim == null ? new Claim(core, path, template) : claim;
         try {
-            if (claim.hold(waitMs, deadline) == HoldState.HOLD_STATE_LOST) {
+            if (claim.hold(core.queueing, waitMs, deadline) == HoldState.HOLD_STATE_LOST) {
                 leave();
             }
         } catch (InterruptedException | GroveException e) {

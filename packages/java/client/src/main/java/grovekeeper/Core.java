@@ -10,7 +10,9 @@ final class Core {
     final Lifecycle lifecycle;
     /** Reads, writes and streams, on one connection. */
     final Requests requests;
-    /** Hold and KeepAlive have a connection of their own, because nothing can overtake a large message on the other. */
+    /** Acquisitions and releases have a connection of their own, because nothing can overtake a large message. */
+    final Calls queueing;
+    /** So do the session and the renewals of held locks, which must not wait behind thousands of waiters either. */
     final Calls renewals;
 
     final Session session;
@@ -25,6 +27,7 @@ final class Core {
         long tick = Math.max(
                 Deadline.TICK / 2,
                 Math.min(Deadline.TICK, settings.sessionTimeout().toNanos() / 30));
+        queueing = new Calls(new Failover(dialer, tick, false), dialer.credentials);
         renewals = new Calls(new Failover(dialer, tick, false), dialer.credentials);
         session = new Session(this, listener);
     }
@@ -43,6 +46,7 @@ final class Core {
         lifecycle.close(() -> {
             session.report(SessionState.CLOSED);
             requests.calls.failover.close();
+            queueing.failover.close();
             renewals.failover.close();
         });
     }

@@ -88,9 +88,8 @@ public final class Lock implements AutoCloseable {
 
     private void renew() throws InterruptedException {
         try {
-            if (isHeld()
-                    && claim.hold(1, new Deadline(claim.validUntil.remaining(), false, () -> !isHeld()))
-                            == HoldState.HOLD_STATE_LOST) {
+            var deadline = new Deadline(claim.validUntil.remaining(), false, () -> !isHeld());
+            if (claim.hold(claim.core.renewals, 1, deadline) == HoldState.HOLD_STATE_LOST) {
                 lose(claim.response.getReason());
             }
         } catch (GroveException e) {
