@@ -10,8 +10,8 @@ import java.util.*;
 
 /** Waits in the queue of a lock, with a new {@link Claim} whenever it has lost its place. One thread at a time uses it. */
 final class Contender {
-    /** A wait with a time limit allows this much more for a response, so that only an outage ends with an exception. */
-    private static final Duration RESPONSE_MARGIN = Duration.ofSeconds(2);
+    /** A wait with a time limit allows this much more for a failover, so that only an outage ends with an exception. */
+    private static final Duration RESPONSE_MARGIN = Duration.ofSeconds(3);
 
     private static final Set<Code> OUTLASTED = Set.of(Code.NOAUTH, Code.QUOTAEXCEEDED, Code.OUTCOMEUNKNOWN);
 

@@ -80,7 +80,7 @@ public final class GroveClient extends Znodes implements AutoCloseable {
         return tryLock(path, LockKind.EXCLUSIVE, wait);
     }
 
-    /** Like {@link #tryLock(String, Duration)}, for any kind. In an outage, it throws at most 2 s after {@code wait}. */
+    /** Like {@link #tryLock(String, Duration)}, for any kind. In an outage, it throws at most 3 s after {@code wait}. */
     public Optional<Lock> tryLock(String path, LockKind kind, Duration wait) throws InterruptedException {
         return new Contender(core, path, kind.request).acquire(wait);
     }

@@ -86,6 +86,7 @@ class GroveClientTest {
     @Test
     void tryLockDoesNotWaitAndAFencedWriteNeedsTheLock() throws Exception {
         try (var grove = connect()) {
+            grove.lock("/try").close();
             Lock lock = grove.tryLock("/try", Duration.ZERO).orElseThrow();
             assertEquals(Optional.empty(), grove.tryLock("/try", Duration.ZERO));
             assertEquals(1, grove.children("/try").size());

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.*;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -71,19 +72,30 @@ class SecurityTest {
 
     @Test
     void aWatchAndALockOutlastTheTokenWithWhichTheyStarted() throws Exception {
-        Path file = Files.writeString(directory.resolve("token"), Issuer.token("ann", Duration.ofMinutes(5)));
-        var builder = builder(replica.endpoints()).tlsCa(ca).tokenFile(file);
-        // The first connection of a JVM is slow, so it gets a lasting token.
-        builder.connect().close();
-        Files.writeString(file, Issuer.token("ann", Duration.ofSeconds(3)));
+        var isFirst = new AtomicBoolean(true);
+        var builder = builder(replica.endpoints())
+                .tlsCa(ca)
+                .token(() -> isFirst.getAndSet(false)
+                        ? Issuer.token("ann", Duration.ofSeconds(3))
+                        : Issuer.token("bo", Duration.ofMinutes(5)));
         try (var grove = builder.connect();
                 var watch = grove.watch("/renewed");
                 var lock = grove.lock("/renewed-lock")) {
-            Files.writeString(file, Issuer.token("bo", Duration.ofMinutes(5)) + "\n");
+
             eventually(() -> grove.whoAmI().contains("oidc:bo"));
             grove.put("/renewed", bytes("new"));
             assertEquals("new", watch.take().node().orElseThrow().text());
             assertTrue(lock.isHeld());
+        }
+    }
+
+    @Test
+    void readsAReplacedTokenFile() throws Exception {
+        Path file = Files.writeString(directory.resolve("token"), Issuer.token("ann", Duration.ofMinutes(5)));
+        try (var grove = builder(replica.endpoints()).tlsCa(ca).tokenFile(file).connect()) {
+            assertTrue(grove.whoAmI().contains("oidc:ann"));
+            Files.writeString(file, Issuer.token("bo", Duration.ofMinutes(5)) + "\n");
+            eventually(() -> grove.whoAmI().contains("oidc:bo"));
         }
     }
 
