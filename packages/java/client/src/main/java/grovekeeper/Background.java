@@ -64,14 +64,20 @@ final class Background {
 
     /** Interrupts the task, and waits for the cleanup. */
     void stop() {
-        isStopped = true;
-        if (future != null && !Thread.currentThread().equals(thread) && !lifecycle.isClosed()) {
-            // A task that has not started yet sees the flag, and still runs the cleanup.
-            if (thread != null) {
-                future.cancel(true);
-            }
+        if (interrupt()) {
             Lifecycle.despiteInterrupt(() -> ended.await(Lifecycle.CLOSE_WAIT.toSeconds(), TimeUnit.SECONDS));
         }
+    }
+
+    /** Interrupts the task. Returns false if the caller must not wait for it, for example because it is the task. */
+    boolean interrupt() {
+        isStopped = true;
+        boolean mayWait = future != null && !Thread.currentThread().equals(thread) && !lifecycle.isClosed();
+        // A task that has not started yet sees the flag, and still runs the cleanup.
+        if (mayWait && thread != null) {
+            future.cancel(true);
+        }
+        return mayWait;
     }
 
     /** Calls a listener of the application, whose failure must not end the library's work. */

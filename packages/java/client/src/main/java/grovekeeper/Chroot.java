@@ -4,6 +4,10 @@ package grovekeeper;
 record Chroot(String root) {
     /** Leaves a path without a leading slash as it is, so that the replica rejects it. */
     String absolute(String path) {
+        // Protobuf would replace a lone surrogate with a question mark, and so address another znode.
+        if (path.codePoints().anyMatch(each -> Character.getType(each) == Character.SURROGATE)) {
+            throw GroveException.of(GroveException.Code.BADARGUMENTS, "", "the path is not valid Unicode");
+        }
         if (!path.startsWith("/") || root.isEmpty()) {
             return path;
         }

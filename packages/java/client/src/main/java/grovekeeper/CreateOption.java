@@ -31,9 +31,14 @@ public final class CreateOption {
         return new CreateOption(create -> setKind(create.setTtlMs(ttl.toMillis()), NodeKind.NODE_KIND_TTL));
     }
 
-    /** Sets the ACL. */
+    /** Sets the ACL, which must not be empty. */
     public static CreateOption acl(List<Acl> acl) {
-        return new CreateOption(create -> acl.forEach(entry -> create.addAcl(entry.encode())));
+        // The protocol takes an empty list for the default, which gives everyone all permissions.
+        if (acl.isEmpty()) {
+            throw new IllegalArgumentException("the ACL is empty; pass at least one entry");
+        }
+        var entries = acl.stream().map(Acl::encode).toList();
+        return new CreateOption(create -> create.addAllAcl(entries));
     }
 
     private static void setKind(CreateRequest.Builder create, NodeKind kind) {

@@ -17,14 +17,18 @@ public final class Election implements AutoCloseable {
     private final Contender contender;
     private final Task task;
     private final Background campaigner;
+    private final Lifecycle lifecycle;
     private volatile Lock leadership;
+    private volatile CountDownLatch termEnded = new CountDownLatch(0);
 
     Election(Core core, String path, HoldRequest request, Task task) throws InterruptedException {
         this.task = task;
         contender = new Contender(core, path, request);
         contender.join(core.settings.retryTimeout());
-        campaigner = new Background(core.lifecycle);
+        lifecycle = core.lifecycle;
+        campaigner = new Background(lifecycle);
         campaigner.start("candidacy for " + path, this::campaign, contender::leave);
+        lifecycle.elections.add(this);
     }
 
     /** Returns true if this candidate is the leader now. */
@@ -42,7 +46,11 @@ public final class Election implements AutoCloseable {
             return null;
         });
         lock.whenLost().thenRun(() -> term.cancel(true));
-        term.run();
+        termEnded = new CountDownLatch(1);
+        if (!campaigner.isStopped()) {
+            term.run();
+        }
+        termEnded.countDown();
         try {
             if (lock.release() && !campaigner.isStopped()) {
                 term.get();
@@ -55,9 +63,15 @@ public final class Election implements AutoCloseable {
         }
     }
 
+    /** Interrupts the task. Returns a latch that opens once the task has ended. */
+    CountDownLatch interrupt() {
+        return campaigner.interrupt() ? termEnded : new CountDownLatch(0);
+    }
+
     /** Interrupts the task, and resigns once it has ended. Waits for up to 3 s for that. */
     @Override
     public void close() {
         campaigner.stop();
+        lifecycle.elections.remove(this);
     }
 }

@@ -77,6 +77,10 @@ record Failure(Code code, String path, String detail, boolean isRetryable, long 
         };
     }
 
+    Failure withDetail(String text) {
+        return new Failure(code, path, text, isRetryable, retryAfterMs, zxid, part);
+    }
+
     /** Returns true if an attempt of a write that has ended with this error may still take effect. */
     boolean leavesOutcomeOpen() {
         return code == Code.TIMEOUT || code == Code.CLOSED || (isTransient(code) && code != Code.THROTTLEDOP);
@@ -95,7 +99,7 @@ record Failure(Code code, String path, String detail, boolean isRetryable, long 
         String text = !detail.isEmpty()
                 ? detail
                 : switch (code) {
-                    case NONODE -> "the znode or its parent does not exist; check the path, or create it with PARENTS";
+                    case NONODE -> "the znode or its parent does not exist; check the path and the chroot";
                     case NODEEXISTS -> "the znode already exists; use put to create or update it";
                     case BADVERSION -> "the znode has changed; read it again, or use update";
                     case NOTEMPTY -> "the znode has children; delete them first, or use deleteSubtree";

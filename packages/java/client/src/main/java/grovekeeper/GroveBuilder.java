@@ -110,7 +110,7 @@ public final class GroveBuilder {
         return this;
     }
 
-    /** Sets how long a call is retried. Time for which a slow link delays its response does not count. Default: 30 s. */
+    /** Sets how long a call is retried. The limit is extended while a slow link delays the response. Default: 30 s. */
     public GroveBuilder retryTimeout(Duration timeout) {
         retryTimeout = checked("retryTimeout", timeout);
         return this;

@@ -65,7 +65,7 @@ public final class GroveClient extends Znodes implements AutoCloseable {
         return Optional.of(core.dialer.clusterId.get()).filter(id -> !id.isEmpty());
     }
 
-    /** Waits for an exclusive lock. Once the caller is queued, it outlasts outages. If it is interrupted, it leaves the queue. */
+    /** Waits for an exclusive lock. A queued caller keeps waiting through outages, and leaves the queue if it is interrupted. */
     public Lock lock(String path) throws InterruptedException {
         return lock(path, LockKind.EXCLUSIVE);
     }
@@ -82,7 +82,8 @@ public final class GroveClient extends Znodes implements AutoCloseable {
 
     /** Like {@link #tryLock(String, Duration)}, for any kind. In an outage, it throws at most 3 s after {@code wait}. */
     public Optional<Lock> tryLock(String path, LockKind kind, Duration wait) throws InterruptedException {
-        return new Contender(core, path, kind.request).acquire(wait);
+        var name = ByteString.copyFromUtf8(core.settings.clientName());
+        return new Contender(core, path, kind.request.toBuilder().setData(name).build()).acquire(wait);
     }
 
     /** Waits until the caller is the leader, for one term. {@code data} describes the caller. Close the result to resign. */
@@ -106,6 +107,7 @@ public final class GroveClient extends Znodes implements AutoCloseable {
 
     /** Follows an election. {@code listener} receives the current leader and each change, on the observer's own thread. */
     public LeaderObserver observeLeader(String path, Consumer<Optional<Leader>> listener) throws InterruptedException {
+        Objects.requireNonNull(listener, "listener");
         return new LeaderObserver(this, path).follow(path, listener);
     }
 
@@ -127,7 +129,10 @@ public final class GroveClient extends Znodes implements AutoCloseable {
                 .build();
     }
 
-    /** Ends all calls, watches and threads, and releases the client's locks, registrations and ephemeral znodes. */
+    /**
+     * Interrupts the tasks of elections, and waits for up to 3 s until they have ended. Then ends all calls, watches and
+     * threads, and releases the client's locks, registrations and ephemeral znodes.
+     */
     @Override
     public void close() {
         core.close();

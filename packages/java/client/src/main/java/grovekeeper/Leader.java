@@ -17,6 +17,11 @@ public record Leader(long token, byte[] data) {
     }
 
     @Override
+    public String toString() {
+        return text() + " (token " + token + ")";
+    }
+
+    @Override
     public int hashCode() {
         return Long.hashCode(token);
     }

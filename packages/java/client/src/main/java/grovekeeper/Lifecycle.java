@@ -28,6 +28,9 @@ final class Lifecycle {
     /** The functions that release the client's locks and session. */
     final Set<Runnable> cleanups = ConcurrentHashMap.newKeySet();
 
+    /** The open elections, whose tasks must end before the client gives up their leadership. */
+    final Set<Election> elections = ConcurrentHashMap.newKeySet();
+
     private final Semaphore firstClose = new Semaphore(1);
     private volatile boolean isClosed;
 
@@ -94,6 +97,10 @@ final class Lifecycle {
     void close(Runnable disconnect) {
         if (!firstClose.tryAcquire()) {
             return;
+        }
+        Moment limit = Moment.now().plusMillis(CLOSE_WAIT.toMillis());
+        for (var ended : elections.stream().map(Election::interrupt).toList()) {
+            despiteInterrupt(() -> ended.await(limit.remaining().toNanos(), NANOSECONDS));
         }
         isClosed = true;
         var tasks = cleanups.stream().map(Executors::callable).toList();

@@ -1,7 +1,12 @@
 package grovekeeper;
 
+import static grove.v1.CoordinationServiceGrpc.getExistsMethod;
+
+import grove.v1.Coordination.CallOptions;
+import grove.v1.Coordination.ExistsRequest;
 import grove.v1.Recipe.HoldState;
 import grovekeeper.GroveException.Code;
+import java.time.Duration;
 import java.util.concurrent.*;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -10,9 +15,12 @@ import java.util.concurrent.atomic.AtomicReference;
  * restored. It is not reentrant, and belongs to no thread.
  */
 public final class Lock implements AutoCloseable {
+    static final String NODE_GONE = "the lock node was deleted, or its session has ended";
+
+    private static final Duration CHECK_LIMIT = Duration.ofMillis(500);
     private static final String RELEASED = "the lock was released";
-    private static final String LAPSED =
-            "the lock was not renewed in time; the cluster was unreachable or the process was paused";
+    private static final String NOT_RENEWED =
+            "the znode was not renewed in time; the cluster was unreachable or the process was paused";
 
     final Claim claim;
 
@@ -23,6 +31,8 @@ public final class Lock implements AutoCloseable {
 
     private final CompletableFuture<GroveException> lost = new CompletableFuture<>();
     private volatile Future<?> nextRenewal = lost.copy();
+    /** The reason to report if the validity ends now. */
+    private volatile String expiryReason = NOT_RENEWED;
 
     Lock(Claim claim) {
         this.claim = claim;
@@ -47,7 +57,7 @@ public final class Lock implements AutoCloseable {
         if (claim.core.lifecycle.isClosed()) {
             claim.onClose.run();
         } else if (claim.validUntil.hasPassed()) {
-            lose(LAPSED);
+            lose(expiryReason);
         }
         return end.get() == null;
     }
@@ -64,8 +74,29 @@ public final class Lock implements AutoCloseable {
      */
     @Override
     public void close() {
+        if (isHeld()) {
+            Lifecycle.despiteInterrupt(this::checkNode);
+        }
         if (!release()) {
             throw GroveException.of(Code.LOCKLOST, claim.path, end.get());
+        }
+    }
+
+    /** A release does not show whether the lock node was deleted since the last renewal. */
+    private void checkNode() throws InterruptedException {
+        var request = ExistsRequest.newBuilder()
+                .setPath(claim.core.chroot.absolute(node))
+                .build();
+        var options = CallOptions.newBuilder()
+                .setMinZxid(Math.max(token, claim.core.requests.highestZxid.get()))
+                .build();
+        try {
+            claim.core.queueing.send(
+                    getExistsMethod(), request, options, Deadline.forCleanup(CHECK_LIMIT), failure -> {});
+        } catch (GroveException e) {
+            if (e.code() == Code.NONODE) {
+                lose(NODE_GONE);
+            }
         }
     }
 
@@ -92,11 +123,13 @@ public final class Lock implements AutoCloseable {
             if (claim.hold(claim.core.renewals, 1, deadline) == HoldState.HOLD_STATE_LOST) {
                 lose(claim.response.getReason());
             }
+            expiryReason = NOT_RENEWED;
         } catch (GroveException e) {
             if (claim.core.isTemporaryRefusal(e) && claim.validUntil.remaining().toNanos() > Deadline.TICK) {
+                expiryReason = "the renewal was refused: " + e.getMessage();
                 Lifecycle.LOG.debug("The renewal of {} is retried: {}", claim.path, e.getMessage());
             } else {
-                lose(e.code() == Code.TIMEOUT ? LAPSED : e.getMessage());
+                lose(e.code() == Code.TIMEOUT ? expiryReason : e.getMessage());
             }
         }
         if (isHeld()) {
@@ -104,7 +137,7 @@ public final class Lock implements AutoCloseable {
         }
     }
 
-    private void lose(String reason) {
+    void lose(String reason) {
         if (end.compareAndSet(null, reason)) {
             nextRenewal.cancel(false);
             if (!claim.core.lifecycle.isClosed()) {

@@ -10,6 +10,9 @@ public final class Op {
     /** Receives the path in the cluster. */
     final BiConsumer<MultiPart.Builder, String> encoder;
 
+    /** The lock that a check fences, or null. */
+    Lock lock;
+
     private Op(String path, BiConsumer<MultiPart.Builder, String> encoder) {
         this.path = path;
         this.encoder = encoder;
@@ -42,7 +45,9 @@ public final class Op {
 
     /** Fails the multi with {@link GroveException.NoNode} unless the lock node still exists. This makes a fenced write. */
     public static Op check(Lock lock) {
-        return check(lock.node(), Znodes.ANY_VERSION);
+        Op op = check(lock.node(), Znodes.ANY_VERSION);
+        op.lock = lock;
+        return op;
     }
 
     /** Fails the multi if the znode exists. */

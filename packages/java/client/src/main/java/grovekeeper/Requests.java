@@ -22,8 +22,8 @@ final class Requests {
 
     final Calls calls;
     final Chroot chroot;
+    final AtomicLong highestZxid = new AtomicLong();
 
-    private final AtomicLong highestZxid = new AtomicLong();
     /** Hold reports no zxid, so reads are linearizable until one that started after the last change of a lock has ended. */
     private final AtomicLong lockChanges = new AtomicLong();
 

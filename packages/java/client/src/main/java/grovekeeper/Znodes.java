@@ -169,7 +169,7 @@ public sealed class Znodes permits GroveClient {
                 .getStat());
     }
 
-    /** Atomically replaces a znode's data. {@code change} receives null for a missing znode, and runs again after a conflict. */
+    /** Atomically replaces a znode's data. {@code change} gets null for a missing znode, must not return null, and may run again. */
     public Node update(String path, UnaryOperator<byte[]> change) throws InterruptedException {
         Deadline deadline = deadline();
         while (true) {
@@ -223,7 +223,7 @@ public sealed class Znodes permits GroveClient {
                 false);
     }
 
-    /** Applies all operations or none. Returns one result per operation; what {@link Op} does not promise is empty or 0. */
+    /** Applies all operations or none. Returns one result per operation, with the fields that its {@link Op} names. */
     public List<Node> multi(Op... ops) throws InterruptedException {
         var request = MultiRequest.newBuilder();
         for (Op op : ops) {
@@ -231,9 +231,19 @@ public sealed class Znodes permits GroveClient {
         }
         boolean needsSession = request.getPartsList().stream().anyMatch(part -> isEphemeral(part.getCreate()));
         List<Node> results = new ArrayList<>();
-        for (var result : write(getMultiMethod(), request.build(), ops.length == 0 ? "/" : ops[0].path, needsSession)
-                .getResultsList()) {
-            results.add(ops[results.size()].decode(result, core.chroot));
+        try {
+            String path = ops.length == 0 ? "/" : ops[0].path;
+            for (var result :
+                    write(getMultiMethod(), request.build(), path, needsSession).getResultsList()) {
+                results.add(ops[results.size()].decode(result, core.chroot));
+            }
+        } catch (GroveException.NoNode e) {
+            Lock lock = e.part().isPresent() ? ops[e.part().getAsInt()].lock : null;
+            if (lock == null) {
+                throw e;
+            }
+            lock.lose(Lock.NODE_GONE);
+            throw GroveException.of(e.failure.withDetail("the lock is no longer held; acquire it again"));
         }
         return results;
     }

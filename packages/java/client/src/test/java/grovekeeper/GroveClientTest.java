@@ -41,6 +41,51 @@ class GroveClientTest {
     }
 
     @Test
+    void aDeletedLockNodeIsReportedByTheReleaseAndByAFencedWrite() throws Exception {
+        try (var grove = builder(replica.endpoints()).clientName("billing").connect()) {
+            Lock closed = grove.lock("/deleted");
+            assertEquals("billing", grove.get(closed.node()).text());
+            grove.delete(closed.node());
+            assertThrows(GroveException.LockLost.class, closed::close);
+            Lock fenced = grove.lock("/deleted");
+            grove.delete(fenced.node());
+            assertThrows(GroveException.NoNode.class, () -> grove.multi(Op.check(fenced)));
+            assertFalse(fenced.isHeld());
+        }
+    }
+
+    @Test
+    void closingTheClientEndsALeadersTaskBeforeItsLeadership() throws Exception {
+        var started = new CountDownLatch(1);
+        var leaderAtTheEnd = new CompletableFuture<Optional<Leader>>();
+        try (var observer = connect()) {
+            try (var grove = connect()) {
+                grove.elect("/closing", bytes("a"), leadership -> {
+                    started.countDown();
+                    assertThrows(InterruptedException.class, () -> Thread.sleep(60_000));
+                    Thread.sleep(500);
+                    leaderAtTheEnd.complete(observer.leader("/closing"));
+                });
+                started.await();
+            }
+            assertEquals(Optional.of("a"), leaderAtTheEnd.get(10, SECONDS).map(Leader::text));
+            assertEquals(Optional.empty(), observer.leader("/closing"));
+        }
+    }
+
+    @Test
+    void rejectsArgumentsThatTheProtocolWouldMisread() throws Exception {
+        assertThrows(IllegalArgumentException.class, () -> CreateOption.acl(List.of()));
+        try (var grove = connect()) {
+            String loneSurrogate = "/" + Character.MIN_HIGH_SURROGATE;
+            assertEquals(
+                    Code.BADARGUMENTS,
+                    assertThrows(GroveException.class, () -> grove.exists(loneSurrogate))
+                            .code());
+        }
+    }
+
+    @Test
     void keepsItsLeadershipIfItsConnectionsGoSilentBehindOneAddress() throws Exception {
         try (var relay = new Relay(replica.endpoints());
                 var grove = builder(relay.endpoints()).connect();
