@@ -9,7 +9,14 @@ function kindsLogged(hasId: readonly boolean[], capacity: number, isForgottenZxi
     builder.add({ ...entry, requestId: new Uint8Array(has ? 16 : 0), firstUncheckedZxid: 9 }, Uint8Array.of(1), 0, 1);
   const mayForget = (_fromZxid: number, added: number): boolean => added > capacity;
   const tree = {
-    requestIds: { forgottenZxid: 0, isForgottenZxidReplicated, zxidOf: () => null, remember: () => () => false, mayForget },
+    requestIds: {
+      forgottenZxid: 0,
+      isForgottenZxidReplicated,
+      isForgottenZxidAssumed: false,
+      zxidOf: () => null,
+      remember: () => () => false,
+      mayForget,
+    },
     lastTimeMs: 1,
     clockOffsetMs: 0,
   };
