@@ -181,7 +181,7 @@ function byWorkload(rows: readonly Row[], columns: readonly Column[]): string[][
     columns.map(({ target, metric }) =>
       cell(rows.find((row) => row.workload === workload && row.target === target && row.metric === metric)),
     );
-  const workloads = [...new Set(rows.map(({ workload }) => workload))];
+  const workloads = [...new Set(rows.map(({ workload }) => workload))].filter((workload) => cellsOf(workload).some((text) => text !== ''));
   return [['Workload', ...columns.map(({ title }) => title)], ...workloads.map((workload) => [workload, ...cellsOf(workload)])];
 }
 
