@@ -45,8 +45,8 @@ export function driveTransfer(core: Core, leading: LeaderState): void {
 export function requestSuccessor(core: Core, leaderBytesPerSecond = 0, only?: ReplicaId): void {
   const { leading } = core;
   if (leading === null) return;
-  const { electionTimeoutMsMin, electionTimeoutMsMax } = core.options;
-  const candidates = byMatchIndex(core, leading, core.nowMs - electionTimeoutMsMin).filter((id) => id === (only ?? id));
+  const { electionTimeoutMsMax } = core.options;
+  const candidates = byMatchIndex(core, leading, core.nowMs - electionTimeoutMsMax).filter((id) => id === (only ?? id));
   const { asked } = leading.successorRequests;
   const declined = isRequestRepeated(core, leading) && candidates.some((id) => !asked.includes(id)) ? asked : [];
   const target = candidates.find((id) => !declined.includes(id));
