@@ -10,7 +10,7 @@ import { timelinessPlanOf } from './timeliness-plan';
 const SEEDS = Array.from({ length: 20 }, (_, at) => at + 1);
 const AFTERMATH_MS = 15_000;
 
-type Fault = (replicas: readonly SimulatedReplica[], leader: SimulatedReplica, random: SeededRandom) => void;
+type Fault = (cluster: TimelinessCluster, leader: SimulatedReplica, random: SeededRandom, startMs: number) => void;
 
 /** Injects a fault into three replicas with one lock holder each. A lock is lost if its holder is suspended. */
 function lostLocks(seed: number, hasWatch: boolean, fault: Fault): number {
@@ -51,19 +51,26 @@ function lostLocks(seed: number, hasWatch: boolean, fault: Fault): number {
   advance(random.between(4_000, 6_000));
   const { leader } = cluster;
   if (leader === undefined) throw new Error(`seed ${seed}: no leader: ${cluster.describe()}`);
-  fault(replicas, leader, random);
+  fault(cluster, leader, random, queue.nowMs);
   advance(AFTERMATH_MS);
   return lost.size;
 }
 
-const crashWithSlowSyncs: Fault = (replicas, leader) => {
+const crashWithSlowSyncs: Fault = ({ replicas }, leader) => {
   for (const { disk } of replicas) disk.slowSyncs = { extraMs: 1_000, untilMs: Infinity };
   leader.crash('crash', true);
 };
 
-const outageWithFrozenReplica: Fault = (replicas, _, random) => {
+const outageWithFrozenReplica: Fault = ({ replicas }, _, random) => {
   const frozen = random.pick(replicas);
   for (const replica of replicas) replica.pause(replica === frozen ? AFTERMATH_MS : 4_500);
+};
+
+/** No replica would do better than the leader, and no election could succeed. */
+const growingDelayOfAllLinks: Fault = ({ replicas, network }, _, random, startMs) => {
+  const delayMsMax = random.between(400, 1_000);
+  const delayAt = (nowMs: number): number => Math.min(0.3 * (nowMs - startMs), delayMsMax);
+  for (const from of replicas) for (const to of replicas) if (from !== to) network.addDelay(from.id, to.id, delayAt);
 };
 
 describe.each([
@@ -73,6 +80,7 @@ describe.each([
   test.each([
     ['a leader crash with syncs of 1 s', crashWithSlowSyncs],
     ['an outage of 4.5 s after which one replica stays frozen', outageWithFrozenReplica],
+    ['round trips between all replicas that grow to between 0.8 and 2 s', growingDelayOfAllLinks],
   ])('keep their locks through %s', (_name, fault) => {
     expect(SEEDS.filter((seed) => lostLocks(seed, hasWatch, fault) > 0)).toEqual([]);
   });

@@ -5,9 +5,10 @@ import type { Context } from '../context';
 /** A successor's links must be this many times as fast as the leader's. */
 const SPEEDUP_MIN = 3;
 const PADDING_BYTES_MAX = 1024 * 1024;
-/** A check with more padding than this competes with the log. It is repeated only after ten times its duration, or after 10 s. */
+/** A check with more padding than this competes with the log, so it is repeated only after ten times its duration. */
 const CHEAP_BYTES_MAX = 8 * 1024;
 const RETRY_DURATIONS = 10;
+/** An unanswered check is repeated only after this time, because its late replies would pass for prompt replies to the next one. */
 const RETRY_MS = 10_000;
 /** A probe that has its recipient's ID only asks for a reply. With the sender's ID, it would report an empty data directory. */
 const EMPTY_PROBE = { type: 'probe', incarnation: '', peerAddress: '', clientAddress: '', proof: 0, featureLevel: 0 } as const;
@@ -15,6 +16,7 @@ const EMPTY_PROBE = { type: 'probe', incarnation: '', peerAddress: '', clientAdd
 interface Check {
   readonly term: number;
   readonly sinceMs: number;
+  readonly isCheap: boolean;
   readonly replied: ReplicaId[];
   /** The followers that have replied and whose disks work. */
   readonly healthy: ReplicaId[];
@@ -30,7 +32,7 @@ interface Check {
  */
 export class SuccessorCheck {
   private running: Check | null = null;
-  private costly = { term: 0, untilMs: 0 };
+  private retry = { term: 0, untilMs: 0 };
   private slowDiskUntilMs = -Infinity;
   private readonly limitMs = this.context.options.electionTimeoutMsMin;
 
@@ -51,11 +53,9 @@ export class SuccessorCheck {
     const { raft, transport } = this.context;
     const nowMs = this.context.nowMs();
     const bytes = Math.min(PADDING_BYTES_MAX, Math.ceil((SPEEDUP_MIN * leaderBytesPerSecond * this.limitMs) / 1_000));
-    if (bytes > CHEAP_BYTES_MAX) {
-      if (this.costly.term === raft.term && nowMs < this.costly.untilMs) return;
-      this.costly = { term: raft.term, untilMs: nowMs + RETRY_MS };
-    }
-    this.running = { term: raft.term, sinceMs: nowMs, replied: [], healthy: [], reached: [], onPassed };
+    if (this.retry.term === raft.term && nowMs < this.retry.untilMs) return;
+    this.retry = { term: raft.term, untilMs: nowMs + RETRY_MS };
+    this.running = { term: raft.term, sinceMs: nowMs, isCheap: bytes <= CHEAP_BYTES_MAX, replied: [], healthy: [], reached: [], onPassed };
     const message = encodeAppend({ type: 'forward', term: raft.term, group: new Uint8Array(bytes + 1) });
     for (const { id, voter } of raft.config.members) {
       if (!voter || id === this.context.replica || id === raft.leader) continue;
@@ -72,7 +72,7 @@ export class SuccessorCheck {
     if (!isDiskSlow) running.healthy.push(from);
     if (!raft.isQuorumWith(running.replied)) return;
     const durationMs = this.context.nowMs() - running.sinceMs;
-    this.costly.untilMs = Math.min(this.costly.untilMs, running.sinceMs + RETRY_DURATIONS * durationMs);
+    this.retry.untilMs = running.isCheap ? 0 : Math.min(this.retry.untilMs, running.sinceMs + RETRY_DURATIONS * durationMs);
     this.finishIfQuorum(running);
   }
 
