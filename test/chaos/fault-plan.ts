@@ -2,8 +2,11 @@ import type { SeededRandom } from '@grove/test-kit';
 import { pause } from '../cluster/until';
 import { probeLiveness } from './liveness';
 import { clockJump } from './nemeses/clock-jump';
+import { isolatedClients } from './nemeses/isolated-clients';
 import { partition } from './nemeses/partition';
+import { raisedLevel } from './nemeses/raised-level';
 import { slowClients } from './nemeses/slow-clients';
+import { transfers } from './nemeses/transfers';
 import { shuffled, waitCaughtUp, waitVoting, type Fault, type Nemesis, type NemesisContext, type World } from './nemesis';
 import type { Recorder } from './recorder';
 import type { RetryWindow } from './retry-window';
@@ -22,6 +25,8 @@ const INJECTION_MS_MAX = 10_000;
 const EPISODE_SIZES = [1, 2, 2, 3, 3, 4];
 const SPARE_MAJORITY_PROBABILITY = 0.4;
 const TARGET_LEADER_PROBABILITY = 0.7;
+/** These impair no replica, so they do not count as overlapping faults (P13). */
+const HARMLESS_TO_REPLICAS = [isolatedClients, slowClients, transfers, raisedLevel];
 
 export interface FaultPlanDeps {
   readonly world: World;
@@ -94,15 +99,18 @@ export class FaultPlan {
         const [violation] = await Promise.all([this.probe(healthy), this.wait(timeliness.observeMs)]);
         if (violation !== null) violations.push(`liveness: ${violation}`);
       });
+    let replicaFaults = 0;
     // Wait for all nemeses even if one fails, so that none is left running.
     const outcomes = await Promise.allSettled([
       probed,
       ...started.map(async ({ nemesis, context, injected }) => {
         const fault = await injected;
-        if (fault !== null) await this.keepAndHeal(nemesis, fault, context.random, probed);
+        if (fault === null) return;
+        if (!HARMLESS_TO_REPLICAS.includes(nemesis)) replicaFaults += 1;
+        await this.keepAndHeal(nemesis, fault, context.random, probed);
       }),
     ]);
-    for (const violation of (await timeliness?.finish()) ?? []) violations.push(`timeliness: ${violation}`);
+    for (const violation of (await timeliness?.finish(replicaFaults)) ?? []) violations.push(`timeliness: ${violation}`);
     // A replica that was corrupted in an earlier episode can exit at any time. The majority was then not healthy.
     if (timeliness !== null && !hasStopped.some((check) => check())) this.conclude(violations, healthy);
     for (const outcome of outcomes) if (outcome.status === 'rejected') throw outcome.reason;
@@ -150,6 +158,7 @@ export class FaultPlan {
       endpoints: world.cluster.endpoints([...targets.slice(0, 1), ...shuffled([...targets.slice(1), ...healthy], random)]),
       healthyEndpoints: world.cluster.endpoints(healthy),
       settings,
+      plannedFaults: nemeses.filter((nemesis) => !HARMLESS_TO_REPLICAS.includes(nemesis)).length,
       hasSlowClient: nemeses.includes(slowClients),
     });
   }

@@ -6,7 +6,7 @@ import { once } from 'node:events';
 import { isMainThread, MessageChannel, parentPort, Worker, type MessagePort } from 'node:worker_threads';
 import { startTimelinessCheck, type TimelinessCheck, type TimelinessOptions } from './timeliness';
 
-/** On `port`, the thread sends `observeMs` once the check has started, and the violations after it has received any message. */
+/** On `port`, the thread sends `observeMs` once the check has started, and the violations after it has received the number of faults. */
 interface Request {
   readonly options: TimelinessOptions;
   readonly port: MessagePort;
@@ -22,8 +22,8 @@ export async function startTimelinessCheckInThread(options: TimelinessOptions): 
   thread.postMessage({ options, port } satisfies Request, [port]);
   return {
     observeMs: await receive<number>(ownPort),
-    finish() {
-      ownPort.postMessage('finish');
+    finish(faults) {
+      ownPort.postMessage(faults);
       return receive<string[]>(ownPort).finally(() => ownPort.close());
     },
   };
@@ -39,8 +39,8 @@ async function serve({ options, port }: Request): Promise<void> {
   try {
     const check = await startTimelinessCheck(options);
     port.postMessage({ value: check.observeMs });
-    await once(port, 'message');
-    port.postMessage({ value: await check.finish() });
+    const [faults] = (await once(port, 'message')) as [number];
+    port.postMessage({ value: await check.finish(faults) });
   } catch (error) {
     port.postMessage({ error: error instanceof Error ? error.message : String(error) });
   }

@@ -36,6 +36,8 @@ export interface TimelinessOptions {
   readonly endpoints: readonly string[];
   readonly healthyEndpoints: readonly string[];
   readonly settings: Settings;
+  /** How many faults of replicas the episode tries to inject. */
+  readonly plannedFaults: number;
   /** If true, one more lock holder receives large events over a slow link. Only P14 applies to it. */
   readonly hasSlowClient: boolean;
 }
@@ -43,24 +45,24 @@ export interface TimelinessOptions {
 export interface TimelinessCheck {
   /** For how long the faults must stay active, so that a violation can show. */
   readonly observeMs: number;
-  /** Closes the clients, and returns the violations of P13 and P14. */
-  finish(): Promise<string[]>;
+  /** Closes the clients, and returns the violations of P13 and P14. `faults` is the number of faults of replicas that were injected. */
+  finish(faults: number): Promise<string[]>;
 }
 
 /** Starts real clients at a replica that is about to be impaired. They can reach every replica throughout the episode. */
 export async function startTimelinessCheck(options: TimelinessOptions): Promise<TimelinessCheck> {
-  const { episode, endpoints, healthyEndpoints, settings, hasSlowClient } = options;
+  const { episode, endpoints, healthyEndpoints, settings, plannedFaults, hasSlowClient } = options;
   const root = `${TIMELINESS_ROOT}/${episode}`;
   const boundMs = timelinessBoundMs(settings);
-  const overlapMs = endpoints.length - healthyEndpoints.length > 1 ? OVERLAP_MS : 0;
+  const overlapMs = (faults: number): number => (faults > 1 || endpoints.length - healthyEndpoints.length > 1 ? OVERLAP_MS : 0);
   // An operator who slows down failover must lengthen the sessions in proportion.
   const sessionTimeoutMs = Math.min(SESSION_TIMEOUT_MS_MAX, Math.round((SESSION_TIMEOUT_MS * boundMs) / TIMELINESS_MS));
   const probe = await StallProbe.start({ root, endpoints, healthyEndpoints, sessionTimeoutMs });
   const finishSlowClient = hasSlowClient ? await startSlowClient(root, options, sessionTimeoutMs) : null;
   return {
-    observeMs: 1_000 + Math.max(boundMs + overlapMs, hasSlowClient ? (EVENTS * EVENT_BYTES * 8) / SLOW_LINK_KILOBITS : 0),
-    async finish() {
-      const violations = timelinessViolations(probe.result(), boundMs, overlapMs);
+    observeMs: 1_000 + Math.max(boundMs + overlapMs(plannedFaults), hasSlowClient ? (EVENTS * EVENT_BYTES * 8) / SLOW_LINK_KILOBITS : 0),
+    async finish(faults) {
+      const violations = timelinessViolations(probe.result(), boundMs, overlapMs(faults));
       const [lockLoss = null] = await Promise.all([finishSlowClient?.(), probe.close()]);
       return lockLoss === null ? violations : [...violations, `P14: a client on a slow link lost its lock: ${lockLoss}`];
     },

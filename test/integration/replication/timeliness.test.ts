@@ -10,7 +10,7 @@ import { groveProcess } from '../../cluster/grove-command';
 import { LockHolder } from '../../cluster/lock-holder';
 import { buildShim, clearFault, delaySyncs, shimEnvironment, shimFiles } from '../../cluster/power-loss';
 import { StallProbe } from '../../cluster/stall-probe';
-import { stallsOf, TIMELINESS_MS, timelinessViolations } from '../../cluster/stalls';
+import { OVERLAP_MS, stallsOf, TIMELINESS_MS, timelinessViolations } from '../../cluster/stalls';
 import { pause, until } from '../../cluster/until';
 
 const SESSION_TIMEOUT_MS = 10_000;
@@ -178,6 +178,25 @@ withShim('P13, P14: clients leave a follower whose disk hangs before `grove lead
     const transfer = await groveProcess(scene.cluster.endpoints([scene.leader, successor]), 'leader', 'transfer', String(successor));
     expect(transfer).toMatchObject({ code: 0 });
     await expectClientsToMove(scene, probe, impaired, TIMELINESS_MS + 1_000, heal);
+  }),
+);
+
+// The first pause causes an election, whose term the replica cannot store. Later pauses interrupt its grace period.
+withShim('P13, P14: clients leave a leader whose disk hangs and that keeps freezing (needs a C compiler)', () =>
+  withScene('direct', async (scene) => {
+    const { cluster, leader } = scene;
+    const probe = await startProbe(scene, leader);
+    const heal = scene.slowDisks([leader], Infinity);
+    for (let pauses = 0; pauses < 5; pauses++) {
+      cluster.pause(leader);
+      await pause(1_200);
+      cluster.resume(leader);
+      await pause(120);
+    }
+    const result = probe.result();
+    heal();
+    const violations = timelinessViolations(result, TIMELINESS_MS, OVERLAP_MS);
+    expect({ violations, disconnected: result.disconnected }).toEqual({ violations: [], disconnected: 3 });
   }),
 );
 
