@@ -26,17 +26,23 @@ test(`runs ${SEEDS} seeds starting at ${from} with no violations and full covera
   expect(summary.seeds).toBe(SEEDS);
 }, 600_000);
 
-// A known fault. The client leaves a follower that cannot forward, while the delay of the leader's messages grows. It gives up on two more
-// followers after 1 s each, because the slow leader still commits and is replaced too late. If a change makes this test pass without
-// replacing that leader sooner, the seed no longer reaches the fault: find another one.
-test.failing(
-  'P13: a client is served within 5 s if its replica cannot forward and the leader slows down',
-  async () => {
-    const summary = await runSeeds('cluster', seedRange(99_300_974, 1), { jobs: 1 });
-    expect(summary.violations).toEqual([]);
-  },
-  60_000,
-);
+describe("P13: the delay of the leader's messages grows", () => {
+  const expectNoViolation = async (_: string, seed: number): Promise<void> =>
+    expect((await runSeeds('timeliness', [seed], { jobs: 1 })).violations).toEqual([]);
+
+  test.each([
+    ["the leader's own clients do not wait until it learns of its successor", 2_008_145],
+    ["a follower's late writes do not delay the detection", 2_084_529],
+    ['a follower whose replies are far apart is asked to lead', 2_095_783],
+    ['a leader that still commits is replaced if it cannot confirm sessions', 3_060_832],
+  ])('%s', expectNoViolation, 60_000);
+
+  // Known faults: see "Known limits" in packages/engine/DESIGN.md. If an unrelated change makes one of them pass, find another seed.
+  test.failing.each([
+    ['a client that returns to a leader whose links have almost stopped is served within 3 s', 2_037_299],
+    ['a client is served within 5 s if its follower fails while the leader is not yet slow enough to be replaced', 99_300_974],
+  ])('%s', expectNoViolation, 60_000);
+});
 
 describe('the simulation', () => {
   it('produces an identical trace for the same seed', async () => {

@@ -20,13 +20,22 @@ interface Link {
   readonly forwardedBytes: number;
 }
 
+/** The state of the log and the links when a wait began. */
+interface Wait {
+  readonly sinceMs: number;
+  readonly term: number;
+  readonly index: number;
+  readonly links: readonly Link[];
+}
+
 /**
- * Detects a leader that does not get its log committed, or receives forwarded writes too slowly. Its heartbeats use another connection and
+ * Detects a leader that does not get its log committed or its lease confirmed, or receives forwarded writes too slowly. Its heartbeats
  * still prevent an election, so it would hold up a healthy majority indefinitely.
  */
 export class CommitWatchdog {
-  /** The index that must be committed next. */
-  private target = { sinceMs: 0, term: 0, index: 0, links: [] as readonly Link[] };
+  /** Each wait has its own start, so that a follower whose writes are stuck cannot delay the detection of a slow commit. */
+  private commitWait: Wait = { sinceMs: 0, term: 0, index: 0, links: [] };
+  private forwardWait = this.commitWait;
   private rates: { readonly atMs: number; readonly bytesPerMs: number }[] = [];
   private readonly waitMs: number;
 
@@ -42,32 +51,30 @@ export class CommitWatchdog {
   /**
    * Called periodically. If a write is overdue, returns the rate that a successor has to beat, and otherwise null. If the write is still
    * on its way, only its sender may take over: that replica's own links may be slow, and the write would start again with every new leader.
+   * `unconfirmedMs` is how late the confirmation of the lease is. It shows slow links even if nothing is written.
    */
-  poll(nowMs: number): { readonly leaderBytesPerSecond: number; readonly only: ReplicaId | undefined } | null {
-    const { raft, target, progress } = this;
+  poll(nowMs: number, unconfirmedMs: number): { readonly leaderBytesPerSecond: number; readonly only: ReplicaId | undefined } | null {
+    const { raft, progress, commitWait, forwardWait } = this;
     if (raft.role !== 'leader') return null;
-    const isUncommitted = raft.commitIndex < target.index;
-    const senders = target.links.filter(({ id }) => progress.forwardsOf(id).delayMs >= FORWARD_DELAY_MS_MIN);
-    const isWaiting = raft.term === target.term && (isUncommitted || senders.length > 0);
-    if (isWaiting && nowMs - target.sinceMs < raft.timeoutFactor * this.waitMs) return null;
     const links = raft.config.members
       .filter(({ id, voter }) => voter && id !== this.replica)
       .map(({ id }) => ({ id, traffic: progress.trafficWith(id), forwardedBytes: progress.forwardsOf(id).bytes }));
-    this.target = { sinceMs: nowMs, term: raft.term, index: raft.lastIndex, links };
-    const sender = senders.find((link) => this.isForwardOverdue(link))?.id;
+    const next = { sinceMs: nowMs, term: raft.term, index: raft.lastIndex, links };
+    const isOver = ({ sinceMs, term }: Wait): boolean => term !== raft.term || nowMs - sinceMs >= raft.timeoutFactor * this.waitMs;
+    const isStalled = raft.commitIndex < commitWait.index || unconfirmedMs > this.waitMs;
+    const senders = forwardWait.links.filter(({ id }) => progress.forwardsOf(id).delayMs >= FORWARD_DELAY_MS_MIN);
+    if (!isStalled || isOver(commitWait)) this.commitWait = next;
+    if (senders.length === 0 || isOver(forwardWait)) this.forwardWait = next;
+    const isCommitOverdue = isStalled && isOver(commitWait);
+    const only = isCommitOverdue ? undefined : senders.find((link) => isOver(forwardWait) && this.isForwardOverdue(link))?.id;
+    const wait = isCommitOverdue ? commitWait : forwardWait;
     // With two voters, every quorum needs this replica's link.
-    if (!isWaiting || links.length < 2 || (!isUncommitted && sender === undefined)) return null;
-    const bytes = Math.max(0, ...target.links.map(({ id, traffic }) => progress.trafficWith(id) - traffic));
-    const bytesPerMs = bytes / (nowMs - target.sinceMs);
+    if (wait.term !== raft.term || links.length < 2 || (!isCommitOverdue && only === undefined)) return null;
+    const bytes = Math.max(0, ...wait.links.map(({ id, traffic }) => progress.trafficWith(id) - traffic));
+    const bytesPerMs = bytes / (nowMs - wait.sinceMs);
     if (bytesPerMs >= BUSY_BYTES_PER_MS) return null;
-    this.rates.push({ atMs: nowMs, bytesPerMs });
-    return { leaderBytesPerSecond: this.highestRate(nowMs), only: isUncommitted ? undefined : sender };
-  }
-
-  /** Returns the highest recent rate, in bytes per second. */
-  private highestRate(nowMs: number): number {
-    this.rates = this.rates.filter(({ atMs }) => nowMs - atMs < RATES_KEPT_MS);
-    return Math.ceil(1_000 * Math.max(0, ...this.rates.map((rate) => rate.bytesPerMs)));
+    this.rates = [...this.rates.filter(({ atMs }) => nowMs - atMs < RATES_KEPT_MS), { atMs: nowMs, bytesPerMs }];
+    return { leaderBytesPerSecond: Math.ceil(1_000 * Math.max(...this.rates.map((rate) => rate.bytesPerMs))), only };
   }
 
   private isForwardOverdue({ id, forwardedBytes }: Link): boolean {

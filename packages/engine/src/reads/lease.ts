@@ -9,7 +9,7 @@ export const NOT_FRESH = 'this replica has not caught up with the cluster; retry
 /** Retry delay suggested when this replica is behind or has no leader. */
 export const RETRY_AFTER_MS = 1_000;
 /** The age that a lease reaches without any lag: one beat until the next report, and one until the leader's next heartbeat round. */
-const RENEWAL_MS = 200;
+export const RENEWAL_MS = 200;
 /** Further renewals replace the newest one, which can only make the lease look older. */
 const UNAPPLIED_MAX = 1_024;
 
@@ -26,6 +26,8 @@ export class Lease {
   renewedMs = -Infinity;
   /** When the leader last confirmed a report, even if its index is not applied yet. */
   confirmedMs = -Infinity;
+  /** When that report was sent. */
+  confirmedDateMs = -Infinity;
   /** True if the lease has been valid at least once since startup. */
   wasValid = false;
   /** The confirmed reports whose index is not applied yet, oldest first. */
@@ -38,6 +40,7 @@ export class Lease {
   /** Called if a quorum has confirmed the report that was sent at `sentAtMs`. `index` covers every write acknowledged before that. */
   onConfirmed(sentAtMs: number, index: number): void {
     this.confirmedMs = this.context.nowMs();
+    this.confirmedDateMs = sentAtMs;
     this.unapplied[Math.min(this.unapplied.length, UNAPPLIED_MAX - 1)] = { sentAtMs, index };
     this.context.eviction.check(this.confirmedMs);
   }

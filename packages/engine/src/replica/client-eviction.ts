@@ -4,6 +4,7 @@ import type { Context } from '../context';
 export const REMOVED = 'this replica was removed from the cluster: connect to another replica';
 const RESTORING = 'this replica is receiving a snapshot from the leader';
 const BEHIND = 'this replica is not keeping up with the leader';
+const SLOW_LEADER = 'the voters reply slowly to this leader';
 const CUT_OFF = 'this replica has no leader, or cannot reach it';
 
 /** A snapshot transfer is considered abandoned if no chunk has arrived for this long. */
@@ -45,9 +46,15 @@ export class ClientEviction {
 
   /** Sends clients away if this replica has stopped keeping up, and accepts them again once it has. Called periodically and after each confirmation. */
   check(nowMs: number): void {
-    const { health, host, leader, lease, sessions, watchStreams } = this.context;
+    const { health, host, leader, lease, sessions } = this.context;
+    const wasImpaired = health.isImpaired;
     const hadFailed = health.state === 'failed';
     health.update(nowMs);
+    // A leader with slow links is the last to learn that it has been replaced. Its clients may return, because all links may be as slow.
+    if (leader.isReadyLeader && health.isImpaired && !wasImpaired) {
+      host.log('warn', `${SLOW_LEADER}, so it disconnects its native clients once; check the network`, { sessions: sessions.hostedCount });
+      this.sendAway(`${SLOW_LEADER}: try another replica`);
+    }
     if (!hadFailed && health.state === 'failed' && sessions.hostedCount > 0)
       host.log('warn', 'this replica is over 10 s behind, so it disconnects its ZooKeeper clients', { sessions: sessions.hostedCount });
     const cause = this.findCause(nowMs);
@@ -62,9 +69,13 @@ export class ClientEviction {
       return;
     }
     if (this.isRestoring) this.endAll(message);
-    sessions.endHosted(message, health.state !== 'failed');
+    this.sendAway(message);
     sessions.startReadOnly();
-    watchStreams.endUnlessStaleAllowed(ErrorCode.CONNECTIONLOSS, message);
+  }
+
+  private sendAway(message: string): void {
+    this.context.sessions.endHosted(message, this.context.health.state !== 'failed');
+    this.context.watchStreams.endUnlessStaleAllowed(ErrorCode.CONNECTIONLOSS, message);
   }
 
   /** Also fails the waiting sessions, and the waiting calls that are safe to repeat. */
@@ -77,9 +88,9 @@ export class ClientEviction {
   }
 
   private findCause(nowMs: number): string | null {
-    const { health, lease } = this.context;
+    const { health, leader, lease } = this.context;
     if (this.context.snapshotSchedule.isInstalling || nowMs - this.lastChunkMs < CHUNK_GAP_MS) return RESTORING;
-    if (!health.isImpaired) return null;
+    if (!health.isImpaired || leader.isReadyLeader) return null;
     return lease.isCutOff(nowMs) ? CUT_OFF : BEHIND;
   }
 

@@ -1,6 +1,7 @@
 import { PressureFlag, isMigrating } from '@grove/wire';
 import type { Context } from '../context';
 import { promotion } from '../membership/configuration-rules';
+import { RENEWAL_MS } from '../reads/lease';
 import { INTERVAL_MS, PeriodicTimer } from './periodic-timer';
 
 /** If the timer fires late this many times in a row, the cause is assumed to be an overloaded machine rather than a single pause. */
@@ -162,7 +163,7 @@ export class PeriodicTasks {
 
   private transferIfCommitsStall(nowMs: number): void {
     const { context } = this;
-    const request = context.watchdog.poll(context.runningClock.nowMs());
+    const request = context.watchdog.poll(context.runningClock.nowMs(), context.health.unconfirmedMs - RENEWAL_MS);
     // If disks are full, the followers refuse appends, and another leader would not help.
     if (request === null || (context.pressure.refused & PressureFlag.disk) !== 0) return;
     context.step({ type: 'requestSuccessor', ...request });

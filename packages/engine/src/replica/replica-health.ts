@@ -16,7 +16,7 @@ const MOVE_MS_PER_SESSION = 0.05;
  * - `starting`: no leader has confirmed this replica yet. Clients wait for the first election.
  * - `healthy`: the lease is valid, and forwarded writes arrive.
  * - `suspect`: they do not, but a pause, an election or a slow cluster may explain that. Clients stay.
- * - `impaired`: another replica would do better. Clients that move unnoticed are sent away.
+ * - `impaired`: another replica would do better. Clients that move unnoticed are sent away. A leader cannot be sure, and lets them return.
  * - `failed`: the delay, or the wait of a write, exceeds the lease's duration by `PATIENCE_MS`. All clients are sent away.
  */
 export type HealthState = 'starting' | 'healthy' | 'suspect' | 'impaired' | 'failed';
@@ -26,6 +26,12 @@ export class ReplicaHealth {
   state: HealthState = 'starting';
   /** For how long clients may have waited because of this replica, or 0 if that is normal. Pongs report it, in case it freezes next. */
   behindMs = 0;
+  /**
+   * On the leader, the part of the lease's age that only slow links can explain. It counts from the newest confirmed report, the end of
+   * the election or the last pause.
+   */
+  unconfirmedMs = 0;
+  private leadingSinceMs = 0;
   private stateSinceMs = this.context.nowMs();
   /** No replica can renew its lease during an election, so none becomes impaired before this time. */
   private electionEndsMs = -Infinity;
@@ -65,19 +71,21 @@ export class ReplicaHealth {
 
   /** Called periodically and after each confirmation. */
   update(nowMs: number): void {
-    const { forwarder, lease, progress, raft, runningClock, sessions } = this.context;
+    const { forwarder, leader, lease, progress, raft, runningClock, sessions } = this.context;
     const { durationMs } = lease;
     const { leaderProgress } = this;
     const isLeader = raft.role === 'leader';
     const hasLeader = leaderProgress !== null && nowMs - leaderProgress.atMs < durationMs;
     const leaderDelayMs = isLeader ? progress.pendingMs : hasLeader ? leaderProgress.delayMs : 0;
-    const delayMs = Math.max(lease.renew(nowMs), this.forwardDelayMs(nowMs, leaderDelayMs));
+    if (!leader.isReadyLeader || runningClock.recentPausesMs > 0) this.leadingSinceMs = nowMs;
+    this.unconfirmedMs = nowMs - Math.max(lease.confirmedDateMs, this.leadingSinceMs);
+    const lagMs = Math.max(lease.renew(nowMs), this.forwardDelayMs(nowMs, leaderDelayMs));
     const moveMs = sessions.hostedCount * MOVE_MS_PER_SESSION;
     // Attaching elsewhere takes a write. If that is slow, a client would lose its locks on the way.
     const canMove = leaderDelayMs < durationMs && nowMs >= this.electionEndsMs + moveMs;
     // One replica is always the first to recover from an overload, so the leader's earlier delay still counts.
     const excusedMs = moveMs + (hasLeader ? Math.min(this.sharedDelay.delayMs, durationMs) : 0);
-    const next = this.nextState(delayMs, nowMs, canMove && !isLeader ? excusedMs : Infinity);
+    const next = this.nextState(isLeader ? this.unconfirmedMs : lagMs, nowMs, canMove || isLeader ? excusedMs : Infinity);
     if (next !== this.state) this.stateSinceMs = nowMs;
     this.state = next;
 
@@ -91,15 +99,14 @@ export class ReplicaHealth {
 
   /**
    * `excusedMs` is the delay that moving the clients would not save them. A suspect replica must exceed the lease by that much, and for
-   * longer than that. The leader is never impaired, because no replica can do better while it leads.
+   * longer than that.
    */
   private nextState(delayMs: number, nowMs: number, excusedMs: number): HealthState {
-    const { forwarder, lease, raft } = this.context;
+    const { forwarder, lease } = this.context;
     const { durationMs } = lease;
     if (lease.confirmedMs === -Infinity) return 'starting';
-    const isImpaired = raft.role !== 'leader' && this.isImpaired;
-    if (delayMs <= (isImpaired ? RECOVERED_SHARE : 1) * durationMs) return 'healthy';
-    if (isImpaired) return Math.max(delayMs, forwarder.waitedMs(nowMs)) >= durationMs + PATIENCE_MS ? 'failed' : 'impaired';
+    if (delayMs <= (this.isImpaired ? RECOVERED_SHARE : 1) * durationMs) return 'healthy';
+    if (this.isImpaired) return Math.max(delayMs, forwarder.waitedMs(nowMs)) >= durationMs + PATIENCE_MS ? 'failed' : 'impaired';
     return this.state === 'suspect' && Math.min(delayMs - durationMs, nowMs - this.stateSinceMs - CATCH_UP_MS) >= excusedMs
       ? 'impaired'
       : 'suspect';
