@@ -49,3 +49,20 @@ test('a new leader continues from a timestamp that already includes the clock co
   replica.nowMs = 600_000;
   expect(replica.stamp()).toEqual({ timeMs: -3_000_000, clockOffsetMs: null });
 });
+
+test.each([
+  ['arrive', 'confirmed', 1],
+  ['do not arrive', 'unverified', 200],
+])('a restarted leader whose clock readings expired in a pause waits for new ones, which %s', (_, type, waitMs) => {
+  let nowMs = 0;
+  const evidence = { type: 'unverified', wallMs: START_MS };
+  const clock = new LogClock(
+    fakeContext({ tree: { appliedZxid: 5 }, clock: { nowMs: () => nowMs }, voterClocks: { evidence: () => evidence } }),
+  );
+  clock.beginLeading(5);
+  nowMs = 10_000;
+  expect(clock.canStamp()).toBe(false);
+  evidence.type = type;
+  nowMs += waitMs;
+  expect(clock.canStamp()).toBe(true);
+});

@@ -15,10 +15,10 @@ const SLEW_SLACK_MS = 10_000;
  */
 const DISPUTED_ERROR_MS = 10_000;
 /**
- * How long a new leader waits for the remaining voters to report their clocks. It waits only if the clocks reported so far disagree and it
- * has seen no recent log timestamp to continue from.
+ * How long a leader's first block waits for the remaining voters to report their clocks. It waits only if no majority confirms this
+ * replica's clock, and there is no recent log timestamp to continue from.
  */
-const DISPUTE_WAIT_MS = 200;
+const READINGS_WAIT_MS = 200;
 
 export interface BlockStamp {
   /** The block's timestamp in log time, which never decreases. */
@@ -42,7 +42,7 @@ export class LogClock {
   private isReferenceCurrent = false;
   /** The clock offset that belongs to the reference time. */
   private offsetMs = 0;
-  private leadingSinceMs = 0;
+  private waitingSinceMs: number | null = null;
   private inheritedIndex = 0;
   /** True once this leader has timestamped a block in its term. The following fields are valid only then. */
   private isStamping = false;
@@ -54,7 +54,7 @@ export class LogClock {
   /** Called when this replica becomes leader. `lastIndex` is the end of the log that it inherits. */
   beginLeading(lastIndex: number): void {
     this.inheritedIndex = lastIndex;
-    this.leadingSinceMs = this.context.nowMs();
+    this.waitingSinceMs = null;
   }
 
   endLeading(): void {
@@ -82,9 +82,10 @@ export class LogClock {
     if (this.isStamping) return true;
     if (this.context.tree.appliedZxid < this.inheritedIndex) return false;
     const nowMs = this.context.nowMs();
-    if (this.referenceMs !== 0 || nowMs - this.leadingSinceMs >= DISPUTE_WAIT_MS) return true;
+    this.waitingSinceMs ??= nowMs;
+    if (this.referenceMs !== 0 || nowMs - this.waitingSinceMs >= READINGS_WAIT_MS) return true;
     const evidence = this.context.voterClocks.evidence(nowMs);
-    return evidence.type !== 'disputed' || evidence.isComplete;
+    return evidence.type === 'disputed' ? evidence.isComplete : evidence.type === 'confirmed';
   }
 
   next(): BlockStamp {
