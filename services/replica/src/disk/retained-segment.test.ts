@@ -234,6 +234,7 @@ test.each(['with', 'without'])(
       expect(await promisify(log.closeSegment.bind(log))()).toBe(true);
       const later = await fixture.append(1, 200);
       await run((done) => log.compactTo(end, done));
+      await fixture.retained.idle();
       expect(filesWith(secret)).not.toEqual([]);
       const [isErased, meanwhile] = await Promise.all([promisify(log.erase.bind(log))(), fixture.append(5, 200)]);
       later.push(...meanwhile, ...(await fixture.append(1, 200)));
