@@ -8,6 +8,7 @@ import io.grpc.*;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
@@ -48,10 +49,12 @@ final class Rpc<R> extends ClientCall.Listener<R> {
         try {
             ClientCall<Q, R> started = connection.channel.newCall(method, CallOptions.DEFAULT);
             call = started;
-            started.start(this, connection.dialer.headers(authorization));
-            started.request(1);
-            started.sendMessage(request);
-            started.halfClose();
+            unlessClosed(() -> {
+                started.start(this, connection.dialer.headers(authorization));
+                started.request(1);
+                started.sendMessage(request);
+                started.halfClose();
+            });
         } finally {
             Context.ROOT.detach(previous);
         }
@@ -113,14 +116,24 @@ final class Rpc<R> extends ClientCall.Listener<R> {
         checkedAt = System.nanoTime();
         if (isStream && response.isPresent()) {
             // Reading one message ahead leaves the backlog of a slow consumer with the replica.
-            call.request(1);
+            unlessClosed(() -> call.request(1));
         }
         return response.orElseThrow(() -> GroveException.of(failure));
     }
 
     void cancel() {
         if (!isCancelled.getAndSet(true)) {
-            call.cancel("the caller no longer waits", null);
+            unlessClosed(() -> call.cancel("the caller no longer waits", null));
+        }
+    }
+
+    /** Uses the call. Another thread may close the client at any time, and the event loop then rejects all work. */
+    private void unlessClosed(Runnable use) {
+        try {
+            use.run();
+        } catch (RejectedExecutionException closed) {
+            failure = Failure.CLOSED;
+            responses.add(Optional.empty());
         }
     }
 }

@@ -96,4 +96,15 @@ class LifecycleTest {
         }
         eventually(() -> threadsExcept(before).isEmpty());
     }
+
+    @Test
+    void watchesAndLocksCanBeClosedAfterTheirClient() throws Exception {
+        var grove = builder(replica.endpoints()).connect();
+        Watch watch = grove.watch("/late");
+        Lock lock = grove.lock("/late-lock");
+        grove.close();
+        assertDoesNotThrow(watch::close);
+        assertFails(Code.CLOSED, watch::take);
+        assertFails(Code.LOCKLOST, lock::close);
+    }
 }
