@@ -1,9 +1,9 @@
-import { renameSync } from 'node:fs';
+import { renameSync, rmSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { readZooConfig } from '@grove/migration/dist/migrate/config/zoo-config';
 import { digestIdentity } from '@grove/client';
 import { MigrationError, ZooKeeperState, localServerFiles, membershipOf, type ServerFiles } from '@grove/migration';
-import { snapshotsAmong, type ZxidFile } from '@grove/migration/dist/files/file-names';
+import { logsAmong, snapshotsAmong, type ZxidFile } from '@grove/migration/dist/files/file-names';
 import { FileReader } from '@grove/migration/dist/files/file-reader';
 import { readSnapshot } from '@grove/migration/dist/files/snapshot-file';
 import { Pacer } from '@grove/migration/dist/progress';
@@ -148,6 +148,9 @@ export class Histories {
     const hidden: string[] = [];
     for (const member of members) {
       const files = await this.filesOf(member);
+      // A kill can leave a log without a header, with which ZooKeeper 3.5 does not start.
+      const logs = logsAmong(await files.list()).map(({ name }) => files.locate(name));
+      for (const path of logs) if (statSync(path).size === 0) rmSync(path);
       for (const snapshot of snapshotsAmong(await files.list()).reverse()) {
         const state = await stateOf(files, snapshot);
         if (state === 'exact') break;
