@@ -42,19 +42,24 @@ test('P10 concurrent 10 MiB writes, watches and snapshots cause no election, and
     const writers = await Promise.all(Array.from({ length: WRITERS }, (_, n) => (n % 2 === 0 ? open(leader, steady) : open(steady))));
     const watchers = await Promise.all([open(steady), open(leader, steady)]);
     try {
-      /** For each watcher, the number of events, and the events whose data or previous data was wrong. */
-      const seen = watchers.map(() => ({ count: 0, wrong: [] as string[] }));
+      /** For each watcher, the number of events, the number that had all values, and the events whose values were wrong. */
+      const seen = watchers.map(() => ({ count: 0, complete: 0, wrong: [] as string[] }));
       for (const [n, record] of seen.entries()) {
+        // Even without a fault, a watcher is disconnected if one round of events exceeds its backlog limit before it has read them.
+        let hasReconnected = false;
+        watchers[n]?.onState((state) => (hasReconnected ||= state === 'CONNECTING'));
         const options = { recursive: true, withData: true, withPreviousData: true };
         await watchers[n]?.addWatch(
           '/',
-          ({ path, data, previousData, stat }) => {
+          ({ path, zxid, data, dataAbsent, previousData, previousDataAbsent, stat }) => {
             record.count += 1;
-            // A watcher that reconnects may get replayed events without their values.
-            if (data === undefined && n > 0) return;
+            // Only a replayed event may lack a value, and it must say so.
+            const isRight = (value: Uint8Array | undefined, isAbsent: boolean | undefined, version: number): boolean =>
+              value === undefined ? isAbsent === true && hasReconnected : dataAt(version).equals(value);
             const version = stat?.version ?? 0;
-            const hasPrevious = version === 0 || (previousData === undefined ? n > 0 : dataAt(version - 1).equals(previousData));
-            if (data === undefined || !dataAt(version).equals(data) || !hasPrevious) record.wrong.push(`${path} ${version}`);
+            const hasPrevious = version === 0 || isRight(previousData, previousDataAbsent, version - 1);
+            if (!isRight(data, dataAbsent, version) || !hasPrevious) record.wrong.push(`${path} at zxid ${zxid}`);
+            if (data !== undefined && previousData !== undefined) record.complete += 1;
           },
           options,
         );
@@ -97,7 +102,8 @@ test('P10 concurrent 10 MiB writes, watches and snapshots cause no election, and
 
       const count = WRITERS * (version + 1);
       await until('the watchers receive all events', 30_000, () => seen.every((record) => record.count >= count));
-      expect(seen).toEqual(watchers.map(() => ({ count, wrong: [] })));
+      expect(seen).toMatchObject(watchers.map(() => ({ count, wrong: [] })));
+      for (const { complete } of seen) expect(complete).toBeGreaterThanOrEqual(WRITERS);
     } finally {
       await Promise.allSettled([...writers, ...watchers].map((client) => client.close()));
     }
