@@ -53,7 +53,7 @@ test('P10 concurrent 10 MiB writes, watches and snapshots cause no election, and
           '/',
           ({ path, zxid, data, dataAbsent, previousData, previousDataAbsent, stat }) => {
             record.count += 1;
-            // Only a replayed event may lack a value, and it must say so.
+            // An event may lack a value only after a reconnect, and it must say so.
             const isRight = (value: Uint8Array | undefined, isAbsent: boolean | undefined, version: number): boolean =>
               value === undefined ? isAbsent === true && hasReconnected : dataAt(version).equals(value);
             const version = stat?.version ?? 0;
