@@ -69,7 +69,7 @@ spec:
                 - --
                 - grove
               args:
-                - snapshot
+                - backup
                 - save
                 - --dir
                 - /backup

@@ -152,8 +152,7 @@ open_backup() {
   fi
   reader=$pod
   local summary backup_id running_id
-  # The pod runs the cluster's image, which may predate the name `grove backup inspect`.
-  summary=$(k exec "$reader" -- grove snapshot inspect "$backup") || fail "cannot use the backup $value; nothing was changed"
+  summary=$(k exec "$reader" -- grove backup inspect "$backup") || fail "cannot use the backup $value; nothing was changed"
   summary=${summary%%$'\n\n'*}
   echo "$summary"
   backup_id=$(grep '^cluster ID' <<<"$summary" | grep -oE "$UUID" || true)

@@ -144,7 +144,7 @@ test('changing a password invalidates the old one immediately, and removing a us
 });
 
 test('an administrator can save a backup and remove the policy', async () => {
-  await admin('snapshot', 'save', join(cluster.directory, 'backup'));
+  await admin('backup', 'save', join(cluster.directory, 'backup'));
   await admin('access', 'remove', '--force');
   expect(await call('GetData', { path: '/billing/keys/k' })).toMatchObject({ data: btoa('secret data') });
 });

@@ -46,7 +46,7 @@ export const backupSuite: Suite = {
         };
         const command = async (name: string, ...args: readonly string[]): Promise<void> => {
           await during(name, async () => {
-            const { cpuMs, residentBytes } = await grove(['snapshot', ...args], endpoints);
+            const { cpuMs, residentBytes } = await grove(['backup', ...args], endpoints);
             record(name, 'CPU of the command', 's', cpuMs / 1_000);
             record(name, 'memory of the command', 'MB', residentBytes / 1e6);
           });

@@ -54,7 +54,7 @@ export const historySuite: Suite = {
             const since = String((await client.sync()).zxid - writes);
             await command('log, all of the last writes', 'log', path, '--limit', '0', '--since', since);
             const { zxid } = await client.sync();
-            await grove(['deleteall', '/queues'], endpoints);
+            await grove(['rm', '-r', '/queues'], endpoints);
             await command('restore', 'restore', '/queues', '--at', String(zxid), '--yes');
             deepStrictEqual(await contentOf(client), expected);
           }

@@ -208,7 +208,7 @@ describe('procedures in the manual', () => {
         'mkdir backup',
         'grove --timeout 60 create /app saved',
         ...save,
-        'grove deleteall /app',
+        'grove rm -r /app',
         ...stepsOf(procedures.restore),
         'echo "data: $(grove get /app)"',
       ];

@@ -59,11 +59,11 @@ const COMMANDS = [
   'ls -R /',
   'stat /commands',
   'multi [{"op":"check","path":"/commands","version":3}]',
-  'setAcl /commands world:anyone:cdrwa',
+  'acl set /commands world:anyone:cdrwa',
   'quota list /',
-  'getEphemerals',
+  'ephemerals',
   '--output json status',
-  'delete /cli -v 7',
+  'rm /cli -v 7',
 ].map((line) => bytesOf(line.split(' ').join('\n')));
 
 interface EntryPoint {

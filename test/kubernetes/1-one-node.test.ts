@@ -18,7 +18,7 @@ test('the defaults install on one node, accept a write and pass `helm test`', as
   expect(await namespace.run(checks.join('\n'))).toMatch(/Phase: +Succeeded[^]*3 of 3/);
   expect(await namespace.grove('get /hello', 'grove-2')).toBe('world');
 
-  await namespace.grove('delete /hello');
+  await namespace.grove('rm /hello');
   const commands = notes.split('\n').filter((line) => line.startsWith('  kubectl'));
   expect(await namespace.run(commands.join('\n'))).toContain(await namespace.clusterId());
 });

@@ -45,21 +45,21 @@ describe('ACLs and authentication', () => {
     expect(refused.err).toMatch(/^grove: NOAUTH: \/mine \(.*--auth.*\)\n$/);
     expect(await grove(...bob, 'get', '/mine')).toEqual(ok('x'));
     expect(await fixture.run(['get', '/mine'], { environment: { GROVE_AUTH: 'digest:eve:x digest:bob:secret' } })).toEqual(ok('x'));
-    expect(await grove(...bob, 'getAcl', '/mine')).toEqual(ok(`digest:${digestIdentity('bob', 'secret').id}:cdrwa\n`));
-    expect(await grove(...bob, 'setAcl', '/mine', 'world:anyone:r', '-v', '0')).toEqual(ok(''));
+    expect(await grove(...bob, 'acl', 'get', '/mine')).toEqual(ok(`digest:${digestIdentity('bob', 'secret').id}:cdrwa\n`));
+    expect(await grove(...bob, 'acl', 'set', '/mine', 'world:anyone:r', '-v', '0')).toEqual(ok(''));
     expect(await grove('get', '/mine')).toEqual(ok('x'));
-    expect(await grove('--output', 'json', 'getAcl', '/mine')).toEqual(
+    expect(await grove('--output', 'json', 'acl', 'get', '/mine')).toEqual(
       ok(`${JSON.stringify({ path: '/mine', acl: [{ scheme: 'world', id: 'anyone', rights: 'r' }] }, null, 2)}\n`),
     );
-    expect((await grove('setAcl', '/mine', 'world:anyone:r', '-v', '0')).err).toContain('BADVERSION');
+    expect((await grove('acl', 'set', '/mine', 'world:anyone:r', '-v', '0')).err).toContain('BADVERSION');
   });
 
-  test('setAcl -R updates all descendants, and getAcl -s shows the ACL version', async () => {
+  test('acl set -R updates all descendants, and acl get -s shows the ACL version', async () => {
     await grove('create', '-p', '/a/b/c');
-    expect(await grove('setAcl', '-R', '/a', 'world:anyone:cdrwa', '--output', 'json')).toEqual(
+    expect(await grove('acl', 'set', '-R', '/a', 'world:anyone:cdrwa', '--output', 'json')).toEqual(
       ok('{\n  "path": "/a",\n  "changed": 3\n}\n'),
     );
-    expect((await grove('getAcl', '-s', '/a/b/c')).out).toMatch(/^world:anyone:cdrwa\n(.+\n)*aversion +1\n/);
+    expect((await grove('acl', 'get', '-s', '/a/b/c')).out).toMatch(/^world:anyone:cdrwa\n(.+\n)*aversion +1\n/);
   });
 
   test('whoami prints the identities as a table or as JSON', async () => {
@@ -71,7 +71,7 @@ describe('ACLs and authentication', () => {
     [['--auth', 'digest:nobody', 'whoami'], 2, 'grove: --auth digest: must be followed by USER:PASSWORD'],
     [['--auth', 'bob', 'whoami'], 2, 'grove: --auth requires SCHEME:CREDENTIAL'],
     [['--auth', 'kerberos:secret', 'whoami'], 1, 'grove: AUTHFAILED ('],
-    [['setAcl', '/', 'nonsense'], 2, 'grove: invalid ACL "nonsense"'],
+    [['acl', 'set', '/', 'nonsense'], 2, 'grove: invalid ACL "nonsense"'],
     [['--tls-cert', 'x', 'ls', '/'], 2, 'grove: --tls-cert and --tls-key must be used together'],
     [['--tls-ca', '/none/such', 'ls', '/'], 2, 'grove: --tls-ca: ENOENT'],
   ] as const)('%j prints a one-line error without the secret and exits with %d', async (args, code, line) => {
@@ -98,9 +98,9 @@ describe('quotas', () => {
     expect(JSON.parse((await grove('--output', 'json', 'quota', 'list', '/q/n')).out)).toEqual([
       { path: '/q', quota: { countHard: 10, countSoft: -1, bytesHard: -1, bytesSoft: 100 }, count: 2, bytes: 5 },
     ]);
-    expect(await grove('quota', 'del', '/q')).toEqual(ok(''));
+    expect(await grove('quota', 'remove', '/q')).toEqual(ok(''));
     expect(await grove('quota', 'list', '/q')).toEqual(ok(''));
-    expect((await grove('quota', 'del', '/q')).err).toContain('NONODE');
+    expect((await grove('quota', 'remove', '/q')).err).toContain('NONODE');
   });
 
   test.each([
@@ -122,18 +122,18 @@ describe('znode kinds and subtrees', () => {
     expect((await grove('stat', '/c')).out).toMatch(/\nkind +container\n/);
     expect((await grove('stat', '/t-0000000001')).out).toMatch(/\nkind +ttl\n(.+\n)*ttlMs +5000\n/);
     expect(await grove('create', '--parents', '/x/y/z', 'deep')).toEqual(ok('/x/y/z\n'));
-    expect(await grove('getAllChildrenNumber', '/x')).toEqual(ok('2\n'));
+    expect(await grove('count', '/x')).toEqual(ok('2\n'));
     expect((await grove('create', '-e', '-c', '/no')).err).toContain('only one of');
   });
 
-  test("deleteall uses one write, or several if the subtree exceeds the server's limit", async () => {
+  test("rm -r uses one write, or several if the subtree exceeds the server's limit", async () => {
     await grove('create', '-p', '/d/e/f');
-    expect(await grove('deleteall', '/d', '--output', 'json')).toEqual(ok('{\n  "path": "/d",\n  "deleted": 3\n}\n'));
+    expect(JSON.parse((await grove('rm', '-r', '/d', '--output', 'json')).out)).toEqual([{ path: '/d', deleted: 3 }]);
     for (let index = 0; index < 4; index++) await grove('create', '-p', `/d/${index}/below/deep`);
     fixture.server.tree.maxSubtreeDeletions = 2;
-    expect(JSON.parse((await grove('deleteall', '/d', '--output', 'json')).out)).toEqual({ path: '/d', deleted: 13 });
+    expect(JSON.parse((await grove('rm', '-r', '/d', '--output', 'json')).out)).toEqual([{ path: '/d', deleted: 13 }]);
     expect(fixture.server.znodes.size).toBe(1);
-    expect((await grove('deleteall', '/d')).err).toContain('NONODE');
+    expect((await grove('rm', '-r', '/d')).err).toContain('NONODE');
   });
 
   test('ls lists children that span several pages', async () => {
@@ -148,9 +148,9 @@ describe('znode kinds and subtrees', () => {
     const holder = await fixture.connect();
     await holder.create('/mine', new Uint8Array(0), { ephemeral: true });
     await holder.create('/stays', new Uint8Array(0));
-    expect(await grove('getEphemerals')).toEqual(ok(`${holder.sessionId}  /mine\n`));
-    expect(await grove('getEphemerals', '/', '--session', '1')).toEqual(ok(''));
-    expect(JSON.parse((await grove('getEphemerals', '--output', 'json')).out)).toEqual([{ path: '/mine', session: holder.sessionId }]);
+    expect(await grove('ephemerals')).toEqual(ok(`${holder.sessionId}  /mine\n`));
+    expect(await grove('ephemerals', '/', '--session', '1')).toEqual(ok(''));
+    expect(JSON.parse((await grove('ephemerals', '--output', 'json')).out)).toEqual([{ path: '/mine', session: holder.sessionId }]);
     await holder.close();
   });
 

@@ -67,7 +67,7 @@ function snapshotOf({ tree, timeMs }: TreeDriver): FakeSnapshot {
 
 describe('grove backup save', () => {
   test("writes a verifiable file that only its owner can read, using the caller's credentials", async () => {
-    const ran = await fixture.run(['--auth', 'digest:super:secret', 'snapshot', 'save', file]);
+    const ran = await fixture.run(['--auth', 'digest:super:secret', 'backup', 'save', file]);
     expect(ran).toEqual(
       ok(expect.stringMatching(/saved: 13 znodes and 1 sessions of cluster grove at zxid 17, \d+ bytes, in [\d.]+ s from 127/) as string),
     );
@@ -238,17 +238,6 @@ test.each([
   const { code, err } = await backup([...args, file]);
   expect(err).toMatch(message);
   expect(code).toBe(1);
-});
-
-test('grove snapshot is a hidden alias', async () => {
-  expect((await fixture.run(['snapshot', 'save', file])).code).toBe(0);
-  for (const args of [
-    ['verify', file],
-    ['inspect', file],
-    ['restore', file, '/app', '--dry-run'],
-  ])
-    expect(await fixture.run(['snapshot', ...args, '--json'])).toEqual({ ...(await backup([...args, '--json'])), code: 0 });
-  expect((await fixture.run(['--help'])).out).not.toContain('snapshot');
 });
 
 describe('grove backup drill', () => {

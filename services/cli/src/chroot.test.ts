@@ -21,7 +21,7 @@ function commandsOf(parent: Command, prefix = ''): (readonly [string, Command])[
 const shell = { directory: new WorkingDirectory(), sessions: new ShellSessions(() => undefined) };
 const commands = commandsOf(describeProgram({ shell }));
 
-test('every command, including the aliases and the commands of the shell, has a chroot rule', () => {
+test('every command, including the commands of the shell, has a chroot rule', () => {
   expect([...chrootRules.keys()].sort()).toEqual(commands.map(([name]) => name).sort());
 });
 

@@ -258,8 +258,8 @@ describe('a recursive delete', () => {
   test('prints its undo command, without credentials', async () => {
     history.info = () => [info];
     await fill(100);
-    const { out, err } = await cli.run(['deleteall', '/a', '--json', '--auth', 'digest:bob:secret']);
-    const { undo } = JSON.parse(out) as { readonly undo: string };
+    const { out, err } = await cli.run(['rm', '-r', '/a', '--json', '--auth', 'digest:bob:secret']);
+    const [{ undo }] = JSON.parse(out) as [{ readonly undo: string }];
     expect(undo).toMatch(new RegExp(`^grove restore /a --at \\d+ --endpoints ${cli.endpoint}$`));
     expect(err).toBe(`to undo, run with the same credentials:\n  ${undo}\n`);
   });

@@ -71,8 +71,8 @@ describe('subcommands', () => {
     expect(await grove(['exists', '/a'])).toEqual(ok('true\n'));
     expect(await grove(['exists', '/none'])).toEqual({ code: 1, out: 'false\n', err: '' });
     expect((await grove(['stat', '/a'])).out).toMatch(/^czxid +\d+\n(.+\n)+version +1\n/m);
-    expect(await grove(['delete', '/a/n-0000000000'])).toEqual(ok(''));
-    expect(await grove(['deleteall', '/a'])).toEqual(ok(''));
+    expect(await grove(['rm', '/a/n-0000000000'])).toEqual(ok(''));
+    expect(await grove(['rm', '-r', '/a'])).toEqual(ok(''));
     expect(server.znodes.size).toBe(1);
   });
 
@@ -152,8 +152,8 @@ describe('errors', () => {
     [['frobnicate'], 2, "error: unknown command 'frobnicate'"],
     [['set', '/', 'x', '-v', 'one'], 2, 'error: option'],
     [['--output', 'xml', 'ls', '/'], 2, 'error: option'],
-    [['deleteall', '/'], 2, 'grove: the root cannot be deleted'],
-    [['deleteall', '/zookeeper/quota'], 2, 'grove: /zookeeper/quota is reserved by Grove and cannot be deleted'],
+    [['rm', '-r', '/'], 2, 'grove: the root cannot be deleted'],
+    [['rm', '-r', '/zookeeper/quota'], 2, 'grove: /zookeeper/quota is reserved by Grove and cannot be deleted'],
     [['--endpoints', 'nowhere', 'ls', '/'], 2, 'grove: invalid endpoint "nowhere"'],
     [['multi', '/none/such'], 1, 'grove: ENOENT'],
     [['start', '--replicas', 'many'], 2, "grove: --replicas 'many' is not an integer from 1 to 9."],

@@ -2,7 +2,6 @@ import { startUsage } from '@grove/local-cluster/dist/start-options';
 import { Command, CommanderError } from 'commander';
 import { addAccessCommands } from './commands/access/access-commands';
 import { addAclCommands } from './commands/acl/acl-commands';
-import { addAliasCommands } from './commands/alias-commands';
 import { addBackupCommands } from './commands/backup/backup-commands';
 import { addCopyCommands } from './commands/copy/copy-commands';
 import type { Environment, ToAction } from './commands/declaration';
@@ -15,6 +14,7 @@ import { addMigrateCommands } from './commands/migrate/migrate-commands';
 import { addQuotaCommands } from './commands/quota/quota-commands';
 import { addTlsCommands } from './commands/tls/tls-commands';
 import { addZnodeReadCommands, addZnodeWriteCommands } from './commands/znode/znode-commands';
+import { addZkCliCommands } from './commands/zkcli-commands';
 import { addConsoleCommand } from './commands/console/console-command';
 import { addDiagnosisCommands } from './commands/diagnosis/diagnosis-commands';
 import { fullName, withUsageHint } from './errors/usage-hints';
@@ -52,7 +52,7 @@ Examples:
 Global options can appear before or after the command. Other users can see --auth in the process list, so use
 GROVE_AUTH or --auth-file in scripts.
 
-Durations take the units ms, s, m, h and d, as in 500ms or 1h30m. The command names of earlier releases still work.
+Durations take the units ms, s, m, h and d, as in 500ms or 1h30m.
 
 Exit codes: 0 success; 1 the operation failed; 2 usage error; 130 interrupted.`;
 
@@ -60,8 +60,6 @@ Exit codes: 0 success; 1 the operation failed; 2 usage error; 130 interrupted.`;
 interface Invocation extends Runner.ContextInputs {
   readonly args: readonly string[];
   readonly setExitCode: (code: number) => void;
-  /** True to leave out the aliases of commands. */
-  readonly omitsAliases?: boolean;
 }
 
 /** Runs the command line and returns the exit code. */
@@ -91,8 +89,8 @@ async function invoke(invocation: Omit<Invocation, 'setExitCode'>): Promise<numb
   }
 }
 
-/** Returns the declared program, by default without aliases, as the CLI reference shows it. Runs nothing and ignores the environment. */
-export function describeProgram(variant: Pick<Invocation, 'shell' | 'omitsAliases'> = { omitsAliases: true }): Command {
+/** Returns the declared program, as the CLI reference shows it. Runs nothing and ignores the environment. */
+export function describeProgram(variant: Pick<Invocation, 'shell'> = {}): Command {
   const ignore = (): void => undefined;
   const terminal: Terminal = {
     out: ignore,
@@ -184,7 +182,7 @@ function addSubcommands(program: Command, invocation: Invocation): void {
   addDiagnosisCommands(program, toAction);
   addMemberCommands(program, toAction);
 
-  if (invocation.omitsAliases !== true) addAliasCommands(program, toAction);
+  if (shell !== undefined) addZkCliCommands(program, toAction);
 
   // Declare the help command last. Otherwise, subcommands created later would inherit the help command and its 'Help:' heading.
   program.commandsGroup('Help:').helpCommand(true);

@@ -21,7 +21,7 @@ async function metrics(cluster: GroveCluster, id: number): Promise<string> {
 test('an overdue scheduled backup fails grove check until a backup succeeds', async () => {
   const flags = { ...superuser.flags, 'scheduled-backup-max-age-hours': 26 };
   await withCluster({ name: 'scheduled-backup', stableLeader: true, flags }, async (cluster) => {
-    const save = (...args: readonly string[]): Promise<CommandResult> => grove([cluster.endpoint(1)], 'snapshot', 'save', ...args);
+    const save = (...args: readonly string[]): Promise<CommandResult> => grove([cluster.endpoint(1)], 'backup', 'save', ...args);
     const scheduled = ['--dir', join(cluster.directory, 'backups'), '--keep', '2'];
     await grove(cluster.endpoints(), 'create', '/app');
     expect(await check(cluster)).toEqual([0]);

@@ -25,7 +25,7 @@ test('restores a deleted subtree from a backup saved under load', async () => {
     const endpoints = cluster.endpoints();
     const file = join(cluster.directory, 'saved.backup');
     const snapshot = (...args: readonly string[]): Promise<Ran> =>
-      grove(['snapshot', ...args], { GROVE_ENDPOINTS: endpoints.join(','), GROVE_AUTH: `digest:${PASSWORD}` });
+      grove(['backup', ...args], { GROVE_ENDPOINTS: endpoints.join(','), GROVE_AUTH: `digest:${PASSWORD}` });
     const client = await connect({ endpoints, auth: [{ scheme: 'digest', credential: PASSWORD }] });
     const worker = await connect({ endpoints });
     await fill(client, worker);
@@ -58,7 +58,7 @@ test('restores a deleted subtree from a backup saved under load', async () => {
     expect((await snapshot('restore', file, '/app', '--force')).err).toContain('overwrite 1 znodes that differ');
     expect((await client.getData('/app')).data.toString()).toBe('top');
 
-    expect(await grove(['snapshot', 'save', `${file}-2`], { GROVE_ENDPOINTS: endpoints.join(',') })).toMatchObject({
+    expect(await grove(['backup', 'save', `${file}-2`], { GROVE_ENDPOINTS: endpoints.join(',') })).toMatchObject({
       code: 1,
       err: expect.stringContaining('NOAUTH') as string,
     });

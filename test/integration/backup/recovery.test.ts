@@ -159,7 +159,7 @@ test('a backup bootstraps a new cluster without affecting the old cluster, which
     await client.create('/kept', 'data');
     await client.create('/mine', 'x', { ephemeral: true });
     const backup = join(old.directory, 'saved.backup');
-    await grove(['snapshot', 'save', backup, '--endpoints', old.endpoints().join(','), '--auth', 'digest:super:secret']);
+    await grove(['backup', 'save', backup, '--endpoints', old.endpoints().join(','), '--auth', 'digest:super:secret']);
     const { stat } = await client.create('/later', 'data');
 
     rmSync(fresh.dataDirectory(1), { recursive: true, force: true });
@@ -213,7 +213,7 @@ describe('a second recovery from the same backup', () => {
   beforeAll(async () => {
     cluster = await GroveCluster.start({ name: 'recovery-twice', flags });
     backup = join(cluster.directory, 'saved.backup');
-    await grove(['snapshot', 'save', backup, '--endpoints', cluster.endpoints().join(','), ...auth]);
+    await grove(['backup', 'save', backup, '--endpoints', cluster.endpoints().join(','), ...auth]);
     await cluster.killAll();
     await recoverFirst();
     await joinEmpty();

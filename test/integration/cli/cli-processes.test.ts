@@ -62,7 +62,7 @@ test.each<[string, number, RegExp]>([
   ['mkfifo fifo; head -c 1 fifo & grove backup save fifo', 1, /incomplete/],
   ['grove backup save - | cat > file && grove backup verify file', 0, /^saved -: \d+ znodes/],
   ['ln -s /dev/stdout link; grove backup save link | cat > file && grove backup verify file', 0, /^saved link: /],
-  ['grove snapshot save /dev/fd/3 3>&1 > file 2>&3 | cat >&2', 2, /also receives standard error/],
+  ['grove backup save /dev/fd/3 3>&1 > file 2>&3 | cat >&2', 2, /also receives standard error/],
   ['grove backup save - > file 2>&1 || { code=$?; cat file >&2; exit $code; }', 2, /also receives standard error/],
   ['echo old > file; grove backup save /dev/stdout >> file', 2, /cannot be appended/],
   ['exec 3<> file; rm file; grove backup save /dev/fd/3 && grove backup verify /dev/fd/3', 0, /^$/],

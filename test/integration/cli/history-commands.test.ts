@@ -78,7 +78,7 @@ test('the command that a large delete prints restores data, ACLs and sequence co
   const contents = async (): Promise<string[]> =>
     (await client.getSubtree(root, { consistency: 'linearizable' })).nodes.map(({ path, text }) => `${path}=${text}`).sort();
   const [before, { acl }] = [await contents(), await client.getAcl(`${root}/own`)];
-  const { undo } = JSON.parse((await grove(['deleteall', root, '--json', ...BOB])).out) as { readonly undo: string };
+  const [{ undo }] = JSON.parse((await grove(['rm', '-r', root, '--json', ...BOB])).out) as [{ readonly undo: string }];
   expect(undo).not.toContain('secret');
   const env = { PATH: [join(repositoryRoot, 'node_modules', '.bin'), process.env['PATH']].join(delimiter), GROVE_AUTH: BOB[1] };
   expect((await promisify(execFile)('sh', ['-c', undo], { env })).stdout).toBe('recreated 122 znodes\n');
@@ -126,15 +126,15 @@ test('restore asks at a terminal, also in the shell', async () => {
   }
 });
 
-test('cp and snapshot restore copy a large sequence counter in one write', async () => {
+test('cp and backup restore copy a large sequence counter in one write', async () => {
   await client.create('/queues/drained', '', { parents: true });
   await client.create('/queues/busy', '');
   for (const queue of ['drained', 'busy']) await client.advanceSequence(`/queues/${queue}`, 50_000_000);
   await client.create('/queues/busy/n-', '', { sequential: true });
   const file = join(cluster.directory, 'queues.backup');
   expect(await grove(['cp', '-r', '/queues', '/copied'])).toEqual({ code: 0, out: '', err: '' });
-  expect(await grove(['snapshot', 'save', file, ...superuser.args])).toMatchObject({ code: 0 });
-  expect(await grove(['snapshot', 'restore', file, '/queues', '/restored'])).toMatchObject({ code: 0 });
+  expect(await grove(['backup', 'save', file, ...superuser.args])).toMatchObject({ code: 0 });
+  expect(await grove(['backup', 'restore', file, '/queues', '/restored'])).toMatchObject({ code: 0 });
   for (const root of ['/copied', '/restored']) {
     expect((await client.create(`${root}/drained/n-`, '', { sequential: true })).path).toMatch(/n-0050000000$/);
     expect((await client.create(`${root}/busy/n-`, '', { sequential: true })).path).toBe(

@@ -145,6 +145,17 @@ describe('with a shared replica', () => {
     expect(stderr).toMatch(/warning: no data was given, so \/kept is emptied[^]*# could begin.*line 5/);
   }, 60_000);
 
+  test("the shell accepts zkCli's command names, also under a chroot", () => {
+    const home = mkdtempSync(join(tmpdir(), 'grove-shell-'));
+    const env = { ...process.env, HOME: home, GROVE_ENDPOINTS: replica.endpoints.join(',') };
+    spawnSync(process.execPath, [GROVE, 'create', '-p', '/zkcli/a/b/c'], { env });
+    const lines = ['setAcl /a/b/c world:anyone:r', 'getAcl /a/b/c', 'delete /a/b/c', 'getAllChildrenNumber /', 'getEphemerals'];
+    const input = [...lines, 'deleteall /a', 'exists /a'].join('\n');
+    const { stdout, stderr } = spawnSync(process.execPath, [GROVE, '--chroot', '/zkcli', 'shell'], { env, input, encoding: 'utf8' });
+    rmSync(home, { recursive: true });
+    expect([stdout, stderr]).toEqual(['world:anyone:r\n2\nfalse\n', '']);
+  }, 60_000);
+
   test('a path that ends with . or .. is never deleted or moved', () => {
     const home = mkdtempSync(join(tmpdir(), 'grove-shell-'));
     const refused = ['rm -r .', 'rm -rf x ..', 'rm -r none/..', 'rm -r ./', 'deleteall /dots/a/..//', 'delete x/.', 'mv . /elsewhere'];

@@ -4,8 +4,6 @@ import { run } from '../../../services/cli/src/program';
 import { GroveCluster } from '../../cluster/grove-cluster';
 import { superuser } from '../../cluster/superuser';
 import { until } from '../../cluster/until';
-import { withCluster } from '../../cluster/with-cluster';
-import { ReleasedFile, releasedProgram } from '../../compat/release';
 
 const PARTS_MAX = 40;
 const flags = { ...superuser.flags, 'multi-max-parts': PARTS_MAX };
@@ -32,17 +30,16 @@ interface Output {
 }
 
 interface RunOptions {
-  readonly endpoint?: string;
   readonly interrupted?: Promise<void>;
   /** Receives the output while the command runs. */
   readonly output?: Output;
 }
 
 async function grove(line: string, options: RunOptions = {}): Promise<Output & { readonly code: number }> {
-  const { endpoint = cluster.endpoint(1), interrupted = new Promise<void>(() => undefined), output = { out: '', err: '' } } = options;
+  const { interrupted = new Promise<void>(() => undefined), output = { out: '', err: '' } } = options;
   const code = await run(
     line.split(' '),
-    { GROVE_ENDPOINTS: endpoint },
+    { GROVE_ENDPOINTS: cluster.endpoint(1) },
     {
       out: (text) => (output.out += typeof text === 'string' ? text : Buffer.from(text).toString()),
       note: (text) => (output.err += `${text}\n`),
@@ -57,9 +54,9 @@ async function grove(line: string, options: RunOptions = {}): Promise<Output & {
 
 const failure = (code: number, text: string): object => ({ code, err: expect.stringContaining(text) as string });
 
-async function createChildren(parent: string, count: number, through = client): Promise<void> {
-  await through.create(parent, 'parent', { parents: true });
-  await Promise.all(Array.from({ length: count }, (_, n) => through.create(`${parent}/n${n}`, `${n}`)));
+async function createChildren(parent: string, count: number): Promise<void> {
+  await client.create(parent, 'parent', { parents: true });
+  await Promise.all(Array.from({ length: count }, (_, n) => client.create(`${parent}/n${n}`, `${n}`)));
 }
 
 /** Returns everything that a copy must preserve. */
@@ -245,20 +242,6 @@ test('tree sorts, escapes, limits the depth and prints JSON', async () => {
     children: [{ name: 'a', data: null }, { children: [{ path: '/tree/b/c', data: '\x1b[2J\n' }] }, { data: 'é'.repeat(50) }],
   });
 });
-
-test('the commands work with a released server below feature level 4', async () => {
-  await withCluster({ name: 'subtree-old', replicas: 1, flags, program: releasedProgram('1326590', ReleasedFile.replica) }, async (old) => {
-    const endpoint = old.endpoint(1);
-    const writer = await connect({ endpoints: [endpoint] });
-    await createChildren('/big', 50, writer);
-    await writer.close();
-    for (const line of ['put /a/b 1', 'put /a/b 2', 'cp -r /a /c', 'mv /c /d', 'mv /big /moved', 'rm -r /a /moved']) {
-      expect({ line, ...(await grove(line, { endpoint })) }).toMatchObject({ line, code: 0 });
-    }
-    expect((await grove('tree -d /d', { endpoint })).out).toBe('/d\n└── b = 2\n');
-    expect((await grove('version', { endpoint })).out).toMatch(/^client .*\nreplica 1 .*feature level 3/);
-  });
-}, 60_000);
 
 test.each([1, 50])(
   'mv refuses a subtree of %i znodes and a hidden one, and changes nothing',

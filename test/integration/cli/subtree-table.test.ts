@@ -90,15 +90,15 @@ const TABLE: readonly (readonly [string, keyof typeof DESTINATIONS, number, stri
   ['import --force FILES ROOT', 'otherAcl', 0, 'r a=a! b=b'],
   ['import --force FILES ROOT', 'ttl', 0, COPIED],
   ['import --force FILES ROOT', 'ephemeral', 1, 'r a=old'],
-  ['snapshot restore BACKUP ROOT', 'absent', 0, COPIED, { ...saved(3, 0, 0), bytes: 3 }],
-  ['snapshot restore BACKUP ROOT', 'partial', 1, 'r'],
-  ['snapshot restore BACKUP ROOT --missing-only', 'otherData', 0, 'r a=old b=b', saved(1, 0, 2)],
-  ['snapshot restore BACKUP ROOT --missing-only', 'ttl', 0, 'r a=old b=b', saved(1, 0, 2)],
-  ['snapshot restore BACKUP ROOT --missing-only', 'ephemeral', 0, 'r a=old b=b', saved(1, 0, 2)],
-  ['snapshot restore BACKUP ROOT --force', 'otherData', 0, COPIED, saved(1, 1, 1)],
-  ['snapshot restore BACKUP ROOT --force', 'otherAcl', 0, COPIED, saved(1, 1, 1)],
-  ['snapshot restore BACKUP ROOT --force', 'ttl', 1, 'r a=old'],
-  ['snapshot restore BACKUP ROOT --force', 'ephemeral', 1, 'r a=old'],
+  ['backup restore BACKUP ROOT', 'absent', 0, COPIED, { ...saved(3, 0, 0), bytes: 3 }],
+  ['backup restore BACKUP ROOT', 'partial', 1, 'r'],
+  ['backup restore BACKUP ROOT --missing-only', 'otherData', 0, 'r a=old b=b', saved(1, 0, 2)],
+  ['backup restore BACKUP ROOT --missing-only', 'ttl', 0, 'r a=old b=b', saved(1, 0, 2)],
+  ['backup restore BACKUP ROOT --missing-only', 'ephemeral', 0, 'r a=old b=b', saved(1, 0, 2)],
+  ['backup restore BACKUP ROOT --force', 'otherData', 0, COPIED, saved(1, 1, 1)],
+  ['backup restore BACKUP ROOT --force', 'otherAcl', 0, COPIED, saved(1, 1, 1)],
+  ['backup restore BACKUP ROOT --force', 'ttl', 1, 'r a=old'],
+  ['backup restore BACKUP ROOT --force', 'ephemeral', 1, 'r a=old'],
   ['restore ROOT --at ZXID', 'absent', 0, COPIED, counts(true, { create: 3 })],
   ['restore ROOT --at ZXID', 'otherData', 1, 'r a=old b=b', counts(false, { keepChanged: 1 })],
   ['restore ROOT --at ZXID --missing-only', 'otherAcl', 0, 'r a=a! b=b', counts(true, { keepChanged: 1 })],
@@ -122,7 +122,7 @@ beforeAll(async () => {
   for (const name of ['a', 'b']) writeFileSync(join(directory, 'files', name), name);
   await Promise.all(TABLE.flatMap((_, row) => [createSource(`/source${row}`), createSource(`/root${row}`)]));
   ({ zxid } = await client.sync());
-  expect(await grove(`${superuser.args.join(' ')} snapshot save ${join(directory, 'backup')}`)).toMatchObject({ code: 0 });
+  expect(await grove(`${superuser.args.join(' ')} backup save ${join(directory, 'backup')}`)).toMatchObject({ code: 0 });
 }, 60_000);
 afterAll(async () => {
   await client.close();

@@ -188,7 +188,7 @@ test('the recipes replace an expired session in the same cluster', async () => {
 test('a recovery keeps the ID, and --new-cluster-id replaces it', async () => {
   const { cluster, endpoint, clusterId } = own;
   const file = `${cluster.dataDirectory(1)}.backup`;
-  expect(await grove([endpoint], 'snapshot', 'save', file, ...superuser.args)).toMatchObject({ code: 0 });
+  expect(await grove([endpoint], 'backup', 'save', file, ...superuser.args)).toMatchObject({ code: 0 });
   expect((await openBackup(file)).header.clusterUuid).toBe(clusterId);
   const recovered = async (...args: readonly string[]): Promise<string> => {
     await cluster.stopReplica(1);

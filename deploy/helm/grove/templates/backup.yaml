@@ -30,8 +30,7 @@ spec:
             - name: save
               {{- include "grove.containerDefaults" . | nindent 14 }}
               command: [tini, --, grove]
-              {{- /* The earlier name of `backup save` also works if image.tag selects an earlier release. */}}
-              args: [snapshot, save, --dir, /backup, --keep, {{ int .Values.backup.keep | quote }}]
+              args: [backup, save, --dir, /backup, --keep, {{ int .Values.backup.keep | quote }}]
               # The pods are listed individually, so that the backup can be taken from a follower.
               env:
                 {{- include "grove.commandEnv" (list . (join "," $endpoints)) | nindent 16 }}

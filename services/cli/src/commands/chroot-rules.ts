@@ -9,23 +9,20 @@ import { usageError } from '../errors/cli-error';
 export type ChrootRule = 'relative' | 'ignored' | { readonly refusal: string };
 
 const RULES: readonly (readonly [ChrootRule, readonly string[]])[] = [
-  ['relative', ['ls', 'tree', 'get', 'stat', 'exists', 'watch', 'count', 'getAllChildrenNumber', 'ephemerals', 'getEphemerals', 'sync']],
-  ['relative', ['put', 'create', 'set', 'rm', 'delete', 'deleteall', 'cp', 'mv', 'multi', 'import', 'export']],
-  ['relative', ['log', 'diff', 'restore', 'lock', 'elect', 'register', 'holders', 'sessions', 'session list']],
-  ['relative', ['acl get', 'getAcl', 'acl set', 'setAcl', 'quota set', 'quota remove', 'quota del', 'quota list']],
-  ['relative', ['shell', 'cd', 'pwd', 'complete']],
+  ['relative', ['ls', 'tree', 'get', 'stat', 'exists', 'watch', 'count', 'ephemerals', 'sync']],
+  ['relative', ['put', 'create', 'set', 'rm', 'cp', 'mv', 'multi', 'import', 'export']],
+  ['relative', ['log', 'diff', 'restore', 'lock', 'elect', 'register', 'holders', 'sessions']],
+  ['relative', ['acl get', 'acl set', 'quota set', 'quota remove', 'quota list']],
+  ['relative', ['shell', 'cd', 'pwd', 'complete', 'delete', 'deleteall', 'getAcl', 'setAcl', 'getAllChildrenNumber', 'getEphemerals']],
   ['ignored', ['start', 'completion', 'version', 'whoami', 'status', 'check', 'leader', 'leader transfer', 'session close']],
   ['ignored', under('tls', ['init', 'host', 'client', 'renew'])],
   ['ignored', under('member', ['list', 'add', 'remove', 'move', 'promote', 'demote', 'raise'])],
-  ['ignored', ['history status', 'backup list', 'backup verify', 'snapshot verify', 'backup drill', 'migrate check', 'migrate serve']],
+  ['ignored', ['history status', 'backup list', 'backup verify', 'backup drill', 'migrate check', 'migrate serve']],
   [{ refusal: 'the console shows and changes the whole tree' }, ['console']],
   [{ refusal: 'it reports the traffic of the whole tree' }, ['top']],
   [{ refusal: 'it deletes the history of the whole tree' }, ['history purge']],
   [{ refusal: 'a migration covers the whole tree' }, under('migrate', ['rehearse', 'run', 'verify', 'back', 'unfence'])],
-  [
-    { refusal: 'a backup holds the whole tree, with full paths' },
-    [...under('backup', ['save', 'export', 'inspect', 'restore']), ...under('snapshot', ['save', 'inspect', 'restore'])],
-  ],
+  [{ refusal: 'a backup holds the whole tree, with full paths' }, under('backup', ['save', 'export', 'inspect', 'restore'])],
   [
     { refusal: 'the access policy covers the whole tree, with full paths' },
     [
@@ -35,7 +32,7 @@ const RULES: readonly (readonly [ChrootRule, readonly string[]])[] = [
   ],
 ];
 
-/** The rule of every command and alias, by its name without `grove`. */
+/** The rule of every command, by its name without `grove`. */
 export const chrootRules: ReadonlyMap<string, ChrootRule> = new Map(
   RULES.flatMap(([rule, names]) => names.map((name) => [name, rule] as const)),
 );

@@ -13,6 +13,9 @@ const COMMAND_HINTS: Hints = [
   [/^kv$/, 'omit kv, as in `grove put /key value`, `grove get /key` and `grove rm /key`'],
   [/^getacl$/, 'use `grove acl get PATH`'],
   [/^setacl$/, 'use `grove acl set PATH ACL`'],
+  [/^getallchildrennumber$/, 'use `grove count PATH`'],
+  [/^getephemerals$/, 'use `grove ephemerals`'],
+  [/^snapshot$/, 'use `grove backup`'],
   [/^(set|list|del)quota$/, 'use `grove quota set`, `grove quota list` or `grove quota remove`'],
   [/^(addauth|login)$/, 'pass --auth digest:USER:PASSWORD or --auth password:USER:PASSWORD to each command, or set GROVE_AUTH'],
   [/^(addwatch|printwatches|removewatches)$/, 'use `grove watch PATH`'],
@@ -20,6 +23,7 @@ const COMMAND_HINTS: Hints = [
   [/^(members|config|reconfig|operator|join|leave)$/, 'use `grove member list`, `grove member add` or `grove member remove`'],
   [/^move-leader$/, 'use `grove leader transfer`'],
   [/^(user|role|auth)$/, 'users, roles and rules are managed with `grove access`'],
+  [/^session list$/, 'use `grove sessions`'],
   [/^txn$/, 'use `grove multi FILE`'],
   [/^lease$/, 'Grove has no leases; use `grove create --ttl DURATION` or `grove create --ephemeral`'],
   [/^(compact|compaction|defrag)$/, 'Grove compacts its storage automatically'],
@@ -44,7 +48,6 @@ const OPTION_HINTS: Hints = [
   [/^(get|ls|stat) (w|watch)$/, 'use `grove watch PATH`'],
   [/^(get|ls) (prefix|recurse|recursive|r|R|keys|keys-only)$/, 'use `grove ls -R PATH`, or `grove tree --data PATH` to include the data'],
   [/^(rm|watch|cp) (prefix|recurse)$/, 'use -r for a subtree'],
-  [/^delete (prefix|recurse|recursive|r|R)$/, 'use `grove rm -r PATH`'],
   [/^(put|set) (e|ephemeral|s|sequential|t|ttl|lease)$/, 'only `grove create` makes ephemeral, sequential and TTL znodes'],
   [/^put (v|version|cas)$/, 'use `grove set PATH DATA --version N`'],
   [/^(put|set) (p|parents)$/, '`grove put` creates missing parents without an option'],
@@ -71,7 +74,7 @@ export function withUsageHint(command: Command, text: string): string {
   const subcommands = help.visibleCommands(command).flatMap((each) => (each.name() === 'help' ? [] : [each.name()]));
   const listed = command.parent !== null && subcommands.length > 0 ? `the subcommands are ${subcommands.join(', ')}` : undefined;
   let hint: string | undefined;
-  if (kind === 'command') hint = listed ?? hintFor(COMMAND_HINTS, word.toLowerCase());
+  if (kind === 'command') hint = hintFor(COMMAND_HINTS, `${fullName(command)} ${word}`.replace(/^grove /, '').toLowerCase()) ?? listed;
   else if (kind === 'option') hint = optionHint(command, word, guess);
   else if (/^error: (too many arguments|missing required argument)/.test(cause)) hint = listed ?? argumentsHint(command, cause);
   return hint === undefined ? text : `${cause.replace(/\.$/, '')}; ${hint}\n`;

@@ -19,7 +19,7 @@ spec:
         - |
           path=$(grove create --sequential /helm-test- written)
           data=$(grove get "$path")
-          grove delete "$path"
+          grove rm "$path"
           test "$data" = written
           echo "Wrote, read and deleted $path."
           grove check

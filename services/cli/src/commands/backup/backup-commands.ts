@@ -128,13 +128,6 @@ export function addBackupCommands(parent: Command, toAction: ToAction): void {
     .action(toAction(drillBackup, 'offline'));
 }
 
-/** Declares `grove snapshot`, the earlier name of four subcommands. */
-export function addSnapshotAliases(parent: Command, toAction: ToAction): void {
-  const snapshot = parent.command('snapshot', { hidden: true }).description('earlier name of "grove backup"');
-  addSaveCommand(snapshot, toAction);
-  addSourceCommands(snapshot, toAction);
-}
-
 function addSaveCommand(parent: Command, toAction: ToAction): void {
   parent
     .command('save [file]')

@@ -20,6 +20,8 @@ Commands that exist only in the shell:
   cd [PATH]   change the working directory (default: /); "cd -" returns to the previous one
   pwd         print the working directory
 
+The shell also accepts zkCli's delete, deleteall, getAcl, setAcl, getAllChildrenNumber and getEphemerals.
+
 Znode arguments can be relative to the working directory and can contain . and .. segments. Local file names, and
 the paths inside a file for multi, are not affected.
 

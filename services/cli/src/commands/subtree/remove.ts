@@ -10,8 +10,6 @@ import { json } from '../../output/format';
 import { colored } from '../../output/piece';
 import { Progress } from '../../output/progress';
 
-/** Implements `grove rm` and `deleteall`. */
-
 const UNDELETABLE: ReadonlySet<string> = new Set(['/zookeeper', '/zookeeper/quota', '/zookeeper/config']);
 
 /** Errors that concern a single path. `rm` reports them and continues with the next path. */
@@ -70,12 +68,6 @@ export async function remove(context: Context, paths: readonly string[], options
   });
   if (context.output === 'json') terminal.out(json(results));
   return results.length === paths.length ? 0 : 1;
-}
-
-export async function deleteAll(context: Context, path: string): Promise<void> {
-  checkDeletable(context, path);
-  const deletion = await withDeletions(context, (_client, deleteTree) => deleteTree(path));
-  if (context.output === 'json') context.terminal.out(json({ path, ...deletion }));
 }
 
 /** Runs `work` in a session. Afterwards, even after Ctrl-C, prints a note for each subtree that is left partly deleted, and the undo commands. */

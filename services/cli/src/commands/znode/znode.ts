@@ -1,13 +1,13 @@
 import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { ErrorCode, GroveError } from '@grove/client';
-import type { CreateOptions, GroveClient, Stat, VersionOption } from '@grove/client';
+import type { CreateOptions, GroveClient, VersionOption } from '@grove/client';
 import { checkPath, withClient } from '../../client/context';
 import type { Context } from '../../client/context';
 import { withReader } from '../../client/znode-reader';
 import type { AtOption } from '../../client/znode-reader';
 import { parseAcl } from '../../input/acl-text';
-import { CliError, hasCode, usageError } from '../../errors/cli-error';
+import { CliError, usageError } from '../../errors/cli-error';
 import { json, jsonData, statTable } from '../../output/format';
 
 /** Implements the subcommands that operate on a single znode. */
@@ -74,29 +74,8 @@ export async function put(
   }
   const creation = { parents: true, ...(options.acl !== undefined && { acl: parseAcl(options.acl) }) };
   const data = await dataFrom(context, argument, options.file);
-  const { created, zxid, stat } = await withClient(context, (client) =>
-    client.put(path, data, creation).catch((error: unknown) => {
-      if (!hasCode(error, ErrorCode.UNIMPLEMENTED)) throw error;
-      return setOrCreate(client, path, data, creation);
-    }),
-  );
+  const { created, zxid, stat } = await withClient(context, (client) => client.put(path, data, creation));
   if (context.output === 'json') context.terminal.out(json({ path, created, zxid, stat }));
-}
-
-/** Has the effect of Put, for a cluster below feature level 4. */
-async function setOrCreate(
-  client: GroveClient,
-  path: string,
-  data: Uint8Array,
-  options: CreateOptions,
-): Promise<{ readonly created: boolean; readonly stat: Stat; readonly zxid: number }> {
-  for (let created = false; ; created = !created) {
-    try {
-      return { ...(await (created ? client.create(path, data, options) : client.setData(path, data))), created };
-    } catch (error) {
-      if (!hasCode(error, created ? ErrorCode.NODEEXISTS : ErrorCode.NONODE)) throw error;
-    }
-  }
 }
 
 /** A shorter TTL was probably meant as seconds. */
@@ -149,12 +128,6 @@ async function heldUntilInterrupted(client: GroveClient, context: Context): Prom
   });
   const isOver = await Promise.race([ended.then(() => true), context.terminal.interrupted.then(() => false)]);
   if (isOver) throw new CliError('SESSIONEXPIRED: the session ended, so the ephemeral znode was deleted');
-}
-
-export async function deleteZnode(context: Context, path: string, options: { readonly version?: number }): Promise<void> {
-  checkPath(path);
-  const { zxid } = await withClient(context, (client) => client.delete(path, versionOption(options.version)));
-  if (context.output === 'json') context.terminal.out(json({ path, zxid }));
 }
 
 export async function stat(context: Context, path: string, { at }: AtOption): Promise<void> {
