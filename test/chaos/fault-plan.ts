@@ -145,7 +145,7 @@ export class FaultPlan {
     await fault.heal();
     this.deps.recorder.note(`healed: ${fault.description}`);
     // TCP doubles its delay, so the next retransmission can be as far off as the partition was long. The default timeout ends that wait.
-    if (nemesis === partition && this.deps.settings.flags['peer-keepalive-timeout-ms'] === LONG_KEEPALIVE_TIMEOUT_MS)
+    if (nemesis === partition && this.deps.settings.tuning.peer?.keepaliveTimeoutMs === LONG_KEEPALIVE_TIMEOUT_MS)
       this.backoffEndMs = 2 * performance.now() - startMs;
     const sum = this.faults.get(nemesis.name) ?? { times: 0, ms: 0 };
     this.faults.set(nemesis.name, { times: sum.times + 1, ms: sum.ms + performance.now() - startMs });

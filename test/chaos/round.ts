@@ -11,6 +11,7 @@ import { buildShim, shimEnvironment, shimFiles } from '../cluster/power-loss';
 import { newDataDirectory, repositoryRoot } from '../cluster/repository';
 import { superuser } from '../cluster/superuser';
 import { until } from '../cluster/until';
+import { tuningEnvironment } from '../cluster/tuning';
 import { SeededRandom } from '@grove/test-kit';
 import { ClientZones } from './client-zones';
 import { buildClockShim, clockFile, moveClock } from './clock-shim';
@@ -113,7 +114,7 @@ export async function runRound(options: RoundOptions): Promise<RoundResult> {
       'persist-stall-ms': settings.persistStallMs,
       ...settings.flags,
     },
-    env: { ...names?.environment, GROVE_TEST_REQUEST_ID_KEPT_MS: String(settings.requestIdKeptMs) },
+    env: { ...names?.environment, ...tuningEnvironment(settings.tuning), GROVE_TEST_REQUEST_ID_KEPT_MS: String(settings.requestIdKeptMs) },
     ...(network instanceof ReplicaNetwork && { hostOf: network.hostOf, peerNameOf }),
     ...((options.preloadsOf !== undefined || retryWindow.isShortened) && { program: REPLICA_MODULES }),
     nodeArgsOf: (id) =>

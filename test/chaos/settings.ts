@@ -1,3 +1,4 @@
+import type { TuningOverrides } from '@grove/replica/dist/configuration/tuning';
 import { SeededRandom } from '@grove/test-kit';
 import { REQUEST_ID_KEPT_MS } from '@grove/tree';
 import type { FeatureLevel } from '../cluster/feature-level';
@@ -17,6 +18,7 @@ export interface Settings {
   readonly hasLargeWrites: boolean;
   /** Further replica flags. */
   readonly flags: Readonly<Record<string, string | number>>;
+  readonly tuning: TuningOverrides;
 }
 
 export const DEFAULT_SETTINGS: Settings = {
@@ -30,6 +32,7 @@ export const DEFAULT_SETTINGS: Settings = {
   agingMs: 0,
   hasLargeWrites: false,
   flags: {},
+  tuning: {},
 };
 
 /** Besides the defaults: the longest heartbeat interval allowed, no randomness, and election timeouts longer than a session timeout. */
@@ -67,21 +70,24 @@ export function drawSettings(seed: number, replicas: number): Settings {
       'snapshot-every-bytes': 512 * 1024,
       'snapshots-kept': random.pick([1, 3]),
       'log-keep-entries': random.pick([0, 300, 20_000]),
-      'append-window-bytes': random.pick([65_536, 16 * 1024 * 1024]),
-      'append-message-max-bytes': 65_536,
-      'block-max-bytes': random.pick([4_096, 1024 * 1024]),
-      'quick-election-delay-max-ms': random.pick([0, 20]),
-      'peer-keepalive-ms': 500,
-      'peer-keepalive-timeout-ms': random.pick([1_000, 5_000, LONG_KEEPALIVE_TIMEOUT_MS]),
       'client-workers': requestIdKeptMs === REQUEST_ID_KEPT_MS && random.chance(0.4) ? 1 : 0,
       ...(isAged && { 'history-retention-ms': 20_000 }),
       ...(random.chance(0.4) && { 'preferred-leaders': 1 + random.below(replicas) }),
     },
+    tuning: {
+      engine: {
+        appendWindowBytes: random.pick([65_536, 16 * 1024 * 1024]),
+        appendMessageBytesMax: 65_536,
+        blockBytesMax: random.pick([4_096, 1024 * 1024]),
+        quickElectionDelayMsMax: random.pick([0, 20]),
+      },
+      peer: { keepaliveMs: 500, keepaliveTimeoutMs: random.pick([1_000, 5_000, LONG_KEEPALIVE_TIMEOUT_MS]) },
+    },
   };
 }
 
-export function describeSettings({ flags, ...others }: Settings): string {
-  return Object.entries({ ...others, ...flags })
+export function describeSettings({ flags, tuning, ...others }: Settings): string {
+  return Object.entries({ ...others, ...flags, tuning: JSON.stringify(tuning) })
     .map(([name, value]) => `${name}=${String(value)}`)
     .join(' ');
 }

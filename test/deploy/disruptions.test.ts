@@ -5,8 +5,13 @@ import { until } from '../cluster/until';
 import { FakeStatefulSet } from './fake-stateful-set';
 import { KubernetesApi } from './kubernetes-api';
 import { ServiceLoad } from './service-load';
+import { tuningEnvironment } from '../cluster/tuning';
 
-const settings = { GROVE_KUBERNETES_INTERVAL_MS: '300', GROVE_SHUTDOWN_PAUSE_MS: '1000', GROVE_SHUTDOWN_QUORUM_WAIT_MS: '600000' };
+const settings = {
+  ...tuningEnvironment({ statefulSet: { intervalMs: 300 } }),
+  GROVE_SHUTDOWN_PAUSE_MS: '1000',
+  GROVE_SHUTDOWN_QUORUM_WAIT_MS: '600000',
+};
 const WITHIN_MS = 20_000;
 const TEST_MS = 90_000;
 const ordinals = [0, 1, 2];

@@ -6,9 +6,14 @@ import { until } from '../cluster/until';
 import { FakeStatefulSet } from './fake-stateful-set';
 import { KubernetesApi } from './kubernetes-api';
 import { ServiceLoad } from './service-load';
+import { tuningEnvironment } from '../cluster/tuning';
 
 /** A short poll interval and shutdown pause, and a quorum wait that would outlast any test. All other settings come from the manifests. */
-const quick = { GROVE_KUBERNETES_INTERVAL_MS: '300', GROVE_SHUTDOWN_PAUSE_MS: '1000', GROVE_SHUTDOWN_QUORUM_WAIT_MS: '600000' };
+const quick = {
+  ...tuningEnvironment({ statefulSet: { intervalMs: 300 } }),
+  GROVE_SHUTDOWN_PAUSE_MS: '1000',
+  GROVE_SHUTDOWN_QUORUM_WAIT_MS: '600000',
+};
 const WITHIN_MS = 20_000;
 
 describe('kubectl scale', () => {

@@ -1,7 +1,7 @@
 import { parseArgs } from 'node:util';
 import { GroveCluster } from '../cluster/grove-cluster';
 import { describeFinding, fuzzSeed } from './fuzzer';
-import { describeSocketFinding, SOCKET_FLAGS, SOCKETS, SocketFuzz } from './socket-fuzz';
+import { describeSocketFinding, SOCKET_ENVIRONMENT, SOCKETS, SocketFuzz } from './socket-fuzz';
 import { targets } from './targets';
 
 const HELP = `npm run fuzz -- [options]
@@ -82,7 +82,7 @@ async function main(): Promise<number> {
 }
 
 async function openSockets(): Promise<{ readonly cluster: GroveCluster; readonly fuzz: SocketFuzz }> {
-  const cluster = await GroveCluster.start({ name: 'fuzz', flags: SOCKET_FLAGS });
+  const cluster = await GroveCluster.start({ name: 'fuzz', env: SOCKET_ENVIRONMENT });
   return { cluster, fuzz: await SocketFuzz.make(cluster, await cluster.follower()) };
 }
 

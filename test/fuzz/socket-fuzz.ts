@@ -9,15 +9,16 @@ import { SeededRandom } from '@grove/test-kit';
 import { recordedConnection, sendBody, sendMessages, sendRaw } from './socket-senders';
 import { expectThat } from './target';
 import { operationsOf, peerMessages, sessionFrame } from './wire-targets';
+import { tuningEnvironment } from '../cluster/tuning';
 
 /** The target name on the command line. */
 export const SOCKETS = 'sockets';
 
 /**
- * Flags that shorten the keepalive timers. If a client disappears with an open stream, the replica detects that only through keepalive
- * pings; these flags reduce the detection time from 30 s to 3 s.
+ * Shortens the keepalive timers. If a client disappears with an open stream, the replica detects that only through keepalive
+ * pings; these values reduce the detection time from 30 s to 3 s.
  */
-export const SOCKET_FLAGS = { 'client-keepalive-ms': 2_000, 'client-keepalive-timeout-ms': 1_000 } as const;
+export const SOCKET_ENVIRONMENT = tuningEnvironment({ client: { keepaliveMs: 2_000, keepaliveTimeoutMs: 1_000 } });
 
 /** Maximum memory growth of the replica during fuzzing. */
 const HELD_BYTES_MAX = 200 * 1024 * 1024;

@@ -7,6 +7,7 @@ import { pause } from '../cluster/until';
 import { SoakLoad } from './load';
 import { Measurements, type Verdict } from './measurements';
 import { runOverload } from './overload';
+import { tuningEnvironment } from '../cluster/tuning';
 
 const HELP = `npm run soak -- [options]
 
@@ -29,7 +30,6 @@ size and event loop delay, then "flat" or what grew, based on a linear regressio
 const FLAGS = {
   'history-max-bytes': 2 * 1024 * 1024,
   'value-history-max-bytes': 4 * 1024 * 1024,
-  'log-cache-bytes': 4 * 1024 * 1024,
   'snapshot-every-entries': 20_000,
   'log-keep-entries': 5_000,
   'session-timeout-min-ms': 4_000,
@@ -59,6 +59,7 @@ async function main(): Promise<void> {
   const cluster = await GroveCluster.start({
     name: 'soak',
     flags: FLAGS,
+    env: tuningEnvironment({ engine: { logCacheBytes: 4 * 1024 * 1024 } }),
     nodeArgs: ['--expose-gc', '--require', join(repositoryRoot, 'test', 'soak', 'collect.cjs')],
   });
   const relays: FaultProxy[] = [];

@@ -1,7 +1,6 @@
 import { closeSync } from 'node:fs';
 import { isatty } from 'node:tty';
 import { endLookupHelper, isolateLookups } from '@grove/http2/dist/system-lookup';
-import { ignoredVariables } from '@grove/wire/dist/encoding/environment-variables';
 import { run } from './program';
 import { flushUnlessStalled, onOutputError } from './output/standard-output';
 import { processTerminal } from './output/terminal';
@@ -14,7 +13,6 @@ export function main(): void {
   closeHungUpTerminalAtExit();
   isolateLookups();
   const terminal = processTerminal();
-  for (const { message } of ignoredVariables(process.env, 'grove')) terminal.note(`grove: ${message}`);
   let isInterrupted = false;
   void terminal.interrupted.then(() => (isInterrupted = true));
   void run(process.argv.slice(2), process.env, terminal).then(async (code) => {

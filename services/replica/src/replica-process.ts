@@ -1,7 +1,6 @@
 import { hostname } from 'node:os';
 import { isolateLookups } from '@grove/http2';
 import { createLogger, type Logger, type ProcessLogger } from '@grove/telemetry';
-import { ignoredVariables } from '@grove/wire/dist/encoding/environment-variables';
 import { readConfiguration, type Configuration } from './configuration/configuration';
 import { logMisdirectedClients } from './process/misdirected-clients';
 import { dataDirectoryWarnings, isDataDirectory } from './configuration/data-directory-warnings';
@@ -30,9 +29,7 @@ export function runReplica(
     process.stdout.write(result.text);
     return;
   }
-  const ignored = ignoredVariables(process.env, 'grove-replica');
   if (result.type === 'mistake') {
-    for (const { message } of ignored) process.stderr.write(`grove-replica: ${message}\n`);
     process.stderr.write(`grove-replica: ${result.message} (see --help)\n`);
     process.exitCode = 2;
     return;
@@ -50,7 +47,6 @@ export function runReplica(
   const logger = createLogger(configuration.logLevel, { replica: configuration.engine.replica }, process.stdout.fd);
   // This runs after `exitNow` has started its watchdog, which ends the process if the write blocks.
   process.once('exit', () => logger.output.flush());
-  for (const { variable, message } of ignored) logger.log('warn', message, { variable });
   for (const warning of [...result.warnings, ...dataDirectoryWarnings(configuration.dataDir)]) logger.log('warn', warning);
   logMisdirectedClients(logger, configuration.zooKeeper.isOn ? configuration.zooKeeper.port : null);
 

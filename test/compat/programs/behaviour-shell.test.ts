@@ -28,7 +28,6 @@ const OWN_VARIABLES = 'VERSION HOME DIR URL IMAGE BIN PATH PID LOG ROOT HOST POR
 const SCRIPTS: readonly (readonly [script: string, warning?: RegExp])[] = [
   ['grove $SUPERUSER backup save "$WORK/empty.backup" && grove backup verify "$WORK/empty.backup"'],
   [`export ${OWN_VARIABLES.replaceAll(/\w+/g, 'GROVE_$&=1')}; grove put /own x`],
-  ['GROVE_TLS_CRT=a grove put /own y', /^grove: ignoring .* did you mean GROVE_TLS_CERT\?\n$/],
   ['grove lock /locks/a -- sh -c \'grove exists "$GROVE_LOCK_ZNODE"\''],
   ['grove lock /locks/b true --wait 5'],
   ['grove create /short --ttl 500ms'],

@@ -29,7 +29,7 @@ test.each([
   [['--backup-url', './backups'], []],
   [['--backup-url', 's3://backups', '--backup-recipients', `${key('age1tag')},${key('age1tagpq')}`], ['only hardware keys']],
   [['--backup-url', 's3://backups', '--backup-recipients', `${key('age1tag')},${key('age')}`], []],
-])('accepts %j, as 0.2.0 did, with the warnings %j', (args, texts) => {
+])('accepts %j with the warnings %j', (args, texts) => {
   const warnings = texts.map((text): unknown => expect.stringContaining(text));
   expect(read(args)).toMatchObject({ configuration: { backup: { warnings } } });
 });

@@ -3,9 +3,8 @@ import { Command, CommanderError, InvalidArgumentError, Option } from 'commander
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { cleanSetting } from '@grove/wire';
-import { isServiceLink } from '@grove/wire/dist/encoding/environment-variables';
 import type { Setting } from './setting-kinds';
-import { environmentName, settingGroups, settings, type SettingName, type SettingValues } from './settings';
+import { environmentName, removedSettings, settingGroups, settings, type SettingName, type SettingValues } from './settings';
 import { numberHint, strayArgumentMessage, unknownOptionHint } from './usage-hints';
 
 export type Environment = Readonly<Record<string, string | undefined>>;
@@ -31,6 +30,12 @@ const unset = Object.fromEntries([...settings].map(([flag, { initial }]) => [fla
 
 /** Flags take precedence over variables. `args` excludes the Node.js executable and the script. */
 export function parseCommandLine(args: readonly string[], environment: Environment, version: string): ParsedSettings | EarlyExit {
+  const removed = [
+    ...removedSettings.map((flag) => `--${flag}`).filter((flag) => args.some((arg) => arg.split('=')[0] === flag)),
+    ...removedSettings.map(environmentName).filter((variable) => cleanSetting(environment[variable] ?? '') !== ''),
+  ];
+  if (removed.length > 0)
+    return { type: 'mistake', message: `${removed.join(', ')} can no longer be set; remove ${removed.length > 1 ? 'them' : 'it'}.` };
   let printed = '';
   const command = declareCommand(version, (text) => {
     printed += text;
@@ -107,7 +112,7 @@ function addEnvironment(command: Command, environment: Environment): void {
     // Treat an empty variable as unset, because a deployment manifest cannot omit a variable conditionally.
     if (envValue === '' || command.getOptionValueSource(flag) === 'cli') continue;
     // For a Service named grove-client, Kubernetes sets GROVE_CLIENT_PORT=tcp://HOST:PORT.
-    if (isServiceLink(environmentName(flag), envValue)) continue;
+    if (flag.endsWith('-port') && /^(tcp|udp|sctp):\/\//.test(envValue)) continue;
     command.setOptionValueWithSource(flag, parseFromEnvironment(flag, setting, envValue), 'env');
   }
 }

@@ -19,6 +19,7 @@ import { withDerivedSizes } from './size-limits';
 import type { StatefulSet } from './stateful-set';
 import type { Tls } from './tls';
 import { tlsSettings } from './tls-settings';
+import { tuningOf, type Tuning } from './tuning';
 import { zooKeeperSettings, type ZooKeeperSettings } from './zookeeper-settings';
 
 /** The validated configuration of a replica. */
@@ -44,7 +45,7 @@ export interface Configuration extends Options<''> {
   readonly statefulSet: StatefulSet | null;
 }
 
-export interface PeerSettings extends Omit<Options<'peer'>, 'allowsPlaintext'> {
+export interface PeerSettings extends Tuning<'peer'> {
   /** Mutual TLS settings for connections between replicas, or null if they are plaintext. */
   readonly tls: Tls | null;
   /** Whether plaintext connections are accepted, and dialed if TLS fails, although `tls` is set. Default: false. */
@@ -63,7 +64,7 @@ export interface PeerResolver {
   resolve(host: string, onOutdated: () => void): Promise<readonly string[] | null>;
 }
 
-export interface ClientSettings extends Options<'client'> {
+export interface ClientSettings extends Options<'client'>, Tuning<'client'> {
   /** TLS settings for client connections, or null if they are plaintext. */
   readonly tls: Tls | null;
   /** Origins that may call the replica from a browser. */
@@ -114,9 +115,10 @@ function buildConfiguration(values: SettingValues, environment: Environment, hos
   const tls = tlsSettings(values);
   const preferredLeaders = parsePreferredLeaders(values['preferred-leaders']);
   const moves = parseMoves(values, bootstrap.initialMembers);
+  const engine = { ...defaultEngineOptions, ...optionsOf(values, 'engine'), ...tuningOf(environment, 'engine') };
   return {
     ...optionsOf(values, ''),
-    engine: { ...defaultEngineOptions, ...optionsOf(values, 'engine'), ...bootstrap, ...moves, preferredLeaders, superuserDigest },
+    engine: { ...engine, ...bootstrap, ...moves, preferredLeaders, superuserDigest },
     history: optionsOf(values, 'history'),
     otlpEndpoint: parseOtlpEndpoint(values['otlp-endpoint']),
     listenHost: values['listen-host'] === '' ? defaultListenHost(self.peerAddress) : values['listen-host'],
@@ -126,9 +128,10 @@ function buildConfiguration(values: SettingValues, environment: Environment, hos
     backup: backupSettings(values, environment),
     scheduledBackupMaxAgeMs: values['scheduled-backup-max-age-hours'] * 3_600_000,
     zooKeeper,
-    peer: { ...optionsOf(values, 'peer'), ...moves, tls: tls.peer },
+    peer: { ...optionsOf(values, 'peer'), ...tuningOf(environment, 'peer'), ...moves, tls: tls.peer },
     client: {
       ...optionsOf(values, 'client'),
+      ...tuningOf(environment, 'client'),
       tls: tls.client,
       allowedHosts: parseAllowedHosts(values['allowed-hosts']),
       browserOrigins: parseOrigins(values['browser-origins']),

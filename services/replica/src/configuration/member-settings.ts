@@ -7,6 +7,7 @@ import { optionsOf } from './setting-options';
 import { environmentName, type SettingValues } from './settings';
 import { splitList } from './split-list';
 import { apiServerAddress, parsePodName, PODS_MAX, seedPods, type StatefulSet } from './stateful-set';
+import { tuningOf } from './tuning';
 
 type Members = EngineOptions['initialMembers'];
 
@@ -70,6 +71,7 @@ export function parseStatefulSet(values: SettingValues, environment: Environment
   return {
     ...pod,
     ...optionsOf(values, 'statefulSet'),
+    ...tuningOf(environment, 'statefulSet'),
     service,
     forms: pod.ordinal === 0 && !values.join,
     peerPort: values['peer-port'],

@@ -1,6 +1,6 @@
 import { settings, type AllSettings, type SettingName, type SettingValues } from './settings';
 
-/** The field name in `Option` if it belongs to `Section`. For example, `FieldIn<'peer', 'peer.keepaliveMs'>` is `'keepaliveMs'`. */
+/** The field name in `Option` if it belongs to `Section`. For example, `FieldIn<'client', 'client.workers'>` is `'workers'`. */
 type FieldIn<Section, Option> = Option extends `${infer Head}.${infer Field}`
   ? Head extends Section
     ? Field

@@ -12,7 +12,6 @@ const DEPENDENCIES: readonly (readonly [dependents: RegExp, anyOf: readonly Sett
   [/^token-audience$/, ['token-issuer', 'token-kubernetes']],
   [/^audit-log-/, ['audit-log']],
   [/^backup-(?!url)/, ['backup-url']],
-  [/^kubernetes-interval-ms$/, ['kubernetes-service']],
   [/^kubernetes-account-dir$/, ['kubernetes-service', 'token-kubernetes']],
 ];
 

@@ -136,10 +136,6 @@ export const settingGroups = {
       { placeholder: 'NAME' },
       "Name of the StatefulSet's headless Service. Replaces --members and --replica: membership follows the StatefulSet's replica count. The pod needs an RBAC Role that allows it to read that count (see deploy/kubernetes/access.yaml). If the Role also allows reading the pods, peers find a restarted pod without waiting for DNS. If unset, membership must be changed manually.",
     ),
-    'kubernetes-interval-ms': number(
-      { option: 'statefulSet.intervalMs', initial: 3_000, min: 100, max: day },
-      "Interval between checks of the StatefulSet's replica count, in milliseconds.",
-    ),
     'kubernetes-account-dir': text(
       { option: 'statefulSet.accountDir', initial: '/var/run/secrets/kubernetes.io/serviceaccount', placeholder: 'DIR' },
       "Directory that contains the pod's service account files: token, ca.crt and namespace.",
@@ -158,10 +154,6 @@ export const settingGroups = {
       { option: 'electionTimeoutMsMax', min: 20, max: 600_000 },
       'Maximum time that a follower waits without a message from the leader before it starts an election, in milliseconds. Each timeout is chosen at random between --election-timeout-min-ms and this value.',
     ),
-    'quick-election-delay-max-ms': engineNumber(
-      { option: 'quickElectionDelayMsMax', min: 0, max: 10_000 },
-      'Maximum random delay before a follower starts an election after its connection to the leader is refused, in milliseconds. 0 means no delay.',
-    ),
     'preferred-leaders': text(
       { placeholder: 'LIST' },
       'Comma-separated IDs of the replicas that should lead, most preferred first. The leader transfers leadership to a more preferred voter that has been healthy for 10 seconds.',
@@ -173,34 +165,6 @@ export const settingGroups = {
     'lag-max-ms': engineNumber(
       { option: 'lagMsMax', min: 100, max: 86_400_000 },
       'Time for which this replica may stay behind the cluster before its local reads wait and it sends its clients away, in milliseconds. Raise it on a remote observer. At least twice --election-timeout-max-ms applies.',
-    ),
-    'append-window-bytes': engineNumber(
-      { option: 'appendWindowBytes', min: 65_536, max: gibibyte },
-      'Maximum amount of unacknowledged log data in flight to each follower, in bytes.',
-    ),
-    'append-message-max-bytes': engineNumber(
-      { option: 'appendMessageBytesMax', min: 65_536, max: 64 * 1024 * 1024 },
-      'Maximum size of one replication message to a follower, in bytes.',
-    ),
-    'block-max-bytes': engineNumber(
-      { option: 'blockBytesMax', min: 4_096, max: 64 * 1024 * 1024 },
-      'Maximum size of a log block (a batch of entries written with one fsync), in bytes.',
-    ),
-    'peer-redial-max-ms': number(
-      { option: 'peer.redialMsMax', initial: 1_000, min: 10, max: 60_000 },
-      'Maximum delay between attempts to reconnect to a peer, in milliseconds. The first attempt is immediate, and the delay then increases up to this value.',
-    ),
-    'peer-keepalive-ms': number(
-      { option: 'peer.keepaliveMs', initial: 2_000, min: 100, max: day },
-      'Interval between keepalive pings on peer connections, in milliseconds.',
-    ),
-    'peer-keepalive-timeout-ms': number(
-      { option: 'peer.keepaliveTimeoutMs', initial: 5_000, min: 100, max: day },
-      'Time to wait for a keepalive response before closing a peer connection, in milliseconds.',
-    ),
-    'peer-backlog-max-bytes': number(
-      { option: 'peer.backlogBytesMax', initial: 64 * 1024 * 1024, min: 1024 * 1024, max: 4 * gibibyte },
-      'Maximum amount of unsent data per peer connection, in bytes. If this limit is exceeded, the replica closes the connection. The limit is at least 4 times the largest message sent on the connection.',
     ),
   },
   'Sessions and client limits': {
@@ -288,21 +252,9 @@ export const settingGroups = {
       { option: 'client.streamsMax', initial: 100_000, min: 1, max: 10_000_000 },
       'Maximum number of Session and Watch streams on this replica, and separately of FollowHolders streams. Further streams are rejected.',
     ),
-    'client-connection-streams-max': number(
-      { option: 'client.connectionStreamsMax', initial: 10_000, min: 1, max: 1_000_000 },
-      'Maximum number of concurrent calls, including streams, per client connection. Clients queue further calls until one completes.',
-    ),
     'client-workers': number(
       { option: 'client.workers', initial: 0, min: 0, max: 16 },
       'Number of worker processes that handle TLS and HTTP for the client port. Workers help if there are many busy connections and spare CPU cores. If 0, the replica process handles connections itself.',
-    ),
-    'client-keepalive-ms': number(
-      { option: 'client.keepaliveMs', initial: 20_000, min: 100, max: day },
-      'Interval between keepalive pings on client connections, in milliseconds.',
-    ),
-    'client-keepalive-timeout-ms': number(
-      { option: 'client.keepaliveTimeoutMs', initial: 10_000, min: 100, max: day },
-      'Time to wait for a keepalive response before closing a client connection, in milliseconds.',
     ),
   },
   TLS: {
@@ -420,10 +372,6 @@ export const settingGroups = {
       { option: 'memoryMaxBytes', min: 0, max: Number.MAX_SAFE_INTEGER },
       "Memory limit for the data, in bytes. At the limit, the cluster rejects writes that add data until some data is deleted. If 0, the limit is 65% of (available memory minus 200 MiB), but at least 16 MiB. Available memory is the container's memory limit or, if there is none, half of the machine's memory. It never exceeds the limit of a parent cgroup.",
     ),
-    'log-cache-bytes': engineNumber(
-      { option: 'logCacheBytes', min: 65_536, max: 16 * gibibyte },
-      'Size of the in-memory cache of recent log entries for replication to followers, in bytes.',
-    ),
   },
   'History on disk': {
     'history-retention-ms': number(
@@ -452,7 +400,7 @@ export const settingGroups = {
   'Continuous backup': {
     'backup-url': text(
       { placeholder: 'URL' },
-      'Directory or s3://BUCKET/PREFIX to which the leader continuously writes snapshots and the log. S3 credentials come from the standard AWS variables and files. Requires feature level 4. Default: no continuous backup.',
+      'Directory or s3://BUCKET/PREFIX to which the leader continuously writes snapshots and the log. S3 credentials come from the standard AWS variables and files. Default: no continuous backup.',
     ),
     'backup-s3-endpoint': text(
       { placeholder: 'URL' },
@@ -500,6 +448,23 @@ export type SettingValues = { readonly [Name in SettingName]: AllSettings[Name][
 export const settings: ReadonlyMap<string, Setting> = new Map(
   Object.values(settingGroups).flatMap((group) => Object.entries<Setting>(group)),
 );
+
+/** The settings of 0.5.0 that are now constants. They are rejected, so that nobody relies on a value that has no effect. */
+export const removedSettings: readonly string[] = [
+  'append-message-max-bytes',
+  'append-window-bytes',
+  'block-max-bytes',
+  'client-connection-streams-max',
+  'client-keepalive-ms',
+  'client-keepalive-timeout-ms',
+  'kubernetes-interval-ms',
+  'log-cache-bytes',
+  'peer-backlog-max-bytes',
+  'peer-keepalive-ms',
+  'peer-keepalive-timeout-ms',
+  'peer-redial-max-ms',
+  'quick-election-delay-max-ms',
+];
 
 /** Returns the name of a setting's environment variable. */
 export function environmentName(flag: string): string {

@@ -31,7 +31,7 @@ test.each([1_000, 2 * MIB, 4 * MIB - 65_536])('--data-max-bytes %i keeps the def
   });
 });
 
-test('the default memory limit does not depend on the data limit, as in earlier releases', () => {
+test('the default memory limit does not depend on the data limit', () => {
   const limitWith = (dataBytes: number): number => accepted(read(dataBytes, {}, 1024 * MIB)).engine.memoryMaxBytes;
   expect(limitWith(10 * MIB)).toBe(limitWith(MIB - 1));
 });
@@ -49,7 +49,7 @@ test('a --frame-max-bytes that is too small is rejected with the remedy', () => 
   });
 });
 
-test('backlog limits below the data limit are accepted, as in earlier releases', () => {
+test('backlog limits below the data limit are accepted', () => {
   const environment = { GROVE_CLIENT_BACKLOG_MAX_BYTES: String(4 * MIB), GROVE_CLIENTS_BACKLOG_MAX_BYTES: String(8 * MIB) };
   expect(accepted(read(10 * MIB, environment)).engine).toMatchObject({ maxClientBacklogBytes: 4 * MIB, maxBacklogBytes: 8 * MIB });
 });

@@ -1,11 +1,12 @@
 import type { EngineOptions } from '@grove/engine';
 import type { Environment } from './command-line';
 import type { Options } from './setting-options';
+import type { Tuning } from './tuning';
 
 type MemberAddresses = EngineOptions['initialMembers'];
 
 /** The StatefulSet that this replica belongs to, and how to query its replica count. */
-export interface StatefulSet extends Options<'statefulSet'> {
+export interface StatefulSet extends Options<'statefulSet'>, Tuning<'statefulSet'> {
   readonly name: string;
   /** This pod's ordinal. The replica ID is the ordinal plus one. */
   readonly ordinal: number;

@@ -65,12 +65,10 @@ describe('client server', () => {
         '2000000',
         '--client-streams-max',
         '3',
-        '--client-connection-streams-max',
-        '5',
         '--sessions-max',
         '1234',
       ],
-      {},
+      { GROVE_TEST_TUNING: JSON.stringify({ client: { connectionStreamsMax: 5 } }) },
       '',
       '0',
     );
