@@ -204,8 +204,8 @@ module.exports = {
         pathNot: [
           '^packages/console/page/',
           sourceOf(['lock-rules', 'diagnosis', 'subtree']),
-          '^packages/wire/(src|dist)/client/(acl|path-characters|znode-path)\\.',
-          'node_modules/(preact|@codemirror|@lezer|diff|fflate|yaml)/',
+          '^packages/wire/(src|dist)/(client/(acl|path-characters|znode-path)|encoding/text-file)\\.',
+          'node_modules/(preact|@codemirror|@lezer|@zip[.]js|diff|fflate|yaml)/',
         ],
         dependencyTypesNot: ['type-only'],
       },

@@ -4,6 +4,8 @@ const { projectOf, testFiles } = require('./jest/projects.cjs');
 const { tiers } = require('./jest/tiers.cjs');
 
 const rootDir = join(__dirname, '..');
+/** The libraries that are published only as ES modules. */
+const esModules = '(jose|@exodus/bytes|fast-string-truncated-width)';
 const shared = {
   rootDir,
   testEnvironmentOptions: { globalsCleanup: 'off' },
@@ -15,12 +17,13 @@ const shared = {
     '^@grove/([^/]+)/dist/(.*)$': '<rootDir>/packages/$1/src/$2',
     '^@grove/(replica|cli)$': '<rootDir>/services/$1/src',
     '^@grove/([^/]+)$': '<rootDir>/packages/$1/src',
+    // The page imports a part of zip.js that has no CommonJS build.
+    '^@zip\\.js/zip\\.js/lib/': '@zip.js/zip.js',
     // The CLI loads its commands with import(), which must name the compiled file.
     '^(\\.\\.?/[a-z./-]+)\\.js$': '$1',
   },
-  // jose is published only as ES modules.
-  transformIgnorePatterns: ['/node_modules/(?!jose/)'],
-  transform: { '\\.ts$|/node_modules/jose/.+\\.js$': '<rootDir>/.config/jest/transformer.cjs' },
+  transformIgnorePatterns: [`/node_modules/(?!${esModules}/)`],
+  transform: { [`\\.ts$|/node_modules/${esModules}/.+\\.js$`]: '<rootDir>/.config/jest/transformer.cjs' },
 };
 
 const withoutReplicas = ['unit', 'thorough', 'simulation', 'planted'];

@@ -17,17 +17,31 @@ const replicaBundle = join(replica, 'dist', 'replica.js');
 const cliBundle = join(repositoryRoot, 'services', 'cli', 'dist', 'grove.js');
 /** The line that esbuild writes before the code of each source file. */
 const SOURCE_COMMENT = /^\/\/ (\S+\.\w+)$/;
+/** The compiled files that import a library which is published only as an ES module. */
+const ES_MODULE_IMPORTERS = ['packages/wire/dist/encoding/text-file.js', 'services/cli/dist/output/text-width.js'];
+
+/**
+ * Replaces a compiled file with a bundle of its source, because Node.js cannot `require` an ES module before 20.19 and 22.12.
+ * @param {string} compiled
+ */
+async function inlineLibraries(compiled) {
+  const outfile = join(repositoryRoot, compiled);
+  if (!readFileSync(outfile, 'utf8').includes('require(')) return;
+  const { build } = await import('esbuild');
+  await build({ ...bundleOptions(), entryPoints: [compiled.replace('/dist/', '/src/').replace(/js$/, 'ts')], outfile });
+}
 
 /** Rebuilds each bundle that is older than one of its input files. */
 export async function ensureBundled() {
+  await Promise.all(ES_MODULE_IMPORTERS.map(inlineLibraries));
   /** @type {(bundle: string) => boolean} */
   const isStale = (bundle) => !existsSync(bundle) || statSync(bundle).mtimeMs < newestInput(bundle);
   await Promise.all([isStale(replicaBundle) && bundleReplica(replicaBundle), isStale(cliBundle) && bundleCli(cliBundle)]);
 }
 
 /**
- * Bundles the replica. Every module that it loads with `import()` becomes a bundle of its own next to `outfile`, because V8 keeps the source
- * of a whole file in memory. Bundles share no modules, so such a module must not share state with the code that loads it.
+ * Bundles the replica. Every module that it loads with `import()` or `require()` becomes a bundle of its own next to `outfile`, because V8
+ * keeps the source of a whole file in memory. Bundles share no modules, so such a module must not share state with the code that loads it.
  * @param {string} outfile
  * @param {string} entry
  * @returns {Promise<string[]>} The files that esbuild read, relative to the repository root.
@@ -37,8 +51,9 @@ export async function bundleReplica(outfile, entry = join(replica, 'src', 'main.
   /** @type {Map<string, string>} The entry point of each separate bundle, by file name. */
   const separate = new Map();
   /** @type {(args: import('esbuild').OnResolveArgs) => import('esbuild').OnResolveResult | null} */
-  const resolve = ({ kind, path, resolveDir }) => {
-    if (kind !== 'dynamic-import' || isBuiltin(path)) return null;
+  const resolve = ({ kind, path, importer, resolveDir }) => {
+    const isLazy = kind === 'dynamic-import' || (kind === 'require-call' && importer.endsWith('.ts'));
+    if (!isLazy || isBuiltin(path)) return null;
     const name = `${basename(path, '.js')}.bundle.js`;
     separate.set(name, path.startsWith('.') ? join(resolveDir, path) : createRequire(join(resolveDir, name)).resolve(path));
     return { path: `./${name}`, external: true };

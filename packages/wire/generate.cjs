@@ -1,7 +1,7 @@
 'use strict';
 /**
  * Generates two things from proto/: src/generated/, which every build also updates, and the committed descriptors of the client protocol.
- * Replicas need the descriptors to serve JSON requests.
+ * Replicas need these, and the descriptors of generator/standard/, to serve reflection and JSON requests.
  *
  * `node packages/wire/generate.cjs` writes the files.
  * `node packages/wire/generate.cjs --check` writes nothing, and exits with 1 if the descriptors are out of date.
@@ -12,17 +12,21 @@ const { dirname, join } = require('node:path');
 const { ensureGenerated } = require('./generator/ensure-generated.cjs');
 
 const repository = join(__dirname, '../..');
-const name = 'proto/grove/v1/descriptors.binpb';
-const file = join(repository, name);
-
 const buf = join(dirname(require.resolve('@bufbuild/buf/package.json')), 'bin', 'buf');
-const build = [buf, 'build', 'proto', '--path', dirname(name), '--exclude-source-info', '--as-file-descriptor-set', '-o', '-'];
-const descriptors = execFileSync(process.execPath, build, { cwd: repository });
+const inputs = {
+  'proto/grove/v1/descriptors.binpb': ['proto', '--path', 'proto/grove/v1'],
+  'proto/grove/v1/standard-descriptors.binpb': ['packages/wire/generator/standard'],
+};
+const isCheck = process.argv.includes('--check');
 
-if (!process.argv.includes('--check')) {
-  writeFileSync(file, descriptors);
-  ensureGenerated();
-} else if (!existsSync(file) || !readFileSync(file).equals(descriptors)) {
-  console.error(`${name} is out of date with proto/. To update it, run: node packages/wire/generate.cjs`);
-  process.exitCode = 1;
+for (const [name, input] of Object.entries(inputs)) {
+  const file = join(repository, name);
+  const build = [buf, 'build', ...input, '--exclude-source-info', '--as-file-descriptor-set', '-o', '-'];
+  const descriptors = execFileSync(process.execPath, build, { cwd: repository });
+  if (!isCheck) writeFileSync(file, descriptors);
+  else if (!existsSync(file) || !readFileSync(file).equals(descriptors)) {
+    console.error(`${name} is out of date with ${input[0]}/. To update it, run: node packages/wire/generate.cjs`);
+    process.exitCode = 1;
+  }
 }
+if (!isCheck) ensureGenerated();

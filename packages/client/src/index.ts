@@ -30,7 +30,7 @@ export { terminateSession } from './terminate-session';
 export { transferLeadership } from './leadership';
 export { MultiError } from './multi-error';
 export { nodeClock, nodeRandom } from './node-clock';
-export { normalizePem, textEncodingOf } from './pem-file';
+export { normalizePem } from './pem-file';
 export { RelayError, localMembers, relayedCalls } from './relay';
 export type { ReplicaCalls } from './relay';
 export type { ChildrenPage, DataResult, ListedChild, PartOutcome, PutResult, StreamEvent } from './results';

@@ -10,7 +10,7 @@ import { PEM_START, normalizePem } from './pem-file';
  *
  * Files are read again for every new connection, so a renewed certificate needs no restart. If a file is unreadable or incomplete, or the
  * key does not match the certificate, the last valid set that was read through this object stays in use. At the first use, such a file
- * causes an error. Files can be UTF-8 or UTF-16, with any line endings.
+ * causes an error. Files can be UTF-8, or UTF-16 with a byte order mark, and can have any line endings.
  */
 export interface TlsOptions {
   /** The CA bundle for verifying replica certificates. Default: Node.js's trusted CAs. */

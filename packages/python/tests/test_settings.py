@@ -32,7 +32,7 @@ def test_endpoints_are_split_and_trimmed() -> None:
     assert resolve_settings(["a:1, [::1]:2,", "a:1"], timeout=1, session_timeout=1).endpoints == ["a:1", "[::1]:2"]
 
 
-@pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16"])
+@pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig"])
 def test_secret_files_are_read_as_people_save_them(
     encoding: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -1,7 +1,6 @@
 import './native-base64';
 import {
   createFileRegistry,
-  create,
   fromBinary,
   fromJsonString,
   toBinary,
@@ -10,9 +9,8 @@ import {
   type FileRegistry,
   type JsonValue,
 } from '@bufbuild/protobuf';
-import { FileDescriptorProtoSchema, FileDescriptorSetSchema } from '@bufbuild/protobuf/wkt';
+import { FileDescriptorSetSchema } from '@bufbuild/protobuf/wkt';
 import { parentPort } from 'node:worker_threads';
-import { errorDetailFiles } from './grpc/standard-descriptors';
 import { validateValues } from './json/strict-values';
 import { clientDescriptors } from './proto-files';
 import { lowerThreadPriority } from './thread-priority';
@@ -51,11 +49,9 @@ class Converter {
   private readonly methods = new Map<string, DescMethod>();
 
   constructor() {
-    const own = fromBinary(FileDescriptorSetSchema, clientDescriptors());
-    const details = errorDetailFiles().map((file) => fromBinary(FileDescriptorProtoSchema, file));
-    this.registry = createFileRegistry(create(FileDescriptorSetSchema, { file: [...details, ...own.file] }));
+    this.registry = createFileRegistry(fromBinary(FileDescriptorSetSchema, clientDescriptors()));
     for (const type of this.registry) {
-      if (type.kind !== 'service') continue;
+      if (type.kind !== 'service' || !type.typeName.startsWith('grove.')) continue;
       for (const method of type.methods) this.methods.set(`/${type.typeName}/${method.name}`, method);
     }
   }

@@ -1,15 +1,18 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
-const DESCRIPTORS = join('proto', 'grove', 'v1', 'descriptors.binpb');
-
 /**
- * Returns the descriptors of the client-facing .proto files as an encoded google.protobuf.FileDescriptorSet. They are in the nearest
- * `proto` directory above this file, both in a clone and in the installed package.
+ * Returns an encoded google.protobuf.FileDescriptorSet of the client-facing .proto files, the standard error details and the health
+ * service. Concatenating encoded sets merges them.
  */
 export function clientDescriptors(): Buffer {
+  return Buffer.concat(['standard-descriptors.binpb', 'descriptors.binpb'].map((name) => read(join('proto', 'grove', 'v1', name))));
+}
+
+/** Reads from the nearest directory above this file that has `path`, both in a clone and in the installed package. */
+function read(path: string): Buffer {
   for (let directory = __dirname; ; directory = dirname(directory)) {
-    if (existsSync(join(directory, DESCRIPTORS))) return readFileSync(join(directory, DESCRIPTORS));
-    if (directory === dirname(directory)) throw new Error(`cannot find ${DESCRIPTORS} in or above ${__dirname}; reinstall Grove`);
+    if (existsSync(join(directory, path))) return readFileSync(join(directory, path));
+    if (directory === dirname(directory)) throw new Error(`cannot find ${path} in or above ${__dirname}; reinstall Grove`);
   }
 }

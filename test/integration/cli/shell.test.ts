@@ -124,7 +124,7 @@ describe('with a shared replica', () => {
       const script = ["# Zoé's color", 'put /color \\', '  #fff # white', 'get /color', 'put /color é', 'get /color', '# end'];
       const { status, stdout, stderr } = spawnSync(process.execPath, [GROVE, 'shell'], {
         env: { ...process.env, HOME: home, GROVE_ENDPOINTS: replica.endpoints.join(',') },
-        input: Buffer.from(script.join('\r\n'), encoding),
+        input: Buffer.from((encoding === 'utf16le' ? '\ufeff' : '') + script.join('\r\n'), encoding),
       });
       rmSync(home, { recursive: true });
       expect([status, String(stdout)]).toEqual([code, output]);

@@ -11,6 +11,7 @@ const SERVER_BUNDLE_BYTES_MAX = 2_201_000;
 const ROCKSDB_LIBRARIES = ['abstract-leveldown', 'catering', 'is-buffer', 'level-supports', 'node-gyp-build', 'rocksdb'];
 /** Each row is a library and its dependencies. */
 const BUNDLED_LIBRARIES = [
+  ['@exodus/bytes'],
   ['@noble/hashes'],
   ['commander'],
   [

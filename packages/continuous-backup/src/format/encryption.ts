@@ -1,5 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { ReadableStream } from 'node:stream/web';
+import { decodeTextFile, NOT_TEXT } from '@grove/wire/dist/encoding/text-file';
 import { SettingError } from '../storage/location';
 import { messageOf } from '../storage/object-storage';
 
@@ -47,11 +48,12 @@ export async function decrypterFor(identityFiles: readonly string[]): Promise<Ci
   };
 }
 
-/** Returns the secret keys in an identity file. Keys are ASCII, so dropping zero bytes decodes them from UTF-16 in either byte order. */
+/** Returns the secret keys in an identity file. */
 export function identitiesIn(bytes: Buffer, file: string): string[] {
-  const text = bytes.toString('latin1').replaceAll('\0', '');
-  if (/age-encryption\.org\/v1|BEGIN AGE ENCRYPTED FILE/.test(text))
+  const text = decodeTextFile(bytes);
+  if (bytes.includes('age-encryption.org/v1') || text?.includes('BEGIN AGE ENCRYPTED FILE'))
     throw new SettingError(`the identity file ${file} is encrypted; decrypt it first, for example with --identity <(age -d FILE)`);
+  if (text === null) throw new SettingError(`the identity file ${file} ${NOT_TEXT}`);
   const identities = text.replaceAll(/#.*/g, '').match(/AGE-SECRET-KEY-[0-9A-Z-]+/gi) ?? [];
   if (identities.length === 0 && /AGE-PLUGIN-/i.test(text)) {
     throw new SettingError(

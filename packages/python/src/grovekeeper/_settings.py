@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import codecs
 import logging
 import os
 import re
@@ -274,11 +273,9 @@ def _unquote(text: str) -> str:
 
 
 def _read_text(file: File) -> str:
-    """Reads a UTF-8 or UTF-16 file without its byte order mark and surrounding whitespace."""
-    content = Path(file).read_bytes()
-    is_utf16 = content.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE))
+    """Reads a UTF-8 file without its byte order mark and surrounding whitespace."""
     try:
-        text = content.decode("utf-16" if is_utf16 else "utf-8-sig").strip()
+        text = Path(file).read_bytes().decode("utf-8-sig").strip()
     except UnicodeDecodeError:
         raise ValueError(f"{file} is not a text file; save it as UTF-8") from None
     if not text:

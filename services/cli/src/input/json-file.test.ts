@@ -9,9 +9,7 @@ test.each<[string, Buffer]>([
   ['UTF-8', Buffer.from(text)],
   ['UTF-8 with a byte-order mark', Buffer.from(`\ufeff${text}`)],
   ['UTF-16LE with a byte-order mark', Buffer.from(`\ufeff${text}`, 'utf16le')],
-  ['UTF-16LE without a byte-order mark', utf16],
   ['UTF-16BE with a byte-order mark', bigEndian(Buffer.from(`\ufeff${text}`, 'utf16le'))],
-  ['UTF-16BE without a byte-order mark', bigEndian(utf16)],
 ])('parses %s', (_, bytes) => {
   expect(parseJsonFile(bytes, 'parts.json')).toEqual(value);
 });
@@ -21,7 +19,8 @@ test.each<[string, Buffer, string]>([
   ['a missing colon', Buffer.from('[{"op" "create"}]'), 'parts.json is not valid JSON: line 1, column 8, in "[{\\"op\\" \\"create\\"}]"'],
   ['a duplicate key', Buffer.from('[{"version": 3,\n"\\u0076ersion": -1}]'), 'parts.json, line 2: the key "version" appears twice'],
   ['an empty file', Buffer.from('\ufeff\r\n'), 'parts.json is empty'],
-  ['Latin-1 text', Buffer.from('[{"path": "/\xe4"}]', 'latin1'), 'parts.json is not UTF-8 or UTF-16 text; save it as UTF-8'],
+  ['Latin-1 text', Buffer.from('[{"path": "/\xe4"}]', 'latin1'), 'parts.json is not UTF-8 text'],
+  ['UTF-16 without a byte-order mark', utf16, 'parts.json is not UTF-8 text'],
 ])('%s: the error gives the position or a remedy', (_, bytes, message) => {
   expect(() => parseJsonFile(bytes, 'parts.json')).toThrow(message);
 });

@@ -8,15 +8,20 @@ test.each([
   ['with a byte-order mark', Buffer.from(`\ufeff${pem}`)],
   ['in UTF-16', wide],
   ['in UTF-16BE', Buffer.from(wide).swap16()],
-  ['in UTF-16 without a byte-order mark', wide.subarray(2)],
   ['indented, as in YAML', Buffer.from(pem.replace(/^(?=.)/gm, '    '))],
   ['with CRLF line endings', Buffer.from(pem.replaceAll('\n', '\r\n'))],
   ['with CR line endings', Buffer.from(pem.replaceAll('\n', '\r'))],
-  ['after a comment in Latin-1', Buffer.from(`M\xfcller\n${pem}`, 'latin1')],
 ])('reads PEM %s', (_description, bytes) => {
   expect(Buffer.from(pemOfFile(bytes, 'it')).toString()).toBe(pem);
 });
 
 test('rejects a file that is not PEM', () => {
   expect(() => pemOfFile(Uint8Array.of(0x30, 0x82, 1), 'ca.der')).toThrow(/^ca\.der is not a PEM file.*-inform der.*base64 -d/);
+});
+
+test.each([
+  ['in UTF-16 without a byte-order mark', wide.subarray(2)],
+  ['with a comment in Latin-1', Buffer.from(`M\xfcller\n${pem}`, 'latin1')],
+])('rejects PEM %s', (_description, bytes) => {
+  expect(() => pemOfFile(bytes, 'ca.pem')).toThrow(/^ca\.pem .*save it as UTF-8/);
 });

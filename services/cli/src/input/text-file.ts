@@ -1,13 +1,12 @@
-import { normalizePem, textEncodingOf } from '@grove/client';
+import { normalizePem } from '@grove/client';
+import { decodeTextFile, NOT_TEXT } from '@grove/wire/dist/encoding/text-file';
 import { formatError, usageError } from '../errors/cli-error';
 
-/** Decodes a text file in UTF-8 or UTF-16, with or without a byte order mark. `label` describes the file in error messages. */
+/** Decodes a text file. `label` describes the file in error messages. */
 export function textOfFile(bytes: Uint8Array, label: string): string {
-  try {
-    return new TextDecoder(textEncodingOf(bytes), { fatal: true }).decode(bytes);
-  } catch {
-    throw usageError(`${label} is not UTF-8 or UTF-16 text; save it as UTF-8`);
-  }
+  const text = decodeTextFile(bytes);
+  if (text === null) throw usageError(`${label} ${NOT_TEXT}`);
+  return text;
 }
 
 /** Normalizes the encoding, line endings and indentation of a PEM file. */

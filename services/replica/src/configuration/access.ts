@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { cleanSetting } from '@grove/wire';
+import { decodeTextFile, NOT_TEXT } from '@grove/wire/dist/encoding/text-file';
 import type { Environment } from './command-line';
 import { ConfigurationError } from './configuration-error';
 import { unreadableFileError } from './file-errors';
@@ -72,13 +73,13 @@ export function isSafeSource(url: string): boolean {
   return protocol === 'https:' || (protocol === 'http:' && /^(localhost|127(\.\d+){3}|\[::1\])$/.test(hostname));
 }
 
-/** Parses a JSON Web Key Set encoded in UTF-8 or UTF-16. Throws if it is invalid; the error never quotes the content. */
+/** Parses a JSON Web Key Set. Throws if it is invalid; the error never quotes the content. */
 export function parseKeySet(bytes: Buffer): object[] {
-  const [first, second] = bytes;
-  const encoding = first === 0xfe || first === 0 ? 'utf-16be' : first === 0xff || second === 0 ? 'utf-16le' : 'utf-8';
+  const text = decodeTextFile(bytes);
+  if (text === null) throw new Error(`the key set ${NOT_TEXT}`);
   let keys: unknown;
   try {
-    ({ keys } = JSON.parse(new TextDecoder(encoding).decode(bytes)) as { keys?: unknown });
+    ({ keys } = JSON.parse(text) as { keys?: unknown });
   } catch {
     throw new Error('invalid JSON; expected a JSON Web Key Set: {"keys": [...]}');
   }

@@ -6,6 +6,7 @@ import { ConfigurationError } from './configuration-error';
 
 /** Returns the error for a file that a setting names. Never quotes a value that is a file's content instead of its path. */
 export function unreadableFileError(flag: string, file: string, error: unknown): ConfigurationError {
+  if (error instanceof ConfigurationError) return error;
   if (/-----BEGIN|^\s*\{|^LS0tLS1CRUdJT/.test(file))
     return new ConfigurationError(`${flag} must be the path of a file, not its content. Save the content in a file.`);
   const { code = 'unknown error' } = error as NodeJS.ErrnoException;

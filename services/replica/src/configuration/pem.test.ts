@@ -11,7 +11,6 @@ describe('PEM normalization', () => {
     ['with a byte-order mark', `\ufeff${text}`],
     ['in UTF-16', wide],
     ['in big-endian UTF-16', Buffer.from(wide).swap16()],
-    ['in UTF-16 without a byte-order mark', wide.subarray(2)],
     ['with CRLF line endings', text.replaceAll('\n', '\r\n')],
     ['with CR line endings', text.replaceAll('\n', '\r')],
     ['with blank lines', text.replaceAll('\n', '\n\n')],
@@ -20,17 +19,17 @@ describe('PEM normalization', () => {
     ['in lines of 76 characters', text.replace(/([^-])\n(?!-)/g, '$1').replace(/[^-\n]{76}/g, '$&\n')],
     ['without a final newline', text.trimEnd()],
   ])('preserves every block: %s', (_description, file) => {
-    expect(normalizePem(Buffer.from(file)).toString()).toBe(text);
+    expect(normalizePem(Buffer.from(file))?.toString()).toBe(text);
   });
 
   test('leaves text between blocks and commented-out blocks unchanged', () => {
     const file = `subject=CN = One\n${text}${text.replace(/^(?=.)/gm, '# ')}`;
-    expect(normalizePem(Buffer.from(file)).toString()).toBe(file);
+    expect(normalizePem(Buffer.from(file))?.toString()).toBe(file);
   });
 
   test('leaves a key with header lines unchanged', () => {
     const file = '-----BEGIN RSA PRIVATE KEY-----\nProc-Type: 4,ENCRYPTED\n\nAAAA\n-----END RSA PRIVATE KEY-----\n';
-    expect(normalizePem(Buffer.from(file)).toString()).toBe(file);
+    expect(normalizePem(Buffer.from(file))?.toString()).toBe(file);
   });
 });
 

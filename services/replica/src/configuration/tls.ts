@@ -2,6 +2,7 @@ import { createPrivateKey, type X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { createSecureContext, type SecureContextOptions, type TlsOptions } from 'node:tls';
 import { trustAnchors } from '@grove/http2';
+import { NOT_TEXT } from '@grove/wire/dist/encoding/text-file';
 import { ConfigurationError } from './configuration-error';
 import { unreadableFileError } from './file-errors';
 import { parseCertificates, normalizePem } from './pem';
@@ -77,10 +78,18 @@ export function validateTls(origin: TlsOrigin, cert: Buffer, key: Buffer, ca: Bu
 
 function read(flag: string, file: string): Buffer {
   try {
-    return normalizePem(readFileSync(file));
+    return pemOf(flag, file, readFileSync(file));
   } catch (error) {
     throw unreadableFileError(flag, file, error);
   }
+}
+
+/** Returns the normalized content of a PEM file. Throws a ConfigurationError if it is not text. */
+export function pemOf(flag: string, file: string, bytes: Buffer): Buffer {
+  const pem = normalizePem(bytes);
+  if (pem !== null) return pem;
+  const conversion = flag.endsWith('-key') ? conversionRemedy('pkey', '-nocerts -nodes') : conversionRemedy('x509', '-nokeys');
+  throw new ConfigurationError(`${flag}: '${file}' ${NOT_TEXT}. ${conversion}.`);
 }
 
 /** Parses a PEM file. Throws unless it contains at least one certificate. */
@@ -110,6 +119,10 @@ function formatRemedy(pem: Buffer, derCommand: string, pkcs12Options: string): s
   if (pem.toString('latin1').trim() === '') return 'The file is empty; copy it again from its source';
   if (pem.includes('-----BEGIN')) return 'The file is incomplete or holds another kind of PEM block; copy it again from its source';
   if (pem.includes('LS0tLS1CRUdJT')) return 'The file is base64-encoded; decode it with `base64 -d`';
+  return conversionRemedy(derCommand, pkcs12Options);
+}
+
+function conversionRemedy(derCommand: string, pkcs12Options: string): string {
   return `Convert DER with \`openssl ${derCommand} -inform der -in FILE\`, PKCS #12 with \`openssl pkcs12 ${pkcs12Options} -in FILE\`, and JKS to PKCS #12 with \`keytool -importkeystore\``;
 }
 

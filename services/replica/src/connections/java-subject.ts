@@ -1,9 +1,4 @@
-/** One DER element. */
-interface Element {
-  readonly tag: number;
-  readonly content: Buffer;
-  readonly encoded: Buffer;
-}
+import type * as Asn1 from 'asn1js';
 
 /** Names of the subject attributes that RFC 2253 defines. Java writes any other attribute as an OID with a hexadecimal value. */
 const KEYWORDS: Readonly<Record<string, string>> = {
@@ -28,17 +23,21 @@ const ENCODINGS: Readonly<Record<number, string>> = {
 };
 const VERSION_TAG = 0xa0;
 
+/** Loads the library, which only a replica that verifies client certificates needs. It is a separate bundle (see bundle.mjs). */
+// eslint-disable-next-line @typescript-eslint/no-require-imports -- A caller's identity is computed synchronously.
+export const loadDerParser = (): typeof Asn1 => require('asn1js') as typeof Asn1;
+
 /**
  * Returns a certificate's subject in the format of Java's X500Principal, which ZooKeeper uses.
  * Returns null if the subject is empty, cannot be decoded exactly, or contains control characters.
  */
 export function javaSubject(certificate: Buffer): string | null {
+  const { fromBER } = loadDerParser();
   try {
-    const fields = childrenOf(childrenOf(elementsOf(certificate)[0])[0]);
-    const names = childrenOf(fields[fields[0]?.tag === VERSION_TAG ? 5 : 4]);
-    const subject = names
-      .reverse()
+    const fields = childrenOf(childrenOf(fromBER(certificate).result)[0]);
+    const subject = childrenOf(fields[fields[0]?.valueBeforeDecodeView[0] === VERSION_TAG ? 5 : 4])
       .map((name) => childrenOf(name).map(formatAttribute).join('+'))
+      .reverse()
       .join(',');
     return /^\P{Cc}+$/u.test(subject) ? subject : null;
   } catch {
@@ -46,42 +45,17 @@ export function javaSubject(certificate: Buffer): string | null {
   }
 }
 
-function formatAttribute(attribute: Element): string {
-  const [type, value] = childrenOf(attribute);
-  if (type === undefined || value === undefined) throw new Error('incomplete attribute');
-  const oid = formatOid(type.content);
-  const [keyword, encoding] = [KEYWORDS[oid], ENCODINGS[value.tag]];
-  if (keyword === undefined || encoding === undefined) return `${keyword ?? oid}=#${value.encoded.toString('hex')}`;
-  const text = new TextDecoder(encoding, { fatal: true, ignoreBOM: true }).decode(value.content);
+const childrenOf = (element: Asn1.AsnType | undefined): Asn1.AsnType[] => (element as Asn1.Constructed).valueBlock.value;
+
+function formatAttribute(attribute: Asn1.AsnType): string {
+  const [type, value] = childrenOf(attribute) as [Asn1.ObjectIdentifier, Asn1.AsnType];
+  // The library's own text is inexact for an arc above 2^53, such as a UUID. Its first block holds the first two arcs.
+  const exact = (digits: Uint8Array): bigint => digits.reduce((arc, digit) => arc * 128n + BigInt(digit), 0n);
+  const oid = type.valueBlock.value.map((block, n) => (n === 0 ? block.toString() : exact(block.valueHexView))).join('.');
+  const encoded = Buffer.from(value.valueBeforeDecodeView);
+  const [keyword, encoding] = [KEYWORDS[oid], ENCODINGS[encoded.readUInt8(0)]];
+  if (keyword === undefined || encoding === undefined) return `${keyword ?? oid}=#${encoded.toString('hex')}`;
+  // The library decodes invalid text leniently, which could give two subjects the same identity.
+  const text = new TextDecoder(encoding, { fatal: true, ignoreBOM: true }).decode(encoded.subarray(encoded.length - value.lenBlock.length));
   return `${keyword}=${text.replace(/[,=+<>#;"\\]/g, '\\$&').replace(/^ +| +$/g, (spaces) => '\\ '.repeat(spaces.length))}`;
-}
-
-function formatOid(bytes: Buffer): string {
-  const arcs: bigint[] = [];
-  let arc = 0n;
-  for (const byte of bytes) {
-    arc = (arc << 7n) | BigInt(byte & 0x7f);
-    if (byte >= 0x80) continue;
-    arcs.push(arc);
-    arc = 0n;
-  }
-  const [first = 0n, ...laterArcs] = arcs;
-  const root = first < 80n ? first / 40n : 2n;
-  return [root, first - root * 40n, ...laterArcs].join('.');
-}
-
-function childrenOf(element: Element | undefined): Element[] {
-  return element === undefined ? [] : elementsOf(element.content);
-}
-
-function elementsOf(bytes: Buffer): Element[] {
-  const elements: Element[] = [];
-  for (let at = 0; at < bytes.length;) {
-    const length = bytes.readUInt8(at + 1);
-    const start = at + 2 + (length < 0x80 ? 0 : length & 0x7f);
-    const end = start + (length < 0x80 ? length : bytes.readUIntBE(at + 2, length & 0x7f));
-    elements.push({ tag: bytes.readUInt8(at), content: bytes.subarray(start, end), encoded: bytes.subarray(at, end) });
-    at = end;
-  }
-  return elements;
 }

@@ -1,6 +1,7 @@
 import type { CountRefusal } from '@grove/telemetry';
 import type { Configuration } from '../configuration/configuration';
 import type { AddressLimit } from '../connections/address-limit';
+import { loadDerParser } from '../connections/java-subject';
 import type { PlaintextObserver } from '../connections/plaintext-connections';
 import { reportFault } from '../process/fault-scope';
 import { GrpcServer } from './grpc-server';
@@ -30,6 +31,8 @@ export function clientPort(
   addressLimit?: AddressLimit,
 ): GrpcServer {
   const { tls, tlsRequire, connectionsMax, connectionStreamsMax, keepaliveMs, keepaliveTimeoutMs } = client;
+  // At startup, so that a connection never depends on reading a file.
+  if (tls?.ca) loadDerParser();
   return new GrpcServer(
     {
       receiveWindowBytes: RECEIVE_WINDOW_BYTES,

@@ -56,9 +56,9 @@ export class ReflectionIndex {
   private readonly symbols = new Map<string, string>();
   private readonly services: string[] = [];
 
-  /** `set` is an encoded FileDescriptorSet, and `others` are encoded FileDescriptorProtos. */
-  constructor(set: Uint8Array, others: readonly Uint8Array[]) {
-    for (const descriptor of [...decodeDescriptor(set).map(({ bytes }) => bytes), ...others]) {
+  /** `set` is an encoded FileDescriptorSet. */
+  constructor(set: Uint8Array) {
+    for (const { bytes: descriptor } of decodeDescriptor(set)) {
       const fields = decodeDescriptor(descriptor);
       const name = textsOf(fields, NAME).join();
       this.files.set(name, { descriptor, imports: textsOf(fields, FileField.dependency) });

@@ -4,7 +4,6 @@ import { methodPath } from './client-protocol';
 import type { Call, CallHandler } from './grpc-call';
 import type { GrpcServer } from './grpc-server';
 import { ReflectionIndex } from './reflection-index';
-import { errorDetailFiles, healthFile } from './standard-descriptors';
 import { StreamLimit } from './stream-limit';
 
 const METHOD = 'ServerReflectionInfo';
@@ -42,7 +41,7 @@ export class ReflectionService {
     const release = this.limit.tryAcquire(call.caller);
     const stream = new ReflectionStream(
       call,
-      (request) => (this.index ??= new ReflectionIndex(clientDescriptors(), [healthFile(), ...errorDetailFiles()])).respond(request),
+      (request) => (this.index ??= new ReflectionIndex(clientDescriptors())).respond(request),
       () => {
         release?.();
         this.streams.delete(stream);

@@ -2,9 +2,9 @@ import { readFile, stat } from 'node:fs/promises';
 import { isDeepStrictEqual } from 'node:util';
 import type { Logger } from '@grove/telemetry';
 import { ConfigurationError } from '../configuration/configuration-error';
-import { parseCertificates, isTruncated, normalizePem } from '../configuration/pem';
+import { parseCertificates, isTruncated } from '../configuration/pem';
 import { unreadableFileError } from '../configuration/file-errors';
-import { validateTls, type Tls, type TlsOrigin } from '../configuration/tls';
+import { pemOf, validateTls, type Tls, type TlsOrigin } from '../configuration/tls';
 import { chainValidity, timeText, whyNotValid, type Validity } from './certificate-expiry';
 import { handshakeError, missingUsage } from './certificate-use';
 
@@ -142,7 +142,7 @@ async function contentsOf({ name, files }: TlsOrigin): Promise<Contents | Config
     if (file === '') continue;
     try {
       if (!(await stat(file)).isFile()) return null;
-      contents[each] = normalizePem(await readFile(file));
+      contents[each] = pemOf(`--${name}-${each}`, file, await readFile(file));
     } catch (error) {
       return unreadableFileError(`--${name}-${each}`, file, error);
     }

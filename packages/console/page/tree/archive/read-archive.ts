@@ -1,10 +1,10 @@
+import { decodeTextFile, NOT_TEXT } from '@grove/wire/dist/encoding/text-file';
 import { compareNames } from '../natural-order';
 import type { Notice } from '../transfer/notice';
 import { pathProblem } from '../transfer/check-path';
 import { checkLimits, parentRecordOf, type ZnodeRecord } from '../transfer/znode-record';
 import { aliasOf, dataFile, isAlias, pathFileSuffix } from './export-layout';
 import { metadataSuffix, parseMetadata, type ZnodeMetadata } from './metadata';
-import { textOfFile } from './text-file';
 import { readZip, zipBytesMax, type ZipEntry } from './zip-entries';
 
 export interface Archive {
@@ -28,7 +28,7 @@ const namesListed = 3;
  */
 export async function readArchive(file: File, unwraps: boolean): Promise<Archive> {
   checkLimits(file.name, 0, file.size > zipBytesMax ? Infinity : 0);
-  const entries = readZip(new Uint8Array(await file.arrayBuffer()), file.name);
+  const entries = await readZip(new Uint8Array(await file.arrayBuffer()), file.name);
   const files = filesOf(entries.filter(({ isLink }) => !isLink));
   const { directory, metadata } = findContent(files);
   const root = unwraps ? directory : '';
@@ -159,4 +159,10 @@ function addParents(contents: Map<string, Uint8Array | null>, file: string): voi
     if (path !== '' && !contents.has(parentRecordOf(path))) contents.set(parentRecordOf(path), null);
     checkLimits(file, contents.size, 0);
   }
+}
+
+function textOfFile(bytes: Uint8Array, name: string): string {
+  const text = decodeTextFile(bytes);
+  if (text === null) throw new Error(`${name} ${NOT_TEXT}.`);
+  return text;
 }

@@ -17,10 +17,10 @@ describe('Java properties', () => {
     ['a repeated key', 'a=1\na=2', { a: '2' }],
     ['a byte order mark, CRLF and stray spaces', '\ufeffa = 1 \r\n\tb=2\r', { a: '1', b: '2' }],
     ['UTF-16', Buffer.from('\ufeffa=é\r\n', 'utf16le'), { a: 'é' }],
-    ['ISO 8859-1', Buffer.from('a=é', 'latin1'), { a: 'é' }],
   ])('reads %s', (_, text, expected) => expect(parse(text)).toEqual(expected));
 
-  test('names the line of a malformed escape', () => expect(() => parse('\ndataDir=C:\\users')).toThrow('zoo.cfg, line 2: \\u must be'));
+  test('names a malformed escape', () => expect(() => parse('\ndataDir=C:\\users')).toThrow(/^zoo\.cfg: .*\\users.*write a backslash as/));
+  test('rejects ISO 8859-1', () => expect(() => parse(Buffer.from('a=é', 'latin1'))).toThrow('zoo.cfg is not UTF-8 text'));
 });
 
 test.each([

@@ -1,7 +1,7 @@
 import { TextDecoder } from 'node:util';
-import { textEncodingOf } from '@grove/client';
+import { textEncodingOf } from '@grove/wire/dist/encoding/text-file';
 
-/** Decodes a script in UTF-8 or UTF-16 as it arrives. */
+/** Decodes a script as it arrives, by the rules of `decodeTextFile`. */
 export class ScriptInput {
   private hasInvalidBytes = false;
 
@@ -19,9 +19,9 @@ export class ScriptInput {
     yield (decoder ?? this.decoderFor(pending))(pending, { stream: false });
   }
 
-  /** Returns true if decoding has replaced invalid bytes, and `text` contains the replacement character. */
+  /** Returns true if `text` contains a NUL character, or a replacement character for invalid bytes. */
   isCorrupted(text: string): boolean {
-    return this.hasInvalidBytes && text.includes('\ufffd');
+    return text.includes('\0') || (this.hasInvalidBytes && text.includes('\ufffd'));
   }
 
   private decoderFor(start: Uint8Array): TextDecoder['decode'] {

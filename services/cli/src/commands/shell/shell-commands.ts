@@ -50,7 +50,7 @@ An unquoted # at the start of such an argument is an error, which ends a script,
 
 Global options apply to every command in the shell, for example: grove --auth digest:bob:secret shell
 To run commands from a file, use grove shell < FILE. The exit code is that of the last command. A failed cd
-ends the script. The file can be UTF-8 or UTF-16, with any line endings.`;
+ends the script. The file can be UTF-8, or UTF-16 with a byte order mark.`;
 
 const completionHelp = `
 Setup:

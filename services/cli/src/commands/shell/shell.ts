@@ -3,6 +3,7 @@ import { clearLine, createInterface, cursorTo } from 'node:readline';
 import type { Interface } from 'node:readline';
 import { Readable } from 'node:stream';
 import type { Command } from 'commander';
+import { NOT_TEXT } from '@grove/wire/dist/encoding/text-file';
 import type { Context } from '../../client/context';
 import { usageError } from '../../errors/cli-error';
 import { homeDirectory } from '../../files/home-directory';
@@ -24,7 +25,7 @@ import { ZnodePaths } from './znode-paths';
 const CONTINUATION_PROMPT = '> ';
 const USAGE_ERROR = 2;
 const AMBIGUOUS_COMMENT = '# could begin an argument or a comment; quote the argument, or move the comment to its own line';
-const INVALID_ENCODING = 'the input is not UTF-8 or UTF-16 text; save it as UTF-8';
+const INVALID_ENCODING = `the input ${NOT_TEXT}`;
 
 /** The state that lasts from one line of the shell to the next. */
 export interface ShellState {
