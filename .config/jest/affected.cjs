@@ -14,7 +14,7 @@ const replication = [
   'chaos/chaos',
 ];
 const storage = [...server, 'integration/storage/', 'integration/fsync-shim/', 'compat/data-directory/'];
-const cli = ['integration/cli/', 'compat/programs/released-command', 'compat/programs/behaviour-shell', 'smoke/smoke'];
+const cli = ['integration/cli/', 'compat/programs/released-command', 'smoke/smoke'];
 const clients = ['clients/conformance/conformance', 'clients/conformance/ordering', 'compat/public-api/'];
 /** For the part of a client that chooses a replica, reconnects and keeps the session alive. */
 const failover = ['clients/conformance/', 'clients/examples/', 'compat/public-api/', 'compat/programs/current-clients'];

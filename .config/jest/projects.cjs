@@ -55,7 +55,6 @@ const long = [
   'clients/java',
   'clients/python',
   'clients/python-servers',
-  'compat/upgrade/earlier-releases',
   'integration/backup/repeated-recovery',
   'integration/storage/background-errors',
   'integration/server/certificate-renewal',

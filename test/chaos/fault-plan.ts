@@ -4,7 +4,6 @@ import { probeLiveness } from './liveness';
 import { clockJump } from './nemeses/clock-jump';
 import { isolatedClients } from './nemeses/isolated-clients';
 import { partition } from './nemeses/partition';
-import { raisedLevel } from './nemeses/raised-level';
 import { slowClients } from './nemeses/slow-clients';
 import { transfers } from './nemeses/transfers';
 import { shuffled, waitCaughtUp, waitVoting, type Fault, type Nemesis, type NemesisContext, type World } from './nemesis';
@@ -26,7 +25,7 @@ const EPISODE_SIZES = [1, 2, 2, 3, 3, 4];
 const SPARE_MAJORITY_PROBABILITY = 0.4;
 const TARGET_LEADER_PROBABILITY = 0.7;
 /** These impair no replica, so they do not count as overlapping faults (P13). */
-const HARMLESS_TO_REPLICAS = [isolatedClients, slowClients, transfers, raisedLevel];
+const HARMLESS_TO_REPLICAS = [isolatedClients, slowClients, transfers];
 
 export interface FaultPlanDeps {
   readonly world: World;

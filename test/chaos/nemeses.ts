@@ -9,7 +9,6 @@ import { membership } from './nemeses/membership';
 import { partition } from './nemeses/partition';
 import { pause, stall } from './nemeses/pause';
 import { powerLoss } from './nemeses/power-loss';
-import { raisedLevel } from './nemeses/raised-level';
 import { slowClients } from './nemeses/slow-clients';
 import { hungDisk, slowDisk } from './nemeses/slow-disk';
 import { slowLookups } from './nemeses/slow-lookups';
@@ -39,5 +38,4 @@ export const NEMESES: readonly Nemesis[] = [
   corrupted,
   membership,
   transfers,
-  raisedLevel,
 ];

@@ -4,7 +4,6 @@ import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { check } from './checker/check';
 import { History, isWrite } from './checker/history';
-import { startAtLevel } from '../cluster/feature-level';
 import { GroveCluster } from '../cluster/grove-cluster';
 import { REPLICA_MODULES } from '../cluster/replica-program';
 import { buildShim, shimEnvironment, shimFiles } from '../cluster/power-loss';
@@ -149,7 +148,8 @@ export async function runRound(options: RoundOptions): Promise<RoundResult> {
   let aborted = false;
   let lockOperations = 0;
   try {
-    await startAtLevel(cluster, settings.featureLevel, READY_MS);
+    cluster.startAll();
+    await cluster.waitReady(cluster.ids, READY_MS);
     supervisor = new Supervisor(cluster, report);
     const world: World = {
       cluster,

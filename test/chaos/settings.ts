@@ -1,11 +1,9 @@
 import type { TuningOverrides } from '@grove/replica/dist/configuration/tuning';
 import { SeededRandom } from '@grove/test-kit';
 import { REQUEST_ID_KEPT_MS } from '@grove/tree';
-import type { FeatureLevel } from '../cluster/feature-level';
 
 /** The settings of one round. */
 export interface Settings {
-  readonly featureLevel: FeatureLevel;
   readonly heartbeatMs: number;
   readonly electionMsMin: number;
   readonly electionMsMax: number;
@@ -22,7 +20,6 @@ export interface Settings {
 }
 
 export const DEFAULT_SETTINGS: Settings = {
-  featureLevel: 'newest',
   heartbeatMs: 50,
   electionMsMin: 300,
   electionMsMax: 450,
@@ -60,7 +57,6 @@ export function drawSettings(seed: number, replicas: number): Settings {
     ...DEFAULT_SETTINGS,
     ...random.pick(ELECTIONS),
     persistStallMs: random.pick([200, 400, 400, 2_000]),
-    featureLevel: random.chance(0.3) ? 4 : 'newest',
     sessionTimeoutMs: random.pick([1_000, 2_000, 4_000, 6_000]),
     requestIdKeptMs,
     agingMs: isAged ? AGED_RETENTION_MS + 2_000 : 0,

@@ -11,7 +11,7 @@ import { connectRecipes } from '@grove/recipes';
 import { registerProcess, unregisterProcess } from '../cluster/reaper';
 import { repositoryRoot } from '../cluster/repository';
 import { FatalProbeError, pause, until } from '../cluster/until';
-import { recordedFile } from '../compat/release';
+import { LATEST_COMMIT, recordedFile } from '../compat/release';
 import { guideBlock } from './guide-blocks';
 
 jest.setTimeout(400_000);
@@ -54,7 +54,17 @@ function writeBuild(directory: string): void {
     'application/src/main/java/Quickstart.java': quickstart('java'),
     'application/src/main/java/Worker.java': guideBlock('java.md', 'Elections, discovery and watches', 'java'),
     'application/src/test/java/ReportTest.java': junit('java'),
-    'application/src/test/java/EveryCallTest.java': readFileSync(recordedFile('626f32d8', 'EveryCallTest.java'), 'utf8'),
+    'application/src/test/java/ExtensionTest.java': readFileSync(recordedFile(LATEST_COMMIT, 'java/ExtensionTest.java'), 'utf8'),
+    'application/src/test/java/ClientProgram.java': readFileSync(recordedFile(LATEST_COMMIT, 'java/ClientProgram.java'), 'utf8'),
+    'application/src/test/java/ClientProgramTest.java': `class ClientProgramTest {
+      @org.junit.jupiter.api.extension.RegisterExtension
+      static final grovekeeper.junit.GroveExtension grove = new grovekeeper.junit.GroveExtension();
+
+      @org.junit.jupiter.api.Test
+      void runs() throws Exception {
+        ClientProgram.main(grove.endpoints().toArray(String[]::new));
+      }
+    }`,
   };
   for (const [file, text] of Object.entries(files)) {
     mkdirSync(dirname(join(directory, file)), { recursive: true });
@@ -129,13 +139,13 @@ function writeBuild(directory: string): void {
     }
   });
 
-  test("both artifacts install and pass their own tests, the guide's programs, and a test written for release 626f32d8", async () => {
+  test("both artifacts install and pass their own tests, the guide's programs, and programs written for the latest release", async () => {
     await until('Maven exits', 300_000, () => exitCode !== undefined);
     if (exitCode !== 0) throw new Error(`Maven failed:\n${output}`);
     const ofExtension = ['GroveCommandTest', 'GroveExtensionTest', 'GroveReplicaTest'];
     const ofClient = ['FailureTest', 'GroveBuilderTest', 'GroveClientTest', 'LifecycleTest', 'SecurityTest'];
-    for (const name of [...ofExtension, ...ofClient, 'GuideProgramsTest', 'ReportTest', 'EveryCallTest']) {
-      expect(output).toMatch(new RegExp(`Failures: 0, Errors: 0, Skipped: 0, .* in \\S*${name}$`, 'm'));
+    for (const name of [...ofExtension, ...ofClient, 'GuideProgramsTest', 'ReportTest', 'ExtensionTest', 'ClientProgramTest']) {
+      expect(output).toMatch(new RegExp(`Failures: 0, Errors: 0, Skipped: 0, .* in (\\S*\\.)?${name}$`, 'm'));
     }
     expect(output).toMatch(/Installing .*grove-junit-[\d.]+\.jar/);
     expect(output).toMatch(/Installing .*grove-client-[\d.]+\.jar/);

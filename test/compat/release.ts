@@ -14,21 +14,23 @@ export interface Release {
   readonly hasRecipes: boolean;
 }
 
-/** All recorded releases, oldest first. */
+/** The commit of the latest release, 0.5.0. Only its programs are recorded. */
+export const LATEST_COMMIT = '2c1565c1';
+
+/** The releases whose data is recorded, oldest first. */
 export const RELEASES = [
   { commit: '8de901c', featureLevel: 1, hasRecipes: false },
   { commit: '1326590', featureLevel: 3, hasRecipes: true },
   { commit: 'a8e2c236', featureLevel: 4, hasRecipes: true },
   { commit: '626f32d8', featureLevel: 5, hasRecipes: true },
   { commit: 'e8a65a00', featureLevel: 6, hasRecipes: true },
+  { commit: LATEST_COMMIT, featureLevel: 7, hasRecipes: true },
 ] as const satisfies readonly Release[];
 
-/** The releases that have a history, continuous backups, a Helm chart, and clients for Python and Go. */
+/** The releases that have a history and continuous backups. */
 export const RELEASES_FROM_LEVEL_4 = RELEASES.filter(({ featureLevel }) => featureLevel >= 4);
 
-export type ReleasedCommit = (typeof RELEASES)[number]['commit'];
-
-/** The exports of a release's client library, and of its recipes library if the release has one. */
+/** The exports of the client and recipes libraries. */
 export type Library = typeof ClientPackage & typeof RecipesPackage;
 
 /** The paths of the programs in a release's archive. A program that loads files at run time has the same path as in the repository. */
@@ -53,13 +55,13 @@ export function recordedFile(commit: string, name: string): string {
 }
 
 /**
- * Returns the path of a released program, unpacking its archive if that has not been done yet. The archive is unpacked inside the
+ * Returns the path of a program of the latest release, unpacking its archive if that has not been done yet. The archive is unpacked inside the
  * repository so that the program can load the libraries that are not bundled, such as the RocksDB binding.
  */
-export function releasedProgram(commit: string, file: (typeof ReleasedFile)[keyof typeof ReleasedFile]): string {
-  const packed = readFileSync(recordedFile(commit, 'programs.br'));
+export function releasedProgram(file: (typeof ReleasedFile)[keyof typeof ReleasedFile]): string {
+  const packed = readFileSync(recordedFile(LATEST_COMMIT, 'programs.br'));
   const parent = join(repositoryRoot, '.grove', 'released');
-  const directory = join(parent, `${commit}-${createHash('sha256').update(packed).digest('hex').slice(0, 12)}`);
+  const directory = join(parent, `${LATEST_COMMIT}-${createHash('sha256').update(packed).digest('hex').slice(0, 12)}`);
   if (!existsSync(directory)) {
     mkdirSync(parent, { recursive: true });
     const unfinished = mkdtempSync(join(parent, 'unpacking-'));
@@ -75,7 +77,7 @@ export function releasedProgram(commit: string, file: (typeof ReleasedFile)[keyo
   return join(directory, file);
 }
 
-export function releasedLibrary(commit: string): Library {
+export function releasedLibrary(): Library {
   // eslint-disable-next-line @typescript-eslint/no-require-imports -- a program of its own, unpacked when it is needed
-  return require(releasedProgram(commit, ReleasedFile.client)) as Library;
+  return require(releasedProgram(ReleasedFile.client)) as Library;
 }

@@ -51,11 +51,11 @@ for (const helm of ['helm', 'helm3']) {
   }
 
   (isInstalled ? it : it.skip)(
-    `renders the same with the defaults of 0.2.0, as after --reuse-values (needs ${helm})`,
+    `renders the same with the defaults of the latest release, as after --reuse-values (needs ${helm})`,
     () => {
       const copy = join(directory, helm);
       cpSync(chartDirectory, copy, { recursive: true });
-      cpSync(join(releasedProgram('a8e2c236', ReleasedFile.chart), 'values.yaml'), join(copy, 'values.yaml'));
+      cpSync(join(releasedProgram(ReleasedFile.chart), 'values.yaml'), join(copy, 'values.yaml'));
       const values = { ...allPods, tls: { mode: 'cert-manager' }, monitoring: { enabled: true }, superuser: { existingSecret: 'admin' } };
       expect(template(copy, values, [AS_INSTALL])).toEqual(template(chartDirectory, values, [AS_INSTALL]));
     },

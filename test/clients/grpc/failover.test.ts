@@ -74,7 +74,7 @@ const hasTools = ['python3', 'go', 'javac', 'mvn'].every((command) => spawnSync(
   'generated clients keep their leadership, write exactly once and miss no event while the leader fails (needs Python, Go and Maven)',
   async () => {
     const launchers = Object.entries(buildPrograms());
-    await withPartitionableCluster({ name: 'grpc-failover' }, 'newest', async (cluster, isolate) => {
+    await withPartitionableCluster({ name: 'grpc-failover' }, async (cluster, isolate) => {
       const balancer = await Balancer.start(cluster.endpoint(await cluster.leader()));
       const admin = new UnaryClient(cluster.endpoint(1));
       const programs: RunningProgram[] = [];

@@ -40,13 +40,13 @@ describe.each(RELEASES.filter(({ featureLevel }) => featureLevel >= 3))('a backu
         await emptyTree(cluster.endpoints(), SUPERUSER_AUTH);
         const run = (...args: readonly string[]): ReturnType<typeof grove> => grove(cluster.endpoints(), ...AS_SUPERUSER, ...args);
 
-        const summary = await run('snapshot', 'inspect', file, '--json');
+        const summary = await run('backup', 'inspect', file, '--json');
         expect(summary.code).toBe(0);
         expect(JSON.parse(summary.out)).toMatchObject({ znodes: Object.keys(state.listing.znodes).length });
-        expect(await run('snapshot', 'inspect', file, '/recipes/counter', '--data')).toMatchObject({ code: 0, out: '41' });
+        expect(await run('backup', 'inspect', file, '/recipes/counter', '--data')).toMatchObject({ code: 0, out: '41' });
 
         const roots = ['/kinds', '/data', '/lists', '/recipes'];
-        for (const root of roots) expect(await run('snapshot', 'restore', file, root)).toMatchObject({ code: 0 });
+        for (const root of roots) expect(await run('backup', 'restore', file, root)).toMatchObject({ code: 0 });
         const restored = await listAll(await connectAs(cluster, SUPERUSER_AUTH));
         for (const root of roots) expect(restorable(restored, root)).toEqual(restorable(state.listing, root));
       }),

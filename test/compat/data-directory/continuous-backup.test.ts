@@ -49,8 +49,8 @@ describe.each(RELEASES_FROM_LEVEL_4)('a continuous backup written by release $co
     for (const [text, ...at] of [['second', '--at', String(state.history?.moments.earlier)], ['upgraded']]) {
       const file = join(cluster.directory, `${text}.backup`);
       expect(await run('backup', 'export', url, file, ...at)).toMatchObject({ code: 0 });
-      expect((await run('snapshot', 'inspect', file)).out).toContain(`by Grove ${(await run('--version')).out.trim()}`);
-      expect(await run('snapshot', 'inspect', file, '/past/changed', '--data')).toMatchObject({ code: 0, out: text });
+      expect((await run('backup', 'inspect', file)).out).toContain(`by Grove ${(await run('--version')).out.trim()}`);
+      expect(await run('backup', 'inspect', file, '/past/changed', '--data')).toMatchObject({ code: 0, out: text });
     }
   }, 120_000);
 });

@@ -103,3 +103,19 @@ export async function failWrites(library: Client, endpoints: readonly string[], 
   await rejects(client.multi([{ type: 'check', path: '/kinds', version: null }, create]), { name: 'INVALIDACL' });
   await rejects(client.create(create.path, '', { acl }), withMessage);
 }
+
+/** Makes a session delete its own ephemeral znode without the delete permission, which succeeds only from feature level 7. */
+export async function deleteAsOwner(library: Client, endpoints: readonly string[], client: GroveClient, parent: string): Promise<void> {
+  const { anyone, Right } = library;
+  await client.create(parent, '', { acl: [{ rights: Right.read | Right.create, identity: anyone }] });
+  await client.create(`${parent}/kept`, '');
+  await client.create(`${parent}/released`, '', { ephemeral: true });
+  const remove = (name: string, asOwner: boolean): Promise<unknown> => {
+    // The TypeScript client encodes `asOwner`, but its types do not declare it.
+    const operation = { type: 'delete', path: `${parent}/${name}`, version: null, asOwner } as const;
+    return library.writeOnce(endpoints, operation, { session: client.credentials });
+  };
+  await rejects(remove('kept', true), library.GroveError);
+  await rejects(remove('released', false), { name: 'NOAUTH' });
+  await remove('released', true);
+}

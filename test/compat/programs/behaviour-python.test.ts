@@ -4,10 +4,9 @@ import { promisify } from 'node:util';
 import { pythonWith } from '../../clients/python-environment';
 import { repositoryRoot } from '../../cluster/repository';
 import { shareCluster } from '../../cluster/with-cluster';
-import { recordedFile, ReleasedFile, releasedProgram } from '../release';
+import { LATEST_COMMIT, recordedFile, ReleasedFile, releasedProgram } from '../release';
 
-const COMMIT = '626f32d8';
-const CASES = 11;
+const CASES = 10;
 
 // An application may have pinned the oldest versions that the release accepted.
 const found = pythonWith(join(repositoryRoot, 'packages', 'python', 'requirements-minimum.txt'));
@@ -16,12 +15,12 @@ if ('missing' in found) process.stderr.write(`left out: the behaviour of the Pyt
 
 ('missing' in found ? describe.skip : describe).each([
   ['newest', (): string => repositoryRoot],
-  ['released', (): string => releasedProgram(COMMIT, ReleasedFile.root)],
+  ['released', (): string => releasedProgram(ReleasedFile.root)],
 ])('on the %s Python client (needs Python 3.10 or later)', (_, root: () => string) => {
   const withReplica = shareCluster({ name: 'behaviour-python', replicas: 1 });
 
   test(
-    `programs written for release ${COMMIT} behave as they did`,
+    'programs written for the latest release behave as they did',
     () =>
       withReplica(async (cluster) => {
         const env = {
@@ -30,7 +29,9 @@ if ('missing' in found) process.stderr.write(`left out: the behaviour of the Pyt
           PYTHONDONTWRITEBYTECODE: '1',
           GROVE_COMMAND: join(repositoryRoot, 'services', 'cli', 'bin', 'grove.cjs'),
         };
-        const { stdout } = await promisify(execFile)(python, [recordedFile(COMMIT, 'behaviour.py'), cluster.endpoint(1)], { env });
+        const { stdout } = await promisify(execFile)(python, [recordedFile(LATEST_COMMIT, 'python/behaviour.py'), cluster.endpoint(1)], {
+          env,
+        });
         expect(stdout).not.toMatch(/^failed /m);
         expect(stdout.match(/^ok /gm)).toHaveLength(CASES);
       }),

@@ -1,4 +1,4 @@
-/** Behaviour that programs written for 0.3.0 rely on, with that release's TypeScript client and with the current one. */
+/** Behaviour that programs written for the latest release rely on, with that release's TypeScript client and with the current one. */
 import * as clientNow from '@grove/client';
 import * as recipesNow from '@grove/recipes';
 import { ClientNetwork } from '../../clients/conformance/client-network';
@@ -10,7 +10,7 @@ const withReplica = shareCluster({ name: 'behaviour-typescript', replicas: 1 });
 
 describe.each([
   ['current', (): Library => ({ ...clientNow, ...recipesNow })],
-  ['626f32d8', (): Library => releasedLibrary('626f32d8')],
+  ['released', releasedLibrary],
 ])('with the %s client', (name, library) => {
   test(
     'a read survives a reconnect, although an independent task has written another znode',
@@ -32,21 +32,6 @@ describe.each([
         } finally {
           await Promise.all([client.close(), admin.close()]);
           network.close();
-        }
-      }),
-    60_000,
-  );
-
-  test(
-    "a lock is granted above the application's own persistent leases",
-    () =>
-      withReplica(async (cluster) => {
-        const grove = await library().connectRecipes({ endpoints: cluster.endpoints() });
-        try {
-          await grove.client.create(`/${name}-devices/leases/lease-`, '', { parents: true, sequential: true });
-          expect(await grove.lock(`/${name}-devices`, () => 'held')).toBe('held');
-        } finally {
-          await grove.close();
         }
       }),
     60_000,

@@ -8,7 +8,7 @@ const VOLATILE =
  * More fields that are compared by type only: times, fencing tokens, sizes of backup files, the feature level of a new cluster, the CLI's
  * version, and message texts.
  */
-const UNPINNED = /^(since|time|saved|seconds|ageSeconds|recoverySeconds|token|fileBytes|featureLevel|client|message)$/;
+const UNPINNED = /^(since|time|validUntil|saved|seconds|ageSeconds|recoverySeconds|token|fileBytes|featureLevel|client|message)$/;
 
 /** Returns the output as a script would parse it: one JSON value, JSON lines, or else the raw text. */
 function parseOutput({ args, meanwhile }: Step, { out }: StepResult): unknown {

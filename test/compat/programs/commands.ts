@@ -1,10 +1,7 @@
-import type { ReleasedCommit } from '../release';
-
 /**
- * One CLI invocation. Together the steps cover every subcommand and option in the released `grove --help`. `expected` is the exit code
- * (default 0).
+ * One CLI invocation. The steps follow the released `grove --help`. `expected` is the exit code (default 0).
  *
- * Placeholders in arguments: `FILE`, `LIST`, `DIR`, `OUT`, `BACKUP` and `ARCHIVE` are temporary files, `ZOOKEEPER` is the cluster's
+ * Placeholders in arguments: `FILE`, `LIST`, `DIR`, `OUT`, `BACKUP`, `ARCHIVE` and `TLS` are temporary files, `ZOOKEEPER` is the cluster's
  * ZooKeeper endpoint, `SERVING` is the replica's client endpoint, and `PEER` and `CLIENT` are unused addresses. `SYNCED` is the zxid that
  * the most recent `sync` printed.
  */
@@ -24,7 +21,9 @@ const usage = { expected: 2 } as const;
 
 const SUPERUSER = '--auth digest:admin:secret';
 
-const firstSteps: readonly Step[] = [
+const asSuperuser = (line: string, more: Omit<Step, 'args'> = {}): Step => step(`${SUPERUSER} ${line}`, more);
+
+export const STEPS: readonly Step[] = [
   step('create /a hello'),
   step('create /a hello', fails),
   step('get /a'),
@@ -60,22 +59,22 @@ const firstSteps: readonly Step[] = [
   step('ls --recursive /a'),
   step('ls -s /a'),
   step('ls --stat /a'),
-  step('getAllChildrenNumber /a'),
-  step('getEphemerals'),
-  step('getEphemerals /a --session 1'),
-  step('getAcl /a/readonly'),
-  step('getAcl -s /a/readonly'),
-  step('setAcl /a/b world:anyone:cdrwa -v 0'),
-  step('setAcl /a/b world:anyone:cdrwa --version 0', fails),
-  step('setAcl -R -s /a/b world:anyone:cdrwa'),
-  step('setAcl --recursive --stat /a/b world:anyone:cdrwa'),
+  step('count /a'),
+  step('ephemerals'),
+  step('ephemerals /a --session 1'),
+  step('acl get /a/readonly'),
+  step('acl get -s /a/readonly'),
+  step('acl set /a/b world:anyone:cdrwa -v 0'),
+  step('acl set /a/b world:anyone:cdrwa --version 0', fails),
+  step('acl set -r -s /a/b world:anyone:cdrwa'),
+  step('acl set --recursive --stat /a/b world:anyone:cdrwa'),
   step('whoami'),
   step('--auth digest:bob:secret whoami'),
   step('quota set /a -N 1000 -n 1 -B 100000 -b 1'),
   step('quota list /a'),
   step('quota set /a --count 1000 --count-soft 2 --bytes 100000 --bytes-soft 2'),
   step('quota list'),
-  step('quota del /a'),
+  step('quota remove /a'),
   step('stat /a/file'),
   step('exists /a'),
   step('exists /none', fails),
@@ -108,16 +107,12 @@ const firstSteps: readonly Step[] = [
   step('--read-only --timeout 5 get /a'),
   step('--tls --tls-server-name grove --timeout 1 get /a', fails),
   step('--tls-ca none --tls-cert none --tls-key none get /a', usage),
-  step('delete /a/file -v 1', fails),
-  step('delete /a/file --version 0'),
-  step('delete /a', fails),
-  step('deleteall /a'),
+  step('rm /a/file -v 1', fails),
+  step('rm /a/file --version 0'),
+  step('rm /a', fails),
+  step('rm -r /a'),
   step('ls /'),
-];
 
-const asSuperuser = (line: string, more: Omit<Step, 'args'> = {}): Step => step(`${SUPERUSER} ${line}`, more);
-
-const addedIn1326590: readonly Step[] = [
   step('create -p /b/c x'),
   step('--json get /b/c'),
   step('lock /locks/a -- true'),
@@ -132,21 +127,21 @@ const addedIn1326590: readonly Step[] = [
   asSuperuser('sessions /b'),
   asSuperuser('member raise --dry-run'),
   asSuperuser('member add 2=PEER/CLIENT --observer --dry-run'),
-  step('snapshot save BACKUP', fails),
-  asSuperuser('snapshot save BACKUP'),
-  asSuperuser('snapshot save BACKUP', fails),
-  asSuperuser('snapshot save --force BACKUP'),
-  asSuperuser('snapshot save --dir ARCHIVE --keep 1'),
-  step('snapshot inspect BACKUP'),
-  step('snapshot inspect BACKUP /b'),
-  step('snapshot inspect -R BACKUP /b'),
-  step('snapshot inspect --data BACKUP /b/c', { plain: true }),
-  step('snapshot restore BACKUP /b /restored --dry-run'),
-  step('snapshot restore BACKUP /b /restored'),
-  step('snapshot restore BACKUP /b /restored', fails),
+  step('backup save BACKUP', fails),
+  asSuperuser('backup save BACKUP'),
+  asSuperuser('backup save BACKUP', fails),
+  asSuperuser('backup save --force BACKUP'),
+  asSuperuser('backup save --dir ARCHIVE --keep 1'),
+  step('backup inspect BACKUP'),
+  step('backup inspect BACKUP /b'),
+  step('backup inspect -r BACKUP /b'),
+  step('backup inspect --data BACKUP /b/c', { plain: true }),
+  step('backup restore BACKUP /b /restored --dry-run'),
+  step('backup restore BACKUP /b /restored'),
+  step('backup restore BACKUP /b /restored', fails),
   step('set /restored/c changed'),
-  step('snapshot restore BACKUP /b /restored --missing-only'),
-  step('snapshot restore BACKUP /b /restored --force'),
+  step('backup restore BACKUP /b /restored --missing-only'),
+  step('backup restore BACKUP /b /restored --force'),
   step('get /restored/c', { plain: true }),
   asSuperuser('access init x509:CN=admin'),
   asSuperuser('access user add bob --sasl --password-file -', { stdin: 'first' }),
@@ -167,9 +162,7 @@ const addedIn1326590: readonly Step[] = [
   asSuperuser('access show'),
   asSuperuser('access remove --force'),
   step('get /b/c'),
-];
 
-const addedInA8e2c236: readonly Step[] = [
   step('put /p/q first'),
   step('put /p/file -f FILE -a world:anyone:cdrwa'),
   step('create -t 1h /p/ttl x'),
@@ -208,11 +201,9 @@ const addedInA8e2c236: readonly Step[] = [
   step('get /p/q --at SYNCED', fails),
   asSuperuser('session close 999999', fails),
   step('--cluster-id 00000000-0000-4000-8000-000000000000 get /p', fails),
-  step('snapshot verify BACKUP'),
+  step('backup verify BACKUP'),
   step('version'),
-];
 
-const addedIn626f32d8: readonly Step[] = [
   step('sync'),
   asSuperuser('put /p/q third'),
   step('log /p/q --writer digest:admin'),
@@ -226,9 +217,7 @@ const addedIn626f32d8: readonly Step[] = [
   step('backup restore BACKUP /p /p-restored', fails),
   step('backup drill BACKUP --max-age 1h'),
   step('export /p -', usage),
-];
 
-const addedInE8a65a00: readonly Step[] = [
   step('--chroot /p get /q'),
   step('--endpoints SERVING/p put /inside x'),
   step('--chroot /p ls -R /'),
@@ -244,12 +233,17 @@ const addedInE8a65a00: readonly Step[] = [
   step('register /services/web a:80 -- true'),
   step('register /services/web - --check true --check-interval 1s --check-timeout 5s -- false', { stdin: 'a:81', expected: 1 }),
   step('register /services/web a:80', usage),
-];
 
-export const stepsOf: Readonly<Record<ReleasedCommit, readonly Step[]>> = {
-  '8de901c': firstSteps,
-  '1326590': [...firstSteps, ...addedIn1326590],
-  a8e2c236: [...firstSteps, ...addedIn1326590, ...addedInA8e2c236],
-  '626f32d8': [...firstSteps, ...addedIn1326590, ...addedInA8e2c236, ...addedIn626f32d8],
-  e8a65a00: [...firstSteps, ...addedIn1326590, ...addedInA8e2c236, ...addedIn626f32d8, ...addedInE8a65a00],
-};
+  step('import DIR /imported --dry-run'),
+  step('import DIR /imported --include-vcs'),
+  step('put /imported/extra x'),
+  step('import DIR /imported --delete'),
+  step('ls -R /imported'),
+  step('--hints get /p/q', { plain: true }),
+  step('--strict create /strict --acl digest:bob:placeholder:r', usage),
+  asSuperuser('sessions --user nobody'),
+  step('tls init 127.0.0.1 --dir TLS --days 30 --name grove.example --install-dir /etc/grove/tls'),
+  step('tls host 127.0.0.2 --dir TLS'),
+  step('tls client reporter --dir TLS'),
+  step('tls renew reporter --dir TLS'),
+];

@@ -1,6 +1,5 @@
 import { connect } from '@grove/client';
-import { needing } from '../../clients/conformance/capabilities';
-import { eventually, type Scenarios } from '../../clients/conformance/scenario';
+import type { Scenarios } from '../../clients/conformance/scenario';
 import { describeScenarios } from '../../clients/conformance/scenario-runner';
 import { clientNameScenarios } from '../../clients/conformance/scenarios/client-names';
 import { lockScenarios } from '../../clients/conformance/scenarios/locks';
@@ -10,7 +9,7 @@ import { treeScenarios } from '../../clients/conformance/scenarios/tree';
 import { watchScenarios } from '../../clients/conformance/scenarios/watches';
 import type { TestClusters } from '../../clients/conformance/test-clusters';
 import { GroveCluster } from '../../cluster/grove-cluster';
-import { ReleasedFile, releasedProgram, RELEASES_FROM_LEVEL_4 } from '../release';
+import { ReleasedFile, releasedProgram } from '../release';
 
 jest.setTimeout(120_000);
 
@@ -32,29 +31,16 @@ const table: Scenarios = {
   ...select(sessionScenarios, 'close deletes ephemeral znodes'),
   ...select(clientNameScenarios, 'connects with any name'),
   ...select(lockScenarios, 'granted in arrival order', 'an election has one leader'),
-
-  // Release a8e2c236 sends no cursors on the Session stream, so a watch moves to the Watch RPC at its first event.
-  'a watch that is only polled receives its events': needing('sessionStream', async ({ client, root: path }) => {
-    const watch = await client.open('polledWatch', { path });
-    await client.call('setData', { path, data: '1' });
-    const received: string[] = [];
-    const poll = async (): Promise<string[]> => {
-      const { outcomes } = await client.call('pipeline', { operations: [{ op: 'exists', path }], watch: watch.id });
-      received.push(...outcomes.flatMap(({ events = [] }) => events.map(({ data }) => data)));
-      return received;
-    };
-    await eventually(poll, ['1'], 5_000);
-  }),
 };
 
 /** Starts one released replica. The selected scenarios need neither the other clusters nor credentials. */
-async function startReleased(commit: string): Promise<TestClusters> {
-  const main = await GroveCluster.start({ name: `clients-${commit}`, replicas: 1, program: releasedProgram(commit, ReleasedFile.replica) });
+async function startReleased(): Promise<TestClusters> {
+  const main = await GroveCluster.start({ name: 'current-clients', replicas: 1, program: releasedProgram(ReleasedFile.replica) });
   const admin = await connect({ endpoints: main.endpoints(), sessionTimeoutMs: 40_000 });
   const close = (): Promise<void> => admin.close().then(() => main.close());
   return { main, admin, close } as TestClusters;
 }
 
-describe.each(RELEASES_FROM_LEVEL_4)('the current clients with a replica of release $commit', ({ commit }) => {
-  describeScenarios(table, () => startReleased(commit));
+describe('the current clients with a replica of the latest release', () => {
+  describeScenarios(table, startReleased);
 });

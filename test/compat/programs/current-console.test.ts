@@ -1,26 +1,21 @@
 import { connect } from '@grove/client';
 import { RunningConsole, callConsole } from '../../browser/running-console';
 import { withCluster } from '../../cluster/with-cluster';
-import { ReleasedFile, releasedProgram, RELEASES } from '../release';
+import { ReleasedFile, releasedProgram } from '../release';
 
-// The first release does not serve HTTP/1.1, which the console requires.
-test.each(RELEASES.slice(1))(
-  "the current console's administrative calls work with a replica of release $commit",
-  async ({ commit }) => {
-    const program = releasedProgram(commit, ReleasedFile.replica);
-    await withCluster({ name: `console-${commit}`, replicas: 1, program }, async (cluster) => {
-      await using client = await connect({ endpoints: cluster.endpoints() });
-      const running = await RunningConsole.start(cluster.endpoints());
-      const call = (method: string): Promise<unknown> => callConsole(running.url, `/replica/1/grove.v1.${method}`);
-      try {
-        expect(await call('MaintenanceService/Status')).toMatchObject({ role: 'leader', sessions: 1 });
-        expect(await call('DiagnosticsService/Examine')).toMatchObject({ status: { role: 'leader' }, members: [{ replica: 1 }] });
-        expect(await call('DiagnosticsService/ListSessions')).toMatchObject({ sessions: [{ sessionId: client.sessionId }], nextAfter: 0 });
-        expect(await call('DiagnosticsService/ListTraffic')).toMatchObject({ total: { name: '' } });
-      } finally {
-        await running.stop();
-      }
-    });
-  },
-  60_000,
-);
+test("the current console's administrative calls work with a replica of the latest release", async () => {
+  const program = releasedProgram(ReleasedFile.replica);
+  await withCluster({ name: 'current-console', replicas: 1, program }, async (cluster) => {
+    await using client = await connect({ endpoints: cluster.endpoints() });
+    const running = await RunningConsole.start(cluster.endpoints());
+    const call = (method: string): Promise<unknown> => callConsole(running.url, `/replica/1/grove.v1.${method}`);
+    try {
+      expect(await call('MaintenanceService/Status')).toMatchObject({ role: 'leader', sessions: 1 });
+      expect(await call('DiagnosticsService/Examine')).toMatchObject({ status: { role: 'leader' }, members: [{ replica: 1 }] });
+      expect(await call('DiagnosticsService/ListSessions')).toMatchObject({ sessions: [{ sessionId: client.sessionId }], nextAfter: 0 });
+      expect(await call('DiagnosticsService/ListTraffic')).toMatchObject({ total: { name: '' } });
+    } finally {
+      await running.stop();
+    }
+  });
+}, 60_000);

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { parse, parseAllDocuments } from 'yaml';
 import { newDataDirectory } from '../../cluster/repository';
 import { AS_INSTALL, chartDirectory, hasHelm, objectsFrom, withClaimDefaults } from '../../deploy/chart';
-import { recordedFile, ReleasedFile, releasedProgram, RELEASES_FROM_LEVEL_4 } from '../release';
+import { LATEST_COMMIT, recordedFile, ReleasedFile, releasedProgram } from '../release';
 
 /** The parts of a StatefulSet that Kubernetes refuses to change, besides its volume claim templates. */
 const IMMUTABLE = ['selector', 'serviceName', 'podManagementPolicy'];
@@ -29,8 +29,6 @@ function comparable(value: unknown, version: string): unknown {
   if (typeof value === 'string') return value.replace(`:${version}`, ':VERSION').replace(POD_HASH, '');
   if (typeof value !== 'object' || value === null) return value;
   if (!Array.isArray(value)) {
-    // The released selector matched no Service under Argo CD. test/deploy checks what the current one matches.
-    if ('endpoints' in value) return { endpoints: comparable(value.endpoints, version) };
     return Object.fromEntries(
       Object.entries(value).map(([key, item]) => {
         if (key === 'volumeClaimTemplates')
@@ -40,10 +38,8 @@ function comparable(value: unknown, version: string): unknown {
       }),
     );
   }
-  // A `keep` rule is a part of the ServiceMonitor's selector.
-  const compared = (value as ({ action?: string } | null)[]).filter((item) => item?.action !== 'keep');
-  const names = compared.map(nameOf);
-  const items = compared.map((item) => comparable(item, version));
+  const names = value.map(nameOf);
+  const items = value.map((item) => comparable(item, version));
   const isNamed = !names.includes(undefined) && new Set(names).size === names.length;
   return isNamed ? Object.fromEntries(names.map((name, n) => [name, items[n]])) : items;
 }
@@ -56,26 +52,23 @@ function render(chart: string, valuesFile: string): object {
   ) as object;
 }
 
-(hasHelm ? describe : describe.skip).each(RELEASES_FROM_LEVEL_4)(
-  `Helm values written for release $commit${hasHelm ? '' : ' (helm is not installed)'}`,
-  ({ commit }) => {
-    const documents = parseAllDocuments(readFileSync(recordedFile(commit, 'helm-values.yaml'), 'utf8'));
+(hasHelm ? describe : describe.skip)(`Helm values written for the latest release${hasHelm ? '' : ' (helm is not installed)'}`, () => {
+  const documents = parseAllDocuments(readFileSync(recordedFile(LATEST_COMMIT, 'helm-values.yaml'), 'utf8'));
 
-    test.each(documents.map((document, n) => [n + 1, String(document)] as const))(
-      'render everything that the released chart rendered: installation %i',
-      (_, values) => {
-        const directory = newDataDirectory('helm-values');
-        const file = join(directory, 'values.yaml');
-        try {
-          writeFileSync(file, values);
-          const released = render(releasedProgram(commit, ReleasedFile.chart), file);
-          expect(Object.keys(released)).toContainEqual(expect.stringMatching(/^StatefulSet\//));
-          expect(render(chartDirectory, file)).toMatchObject(released);
-        } finally {
-          rmSync(directory, { recursive: true });
-        }
-      },
-      60_000,
-    );
-  },
-);
+  test.each(documents.map((document, n) => [n + 1, String(document)] as const))(
+    'render everything that the released chart rendered: installation %i',
+    (_, values) => {
+      const directory = newDataDirectory('helm-values');
+      const file = join(directory, 'values.yaml');
+      try {
+        writeFileSync(file, values);
+        const released = render(releasedProgram(ReleasedFile.chart), file);
+        expect(Object.keys(released)).toContainEqual(expect.stringMatching(/^StatefulSet\//));
+        expect(render(chartDirectory, file)).toMatchObject(released);
+      } finally {
+        rmSync(directory, { recursive: true });
+      }
+    },
+    60_000,
+  );
+});

@@ -1,6 +1,6 @@
 import { connectRecipes, type Hold, type Recipes, type WaitOptions } from '@grove/recipes';
 import { shareCluster } from '../../cluster/with-cluster';
-import { RELEASES, releasedLibrary } from '../release';
+import { releasedLibrary } from '../release';
 
 const withReplica = shareCluster({ name: 'mixed-recipes', replicas: 1 });
 
@@ -37,20 +37,16 @@ async function expectShared(first: Recipes, second: Recipes, root: string): Prom
   expect(await ofFirst.size()).toBe(0);
 }
 
-test.each(RELEASES.filter(({ hasRecipes }) => hasRecipes))(
-  'recipes of release $commit and of the current version exclude each other and share a queue',
-  async ({ commit }) => {
-    await withReplica(async (cluster) => {
-      const options = { endpoints: cluster.endpoints() };
-      const [released, newest] = [await releasedLibrary(commit).connectRecipes(options), await connectRecipes(options)];
-      try {
-        await expectShared(released, newest, `/${commit}/released-first`);
-        await expectShared(newest, released, `/${commit}/newest-first`);
-      } finally {
-        await released.close();
-        await newest.close();
-      }
-    });
-  },
-  120_000,
-);
+test('recipes of the latest release and of the current version exclude each other and share a queue', async () => {
+  await withReplica(async (cluster) => {
+    const options = { endpoints: cluster.endpoints() };
+    const [released, newest] = [await releasedLibrary().connectRecipes(options), await connectRecipes(options)];
+    try {
+      await expectShared(released, newest, '/released-first');
+      await expectShared(newest, released, '/newest-first');
+    } finally {
+      await released.close();
+      await newest.close();
+    }
+  });
+}, 120_000);

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
-import { recordedFile, type ReleasedCommit } from '../release';
-import { stepsOf, type Step } from './commands';
+import { LATEST_COMMIT, recordedFile } from '../release';
+import { STEPS, type Step } from './commands';
 import type { StepResult } from './run-commands';
 
 /** The file in a release's directory that has one `RecordedStep` per line, as JSON. */
@@ -12,20 +12,19 @@ export interface RecordedStep extends StepResult {
 }
 
 /**
- * Returns the recorded result of each of the release's steps.
+ * Returns the recorded result of each step.
  * @throws Error if the steps in commands.ts are not the recorded ones.
  */
-export function recordedResults(commit: ReleasedCommit): readonly StepResult[] {
-  const file = recordedFile(commit, COMMANDS_FILE);
+export function recordedResults(): readonly StepResult[] {
+  const file = recordedFile(LATEST_COMMIT, COMMANDS_FILE);
   const lines = existsSync(file) ? readFileSync(file, 'utf8').trimEnd().split('\n') : [];
   const recorded = lines.map((line) => JSON.parse(line) as RecordedStep);
-  const steps = stepsOf[commit];
-  const remedy = `To record the steps, run: node .config/scripts/run-built.mjs test/dist/compat/record/main.js ${commit} --commands`;
-  for (const [n, step] of steps.entries()) {
+  const remedy = 'To record the steps, run: node .config/scripts/run-built.mjs test/dist/compat/record/main.js --commands';
+  for (const [n, step] of STEPS.entries()) {
     if (JSON.stringify(step) !== JSON.stringify(recorded[n]?.step))
-      throw new Error(`Release ${commit} has no record of step ${n}, "grove ${step.args.join(' ')}". ${remedy}`);
+      throw new Error(`There is no record of step ${n}, "grove ${step.args.join(' ')}". ${remedy}`);
   }
-  const removed = recorded[steps.length];
-  if (removed !== undefined) throw new Error(`commands.ts lacks a step of release ${commit}: "grove ${removed.step.args.join(' ')}".`);
+  const removed = recorded[STEPS.length];
+  if (removed !== undefined) throw new Error(`commands.ts lacks a recorded step: "grove ${removed.step.args.join(' ')}".`);
   return recorded;
 }

@@ -1,29 +1,28 @@
 import { createPublicKey } from 'node:crypto';
 import * as replicaNow from '@grove/replica';
 import { FEATURE_LEVEL_NEWEST } from '@grove/tree';
-import { RELEASES, ReleasedFile, releasedProgram, type ReleasedCommit } from '../release';
+import { ReleasedFile, releasedProgram } from '../release';
 
 type Replica = Pick<typeof replicaNow, 'readConfiguration'>;
 
 const REQUIRED = { replica: '1', members: '1=127.0.0.1:7420,2=127.0.0.1:7421', 'data-dir': '/data' } as const;
-/**
- * Limits whose defaults a later version may relax. The test always sets them explicitly, so that a changed default does not fail the
- * comparison.
- */
-const RELAXABLE_LIMITS = {
-  'multi-max-parts': '10000',
-  'session-watches-max': '100000',
-  'zookeeper-buffer-max-bytes': '1048575',
-  'history-queries-max': '4',
-  'heartbeat-interval-ms': '50',
-} as const;
-const SETTING_COUNTS: Readonly<Record<ReleasedCommit, number>> = {
-  '8de901c': 65,
-  '1326590': 84,
-  a8e2c236: 114,
-  '626f32d8': 117,
-  e8a65a00: 119,
-};
+const SETTING_COUNT = 119;
+/** Released settings that no guide mentioned, and that the replica now refuses. */
+const REMOVED: readonly string[] = [
+  'append-message-max-bytes',
+  'append-window-bytes',
+  'block-max-bytes',
+  'client-connection-streams-max',
+  'client-keepalive-ms',
+  'client-keepalive-timeout-ms',
+  'kubernetes-interval-ms',
+  'log-cache-bytes',
+  'peer-backlog-max-bytes',
+  'peer-keepalive-ms',
+  'peer-keepalive-timeout-ms',
+  'peer-redial-max-ms',
+  'quick-election-delay-max-ms',
+];
 /** Values for settings that must be given together or that have constraints. */
 const VALUES: Readonly<Record<string, string>> = {
   ...REQUIRED,
@@ -82,6 +81,7 @@ const REQUIRES: Readonly<Record<string, readonly string[]>> = {
   'backup-recipients': ['backup-url'],
 };
 const isIndependent = ({ flag }: Setting): boolean => !TOGETHER.slice(1).flat().includes(flag);
+const variableOf = (flag: string): string => `GROVE_${flag.toUpperCase().replaceAll('-', '_')}`;
 
 // eslint-disable-next-line @typescript-eslint/no-require-imports -- the replica's test kits are not compiled
 const { TestAuthority, writeTempFiles } = require('../../../services/replica/src/testing/certificates.testkit') as Certificates;
@@ -129,20 +129,26 @@ function settingsOf({ readConfiguration }: Replica): readonly Setting[] {
     .filter(({ flag }) => flag !== 'help' && flag !== 'version');
 }
 
-describe.each(RELEASES)('replica settings of release $commit', ({ commit }) => {
+describe('replica settings of the latest release', () => {
   // eslint-disable-next-line @typescript-eslint/no-require-imports -- a program of its own, unpacked when it is needed
-  const released = require(releasedProgram(commit, ReleasedFile.configuration)) as Replica;
-  const settings = settingsOf(released);
-  const required = Object.entries({ ...REQUIRED, ...RELAXABLE_LIMITS })
-    .map(([flag, value]) => ({ flag, value }))
-    .filter(({ flag }) => settings.some((setting) => setting.flag === flag));
+  const released = require(releasedProgram(ReleasedFile.configuration)) as Replica;
+  const documented = settingsOf(released);
+  const settings = documented.filter(({ flag }) => !REMOVED.includes(flag));
+  const required = Object.entries(REQUIRED).map(([flag, value]) => ({ flag, value }));
   const groups = [
     ...settings.filter(isIndependent).map(({ flag: own }) => settings.filter(({ flag }) => flag === own || REQUIRES[own]?.includes(flag))),
     ...TOGETHER.map((flags) => settings.filter(({ flag }) => flags.includes(flag))),
   ].filter((group) => group.length > 0);
 
   it('are all listed in the released help', () => {
-    expect(settings).toHaveLength(SETTING_COUNTS[commit]);
+    expect(documented).toHaveLength(SETTING_COUNT);
+  });
+
+  it.each(documented.filter(({ flag }) => REMOVED.includes(flag)))('--$flag is refused with the advice to remove it', ({ flag, value }) => {
+    const args = required.flatMap((setting) => [`--${setting.flag}`, setting.value]);
+    const refusal = (name: string): object => ({ type: 'mistake', message: expect.stringMatching(`${name} .*remove it`) as string });
+    expect(replicaNow.readConfiguration([...args, `--${flag}`, value ?? ''], {}, 'grove-0', '1')).toEqual(refusal(`--${flag}`));
+    expect(replicaNow.readConfiguration(args, { [variableOf(flag)]: value ?? '' }, 'grove-0', '1')).toEqual(refusal(variableOf(flag)));
   });
 
   it.each(groups.map((group) => [group.map(({ flag }) => `--${flag}`).join(' '), group] as const))(
@@ -152,9 +158,7 @@ describe.each(RELEASES)('replica settings of release $commit', ({ commit }) => {
       const replaced = group.flatMap(({ flag }) => (flag === 'kubernetes-service' ? ['replica', 'members'] : [flag]));
       const all = [...required.filter(({ flag }) => !replaced.includes(flag)), ...group];
       const args = all.flatMap(({ flag, value }) => (value === null ? [`--${flag}`] : [`--${flag}`, value]));
-      const variables = Object.fromEntries(
-        all.map(({ flag, value }) => [`GROVE_${flag.toUpperCase().replaceAll('-', '_')}`, value ?? 'true']),
-      );
+      const variables = Object.fromEntries(all.map(({ flag, value }) => [variableOf(flag), value ?? 'true']));
       for (const [flags, environment] of [[args, {}] as const, [[], variables] as const]) {
         const releasedResult = released.readConfiguration(flags, environment, 'grove-0', '1');
         if (releasedResult.type !== 'configuration')

@@ -27,9 +27,9 @@ export const COMMAND_CLUSTER: GroveClusterOptions = {
   flags: { 'superuser-digest': digestIdentity('admin', 'secret').id, 'reap-interval-ms': 86_400_000 },
 };
 
-export function releasedCommand(commit: string): Command {
+export function releasedCommand(): Command {
   // eslint-disable-next-line @typescript-eslint/no-require-imports -- a program of its own, unpacked when it is needed
-  return require(releasedProgram(commit, ReleasedFile.command)) as Command;
+  return require(releasedProgram(ReleasedFile.command)) as Command;
 }
 
 /** Creates the temporary files for one run of all steps. */
@@ -48,6 +48,7 @@ function newFiles(): Readonly<Record<string, string>> {
     OUT: at('out'),
     BACKUP: at('backup'),
     ARCHIVE: at('archive'),
+    TLS: at('tls'),
   };
 }
 

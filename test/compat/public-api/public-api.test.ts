@@ -1,13 +1,13 @@
 import { readFileSync } from 'node:fs';
 import { repositoryRoot } from '../../cluster/repository';
 import { LANGUAGES, listApi } from '../languages';
-import { recordedFile, RELEASES, RELEASES_FROM_LEVEL_4 } from '../release';
+import { LATEST_COMMIT, recordedFile } from '../release';
 import { TypeScriptApi } from './typescript-api';
 
 jest.setTimeout(300_000);
 
-function recordedApi(commit: string, language: string): string[] {
-  return readFileSync(recordedFile(commit, `api-${language}.txt`), 'utf8')
+function recordedApi(language: string): string[] {
+  return readFileSync(recordedFile(LATEST_COMMIT, `api-${language}.txt`), 'utf8')
     .trimEnd()
     .split('\n');
 }
@@ -18,14 +18,16 @@ describe('the TypeScript packages', () => {
     api = new TypeScriptApi(repositoryRoot);
   });
 
-  test.each(RELEASES)('have every member that release $commit exported', ({ commit }) => {
-    expect(recordedApi(commit, 'typescript').filter((member) => !api.has(member))).toEqual([]);
+  test('have every member that the latest release documented', () => {
+    expect(recordedApi('typescript').filter((member) => !api.has(member))).toEqual([]);
   });
 
   test.each([
     ['an unknown export', 'value disconnect'],
-    ['an unknown method', 'type Sessions .shout'],
-    ['a private method', 'type Sessions .renew'],
+    ['an unknown method', 'type GroveClient .shout'],
+    ['a private property', 'type Recipes .sessions'],
+    ['an internal method', 'type GroveClient .execute'],
+    ['an internal export', 'value SessionCore'],
     ['the value of a class that is exported only as a type', 'value Queue'],
     ['an unknown option', 'type GroveClient .create (2) .eternal'],
     ['an unknown string of a union', 'type SessionState ="ASLEEP"'],
@@ -42,8 +44,8 @@ for (const language of LANGUAGES) {
       members = new Set(await listApi(language, repositoryRoot));
     });
 
-    test.each(RELEASES_FROM_LEVEL_4)('has every member that release $commit exported', ({ commit }) => {
-      expect(recordedApi(commit, language.name).filter((member) => !members.has(member))).toEqual([]);
+    test('has every member that the latest release documented', () => {
+      expect(recordedApi(language.name).filter((member) => !members.has(member))).toEqual([]);
     });
   });
 }

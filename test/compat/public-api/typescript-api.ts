@@ -1,9 +1,9 @@
-import { existsSync, readdirSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import ts from 'typescript';
 
-/** The packages whose exports make up the installable package. Earlier releases lack some of them, or have them under another name. */
-const ENTRY_PACKAGES = ['client', 'recipes', 'local', 'local-cluster'];
+/** The packages whose exports make up the installable package. */
+const ENTRY_PACKAGES = ['client', 'recipes', 'local-cluster'];
 /** The exports of the local cluster's package that the installable package includes. */
 const LOCAL_EXPORTS = /^(startCluster|startReplica|StartError|ClusterOptions|LocalCluster|LocalReplica|ReplicaOptions)$/;
 
@@ -11,10 +11,10 @@ const LOCAL_EXPORTS = /^(startCluster|startReplica|StartError|ClusterOptions|Loc
 type Step = readonly [step: string, type: ts.Type];
 
 /**
- * The TypeScript API of a checkout, as the compiler sees it. A member is written as an export, `value NAME` or `type NAME`, followed by
- * steps that are separated by spaces:
+ * The documented TypeScript API of a checkout, as the compiler sees it. Like docs/reference/typescript-api.md, it omits whatever is private,
+ * protected or `@internal`. A member is written as an export, `value NAME` or `type NAME`, followed by steps that are separated by spaces:
  *
- * - `.name`: a property or method that is not private
+ * - `.name`: a property or method
  * - `()` and `new()`: the result of a call; `(N)` and `new(N)`: its parameter number N
  * - `<N>`: type argument number N of a type from elsewhere, such as an array or a promise
  * - `="text"`: a string in a union
@@ -25,8 +25,7 @@ export class TypeScriptApi {
 
   constructor(checkout: string) {
     const source = (name: string): string => join(checkout, 'packages', name, 'src', 'index.ts');
-    const entries = ENTRY_PACKAGES.filter((name) => existsSync(source(name)));
-    const program = ts.createProgram(entries.map(source), {
+    const program = ts.createProgram(ENTRY_PACKAGES.map(source), {
       target: ts.ScriptTarget.ES2022,
       lib: ['lib.es2022.d.ts'],
       module: ts.ModuleKind.Node16,
@@ -36,12 +35,12 @@ export class TypeScriptApi {
       paths: Object.fromEntries(readdirSync(join(checkout, 'packages')).map((name) => [`@grove/${name}`, [source(name)]])),
     });
     this.checker = program.getTypeChecker();
-    for (const name of entries) {
+    for (const name of ENTRY_PACKAGES) {
       const file = program.getSourceFile(source(name));
       const module = file && this.checker.getSymbolAtLocation(file);
       if (module === undefined) throw new Error(`${source(name)} is not a module`);
       for (const symbol of this.checker.getExportsOfModule(module)) {
-        if (!name.startsWith('local') || LOCAL_EXPORTS.test(symbol.name)) this.addExport(symbol);
+        if (name !== 'local-cluster' || LOCAL_EXPORTS.test(symbol.name)) this.addExport(symbol);
       }
     }
   }
@@ -75,6 +74,7 @@ export class TypeScriptApi {
   private addExport(exported: ts.Symbol): void {
     const { checker } = this;
     const symbol = exported.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(exported) : exported;
+    if (symbol.declarations?.some(isPublic) === false) return;
     const isTypeOnly = exported.declarations?.some(ts.isTypeOnlyExportDeclaration) === true;
     if (symbol.flags & ts.SymbolFlags.Type) this.exports.set(`type ${exported.name}`, checker.getDeclaredTypeOfSymbol(symbol));
     if (symbol.flags & ts.SymbolFlags.Value && !isTypeOnly) this.exports.set(`value ${exported.name}`, checker.getTypeOfSymbol(symbol));
@@ -118,5 +118,9 @@ function isOwn(symbol: ts.Symbol | undefined): boolean {
 function isPublic(declaration: ts.Declaration | undefined): boolean {
   if (declaration === undefined) return true;
   const name = ts.getNameOfDeclaration(declaration);
-  return !(ts.getCombinedModifierFlags(declaration) & ts.ModifierFlags.Private) && !(name !== undefined && ts.isPrivateIdentifier(name));
+  return (
+    !(ts.getCombinedModifierFlags(declaration) & ts.ModifierFlags.NonPublicAccessibilityModifier) &&
+    !(name !== undefined && ts.isPrivateIdentifier(name)) &&
+    !ts.getJSDocTags(declaration).some(({ tagName }) => tagName.text === 'internal')
+  );
 }

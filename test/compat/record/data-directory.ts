@@ -5,7 +5,7 @@ import { GroveCluster } from '../../cluster/grove-cluster';
 import { newDataDirectory } from '../../cluster/repository';
 import { untilBackedUp } from '../../integration/backup/backup-age';
 import { Login, writeAccessPolicy } from '../data-directory/access-policy';
-import { failWrites, populate } from '../data-directory/populate';
+import { deleteAsOwner, failWrites, populate } from '../data-directory/populate';
 import { changePast, purgeSecret, queryHistory, restorePast, writePast } from '../data-directory/recorded-history';
 import {
   BACKUP_FILE,
@@ -31,12 +31,12 @@ const SNAPSHOT_EVERY = 150;
 const SNAPSHOT_EVERY_BYTES = 65_536;
 const CHANGES = 330;
 
-/** Runs the released `grove snapshot save`, and returns the file. */
-async function saveBackup(commit: string, cluster: GroveCluster): Promise<Uint8Array> {
-  const { run } = releasedCommand(commit);
+/** Runs the released `grove backup save`, and returns the file. */
+async function saveBackup(cluster: GroveCluster): Promise<Uint8Array> {
+  const { run } = releasedCommand();
   const file = join(cluster.directory, BACKUP_FILE);
   const code = await run(
-    ['snapshot', 'save', file],
+    ['backup', 'save', file],
     { GROVE_ENDPOINTS: cluster.endpoints().join(','), GROVE_AUTH: `digest:${SUPERUSER.user}:${SUPERUSER.password}` },
     {
       out: () => undefined,
@@ -47,7 +47,7 @@ async function saveBackup(commit: string, cluster: GroveCluster): Promise<Uint8A
       interrupted: new Promise(() => undefined),
     },
   );
-  if (code !== 0) throw new Error(`grove snapshot save exited with ${code}`);
+  if (code !== 0) throw new Error(`grove backup save exited with ${code}`);
   return readFileSync(file);
 }
 
@@ -57,15 +57,14 @@ async function saveBackup(commit: string, cluster: GroveCluster): Promise<Uint8A
  * @returns The resulting data directories, and a backup and a continuous backup of the same state. Each includes `state.json`, a `RecordedState`.
  */
 export async function recordDataDirectories(
-  commit: string,
   replicas: number,
 ): Promise<{ readonly directories: Files; readonly backup: Files; readonly continuousBackup: Files }> {
-  const library = releasedLibrary(commit);
+  const library = releasedLibrary();
   const backupDirectory = newDataDirectory('recorded-backup');
   const cluster = await GroveCluster.start({
-    name: `kept-${commit}`,
+    name: 'recording',
     replicas,
-    program: releasedProgram(commit, ReleasedFile.replica),
+    program: releasedProgram(ReleasedFile.replica),
     flags: {
       'superuser-digest': library.digestIdentity(SUPERUSER.user, SUPERUSER.password).id,
       'session-timeout-max-ms': DAY_MS,
@@ -86,6 +85,7 @@ export async function recordDataDirectories(
     await purgeSecret(admin);
     await untilBackedUp(cluster);
     await populate(library, endpoints, clients);
+    await deleteAsOwner(library, endpoints, anna, '/owned');
     await failWrites(library, endpoints, anna);
     await writeRecipeData(await library.connectRecipes({ endpoints, sessionTimeoutMs: DAY_MS }));
     await writeAccessPolicy(library, admin);
@@ -115,10 +115,11 @@ export async function recordDataDirectories(
     const changes = await nextChanges(stream, CHANGES);
     await changePast(admin);
     await restorePast(admin);
-    // The earlier failures are in a snapshot by now. These are replayed from the log.
+    // The earlier deletions and failures are in a snapshot by now. These are replayed from the log.
+    await deleteAsOwner(library, endpoints, bert, '/recipes/owned');
     await failWrites(library, endpoints, bert);
     const holds = await writeHolds(cluster.endpoint(1), DAY_MS);
-    const backup = await saveBackup(commit, cluster);
+    const backup = await saveBackup(cluster);
 
     const sessions = [];
     for (const client of [...clients, alice]) sessions.push(await describeSession(client));

@@ -9,7 +9,7 @@ import { ReleasedFile } from '../release';
 /** Returns the files that the replica loads at run time, other than its bundle. */
 function filesOfReplica(checkout: string): readonly string[] {
   const replica = 'services/replica';
-  const native = readdirSync(join(checkout, replica)).includes('native') ? readdirSync(join(checkout, replica, 'native')) : [];
+  const native = readdirSync(join(checkout, replica, 'native'));
   const scripts = native.filter((name) => name.endsWith('.cjs')).map((name) => `native/${name}`);
   return ['package.json', 'check-native.cjs', ...scripts].map((name) => `${replica}/${name}`);
 }

@@ -7,7 +7,7 @@ import { appendTo, encodeBlock, encodeWithNoData, type LoggedEntry } from './ent
 
 const current = { tree, wire };
 // eslint-disable-next-line @typescript-eslint/no-require-imports -- the released program is unpacked on demand
-const released = require(releasedProgram('1326590', ReleasedFile.stateMachine)) as typeof current;
+const released = require(releasedProgram(ReleasedFile.stateMachine)) as typeof current;
 
 const data = new Uint8Array(0);
 const identity = 'x509:CN=ann';
@@ -144,7 +144,7 @@ test.each<[string, LoggedEntry[]]>([
   ['rules[0].allow[0]: expected one of read, write, create, delete, admin', [policy({ rules: [{ ...rule, allow: ['all'] }] })]],
   ['rules[0]: expected an object with only these fields: path, who, allow, deny', [policy({ rules: [{ ...rule, denny: [] }] })]],
   ['rules: expected an array', [policy({ rules: 1 })]],
-])('the message "%s" appears at feature level 4; at level 3, the response matches release 1326590', (message, entries) => {
+])('the message "%s" appears at feature level 4; at level 3, the response matches the latest release', (message, entries) => {
   expect(apply(current, 4, entries).message).toBe(message);
   expect(apply(current, 3, entries)).toEqual(apply(released, 3, entries));
 });

@@ -12,8 +12,9 @@ interface Version {
   readonly wire: typeof wireNow;
 }
 
-/** Number of seeds for a release's highest feature level, and for each lower level. */
-const SEEDS = { highest: 20, lower: 5 };
+/** The number of seeds for each feature level. */
+const SEEDS = 20;
+const HIGHEST_LEVEL = Math.max(...RELEASES.map(({ featureLevel }) => featureLevel));
 const STEPS = 400;
 /** Tree limits, set low enough that the workload reaches them. */
 const OPTIONS: TreeOptions = { maxDataBytes: 1500, maxMultiParts: 3, historyMaxBytes: 20_000 };
@@ -21,6 +22,8 @@ const OPTIONS: TreeOptions = { maxDataBytes: 1500, maxMultiParts: 3, historyMaxB
 const CLUSTER_ID = '01234567-89ab-4def-8123-456789abcdef';
 
 const now: Version = { tree: treeNow, wire: wireNow };
+// eslint-disable-next-line @typescript-eslint/no-require-imports -- a program of its own, unpacked when it is needed
+const latest = require(releasedProgram(ReleasedFile.stateMachine)) as Version;
 
 /** One replica's tree. */
 class Replica {
@@ -50,8 +53,7 @@ class Replica {
       repeated,
       answer: Buffer.from(answer).toString('latin1'),
       digest: tree.digest(),
-      // Releases before 0.2.0 do not notify the engine of logins. The notification is neither stored nor sent.
-      sessions: tree.takeSessionChanges().filter(({ type }) => type !== 'authenticated'),
+      sessions: tree.takeSessionChanges(),
     };
     return results;
   }
@@ -110,47 +112,39 @@ function describeEntry({ origin, entry }: RandomEntry): object {
   return { origin, ...entry, operation: operation ?? Buffer.from(entry.operation).toString('hex') };
 }
 
-/** A release, and what the entries that it was compared on have covered. The test fails if the generator stops producing a case. */
-const releases = RELEASES.map(({ commit, featureLevel }) => ({
-  commit,
-  highest: featureLevel,
-  // eslint-disable-next-line @typescript-eslint/no-require-imports -- a program of its own, unpacked when it is needed
-  version: require(releasedProgram(commit, ReleasedFile.stateMachine)) as Version,
-  seen: {
-    codes: new Set<number>(),
-    kinds: new Set<number>(),
-    levels: new Set<number>(),
-    importPhases: new Set<string>(),
-    hasPolicy: false,
-    /** The feature levels at which a failed write was retried. */
-    retryLevels: new Set<number>(),
-  },
-}));
+/** What the entries have covered at one feature level. The test fails if the generator stops producing a case. */
+class Coverage {
+  readonly codes = new Set<number>();
+  readonly kinds = new Set<number>();
+  readonly levels = new Set<number>();
+  readonly importPhases = new Set<string>();
+  hasPolicy = false;
+  /** The feature levels at which a failed write was retried. */
+  readonly retryLevels = new Set<number>();
+}
 
-/** Applies the entries of one seed to the current version and to each of the releases, and compares them after each entry. */
-function compare(compared: typeof releases, featureLevel: number, seed: number): void {
+/** Applies the entries of one seed to the current version and to the latest release, and compares them after each entry. */
+function compare(featureLevel: number, seed: number, seen: Coverage): void {
   const random = new SeededRandom(seed, featureLevel);
   const entries = new RandomEntries(random.fork(), featureLevel);
   const today = new Replica(now);
-  const others = compared.map(({ commit, version, seen }) => ({ commit, seen, replica: new Replica(version) }));
-  const replicas = [today, ...others.map(({ replica }) => replica)];
+  const released = new Replica(latest);
+  const replicas = [today, released];
   // The cursors of an incremental snapshot of each replica, which is read while entries are being applied. Empty if no such snapshot is in
   // progress.
   let cursors: readonly SnapshotCursor[] = [];
   for (let step = 0; step < STEPS; step++) {
     const chosen = entries.next(today.tree);
-    const contextOf = (commit: string) => (): object => ({ commit, step, entry: describeEntry(chosen) });
+    const context = (): object => ({ step, entry: describeEntry(chosen) });
     const body = encodeBlock(chosen.timeMs, chosen.origin, chosen.entry, chosen.clockOffsetMs);
     const results = today.apply(body);
-    for (const { commit, replica, seen } of others) {
-      expectSame(replica.apply(body), results, contextOf(commit));
-      seen.codes.add(results.code);
-      seen.kinds.add(chosen.entry.kind);
-      seen.importPhases.add(today.tree.imports.phase);
-      seen.levels.add(today.tree.featureLevel);
-      seen.hasPolicy ||= today.tree.callers.policy !== null;
-      if (results.repeated && results.code !== 0) seen.retryLevels.add(today.tree.featureLevel);
-    }
+    expectSame(released.apply(body), results, context);
+    seen.codes.add(results.code);
+    seen.kinds.add(chosen.entry.kind);
+    seen.importPhases.add(today.tree.imports.phase);
+    seen.levels.add(today.tree.featureLevel);
+    seen.hasPolicy ||= today.tree.callers.policy !== null;
+    if (results.repeated && results.code !== 0) seen.retryLevels.add(today.tree.featureLevel);
 
     if (featureLevel >= treeNow.Feature.clusterId && today.tree.featureLevel === featureLevel && random.chance(0.01)) {
       // A cluster takes its ID from the log block that raises the level, which is not an entry.
@@ -159,41 +153,51 @@ function compare(compared: typeof releases, featureLevel: number, seed: number):
 
     const sameSnapshot = (): Snapshot => {
       const snapshot = today.snapshot();
-      for (const { commit, replica } of others) expectSameSnapshot(replica.snapshot(), snapshot, contextOf(commit));
+      expectSameSnapshot(released.snapshot(), snapshot, context);
       return snapshot;
     };
     if (cursors.length === 0) {
       if (random.chance(0.2)) sameSnapshot();
       if (random.chance(0.05)) cursors = replicas.map(({ tree }) => tree.beginSnapshot());
     } else {
-      const [own, ...released] = cursors.map((cursor) => ({ chunk: textOfChunk(cursor.next(300)) }));
-      for (const [n, { commit }] of others.entries()) expectSame(released[n] ?? {}, own ?? {}, contextOf(commit));
+      const [own, other] = cursors.map((cursor) => ({ chunk: textOfChunk(cursor.next(300)) }));
+      expectSame(other ?? {}, own ?? {}, context);
       if (own?.chunk === null) cursors = [];
     }
     if (cursors.length === 0 && random.chance(0.02)) {
-      // All versions write the same snapshot, so continuing from it simulates both an upgrade and a rollback.
+      // Both versions write the same snapshot, so continuing from it simulates both an upgrade and a rollback.
       const snapshot = sameSnapshot();
       for (const replica of replicas) replica.load(snapshot);
     }
   }
-  const history = today.history();
-  for (const { commit, replica } of others) expect({ commit, history }).toEqual({ commit, history: replica.history() });
+  expect(today.history()).toEqual(released.history());
   expect(today.tree.featureLevel).toBeLessThanOrEqual(featureLevel);
 }
 
 const upTo = (last: number): number[] => [...Array(last + 1).keys()];
 
-describe.each(upTo(Math.max(...releases.map(({ highest }) => highest))))('at feature level %i', (featureLevel) => {
-  const releasesFor = (seed: number): typeof releases =>
-    releases.filter(({ highest }) => highest === featureLevel || (highest > featureLevel && seed < SEEDS.lower));
+describe.each(upTo(HIGHEST_LEVEL))('at feature level %i', (featureLevel) => {
+  const seen = new Coverage();
 
-  it.each(upTo(SEEDS.highest - 1).filter((seed) => releasesFor(seed).length > 0))(
-    'the releases and the current version produce the same results, digests and snapshots from the same entries: seed %i',
-    (seed) => compare(releasesFor(seed), featureLevel, seed),
+  it.each(upTo(SEEDS - 1))(
+    'the latest release and the current version produce the same results, digests and snapshots from the same entries: seed %i',
+    (seed) => compare(featureLevel, seed, seen),
   );
+
+  it('the entries covered every entry kind and the errors of every component', () => {
+    expect([...seen.kinds]).toEqual(expect.arrayContaining(Object.values(latest.wire.EntryKind)));
+    expect([...seen.codes]).toEqual(
+      expect.arrayContaining([-1005, -1003, -127, -125, -118, -114, -112, -111, -110, -103, -102, -101, -8, -6, -5, 0]),
+    );
+    expect(seen.levels).toContain(featureLevel);
+    expect(seen.retryLevels).toContain(featureLevel);
+    expect(seen.importPhases.has('finished')).toBe(featureLevel >= treeNow.Feature.zookeeperImport);
+    expect(seen.importPhases.has('exporting')).toBe(featureLevel >= treeNow.Feature.zookeeperExport);
+    expect(seen.hasPolicy).toBe(featureLevel >= treeNow.Feature.accessPolicy);
+  });
 });
 
-it('the releases and the current version decode the same entries from a block with a corrupted body', () => {
+it('the latest release and the current version decode the same entries from a block with a corrupted body', () => {
   const random = new SeededRandom(1);
   const builder = new wireNow.EntryGroupBuilder();
   const fields = { kind: 0, sessionId: 300, generation: 1, acknowledgedSequence: 0, refusalCode: 0 };
@@ -214,22 +218,8 @@ it('the releases and the current version decode the same entries from a block wi
       });
       return seen;
     };
-    const today = readBy(now);
-    for (const { commit, version } of releases) expectSame(readBy(version), today, () => ({ commit, round }));
+    expectSame(readBy(latest), readBy(now), () => ({ round }));
   }
-});
-
-it.each(releases)('the entries for release $commit covered every entry kind and the errors of every component', (release) => {
-  const { highest, version, seen } = release;
-  expect([...seen.kinds]).toEqual(expect.arrayContaining(Object.values(version.wire.EntryKind)));
-  expect([...seen.codes]).toEqual(
-    expect.arrayContaining([-1005, -1003, -127, -125, -118, -114, -112, -111, -110, -103, -102, -101, -8, -6, -5, 0]),
-  );
-  expect([...seen.levels].sort()).toEqual(upTo(highest));
-  expect(seen.retryLevels).toContain(highest);
-  expect(seen.importPhases.has('finished')).toBe(highest >= treeNow.Feature.zookeeperImport);
-  expect(seen.importPhases.has('exporting')).toBe(highest >= treeNow.Feature.zookeeperExport);
-  expect(seen.hasPolicy).toBe(highest >= treeNow.Feature.accessPolicy);
 });
 
 function textOfChunk(chunk: Uint8Array | null): string | null {

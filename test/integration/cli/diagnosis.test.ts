@@ -8,7 +8,6 @@ import { repositoryRoot } from '../../cluster/repository';
 import { UnaryClient } from '../../cluster/unary-client';
 import { until } from '../../cluster/until';
 import { withCluster } from '../../cluster/with-cluster';
-import { ReleasedFile, releasedProgram } from '../../compat/release';
 
 const GROVE = join(repositoryRoot, 'services', 'cli', 'bin', 'grove.cjs');
 const WAIT_MS = 30_000;
@@ -137,26 +136,6 @@ test('grove sessions shows the replica and ephemeral znodes of each session, and
     await Promise.all(clients.map((client) => client.close()));
   });
 }, 90_000);
-
-test('during an upgrade, grove check lists the replicas that are too old for health checks; afterwards, it reports that the feature level can be raised', async () => {
-  const program = releasedProgram('8de901c', ReleasedFile.replica);
-  await withCluster({ name: 'check-upgrade', program }, async (cluster) => {
-    expect(await grove(cluster.endpoints(), 'sessions')).toMatchObject({
-      code: 1,
-      err: expect.stringContaining('could not list sessions from any replica') as string,
-    });
-    for (const [id, left] of [
-      [1, ['versions-mixed', 'not-examined 2', 'not-examined 3']],
-      [2, ['versions-mixed', 'not-examined 3']],
-      [3, ['level-not-raised']],
-    ] as const) {
-      await cluster.stopReplica(id);
-      cluster.startReplica(id, REPLICA_PROGRAM);
-      await cluster.waitReady();
-      expect((await untilFound(cluster.endpoints(), left)).code).toBe(0);
-    }
-  });
-}, 120_000);
 
 test('grove check and grove sessions require the superuser if one is configured', async () => {
   await withCluster({ name: 'superuser-asks', replicas: 1, flags: { 'superuser-digest': SUPERUSER } }, async (cluster) => {

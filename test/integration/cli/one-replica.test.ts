@@ -11,7 +11,6 @@ import { newDataDirectory } from '../../cluster/repository';
 import { superuser } from '../../cluster/superuser';
 import { until } from '../../cluster/until';
 import { withCluster } from '../../cluster/with-cluster';
-import { ReleasedFile, releasedProgram } from '../../compat/release';
 
 // eslint-disable-next-line @typescript-eslint/no-require-imports -- the replica's test kits are not compiled
 const { TestAuthority } = require('../../../services/replica/src/testing/certificates.testkit') as {
@@ -283,34 +282,6 @@ describe('a cluster whose advertised addresses lead to another cluster', () => {
     2 * MINUTES,
   );
 });
-
-test(
-  'replicas that cannot relay and have no cluster ID are reached at their advertised addresses only if those are their own',
-  async () => {
-    const program = releasedProgram('1326590', ReleasedFile.replica);
-    await withCluster({ name: 'reach-old-other', program }, async (other) => {
-      await untilFound(other.endpoint(await other.follower()), []);
-      expect(await grove(other.endpoint(await other.follower()), 'leader transfer')).toMatchObject({ code: 0 });
-      const own = await startMisaddressed({ name: 'reach-old-own', program }, (id) => other.endpoint(id));
-      try {
-        const entry = await own.follower();
-        // Make the other cluster's leader one of the replicas that the CLI has to find through an advertised address.
-        const bait = await own.leader();
-        expect(await grove(other.endpoint(1), `leader transfer ${bait}`)).toMatchObject({ code: 0 });
-        const { term } = await other.status(bait);
-        expect(await grove(own.endpoint(entry), 'leader transfer')).toMatchObject({ code: 1, out: '' });
-        expect(await other.status(bait)).toMatchObject({ role: 'leader', term });
-        await untilFound(
-          own.endpoint(entry),
-          own.ids.filter((id) => id !== entry).map((id) => `not-reached ${id}`),
-        );
-      } finally {
-        await own.close();
-      }
-    });
-  },
-  3 * MINUTES,
-);
 
 test(
   'grove check names the missing member while a cluster is bootstrapping, and no command advises recovery or `grove start`',

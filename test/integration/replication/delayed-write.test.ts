@@ -1,7 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import { REQUEST_ID_BYTES, REQUEST_ID_KEPT_MS } from '@grove/tree';
-import { FEATURE_LEVELS } from '../../cluster/feature-level';
 import { CallError, UnaryClient } from '../../cluster/unary-client';
 import { pause, until } from '../../cluster/until';
 import { withPartitionableCluster } from './partitionable-cluster';
@@ -19,53 +18,45 @@ async function write(client: UnaryClient, method: string, request: object): Prom
   return zxid;
 }
 
-test.each(FEATURE_LEVELS)(
-  'a write that waits on an isolated follower is not applied again after its request ID is forgotten (feature level: %s)',
-  async (level) => {
-    const env = { GROVE_TEST_CLOCK_AHEAD_MS: '0' };
-    await withPartitionableCluster(
-      { name: 'delayed-write', nodeArgs: ['--require', CLOCK_AHEAD], env },
-      level,
-      async (cluster, isolate) => {
-        const leader = await cluster.leader();
-        const isolated = leader === 1 ? 2 : 1;
-        const majority = new UnaryClient(cluster.endpoint(leader));
-        const minority = new UnaryClient(cluster.endpoint(isolated));
-        try {
-          await write(minority, 'Create', withNewId({ path: '/k' }));
-          const heal = isolate(isolated);
-          const first = withNewId({ path: '/k', data: Buffer.from('v1'), version: -1 });
-          const delayed = minority.call<{ zxid: number }>('SetData', first, WAIT_MS).catch((error: unknown) => error);
-          await pause(RETRY_AFTER_MS);
-          const zxid = await write(majority, 'SetData', first);
-          await write(majority, 'SetData', withNewId({ path: '/k', data: Buffer.from('v2'), version: -1 }));
-          const canary = withNewId({ path: '/canary-', sequential: true });
-          const canaryZxid = await write(majority, 'Create', canary);
+test('a write that waits on an isolated follower is not applied again after its request ID is forgotten', async () => {
+  const env = { GROVE_TEST_CLOCK_AHEAD_MS: '0' };
+  await withPartitionableCluster({ name: 'delayed-write', nodeArgs: ['--require', CLOCK_AHEAD], env }, async (cluster, isolate) => {
+    const leader = await cluster.leader();
+    const isolated = leader === 1 ? 2 : 1;
+    const majority = new UnaryClient(cluster.endpoint(leader));
+    const minority = new UnaryClient(cluster.endpoint(isolated));
+    try {
+      await write(minority, 'Create', withNewId({ path: '/k' }));
+      const heal = isolate(isolated);
+      const first = withNewId({ path: '/k', data: Buffer.from('v1'), version: -1 });
+      const delayed = minority.call<{ zxid: number }>('SetData', first, WAIT_MS).catch((error: unknown) => error);
+      await pause(RETRY_AFTER_MS);
+      const zxid = await write(majority, 'SetData', first);
+      await write(majority, 'SetData', withNewId({ path: '/k', data: Buffer.from('v2'), version: -1 }));
+      const canary = withNewId({ path: '/canary-', sequential: true });
+      const canaryZxid = await write(majority, 'Create', canary);
 
-          // Restart the majority with clocks that are ahead. It counts the difference as downtime, and forgets the request IDs.
-          const others = cluster.ids.filter((id) => id !== isolated);
-          await Promise.all(others.map((id) => cluster.kill(id)));
-          env.GROVE_TEST_CLOCK_AHEAD_MS = String(2 * REQUEST_ID_KEPT_MS);
-          for (const id of others) cluster.startReplica(id);
-          await write(majority, 'Create', withNewId({ path: '/restarted' }));
-          expect(await write(majority, 'Create', canary)).toBeGreaterThan(canaryZxid);
+      // Restart the majority with clocks that are ahead. It counts the difference as downtime, and forgets the request IDs.
+      const others = cluster.ids.filter((id) => id !== isolated);
+      await Promise.all(others.map((id) => cluster.kill(id)));
+      env.GROVE_TEST_CLOCK_AHEAD_MS = String(2 * REQUEST_ID_KEPT_MS);
+      for (const id of others) cluster.startReplica(id);
+      await write(majority, 'Create', withNewId({ path: '/restarted' }));
+      expect(await write(majority, 'Create', canary)).toBeGreaterThan(canaryZxid);
 
-          heal();
-          // A replica's writes are applied in the order in which it forwards them, so the delayed write cannot take effect after this one.
-          // It has no request ID, because the replica is still too far behind to tell a new ID from a forgotten one.
-          await write(minority, 'Create', { path: '/healed-', sequential: true });
-          const { data, stat } = await minority.getData('/k');
-          expect([data.toString(), stat.version]).toEqual(['v2', 2]);
-          // The delayed attempt may return the original result or an unknown outcome, but must not claim that the write failed.
-          const outcome = await delayed;
-          expect(outcome).toMatchObject(outcome instanceof CallError ? { reason: 'OUTCOMEUNKNOWN' } : { zxid });
-          await cluster.waitSameDigest();
-        } finally {
-          majority.close();
-          minority.close();
-        }
-      },
-    );
-  },
-  120_000,
-);
+      heal();
+      // A replica's writes are applied in the order in which it forwards them, so the delayed write cannot take effect after this one.
+      // It has no request ID, because the replica is still too far behind to tell a new ID from a forgotten one.
+      await write(minority, 'Create', { path: '/healed-', sequential: true });
+      const { data, stat } = await minority.getData('/k');
+      expect([data.toString(), stat.version]).toEqual(['v2', 2]);
+      // The delayed attempt may return the original result or an unknown outcome, but must not claim that the write failed.
+      const outcome = await delayed;
+      expect(outcome).toMatchObject(outcome instanceof CallError ? { reason: 'OUTCOMEUNKNOWN' } : { zxid });
+      await cluster.waitSameDigest();
+    } finally {
+      majority.close();
+      minority.close();
+    }
+  });
+}, 120_000);

@@ -1,8 +1,5 @@
-import { listMembers } from '@grove/client';
-import { FEATURE_LEVEL_NEWEST } from '@grove/tree';
 import { linksBetween } from '../../chaos/network';
 import { PEER_ROUTE, ProxiedNetwork } from '../../chaos/proxied-network';
-import { startAtLevel, type FeatureLevel } from '../../cluster/feature-level';
 import { GroveCluster, type GroveClusterOptions } from '../../cluster/grove-cluster';
 
 /** Cuts a replica off from its peers. Clients can still reach it. Returns a function that heals the partition. */
@@ -11,7 +8,6 @@ type Isolate = (id: number) => () => void;
 /** Runs `body` with three replicas whose peer connections go through proxies. If `body` fails, keeps the data and logs. */
 export async function withPartitionableCluster<T>(
   options: GroveClusterOptions,
-  level: FeatureLevel,
   body: (cluster: GroveCluster, isolate: Isolate) => Promise<T>,
 ): Promise<T> {
   const network = new ProxiedNetwork();
@@ -23,10 +19,10 @@ export async function withPartitionableCluster<T>(
   let keepData = true;
   try {
     await network.start(cluster);
-    await startAtLevel(cluster, level);
+    cluster.startAll();
+    await cluster.waitReady();
     const others = (id: number): number[] => cluster.ids.filter((each) => each !== id);
     const result = await body(cluster, (id) => network.cut(linksBetween([id], others(id))));
-    expect((await listMembers(cluster.endpoints())).featureLevel).toBe(level === 'newest' ? FEATURE_LEVEL_NEWEST : level);
     keepData = false;
     return result;
   } finally {

@@ -73,7 +73,7 @@ test.each([0, 1])(
   'P13: generated gRPC and HTTP clients behind one address leave a replica that is cut off, unless it can serve them (%i workers)',
   async (workers) => {
     const options = { name: 'one-address', flags: { 'client-workers': workers } };
-    await withPartitionableCluster(options, 'newest', async (cluster, isolate) => {
+    await withPartitionableCluster(options, async (cluster, isolate) => {
       const [bad, good] = [await cluster.follower(), await cluster.leader()];
       const balance = () => startBalancer(cluster.endpoint(bad), cluster.endpoint(good));
       const watcher = rawClient((await balance()).endpoint);

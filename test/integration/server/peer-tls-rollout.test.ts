@@ -18,7 +18,7 @@ test('rolling restarts enable peer TLS on a cluster of the previous release, and
   const required = { GROVE_PEER_TLS_CERT: files.cert, GROVE_PEER_TLS_KEY: files.key, GROVE_PEER_TLS_CA: files.ca };
   const optional = { ...required, GROVE_PEER_ALLOW_PLAINTEXT: 'true' };
   let environment: Readonly<Record<string, string>> = {};
-  const program = releasedProgram('1326590', ReleasedFile.replica);
+  const program = releasedProgram(ReleasedFile.replica);
   await withCluster({ name: 'peer-tls-rollout', program, envOf: () => environment }, async (cluster) => {
     const client = await connect({ endpoints: cluster.endpoints() });
     await client.create('/count', '');

@@ -5,7 +5,6 @@ import { unaryCall } from '@grove/client/dist/unary';
 import { connectRecipes } from '@grove/recipes';
 import { decodeHoldResponse, encodeHoldRequest } from '@grove/wire';
 import { TestConnection } from '@grove/zookeeper-wire/dist/testing/test-connection';
-import { FEATURE_LEVELS } from '../../cluster/feature-level';
 import type { GroveCluster } from '../../cluster/grove-cluster';
 import { UnaryClient } from '../../cluster/unary-client';
 import { pause, until } from '../../cluster/until';
@@ -92,10 +91,10 @@ async function zooKeeperHolder(cluster: GroveCluster, id: number): Promise<Holde
   };
 }
 
-test.each(FEATURE_LEVELS)(
-  'clients of an isolated leader that keeps pausing stop relying on their sessions before the sessions expire (feature level: %s)',
-  (level) =>
-    withPartitionableCluster({ name: 'isolated-leader', zooKeeper: true }, level, async (cluster, isolate) => {
+test(
+  'clients of an isolated leader that keeps pausing stop relying on their sessions before the sessions expire',
+  () =>
+    withPartitionableCluster({ name: 'isolated-leader', zooKeeper: true }, async (cluster, isolate) => {
       const leader = await cluster.leader();
       const holders = await Promise.all([recipeHolder, keepAliveHolder, holdHolder, zooKeeperHolder].map((open) => open(cluster, leader)));
       const rival = await connect({ endpoints: cluster.endpoints(cluster.ids.filter((id) => id !== leader)), sessionTimeoutMs: WAIT_MS });

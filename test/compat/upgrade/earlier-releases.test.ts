@@ -1,3 +1,0 @@
-import { testMixedClusters } from './mixed-clusters';
-
-testMixedClusters('earlier');
