@@ -45,7 +45,7 @@ export async function runFiles(files, options) {
   const directory = mkdtempSync(join(tmpdir(), 'grove-test-'));
   process.once('exit', () => rmSync(directory, { recursive: true, force: true }));
   const resultFile = join(directory, 'results.json');
-  const reporters = ['--reporters=default', '--reporters=<rootDir>/.config/jest/results-reporter.cjs'];
+  const reporters = ['console', 'results'].map((name) => `--reporters=<rootDir>/.config/jest/${name}-reporter.cjs`);
   const selection = ['--selectProjects', ...projects, `--maxWorkers=${options.workers}`, '--runTestsByPath', ...files];
   const { hung, status } = await runJest([...reporters, ...(options.args ?? []), ...selection], resultFile, options);
 

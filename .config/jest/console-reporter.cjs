@@ -1,0 +1,9 @@
+/**
+ * Jest's `default` reporter without its summary, whose last line lists every file that was passed by path. The test scripts print the
+ * failures and the totals themselves.
+ */
+const { DefaultReporter, VerboseReporter } = require('@jest/reporters');
+
+module.exports = function ConsoleReporter(globalConfig) {
+  return globalConfig.verbose ? new VerboseReporter(globalConfig) : new DefaultReporter(globalConfig);
+};
