@@ -245,8 +245,6 @@ recover() {
 
 start_replicas() {
   step 'Replacing the other volumes and starting the replicas'
-  # A finished pod of recover.yaml would keep its claim from being deleted.
-  [ "$name" != grove ] || k delete job grove-recover --ignore-not-found --cascade=foreground
   # shellcheck disable=SC2086 # One argument per claim.
   [ -z "${other_claims// /}" ] || k delete persistentvolumeclaims $other_claims --timeout=2m
   k scale "$set_name" --replicas="$replicas" >/dev/null

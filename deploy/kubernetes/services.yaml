@@ -7,7 +7,6 @@ metadata:
     app.kubernetes.io/instance: grove
     app.kubernetes.io/name: grove
     app.kubernetes.io/part-of: grove
-    grove/peers-of: grove
 spec:
   clusterIP: None
   publishNotReadyAddresses: true

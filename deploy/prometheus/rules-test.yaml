@@ -418,6 +418,10 @@ tests:
         values: 1815000x40
       - series: grove_certificate_expiry_timestamp_seconds{job="grove", instance="grove-0", certificate="peer"}
         values: 87000x15 7776000x25
+      - series: grove_certificate_lifetime_seconds{job="grove", instance="grove-0", certificate="client"}
+        values: 7776000x40
+      - series: grove_certificate_lifetime_seconds{job="grove", instance="grove-0", certificate="peer"}
+        values: 7776000x40
     alert_rule_test:
       - eval_time: 9m
         alertname: GroveCertificateExpired

@@ -14,8 +14,8 @@ const pod = set.spec?.template.spec;
 const [replica] = pod?.containers ?? [];
 const kustomization = readFileSync(join(repositoryRoot, 'deploy', 'kubernetes', 'kustomization.yaml'), 'utf8');
 
-it.each(['backup.yaml', 'recover.yaml'])('%s is valid', (file) => {
-  const manifests = readManifestsOf(file);
+it('backup.yaml is valid', () => {
+  const manifests = readManifestsOf('backup.yaml');
   expect(manifests.flatMap((one) => schemaViolation(one) ?? [])).toEqual([]);
   expect(unknownFields(manifests)).toEqual([]);
 });
@@ -76,29 +76,5 @@ describe('the nightly backup', () => {
     expect(cronJob.spec?.jobTemplate.spec?.template.metadata?.labels).not.toEqual(
       pod === undefined ? {} : set.spec?.template.metadata?.labels,
     );
-  });
-});
-
-describe('the recovery Job', () => {
-  const jobPod = (readManifestsOf('recover.yaml')[0]?.object as unknown as IJob).spec?.template.spec;
-  const [container] = jobPod?.containers ?? [];
-
-  it('uses the settings, volume and security context of the first pod', () => {
-    expect(container?.env).toEqual(replica?.env);
-    expect(container?.resources).toEqual(replica?.resources);
-    expect(container?.securityContext).toEqual(replica?.securityContext);
-    expect(jobPod?.securityContext).toEqual(pod?.securityContext);
-    expect(jobPod?.hostname).toBe(podsOf(set)[0]?.hostname);
-    expect(container?.volumeMounts).toEqual(replica?.volumeMounts);
-    const claimed = set.spec?.volumeClaimTemplates?.[0]?.metadata?.name ?? '';
-    expect(jobPod?.volumes?.[0]).toEqual({
-      name: claimed,
-      persistentVolumeClaim: { claimName: `${claimed}-${podsOf(set)[0]?.hostname ?? ''}` },
-    });
-  });
-
-  it('uses the same image as the kustomization', () => {
-    const { images } = parse(kustomization) as { readonly images: readonly { readonly newName: string; readonly newTag: string }[] };
-    expect(container?.image).toBe(`${images[0]?.newName ?? ''}:${images[0]?.newTag ?? ''}`);
   });
 });

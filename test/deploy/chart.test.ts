@@ -223,7 +223,7 @@ function brokenReferences(objects: readonly KubernetesObject[], existingSecrets:
     expect([...new Set(jobs)]).toEqual(['prod/other-grove']);
   });
 
-  it('scrapes only its own headless Service, even if Argo CD has overwritten the instance label, or the Service is from 0.3.0', () => {
+  it('scrapes only its own headless Service, even if Argo CD has overwritten the instance label', () => {
     const [own = [], other = []] = ['grove', 'other'].map((release) => renderChart(['monitoring.enabled=true'], release));
     const [monitor] = ofKind<ServiceMonitor>(own, 'ServiceMonitor');
     const filters = monitor?.spec.endpoints[0]?.relabelings.filter(({ action }) => action === 'keep') ?? [];
@@ -231,7 +231,6 @@ function brokenReferences(objects: readonly KubernetesObject[], existingSecrets:
       const labels: Record<string, string | undefined> = {
         ...metadata?.labels,
         'app.kubernetes.io/instance': 'application',
-        'grove/peers-of': undefined,
         __meta_kubernetes_service_name: metadata?.name,
       };
       return (
@@ -256,7 +255,7 @@ function brokenReferences(objects: readonly KubernetesObject[], existingSecrets:
 
   it('has no NetworkPolicy rule without sources, which would allow everyone', () => {
     const objects = renderChart(['networkPolicy.enabled=true', 'networkPolicy.clients=null', 'networkPolicy.scrapers=null']);
-    expect(ofKind<INetworkPolicy>(objects, 'NetworkPolicy')[0]?.spec?.ingress?.map(({ from }) => from?.length)).toEqual([1, 2]);
+    expect(ofKind<INetworkPolicy>(objects, 'NetworkPolicy')[0]?.spec?.ingress?.map(({ from }) => from?.length)).toEqual([1, 1]);
   });
 
   it('keeps names within the limits of Kubernetes for the longest release name', () => {

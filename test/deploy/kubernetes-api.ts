@@ -49,7 +49,7 @@ export class KubernetesApi {
   podRequests = 0;
   /** The IP address of each existing pod, by name, or null if the pod has none yet. */
   readonly podIps = new Map<string, string | null>();
-  /** False emulates the Role of earlier releases, which covers only the StatefulSet. */
+  /** False emulates a Role that covers only the StatefulSet. */
   mayReadPods = true;
   podDelayMs = 0;
   namespacePhase: 'Active' | 'Terminating' = 'Active';

@@ -149,7 +149,7 @@ for (const helm of ['helm', 'helm3']) {
       expect(claims.map((claim) => claim?.spec?.storageClassName)).toEqual([expected, expected]);
     });
 
-    it('sets a resize policy only on request, because the pod of an older recover.sh cannot have one', () => {
+    it('sets a resize policy only on request', () => {
       const policyOf = (values: Record<string, unknown>) => pods(render(values))[0]?.spec?.containers[0]?.resizePolicy;
       expect(policyOf({})).toBeUndefined();
       expect(policyOf({ restartOnMemoryResize: true })).toEqual([{ resourceName: 'memory', restartPolicy: 'RestartContainer' }]);

@@ -49,16 +49,12 @@ describe('the Prometheus configuration', () => {
     60_000,
   );
 
-  // 0.3.0's prometheus.yaml set no namespace. A series maps a namespace to its values of `up`, one per minute.
+  // A series maps a namespace to its values of `up`, one per minute.
   withPromtool.each<[string, Record<string, string>, string[]]>([
-    ['a reload adds the namespace', { '': '1x9 stale', prod: '_x10 1x30' }, []],
-    ['a restart adds the namespace', { '': '1x9', prod: '_x11 1x30' }, []],
-    ['the cluster disappears after it got a namespace', { '': '1x9 stale', prod: '_x10 1x2 stale' }, ['prod']],
-    ['the cluster goes down after it got a namespace', { '': '1x9 stale', prod: '_x10 1x2 0x30' }, ['prod']],
     ['one of two namespaces disappears', { dev: '1x9 stale', prod: '1x40' }, ['dev']],
     ['a cluster without a namespace goes down beside one with it', { '': '1x9 0x30', prod: '1x40' }, ['']],
   ])('GroveClusterDown names only clusters that are down if %s (needs promtool)', (_, series, down) => {
-    const copy = newDataDirectory('relabelled-alerts');
+    const copy = newDataDirectory('namespace-alerts');
     const labelOf = (namespace: string): string => (namespace === '' ? '' : `, namespace="${namespace}"`);
     const firing = 'count by (job, namespace) (max_over_time(ALERTS{alertname="GroveClusterDown", alertstate="firing"}[30m]))';
     const scenario = {

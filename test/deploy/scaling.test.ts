@@ -25,7 +25,7 @@ describe('kubectl scale', () => {
 
   beforeAll(async () => {
     api = await KubernetesApi.start({ replicas: 3 });
-    // As with the Role of earlier releases, the pods find each other through DNS.
+    // Without permission to read pods, the replicas find each other through DNS.
     api.mayReadPods = false;
     set = new FakeStatefulSet(api, directory, 43, quick);
   });

@@ -21,12 +21,14 @@ async function upgrade(namespace: Namespace): Promise<void> {
   await namespace.run(`rm -r ${namespace.directory}/deploy; cp -r deploy ${namespace.directory}
     echo 'components: [overlays/superuser]' >> ${namespace.directory}/deploy/kubernetes/kustomization.yaml
     ${manual('kustomize', 'Optional components')}`);
-  await underLoad(namespace, {}, async () => {
-    await namespace.run(manual('upgrades', 'Upgrade from the manifests of 0.1.0'), { cwd: namespace.directory });
-    expect(await namespace.clusterId()).toBe('null');
-    await namespace.run(manual('upgrades', 'Upgrade on Kubernetes'));
-    await namespace.settled(3);
-  });
+  await namespace.run(
+    `kubectl scale statefulset grove --replicas=0
+    kubectl wait pod --for=delete --selector app.kubernetes.io/name=grove --timeout=5m
+    kubectl apply -k deploy/kubernetes
+    kubectl rollout status statefulset grove --timeout=5m`,
+    { cwd: namespace.directory },
+  );
+  await namespace.settled(3);
   expect(await namespace.clusterId()).toMatch(/^[0-9a-f-]{36}$/);
   expect(await namespace.run(peerAddresses)).toBe(before);
   expect(await namespace.grove('get /hello')).toBe('world');
@@ -35,7 +37,7 @@ async function upgrade(namespace: Namespace): Promise<void> {
 describe('an installation from the manifests of 1326590', () => {
   const namespace = useNamespace('second-release');
 
-  test('upgrades in place without a failed write', async () => {
+  test('keeps its data and its peer addresses if it is stopped and started with the new version', async () => {
     await installRelease(namespace, '1326590');
     await upgrade(namespace);
     await namespace.waitFor(`kubectl exec grove-0 -- grove member list | grep -c '${namespace.name}.svc:7410'`, '3');
@@ -57,7 +59,7 @@ describe('an installation from the manifests of 1326590', () => {
 describe('an installation from the manifests of 8de901c, with their static member list', () => {
   const namespace = useNamespace('first-release');
 
-  test('upgrades in place without a failed write', async () => {
+  test('keeps its data and its peer addresses if it is stopped and started with the new version', async () => {
     await installRelease(namespace, '8de901c');
     await upgrade(namespace);
   });

@@ -89,18 +89,10 @@ describe('required client certificates, from an existing issuer', () => {
 describe('the resize policy', () => {
   const namespace = useNamespace('resize');
 
-  async function expectRecoveryWith(script: string): Promise<void> {
-    await namespace.grove('set /hello changed');
-    await namespace.run(`bash ${script} --from-backup latest --yes`);
-    expect(await namespace.grove('get /hello')).toBe('world');
-  }
-
-  test('is absent by default, so that the recover.sh of e8a65a00 works', async () => {
-    await namespace.run(`git show e8a65a00:deploy/kubernetes/recover.sh > ${namespace.directory}/recover.sh
-      helm install grove deploy/helm/grove --wait --set backup.enabled=true`);
+  test('is not needed to run a cluster', async () => {
+    await namespace.run('helm install grove deploy/helm/grove --wait --set backup.enabled=true');
     await namespace.grove('create /hello world');
     await expectOperable(namespace);
-    await expectRecoveryWith(`${namespace.directory}/recover.sh`);
   });
 
   test('makes a replica follow an in-place resize', async () => {
@@ -113,29 +105,31 @@ describe('the resize policy', () => {
     await namespace.settled(3);
   });
 
-  test('does not prevent a recovery', () => expectRecoveryWith('deploy/kubernetes/recover.sh'));
+  test('does not prevent a recovery', async () => {
+    await namespace.grove('set /hello changed');
+    await namespace.run('bash deploy/kubernetes/recover.sh --from-backup latest --yes');
+    expect(await namespace.grove('get /hello')).toBe('world');
+  });
 });
 
 describe.each([
   ['helm3', '--reuse-values'],
   ['helm', '--reset-then-reuse-values'],
-])('an installation from the chart of a8e2c236, with %s', (helm, reuse) => {
-  const namespace = useNamespace('third-release');
+])('an installation from the chart of 2c1565c1, with %s', (helm, reuse) => {
+  const namespace = useNamespace('previous-release');
   const run = (script: string): Promise<string> => namespace.run(script.replaceAll(/\bhelm /g, `${helm} `));
 
   test(`upgrades with ${reuse}, keeps its password and fails no write`, async () => {
     const chart = `${namespace.directory}/deploy/helm/grove`;
-    // That chart ignores global.storageClass, and the class of a volume cannot change.
-    await run(`git archive a8e2c236 deploy/helm/grove | tar -x -C ${namespace.directory}
+    await run(`git archive 2c1565c1 deploy/helm/grove | tar -x -C ${namespace.directory}
       helm install grove ${chart} --values ${chart}/values-production.yaml --wait \\
-        --set tls.mode=cert-manager,zookeeper.enabled=true,monitoring.enabled=true,networkPolicy.enabled=true,global.storageClass=other`);
+        --set tls.mode=cert-manager,zookeeper.enabled=true,monitoring.enabled=true,networkPolicy.enabled=true,image.tag=previous`);
     await namespace.grove('create /hello world');
-    expect(await namespace.grove('--version')).toContain('0.2.0');
     const before = [await run(credential), await namespace.clusterId()];
     await expect(run(`${UPGRADE} ${reuse} --set fullnameOverride=renamed`)).rejects.toThrow('set fullnameOverride=grove.');
     await startClientPod(namespace);
     await underLoad(namespace, { tls: true }, async () => {
-      await run(`${UPGRADE} ${reuse} --wait`);
+      await run(`${UPGRADE} ${reuse} --set image.tag= --wait`);
       await namespace.grove('member raise');
     });
     expect(await namespace.grove('--version')).toContain(version);

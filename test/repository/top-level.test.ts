@@ -48,10 +48,7 @@ const files = repositoryFiles();
   });
 });
 
-test.each(['deploy/kubernetes/kustomization.yaml', 'deploy/kubernetes/recover.yaml'])(
-  'the image tag in %s is the version in package.json',
-  (file) => {
-    const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { version: string };
-    expect(/(?:newTag: |image: grove:)(\S+)/.exec(readFileSync(join(root, file), 'utf8'))?.[1]).toBe(version);
-  },
-);
+test('the image tag in kustomization.yaml is the version in package.json', () => {
+  const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { version: string };
+  expect(/newTag: (\S+)/.exec(readFileSync(join(root, 'deploy/kubernetes/kustomization.yaml'), 'utf8'))?.[1]).toBe(version);
+});

@@ -8,7 +8,6 @@ import { dirname, join } from 'node:path';
 import { stringify } from 'yaml';
 import { repositoryRoot } from '../setup.mjs';
 import { backupSettings, componentFiles } from './components.mjs';
-import { recoveryJob } from './recovery-job.mjs';
 import { render } from './render.mjs';
 
 const isCheck = process.argv.includes('--check');
@@ -41,14 +40,12 @@ const settings = [...read('docs/reference/settings.md').matchAll(/^\| `--([a-z0-
 write('deploy/helm/grove/files/settings.txt', `# Generated from docs/reference/settings.md by \`npm run fix\`.\n${settings.join('\n')}\n`);
 
 if (spawnSync('helm', ['version']).status === 0) {
-  const base = render([]);
   const backup = render(backupSettings).filter(({ template }) => template === 'backup.yaml');
-  const rendered = [...base, ...backup];
+  const rendered = [...render([]), ...backup];
   for (const file of new Set(rendered.map(({ template }) => template))) {
     const objects = rendered.filter(({ template }) => template === file).map(({ object }) => object);
     writeManifest(file, objects);
   }
-  writeManifest('recover.yaml', [recoveryJob(base.find(({ object }) => object.kind === 'StatefulSet').object)]);
   for (const [path, documents] of componentFiles()) writeManifest(path, documents);
 } else {
   console.log('Skipped deploy/kubernetes, because Helm is not installed.');

@@ -6,11 +6,8 @@ groups:
     rules:
       - alert: GroveClusterDown
         # The range remembers the labels of targets that have left discovery. The Helm chart fills in the namespace for the last case.
-        # Targets without a namespace that have left discovery are the same cluster as the job's targets with one: they were relabeled.
         expr: >-
           max by (job, namespace) (max_over_time(up{job="grove"}[1d])) unless on (job, namespace) up{job="grove"} == 1
-          unless on (job, namespace)
-          (max by (job) (max_over_time(up{job="grove", namespace!=""}[1d])) unless on (job, namespace) up{job="grove"})
           or label_replace(absent_over_time(up{job="grove"}[1d]), "namespace", "", "", "")
         for: 1m
         labels:
@@ -242,8 +239,7 @@ groups:
           description: "No `grove backup save --dir` has succeeded within --scheduled-backup-max-age-hours. Remedy: Check the schedule and the log of the backup job, and run the job again."
 
       - alert: GroveCertificateExpires
-        # `unless` keeps the alert working for 0.1.0, which does not report the lifetime.
-        expr: grove_certificate_expiry_timestamp_seconds{job="grove"} - time() < 21 * 86400 unless grove_certificate_expiry_timestamp_seconds{job="grove"} - time() >= grove_certificate_lifetime_seconds{job="grove"} / 4
+        expr: grove_certificate_expiry_timestamp_seconds{job="grove"} - time() < clamp_max(grove_certificate_lifetime_seconds{job="grove"} / 4, 21 * 86400)
         for: 10m
         labels:
           severity: warning
@@ -253,7 +249,7 @@ groups:
 
       - alert: GroveCertificateExpired
         # Fires early, because new peer or client connections fail once the certificate expires.
-        expr: grove_certificate_expiry_timestamp_seconds{job="grove"} - time() < 86400 unless grove_certificate_expiry_timestamp_seconds{job="grove"} - time() >= grove_certificate_lifetime_seconds{job="grove"} / 10
+        expr: grove_certificate_expiry_timestamp_seconds{job="grove"} - time() < clamp_max(grove_certificate_lifetime_seconds{job="grove"} / 10, 86400)
         labels:
           severity: critical
         annotations:

@@ -19,11 +19,6 @@ app.kubernetes.io/name: grove
 app.kubernetes.io/instance: {{ include "grove.name" . | quote }}
 {{- end -}}
 
-{{/* Identifies the headless Service even under Argo CD, which overwrites app.kubernetes.io/instance. The ServiceMonitor of 0.4.0 selects it. */}}
-{{- define "grove.peersLabel" -}}
-grove/peers-of: {{ include "grove.name" . | quote }}
-{{- end -}}
-
 {{/* Takes a list of the root context, a name suffix and, optionally, a map with the object's own `name`, `labels` and `annotations`. */}}
 {{- define "grove.metadata" -}}
 {{- $ := index . 0 -}}

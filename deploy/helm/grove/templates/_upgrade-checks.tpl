@@ -35,9 +35,6 @@ installation without a cluster, pass `--api-versions grove/connected`.
 {{- range $ordinal := until (int .spec.replicas) -}}
 {{- with lookup "v1" "Pod" $namespace (printf "%s-%d" $name $ordinal) -}}
 {{- $running = append $running (include "grove.peerProtocol" .spec.containers) -}}
-{{- if ne (get .metadata.labels "app.kubernetes.io/instance") $name -}}
-{{- fail (printf "The Services would no longer select the pod %s. Label each running pod first: kubectl --namespace %s label --overwrite pod %s app.kubernetes.io/instance=%s" .metadata.name $namespace .metadata.name $name) -}}
-{{- end -}}
 {{- end -}}
 {{- end -}}
 {{- if and $staysUp (ne $desired "both") (without $running $desired "both") -}}

@@ -13,7 +13,7 @@ spec:
     - port: http
       interval: 15s
       relabelings:
-        # Select the Service by name. Argo CD overwrites app.kubernetes.io/instance, and older Services have no other label of their own.
+        # Select the Service by name, because Argo CD overwrites app.kubernetes.io/instance.
         - action: keep
           sourceLabels: [__meta_kubernetes_service_name]
           regex: {{ printf "%s-peers" (include "grove.name" .) | quote }}

@@ -33,10 +33,6 @@ spec:
         - podSelector:
             matchLabels:
               {{- include "grove.selector" . | nindent 14 }}
-        # A recovery must be able to detect a replica that is still running.
-        - podSelector:
-            matchLabels:
-              app.kubernetes.io/name: grove-recover
       ports:
         - port: 7420
     {{- /* A rule with an empty `from` would allow all sources. */}}

@@ -10,13 +10,11 @@
   "zookeeper-tls" "tls"
   "zookeeper-admin" "http" -}}
 {{- $zookeeperPorts := include "grove.zookeeperPorts" . | fromYaml -}}
-{{- $headless := $service.headless | default dict | deepCopy -}}
-{{- $_ := set $headless "labels" (merge (include "grove.peersLabel" . | fromYaml) ($headless.labels | default dict)) -}}
 # Gives each pod a DNS name. Replicas must find each other before they can become ready, so addresses are published immediately.
 apiVersion: v1
 kind: Service
 metadata:
-  {{- include "grove.metadata" (list . "-peers" $headless) | nindent 2 }}
+  {{- include "grove.metadata" (list . "-peers" $service.headless) | nindent 2 }}
 spec:
   clusterIP: None
   publishNotReadyAddresses: true

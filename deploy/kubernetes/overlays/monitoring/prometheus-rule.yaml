@@ -12,7 +12,7 @@ spec:
     - name: grove
       rules:
         - alert: GroveClusterDown
-          expr: max by (job, namespace) (max_over_time(up{job="grove"}[1d])) unless on (job, namespace) up{job="grove"} == 1 unless on (job, namespace) (max by (job) (max_over_time(up{job="grove", namespace!=""}[1d])) unless on (job, namespace) up{job="grove"}) or label_replace(absent_over_time(up{job="grove"}[1d]), "namespace", "", "", "")
+          expr: max by (job, namespace) (max_over_time(up{job="grove"}[1d])) unless on (job, namespace) up{job="grove"} == 1 or label_replace(absent_over_time(up{job="grove"}[1d]), "namespace", "", "", "")
           for: 1m
           labels:
             severity: critical
@@ -193,7 +193,7 @@ spec:
             summary: The scheduled backup is overdue.
             description: "No `grove backup save --dir` has succeeded within --scheduled-backup-max-age-hours. Remedy: Check the schedule and the log of the backup job, and run the job again."
         - alert: GroveCertificateExpires
-          expr: grove_certificate_expiry_timestamp_seconds{job="grove"} - time() < 21 * 86400 unless grove_certificate_expiry_timestamp_seconds{job="grove"} - time() >= grove_certificate_lifetime_seconds{job="grove"} / 4
+          expr: grove_certificate_expiry_timestamp_seconds{job="grove"} - time() < clamp_max(grove_certificate_lifetime_seconds{job="grove"} / 4, 21 * 86400)
           for: 10m
           labels:
             severity: warning
@@ -201,7 +201,7 @@ spec:
             summary: The {{ $labels.certificate }} certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}.
             description: "Less than a quarter of its lifetime, and less than 21 days, is left. Remedy: Renew the certificate files; the replica reloads them within seconds. If they are already renewed, check the replica's log for a reload error."
         - alert: GroveCertificateExpired
-          expr: grove_certificate_expiry_timestamp_seconds{job="grove"} - time() < 86400 unless grove_certificate_expiry_timestamp_seconds{job="grove"} - time() >= grove_certificate_lifetime_seconds{job="grove"} / 10
+          expr: grove_certificate_expiry_timestamp_seconds{job="grove"} - time() < clamp_max(grove_certificate_lifetime_seconds{job="grove"} / 10, 86400)
           labels:
             severity: critical
           annotations:

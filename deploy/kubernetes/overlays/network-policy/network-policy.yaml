@@ -35,9 +35,6 @@ spec:
             matchLabels:
               app.kubernetes.io/name: grove
               app.kubernetes.io/instance: grove
-        - podSelector:
-            matchLabels:
-              app.kubernetes.io/name: grove-recover
       ports:
         - port: 7420
     - from:
