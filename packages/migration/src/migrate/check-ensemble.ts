@@ -1,11 +1,9 @@
 import type { ServerSummary } from '../zookeeper-state';
 import type { Context } from './context';
 import { assess } from './check/assess';
-import { SEVERITIES } from './check/assessment';
 import type { Finding, Setting } from './check/assessment';
 import { surveyData } from './check/data-survey';
 import type { DataSurvey } from './check/data-survey';
-import { isReleasedForm, isSuspicion } from './check/released-form';
 import { interruptibly } from './interruption';
 import { listFences } from './source/fences';
 import { Selection } from './source/selection';
@@ -29,8 +27,7 @@ export function checkEnsemble(context: Context, servers: readonly string[], opti
     withSource(context, servers, options, signal, async (source) => {
       const state = await loadState(context, source, false, signal);
       const survey = await surveyData(new Selection(state, false), terminal, signal);
-      const { settings, findings: assessed } = await assess(source, state, survey);
-      const findings = isReleasedForm(terminal) ? withSuspicionsAsWarnings(assessed) : assessed;
+      const { settings, findings } = await assess(source, state, survey);
       const [placed] = await listFences(source);
       if (placed !== undefined) {
         const message = `${placed.server.files.label} is fenced for the Grove cluster ${placed.fence.clusterId}, so it cannot start or elect a leader. Unless Grove has taken over, run \`grove migrate unfence\``;
@@ -39,15 +36,4 @@ export function checkEnsemble(context: Context, servers: readonly string[], opti
       return { settings, findings, survey, zxid: state.lastZxid, servers: state.servers };
     }),
   );
-}
-
-function withSuspicionsAsWarnings(findings: readonly Finding[]): Finding[] {
-  const asWarning = ({ topic, message }: Finding): Finding => ({
-    severity: 'warning',
-    topic,
-    message: `${message}. This blocks a switch with --fence or at a terminal, unless it is run with --allow ${topic}`,
-  });
-  return findings
-    .map((finding) => (isSuspicion(finding) ? asWarning(finding) : finding))
-    .sort((one, other) => SEVERITIES.indexOf(one.severity) - SEVERITIES.indexOf(other.severity));
 }

@@ -30,8 +30,6 @@ export interface Terminal {
   startProgress(label: string, options?: { readonly total?: number; readonly amount?: (value: number) => string }): Progress;
   /** Shows a remark that is not part of the result. */
   note(line: string): void;
-  /** True if an operator reads the output and can respond, and false in a script. */
-  readonly isAttended: boolean;
   /** Returns the lines of the operator's input as they arrive. Undefined if there is no input. */
   readonly readLines: (() => AsyncIterable<string>) | undefined;
   /** Resolves when the operator interrupts the work. */

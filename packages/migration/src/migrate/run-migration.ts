@@ -1,18 +1,20 @@
 import type { Context } from './context';
 import { OperatorError, messageOf } from '../operator-error';
-import { isReleasedForm } from './check/released-form';
 import { Superseded } from './cluster/import-run';
 import type { Switched } from './run/client-check';
 import { Confirmation } from './run/confirmation';
 import type { Migration } from './run/migration';
 import type { RunOptions } from './run/run-options';
 import type { RunReport } from './run/run-report';
+import { UNFENCED, lacksFence } from './run/switch-fence';
 import { withImport } from './run/with-import';
 
 /** Imports ZooKeeper's state, follows it, and moves the authority to Grove. */
-export function runMigration(context: Context, servers: readonly string[], options: RunOptions, report: RunReport): Promise<void> {
-  const runOptions = { ...options, isReleasedForm: isReleasedForm(context.terminal, options) };
-  return withImport(context, servers, runOptions, false, report, async (migration) => {
+export async function runMigration(context: Context, servers: readonly string[], options: RunOptions, report: RunReport): Promise<void> {
+  // This check comes first, because even a run that a blocker stops supersedes a run that is in progress.
+  if (lacksFence(options) && options.allow?.includes('unfenced') !== true)
+    throw new OperatorError(`${UNFENCED}, or --allow unfenced to accept that risk`);
+  await withImport(context, servers, options, false, report, async (migration) => {
     await migration.confirmSwitch(await (options.offline === true ? migration.switchOver() : switchWhenInstructed(migration)));
   });
 }

@@ -1,11 +1,5 @@
 /** The values of --allow. The CLI loads this file for its help, so it must import nothing. */
 
-/** The topics of the checks that compare the cluster with what ZooKeeper's clients need. */
-export const CLIENT_TOPICS = [
-  ...['unchecked-replica', 'await-migration', 'zookeeper-port', 'listen-host', 'client-tls', 'kerberos', 'sasl-users'],
-  ...['superusers', 'required-auth', 'client-limits', 'enforce-quota', 'lost-sessions'],
-] as const;
-
 /** The topics of the blockers that the operator can override with --allow, because the data can still be imported. */
 export const ALLOWABLE_TOPICS = [
   'skip-acl',
@@ -21,7 +15,18 @@ export const ALLOWABLE_TOPICS = [
   'auth-provider',
   'sasl-failures',
   'tls-revocation',
-  ...CLIENT_TOPICS,
+  'unchecked-replica',
+  'await-migration',
+  'zookeeper-port',
+  'listen-host',
+  'client-tls',
+  'kerberos',
+  'sasl-users',
+  'superusers',
+  'required-auth',
+  'client-limits',
+  'enforce-quota',
+  'lost-sessions',
   'omitted-voters',
   'unfenced',
   'fenced',

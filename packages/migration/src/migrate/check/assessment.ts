@@ -17,8 +17,6 @@ export interface Finding {
   readonly severity: (typeof SEVERITIES)[number];
   readonly topic: string;
   readonly message: string;
-  /** True if the harm is certain, although other findings of this topic only suspect it. See released-form.ts. */
-  readonly isProven?: boolean;
 }
 
 /** Collects settings and findings. A repeated flag or message is recorded once. */

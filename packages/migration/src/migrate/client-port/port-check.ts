@@ -10,7 +10,7 @@ import { PortUnusable, withPortSession } from './port-session';
 
 export interface PortCheckDeps {
   readonly context: Context;
-  readonly options: { readonly clientPort: PortOptions; readonly allow?: readonly string[]; readonly isReleasedForm?: boolean };
+  readonly options: { readonly clientPort: PortOptions; readonly allow?: readonly string[] };
   readonly source: Source;
   readonly state: ZooKeeperState;
   readonly report: { warn(message: string): void; event(event: string, fields: object, text: string): void };
@@ -54,8 +54,7 @@ export class PortCheck {
   }
 
   private get isOptional(): boolean {
-    const { allow, isReleasedForm, clientPort } = this.deps.options;
-    return allow?.includes('client-port') === true || (isReleasedForm === true && clientPort.addresses === null);
+    return this.deps.options.allow?.includes('client-port') === true;
   }
 
   private get access(): PortAccess {

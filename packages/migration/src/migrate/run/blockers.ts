@@ -1,6 +1,5 @@
 import { ALLOWABLE_TOPICS } from '../topics';
 import type { Finding } from '../check/assessment';
-import { isSuspicion } from '../check/released-form';
 import type { RunOptions } from './run-options';
 import type { RunReport } from './run-report';
 
@@ -8,18 +7,14 @@ import type { RunReport } from './run-report';
 export class Blockers {
   /** The topics of the blockers that a rehearsal has reported, and has continued despite. */
   readonly rehearsed = new Set<string>();
-  /** The topics of the suspicions that a script of the released form has continued despite. */
-  readonly waived = new Set<string>();
-  private readonly isReleasedForm: boolean;
   private readonly allowed: readonly string[];
   private readonly reported = new Set<string>();
 
   constructor(
-    { allow = [], force, isReleasedForm }: Pick<RunOptions, 'allow' | 'force' | 'isReleasedForm'>,
+    { allow = [], force }: Pick<RunOptions, 'allow' | 'force'>,
     private readonly report: RunReport,
     private readonly isRehearsal: boolean,
   ) {
-    this.isReleasedForm = isReleasedForm === true;
     this.allowed = [...allow, ...(force === true ? ['completeness', 'omitted-voters'] : [])];
   }
 
@@ -29,9 +24,7 @@ export class Blockers {
     for (const finding of findings) {
       const { severity, topic } = finding;
       const message = finding.message.replace(/\.$/, '');
-      const isWaived = this.isReleasedForm && isSuspicion(finding);
-      if (isWaived) this.waived.add(topic);
-      const blocks = severity === 'blocker' && !isWaived && !this.allowed.includes(topic);
+      const blocks = severity === 'blocker' && !this.allowed.includes(topic);
       if (blocks && !ALLOWABLE_TOPICS.some((each) => each === topic)) sentences.push(message);
       else if (blocks && !this.isRehearsal) sentences.push(`${message} (to override, pass --allow ${topic})`);
       else if (severity !== 'note' && !this.reported.has(message)) {

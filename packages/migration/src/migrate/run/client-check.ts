@@ -1,7 +1,6 @@
 import type { ZooKeeperState } from '../../zookeeper-state';
 import type { Context } from '../context';
 import { OperatorError } from '../../operator-error';
-import { CLIENT_TOPICS } from '../topics';
 import type { Finding } from '../check/assessment';
 import type { DataSurvey } from '../check/data-survey';
 import { formatAddress } from '../config/member-address';
@@ -61,7 +60,7 @@ export class ClientCheck {
   }
 
   /** Reports how many sessions came back, and throws if their clients evidently cannot use the cluster. `cancel` ends it silently. */
-  async confirmSessions({ stoppedMs, finishedZxid }: Switched, waived: ReadonlySet<string>, cancel: AbortSignal): Promise<void> {
+  async confirmSessions({ stoppedMs, finishedZxid }: Switched, cancel: AbortSignal): Promise<void> {
     const { context, options, state, report, signal } = this.deps;
     if (options.offline === true) return;
     const timeoutsMs = state.sessions().map(({ timeoutMs }) => timeoutMs);
@@ -74,8 +73,7 @@ export class ClientCheck {
     const { expired, pending } = sessions.counts;
     if (pending > 0) signal.throwIfAborted();
     if (!waits || expired + pending === 0) return;
-    const suspicions = CLIENT_TOPICS.filter((topic) => waived.has(topic));
-    const reason = whyClientsAreLost(sessions, { refusedClients, closedAddresses: await this.closedAddresses(), suspicions });
+    const reason = whyClientsAreLost(sessions, { refusedClients, closedAddresses: await this.closedAddresses() });
     if (reason === null) return;
     const message = `${counted(expired + pending, 'session')} did not come back, and ${reason}`;
     if (options.allow?.includes('lost-sessions') !== true) throw new OperatorError(message);

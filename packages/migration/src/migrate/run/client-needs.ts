@@ -24,7 +24,7 @@ export interface ServerNeeds {
 
 export interface ClientNeeds {
   readonly servers: readonly ServerNeeds[];
-  readonly data: Pick<DataSurvey, 'aclSchemes' | 'saslNames' | 'sessions'>;
+  readonly data: Pick<DataSurvey, 'saslNames' | 'sessions'>;
 }
 
 export async function clientNeeds(source: Source, state: ZooKeeperState, survey: DataSurvey): Promise<ClientNeeds> {

@@ -1,6 +1,5 @@
 import { ErrorCode, GroveError, readPolicy, status } from '@grove/client';
 import type { ReplicaStatus } from '@grove/client';
-import { Feature } from '@grove/tree';
 import type { Examination, ImportPhase } from '@grove/wire';
 import type { Context } from '../context';
 import { OperatorError } from '../../operator-error';
@@ -46,10 +45,6 @@ export async function claimCluster(context: Context, run: ImportRun, report: Run
   if (latest === undefined) throw new OperatorError('no replica reported its status; check the cluster with `grove check`');
   let phase: ImportPhase = latest.importPhase ?? 'none';
   if (phase === 'none') {
-    if (latest.featureLevel < Feature.zookeeperImport)
-      throw new OperatorError(
-        `the cluster is at feature level ${latest.featureLevel}, and a migration requires level ${Feature.zookeeperImport}; upgrade the replicas and run \`grove member raise\``,
-      );
     const notEmpty = new OperatorError(
       'the cluster is not empty; migrate into a new cluster, or copy a subtree with `grove import --from`',
     );

@@ -158,7 +158,7 @@ export class Migration {
     const failed = new AbortController();
     const servers = this.confirmPorts().then(() => this.watchRestart());
     servers.catch(() => failed.abort());
-    for (const result of await Promise.allSettled([servers, this.clients?.confirmSessions(switched, this.blockers.waived, failed.signal)]))
+    for (const result of await Promise.allSettled([servers, this.clients?.confirmSessions(switched, failed.signal)]))
       if (result.status === 'rejected') throw result.reason;
   }
 
@@ -195,7 +195,7 @@ export class Migration {
   private whyIncomplete(): string | null {
     const { state, options } = this.deps;
     if (options.force === true) return null;
-    const allowsOmission = options.isReleasedForm === true || options.allow?.includes('omitted-voters') === true;
+    const allowsOmission = options.allow?.includes('omitted-voters') === true;
     return state.whyUnproven() ?? (allowsOmission ? null : whyVotersOmitted(state));
   }
 

@@ -7,8 +7,7 @@ import type { ReportedSettings } from './setting-rules';
 /** Compares the cluster's access policy with ZooKeeper's SASL users and with its demand for authentication. */
 export function policyFindings(needs: ClientNeeds, replicas: readonly ReportedSettings[], policy: AccessPolicy | null): Finding[] {
   const findings: Finding[] = [];
-  const block = (topic: string, message: string, isProven = false): void =>
-    void findings.push({ severity: 'blocker', topic, message, isProven });
+  const block = (topic: string, message: string): void => void findings.push({ severity: 'blocker', topic, message });
   const users = new Set(policy?.users.filter(({ sasl }) => sasl !== undefined).map(({ name }) => name));
   const addUsers = 'add the users to the access policy with their passwords (docs/operations/access-control.md#sasl)';
 
@@ -47,7 +46,6 @@ export function policyFindings(needs: ClientNeeds, replicas: readonly ReportedSe
     block(
       'required-auth',
       'ZooKeeper requires clients to authenticate, and the cluster accepts anonymous clients; close the cluster (docs/operations/kerberos.md#require-authentication)',
-      true,
     );
   if (isClosed && !needs.servers.some(requiresLogin))
     block(

@@ -3,7 +3,6 @@ import { assessConfig } from '../check/assess-config';
 import { Assessment } from '../check/assessment';
 import type { Finding } from '../check/assessment';
 import { DataSurvey } from '../check/data-survey';
-import { isSuspicion } from '../check/released-form';
 import { ALLOWABLE_TOPICS } from '../topics';
 import type { ServerNeeds } from './client-needs';
 import { targetFindings, type Target } from './replica-settings';
@@ -48,7 +47,7 @@ function assessCase({ servers = [''], replicas = [''], server, saslNames, sessio
     unread,
     policy: policy === undefined ? null : { anonymous: true, users: [], roles: [], rules: [], ...policy },
   };
-  return targetFindings({ servers: needs, data: { aclSchemes: new Set(), saslNames: new Set(saslNames), sessions } }, target);
+  return targetFindings({ servers: needs, data: { saslNames: new Set(saslNames), sessions } }, target);
 }
 
 function findingsOf(given: Case): string[] {
@@ -137,19 +136,4 @@ test.each<[Case, RegExp]>([
   [{ servers: ['maxSessionTimeout=60000'] }, /^warning session-timeouts .*--session-timeout-max-ms 60000$/],
 ])('%#: a mismatch is found: %j', (overrides, expected) => {
   expect(findingsOf(overrides)).toEqual([expect.stringMatching(expected)]);
-});
-
-test.each<[string, Case, boolean]>([
-  ['another port, which a proxy may forward,', { replicas: ['zookeeper-port=2182'] }, true],
-  ['a replica without the protocol', { replicas: ['zookeeper='] }, false],
-  ['too few connections', { sessions: 101 }, false],
-  ['a cluster that is open, unlike ZooKeeper,', { servers: ['sessionRequireClientSASLAuth=true'] }, false],
-  ['other Kerberos names without sasl ACLs', { servers: [SHORT], replicas: [KEYTAB], server: kerberos('zookeeper/zk1@R') }, true],
-  [
-    'other Kerberos names with sasl ACLs',
-    { servers: [SHORT], replicas: [KEYTAB], server: kerberos('zookeeper/zk1@R'), saslNames: ['ann'] },
-    false,
-  ],
-])('whether %s is only a suspicion', (_name, given, expected) => {
-  expect(new Set(assessCase(given).map(isSuspicion))).toEqual(new Set([expected]));
 });

@@ -26,13 +26,13 @@ export interface Target {
 /** Compares the cluster with what ZooKeeper's clients need. A mismatch would otherwise show only after the switch. */
 export function targetFindings(needs: ClientNeeds, { replicas, unread, policy }: Target): Finding[] {
   const findings = unread.map(({ endpoint, reason }) =>
-    blocker('unchecked-replica', `${endpoint}: the settings cannot be read (${reason}); start or upgrade that replica`),
+    blocker('unchecked-replica', `${endpoint}: the settings cannot be read (${reason}); start that replica`),
   );
   const lacking = replicas.filter(({ settings }) => settings['zookeeper'] === undefined).map(({ endpoint }) => endpoint);
   if (lacking.length > 0) {
     const problem = "ZooKeeper's protocol is not enabled, so its clients could not reconnect";
     const message = `${lacking.join(', ')}: ${problem}; restart with --zookeeper and --zookeeper-await-migration`;
-    findings.push({ ...blocker('zookeeper-port', message), isProven: true });
+    findings.push(blocker('zookeeper-port', message));
   }
   const serving = replicas.filter(({ endpoint }) => !lacking.includes(endpoint));
   if (serving.length === 0) return findings;
@@ -45,7 +45,7 @@ export function targetFindings(needs: ClientNeeds, { replicas, unread, policy }:
   const connectionsMax = settings.reduce((sum, each) => sum + Number(each['client-connections-max']), 0);
   if (unread.length === 0 && connectionsMax < needs.data.sessions) {
     const problem = `ZooKeeper has ${needs.data.sessions} sessions, and the replicas accept ${connectionsMax} connections`;
-    findings.push({ ...blocker('client-limits', `${problem}; restart them with a higher --client-connections-max`), isProven: true });
+    findings.push(blocker('client-limits', `${problem}; restart them with a higher --client-connections-max`));
   }
   return [...findings, ...policyFindings(needs, settings, policy)];
 }
@@ -100,8 +100,7 @@ function settingFindings(
       if (problem !== null) endpoints.set(problem, [...(endpoints.get(problem) ?? []), replica.endpoint]);
     }
     const { severity = 'blocker', topic } = rule;
-    const isProven = rule.isProven?.(needs) === true;
-    return [...endpoints].map(([problem, names]) => ({ severity, topic, isProven, message: `${names.join(', ')}: ${problem}` }));
+    return [...endpoints].map(([problem, names]) => ({ severity, topic, message: `${names.join(', ')}: ${problem}` }));
   });
 }
 

@@ -44,10 +44,8 @@ test.each([
   ['a few clients had died, and the addresses have moved', [BACK, GONE, GONE], { closedAddresses: ['zk1:2181'] }, null],
   ['logins are refused', [BACK, GONE], { refusedClients: 1 }, 'refused 1 connection'],
   ['nothing listens at the old address', [GONE], { closedAddresses: ['zk1:2181'] }, 'at zk1:2181'],
-  ['a warning about the port has come true', [GONE], { suspicions: ['zookeeper-port'] }, 'differ from ZooKeeper (zookeeper-port)'],
-  ['most clients are back despite that warning', [BACK, BACK, GONE], { suspicions: ['zookeeper-port'] }, null],
   ['most lock holders are missing', [BACK, GONE, GONE, GONE], {}, '3 of the 4 owners'],
 ])('the evidence that clients are lost, if %s', (_name, histories, evidence, expected) => {
-  const reason = whyClientsAreLost(follow(histories), { refusedClients: 0, closedAddresses: [], suspicions: [], ...evidence });
+  const reason = whyClientsAreLost(follow(histories), { refusedClients: 0, closedAddresses: [], ...evidence });
   expect(reason).toEqual(expected === null ? null : expect.stringContaining(expected));
 });

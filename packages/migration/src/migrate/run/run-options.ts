@@ -16,6 +16,4 @@ export interface RunOptions extends SourceOptions {
   readonly fence?: boolean;
   readonly force?: boolean;
   readonly allow?: readonly string[];
-  /** Not a command-line option; see released-form.ts. */
-  readonly isReleasedForm?: boolean;
 }

@@ -26,8 +26,6 @@ export interface ReachEvidence {
   readonly refusedClients: number;
   /** ZooKeeper's client addresses that do not accept connections. */
   readonly closedAddresses: readonly string[];
-  /** The topics of the unanswered warnings that clients might not be able to use the replicas. */
-  readonly suspicions: readonly string[];
 }
 
 /** Waits until every imported session has returned or expired, or until the deadline or the signal. Returns `refusedClients`. */
@@ -69,18 +67,13 @@ export function reportSessions(sessions: ReturningSessions, report: Pick<RunRepo
  * Returns the evidence that sessions are missing because their clients cannot use Grove, or null. A missing session alone is no evidence,
  * because its client may have died before the switch.
  */
-export function whyClientsAreLost(
-  sessions: ReturningSessions,
-  { refusedClients, closedAddresses, suspicions }: ReachEvidence,
-): string | null {
+export function whyClientsAreLost(sessions: ReturningSessions, { refusedClients, closedAddresses }: ReachEvidence): string | null {
   const { returned, expired, pending } = sessions.counts;
   if (expired + pending === 0) return null;
   if (refusedClients > 0)
     return `the replicas have refused ${counted(refusedClients, 'connection')} because of a login, TLS or a limit; see the replicas' logs and grove_zookeeper_connections_refused_total`;
   if (returned === 0 && closedAddresses.length > 0)
     return `nothing accepts connections at ${closedAddresses.join(', ')}; point the clients' addresses to the replicas`;
-  if (suspicions.length > 0 && expired + pending >= returned)
-    return `the replicas differ from ZooKeeper (${suspicions.join(', ')}); correct what the warnings before the switch have named`;
   const lostOwners = [...sessions.lost, ...sessions.pending].filter(({ ephemerals }) => ephemerals > 0).length;
   if (lostOwners >= SUSPICIOUS_OWNERS && lostOwners > sessions.owners / 2)
     return `${lostOwners} of the ${sessions.owners} owners of ephemeral znodes are among them; check the clients' logs, and their route to the replicas`;

@@ -3,7 +3,7 @@ import type { Finding } from '../check/assessment';
 import { GroveLimit } from '../check/grove-limits';
 import { isLoopback, isWildcard } from '../config/member-address';
 import { neededValue } from './client-needs';
-import type { ClientNeeds, ServerNeeds } from './client-needs';
+import type { ServerNeeds } from './client-needs';
 
 /** ZooKeeper's default for maxClientCnxns. */
 const ZOOKEEPER_ADDRESS_CONNECTIONS = 60;
@@ -20,16 +20,7 @@ export interface SettingRule {
   /** Default: `blocker`. */
   readonly severity?: Finding['severity'];
   readonly problem: Problem;
-  /** Whether the problem is sure to change who may access the znodes, which the returning sessions would not reveal. Default: no. */
-  readonly isProven?: (needs: ClientNeeds) => boolean;
 }
-
-const hasSaslAcls = ({ data }: ClientNeeds): boolean => data.saslNames.size > 0;
-const hasX509Acls = ({ data }: ClientNeeds): boolean => data.aclSchemes.has('x509');
-const requiresCertificates = ({ servers }: ClientNeeds): boolean =>
-  servers.every(
-    (server) => neededValue(server, 'client-tls-require') !== undefined && neededValue(server, 'zookeeper-allow-plaintext') === undefined,
-  );
 
 /** The rules that apply only to a replica that takes over a server's address. */
 export const ADDRESS_RULES: readonly SettingRule[] = [
@@ -41,20 +32,12 @@ export const SETTING_RULES: readonly SettingRule[] = [
   { topic: 'await-migration', problem: present('zookeeper-await-migration', 'ZooKeeper clients could be served before the import') },
   { topic: 'client-tls', problem: present('client-tls-cert', "ZooKeeper's TLS clients could not connect") },
   { topic: 'client-tls', problem: plaintext },
-  {
-    topic: 'client-tls',
-    problem: ifBoth('client-tls-cert', present('client-tls-ca', 'clients would lose their x509 identities')),
-    isProven: hasX509Acls,
-  },
-  {
-    topic: 'client-tls',
-    problem: ifBoth('client-tls-cert', same('client-tls-require', 'the need for a client certificate differs')),
-    isProven: requiresCertificates,
-  },
+  { topic: 'client-tls', problem: ifBoth('client-tls-cert', present('client-tls-ca', 'clients would lose their x509 identities')) },
+  { topic: 'client-tls', problem: ifBoth('client-tls-cert', same('client-tls-require', 'the need for a client certificate differs')) },
   { topic: 'kerberos', problem: present('kerberos-keytab', "ZooKeeper's Kerberos clients could not log in") },
-  { topic: 'kerberos', problem: ifKerberos(same('kerberos-remove-host', OTHER_NAMES)), isProven: hasSaslAcls },
-  { topic: 'kerberos', problem: ifKerberos(same('kerberos-remove-realm', OTHER_NAMES)), isProven: hasSaslAcls },
-  { topic: 'kerberos', problem: ifKerberos(nameRules), isProven: hasSaslAcls },
+  { topic: 'kerberos', problem: ifKerberos(same('kerberos-remove-host', OTHER_NAMES)) },
+  { topic: 'kerberos', problem: ifKerberos(same('kerberos-remove-realm', OTHER_NAMES)) },
+  { topic: 'kerberos', problem: ifKerberos(nameRules) },
   { topic: 'superusers', problem: ifKerberos(kerberosSuperusers) },
   { topic: 'superusers', problem: superuserDigest },
   { topic: 'superusers', problem: ifNeeded('superuser-x509', "ZooKeeper's superuser would lose its permissions") },

@@ -8,6 +8,13 @@ import type { RunReport } from './run-report';
 
 type Servers = Pick<Source, 'servers'>;
 
+export const UNFENCED = 'If ZooKeeper is started again after the switch, both systems accept writes. Pass --fence to prevent that';
+
+/** --offline with --skip-port-check declares that the files are copies, which ZooKeeper does not start from. */
+export function lacksFence({ fence, offline, skipPortCheck }: Pick<RunOptions, 'fence' | 'offline' | 'skipPortCheck'>): boolean {
+  return fence !== true && (offline !== true || skipPortCheck !== true);
+}
+
 /** The fence of one `grove migrate run`. It is placed before ZooKeeper is stopped, so that no server that starts later can serve. */
 export class SwitchFence {
   private readonly fence: Fence;
@@ -21,18 +28,14 @@ export class SwitchFence {
   }
 
   async assess(source: Servers): Promise<Finding[]> {
-    const { fence, offline, skipPortCheck } = this.options;
     const blocker = (topic: string, message: string): Finding => ({ severity: 'blocker', topic, message });
     const findings: Finding[] = [];
     const foreign = foreignFence(await listFences(source), this.fence.clusterId);
     if (foreign !== null) findings.push(blocker('fenced', `${foreign}. If that cluster has not taken over, run \`grove migrate unfence\``));
     if (foreign !== null && this.options.allow?.includes('fenced') !== true) this.report.stage = 'contested';
-    if (fence === true) for (const reason of await whyUnwritable(source)) findings.push(blocker('fence', `--fence would fail: ${reason}`));
-    // These two options declare that the files are copies, which ZooKeeper does not start from.
-    else if (offline !== true || skipPortCheck !== true)
-      findings.push(
-        blocker('unfenced', 'If ZooKeeper is started again after the switch, both systems accept writes. Pass --fence to prevent that'),
-      );
+    if (this.options.fence === true)
+      for (const reason of await whyUnwritable(source)) findings.push(blocker('fence', `--fence would fail: ${reason}`));
+    if (lacksFence(this.options)) findings.push(blocker('unfenced', UNFENCED));
     return findings;
   }
 

@@ -9,8 +9,6 @@ import type { ServerPaths } from './server-name';
  */
 
 export const GREETING = 'grove-migrate-serve 1\n';
-/** The error with which every release answers a request that a later one has added. */
-export const UNKNOWN_REQUEST = 'unknown request; install the same version of Grove on both hosts';
 export const READ_BYTES_MAX = 16 * 1024 * 1024;
 const PREFIX_BYTES = 8;
 /** A login script may print this much before the greeting. */

@@ -1,5 +1,5 @@
 import { messageOf } from '../../operator-error';
-import { GREETING, READ_BYTES_MAX, UNKNOWN_REQUEST, encodeReply } from './file-protocol';
+import { GREETING, READ_BYTES_MAX, encodeReply } from './file-protocol';
 import type { FileRequest, OpenedServer } from './file-protocol';
 import { openLocalServer } from './local-server';
 import type { SourceServer } from './source-server';
@@ -80,6 +80,6 @@ async function answer(server: SourceServer, request: FileRequest, isWritable: bo
       return { result: null };
     }
     default:
-      throw new Error(UNKNOWN_REQUEST);
+      throw new Error('unknown request; install the same version of Grove on both hosts');
   }
 }

@@ -1,8 +1,6 @@
-import { isFenceName } from '../../files/file-names';
 import type { Fence } from '../../writing/server-directories';
 import type { ServerFile } from '../../server-files';
 import { OperatorError } from '../../operator-error';
-import { UNKNOWN_REQUEST } from './file-protocol';
 import type { FileRequest, OpenedServer, Reply } from './file-protocol';
 import { ConnectionLost, ServeProcess } from './serve-process';
 import type { ServerName } from './server-name';
@@ -53,20 +51,6 @@ export async function openRemoteServer(name: ServerName, host: string, options: 
     }
   };
 
-  /** For a request that Grove 0.2.0 lacks. */
-  const callOr = async <T>(request: FileRequest, otherwise: () => T | Promise<T>): Promise<T> => {
-    try {
-      return (await call(request)).result as T;
-    } catch (error) {
-      if (error instanceof OperatorError && error.message.endsWith(UNKNOWN_REQUEST)) return otherwise();
-      throw error;
-    }
-  };
-  const list = async (): Promise<ServerFile[]> => (await call({ type: 'list' })).result as ServerFile[];
-  // That version takes a fence for a log.
-  const listedFences = async (): Promise<Fence[]> =>
-    (await list()).filter((file) => isFenceName(file.name)).map((file) => ({ name: file.name, clusterId: 'unknown' }));
-
   let opened: OpenedServer;
   try {
     opened = checked(await connection.call(open)).result as OpenedServer;
@@ -84,7 +68,7 @@ export async function openRemoteServer(name: ServerName, host: string, options: 
         if (file === 'myid') return `${host}:${locations.myid}`;
         return `${host}:${(file.startsWith('log.') ? locations.log : locations.snapshot).replace(/[a-z]+\.0$/, () => file)}`;
       },
-      list,
+      list: async () => (await call({ type: 'list' })).result as ServerFile[],
       read: async (file, offset, length) => {
         const { result, bytes } = await call({ type: 'read', name: file, offset, length });
         return result === true ? bytes : null;
@@ -93,9 +77,9 @@ export async function openRemoteServer(name: ServerName, host: string, options: 
     config: config === null ? null : { ...config, file: `${host}:${config.file}` },
     logWriters: async () => (await call({ type: 'logWriters' })).result as LogWriter[],
     probe: async (address) => (await call({ type: 'probe', address })).result as PortState,
-    servedZxid: (address) => callOr<number | null>({ type: 'servedZxid', address }, () => null),
+    servedZxid: async (address) => (await call({ type: 'servedZxid', address })).result as number | null,
     servesZooKeeper: (address) => call({ type: 'servesZooKeeper', address }).then(({ result }) => result === true),
-    fences: () => callOr({ type: 'fences' }, listedFences),
+    fences: async () => (await call({ type: 'fences' })).result as Fence[],
     whyUnwritable: async () => {
       const reason = (await call({ type: 'whyUnwritable' })).result as string | null;
       return reason === null ? null : `${host}:${reason}`;

@@ -31,8 +31,7 @@ Requires a new, empty cluster and its superuser. The command imports ZooKeeper's
 "Ready to switch". After you type "switch", it fences ZooKeeper, and runs --stop-command or waits for you to stop it.
 Grove accepts writes only after the servers' ports refuse connections and their logs no longer change.
 
-In a script that passes neither --fence nor --allow, a blocker that only suspects harm is a warning. The command then
-fails if ZooKeeper restarts or the sessions do not return.
+Requires --fence or --allow unfenced, except for copies of the files (--offline with --skip-port-check).
 
 Exits with code 0 only after the switch. To resume an interrupted run, run the command again. With --json, each line
 of the output is an event, such as "ready" or "finished".

@@ -27,7 +27,6 @@ function migrationContextOf(context: Context): MigrationContext {
       progress: terminal.progress,
       startProgress: (label, options) => new Progress(terminal, label, options),
       note: terminal.note,
-      isAttended: terminal.ask !== undefined && terminal.isInteractive,
       readLines: terminal.readLines,
       interrupted: terminal.interrupted,
     },
