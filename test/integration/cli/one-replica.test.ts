@@ -167,7 +167,7 @@ describe('a cluster whose advertised addresses lead to another cluster', () => {
   /** The commands that contact a cluster, but that do not exit or need a ZooKeeper. */
   const testedElsewhere = [
     ['console', '--port 0'],
-    ['migrate run', '--offline DIR/files'],
+    ['migrate run', '--offline --allow unfenced DIR/files'],
     ['migrate verify', 'DIR/files'],
     ['migrate rehearse', 'DIR/files'],
     ['migrate back', 'DIR/files'],

@@ -20,7 +20,7 @@ export async function isRestrictedByPolicy(client: GroveClient): Promise<boolean
   return !(await retryThrottled(() => client.whoAmI(), client)).some(({ scheme }) => scheme === 'super');
 }
 
-/** Returns whether a rule denies the caller a read in a subtree, or undefined if the replica cannot tell, as in earlier releases. */
+/** Returns whether a rule denies the caller a read in a subtree, or undefined if the query fails. */
 export async function isDeniedUnder({ history }: GroveClient, path: string): Promise<boolean | undefined> {
   const info = await history.info({}, path).catch((error: unknown) => {
     if (!(error instanceof GroveError)) throw error;

@@ -9,31 +9,25 @@ import { directCalls } from './replica-calls';
 /** What the configured endpoints have revealed about the cluster. */
 export interface KnownCluster {
   readonly members: readonly ClusterMember[];
-  /** The endpoints that have responded, the best relay first. */
-  readonly relays: readonly string[];
+  /** The most current of the endpoints that have responded. */
+  readonly relay: string;
   /** The probe of each configured endpoint. */
   readonly configured: ReadonlyMap<string, Promise<Probe>>;
 }
 
 /**
- * Probes a member that has not responded at a configured endpoint. The request is relayed. Only if that fails or is slow, as with an older
- * version or a partition, is the member's advertised address tried as well.
+ * Probes a member that has not responded at a configured endpoint. The request is relayed. Only if that fails or is slow, as in a
+ * partition or with TLS only on the client port, is the member's advertised address tried as well.
  */
 export async function probeMember(context: Context, question: Question, cluster: KnownCluster, member: ClusterMember): Promise<Probe> {
-  const relayed = probeRelayed(context, question, cluster, member);
+  const { replica, clientAddress: endpoint } = member;
+  const via = cluster.relay;
+  const relayed = probe(context, question, relayedCalls(via, replica), { endpoint, replica, via });
   const early = await Promise.race([relayed, sleep(TYPICAL_RESPONSE_MS, null, { ref: false })]);
   if (early?.silence === null) return early;
   const direct = probeAdvertised(context, question, cluster, member);
   const first = await Promise.race([relayed, direct]);
   return first.silence === null ? first : mostInformative(await relayed, await direct, cluster.configured.has(member.clientAddress));
-}
-
-async function probeRelayed(context: Context, question: Question, cluster: KnownCluster, member: ClusterMember): Promise<Probe> {
-  const { replica, clientAddress: endpoint } = member;
-  const [via = '', ...others] = cluster.relays;
-  const result = await probe(context, question, relayedCalls(via, replica), { endpoint, replica, via });
-  const canTryAnother = result.silence?.kind === 'old' && others.length > 0;
-  return canTryAnother ? probeRelayed(context, question, { ...cluster, relays: others }, member) : result;
 }
 
 /** The advertised address may lead to another cluster from here, so it gets no credentials until it has shown that it does not. */

@@ -35,7 +35,7 @@ export async function surveyCluster(context: Context, question: Question): Promi
   const relays = [...answered].sort(byFreshness);
   const members = await membersOf(context, relays);
   const isReached = ({ replica }: { readonly replica: number | null }): boolean => answered.some((each) => each.replica === replica);
-  const cluster = { members, relays: relays.map(({ endpoint }) => endpoint), configured };
+  const cluster = { members, relay: relays[0]?.endpoint ?? '', configured };
   const others = await Promise.all(members.filter((each) => !isReached(each)).map((each) => probeMember(context, question, cluster, each)));
   const endpoints = await all;
   const foreign = endpoints.find(({ error }) => error instanceof GroveError && error.code === ErrorCode.WRONGCLUSTER);

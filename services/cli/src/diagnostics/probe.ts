@@ -75,6 +75,6 @@ export function probeFailureOf(context: Context, error: unknown): ProbeFailure {
     return { kind: 'hangs', reason: error instanceof RelayError ? reason : noResponse };
   }
   if (code === ErrorCode.NOAUTH || code === ErrorCode.AUTHFAILED) return { kind: 'refuses', reason };
-  if (code === ErrorCode.UNIMPLEMENTED) return { kind: error instanceof RelayError ? 'unrelayed' : 'old', reason };
+  if (code === ErrorCode.UNIMPLEMENTED && error instanceof RelayError) return { kind: 'unrelayed', reason };
   return { kind: 'down', reason };
 }

@@ -35,6 +35,7 @@ export async function callProbed<T>({ endpoint, replica, via }: ProbedReplica, c
   try {
     return await call(relayedCalls(via ?? endpoint, replica));
   } catch (error) {
+    // A replica with TLS only on its client port does not relay to another replica.
     if (via !== undefined || !(error instanceof GroveError) || error.code !== ErrorCode.UNIMPLEMENTED) throw error;
     return call(directCalls(endpoint));
   }

@@ -1,5 +1,5 @@
 import type { KnownSession } from '@grove/diagnosis';
-import { CliError, usageError } from '../errors/cli-error';
+import { usageError } from '../errors/cli-error';
 
 /** Returns the name of the policy's user that `--user` can mean, or null if it names another kind of identity. */
 export function policyUserOf(user: string): string | null {
@@ -11,8 +11,6 @@ export function sessionsOfUser(sessions: readonly KnownSession[], user: string):
   if (user.trim() === '') throw usageError('--user is empty; check the variable that should name the user');
   if (/^(?:group|role|world|auth):/.test(user))
     throw usageError(`--user cannot select ${user}; pass one user, or one of the identities that \`grove sessions --json\` shows`);
-  if (sessions.length > 0 && sessions.every(({ identities }) => identities === undefined))
-    throw new CliError('the replicas do not report the identities of sessions; upgrade them to version 0.5.0 or later');
   const name = policyUserOf(user);
   // The hash of a digest is masked.
   const wanted = name === null ? [user.replace(/^(digest:[^:]*).*/s, '$1:x')] : [`user:${name}`, `sasl:${name}`, `digest:${name}:x`];

@@ -44,9 +44,6 @@ const meanings: ReadonlyMap<number, string> = new Map([
   [ErrorCode.SESSIONEXPIRED, 'the session has expired or was closed; try again'],
   [ErrorCode.LISTTOOLONG, 'the result is too large for one response; list a smaller subtree'],
   [ErrorCode.COMPACTED, 'the server no longer has the requested change history; read the current state again'],
-  // Only replicas up to version 0.3.0 send these codes without a message.
-  [ErrorCode.DATATOOLARGE, "the data exceeds the server's size limit; store less per znode, or raise the replicas' --data-max-bytes"],
-  [ErrorCode.THROTTLEDOP, 'the server is busy or has reached a limit; try again later'],
 ]);
 
 /**

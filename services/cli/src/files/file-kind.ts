@@ -2,8 +2,7 @@ import type { Stat } from '@grove/client';
 
 /**
  * Name of the file in an exported directory that holds the data of the directory's own znode. The name contains a character beyond U+FFFF,
- * which is not allowed in znode names. The name therefore never collides with the name of a child, and child names need no escaping. Older
- * versions of `grove import` reject a directory that contains this file, and do so before they write anything.
+ * which is not allowed in znode names. The name therefore never collides with the name of a child, and child names need no escaping.
  */
 export const DATA_FILE = '\u{1F4C4}data';
 

@@ -10,7 +10,7 @@ export type HolderClient = Pick<KnownSession, 'address' | 'clientName'>;
 /** Caches the client addresses and names of a lock's holders and waiters. Queries the replicas only when a new session appears. */
 export class HolderClients {
   private known: ReadonlyMap<number, HolderClient> = new Map();
-  /** True if sessions cannot be listed, because the caller is not the superuser or the replicas are too old. */
+  /** True if sessions cannot be listed, for example because the caller is not the superuser. */
   private isUnavailable = false;
 
   constructor(

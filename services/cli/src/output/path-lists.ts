@@ -5,5 +5,5 @@ export function pathList(paths: readonly string[]): string {
 }
 
 export function lowCountersNote(paths: readonly string[]): string {
-  return `grove: new sequential children of ${pathList(paths)} may reuse earlier numbers, because the sequence counter could not be raised. At feature level 5, or with the admin permission at level 4, any counter is copied`;
+  return `grove: new sequential children of ${pathList(paths)} may reuse earlier numbers, because the sequence counter could not be raised. With the admin permission, any counter is copied`;
 }

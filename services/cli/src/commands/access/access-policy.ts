@@ -20,7 +20,6 @@ const initFailures: ReadonlyMap<number, string> = new Map([
     ErrorCode.NODEEXISTS,
     `${POLICY_PATH} already exists; view the policy with \`grove access show\`. If that command finds no policy, delete the znode and try again`,
   ],
-  [ErrorCode.INVALIDACL, 'an access policy requires feature level 3; upgrade all replicas, then run `grove member raise`'],
 ]);
 
 export async function initAccess(

@@ -37,8 +37,7 @@ character devices are written in place, so check the exit code: after a failure,
 
 With --dir, the file name contains the cluster name, time and zxid. With --keep N, the command then verifies the
 N newest backups of this cluster and deletes the older ones. It never deletes other files, corrupted backups, or
-backups that were taken before the cluster was recovered (grove-replica recover). Below feature level 4, use
-separate directories for clusters that have the same name.
+backups that were taken before the cluster was recovered (grove-replica recover).
 
 With --dir, the command also verifies the new file and then reports the success to the replicas. If they have
 --scheduled-backup-max-age-hours and receive no report for that long, grove check fails and an alert fires.
@@ -70,7 +69,7 @@ create permission in the restored ACLs.
   - New sequential znodes continue the numbering of the backup, so sequence numbers are not reused. To advance a
     parent's sequence number, the command creates and deletes temporary children whose names start with
     "passing-". Watches receive events for these children.
-  - With feature level 4 and the admin permission, a large increase takes a single write. Otherwise, an increase
+  - With the admin permission, a large increase takes a single write. Otherwise, an increase
     of a million takes about a minute, so the command skips a parent that has no sequential children in the backup
     and would need to advance by more than 10,000. It reports how many parents are skipped.
 

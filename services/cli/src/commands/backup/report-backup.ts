@@ -12,7 +12,7 @@ export async function reportBackup(context: Context): Promise<void> {
   const { auth, connection, timeoutMs, terminal } = context;
   try {
     const probed = await probeAllReplicas(context);
-    if (probed.every(({ silence }) => silence !== null && silence.kind !== 'old')) throw new Error(probed[0]?.silence?.reason);
+    if (probed.every(({ silence }) => silence !== null)) throw new Error(probed[0]?.silence?.reason);
     const results = await Promise.allSettled(
       probed
         .filter(expectsScheduledBackup)

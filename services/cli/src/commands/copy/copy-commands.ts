@@ -28,9 +28,9 @@ Copying between ZooKeeper and Grove:
 
   - Ephemeral znodes are not copied. The clients that own them must recreate them after migrating.
   - The command prints "in sync" when it has caught up, and again whenever it has caught up with later changes.
-  - New sequential znodes in the target continue the numbering of the source. In ZooKeeper, below feature level 4
-    or without the admin permission, the command advances a parent's sequence number by creating and deleting
-    temporary children whose names start with "passing-". Recursive watches receive events for these children.
+  - New sequential znodes in the target continue the numbering of the source. In ZooKeeper, or without the admin
+    permission, the command advances a parent's sequence number by creating and deleting temporary children whose
+    names start with "passing-". Recursive watches receive events for these children.
   - Containers and TTL znodes that are copied from ZooKeeper become persistent znodes, because the ZooKeeper
     protocol does not identify them. Those that are copied from Grove keep their kind.
   - The /zookeeper subtree, which holds the quotas, is never copied. Set the quotas again in the target.

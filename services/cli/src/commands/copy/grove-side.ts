@@ -4,7 +4,6 @@ import { SessionLostError, readDeniedError } from '@grove/migration/dist/mirror/
 import type { OpenSide, WriteOutcome, MirrorSide, Znode } from '@grove/migration/dist/mirror/side';
 import { absolutePath, counterOf, relativePath, raisingParts } from '@grove/subtree';
 import { digestIdentitiesOf } from '../../client/subtree-cluster';
-import { tryAdvanceSequence } from '../../client/advance-sequence';
 import { fullPath, isReservedIn } from '../../client/chroot';
 import { clientOptions, withWholeTree } from '../../client/context';
 import type { Context } from '../../client/context';
@@ -152,10 +151,14 @@ export class GroveSide implements MirrorSide {
     }
   }
 
-  advance(path: string, next: number): Promise<boolean> {
-    return tryAdvanceSequence(this.client, absolutePath(this.root, path), next).catch((error: unknown) => {
+  async advance(path: string, next: number): Promise<boolean> {
+    try {
+      await retryThrottled(() => this.client.advanceSequence(absolutePath(this.root, path), next), this.client);
+      return true;
+    } catch (error) {
+      if (hasCode(error, ErrorCode.NOAUTH, ErrorCode.NONODE)) return false;
       throw lostOr(error);
-    });
+    }
   }
 
   async makeParents(): Promise<boolean> {

@@ -19,8 +19,6 @@ import { confirm } from './confirm';
 
 /** Implements `grove history status` and `grove history purge`. */
 
-const LEVEL_NOT_REACHED =
-  'history requires feature level 4; if only this replica is below that level, see `grove status`, or else upgrade all replicas, then run `grove member raise`';
 const POLL_MS = 200;
 
 interface ReplicaHistory {
@@ -35,7 +33,7 @@ async function queryReplica(context: Context, probed: ProbedReplica): Promise<Re
   const failure = (error: string): ReplicaHistory => ({ replica, endpoint, history: null, error });
   if (status === null) return failure(silence?.reason ?? 'no response');
   const { clusterId } = status;
-  if (clusterId === undefined) return failure(LEVEL_NOT_REACHED);
+  if (clusterId === undefined) return failure('the replica has no cluster ID yet; `grove check` shows why');
   const options = { ...probeOptions(context), clusterId };
   try {
     const history = await callProbed(probed, (calls) => calls.historyInfo(options)).catch((error: unknown) => {

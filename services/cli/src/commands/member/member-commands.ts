@@ -13,8 +13,7 @@ const removeMembers = lazily(async () => (await import('./member.js')).removeMem
 const memberHelp = `
 Membership changes require the superuser (--superuser-digest on the replicas): pass --auth digest:USER:PASSWORD.
 Each change is atomic. It fails with NEWCONFIGNOQUORUM if the reachable voters would not form a quorum. Use
---dry-run to check this first and to see which replicas lag. Below feature level 2 (see grove member raise), only
-one voter at a time can be removed or moved, and observers are not available.
+--dry-run to check this first and to see which replicas lag.
 
   - An added replica is listed as "awaited" until it connects. It then becomes a learner, which serves clients
     but does not vote, and is promoted to voter automatically after it catches up. Start it before or after the

@@ -89,8 +89,6 @@ export async function raiseLevel(context: Context, level: string | undefined, { 
   const featureLevel = level === undefined ? await highestLevel(context, before.featureLevel) : Number(level);
   const change = { version: null, ...EMPTY_EDIT, members: null, featureLevel, dryRun };
   const after = await changeMembers(context.endpoints, change, optionsOf(context));
-  if (!dryRun && after.featureLevel < featureLevel)
-    throw new CliError(`a replica of the first release ignored the request for feature level ${featureLevel}; upgrade all replicas first`);
   const unchanged = `nothing was changed: the feature level is already ${after.featureLevel}; a higher level may need a newer version of Grove`;
   if (dryRun && featureLevel > 0)
     context.terminal.hint(`the feature level is ${before.featureLevel}, and the requested level is ${featureLevel}`);

@@ -23,8 +23,7 @@ DESTINATION is the new path. If it ends with /, the name of SOURCE is appended.
 
   - Data (including null data), ACLs, kinds and TTLs are preserved. A TTL starts again at the destination.
   - Versions, timestamps, zxids, quotas and the rules of the access policy are not preserved.
-  - A parent continues its numbering, unless it is an empty container. Below feature level 5, the command may
-    advance its sequence counter with temporary children whose names start with "passing-".
+  - A parent continues its numbering, unless it is an empty container.
   - If the ACL of a source znode denies reading, the command fails before its first write.
   - A znode whose ACL does not let you create its children has a temporary ACL until the command ends.
   - --force overwrites data, and keeps znodes that exist only in the destination. It refuses a znode whose kind
