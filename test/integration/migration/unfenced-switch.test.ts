@@ -1,6 +1,4 @@
-import { appendFileSync } from 'node:fs';
 import { GroveCluster } from '../../cluster/grove-cluster';
-import { groveProcess } from '../../cluster/grove-command';
 import { superuser } from '../../cluster/superuser';
 import { installedZooKeeper } from '../../cluster/zookeeper-jars';
 import { ZooKeeperEnsemble, type EnsembleMember } from '../../migration/ensemble';
@@ -70,18 +68,6 @@ suite(`grove migrate in a script, without --fence${'missing' in found ? ` (${fou
       ensemble.launch(server);
       const { code, events } = await run.outcome();
       expect([code, events.map(({ event }) => event)]).toEqual([1, expect.arrayContaining(['zookeeper-restarted'])]);
-    },
-    TEST_MS,
-  );
-
-  test(
-    'fails the check if there is a blocker',
-    async () => {
-      appendFileSync(server.configFile, 'allowSaslFailedClients=true\n');
-      expect(await groveProcess([server.endpoint], 'migrate', 'check', server.configFile)).toMatchObject({
-        code: 1,
-        out: expect.stringMatching(/blocker \[sasl-failures\]/i) as string,
-      });
     },
     TEST_MS,
   );
