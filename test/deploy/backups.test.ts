@@ -1,9 +1,7 @@
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ICronJob } from 'kubernetes-models/batch/v1/CronJob';
-import type { IJob } from 'kubernetes-models/batch/v1/Job';
 import type { IPersistentVolumeClaim } from 'kubernetes-models/v1/PersistentVolumeClaim';
-import { parse } from 'yaml';
 import { run } from '@grove/cli';
 import { newDataDirectory, repositoryRoot } from '../cluster/repository';
 import { schemaViolation, unknownFields } from './kubernetes-schema';
@@ -12,7 +10,6 @@ import { manifest, podsOf, readManifestsOf } from './manifests';
 const set = manifest('StatefulSet', 'grove');
 const pod = set.spec?.template.spec;
 const [replica] = pod?.containers ?? [];
-const kustomization = readFileSync(join(repositoryRoot, 'deploy', 'kubernetes', 'kustomization.yaml'), 'utf8');
 
 it('backup.yaml is valid', () => {
   const manifests = readManifestsOf('backup.yaml');
