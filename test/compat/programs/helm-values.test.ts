@@ -12,6 +12,9 @@ const UNPINNED = /^(credential|digest|summary|description|expr)$/;
 /** The name of a Job ends with a hash of its pod, which includes the image's version. */
 const POD_HASH = /(?<=-backup-volume)-[\da-f]{6}$/;
 
+/** The released chart runs two commands by their earlier names. */
+const withCurrentCommands = (arg: string): string => (arg === 'snapshot' ? 'backup' : arg.replace('grove delete ', 'grove rm '));
+
 /** Returns the name that identifies an item of a list, such as an object, a variable or an alert. */
 function nameOf(item: unknown): string | undefined {
   const {
@@ -26,7 +29,7 @@ function nameOf(item: unknown): string | undefined {
 
 /** Prepares rendered objects for a partial match: lists of named items become maps, so that a later chart may add items. */
 function comparable(value: unknown, version: string): unknown {
-  if (typeof value === 'string') return value.replace(`:${version}`, ':VERSION').replace(POD_HASH, '');
+  if (typeof value === 'string') return withCurrentCommands(value).replace(`:${version}`, ':VERSION').replace(POD_HASH, '');
   if (typeof value !== 'object' || value === null) return value;
   if (!Array.isArray(value)) {
     return Object.fromEntries(

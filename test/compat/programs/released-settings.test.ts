@@ -28,6 +28,7 @@ const VALUES: Readonly<Record<string, string>> = {
   ...REQUIRED,
   'previous-members': '1=127.0.0.1:7520,2=127.0.0.1:7521',
   cluster: 'other',
+  'heartbeat-interval-ms': '50',
   'log-level': 'debug',
   'listen-host': '127.0.0.1',
   'four-letter-words': 'ruok,mntr',
