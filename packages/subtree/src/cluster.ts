@@ -6,7 +6,7 @@ import { isReserved } from './paths';
 
 export type Part = MultiPart & RestoreFields;
 type Read = 'exists' | 'getData' | 'getAcl' | 'getChildren' | 'multiRead' | 'whoAmI' | 'sync';
-export type Write = Extract<Operation, { readonly type: 'multi' | 'put' | 'setAcl' | 'advanceSequence' }>;
+export type Write = Extract<Operation, { readonly type: 'multi' | 'setAcl' | 'advanceSequence' }>;
 export type Request = Write | Extract<Operation, { readonly type: Read }>;
 
 export interface Answer {
@@ -20,7 +20,6 @@ export interface Answer {
 
 /** The fields of GetServerInfo that decide how a subtree is written. */
 export interface Limits {
-  readonly featureLevel: number;
   readonly maxDataBytes: number;
   readonly maxFrameBytes: number;
   readonly maxMultiParts: number;
@@ -65,14 +64,10 @@ export interface Problem {
 /** The zxid of a write, or its problem and the operation at fault. */
 export type Outcome = number | (Problem & { readonly part: Part | Write });
 
-/** Operations that must be in the same multi. `fallback` replaces them if the multi fails. */
+/** Operations that must be in the same multi. */
 export interface Unit {
   readonly parts: readonly Part[];
-  readonly fallback?: readonly Part[];
 }
-
-/** The feature levels of the conditions and operations that this package uses if it can. */
-export const Level = { expectedMzxid: 4, advanceSequence: 4, restoreFields: 5 } as const;
 
 /** Limits for one batch. A replica applies a multi in one event loop iteration, so small batches keep other clients' latency low. */
 const BATCH_PARTS = 500;
@@ -122,10 +117,6 @@ export class Cluster {
 
   isReserved(path: string): boolean {
     return (this.connection.isReserved ?? isReserved)(path);
-  }
-
-  has(feature: keyof typeof Level): boolean {
-    return this.limits.featureLevel >= Level[feature];
   }
 
   /** Returns the identities that the caller is known to have. */
@@ -182,10 +173,10 @@ export class Cluster {
     const shareOf = ({ parts }: Unit): number => Math.max(parts.length * bytesMax, bytesOf(parts) * this.partsMax);
     for (const batch of batchesOf(units, shareOf, bytesMax * this.partsMax)) {
       const outcome = await this.write({ type: 'multi', parts: batch.flatMap(({ parts }) => parts) });
-      const isFinal = typeof outcome === 'number' || (batch.length === 1 && batch[0]?.fallback === undefined);
+      const isFinal = typeof outcome === 'number' || batch.length === 1;
       yield await this.map(
         batch,
-        async (unit) => [unit, isFinal ? outcome : await this.write({ type: 'multi', parts: unit.fallback ?? unit.parts })] as const,
+        async (unit) => [unit, isFinal ? outcome : await this.write({ type: 'multi', parts: unit.parts })] as const,
       );
     }
   }

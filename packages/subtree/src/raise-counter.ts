@@ -12,10 +12,9 @@ const INCREASE_MAX = 100_000_000;
 
 /** Raises a sequence counter. Returns false if it remains too low, because of a permission, a quota or its size. */
 export async function raiseCounter(cluster: Cluster, path: string, next: number, hasSequentialChild: boolean): Promise<boolean> {
-  if (cluster.has('advanceSequence')) {
-    const outcome = await cluster.write({ type: 'advanceSequence', path, next });
-    if (typeof outcome === 'number' || outcome.code === ErrorCode.NONODE) return true;
-  }
+  const advanced = await cluster.write({ type: 'advanceSequence', path, next });
+  if (typeof advanced === 'number' || advanced.code === ErrorCode.NONODE) return true;
+  // Without the admin permission, temporary children can still raise the counter.
   const found = await cluster.read({ type: 'exists', path, watch: false }).catch((error: unknown) => {
     if (error instanceof SubtreeError && error.code === ErrorCode.NOAUTH) return 'unreadable' as const;
     throw error;

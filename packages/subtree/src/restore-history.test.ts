@@ -19,11 +19,8 @@ class World {
   beforeWrite: (operation: Operation) => void = () => undefined;
   private readonly states = new Map<number, Map<string, PastZnode>>();
 
-  constructor(
-    private readonly caller = ANN,
-    private readonly featureLevel = 5,
-  ) {
-    this.driver.raiseFeatureLevel(featureLevel);
+  constructor(private readonly caller = ANN) {
+    this.driver.raiseFeatureLevel(7);
   }
 
   expectSuccess(operation: Operation): void {
@@ -93,7 +90,7 @@ class World {
       while (differences.length > 0);
     };
     const cluster = new Cluster({
-      limits: { featureLevel: this.featureLevel, maxDataBytes: 1000, maxFrameBytes: 1 << 22, maxMultiParts: 1000 },
+      limits: { maxDataBytes: 1000, maxFrameBytes: 1 << 22, maxMultiParts: 1000 },
       concurrency: 64,
       throttledMsMax: 0,
       sleep: () => Promise.resolve(),
@@ -119,12 +116,11 @@ class World {
 }
 
 test.each([
-  ['an authenticated caller', 4, ANN],
-  ['an authenticated caller', 5, ANN],
-  ['an anonymous caller', 4, ['ip:10.0.0.1']],
-  ['a superuser', 5, SUPERUSER],
-])('%s at feature level %i restores data, kinds, ACLs, sibling order and sequence counters', async (_, level, caller) => {
-  const w = new World(caller, level);
+  ['an authenticated caller', ANN],
+  ['an anonymous caller', ['ip:10.0.0.1']],
+  ['a superuser', SUPERUSER],
+])('%s restores data, kinds, ACLs, sibling order and sequence counters', async (_, caller) => {
+  const w = new World(caller);
   w.create('/app', 'root', { acl: [world(Right.read), BOB] });
   w.create('/app/null', '', { noData: true });
   w.create('/app/ttl', 't', { kind: 'ttl', ttlMs: 60_000 });

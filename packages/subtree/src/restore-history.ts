@@ -126,7 +126,7 @@ async function* deleteNewer(
   kept: ReadonlySet<string>,
   dryRun: boolean,
 ): AsyncGenerator<RestoreStep[]> {
-  const units = [...newer].map(([path, stat]) => ({ path, parts: [deletePart(cluster, path, stat)] }));
+  const units = [...newer].map(([path, stat]) => ({ path, parts: [deletePart(path, stat)] }));
   for (const level of byDepth(units).reverse()) {
     for (const batch of batchesOf(level, () => 1, cluster.partsMax)) {
       const deleted = batch.filter(({ path }) => !kept.has(path));

@@ -102,7 +102,7 @@ export class Transfer {
     if (combined === null) return null;
     // The deletes come first, so that a move within a quota needs no spare capacity.
     const origins = this.options.moved === null ? [] : steps.flatMap(({ znode }) => znode.origin ?? []).reverse();
-    const parts = [...origins.map(({ path, stat }) => deletePart(cluster, path, stat)), ...combined.parts];
+    const parts = [...origins.map(({ path, stat }) => deletePart(path, stat)), ...combined.parts];
     return cluster.accepts(parts.length, bytesOf(parts)) ? { ...combined, parts } : null;
   }
 
@@ -140,18 +140,9 @@ export class Transfer {
     const { cluster } = this;
     this.enter('deleting');
     const remaining = new Map([...this.originals.values()].map((original) => [original.path, original]));
-    // Below feature level 5, a delete cannot be conditional on the ACL, so the source is listed again.
-    const unchanged: Original[] = [];
-    for await (const znodes of walk(cluster, root, false)) {
-      for (const { path, stat } of znodes) {
-        const original = remaining.get(path);
-        if (original !== undefined && stat?.mzxid === original.stat.mzxid && stat.aversion === original.stat.aversion)
-          unchanged.push(original);
-      }
-    }
-    for (const level of byDepth(unchanged).reverse()) {
+    for (const level of byDepth([...remaining.values()]).reverse()) {
       const units = level.flatMap(({ path, stat, copyPath, copy }): { path: string; parts: Part[] }[] =>
-        copy === undefined ? [] : [{ path, parts: [checkPart(cluster, copyPath, copy), deletePart(cluster, path, stat)] }],
+        copy === undefined ? [] : [{ path, parts: [checkPart(copyPath, copy), deletePart(path, stat)] }],
       );
       for await (const batch of cluster.writeAll(units)) {
         for (const [{ path }, outcome] of batch) {

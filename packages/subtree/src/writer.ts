@@ -4,8 +4,8 @@ import { commonAcl, grants, isTemporaryAcl, temporaryAcl, withCaller } from './a
 import { batchesOf } from './batches';
 import type { Cluster, Outcome, Part, Problem, Unit } from './cluster';
 import { ErrorCode, Right } from './codes';
-import { counterOf, isSequentialName, raisingParts } from './counters';
-import { checkPart, createParts, overwriteAlone, overwriteParts, setAcl } from './operations';
+import { counterOf, isSequentialName } from './counters';
+import { checkPart, createParts, overwriteParts, setAcl } from './operations';
 import { absolutePath, byDepth } from './paths';
 import { isProblem, type Existing, type Step } from './plan';
 import { raiseCounter } from './raise-counter';
@@ -46,9 +46,8 @@ interface Unfinished {
 interface Prepared extends Unit {
   readonly step: Step;
   readonly hasTemporaryAcl: boolean;
-  /** The sequence counter that `parts` sets, and the value that it must have before a client or a child uses it. */
+  /** The sequence counter that `parts` sets. */
   readonly reached: number;
-  readonly initial: number;
 }
 
 const FINISHED_AT_A_TIME = 1_000;
@@ -82,7 +81,7 @@ export class Writer {
     };
     for (const level of byDepth(steps)) {
       const isBatched = (step: Step): boolean =>
-        step.action === 'create' ? !this.missing.has(parentOf(step.path)) : this.isPlainOverwrite(step);
+        step.action === 'create' ? !this.missing.has(parentOf(step.path)) : step.action === 'overwrite' && !step.setsAcl;
       const units = await cluster.map(level.filter(isBatched), (step) => this.prepare(step, children.get(step.path) ?? 0));
       const others = level.filter((step) => !isBatched(step));
       for await (const batch of cluster.writeAll(units)) add(await cluster.map(batch, ([unit, outcome]) => this.settle(unit, outcome)));
@@ -93,17 +92,16 @@ export class Writer {
 
   /** Returns the operations that write all steps in one multi, and a function that takes its zxid. Returns null if an ACL must change. */
   combine(steps: readonly Step[]): { readonly parts: Part[]; readonly settle: (zxid: number) => Promise<Result[]> } | null {
-    const { cluster } = this;
     if (steps.some(({ setsAcl }) => setsAcl)) return null;
     const children = this.survey(steps);
     const units = steps.map((step): Prepared => {
       const { path, znode, existing } = step;
       if (existing !== null) {
-        return plainUnit(step, step.setsData ? overwriteParts(cluster, znode, existing.stat) : [checkPart(cluster, path, existing.stat)]);
+        return plainUnit(step, step.setsData ? overwriteParts(znode, existing.stat) : [checkPart(path, existing.stat)]);
       }
       const count = children.get(path) ?? 0;
       const initial = isContainer(znode) && count === 0 ? 0 : Math.max(0, (znode.counter ?? 0) - count);
-      return { ...this.creation(step, znode.acl, initial, Infinity), initial: 0 };
+      return creation(step, znode.acl, initial);
     });
     const settle = async (zxid: number): Promise<Result[]> => {
       const results: (Result | null)[] = [];
@@ -122,7 +120,7 @@ export class Writer {
         const hasLowCounter = isLow && !(await raiseCounter(this.cluster, path, counter, this.queues.has(path)));
         if (acl === null) return { ...result, hasLowCounter };
         if (awaitsChild) return { path, action: 'failed', code: 0, reason: 'it gets its ACL after a later run has created its children' };
-        const outcome = await this.cluster.write(setAcl(this.cluster, path, acl, version));
+        const outcome = await this.cluster.write(setAcl(path, acl, version));
         if (typeof outcome !== 'number') return failure(path, outcome);
         return { ...result, version: { ...version, aversion: version.aversion + 1 }, hasLowCounter };
       });
@@ -140,30 +138,14 @@ export class Writer {
     return children;
   }
 
-  /** Below feature level 5, a restore overwrites one znode at a time, for the sake of a stronger condition. */
-  private isPlainOverwrite({ action, setsAcl }: Step): boolean {
-    return action === 'overwrite' && !setsAcl && (!this.options.isLive || this.cluster.has('restoreFields'));
-  }
-
   private async prepare(step: Step, knownChildren: number): Promise<Prepared> {
     const { path, znode, existing } = step;
-    if (existing !== null) return plainUnit(step, overwriteParts(this.cluster, znode, existing.stat));
+    if (existing !== null) return plainUnit(step, overwriteParts(znode, existing.stat));
     const { counter = 0, children = 0 } = znode;
     const hasIssuedNoNumber = counter === knownChildren && !this.queues.has(path);
     const initial = isContainer(znode) ? 0 : this.options.isLive && !hasIssuedNoNumber ? counter : Math.max(0, counter - children);
-    const raisesLater = !this.cluster.has('restoreFields') && initial > 0;
-    const acl = await this.workingAcl(znode, (children > 0 ? Right.create : 0) | (raisesLater ? Right.admin : 0));
-    return this.creation(step, acl ?? znode.acl, initial, (this.cluster.partsMax - 2) >>> 1);
-  }
-
-  /** Below feature level 5, temporary children set the counter of a queue in the multi that creates it. */
-  private creation(step: Step, acl: readonly Acl[] | undefined, initial: number, temporaryChildrenMax: number): Prepared {
-    const { path, znode } = step;
-    const unit = { step, hasTemporaryAcl: acl !== znode.acl, initial };
-    if (this.cluster.has('restoreFields')) return { ...unit, parts: createParts(znode, acl, initial), reached: initial };
-    const parts = createParts(znode, acl, 0);
-    const raising = this.queues.has(path) && initial <= temporaryChildrenMax ? raisingParts(path, initial) : [];
-    return { ...unit, parts: [...parts, ...raising], ...(raising.length > 0 && { fallback: parts }), reached: 0 };
+    const acl = await this.workingAcl(znode, children > 0 ? Right.create : 0);
+    return creation(step, acl ?? znode.acl, initial);
   }
 
   /** Returns the final ACL if it grants the `needed` permissions, and otherwise a temporary ACL, or null if there can be none. */
@@ -175,15 +157,14 @@ export class Writer {
     return typeof probe !== 'number' && probe.code === ErrorCode.NOAUTH ? null : temporaryAcl(acl, await cluster.caller());
   }
 
-  private async settle({ step, parts, hasTemporaryAcl, reached, initial }: Prepared, outcome: Outcome): Promise<Result | null> {
+  private async settle({ step, parts, hasTemporaryAcl, reached }: Prepared, outcome: Outcome): Promise<Result | null> {
     const { path, existing, setsData } = step;
     if (typeof outcome !== 'number') return this.fail(step, outcome);
     if (existing !== null) return this.keep(step, existing, setsData ? overwritten(existing.stat, outcome) : existing.stat, false);
     const parent = this.unfinished.get(parentOf(path));
     if (parent !== undefined) Object.assign(parent, { reached: parent.reached + 1, isEmptyContainer: false });
     const version = { czxid: outcome, mzxid: outcome, version: parts[1]?.type === 'setData' ? 1 : 0, aversion: 0 };
-    const isRaised = reached < initial && (await raiseCounter(this.cluster, path, initial, this.queues.has(path)));
-    return this.conclude(step, version, hasTemporaryAcl, isRaised ? initial : reached, isContainer(step.znode));
+    return this.conclude(step, version, hasTemporaryAcl, reached, isContainer(step.znode));
   }
 
   /** Handles a step that is not part of a batch. */
@@ -195,7 +176,7 @@ export class Writer {
     const isTemporary = isTemporaryAcl(existing.acl);
     let version: Version = existing.stat;
     const replaceAcl = async (acl: readonly Acl[]): Promise<Outcome> => {
-      const outcome = await cluster.write(setAcl(cluster, path, acl, version));
+      const outcome = await cluster.write(setAcl(path, acl, version));
       version = { ...version, aversion: version.aversion + 1 };
       return outcome;
     };
@@ -206,7 +187,7 @@ export class Writer {
       outcome = await replaceAcl((grants(common, caller, needed) ? null : withCaller(common, caller, [Right.all])) ?? common);
     }
     if (setsData && typeof outcome === 'number') {
-      outcome = await cluster.write(overwriteAlone(cluster, znode, version));
+      outcome = await cluster.write({ type: 'multi', parts: overwriteParts(znode, version) });
       if (typeof outcome === 'number') version = overwritten(version, outcome);
     }
     // The existing ACL may deny the creation of children too, so it is replaced now if the new one permits that.
@@ -254,8 +235,12 @@ export function failure(path: string, { action, code, reason }: Problem): Result
   return { path, action, code, reason };
 }
 
+function creation(step: Step, acl: readonly Acl[] | undefined, counter: number): Prepared {
+  return { step, parts: createParts(step.znode, acl, counter), hasTemporaryAcl: acl !== step.znode.acl, reached: counter };
+}
+
 function plainUnit(step: Step, parts: readonly Part[]): Prepared {
-  return { step, parts, hasTemporaryAcl: false, reached: 0, initial: 0 };
+  return { step, parts, hasTemporaryAcl: false, reached: 0 };
 }
 
 function overwritten({ czxid, version, aversion }: Version, zxid: number): Version {

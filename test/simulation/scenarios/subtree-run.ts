@@ -57,7 +57,6 @@ export class SubtreeRun {
   readonly trace: Trace;
   private readonly random: SeededRandom;
   private readonly world: SubtreeWorld;
-  private readonly level: number;
   private readonly caller: readonly string[];
   private readonly maxMultiParts: number;
   private readonly overwrites: boolean;
@@ -80,15 +79,14 @@ export class SubtreeRun {
     const random = (this.random = new SeededRandom(seed, 1));
     const job = random.pick(JOBS);
     this.stats = { job, crashes: 0, lateWrites: 0, rivalWrites: 0, converged: 0 };
-    this.level = random.pick(job === 'restore' ? [4, 5, 6, 6] : [3, 4, 5, 6, 6]);
     this.caller = random.pick([SUPERUSER, SUPERUSER, ANN, ANN, ['ip:10.0.0.1']]);
     this.maxMultiParts = random.pick([4, 8, 20, 1_000]);
     this.overwrites = random.chance(0.6);
     this.hasRivals = random.chance(0.6);
-    const world = (this.world = new SubtreeWorld(random.fork(), this.level));
+    const world = (this.world = new SubtreeWorld(random.fork()));
     world.grow(SOURCE, 3 + random.below(25), job !== 'move');
     [this.past, this.pastZxid] = [world.state, world.history.zxid];
-    for (let count = this.isRestore ? random.below(12) : 0; count > 0; count -= 1) world.change(SOURCE, true);
+    for (let count = this.isRestore ? random.below(12) : 0; count > 0; count -= 1) world.change(SOURCE);
     for (const path of world.state.keys()) if (this.isRestore && random.chance(0.2)) world.edit(path);
     if (this.isRestore && random.chance(0.5)) world.write({ type: 'delete', path: SOURCE, version: null, subtree: true });
     this.damagedZxid = world.history.zxid;
@@ -123,7 +121,7 @@ export class SubtreeRun {
   /** Returns true if the job has reported success. */
   private async attempt(hasFaults: boolean): Promise<boolean> {
     const { random, stats } = this;
-    this.trace.add('job', `attempts a ${stats.job} at feature level ${this.level}, ${hasFaults ? 'with' : 'without'} faults`);
+    this.trace.add('job', `attempts a ${stats.job}, ${hasFaults ? 'with' : 'without'} faults`);
     const confirmation: Confirmation = { seen: new Map(), actions: null };
     const pending: { readonly request: Request; readonly resolve: (answer: Answer) => void; readonly reject: (error: Error) => void }[] =
       [];
@@ -134,7 +132,7 @@ export class SubtreeRun {
     };
     const progress = { hasCrashed: false, outcome: null as boolean | Error | null };
     const cluster = new Cluster({
-      limits: { featureLevel: this.level, maxDataBytes: 1 << 20, maxFrameBytes: 1 << 22, maxMultiParts: this.maxMultiParts },
+      limits: { maxDataBytes: 1 << 20, maxFrameBytes: 1 << 22, maxMultiParts: this.maxMultiParts },
       concurrency: random.pick([1, 4, 64]),
       throttledMsMax: 10_000,
       execute: (request) =>
@@ -272,7 +270,7 @@ export class SubtreeRun {
     const { world, random } = this;
     const [before, zxid] = [world.state, world.history.zxid];
     this.stats.rivalWrites += 1;
-    world.change(this.isRestore || random.chance(0.5) ? SOURCE : DESTINATION, this.level >= 5, path);
+    world.change(this.isRestore || random.chance(0.5) ? SOURCE : DESTINATION, path);
     if (this.trace.enabled) this.trace.add('rival', `changes ${[...changedPaths(before, world.state)].join(', ') || 'nothing'}`);
     for (const parent of this.isRestore ? world.numbers.keys() : []) {
       const [last, stat] = [world.numbers.get(parent)?.at(-1), before.get(parent)?.stat];

@@ -1,5 +1,6 @@
 import { MemoryHistory, SUPERUSER } from '@grove/history/dist/testing/memory-history';
 import type { SeededRandom } from '@grove/test-kit';
+import { FEATURE_LEVEL_NEWEST } from '@grove/tree';
 import { decodeAnswer, type DecodedAnswer } from '@grove/tree/dist/testing/tree-driver';
 import { EntryKind, Right, encodeOperation, isWrite, type Acl, type Operation, type Stat } from '@grove/wire';
 
@@ -43,11 +44,8 @@ export class SubtreeWorld {
   private known: State | null = null;
   private names = 0;
 
-  constructor(
-    private readonly random: SeededRandom,
-    level: number,
-  ) {
-    this.history = new MemoryHistory(level);
+  constructor(private readonly random: SeededRandom) {
+    this.history = new MemoryHistory(FEATURE_LEVEL_NEWEST);
     this.session = this.history.openSession(SUPERUSER);
   }
 
@@ -100,12 +98,12 @@ export class SubtreeWorld {
     }
   }
 
-  /** Makes one random change in a subtree. Unless `isUnrestricted`, the change is one that feature level 4 can detect. */
-  change(root: string, isUnrestricted: boolean, path = this.pick(root)): void {
+  /** Makes one random change in a subtree. */
+  change(root: string, path = this.pick(root)): void {
     const { random } = this;
     const znode = this.state.get(path ?? '');
     if (path === undefined || znode === undefined) return;
-    const roll = random.below(isUnrestricted ? 9 : 4);
+    const roll = random.below(9);
     if (roll === 0) this.create(`${path}/n${(this.names += 1)}`, false);
     else if (roll === 1) this.edit(path);
     else if (roll === 2) this.write({ type: 'delete', path, version: null });

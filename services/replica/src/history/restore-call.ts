@@ -14,8 +14,8 @@ const DIGEST = 'digest:';
 
 /** Runs a restore as the caller, and yields its encoded responses. The differences contain credential hashes and never leave the replica. */
 export async function* restoreResponses(
-  engine: Pick<EngineApi, 'call' | 'status'>,
-  limits: Omit<Limits, 'featureLevel'>,
+  engine: Pick<EngineApi, 'call'>,
+  limits: Limits,
   request: RestoreRequest,
   { sessionId, sessionSecret, caller }: MembershipCall,
   run: RunQuery,
@@ -33,7 +33,7 @@ export async function* restoreResponses(
     return decoded(decodeUnaryAnswer(operation.type, answer));
   };
   const cluster = new Cluster({
-    limits: { ...limits, featureLevel: engine.status().featureLevel },
+    limits,
     concurrency: CONCURRENT_WRITES,
     throttledMsMax: THROTTLED_MS_MAX,
     digests: view.identities.filter((text) => text.startsWith(DIGEST)).map((text) => ({ scheme: 'digest', id: text.slice(DIGEST.length) })),

@@ -38,7 +38,7 @@ export async function surplusZnodes(
 /** Deletes the znodes, children first. Throws at the first one that has changed since it was listed, or that may not be deleted. */
 export async function deleteUnchanged(cluster: Cluster, znodes: readonly Surplus[], progress: Progress): Promise<void> {
   for (const level of byDepth(znodes).reverse()) {
-    for await (const batch of cluster.writeAll(level.map(({ path, stat }) => ({ path, parts: [deletePart(cluster, path, stat)] })))) {
+    for await (const batch of cluster.writeAll(level.map(({ path, stat }) => ({ path, parts: [deletePart(path, stat)] })))) {
       for (const [{ path }, outcome] of batch) {
         if (typeof outcome === 'number' || outcome.code === ErrorCode.NONODE) continue;
         const cause = outcome.action === 'failed' ? outcome.reason : 'another client has changed it; run the import again';
