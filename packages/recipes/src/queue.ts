@@ -152,8 +152,6 @@ export class Queue {
       }
       const completed = claim.complete().finally(() => claim.release());
       await call.waitAfterWork(client, hold.path, completed);
-      // If `entries/` or `taken/` is still a container znode, it may be empty now, so try again to make it persistent.
-      await call.wait(ensureDirectories(this.sessions, client, this.path)).catch(() => undefined);
       return result;
     };
     return this.run(options, takeOne, this.sessions.draining);

@@ -122,11 +122,6 @@ export class Sessions {
     for (const listener of [...this.listeners]) listener(event);
   }
 
-  /** @deprecated Use {@link Sessions.notify}. */
-  tell(event: RecipeEvent): void {
-    this.notify(event);
-  }
-
   async close({ waitForHoldersMs = 0, signal }: RecipesCloseOptions = {}): Promise<void> {
     this.closeRequest.abort(closedError());
     if (waitForHoldersMs > 0 && signal?.aborted !== true) await this.untilReleased(waitForHoldersMs, signal);

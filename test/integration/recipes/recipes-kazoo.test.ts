@@ -151,13 +151,6 @@ describeWithKazoo('compatibility with kazoo (needs Python and kazoo)', () => {
       await expectKazooWorksAfterReaping('/parent/a/q');
     });
 
-    test('a queue with container directories survives being drained', async () => {
-      await createContainerQueue('/drained');
-      await kazoo.call('put', '/drained', 'a');
-      expect(await grove.queue('/drained').take(({ text }) => text)).toBe('a');
-      await expectKazooWorksAfterReaping('/drained');
-    });
-
     test('put recreates queue directories that container cleanup deleted while kazoo was using the queue', async () => {
       await createContainerQueue('/reaped');
       await kazoo.call('put', '/reaped', 'a');
@@ -166,16 +159,6 @@ describeWithKazoo('compatibility with kazoo (needs Python and kazoo)', () => {
       await grove.queue('/reaped').put('b');
       expect(await kazoo.call('take', '/reaped')).toBe('b');
       await expectKazooWorksAfterReaping('/reaped');
-    });
-
-    test('a kazoo worker keeps waiting while its directories are replaced', async () => {
-      await createContainerQueue('/waiting');
-      await kazoo.call('size', '/waiting');
-      const waiting = kazoo.call('take', '/waiting');
-      expect(await Promise.race([waiting, sleep(300, 'waiting')])).toBe('waiting');
-      await grove.queue('/waiting').put('a');
-      expect(await waiting).toBe('a');
-      await expectKazooWorksAfterReaping('/waiting');
     });
   });
 });

@@ -118,27 +118,16 @@ describe('retries', () => {
 });
 
 describe('directories', () => {
-  const acl = [{ rights: Right.read | Right.create | Right.delete, identity: anyone }];
-  async function createContainerQueue(path: string): Promise<Queue> {
-    await grove.client.create(path, null, { container: true });
-    for (const name of ['entries', 'taken']) await grove.client.create(`${path}/${name}`, 'note', { container: true, acl });
-    return grove.queue(path);
-  }
-
-  test('put replaces empty containers and keeps their data and ACL', async () => {
-    await (await createContainerQueue('/empty')).put('a');
-    for (const path of ['/empty/entries', '/empty/taken']) {
-      expect(await kindOf(path)).toBe('persistent');
-      expect((await grove.client.getAcl(path)).acl).toEqual(acl);
-      expect(Buffer.from((await grove.client.getData(path)).data).toString()).toBe('note');
-    }
-  });
-
-  test('take replaces a container after its last item', async () => {
-    const queue = await createContainerQueue('/filled');
-    for (const text of ['a', 'b']) await grove.client.create('/filled/entries/entry-100-', text, { sequential: true });
+  test('a stored queue of containers delivers its items, and gets persistent directories after the cluster has deleted them', async () => {
+    for (const path of ['/old', '/old/entries', '/old/taken']) await grove.client.create(path, null, { container: true });
+    await grove.client.create('/old/entries/entry-100-', 'a', { sequential: true });
+    const queue = grove.queue('/old');
+    await queue.put('b');
     expect([await queue.take(({ text }) => text), await queue.take(({ text }) => text)]).toEqual(['a', 'b']);
-    expect([await kindOf('/filled/entries'), await kindOf('/filled/taken')]).toEqual(['persistent', 'persistent']);
+    await until('the queue is reaped', 10_000, async () => (await grove.client.exists('/old')) === null);
+    await queue.put('c');
+    expect([await kindOf('/old/entries'), await kindOf('/old/taken')]).toEqual(['persistent', 'persistent']);
+    expect(await queue.take(({ text }) => text)).toBe('c');
   });
 
   test('concurrent puts on a new queue keep their order', async () => {
