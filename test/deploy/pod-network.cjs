@@ -7,6 +7,7 @@
 const dns = require('node:dns');
 const net = require('node:net');
 const os = require('node:os');
+require('../cluster/no-lookup-helper.cjs');
 
 const { hostname, address, names } = JSON.parse(process.env.POD_NETWORK ?? '{}');
 

@@ -41,8 +41,7 @@ export async function endLookupHelper(): Promise<void> {
 
 /** Asks the operating system's resolver. Never rejects. The caller must not look up one name twice at the same time. */
 export async function systemLookup(host: string, isExpectedToHang: boolean): Promise<LookupResult> {
-  // A preloaded module may have replaced `dns.lookup`, which has no effect on the helper.
-  if (isIsolated && host !== 'localhost' && lookup.toString().includes('GetAddrInfoReqWrap')) {
+  if (isIsolated && host !== 'localhost') {
     if (helper?.isRunning !== true) helper = new HelperProcess();
     const result = await helper.lookUp(host);
     if (result !== null) return result;
