@@ -193,13 +193,10 @@ describeInBrowser('the History tab in a browser', () => {
     await page.getByText('That moment is not retained.').waitFor();
   });
 
-  test.each([
-    ['UNIMPLEMENTED: the history is disabled on this replica', 'The history is disabled.'],
-    ['UNIMPLEMENTED: the history requires feature level 4', 'Recording starts after all replicas are upgraded'],
-    ['the server does not implement the method', 'This version of Grove has no history.'],
-  ])('explains the error "%s"', async (message, explanation) => {
+  test('explains that the history is disabled', async () => {
+    const message = 'UNIMPLEMENTED: the history is disabled on this replica';
     await page.route('**/ListChanges', (route) => route.fulfill({ status: 501, json: { code: 'unimplemented', message } }));
     await openHistory('/listed');
-    await page.getByRole('alert').getByText(explanation).waitFor();
+    await page.getByRole('alert').getByText('The history is disabled.').waitFor();
   });
 });

@@ -74,7 +74,7 @@ export class MemberRouter {
   private async callAdvertised(address: string, call: ClusterCall, signal: AbortSignal): Promise<ProxiedResponse> {
     const listed = await this.deps.callAnonymously(address, { ...listMembers, body: { call: { allowReadOnly: true } } }, signal);
     if (listed.status === 503) return listed;
-    // Data directory IDs are random and, unlike the cluster ID, exist at every feature level.
+    // Data directory IDs are random, so a shared one identifies the cluster.
     const isOwn = membersOf(listed).some(
       ({ incarnation }) => incarnation !== '' && this.members.some((own) => own.incarnation === incarnation),
     );

@@ -96,7 +96,7 @@ export class ReplicaConnections {
       // reader of the response handles.
       request.on('error', (error) => {
         clearTimeout(timer);
-        reject(new ReplicaUnavailableError(`${endpoint}: ${describeError(error)}`, wasSent));
+        reject(new ReplicaUnavailableError(`${endpoint}: ${error.message}`, wasSent));
       });
       request.end(body);
     });
@@ -119,11 +119,4 @@ function settingsOf({ ca, cert, key, serverName }: TlsSettings) {
 function addressOf(endpoint: string): { readonly host: string; readonly port: string } {
   const colon = endpoint.lastIndexOf(':');
   return { host: endpoint.slice(0, colon).replace(/^\[|\]$/g, ''), port: endpoint.slice(colon + 1) };
-}
-
-function describeError(error: NodeJS.ErrnoException): string {
-  // An HTTP/2-only server replies to HTTP/1.1 with a binary frame, which causes a parse error.
-  return error.code?.startsWith('HPE_') === true
-    ? 'the replica does not support HTTP/1.1; upgrade it to the version of this console'
-    : error.message;
 }

@@ -5,7 +5,7 @@ import { isResponding, type ProbedReplica } from './probed-replica';
 export interface ClusterOverview {
   readonly probed: readonly ProbedReplica[];
   /**
-   * The cluster's members according to the most up-to-date replica. Empty if all replicas run a Grove version that does not report members.
+   * The cluster's members according to the most up-to-date replica. Empty if no replica has reported them.
    */
   readonly members: readonly ClusterMember[];
   /** ID of the leader in the highest reported term, or 0 if there is no leader. */

@@ -107,7 +107,6 @@ test.each<[string, readonly ProbedReplica[], readonly string[]]>([
   ],
   ['clock skew', [responding(1), responding(2, { aheadMs: 5_000 }), responding(3)], ['warning clocks-apart 1 2']],
   ['mixed versions', [responding(1), responding(2, { version: '2.0.0' }), responding(3)], ['note versions-mixed']],
-  ['a replica has no health checks', [responding(1), responding(2), silent(3, 'old', { ...status, replica: 3 })], ['note not-examined 3']],
   [
     'a replica has a different superuser',
     [responding(1), responding(2), silent(3, 'refuses', { ...status, replica: 3 })],
@@ -177,7 +176,6 @@ test.each<[string, readonly ProbedReplica[], readonly string[]]>([
     [],
   ],
   ['a majority is restarting', [responding(1, leaderless({ 'leaderless-ms': 20_000 })), silent(2), silent(3)], []],
-  ['an older version does not report how long a majority has been down', [responding(1, leaderless()), silent(2), silent(3)], []],
   ['one voter has lost its data and another is restarting', [responding(1, leaderless()), responding(2, empty), silent(3)], []],
   ['a majority has been down for long', [responding(1, leaderless({ 'leaderless-ms': 600_000 })), silent(2), silent(3)], ['recover']],
   ['a majority has lost its data', [responding(1, leaderless()), responding(2, empty), responding(3, empty)], ['recover']],
@@ -236,7 +234,6 @@ describe('backups', () => {
     ['no continuous backup', [0, 0, 0].map(continuous), []],
     ['a leader without --backup-url', [0, 1, 1].map(continuous), ['problem backup-not-configured 1']],
     ['a follower without --backup-url', [1, 0, 1].map(continuous), ['warning backup-not-configured 2']],
-    ['a leader of an older version', [{}, continuous(1), continuous(1)], []],
   ])('diagnoses %s', (_description, replicas, expected) => {
     expect(found(replicas.map((figures, at) => responding(at + 1, { examination: { figures } })))).toEqual(expected);
   });

@@ -147,7 +147,7 @@ function* unreachableReplicas(cluster: ClusterOverview): Iterable<ClusterFinding
         severity: 'warning',
         name: 'not-reached',
         problem: `this replica could not be queried, so its state is unknown: ${silence.reason}`,
-        remedy: 'upgrade all replicas so that they relay queries, or pass an address that is reachable from here in --endpoints',
+        remedy: 'enable TLS on the peer port, or pass an address that is reachable from here in --endpoints',
         replicas,
       };
     } else if (replica === null && leader !== 0 && members.length > 0) {
@@ -335,14 +335,6 @@ function* notExamined({ probed }: ClusterOverview): Iterable<ClusterFinding> {
         name: 'not-examined',
         problem: `only this replica's status is available, so ${notChecked}: ${silence.reason}`,
         remedy: 'retry later, because the replica may be verifying many logins; if you use a token, check that it can reach the issuer',
-        replicas: [replica],
-      };
-    } else if (silence?.kind === 'old') {
-      yield {
-        severity: 'note',
-        name: 'not-examined',
-        problem: `this replica runs an older version that has no health checks, so ${notChecked}`,
-        remedy: 'upgrade this replica; until then, monitor its metrics',
         replicas: [replica],
       };
     } else if (silence?.kind === 'unrelayed' && status !== null) {

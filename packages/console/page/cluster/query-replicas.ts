@@ -67,5 +67,5 @@ function failureOf(error: unknown): ProbeFailure {
   if (reason === 'NOAUTH' || reason === 'AUTHFAILED') return { kind: 'refuses', reason: message };
   if (reason === 'NOTRELAYED') return { kind: 'unrelayed', reason: message };
   if (reason === 'OPERATIONTIMEOUT' || code === 'deadline_exceeded') return { kind: 'hangs', reason: message };
-  return { kind: code === 'unimplemented' ? 'old' : 'down', reason: message };
+  return { kind: 'down', reason: message };
 }

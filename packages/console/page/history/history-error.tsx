@@ -6,13 +6,6 @@ import { UserText } from '../user-text';
 /** Returns the cause and the remedy of an error that is specific to the history, or null for other errors. */
 export function explainHistoryError({ code, reason, message }: CallError): readonly [cause: string, remedy: string] | null {
   if (code === 'unimplemented') {
-    if (/feature level/i.test(message)) {
-      return [
-        'The history requires feature level 4.',
-        'Recording starts after all replicas are upgraded and the feature level has been raised.',
-      ];
-    }
-    if (reason === '') return ['This version of Grove has no history.', 'Upgrade the replicas.'];
     return ['The history is disabled.', 'To record changes, start the replicas with a --history-retention-ms greater than 0.'];
   }
   if (reason === 'COMPACTED') {

@@ -19,9 +19,6 @@ export async function releaseLock({ znode: path, token }: Pick<Holder, 'znode' |
     } catch (error) {
       if (!(error instanceof CallError)) throw error;
       if (error.reason === 'NONODE') return false;
-      if (error.reason === 'UNIMPLEMENTED') {
-        throw new Error("Releasing a lock requires feature level 4. Finish the upgrade, or close the holder's session.", { cause: error });
-      }
       if (error.reason !== 'BADVERSION' || attempt === ATTEMPTS_MAX) throw error;
     }
   }
