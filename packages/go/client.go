@@ -5,7 +5,6 @@ import (
 	"context"
 	"os"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	pb "grovekeeper.example/grove/grovev1"
@@ -13,6 +12,9 @@ import (
 )
 
 const clientClosed = "the client was closed"
+
+// minFeatureLevel is required because a cluster at a lower level may ignore a field, such as the condition of a write.
+const minFeatureLevel = 7
 
 // Client is a connection to a Grove cluster. A program normally needs only one.
 type Client struct {
@@ -27,7 +29,6 @@ type Client struct {
 	// recipes owns the ephemeral znodes of the recipes, and carries their reads and watches. main carries all other
 	// requests that do not concern the ephemeral znodes of a Session.
 	main, recipes *sessionStream
-	hasLevel4     atomic.Bool
 	// ctx ends when Close is called.
 	ctx    context.Context
 	cancel context.CancelCauseFunc
@@ -55,7 +56,8 @@ type Client struct {
 
 // Connect connects to a cluster and verifies the credentials. If no replica is available, it retries until ctx ends or
 // [Config.RetryTimeout] has passed. It fails at once with [ErrAuthFailed], [ErrTLS] or [ErrWrongCluster], and
-// also if the port or the TLS settings are wrong for every endpoint.
+// also if the port or the TLS settings are wrong for every endpoint. A cluster below feature level 7 causes
+// [ErrUnimplemented].
 func Connect(ctx context.Context, config Config) (*Client, error) {
 	config, err := config.resolve(os.Getenv)
 	if err != nil {
@@ -79,10 +81,10 @@ func Connect(ctx context.Context, config Config) (*Client, error) {
 
 func (c *Client) handshake(ctx context.Context) error {
 	var connected string
+	var level int32
 	start := time.Now()
 	err := c.invoke(ctx, call{anonymous: true}, func(_ context.Context, conn *connection, _ *pb.CallOptions) error {
-		connected = conn.endpoint
-		c.hasLevel4.Store(conn.info.FeatureLevel >= 4)
+		connected, level = conn.endpoint, conn.info.FeatureLevel
 		return nil
 	})
 	if err != nil {
@@ -110,8 +112,10 @@ func (c *Client) handshake(ctx context.Context) error {
 		c.recipes = c.openSession(session.Options{Timeout: c.config.SessionTimeout, Renewable: true, Independent: true})
 		c.stateSource = c.main
 	})
-	_, err = c.WhoAmI(ctx)
-	return err
+	if _, err = c.WhoAmI(ctx); err != nil || level >= minFeatureLevel {
+		return err
+	}
+	return c.requireFeatureLevel(ctx)
 }
 
 // own makes Close wait until the caller has called c.owned.Done. It fails if the client is closed.
@@ -125,7 +129,7 @@ func (c *Client) own(path string) error {
 	return nil
 }
 
-// ClusterID returns the ID of the cluster, or an empty string if the cluster has none.
+// ClusterID returns the ID of the cluster.
 func (c *Client) ClusterID() string { return c.pool.expectedCluster() }
 
 // Zxid returns the highest zxid that the client has seen. Another process can pass it to [MinZxid] to read this
@@ -145,28 +149,22 @@ func (c *Client) ServerInfo(ctx context.Context) (info *pb.GetServerInfoResponse
 	return info, err
 }
 
-// requireLevel4 fails if the cluster's feature level is below 4.
-func (c *Client) requireLevel4(ctx context.Context, path string) *Error {
-	if c.hasLevel4.Load() {
-		return nil
-	}
-	// A replica that lags may not have applied the level yet.
+// requireFeatureLevel fails if the cluster is below minFeatureLevel. The main session must be open, so that a new cluster
+// has committed its first level.
+func (c *Client) requireFeatureLevel(ctx context.Context) error {
+	// A replica that is starting or lags may not have applied the level yet.
 	var info *pb.GetServerInfoResponse
-	err := c.invoke(ctx, call{path: path}, func(ctx context.Context, conn *connection, call *pb.CallOptions) (err error) {
+	err := c.invoke(ctx, call{}, func(ctx context.Context, conn *connection, call *pb.CallOptions) (err error) {
 		if _, err = conn.tree.Sync(ctx, &pb.SyncRequest{Path: "/", Call: call}); err == nil {
 			info, err = conn.tree.GetServerInfo(ctx, &pb.GetServerInfoRequest{})
 		}
 		return err
 	})
-	if err != nil {
-		return decodeError(err, "", path)
+	if err != nil || info.FeatureLevel >= minFeatureLevel {
+		return err
 	}
-	if info.FeatureLevel < 4 {
-		return newError(ErrUnimplemented, path, "the write requires feature level 4, but the cluster is at level %d; run `grove member raise`",
-			info.FeatureLevel)
-	}
-	c.hasLevel4.Store(true)
-	return nil
+	return newError(ErrUnimplemented, "", "the cluster is at feature level %d, but this client requires level %d; "+
+		"upgrade the replicas to 0.5.0 or later, and run `grove member raise`", max(1, info.FeatureLevel), minFeatureLevel)
 }
 
 func (c *Client) locked(fn func()) {

@@ -36,7 +36,7 @@ func electionOptions(data []byte, opts []ElectionOption) *options {
 
 // Lead campaigns, calls fn as the leader, resigns, and returns the result of fn. The context that fn receives is canceled
 // when ctx ends or the leadership is lost. After a loss, Lead waits for fn to return, logs its result, and campaigns
-// again, also through an outage or a refusal. A denied release ends it with the error of [Lock.Unlock].
+// again, also through an outage or a refusal.
 func (c *Client) Lead(ctx context.Context, path string, data []byte, fn func(context.Context, *Lock) error) error {
 	return c.LeadWith(ctx, path, data, fn)
 }
@@ -52,7 +52,7 @@ func (c *Client) LeadWith(ctx context.Context, path string, data []byte, fn func
 		if err != nil {
 			return err
 		}
-		if err = l.run(fn); codeOf(l.Err()) != ErrLockLost || l.denied != nil || c.ctx.Err() != nil {
+		if err = l.run(fn); codeOf(l.Err()) != ErrLockLost || c.ctx.Err() != nil {
 			return err
 		}
 		c.config.Logger.Warn("grove: campaigning again after the leadership was lost", "path", path, "error", err)

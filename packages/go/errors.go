@@ -27,7 +27,7 @@ const (
 	ErrConnectionLoss = Code(pb.ErrorCode_ERROR_CODE_CONNECTIONLOSS)
 	// ErrMarshalling means that the replica could not decode the request.
 	ErrMarshalling = Code(pb.ErrorCode_ERROR_CODE_MARSHALLINGERROR)
-	// ErrUnimplemented means that the replica's version or the cluster's feature level is too old for the operation.
+	// ErrUnimplemented means that the cluster's feature level is too low, or that the feature is disabled.
 	ErrUnimplemented = Code(pb.ErrorCode_ERROR_CODE_UNIMPLEMENTED)
 	// ErrOperationTimeout means that the context's deadline or [Config.RetryTimeout] has passed. The error also matches
 	// [context.DeadlineExceeded].

@@ -39,13 +39,20 @@ type scripted struct {
 	onRequest func(context.Context, *pb.Request) []*pb.Item
 	onWatch   func(*pb.WatchRequest, grpc.ServerStreamingServer[pb.WatchResponse]) error
 
-	connections, deletes, listings, logins, starts atomic.Int32
+	// levels are the feature levels that GetServerInfo reports in turn. The last one is repeated. Default: 7.
+	levels []int32
+
+	connections, deletes, infos, listings, logins, starts atomic.Int32
 }
 
 const scriptedClusterID = "00000000-0000-4000-8000-000000000001"
 
 func (s *scripted) GetServerInfo(context.Context, *pb.GetServerInfoRequest) (*pb.GetServerInfoResponse, error) {
-	return &pb.GetServerInfoResponse{FeatureLevel: 3, ClusterId: scriptedClusterID}, nil
+	level := int32(7)
+	if len(s.levels) > 0 {
+		level = s.levels[min(int(s.infos.Add(1)), len(s.levels))-1]
+	}
+	return &pb.GetServerInfoResponse{FeatureLevel: level, ClusterId: scriptedClusterID}, nil
 }
 
 func (s *scripted) WhoAmI(context.Context, *pb.WhoAmIRequest) (*pb.WhoAmIResponse, error) {
@@ -188,6 +195,18 @@ func failure(reason string, retryAfter time.Duration) error {
 func hang(ctx context.Context) error {
 	<-ctx.Done()
 	return ctx.Err()
+}
+
+func TestClusterBelowFeatureLevel7IsRefused(t *testing.T) {
+	_, err := grove.Connect(t.Context(), grove.Config{Endpoints: []string{(&scripted{levels: []int32{6}}).start(t)}})
+	if expect(t, err, grove.ErrUnimplemented); !strings.Contains(err.Error(), "0.5.0 or later, and run `grove member raise`") {
+		t.Fatal(err)
+	}
+}
+
+func TestStartingReplicaIsNotMistakenForAnOldCluster(t *testing.T) {
+	client := (&scripted{levels: []int32{0, 7}}).connect(t, grove.Config{})
+	expect(t, client.Delete(t.Context(), "/a"), nil)
 }
 
 func TestOneEndpointIsDialedAgainWhileItsBackendHangs(t *testing.T) {

@@ -4,8 +4,6 @@ import (
 	"cmp"
 	"context"
 	"math"
-	"slices"
-	"strconv"
 	"time"
 
 	pb "grovekeeper.example/grove/grovev1"
@@ -13,7 +11,7 @@ import (
 
 const defaultChangesLimit = 100
 
-// History answers queries about the past, and undoes changes. It requires feature level 4.
+// History answers queries about the past, and undoes changes.
 //
 // A call sees every write that completed before it. It fails with [ErrCompacted] if no replica retains the moment, and
 // with [ErrUnimplemented] if the history is disabled.
@@ -48,8 +46,7 @@ type ChangesOptions struct {
 	Limit int
 	// Before is the Cursor of a change. Only older changes are listed.
 	Before []byte
-	// Writer limits the list to a session ID in decimal, or to an identity such as "digest:ann". The call fails with
-	// [ErrUnimplemented] if the replicas are too old to filter.
+	// Writer limits the list to a session ID in decimal, or to an identity such as "digest:ann".
 	Writer string
 }
 
@@ -78,9 +75,6 @@ func (h History) Changes(ctx context.Context, path string, o ChangesOptions) (Ch
 			}
 			page.Range, page.HasMore = decodeRange(r.Range), r.HasMore
 			for _, change := range r.Changes {
-				if !isWrittenBy(change, o.Writer) {
-					return newError(ErrUnimplemented, path, "the replica is too old to filter by writer; upgrade it")
-				}
 				page.Changes = append(page.Changes, decodeChange(change))
 			}
 			return nil
@@ -90,15 +84,6 @@ func (h History) Changes(ctx context.Context, path string, o ChangesOptions) (Ch
 		return ChangePage{}, err
 	}
 	return page, nil
-}
-
-// isWrittenBy reports whether a change matches a writer filter. A digest identity matches with or without its redacted hash.
-func isWrittenBy(change *pb.Change, writer string) bool {
-	return writer == "" || writer == strconv.FormatInt(change.SessionId, 10) ||
-		slices.ContainsFunc(change.Identities, func(identity *pb.Identity) bool {
-			name := identity.Scheme + ":" + identity.Id
-			return name == writer || (identity.Scheme == "digest" && name == writer+":x")
-		})
 }
 
 // isBefore reports whether a history that begins at first lacks changes after the moment.

@@ -97,20 +97,6 @@ func (s *scriptedHistory) PurgeHistory(ctx context.Context, _ *pb.PurgeHistoryRe
 	return nil, s.onWrite(ctx)
 }
 
-// ListChanges ignores the writer filter, as replicas before 0.3.0 do.
-func (s *scriptedHistory) ListChanges(_ *pb.ListChangesRequest, stream grpc.ServerStreamingServer[pb.ListChangesResponse]) error {
-	return stream.Send(&pb.ListChangesResponse{Changes: []*pb.Change{{SessionId: 7, Identities: []*pb.Identity{{Scheme: "digest", Id: "ann:x"}}}}})
-}
-
-func TestHistoryFailsIfAReplicaIgnoresTheWriter(t *testing.T) {
-	history := (&scripted{history: &scriptedHistory{}}).connect(t, grove.Config{}).History()
-	for writer, want := range map[string]error{
-		"": nil, "7": nil, "digest:ann": nil, "digest:ann:x": nil, "8": grove.ErrUnimplemented, "digest:bob": grove.ErrUnimplemented,
-	} {
-		expect(t, errorOf(history.Changes(t.Context(), "/a", grove.ChangesOptions{Writer: writer})), want)
-	}
-}
-
 func TestHistoryFiltersByWriter(t *testing.T) {
 	ctx, client, root := setUp(t)
 	must(client.Create(ctx, root+"/a", nil))

@@ -1,7 +1,6 @@
 package grove
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"sync"
@@ -31,8 +30,6 @@ type Lock struct {
 	startWatch *time.Timer
 	// lost is the ErrLockLost that ended the lock, or nil.
 	lost error
-	// denied is the ErrNoAuth that has kept Unlock from deleting the lock node, or nil.
-	denied error
 	// unlocked is true if Unlock was called.
 	unlocked bool
 }
@@ -49,7 +46,7 @@ func (c *Client) Lock(ctx context.Context, path string, opts ...LockOption) (*Lo
 
 // WithLock acquires a lock like [Client.Lock], calls fn, and releases the lock after fn has returned. The context that fn
 // receives is canceled when ctx ends or the lock is lost. If the lock was lost, the result matches [ErrLockLost], even
-// if fn returned nil. A denied release is reported as by [Lock.Unlock].
+// if fn returned nil.
 func (c *Client) WithLock(ctx context.Context, path string, fn func(context.Context, *Lock) error, opts ...LockOption) error {
 	l, err := c.lock(ctx, ctx, path, collect(opts), c.newRecovery(path))
 	if err != nil {
@@ -158,9 +155,7 @@ func (l *Lock) Context() context.Context { return lockContext{l.ctx, l} }
 // client's earlier writes. If that takes more than 3 s, the release continues in the background, and a recent deletion of
 // the lock node goes unnoticed. Further calls return the same result.
 //
-// From feature level 7, a release needs no permission. At a lower level, a client without [PermDelete] on the lock's path
-// releases the lock by replacing its session. If it has other locks or registrations, Unlock returns [ErrNoAuth] instead,
-// and the lock passes on once they have ended or the permission is granted.
+// A release needs no permission.
 func (l *Lock) Unlock() error {
 	l.release.Do(func() {
 		l.mu.Lock()
@@ -172,10 +167,6 @@ func (l *Lock) Unlock() error {
 		err := l.node.awaitRemoval()
 		l.mu.Lock()
 		defer l.mu.Unlock()
-		if codeOf(err) == ErrNoAuth {
-			l.denied = newError(ErrNoAuth, l.path, "cannot delete the lock node without the DELETE permission on %s; it remains until "+
-				"that is granted, or the client's other locks and registrations have ended", session.ParentOf(l.node.path))
-		}
 		// After validUntil, the session may have expired since the call.
 		if wasHeld && (errors.Is(err, ErrNoNode) || (errors.Is(err, ErrSessionExpired) && clock.Until(validUntil) > 0)) {
 			l.lost = newError(ErrLockLost, l.path, "the lock node was deleted, or its session has ended")
@@ -183,10 +174,7 @@ func (l *Lock) Unlock() error {
 	})
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.lost != nil && l.denied != nil {
-		return errors.Join(l.lost, l.denied)
-	}
-	return cmp.Or(l.lost, l.denied)
+	return l.lost
 }
 
 func (l *Lock) releasedError() error { return newError(ErrClosed, l.path, "the lock was released") }

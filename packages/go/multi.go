@@ -99,7 +99,6 @@ func (p Pipeline) Multi(ctx context.Context, ops ...Op) *Pending[[]Result] {
 		}
 		multi.Parts[i], o.session = op.part, cmp.Or(own, o.session)
 		o.sessionID, o.isRecipe = cmp.Or(op.options.sessionID, o.sessionID), o.isRecipe || op.options.isRecipe
-		combined.needsLevel4 = combined.needsLevel4 || op.options.mzxid != nil
 	}
 	return start(ctx, p, combined, func(answer *pb.Answer) []Result {
 		results := make([]Result, len(ops))

@@ -234,7 +234,7 @@ func WithACL(acl ...ACL) NewNodeOption {
 func IfVersion(version int32) VersionOption { return setter(func(o *options) { o.version = &version }) }
 
 // IfMzxid makes the write fail with [ErrBadVersion] unless the znode has this [Stat.Mzxid]. Unlike [IfVersion], it also
-// detects a znode that was deleted and created again. Below feature level 4, the write fails with [ErrUnimplemented].
+// detects a znode that was deleted and created again.
 func IfMzxid(mzxid int64) MzxidOption { return setter(func(o *options) { o.mzxid = &mzxid }) }
 
 // IfAbsent makes [Client.Put] fail with [ErrBadVersion] if the znode exists.

@@ -32,8 +32,7 @@ type ownedNode struct {
 	isDeleted atomic.Bool
 
 	removal sync.Once
-	// removed is closed after the first attempt to delete the znode, whose result is removalErr. That is nil if the
-	// session is closed instead.
+	// removed is closed after the first attempt to delete the znode, whose result is removalErr.
 	removed    chan struct{}
 	removalErr error
 }
@@ -130,7 +129,7 @@ func (c *Client) createOwned(ctx context.Context, op operation, afterSend func()
 	case codeOf(err) == ErrOutcomeUnknown:
 		n.awaitRemoval()
 	default:
-		c.locked(func() { recipes.forget(n) })
+		c.locked(func() { delete(recipes.nodes, n) })
 	}
 	return nil, withoutOutcome(err)
 }
@@ -185,28 +184,18 @@ func (n *ownedNode) delete() {
 		return err == nil || errors.Is(err, ErrNoNode) || errors.Is(err, ErrSessionExpired) || c.ctx.Err() != nil
 	}
 	err := n.tryDelete()
-	isLeftOver := !isFinal(err)
 	n.removalErr = err
-	c.locked(func() {
-		if isLeftOver {
-			recipes.leftovers[n] = struct{}{}
-		}
-		if recipes.forget(n); isLeftOver && !recipes.core.Owns(n.stat.OwnerSessionID) {
-			n.removalErr, isLeftOver = nil, false
-			delete(recipes.leftovers, n)
-		}
-	})
+	c.locked(func() { delete(recipes.nodes, n) })
 	if err == nil {
 		c.catchUp(c.ctx, n.path)
 	}
-	if close(n.removed); !isLeftOver {
+	if close(n.removed); isFinal(err) {
 		return
 	}
 	c.config.Logger.Warn("grove: retrying the deletion of an ephemeral znode", "path", n.path, "error", err)
 	for !isFinal(err) && sleep(c.ctx, recoveryInterval) {
 		err = n.tryDelete()
 	}
-	c.locked(func() { delete(recipes.leftovers, n) })
 }
 
 // followEarlierRequests waits until none of the client's earlier requests can take effect under the next holder. It returns
@@ -217,8 +206,7 @@ func (n *ownedNode) followEarlierRequests(kind callKind) error {
 	})
 }
 
-// tryDelete fails with ErrNoNode if the znode is gone, also if another one has taken its name. It needs a permission only
-// below feature level 7.
+// tryDelete fails with ErrNoNode if the znode is gone, also if another one has taken its name. It needs no permission.
 func (n *ownedNode) tryDelete() error {
 	c, o := n.client, &options{isBackground: true, isRecipe: true, linearizable: true, sessionID: n.stat.OwnerSessionID}
 	if n.isDeleted.Load() {
@@ -234,31 +222,16 @@ func (n *ownedNode) tryDelete() error {
 	send := func(request proto.Message, isWrite bool) (*pb.Answer, error) {
 		return start(context.Background(), c.blocking(), operation{path: n.path, request: request, options: o, isWrite: isWrite}, keepAnswer).waitRetrying()
 	}
-	if c.hasLevel4.Load() {
-		// The condition saves the read, unless the data has changed or may not be read.
-		_, err := send(&pb.DeleteRequest{Path: n.path, ExpectedMzxid: &n.stat.Mzxid, AsOwner: true}, true)
-		if code := codeOf(err); code != ErrBadVersion && code != ErrNoAuth {
-			return err
-		}
+	// The condition saves the read, unless the data has changed or may not be read.
+	_, err := send(&pb.DeleteRequest{Path: n.path, ExpectedMzxid: &n.stat.Mzxid, AsOwner: true}, true)
+	if code := codeOf(err); code != ErrBadVersion && code != ErrNoAuth {
+		return err
 	}
 	if answer, err := send(&pb.ExistsRequest{Path: n.path}, false); err == nil && answer.GetExists().GetStat().GetCzxid() != n.stat.Czxid {
 		return newError(ErrNoNode, n.path, "")
 	}
-	_, err := send(&pb.DeleteRequest{Path: n.path, AsOwner: true}, true)
+	_, err = send(&pb.DeleteRequest{Path: n.path, AsOwner: true}, true)
 	return err
-}
-
-// forget records that a znode is no longer in use. If only leftovers remain, it retires the session, because closing a
-// session deletes its znodes and needs no permission. It requires client.mu.
-func (s *sessionStream) forget(n *ownedNode) {
-	if delete(s.nodes, n); len(s.nodes) > 0 {
-		return
-	}
-	for leftover := range s.leftovers {
-		if s.core.Owns(leftover.stat.OwnerSessionID) {
-			s.core.Retire()
-		}
-	}
 }
 
 // read fails with ErrNoNode if the znode is gone, also if another one has taken its name.

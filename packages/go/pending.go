@@ -89,8 +89,6 @@ type operation struct {
 	request proto.Message
 	options *options
 	isWrite bool
-	// needsLevel4 is true if an older replica would ignore a condition, or refuse the write without its sequence number.
-	needsLevel4 bool
 	// isPipelined is described in session.Request.
 	isPipelined bool
 	// allowsMissing makes NONODE a result instead of an error.
@@ -156,9 +154,6 @@ func (e *exchange) prepare() *Error {
 			c.root.incoming(answer)
 			e.onLateAnswer(answer)
 		}
-	}
-	if e.needsLevel4 {
-		return c.requireLevel4(e.ctx, e.path)
 	}
 	return nil
 }

@@ -2,10 +2,7 @@ package grove_test
 
 import (
 	"context"
-	"errors"
-	"log/slog"
 	"path"
-	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -64,25 +61,4 @@ func TestReleaseWaitsForAnAbandonedWriteThatDoesNotCostTheLock(t *testing.T) {
 	}
 	isAnswered.Store(true)
 	eventually(t, func() bool { return server.deletes.Load() > 0 })
-}
-
-// A cluster below feature level 7 ignores as_owner.
-func TestDeniedReleaseIsReportedUntilTheSessionCanBeReplaced(t *testing.T) {
-	server := grantingLocks(func(request *pb.Request) []*pb.Item {
-		if !strings.HasPrefix(request.GetDelete().GetPath(), "/denied/") {
-			return nil
-		}
-		return []*pb.Item{answered(request, grove.ErrNoAuth)}
-	})
-	ctx, client := t.Context(), server.connect(t, grove.Config{Logger: slog.New(slog.DiscardHandler)})
-	other := must(client.Lock(ctx, "/other"))
-	work := func(context.Context, *grove.Lock) error { return nil }
-	for _, err := range []error{must(client.Lock(ctx, "/denied")).Unlock(), client.WithLock(ctx, "/denied", work), client.Lead(ctx, "/denied", nil, work)} {
-		if !errors.Is(err, grove.ErrNoAuth) || !strings.Contains(err.Error(), "DELETE permission on /denied") {
-			t.Fatalf("got %v", err)
-		}
-	}
-	starts := server.starts.Load()
-	expect(t, other.Unlock(), nil)
-	eventually(t, func() bool { return server.starts.Load() > starts })
 }

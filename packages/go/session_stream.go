@@ -50,9 +50,8 @@ type sessionStream struct {
 	// validUntil is core.ValidUntil, for readers that cannot take client.mu.
 	validUntil atomic.Pointer[time.Time]
 
-	// The remaining fields require client.mu. nodes holds the znodes that recipes are creating, using or deleting, and
-	// leftovers those whose deletion has failed.
-	nodes, leftovers map[*ownedNode]struct{}
+	// The remaining fields require client.mu. nodes holds the znodes that recipes are creating, using or deleting.
+	nodes map[*ownedNode]struct{}
 	// ownership ends with the current session, whereas ctx outlasts the sessions of a renewable stream.
 	ownership    context.Context
 	endOwnership context.CancelFunc
@@ -68,7 +67,7 @@ func (c *Client) openSession(options session.Options) *sessionStream {
 	s := &sessionStream{
 		client: c, isRenewable: options.Renewable, drop: func(error) {},
 		wakeup: make(chan struct{}, 1), ready: make(chan struct{}), released: make(chan struct{}),
-		nodes: map[*ownedNode]struct{}{}, leftovers: map[*ownedNode]struct{}{}, stateChanged: make(chan struct{}),
+		nodes: map[*ownedNode]struct{}{}, stateChanged: make(chan struct{}),
 	}
 	s.ctx, s.cancel = context.WithCancelCause(c.ctx)
 	s.ownership, s.endOwnership = context.WithCancel(s.ctx)

@@ -147,15 +147,8 @@ func (w *Watcher) onEvent(event *pb.WatchEvent) {
 	if types := w.options.types; len(types) > 0 && !slices.Contains(types, event.Type) {
 		return
 	}
-	position, hasCursor := session.PositionOf(event.Cursor)
+	position, _ := session.PositionOf(event.Cursor)
 	switch {
-	case !hasCursor:
-		// A replica before version 0.3.0 reports cursors only in the Watch RPC.
-		if w.isLive {
-			w.position = w.position.Max(session.After(event.Zxid - 1))
-		}
-		w.isStandalone = true
-		w.unsubscribe()
 	case w.isLive && w.bytes < maxBufferBytes:
 		if w.position.Before(position) {
 			w.position = position

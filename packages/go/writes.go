@@ -49,7 +49,7 @@ type PutResult struct {
 	Created bool
 }
 
-// Put replaces the data of a znode, or creates a persistent znode, in one write. It requires feature level 4.
+// Put replaces the data of a znode, or creates a persistent znode, in one write.
 func (c *Client) Put(ctx context.Context, path string, data []byte, opts ...PutOption) (PutResult, error) {
 	return c.blocking().Put(ctx, path, data, opts...).waitRetrying()
 }
@@ -61,7 +61,7 @@ func (p Pipeline) Put(ctx context.Context, path string, data []byte, opts ...Put
 
 func (p Pipeline) put(ctx context.Context, path string, data []byte, o *options) *Pending[PutResult] {
 	put := &pb.PutRequest{Path: path, Data: data, Acl: o.acl, Parents: o.parents, ExpectedMzxid: o.mzxid}
-	op := operation{path: path, request: put, options: o, isWrite: true, needsLevel4: true}
+	op := operation{path: path, request: put, options: o, isWrite: true}
 	return start(ctx, p, op, func(answer *pb.Answer) PutResult {
 		return PutResult{Stat: decodeStat(answer.GetPut().GetStat()), Created: answer.GetPut().GetCreated()}
 	})
@@ -69,8 +69,7 @@ func (p Pipeline) put(ctx context.Context, path string, data []byte, o *options)
 
 // Update is a compare-and-set loop. It reads a znode, stores the result of fn if the znode has not changed meanwhile,
 // and otherwise starts again, until ctx ends. fn can therefore run several times. Its argument is nil only if the znode
-// does not exist, in which case Update creates it. If fn fails, Update writes nothing and returns that error. It
-// requires feature level 4.
+// does not exist, in which case Update creates it. If fn fails, Update writes nothing and returns that error.
 func (c *Client) Update(ctx context.Context, path string, fn func(current []byte) ([]byte, error), opts ...NewNodeOption) (Node, error) {
 	o := collect(opts)
 	for conflicts := 0; ; conflicts++ {
@@ -109,7 +108,7 @@ func (c *Client) Delete(ctx context.Context, path string, opts ...DeleteOption) 
 func (p Pipeline) Delete(ctx context.Context, path string, opts ...DeleteOption) *Pending[int] {
 	o := readOnlyOptions(opts)
 	request := deleteRequest(path, o)
-	op := operation{path: path, request: request, options: o, isWrite: true, needsLevel4: o.mzxid != nil}
+	op := operation{path: path, request: request, options: o, isWrite: true}
 	return start(ctx, p, op, func(answer *pb.Answer) int { return int(answer.GetDelete().GetDeleted()) })
 }
 
@@ -117,9 +116,9 @@ func deleteRequest(path string, o *options) *pb.DeleteRequest {
 	return &pb.DeleteRequest{Path: path, Version: o.version, Subtree: o.recursive, ExpectedMzxid: o.mzxid}
 }
 
-// AdvanceSequence raises the number that the znode's next sequential child gets. It requires ADMIN and feature level 4.
+// AdvanceSequence raises the number that the znode's next sequential child gets. It requires ADMIN.
 func (c *Client) AdvanceSequence(ctx context.Context, path string, next int32) (Stat, error) {
 	request := &pb.AdvanceSequenceRequest{Path: path, Next: next}
-	answer, err := c.write(ctx, operation{path: path, request: request, needsLevel4: true})
+	answer, err := c.write(ctx, operation{path: path, request: request})
 	return decodeStat(answer.GetAdvanceSequence().GetStat()), err
 }

@@ -4,7 +4,6 @@ import type { Stat } from '@grove/wire';
 import { GroveClient, SessionCore, defaultSessionOptions } from './index';
 import { FakeClock, FakeTransport } from './testing/fake-replica';
 
-const CLUSTER_ID = '0b0f6a52-6f0e-4c0b-9d53-1f2a3b4c5d6e';
 const stat = { czxid: 1, mzxid: 1, pzxid: 1, ctimeMs: 0, mtimeMs: 0, version: 0, cversion: 0, aversion: 0 };
 const anyStat: Stat = { ...stat, kind: 'persistent', ownerSessionId: 0, ttlMs: 0, dataLength: 0, numChildren: 0 };
 const dataResult = { type: 'getData', data: new Uint8Array(0), stat: anyStat } as const;
@@ -89,30 +88,6 @@ test('calls share one listener on their signal, and remove it when they complete
   transport.last.flush();
   await Promise.all(reads);
   expect(getEventListeners(signal, 'abort')).toHaveLength(0);
-});
-
-describe('a write that requires feature level 4', () => {
-  test.each<[string, (client: GroveClient) => Promise<unknown>]>([
-    ['put', (client) => client.put('/a', '')],
-    ['delete', (client) => client.delete('/a', { expectedMzxid: 1 })],
-    ['multi', (client) => client.multi([{ type: 'delete', path: '/a', expectedMzxid: 1 }])],
-  ])('%s is not sent to an older cluster, and uses no sequence number', async (_, write) => {
-    const { client, transport, sent } = setUp();
-    const refused = write(client);
-    void client.create('/b', '');
-    sent();
-    transport.last.answer(transport.last.requests[0], 10, { type: 'sync' }).flush();
-    expect(sent()).toEqual(['sync 0', 'create 1']);
-    await expect(refused).rejects.toThrow(/^UNIMPLEMENTED.*feature level 4/);
-  });
-
-  test('is sent if the level has just been raised', () => {
-    const { client, transport, sent } = setUp();
-    void client.put('/a', '');
-    sent();
-    transport.last.answer(transport.last.requests[0], 10, { type: 'sync' }).flush(CLUSTER_ID);
-    expect(sent()).toEqual(['sync 0', 'put 1']);
-  });
 });
 
 describe('detecting a frozen replica', () => {

@@ -15,7 +15,7 @@ function requireRoot({ chroot }: GroveClient): void {
 
 /**
  * Creates the cluster's access policy. Requires a superuser.
- * @throws {@link GroveError} NODEEXISTS if a policy exists, INVALIDACL below feature level 3, or NOAUTH.
+ * @throws {@link GroveError} NODEEXISTS if a policy exists, or NOAUTH.
  */
 export async function createPolicy(client: GroveClient, policy: AccessPolicy): Promise<void> {
   requireRoot(client);

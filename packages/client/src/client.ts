@@ -114,10 +114,7 @@ export class GroveClient implements AsyncDisposable {
     return this.core.endpoint;
   }
 
-  /**
-   * The ID of the cluster, a UUID. The client uses no replica of another cluster. It is null while the cluster has no ID (below feature
-   * level 4), unless the `clusterId` option is set.
-   */
+  /** The ID of the cluster, a UUID. The client uses no replica of another cluster. It is null until a replica has reported it. */
   get clusterId(): string | null {
     return this.core.cluster?.clusterId ?? null;
   }
@@ -171,7 +168,7 @@ export class GroveClient implements AsyncDisposable {
 
   /**
    * Deletes a znode or, with `subtree`, a znode and its descendants. Returns the number of znodes deleted and the zxid.
-   * @throws {@link GroveError} NONODE, NOTEMPTY, BADVERSION, NOAUTH, or UNIMPLEMENTED for `expectedMzxid` below feature level 4.
+   * @throws {@link GroveError} NONODE, NOTEMPTY, BADVERSION, or NOAUTH.
    */
   delete(path: string, options: DeleteOptions = {}): Promise<{ readonly deleted: number; readonly zxid: number }> {
     return this.sender.call(() => deleteOperation(path, options), path, signalOf(options), deleted);
@@ -193,7 +190,7 @@ export class GroveClient implements AsyncDisposable {
   /**
    * Replaces the znode's data, or creates a persistent znode if there is none, in one write.
    * @throws {@link GroveError} NONODE (missing parent), BADVERSION, NOAUTH, INVALIDACL, NOCHILDRENFOREPHEMERALS, QUOTAEXCEEDED,
-   * DATATOOLARGE, or UNIMPLEMENTED below feature level 4.
+   * or DATATOOLARGE.
    */
   put(path: string, data: DataInput, options: ClientPutOptions = {}): Promise<PutResult> {
     return this.sender.call(() => putOperation(path, data, options), path, signalOf(options), stored);
@@ -256,7 +253,7 @@ export class GroveClient implements AsyncDisposable {
   /**
    * Returns a znode and its descendants with their data, and a cursor from which {@link GroveClient.watchStream} continues without a gap. A
    * large subtree is read in pages, so the result is not a snapshot: a znode that exists throughout is returned exactly once.
-   * @throws {@link GroveError} NOAUTH if the root is unreadable, or UNIMPLEMENTED if the replica runs Grove 0.1.0.
+   * @throws {@link GroveError} NOAUTH if the root is unreadable.
    */
   getSubtree(path: string, options: SubtreeOptions = {}): Promise<Subtree> {
     return wholeSubtree(subtreePages(this.unordered.sender, path, options, this.sender));
@@ -296,7 +293,7 @@ export class GroveClient implements AsyncDisposable {
   /**
    * Raises the counter from which the znode's sequential children are numbered, so that the next child gets at least the number `next`.
    * A counter is never lowered. Requires ADMIN permission, and fires no watch.
-   * @throws {@link GroveError} NONODE, NOAUTH, or UNIMPLEMENTED below feature level 4.
+   * @throws {@link GroveError} NONODE or NOAUTH.
    */
   advanceSequence(path: string, next: number, options: AbortOptions = noOptions): Promise<{ readonly stat: Stat; readonly zxid: number }> {
     return this.sender.call(() => advanceOperation(path, next), path, signalOf(options), changed);

@@ -7,7 +7,9 @@ import { checkEndpoints, waitAfter } from './cluster-check';
 import { watchForMistakes } from './endpoint-mistakes';
 import type { Target } from './endpoint-mistakes';
 import { splitEndpoints } from './endpoints';
+import { isKnownSupported } from './feature-level';
 import { GrpcTransport } from './grpc-transport';
+import { confirmLevelAt } from './membership';
 import { TIMER_MS_MAX, nodeClock, nodeRandom } from './node-clock';
 import { connectTypes } from './option-types';
 import { GroveError, SessionCore, defaultSessionOptions } from './session';
@@ -20,7 +22,7 @@ const CLEANUP_MS = 1_000;
 /**
  * Connects to one of the replicas, opens a session and authenticates it.
  * @throws {@link GroveError} CONNECTIONLOSS if the session is not ready within `connectTimeoutMs`, or at once if the port or the TLS
- * settings are wrong for every endpoint. AUTHFAILED if a credential is rejected.
+ * settings are wrong for every endpoint. AUTHFAILED if a credential is rejected. UNIMPLEMENTED if the cluster is below feature level 7.
  * @throws {@link ClusterMismatchError} if the endpoints belong to different clusters, or to another cluster than `clusterId`.
  * @throws TypeError if an option or endpoint is malformed.
  */
@@ -53,6 +55,7 @@ export async function connect(options: ConnectOptions): Promise<GroveClient> {
     if (!skipsOtherClusters)
       await confirmCluster(client, core, checkEndpoints(endpoints, credentials, core.cluster, waitMs, core.endpoint));
     const { endpoint } = core;
+    await confirmCluster(client, core, checkLevel(core, { endpoints, credentials }, startMs + connectTimeoutMs));
     try {
       await authenticate(client, options.auth ?? [], Math.max(0, connectTimeoutMs - (performance.now() - startMs)));
     } catch (error) {
@@ -101,7 +104,16 @@ function startSession(core: SessionCore, connectTimeoutMs: number, target: Targe
   });
 }
 
-/** Waits for the check of the endpoints, and closes the session if the check fails. Rejects immediately if the session ends first. */
+/** Asks a replica for the feature level, unless this process already knows it from the check of the endpoints or an earlier client. */
+async function checkLevel({ cluster, endpoint }: SessionCore, { endpoints, credentials }: Target, untilMs: number): Promise<void> {
+  const isKnown = (): boolean => cluster !== null && isKnownSupported(cluster.clusterId);
+  if (!isKnown() && endpoint !== null) await checkEndpoints([endpoint], credentials, cluster, (untilMs - performance.now()) / 2);
+  if (isKnown()) return;
+  const options = { ...(credentials && { credentials }), ...(cluster && { clusterId: cluster.clusterId }) };
+  await confirmLevelAt([...new Set([endpoint ?? [], endpoints].flat())], options, Date.now() + untilMs - performance.now());
+}
+
+/** Waits for a check of the cluster, and closes the session if the check fails. Rejects immediately if the session ends first. */
 async function confirmCluster(client: GroveClient, core: SessionCore, check: Promise<void>): Promise<void> {
   let stop = (): void => undefined;
   const ended = new Promise<never>((_, reject) => {

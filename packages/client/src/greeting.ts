@@ -1,11 +1,12 @@
 import type { ChannelCredentials } from '@grpc/grpc-js';
 import { decodeServerInfo } from '@grove/wire';
+import { recordLevel } from './feature-level';
 import { methods, openChannel } from './grpc-channel';
 import { SessionStream, hostAndPort } from './session-stream';
 import { tlsSettingsOf } from './tls';
 import { unaryCall } from './unary';
 
-/** The replica's cluster ID, which is empty if it has none, or the reason why the call failed. */
+/** The replica's cluster ID, which is empty while it is starting, or the reason why the call failed. */
 export type Greeting = { readonly clusterId: string } | { readonly failure: string };
 
 const NO_BYTES = new Uint8Array(0);
@@ -14,7 +15,11 @@ export const GREETING_MS_MAX = 10_000;
 
 /** Calls GetServerInfo on a new connection. The caller must limit the wait, and then run the cleanup that this adds to `cleanups`. */
 export function greet(endpoint: string, credentials: ChannelCredentials | undefined, cleanups: (() => void)[]): Promise<Greeting> {
-  const decode = (response: Uint8Array): Greeting => ({ clusterId: decodeServerInfo(response)?.clusterId ?? '' });
+  const decode = (response: Uint8Array): Greeting => {
+    const info = decodeServerInfo(response);
+    recordLevel(endpoint, info);
+    return { clusterId: info?.clusterId ?? '' };
+  };
   const address = hostAndPort(endpoint);
   const tls = credentials === undefined ? undefined : tlsSettingsOf(credentials);
   if (address === null || tls === null) {

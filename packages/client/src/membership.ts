@@ -1,5 +1,5 @@
 import type { Client, ServiceError } from '@grpc/grpc-js';
-import { ErrorCode, decodeMembership, encodeListMembersRequest, encodeMembershipChange } from '@grove/wire';
+import { ErrorCode, decodeMembership, decodeStatusResponse, encodeListMembersRequest, encodeMembershipChange } from '@grove/wire';
 import type { CallOptions, Membership, MembershipChange } from '@grove/wire';
 import { pause, unlessAborted } from './abort-listeners';
 import { abortedWriteError } from './aborted-write';
@@ -11,6 +11,7 @@ import { oncePerAddress, waitForAddress } from './endpoint-names';
 import { isPeerPort } from './endpoint-mistakes';
 import { parseEndpoints } from './endpoints';
 import type { Endpoints } from './endpoints';
+import { FEATURE_LEVEL_MIN, levelTooLow } from './feature-level';
 import { asBuffer, connected, methods, openChannel, toGroveError } from './grpc-channel';
 import type { CallTarget } from './grpc-channel';
 import { unaryTypes } from './option-types';
@@ -43,11 +44,8 @@ const RESPONSE_TIMEOUT_MS = 3_000;
 const RETRYABLE_CODES: ReadonlySet<number> = new Set([ErrorCode.CONNECTIONLOSS, ErrorCode.OPERATIONTIMEOUT, ErrorCode.WRONGCLUSTER]);
 /** How long to wait before retrying when another membership change or a learner promotion is still being committed. */
 const RETRY_DELAY_MS = 100;
-/**
- * The feature level that introduced observers. If the cluster is at a lower level, a replica may be running an older version that silently
- * ignores the request fields for observers and voter replacement.
- */
-const LEVEL_OF_OBSERVERS = 2;
+/** A new cluster can answer reads just before it commits its first feature level. This is the time allowed for that commit. */
+const FIRST_LEVEL_MS = 1_000;
 
 /**
  * Returns the cluster's members, using a linearizable read. Tries the endpoints in order. Default timeout: 20,000 ms.
@@ -76,14 +74,12 @@ export async function changeMembers(endpoints: Endpoints, change: MembershipChan
     // First check that the replica responds to a read. If the change were sent to an unresponsive replica, the outcome of the change would
     // be unknown.
     const { featureLevel } = await read(replica, listRequest, readDeadlineMs);
-    if (isExtended(change) && featureLevel < LEVEL_OF_OBSERVERS) throw new GroveError(ErrorCode.BADARGUMENTS, '', FEATURE_LEVEL_TOO_LOW);
+    if (change.featureLevel === undefined && featureLevel < FEATURE_LEVEL_MIN) await confirmLevel(replica, deadlineMs);
     const { signal } = options;
     for (;;) {
       signal?.throwIfAborted();
       try {
-        const membership = await send(replica, methods.changeMembers, request, deadlineMs);
-        if (change.dryRun !== true || membership.dryRun !== undefined) return membership;
-        throw new GroveError(ErrorCode.UNIMPLEMENTED, '', "this replica's version does not support dry runs; nothing was changed");
+        return await send(replica, methods.changeMembers, request, deadlineMs);
       } catch (error) {
         if (signal?.aborted === true && error === signal.reason && change.dryRun !== true) throw abortedWriteError('', signal);
         const isInProgress = error instanceof GroveError && error.code === ErrorCode.RECONFIGINPROGRESS;
@@ -92,12 +88,6 @@ export async function changeMembers(endpoints: Endpoints, change: MembershipChan
       }
     }
   });
-}
-
-const FEATURE_LEVEL_TOO_LOW = `observers and voter replacement require feature level ${LEVEL_OF_OBSERVERS}; upgrade all replicas, then run grove member raise`;
-
-function isExtended({ observing = [], promoting = [], replacing = [] }: MembershipChange): boolean {
-  return observing.length + promoting.length + replacing.length > 0;
 }
 
 export async function buildCallOptions(options: MembershipOptions, defaultTimeoutMs = UNARY_TIMEOUT_MS): Promise<CallOptions> {
@@ -148,6 +138,26 @@ async function withFailover<T>(
     }
   }
   throw last;
+}
+
+/** Throws UNIMPLEMENTED if a linearizable read shows that the cluster's feature level is too low. Needs no credentials. */
+export async function confirmLevel(replica: ConnectedReplica, deadlineMs: number): Promise<void> {
+  const request = asBuffer(encodeListMembersRequest({ ...(await buildCallOptions({})), linearizable: true }));
+  let { featureLevel } = await read(replica, request, deadlineMs);
+  if (featureLevel === 0) {
+    await pause(FIRST_LEVEL_MS, replica.signal);
+    ({ featureLevel } = await read(replica, request, deadlineMs));
+  }
+  if (featureLevel >= FEATURE_LEVEL_MIN) return;
+  // A replica without a leader returns its own state even for a linearizable read, and may not have applied its log.
+  const response = await exchange(replica, methods.status, new Uint8Array(0), deadlineMs, replica.signal);
+  if (Buffer.isBuffer(response) && decodeStatusResponse(response)?.leader !== 0) throw levelTooLow(featureLevel);
+  throw new GroveError(ErrorCode.CONNECTIONLOSS, '', `${replica.endpoint} has no leader, so the cluster's feature level is unknown`);
+}
+
+/** Like `confirmLevel`, at the first endpoint that responds. */
+export function confirmLevelAt(endpoints: Endpoints, options: MembershipOptions, deadlineMs: number): Promise<void> {
+  return withFailover(endpoints, options, deadlineMs, confirmLevel);
 }
 
 /** Reads the membership. A read has no side effects, so an unknown outcome is reported as a retryable timeout. */

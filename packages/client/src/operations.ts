@@ -86,10 +86,3 @@ function partOf(part: MultiPartInput): MultiPart {
 export function multiOperation(parts: readonly MultiPartInput[]): OperationOf<'multi'> {
   return { type: 'multi', parts: parts.map(partOf) };
 }
-
-/** Returns true for the writes that a replica below feature level 4 rejects or, worse, applies without their condition. */
-export function needsLevel4(operation: Operation | MultiPart): boolean {
-  if (operation.type === 'multi') return operation.parts.some(needsLevel4);
-  if (operation.type === 'advanceSequence') return true;
-  return operation.type === 'put' || (operation.type === 'delete' && operation.expectedMzxid !== undefined);
-}

@@ -20,7 +20,6 @@ function setUp(strictReadOrder = true) {
     { ...defaultSessionOptions, endpoints: ['a:1', 'b:2'], strictReadOrder },
     { clock, transport, random: { next: () => 0.5 } },
   );
-  core.hasLevel4 = true;
   core.start();
   transport.last.started({ zxid: 10 }).flush();
   /** Sends the queued requests, loses the connection, and sends them again on a connection that starts at zxid 30. */

@@ -1,4 +1,4 @@
-import { ErrorCode, OperationField, withRemedy } from '@grove/wire';
+import { ErrorCode } from '@grove/wire';
 import type { OperationType, ResultOf } from '@grove/wire';
 import { onAbort } from './abort-listeners';
 import { abortedWriteError } from './aborted-write';
@@ -25,7 +25,6 @@ export interface ResultMapper<Type extends OperationType, Value> {
 export type ResponseHook = (code: number, isAborted: boolean) => void;
 
 const ABORT_ADVICE = 'a later read by this client shows the final outcome';
-const SUBTREE_UNSUPPORTED = "this replica's version cannot read subtrees; upgrade all replicas";
 
 /** A request whose response settles a promise. */
 export class PromisedRequest<Type extends OperationType, Value> extends PendingRequest {
@@ -79,14 +78,7 @@ export class PromisedRequest<Type extends OperationType, Value> extends PendingR
       this.resolve(unless.value);
       return;
     }
-    const isUnknown = this.type === 'getSubtree' && response.code === ErrorCode.UNIMPLEMENTED && response.message === '';
-    const error = new GroveError(
-      response.code,
-      this.path,
-      isUnknown ? SUBTREE_UNSUPPORTED : withRemedy(response.code, response.message, OperationField[this.type]),
-      response.zxid,
-      response.retryAfterMs,
-    );
+    const error = new GroveError(response.code, this.path, response.message, response.zxid, response.retryAfterMs);
     const result = response.result();
     this.reject(result?.type === 'multi' ? new MultiError(error, result.results) : error);
   }

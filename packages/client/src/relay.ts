@@ -59,8 +59,7 @@ const failureCodes = {
 
 /**
  * Returns the calls for member `replica`, relayed by the replica at `endpoint` (`host:port`). Use them if the member's own address is not
- * reachable. The calls throw a {@link RelayError} if the member does not answer, and a {@link GroveError} with the code UNIMPLEMENTED if
- * `endpoint` runs a version that cannot relay.
+ * reachable. The calls throw a {@link RelayError} if the member does not answer.
  */
 export function relayedCalls(endpoint: string, replica: number): ReplicaCalls {
   const relay = async <T>(

@@ -1,13 +1,11 @@
 import { ErrorCode, encodeOperationInto, isWrite } from '@grove/wire';
 import type { Operation, OperationType } from '@grove/wire';
 import type { ReadOptions } from './client-options';
-import { needsLevel4 } from './operations';
 import type { OperationOf } from './operations';
 import { checkReadOptions } from './option-types';
 import { AbortableRequest, PromisedRequest } from './promised-request';
 import type { ResponseHook, ResultMapper } from './promised-request';
 import { RequestedWatches } from './requested-watches';
-import { done } from './result-mappers';
 import { GroveError } from './session';
 import type { ResponseHandler, SessionCore, WatchListener } from './session';
 
@@ -84,11 +82,6 @@ export class RequestSender {
       if (typeof watch === 'function') request.onResponse = this.oneShotHook(type, path, watch);
       else if (register !== undefined) request.onResponse = this.persistentHook(resolved, register);
       else if (request.isWrite) request.onResponse = this.noteOutcome;
-      if (!this.core.hasLevel4 && needsLevel4(resolved)) {
-        request.needsLevel4 = true;
-        // The level may just have been raised. If so, the response to this sync reports it before the request is due.
-        this.call({ type: 'sync', path: '/' }, '/', signalOf(options), done).catch(() => undefined);
-      }
       if (request.isWrite) this.core.noteWrite(resolved);
       if (signal && request instanceof AbortableRequest) request.listen(signal, this.core);
       this.core.request(request);

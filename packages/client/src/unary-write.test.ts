@@ -1,8 +1,9 @@
 import { Metadata, Server, ServerCredentials, status } from '@grpc/grpc-js';
 import type { ServerUnaryCall, StatusObject, sendUnaryData } from '@grpc/grpc-js';
 import { eventLoopTime } from '@grove/test-kit';
-import { ErrorCode, REQUEST_ID_FORGOTTEN, encodeAnswer, answerToUnaryResponse, encodeStatusDetails, splitUnary } from '@grove/wire';
-import { asBuffer, identity } from './grpc-channel';
+import { ErrorCode, encodeAnswer, answerToUnaryResponse, encodeStatusDetails, splitUnary } from '@grove/wire';
+import { asBuffer, identity, methods } from './grpc-channel';
+import { FakeServer } from './testing/fake-server';
 import { writeOnce } from './unary-write';
 
 jest.useFakeTimers(eventLoopTime);
@@ -32,6 +33,11 @@ async function serve(handlers: Handler[], requestIds: string[]): Promise<string>
         handler?.(done);
       },
     },
+  );
+  const info = asBuffer(new FakeServer().info());
+  server.addService(
+    { info: { path: methods.serverInfo, requestStream: false, responseStream: false, ...codec } },
+    { info: (_call: unknown, done: sendUnaryData<Buffer>) => done(null, info) },
   );
   const port = await new Promise<number>((resolve, reject) => {
     server.bindAsync('127.0.0.1:0', ServerCredentials.createInsecure(), (error, bound) =>
@@ -83,11 +89,6 @@ test('S45 does not retry an error of the write itself', async () => {
 test('does not retry an error that is marked as not retryable', async () => {
   const endpoint = await serve([failing(status.UNKNOWN, 'OUTCOMEUNKNOWN', 0, 'any text', { retryable: false }), succeed], []);
   await expect(writeOnce([endpoint], removal)).rejects.toThrow('any text');
-});
-
-test('does not retry a write whose request ID an older replica may have forgotten', async () => {
-  const endpoint = await serve([failing(status.UNKNOWN, 'OUTCOMEUNKNOWN', 0, REQUEST_ID_FORGOTTEN), succeed], []);
-  await expect(writeOnce([endpoint], removal)).rejects.toThrow(REQUEST_ID_FORGOTTEN);
 });
 
 test('a rejected credential leaves the outcome unknown only if an earlier attempt reached a replica', async () => {

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import type { Client } from '@grpc/grpc-js';
-import { ErrorCode, decodeServerInfo, decodeUnaryResponse, encodeUnaryRequest, forbidsRetry } from '@grove/wire';
+import { ErrorCode, decodeServerInfo, decodeUnaryResponse, encodeUnaryRequest } from '@grove/wire';
 import type { Credential, Operation, OperationResult, UnaryKind } from '@grove/wire';
 import { pause, unlessAborted } from './abort-listeners';
 import { abortedWriteError } from './aborted-write';
@@ -11,13 +11,14 @@ import type { MultiPartInput, WithDataInput } from './data';
 import { findMistakes, isPeerPort } from './endpoint-mistakes';
 import { splitEndpoints } from './endpoints';
 import type { Endpoints } from './endpoints';
+import { isKnownSupported, recordLevel } from './feature-level';
 import { asBuffer, connected, methods, openChannel, statusDetailsOf, toGroveError } from './grpc-channel';
 import type { CallTarget } from './grpc-channel';
-import { multiOperation, needsLevel4 } from './operations';
+import { confirmLevel } from './membership';
+import { multiOperation } from './operations';
 import { chroot as chrootType, clientName as clientNameType, clusterIdTypes } from './option-types';
 import { GroveError } from './session';
 import { pinnedCluster } from './session/cluster-mismatch-error';
-import { LEVEL_4_REQUIRED } from './session/grove-error';
 import { unlessSilent } from './silence-probe';
 import { SocketMeter } from './socket-meter';
 import { channelCredentials } from './tls';
@@ -123,7 +124,7 @@ export async function writeOnce(
   let isInFlight = false;
   /** Like `isUnknown`, but ignores attempts that could not connect. */
   let wasDelivered = false;
-  let isLevelUnchecked = needsLevel4(write);
+  let isLevelUnchecked = true;
   try {
     for (let attempt = 0; ; attempt += 1) {
       const endpoint = addresses[attempt % addresses.length];
@@ -136,7 +137,8 @@ export async function writeOnce(
         Date.now() + (options.attemptTimeoutMs ?? ATTEMPT_MS + Math.floor(request.length / UPLOAD_BYTES_PER_MS)),
       );
       try {
-        if (isLevelUnchecked) await unlessSilent(requireLevel4(replica, deadlineMs, path, signal), replica, path);
+        if (isLevelUnchecked && !isKnownSupported(endpoint))
+          await unlessSilent(checkLevel(replica, deadlineMs, path, signal), replica, path);
         isLevelUnchecked = false;
         // If the connection fails, so does the call below, with the cause in its message.
         const connecting = (): Promise<boolean> =>
@@ -193,11 +195,11 @@ const finalErrors = new WeakSet<GroveError>();
 
 type Replica = CallTarget & { readonly channel: Client };
 
-/** Checks the feature level before the write is sent, because an older replica would apply a delete without its `expectedMzxid`. */
-async function requireLevel4(replica: Replica, deadlineMs: number, path: string, signal: AbortSignal | undefined): Promise<void> {
+async function checkLevel(replica: Replica, deadlineMs: number, path: string, signal: AbortSignal | undefined): Promise<void> {
   const response = await exchange(replica, methods.serverInfo, new Uint8Array(0), deadlineMs, signal);
   if (!Buffer.isBuffer(response)) throw toGroveError(response, path, replica);
-  if ((decodeServerInfo(response)?.featureLevel ?? 0) < 4) throw new GroveError(ErrorCode.UNIMPLEMENTED, path, LEVEL_4_REQUIRED);
+  recordLevel(replica.endpoint, decodeServerInfo(response));
+  if (!isKnownSupported(replica.endpoint)) await confirmLevel({ ...replica, signal }, deadlineMs);
 }
 
 async function send(
@@ -212,8 +214,7 @@ async function send(
   const response = await exchange(replica, method, request, deadlineMs, signal);
   if (!Buffer.isBuffer(response)) {
     const error = toGroveError(response, path, replica);
-    // Older replicas send only the message.
-    if (statusDetailsOf(response)?.retryable === false || forbidsRetry(error.code, error.message)) finalErrors.add(error);
+    if (statusDetailsOf(response)?.retryable === false) finalErrors.add(error);
     throw error;
   }
   const decoded = decodeUnaryResponse(kind, response);

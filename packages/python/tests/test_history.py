@@ -10,8 +10,6 @@ import pytest
 import grovekeeper
 from grovekeeper import Acl, Client, Permission, connect
 from grovekeeper._core import history
-from grovekeeper._core.connection import Connection
-from grovekeeper._proto.history_pb2 import ListChangesRequest
 from grovekeeper.testing import Replica
 
 from proxy import Proxy
@@ -52,21 +50,6 @@ def test_changes_are_filtered_by_writer(client: Client) -> None:
     (change,) = client.history.changes("/written", writer="ip:127.0.0.1").changes
     assert change.path == "/written"
     assert client.history.changes("/written", writer="digest:nobody").changes == []
-
-
-def test_changes_fail_if_a_replica_ignores_the_writer(client: Client, monkeypatch: pytest.MonkeyPatch) -> None:
-    client.create("/unfiltered")
-    encode = Connection.encode
-
-    def encode_without_writer(connection: Connection, request: ListChangesRequest) -> bytes:
-        older = ListChangesRequest.FromString(encode(connection, request))
-        older.ClearField("writer")
-        return older.SerializeToString()
-
-    monkeypatch.setattr(Connection, "encode", encode_without_writer)
-    assert len(client.history.changes("/unfiltered", writer="ip:127.0.0.1").changes) == 1
-    with pytest.raises(grovekeeper.UnimplementedError, match="too old to filter by writer"):
-        client.history.changes("/unfiltered", writer="digest:nobody")
 
 
 def test_an_unreadable_znode_cannot_be_decoded(client: Client) -> None:

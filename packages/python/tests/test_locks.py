@@ -11,17 +11,10 @@ import pytest
 
 import grovekeeper
 from grovekeeper import Acl, Client, Permission, aio, connect, op
-from grovekeeper._proto import coordination_pb2 as pb
 from grovekeeper.testing import Replica, start_replica
 
 from proxy import Proxy
 from waiting import eventually
-
-
-@pytest.fixture
-def _below_level_7(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Such a cluster ignores `as_owner`."""
-    monkeypatch.setattr("grovekeeper._core.owned_node.own_deletion", lambda path: pb.DeleteRequest(path=path))
 
 
 def test_kazoo_naming_creates_a_persistent_path(client: Client) -> None:
@@ -97,42 +90,6 @@ def test_a_cache_shows_the_clients_own_recipes_at_once(client: Client) -> None:
             with getattr(client, method)("/s"):
                 assert len(cache.children()) == 1
             assert not cache.children()
-
-
-@pytest.mark.usefixtures("_below_level_7")
-def test_a_denied_release_replaces_a_session_that_owns_nothing_else(client: Client) -> None:
-    client.create("/l", acl=[Acl("world", "anyone", Permission.READ | Permission.CREATE)])
-    for _ in range(2):
-        client.lock("/l", timeout=10).release()
-    eventually(lambda: not client.children("/l"), 5)
-
-
-@pytest.mark.usefixtures("_below_level_7")
-@pytest.mark.parametrize("other", ["lock", "register"])
-def test_a_denied_release_is_reported_and_completes_with_the_last_other_node(client: Client, other: str) -> None:
-    for path in ("/l", "/m", "/n"):
-        client.create(path, acl=[Acl("world", "anyone", Permission.READ | Permission.CREATE)])
-    with getattr(client, other)("/other") as kept:
-        znode = kept.znode
-        with pytest.raises(grovekeeper.NoAuthError, match="DELETE"):
-            client.lock("/l").release()
-        with pytest.raises(grovekeeper.NoAuthError, match="DELETE"), client.lock("/m"):
-            pass
-        with pytest.raises(KeyError), client.lock("/n"):
-            raise KeyError
-        assert client.exists(znode) is not None
-        assert len(client.children("/l")) == 1
-    eventually(lambda: not any(client.children(path) for path in ("/l", "/m", "/n")), 5)
-
-
-@pytest.mark.usefixtures("_below_level_7")
-def test_a_denied_release_completes_once_it_is_permitted(client: Client) -> None:
-    client.create("/l", acl=[Acl("world", "anyone", Permission.READ | Permission.CREATE | Permission.ADMIN)])
-    with client.lock("/other"):
-        with pytest.raises(grovekeeper.NoAuthError):
-            client.lock("/l").release()
-        client.set_acl("/l", [Acl("world", "anyone", Permission.ALL)])
-        client.lock("/l", timeout=20).release()
 
 
 @pytest.mark.parametrize("is_watched", [False, True])

@@ -7,7 +7,7 @@ import random
 
 import pytest
 
-from grovekeeper import ConnectionLossError, GroveError, SessionExpiredError, UnimplementedError
+from grovekeeper import ConnectionLossError, GroveError, SessionExpiredError
 from grovekeeper._proto import coordination_pb2 as pb
 from grovekeeper._session.monitor import TICK_INTERVAL, Monitor
 from grovekeeper._session.position import Position
@@ -208,13 +208,3 @@ def test_the_lag_in_the_last_pong_shortens_the_silence_limit(behind_ms: list[int
         monitor.tick(0, True, now + elapsed)
     with pytest.raises(GroveError, match="did not respond"):
         monitor.tick(0, True, now + limit + 0.01)
-
-
-def test_a_write_that_needs_level_4_is_sent_only_once_the_cluster_has_it() -> None:
-    world = World(1)
-    for has_level_4 in (False, True):
-        world.queue.has_level_4 = has_level_4
-        write = world.submit(world.ends[0], True)
-        write.needs_level_4 = True
-        world.run_until(write)
-        assert (isinstance(write.error, UnimplementedError), any(world.log)) == (not has_level_4, has_level_4)

@@ -1,4 +1,4 @@
-import { ErrorCode, decodeListChangesResponse, encodeListChangesRequest, isWrittenBy } from '@grove/wire';
+import { ErrorCode, decodeListChangesResponse, encodeListChangesRequest } from '@grove/wire';
 import type { HistoryPoint, HistoryRange, ListChangesRequest, ListChangesResponse, Moment } from '@grove/wire';
 import { GroveError } from '../session';
 import { detachView } from '../session/buffer-views';
@@ -89,8 +89,6 @@ export class FailoverChangeList implements ChangeList {
       this.range = { first, last: this.range?.last ?? response.range.last };
       for (const change of this.calls.pairsToClient(response.changes)) {
         signal?.throwIfAborted();
-        if (!isWrittenBy(change, request.writer ?? ''))
-          throw new GroveError(ErrorCode.UNIMPLEMENTED, request.path, `${endpoint} is too old to filter by writer; upgrade it`);
         if (this.delivered === limit) this.hasMore = true;
         if (this.hasMore) break;
         const cursor = detachView(change.cursor);

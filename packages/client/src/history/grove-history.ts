@@ -28,7 +28,7 @@ import { historicalZnode, withHistoricalZnodes } from './history-results';
 import type { ChangeList, DiffResult, HistoricalZnode, PastChildren, PastData, PastSubtree, RestoreResult } from './history-results';
 
 /**
- * Queries about the past, and undo; see {@link GroveClient.history}. Requires feature level 4.
+ * Queries about the past, and undo; see {@link GroveClient.history}.
  *
  * The calls use the session's identities. They see every write that was acknowledged before the call, but are not ordered with operations
  * that are still pending. Each replica has its own history, so a call tries all endpoints. While none is available, it retries for
@@ -237,8 +237,7 @@ function rootOf(path: string, { nodes: [root] }: PastSubtree): HistoricalZnode &
 
 /**
  * Returns what the replica at `endpoint` (`host:port`) retains. The replica responds even if it has no leader.
- * @throws {@link GroveError} CONNECTIONLOSS, OPERATIONTIMEOUT, AUTHFAILED if a closed cluster gets no `auth`, or UNIMPLEMENTED if the
- * replica's version has no history.
+ * @throws {@link GroveError} CONNECTIONLOSS, OPERATIONTIMEOUT, or AUTHFAILED if a closed cluster gets no `auth`.
  */
 export function historyInfo(endpoint: string, options: MembershipOptions = {}): Promise<HistoryInfo> {
   return authenticatedCall(

@@ -13,12 +13,6 @@ import type { ClientClock } from './ports';
 export type ResponseHandler = 'callback' | 'promise' | 'generator';
 
 /**
- * @deprecated Use {@link ResponseHandler}.
- * @internal
- */
-export type AnswerTaker = ResponseHandler;
-
-/**
  * The value of `awaitedZxid` if the delivered responses and events do not all have the same zxid. This sentinel never equals a real zxid.
  */
 const MULTIPLE_ZXIDS = -1;

@@ -1,10 +1,7 @@
-import { errorName, withRemedy } from '@grove/wire';
+import { errorName } from '@grove/wire';
 import { brandError } from './error-brand';
 
 const PATH_CHARS_SHOWN = 1_024;
-
-export const LEVEL_4_REQUIRED =
-  'put, update, advanceSequence and expectedMzxid require feature level 4, so nothing was changed; upgrade all replicas, then run grove member raise';
 
 /** Truncates a very long path, so that the rest of the error message stays visible. */
 function abbreviated(path: string): string {
@@ -29,12 +26,11 @@ export class GroveError extends Error {
   /** Builds an error whose message joins the code's name, the path and `detail`. */
   constructor(code: number, path: string, detail = '', zxid = 0, retryAfterMs = 0) {
     const name = errorName(code);
-    const explanation = withRemedy(code, detail);
-    super([name, abbreviated(path), explanation].filter((part) => part !== '').join(': '));
+    super([name, abbreviated(path), detail].filter((part) => part !== '').join(': '));
     this.name = name;
     this.code = code;
     this.path = path;
-    this.detail = explanation;
+    this.detail = detail;
     this.zxid = zxid;
     this.retryAfterMs = retryAfterMs;
   }

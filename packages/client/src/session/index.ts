@@ -5,8 +5,7 @@ export type { SessionPorts } from './session-core';
 export type { SessionState, StateListener } from './session-state';
 export { PendingRequest } from './pending-requests';
 export type { Answer, RequestCallback } from './pending-requests';
-// eslint-disable-next-line @typescript-eslint/no-deprecated -- release 1326590 exported AnswerTaker
-export type { AnswerTaker, ResponseHandler } from './delivery-order';
+export type { ResponseHandler } from './delivery-order';
 export type { PersistentListener, SessionWatchEvent, WatchListener } from './watch-registry';
 export type { ClientClock, ClientConnection, ClientRandom, ClientTransport, ConnectionEvents, TimerHandle } from './ports';
 export { Chroot } from './chroot';

@@ -110,8 +110,6 @@ export abstract class PendingRequest implements OperationSlice {
    * reused for retries. From that first send until the response arrives, the client does not know whether the write has been applied.
    */
   sequence = 0;
-  /** True if the request must fail locally unless the cluster is known to be at feature level 4. */
-  needsLevel4 = false;
   /** False for a read that may return the effect of a later write after a reconnect. */
   isOrdered = true;
   /** False for an ordered read that only the later writes to related paths can overtake. */
@@ -125,11 +123,6 @@ export abstract class PendingRequest implements OperationSlice {
     readonly minZxid: number,
     readonly responseHandler: ResponseHandler,
   ) {}
-
-  /** @deprecated Use {@link PendingRequest.responseHandler}. */
-  get taker(): ResponseHandler {
-    return this.responseHandler;
-  }
 
   get byteLength(): number {
     return this.end - this.start;

@@ -1,6 +1,6 @@
 import { encodeOperation } from '@grove/wire';
 
-/** The frame limit of a replica that does not report its limit. */
+/** The frame limit until the replica has reported its own. */
 const DEFAULT_FRAME_BYTES_MAX = 4 * 1024 * 1024;
 /** Space in a frame for the fields around one operation. */
 const ENVELOPE_BYTES = 1024;

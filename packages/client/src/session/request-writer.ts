@@ -1,6 +1,5 @@
 import { ErrorCode, SessionRequestBuilder } from '@grove/wire';
 import type { ConnectionAttempt } from './connection-attempt';
-import { LEVEL_4_REQUIRED } from './grove-error';
 import type { PendingRequests } from './pending-requests';
 import type { PendingRequest } from './pending-requests';
 import type { ClientConnection } from './ports';
@@ -12,12 +11,6 @@ import type { SessionOptions } from './session-options';
 const FRAME_BYTES_SOFT_MAX = 1024 * 1024;
 /** The minimum interval between pings while a write is waiting for the leader to confirm that the session is alive. */
 const CONFIRMATION_PING_INTERVAL_MS = 50;
-
-export interface RequestWriterDeps {
-  hasLevel4(): boolean;
-  /** Completes a request with a client-side error. */
-  fail(request: PendingRequest, code: number, message: string): void;
-}
 
 /** Builds and sends a session's frames: numbers the requests, batches them, and enforces the limits on requests in flight. */
 export class RequestWriter {
@@ -31,7 +24,8 @@ export class RequestWriter {
     private readonly options: SessionOptions,
     private readonly pending: PendingRequests,
     private readonly readOnlyLogins: ReadOnlyLogins,
-    private readonly deps: RequestWriterDeps,
+    /** Completes a request with a client-side error. */
+    private readonly fail: (request: PendingRequest, code: number, message: string) => void,
   ) {}
 
   /** Sends the first frame of a connection, which attaches the session, or opens a session if `sessionId` is 0. */
@@ -48,14 +42,11 @@ export class RequestWriter {
       const request = pending.peekUnsent();
       if (request === undefined || pending.inFlight >= options.maxInFlight || this.readOnlyLogins.holds(request)) break;
       const isTooLarge = request.byteLength > attempt.operationBytesMax;
-      const isUnsupported = request.needsLevel4 && !this.deps.hasLevel4();
-      if (isUnsupported || (isTooLarge && request.sequence === 0)) {
-        // Never send an unsupported request: an older replica would ignore its condition, or reject it without consuming its sequence number.
+      if (isTooLarge && request.sequence === 0) {
         if (pending.inFlight > 0) break;
         pending.markSent(request);
         pending.pop();
-        if (isUnsupported) this.deps.fail(request, ErrorCode.UNIMPLEMENTED, LEVEL_4_REQUIRED);
-        else this.failAsTooLarge(request, attempt);
+        this.failAsTooLarge(request, attempt);
         continue;
       }
       if (isOutdated && request.isWrite && request.type !== 'close') {
@@ -94,7 +85,7 @@ export class RequestWriter {
   }
 
   failAsTooLarge(request: PendingRequest, attempt: ConnectionAttempt): void {
-    this.deps.fail(request, ErrorCode.DATATOOLARGE, describeTooLarge(request.byteLength, attempt.operationBytesMax));
+    this.fail(request, ErrorCode.DATATOOLARGE, describeTooLarge(request.byteLength, attempt.operationBytesMax));
   }
 
   private acknowledge(): void {

@@ -69,11 +69,6 @@ export class SessionCore implements SessionResponseVisitor {
   readonly watches = new WatchRegistry();
   /** Listeners that are called whenever the session's permissions may have changed. */
   readonly accessListeners = new Set<() => void>();
-  /**
-   * True once the cluster is known to be at feature level 4 or higher. A replica reports a cluster ID only from that level on, and every
-   * member supports the cluster's level.
-   */
-  hasLevel4 = false;
   private readonly pending = new PendingRequests();
   private readonly response: Answer;
   private readonly overtaken = new OvertakenReads();
@@ -127,10 +122,9 @@ export class SessionCore implements SessionResponseVisitor {
     this.expectedCluster = pinnedCluster(options.clusterId);
     this.order = new DeliveryOrder(ports.clock);
     this.notifier = new StateNotifier(ports.clock);
-    this.writer = new RequestWriter(options, this.pending, this.readOnlyLogins, {
-      hasLevel4: () => this.hasLevel4,
-      fail: (request, code, message) => this.fail(request, code, message),
-    });
+    this.writer = new RequestWriter(options, this.pending, this.readOnlyLogins, (request, code, message) =>
+      this.fail(request, code, message),
+    );
     this.monitor = new ConnectionMonitor(options, ports.clock, {
       session: this,
       transport: ports.transport,
@@ -412,9 +406,7 @@ export class SessionCore implements SessionResponseVisitor {
 
   /** Takes the cluster ID from a replica that has accepted the session. A replica that rejected the session could be of any cluster. */
   private adoptCluster({ endpoint, clusterId }: ConnectionAttempt): void {
-    if (clusterId === null) return;
-    this.expectedCluster ??= { endpoint, clusterId };
-    this.hasLevel4 = true;
+    if (clusterId !== null) this.expectedCluster ??= { endpoint, clusterId };
   }
 
   private onFrame(frame: Uint8Array, attempt: ConnectionAttempt): void {

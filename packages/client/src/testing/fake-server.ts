@@ -94,7 +94,7 @@ export class FakeServer {
   readonly history = new FakeHistory();
   readonly watchRequests: WatchRequest[] = [];
   readonly watchStreams = new Set<ServerWritableStream<Buffer, Buffer>>();
-  membership: Membership = { version: 7, featureLevel: 2, members: [1, 2, 3].map((replica) => fakeMember(replica, true)) };
+  membership: Membership = { version: 7, featureLevel: 7, members: [1, 2, 3].map((replica) => fakeMember(replica, true)) };
   /**
    * The membership changes that the server has received. `changeCodes` holds the error codes to respond with, in order; code 0 applies the
    * change.
@@ -111,6 +111,8 @@ export class FakeServer {
   readonly snapshotUsers: string[] = [];
   /** If false, GetServerInfo never responds, as on a frozen replica. */
   answersServerInfo = true;
+  /** If set, GetServerInfo reports this level, as on a replica that has not applied its log yet. */
+  startingLevel: number | null = null;
   role: 'leader' | 'follower' = 'leader';
   maxDataBytes = 1024 * 1024 - 1;
   /** Drops the connection after this many writes have been applied, before their responses are sent. */
@@ -312,10 +314,10 @@ export class FakeServer {
     return response;
   }
 
-  private info(): Uint8Array {
+  info(): Uint8Array {
     return encodeServerInfo({
       version: 'fake',
-      featureLevel: 1,
+      featureLevel: this.startingLevel ?? this.membership.featureLevel,
       replica: 1,
       maxDataBytes: this.maxDataBytes,
       maxFrameBytes: 4 * 1024 * 1024,

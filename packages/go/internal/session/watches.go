@@ -205,11 +205,7 @@ func (w *Watches) dispatch(event *pb.WatchEvent) {
 			break
 		}
 	}
-	position, ok := PositionOf(event.Cursor)
-	if !ok {
-		// A replica before version 0.3.0 omits most cursors. More events of this zxid may follow.
-		position = After(event.Zxid - 1)
-	}
+	position, _ := PositionOf(event.Cursor)
 	w.position = w.position.Max(position)
 }
 

@@ -147,7 +147,7 @@ class WrongClusterError(GroveError):
 
 
 class UnimplementedError(GroveError):
-    """The cluster does not support the operation. Upgrade it and raise its feature level."""
+    """The cluster's feature level is too low, or the feature is disabled."""
 
     code = "UNIMPLEMENTED"
 

@@ -207,25 +207,14 @@ class Lock(Handle[HoldKeeper]):
             return True
 
     def release(self) -> None:
-        """Releases the lock. Raises LockLostError if it was lost. If the cluster is unreachable, the lock expires.
-
-        Below feature level 7, raises NoAuthError if the client lacks DELETE on the path and has other locks, waiters
-        or registrations. The lock node then remains until the permission is granted or the last of those has ended.
-        """
+        """Releases the lock. Raises LockLostError if it was lost. If the cluster is unreachable, the lock expires."""
         self._release(succeeded=True)
         if (loss := self._resource.loss()) is not None:
             raise loss
-        self._check_deleted()
 
     def close(self) -> None:
-        """Releases the lock like `release`, but reports no loss, and no error while an exception is being handled."""
+        """Releases the lock like `release`, but reports no loss."""
         self._release(succeeded=False)
-        if not is_interrupting():
-            self._check_deleted()
-
-    def _check_deleted(self) -> None:
-        if self._resource.node.is_denied and not self._scope.detached:
-            raise self._resource.node.denial()
 
     def _release(self, succeeded: bool) -> None:
         if not self._scope.detached:
@@ -249,8 +238,6 @@ class Lock(Handle[HoldKeeper]):
         ended_by_loss = self._guard is not None and self._guard.finish(error)
         self._release(succeeded=error is None)
         loss = self._resource.loss()
-        if loss is None and error is None:
-            self._check_deleted()
         if loss is None or isinstance(error, LockLostError):
             return
         # KeyboardInterrupt, SystemExit and the application's own cancellations take precedence over the loss.

@@ -21,7 +21,7 @@ from ._bridge import wait
 
 
 class History:
-    """Queries about the past, and undo. Returned by `Client.history`. Requires feature level 4.
+    """Queries about the past, and undo. Returned by `Client.history`.
 
     A call sees every write that completed before it. It raises CompactedError if no replica retains the moment, and
     UnimplementedError if the history is disabled. `timeout` limits the retries and the wait for each part of a result.

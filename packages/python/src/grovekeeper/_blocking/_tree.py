@@ -289,9 +289,9 @@ class Tree:
         return WriteResult(path, stat_of(answer.set_acl.stat), answer.zxid)
 
     def advance_sequence(self, path: str, next_number: int, *, timeout: float | None = None) -> WriteResult:
-        """Raises the number that the znode's next sequential child gets. Requires ADMIN and feature level 4."""
+        """Raises the number that the znode's next sequential child gets. Requires ADMIN."""
         request = pb.AdvanceSequenceRequest(path=checked_path(path), next=next_number)
-        answer = self._write(pb.Request(advance_sequence=request), path, timeout, needs_level_4=True)
+        answer = self._write(pb.Request(advance_sequence=request), path, timeout)
         return WriteResult(path, stat_of(answer.advance_sequence.stat), answer.zxid)
 
     def set_quota(self, path: str, quota: Quota, *, timeout: float | None = None) -> None:
@@ -334,10 +334,8 @@ class Tree:
         is_ordered = is_ordered and not (request.get_children.page_token or request.get_subtree.page_token)
         return self._send(self._connection.new_read(request, path, deadline, linearizable, min_zxid), is_ordered)
 
-    def _write(self, request: pb.Request, path: str, timeout: float | None, needs_level_4: bool = False) -> pb.Answer:
-        exchange = self._connection.new_write(request, path, self._connection.deadline(timeout))
-        exchange.needs_level_4 = needs_level_4
-        return self._send(exchange)
+    def _write(self, request: pb.Request, path: str, timeout: float | None) -> pb.Answer:
+        return self._send(self._connection.new_write(request, path, self._connection.deadline(timeout)))
 
     def _send(self, exchange: Exchange, is_ordered: bool = True) -> pb.Answer:
         return Pending(self._connection, exchange, lambda answer: answer, is_ordered)._repeated()

@@ -25,6 +25,8 @@ from .retries import UNAVAILABLE
 from .runtime import done_within, log, now
 from .session_stream import SessionStream
 
+_MIN_FEATURE_LEVEL = 7
+"""A cluster at a lower level may ignore a field, such as the condition of a write."""
 _PROBE_GRACE = 0.25
 """Seconds that `open` waits for the other endpoints after the first one has responded."""
 _CLOSE_TIMEOUT = 3.0
@@ -123,11 +125,22 @@ class Connection(Cluster):
             self._tasks[self.main] = asyncio.create_task(self.main.run(self._on_main_ready))
             self._tasks[self.owner] = asyncio.create_task(self.owner.run())
             await self.read(pb.Request(who_am_i=pb.WhoAmIRequest()), "", deadline, needs_leader=False)
+            if self.info.feature_level < _MIN_FEATURE_LEVEL:
+                await self._confirm_level(deadline)
         except UNAVAILABLE as error:
             raise errors.ConnectionLossError(
                 f"no replica was available within {timeout:g} s (last error: {error.detail or error.code}); "
                 "check the endpoints, that a leader exists, and whether TLS or a client certificate is required"
             ) from None
+
+    async def _confirm_level(self, deadline: float) -> None:
+        """Reads the feature level again, because a replica that is starting has not applied its log yet."""
+        await self.read(pb.Request(sync=pb.SyncRequest(path="/")), "", deadline)
+        if (level := (await self.refresh_info(deadline)).feature_level) < _MIN_FEATURE_LEVEL:
+            raise errors.UnimplementedError(
+                f"the cluster is at feature level {max(1, level)}, but this client requires level {_MIN_FEATURE_LEVEL};"
+                " upgrade the replicas to 0.5.0 or later, and run `grove member raise`"
+            )
 
     async def refresh_info(self, deadline: float) -> pb.GetServerInfoResponse:
         info = await self.call("GetServerInfo", pb.GetServerInfoRequest(), pb.GetServerInfoResponse, deadline)

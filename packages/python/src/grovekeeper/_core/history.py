@@ -127,8 +127,6 @@ async def list_changes(
     """Lists changes. A replica whose history does not reach back to `since` counts as COMPACTED."""
 
     def check(response: pb.ListChangesResponse) -> None:
-        if not all(_is_written_by(change, request.writer) for change in response.changes):
-            raise errors.UnimplementedError("the replica is too old to filter by writer; upgrade it")
         first, since = response.range.first, request.since
         field = since.WhichOneof("moment")
         if field is not None and first.zxid > 0 and getattr(first, field) > getattr(since, field):
@@ -137,12 +135,6 @@ async def list_changes(
             raise errors.CompactedError(detail)
 
     return await collect(connection, "ListChanges", request, pb.ListChangesResponse, timeout, check)
-
-
-def _is_written_by(change: pb.Change, writer: str) -> bool:
-    """Returns whether a change matches a writer filter. A digest identity matches with or without its redacted hash."""
-    names = {f"{identity.scheme}:{identity.id}" for identity in change.identities}
-    return writer in ("", str(change.session_id), *names) or (writer.startswith("digest:") and f"{writer}:x" in names)
 
 
 async def restore(

@@ -8,22 +8,17 @@ import math
 import threading
 from collections.abc import Callable
 
-from .._errors import AuthFailedError, ClosedError, GroveError, NoAuthError, SessionExpiredError
+from .._errors import AuthFailedError, ClosedError, GroveError, SessionExpiredError
 from .._proto import coordination_pb2 as pb
 from .cluster import Cluster
 from .exchange import Exchange, exchange_factory
-from .runtime import log, now
+from .runtime import now
 from .session_stream import SessionStream
 
 RELEASED = "it was released"
 DELETED = "its lock node was deleted"
 _UNCONFIRMED = "the cluster did not confirm it in time, because it was unreachable or this process was paused"
 _MAX_REMOVAL_PAUSE = 10.0
-
-
-def own_deletion(path: str) -> pb.DeleteRequest:
-    """From feature level 7, the session that owns the znode needs no permission. Lower levels ignore the flag."""
-    return pb.DeleteRequest(path=path, as_owner=True)
 
 
 class OwnedNodes:
@@ -35,8 +30,6 @@ class OwnedNodes:
         self.new_exchange = exchange_factory(cluster.chroot)
         self.owned: set[OwnedNode] = set()
         """The nodes that exist. Requires the mutex."""
-        self.undeletable: set[OwnedNode] = set()
-        """The nodes in `owned` whose deletion was denied. Requires the mutex."""
         stream.core.on_loss = self._on_session_loss
         # Unwanted znodes do not count, so that they expire if their deletion cannot be delivered.
         stream.core.is_holder = lambda: any(not node.is_unwanted for node in self.owned)
@@ -74,10 +67,8 @@ class OwnedNode:
         """True once the node stands for a lock, which ends as soon as the session is suspended."""
         self.late_loss: str | None = None
         """The reason for a loss that was detected only during the release."""
-        self.is_denied = False
-        """True while the node remains because the client may not delete it."""
         self.settled: concurrent.futures.Future[None] = concurrent.futures.Future()
-        """Done once the node is gone, or `is_denied`."""
+        """Done once the node is gone."""
         self.settled.set_running_or_notify_cancel()
         self.is_unwanted = False
         """True once a removal has begun. It is set first, so a close that follows the end of a lock sees it."""
@@ -112,14 +103,7 @@ class OwnedNode:
         if not self.znode:
             self._cluster.scope.call_soon(self._withdraw)
         elif self._first_removal.acquire(blocking=False):
-            self._delete(0.125, self.is_granted and self._session.queue.has_level_4)
-
-    def denial(self) -> NoAuthError:
-        return NoAuthError(
-            "below feature level 7, the znode cannot be deleted without the DELETE permission on its parent; it "
-            "remains until that is granted, or until this client has no other lock, waiter or registration",
-            self.znode,
-        )
+            self._delete(0.125, self.is_granted)
 
     def bind(self, write: Exchange) -> Exchange:
         """Keeps a write from being sent in a later session, where the path can belong to another client."""
@@ -131,16 +115,12 @@ class OwnedNode:
     def forget(self, reason: str) -> None:
         """Records that the znode does not exist. Requires the mutex."""
         if not self._is_gone:
-            self._is_gone, self.is_denied = True, False
+            self._is_gone = True
             self.end(reason)
             self._nodes.owned.discard(self)
             if self._write is not None:
                 self._write.finish(None, SessionExpiredError())
-            if not self.settled.done():
-                self.settled.set_result(None)
-            self._nodes.undeletable.discard(self)
-            for node in self._nodes.undeletable:
-                self._cluster.scope.call_soon(node._replace_session_if_unused)
+            self.settled.set_result(None)
 
     def on_session_end(self, error: GroveError) -> None:
         """Requires the mutex."""
@@ -172,7 +152,7 @@ class OwnedNode:
                 self.creation.finish(None)
 
     def _delete(self, pause: float, is_conditional: bool = False) -> None:
-        request = pb.Request(delete=own_deletion(self.znode))
+        request = pb.Request(delete=pb.DeleteRequest(path=self.znode, as_owner=True))
         if is_conditional:
             request.delete.expected_mzxid = self.token
         deletion = self._nodes.new_exchange(self._nodes.stream, request, self.znode, True, math.inf)
@@ -209,25 +189,5 @@ class OwnedNode:
         self._nodes.stream.submit(read)
 
     def _retry_deletion(self, refusal: pb.Answer, pause: float) -> None:
-        if refusal.code == pb.ERROR_CODE_NOAUTH:
-            self._replace_session_if_unused()
-            with self._cluster.mutex:
-                if self._is_gone:
-                    return
-                is_first = not self.settled.done()
-                if is_first:
-                    self._nodes.undeletable.add(self)
-                    self.is_denied = True
-                    self.settled.set_result(None)
-            if is_first:
-                log.warning("%s", self.denial())
-                # The last other node may have gone in the meantime.
-                self._replace_session_if_unused()
         delay = max(pause, refusal.retry_after_ms / 1000)
         asyncio.get_running_loop().call_later(delay, self._delete, min(2 * pause, _MAX_REMOVAL_PAUSE))
-
-    def _replace_session_if_unused(self) -> None:
-        """Closing the session needs no permission, but would also delete its locks, waiters and registrations."""
-        with self._cluster.mutex:
-            if not self._is_gone and all(node.is_unwanted for node in self._nodes.owned):
-                self._session.retire(self.denial())

@@ -16,7 +16,7 @@ from collections import deque
 from .._conversion import event_of
 from .._errors import AuthFailedError, CompactedError, GroveError, NoAuthError, ThrottledError
 from .._proto import coordination_pb2 as pb
-from .._session.position import Position, after, cursor_of, position_of
+from .._session.position import Position, cursor_of, position_of
 from .._session.watches import Subscription
 from .._types import Event
 from .connection import Connection
@@ -140,11 +140,6 @@ class EventBuffer(Resource):
 
     def on_event(self, event: pb.WatchEvent) -> None:
         if self._request.types and event.type not in self._request.types:
-            return
-        if not event.cursor:
-            # A replica before version 0.3.0 reports cursors only in the Watch RPC.
-            self._is_standalone = True
-            self._unsubscribe(after(event.zxid - 1))
             return
         position = position_of(event.cursor)
         if not self._is_live or self._position is None or self._bytes >= _BUFFER_BYTES:

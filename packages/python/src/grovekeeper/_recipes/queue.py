@@ -13,7 +13,7 @@ import uuid
 
 from .. import _errors as errors
 from .._core.connection import Connection
-from .._core.owned_node import DELETED, RELEASED, own_deletion
+from .._core.owned_node import DELETED, RELEASED
 from .._core.runtime import now
 from .._proto import coordination_pb2 as pb
 from .changes import Changes
@@ -101,7 +101,7 @@ class ClaimKeeper(HoldKeeper):
         if not self.held:
             return
         self.node.end(RELEASED)
-        parts = [pb.MultiPart(delete=own_deletion(self.node.znode))]
+        parts = [pb.MultiPart(delete=pb.DeleteRequest(path=self.node.znode, as_owner=True))]
         parts += [_deletion(self._path(f"{directory}/{self._name}")) for directory in ("entries", "attempts")]
         try:
             try:

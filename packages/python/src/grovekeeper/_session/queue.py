@@ -61,8 +61,6 @@ class Request:
     min_zxid = 0
     needs_leader = False
     """Keeps a read from being served by a replica that has no leader."""
-    needs_level_4 = False
-    """True if an older replica would ignore a condition, or refuse the write without using its sequence number."""
     is_control = False
     """Marks a request that belongs to one connection, and is not resent."""
     is_ordered = False
@@ -143,7 +141,6 @@ class Queue:
         self.side: SideQueue | None = None
         self.zxid = 0
         """The highest zxid that the client has seen. No read is served from an older state."""
-        self.has_level_4 = False
         self.waiting: deque[Request] = deque()
         """The requests that have never been sent."""
         self.active: Sender | None = None

@@ -233,9 +233,6 @@ class Session(SessionState):
 
     def receive(self, frame: pb.SessionResponse, now: float) -> None:
         self.monitor.last_frame = now
-        if frame.cluster_id:
-            # A replica reports the ID only from feature level 4.
-            self.queue.has_level_4 = True
         for item in frame.items:
             kind = item.WhichOneof("item")
             if kind == "answer":

@@ -164,8 +164,7 @@ class Watches:
         for subscription in matches:
             if subscription.is_started and subscription.is_active:
                 subscription.subscriber.on_event(event)
-        # A replica before version 0.3.0 omits most cursors. More events of this zxid may then follow.
-        self.position = max(self.position, position_of(event.cursor) if event.cursor else after(event.zxid - 1))
+        self.position = max(self.position, position_of(event.cursor))
 
     def _rooted(self, request: pb.Request) -> pb.Request:
         return request if self.chroot is None else self.chroot.request(request)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections import deque
 
-from .._errors import DataTooLargeError, UnimplementedError
+from .._errors import DataTooLargeError
 from .._proto import coordination_pb2 as pb
 from .position import varint
 from .queue import Request, first_usable
@@ -35,7 +35,6 @@ class Writer:
         self.max_frame_bytes = max_frame_bytes or 4 << 20
         self._max_in_flight = min(max_requests or _MAX_IN_FLIGHT, _MAX_IN_FLIGHT)
         self._last_id = self._acknowledged = 0
-        self._is_probing = False
         self.control: deque[Request] = deque()
         self.bytes_in_flight = 0
 
@@ -75,7 +74,7 @@ class Writer:
         if self.control and first_usable(self.control, now) is not None:
             return self.control
         is_full = len(session.in_flight) >= self._max_in_flight or self.bytes_in_flight >= _MAX_BYTES_IN_FLIGHT
-        if is_full or session.pending_logins or self._is_probing:
+        if is_full or session.pending_logins:
             return None
         source = session.resend
         if not source or (request := first_usable(source, now)) is None:
@@ -87,25 +86,10 @@ class Writer:
             # This replica does not know which writes have been applied, so it could show a later one.
             is_local = is_local and not (request.is_ordered and session.has_writes)
             return source if is_local and max(request.min_zxid, queue.main.zxid) <= session.zxid else None
-        if request.is_write and not request.sequence:
-            if now >= session.monitor.valid_until:
-                # If the session has expired, sending the write would only make its outcome unknown.
-                return None
-            if request.needs_level_4 and not queue.has_level_4:
-                self._probe_level(request)
-                return self.control
+        if request.is_write and not request.sequence and now >= session.monitor.valid_until:
+            # If the session has expired, sending the write would only make its outcome unknown.
+            return None
         return source
-
-    def _probe_level(self, request: Request) -> None:
-        """The answer to a sync carries the cluster ID if the feature level has just been raised."""
-
-        def on_answer(answer: pb.Answer) -> None:
-            self._is_probing = False
-            if not answer.code and not self._session.queue.has_level_4:
-                request.finish(None, UnimplementedError("the write needs feature level 4; run `grove member raise`"))
-
-        self._is_probing = True
-        self._session.send_control(pb.Request(sync=pb.SyncRequest(path="/")), on_answer)
 
     def _is_linearizable(self, request: Request) -> bool:
         return request.linearizable or self._session.queue.syncs_requested > self._session.queue.syncs_done

@@ -135,7 +135,7 @@ class Membership(Lock):
     async def _release(self, succeeded: bool) -> None:
         keeper, was_held = self._resource, self.held
         await super()._release(succeeded)
-        if succeeded and was_held and not (self._scope.detached or keeper.node.is_denied) and keeper.loss() is None:
+        if succeeded and was_held and not self._scope.detached and keeper.loss() is None:
             departures = DeletionWait(keeper.connection, self.path, keeper.wait_limit, keeper.members)
             departures.is_established = True
             await _await_deletions(departures)

@@ -160,7 +160,6 @@ class Pipeline:
     def _put(self, write: pb.PutRequest, deadline: float) -> Pending[PutResult]:
         path = write.path
         exchange = self._connection.new_write(pb.Request(put=write), path, deadline)
-        exchange.needs_level_4 = True
         return Pending(
             self._connection, exchange, lambda a: PutResult(path, stat_of(a.put.stat), a.zxid, a.put.created)
         )
@@ -177,7 +176,6 @@ class Pipeline:
         """Starts `Client.delete`."""
         write = op.delete(path, version=version, expected_mzxid=expected_mzxid, subtree=subtree)._part.delete
         exchange = self._connection.new_write(pb.Request(delete=write), path, self._connection.deadline(timeout))
-        exchange.needs_level_4 = expected_mzxid is not None
         return Pending(self._connection, exchange, lambda answer: answer.delete.deleted)
 
     def multi(self, operations: Iterable[op.Operation], *, timeout: float | None = None) -> Pending[list[Any]]:
@@ -186,7 +184,6 @@ class Pipeline:
         request = pb.Request(multi=pb.MultiRequest(parts=[part._part for part in parts]))
         exchange = connection.new_write(request, "", connection.deadline(timeout), session_of(parts))
         exchange.parts = [part.path for part in parts]
-        exchange.needs_level_4 = any(part._part.delete.HasField("expected_mzxid") for part in parts)
 
         def decode(answer: pb.Answer) -> list[op.Result]:
             results = zip(parts, answer.multi.results, strict=True)

@@ -3,6 +3,7 @@ package grovekeeper;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import grove.v1.Coordination.GetServerInfoRequest;
+import grove.v1.Coordination.GetServerInfoResponse;
 import grove.v1.CoordinationServiceGrpc;
 import grovekeeper.GroveException.Code;
 import io.grpc.Metadata;
@@ -11,6 +12,7 @@ import java.net.*;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -29,6 +31,8 @@ final class Dialer {
     final Tls tls;
     /** The configured ID, or that of the first cluster that reports one. Empty until then. */
     final AtomicReference<String> clusterId;
+    /** The highest feature level that a replica of the cluster has reported. */
+    final AtomicInteger featureLevel = new AtomicInteger();
 
     private final String clientName;
     /** The number of dials per endpoint, which selects one of its host's addresses. */
@@ -75,8 +79,7 @@ final class Dialer {
                 connection = new Connection(this, endpoint, tick, channelTo(endpoint));
                 var method = CoordinationServiceGrpc.getGetServerInfoMethod();
                 var rpc = new Rpc<>(connection, method, GetServerInfoRequest.getDefaultInstance(), null, failure -> {});
-                verify(rpc.next(new Deadline(DIAL_TIMEOUT, false, result::isDone), Long.MAX_VALUE)
-                        .getClusterId());
+                verify(rpc.next(new Deadline(DIAL_TIMEOUT, false, result::isDone), Long.MAX_VALUE));
                 connection.onEstablished();
                 connection = result.complete(connection) ? null : connection;
             } catch (UnknownHostException | InterruptedException | RuntimeException e) {
@@ -92,13 +95,15 @@ final class Dialer {
     }
 
     /** Adopts the first cluster ID, and rejects others. A replica reports none until it has caught up. */
-    void verify(String id) {
+    void verify(GetServerInfoResponse info) {
+        String id = info.getClusterId();
         String expected = clusterId.updateAndGet(known -> known.isEmpty() ? id : known);
         if (!id.isEmpty() && !id.equals(expected)) {
             String detail =
                     "the replica belongs to cluster " + id + " instead of " + expected + "; correct the endpoints";
             throw GroveException.of(Code.WRONGCLUSTER, "", detail);
         }
+        featureLevel.accumulateAndGet(info.getFeatureLevel(), Math::max);
     }
 
     private NettyChannelBuilder channelTo(int endpoint) throws UnknownHostException {

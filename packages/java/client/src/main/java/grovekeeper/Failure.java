@@ -51,9 +51,7 @@ record Failure(Code code, String path, String detail, boolean isRetryable, long 
         String prefix = code + (path.isEmpty() ? "" : ": " + path);
         String detail =
                 message.startsWith(prefix) ? message.substring(prefix.length()).replaceFirst("^: ", "") : message;
-        // Older replicas mark the refusal of a delayed write only in its message.
-        boolean isFinal = info.getMetadataOrDefault("retryable", "").equals("false")
-                || detail.contains("delayed beyond the retention of request IDs");
+        boolean isFinal = info.getMetadataOrDefault("retryable", "").equals("false");
         long zxid = Long.parseLong(info.getMetadataOrDefault("zxid", "0"));
         int part = Integer.parseInt(info.getMetadataOrDefault("part", "-1"));
         return new Failure(

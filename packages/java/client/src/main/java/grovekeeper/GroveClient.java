@@ -5,6 +5,7 @@ import grove.v1.Coordination.CallOptions;
 import grove.v1.Coordination.GetServerInfoRequest;
 import grove.v1.CoordinationServiceGrpc;
 import grove.v1.Recipe.HoldRequest;
+import grovekeeper.GroveException.Code;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -21,6 +22,9 @@ import java.util.function.Consumer;
  * }</pre>
  */
 public final class GroveClient extends Znodes implements AutoCloseable {
+    /** A cluster at a lower level may ignore a field, such as the condition of a write. */
+    private static final int FEATURE_LEVEL_MIN = 7;
+
     private GroveClient(Core core) {
         super(core, CallOptions.getDefaultInstance(), null);
     }
@@ -42,14 +46,7 @@ public final class GroveClient extends Znodes implements AutoCloseable {
         Deadline deadline = core.lifecycle.deadline(timeout);
         try {
             client.withTimeout(timeout).whoAmI();
-            if (client.clusterId().isEmpty()) {
-                var request = GetServerInfoRequest.getDefaultInstance();
-                core.dialer.verify(core.requests
-                        .calls
-                        .send(CoordinationServiceGrpc.getGetServerInfoMethod(), request, deadline)
-                        .response()
-                        .getClusterId());
-            }
+            requireFeatureLevel(core, deadline);
             if (listener != null) {
                 core.session.options(deadline);
             }
@@ -60,7 +57,29 @@ public final class GroveClient extends Znodes implements AutoCloseable {
         }
     }
 
-    /** Returns the ID of the cluster. A cluster below feature level 4 has none. */
+    /** A replica that is starting reports too low a level. Opening a session is a write, which follows the level in the log. */
+    private static void requireFeatureLevel(Core core, Deadline deadline) throws InterruptedException {
+        if (core.dialer.featureLevel.get() >= FEATURE_LEVEL_MIN || readLevel(core, deadline) >= FEATURE_LEVEL_MIN) {
+            return;
+        }
+        core.session.options(deadline);
+        int level = readLevel(core, deadline);
+        if (level < FEATURE_LEVEL_MIN) {
+            String detail =
+                    "the cluster is at feature level %d, but this client requires level %d; upgrade the replicas"
+                            + " to 0.5.0 or later, and run `grove member raise`";
+            throw GroveException.of(Code.UNIMPLEMENTED, "", detail.formatted(Math.max(1, level), FEATURE_LEVEL_MIN));
+        }
+    }
+
+    private static int readLevel(Core core, Deadline deadline) throws InterruptedException {
+        var method = CoordinationServiceGrpc.getGetServerInfoMethod();
+        var sent = core.requests.calls.send(method, GetServerInfoRequest.getDefaultInstance(), deadline);
+        core.dialer.verify(sent.response());
+        return core.dialer.featureLevel.get();
+    }
+
+    /** Returns the ID of the cluster. */
     public Optional<String> clusterId() {
         return Optional.of(core.dialer.clusterId.get()).filter(id -> !id.isEmpty());
     }

@@ -29,11 +29,6 @@ class FailureTest {
         assertTrue(decode("OUTCOMEUNKNOWN", "the leader has changed", Map.of()).isRetryable());
         assertFalse(decode("OUTCOMEUNKNOWN", "any text", Map.of("retryable", "false"))
                 .isRetryable());
-        assertFalse(decode(
-                        "OUTCOMEUNKNOWN",
-                        "the write was delayed beyond the retention of request IDs; do not retry it",
-                        Map.of())
-                .isRetryable());
     }
 
     @Test
