@@ -1,6 +1,9 @@
 /**
  * Stands for @grpc/grpc-js in the npm packages' entry points. grpc-js is not bundled, so esbuild cannot substitute its timers
  * (real-timers.mjs). Under Jest and Vitest, this module loads a second instance of it, in which real timers shadow the globals.
+ *
+ * docs/guides/testing.md promises that the client works under fake timers. Without the second instance, a call that uses grpc-js, such as
+ * `status`, never settles after `jest.useFakeTimers()`.
  */
 const { createRequire } = require('node:module');
 const { dirname } = require('node:path');

@@ -147,7 +147,7 @@ function* unreachableReplicas(cluster: ClusterOverview): Iterable<ClusterFinding
         severity: 'warning',
         name: 'not-reached',
         problem: `this replica could not be queried, so its state is unknown: ${silence.reason}`,
-        remedy: 'enable TLS on the peer port, or pass an address that is reachable from here in --endpoints',
+        remedy: 'pass an address that is reachable from here in --endpoints',
         replicas,
       };
     } else if (replica === null && leader !== 0 && members.length > 0) {

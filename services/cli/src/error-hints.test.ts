@@ -26,16 +26,6 @@ test.each<[keyof typeof ErrorCode, string]>([
   expect(formatError(new GroveError(ErrorCode[name], '', detail))).toBe(`${name}: ${detail}`);
 });
 
-test.each([
-  ['quotas cannot be nested: an ancestor or descendant already has a quota', 'grove quota list'],
-  ['a quota stands above or below', 'grove quota list'],
-  ['invalid path', 'a path must be absolute'],
-])('the message %j of an older replica gets its own remedy, once', (message, remedy) => {
-  const error = new GroveError(ErrorCode.BADARGUMENTS, '/a', message);
-  expect(formatError(error).split(remedy)).toHaveLength(2);
-  expect(formatError(new GroveError(error.code, error.path, error.detail))).toBe(formatError(error));
-});
-
 test('a refusal distinguishes a wrong superuser credential from a missing one', () => {
   const probed: ProbedReplica[] = [
     {

@@ -101,7 +101,7 @@ export class FakeServer {
    */
   readonly changes: (MembershipChange & { readonly users: readonly string[] })[] = [];
   readonly changeCodes: number[] = [];
-  /** The response to a dry run, or null to simulate a server version that does not support dry runs. */
+  /** The response to a dry run. */
   dryRun: DryRun | null = { code: 0, message: '', members: [] };
   /** The response code for ListMembers. With 0 the call succeeds, and with null the server never responds. */
   listCode: number | null = 0;

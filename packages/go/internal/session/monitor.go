@@ -146,7 +146,7 @@ func (m *monitor) tick(l *link, hasInFlight, isWaitedOn bool, now time.Time) err
 	}
 	m.lastTick = now
 	silence := now.Sub(m.lastProgress)
-	// A replica before version 0.4.0 acknowledges a large request only once per 128 KiB.
+	// A ping waits behind the requests in flight. This allows one second per MiB.
 	upload := time.Duration(l.inFlightBytes) * time.Second >> 20
 	// Requests have already waited for as long as the replica was behind.
 	remaining := max(m.pongTimeout()-m.behind, m.pongTimeout()/2)

@@ -131,7 +131,7 @@ class Monitor:
             self.last_progress = now
         self._last_tick = now
         silence = now - max(self.last_frame, self.last_progress)
-        # A replica before version 0.4.0 acknowledges a large request only once per 128 KiB.
+        # A ping waits behind the requests in flight. This allows one second per MiB.
         upload = bytes_in_flight / (1 << 20)
         # Requests have already waited for as long as the replica was behind.
         remaining = max(self._pong_timeout - self._behind, self._pong_timeout / 2)
