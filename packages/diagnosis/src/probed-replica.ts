@@ -3,11 +3,11 @@ import type { Examination, ReplicaStatus } from '@grove/wire';
 /** The reason why a replica returned no diagnostics. */
 export interface ProbeFailure {
   /**
-   * `hangs`: the request timed out. `down`: the replica is unreachable. `refuses`: the caller is not the replica's superuser. `old`: the
-   * replica's version does not implement the RPC. `unrelayed`: the request can be neither relayed nor sent directly, which does not show that
-   * the replica is down. `unverified`: the replica responds, but could not verify the credential in time.
+   * `hangs`: the request timed out. `down`: the replica is unreachable. `refuses`: the caller is not the replica's superuser.
+   * `unrelayed`: the request can be neither relayed nor sent directly, which does not show that the replica is down. `unverified`: the
+   * replica responds, but could not verify the credential in time.
    */
-  readonly kind: 'hangs' | 'down' | 'refuses' | 'old' | 'unrelayed' | 'unverified';
+  readonly kind: 'hangs' | 'down' | 'refuses' | 'unrelayed' | 'unverified';
   readonly reason: string;
   /** True if something responds, but the port or the TLS settings are wrong. `reason` then includes the remedy. */
   readonly isMistake?: boolean;

@@ -124,9 +124,10 @@ describe('directories', () => {
     const queue = grove.queue('/old');
     await queue.put('b');
     expect([await queue.take(({ text }) => text), await queue.take(({ text }) => text)]).toEqual(['a', 'b']);
-    await until('the queue is reaped', 10_000, async () => (await grove.client.exists('/old')) === null);
+    const kinds = () => Promise.all([kindOf('/old/entries'), kindOf('/old/taken')]);
+    await until('the containers are deleted', 10_000, async () => !(await kinds()).includes('container'));
     await queue.put('c');
-    expect([await kindOf('/old/entries'), await kindOf('/old/taken')]).toEqual(['persistent', 'persistent']);
+    expect(await kinds()).toEqual(['persistent', 'persistent']);
     expect(await queue.take(({ text }) => text)).toBe('c');
   });
 
