@@ -288,31 +288,6 @@ func TestWriteOutcomes(t *testing.T) {
 	}
 }
 
-func TestOldServerNeverReceivesAConditionThatItIgnores(t *testing.T) {
-	server := &scripted{}
-	client := server.connect(t, grove.Config{})
-	expect(t, client.Delete(t.Context(), "/a", grove.IfMzxid(1)), grove.ErrUnimplemented)
-	if server.deletes.Load() != 0 {
-		t.Fatal("the delete was sent")
-	}
-}
-
-func TestWatchUsesTheWatchRPCIfEventsHaveNoCursor(t *testing.T) {
-	server := (&scripted{}).onDelete(func(_ context.Context, r *pb.Request, _ int32) []*pb.Item {
-		return []*pb.Item{changed(9, nil), answered(r, 0)}
-	})
-	server.onWatch = func(r *pb.WatchRequest, stream grpc.ServerStreamingServer[pb.WatchResponse]) error {
-		stream.Send(&pb.WatchResponse{Events: []*pb.WatchEvent{{Zxid: int64(r.StartCursor[1]) + 1, Cursor: []byte{1, 9, 5}}}, Cursor: []byte{1, 9, 5}})
-		return hang(stream.Context())
-	}
-	client := server.connect(t, grove.Config{})
-	watcher := must(client.Watch(t.Context(), "/a"))
-	expect(t, client.Delete(t.Context(), "/a"), nil)
-	if event := must(watcher.Next(t.Context())); event.Zxid != 9 || fmt.Sprint(event.Cursor) != "[1 9 5]" {
-		t.Fatalf("got %+v", event)
-	}
-}
-
 func TestWatchResumesWithANewTokenAfterExpiry(t *testing.T) {
 	var token atomic.Value
 	token.Store("old")

@@ -9,7 +9,7 @@ let grove: Recipes;
 const connectAnother = (): Promise<Recipes> => connectRecipes({ endpoints: replica.endpoints });
 
 beforeAll(async () => {
-  replica = await startReplica({ settings: { 'session-timeout-min-ms': 500 } });
+  replica = await startReplica({ settings: { 'session-timeout-min-ms': 500, 'reap-interval-ms': 100 } });
   grove = await connectAnother();
 }, 60_000);
 

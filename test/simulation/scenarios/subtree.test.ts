@@ -3,12 +3,12 @@ import { SUBTREE_FAULTS, type SubtreeFault } from './subtree-faults';
 
 /** The first seed that finds each fault. If a change moves it, the search continues from there. */
 const FIRST_SEEDS: Record<SubtreeFault, number> = {
-  'copy-not-checked': 157,
-  'acl-change-ignored': 682,
-  'preview-ignored': 16,
-  'recreation-ignored': 191,
-  'temporary-acl-unreadable': 96,
-  'counter-not-set': 20,
+  'copy-not-checked': 9,
+  'acl-change-ignored': 34,
+  'preview-ignored': 21,
+  'recreation-ignored': 163,
+  'temporary-acl-unreadable': 730,
+  'counter-not-set': 27,
 };
 
 test('copies, moves and restores keep their promises despite crashes, late writes and other clients', async () => {
