@@ -76,7 +76,7 @@ export async function examineReplicas(
   const unread: Target['unread'][number][] = [];
   for (const { endpoint, replica, examination, silence } of probed) {
     if (examination?.settings === undefined) {
-      unread.push({ endpoint, reason: silence?.reason ?? 'its version does not report them' });
+      unread.push({ endpoint, reason: silence?.reason ?? 'no response' });
       continue;
     }
     const member = examination.members.find((each) => each.replica === replica);
