@@ -284,6 +284,8 @@ export interface EngineStatus {
    */
   readonly clusterTimeOffsetMs?: number;
   readonly featureLevel: number;
+  /** The cause and the remedies, if this replica waits for its cluster to reach the minimum feature level. */
+  readonly levelProblem?: string;
   /** The cluster ID. Absent if this replica has none yet. */
   readonly clusterId?: string;
   /** The progress of an import from ZooKeeper. Absent if no import has begun. */

@@ -1,6 +1,7 @@
 import {
   ACL_ENTRIES_MAX,
   ACL_EVALUATED_BYTES_MAX,
+  FEATURE_LEVEL_MIN,
   FEATURE_LEVEL_NEWEST,
   IDENTITIES_MAX,
   MULTI_READ_BYTES_MAX,
@@ -14,6 +15,7 @@ export const defaultEngineOptions: Omit<EngineOptions, 'replica' | 'initialMembe
   joinsOnly: false,
   mayFormAlone: false,
   featureLevel: FEATURE_LEVEL_NEWEST,
+  featureLevelMin: FEATURE_LEVEL_MIN,
   clusterName: 'grove',
   heartbeatIntervalMs: 100,
   electionTimeoutMsMin: 300,

@@ -1,6 +1,6 @@
 import type { Block, ClusterConfig, ReplicaId } from '@grove/raft';
 import type { Tree } from '@grove/tree';
-import { ErrorCode, SessionResponseBuilder } from '@grove/wire';
+import { ErrorCode, SessionResponseBuilder, decodeControl } from '@grove/wire';
 import type { Affiliation, ImportBatch, ImportPhase, Lineage, Membership, MembershipChange } from '@grove/wire';
 import { BackupFeed } from './administration/backup-feed';
 import { Diagnosis } from './administration/diagnosis';
@@ -32,7 +32,6 @@ import { SessionConnection } from './connections/session-connection';
 import { Bootstrap } from './consensus/bootstrap';
 import { statusByAffiliation, statusByLineage } from './consensus/lineage';
 import { OwnStatusMonitor } from './consensus/own-status-monitor';
-import { decodeControlMessage } from './consensus/peer-codec';
 import { PeerProcesses } from './consensus/peer-processes';
 import { RollbackDetector } from './consensus/rollback-detector';
 import { Context } from './context';
@@ -44,6 +43,7 @@ import { failedAnswer } from './responses/failed-answer';
 import { Snapshots } from './snapshots/snapshots';
 import { recover } from './startup/startup';
 import type { Recovered } from './startup/startup';
+import { UpgradeGate, storedLevel } from './startup/upgrade-gate';
 
 /** Maximum wait for a leadership transfer during graceful shutdown. */
 const HANDOVER_MS_MAX = 1000;
@@ -51,6 +51,7 @@ const HANDOVER_POLL_MS = 10;
 
 const FORM_IGNORED = '--form is ignored: ';
 const NOT_JOINED = 'this replica has not joined a cluster yet';
+const BELOW_LEVEL = 'this replica has not caught up with its cluster yet';
 const SHUTTING_DOWN = 'this replica is shutting down';
 const REBUILDING = 'this replica is rebuilding its state';
 
@@ -76,6 +77,7 @@ export class Engine implements EngineApi {
   private imported = { finishedZxid: 0, ids: new Map<number, bigint>() };
   private recovered: Recovered | null = null;
   private bootstrap: Bootstrap | null = null;
+  private gate: UpgradeGate | null = null;
   /** Null until this replica is a member of a cluster. */
   private context: Context | null = null;
   private retiring = false;
@@ -115,8 +117,13 @@ export class Engine implements EngineApi {
           `${FORM_IGNORED}the replicas listed in --members bootstrap a cluster together once all of them are running with empty data directories`,
         );
       }
-      if (recovered.config !== null) this.join(recovered, recovered.config);
-      else this.bootstrapOrJoin(recovered);
+      const { config } = recovered;
+      if (config === null) this.bootstrapOrJoin(recovered);
+      else if ((storedLevel(recovered) ?? Infinity) >= this.options.featureLevelMin) this.join(recovered, config);
+      else {
+        this.gate = new UpgradeGate(this.options, this.ports, recovered, config, () => this.join(recovered, config));
+        this.gate.begin();
+      }
       done(null);
     });
   }
@@ -143,6 +150,7 @@ export class Engine implements EngineApi {
   /** Starts this replica as a member of the cluster. See `Startup` for the last two parameters. */
   private join(recovered: Recovered, config: ClusterConfig, admittedVersion = 0, bootstrapLevel = 0): void {
     this.bootstrap = null;
+    this.gate = null;
     const { options, ports, snapshots, rollbackDetector, notifyImportListeners: onImportPhaseChanged } = this;
     const context = new Context(options, ports, {
       recovered,
@@ -179,7 +187,7 @@ export class Engine implements EngineApi {
   }
 
   get lineage(): Lineage | null {
-    return this.context === null ? null : (this.recovered?.log.lineage ?? null);
+    return this.context === null && this.gate === null ? null : (this.recovered?.log.lineage ?? null);
   }
 
   get affiliation(): Affiliation | undefined {
@@ -217,11 +225,11 @@ export class Engine implements EngineApi {
       else if (channel === 'control') this.context.inbox.takeUnverified(from, bytes, incarnation);
       return;
     }
-    if (this.bootstrap === null || channel !== 'control') return;
-    const decoded = decodeControlMessage(bytes);
-    if (decoded?.kind !== 'other') return;
-    if (decoded.message.type === 'probe') this.bootstrap.onProbe(from, decoded.message);
-    else if (decoded.message.type === 'probeReply') this.bootstrap.onProbeReply(decoded.message);
+    const message = channel === 'control' ? decodeControl(bytes) : null;
+    if (message === null) return;
+    this.gate?.onMessage(from, message);
+    if (message.type === 'probe') this.bootstrap?.onProbe(from, message);
+    else if (message.type === 'probeReply') this.bootstrap?.onProbeReply(message);
   }
 
   onPeerConnected(peer: ReplicaId, channel: PeerChannel, status: PeerStatus = 'counts'): void {
@@ -325,7 +333,9 @@ export class Engine implements EngineApi {
 
   /** The context, or null while this replica cannot serve clients. */
   private get serving(): Context | null {
-    return this.stopping || this.context?.divergence.isDiverged === true || this.isLogPaused || this.isRemoved ? null : this.context;
+    const { context } = this;
+    if (context === null || this.stopping || !context.levels.isServable) return null;
+    return context.divergence.isDiverged || this.isLogPaused || this.isRemoved ? null : context;
   }
 
   /** Like `serving`, but also null while this replica sends its clients away. */
@@ -344,9 +354,10 @@ export class Engine implements EngineApi {
 
   private get unavailableReason(): string {
     if (this.stopping || this.retiring) return SHUTTING_DOWN;
-    if (this.context === null) return NOT_JOINED;
+    if (this.context === null) return this.gate?.problem ?? NOT_JOINED;
     if (this.isRemoved) return REMOVED;
     if (this.isLogPaused) return DISK_FULL;
+    if (!this.context.levels.isServable) return this.context.levels.problem ?? BELOW_LEVEL;
     return this.context.divergence.isDiverged ? REBUILDING : (this.context.eviction.refusal ?? REBUILDING);
   }
 
@@ -433,7 +444,8 @@ export class Engine implements EngineApi {
   }
 
   status(): EngineStatus {
-    const lifecycle = { connections: this.connections, ready: this.isReady };
+    const levelProblem = this.gate?.problem ?? this.context?.levels.problem ?? null;
+    const lifecycle = { connections: this.connections, ready: this.isReady, ...(levelProblem !== null && { levelProblem }) };
     return this.context === null ? startingStatus(this.options, this.recovered, lifecycle) : memberStatus(this.context, lifecycle);
   }
 
@@ -498,6 +510,7 @@ export class Engine implements EngineApi {
     if (this.stopping) return;
     this.stopping = true;
     this.bootstrap?.stop();
+    this.gate?.stop();
     this.retire(() => {
       const { context } = this;
       if (context === null) {

@@ -16,8 +16,9 @@ export interface EngineOptions {
   readonly isPod?: boolean;
   /** The stored peer addresses that `--previous-members` lists, so that log messages do not advise that option again. */
   readonly moves?: readonly { readonly id: number; readonly from: string }[];
-  /** The highest feature level that this replica supports. Set it below the newest level only to emulate an older version. */
+  /** The highest feature level that this replica supports, and the lowest at which it serves. Tests change them to emulate other versions. */
   readonly featureLevel: number;
+  readonly featureLevelMin: number;
   readonly clusterName: string;
   readonly heartbeatIntervalMs: number;
   readonly electionTimeoutMsMin: number;

@@ -57,6 +57,8 @@ export interface PeerIdentity {
   readonly lineage?: Lineage | null;
   /** Undefined if the directory has not joined a cluster yet, or if the process runs an older version. */
   readonly affiliation?: Affiliation | undefined;
+  /** The lowest feature level at which the process serves. Undefined for 0.5.0 and earlier. */
+  readonly featureLevelMin?: number | undefined;
 }
 
 /**

@@ -137,6 +137,11 @@ export class LogStore {
     });
   }
 
+  /** The highest feature level that this log has ever recorded, even if that entry was not committed. */
+  get level(): number {
+    return this.identity?.level ?? 1;
+  }
+
   get logStart(): LogPosition {
     return this.index.start;
   }

@@ -1,5 +1,5 @@
 export * from './types';
-export { Feature, FEATURE_LEVEL_NEWEST, OPERATION_LEVELS } from './feature-level';
+export { Feature, FEATURE_LEVEL_MIN, FEATURE_LEVEL_NEWEST, OPERATION_LEVELS } from './feature-level';
 export { UnsupportedSnapshotFormatError, checkSnapshotFormat, summaryOf } from './snapshot/snapshot-format';
 export type { SnapshotSummary } from './snapshot/snapshot-format';
 export { SnapshotLoader } from './snapshot-loader';

@@ -396,12 +396,13 @@ export class Replica {
   }
 
   private hello(): PeerHello {
-    const { replica, clusterName: cluster, featureLevel } = this.configuration.engine;
+    const { replica, clusterName: cluster, featureLevel, featureLevelMin } = this.configuration.engine;
     const { engine, processId: process } = this;
     const volume = { incarnation: engine?.incarnation ?? '', volumeAge: engine?.volumeAge ?? null };
     const lineage = engine?.lineage ?? null;
     const affiliation = engine?.affiliation !== undefined && { affiliation: engine.affiliation };
-    return { replica, cluster, featureLevel, process, ...volume, ...affiliation, ...(lineage === null ? { joins: true } : { lineage }) };
+    const membership = lineage === null ? { joins: true } : { lineage };
+    return { replica, cluster, featureLevel, featureLevelMin, process, ...volume, ...affiliation, ...membership };
   }
 
   /** Returns the reason why the replica is not ready, or null if it is ready. */

@@ -4,9 +4,10 @@ import type { EngineStatus } from '../api';
 import type { Context } from '../context';
 import type { EngineOptions } from '../options';
 import type { Recovered } from '../startup/startup';
+import { storedLevel } from '../startup/upgrade-gate';
 
 /** The part of the status that depends on the replica's lifecycle. */
-type Lifecycle = Pick<EngineStatus, 'connections' | 'ready'>;
+type Lifecycle = Pick<EngineStatus, 'connections' | 'ready' | 'levelProblem'>;
 type TreeField =
   | 'digest'
   | 'digestZxid'
@@ -33,6 +34,7 @@ export function startingStatus(options: EngineOptions, recovered: Recovered | nu
     commitIndex: 0,
     appliedIndex: recovered?.position.index ?? 0,
     ...treeStatus(tree),
+    featureLevel: (recovered && storedLevel(recovered)) ?? 0,
     diskFreeBytes: null,
     diskLow: false,
     memoryBytes: tree?.memory().liveBytes ?? 0,

@@ -111,9 +111,9 @@ export class ApplyLoop {
     return this.blocks.some(({ type }) => type === 'entries' || type === 'level');
   }
 
-  /** True if the log has an unapplied block that carries a cluster ID. */
-  get hasUnappliedClusterId(): boolean {
-    return this.blocks.some(({ clusterId }) => clusterId !== undefined);
+  /** The highest feature level that an unapplied block sets, or 0. */
+  get unappliedLevel(): number {
+    return this.blocks.reduce((highest, { level = 0 }) => Math.max(highest, level), 0);
   }
 
   /** True if the state corresponds exactly to `position`. A snapshot must not be taken otherwise. */

@@ -1,6 +1,7 @@
 import type { ReplicaId } from '@grove/raft';
 import type { Context } from '../context';
 import { levelBlockBody } from '../log/cluster-id';
+import { levelTooLow } from '../startup/upgrade-gate';
 
 export interface LevelBlocker {
   readonly text: string;
@@ -9,8 +10,6 @@ export interface LevelBlocker {
 
 /** Maximum age of a member's report of the feature level that it supports. Members report at least twice per second. */
 const REPORT_MAX_AGE_MS = 2_000;
-/** The feature level of a cluster whose level was never raised. */
-const INITIAL_LEVEL = 1;
 
 /**
  * Raises the replicated feature level. That level, not the running version, determines how entries are applied and snapshots are written.
@@ -19,6 +18,8 @@ const INITIAL_LEVEL = 1;
  * applying entries incorrectly.
  */
 export class FeatureLevels {
+  /** The cause and the remedies, while the leader keeps the cluster below the minimum feature level. */
+  problem: string | null = null;
   private readonly reported = new Map<ReplicaId, { readonly level: number; readonly atMs: number }>();
   private readonly warned = new Set<ReplicaId>();
 
@@ -39,11 +40,29 @@ export class FeatureLevels {
     }
   }
 
-  /** Called when this replica is elected leader. If the cluster is new, sets the highest feature level that all initial members support. */
-  beginNewCluster(): void {
-    const { apply, startup, tree } = this.context;
-    if (tree.lastTimeMs !== 0 || tree.featureLevel !== 0 || apply.hasUnapplied) return;
-    if (startup.bootstrapLevel > INITIAL_LEVEL) this.propose(startup.bootstrapLevel);
+  /** True once the applied state has reached the minimum feature level. Until then, this replica serves no client. */
+  get isServable(): boolean {
+    return this.context.tree.featureLevel >= this.context.options.featureLevelMin;
+  }
+
+  /** Logs once that this replica follows a leader of an older version, which does not raise the level by itself. */
+  poll(): void {
+    const { apply, host, lease, options, raft, tree } = this.context;
+    const isStuck = !this.isServable && lease.wasValid && raft.leader !== null && apply.unappliedLevel < options.featureLevelMin;
+    const problem = isStuck ? levelTooLow(tree.featureLevel, options) : null;
+    if (problem !== null && this.problem === null) host.log('warn', problem);
+    this.problem = problem;
+  }
+
+  /**
+   * Called when this replica is elected leader. Raises old data to the minimum feature level, and a new cluster to the highest level that
+   * all initial members support. That block precedes every other entry of this leader, so none of them is applied at a lower level.
+   */
+  onElected(): void {
+    const { apply, options, startup, tree } = this.context;
+    const isNewCluster = tree.lastTimeMs === 0 && tree.featureLevel === 0 && !apply.hasUnapplied;
+    const level = Math.max(options.featureLevelMin, isNewCluster ? startup.bootstrapLevel : 0);
+    if (level > Math.max(tree.featureLevel, apply.unappliedLevel)) this.propose(level);
   }
 
   /** Leader only: proposes the log block that raises the feature level. */

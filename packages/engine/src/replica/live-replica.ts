@@ -63,11 +63,9 @@ export class LiveReplica {
 
   /** True if the replica has a leader, has caught up with it, and is not being rebuilt. */
   get isReady(): boolean {
-    const { apply, divergence, eviction, isStopped, leader, lease, membership, snapshotSchedule, tree } = this.context;
+    const { divergence, eviction, isStopped, leader, lease, levels, membership, snapshotSchedule } = this.context;
     if (isStopped || divergence.isDiverged || !leader.isServing || snapshotSchedule.isInstalling) return false;
-    if (membership.isRemoved || eviction.cause !== null) return false;
-    // A new cluster's ID commits just after the first leader's no-op entry. Wait for it, so that the first client sees the ID.
-    if (tree.lastTimeMs === 0 && apply.hasUnappliedClusterId) return false;
+    if (membership.isRemoved || eviction.cause !== null || !levels.isServable) return false;
     // A replica that is only as stale as the leader stays ready, because overload would otherwise make all replicas unready.
     return lease.wasValid && !lease.isCutOff(this.context.nowMs());
   }
@@ -133,8 +131,7 @@ export class LiveReplica {
 
   private onElected(): void {
     this.context.logClock.beginLeading(this.context.raft.lastIndex);
-    // Set the feature level of a new cluster. This must happen before any client write can enter the log.
-    this.context.levels.beginNewCluster();
+    this.context.levels.onElected();
   }
 
   /** Called once the leader has committed its no-op entry. */

@@ -120,6 +120,7 @@ export class PeriodicTasks {
       if (context.leader.id !== null) this.warnOfIgnoredPreferences();
     }
     context.membership.poll();
+    context.levels.poll();
     if (context.addresses.hasExpiredGrace(nowMs)) context.live.connectPeers();
     context.recorder?.poll(nowMs);
     context.disk.poll(nowMs);

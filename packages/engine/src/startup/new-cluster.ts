@@ -249,7 +249,10 @@ export function beginRecoveredCluster(
   const importedZxid = tree.imports.phase === 'importing' ? tree.appliedZxid : tree.imports.finishedZxid;
   const last = newest !== undefined && newest.zxid > tree.appliedZxid ? newest : { zxid: tree.appliedZxid, timeMs: tree.lastTimeMs };
   const index = firstZxid(last.zxid, last.timeMs, ports.clock.wallMs(), importedZxid);
-  tree.beginNewCluster(index - 1, needsNewClusterId ? clusterIdText(newClusterId(ports.random)) : tree.clusterId, skip, outliers);
+  const clusterId = needsNewClusterId || tree.clusterId === '' ? clusterIdText(newClusterId(ports.random)) : tree.clusterId;
+  // Old data is raised first, so that the recovery can set the sequence floor.
+  if (tree.featureLevel < options.featureLevelMin) tree.applyLevel(index - 2, options.featureLevelMin, clusterId);
+  tree.beginNewCluster(index - 1, clusterId, skip, outliers);
   for (const warning of sequenceWarnings(tree, outliers, skip)) ports.host.log('warn', warning);
   // The first state has the time of the recovery. With the time of its last write, it would stand for the whole abandoned period.
   tree.applyConfig(index, Math.floor(ports.clock.wallMs()) - tree.clockOffsetMs, encodeUtf8(configText(config)));

@@ -129,7 +129,13 @@ export class TestReplica {
         isDown: (peer) => cluster.replicas[peer - 1]?.engine === null && !cluster.isCut(this.id, peer),
         isUp: (peer) => (cluster.replicas[peer - 1]?.engine ?? null) !== null && !cluster.isCut(this.id, peer),
         redial: () => undefined,
-        identify: () => undefined,
+        identify: (peer, done) => {
+          const other = cluster.replicas[peer - 1];
+          const engine = cluster.isCut(this.id, peer) ? null : (other?.engine ?? null);
+          const { featureLevelMin } = cluster.options(peer, other?.overrides ?? {});
+          const identity = engine && { incarnation: engine.incarnation, process: '', volumeAge: null, featureLevelMin };
+          cluster.clock.after(0.4, alive(() => done(identity)));
+        },
         leave: () => undefined,
       },
       ...this.access,

@@ -20,6 +20,7 @@ export interface PeerHello {
   readonly cluster: string;
   readonly incarnation: string;
   readonly featureLevel: number;
+  readonly featureLevelMin?: number;
   /** A random ID that the sender generates each time its process starts. Absent or empty if the sender runs an older version. */
   readonly process?: string;
   /** The counters that show how far the sender's data directory has advanced. Absent or null if they are unknown. */

@@ -109,6 +109,14 @@ function bootstrap({ missingInitialMembers }: HealthInputs): Iterable<ReplicaFin
  * all replicas.
  */
 function* serving({ status, readiness }: HealthInputs): Iterable<ReplicaFinding> {
+  if (status.levelProblem !== undefined) {
+    yield {
+      severity: 'problem',
+      name: 'level-too-low',
+      problem: "this replica serves no clients, because its version does not support the cluster's feature level",
+      remedy: status.levelProblem,
+    };
+  }
   if (status.diverged) {
     yield {
       severity: 'problem',

@@ -72,8 +72,9 @@ export function ignoreCall(): CallEvents {
  */
 export type PeerHello = Omit<WireHello, 'type'>;
 
-export function identityOf({ incarnation, process = '', volumeAge = null, lineage, affiliation, joins = false }: PeerHello): PeerIdentity {
-  return { incarnation, process, volumeAge, affiliation, ...(joins ? { lineage: null } : lineage !== undefined && { lineage }) };
+export function identityOf(hello: PeerHello): PeerIdentity {
+  const { incarnation, process = '', volumeAge = null, lineage, affiliation, featureLevelMin, joins = false } = hello;
+  return { incarnation, process, volumeAge, affiliation, featureLevelMin, ...(joins ? { lineage: null } : lineage !== undefined && { lineage }) };
 }
 
 export function encodeHello(hello: PeerHello): Uint8Array {

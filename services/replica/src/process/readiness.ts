@@ -23,7 +23,9 @@ export function readinessChecks({
   leader,
   limitation,
   evictionCause,
+  levelProblem,
 }: EngineStatus): readonly ReadinessCheck[] {
+  if (levelProblem !== undefined) return [{ name: 'level', problem: levelProblem }];
   const unless = (passes: boolean, problem: string): string | null => (passes ? null : problem);
   return [
     { name: 'disk', problem: unless(diskWaitingMs < diskHangsMs, 'the disk is not responding'), limitation },
