@@ -255,17 +255,12 @@ describe('a replica with a damaged log', () => {
 
   it('S23 is not repaired by the commit index of an append that follows a lost block', () => {
     const { cluster, follower, appends, expectNoVoteUntilRestored } = withDelayedAcknowledgement();
-    cluster.receive(3, 1, { type: 'append', term: 1, prev: follower.raft.lastPosition, commitIndex: 0, blocks: [] });
+    const announcedIndex = cluster.at(1).raft.lastIndex;
+    cluster.receive(3, 1, { type: 'append', term: 1, prev: follower.raft.lastPosition, commitIndex: 0, blocks: [], announcedIndex });
     cluster.propose('next');
     cluster.settle();
     expect(appends).toMatchObject([{ prev: { index: 2 }, commitIndex: 1 }]);
     for (const append of appends) cluster.receive(3, 1, append);
-    expectNoVoteUntilRestored();
-  });
-
-  it('S23 is not repaired by the first empty probe of a leader that does not announce its last index', () => {
-    const { cluster, follower, expectNoVoteUntilRestored } = withDelayedAcknowledgement();
-    cluster.receive(3, 1, { type: 'append', term: 1, prev: follower.raft.lastPosition, commitIndex: 1, blocks: [] });
     expectNoVoteUntilRestored();
   });
 

@@ -48,12 +48,8 @@ export function indexToAnnounce(core: Core, progress: Progress, blocks: readonly
  */
 export function learnRepairTarget(following: FollowerState, append: Extract<Message, { type: 'append' }>): void {
   const { blocks, prev, commitIndex, announcedIndex = 0 } = append;
-  // A leader of version 0.2.0 does not announce its last index, and may begin with an empty probe from the middle of its log. The reply to
-  // that probe makes it send the rest.
-  const mayBeProbe = blocks.length === 0 && following.learnedCommit === 0;
   following.learnedCommit = Math.max(commitIndex, announcedIndex);
-  if (following.leaderEnd === 0 && !mayBeProbe)
-    following.leaderEnd = Math.max(following.learnedCommit, blocks.at(-1)?.lastIndex ?? prev.index);
+  if (following.leaderEnd === 0) following.leaderEnd = Math.max(following.learnedCommit, blocks.at(-1)?.lastIndex ?? prev.index);
 }
 
 /**

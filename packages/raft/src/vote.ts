@@ -78,8 +78,8 @@ function requestVote(core: Core, voter: ReplicaId, vote: Vote, after = 0): void 
 
 /**
  * Returns true if this replica is eligible to vote on the request. If the request includes an incarnation (data directory ID), it must
- * match this replica's incarnation. Before feature level 2, requests do not include it, and this replica must instead be a voter in its own
- * configuration. A replica with a damaged log never votes, because it may have lost acknowledged entries.
+ * match this replica's incarnation. Otherwise, this replica must be a voter in its own configuration. A replica with a damaged log
+ * never votes, because it may have lost acknowledged entries.
  */
 function mayVote(core: Core, { voterIncarnation }: Vote): boolean {
   return voterIncarnation === undefined ? core.canVote : !core.damaged && voterIncarnation === core.options.incarnation;
