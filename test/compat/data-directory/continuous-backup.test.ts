@@ -1,12 +1,11 @@
 import { join } from 'node:path';
-import { changeMembers } from '@grove/client';
 import { grove } from '../../cluster/grove-command';
 import { recover } from '../../cluster/recover-command';
 import { untilBackedUp } from '../../integration/backup/backup-age';
 import { writeDirectory } from '../pack';
 import { RELEASES_FROM_LEVEL_4 } from '../release';
 import { listAll, persistentContents } from './listing';
-import { connectAs, openRecording, RAISE, readRecording, start, SUPERUSER_AUTH } from './recorded-cluster';
+import { connectAs, openRecording, readRecording, start, SUPERUSER_AUTH } from './recorded-cluster';
 import { CONTINUOUS_DIRECTORY } from './recorded-state';
 
 describe.each(RELEASES_FROM_LEVEL_4)('a continuous backup written by release $commit', ({ commit }) => {
@@ -36,7 +35,6 @@ describe.each(RELEASES_FROM_LEVEL_4)('a continuous backup written by release $co
     });
     writeDirectory(readRecording(commit, 'continuous.br').files, cluster.directory);
     await start(cluster);
-    await changeMembers(cluster.endpoints(), RAISE, { auth: [SUPERUSER_AUTH] });
     await (await connectAs(cluster, SUPERUSER_AUTH)).put('/past/changed', 'upgraded');
     await untilBackedUp(cluster);
     await cluster.killAll();

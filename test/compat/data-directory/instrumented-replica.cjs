@@ -22,6 +22,13 @@ function instrument() {
     };
   }
 
+  // While a file exists, die between the commit of the raise and its effect.
+  const { applyLevel } = Tree.prototype;
+  Tree.prototype.applyLevel = function (zxid, level, ...rest) {
+    if (level >= 7 && existsSync(process.env.GROVE_TEST_CRASH_FILE)) process.kill(process.pid, 'SIGKILL');
+    applyLevel.call(this, zxid, level, ...rest);
+  };
+
   // Hold the reaper back until a file exists. Changing its interval instead would cost a restart.
   const { poll } = Reaper.prototype;
   Reaper.prototype.poll = function () {

@@ -1,7 +1,6 @@
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { changeMembers, listMembers } from '@grove/client';
-import { FEATURE_LEVEL_NEWEST } from '@grove/tree';
+import { FEATURE_LEVEL_MIN } from '@grove/tree';
 import type { GroveCluster } from '../../cluster/grove-cluster';
 import { recover } from '../../cluster/recover-command';
 import { UnaryClient } from '../../cluster/unary-client';
@@ -10,13 +9,15 @@ import { RELEASES, type Release } from '../release';
 import { expectPastRestorable, expectRecordedAnswers } from './history-checks';
 import { listAll, persistentContents, type ListedZnode, type Listing } from './listing';
 import { expectHoldsRenewed, expectPolicyEnforced, expectRecipesContinue, expectWaiterAdmitted } from './recipe-checks';
-import { connectAs, openRecording, RAISE, start, SUPERUSER_AUTH } from './recorded-cluster';
+import { connectAs, openRecording, start, SUPERUSER_AUTH } from './recorded-cluster';
 import { nextChanges, type RecordedState } from './recorded-state';
 
 /** The path is part of the option, so that test/cluster/code-cache.cjs keeps a separate cache for the changed bundle. */
 const INSTRUMENTED = `--require=${join(__dirname, 'instrumented-replica.cjs')}`;
 /** The reaper runs after this file is created in the cluster's directory. */
 const REAPER_FILE = 'reaper-enabled';
+/** A replica that applies the raise dies while this file exists. */
+const CRASH_FILE = 'crash-enabled';
 const REAPED_MS = 20_000;
 /**
  * Znodes that expired long before the test opens the data directory. They still exist until the test enables the reaper, which deletes
@@ -41,7 +42,8 @@ async function list(cluster: GroveCluster): Promise<Listing> {
 async function expectRecordedDigest(cluster: GroveCluster, state: RecordedState): Promise<void> {
   await cluster.waitSameDigest();
   for (const id of cluster.ids) {
-    const { appliedIndex, znodes, sessions } = await cluster.status(id);
+    const { appliedIndex, znodes, sessions, featureLevel } = await cluster.status(id);
+    expect(featureLevel).toBe(FEATURE_LEVEL_MIN);
     expect(cluster.readLog(id)).toContain(state.digest);
     expect({ znodes, sessions }).toEqual({
       znodes: Object.keys(state.listing.znodes).length,
@@ -87,6 +89,16 @@ async function expectWritesAccepted(cluster: GroveCluster, state: RecordedState)
   await client.close();
 }
 
+/** Starts the cluster, lets the first replica that applies the raise die, and then kills the others. */
+async function crashDuringRaise(cluster: GroveCluster): Promise<void> {
+  const file = join(cluster.directory, CRASH_FILE);
+  writeFileSync(file, '');
+  cluster.startAll();
+  await until('a replica dies', REAPED_MS, () => cluster.ids.some((id) => !cluster.isRunning(id)));
+  await cluster.killAll();
+  rmSync(file);
+}
+
 /** Kills and restarts all replicas, and checks that nothing has changed. */
 async function expectRestartSurvived(cluster: GroveCluster): Promise<void> {
   const before = await list(cluster);
@@ -95,22 +107,17 @@ async function expectRestartSurvived(cluster: GroveCluster): Promise<void> {
   expect(await list(cluster)).toEqual(before);
 }
 
-/** Checks the policy, the recipes and the history, before and after the feature level is raised and the cluster restarted. */
+/** Checks the policy, the recipes and the history, before and after a restart. */
 async function expectFeaturesKept(cluster: GroveCluster, state: RecordedState, { featureLevel }: Release): Promise<void> {
   const { holds = [] } = state;
   const hasHistory = featureLevel >= 4;
-  const asSuperuser = { auth: [SUPERUSER_AUTH] };
   const expectAsRecorded = async (): Promise<void> => {
     await expectPolicyEnforced(cluster);
     await expectHoldsRenewed(cluster, holds);
     if (hasHistory) await expectRecordedAnswers(cluster, state);
   };
-  expect((await listMembers(cluster.endpoints(), asSuperuser)).featureLevel).toBe(featureLevel);
   await expectAsRecorded();
   await expectRecipesContinue(cluster);
-  await expectRestartSurvived(cluster);
-
-  expect(await changeMembers(cluster.endpoints(), RAISE, asSuperuser)).toMatchObject({ featureLevel: FEATURE_LEVEL_NEWEST });
   await expectRestartSurvived(cluster);
   await expectAsRecorded();
   await expectWaiterAdmitted(cluster, holds);
@@ -144,15 +151,21 @@ async function expectRemovals(cluster: GroveCluster, state: RecordedState): Prom
 // Starting a cluster costs more than most checks, so all checks of a recording share one.
 describe.each(RELEASES)('data stored by release $commit', (release) => {
   test.each([
-    ['alone.br', 1],
-    ['three.br', 3],
+    ['alone.br', 1, false],
+    ['three.br', 3, false],
+    ...(release.featureLevel < FEATURE_LEVEL_MIN ? [['three.br', 3, true] as const] : []),
   ])(
-    'opens intact and keeps working: %s',
-    async (pack, replicas) => {
+    'opens intact and keeps working: %s with %i replicas, crash during the raise: %s',
+    async (pack, replicas, crashes) => {
       const { cluster, state } = await openRecording(release.commit, pack, replicas, {
-        settings: (directory) => ({ GROVE_REAP_INTERVAL_MS: '100', GROVE_TEST_REAPER_FILE: join(directory, REAPER_FILE) }),
+        settings: (directory) => ({
+          GROVE_REAP_INTERVAL_MS: '100',
+          GROVE_TEST_REAPER_FILE: join(directory, REAPER_FILE),
+          GROVE_TEST_CRASH_FILE: join(directory, CRASH_FILE),
+        }),
         nodeArgs: [INSTRUMENTED],
       });
+      if (crashes) await crashDuringRaise(cluster);
       await start(cluster);
       await expectRecordedDigest(cluster, state);
       await expectRecordedSessions(cluster, state);

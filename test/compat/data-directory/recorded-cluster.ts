@@ -9,8 +9,6 @@ import { SUPERUSER, type RecordedState } from './recorded-state';
 
 const DAY_MS = 86_400_000;
 export const SUPERUSER_AUTH = { scheme: 'digest', credential: `${SUPERUSER.user}:${SUPERUSER.password}` } as const;
-/** The membership change that raises the feature level as far as possible. */
-export const RAISE = { version: null, joining: [], leaving: [], members: null, featureLevel: -1 };
 const PEER_ROUTE = join(repositoryRoot, 'test', 'chaos', 'peer-route.cjs');
 
 const opened: { close(): Promise<void> }[] = [];
