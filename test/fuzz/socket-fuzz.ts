@@ -97,7 +97,14 @@ export class SocketFuzz {
     const client = cluster.endpoint(victim);
     const peer = cluster.peerAddress(victim);
     const http = new URL(cluster.httpUrl(victim, '/')).host;
-    const hello = encodeControl({ type: 'hello', replica: NON_MEMBER_ID, cluster: 'grove', incarnation: 'x', featureLevel: 0 });
+    const hello = encodeControl({
+      type: 'hello',
+      replica: NON_MEMBER_ID,
+      cluster: 'grove',
+      incarnation: 'x',
+      featureLevel: 0,
+      process: 'p',
+    });
     const frames = [sessionFrame([], true), ...operationsOf(1).map((operation) => sessionFrame([operation], false))];
     const entryPoints: readonly EntryPoint[] = [
       {

@@ -1,6 +1,6 @@
 import { defaultEngineOptions } from '@grove/engine';
 import { SeededRandom } from '@grove/test-kit';
-import { FEATURE_LEVEL_NEWEST } from '@grove/tree';
+import { FEATURE_LEVEL_MIN, FEATURE_LEVEL_NEWEST } from '@grove/tree';
 import type { DiskPlan } from './environment/simulated-disk';
 import type { NetworkPlan } from './environment/simulated-network';
 import { PRODUCTION_LIMITS, type FixedLimits } from './fixed-limits';
@@ -57,7 +57,6 @@ export const PLANTED_FAULTS = [
   'early-commit-while-damaged',
   'early-commit-across-terms',
   'late-write-applied',
-  'late-write-logged',
   'paused-write-refused',
   'confirmed-without-quorum',
   'silent-session-confirmed',
@@ -185,8 +184,6 @@ export interface SimulationPlan extends FaultMix {
   readonly liveness: LivenessPlan | null;
   /** Number of spare replicas that are not initial members and can be added later. */
   readonly latecomers: number;
-  /** The feature level at the end of the run. */
-  readonly featureLevel: number;
   /** Null if all replicas run the same version throughout. */
   readonly upgrade: UpgradePlan | null;
   /** Interval between membership requests from a second operator, or null to disable them. */
@@ -236,8 +233,8 @@ export const SIMULATED_MS_MIN = 30_000;
 const MEMBERSHIP_CHANGES_CHANCE = 0.2;
 const MEMORY_CORRUPTED_CHANCE = 0.3;
 const UPGRADES_CHANCE = 0.25;
-/** The lowest feature level at which a run may end, because the workload needs its features. */
-const FINAL_LEVEL_MIN = 4;
+/** The lowest feature level at which the engine can emulate an older release, because the workload needs its features. */
+const OLD_LEVEL_MIN = 5;
 const LIVENESS_CHANCE = 0.5;
 const HISTORY_CHANCE = 0.75;
 const PURGES_CHANCE = 0.25;
@@ -356,7 +353,7 @@ export function planOf(seed: number, planted: PlantedFault | null = null): Simul
   const recordsHistory = random.chance(HISTORY_CHANCE) || planted === 'history-not-synced';
   const hasPurges = random.chance(PURGES_CHANCE) || planted === 'purge-keeps-snapshots';
   const liveness = random.chance(LIVENESS_CHANCE) ? drawLiveness(random.fork()) : null;
-  const featureLevel = random.chance(0.2) ? FINAL_LEVEL_MIN : FEATURE_LEVEL_NEWEST;
+  const hasOldData = random.chance(0.3);
   const sessionTimeoutMs = random.chance(0.5) ? 6_000 : 4_000;
   return {
     seed,
@@ -374,8 +371,7 @@ export function planOf(seed: number, planted: PlantedFault | null = null): Simul
     faultEveryMs: random.between(500, 2_500),
     weights,
     latecomers: needsJointChanges ? 2 : changesMembers ? 1 + random.below(2) : 0,
-    featureLevel,
-    upgrade: random.chance(UPGRADES_CHANCE) && !changesMembers ? drawUpgrade(random, featureLevel) : null,
+    upgrade: random.chance(UPGRADES_CHANCE) && !changesMembers ? drawUpgrade(random, hasOldData) : null,
     adminActionEveryMs: changesMembers ? random.between(300, 2_000) : null,
     crashAfterVoteChance: random.chance(0.5) || planted === 'vote-forgotten' ? 0.3 : 0,
     downMsMax: random.chance(0.4) ? 8_000 : 2_000,
@@ -425,10 +421,13 @@ export function planOf(seed: number, planted: PlantedFault | null = null): Simul
   };
 }
 
-/** Draws a pair of adjacent feature levels, or occasionally a pair that skips levels. */
-function drawUpgrade(random: SeededRandom, finalLevel: number): UpgradePlan {
-  const from = 1 + random.below(finalLevel - 1);
-  return { from, to: random.chance(0.8) ? from + 1 : finalLevel, everyMs: random.between(300, 2_000) };
+/** Draws an upgrade of old data to this version, or a rolling upgrade from this version to an emulated next one. */
+function drawUpgrade(random: SeededRandom, hasOldData: boolean): UpgradePlan {
+  const oldLevel = OLD_LEVEL_MIN + random.below(FEATURE_LEVEL_MIN - OLD_LEVEL_MIN);
+  const everyMs = random.between(300, random.chance(0.8) ? 2_000 : 6_000);
+  return hasOldData
+    ? { from: oldLevel, to: FEATURE_LEVEL_NEWEST, everyMs }
+    : { from: FEATURE_LEVEL_NEWEST, to: FEATURE_LEVEL_NEWEST + 1, everyMs };
 }
 
 function drawLiveness(random: SeededRandom): LivenessPlan {

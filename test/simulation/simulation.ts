@@ -127,8 +127,6 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
   private readonly faults: FaultSchedule;
   private violation: Violation | null = null;
   private truncations = 0;
-  /** The terms of leaders whose feature level was corrupted. They may leave late writes to replicas that do not refuse them. */
-  private readonly wrongLevelTerms = new Set<number>();
   private replayedCounts = { reaped: 0, subtreesDeleted: 0, refusedByAcl: 0, refusedByQuota: 0, repeatedRequestIds: 0 };
   private snapshotInstalls = 0;
   private crashes = 0;
@@ -222,7 +220,7 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
       const clock = plan.clocks[id - 1] ?? { rate: 1, wallOffsetMs: 0 };
       const optionsNow = (): EngineOptions => ({
         ...options,
-        featureLevel: this.upgrades.levelAtStart(id),
+        ...this.upgrades.versionAtStart(id),
         initialMembers: options.initialMembers.map((member) => ({ ...member, peerAddress: allReplicas[member.id - 1]?.peerAddress ?? '' })),
       });
       if (plan.recordsHistory) this.histories.set(id, new SimulatedHistory(id, this.divergence.skipCorrupted(this.recordedHistory)));
@@ -460,7 +458,6 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
     if (status.role === 'leader' && raft?.role === 'leader') this.membershipRules.onLeader(replica.id, raft);
     const engine = replica.process?.engine;
     if (engine !== null && engine !== undefined) this.bounds.onTurn(replica.id, engine);
-    if (status.role === 'leader' && this.divergence.processOf(replica.id)?.hasWrongLevel === true) this.wrongLevelTerms.add(status.term);
     if (this.divergence.isWrong(replica.id)) return;
     this.clusterId.onState(replica.id, status.featureLevel, status.clusterId);
     if (status.digestZxid > 0) this.digests.onApplied(replica.id, status.digestZxid, status.digest);
@@ -586,9 +583,7 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
     const reads = this.history.requests.filter((request) => !request.isWrite);
     const replayed = replay(this.committed.blocks, reads);
     this.replayedCounts = replayed.tree.counts;
-    const unguarded = this.committed.blocks.filter(({ term }) => this.wrongLevelTerms.has(term));
-    const isUnguarded = (zxid: number): boolean => unguarded.some(({ firstIndex, lastIndex }) => firstIndex <= zxid && zxid <= lastIndex);
-    checkClientHistory(this.history, replayed, this.report, isUnguarded);
+    checkClientHistory(this.history, replayed, this.report);
     checkRefusals(this.history, replayed, this.commits, this.report);
     checkMembershipAnswers(this.membershipRequests.all, this.committed.blocks, this.plan.replicas, this.report);
     checkStrayVolumes(this.strays.volumes, this.committed.blocks, this.report);

@@ -72,8 +72,6 @@ export interface StreamOptions {
 export interface KerberosExchange {
   /** Verifies one token. May call `done` synchronously. The engine waits for `done` before it passes the next token. */
   step(token: Uint8Array, done: (step: KerberosStep) => void): void;
-  /** Called instead of `step` if the engine refuses the login itself. */
-  onRefused(cause: string, remedy: string): void;
 }
 
 export type KerberosStep =
@@ -363,7 +361,7 @@ export interface EngineApi extends PeerEvents {
    * must be read again.
    */
   readonly policyZxid: number;
-  /** The cluster ID, a UUID. Empty below feature level 4, and until this replica has applied the entry that sets it. */
+  /** The cluster ID, a UUID. Empty until this replica has applied the entry that sets it. */
   readonly clusterId: string;
   call(call: UnaryCall, done: (answer: AnswerBytes) => void): void;
   openSession(

@@ -7,7 +7,7 @@ export interface FeedPosition {
 }
 
 export interface FeedStatus {
-  /** The cluster ID. Empty below feature level 4. */
+  /** The cluster ID. Empty until the replica has applied it. */
   readonly clusterId: string;
   /** Changes with each recovery. Empty if the cluster has never been recovered. */
   readonly lineageId: string;

@@ -46,7 +46,7 @@ export interface DataDirProgress {
 export interface PeerIdentity {
   /** The random ID of the process's data directory, or empty if the process did not report it. */
   readonly incarnation: string;
-  /** A random ID chosen when the process starts, or empty if the process runs an older version. */
+  /** A random ID chosen when the process starts. */
   readonly process: string;
   /** Progress counters of the data directory, or null if they are unknown or the log is damaged. */
   readonly volumeAge: DataDirProgress | null;
@@ -55,7 +55,7 @@ export interface PeerIdentity {
    * recovered or restored.
    */
   readonly lineage?: Lineage | null;
-  /** Undefined if the directory has not joined a cluster yet, or if the process runs an older version. */
+  /** Undefined if the directory has not joined a cluster yet. */
   readonly affiliation?: Affiliation | undefined;
   /** The lowest feature level at which the process serves. Undefined for 0.5.0 and earlier. */
   readonly featureLevelMin?: number | undefined;

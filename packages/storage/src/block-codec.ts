@@ -131,11 +131,6 @@ export function peekBlock(bytes: Uint8Array): Pick<Block, 'firstIndex' | 'chain'
   return { firstIndex: readUint64(view, 16), chain: view.getUint32(CHAIN_OFFSET, true) };
 }
 
-/** Returns the feature level that an encoded block sets, or 0 for any other block. Does not verify the block. */
-export function peekLevel(bytes: Uint8Array): number {
-  return TYPES[bytes[5] ?? 0] === 'level' ? (decodeLevel(bytes.subarray(BLOCK_HEADER_BYTES))?.level ?? 0) : 0;
-}
-
 /**
  * Decodes and verifies a block. If `prev` is given, also checks that the block directly follows that position. The result references
  * `bytes` without copying. Never throws: for an invalid block, the result contains the reason.

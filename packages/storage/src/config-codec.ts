@@ -7,7 +7,7 @@ import { viewOf } from './bytes';
  * count (1), then for each member: id (1), flags (1; bit 0: voter), incarnation, peer address and client address. Each string is a length
  * (2, little-endian) followed by UTF-8.
  * Version 2 adds flags for observers (bit 1), joint configurations (bit 2: voter in the old configuration, bit 3: leaving) and members
- * being replaced (bit 4). It is written only if one of these flags is set, which requires `Feature.jointMembership`.
+ * being replaced (bit 4). It is written only if one of these flags is set.
  */
 const CONFIG_VERSION = 1;
 const CONFIG_VERSION_EXTENDED = 2;

@@ -11,7 +11,6 @@ export {
   LOG_ORIGIN,
   openBlock,
   peekBlock,
-  peekLevel,
   type OpenedBlock,
 } from './block-codec';
 export { MemoryKeyValueStore, type MemoryDiskOptions } from './testing/memory-key-value-store';

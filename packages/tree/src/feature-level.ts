@@ -1,10 +1,9 @@
 import { byOperationField, operationTable } from '@grove/wire';
 
 /**
- * Maps each feature that changes how log entries are applied or stored to the feature level that enables it. Below that level, a replica
- * behaves exactly like earlier versions, even if an entry requests the feature. The tree checks `state.featureLevel >= Feature.X` where an
- * entry is applied or a snapshot is written. The engine also checks the level before it logs anything that an earlier version could not
- * apply. For example, admission rejects an operation or a field below its level (packages/engine/src/admission/admission.ts).
+ * Maps each feature that changes how log entries are applied or stored to the feature level that enables it. Below that level, the tree
+ * behaves exactly like earlier versions, even if an entry requests the feature, so that their logs replay to the same state. The tree
+ * checks `state.featureLevel >= Feature.X` where an entry is applied or a snapshot is written.
  */
 export const Feature = {
   /** A znode may have null data, which is distinct from empty data. */
@@ -18,8 +17,6 @@ export const Feature = {
    * was made.
    */
   attachInOrder: 2,
-  /** Several voters can change in one step through a joint configuration, and a member may be an observer. */
-  jointMembership: 2,
   /** Enables the access policy, logins, and the ACL schemes that they use. */
   accessPolicy: 3,
   /** The log is split into log segments, each in its own store. */
@@ -47,12 +44,8 @@ export const Feature = {
   purge: 4,
   /** Replicas keep a history on disk. */
   history: 4,
-  /** The leader announces its durable index, so that a follower can commit its clients' writes a round trip earlier. */
-  earlyCommit: 4,
   /** The state records the newest evicted request ID, and a write whose ID may have been evicted is refused. */
   forgottenRequestIds: 5,
-  /** Every leader logs the silent sessions before it confirms a session, so a term without such an entry has confirmed none. */
-  silentSessions: 5,
   /** A create may set the sequence counter, a check or a delete may require an aversion, and a check or a setAcl may require a czxid. */
   restoreFields: 5,
   /** The state records a lower bound for the numbers in sequential names, which a recovery raises. */

@@ -136,7 +136,7 @@ export interface ServerInfo {
   readonly maxPendingBytes: number;
   /** The maximum total size of the ACLs that one operation may evaluate, in bytes. */
   readonly maxAclBytesAsked: number;
-  /** The cluster ID, a UUID. Absent below feature level 4, and until the replica has caught up for the first time. */
+  /** The cluster ID, a UUID. Absent until the replica has caught up for the first time. */
   readonly clusterId?: string;
 }
 

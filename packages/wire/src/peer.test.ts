@@ -44,7 +44,6 @@ const control: readonly ControlMessage[] = [
       digest: 'ab',
       agreedZxid: 8,
       agreedDigest: 'cd',
-      hasOlderVoter: true,
       wantedZxid: 7,
       source: 3,
       changeCount: 2 ** 40,

@@ -40,8 +40,7 @@ const zooKeeperCodes: Readonly<Record<MappedError, number>> = {
   EPHEMERALONLOCALSESSION: SYSTEM_ERROR,
   REQUESTTIMEOUT: ErrorCode.OPERATIONTIMEOUT,
   SESSIONCLOSEDREQUIRESASLAUTH: ErrorCode.AUTHFAILED,
-  // This mapping is used only if quotas are not enforced for ZooKeeper clients. A write can still fail with QUOTAEXCEEDED in that case, if
-  // a cluster member runs an old version that cannot skip the quota check.
+  // This mapping is used only if quotas are not enforced for ZooKeeper clients.
   QUOTAEXCEEDED: SYSTEM_ERROR,
   // Only reads fail with THROTTLEDOP, so it can be reported as a timeout: a read is safe to retry. A throttled write does not get this
   // error; the write waits, or its connection is closed.

@@ -70,7 +70,11 @@ function grpc(port: number, path: string, request: Uint8Array): Promise<number> 
 
 const read = (): Promise<number> => grpc(ports.clientPort, GET_DATA, Buffer.from('\n\x02/a'));
 const greet = (): Promise<number> =>
-  grpc(ports.peerPort, pathOfChannel.control, encodeHello({ replica: 2, cluster: 'grove', featureLevel: 1, incarnation: 'a' }));
+  grpc(
+    ports.peerPort,
+    pathOfChannel.control,
+    encodeHello({ replica: 2, cluster: 'grove', featureLevel: 1, incarnation: 'a', process: 'p' }),
+  );
 const json = (): Promise<Response> =>
   fetch(`http://127.0.0.1:${ports.clientPort}${GET_DATA}`, { method: 'POST', headers: { 'content-type': 'application/json' }, body: '{}' });
 

@@ -1,5 +1,5 @@
 import type { SessionCredentials, UnaryCall } from '@grove/engine';
-import { ErrorCode, REQUEST_ID_FORGOTTEN, encodeOperation, isWrite, operationTable } from '@grove/wire';
+import { ErrorCode, REQUEST_ID_FORGOTTEN, encodeOperation, isWrite } from '@grove/wire';
 import type { Operation } from '@grove/wire';
 import { decodeAnswer } from './unary-response';
 import type { ClientListener } from './client-listener';
@@ -215,12 +215,6 @@ export class UnaryCaller {
     if (this.trace.enabled) this.trace.add(this.name, `← r${replica.id} ${record.operation.type}: ${code} at ${zxid}`);
     const known = record.answer;
     if (record.abandoned) return;
-    if (code === ErrorCode.UNIMPLEMENTED && 'featureLevel' in operationTable[record.operation.type]) {
-      // Below its feature level, a write is refused without a log entry.
-      if (known === null) this.open--;
-      record.abandoned = known === null;
-      return;
-    }
     if (known === null) {
       this.open--;
       if (code === ErrorCode.SESSIONEXPIRED && record.sessionId !== 0) {

@@ -48,6 +48,7 @@ export class ReplicaProcess implements NetworkProcess {
   /** Whether the invariants must be checked after this event loop iteration. */
   dirty = false;
   isListening = false;
+  featureLevelMin = 0;
 
   constructor(
     readonly id: number,
@@ -69,7 +70,8 @@ export class ReplicaProcess implements NetworkProcess {
     const lineage = this.engine?.lineage ?? null;
     const affiliation = this.engine?.affiliation;
     const volumeAge = this.engine?.volumeAge ?? null;
-    return { incarnation: this.incarnation, process: this.name, volumeAge, lineage, ...(affiliation !== undefined && { affiliation }) };
+    const { incarnation, name: process, featureLevelMin } = this;
+    return { incarnation, process, volumeAge, lineage, featureLevelMin, ...(affiliation !== undefined && { affiliation }) };
   }
 
   get isOnSeparateMachine(): boolean {
@@ -160,7 +162,9 @@ export class SimulatedReplica {
     this.process = process;
     this.network.join(process);
     this.listener.onStarted(this);
-    const engine = this.makeEngine(this.options(), this.portsOf(process));
+    const options = this.options();
+    process.featureLevelMin = options.featureLevelMin;
+    const engine = this.makeEngine(options, this.portsOf(process));
     this.queue.after(0, process, Phase.io, () => {
       process.engine = engine;
       engine.start((error) => {

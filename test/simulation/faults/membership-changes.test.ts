@@ -1,5 +1,4 @@
 import { SeededRandom } from '@grove/test-kit';
-import { Feature } from '@grove/tree';
 import type { MembershipChange } from '@grove/wire';
 import { EventQueue, Phase } from '../environment/event-queue';
 import type { SimulatedReplica } from '../environment/simulated-replica';
@@ -16,7 +15,7 @@ test.each(['move', 'swap'] as const)('the operator corrects a stale address that
   const replicas = members.map(({ id }) => ({
     id,
     peerAddress: `r${id}`,
-    status: { term: 1, role: id === 1 ? 'leader' : 'follower', featureLevel: Feature.jointMembership },
+    status: { term: 1, role: id === 1 ? 'leader' : 'follower' },
     process: { alive: true, pausedUntilMs: 0, run: (action: () => void) => action(), engine: { context } },
   })) as unknown as [SimulatedReplica, SimulatedReplica, SimulatedReplica];
   const requested: string[] = [];

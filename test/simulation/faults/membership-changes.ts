@@ -1,7 +1,6 @@
 import type { Context } from '@grove/engine/dist/context';
 import { Phase, type EventQueue } from '../environment/event-queue';
 import { stepTowards, type Member } from '@grove/raft';
-import { Feature } from '@grove/tree';
 import type { Membership, MembershipChange } from '@grove/wire';
 import { internalsOf } from '../environment/engine-internals';
 import type { MembershipRequests } from './membership-requests';
@@ -109,7 +108,7 @@ export class MembershipChanges {
 
   /** Makes the replica an observer. A later membership change then promotes it and demotes another voter in a single step. */
   swap(replica: SimulatedReplica): boolean {
-    if (this.isBusy || !this.hasJoint) return false;
+    if (this.isBusy) return false;
     this.swapped = replica;
     this.drive(replica, this.random.pick(this.replicas.filter((other) => other !== replica)));
     return true;
@@ -152,17 +151,9 @@ export class MembershipChanges {
     });
   }
 
-  /**
-   * Whether the cluster's feature level enables joint consensus. This can be false, because the cluster may bootstrap at the previous
-   * feature level if an initial member restarts before the first write.
-   */
-  private get hasJoint(): boolean {
-    return (this.leading()?.status?.featureLevel ?? 0) >= Feature.jointMembership;
-  }
-
   /** Returns the replicas to remove: `replica`, and sometimes a second replica if enough voters would remain. */
   private pickForRemoval(replica: SimulatedReplica): SimulatedReplica[] {
-    if (!this.hasJoint || this.replicas.length < VOTERS_MIN + 2 || this.random.chance(0.3)) return [replica];
+    if (this.replicas.length < VOTERS_MIN + 2 || this.random.chance(0.3)) return [replica];
     return [replica, this.random.pick(this.replicas.filter((other) => other !== replica))];
   }
 
@@ -313,7 +304,7 @@ export class MembershipChanges {
 
   private join({ replica, address }: OperatorTask, replaced: SimulatedReplica | null = null): void {
     const mark = this.requests.mark(replica.id);
-    const replacing = replaced === null || !this.hasJoint ? {} : { replacing: [replaced.id] };
+    const replacing = replaced === null ? {} : { replacing: [replaced.id] };
     this.sendRequest({ joining: [{ replica: replica.id, peerAddress: address, clientAddress: mark }], ...replacing }, mark);
   }
 

@@ -174,7 +174,6 @@ export class StateCorruption {
       if (exposing !== undefined || random.chance(0.4)) shortenUnconfirmedLog(process);
       if (context.plan.planted === 'copy-is-a-witness') repeatFaultInAudits(process);
       else if (this.chunkRandom.chance(0.2)) this.corruptNextChunk(process, () => true);
-      process.hasWrongLevel ||= part === 'feature level';
       trace.add(`r${replica.id}`, `in-memory state corrupted: ${part}`);
       divergence.onCorrupted(process, tree, () => context.disturbed([replica.id], queue.nowMs + 1_000));
     }

@@ -1,3 +1,5 @@
+import type { EngineOptions } from '@grove/engine';
+import { FEATURE_LEVEL_MIN, FEATURE_LEVEL_NEWEST } from '@grove/tree';
 import { Phase, type EventQueue } from '../environment/event-queue';
 import { AS_SUPERUSER } from './membership-requests';
 import type { SeededRandom } from '@grove/test-kit';
@@ -10,7 +12,7 @@ const RETRY_MS = 700;
 /**
  * Simulates a rolling upgrade. Replicas are upgraded and downgraded until an operator raises the feature level. After that, the previous
  * version is still occasionally started by mistake, and must then either refuse to open the data directory or stop applying entries.
- * When the faults end, the cluster is upgraded to the seed's final feature level.
+ * A cluster below the minimum level is instead restarted all at once, and raises itself. When the faults end, the upgrade is completed.
  */
 export class Upgrades {
   /** Number of times that a replica was restarted with a different version. */
@@ -26,7 +28,7 @@ export class Upgrades {
   private readonly running = new Map<number, number>();
 
   constructor(
-    private readonly plan: Pick<SimulationPlan, 'upgrade' | 'featureLevel'>,
+    private readonly plan: Pick<SimulationPlan, 'upgrade'>,
     private readonly queue: EventQueue,
     private readonly random: SeededRandom,
     private readonly replicas: readonly SimulatedReplica[],
@@ -36,15 +38,14 @@ export class Upgrades {
 
   /** Whether the cluster has reached the final feature level. */
   get isRaised(): boolean {
-    return this.plan.upgrade === null || this.raisedLevel === this.plan.featureLevel;
+    return this.plan.upgrade === null || this.raisedLevel === this.plan.upgrade.to;
   }
 
-  /** Returns the highest feature level that the replica will support after its next start. */
-  levelAtStart(replica: number): number {
-    const { upgrade, featureLevel } = this.plan;
-    const level = (this.wronglyDowngraded.delete(replica) ? upgrade?.from : this.supported.get(replica)) ?? featureLevel;
+  /** Returns the feature levels of the version that the replica will run after its next start. */
+  versionAtStart(replica: number): Pick<EngineOptions, 'featureLevel' | 'featureLevelMin'> {
+    const level = (this.wronglyDowngraded.delete(replica) ? this.plan.upgrade?.from : this.supported.get(replica)) ?? FEATURE_LEVEL_NEWEST;
     this.running.set(replica, level);
-    return level;
+    return { featureLevel: level, featureLevelMin: level < FEATURE_LEVEL_MIN ? 0 : FEATURE_LEVEL_MIN };
   }
 
   /** Starts the upgrade scenario, with all replicas on the previous version. */
@@ -57,9 +58,10 @@ export class Upgrades {
 
   /** Upgrades all replicas and raises the feature level. */
   finish(): void {
-    const { upgrade, featureLevel } = this.plan;
+    const { upgrade } = this.plan;
     this.stopped = true;
     if (upgrade === null) return;
+    const featureLevel = upgrade.to;
     this.wronglyDowngraded.clear();
     for (const replica of this.replicas) {
       this.restartAtLevel(replica, featureLevel);
@@ -96,6 +98,12 @@ export class Upgrades {
       this.queue.after(random.between(500, 2_000), null, Phase.io, () => {
         if (!this.stopped) this.restart(replica);
       });
+      return;
+    }
+    if (from < FEATURE_LEVEL_MIN) {
+      if (!random.chance(0.3)) return;
+      this.isRaiseRequested = true;
+      for (const each of this.replicas) this.restartAtLevel(each, to);
       return;
     }
     const areAllNew = this.replicas.every(({ id }) => this.supported.get(id) === to);

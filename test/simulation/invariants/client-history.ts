@@ -12,17 +12,12 @@ import { checkWatchRequests } from './watch-requests';
 import { checkWatchStreams } from './watch-streams';
 
 /** Checks everything that the clients observed against the replay of the committed log. */
-export function checkClientHistory(
-  history: History,
-  replayed: ReplayResult,
-  report: Report,
-  isUnguarded?: (zxid: number) => boolean,
-): void {
+export function checkClientHistory(history: History, replayed: ReplayResult, report: Report): void {
   checkAcknowledgedWrites(history, replayed, report);
   checkReads(history, replayed, report);
   checkSessionOrder(history, replayed, report);
   checkUnaryOrder(history, report);
-  checkExactlyOnce(history, replayed, report, isUnguarded);
+  checkExactlyOnce(history, replayed, report);
   checkSessionClose(history, replayed, report);
   checkEphemerals(history, replayed, report);
   checkWatchEvents(history, replayed, report);

@@ -4,17 +4,9 @@ import type { ReplayResult } from '../replay';
 import type { Report } from '../violation';
 import { describe } from './acknowledged-writes';
 
-/**
- * Checks that a write that is retried with the same sequence number or request ID takes effect once (P8). `isUnguarded` is true for
- * the entries of a leader with a corrupted feature level.
- */
-export function checkExactlyOnce(
-  history: History,
-  replayed: ReplayResult,
-  report: Report,
-  isUnguarded = (_zxid: number): boolean => false,
-): void {
-  checkRequestIds(history, replayed, report, isUnguarded);
+/** Checks that a write that is retried with the same sequence number or request ID takes effect once (P8). */
+export function checkExactlyOnce(history: History, replayed: ReplayResult, report: Report): void {
+  checkRequestIds(history, replayed, report);
   checkEvents(history, replayed, report);
 }
 
@@ -22,7 +14,7 @@ export function checkExactlyOnce(
  * A write with a request ID may be executed again only for an attempt that reached its replica after the ID had been forgotten. No replica
  * can distinguish such an attempt from a new write. An attempt that arrived earlier must have no effect, however long it then waits.
  */
-function checkRequestIds(history: History, { executions }: ReplayResult, report: Report, isUnguarded: (zxid: number) => boolean): void {
+function checkRequestIds(history: History, { executions }: ReplayResult, report: Report): void {
   for (const request of history.requests) {
     const [first, ...later] = executions.get(request.requestId) ?? [];
     let previous = first;
@@ -31,7 +23,7 @@ function checkRequestIds(history: History, { executions }: ReplayResult, report:
       const isLate = request.arrivals.some(
         ({ replica, zxid }) => replica === execution.origin && zxid >= forgottenZxid && zxid < execution.zxid,
       );
-      if (!isLate && !(forgottenZxid <= execution.zxid && isUnguarded(execution.zxid))) {
+      if (!isLate) {
         report(
           'exactly once',
           `the write of ${request.client} (${describe(request)}), sent at ${request.sentMs} ms, was executed at zxid ${previous?.zxid} and again at zxid ${execution.zxid}, although it reached replica ${execution.origin} before its ID was forgotten at zxid ${forgottenZxid}`,

@@ -35,7 +35,6 @@ export interface WatchedProcess {
   correctSinceZxid: number;
   /** Whether the state was wrong when the last snapshot began. The wrong item may have been overwritten since. */
   isTakingWrongSnapshot: boolean;
-  hasWrongLevel: boolean;
   /** Whether an injected fault keeps the process from finding a wrong state by replaying its log. */
   cannotAudit: boolean;
   isAlive: boolean;
@@ -89,7 +88,6 @@ export class SilentDivergence {
       hasSeenMismatch: false,
       correctSinceZxid: 0,
       isTakingWrongSnapshot: false,
-      hasWrongLevel: false,
       cannotAudit: false,
       isAlive: true,
       isSetAside: false,

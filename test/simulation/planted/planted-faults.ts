@@ -31,7 +31,6 @@ import {
   confirmSilentSessions,
   confirmWithoutQuorum,
   forgetBackoff,
-  logLateWrites,
   refuseWritesAfterPause,
   restartTimeouts,
 } from './planted-overlap-faults';
@@ -117,7 +116,6 @@ const PLANTS: Readonly<Partial<Record<PlantedFault, () => void>>> = {
   'early-commit-while-damaged': commitEarlyWhileDamaged,
   'early-commit-across-terms': commitEarlyAcrossTerms,
   'late-write-applied': applyLateWrites,
-  'late-write-logged': logLateWrites,
   'paused-write-refused': refuseWritesAfterPause,
   'confirmed-without-quorum': confirmWithoutQuorum,
   'silent-session-confirmed': confirmSilentSessions,

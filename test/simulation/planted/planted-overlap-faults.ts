@@ -1,4 +1,3 @@
-import { createRequire } from 'node:module';
 import { IdempotentWrites } from '@grove/engine/dist/unary/idempotent-writes';
 import type { PendingCalls } from '@grove/engine/dist/unary/pending-calls';
 import { SessionLeadership } from '@grove/engine/dist/sessions/session-leadership';
@@ -10,19 +9,11 @@ import { raftModuleExporting } from './planted-membership-faults';
 
 /** This file patches in deliberate bugs that show only if faults overlap, repeat or outlast a retention period. */
 
-const load = createRequire(__filename);
-
 /** Deliberate bug: a forwarded write is applied however long it was delayed, even if its request ID has been forgotten meanwhile. */
 export function applyLateWrites(): void {
   IdempotentWrites.prototype.submit = function (write, _arrival, applied, fail): void {
     (this as unknown as { readonly pending: PendingCalls }).pending.submit(write, applied, fail);
   };
-}
-
-/** Deliberate bug: the leader logs late writes, although below feature level 5 the tree does not refuse them. */
-export function logLateWrites(): void {
-  const lateWrites = load('@grove/engine/dist/log/late-writes') as { withoutLateWrites(groups: unknown): unknown };
-  lateWrites.withoutLateWrites = (groups) => groups;
 }
 
 /** Deliberate bug: after a pause, a replica takes every new write for a retry whose request ID it has forgotten. */

@@ -1,15 +1,11 @@
 import { promisify } from 'node:util';
 import { constants, gunzip, gzip } from 'node:zlib';
 import type { Block } from '@grove/raft';
-import { endOf, openBlock, peekLevel } from '@grove/storage';
-import { Feature } from '@grove/tree';
+import { endOf, openBlock } from '@grove/storage';
 import { ObjectError, messageOf } from '../storage/object-storage';
 import type { LogObject } from './object-names';
 
-/**
- * Both formats have the same layout. Format 2 marks an object that raises the feature level to 6 or more. Versions before 0.4.0 do not check
- * the level while they replay the log, so only an unknown format stops them from recovering a wrong state.
- */
+/** Both formats have the same layout. Versions 0.4.0 and 0.5.0 wrote format 2 for an object that raises the feature level. */
 const FORMATS: readonly number[] = [1, 2];
 const LENGTH_BYTES = 4;
 /** A sanity check, far above the size of any real object. */
@@ -17,8 +13,7 @@ const DECODED_BYTES_MAX = 1024 ** 3;
 
 /** Encodes log blocks. `key` is the object's key including its timeline, so that a reader detects a misplaced object. */
 export function encodeLog(key: string, blocks: readonly Uint8Array[]): Promise<Buffer> {
-  const format = blocks.some((block) => peekLevel(block) >= Feature.unstoredMessages) ? 2 : 1;
-  const pieces: Uint8Array[] = [Buffer.from(`Grove log, format ${format}: ${key}\n`)];
+  const pieces: Uint8Array[] = [Buffer.from(`Grove log, format 1: ${key}\n`)];
   for (const block of blocks) {
     const length = Buffer.allocUnsafe(LENGTH_BYTES);
     length.writeUInt32LE(block.length);

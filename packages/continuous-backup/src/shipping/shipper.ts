@@ -8,7 +8,6 @@ import type { ShippingDeps } from './term-shipper';
 
 /** How often the shipper checks for a change of leadership and for a purge. */
 const POLL_MS = 500;
-const NO_CLUSTER_ID = 'continuous backup requires feature level 4; upgrade all replicas, then run grove member raise';
 
 /** Ships while the replica is the leader. Failures are reported as events. Only `stop` may be called during another method. */
 export class Shipper {
@@ -99,8 +98,7 @@ export class Shipper {
     // A leader of a new cluster has no cluster ID until it has applied the first entries.
     if (term === 0 || (status?.clusterId === '' && !(await deps.source.catchUp()))) return;
     const { clusterId, lineageId } = (await deps.source.status()) ?? {};
-    if (clusterId === undefined || lineageId === undefined) return;
-    if (clusterId === '') throw new Error(NO_CLUSTER_ID);
+    if (clusterId === undefined || clusterId === '' || lineageId === undefined) return;
     this.current = new TermShipper(term, this.timelineOf({ clusterId, lineageId }), deps);
   }
 

@@ -281,15 +281,12 @@ describe('a proxy', () => {
     expect(requests).toEqual(['a', 'b'].map((name) => `PUT ${s3.endpoint}/backups/p/${name}`));
   });
 
-  test('that cannot reach the server is bypassed with a warning, and is not asked again', async () => {
-    const warn = jest.spyOn(process.stderr, 'write').mockImplementation();
+  test('that cannot reach the server is not bypassed, and the error names NO_PROXY', async () => {
     const { address, requests } = await startProxy(502);
     process.env['HTTP_PROXY'] = `http://${address}`;
     const storage = open('writer');
-    await storage.put('a', DATA);
-    expect([await read(storage, 'a'), requests.length]).toEqual([DATA, 1]);
-    expect(warn.mock.calls).toEqual([[expect.stringMatching(/reached without the proxy: .* 502 .* NO_PROXY/)]]);
-    warn.mockRestore();
+    await expect(storage.put('a', DATA)).rejects.toThrow(/502 .* NO_PROXY/);
+    expect(requests).not.toEqual([]);
   });
 
   test('in HTTPS_PROXY is asked for a tunnel, and its refusal is reported', async () => {

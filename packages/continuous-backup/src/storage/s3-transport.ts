@@ -21,29 +21,14 @@ export class S3Transport {
   private readonly direct = new NodeHttpHandler(TIMEOUTS);
   /** By the proxy's URL. */
   private readonly tunnels = new Map<string, NodeHttpHandler>();
-  /** The route on which each origin has responded. */
-  private readonly routes = new Map<string, 'proxy' | 'direct'>();
+  /** The origins that have responded through a proxy. Their later errors are not attributed to the proxy. */
+  private readonly reached = new Set<string>();
 
-  /**
-   * The proxy variables may be meant only for other hosts, such as a token issuer, as they were in Grove 0.2.0. An origin that the proxy has
-   * never reached is therefore also tried directly.
-   */
   async handle(request: Request, options?: Parameters<Handle>[1]): ReturnType<Handle> {
     const { protocol, hostname, port } = request;
     const url = new URL(`${protocol}//${hostname}${port === undefined ? '' : `:${port}`}`);
-    if (this.routes.get(url.origin) === 'direct') return this.direct.handle(request, options);
-    try {
-      const proxy = proxyFor(url, process.env);
-      if (proxy !== null) return await this.throughProxy(request, options, url, proxy);
-    } catch (error) {
-      if (this.routes.get(url.origin) === 'proxy' || (error as Partial<Refusal>).$metadata?.httpStatusCode === LOGIN_REQUIRED) throw error;
-      const result = await this.direct.handle(request, options).catch(() => Promise.reject(error as Error));
-      if (!this.routes.has(url.origin))
-        process.stderr.write(`warning: ${url.origin} is reached without the proxy: ${(error as Error).message}\n`);
-      this.routes.set(url.origin, 'direct');
-      return result;
-    }
-    return this.direct.handle(request, options);
+    const proxy = proxyFor(url, process.env);
+    return proxy === null ? this.direct.handle(request, options) : this.throughProxy(request, options, url, proxy);
   }
 
   private async throughProxy(request: Request, options: Parameters<Handle>[1], url: URL, proxy: URL): ReturnType<Handle> {
@@ -56,8 +41,8 @@ export class S3Transport {
       const { statusCode, headers } = result.response;
       // S3 and STS describe their own errors in XML.
       const isProxyError = isForwarded && PROXY_ERRORS.includes(statusCode) && headers['content-type']?.includes('xml') !== true;
-      if (statusCode !== LOGIN_REQUIRED && (!isProxyError || this.routes.get(url.origin) === 'proxy')) {
-        this.routes.set(url.origin, 'proxy');
+      if (statusCode !== LOGIN_REQUIRED && (!isProxyError || this.reached.has(url.origin))) {
+        this.reached.add(url.origin);
         return result;
       }
       (result.response.body as IncomingMessage).destroy();

@@ -180,11 +180,6 @@ test('requires a superuser if there is one, and audits both outcomes', () => {
   expect(codes).toEqual([ErrorCode.NOAUTH, ErrorCode.OK]);
 });
 
-test('is refused below feature level 4', () => {
-  const cluster = started(1, { featureLevel: 3 });
-  expect(purge(cluster, cluster.replica(1))).toMatchObject({ ok: false, code: ErrorCode.UNIMPLEMENTED });
-});
-
 test('tells a waiting caller that the purge continues after a shutdown', () => {
   const cluster = started(1);
   const results = beginPurge(cluster.replica(1));

@@ -1,4 +1,3 @@
-import { Feature } from '@grove/tree';
 import type { ReadCaller } from '@grove/tree';
 import { EntryKind, ErrorCode } from '@grove/wire';
 import type { MembershipCall, SessionResult } from '../api';
@@ -11,7 +10,6 @@ import { LINEARIZABLE } from '../unary/unary-calls';
 const OPERATION = 'purgeHistory';
 const SUPERUSER_REQUIRED =
   'only a superuser can purge the history: authenticate as a superuser (see --superuser-digest, --superuser-x509 and the admin role)';
-const LEVEL_REQUIRED = `purging the history requires feature level ${Feature.purge}; upgrade all replicas, then run grove member raise`;
 const INTERRUPTED = 'the purge is committed, but this replica is shutting down; it completes the purge after its restart';
 const NO_OPERATION = new Uint8Array(0);
 
@@ -26,10 +24,9 @@ export function purgeHistory(context: Context, call: MembershipCall, done: (resu
     });
   };
   unary.resolveCaller(call, fail, (caller) => {
-    // The access policy and the feature level must not be stale.
+    // The access policy must not be stale.
     unary.whenFresh(LINEARIZABLE, fail, () => {
-      if (context.tree.featureLevel < Feature.purge) fail(ErrorCode.UNIMPLEMENTED, LEVEL_REQUIRED);
-      else if (!authorize(context, caller)) fail(ErrorCode.NOAUTH, SUPERUSER_REQUIRED);
+      if (!authorize(context, caller)) fail(ErrorCode.NOAUTH, SUPERUSER_REQUIRED);
       else {
         unary.pending.submitAlone(
           EntryKind.purge,

@@ -189,12 +189,6 @@ describe('refusals', () => {
     expect(run.leader.engine?.status().commitIndex).toBeLessThan(100);
   });
 
-  test('requires feature level 4', () => {
-    const run = new Importing({ featureLevel: 3 });
-    expect(run.attempt(run.next([]))).toMatchObject({ code: ErrorCode.UNIMPLEMENTED });
-    expect(run.leader.engine?.status().commitIndex).toBeLessThan(100);
-  });
-
   test('requires a superuser', () => {
     const run = new Importing();
     expect(run.answerTo(requestImport(run.leader, run.next([]), 'x509:CN=other'))).toMatchObject({ code: ErrorCode.NOAUTH });

@@ -1,4 +1,3 @@
-import { Feature } from '@grove/tree';
 import type { Outcome, ReadCaller } from '@grove/tree';
 import { EntryKind, ErrorCode, IMPORT_SOURCE_ZXID_MAX, encodeImportBatch, encodeUtf8 } from '@grove/wire';
 import type { ImportBatch, ImportedZnode } from '@grove/wire';
@@ -25,8 +24,6 @@ interface PreparedBatch extends Omit<ImportBatch, 'changes'> {
 const OPERATION = 'importState';
 const SUPERUSER_REQUIRED =
   "only a superuser can import ZooKeeper's state: authenticate as a superuser (see --superuser-digest and --superuser-x509)";
-const LEVEL_REQUIRED = `importing ZooKeeper's state requires feature level ${Feature.zookeeperImport}; upgrade all replicas, then run grove member raise`;
-const EXPORT_LEVEL_REQUIRED = `returning to ZooKeeper requires feature level ${Feature.zookeeperExport}; upgrade all replicas, then run grove member raise`;
 const IMPORTED_WITHOUT_EVENTS = 'an import from ZooKeeper has changed the tree without watch events: read it again, then start a new watch';
 const PHASE_MESSAGES = {
   importing: 'ZooKeeper is authoritative; writes are rejected until an import from ZooKeeper finishes',
@@ -82,7 +79,7 @@ export class StateImport {
   private forward(caller: ReadCaller, batch: PreparedBatch, done: (result: ImportResult) => void): void {
     const { unary } = this.context;
     const fail = failureOf(done);
-    // A refusal is final, so it must not be based on a stale feature level or access policy.
+    // A refusal is final, so it must not be based on a stale access policy.
     unary.whenFresh(LINEARIZABLE, fail, () => {
       // A run may have many thousands of batches. Its first and last are audited, and so is every denied call.
       const isAudited = batch.sequence === 1 || batch.finish || batch.exportStep !== undefined;
@@ -96,13 +93,9 @@ export class StateImport {
   private refusalOf(batch: PreparedBatch): ImportResult | null {
     const { admission } = this.context;
     const { tree } = this.context;
-    if (tree.featureLevel < Feature.zookeeperImport) return refused(ErrorCode.UNIMPLEMENTED, LEVEL_REQUIRED);
-    if (batch.exportStep !== undefined) {
-      if (tree.featureLevel < Feature.zookeeperExport) return refused(ErrorCode.UNIMPLEMENTED, EXPORT_LEVEL_REQUIRED);
-      // The leader would skip indexes before the tree could refuse the step.
-      if (tree.imports.phase === 'none' || batch.sourceZxid !== 0)
-        return refused(ErrorCode.BADARGUMENTS, 'export_step requires a cluster that has imported from ZooKeeper, and no source_zxid');
-    }
+    // The leader would skip indexes before the tree could refuse the step.
+    if (batch.exportStep !== undefined && (tree.imports.phase === 'none' || batch.sourceZxid !== 0))
+      return refused(ErrorCode.BADARGUMENTS, 'export_step requires a cluster that has imported from ZooKeeper, and no source_zxid');
     if (batch.sourceZxid > IMPORT_SOURCE_ZXID_MAX) {
       return refused(
         ErrorCode.BADARGUMENTS,

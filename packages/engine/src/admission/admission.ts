@@ -1,4 +1,4 @@
-import { Feature, OPERATION_LEVELS } from '@grove/tree';
+import { OPERATION_LEVELS } from '@grove/tree';
 import { ByteReader, ErrorCode, OperationField, byOperationField, decodeUtf8, operationTable } from '@grove/wire';
 import type { Context } from '../context';
 import { fixedLimits } from '../defaults';
@@ -38,24 +38,12 @@ export const TOO_MANY_CALLS = 'too many calls are waiting on this replica (--out
 
 const OPERATION_NAMES = byOperationField(({ type }): string => type, '');
 
-/** The field number of a check in MultiPart. No operation has this number. */
-const CHECK_PART = 4;
 /** Protobuf field numbers within the operation messages. */
 const Field = {
   path: operationTable.create.request.path[0],
   sequential: operationTable.create.request.sequential[0],
   parts: 1,
 } as const;
-/** The names and feature levels of the varint fields that an earlier level ignores, by operation and field number. */
-const FIELD_LEVELS: Readonly<Record<number, Readonly<Record<number, readonly [name: string, level: number]>>>> = {
-  [OperationField.create]: { [operationTable.create.request.nextSequence[0]]: ['next_sequence', Feature.restoreFields] },
-  [OperationField.delete]: {
-    [operationTable.delete.request.expectedMzxid[0]]: ['expected_mzxid', Feature.expectedMzxid],
-    [operationTable.delete.request.expectedAversion[0]]: ['expected_aversion', Feature.restoreFields],
-  },
-  [OperationField.setAcl]: { [operationTable.setAcl.request.expectedCzxid[0]]: ['expected_czxid', Feature.restoreFields] },
-  [CHECK_PART]: { 3: ['expected_aversion', Feature.restoreFields], 4: ['expected_czxid', Feature.restoreFields] },
-};
 /** The field numbers of each operation's data and ACL entries, or 0 if the operation has no such field. */
 const DATA_FIELDS = byOperationField(({ request }) => request?.['data']?.[0], 0);
 const ACL_FIELDS = byOperationField(({ request }) => request?.['acl']?.[0], 0);
@@ -170,7 +158,7 @@ export class Admission {
           reader.skip();
           continue;
         }
-        const field = reader.key >>> 3 === CHECK_PART ? CHECK_PART : (PART_OPERATIONS[reader.key >>> 3] ?? 0);
+        const field = PART_OPERATIONS[reader.key >>> 3] ?? 0;
         const contentEnd = reader.enter();
         const refusal = this.contentRefusal(field, reader);
         if (refusal !== null) return refusal;
@@ -212,8 +200,6 @@ export class Admission {
         sequential = reader.boolean();
         continue;
       }
-      const gated = (reader.key & 7) === 0 ? FIELD_LEVELS[field]?.[reader.key >>> 3] : undefined;
-      if (gated !== undefined && this.context.tree.featureLevel < gated[1]) return this.levelTooLow(...gated);
       if (aclField !== 0 && reader.key === aclField * 8 + 2) {
         aclEntries += 1;
         if (aclEntries > fixedLimits.maxAclEntries) return TOO_MANY_ACL_ENTRIES;

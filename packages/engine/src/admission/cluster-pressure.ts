@@ -56,7 +56,7 @@ export class ClusterPressure {
     return this.decision.shortReplicas.length > 0 ? this.decision.shortReplicas : [this.context.replica];
   }
 
-  /** Records a member's resource pressure, which arrives with its session report. Older versions always report 0. */
+  /** Records a member's resource pressure, which arrives with its session report. */
   recordReport(from: ReplicaId, exhausted: number): void {
     this.reports.set(from, { flags: exhausted, atMs: this.context.nowMs() });
   }
@@ -127,10 +127,7 @@ export class ClusterPressure {
     return able.sort((a, b) => raft.matchIndexOf(b.id) - raft.matchIndexOf(a.id))[0]?.id ?? null;
   }
 
-  /**
-   * Updates `refused`. Local memory pressure takes effect immediately, even if the leader runs an older version that does not announce
-   * resource pressure.
-   */
+  /** Updates `refused`. Local memory pressure takes effect immediately, before the leader has announced it. */
   private updateRefused(): void {
     const { host, memory, replica, voters } = this.context;
     const isVoter = memory.isReached && voters.includes(replica);

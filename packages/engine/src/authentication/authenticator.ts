@@ -1,4 +1,4 @@
-import { Feature, LOGIN_LENGTH_MAX, encodeLogin, isLogin, withoutReplacedToken } from '@grove/tree';
+import { LOGIN_LENGTH_MAX, encodeLogin, isLogin, withoutReplacedToken } from '@grove/tree';
 import type { Principal, ReadCaller } from '@grove/tree';
 import { ErrorCode, decodeUtf8, encodeUtf8 } from '@grove/wire';
 import type { Caller, Credential, KerberosExchange, StreamOptions } from '../api';
@@ -45,7 +45,7 @@ export class Authenticator {
   ofConnection(caller: Caller | undefined): readonly string[] {
     const authenticated = this.context.callers.ofConnection(caller);
     const spiffe = caller?.identities.find((identity) => identity.startsWith('spiffe:'));
-    return spiffe !== undefined && this.isSupported ? [...authenticated, spiffe] : authenticated;
+    return spiffe !== undefined ? [...authenticated, spiffe] : authenticated;
   }
 
   /** Authenticates a call from its connection, authorization header and credentials. May call `done` synchronously. */
@@ -63,8 +63,7 @@ export class Authenticator {
    * leader.
    */
   private dependsOnNewerState(caller: Caller | undefined): boolean {
-    if (caller?.authorization?.scheme === 'password' && this.users === undefined) return true;
-    return !this.isSupported && caller?.identities.some((identity) => identity.startsWith('spiffe:')) === true;
+    return caller?.authorization?.scheme === 'password' && this.users === undefined;
   }
 
   private authenticate(caller: Caller | undefined, credentials: readonly Credential[] | undefined, done: Done, isWaiting: IsWaiting): void {
@@ -172,10 +171,6 @@ export class Authenticator {
     return this.context.lease.allowsLocalReads() ? authFailure(reason) : BEHIND;
   }
 
-  private get isSupported(): boolean {
-    return this.context.tree.featureLevel >= Feature.accessPolicy;
-  }
-
   private get users() {
     return this.context.tree.callers.policy?.users;
   }
@@ -192,8 +187,6 @@ export class Authenticator {
     const { verifier, clock } = this.context.ports;
     if (verifier?.takesTokens !== true)
       done(authFailure('token authentication is not configured on this replica; set --token-issuer or --token-kubernetes'));
-    else if (!this.isSupported)
-      done(this.refusedByState(`token authentication requires feature level ${Feature.accessPolicy}; run grove member raise`));
     else {
       verifier.token(token, address, (verdict) => {
         if (verdict.type !== 'valid') {
@@ -246,13 +239,6 @@ export class Authenticator {
 
   /** Handles one token of a Kerberos handshake. Until the last token, the result has no identities. */
   private ofKerberos(token: Uint8Array, exchange: KerberosExchange, done: Done): void {
-    if (this.context.tree.featureLevel < Feature.kerberos) {
-      const cause = `Kerberos requires feature level ${Feature.kerberos}`;
-      const remedy = 'run grove member raise';
-      exchange.onRefused(cause, remedy);
-      done(this.refusedByState(`${cause}; ${remedy}`));
-      return;
-    }
     exchange.step(token, (step) => {
       if (step.type === 'continue') done({ ok: true, identities: NO_IDENTITIES });
       else if (step.type === 'authenticated') {

@@ -100,7 +100,7 @@ describe('session expiry', () => {
     client.disconnect();
     beforeDecision();
     // The attach is logged before the expiry entry, but it is committed only after the leader has decided to expire the session.
-    // As on a replica of an earlier version, the request is not reported as activity.
+    // The request is not reported as activity.
     const report = jest.spyOn(SessionReports.prototype, 'recordActivity').mockReturnValue();
     client.attach(leader);
     report.mockRestore();

@@ -1,4 +1,4 @@
-import { Feature, importedSecretHash } from '@grove/tree';
+import { importedSecretHash } from '@grove/tree';
 import type { Outcome } from '@grove/tree';
 import { EntryKind, ErrorCode, encodeSessionAttached, encodeSessionOpened, isMigrating } from '@grove/wire';
 import type { EntryFields } from '@grove/wire';
@@ -152,8 +152,7 @@ export class SessionStart {
     const generation = tree.session(sessionId)?.generation ?? 0;
     const encode = (): Uint8Array => encodeSessionAttached({ sessionId, secretHash, identities, superuser: callers.superuser, generation });
     const isBurst = attaches.isBusy || forwarder.withdrawablePending >= UNBATCHED_STARTS_MAX;
-    if (isBurst && tree.featureLevel >= Feature.attachInOrder && tree.sessionSecretMatches(sessionId, secretHash))
-      this.queued = attaches.add(() => this.forwardInBatch(encode()));
+    if (isBurst && tree.sessionSecretMatches(sessionId, secretHash)) this.queued = attaches.add(() => this.forwardInBatch(encode()));
     else this.forward(ATTACH_ENTRY, ATTACH_REQUEST, encode());
   }
 

@@ -286,7 +286,7 @@ describe('session lifecycle', () => {
     }
     testCluster.replica(learner).start();
     const status = () => testCluster.replica(learner).engine?.status();
-    testCluster.clock.until(() => status()?.role === 'learner' && status()?.leader !== 0);
+    testCluster.clock.until(() => status()?.role === 'learner' && status()?.clusterId !== undefined);
     cutOff(testCluster, learner);
     const client = new TestClient(testCluster).open(learner, 10_000, true);
     testCluster.clock.run(2500);

@@ -31,7 +31,7 @@ interface Waiting {
  */
 export class CommitNotices {
   private readonly notices = new Map<ReplicaId, Waiting>();
-  /** Followers that have reported that no client waits for commits. Older versions never report this. */
+  /** Followers that have reported that no client waits for commits. */
   private readonly delayable = new Set<ReplicaId>();
   private readonly forwardedAtMs = new Map<ReplicaId, number>();
   private isNew = false;

@@ -3,8 +3,8 @@ import { TestCluster } from '../testing/test-cluster';
 import type { TestReplica } from '../testing/test-cluster';
 import { statusByLineage } from './lineage';
 
-function started(featureLevel: number, seed: number): TestCluster {
-  const cluster = new TestCluster(3, { featureLevel }, seed);
+function started(seed: number): TestCluster {
+  const cluster = new TestCluster(3, {}, seed);
   cluster.start();
   cluster.untilReady();
   return cluster;
@@ -18,21 +18,21 @@ function statusAt(server: TestReplica, { id, engine }: TestReplica): PeerStatus 
   return status;
 }
 
-test.each([1, 3, 4, 6])('a replica of another cluster with the same members is rejected at feature level %i', (featureLevel) => {
-  const own = started(featureLevel, 1);
-  const other = started(featureLevel, 2);
+test('a replica of another cluster with the same members is rejected', () => {
+  const own = started(1);
+  const other = started(2);
   expect(statusAt(own.replica(1), other.replica(2))).toBe('foreign');
   expect(statusAt(own.replica(1), own.replica(2))).toBeNull();
 });
 
 test('a replica that has just restarted and has not applied its cluster ID rejects another cluster too', () => {
-  const own = started(5, 1);
+  const own = started(1);
   const replica = own.replica(1);
   replica.crash();
   replica.start();
   own.clock.until(() => replica.engine?.affiliation !== undefined);
   expect(replica.engine?.affiliation?.clusterUuid).toBe('');
-  expect(statusAt(replica, started(5, 2).replica(2))).toBe('foreign');
+  expect(statusAt(replica, started(2).replica(2))).toBe('foreign');
   expect(statusAt(replica, own.replica(2))).toBeNull();
 });
 

@@ -101,21 +101,6 @@ test('does not report a copy if the process at the address has a different incar
   expect(peers.statusOf(first)).toBe('other');
 });
 
-test('accepts an older version without a process ID, unless a process with an ID is at the address', () => {
-  const unnamed = identity('', '');
-  const old = identity('', 'volume');
-  const peers = new Peers();
-  // No process has connected yet, and the address is unreachable.
-  expect([...peers.counts(''), peers.statusOf(old)]).toEqual([true, 'counts']);
-  peers.peerIdentity = unnamed;
-  expect([peers.statusOf(old), peers.statusOf(copy)]).toEqual(['counts', 'other']);
-  // The replica is upgraded and then downgraded.
-  peers.peerIdentity = first;
-  expect([peers.statusOf(first), peers.statusOf(old), ...peers.counts('')]).toEqual(['counts', 'copy', false]);
-  peers.peerIdentity = unnamed;
-  expect([peers.statusOf(old), ...peers.counts('', 'first')]).toEqual(['counts', true, false]);
-});
-
 test('rejects a rolled-back data directory even at the registered address', () => {
   const peers = new Peers();
   peers.peerIdentity = first;

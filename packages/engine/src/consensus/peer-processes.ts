@@ -23,10 +23,7 @@ export class PeerProcesses {
     private readonly isRolledBack: (peer: ReplicaId, identity: PeerIdentity) => boolean,
   ) {}
 
-  /**
-   * Returns true if `process` is the accepted process for the peer. A process that runs an older version sends no process ID, and is
-   * accepted only until a process with an ID has been accepted.
-   */
+  /** Returns true if `process` is the accepted process for the peer. */
   isAccepted(peer: ReplicaId, process: string): boolean {
     return (this.accepted.get(peer) ?? '') === process;
   }
@@ -62,10 +59,7 @@ export class PeerProcesses {
   private statusOf(peer: ReplicaId, dialer: PeerIdentity, atAddress: PeerIdentity | null): PeerStatus {
     const accepted = this.accepted.get(peer);
     if (accepted === dialer.process) return 'counts';
-    if (atAddress === null) {
-      // Older versions send no process ID and are accepted without a lookup.
-      return dialer.process === '' && accepted === undefined ? 'counts' : 'unreached';
-    }
+    if (atAddress === null) return 'unreached';
     // This lookup found the connecting process at the peer's address, but a newer lookup has found a different process there, so the
     // connecting process is not accepted.
     if (atAddress.process === dialer.process) return 'unreached';

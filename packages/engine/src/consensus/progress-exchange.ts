@@ -18,8 +18,6 @@ export class ProgressExchange {
   pendingMs = 0;
   /** On a follower, how long its oldest forwarded write has waited for its link to the leader. */
   forwardDelayMs = 0;
-  /** Only followers of version 0.4.0 use these counts. */
-  private readonly controlMessages = new Map<ReplicaId, number>();
   private readonly reported = new Map<ReplicaId, PeerProgress>();
   /** On the leader, how long its blocks take from the append until they are applied. */
   private writeDelay = new IndexLag();
@@ -30,10 +28,6 @@ export class ProgressExchange {
     private readonly transport: Pick<PeerTransport, 'receivedBytes'>,
     private readonly clock: RunningClock,
   ) {}
-
-  onControlMessage(from: ReplicaId): void {
-    this.controlMessages.set(from, (this.controlMessages.get(from) ?? 0) + 1);
-  }
 
   onReported(from: ReplicaId, progress: PeerProgress): void {
     this.reported.set(from, progress);
@@ -64,13 +58,12 @@ export class ProgressExchange {
       commitIndex: Math.max(commitIndex, this.peerCommitIndex),
       delayMs: Math.ceil(Math.max(this.pendingMs, this.writeDelay.lastLagMs, this.clock.recentPausesMs)),
       receivedBytes: this.transport.receivedBytes?.(to) ?? 0,
-      receivedMessages: this.controlMessages.get(to) ?? 0,
       durableIndex: 0,
     };
   }
 
   forReply(to: ReplicaId, { commitIndex, durableIndex }: Pick<Raft, 'commitIndex' | 'durableIndex'>): PeerProgress {
     const delayMs = Math.floor(this.forwardDelayMs);
-    return { commitIndex, delayMs, receivedBytes: this.transport.receivedBytes?.(to) ?? 0, receivedMessages: 0, durableIndex };
+    return { commitIndex, delayMs, receivedBytes: this.transport.receivedBytes?.(to) ?? 0, durableIndex };
   }
 }

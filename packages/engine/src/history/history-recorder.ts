@@ -20,7 +20,7 @@ const MEASURE_INTERVAL_MS = { active: 500, idle: 2_000 };
 const HEADROOM_FACTOR = 2;
 const HEADROOM_BYTES_MIN = 32 * 1024 * 1024;
 
-const LEVEL_TOO_LOW = `the history requires feature level ${Feature.history}; raise the level with grove member raise`;
+const LEVEL_TOO_LOW = 'the replica is replaying entries that predate the history; retry shortly';
 const IMPORTING = 'ZooKeeper is authoritative, and Grove records history only after a migration from ZooKeeper has finished';
 
 /** Passes the changes of applied blocks and base snapshots to the history store. See packages/history/DESIGN.md. */

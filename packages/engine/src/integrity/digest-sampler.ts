@@ -23,17 +23,8 @@ export class DigestSampler {
   private newestRequestedAtMs = -Infinity;
   /** On the leader, the zxids to sample next. */
   private readonly queue = new Set<number>();
-  /** The peers that compare only checkpoints. */
-  private readonly olderPeers = new Set<ReplicaId>();
-  private leaderHasOlderVoter = false;
 
   constructor(private readonly context: Context) {}
-
-  /** True if a voter compares only checkpoints, so that there may be no majority for a sample. */
-  get hasOlderVoter(): boolean {
-    if (this.leaderHasOlderVoter && !this.isLeader) return true;
-    return this.olderPeers.size > 0 && this.context.voters.some((voter) => this.olderPeers.has(voter));
-  }
 
   private get isLeader(): boolean {
     return this.context.leader.id === this.context.replica;
@@ -47,7 +38,6 @@ export class DigestSampler {
       digest: this.context.digestGuard.digestAt(this.answeredZxid) ?? '',
       agreedZxid: agreed?.zxid ?? 0,
       agreedDigest: agreed?.digest ?? '',
-      hasOlderVoter: this.isLeader && this.hasOlderVoter,
       wantedZxid: this.wantedZxid,
       source: this.context.digestGuard.source,
       changeCount: this.context.digestGuard.changeCountAt(this.answeredZxid) ?? 0,
@@ -56,20 +46,14 @@ export class DigestSampler {
   }
 
   report(): DigestReport {
-    const { newest, agreed } = this.context.digestGuard.report();
-    // An older leader would count a copy as a witness of its own.
-    const abstains = this.context.digestGuard.source !== 0 && this.olderPeers.has(this.context.leader.id ?? 0);
-    return { newest: abstains ? null : newest, agreed, samples: this.samples() };
+    return { ...this.context.digestGuard.report(), samples: this.samples() };
   }
 
   /** Handles the digests in a heartbeat or in its reply. */
   onReport(peer: ReplicaId, report: DigestReport): void {
     const { digestGuard } = this.context;
     const { samples } = report;
-    if (samples === undefined) {
-      this.olderPeers.add(peer);
-    } else {
-      this.olderPeers.delete(peer);
+    if (samples !== undefined) {
       digestGuard.setPeerSource(peer, samples.source);
       this.onSamples(peer, samples);
     }
@@ -93,9 +77,8 @@ export class DigestSampler {
     if (this.agreed !== null) this.context.digestGuard.compare(this.agreed);
   }
 
-  private onSamples(peer: ReplicaId, { zxid, digest, agreedZxid, agreedDigest, hasOlderVoter, wantedZxid }: DigestSamples): void {
+  private onSamples(peer: ReplicaId, { zxid, digest, agreedZxid, agreedDigest, wantedZxid }: DigestSamples): void {
     if (peer === this.context.leader.id) {
-      this.leaderHasOlderVoter = hasOlderVoter;
       if (digest !== '') this.requestedZxid = zxid;
       if (agreedDigest !== '') this.agree({ zxid: agreedZxid, digest: agreedDigest });
       if (this.requestedZxid !== this.answeredZxid) this.answer();

@@ -156,13 +156,13 @@ export class SnapshotConfirmation implements SnapshotApproval {
 
   /**
    * A match at a later zxid misses a wrong item that has been overwritten since. It therefore counts only if no peer has disagreed, and
-   * only as a last resort: with an older voter, or for a replica that lags too far for an exact comparison twice in a row.
+   * only as a last resort: for a replica that lags too far for an exact comparison twice in a row.
    */
   private isConfirmed(pending: Pending): boolean {
     const { digestGuard, digestSampler } = this.context;
     const { zxid, digest } = pending;
     if ([digestGuard.matched, digestSampler.agreed].some((agreed) => agreed?.zxid === zxid && agreed.digest === digest)) return true;
-    return (this.isRetake || digestSampler.hasOlderVoter) && !digestGuard.hasDifferedAfter(pending.soundZxid) && this.isOvertaken(pending);
+    return this.isRetake && !digestGuard.hasDifferedAfter(pending.soundZxid) && this.isOvertaken(pending);
   }
 
   private isOvertaken(pending: Pending): boolean {

@@ -401,13 +401,6 @@ test('backs off while a replica keeps rejecting snapshots', () => {
   three.cluster.untilReady();
 });
 
-test('an idle replica saves a backup although its peers compare only checkpoints', () => {
-  const three = new Three();
-  rewriteSamples(three, () => undefined);
-  three.write(1);
-  expect([save(three.cluster, three.leader), save(three.cluster, three.second)]).toEqual([ErrorCode.OK, ErrorCode.OK]);
-});
-
 test('P11: an outvoted replica asks its host to set the data aside, and deletes no snapshot before it exits', () => {
   const three = new Three();
   const { cluster, third } = three;
@@ -479,14 +472,6 @@ describe('P7 P11: a replica that rejected a write because of a wrong version, in
     three.cluster.clock.until(() => three.leader.fatal.length > 0, 3_000);
     three.third.start();
     expectHistoryRepaired(three, three.leader);
-  });
-
-  test('stores no unconfirmed snapshot of its history, even if its peers report no counts', () => {
-    const three = new Three();
-    rewriteSamples(three, () => undefined);
-    loseChange(three, three.third);
-    expect(save(three.cluster, three.third)).toBe(ErrorCode.CONNECTIONLOSS);
-    expectHistoryRepaired(three, three.third);
   });
 });
 

@@ -13,7 +13,6 @@ export type ApplyEvents = Pick<
   | 'beforeEntry'
   | 'onClockEntry'
   | 'onEntry'
-  | 'onNewTerm'
   | 'onConfigBlock'
   | 'onConfigApplied'
   | 'onLevelApplied'
@@ -226,7 +225,6 @@ export class ApplyLoop {
       case 'noop':
       case 'skip':
         this.tree.applyNoop(block.lastIndex);
-        if (block.type === 'noop') this.events.onNewTerm();
         break;
       case 'level':
         this.tree.applyLevel(block.firstIndex, block.level ?? 0, block.clusterId === undefined ? '' : clusterIdText(block.clusterId));

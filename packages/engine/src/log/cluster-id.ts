@@ -1,5 +1,4 @@
 import { encodeLevel } from '@grove/storage';
-import { Feature } from '@grove/tree';
 import { CLUSTER_ID_BYTES } from '@grove/wire';
 import type { Random } from '../ports';
 
@@ -11,10 +10,7 @@ export function newClusterId(random: Pick<Random, 'bytes'>): Uint8Array {
   return bytes;
 }
 
-/**
- * Encodes the log block that raises the feature level. From level 4 on, the block also proposes a cluster ID, so that no state has that
- * level without an ID. If several such blocks commit, the first one determines the ID.
- */
+/** Encodes the log block that raises the feature level. It also proposes a cluster ID, which takes effect if the cluster has none yet. */
 export function levelBlockBody(level: number, random: Pick<Random, 'bytes'>): Uint8Array {
-  return level >= Feature.clusterId ? encodeLevel(level, newClusterId(random)) : encodeLevel(level);
+  return encodeLevel(level, newClusterId(random));
 }

@@ -1,4 +1,3 @@
-import { Feature } from '@grove/tree';
 import type { Context } from '../context';
 import { CLOCK_TOLERANCE_MS } from './voter-clocks';
 import type { ClockEvidence } from './voter-clocks';
@@ -29,7 +28,7 @@ export interface BlockStamp {
 
 /**
  * Chooses the timestamps (log time) of the blocks that a leader appends. The age of TTL znodes and request IDs is measured in log time.
- * Clients see cluster time, which is log time plus the clock offset. The offset is 0 below feature level 4. See "Time" in DESIGN.md.
+ * Clients see cluster time, which is log time plus the clock offset. See "Time" in DESIGN.md.
  */
 export class LogClock {
   /**
@@ -98,9 +97,8 @@ export class LogClock {
       this.slewBudgetMs = SLEW_SLACK_MS;
     }
     const before = this.offsetMs;
-    const canCorrect = tree.featureLevel >= Feature.clockOffset;
     const evidence = this.context.voterClocks.evidence(nowMs);
-    const exactMs = this.referenceMs === 0 ? this.resume(evidence, canCorrect) : this.advance(evidence, canCorrect, nowMs);
+    const exactMs = this.referenceMs === 0 ? this.resume(evidence) : this.advance(evidence, nowMs);
     // Keep fractional milliseconds in the reference time. Otherwise blocks less than a millisecond apart would never advance the time.
     this.referenceMs = Math.max(exactMs, this.lastMs, 1);
     this.referenceAtMs = nowMs;
@@ -154,24 +152,24 @@ export class LogClock {
    * Computes a leader's first timestamp if it has seen no recent log timestamp to continue from. The whole cluster may have been down, and
    * that downtime counts as elapsed time.
    */
-  private resume(evidence: ClockEvidence, canCorrect: boolean): number {
+  private resume(evidence: ClockEvidence): number {
     const { lastMs } = this;
     if (lastMs === 0) return evidence.type === 'disputed' ? evidence.minMs : evidence.wallMs;
     const targetMs = this.targetMs(evidence, lastMs + this.offsetMs);
     // The clocks were set back earlier and have now jumped forward. Assume that the earlier change was undone; counting the jump as
     // downtime would expire TTLs early.
     if (this.offsetMs < 0 && targetMs >= lastMs - CLOCK_TOLERANCE_MS && targetMs - this.offsetMs > lastMs) this.offsetMs = 0;
-    if (canCorrect && targetMs - this.offsetMs < lastMs - thresholdMs(evidence)) this.offsetMs = Math.round(targetMs - lastMs);
+    if (targetMs - this.offsetMs < lastMs - thresholdMs(evidence)) this.offsetMs = Math.round(targetMs - lastMs);
     return targetMs - this.offsetMs;
   }
 
   /** Computes the next timestamp by adding the elapsed monotonic time to the reference time. */
-  private advance(evidence: ClockEvidence, canCorrect: boolean, nowMs: number): number {
+  private advance(evidence: ClockEvidence, nowMs: number): number {
     const expectedMs = this.expectedMs(nowMs);
     const errorMs = this.targetMs(evidence, expectedMs + this.offsetMs) - this.offsetMs - expectedMs;
     // The last block of an idle cluster can be up to a stamp interval old. That age is elapsed time, not a step of the clocks.
     if (!this.isReferenceCurrent && errorMs > 0 && errorMs <= this.plausibleMs) return expectedMs + errorMs;
-    if (canCorrect && evidence.type !== 'unverified' && Math.abs(errorMs) > thresholdMs(evidence)) {
+    if (evidence.type !== 'unverified' && Math.abs(errorMs) > thresholdMs(evidence)) {
       this.offsetMs += Math.round(errorMs);
       return expectedMs;
     }

@@ -25,7 +25,6 @@ export const noopEvents: ApplyEvents = {
   beforeEntry: () => true,
   onEntry: () => undefined,
   onClockEntry: () => undefined,
-  onNewTerm: () => undefined,
   onConfigBlock: () => undefined,
   onBlockEnd: () => undefined,
   onConfigApplied: () => undefined,

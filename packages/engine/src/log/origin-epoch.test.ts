@@ -114,7 +114,7 @@ test('an epoch exceeds all epochs in the state and those of earlier starts', () 
   expect(other).not.toBe(epochAbove({ ...volume, boots: 1 }, 5_000));
 });
 
-test('an epoch is normally derived from the creation time of the data directory and the start count, as in older versions', () => {
+test('an epoch is normally derived from the creation time of the data directory and the start count', () => {
   const incarnation = 'loyw3v28-0001020304050607';
   let last = epochOf(incarnation, 1);
   for (let boots = 2; boots < 5; boots += 1) {

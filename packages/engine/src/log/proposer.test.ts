@@ -52,7 +52,7 @@ function createProposer(blockBytesMax = 1_000_000, waitingBytesMax = 1_000_000):
         return state.unapplied;
       },
     },
-    tree: { lastOriginNumber: () => state.appliedNumber, requestIds: { isForgottenZxidReplicated: true } },
+    tree: { lastOriginNumber: () => state.appliedNumber },
     logClock: { canStamp: () => true, next: () => ({ timeMs: 1, clockOffsetMs: null }) },
     busy: { onStep: () => undefined },
     consensus: { step },

@@ -1,8 +1,6 @@
 import type { ReplicaId } from '@grove/raft';
-import { Feature } from '@grove/tree';
 import { encodeBlockBody, readGroupHeader } from '@grove/wire';
 import type { Context } from '../context';
-import { withoutLateWrites } from './late-writes';
 
 interface WaitingGroup {
   readonly bytes: Uint8Array;
@@ -142,13 +140,12 @@ export class Proposer {
 
   /** `origins` are the replicas that forwarded the `count` entries. */
   private propose(groups: readonly Uint8Array[], count: number, origins: readonly ReplicaId[]): void {
-    const { busy, consensus, host, logClock, raft, tree } = this.context;
+    const { busy, consensus, host, logClock } = this.context;
     const { timeMs, clockOffsetMs } = logClock.next();
-    const unapplied = raft.distances.entriesBetween(tree.appliedZxid, raft.lastIndex);
-    const body = encodeBlockBody(timeMs, withoutLateWrites(groups, tree, unapplied, count, timeMs), clockOffsetMs);
+    const body = encodeBlockBody(timeMs, groups, clockOffsetMs);
     this.lastBlockEntries = count;
     busy.onStep(body.length);
-    consensus.step({ type: 'propose', count, body, waiting: tree.featureLevel >= Feature.earlyCommit ? origins : [] });
+    consensus.step({ type: 'propose', count, body, waiting: origins });
     host.observe.proposed(count, body.length);
   }
 }

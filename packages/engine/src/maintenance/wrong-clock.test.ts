@@ -12,9 +12,8 @@ const HOUR_MS = 3_600_000;
 class Scenario {
   readonly cluster: TestCluster;
 
-  constructor(size: number, featureLevel: number) {
+  constructor(size: number) {
     this.cluster = new TestCluster(size, { reapIntervalMs: 1_000, superuserX509: ROOT, snapshotEveryEntries: 5 });
-    for (const replica of this.cluster.replicas) replica.overrides = { featureLevel };
     this.cluster.start();
     this.cluster.untilReady();
   }
@@ -78,14 +77,14 @@ class Scenario {
   }
 }
 
-describe.each([3, 4])('at feature level %i', (level) => {
+describe('one wrong clock, or downtime', () => {
   test.each([
     [3, 2 * HOUR_MS],
     [3, -2 * HOUR_MS],
     [2, 2 * HOUR_MS],
     [2, -2 * HOUR_MS],
   ])('one of %i voters that restarts and leads with a clock error of %i ms does not move cluster time', (size, offsetMs) => {
-    const it = new Scenario(size, level);
+    const it = new Scenario(size);
     it.createTtl('/hour', HOUR_MS);
     it.electWithClock(offsetMs);
     it.expectTtlsWork();
@@ -93,7 +92,7 @@ describe.each([3, 4])('at feature level %i', (level) => {
   });
 
   test("a jump of the leader's clock expires no TTL early", () => {
-    const it = new Scenario(3, level);
+    const it = new Scenario(3);
     it.createTtl('/a', 8_000);
     it.leader.wallOffsetMs = 2 * HOUR_MS;
     it.cluster.clock.run(7_500);
@@ -102,7 +101,7 @@ describe.each([3, 4])('at feature level %i', (level) => {
   });
 
   test.each([1, 3])('downtime of a whole cluster of %i counts towards TTLs', (size) => {
-    const it = new Scenario(size, level);
+    const it = new Scenario(size);
     it.createTtl('/hour', HOUR_MS);
     it.createTtl('/day', 24 * HOUR_MS);
     it.restartAll(5 * HOUR_MS);
@@ -112,28 +111,14 @@ describe.each([3, 4])('at feature level %i', (level) => {
   });
 });
 
-test('cluster time does not jump if the peers report no clocks', () => {
-  const it = new Scenario(3, 3);
-  const send = it.cluster.send.bind(it.cluster);
-  it.cluster.send = (from, to, channel, bytes, sender) => {
-    const message = channel === 'control' ? decodeControl(bytes) : null;
-    const hasClock = message?.type === 'voteReply' || message?.type === 'heartbeatReply';
-    send(from, to, channel, hasClock ? encodeControl({ ...message, wallMs: 0 }) : bytes, sender);
-  };
-  it.createTtl('/hour', HOUR_MS);
-  it.electWithClock(2 * HOUR_MS);
-  it.expectTtlsWork();
-  expect([it.exists('/hour'), it.timestampErrorMinutes()]).toEqual([true, 0]);
-});
-
-describe.each([1, 3])('at feature level 4 with %i voters', (size) => {
+describe.each([1, 3])('with %i voters', (size) => {
   test.each([
     [2 * HOUR_MS, 'running'],
     [2 * HOUR_MS, 'stopped'],
     [-2 * HOUR_MS, 'running'],
     [-2 * HOUR_MS, 'stopped'],
   ])('all clocks step by %i ms and are corrected while %s: timestamps follow, and nothing expires early', (offsetMs, state) => {
-    const it = new Scenario(size, 4);
+    const it = new Scenario(size);
     const createOnce = (): number | undefined => {
       let code: number | undefined;
       const operation = encodeOperation(create('/once'));
@@ -161,19 +146,6 @@ describe.each([1, 3])('at feature level 4 with %i voters', (size) => {
     it.cluster.clock.run(12_000);
     expect([it.exists('/before'), it.exists('/during')]).toEqual([false, false]);
   });
-});
-
-test('cluster time that ran ahead at level 3 is reported, and recovers after the level is raised', () => {
-  const it = new Scenario(3, 3);
-  it.restartAll(2 * HOUR_MS);
-  it.createTtl('/hour', HOUR_MS);
-  for (const replica of it.cluster.replicas) replica.overrides = {};
-  it.restartAll(0);
-  expect(it.timestampErrorMinutes()).toBe(120);
-  expect(it.leader.engine?.status().clusterTimeOffsetMs).toBeCloseTo(2 * HOUR_MS, -4);
-  awaitSuccess(it.cluster, requestChange(it.leader, { featureLevel: 4 }));
-  it.expectTtlsWork();
-  expect([it.exists('/hour'), it.timestampErrorMinutes(), it.leader.engine?.status().clusterTimeOffsetMs]).toEqual([true, 0, 0]);
 });
 
 describe('with exact clocks', () => {

@@ -3,7 +3,7 @@ import type { ClusterConfig, ConfigRejection, Raft, ReplicaId } from '@grove/raf
 import { ErrorCode, encodeMembership } from '@grove/wire';
 import type { ControlMessage, DryRun, MembershipChange } from '@grove/wire';
 import type { Context } from '../context';
-import { applyChange, clusterMembers, hasJoint, versionOf } from './configuration-rules';
+import { applyChange, clusterMembers, versionOf } from './configuration-rules';
 
 export type MembershipReply = Extract<ControlMessage, { type: 'membershipChangeReply' }>;
 
@@ -95,7 +95,7 @@ export class ChangeProposer {
       return buildReply(ErrorCode.BADVERSION, `version mismatch: the current membership version is ${version}; check the members again`);
     }
     if (change.featureLevel !== undefined) return this.raise(change, key, buildReply);
-    const requested = applyChange(raft.config, change, hasJoint(context.tree));
+    const requested = applyChange(raft.config, change);
     if (typeof requested === 'string') return buildReply(ErrorCode.BADARGUMENTS, requested);
     if (requested === raft.config && change.dryRun !== true) return buildReply(0, '', version);
     const config = stepTowards(raft.config, requested);
@@ -142,7 +142,7 @@ export class ChangeProposer {
       isQuorum(electorateOf(config), (peer) => (connectionsOf(id) & (1 << peer)) !== 0 && !isMoved(peer, raft.config, config)),
     );
     if (connected.length > 0) return { refusal: null, successors: connected };
-    // An older version does not report its connections, so only a transfer shows whether it can reach the quorum.
+    // If a voter has not reported its connections yet, only a transfer shows whether it can reach the quorum.
     return { refusal: withRemedy(rejection), successors: able.filter((id) => connectionsOf(id) === 0) };
   }
 

@@ -3,7 +3,7 @@ import { ErrorCode, decodeMembership, encodeControl, encodeMembershipChange } fr
 import type { Membership, MembershipChange } from '@grove/wire';
 import type { Context } from '../context';
 import type { MembershipReply } from './change-proposer';
-import { clusterMembers, hasJoint, isInEffect, levelBlocker, versionOf } from './configuration-rules';
+import { clusterMembers, isInEffect, versionOf } from './configuration-rules';
 
 type Done = (membership: Membership) => void;
 type Fail = (code: number, message: string) => void;
@@ -60,11 +60,6 @@ export class ChangeRequests {
 
   /** Submits a membership change. The caller must have caught up with the leader at some point after the request arrived. */
   submit(change: MembershipChange, done: Done, fail: Fail): void {
-    const rejection = levelBlocker(change, hasJoint(this.context.tree));
-    if (rejection !== null) {
-      fail(ErrorCode.BADARGUMENTS, rejection);
-      return;
-    }
     const nowMs = this.context.nowMs();
     const request: Request = {
       token: this.takeToken(),
@@ -187,13 +182,7 @@ export class ChangeRequests {
     }
     if (request.change.dryRun === true) {
       const found = reply.dryRun === undefined ? null : decodeMembership(reply.dryRun);
-      if (found === null)
-        this.failed(
-          request,
-          ErrorCode.UNIMPLEMENTED,
-          'the leader runs a version that does not support dry runs; the membership was not changed',
-        );
-      else if (this.requests.delete(request)) request.done(found);
+      if (found !== null && this.requests.delete(request)) request.done(found);
       return;
     }
     request.placed = { index: reply.index, term: reply.entryTerm };
@@ -262,10 +251,7 @@ export class ChangeRequests {
 
   private succeeded(request: Request, config: ClusterConfig, version: number): void {
     const { featureLevel } = this.context.tree;
-    const requestedLevel = request.change.featureLevel ?? 0;
-    if (featureLevel < requestedLevel) {
-      this.failed(request, ErrorCode.BADARGUMENTS, `the leader does not support feature level ${requestedLevel}; upgrade it first`);
-    } else if (this.requests.delete(request)) request.done({ members: clusterMembers(config), version, featureLevel });
+    if (this.requests.delete(request)) request.done({ members: clusterMembers(config), version, featureLevel });
   }
 
   private failed(request: Request, code: number, message: string): void {

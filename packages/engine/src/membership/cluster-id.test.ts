@@ -1,5 +1,4 @@
 import { Feature } from '@grove/tree';
-import { awaitSuccess, cluster, requestChange } from '../testing/member-commands';
 import { TestCluster } from '../testing/test-cluster';
 
 const UUID_V4 = /^[0-9a-f]{8}-[0-9a-f]{4}-4[0-9a-f]{3}-[89ab][0-9a-f]{3}-[0-9a-f]{12}$/;
@@ -18,18 +17,17 @@ test.each([1, 3, 5])('each of %i new replicas has the cluster ID as soon as it i
   expect(idsOf(testCluster)).toEqual([expect.stringMatching(UUID_V4)]);
 });
 
-test('an existing cluster gets its ID when the feature level is raised, and keeps it across a restart of all replicas', () => {
-  const { testCluster, follower } = cluster(3, Feature.clusterId - 1);
-  const restartAll = (): void => {
+test('an older cluster gets its ID when it is upgraded, and keeps it across a restart of all replicas', () => {
+  const testCluster = new TestCluster(3);
+  const restartAll = (overrides = {}): void => {
     for (const replica of testCluster.replicas) replica.kill();
-    for (const replica of testCluster.replicas) replica.overrides = {};
+    for (const replica of testCluster.replicas) replica.overrides = overrides;
     testCluster.start();
     testCluster.untilReady();
   };
-  restartAll();
+  restartAll({ featureLevel: Feature.clusterId - 1, featureLevelMin: 0 });
   expect(idsOf(testCluster)).toEqual(['']);
-  awaitSuccess(testCluster, requestChange(follower, { featureLevel: -1 }));
-  testCluster.untilConverged();
+  restartAll();
   const ids = idsOf(testCluster);
   expect(ids).toEqual([expect.stringMatching(UUID_V4)]);
   restartAll();

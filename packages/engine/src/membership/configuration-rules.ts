@@ -1,6 +1,5 @@
 import { completed, stepTowards, votersOf } from '@grove/raft';
 import type { ClusterConfig, Member, Raft, ReplicaId } from '@grove/raft';
-import { Feature } from '@grove/tree';
 import type { Tree } from '@grove/tree';
 import type { ClusterMember, MemberAddress, MembershipChange } from '@grove/wire';
 
@@ -14,18 +13,11 @@ const PORT_MAX = 65_535;
 /** A learner within this many entries of the commit index counts as caught up. */
 const CAUGHT_UP_ENTRIES = 1000;
 
-const LEVEL_NEEDED = `feature level ${Feature.jointMembership}; upgrade all replicas, then run grove member raise`;
-
 const CONFIG_PATH = '/zookeeper/config';
 
 /** Returns the membership version: the zxid of the last applied configuration. */
 export function versionOf(tree: Tree): number {
   return tree.lookup(CONFIG_PATH)?.mzxid ?? 0;
-}
-
-/** Returns true if the feature level allows joint consensus (changing several voters at once) and observers. */
-export function hasJoint(tree: Pick<Tree, 'featureLevel'>): boolean {
-  return tree.featureLevel >= Feature.jointMembership;
 }
 
 /**
@@ -74,14 +66,6 @@ export function replacement(config: ClusterConfig, probe: { replica: ReplicaId; 
   return { members: config.members.map((member) => (member.id === probe.replica ? learner : member)) };
 }
 
-/**
- * Returns an error message if the change needs a higher feature level, or null. This check runs on the replica that receives the request,
- * not on the leader, because a leader that runs an older version would ignore unknown fields and apply only part of the change.
- */
-export function levelBlocker(change: MembershipChange, allowsJoint: boolean): string | null {
-  return isExtended(change) && !allowsJoint ? `observers and voter replacement require ${LEVEL_NEEDED}` : null;
-}
-
 function isExtended({ observing = [], promoting = [], replacing = [] }: MembershipChange): boolean {
   return observing.length + promoting.length + replacing.length > 0;
 }
@@ -90,16 +74,13 @@ function isExtended({ observing = [], promoting = [], replacing = [] }: Membersh
  * Returns the configuration that results from a change, or an error message. A new member starts as a learner with an empty incarnation
  * (data directory ID), until `replacement` admits its data directory.
  *
- * A change is atomic: it is either one log entry or, if `allowsJoint` is set, a joint change. Without `allowsJoint`, only one voter may
- * leave or change its address, so that the old and new quorums overlap.
+ * A change is atomic: it is either one log entry or a joint change.
  */
-export function applyChange(config: ClusterConfig, change: MembershipChange, allowsJoint: boolean): ClusterConfig | string {
+export function applyChange(config: ClusterConfig, change: MembershipChange): ClusterConfig | string {
   const { observing = [], promoting = [], replacing = [] } = change;
   if (change.members !== null && (change.joining.length > 0 || change.leaving.length > 0 || isExtended(change))) {
     return 'specify either the complete member list or incremental changes, not both';
   }
-  const rejection = levelBlocker(change, allowsJoint);
-  if (rejection !== null) return rejection;
   const { joining, leaving } = change.members === null ? change : differences(config, change.members);
   const error = validationError(config, [...(change.members ?? joining), ...observing], [...leaving, ...promoting, ...replacing]);
   if (error !== null) return error;
@@ -126,10 +107,6 @@ export function applyChange(config: ClusterConfig, change: MembershipChange, all
   const duplicate = addresses.find((address, at) => addresses.indexOf(address) !== at);
   if (duplicate !== undefined) return `the address ${duplicate} is used more than once`;
   if (!after.some(({ voter }) => voter)) return 'the change would leave the cluster without voters';
-  const touched = config.members.filter((member) => member.voter && !isSameVoter(member, members.get(member.id)));
-  if (touched.length > 1 && !allowsJoint) {
-    return `only one voter at a time can be removed or moved, but the change affects replicas ${touched.map(({ id }) => id).join(', ')}. Changing several voters at once requires ${LEVEL_NEEDED}`;
-  }
   return config.members.length === after.length && after.every((member, at) => isSame(member, config.members[at]))
     ? config
     : { members: after };
@@ -202,11 +179,6 @@ function validationError(config: ClusterConfig, joining: readonly MemberAddress[
 function isAddress(text: string): boolean {
   const port = Number(ADDRESS.exec(text)?.[1] ?? 0);
   return port >= 1 && port <= PORT_MAX;
-}
-
-/** Returns true if `other` is a voter with the same addresses. */
-function isSameVoter(member: Member, other: Member | undefined): boolean {
-  return other?.voter === true && other.peerAddress === member.peerAddress && other.clientAddress === member.clientAddress;
 }
 
 function isSame(member: Member, other: Member | undefined): boolean {

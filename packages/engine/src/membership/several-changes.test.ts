@@ -109,22 +109,6 @@ test("a dry run returns the resulting membership and each member's lag, and chan
   expect(list(testCluster, follower)).toMatchObject({ version: 0, members: [{ replica: 1 }, { replica: 2 }, { replica: 3 }] });
 });
 
-test.each<[string, Partial<MembershipChange>]>([
-  ['two voters leave', { leaving: [1, 2] }],
-  ['one voter leaves while another moves', { leaving: [1], joining: [address(2, 'elsewhere')] }],
-  ['an observer is added', { observing: [address(4)] }],
-  ['a voter is replaced', { joining: [address(4)], replacing: [1] }],
-])('below the required feature level, a change is rejected with a remedy if %s', (_description, of) => {
-  const { testCluster, follower } = cluster(3, 1);
-  const refused = outcome(testCluster, requestChange(follower, of));
-  expect(refused).toMatchObject({
-    ok: false,
-    code: ErrorCode.BADARGUMENTS,
-    message: expect.stringContaining('grove member raise') as string,
-  });
-  expect(list(testCluster, follower).version).toBe(0);
-});
-
 /** Makes the replica skip newer fields when it decodes membership changes, as the released version does. */
 function readsAsReleased({ engine }: TestReplica): void {
   const onPeerMessage = engine?.onPeerMessage.bind(engine);
@@ -140,15 +124,3 @@ function readsAsReleased({ engine }: TestReplica): void {
     onPeerMessage(from, channel, encodeControl({ ...message, change }), incarnation);
   };
 }
-
-test.each<[string, Partial<MembershipChange>]>([
-  ['an observer is added', { observing: [address(4)] }],
-  ['an observer is promoted', { promoting: [3] }],
-  ['a voter is replaced', { joining: [address(4)], replacing: [1] }],
-])('during a rolling upgrade, an older leader never applies half of a change in which %s', (_description, of) => {
-  const { testCluster, leader, follower } = cluster(3, 1);
-  readsAsReleased(leader);
-  expect(codeOf(testCluster, requestChange(follower, of))).toBe(ErrorCode.BADARGUMENTS);
-  expect(list(testCluster, follower).version).toBe(0);
-  expect(codeOf(testCluster, requestChange(follower, { joining: [address(4)] }))).toBe(0);
-});

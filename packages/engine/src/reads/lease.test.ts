@@ -75,10 +75,12 @@ describe('S64 a replica that has just started', () => {
   function restarted(): { testCluster: TestCluster; late: number } {
     const testCluster = cluster();
     const late = (leaderOf(testCluster) % 3) + 1;
+    // An idle replica records its commit index, so that it applies the feature level by itself after the restart.
+    testCluster.clock.run(3_000);
     testCluster.replica(late).kill();
     writeBehind(testCluster, late, 2);
     testCluster.replica(late).start();
-    testCluster.clock.until(() => testCluster.replica(late).engine?.status().config.members.length === 3);
+    testCluster.clock.until(() => testCluster.replica(late).engine?.status().clusterId !== undefined);
     return { testCluster, late };
   }
 

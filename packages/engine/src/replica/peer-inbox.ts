@@ -76,11 +76,6 @@ export class PeerInbox {
     else successorCheck.start(message.leaderBytesPerSecond ?? 0, () => consensus.step(input));
   }
 
-  /** The highest commit index that any replica has reported. */
-  private get reportedCommitIndex(): number {
-    return Math.max(this.context.raft.leaderCommit, this.context.progress.peerCommitIndex);
-  }
-
   /** Handles the digests in a heartbeat or in its reply. */
   private onDigests(peer: ReplicaId, report: DigestReport): void {
     if (report.samples !== undefined) this.context.historyGuard.samples.set(peer, report.samples);
@@ -121,7 +116,6 @@ export class PeerInbox {
   private takeControl(from: ReplicaId, bytes: Uint8Array, incarnation: string): void {
     const decoded = decodeControlMessage(bytes);
     const { progress, raft } = this.context;
-    progress.onControlMessage(from);
     if (decoded === null) this.malformed(from, 'control', 'the message is not a valid ControlRequest');
     else if (decoded.kind === 'raft') {
       if (this.isFromWrongIncarnation(from, decoded.message, incarnation)) return;
@@ -209,7 +203,7 @@ export class PeerInbox {
         if (from !== this.context.leader.id || message.term !== raft.term) return;
         if (message.valuesWanted) this.context.values.activate();
         this.context.pressure.onDecision({ flags: message.shortage, shortReplicas: message.shortReplicas });
-        this.context.reports.onConfirmed(message.round, message.refusedSessionIds, message.index ?? this.reportedCommitIndex);
+        this.context.reports.onConfirmed(message.round, message.refusedSessionIds, message.index ?? 0);
         return;
       case 'probe': {
         this.context.periodicTasks.activate();

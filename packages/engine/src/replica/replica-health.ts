@@ -59,7 +59,7 @@ export class ReplicaHealth {
     this.unreceivedSinceMs ??= this.context.nowMs();
   }
 
-  /** Handles a heartbeat of the current leader. A busy leader repeats heartbeats without progress, and an older version never sends any. */
+  /** Handles a heartbeat of the current leader. A busy leader repeats heartbeats without progress. */
   onHeartbeat(progress: PeerProgress | undefined, nowMs: number): void {
     const receivedBytes = progress?.receivedBytes ?? 0;
     if (receivedBytes === 0 || receivedBytes !== this.leaderProgress?.receivedBytes) this.unreceivedSinceMs = null;

@@ -159,11 +159,6 @@ export class WritePath {
     this.context.ledger.onEntry(entry);
   }
 
-  /** Called after the no-op entry that begins a term is applied. */
-  onNewTerm(): void {
-    this.context.ledger.onNewTerm(this.context.tree.featureLevel);
-  }
-
   /** Called with the configuration that takes effect at this index and term. Later snapshots must include it. */
   onConfigApplied(config: ClusterConfig, index: number, term: number): void {
     const before = this.context.committedConfig;
@@ -181,6 +176,7 @@ export class WritePath {
   onLevelApplied(index: number, term: number): void {
     const { changeRequests, committedConfig, host, tree } = this.context;
     const { featureLevel, clusterId } = tree;
+    this.context.ledger.clear();
     host.log('info', 'the cluster feature level was set', { featureLevel, ...(clusterId !== '' && { clusterId }) });
     changeRequests.onConfigApplied(committedConfig, index, term, versionOf(tree));
   }

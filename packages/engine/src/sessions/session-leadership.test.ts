@@ -90,11 +90,11 @@ const leaderChanges: Record<string, (cluster: TestCluster, leader: number) => vo
   },
 };
 
-describe.each([4, 5])('at feature level %i', (featureLevel) => {
+describe('repeated elections', () => {
   test.each(Object.entries(leaderChanges))(
     'a dead session expires, and a live one stays, if every leader %s within a second',
     (_name, change) => {
-      const cluster = started({ featureLevel });
+      const cluster = started();
       holder(cluster, 1, '/dead').disconnect();
       const live = holder(cluster, 1, '/live');
       const diedAtMs = cluster.clock.nowMs;

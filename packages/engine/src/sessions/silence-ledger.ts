@@ -1,4 +1,3 @@
-import { Feature } from '@grove/tree';
 import { decodeSilentSessions } from '@grove/wire';
 import type { EntryView } from '@grove/wire';
 
@@ -16,8 +15,6 @@ interface Silence {
  */
 export class SilenceLedger {
   readonly sessions = new Map<number, Silence>();
-  /** True if the log has a complete list in the term of the last applied entry. */
-  private hasListInTerm = false;
 
   /** Called for each applied clock entry. */
   onEntry({ buffer, operationStart, operationEnd }: EntryView): void {
@@ -25,23 +22,14 @@ export class SilenceLedger {
     const payload = decodeSilentSessions(buffer, operationStart, operationEnd);
     if (payload === null || payload.isComplete) this.sessions.clear();
     if (payload === null) return;
-    this.hasListInTerm ||= payload.isComplete;
     for (const id of payload.activeSessionIds) this.sessions.delete(id);
     for (const [at, id] of payload.sessionIds.entries()) {
       this.sessions.set(id, { generation: payload.generations[at] ?? 0, silentMs: payload.silentMs[at] ?? 0 });
     }
   }
 
-  /** Called when the no-op entry that begins a term is applied. */
-  onNewTerm(featureLevel: number): void {
-    // The previous leader may run an earlier version, which confirms sessions without logging anything.
-    if (!this.hasListInTerm && featureLevel < Feature.silentSessions) this.sessions.clear();
-    this.hasListInTerm = false;
-  }
-
-  /** Called if a snapshot replaces the state, because it may skip entries that renew sessions. */
+  /** Called if entries that renew sessions may be missing: a snapshot skips them, and leaders below feature level 5 did not log them. */
   clear(): void {
     this.sessions.clear();
-    this.hasListInTerm = false;
   }
 }

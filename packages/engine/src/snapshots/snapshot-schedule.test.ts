@@ -52,7 +52,6 @@ class Scheduled {
         everyEntries: defaultEngineOptions.snapshotEveryEntries,
         everyBytes: defaultEngineOptions.snapshotEveryBytes,
       },
-      digestSampler: { hasOlderVoter: false },
     });
     const apply = () => ({
       position: { index: this.index, term: 1, chain: 1 },

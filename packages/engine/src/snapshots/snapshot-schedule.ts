@@ -126,7 +126,7 @@ export class SnapshotSchedule {
 
   /** True if the snapshot in progress is needed even without a confirmation. */
   get isUrgent(): boolean {
-    return this.mustCompact || this.isReplacementDue || (this.requests.size > 0 && this.acceptsUnconfirmed);
+    return this.mustCompact || this.isReplacementDue;
   }
 
   private get mustCompact(): boolean {
@@ -137,12 +137,7 @@ export class SnapshotSchedule {
   get usable(): SnapshotInfo | null {
     const { newest } = this.context.snapshots;
     if (newest === null) return null;
-    return this.context.snapshots.provenanceOf(newest.meta.index).status === 'confirmed' || this.acceptsUnconfirmed ? newest : null;
-  }
-
-  /** Older versions confirm only checkpoints, which an idle cluster may not reach for hours. */
-  private get acceptsUnconfirmed(): boolean {
-    return this.context.digestSampler.hasOlderVoter && !this.context.digestGuard.isDisputed;
+    return this.context.snapshots.provenanceOf(newest.meta.index).status === 'confirmed' ? newest : null;
   }
 
   private get isReplacementDue(): boolean {

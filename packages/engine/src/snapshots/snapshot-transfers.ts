@@ -53,7 +53,7 @@ export class SnapshotTransfers {
   }
 
   loadChunk(peer: ReplicaId, lastIndex: number, chunk: number): void {
-    const { digestGuard, host, replica, snapshots } = this.context;
+    const { host, snapshots } = this.context;
     const loaded = (data: Uint8Array | null): void => {
       this.context.step({ type: 'chunkLoaded', peer, lastIndex, chunk, data });
     };
@@ -67,10 +67,7 @@ export class SnapshotTransfers {
         host.fatal('failed to read a snapshot', error);
         return;
       }
-      const { status, source } = snapshots.provenanceOf(lastIndex);
       if (data === null) this.replace(lastIndex);
-      // An older version does not report that it holds a copy.
-      else if (status !== 'confirmed') digestGuard.witnesses.setSource(peer, source || replica);
       loaded(data);
     });
   }

@@ -60,7 +60,7 @@ const EPOCH_OFFSET_RANGE = 2 ** 20;
 /**
  * Returns the epoch for this process's forwarded entries. `last` is the newest epoch that the state has recorded for this replica ID.
  *
- * Normally the result is the value of `epochOf`. Older versions use the same value, so a downgrade remains possible. That value may not
+ * Normally the result is the value of `epochOf`. That value may not
  * exceed `last` if a clock was wrong or a replaced data directory is in use again. The result is then a value above `last` that differs
  * between starts. If an earlier process still has entries in flight with a higher epoch, the forwarder detects those entries and restarts
  * with an epoch above theirs.

@@ -34,7 +34,8 @@ function expectRaised(cluster: TestCluster): void {
   expect([client.do(create('/old')).code, client.do(create('/new')).code]).toEqual([ErrorCode.NODEEXISTS, ErrorCode.OK]);
   cluster.untilConverged();
   const statuses = cluster.replicas.map(({ engine }) => engine?.status());
-  for (const status of statuses) expect(status).toMatchObject({ featureLevel: FEATURE_LEVEL_MIN, clusterId: statuses[0]?.clusterId ?? '?' });
+  for (const status of statuses)
+    expect(status).toMatchObject({ featureLevel: FEATURE_LEVEL_MIN, clusterId: statuses[0]?.clusterId ?? '?' });
   cluster.assertHealthy();
 }
 

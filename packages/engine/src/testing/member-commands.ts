@@ -37,13 +37,8 @@ export function requestChange(replica: TestReplica, of: Partial<MembershipChange
   return pending;
 }
 
-/** Starts a cluster. `featureLevel` is the highest level that its replicas support. */
-export function cluster(
-  size = 3,
-  featureLevel?: number,
-): { testCluster: TestCluster; leader: TestReplica; follower: TestReplica; other: TestReplica } {
+export function cluster(size = 3): { testCluster: TestCluster; leader: TestReplica; follower: TestReplica; other: TestReplica } {
   const testCluster = new TestCluster(size, { superuserX509: ROOT });
-  if (featureLevel !== undefined) for (const replica of testCluster.replicas) replica.overrides = { featureLevel };
   testCluster.start();
   testCluster.untilReady();
   const { leader } = testCluster;

@@ -134,7 +134,10 @@ export class TestReplica {
           const engine = cluster.isCut(this.id, peer) ? null : (other?.engine ?? null);
           const { featureLevelMin } = cluster.options(peer, other?.overrides ?? {});
           const identity = engine && { incarnation: engine.incarnation, process: '', volumeAge: null, featureLevelMin };
-          cluster.clock.after(0.4, alive(() => done(identity)));
+          cluster.clock.after(
+            0.4,
+            alive(() => done(identity)),
+          );
         },
         leave: () => undefined,
       },

@@ -67,7 +67,7 @@ export class IdempotentWrites {
     };
     const forward = (firstUncheckedZxid: number): void => {
       const retry = (): void => attempt(firstUncheckedZxid);
-      // The response is empty if the leader replaced the write with a no-op (`late-writes.ts`).
+      // The response is empty if a leader of version 0.5.0 replaced the write with a no-op, because its ID might be evicted.
       const onApplied: Applied = (zxid, outcome) => (outcome.answer.length === 0 ? retry() : applied(zxid, outcome));
       pending.submit({ ...write, firstUncheckedZxid }, onApplied, fail, deadlineMs, retry);
     };

@@ -100,11 +100,11 @@ test('a write that waits at a lagging replica can be retried after a snapshot, i
   expect([responses[0]?.message, retried[0]?.code]).toEqual([expect.stringContaining('retry it with the same request ID'), 0]);
 });
 
-describe.each([4, 5, 6])('P8 at feature level %i', (featureLevel) => {
+describe('P8', () => {
   const set = (value: number): Operation => ({ type: 'setData', path: '/k', data: Uint8Array.of(value), version: -1 });
 
   function started(): { testCluster: TestCluster; leader: number; follower: number } {
-    const testCluster = new TestCluster(3, { featureLevel });
+    const testCluster = new TestCluster(3);
     testCluster.start();
     testCluster.untilReady();
     const leader = leaderOf(testCluster);
@@ -157,7 +157,7 @@ describe.each([4, 5, 6])('P8 at feature level %i', (featureLevel) => {
     testCluster.clock.run(100);
     testCluster.untilConverged();
     expect(write(testCluster, follower, set(1), id)).toBe(ErrorCode.OUTCOMEUNKNOWN);
-    if (featureLevel >= 5) expect(write(testCluster, leader, set(1), id)).toBe(ErrorCode.OUTCOMEUNKNOWN);
+    expect(write(testCluster, leader, set(1), id)).toBe(ErrorCode.OUTCOMEUNKNOWN);
     expect(valueAfterRecovery(testCluster)).toBe(2);
     expect(write(testCluster, follower, set(3), new Uint8Array(16).fill(3))).toBe(0);
   });

@@ -142,18 +142,15 @@ describe('recording', () => {
     expect(changes[0]?.batch.literalData(0)).toBeNull();
   });
 
-  it('begins when the feature level reaches 4', async () => {
+  it('begins when data from before the history is raised', async () => {
     recorded = new RecordedCluster(new TestCluster(1, { superuserX509: ROOT }));
     const replica = recorded.cluster.replica(1);
-    replica.overrides = { featureLevel: 3 };
+    replica.overrides = { featureLevel: 3, featureLevelMin: 0 };
     await resume();
     createAll(recorded, ['/before']);
     replica.overrides = {};
     await recorded.stop(1);
     await resume();
-    expect([(await source()).ranges, recorded.store(1).inactiveReason]).toEqual([[], expect.stringContaining('grove member raise')]);
-    expect(recorded.segments(1).isEnabled).toBe(false);
-    awaitSuccess(recorded.cluster, requestChange(replica, { featureLevel: 4 }));
     createAll(recorded, ['/after']);
     expect([await pathsOf(await source()), recorded.store(1).inactiveReason, recorded.segments(1).isEnabled]).toEqual([
       ['/after'],

@@ -70,7 +70,7 @@ export class RequestIds {
   forgottenZxid = 0;
   /**
    * True from the first eviction at feature level 5. The tree then refuses a write whose ID may have been evicted. Until then,
-   * `forgottenZxid` is a local upper bound, and the leader must keep such writes out of the log.
+   * `forgottenZxid` is a local upper bound, which the replica checks before it forwards a write.
    */
   isForgottenZxidReplicated = false;
   /** True if `forgottenZxid` only reflects that a snapshot does not show whether any ID was evicted before it. */
@@ -106,28 +106,6 @@ export class RequestIds {
   zxidOf(id: Uint8Array): number | null {
     const position = this.count === 0 ? undefined : this.positions.get(keyOf(id));
     return position === undefined ? null : this.zxidAt(position);
-  }
-
-  /**
-   * Returns true if an ID recorded at or after `fromZxid` may be evicted once `addedRecords` more IDs are recorded and log time reaches
-   * `timeMs`. Assumes that the added responses take less than half of the size limit.
-   */
-  mayForget(fromZxid: number, addedRecords: number, timeMs: number): boolean {
-    if (this.forgottenZxid >= fromZxid) return true;
-    let position = this.oldestPosition;
-    for (let end = this.nextPosition; position < end;) {
-      const middle = Math.floor((position + end) / 2);
-      if (this.zxidAt(middle) < fromZxid) position = middle + 1;
-      else end = middle;
-    }
-    const records = this.nextPosition - position;
-    if (records + addedRecords > REQUEST_IDS_MAX) return true;
-    if (records === 0) return false;
-    const first = this.segmentOf(position);
-    const index = position - first.firstPosition;
-    let bytes = records * RECORD_BYTES - (first.starts[index] ?? 0) * 4;
-    for (const { usedWords } of this.segments.slice(this.segments.lastIndexOf(first))) bytes += usedWords * 4;
-    return bytes > REQUEST_ID_BYTES_MAX / 2 || (first.timesMs[index] ?? 0) + REQUEST_ID_KEPT_MS <= timeMs;
   }
 
   get count(): number {
@@ -328,5 +306,5 @@ function keyOf(id: Uint8Array): string {
 
 /** The retained request IDs, read-only. IDs are evicted in the order in which they were recorded. */
 export type RequestIdView = Readonly<
-  Pick<RequestIds, 'forgottenZxid' | 'isForgottenZxidReplicated' | 'isForgottenZxidAssumed' | 'zxidOf' | 'mayForget' | 'remember'>
+  Pick<RequestIds, 'forgottenZxid' | 'isForgottenZxidReplicated' | 'isForgottenZxidAssumed' | 'zxidOf' | 'remember'>
 >;

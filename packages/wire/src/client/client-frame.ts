@@ -82,7 +82,7 @@ export interface SessionStarted {
   readonly replica: number;
   /** True if the replica has no leader and serves only local reads. */
   readonly readOnly: boolean;
-  /** The maximum size of a client frame, in bytes. Earlier versions do not report it. */
+  /** The maximum size of a client frame, in bytes. */
   readonly maxFrameBytes?: number;
 }
 

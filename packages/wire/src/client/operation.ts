@@ -38,14 +38,14 @@ export interface DeleteOperation {
   readonly version: number | null;
   /** If true, all descendants of the znode are also deleted. */
   readonly subtree?: boolean;
-  /** The `mzxid` that the znode must have. Requires READ on the znode, and feature level 4. */
+  /** The `mzxid` that the znode must have. Requires READ on the znode. */
   readonly expectedMzxid?: number;
 }
 
 /** The `expectedMzxid` of a put that requires that the znode does not exist. */
 export const MZXID_ABSENT = -1;
 
-/** Replaces the data of a znode, or creates a persistent znode if none exists. Requires feature level 4. */
+/** Replaces the data of a znode, or creates a persistent znode if none exists. */
 export type PutOperation = Tagged<'put', 'PutRequest'>;
 
 export interface SetDataOperation {

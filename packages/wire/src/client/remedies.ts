@@ -3,11 +3,11 @@ import { OperationField } from './operation-table';
 
 /**
  * Remedies for the refusals whose own text cannot be changed: below feature level 6, the message of a write that fails when it is applied
- * is hashed into the state digest, and some of these messages are empty. A replica appends the remedy to the response that it sends, and
- * the TypeScript client does the same for older replicas. Every other refusal states its remedy where it is raised.
+ * is hashed into the state digest, and some of these messages are empty. Replaying an old log must reproduce them. A replica appends the remedy
+ * to the response that it sends. Every other refusal states its remedy where it is raised.
  *
  * An entry is selected by the cause, never by the code alone: by a pattern of the message, or by the field number of an operation that
- * fails without a message. The last alternative of a pattern is often the wording below feature level 4.
+ * fails without a message.
  */
 type Cause = RegExp | number;
 
@@ -25,15 +25,15 @@ const REMEDIES: ReadonlyMap<number, readonly (readonly [cause: Cause, remedy: st
       [OperationField.setWatches, 'a path is invalid, or the cursor is not from this cluster; set the watches again'],
       [OperationField.addAuth, 'the session has too many identities; use a new session for further credentials'],
       [/^a reserved znode cannot/, 'the root and /zookeeper belong to the cluster, so delete only the other znodes'],
-      [/^\d+ znodes (would|are to) be deleted/, 'delete the subtree in parts, as `grove rm -r` does'],
+      [/^\d+ znodes would be deleted/, 'delete the subtree in parts, as `grove rm -r` does'],
       [/^more than \d+ parents are missing/, 'create the upper parents first'],
       [/^an ephemeral znode needs a session/, 'open a session, or create a persistent znode'],
-      [/one of its ancestors is ephemeral|^an ephemeral znode is in the way/, 'choose another path'],
+      [/one of its ancestors is ephemeral/, 'choose another path'],
       [/^too many different access control lists/, 'apply the operation to fewer znodes at a time'],
-      [/^quotas cannot be nested|^a quota stands above or below/, 'find that quota with `grove quota list`, and change or remove it'],
+      [/^quotas cannot be nested/, 'find that quota with `grove quota list`, and change or remove it'],
       [/^too many quotas/, 'remove a quota, or set one on a common ancestor instead of several'],
-      [/^a quota cannot be set on|^no quota is on/, 'choose another subtree'],
-      [/^cannot remove the quota|^something is below the limits/, 'delete those children under /zookeeper/quota first'],
+      [/^a quota cannot be set on/, 'choose another subtree'],
+      [/^cannot remove the quota/, 'delete those children under /zookeeper/quota first'],
       [/^the access policy cannot be changed in a multi/, 'send the change as a request of its own'],
     ],
   ],
@@ -43,7 +43,7 @@ const REMEDIES: ReadonlyMap<number, readonly (readonly [cause: Cause, remedy: st
       [/^the access control list is empty/, 'give it at least one entry'],
       [/^the access control list is too long|^an identity is too long/, 'use fewer or shorter entries, or a role of the access policy'],
       [/unknown scheme/, 'use an identity such as world:anyone, ip:10.0.0.0/8, digest:USER:HASH or user:NAME'],
-      [/requires an authenticated caller|^auth without an identity/, 'authenticate first, or name an identity instead of auth'],
+      [/requires an authenticated caller/, 'authenticate first, or name an identity instead of auth'],
     ],
   ],
   [ErrorCode.NONODE, [[OperationField.removeQuota, 'the path has no quota; see `grove quota list`']]],

@@ -40,7 +40,7 @@ export interface HistoryInfo {
   readonly purgedZxid: number;
   /** The copies of earlier data in the replica's data directory, which a purge does not delete. Absent if there are none. */
   readonly dataCopies?: readonly string[];
-  /** Whether the access policy can hide znodes under the request's path from the caller. Absent without a path, and in earlier releases. */
+  /** Whether the access policy can hide znodes under the request's path from the caller. Absent without a path. */
   readonly mayHideZnodes?: boolean;
 }
 

@@ -37,7 +37,7 @@ export interface ReplicaStatus {
   readonly featureLevel: number;
   /** True for an observer: a learner that is never promoted automatically. */
   readonly observer?: boolean;
-  /** The cluster ID, a UUID. Absent below feature level 4, and until the replica has caught up for the first time. */
+  /** The cluster ID, a UUID. Absent until the replica has caught up for the first time. */
   readonly clusterId?: string;
   /** The progress of a migration from ZooKeeper, as far as this replica has applied it. Absent if no migration has begun. */
   readonly importPhase?: 'importing' | 'finished' | 'exporting';

@@ -12,7 +12,6 @@ export function writeDigestSamples(writer: ByteWriter, field: number, samples: D
   writer.stringField(2, samples.digest);
   writer.integerField(3, samples.agreedZxid);
   writer.stringField(4, samples.agreedDigest);
-  writer.booleanField(5, samples.hasOlderVoter);
   writer.integerField(6, samples.wantedZxid);
   writer.integerField(7, samples.source);
   writer.integerField(8, samples.changeCount);
@@ -26,7 +25,6 @@ export function readDigestSamples(reader: ByteReader): DigestSamples {
     digest: '',
     agreedZxid: 0,
     agreedDigest: '',
-    hasOlderVoter: false,
     wantedZxid: 0,
     source: 0,
     changeCount: 0,
@@ -38,7 +36,6 @@ export function readDigestSamples(reader: ByteReader): DigestSamples {
     else if (reader.key === ((2 << 3) | 2)) samples.digest = reader.string();
     else if (reader.key === ((3 << 3) | 0)) samples.agreedZxid = reader.unsigned();
     else if (reader.key === ((4 << 3) | 2)) samples.agreedDigest = reader.string();
-    else if (reader.key === ((5 << 3) | 0)) samples.hasOlderVoter = reader.boolean();
     else if (reader.key === ((6 << 3) | 0)) samples.wantedZxid = reader.unsigned();
     else if (reader.key === ((7 << 3) | 0)) samples.source = reader.int32();
     else if (reader.key === ((8 << 3) | 0)) samples.changeCount = reader.unsigned();

@@ -37,8 +37,6 @@ export function writeHello(writer: ByteWriter, hello: PeerHello): void {
   messageCodec.write(writer, 'peer.PeerHello', {
     ...hello,
     ...toStoredLineage(lineage),
-    // Append the lineage ID to the cluster name. Older versions compare only the name, so this lets them detect a different lineage ID too.
-    cluster: lineage.id === '' ? hello.cluster : `${hello.cluster}#${lineage.id}`,
     clusterUuid: affiliation?.clusterUuid,
     memberIncarnations: affiliation?.incarnations,
   });
@@ -48,6 +46,7 @@ export function readHello(reader: ByteReader): PeerHello | null {
   const message = messageCodec.read(reader, 'peer.PeerHello');
   if (message === null || !isReplica(message.replica)) return null;
   const { clusterId: id, earlierClusterIds: earlierIds, clusterUuid, memberIncarnations: incarnations, ...fields } = message;
+  // Version 0.5.0 appends the lineage ID to the cluster name.
   const suffix = `#${id}`;
   const cluster = id !== '' && fields.cluster.endsWith(suffix) ? fields.cluster.slice(0, -suffix.length) : fields.cluster;
   const affiliation = incarnations.length > 0 && { affiliation: { clusterUuid, incarnations } };

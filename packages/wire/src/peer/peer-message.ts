@@ -21,7 +21,7 @@ export interface PeerHello {
   readonly incarnation: string;
   readonly featureLevel: number;
   readonly featureLevelMin?: number;
-  /** A random ID that the sender generates each time its process starts. Absent or empty if the sender runs an older version. */
+  /** A random ID that the sender generates each time its process starts. */
   readonly process?: string;
   /** The counters that show how far the sender's data directory has advanced. Absent or null if they are unknown. */
   readonly volumeAge?: VolumeAge | null;
@@ -29,7 +29,7 @@ export interface PeerHello {
   readonly lineage?: Lineage;
   /** True if the sender's data directory does not belong to a cluster yet. */
   readonly joins?: boolean;
-  /** Absent if the sender has no cluster yet or runs an older version. */
+  /** Absent if the sender has no cluster yet. */
   readonly affiliation?: Affiliation;
 }
 

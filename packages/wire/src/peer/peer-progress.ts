@@ -11,19 +11,17 @@ export function writePeerProgress(writer: ByteWriter, field: number, progress: P
   writer.integerField(1, progress.commitIndex);
   writer.integerField(2, progress.delayMs);
   writer.integerField(3, progress.receivedBytes);
-  writer.integerField(4, progress.receivedMessages);
   writer.integerField(5, progress.durableIndex);
   writer.endMessage(begin);
 }
 
 export function readPeerProgress(reader: ByteReader): PeerProgress {
-  const progress = { commitIndex: 0, delayMs: 0, receivedBytes: 0, receivedMessages: 0, durableIndex: 0 };
+  const progress = { commitIndex: 0, delayMs: 0, receivedBytes: 0, durableIndex: 0 };
   const outerEnd = reader.enter();
   while (reader.next()) {
     if (reader.key === ((1 << 3) | 0)) progress.commitIndex = reader.unsigned();
     else if (reader.key === ((2 << 3) | 0)) progress.delayMs = reader.unsigned();
     else if (reader.key === ((3 << 3) | 0)) progress.receivedBytes = reader.unsigned();
-    else if (reader.key === ((4 << 3) | 0)) progress.receivedMessages = reader.unsigned();
     else if (reader.key === ((5 << 3) | 0)) progress.durableIndex = reader.unsigned();
     else reader.skip();
   }

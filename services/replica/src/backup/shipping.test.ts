@@ -265,32 +265,26 @@ test.each([
 });
 
 test('refuses to replay the log beyond a feature level that the reader does not support', async () => {
-  const setup = new BackedUpCluster({ featureLevel: 5, superuserX509: ROOT });
+  const setup = new BackedUpCluster({ superuserX509: ROOT });
   const { cluster } = setup;
+  const current = defaultEngineOptions.featureLevel;
+  const next = current + 1;
   const [before] = setup.write(1);
   await setup.backUpWithSnapshot();
   for (const replica of cluster.replicas) {
     replica.crash();
-    replica.overrides = { featureLevel: 6 };
+    replica.overrides = { featureLevel: next };
     replica.start();
   }
   cluster.untilReady();
-  awaitSuccess(cluster, requestChange(setup.leader, { featureLevel: 6 }));
-  expect(setup.leader.logLines.join()).toContain('"featureLevel":6');
+  awaitSuccess(cluster, requestChange(setup.leader, { featureLevel: next }));
+  expect(setup.leader.logLines.join()).toContain(`"featureLevel":${next}`);
   await setup.backUp();
-  // Earlier versions do not check the level, and stop only at an unknown format.
-  const formats = filesIn('logs').map((file) => /format (\d+)/.exec(gunzipSync(readFileSync(file)).toString('latin1'))?.[1]);
-  expect(formats.filter((format) => format !== '1')).toEqual(['2']);
-  const older = { ...quiet, engine: { ...defaultEngineOptions, replica: 0, initialMembers: [], featureLevel: 5 } };
-  await expect(readState(await catalog(), { type: 'latest' }, older)).rejects.toThrow('feature level 6, which this version cannot replay');
-  expect((await readState(await catalog(), { type: 'zxid', zxid: before?.zxid ?? 0 }, older)).header.featureLevel).toBe(5);
-  await expectLatestState(setup);
-});
-
-test('below feature level 4, the failure names the remedy', async () => {
-  const setup = new BackedUpCluster({ featureLevel: 3 });
-  await setup.ship();
-  expect(setup.failures).toEqual([expect.stringContaining('run grove member raise')]);
+  const older = { ...quiet, engine: { ...defaultEngineOptions, replica: 0, initialMembers: [] } };
+  await expect(readState(await catalog(), { type: 'latest' }, older)).rejects.toThrow(
+    `feature level ${next}, which this version cannot replay`,
+  );
+  expect((await readState(await catalog(), { type: 'zxid', zxid: before?.zxid ?? 0 }, older)).header.featureLevel).toBe(current);
 });
 
 describe('damage to an object', () => {

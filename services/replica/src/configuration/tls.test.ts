@@ -175,7 +175,7 @@ describe('peer TLS', () => {
     const engine = new FakeEngine();
     const metrics = createMetrics(() => null);
     const settings = { redialMsMax: 100, keepaliveMs: 5_000, keepaliveTimeoutMs: 5_000, backlogBytesMax: 8 * 1024 * 1024, tls };
-    const hello = { replica: id, cluster: 'grove', incarnation: '', featureLevel: 1 };
+    const hello = { replica: id, cluster: 'grove', incarnation: '', featureLevel: 1, process: `p${id}` };
     const transport = new GrpcPeerTransport(engine, () => hello, settings, 1_000_000, new HoldingClock(), new SystemRandom(), metrics);
     const server = new PeerServer(
       engine,

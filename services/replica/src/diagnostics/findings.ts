@@ -1,6 +1,5 @@
 import type { EngineApi, EngineStatus } from '@grove/engine';
 import type { CertificateExpiry } from '@grove/telemetry';
-import { Feature } from '@grove/tree';
 import type { Finding, QuotaUse, Severity } from '@grove/wire';
 import type { BackupHealth } from '../backup/backup-supervisor';
 import { expiresImminently, expiresSoon, timeText } from '../process/certificate-expiry';
@@ -165,17 +164,14 @@ function* elections({ recent, status }: HealthInputs): Iterable<ReplicaFinding> 
   };
 }
 
-function* clusterTime({ status: { clusterTimeOffsetMs: offsetMs = 0, featureLevel } }: HealthInputs): Iterable<ReplicaFinding> {
+function* clusterTime({ status: { clusterTimeOffsetMs: offsetMs = 0 } }: HealthInputs): Iterable<ReplicaFinding> {
   if (Math.abs(offsetMs) <= clusterTimeOffsetMsMax) return;
-  const canCorrect = featureLevel >= Feature.clockOffset;
-  const effect = canCorrect ? '' : offsetMs > 0 ? ', and TTL znodes do not expire' : ', and TTL znodes expire up to 10% early';
   yield {
     severity: 'warning',
     name: 'cluster-time-offset',
-    problem: `cluster time is ${Math.round(Math.abs(offsetMs) / 1_000)} s ${offsetMs > 0 ? 'ahead of' : 'behind'} the replicas' clocks: znode timestamps are wrong${effect}`,
-    remedy: canCorrect
-      ? "check that the replicas' clocks are correct (`timedatectl`); the next write will reset cluster time to match the clocks of a majority of replicas"
-      : `check that the replicas' clocks are correct (\`timedatectl\`), then run \`grove member raise\`, because correcting cluster time requires feature level ${Feature.clockOffset}`,
+    problem: `cluster time is ${Math.round(Math.abs(offsetMs) / 1_000)} s ${offsetMs > 0 ? 'ahead of' : 'behind'} the replicas' clocks: znode timestamps are wrong`,
+    remedy:
+      "check that the replicas' clocks are correct (`timedatectl`); the next write will reset cluster time to match the clocks of a majority of replicas",
   };
 }
 

@@ -35,10 +35,7 @@ function refusalOf(expected: string, clusterId: string): CallFailure | null {
   return callFailure({ code: ErrorCode.WRONGCLUSTER, message, clusterId });
 }
 
-/**
- * Adds the cluster ID to one response of a Session or Watch stream: the first response after the replica has an ID. A client that is
- * connected while the feature level is raised therefore learns the ID without reconnecting.
- */
+/** Adds the cluster ID to one response of a Session or Watch stream: the first response after the replica has an ID. */
 export class ClusterIdAnnouncer {
   private isAnnounced = false;
 

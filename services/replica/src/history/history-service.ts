@@ -1,7 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { EngineApi, MembershipCall, MissedEventsPort } from '@grove/engine';
 import { HistoryError } from '@grove/history';
-import { Feature } from '@grove/tree';
 import { ErrorCode, encodeGetHistoryInfoResponse, encodePurgeHistoryResponse } from '@grove/wire';
 import { decodeDiffRequest, decodeGetHistoryInfoRequest, decodeListChangesRequest } from '@grove/wire';
 import { decodePurgeHistoryRequest, decodeReadAtRequest, decodeRestoreRequest, type HistoryCall } from '@grove/wire';
@@ -26,6 +25,7 @@ import { QuerySlots } from './query-slots';
 import type { HistoryRecording } from './recording';
 import { restoreResponses } from './restore-call';
 
+const DISABLED = 'the history is disabled on this replica: set --history-retention-ms';
 /** How long a shutdown waits for cancelled restores to finish their writes in flight. */
 const CLEANUP_MS = 1_000;
 const AWAITS_MIGRATION =
@@ -130,10 +130,9 @@ export class HistoryService {
       const call = { ...options, caller };
       const admit: CallPlan['admit'] = (done) =>
         engine.admitHistoryCall(call, (result) => {
-          const message = this.whyUnavailable(engine);
           const origin = { isRecovered: (engine.lineage?.id ?? '') !== '', importPhase: engine.importPhase };
           if (!result.ok) done(result);
-          else if (message !== null) done({ ok: false, code: ErrorCode.UNIMPLEMENTED, message });
+          else if (this.configuration.history.retentionMs === 0) done({ ok: false, code: ErrorCode.UNIMPLEMENTED, message: DISABLED });
           else if (engine.importPhase === 'none' && this.configuration.zooKeeper.awaitsMigration)
             done({ ok: false, code: ErrorCode.COMPACTED, message: AWAITS_MIGRATION });
           else done({ ok: true, value: { ...result.value, view: { ...result.value.view, ...origin } } });
@@ -145,11 +144,5 @@ export class HistoryService {
         return query;
       }, request.path);
     });
-  }
-
-  private whyUnavailable(engine: EngineApi): string | null {
-    if (this.configuration.history.retentionMs === 0) return 'the history is disabled on this replica: set --history-retention-ms';
-    const level = Feature.history;
-    return engine.status().featureLevel < level ? `the history requires feature level ${level}: run grove member raise` : null;
   }
 }

@@ -67,10 +67,6 @@ export class GssapiExchange implements KerberosExchange {
     else this.fail('refused', OUT_OF_ORDER);
   }
 
-  onRefused(cause: string, remedy: string): void {
-    this.service.reportFailure({ cause, remedy }, this.address, this.principal);
-  }
-
   private acceptTicket(token: Uint8Array): void {
     const { calls, credential, localRealm, settings } = this.service;
     this.timer = setTimeout(() => this.expire(), LOGIN_MS_MAX).unref();

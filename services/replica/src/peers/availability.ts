@@ -18,7 +18,7 @@ export function availabilityHeaders(availability: Availability | undefined): Hea
   return availability === undefined ? [] : [{ name: availabilityField, value: availability }];
 }
 
-/** An older version sends no header and counts as ready. An unknown value from a later version counts as not ready. */
+/** An unknown value from a later version counts as not ready. */
 export function parseAvailability(header: string | undefined): Availability {
-  return header === undefined ? 'ready' : (availabilities.find((each) => each === header) ?? 'unready');
+  return availabilities.find((each) => each === header) ?? 'unready';
 }

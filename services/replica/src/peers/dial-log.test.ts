@@ -48,7 +48,7 @@ test.each<[string, Mistake, RegExp]>([
     /ALTNAME_INVALID.*add 127.0.0.1 to the subject alternative names/,
   ],
 ])('%s is logged once, with its cause and remedy', async (_name, { dialerTls, listenerTls, listenerHello, isStopped }, expected) => {
-  const hello = { replica: 1, cluster: 'grove', incarnation: '', featureLevel: 1 };
+  const hello = { replica: 1, cluster: 'grove', incarnation: '', featureLevel: 1, process: 'p' };
   const engine = new FakeEngine();
   const logger = new SilentLogger();
   const clock = new HoldingClock();

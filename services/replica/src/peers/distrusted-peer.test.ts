@@ -10,7 +10,7 @@ import { GrpcPeerTransport } from './peer-transport';
 
 const authority = new TestAuthority('CN=Replicas');
 const settings = { redialMsMax: 20, keepaliveMs: 5_000, keepaliveTimeoutMs: 5_000, backlogBytesMax: 1_000_000 };
-const helloOf = (replica: number) => ({ replica, cluster: 'grove', incarnation: '', featureLevel: 1 });
+const helloOf = (replica: number) => ({ replica, cluster: 'grove', incarnation: '', featureLevel: 1, process: `p${replica}` });
 
 test('an expired peer certificate is reported once, and the peer connects after renewal', async () => {
   const metrics = createMetrics(() => null);

@@ -1,6 +1,5 @@
 import type { Clock, PeerIdentity, TimerHandle } from '@grove/engine';
 import { Connection, addressDemoter } from '@grove/http2';
-import { GrpcStatus } from '@grove/wire';
 import type { PeerSettings } from '../configuration/configuration';
 import { availabilityField, parseAvailability, type Availability } from './availability';
 import { dialPeer, hostOf, onDialStep } from './dial-peer';
@@ -18,9 +17,6 @@ const TIMEOUT_MS = 1_000;
  */
 const retryDelaysMs = [5, 20, 80];
 const RESPONSE_BYTES_MAX = 4_096;
-
-/** Placeholder identity for a peer that runs an older version without the Identify RPC. */
-const unknownIdentity: PeerIdentity = { incarnation: '', process: '', volumeAge: null };
 
 type IdentifyResult = { readonly identity: PeerIdentity; readonly availability: Availability } | 'nobody' | 'refused';
 
@@ -56,7 +52,7 @@ function callIdentify(
   done: (result: IdentifyResult) => void,
 ): void {
   let isDone = false;
-  let availability: Availability = 'ready';
+  let availability: Availability = 'unready';
   const finish = (result: IdentifyResult): void => {
     if (isDone) return;
     isDone = true;
@@ -83,8 +79,7 @@ function callIdentify(
     onHeaders: (headers) => {
       availability = parseAvailability(headers.get(availabilityField));
       const status = headers.get('grpc-status');
-      if (status !== undefined && status !== '0')
-        finish(Number(status) === GrpcStatus.UNIMPLEMENTED ? { identity: unknownIdentity, availability } : 'nobody');
+      if (status !== undefined && status !== '0') finish('nobody');
     },
     onMessage: (message) => {
       const identity = decodeHello(message);

@@ -20,9 +20,9 @@ import { PlaintextFallback, certificateErrorOf, withoutTls } from './plaintext-f
 export interface PeerConnectionEvents {
   /**
    * `tlsFailure` is the reason why the connection fell back to plaintext, or null if it did not. `listener` is the ID of the replica that
-   * accepted the connection, which older versions do not report.
+   * accepted the connection.
    */
-  onUp(status: PeerStatus, tlsFailure: string | null, listener: number | undefined): void;
+  onUp(status: PeerStatus, tlsFailure: string | null, listener: number): void;
   /**
    * Called when an established connection breaks or a dial fails. `counted` is false if the connection was up but the peer did not
    * recognize this process as a member. `failure` is null if the connection was up.
@@ -216,7 +216,7 @@ export class PeerConnection {
     this.state = { ...state, type: 'up' };
     this.process = headers.get(processField) ?? '';
     this.status = parsePeerStatus(headers.get(notCountedField));
-    this.events.onUp(this.status, state.failedTls?.reason ?? null, Number(headers.get(replicaField)) || undefined);
+    this.events.onUp(this.status, state.failedTls?.reason ?? null, Number(headers.get(replicaField)));
   }
 
   private lost(connection: Connection, hasTimedOut = false): void {

@@ -26,7 +26,7 @@ export const missedEventsPath = '/grove.peer.v1.PeerService/ReadMissedEvents';
  */
 export const processField = 'grove-process';
 export const notCountedField = 'grove-not-counted';
-/** The response header with the replica ID of the listening process. Older versions omit it. */
+/** The response header with the replica ID of the listening process. */
 export const replicaField = 'grove-replica';
 
 export const channelOfPath: ReadonlyMap<string, PeerChannel> = new Map(peerChannels.map((channel) => [pathOfChannel[channel], channel]));
@@ -74,7 +74,14 @@ export type PeerHello = Omit<WireHello, 'type'>;
 
 export function identityOf(hello: PeerHello): PeerIdentity {
   const { incarnation, process = '', volumeAge = null, lineage, affiliation, featureLevelMin, joins = false } = hello;
-  return { incarnation, process, volumeAge, affiliation, featureLevelMin, ...(joins ? { lineage: null } : lineage !== undefined && { lineage }) };
+  return {
+    incarnation,
+    process,
+    volumeAge,
+    affiliation,
+    featureLevelMin,
+    ...(joins ? { lineage: null } : lineage !== undefined && { lineage }),
+  };
 }
 
 export function encodeHello(hello: PeerHello): Uint8Array {
@@ -84,5 +91,5 @@ export function encodeHello(hello: PeerHello): Uint8Array {
 /** Returns null if the message is malformed or is not a hello. */
 export function decodeHello(message: Uint8Array): PeerHello | null {
   const decoded = decodeControl(message);
-  return decoded?.type === 'hello' && decoded.replica >= 1 && decoded.replica <= 9 ? decoded : null;
+  return decoded?.type === 'hello' && decoded.process !== '' ? decoded : null;
 }

@@ -50,7 +50,7 @@ class Shell {
     events: PeerEvents | null = null,
     peer: PeerSettings = settings,
     incarnation = `i${id}`,
-    process = '',
+    process = `p${id}`,
   ) {
     const hello = { replica: id, cluster, incarnation, featureLevel: 1, process };
     const { engine, metrics } = this;
@@ -215,21 +215,6 @@ describe('peers', () => {
       await young.engine.until(() => young.engine.peerMessages.length === 1);
       await old.engine.until(() => peerStatuses(old).includes('copy'));
     });
-
-    test('a peer running an older version without the Identify RPC is still accepted', async () => {
-      const b = verifyingReplica(2, 'b');
-      const before = new Server();
-      const port = await new Promise<number>((resolve) =>
-        before.bindAsync('127.0.0.1:0', ServerCredentials.createInsecure(), (_error, bound) => resolve(bound)),
-      );
-      open.push({ close: () => before.forceShutdown() });
-      b.transport.setPeers([{ id: 1, address: `127.0.0.1:${port}` }]);
-      const a = new Shell(1);
-      open.push(a);
-      await expectDelivery(a, b);
-      await a.engine.until(() => a.engine.connected.length === 3);
-      expect(peerStatuses(a)).toEqual(['counts', 'counts', 'counts']);
-    });
   });
 
   test('received bytes include incomplete messages, exclude the control channel, and survive a reconnect', async () => {
@@ -381,7 +366,7 @@ describe('peers', () => {
     const same = (bytes: Buffer): Buffer => bytes;
     const stream = abandoned.makeBidiStreamRequest(pathOfChannel[channel], same, same).resume();
     const ended = new Promise((resolve) => stream.on('status', resolve));
-    stream.write(Buffer.from(encodeHello({ replica: 1, cluster: 'grove', incarnation: 'i1', featureLevel: 1, process: '' })));
+    stream.write(Buffer.from(encodeHello({ replica: 1, cluster: 'grove', incarnation: 'i1', featureLevel: 1, process: 'p1' })));
     await a.engine.until(() => a.engine.connected.length === 4);
     expect(await ended).toMatchObject({ code: status.OK });
     a.transport.send(2, channel, Uint8Array.of(5));
@@ -555,7 +540,7 @@ describe('peers', () => {
       const same = (bytes: Buffer): Buffer => bytes;
       const stream = client.makeBidiStreamRequest(pathOfChannel.append, same, same);
       stream.on('data', () => undefined);
-      stream.write(Buffer.from(encodeHello({ replica: 1, cluster, incarnation: 'old', featureLevel: 1 })));
+      stream.write(Buffer.from(encodeHello({ replica: 1, cluster, incarnation: 'old', featureLevel: 1, process: 'p1' })));
       const failure = new Promise<ServiceError>((resolve) => stream.on('error', resolve));
       return { stream, accepted: new Promise((resolve) => stream.on('metadata', resolve)), failure };
     };

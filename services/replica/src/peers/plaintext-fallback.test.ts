@@ -17,7 +17,13 @@ const trusted = authority.issue('CN=replica', authority.cert);
 const untrusted = new TestAuthority('CN=Other').issue('CN=replica', authority.cert);
 const clock = new HoldingClock();
 const metrics = createMetrics(() => null);
-const helloOf = (replica: number): PeerHello => ({ replica, cluster: 'grove', incarnation: `own-${replica}`, featureLevel: 1 });
+const helloOf = (replica: number): PeerHello => ({
+  replica,
+  cluster: 'grove',
+  incarnation: `own-${replica}`,
+  featureLevel: 1,
+  process: `p${replica}`,
+});
 
 function settingsOf(tls: Tls | null, allowsPlaintext: boolean): PeerSettings {
   return { redialMsMax: 1_000, keepaliveMs: 10_000, keepaliveTimeoutMs: 10_000, backlogBytesMax: 1_000_000, tls, allowsPlaintext };

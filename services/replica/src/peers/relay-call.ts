@@ -53,8 +53,7 @@ export function callRelay(
   const call = connection.call(path, address, settings.tls === null ? 'http' : 'https', {
     onHeaders: (headers) => {
       const status = Number(headers.get('grpc-status') ?? GrpcStatus.OK);
-      if (status === GrpcStatus.UNIMPLEMENTED) fail('unsupported', 'the replica runs an older version that accepts no relayed requests');
-      else if (status !== GrpcStatus.OK) fail('unreachable', 'a different replica, or a replica of another cluster, listens there');
+      if (status !== GrpcStatus.OK) fail('unreachable', 'a different replica, or a replica of another cluster, listens there');
     },
     onMessage: (message) => finish(Buffer.from(message)),
     onEnd: () => fail('unreachable', cause),

@@ -583,7 +583,7 @@ test('hard quotas reject writes if enforced, and otherwise only warn', async () 
     answer(stream, 1, 60, ErrorCode.QUOTAEXCEEDED);
     return [stream.options?.quotaWarnsOnly, (await reply)?.error];
   };
-  // A member that runs an older version may still return QUOTAEXCEEDED. The client must receive the generic error code -1 instead.
+  // If quotas are not enforced, the client receives QUOTAEXCEEDED as the generic error code -1.
   expect(await tryDelete()).toEqual([true, -1]);
   await server.close(0);
   await serve('--zookeeper-enforce-quota');

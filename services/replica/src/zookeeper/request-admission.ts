@@ -46,7 +46,6 @@ export class RequestAdmission {
     private readonly host: Pick<ConnectionServices, 'reconfigDistance' | 'engine' | 'kerberos' | 'isRehearsal'>,
     private readonly locks: LockObserver,
   ) {
-    requests.featureLevel = () => host.engine.status().featureLevel;
     const address = caller.identities.find((identity) => identity.startsWith('ip:'))?.slice('ip:'.length) ?? '';
     this.kerberos = host.kerberos === null ? null : new GssapiExchange(host.kerberos, address);
   }

@@ -266,13 +266,17 @@ describe('requests', () => {
   });
 
   test.each([
-    [1, [31], [31]],
-    [1, [31, 0, 1], [31, 1]],
-    [1, [0, 32], [0, 0]],
-    [2, [31, 0, 1], [31, 0, 1]],
-  ])('at feature level %i, the permissions %j become %j', (level, original, passed) => {
+    [[31], [31]],
+    [
+      [0, 32],
+      [0, 0],
+    ],
+    [
+      [31, 0, 1],
+      [31, 0, 1],
+    ],
+  ])('the permissions %j become %j', (original, passed) => {
     const translation = new RequestTranslation();
-    translation.featureLevel = () => level;
     const acl = original.map((permissions) => ({ rights: permissions, scheme: 'ip', id: '::1' }));
     const operation = translated({ type: 'setAcl', path: '/a', acl, version: -1 }, translation);
     if (typeof operation === 'number' || operation.type !== 'setAcl') throw new Error('no list');

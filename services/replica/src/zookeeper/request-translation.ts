@@ -1,4 +1,3 @@
-import { FEATURE_LEVEL_NEWEST, Feature } from '@grove/tree';
 import { ErrorCode, OperationField } from '@grove/wire';
 import type { ByteWriter } from '@grove/wire';
 import {
@@ -54,8 +53,6 @@ export class RequestTranslation {
   readonly view = new RequestView();
   /** Request data that is needed later to build the reply. */
   note: Uint8Array | null = null;
-  /** Returns the cluster's feature level. The level is needed only to translate ACLs that have entries without permissions. */
-  featureLevel: () => number = () => FEATURE_LEVEL_NEWEST;
   private readonly reader = new JuteReader();
   private readonly acl = new AclView();
   private readonly header: MultiHeader = { type: 0, done: false, error: 0 };
@@ -299,12 +296,10 @@ export class RequestTranslation {
     const { view, acl } = this;
     const reader = aclReader.reset(this.reader.buffer, view.aclStart, this.reader.end);
     if (view.aclCount === 0) writer.presentBytesField(field, NOTHING);
-    const dropsEmptyEntries = view.aclCount > 1 && this.shouldDropEmptyEntries();
     for (let left = view.aclCount; left > 0; left -= 1) {
       readAcl(reader, acl);
       const permissions = acl.rights & PERMISSIONS_ALL;
       if (view.aclCount === 1 && field === CreateField.acl && permissions === PERMISSIONS_ALL && this.isAnyone()) return;
-      if (permissions === 0 && dropsEmptyEntries) continue;
       const entry = writer.beginMessage(field);
       writer.integerField(1, permissions);
       const identity = writer.beginMessage(2);
@@ -319,22 +314,6 @@ export class RequestTranslation {
 
   private isTooLong({ start, end }: ByteRange): boolean {
     return end - start > this.dataBytesMax;
-  }
-
-  /**
-   * Returns true if ACL entries without permissions should be dropped. They are dropped if the cluster's feature level does not support
-   * them yet and the ACL has other entries. Dropping them does not change the access that the ACL grants.
-   */
-  private shouldDropEmptyEntries(): boolean {
-    const { view, acl } = this;
-    const reader = aclReader.reset(this.reader.buffer, view.aclStart, this.reader.end);
-    let empty = 0;
-    for (let left = view.aclCount; left > 0; left -= 1) {
-      readAcl(reader, acl);
-      if ((acl.rights & PERMISSIONS_ALL) === 0) empty += 1;
-    }
-    aclReader.reset(this.reader.buffer, view.aclStart, this.reader.end);
-    return empty > 0 && empty < view.aclCount && this.featureLevel() < Feature.emptyRights;
   }
 
   private isAnyone(): boolean {
