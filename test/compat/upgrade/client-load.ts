@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
-import { connect } from '@grove/client';
 import { CallError, UnaryClient } from '../../cluster/unary-client';
 import { pause } from '../../cluster/until';
+import { releasedLibrary } from '../release';
 
 const SESSION_MS = 30_000;
 const DATA_BYTES = 100;
@@ -27,7 +27,8 @@ export interface ClientLoadOptions {
 type Write = (path: string, data: Buffer) => Promise<void>;
 
 /**
- * A realistic client load. Each client knows all endpoints, relies on its library for failover, and continuously writes and reads back
+ * A realistic client load, with the released library, because replicas are upgraded first.
+ * Each client knows all endpoints, relies on its library for failover, and continuously writes and reads back
  * znodes. Unary calls are retried with the same `request_id` as docs/guides/grpc.md specifies; any other error counts as a failure.
  */
 export class ClientLoad {
@@ -51,7 +52,7 @@ export class ClientLoad {
   }
 
   private async inSession(turn: number): Promise<void> {
-    const client = await connect({ endpoints: this.rotatedEndpoints(turn), sessionTimeoutMs: SESSION_MS });
+    const client = await releasedLibrary().connect({ endpoints: this.rotatedEndpoints(turn), sessionTimeoutMs: SESSION_MS });
     await this.write(`session-${turn}`, async (path, data) => {
       await client.create(path, data);
       await client.getData(path);

@@ -1,8 +1,9 @@
 import { FEATURE_LEVEL_MIN } from '@grove/tree';
 import { missingWrites } from '../../cluster/acknowledged-writes';
 import { grove } from '../../cluster/grove-command';
+import { UnaryClient } from '../../cluster/unary-client';
 import { until } from '../../cluster/until';
-import { connectAs, openRecording, SUPERUSER_AUTH } from '../data-directory/recorded-cluster';
+import { openRecording, SUPERUSER_AUTH } from '../data-directory/recorded-cluster';
 import { ReleasedFile, releasedProgram } from '../release';
 import { ClientLoad } from './client-load';
 
@@ -20,7 +21,9 @@ test.each([
     const { cluster } = await openRecording(commit, 'three.br', 3);
     for (const id of cluster.ids) cluster.startReplica(id, released);
     await cluster.waitReady();
-    await (await connectAs(cluster)).create('/load', '');
+    const unary = new UnaryClient(cluster.endpoint(1));
+    await unary.create('/load');
+    unary.close();
     const load = new ClientLoad({ endpoints: cluster.endpoints(), closed: cluster.closed, root: '/load', clients: 1 });
     const writesContinue = async (): Promise<void> => {
       const before = load.acknowledged.size;
