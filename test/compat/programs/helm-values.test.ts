@@ -15,6 +15,10 @@ const POD_HASH = /(?<=-backup-volume)-[\da-f]{6}$/;
 /** The released chart runs two commands by their earlier names. */
 const withCurrentCommands = (arg: string): string => (arg === 'snapshot' ? 'backup' : arg.replace('grove delete ', 'grove rm '));
 
+/** Parts of the released chart that served only earlier releases: a label, and a NetworkPolicy peer for their recovery Job. */
+const REMOVED_LABEL = 'grove/peers-of';
+const REMOVED_PEER = JSON.stringify({ podSelector: { matchLabels: { 'app.kubernetes.io/name': 'grove-recover' } } });
+
 /** Returns the name that identifies an item of a list, such as an object, a variable or an alert. */
 function nameOf(item: unknown): string | undefined {
   const {
@@ -33,16 +37,19 @@ function comparable(value: unknown, version: string): unknown {
   if (typeof value !== 'object' || value === null) return value;
   if (!Array.isArray(value)) {
     return Object.fromEntries(
-      Object.entries(value).map(([key, item]) => {
-        if (key === 'volumeClaimTemplates')
-          return [key, JSON.stringify((item as { metadata: object; spec: object }[]).map(withClaimDefaults))];
-        if (IMMUTABLE.includes(key)) return [key, JSON.stringify(item)];
-        return [key, UNPINNED.test(key) ? typeof item : comparable(item, version)];
-      }),
+      Object.entries(value)
+        .filter(([key]) => key !== REMOVED_LABEL)
+        .map(([key, item]) => {
+          if (key === 'volumeClaimTemplates')
+            return [key, JSON.stringify((item as { metadata: object; spec: object }[]).map(withClaimDefaults))];
+          if (IMMUTABLE.includes(key)) return [key, JSON.stringify(item)];
+          return [key, UNPINNED.test(key) ? typeof item : comparable(item, version)];
+        }),
     );
   }
-  const names = value.map(nameOf);
-  const items = value.map((item) => comparable(item, version));
+  const compared = value.filter((item) => JSON.stringify(item) !== REMOVED_PEER);
+  const names = compared.map(nameOf);
+  const items = compared.map((item) => comparable(item, version));
   const isNamed = !names.includes(undefined) && new Set(names).size === names.length;
   return isNamed ? Object.fromEntries(names.map((name, n) => [name, items[n]])) : items;
 }

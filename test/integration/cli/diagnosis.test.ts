@@ -3,7 +3,6 @@ import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 import { connect, type GroveClient } from '@grove/client';
 import { WriteLoad } from '../../cluster/acknowledged-writes';
-import { REPLICA_PROGRAM } from '../../cluster/replica-program';
 import { repositoryRoot } from '../../cluster/repository';
 import { UnaryClient } from '../../cluster/unary-client';
 import { until } from '../../cluster/until';
