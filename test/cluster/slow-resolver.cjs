@@ -11,7 +11,7 @@
 const dns = require('node:dns');
 const { readFileSync } = require('node:fs');
 const { isIP } = require('node:net');
-require('./no-lookup-helper.cjs');
+require('./in-process-lookups.cjs');
 
 /** @typedef {{ addresses?: string[], delayMs?: number, error?: string }} Entry */
 

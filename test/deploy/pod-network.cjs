@@ -7,7 +7,7 @@
 const dns = require('node:dns');
 const net = require('node:net');
 const os = require('node:os');
-require('../cluster/no-lookup-helper.cjs');
+require('../cluster/in-process-lookups.cjs');
 
 const { hostname, address, names } = JSON.parse(process.env.POD_NETWORK ?? '{}');
 
