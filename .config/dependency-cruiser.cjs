@@ -264,7 +264,7 @@ module.exports = {
     exclude: { path: '(^|/)dist/' },
     tsConfig: { fileName: join(__dirname, 'tsconfig.everything.json') },
     tsPreCompilationDeps: true,
-    enhancedResolveOptions: { exportsFields: ['exports'], conditionNames: ['require', 'node', 'default', 'types'] },
+    enhancedResolveOptions: { exportsFields: ['exports'], conditionNames: ['require', 'import', 'node', 'default', 'types'] },
     cache: false,
   },
 };

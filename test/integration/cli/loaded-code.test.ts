@@ -32,7 +32,7 @@ async function loadedBy(...args: string[]): Promise<Record<'handlers' | 'package
 }
 
 test('--help loads no command and no client, and writes the code cache', async () => {
-  expect(await loadedBy('--help')).toEqual({ handlers: [], packages: ['wire'], libraries: ['commander'], slowNodeModules: [] });
+  expect(await loadedBy('--help')).toEqual({ handlers: [], packages: ['wire'], libraries: ['commander', 'fast-string-truncated-width'], slowNodeModules: [] });
   expect(readdirSync(join(directory, '.cache', 'grove', 'code'))).toHaveLength(1);
 });
 
@@ -42,7 +42,7 @@ test('get loads its own command and the client, but not grpc-js, proto-loader or
   expect(await loadedBy('--endpoints', endpoints, 'get', '/').finally(() => replica.stop())).toEqual({
     handlers: ['znode/znode'],
     packages: ['client', 'http2', 'wire'],
-    libraries: ['commander'],
+    libraries: ['@exodus/bytes', 'commander', 'fast-string-truncated-width'],
     slowNodeModules: [],
   });
 });

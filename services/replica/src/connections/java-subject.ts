@@ -45,7 +45,10 @@ export function javaSubject(certificate: Buffer): string | null {
   }
 }
 
-const childrenOf = (element: Asn1.AsnType | undefined): Asn1.AsnType[] => (element as Asn1.Constructed).valueBlock.value;
+function childrenOf(element: Asn1.AsnType | undefined): Asn1.AsnType[] {
+  if (element instanceof loadDerParser().Constructed) return element.valueBlock.value;
+  throw new Error('expected a sequence or a set');
+}
 
 function formatAttribute(attribute: Asn1.AsnType): string {
   const [type, value] = childrenOf(attribute) as [Asn1.ObjectIdentifier, Asn1.AsnType];
