@@ -32,7 +32,12 @@ async function loadedBy(...args: string[]): Promise<Record<'handlers' | 'package
 }
 
 test('--help loads no command and no client, and writes the code cache', async () => {
-  expect(await loadedBy('--help')).toEqual({ handlers: [], packages: ['wire'], libraries: ['commander', 'fast-string-truncated-width'], slowNodeModules: [] });
+  expect(await loadedBy('--help')).toEqual({
+    handlers: [],
+    packages: ['wire'],
+    libraries: ['commander', 'fast-string-truncated-width'],
+    slowNodeModules: [],
+  });
   expect(readdirSync(join(directory, '.cache', 'grove', 'code'))).toHaveLength(1);
 });
 
