@@ -622,7 +622,7 @@ type Acl struct {
 	// The identity that receives the permissions.
 	Identity *Identity `protobuf:"bytes,2,opt,name=identity,proto3" json:"identity,omitempty"`
 	// Allows this entry to grant no permissions, as ZooKeeper does. Without this flag, an entry whose `rights` is 0 fails
-	// with INVALIDACL, so that omitting `rights` by mistake cannot lock everyone out. Requires feature level 2.
+	// with INVALIDACL, so that omitting `rights` by mistake cannot lock everyone out.
 	NoRights      bool `protobuf:"varint,3,opt,name=no_rights,json=noRights,proto3" json:"no_rights,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1017,9 +1017,8 @@ type CreateRequest struct {
 	// the nearest existing ancestor.
 	Parents bool `protobuf:"varint,7,opt,name=parents,proto3" json:"parents,omitempty"`
 	// If true, the znode stores null data, which ZooKeeper distinguishes from empty data. `data` must then be empty.
-	// Below feature level 2, empty data is stored instead.
 	NoData bool `protobuf:"varint,8,opt,name=no_data,json=noData,proto3" json:"no_data,omitempty"`
-	// The number of the znode's first sequential child, for a copy or a restore. Requires feature level 5.
+	// The number of the znode's first sequential child, for a copy or a restore.
 	NextSequence int32 `protobuf:"varint,9,opt,name=next_sequence,json=nextSequence,proto3" json:"next_sequence,omitempty"`
 	// Options for unary calls.
 	Call          *CallOptions `protobuf:"bytes,15,opt,name=call,proto3" json:"call,omitempty"`
@@ -1202,13 +1201,12 @@ type DeleteRequest struct {
 	// Fails with BADARGUMENTS if the subtree exceeds `max_subtree_deletions` (see GetServerInfo).
 	Subtree bool `protobuf:"varint,3,opt,name=subtree,proto3" json:"subtree,omitempty"`
 	// If set, the delete fails with BADVERSION unless the znode's `mzxid` has this value. Unlike `version`, this also
-	// detects a znode that was deleted and created again. Requires READ on the znode. Fails with UNIMPLEMENTED below
-	// feature level 4, except on a replica that runs Grove 0.1.0, which ignores this field.
+	// detects a znode that was deleted and created again. Requires READ on the znode.
 	ExpectedMzxid *int64 `protobuf:"varint,4,opt,name=expected_mzxid,json=expectedMzxid,proto3,oneof" json:"expected_mzxid,omitempty"`
 	// As in CheckRequest.
 	ExpectedAversion *int32 `protobuf:"varint,5,opt,name=expected_aversion,json=expectedAversion,proto3,oneof" json:"expected_aversion,omitempty"`
 	// If true, only an ephemeral znode of the calling session is deleted, and no permission is required, because closing
-	// the session would delete it too. Any other path fails with NONODE. Ignored below feature level 7.
+	// the session would delete it too. Any other path fails with NONODE.
 	AsOwner bool `protobuf:"varint,6,opt,name=as_owner,json=asOwner,proto3" json:"as_owner,omitempty"`
 	// Options for unary calls.
 	Call          *CallOptions `protobuf:"bytes,15,opt,name=call,proto3" json:"call,omitempty"`
@@ -2421,10 +2419,10 @@ type CheckRequest struct {
 	Path string `protobuf:"bytes,1,opt,name=path,proto3" json:"path,omitempty"`
 	// The version that the znode must have. If unset or -1, only its existence is checked.
 	Version *int32 `protobuf:"varint,2,opt,name=version,proto3,oneof" json:"version,omitempty"`
-	// The ACL version (Stat.aversion) that the znode must have; unset or -1 for any. Requires feature level 5.
+	// The ACL version (Stat.aversion) that the znode must have; unset or -1 for any.
 	ExpectedAversion *int32 `protobuf:"varint,3,opt,name=expected_aversion,json=expectedAversion,proto3,oneof" json:"expected_aversion,omitempty"`
 	// The `czxid` that the znode must have, which detects that it was deleted and created again; otherwise the operation
-	// fails with BADVERSION. Requires feature level 5.
+	// fails with BADVERSION.
 	ExpectedCzxid *int64 `protobuf:"varint,4,opt,name=expected_czxid,json=expectedCzxid,proto3,oneof" json:"expected_czxid,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -6003,8 +6001,7 @@ type SessionRequest struct {
 	AcknowledgedSequence int64 `protobuf:"varint,4,opt,name=acknowledged_sequence,json=acknowledgedSequence,proto3" json:"acknowledged_sequence,omitempty"`
 	// An optional ping, to which the server responds with a Pong.
 	Ping *Ping `protobuf:"bytes,5,opt,name=ping,proto3" json:"ping,omitempty"`
-	// If true, every later event of a persistent watch on this stream has a cursor. A replica before version 0.3.0 ignores
-	// this field.
+	// If true, every later event of a persistent watch on this stream has a cursor.
 	EventCursors  bool `protobuf:"varint,6,opt,name=event_cursors,json=eventCursors,proto3" json:"event_cursors,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -6346,8 +6343,7 @@ type SessionStarted struct {
 	// Once the replica has a leader, it closes the stream with CONNECTIONLOSS and the client should reconnect. A session
 	// that was opened in read-only mode has ID 0 until that reconnect.
 	ReadOnly bool `protobuf:"varint,8,opt,name=read_only,json=readOnly,proto3" json:"read_only,omitempty"`
-	// The maximum size of a SessionRequest on this stream, in bytes. A larger one ends the stream. 0 if the replica is of
-	// an earlier version, whose default is 4 MiB.
+	// The maximum size of a SessionRequest on this stream, in bytes. A larger one ends the stream.
 	MaxFrameBytes int32 `protobuf:"varint,9,opt,name=max_frame_bytes,json=maxFrameBytes,proto3" json:"max_frame_bytes,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -7938,7 +7934,7 @@ type GetServerInfoResponse struct {
 	// The maximum total size of the ACLs that one operation may evaluate, in bytes. Each distinct ACL is counted once for
 	// each permission that the operation checks. An operation on a subtree is rejected if it exceeds this limit.
 	MaxAclBytesAsked int32 `protobuf:"varint,22,opt,name=max_acl_bytes_asked,json=maxAclBytesAsked,proto3" json:"max_acl_bytes_asked,omitempty"`
-	// The cluster ID, a UUID. Empty below feature level 4, and until this replica has caught up for the first time.
+	// The cluster ID, a UUID. Empty until this replica has caught up for the first time.
 	ClusterId     string `protobuf:"bytes,23,opt,name=cluster_id,json=clusterId,proto3" json:"cluster_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

@@ -101,8 +101,7 @@ type CoordinationServiceClient interface {
 	// BADVERSION, DATATOOLARGE.
 	SetData(ctx context.Context, in *SetDataRequest, opts ...grpc.CallOption) (*SetDataResponse, error)
 	// Put replaces the data of a znode, or creates the znode if it does not exist, in one write. Requires WRITE on an
-	// existing znode, or CREATE on the parent of a new one. Errors: those of Create and SetData except NODEEXISTS, and
-	// UNIMPLEMENTED below feature level 4.
+	// existing znode, or CREATE on the parent of a new one. Errors: those of Create and SetData except NODEEXISTS.
 	Put(ctx context.Context, in *PutRequest, opts ...grpc.CallOption) (*PutResponse, error)
 	// GetSubtree returns a znode and its descendants with their data, in pages, and a cursor from which a Watch continues
 	// without a gap. Requires READ. Errors: BADARGUMENTS, NOAUTH (as for GetChildren on the root of the subtree).
@@ -118,7 +117,7 @@ type CoordinationServiceClient interface {
 	// BADVERSION.
 	SetAcl(ctx context.Context, in *SetAclRequest, opts ...grpc.CallOption) (*SetAclResponse, error)
 	// AdvanceSequence raises the counter from which a znode's sequential children are numbered, for example in a restored
-	// or copied znode. Requires ADMIN and feature level 4. Fires no watch. Errors: NONODE, NOAUTH, BADARGUMENTS.
+	// or copied znode. Requires ADMIN. Fires no watch. Errors: NONODE, NOAUTH, BADARGUMENTS.
 	AdvanceSequence(ctx context.Context, in *AdvanceSequenceRequest, opts ...grpc.CallOption) (*AdvanceSequenceResponse, error)
 	// GetAcl returns the ACL of a znode. Requires READ or ADMIN. Errors: NONODE, NOAUTH.
 	GetAcl(ctx context.Context, in *GetAclRequest, opts ...grpc.CallOption) (*GetAclResponse, error)
@@ -462,8 +461,7 @@ type CoordinationServiceServer interface {
 	// BADVERSION, DATATOOLARGE.
 	SetData(context.Context, *SetDataRequest) (*SetDataResponse, error)
 	// Put replaces the data of a znode, or creates the znode if it does not exist, in one write. Requires WRITE on an
-	// existing znode, or CREATE on the parent of a new one. Errors: those of Create and SetData except NODEEXISTS, and
-	// UNIMPLEMENTED below feature level 4.
+	// existing znode, or CREATE on the parent of a new one. Errors: those of Create and SetData except NODEEXISTS.
 	Put(context.Context, *PutRequest) (*PutResponse, error)
 	// GetSubtree returns a znode and its descendants with their data, in pages, and a cursor from which a Watch continues
 	// without a gap. Requires READ. Errors: BADARGUMENTS, NOAUTH (as for GetChildren on the root of the subtree).
@@ -479,7 +477,7 @@ type CoordinationServiceServer interface {
 	// BADVERSION.
 	SetAcl(context.Context, *SetAclRequest) (*SetAclResponse, error)
 	// AdvanceSequence raises the counter from which a znode's sequential children are numbered, for example in a restored
-	// or copied znode. Requires ADMIN and feature level 4. Fires no watch. Errors: NONODE, NOAUTH, BADARGUMENTS.
+	// or copied znode. Requires ADMIN. Fires no watch. Errors: NONODE, NOAUTH, BADARGUMENTS.
 	AdvanceSequence(context.Context, *AdvanceSequenceRequest) (*AdvanceSequenceResponse, error)
 	// GetAcl returns the ACL of a znode. Requires READ or ADMIN. Errors: NONODE, NOAUTH.
 	GetAcl(context.Context, *GetAclRequest) (*GetAclResponse, error)

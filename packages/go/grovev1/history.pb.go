@@ -500,7 +500,7 @@ type GetHistoryInfoResponse struct {
 	DataCopies []string `protobuf:"bytes,8,rep,name=data_copies,json=dataCopies,proto3" json:"data_copies,omitempty"`
 	// True if the access policy denies the caller READ on the request's `path` or on a path below it, so that reads of
 	// that subtree may omit znodes. It depends only on the rules, so it does not reveal whether such a znode exists.
-	// The built-in rules for `/zookeeper` do not count. Absent if the request has no path, and in earlier releases.
+	// The built-in rules for `/zookeeper` do not count. Absent if the request has no path.
 	MayHideZnodes *bool `protobuf:"varint,9,opt,name=may_hide_znodes,json=mayHideZnodes,proto3,oneof" json:"may_hide_znodes,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -835,7 +835,7 @@ type ListChangesRequest struct {
 	// The `cursor` of a change. Only the changes before it are listed.
 	BeforeCursor []byte `protobuf:"bytes,7,opt,name=before_cursor,json=beforeCursor,proto3" json:"before_cursor,omitempty"`
 	// If set, only the changes of this writer are listed: a session ID in decimal, or an identity as `scheme:id`, such as
-	// `digest:ann`. An identity matches only where the caller may see it. Replicas below feature level 5 may ignore this field.
+	// `digest:ann`. An identity matches only where the caller may see it.
 	Writer string `protobuf:"bytes,8,opt,name=writer,proto3" json:"writer,omitempty"`
 	// Options for the call. `request_id` is ignored.
 	Call          *CallOptions `protobuf:"bytes,15,opt,name=call,proto3" json:"call,omitempty"`

@@ -33,7 +33,7 @@ const (
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
-// HistoryService answers from the history that a replica retains on disk. It requires feature level 4. Every call first
+// HistoryService answers from the history that a replica retains on disk. Every call first
 // catches up with the leader, so it covers all writes that were acknowledged before it, unless it sets
 // `allow_read_only`.
 //
@@ -42,7 +42,7 @@ const (
 //
 // Errors are reported as in CoordinationService:
 // - COMPACTED: this replica does not retain the moment. Each replica has its own history, so another may retain it.
-// - UNIMPLEMENTED: history is disabled on this replica, or the feature level is below 4.
+// - UNIMPLEMENTED: history is disabled on this replica.
 // - BADARGUMENTS: the path is invalid, or the moment is in the future.
 // - THROTTLEDOP: too many queries are in progress.
 // - LISTTOOLONG: the query needs more memory than the replica allows. Query a smaller subtree.
@@ -174,7 +174,7 @@ func (c *historyServiceClient) PurgeHistory(ctx context.Context, in *PurgeHistor
 // All implementations must embed UnimplementedHistoryServiceServer
 // for forward compatibility.
 //
-// HistoryService answers from the history that a replica retains on disk. It requires feature level 4. Every call first
+// HistoryService answers from the history that a replica retains on disk. Every call first
 // catches up with the leader, so it covers all writes that were acknowledged before it, unless it sets
 // `allow_read_only`.
 //
@@ -183,7 +183,7 @@ func (c *historyServiceClient) PurgeHistory(ctx context.Context, in *PurgeHistor
 //
 // Errors are reported as in CoordinationService:
 // - COMPACTED: this replica does not retain the moment. Each replica has its own history, so another may retain it.
-// - UNIMPLEMENTED: history is disabled on this replica, or the feature level is below 4.
+// - UNIMPLEMENTED: history is disabled on this replica.
 // - BADARGUMENTS: the path is invalid, or the moment is in the future.
 // - THROTTLEDOP: too many queries are in progress.
 // - LISTTOOLONG: the query needs more memory than the replica allows. Query a smaller subtree.

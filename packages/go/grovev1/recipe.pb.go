@@ -180,7 +180,7 @@ type HoldRequest struct {
 	Release bool `protobuf:"varint,9,opt,name=release,proto3" json:"release,omitempty"`
 	// For an exclusive lock: true if it is the leadership of an election. The lock node then gets a name that Curator's
 	// LeaderLatch waits for; without this field, a LeaderLatch on the same path leads at the same time. Only the value in
-	// the first call is used. A replica before version 0.3.0 ignores this field.
+	// the first call is used.
 	Election bool `protobuf:"varint,10,opt,name=election,proto3" json:"election,omitempty"`
 	// The caller's credentials. The other fields of CallOptions are ignored.
 	Call          *CallOptions `protobuf:"bytes,15,opt,name=call,proto3" json:"call,omitempty"`
@@ -409,7 +409,7 @@ type FollowHoldersRequest struct {
 	Limit int32 `protobuf:"varint,2,opt,name=limit,proto3" json:"limit,omitempty"`
 	// The maximum interval between responses, in milliseconds (clamped to between 500 and 60000); 0 for a few seconds. If
 	// nothing changes, the server repeats the list, which shows that the replica is in contact with its leader. After two
-	// or three intervals without a response, reconnect to another replica. Grove 0.1.0 ignores this field.
+	// or three intervals without a response, reconnect to another replica.
 	HeartbeatIntervalMs int32 `protobuf:"varint,3,opt,name=heartbeat_interval_ms,json=heartbeatIntervalMs,proto3" json:"heartbeat_interval_ms,omitempty"`
 	// The caller's credentials, and an optional `min_zxid` for the first response.
 	Call          *CallOptions `protobuf:"bytes,15,opt,name=call,proto3" json:"call,omitempty"`

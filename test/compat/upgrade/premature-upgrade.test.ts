@@ -22,9 +22,9 @@ test.each([
     for (const id of cluster.ids) cluster.startReplica(id, released);
     await cluster.waitReady();
     const unary = new UnaryClient(cluster.endpoint(1));
-    await unary.create('/load');
+    await unary.create('/kinds/load');
     unary.close();
-    const load = new ClientLoad({ endpoints: cluster.endpoints(), closed: cluster.closed, root: '/load', clients: 1 });
+    const load = new ClientLoad({ endpoints: cluster.endpoints(), closed: cluster.closed, root: '/kinds/load', clients: 1 });
     const writesContinue = async (): Promise<void> => {
       const before = load.acknowledged.size;
       await until('writes continue', WAIT_MS, () => load.acknowledged.size >= before + 50);

@@ -1,7 +1,7 @@
-import { decodeControl, decodeUnaryAnswer, encodeControl, encodeOperation } from '@grove/wire';
+import { decodeUnaryAnswer, encodeOperation } from '@grove/wire';
 import { VoterClocks } from '../log/voter-clocks';
 import { fakeContext } from '../testing/fake-context';
-import { ROOT, awaitSuccess, requestChange } from '../testing/member-commands';
+import { ROOT } from '../testing/member-commands';
 import { TestClient, create } from '../testing/test-client';
 import { TestCluster } from '../testing/test-cluster';
 import type { TestReplica } from '../testing/test-cluster';

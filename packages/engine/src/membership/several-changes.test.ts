@@ -1,6 +1,5 @@
-import { ErrorCode, decodeControl, decodeMembershipChange, encodeControl, encodeMembershipChange } from '@grove/wire';
-import type { MembershipChange } from '@grove/wire';
-import { address, awaitSuccess, cluster, codeOf, list, membersOf, outcome, requestChange, seenBy } from '../testing/member-commands';
+import { ErrorCode } from '@grove/wire';
+import { address, awaitSuccess, cluster, codeOf, list, membersOf, requestChange, seenBy } from '../testing/member-commands';
 import { TestClient, create } from '../testing/test-client';
 import type { TestCluster, TestReplica } from '../testing/test-cluster';
 
@@ -108,19 +107,3 @@ test("a dry run returns the resulting membership and each member's lag, and chan
   expect(codeOf(testCluster, requestChange(follower, { leaving: [8], dryRun: true }))).toBe(ErrorCode.BADARGUMENTS);
   expect(list(testCluster, follower)).toMatchObject({ version: 0, members: [{ replica: 1 }, { replica: 2 }, { replica: 3 }] });
 });
-
-/** Makes the replica skip newer fields when it decodes membership changes, as the released version does. */
-function readsAsReleased({ engine }: TestReplica): void {
-  const onPeerMessage = engine?.onPeerMessage.bind(engine);
-  if (engine === null || onPeerMessage === undefined) throw new Error('no engine');
-  engine.onPeerMessage = (from, channel, bytes, incarnation) => {
-    const message = channel === 'control' ? decodeControl(bytes) : null;
-    if (message?.type !== 'membershipChange') {
-      onPeerMessage(from, channel, bytes, incarnation);
-      return;
-    }
-    const { version = null, joining = [], leaving = [], members = null } = decodeMembershipChange(message.change)?.change ?? {};
-    const change = encodeMembershipChange({ version, joining, leaving, members }, null);
-    onPeerMessage(from, channel, encodeControl({ ...message, change }), incarnation);
-  };
-}

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import type { EngineOptions } from '@grove/engine';
 import { memberContextOf } from '@grove/engine/dist/testing/engine-context';
 import { importedZnode, requestImport } from '@grove/engine/dist/testing/import-batches';
-import { ROOT, awaitSuccess, requestChange, superuser } from '@grove/engine/dist/testing/member-commands';
+import { ROOT, superuser } from '@grove/engine/dist/testing/member-commands';
 import { create } from '@grove/engine/dist/testing/test-client';
 import { TestCluster } from '@grove/engine/dist/testing/test-cluster';
 import { summaryOf } from '@grove/tree';

@@ -2,7 +2,6 @@ import { cpSync, mkdtempSync, readFileSync, readdirSync, rmSync, truncateSync, w
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { gunzipSync } from 'node:zlib';
 import { BackupReader, Shipper, messageOf, readState, verifyTimeline } from '@grove/continuous-backup';
 import type { Catalog, Moment, PastState } from '@grove/continuous-backup';
 import { DirectoryStorage } from '@grove/continuous-backup/dist/storage/directory-storage';
