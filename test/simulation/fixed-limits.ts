@@ -10,8 +10,14 @@ export interface FixedLimits {
 }
 
 const load = createRequire(__filename);
-const requestIds = load('@grove/tree/dist/state/request-ids') as { REQUEST_IDS_MAX: number; REQUEST_ID_KEPT_MS: number };
+const requestIds = load('@grove/tree/dist/state/request-ids') as {
+  REQUEST_IDS_MAX: number;
+  REQUEST_ID_KEPT_MS: number;
+  REQUEST_ID_KEPT_MS_MIN: number;
+};
 const preference = load('@grove/engine/dist/consensus/leader-preference') as { STABLE_MS: number };
+
+const MINIMUM_SHARE = requestIds.REQUEST_ID_KEPT_MS_MIN / requestIds.REQUEST_ID_KEPT_MS;
 
 export const PRODUCTION_LIMITS: FixedLimits = {
   requestIdsMax: requestIds.REQUEST_IDS_MAX,
@@ -32,5 +38,6 @@ export function withLimits<T>(limits: FixedLimits, run: () => T): T {
 function setLimits({ requestIdsMax, requestIdKeptMs, preferenceWaitMs }: FixedLimits): void {
   requestIds.REQUEST_IDS_MAX = requestIdsMax;
   requestIds.REQUEST_ID_KEPT_MS = requestIdKeptMs;
+  requestIds.REQUEST_ID_KEPT_MS_MIN = requestIdKeptMs * MINIMUM_SHARE;
   preference.STABLE_MS = preferenceWaitMs;
 }

@@ -421,13 +421,13 @@ export function planOf(seed: number, planted: PlantedFault | null = null): Simul
   };
 }
 
-/** Draws an upgrade of old data to this version, or a rolling upgrade from this version to an emulated next one. */
+/** Draws an upgrade of old data to this version, or a rolling upgrade from the previous level. */
 function drawUpgrade(random: SeededRandom, hasOldData: boolean): UpgradePlan {
   const oldLevel = OLD_LEVEL_MIN + random.below(FEATURE_LEVEL_MIN - OLD_LEVEL_MIN);
   const everyMs = random.between(300, random.chance(0.8) ? 2_000 : 6_000);
   return hasOldData
     ? { from: oldLevel, to: FEATURE_LEVEL_NEWEST, everyMs }
-    : { from: FEATURE_LEVEL_NEWEST, to: FEATURE_LEVEL_NEWEST + 1, everyMs };
+    : { from: FEATURE_LEVEL_MIN, to: FEATURE_LEVEL_NEWEST, everyMs };
 }
 
 function drawLiveness(random: SeededRandom): LivenessPlan {

@@ -459,7 +459,8 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
     const engine = replica.process?.engine;
     if (engine !== null && engine !== undefined) this.bounds.onTurn(replica.id, engine);
     if (this.divergence.isWrong(replica.id)) return;
-    this.clusterId.onState(replica.id, status.featureLevel, status.clusterId);
+    // A replica that waits to join reports the level of its stored data, which it has not applied yet.
+    if (raft !== undefined) this.clusterId.onState(replica.id, status.featureLevel, status.clusterId);
     if (status.digestZxid > 0) this.digests.onApplied(replica.id, status.digestZxid, status.digest);
   }
 

@@ -135,6 +135,10 @@ export interface UnaryCall {
   readonly allowReadOnly?: boolean;
   /** A 16-byte ID that makes a write idempotent. May be empty or absent. Any other length fails with BADARGUMENTS. */
   readonly requestId?: Uint8Array;
+  /** A zxid that the caller knew before the first attempt with this request ID. Absent or 0 if the caller sent none. */
+  readonly zxidBeforeFirstAttempt?: number;
+  /** A write takes effect only while this session exists. Absent or 0 for no condition. */
+  readonly lockSessionId?: number;
   /** True if the call neither waits for nor uses its identity's share of the replica. It must never be set from a request. */
   readonly isExempt?: boolean;
   /** The client that made the call. Absent for calls from within this process. */

@@ -148,6 +148,9 @@ const (
 	// The replica belongs to another cluster than the one in the call's `grove-cluster-id` metadata,
 	// so it did not execute the call. Correct the endpoints or the expected cluster ID.
 	ErrorCode_ERROR_CODE_WRONGCLUSTER ErrorCode = -1006
+	// The write was not applied, because the session in its `lock_session_id` has ended. The locks that the caller held
+	// when it began the write are lost, and may have another holder. Acquire them again before you repeat the write.
+	ErrorCode_ERROR_CODE_LOCKEXPIRED ErrorCode = -1007
 )
 
 // Enum value maps for ErrorCode.
@@ -187,6 +190,7 @@ var (
 		-1004: "ERROR_CODE_LISTTOOLONG",
 		-1005: "ERROR_CODE_DATATOOLARGE",
 		-1006: "ERROR_CODE_WRONGCLUSTER",
+		-1007: "ERROR_CODE_LOCKEXPIRED",
 	}
 	ErrorCode_value = map[string]int32{
 		"ERROR_CODE_UNSPECIFIED":                  0,
@@ -223,6 +227,7 @@ var (
 		"ERROR_CODE_LISTTOOLONG":                  -1004,
 		"ERROR_CODE_DATATOOLARGE":                 -1005,
 		"ERROR_CODE_WRONGCLUSTER":                 -1006,
+		"ERROR_CODE_LOCKEXPIRED":                  -1007,
 	}
 )
 
@@ -320,10 +325,9 @@ type Consistency int32
 const (
 	// Treated as CONSISTENCY_LOCAL.
 	Consistency_CONSISTENCY_UNSPECIFIED Consistency = 0
-	// The read is served from this replica's state. The result is never older than what the session has already seen, but
-	// it may lag behind the leader for as long as a network partition lasts. A replica that has not caught up since it
-	// started waits up to 2 s and then fails the call with UNAVAILABLE (reason CONNECTIONLOSS, with a RetryInfo); retry
-	// on another replica.
+	// The read is served from this replica's state. The result is never older than what the session has already seen, and
+	// lags behind the leader by at most 2 s. A replica that is further behind waits up to 2 s and then fails the call
+	// with UNAVAILABLE (reason CONNECTIONLOSS, with a RetryInfo); retry on another replica.
 	// A unary call with a session but without `min_zxid` needs a round trip to the leader, because the replica does not
 	// know what the session has read on other replicas. Local reads on the Session stream never contact the leader.
 	Consistency_CONSISTENCY_LOCAL Consistency = 1
@@ -912,8 +916,16 @@ type CallOptions struct {
 	// credentials fail with AUTHFAILED.
 	Credentials []*Credential `protobuf:"bytes,6,rep,name=credentials,proto3" json:"credentials,omitempty"`
 	// Allows arbitrarily stale results for local reads and Watch. Without this flag, a replica that is behind or has no
-	// leader rejects the call, except for a sessionless read while it knows that a majority of the voters is down.
+	// leader rejects the call.
 	AllowReadOnly bool `protobuf:"varint,7,opt,name=allow_read_only,json=allowReadOnly,proto3" json:"allow_read_only,omitempty"`
+	// With `request_id`: a zxid that the caller received before the first attempt of this write. Send the same value in
+	// every attempt. The write then takes effect at most once, however late an attempt arrives: if the cluster may have
+	// forgotten the ID since that zxid, it fails with OUTCOMEUNKNOWN. Use a zxid that is at most 10 seconds old, for
+	// example from Sync, because an older one can fail a first attempt too.
+	ZxidBeforeFirstAttempt int64 `protobuf:"varint,8,opt,name=zxid_before_first_attempt,json=zxidBeforeFirstAttempt,proto3" json:"zxid_before_first_attempt,omitempty"`
+	// For writes: the session that owns the caller's locks, or 0 if the caller holds none. If that session has ended when
+	// the write is applied, the write fails with LOCKEXPIRED, so it never takes effect under the next holder.
+	LockSessionId int64 `protobuf:"varint,9,opt,name=lock_session_id,json=lockSessionId,proto3" json:"lock_session_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -995,6 +1007,20 @@ func (x *CallOptions) GetAllowReadOnly() bool {
 		return x.AllowReadOnly
 	}
 	return false
+}
+
+func (x *CallOptions) GetZxidBeforeFirstAttempt() int64 {
+	if x != nil {
+		return x.ZxidBeforeFirstAttempt
+	}
+	return 0
+}
+
+func (x *CallOptions) GetLockSessionId() int64 {
+	if x != nil {
+		return x.LockSessionId
+	}
+	return 0
 }
 
 // CreateRequest creates a znode.
@@ -5283,6 +5309,8 @@ type Request struct {
 	Consistency Consistency `protobuf:"varint,3,opt,name=consistency,proto3,enum=grove.v1.Consistency" json:"consistency,omitempty"`
 	// For reads: the minimum zxid of the state to read; 0 for any.
 	MinZxid int64 `protobuf:"varint,4,opt,name=min_zxid,json=minZxid,proto3" json:"min_zxid,omitempty"`
+	// For writes: as in CallOptions. Needed only if another session owns the client's locks.
+	LockSessionId int64 `protobuf:"varint,5,opt,name=lock_session_id,json=lockSessionId,proto3" json:"lock_session_id,omitempty"`
 	// The operation. These field numbers are part of the log format and must never be reused.
 	//
 	// Types that are valid to be assigned to Operation:
@@ -5372,6 +5400,13 @@ func (x *Request) GetConsistency() Consistency {
 func (x *Request) GetMinZxid() int64 {
 	if x != nil {
 		return x.MinZxid
+	}
+	return 0
+}
+
+func (x *Request) GetLockSessionId() int64 {
+	if x != nil {
+		return x.LockSessionId
 	}
 	return 0
 }
@@ -7919,7 +7954,7 @@ type GetServerInfoResponse struct {
 	MaxAclEntries int32 `protobuf:"varint,14,opt,name=max_acl_entries,json=maxAclEntries,proto3" json:"max_acl_entries,omitempty"`
 	// The maximum number of identities per session.
 	MaxIdentities int32 `protobuf:"varint,15,opt,name=max_identities,json=maxIdentities,proto3" json:"max_identities,omitempty"`
-	// The maximum number of request IDs retained for deduplicating writes.
+	// The number of request IDs that are retained for `request_id_kept_ms`. Further IDs are retained for 30 seconds.
 	RequestIdsKept int32 `protobuf:"varint,16,opt,name=request_ids_kept,json=requestIdsKept,proto3" json:"request_ids_kept,omitempty"`
 	// How long a request ID is retained, in milliseconds.
 	RequestIdKeptMs int64 `protobuf:"varint,17,opt,name=request_id_kept_ms,json=requestIdKeptMs,proto3" json:"request_id_kept_ms,omitempty"`
@@ -7927,7 +7962,7 @@ type GetServerInfoResponse struct {
 	MaxPageBytes int32 `protobuf:"varint,18,opt,name=max_page_bytes,json=maxPageBytes,proto3" json:"max_page_bytes,omitempty"`
 	// The maximum total size of the read results of one multi, in bytes.
 	MaxMultiReadBytes int32 `protobuf:"varint,19,opt,name=max_multi_read_bytes,json=maxMultiReadBytes,proto3" json:"max_multi_read_bytes,omitempty"`
-	// The interval between checks for expired container and TTL znodes, in milliseconds.
+	// The interval between checks for empty container znodes, in milliseconds.
 	ReapIntervalMs int32 `protobuf:"varint,20,opt,name=reap_interval_ms,json=reapIntervalMs,proto3" json:"reap_interval_ms,omitempty"`
 	// The maximum total size of pending requests on this replica, in bytes.
 	MaxPendingBytes int64 `protobuf:"varint,21,opt,name=max_pending_bytes,json=maxPendingBytes,proto3" json:"max_pending_bytes,omitempty"`
@@ -8164,7 +8199,7 @@ const file_grove_v1_coordination_proto_rawDesc = "" +
 	"\x06ttl_ms\x18\v \x01(\x03R\x05ttlMs\x12\x1f\n" +
 	"\vdata_length\x18\f \x01(\x05R\n" +
 	"dataLength\x12!\n" +
-	"\fnum_children\x18\r \x01(\x05R\vnumChildren\"\xa6\x02\n" +
+	"\fnum_children\x18\r \x01(\x05R\vnumChildren\"\x89\x03\n" +
 	"\vCallOptions\x12\x1d\n" +
 	"\n" +
 	"session_id\x18\x01 \x01(\x03R\tsessionId\x12%\n" +
@@ -8174,7 +8209,9 @@ const file_grove_v1_coordination_proto_rawDesc = "" +
 	"\n" +
 	"request_id\x18\x05 \x01(\fR\trequestId\x126\n" +
 	"\vcredentials\x18\x06 \x03(\v2\x14.grove.v1.CredentialR\vcredentials\x12&\n" +
-	"\x0fallow_read_only\x18\a \x01(\bR\rallowReadOnly\"\xba\x02\n" +
+	"\x0fallow_read_only\x18\a \x01(\bR\rallowReadOnly\x129\n" +
+	"\x19zxid_before_first_attempt\x18\b \x01(\x03R\x16zxidBeforeFirstAttempt\x12&\n" +
+	"\x0flock_session_id\x18\t \x01(\x03R\rlockSessionId\"\xba\x02\n" +
 	"\rCreateRequest\x12\x12\n" +
 	"\x04path\x18\x01 \x01(\tR\x04path\x12\x12\n" +
 	"\x04data\x18\x02 \x01(\fR\x04data\x12&\n" +
@@ -8457,12 +8494,13 @@ const file_grove_v1_coordination_proto_rawDesc = "" +
 	"\fas_zookeeper\x18\t \x01(\bR\vasZookeeper\"\x14\n" +
 	"\x12SetWatchesResponse\"\x0e\n" +
 	"\fCloseRequest\"\x0f\n" +
-	"\rCloseResponse\"\xa6\r\n" +
+	"\rCloseResponse\"\xce\r\n" +
 	"\aRequest\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x03R\x02id\x12\x1a\n" +
 	"\bsequence\x18\x02 \x01(\x03R\bsequence\x127\n" +
 	"\vconsistency\x18\x03 \x01(\x0e2\x15.grove.v1.ConsistencyR\vconsistency\x12\x19\n" +
-	"\bmin_zxid\x18\x04 \x01(\x03R\aminZxid\x121\n" +
+	"\bmin_zxid\x18\x04 \x01(\x03R\aminZxid\x12&\n" +
+	"\x0flock_session_id\x18\x05 \x01(\x03R\rlockSessionId\x121\n" +
 	"\x06create\x18\x10 \x01(\v2\x17.grove.v1.CreateRequestH\x00R\x06create\x121\n" +
 	"\x06delete\x18\x11 \x01(\v2\x17.grove.v1.DeleteRequestH\x00R\x06delete\x125\n" +
 	"\bset_data\x18\x12 \x01(\v2\x18.grove.v1.SetDataRequestH\x00R\asetData\x12.\n" +
@@ -8672,7 +8710,7 @@ const file_grove_v1_coordination_proto_rawDesc = "" +
 	"\x11max_pending_bytes\x18\x15 \x01(\x03R\x0fmaxPendingBytes\x12-\n" +
 	"\x13max_acl_bytes_asked\x18\x16 \x01(\x05R\x10maxAclBytesAsked\x12\x1d\n" +
 	"\n" +
-	"cluster_id\x18\x17 \x01(\tR\tclusterId*\xb7\n" +
+	"cluster_id\x18\x17 \x01(\tR\tclusterId*\xdc\n" +
 	"\n" +
 	"\tErrorCode\x12\x1a\n" +
 	"\x16ERROR_CODE_UNSPECIFIED\x10\x00\x12,\n" +
@@ -8708,7 +8746,8 @@ const file_grove_v1_coordination_proto_rawDesc = "" +
 	"\x0eERROR_CODE_GAP\x10\x95\xf8\xff\xff\xff\xff\xff\xff\xff\x01\x12#\n" +
 	"\x16ERROR_CODE_LISTTOOLONG\x10\x94\xf8\xff\xff\xff\xff\xff\xff\xff\x01\x12$\n" +
 	"\x17ERROR_CODE_DATATOOLARGE\x10\x93\xf8\xff\xff\xff\xff\xff\xff\xff\x01\x12$\n" +
-	"\x17ERROR_CODE_WRONGCLUSTER\x10\x92\xf8\xff\xff\xff\xff\xff\xff\xff\x01*\x84\x01\n" +
+	"\x17ERROR_CODE_WRONGCLUSTER\x10\x92\xf8\xff\xff\xff\xff\xff\xff\xff\x01\x12#\n" +
+	"\x16ERROR_CODE_LOCKEXPIRED\x10\x91\xf8\xff\xff\xff\xff\xff\xff\xff\x01*\x84\x01\n" +
 	"\bNodeKind\x12\x19\n" +
 	"\x15NODE_KIND_UNSPECIFIED\x10\x00\x12\x18\n" +
 	"\x14NODE_KIND_PERSISTENT\x10\x01\x12\x17\n" +

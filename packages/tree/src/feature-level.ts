@@ -58,6 +58,10 @@ export const Feature = {
   unstoredMessages: 6,
   /** A session may delete its own ephemeral znode without any permission. */
   deleteAsOwner: 7,
+  /** A write may require that the session which owns its caller's locks still exists. */
+  lockSession: 8,
+  /** A request ID is retained for a minimum time under any load, and large responses are stored apart from their IDs. */
+  minimumRetention: 8,
 } as const;
 
 /** The feature level that each operation requires, or 0, indexed by field number. */
@@ -67,4 +71,4 @@ export const OPERATION_LEVELS = byOperationField(({ featureLevel }) => featureLe
 export const FEATURE_LEVEL_MIN = 7;
 
 /** The highest feature level that this version supports. Levels 0 and 1 both mean the first release. */
-export const FEATURE_LEVEL_NEWEST = 7;
+export const FEATURE_LEVEL_NEWEST = 8;

@@ -1,4 +1,13 @@
-import { EntryKind, ErrorCode, OperationField, REQUEST_ID_FORGOTTEN, REQUEST_ID_REUSED, RESPONSE_WITHHELD, isMigrating } from '@grove/wire';
+import {
+  EntryKind,
+  ErrorCode,
+  OperationField,
+  REQUEST_ID_FORGOTTEN,
+  REQUEST_ID_REUSED,
+  RESPONSE_DROPPED,
+  RESPONSE_WITHHELD,
+  isMigrating,
+} from '@grove/wire';
 import { Feature, OPERATION_LEVELS } from './feature-level';
 import { ImportExecutor } from './imports/import-executor';
 import { ImportView } from './imports/import-view';
@@ -28,7 +37,7 @@ import { StateVerifier } from './snapshot/state-verifier';
 import type { HistoryView } from './state/change-history';
 import { Compaction } from './state/compaction';
 import { estimateMemory } from './state/memory-usage';
-import { REQUEST_ID_BYTES, type OperationHash, type RequestIdView } from './state/request-ids';
+import { REQUEST_ID_BYTES, SMALL_RESPONSE_BYTES_MAX, STORED_APART, type OperationHash, type RequestIdView } from './state/request-ids';
 import type { Session } from './state/session-table';
 import { CONFIG_ROW, TreeState, type Checkpoint } from './state/tree-state';
 import { STORED_ANSWER_BYTES_MAX } from './tree-limits';
@@ -228,15 +237,18 @@ export class Tree {
    * not change the state.
    */
   findRetry(entry: EntryView, outcome: Outcome): boolean {
-    const { requestIds, appliedZxid } = this.state;
+    const { requestIds, largeResponses, appliedZxid } = this.state;
     if (!requestIds.find(entry.requestId)) return false;
-    if (requestIds.foundIs(this.hashOperation(entry))) {
+    const table = requestIds.foundCode === STORED_APART ? largeResponses : requestIds;
+    if (!requestIds.foundIs(this.hashOperation(entry))) this.reject(appliedZxid, ErrorCode.BADARGUMENTS, outcome, REQUEST_ID_REUSED);
+    else if (!table.find(entry.requestId)) this.reject(appliedZxid, ErrorCode.OUTCOMEUNKNOWN, outcome, RESPONSE_DROPPED);
+    else {
       outcome.repeated = true;
-      outcome.code = requestIds.foundCode;
-      outcome.answer = requestIds.foundBytes;
+      outcome.code = table.foundCode;
+      outcome.answer = table.foundBytes;
       if (this.state.featureLevel >= Feature.unstoredMessages) this.restoreMessage(entry, outcome);
       this.hideIfUnreadable(appliedZxid, entry, outcome);
-    } else this.reject(appliedZxid, ErrorCode.BADARGUMENTS, outcome, REQUEST_ID_REUSED);
+    }
     return true;
   }
 
@@ -509,6 +521,7 @@ export class Tree {
     if (timeMs > this.state.timeMs) {
       this.state.timeMs = timeMs;
       this.state.requestIds.prune(logTimeMs);
+      this.state.largeResponses.prune(logTimeMs);
     }
     return this.state.timeMs;
   }
@@ -577,9 +590,18 @@ export class Tree {
     } else this.applyWrite(zxid, entry, outcome);
     // The response to a duplicate of a session's write is stored in the session and is not in the encoder.
     if (outcome.repeated) return;
-    const timeMs = this.state.timeMs - this.clockOffsetMs;
     this.omitMessage(outcome);
-    requestIds.append(timeMs, requestId, this.hashOperation(entry), outcome.code, this.encoder.words, this.encoder.length);
+    const { encoder, state } = this;
+    const timeMs = state.timeMs - this.clockOffsetMs;
+    const hash = this.hashOperation(entry);
+    let { code } = outcome;
+    if (encoder.length > SMALL_RESPONSE_BYTES_MAX && state.featureLevel >= Feature.minimumRetention) {
+      state.largeResponses.append(timeMs, requestId, hash, code, encoder.words, encoder.length);
+      outcome.answer = outcome.answer.slice();
+      code = STORED_APART;
+      encoder.begin(zxid, code, '');
+    }
+    requestIds.append(timeMs, requestId, hash, code, encoder.words, encoder.length);
   }
 
   /** Removes the error message from the response in the encoder, before that response is stored. The outcome keeps the message. */
@@ -719,6 +741,10 @@ export class Tree {
       }
     }
     if (code === ErrorCode.OK && this.state.featureLevel < (OPERATION_LEVELS[operation.field] ?? 0)) code = ErrorCode.UNIMPLEMENTED;
+    if (code === ErrorCode.OK && this.hasLostLocks(entry)) {
+      code = ErrorCode.LOCKEXPIRED;
+      commands.reason = "the caller's lock expired before the write arrived, so the write was not applied; acquire the lock again";
+    }
     if (code === ErrorCode.OK) {
       switch (operation.field) {
         case OperationField.multi:
@@ -773,6 +799,10 @@ export class Tree {
       }
     }
     outcome.answer = encoder.view();
+  }
+
+  private hasLostLocks({ lockSessionId = 0 }: EntryView): boolean {
+    return lockSessionId !== 0 && this.state.featureLevel >= Feature.lockSession && this.state.sessions.get(lockSessionId) === undefined;
   }
 
   private setClusterId(clusterId: string): void {

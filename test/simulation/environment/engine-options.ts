@@ -25,7 +25,6 @@ export function engineOptionsOf(plan: SimulationPlan, id: number, members: Engin
     historyMaxBytes: plan.historyMaxBytes,
     ...(plan.smallBounds && SMALL_BOUNDS),
     replica: id,
-    featureLevel: plan.upgrade?.to ?? defaultEngineOptions.featureLevel,
     preferredLeaders: plan.preferredLeaders,
     superuserX509: SUPERUSER.slice(5),
     initialMembers: members,

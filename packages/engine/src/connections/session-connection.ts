@@ -467,7 +467,9 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
 
   private takeWrite(frame: Uint8Array, request: RequestView): void {
     const { operationField: field, operationStart: start, operationEnd: end } = request;
-    const refusal = this.context.admission.refusal(field, frame, start, end, this.queue.length, this.waits);
+    const { admission } = this.context;
+    const refusal =
+      admission.lockRefusal(request.lockSessionId) ?? admission.refusal(field, frame, start, end, this.queue.length, this.waits);
     if (field === OperationField.close && refusal === null) this.closeRequestId = request.id;
     if (field === OperationField.setQuota) {
       const operation = withoutUnsetLimits(frame.subarray(start, end));

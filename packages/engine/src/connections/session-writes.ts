@@ -63,6 +63,7 @@ export class SessionWrites {
         acknowledgedSequence: Math.min(this.acknowledgedSequence, Math.max(0, request.sequence - 1)),
         refusalCode: refusal?.code ?? 0,
         quotaWarnsOnly: this.quotaWarnsOnly,
+        lockSessionId: request.lockSessionId,
       },
       buffer,
       start,

@@ -111,6 +111,11 @@ export class LogClock {
     return { timeMs: this.lastMs, clockOffsetMs: this.offsetMs };
   }
 
+  /** Returns an estimate of the current log time, or null if this process has not observed a timestamp yet. */
+  estimateMs(): number | null {
+    return this.referenceMs === 0 ? null : this.expectedMs(this.context.nowMs());
+  }
+
   /** Leader only: returns how far cluster time is ahead of the voters' clocks. The result is negative if cluster time is behind. */
   errorMs(): number {
     const { clusterMs, clocksMs } = this.read();

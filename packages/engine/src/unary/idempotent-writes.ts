@@ -1,3 +1,4 @@
+import { Feature } from '@grove/tree';
 import type { Outcome, Tree } from '@grove/tree';
 import { ErrorCode, REQUEST_ID_FORGOTTEN } from '@grove/wire';
 import type { Context } from '../context';
@@ -9,6 +10,10 @@ import type { Applied, Fail, PendingCalls, Submission } from './pending-calls';
 const PAUSE_MS = 2_000;
 /** Time that the replica takes to read those requests after the pause. */
 const BACKLOG_MS = 1_000;
+/** The memory for retained IDs. It suffices for about 25,000 small writes per second, and leaves most of a small memory limit to the data. */
+const ID_BYTES_MAX = 96 * 1024 * 1024;
+const ID_MEMORY_SHARE = 0.4;
+const TOO_MANY_IDS = 'too many writes with a request ID were made in the last 30 s; retry later, or use a session stream for this load';
 const SNAPSHOT_LOADED = 'this replica loaded a snapshot while the write waited; retry it with the same request ID';
 
 type Write = Required<Omit<Submission, 'firstUncheckedZxid'>>;
@@ -22,8 +27,8 @@ export interface Arrival {
 }
 
 /**
- * Submits unary writes that have a request ID. From the moment that a write arrives, it carries the first zxid at which another copy of it
- * may have been applied. It takes effect only if every ID since that zxid is still retained, so it is applied at most once, however long
+ * Submits unary writes that have a request ID. A write carries the first zxid at which another copy of it may have been
+ * applied: the zxid that its caller names, or else that of its arrival. It takes effect only if every ID since that zxid is still retained, so it is applied at most once, however long
  * it is delayed (P8).
  */
 export class IdempotentWrites {
@@ -44,7 +49,8 @@ export class IdempotentWrites {
     if (nowMs >= this.backlogUntilMs) this.beforePause = { ...this.current(), hadId: this.context.tree.requestIds.remember() };
   }
 
-  onArrival(requestId: Uint8Array): Arrival {
+  onArrival(requestId: Uint8Array, zxidBeforeFirstAttempt: number): Arrival {
+    if (zxidBeforeFirstAttempt !== 0) return { sinceZxid: zxidBeforeFirstAttempt + 1, wasCaughtUp: true };
     const nowMs = this.context.nowMs();
     const zxid = this.context.tree.requestIds.zxidOf(requestId);
     if (zxid !== null) return { ...this.current(), sinceZxid: zxid };
@@ -60,7 +66,7 @@ export class IdempotentWrites {
       const { tree } = context;
       const outcome = storedOutcome(tree, write);
       if (outcome !== null) applied(tree.appliedZxid, outcome);
-      else if (tree.requestIds.forgottenZxid < fromZxid) forward(tree.appliedZxid + 1);
+      else if (tree.requestIds.forgottenZxid < fromZxid) forward(Math.max(fromZxid, tree.appliedZxid + 1));
       // Let the tree refuse the write if it can. It stores the refusal, which protects against the caller's next retry too.
       else if (tree.requestIds.isForgottenZxidReplicated) forward(fromZxid);
       else fail(ErrorCode.OUTCOMEUNKNOWN, tree.requestIds.isForgottenZxidAssumed ? SNAPSHOT_LOADED : REQUEST_ID_FORGOTTEN);
@@ -72,7 +78,9 @@ export class IdempotentWrites {
       pending.submit({ ...write, firstUncheckedZxid }, onApplied, fail, deadlineMs, retry);
     };
     const isKnown = (): boolean => context.tree.requestIds.zxidOf(write.requestId) !== null;
-    if (wasCaughtUp || isKnown()) attempt(sinceZxid);
+    const waitMs = this.msUntilCapacity();
+    if (waitMs > 0 && !isKnown()) fail(ErrorCode.THROTTLEDOP, TOO_MANY_IDS, waitMs);
+    else if (wasCaughtUp || isKnown()) attempt(sinceZxid);
     else {
       // After a long downtime, IDs were evicted before the write arrived, not while it waited. A retry is then safe.
       context.unary.whenFresh({ sessionId: 0, linearizable: true, minZxid: 0 }, fail, () => {
@@ -80,6 +88,14 @@ export class IdempotentWrites {
         else fail(ErrorCode.CONNECTIONLOSS, NOT_FRESH);
       });
     }
+  }
+
+  /** Returns how long new IDs must wait, because the retained IDs fill their memory and none is old enough to be evicted. */
+  private msUntilCapacity(): number {
+    const { logClock, options, tree } = this.context;
+    const bytesMax = Math.min(ID_BYTES_MAX, (options.memoryMaxBytes || Infinity) * ID_MEMORY_SHARE);
+    if (tree.featureLevel < Feature.minimumRetention || tree.requestIds.heldBytes < bytesMax) return 0;
+    return Math.ceil(tree.requestIds.evictableAtMs - (logClock.estimateMs() ?? Infinity));
   }
 
   private current(): Arrival {

@@ -23,6 +23,7 @@ export interface Submission {
   readonly operation: Uint8Array;
   readonly requestId?: Uint8Array;
   readonly firstUncheckedZxid?: number;
+  readonly lockSessionId?: number;
   readonly caller?: readonly string[];
 }
 
@@ -67,6 +68,7 @@ export class PendingCalls implements EntryOwner {
       refusalCode: 0,
       requestId,
       firstUncheckedZxid,
+      lockSessionId: submission.lockSessionId ?? 0,
       caller,
     };
     this.context.forwarder.add(this, id, entry, operation, 0, operation.length);

@@ -89,7 +89,7 @@ export class UnaryCalls {
       fail(ErrorCode.BADARGUMENTS, `a request ID must be ${REQUEST_ID_BYTES} bytes long`);
       return;
     }
-    const arrival = requestId.length === 0 ? null : this.idempotent.onArrival(requestId);
+    const arrival = requestId.length === 0 ? null : this.idempotent.onArrival(requestId, call.zxidBeforeFirstAttempt ?? 0);
     this.resolveCaller(call, fail, (caller) => {
       const { identities } = caller;
       const share = this.context.fairness.shareOf(call.isExempt === true ? [] : withSessionIdentities(this.context.tree, caller));
@@ -229,7 +229,9 @@ export class UnaryCalls {
     isCaughtUp = false,
   ): void {
     const { context } = this;
-    const refusal = context.admission.refusal(field, call.operation, 0, call.operation.length, 0);
+    const { lockSessionId = 0 } = call;
+    const refusal =
+      context.admission.lockRefusal(lockSessionId) ?? context.admission.refusal(field, call.operation, 0, call.operation.length, 0);
     if (refusal?.code === ErrorCode.UNIMPLEMENTED && !isCaughtUp) {
       // A replica that has just started or is lagging may not have applied the cluster's feature level yet.
       this.whenFresh(LINEARIZABLE, fail, () => this.write(call, field, arrival, identities, done, fail, true));
@@ -245,6 +247,7 @@ export class UnaryCalls {
       sessionId: call.sessionId,
       operation: field === OperationField.setQuota ? withoutUnsetLimits(call.operation) : call.operation,
       requestId: call.requestId ?? NO_BYTES,
+      lockSessionId,
       caller: identities,
     };
     const applied: Applied = (_zxid, outcome) => {

@@ -81,6 +81,7 @@ export class SnapshotScanner {
           break;
         }
         case RecordType.requestId:
+        case RecordType.largeResponse:
           skipVarints(reader, 1);
           reader.position += REQUEST_ID_BYTES + 3 * INT32_BYTES;
           reader.blob();

@@ -18,6 +18,7 @@ import { readUtf8 } from '../memory/utf8';
  * - `forgottenRequestIds`: the header ends with the zxid of the last evicted request ID, the sequence floor, ZooKeeper's last zxid and the
  *   zxid that enabled the striped hash.
  * - `unstoredMessages`: has the same records. Older versions must reject the snapshot, because they would go on to store error messages.
+ * - `largeResponses`: adds the records of large responses, which have the fields of a request ID.
  */
 export const SnapshotFormat = {
   first: 3,
@@ -26,6 +27,7 @@ export const SnapshotFormat = {
   clockOffset: 6,
   forgottenRequestIds: 7,
   unstoredMessages: 8,
+  largeResponses: 9,
 } as const;
 
 /** Flag in a znode's kind byte that marks null data, from format `absentData` on. */
@@ -33,6 +35,7 @@ export const NO_DATA_FLAG = 0x80;
 
 /** Returns the snapshot format to write at a feature level. */
 export function snapshotFormatAt(featureLevel: number): number {
+  if (featureLevel >= Feature.minimumRetention) return SnapshotFormat.largeResponses;
   if (featureLevel >= Feature.unstoredMessages) return SnapshotFormat.unstoredMessages;
   if (featureLevel >= Feature.forgottenRequestIds) return SnapshotFormat.forgottenRequestIds;
   if (featureLevel >= Feature.clockOffset) return SnapshotFormat.clockOffset;
@@ -41,7 +44,7 @@ export function snapshotFormatAt(featureLevel: number): number {
 }
 
 export function isKnownFormat(format: number): boolean {
-  return format >= SnapshotFormat.first && format <= SnapshotFormat.unstoredMessages;
+  return format >= SnapshotFormat.first && format <= SnapshotFormat.largeResponses;
 }
 
 /**
@@ -51,13 +54,13 @@ export function isKnownFormat(format: number): boolean {
 export class UnsupportedSnapshotFormatError extends Error {
   constructor(readonly format: number) {
     super(
-      `the snapshot has format ${format}, but this version of Grove reads only formats ${SnapshotFormat.first} to ${SnapshotFormat.unstoredMessages}`,
+      `the snapshot has format ${format}, but this version of Grove reads only formats ${SnapshotFormat.first} to ${SnapshotFormat.largeResponses}`,
     );
   }
 }
 
 /** The header comes first and the end record last. History records are in history order, and other records may come in any order. */
-export const RecordType = { header: 1, history: 2, session: 3, znode: 4, end: 5, acl: 6, requestId: 7 } as const;
+export const RecordType = { header: 1, history: 2, session: 3, znode: 4, end: 5, acl: 6, requestId: 7, largeResponse: 8 } as const;
 
 /**
  * Returns an error if a snapshot's first chunk declares an unsupported format. Returns null if the format is supported or cannot be

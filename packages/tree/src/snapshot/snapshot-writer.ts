@@ -3,7 +3,7 @@ import { RecordWriter } from '../memory/record-codec';
 import { utf8Bytes } from '../memory/utf8';
 import { Field, RowKind } from '../memory/znode-columns';
 import type { HistoryTail } from '../state/change-history';
-import { REQUEST_ID_BYTES, type RequestIdSegment } from '../state/request-ids';
+import { REQUEST_ID_BYTES, type RequestIdRecord } from '../state/request-ids';
 import type { Session, SessionSaver } from '../state/session-table';
 import type { TreeState } from '../state/tree-state';
 import type { RowSaver } from '../state/znode-store';
@@ -40,10 +40,8 @@ export class SnapshotWriter implements SnapshotCursor, RowSaver, SessionSaver {
   private readonly history: HistoryTail;
   private historyPosition: number;
   private segmentIndex = 0;
-  private readonly requestIdSegments: readonly RequestIdSegment[];
-  private requestIdPosition: number;
-  private readonly requestIdEnd: number;
-  private requestIdSegment = 0;
+  /** The records of request IDs and of large responses that are still to be written. */
+  private readonly requestIds: { readonly type: number; readonly records: Iterator<RequestIdRecord> }[];
   private readonly sessions: IterableIterator<Session>;
   private sessionsPassed = false;
   /** The next znode row to visit. All lower rows have been visited. */
@@ -78,9 +76,10 @@ export class SnapshotWriter implements SnapshotCursor, RowSaver, SessionSaver {
     const start = Math.max(tail.start, state.positionAfterPurge);
     this.history = { ...tail, start, firstZxid: Math.max(tail.firstZxid, state.purgeZxid + 1) };
     this.historyPosition = this.history.start;
-    this.requestIdSegments = state.requestIds.heldSegments();
-    this.requestIdPosition = state.requestIds.oldestPosition;
-    this.requestIdEnd = state.requestIds.nextPosition;
+    this.requestIds = [
+      { type: RecordType.requestId, records: state.requestIds.records() },
+      { type: RecordType.largeResponse, records: state.largeResponses.records() },
+    ];
     this.sessions = state.sessions.values();
     this.rowLimit = state.store.columns.rowLimit;
     this.aclLimit = state.store.acls.limit;
@@ -233,18 +232,20 @@ export class SnapshotWriter implements SnapshotCursor, RowSaver, SessionSaver {
 
   private writeRequestIds(maxBytes: number): void {
     const out = this.out;
-    while (this.requestIdPosition < this.requestIdEnd && out.length < maxBytes) {
-      const segment = this.requestIdSegments[this.requestIdSegment];
-      if (segment === undefined) {
-        throw new Error(`request ID at position ${this.requestIdPosition} has no segment`);
+    while (out.length < maxBytes) {
+      const [table] = this.requestIds;
+      if (table === undefined) {
+        this.phase = 'sessions';
+        return;
       }
-      const index = this.requestIdPosition - segment.firstPosition;
-      if (index >= segment.count) {
-        this.requestIdSegment += 1;
+      const next = table.records.next();
+      if (next.done === true) {
+        this.requestIds.shift();
         continue;
       }
+      const { segment, index } = next.value;
       this.verifier.requestId(segment, index);
-      out.byte(RecordType.requestId);
+      out.byte(table.type);
       out.varint(segment.timesMs[index] ?? 0);
       out.raw(segment.id(index), REQUEST_ID_BYTES);
       out.int32(segment.operationLow[index] ?? 0);
@@ -252,10 +253,6 @@ export class SnapshotWriter implements SnapshotCursor, RowSaver, SessionSaver {
       out.int32(segment.codes[index] ?? 0);
       const response = segment.answer(index);
       out.blob(response, 0, response.length);
-      this.requestIdPosition += 1;
-    }
-    if (this.requestIdPosition === this.requestIdEnd) {
-      this.phase = 'sessions';
     }
   }
 

@@ -19,6 +19,7 @@ export function recomputeDigest(state: TreeState): string {
   }
   auditSessions(state, sum, hasher);
   state.requestIds.auditInto(sum, hasher);
+  state.largeResponses.auditInto(sum, hasher);
   hasher.begin(ItemSeed.globals);
   hasher.number(state.featureLevel);
   hasher.number(state.timeMs);

@@ -8,7 +8,7 @@ import { readUtf8, utf8Bytes } from '../memory/utf8';
 import { Field, NumberField, RowKind } from '../memory/znode-columns';
 import { QUOTA_ZNODE_PATH_BYTES_MIN } from '../state/quota-znodes';
 import { ReapableZnodes } from '../state/reapable-znodes';
-import { REQUEST_ID_BYTES } from '../state/request-ids';
+import { REQUEST_ID_BYTES, type RequestIds } from '../state/request-ids';
 import { RESERVED_PATHS, ROOT_ROW, TreeState } from '../state/tree-state';
 import type { TreeOptions } from '../types';
 import { RecordType, NO_DATA_FLAG, SnapshotFormat, readSummary } from './snapshot-format';
@@ -113,7 +113,10 @@ export class StateLoader {
           this.addAcl(reader);
           break;
         case RecordType.requestId:
-          this.addRequestId(reader);
+          this.addRequestId(reader, this.state.requestIds);
+          break;
+        case RecordType.largeResponse:
+          this.addRequestId(reader, this.state.largeResponses);
           break;
         case RecordType.session:
           this.addSession(reader);
@@ -255,14 +258,14 @@ export class StateLoader {
     return acl;
   }
 
-  private addRequestId(reader: RecordReader): void {
+  private addRequestId(reader: RecordReader, table: RequestIds): void {
     const timeMs = reader.varint();
     const id = reader.take(REQUEST_ID_BYTES);
     const hash = { low: reader.int32(), high: reader.int32() };
     const code = reader.int32();
     reader.blob();
     const length = reader.blobEnd - reader.blobStart;
-    this.state.requestIds.append(timeMs, id, hash, code, this.alignedWords(reader.bytes, reader.blobStart, length), length);
+    table.append(timeMs, id, hash, code, this.alignedWords(reader.bytes, reader.blobStart, length), length);
   }
 
   private addSession(reader: RecordReader): void {

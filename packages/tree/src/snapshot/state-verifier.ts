@@ -2,6 +2,7 @@ import { Field, NumberField, RowKind } from '../memory/znode-columns';
 import type { HistorySegment } from '../state/change-history';
 import { ItemHasher, ItemSeed } from '../state/digest';
 import { QUOTA_ZNODE_PATH_BYTES_MIN } from '../state/quota-znodes';
+import type { RequestIds } from '../state/request-ids';
 import { ROOT_ROW, type TreeState } from '../state/tree-state';
 import { CorruptedStateError, ItemVerifier } from './item-verifier';
 
@@ -60,7 +61,8 @@ export class StateVerifier {
       if (this.spend(ITEM_BYTES + session.storedAnswerBytes)) yield;
       if ((left -= 1) === 0) break;
     }
-    yield* this.verifyRequestIds();
+    yield* this.verifyRequestIds(this.state.requestIds);
+    yield* this.verifyRequestIds(this.state.largeResponses);
     yield* this.verifyRows();
     if (this.state.appliedZxid === appliedZxid) items.throwUnlessComplete();
     yield* this.verifyHistory();
@@ -76,16 +78,12 @@ export class StateVerifier {
     if (acl > 0 && acl < this.aclReferences.length) this.aclReferences[acl] = (this.aclReferences[acl] ?? 0) + 1;
   }
 
-  private *verifyRequestIds(): Pass {
-    const { requestIds } = this.state;
-    if (requestIds.hasStaleKeys) throw new CorruptedStateError('the index of request IDs is inconsistent');
-    const end = requestIds.nextPosition;
-    for (const segment of requestIds.heldSegments()) {
-      for (let index = 0; index < segment.count && segment.firstPosition + index < end; index += 1) {
-        if (segment.firstPosition + index < requestIds.oldestPosition) continue;
-        this.items.requestId(segment, index);
-        if (this.spend(ITEM_BYTES + (segment.lengths[index] ?? 0))) yield;
-      }
+  private *verifyRequestIds(requestIds: RequestIds): Pass {
+    for (const { segment, index } of requestIds.records()) {
+      if (segment.firstPosition + index < requestIds.oldestPosition) continue;
+      this.items.requestId(segment, index);
+      if (!requestIds.isIndexed(segment, index)) throw new CorruptedStateError('the index of request IDs is inconsistent');
+      if (this.spend(ITEM_BYTES + (segment.lengths[index] ?? 0))) yield;
     }
   }
 

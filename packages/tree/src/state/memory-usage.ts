@@ -6,20 +6,21 @@ import type { TreeState } from './tree-state';
 const SESSION_BYTES = 1_000;
 /** Overhead factor for stored responses, whose arrays grow by doubling. */
 const RESPONSES_FACTOR = 2;
-/** Estimated overhead of a request ID's map entry. */
-const REQUEST_ID_BYTES = 150;
+/** Estimated overhead of a request ID: its share of the index and of unused space in its segment. */
+const REQUEST_ID_BYTES = 50;
 /** Estimated overhead of an ACL beyond its bytes in the arena: its record and any decoded entries. */
 const ACL_BYTES = 100;
 
 /** Estimates the tree's memory usage. `valueBytes` is the size of the cache of recently changed values. */
-export function estimateMemory({ store, sessions, requestIds, history }: TreeState, valueBytes: number): TreeMemory {
+export function estimateMemory({ store, sessions, requestIds, largeResponses, history }: TreeState, valueBytes: number): TreeMemory {
   const { columns, arena, index, acls } = store;
   const overheadBytes =
     index.reservedBytes +
     sessions.size * SESSION_BYTES +
     sessions.storedAnswers.bytes * RESPONSES_FACTOR +
     requestIds.heldBytes +
-    requestIds.count * REQUEST_ID_BYTES +
+    largeResponses.heldBytes +
+    (requestIds.count + largeResponses.count) * REQUEST_ID_BYTES +
     acls.size * ACL_BYTES +
     history.heldBytes +
     valueBytes;

@@ -1,12 +1,13 @@
-import { ByteReader } from '@grove/wire';
+import { ByteReader, ErrorCode } from '@grove/wire';
+import { finalMix } from '../memory/final-mix';
 import { invalidReference } from '../memory/invalid-reference';
 import { ItemSeed, type DigestSum, type ItemHasher } from './digest';
 import { authenticatedNames } from './identity';
 
 /**
  * Stores the responses to unary writes that carry a request ID, which makes retries idempotent. The table is replicated and is part of the
- * state checksum and of snapshots. The oldest records are evicted when a limit on age, count or size is reached. Age is measured with log
- * timestamps, so every replica evicts a record at the same log entry.
+ * state checksum and of snapshots. The oldest records are evicted when a limit on age, count or size is reached, but never before a
+ * minimum age. Age is measured with log timestamps, so every replica evicts a record at the same log entry.
  *
  * Records are immutable and are appended to segments, so a snapshot can read the segments without copying them.
  */
@@ -15,11 +16,19 @@ export const REQUEST_ID_BYTES = 16;
 export const REQUEST_IDS_MAX = 100_000;
 export const REQUEST_ID_BYTES_MAX = 64 * 1024 * 1024;
 export const REQUEST_ID_KEPT_MS = 5 * 60_000;
+/** No load evicts a younger ID. Admission throttles new IDs instead, if their number becomes too large. */
+export const REQUEST_ID_KEPT_MS_MIN = 30_000;
+/** A larger response is stored in a table of its own, which has no minimum age. The record of its ID then has the code `STORED_APART`. */
+export const SMALL_RESPONSE_BYTES_MAX = 256;
+/** No write returns this code. */
+export const STORED_APART = ErrorCode.COMPACTED;
 
 const SEGMENT_RECORDS = 1024;
-const SEGMENT_WORDS = 8 * 1024;
+const SEGMENT_WORDS = 16 * 1024;
 /** Bytes that each record counts towards the size limit, in addition to its response. */
 const RECORD_BYTES = 64;
+const FNV_PRIME = 0x01000193;
+const { imul } = Math;
 const ID_WORDS = REQUEST_ID_BYTES / 4;
 
 /** Hash of the operation sent with a request ID. Detects reuse of the ID for a different operation. */
@@ -40,6 +49,8 @@ export class RequestIdSegment {
   readonly lengths = new Int32Array(SEGMENT_RECORDS);
   /** Word offset of each response. */
   readonly starts = new Int32Array(SEGMENT_RECORDS);
+  /** The position of the previous record in the same bucket of the index, or -1. */
+  readonly previous = new Float64Array(SEGMENT_RECORDS);
   words = new Int32Array(SEGMENT_WORDS);
   usedWords = 0;
   count = 0;
@@ -80,13 +91,19 @@ export class RequestIds {
   private foundSegment: RequestIdSegment | null = null;
   private foundIndex = 0;
   private segments: RequestIdSegment[] = [];
-  private readonly positions = new Map<string, number>();
+  /**
+   * The index: the position of the newest record in each bucket, or -1. A bucket is a chain of ever older records, so it ends at the first
+   * evicted position, and an eviction need not change it.
+   */
+  private buckets = new Float64Array(64).fill(-1);
 
   constructor(
     private readonly sum: DigestSum,
     private readonly hasher: ItemHasher,
     /** Returns true if the feature level makes evictions part of the replicated state. */
     private readonly replicatesEvictions: () => boolean,
+    /** Returns true if the feature level protects young records from eviction. */
+    private readonly keepsMinimumAge: () => boolean,
   ) {}
 
   /** The part of `forgottenZxid` that is equal on all replicas, and may therefore decide the outcome of an entry. */
@@ -104,17 +121,17 @@ export class RequestIds {
 
   /** Returns the zxid at which an ID was recorded, or null if the ID is not retained. */
   zxidOf(id: Uint8Array): number | null {
-    const position = this.count === 0 ? undefined : this.positions.get(keyOf(id));
-    return position === undefined ? null : this.zxidAt(position);
+    const position = this.positionOf(id);
+    return position === null ? null : this.zxidAt(position);
   }
 
   get count(): number {
     return this.nextPosition - this.oldestPosition;
   }
 
-  /** True if the index has a key without a record, which the eviction of a corrupted ID leaves behind. */
-  get hasStaleKeys(): boolean {
-    return this.positions.size > this.count;
+  /** The log time from which the oldest record may be evicted. */
+  get evictableAtMs(): number {
+    return this.count === 0 ? 0 : this.oldestTimeMs + REQUEST_ID_KEPT_MS_MIN;
   }
 
   /**
@@ -142,8 +159,8 @@ export class RequestIds {
 
   /** Looks up a request ID and returns true if it is found. In that case, the `found…` members describe its record. */
   find(id: Uint8Array): boolean {
-    const position = this.count === 0 ? undefined : this.positions.get(keyOf(id));
-    if (position === undefined) {
+    const position = this.positionOf(id);
+    if (position === null) {
       return false;
     }
     const segment = this.segmentOf(position);
@@ -184,26 +201,24 @@ export class RequestIds {
     segment.itemLow[index] = this.hasher.low;
     segment.itemHigh[index] = this.hasher.high;
     this.sum.add(this.hasher.low, this.hasher.high);
-    this.positions.set(keyOf(id), this.nextPosition);
+    this.link(segment, index);
     this.nextPosition += 1;
     this.heldBytes += RECORD_BYTES + needed * 4;
-    while (this.count > REQUEST_IDS_MAX || this.heldBytes > REQUEST_ID_BYTES_MAX) {
-      this.dropOldest();
-    }
+    this.evictExcess(timeMs);
+    if (this.count > this.buckets.length) this.growIndex();
   }
 
-  /** Evicts records older than REQUEST_ID_KEPT_MS. */
+  /** Evicts records older than REQUEST_ID_KEPT_MS, and those that only their minimum age has kept. */
   prune(timeMs: number): void {
-    while (this.count > 0) {
-      const segment = this.segmentOf(this.oldestPosition);
-      if ((segment.timesMs[this.oldestPosition - segment.firstPosition] ?? 0) + REQUEST_ID_KEPT_MS > timeMs) {
-        return;
-      }
-      this.dropOldest();
-    }
+    while (this.count > 0 && this.oldestTimeMs + REQUEST_ID_KEPT_MS <= timeMs) this.dropOldest();
+    this.evictExcess(timeMs);
   }
 
-  /** Returns the current segments, for a snapshot. */
+  /** Returns the records that are retained now, oldest first. Later changes do not affect the result. */
+  records(): IterableIterator<RequestIdRecord> {
+    return recordsOf(this.heldSegments(), this.oldestPosition, this.nextPosition);
+  }
+
   heldSegments(): readonly RequestIdSegment[] {
     return this.segments.slice();
   }
@@ -221,25 +236,69 @@ export class RequestIds {
   /** Rehashes every record from its bytes and adds the hash to `sum`. Used by consistency checks. */
   auditInto(sum: DigestSum, hasher: ItemHasher): void {
     let bytes = 0;
-    for (let position = this.oldestPosition; position < this.nextPosition; position += 1) {
-      const segment = this.segmentOf(position);
-      const index = position - segment.firstPosition;
-      if (this.positions.get(keyOf(segment.id(index))) !== position) {
-        throw new Error(`the request ID at position ${position} is missing from the index`);
+    for (const { segment, index } of this.records()) {
+      if (!this.isIndexed(segment, index)) {
+        throw new Error(`the request ID at position ${segment.firstPosition + index} is missing from the index`);
       }
       hashRecord(hasher, segment, index);
       sum.add(hasher.low, hasher.high);
       bytes += RECORD_BYTES + (((segment.lengths[index] ?? 0) + 3) & ~3);
     }
-    if (bytes !== this.heldBytes || this.positions.size !== this.count) {
+    if (bytes !== this.heldBytes) {
       throw new Error(`found ${bytes} bytes of request IDs, but the stored count is ${this.heldBytes}`);
+    }
+  }
+
+  /** Returns true if a lookup of the record's ID finds a record. An ID that was evicted from another table can be here twice. */
+  isIndexed(segment: RequestIdSegment, index: number): boolean {
+    return (this.positionOf(segment.id(index)) ?? -1) >= segment.firstPosition + index;
+  }
+
+  private positionOf(id: Uint8Array): number | null {
+    let position = this.buckets[this.bucketOf(id, 0)] ?? -1;
+    while (position >= this.oldestPosition) {
+      const segment = this.segmentOf(position);
+      const index = position - segment.firstPosition;
+      let equalBytes = 0;
+      while (equalBytes < REQUEST_ID_BYTES && segment.ids[index * REQUEST_ID_BYTES + equalBytes] === id[equalBytes]) equalBytes += 1;
+      if (equalBytes === REQUEST_ID_BYTES) return position;
+      position = segment.previous[index] ?? -1;
+    }
+    return null;
+  }
+
+  private bucketOf(bytes: Uint8Array, start: number): number {
+    let hash = 0;
+    for (let at = start; at < start + REQUEST_ID_BYTES; at += 1) hash = imul(hash ^ (bytes[at] ?? 0), FNV_PRIME);
+    return finalMix(hash) & (this.buckets.length - 1);
+  }
+
+  private link(segment: RequestIdSegment, index: number): void {
+    const bucket = this.bucketOf(segment.ids, index * REQUEST_ID_BYTES);
+    segment.previous[index] = this.buckets[bucket] ?? -1;
+    this.buckets[bucket] = segment.firstPosition + index;
+  }
+
+  private growIndex(): void {
+    this.buckets = new Float64Array(2 * this.buckets.length).fill(-1);
+    for (const segment of this.segments) for (let index = 0; index < segment.count; index += 1) this.link(segment, index);
+  }
+
+  private get oldestTimeMs(): number {
+    const segment = this.segmentOf(this.oldestPosition);
+    return segment.timesMs[this.oldestPosition - segment.firstPosition] ?? 0;
+  }
+
+  private evictExcess(timeMs: number): void {
+    while (this.count > REQUEST_IDS_MAX || this.heldBytes > REQUEST_ID_BYTES_MAX) {
+      if (this.keepsMinimumAge() && this.evictableAtMs > timeMs) return;
+      this.dropOldest();
     }
   }
 
   private dropOldest(): void {
     const segment = this.segmentOf(this.oldestPosition);
     const index = this.oldestPosition - segment.firstPosition;
-    this.positions.delete(keyOf(segment.id(index)));
     this.forgottenZxid = segment.zxid(index);
     this.isForgottenZxidReplicated = this.replicatesEvictions();
     this.isForgottenZxidAssumed = false;
@@ -289,6 +348,19 @@ export class RequestIds {
   }
 }
 
+export interface RequestIdRecord {
+  readonly segment: RequestIdSegment;
+  readonly index: number;
+}
+
+function* recordsOf(segments: readonly RequestIdSegment[], start: number, end: number): IterableIterator<RequestIdRecord> {
+  for (const segment of segments) {
+    const { firstPosition } = segment;
+    for (let index = Math.max(0, start - firstPosition); index < segment.count && firstPosition + index < end; index += 1)
+      yield { segment, index };
+  }
+}
+
 export function hashRecord(hasher: ItemHasher, segment: RequestIdSegment, index: number): void {
   hasher.begin(ItemSeed.requestId);
   hasher.words(segment.idWords, index * ID_WORDS, (index + 1) * ID_WORDS);
@@ -306,5 +378,8 @@ function keyOf(id: Uint8Array): string {
 
 /** The retained request IDs, read-only. IDs are evicted in the order in which they were recorded. */
 export type RequestIdView = Readonly<
-  Pick<RequestIds, 'forgottenZxid' | 'isForgottenZxidReplicated' | 'isForgottenZxidAssumed' | 'zxidOf' | 'remember'>
+  Pick<
+    RequestIds,
+    'heldBytes' | 'evictableAtMs' | 'forgottenZxid' | 'isForgottenZxidReplicated' | 'isForgottenZxidAssumed' | 'zxidOf' | 'remember'
+  >
 >;

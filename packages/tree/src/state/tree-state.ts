@@ -40,7 +40,19 @@ export class TreeState {
   readonly sessions = new SessionTable(this.sum, this.hasher);
   readonly store = new ZnodeStore(this.sessions, this.sum, this.hasher);
   readonly origins = new OriginTable();
-  readonly requestIds = new RequestIds(this.sum, this.hasher, () => this.featureLevel >= Feature.forgottenRequestIds);
+  readonly requestIds = new RequestIds(
+    this.sum,
+    this.hasher,
+    () => this.featureLevel >= Feature.forgottenRequestIds,
+    () => this.featureLevel >= Feature.minimumRetention,
+  );
+  /** The responses that are too large to stay with their request IDs. They are dropped sooner. */
+  readonly largeResponses = new RequestIds(
+    this.sum,
+    this.hasher,
+    () => false,
+    () => false,
+  );
   readonly quotas = new QuotaTable(this.store);
   readonly imports = new ImportProgress();
   readonly history: ChangeHistory;

@@ -3,7 +3,7 @@ import type { CreateOperation, MultiPart, MultiPartResult, NodeKind, Operation, 
 import type { DeleteOperation, GetSubtreeOperation, PutOperation, ReadPartSuccess, SubtreeNode } from '@grove/wire';
 import { Feature } from '../feature-level';
 import { utf8Bytes } from '../memory/utf8';
-import { REQUEST_IDS_MAX, REQUEST_ID_KEPT_MS } from '../state/request-ids';
+import { REQUEST_IDS_MAX, REQUEST_ID_KEPT_MS, REQUEST_ID_KEPT_MS_MIN } from '../state/request-ids';
 import { ANONYMOUS, OPEN_ACL, READ_ONLY_ACL, RIGHT, expandAcl, grants, identityOf, withoutHash } from './reference-access';
 import type { ReferenceAcl, ReferenceCaller } from './reference-access';
 
@@ -234,7 +234,8 @@ export class ReferenceTree {
 
   private evictRequestIds(): void {
     for (const [id, { timeMs, answer }] of this.requestIds) {
-      if (this.requestIds.size <= REQUEST_IDS_MAX && timeMs + REQUEST_ID_KEPT_MS > this.timeMs) return;
+      const isProtected = this.featureLevel >= Feature.minimumRetention && timeMs + REQUEST_ID_KEPT_MS_MIN > this.timeMs;
+      if ((isProtected || this.requestIds.size <= REQUEST_IDS_MAX) && timeMs + REQUEST_ID_KEPT_MS > this.timeMs) return;
       this.requestIds.delete(id);
       if (this.featureLevel >= Feature.forgottenRequestIds) this.forgottenZxid = answer.zxid;
     }

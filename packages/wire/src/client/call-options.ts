@@ -15,6 +15,10 @@ export interface CallOptions {
   readonly allowReadOnly?: boolean;
   /** The 16-byte idempotency key. Empty or absent if the call has no key. */
   readonly requestId?: Uint8Array;
+  /** A zxid that the caller knew before the first attempt with this request ID, or 0. */
+  readonly zxidBeforeFirstAttempt?: number;
+  /** A write takes effect only while this session exists; 0 for no condition. */
+  readonly lockSessionId?: number;
   readonly credentials?: readonly Credential[];
 }
 
@@ -34,6 +38,8 @@ export function readCallOptions(reader: ByteReader): Required<CallOptions> {
   let requestId = sessionSecret;
   let credentials: Credential[] | null = null;
   let allowReadOnly = false;
+  let zxidBeforeFirstAttempt = 0;
+  let lockSessionId = 0;
   while (reader.next()) {
     if (reader.key === 1 << 3) sessionId = reader.unsigned();
     else if (reader.key === ((2 << 3) | 2)) sessionSecret = reader.bytes();
@@ -45,6 +51,8 @@ export function readCallOptions(reader: ByteReader): Required<CallOptions> {
       if (credentials === null) credentials = [credential];
       else if (credentials.length < CREDENTIALS_READ_MAX) credentials.push(credential);
     } else if (reader.key === 7 << 3) allowReadOnly = reader.boolean();
+    else if (reader.key === 8 << 3) zxidBeforeFirstAttempt = reader.unsigned();
+    else if (reader.key === 9 << 3) lockSessionId = reader.unsigned();
     else reader.skip();
   }
   return {
@@ -55,6 +63,8 @@ export function readCallOptions(reader: ByteReader): Required<CallOptions> {
     requestId,
     credentials: credentials ?? NO_CREDENTIALS,
     allowReadOnly,
+    zxidBeforeFirstAttempt,
+    lockSessionId,
   };
 }
 
@@ -67,5 +77,7 @@ export function writeCallOptions(writer: ByteWriter, field: number, call: CallOp
   if (call.requestId !== undefined) writer.bytesField(5, call.requestId);
   for (const credential of call.credentials ?? NO_CREDENTIALS) writeCredential(writer, 6, credential);
   if (call.allowReadOnly === true) writer.integerField(7, 1);
+  writer.integerField(8, call.zxidBeforeFirstAttempt ?? 0);
+  writer.integerField(9, call.lockSessionId ?? 0);
   writer.endMessage(begin);
 }

@@ -34,6 +34,7 @@ export const ErrorCode = {
   LISTTOOLONG: -1004,
   DATATOOLARGE: -1005,
   WRONGCLUSTER: -1006,
+  LOCKEXPIRED: -1007,
 } as const;
 
 export type ErrorName = keyof typeof ErrorCode;
@@ -95,6 +96,7 @@ const grpcStatusByName: Readonly<Record<ErrorName, number>> = {
   LISTTOOLONG: GrpcStatus.RESOURCE_EXHAUSTED,
   DATATOOLARGE: GrpcStatus.INVALID_ARGUMENT,
   WRONGCLUSTER: GrpcStatus.FAILED_PRECONDITION,
+  LOCKEXPIRED: GrpcStatus.FAILED_PRECONDITION,
 };
 
 const nameByCode: ReadonlyMap<number, ErrorName> = new Map((Object.keys(ErrorCode) as ErrorName[]).map((name) => [ErrorCode[name], name]));
@@ -128,7 +130,13 @@ export const REQUEST_ID_FORGOTTEN =
 /** The message of the OUTCOMEUNKNOWN error for a retried write whose stored response the caller may no longer read. */
 export const RESPONSE_WITHHELD = 'the write was applied, but its response contains data that the caller may no longer read';
 
+/** The message of the OUTCOMEUNKNOWN error for a retried write whose large response is no longer stored. */
+export const RESPONSE_DROPPED =
+  'an earlier attempt was executed, but its response is no longer stored; read the znodes to learn the result';
+
+const FINAL_MESSAGES = [REQUEST_ID_FORGOTTEN, RESPONSE_WITHHELD, RESPONSE_DROPPED];
+
 /** Returns true if a retry cannot help, although the error's code normally calls for one. */
 export function forbidsRetry(code: number, message: string): boolean {
-  return code === ErrorCode.OUTCOMEUNKNOWN && (message.endsWith(REQUEST_ID_FORGOTTEN) || message.endsWith(RESPONSE_WITHHELD));
+  return code === ErrorCode.OUTCOMEUNKNOWN && FINAL_MESSAGES.some((each) => message.endsWith(each));
 }

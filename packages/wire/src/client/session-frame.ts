@@ -18,6 +18,8 @@ export interface RequestView {
   /** The read consistency: 0 or 1 for local, 2 for linearizable. */
   consistency: number;
   minZxid: number;
+  /** A write takes effect only while this session exists; 0 for no condition. */
+  lockSessionId: number;
   /** The protobuf field number of the operation (an OperationField value), or 0 if the operation is missing or unknown. */
   operationField: number;
   operationStart: number;
@@ -50,6 +52,7 @@ const sharedRequest: RequestView = {
   sequence: 0,
   consistency: 0,
   minZxid: 0,
+  lockSessionId: 0,
   operationField: 0,
   operationStart: 0,
   operationEnd: 0,
@@ -61,6 +64,7 @@ function readRequest(reader: ByteReader, request: RequestView): boolean {
   request.sequence = 0;
   request.consistency = 0;
   request.minZxid = 0;
+  request.lockSessionId = 0;
   request.operationField = 0;
   request.operationStart = 0;
   request.operationEnd = 0;
@@ -77,6 +81,9 @@ function readRequest(reader: ByteReader, request: RequestView): boolean {
         break;
       case (4 << 3) | 0:
         request.minZxid = reader.unsigned();
+        break;
+      case (5 << 3) | 0:
+        request.lockSessionId = reader.unsigned();
         break;
       default: {
         const field = reader.key >>> 3;

@@ -65,8 +65,20 @@ export function splitUnary(kind: UnaryKind, bytes: Uint8Array): SplitUnaryReques
   }
   if (reader.failed) return null;
   writer.endMessage(begin);
-  const { sessionId, sessionSecret, linearizable, minZxid, requestId, credentials, allowReadOnly } = call;
-  return { operation: bytesOf(writer), sessionId, sessionSecret, linearizable, minZxid, requestId, credentials, allowReadOnly };
+  const { sessionId, sessionSecret, linearizable, minZxid, requestId, credentials, allowReadOnly, zxidBeforeFirstAttempt, lockSessionId } =
+    call;
+  return {
+    operation: bytesOf(writer),
+    sessionId,
+    sessionSecret,
+    linearizable,
+    minZxid,
+    requestId,
+    credentials,
+    allowReadOnly,
+    zxidBeforeFirstAttempt,
+    lockSessionId,
+  };
 }
 
 /**

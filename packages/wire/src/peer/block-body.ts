@@ -53,6 +53,7 @@ export class BlockBodyReader {
       firstUncheckedZxid: 0,
       caller: NO_IDENTITIES,
       quotaWarnsOnly: false,
+      lockSessionId: 0,
       buffer: body,
       operationStart: 0,
       operationEnd: 0,
@@ -140,6 +141,7 @@ function clearEntry(entry: EntryView): void {
   entry.requestId = NO_BYTES;
   entry.caller = NO_IDENTITIES;
   entry.quotaWarnsOnly = false;
+  entry.lockSessionId = 0;
   entry.operationStart = 0;
   entry.operationEnd = 0;
 }
@@ -181,6 +183,9 @@ function readEntry(reader: ByteReader, entry: EntryView): boolean {
         break;
       case (11 << 3) | 0:
         entry.quotaWarnsOnly = reader.boolean();
+        break;
+      case (12 << 3) | 0:
+        entry.lockSessionId = reader.unsigned();
         break;
       default:
         reader.skip();

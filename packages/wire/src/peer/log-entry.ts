@@ -43,6 +43,8 @@ export interface EntryFields {
   caller?: readonly string[];
   /** If true, exceeding a hard quota only produces a warning. */
   quotaWarnsOnly?: boolean;
+  /** The operation takes effect only if this session exists. Absent or 0 for no condition. */
+  lockSessionId?: number;
 }
 
 /**
@@ -75,6 +77,8 @@ export interface EntryView {
   caller: readonly string[];
   /** If true, exceeding a hard quota only produces a warning. */
   quotaWarnsOnly?: boolean;
+  /** The operation takes effect only if this session exists. Absent or 0 for no condition. */
+  lockSessionId?: number;
   /** The buffer that contains the encoded operation, in the range [operationStart, operationEnd). */
   buffer: Uint8Array;
   operationStart: number;
@@ -129,6 +133,7 @@ export class EntryGroupBuilder {
       integerFieldLength(entry.generation) +
       integerFieldLength(entry.sequence) +
       integerFieldLength(entry.acknowledgedSequence) +
+      integerFieldLength(entry.lockSessionId ?? 0) +
       integerFieldLength(refusal);
     if (operationLength > 0) length += 1 + varintLength(operationLength) + operationLength;
     const requestId = entry.requestId ?? NO_REQUEST_ID;
@@ -156,6 +161,7 @@ export class EntryGroupBuilder {
     writer.integerField(9, refusal);
     if (caller.length > 0) writer.append(identities.view());
     if (quotaWarnsOnly) writer.booleanField(11, true);
+    writer.integerField(12, entry.lockSessionId ?? 0);
     this.entryCount++;
   }
 

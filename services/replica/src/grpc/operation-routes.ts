@@ -21,8 +21,31 @@ function operationRoute(engine: EngineApi, kind: UnaryKind): UnaryRoute {
         return;
       }
       // A spread that adds a property is slower than this literal, and makes later accesses to its result slower too.
-      const { operation, sessionId, sessionSecret, linearizable, minZxid, requestId, credentials, allowReadOnly } = call;
-      const options = { operation, sessionId, sessionSecret, linearizable, minZxid, requestId, credentials, allowReadOnly, caller };
+      const {
+        operation,
+        sessionId,
+        sessionSecret,
+        linearizable,
+        minZxid,
+        requestId,
+        credentials,
+        allowReadOnly,
+        zxidBeforeFirstAttempt,
+        lockSessionId,
+      } = call;
+      const options = {
+        operation,
+        sessionId,
+        sessionSecret,
+        linearizable,
+        minZxid,
+        requestId,
+        credentials,
+        allowReadOnly,
+        zxidBeforeFirstAttempt,
+        lockSessionId,
+        caller,
+      };
       engine.call(options, (responseBytes) => {
         const response = answerToUnaryResponse(kind, responseBytes);
         if (response === null)

@@ -43,6 +43,7 @@ class ErrorCode(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
     ERROR_CODE_LISTTOOLONG: _ClassVar[ErrorCode]
     ERROR_CODE_DATATOOLARGE: _ClassVar[ErrorCode]
     ERROR_CODE_WRONGCLUSTER: _ClassVar[ErrorCode]
+    ERROR_CODE_LOCKEXPIRED: _ClassVar[ErrorCode]
 
 class NodeKind(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
     __slots__ = ()
@@ -114,6 +115,7 @@ ERROR_CODE_GAP: ErrorCode
 ERROR_CODE_LISTTOOLONG: ErrorCode
 ERROR_CODE_DATATOOLARGE: ErrorCode
 ERROR_CODE_WRONGCLUSTER: ErrorCode
+ERROR_CODE_LOCKEXPIRED: ErrorCode
 NODE_KIND_UNSPECIFIED: NodeKind
 NODE_KIND_PERSISTENT: NodeKind
 NODE_KIND_EPHEMERAL: NodeKind
@@ -194,7 +196,7 @@ class Stat(_message.Message):
     def __init__(self, czxid: _Optional[int] = ..., mzxid: _Optional[int] = ..., pzxid: _Optional[int] = ..., ctime_ms: _Optional[int] = ..., mtime_ms: _Optional[int] = ..., version: _Optional[int] = ..., cversion: _Optional[int] = ..., aversion: _Optional[int] = ..., kind: _Optional[_Union[NodeKind, str]] = ..., owner_session_id: _Optional[int] = ..., ttl_ms: _Optional[int] = ..., data_length: _Optional[int] = ..., num_children: _Optional[int] = ...) -> None: ...
 
 class CallOptions(_message.Message):
-    __slots__ = ("session_id", "session_secret", "consistency", "min_zxid", "request_id", "credentials", "allow_read_only")
+    __slots__ = ("session_id", "session_secret", "consistency", "min_zxid", "request_id", "credentials", "allow_read_only", "zxid_before_first_attempt", "lock_session_id")
     SESSION_ID_FIELD_NUMBER: _ClassVar[int]
     SESSION_SECRET_FIELD_NUMBER: _ClassVar[int]
     CONSISTENCY_FIELD_NUMBER: _ClassVar[int]
@@ -202,6 +204,8 @@ class CallOptions(_message.Message):
     REQUEST_ID_FIELD_NUMBER: _ClassVar[int]
     CREDENTIALS_FIELD_NUMBER: _ClassVar[int]
     ALLOW_READ_ONLY_FIELD_NUMBER: _ClassVar[int]
+    ZXID_BEFORE_FIRST_ATTEMPT_FIELD_NUMBER: _ClassVar[int]
+    LOCK_SESSION_ID_FIELD_NUMBER: _ClassVar[int]
     session_id: int
     session_secret: bytes
     consistency: Consistency
@@ -209,7 +213,9 @@ class CallOptions(_message.Message):
     request_id: bytes
     credentials: _containers.RepeatedCompositeFieldContainer[Credential]
     allow_read_only: bool
-    def __init__(self, session_id: _Optional[int] = ..., session_secret: _Optional[bytes] = ..., consistency: _Optional[_Union[Consistency, str]] = ..., min_zxid: _Optional[int] = ..., request_id: _Optional[bytes] = ..., credentials: _Optional[_Iterable[_Union[Credential, _Mapping]]] = ..., allow_read_only: bool = ...) -> None: ...
+    zxid_before_first_attempt: int
+    lock_session_id: int
+    def __init__(self, session_id: _Optional[int] = ..., session_secret: _Optional[bytes] = ..., consistency: _Optional[_Union[Consistency, str]] = ..., min_zxid: _Optional[int] = ..., request_id: _Optional[bytes] = ..., credentials: _Optional[_Iterable[_Union[Credential, _Mapping]]] = ..., allow_read_only: bool = ..., zxid_before_first_attempt: _Optional[int] = ..., lock_session_id: _Optional[int] = ...) -> None: ...
 
 class CreateRequest(_message.Message):
     __slots__ = ("path", "data", "kind", "sequential", "ttl_ms", "acl", "parents", "no_data", "next_sequence", "call")
@@ -836,11 +842,12 @@ class CloseResponse(_message.Message):
     def __init__(self) -> None: ...
 
 class Request(_message.Message):
-    __slots__ = ("id", "sequence", "consistency", "min_zxid", "create", "delete", "set_data", "multi", "close", "set_acl", "set_quota", "remove_quota", "add_auth", "put", "advance_sequence", "exists", "get_data", "get_children", "sync", "add_watch", "remove_watches", "set_watches", "get_acl", "get_all_children_number", "get_ephemerals", "multi_read", "check_watches", "who_am_i", "list_quotas", "get_subtree")
+    __slots__ = ("id", "sequence", "consistency", "min_zxid", "lock_session_id", "create", "delete", "set_data", "multi", "close", "set_acl", "set_quota", "remove_quota", "add_auth", "put", "advance_sequence", "exists", "get_data", "get_children", "sync", "add_watch", "remove_watches", "set_watches", "get_acl", "get_all_children_number", "get_ephemerals", "multi_read", "check_watches", "who_am_i", "list_quotas", "get_subtree")
     ID_FIELD_NUMBER: _ClassVar[int]
     SEQUENCE_FIELD_NUMBER: _ClassVar[int]
     CONSISTENCY_FIELD_NUMBER: _ClassVar[int]
     MIN_ZXID_FIELD_NUMBER: _ClassVar[int]
+    LOCK_SESSION_ID_FIELD_NUMBER: _ClassVar[int]
     CREATE_FIELD_NUMBER: _ClassVar[int]
     DELETE_FIELD_NUMBER: _ClassVar[int]
     SET_DATA_FIELD_NUMBER: _ClassVar[int]
@@ -871,6 +878,7 @@ class Request(_message.Message):
     sequence: int
     consistency: Consistency
     min_zxid: int
+    lock_session_id: int
     create: CreateRequest
     delete: DeleteRequest
     set_data: SetDataRequest
@@ -897,7 +905,7 @@ class Request(_message.Message):
     who_am_i: WhoAmIRequest
     list_quotas: ListQuotasRequest
     get_subtree: GetSubtreeRequest
-    def __init__(self, id: _Optional[int] = ..., sequence: _Optional[int] = ..., consistency: _Optional[_Union[Consistency, str]] = ..., min_zxid: _Optional[int] = ..., create: _Optional[_Union[CreateRequest, _Mapping]] = ..., delete: _Optional[_Union[DeleteRequest, _Mapping]] = ..., set_data: _Optional[_Union[SetDataRequest, _Mapping]] = ..., multi: _Optional[_Union[MultiRequest, _Mapping]] = ..., close: _Optional[_Union[CloseRequest, _Mapping]] = ..., set_acl: _Optional[_Union[SetAclRequest, _Mapping]] = ..., set_quota: _Optional[_Union[SetQuotaRequest, _Mapping]] = ..., remove_quota: _Optional[_Union[RemoveQuotaRequest, _Mapping]] = ..., add_auth: _Optional[_Union[AddAuthRequest, _Mapping]] = ..., put: _Optional[_Union[PutRequest, _Mapping]] = ..., advance_sequence: _Optional[_Union[AdvanceSequenceRequest, _Mapping]] = ..., exists: _Optional[_Union[ExistsRequest, _Mapping]] = ..., get_data: _Optional[_Union[GetDataRequest, _Mapping]] = ..., get_children: _Optional[_Union[GetChildrenRequest, _Mapping]] = ..., sync: _Optional[_Union[SyncRequest, _Mapping]] = ..., add_watch: _Optional[_Union[AddWatchRequest, _Mapping]] = ..., remove_watches: _Optional[_Union[RemoveWatchesRequest, _Mapping]] = ..., set_watches: _Optional[_Union[SetWatchesRequest, _Mapping]] = ..., get_acl: _Optional[_Union[GetAclRequest, _Mapping]] = ..., get_all_children_number: _Optional[_Union[GetAllChildrenNumberRequest, _Mapping]] = ..., get_ephemerals: _Optional[_Union[GetEphemeralsRequest, _Mapping]] = ..., multi_read: _Optional[_Union[MultiReadRequest, _Mapping]] = ..., check_watches: _Optional[_Union[CheckWatchesRequest, _Mapping]] = ..., who_am_i: _Optional[_Union[WhoAmIRequest, _Mapping]] = ..., list_quotas: _Optional[_Union[ListQuotasRequest, _Mapping]] = ..., get_subtree: _Optional[_Union[GetSubtreeRequest, _Mapping]] = ...) -> None: ...
+    def __init__(self, id: _Optional[int] = ..., sequence: _Optional[int] = ..., consistency: _Optional[_Union[Consistency, str]] = ..., min_zxid: _Optional[int] = ..., lock_session_id: _Optional[int] = ..., create: _Optional[_Union[CreateRequest, _Mapping]] = ..., delete: _Optional[_Union[DeleteRequest, _Mapping]] = ..., set_data: _Optional[_Union[SetDataRequest, _Mapping]] = ..., multi: _Optional[_Union[MultiRequest, _Mapping]] = ..., close: _Optional[_Union[CloseRequest, _Mapping]] = ..., set_acl: _Optional[_Union[SetAclRequest, _Mapping]] = ..., set_quota: _Optional[_Union[SetQuotaRequest, _Mapping]] = ..., remove_quota: _Optional[_Union[RemoveQuotaRequest, _Mapping]] = ..., add_auth: _Optional[_Union[AddAuthRequest, _Mapping]] = ..., put: _Optional[_Union[PutRequest, _Mapping]] = ..., advance_sequence: _Optional[_Union[AdvanceSequenceRequest, _Mapping]] = ..., exists: _Optional[_Union[ExistsRequest, _Mapping]] = ..., get_data: _Optional[_Union[GetDataRequest, _Mapping]] = ..., get_children: _Optional[_Union[GetChildrenRequest, _Mapping]] = ..., sync: _Optional[_Union[SyncRequest, _Mapping]] = ..., add_watch: _Optional[_Union[AddWatchRequest, _Mapping]] = ..., remove_watches: _Optional[_Union[RemoveWatchesRequest, _Mapping]] = ..., set_watches: _Optional[_Union[SetWatchesRequest, _Mapping]] = ..., get_acl: _Optional[_Union[GetAclRequest, _Mapping]] = ..., get_all_children_number: _Optional[_Union[GetAllChildrenNumberRequest, _Mapping]] = ..., get_ephemerals: _Optional[_Union[GetEphemeralsRequest, _Mapping]] = ..., multi_read: _Optional[_Union[MultiReadRequest, _Mapping]] = ..., check_watches: _Optional[_Union[CheckWatchesRequest, _Mapping]] = ..., who_am_i: _Optional[_Union[WhoAmIRequest, _Mapping]] = ..., list_quotas: _Optional[_Union[ListQuotasRequest, _Mapping]] = ..., get_subtree: _Optional[_Union[GetSubtreeRequest, _Mapping]] = ...) -> None: ...
 
 class OpenSession(_message.Message):
     __slots__ = ("timeout_ms", "allow_read_only")
