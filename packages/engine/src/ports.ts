@@ -102,8 +102,6 @@ export interface PeerTransport {
    * counter never decreases, and keepalive pings do not increase it.
    */
   receivedBytes?(peer: ReplicaId): number;
-  /** Returns true if the last dial showed that no process runs at the peer's address. A peer that is merely unreachable is not down. */
-  isDown?(peer: ReplicaId): boolean;
   /** Returns true if the control connection to the peer is established. */
   isUp?(peer: ReplicaId): boolean;
 }

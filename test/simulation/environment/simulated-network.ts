@@ -77,8 +77,6 @@ interface Connection {
   heldSinceMs: number | null;
   /** Whether the connection has been lost without either process noticing. */
   isLost: boolean;
-  /** Whether the last completed dial found no process at the address. */
-  wasRefused: boolean;
   dial: SimulatedEvent | null;
   keepalive: SimulatedEvent | null;
 }
@@ -275,7 +273,6 @@ export class SimulatedNetwork {
         effect();
         this.identify(process, peer, done);
       },
-      isDown: (peer) => this.connections.get(connectionKey(process, peer, 'control'))?.wasRefused === true,
       receivedBytes: (peer) => this.receivedBytes.get(process)?.[peer] ?? 0,
       leave: (to, peerIdentity) => {
         effect();
@@ -360,7 +357,6 @@ export class SimulatedNetwork {
           inFlight: [],
           heldSinceMs: null,
           isLost: false,
-          wasRefused: false,
           dial: null,
           keepalive: null,
         };
@@ -381,7 +377,6 @@ export class SimulatedNetwork {
       connection.dial = null;
       const { from, to } = connection;
       if (!from.alive) return;
-      connection.wasRefused = false;
       if (this.isCut(from, to) || this.isCut(from, to, true)) {
         // The link is cut, so the connection attempt times out. Retry after the backoff.
         this.dialLater(connection, this.plan.redialBackoffMs);
@@ -389,7 +384,6 @@ export class SimulatedNetwork {
       }
       const peer = this.listeningAt(to, connection.address);
       if (peer === undefined) {
-        connection.wasRefused = true;
         this.notifyReset(from, to);
         const backoffMs = this.plan.redialBackoffMs * this.random.between(0.5, 1.5);
         this.dialLater(connection, backoffMs);

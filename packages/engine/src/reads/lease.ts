@@ -80,11 +80,4 @@ export class Lease {
   isCutOff(nowMs: number): boolean {
     return nowMs - this.confirmedMs > this.durationMs;
   }
-
-  /** Returns true if this replica was caught up earlier, and knows that too few voters are running to form a quorum. */
-  isQuorumDown(): boolean {
-    const { leader, options, raft, transport } = this.context;
-    if (!this.wasValid || leader.leaderlessMs < options.electionTimeoutMsMax) return false;
-    return !raft.isQuorumWith(raft.config.members.map(({ id }) => id).filter((id) => transport.isDown?.(id) !== true));
-  }
 }

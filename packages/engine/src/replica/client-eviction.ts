@@ -21,7 +21,6 @@ export class ClientEviction {
   /** Why calls and new sessions are rejected unless they allow stale reads, or null if they are accepted. */
   refusal: string | null = null;
   private lastChunkMs = -Infinity;
-  private quorumDownMs = -Infinity;
 
   constructor(private readonly context: Context) {}
 
@@ -46,7 +45,7 @@ export class ClientEviction {
 
   /** Sends clients away if this replica has stopped keeping up, and accepts them again once it has. Called periodically and after each confirmation. */
   check(nowMs: number): void {
-    const { health, host, leader, lease, sessions } = this.context;
+    const { health, host, leader, sessions } = this.context;
     const wasImpaired = health.isImpaired;
     const hadFailed = health.state === 'failed';
     health.update(nowMs);
@@ -60,10 +59,7 @@ export class ClientEviction {
     const cause = this.findCause(nowMs);
     const message = cause === null ? null : `${cause}: connect to another replica`;
     if (cause !== this.cause) this.onChanged(cause);
-    // If no quorum is running, no other replica can do better, so calls and new sessions wait here until the voters have returned and
-    // have had time to elect a leader.
-    if (cause === CUT_OFF && lease.isQuorumDown()) this.quorumDownMs = nowMs;
-    this.setRefusal(cause === CUT_OFF && nowMs - this.quorumDownMs < lease.durationMs ? null : message);
+    this.setRefusal(message);
     if (message === null) {
       if (leader.isServing) sessions.endReadOnly();
       return;

@@ -345,13 +345,13 @@ test('an observer with a raised --lag-max-ms keeps its clients', () => {
   expect([holder.ended, follower.engine?.isReady]).toEqual([null, true]);
 });
 
-test('a replica serves sessionless reads if it knows that no quorum is running', () => {
+test('P13 a replica whose peers refuse its connections serves no reads, because a firewall may hide a majority', () => {
   const { testCluster, leader, follower, other } = cluster();
   holderAt(testCluster, follower);
   leader.kill();
   other.kill();
   testCluster.clock.run(3_000);
-  expect(unaryRead(testCluster, follower)).toBe(0);
+  expect(unaryRead(testCluster, follower)).toBe(ErrorCode.CONNECTIONLOSS);
 });
 
 describe.each<[string, (testCluster: TestCluster) => void]>([

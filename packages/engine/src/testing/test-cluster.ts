@@ -126,7 +126,6 @@ export class TestReplica {
           cluster.send(this.id, to, channel, bytes, this);
         },
         receivedBytes: (peer) => this.receivedBytes.get(peer) ?? 0,
-        isDown: (peer) => cluster.replicas[peer - 1]?.engine === null && !cluster.isCut(this.id, peer),
         isUp: (peer) => (cluster.replicas[peer - 1]?.engine ?? null) !== null && !cluster.isCut(this.id, peer),
         redial: () => undefined,
         identify: (peer, done) => {

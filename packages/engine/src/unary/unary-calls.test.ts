@@ -57,7 +57,7 @@ function setUp(sessions: { sessionSecretMatches?: () => boolean; session?: () =>
     barrier: { linearizable: () => undefined },
     pressure: { refused: 0, reason: '' },
     divergence: { isDiverged: false },
-    lease: { wasValid: true, allowsLocalReads: () => isFresh, isQuorumDown: () => false },
+    lease: { wasValid: true, allowsLocalReads: () => isFresh },
     callers: new CallerIdentities(defaultEngineOptions),
     requestMemory: new RequestMemory(defaultEngineOptions.maxBacklogBytes),
   });

@@ -43,8 +43,6 @@ interface LocalRead {
   readonly deadlineMs: number;
   /** If true, the read runs even if the replica fails to catch up. */
   readonly allowReadOnly: boolean;
-  /** True if a stale state is acceptable, because the call has no session or specifies a minimum zxid. */
-  readonly mayBeBehind: boolean;
   readonly failed: Fail;
   readonly callback: () => void;
 }
@@ -156,7 +154,7 @@ export class UnaryCalls {
 
   /** Runs `callback` after catching up with the leader, or on the local state if no leader responds in time. */
   catchUp(callback: () => void): void {
-    this.whenCaughtUp({ allowReadOnly: true, mayBeBehind: true }, callback, callback);
+    this.whenCaughtUp(true, callback, callback);
   }
 
   private dispatch(
@@ -289,17 +287,14 @@ export class UnaryCalls {
    * Runs `callback` once the state is fresh enough. Calls `fail` on timeout or if the cluster has not reached `minZxid`.
    *
    * A read that has a session but no `minZxid` waits until this replica has caught up with the leader, because the session may have seen
-   * newer state on another replica (P4). If no quorum is running, all other non-linearizable reads are served from local state.
+   * newer state on another replica (P4).
    */
   whenFresh(consistency: ReadConsistency, fail: Fail, callback: () => void): void {
     const { linearizable, minZxid, allowReadOnly = false } = consistency;
     if (!linearizable && minZxid <= this.context.tree.appliedZxid) {
       const mayBeBehind = consistency.sessionId === 0 || minZxid > 0;
-      const isNow = this.context.lease.allowsLocalReads()
-        ? mayBeBehind
-        : allowReadOnly || (mayBeBehind && this.context.lease.isQuorumDown());
-      if (isNow) callback();
-      else this.whenCaughtUp({ allowReadOnly, mayBeBehind }, fail, callback);
+      if (this.context.lease.allowsLocalReads() ? mayBeBehind : allowReadOnly) callback();
+      else this.whenCaughtUp(allowReadOnly, fail, callback);
       return;
     }
     const id = this.pending.add(NOT_LOGGED, (code, message) => {
@@ -326,10 +321,10 @@ export class UnaryCalls {
     });
   }
 
-  private whenCaughtUp(allowed: Pick<LocalRead, 'allowReadOnly' | 'mayBeBehind'>, failed: Fail, callback: () => void): void {
+  private whenCaughtUp(allowReadOnly: boolean, failed: Fail, callback: () => void): void {
     const id = this.nextId;
     this.nextId += 1;
-    this.catchingUp.set(id, { deadlineMs: this.context.nowMs() + FRESH_WAIT_MS, ...allowed, failed, callback });
+    this.catchingUp.set(id, { deadlineMs: this.context.nowMs() + FRESH_WAIT_MS, allowReadOnly, failed, callback });
     this.context.barrier.linearizable({
       onBarrier: () => {
         if (this.catchingUp.delete(id)) callback();
@@ -361,13 +356,10 @@ export class UnaryCalls {
   sweep(nowMs: number): void {
     this.idempotent.poll(nowMs);
     this.delayed.sweep(nowMs);
-    const isQuorumDown = this.catchingUp.size > 0 && this.context.lease.isQuorumDown();
     for (const [id, read] of this.catchingUp) {
-      const isAllowed = read.allowReadOnly || (isQuorumDown && read.mayBeBehind);
-      if (read.deadlineMs > nowMs && !isQuorumDown) break;
-      if (read.deadlineMs > nowMs && !isAllowed) continue;
+      if (read.deadlineMs > nowMs) break;
       this.catchingUp.delete(id);
-      if (isAllowed) read.callback();
+      if (read.allowReadOnly) read.callback();
       else read.failed(ErrorCode.CONNECTIONLOSS, NOT_FRESH, RETRY_AFTER_MS);
     }
     this.pending.sweep(nowMs);

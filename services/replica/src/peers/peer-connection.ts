@@ -4,7 +4,7 @@ import { Connection, addressDemoter, type Headers } from '@grove/http2';
 import type { PeerSettings } from '../configuration/configuration';
 import { WriteBacklog } from '../connections/write-backlog';
 import { DialTrace, type DialFailure } from './dial-failure';
-import { dialPeer, hostOf, onDialStep, showsNoProcess } from './dial-peer';
+import { dialPeer, hostOf, onDialStep } from './dial-peer';
 import {
   connectionOptions,
   ignoreCall,
@@ -75,8 +75,6 @@ export class PeerConnection {
   private largestBytes = 0;
   /** The peer's process ID on the latest established connection, or empty if the peer did not report one. */
   process = '';
-  /** True if the latest finished dial showed that no process runs at the address, and the peer has not dialed this replica since. */
-  isPeerDown = false;
   private status: PeerStatus = 'counts';
   /** The timer for the dial timeout, or null if no dial is in progress. */
   private dialTimer: TimerHandle = null;
@@ -136,7 +134,6 @@ export class PeerConnection {
   resetBackoff(): void {
     const state = this.state;
     this.failures = 0;
-    this.isPeerDown = false;
     if (state.type === 'dialling' && state.socket.connecting) {
       this.state = { type: 'held' };
       this.discard(state.connection);
@@ -212,7 +209,6 @@ export class PeerConnection {
     if (state.type !== 'dialling' || state.connection !== connection) return;
     this.clearDialTimer();
     this.failures = 0;
-    this.isPeerDown = false;
     this.state = { ...state, type: 'up' };
     this.process = headers.get(processField) ?? '';
     this.status = parsePeerStatus(headers.get(notCountedField));
@@ -232,7 +228,6 @@ export class PeerConnection {
     }
     if (state.type === 'dialling') state.demoteAddress();
     const failure = state.type === 'up' ? null : state.trace.failure(certificateError, hasTimedOut);
-    this.isPeerDown = state.socket.errored !== null && showsNoProcess(state.socket.errored);
     // If the peer has died, all its streams break one after another. All channels except the control channel therefore skip the shortest
     // redial delays, which leaves time to see whether the control stream breaks too.
     const skipped = this.channel === 'control' ? 0 : 2;

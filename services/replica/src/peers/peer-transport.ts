@@ -65,10 +65,6 @@ export class GrpcPeerTransport implements PeerTransport {
     this.peers.get(to)?.connections.control.redial();
   }
 
-  isDown(peer: ReplicaId): boolean {
-    return this.peers.get(peer)?.connections.control.isPeerDown ?? false;
-  }
-
   isUp(peer: ReplicaId): boolean {
     return this.peers.get(peer)?.connections.control.isUp ?? false;
   }

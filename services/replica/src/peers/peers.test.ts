@@ -274,19 +274,18 @@ describe('peers', () => {
     ['a refused connection', ['127.0.0.1']],
     ['a refusal at every address', ['127.0.0.1', '127.0.0.2']],
     ['a pod without an address', []],
-  ])('%s shows that the peer is down, until it connects', async (_name, addresses) => {
+  ])('after %s, the peer is dialled until it connects', async (_name, addresses) => {
     let found = addresses;
     const a = new Shell(1, 'grove', null, { ...settings, resolver: { resolve: () => Promise.resolve(found) } });
     open.push(a);
     const port = await freePort();
     a.transport.setPeers([{ id: 2, address: `pod.grove.test:${port}` }]);
-    expect(a.transport.isDown(2)).toBe(false);
     await a.engine.until(() => a.engine.resets.length >= 1);
-    expect(a.transport.isDown(2)).toBe(true);
+    expect(a.transport.isUp(2)).toBe(false);
     found = ['127.0.0.1'];
     await shell(2).server.listen('127.0.0.1', port);
     await a.engine.until(() => a.engine.connected.length === 3);
-    expect(a.transport.isDown(2)).toBe(false);
+    expect(a.transport.isUp(2)).toBe(true);
   });
 
   test('redial skips the backoff', async () => {
@@ -338,7 +337,7 @@ describe('peers', () => {
     const a = shell(1);
     a.transport.setPeers([{ id: 2, address: 'no-such-host.invalid:7420' }]);
     await a.engine.until(() => a.engine.resets.length >= 2);
-    expect(a.transport.isDown(2)).toBe(false);
+    expect(a.transport.isUp(2)).toBe(false);
   });
 
   test('peers with another cluster name or the same replica ID are rejected', async () => {
