@@ -480,8 +480,13 @@ export class Tree {
    * Only a znode without children can expire. A TTL znode expires once it has been unmodified for its TTL. An empty container expires
    * immediately if it has ever had a child, and otherwise after a grace period.
    */
-  reapable(nowMs: number, max: number): readonly ReapableZnode[] {
-    return this.reaper.due(nowMs, max);
+  reapable(nowMs: number, max: number, withContainers = true): readonly ReapableZnode[] {
+    return this.reaper.due(nowMs, max, withContainers);
+  }
+
+  /** No TTL znode expires before this log time. It is infinite if there is none. */
+  get nextExpiryMs(): number {
+    return this.state.store.reapable.nextExpiryMs;
   }
 
   get reapPassPending(): boolean {

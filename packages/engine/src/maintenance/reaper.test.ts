@@ -48,6 +48,60 @@ test('deletes expired TTL znodes and emptied containers on all replicas, even wi
   testCluster.assertHealthy();
 });
 
+describe('with the default interval', () => {
+  const isGone = (testCluster: TestCluster): boolean => testCluster.leader?.engine?.status().znodes === reserved;
+  let reserved = 0;
+  function begin() {
+    const testCluster = cluster({ reapIntervalMs: 60_000 });
+    reserved = testCluster.leader?.engine?.status().znodes ?? 0;
+    return { testCluster, client: new TestClient(testCluster).open(1, 1_000_000) };
+  }
+  function msUntilGone(testCluster: TestCluster): number {
+    const startMs = testCluster.clock.nowMs;
+    while (!isGone(testCluster) && testCluster.clock.nowMs - startMs < 30_000) testCluster.clock.run(50);
+    return testCluster.clock.nowMs - startMs;
+  }
+
+  test.each<[string, number, (testCluster: TestCluster, client: TestClient) => void]>([
+    ['it has expired', 7_000, () => undefined],
+    [
+      'its refreshed TTL has expired',
+      7_000,
+      (testCluster, client) => {
+        testCluster.clock.run(5_000);
+        client.do({ type: 'setData', path: '/a', data: new Uint8Array(2), version: null });
+      },
+    ],
+    [
+      'its last child is deleted',
+      0,
+      (testCluster, client) => {
+        client.do(create('/a/child'));
+        testCluster.clock.run(10_000);
+        client.do({ type: 'delete', path: '/a/child', version: null });
+      },
+    ],
+    ['it has expired under a new leader', 7_000, (testCluster) => testCluster.leader?.kill()],
+  ])('a TTL znode is deleted within a second after %s', (_, dueMs, prepare) => {
+    const { testCluster, client } = begin();
+    client.do(ttl('/a', 7_000));
+    testCluster.clock.run(20);
+    prepare(testCluster, client);
+    const elapsedMs = msUntilGone(testCluster);
+    expect(elapsedMs).toBeGreaterThan(dueMs - 100);
+    expect(elapsedMs).toBeLessThanOrEqual(dueMs + 1_000);
+  });
+
+  test('a TTL znode that is not due causes no log entry', () => {
+    const { testCluster, client } = begin();
+    client.do(ttl('/a', 50_000));
+    testCluster.clock.run(20);
+    const before = testCluster.leader?.engine?.status().appliedIndex;
+    testCluster.clock.run(40_000);
+    expect(testCluster.leader?.engine?.status().appliedIndex).toBe(before);
+  });
+});
+
 test.each([YEAR_MS, -YEAR_MS])('a leader whose wall clock is wrong by %d ms deletes no TTL znode early', (offsetMs) => {
   const testCluster = cluster();
   const client = new TestClient(testCluster).open(1, 1_000_000);

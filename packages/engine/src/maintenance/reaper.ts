@@ -4,10 +4,13 @@ import type { EntryOwner } from '../log/forwarder';
 
 /** Maximum deletions per entry, to bound the work in one tick. */
 const ZNODES_PER_ENTRY = 1000;
+/** The least time between the starts of two scans, so that TTL znodes that expire close together share one. */
+const SCAN_GAP_MS = 500;
 
 /**
- * Deletes expired TTL znodes and empty containers. The leader scans for them and proposes their deletion, and each znode is checked again
- * when the entry is applied. Pending proposals are withdrawn if leadership is lost.
+ * Deletes expired TTL znodes and empty containers. The leader scans for TTL znodes when the earliest one is due, and for containers at an
+ * interval. It proposes their deletion, and each znode is checked again when the entry is applied.
+ * Pending proposals are withdrawn if leadership is lost.
  *
  * Expiry is based on log time (the timestamps of log entries). A wrong wall clock cannot advance log time by much (see `log-clock.ts`). Log
  * time advances only with writes, so each scan starts by logging an entry that advances it.
@@ -15,6 +18,8 @@ const ZNODES_PER_ENTRY = 1000;
 export class Reaper implements EntryOwner {
   private phase: 'off' | 'resting' | 'proposed' | 'looking' = 'off';
   private dueMs = 0;
+  private scannedMs = -Infinity;
+  private withContainers = false;
 
   constructor(private readonly context: Context) {}
 
@@ -33,12 +38,17 @@ export class Reaper implements EntryOwner {
 
   /** Called periodically. Performs one step of a scan. */
   poll(): void {
-    if (this.phase === 'resting' && this.context.nowMs() >= this.dueMs) {
-      this.dueMs = this.context.nowMs() + this.context.options.reapIntervalMs;
+    const { logClock, options, tree } = this.context;
+    if (this.phase === 'resting') {
+      const nowMs = this.context.nowMs();
+      const isTtlDue = tree.nextExpiryMs < (logClock.estimateMs() ?? Infinity) && nowMs - this.scannedMs >= SCAN_GAP_MS;
+      this.withContainers = nowMs >= this.dueMs;
+      if (this.withContainers) this.dueMs = nowMs + options.reapIntervalMs;
+      else if (!isTtlDue) return;
+      this.scannedMs = nowMs;
       this.propose(EntryKind.clock, EMPTY);
     } else if (this.phase === 'looking') {
-      const { tree } = this.context;
-      const znodes = tree.reapable(tree.lastTimeMs, ZNODES_PER_ENTRY);
+      const znodes = tree.reapable(tree.lastTimeMs, ZNODES_PER_ENTRY, this.withContainers);
       if (znodes.length > 0) this.propose(EntryKind.reap, encodeZnodesReaped(znodes));
       else if (!tree.reapPassPending) this.phase = 'resting';
     }

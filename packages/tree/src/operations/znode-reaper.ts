@@ -21,11 +21,11 @@ export class ZnodeReaper {
     private readonly commands: CommandExecutor,
   ) {}
 
-  due(timeMs: number, max: number): ReapableZnode[] {
+  due(timeMs: number, max: number, withContainers: boolean): ReapableZnode[] {
     const { columns, arena, reapable } = this.state.store;
     const found: ReapableZnode[] = [];
     if (isMigrating(this.state.imports.phase)) return found;
-    reapable.collect(timeMs, max, (row) => {
+    reapable.collect(timeMs, max, withContainers, (row) => {
       const pathRef = columns.get(row, Field.pathRef) >>> 0;
       const start = arena.offsetOf(pathRef);
       found.push({

@@ -12,6 +12,10 @@ const ROWS_PER_CALL = 10_000;
 export class ReapableZnodes {
   readonly clockOffsets = new ClockOffsets();
   count = 0;
+  /** No TTL znode expires before this log time. Changes can leave it too early, and each complete scan corrects it. */
+  nextExpiryMs = Infinity;
+  /** The same bound for the znodes that the current scan has visited, or that have changed during it. */
+  private nextExpiryInScanMs = Infinity;
   private first = 0;
   /** Row of the znode at which the next `collect` resumes, or 0 to start at the head of the list. */
   private cursor = 0;
@@ -36,6 +40,15 @@ export class ReapableZnodes {
     }
     this.first = row;
     this.count += 1;
+    this.noteExpiry(row);
+  }
+
+  /** Must be called if a znode may expire sooner than before, such as after the deletion of a child. */
+  noteExpiry(row: number): void {
+    if (this.columns.get(row, Field.kind) !== RowKind.ttl || this.columns.get(row, Field.childCount) !== 0) return;
+    const logTimeMs = this.expiryMs(row) - this.clockOffsets.currentMs;
+    this.nextExpiryMs = Math.min(this.nextExpiryMs, logTimeMs);
+    this.nextExpiryInScanMs = Math.min(this.nextExpiryInScanMs, logTimeMs);
   }
 
   unlink(row: number): void {
@@ -68,7 +81,7 @@ export class ReapableZnodes {
     }
     switch (columns.get(row, Field.kind)) {
       case RowKind.ttl:
-        return this.timestampMs(row, NumberField.mtimeMs, NumberField.mzxid) + columns.getNumber(row, NumberField.owner) <= timeMs;
+        return this.expiryMs(row) <= timeMs;
       case RowKind.container:
         return (
           columns.get(row, Field.creations) !== 0 ||
@@ -79,22 +92,29 @@ export class ReapableZnodes {
     }
   }
 
+  private expiryMs(row: number): number {
+    return this.timestampMs(row, NumberField.mtimeMs, NumberField.mzxid) + this.columns.getNumber(row, NumberField.owner);
+  }
+
   /** Returns one of the znode's timestamps, adjusted for the clock corrections made since that timestamp was written. */
   private timestampMs(row: number, timeField: number, zxidField: number): number {
     return this.columns.getNumber(row, timeField) + this.clockOffsets.shiftSince(this.columns.getNumber(row, zxidField));
   }
 
   /** Passes up to `max` expired znodes to `found`, resuming where the previous call stopped. The work per call is bounded. */
-  collect(timeMs: number, max: number, found: (row: number) => void): void {
+  collect(timeMs: number, max: number, withContainers: boolean, found: (row: number) => void): void {
+    if (this.cursor === 0) this.nextExpiryInScanMs = Infinity;
     let row = this.cursor === 0 ? this.first : this.cursor;
     let left = max;
     for (let visited = 0; row !== 0 && left > 0 && visited < ROWS_PER_CALL; visited += 1) {
-      if (this.isDue(row, timeMs)) {
+      this.noteExpiry(row);
+      if (this.isDue(row, timeMs) && (withContainers || this.columns.get(row, Field.kind) === RowKind.ttl)) {
         found(row);
         left -= 1;
       }
       row = this.columns.get(row, Field.nextEphemeral);
     }
     this.cursor = row;
+    if (row === 0) this.nextExpiryMs = this.nextExpiryInScanMs;
   }
 }

@@ -220,6 +220,7 @@ export class ZnodeStore {
       columns.set(next, Field.previousSibling, previous);
     }
     columns.set(parent, Field.childCount, columns.get(parent, Field.childCount) - 1);
+    this.reapable.noteExpiry(parent);
     this.countBelow(parent, -1, -(words[base + Field.dataLength] ?? 0));
     this.observer?.rowChanged(row, false);
     const kind = words[base + Field.kind] ?? 0;

@@ -339,7 +339,7 @@ export const settingGroups = {
   'Container and TTL znodes': {
     'reap-interval-ms': engineNumber(
       { option: 'reapIntervalMs', min: 100, max: day },
-      'Interval at which the cluster deletes empty container znodes and expired TTL znodes, in milliseconds.',
+      'Interval at which the cluster deletes empty container znodes, in milliseconds.',
     ),
   },
   'Storage and memory': {
