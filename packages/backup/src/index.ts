@@ -13,4 +13,4 @@ export { sizesOf } from './subtree-sizes';
 export type { StateSizes, SubtreeSize } from './subtree-sizes';
 export { streamBackup, writeBackup } from './write-backup';
 export type { WriteBackupOptions, WrittenBackup } from './write-backup';
-export { FEATURE_LEVEL_NEWEST } from '@grove/tree';
+export { FEATURE_LEVEL_MIN, FEATURE_LEVEL_NEWEST } from '@grove/tree';

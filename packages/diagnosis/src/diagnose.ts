@@ -10,6 +10,9 @@ const CLOCK_SKEW_WARNING_MS = 2_000;
 /** Findings that expect the replica to catch up or the upgrade to proceed. Neither happens if its version is too old for the cluster. */
 const TRANSIENT_FINDINGS = ['catching-up', 'replica-behind', 'versions-mixed'];
 
+/** Findings that are only symptoms if a replica waits for a higher feature level, and whose remedies would do harm. */
+const SYMPTOMS_OF_LOW_LEVEL = ['no-leader', 'cut-off', 'versions-mixed', 'level-not-raised'];
+
 const order = ['problem', 'warning', 'note'];
 
 /**
@@ -35,8 +38,9 @@ export function diagnoseCluster(cluster: ClusterOverview): readonly ClusterFindi
     ...versions(cluster),
     ...notExamined(cluster),
   ];
+  const isLevelTooLow = found.some(({ name }) => name === 'level-too-low');
   return found
-    .filter((finding) => !isMisleading(finding))
+    .filter((finding) => !isMisleading(finding) && !(isLevelTooLow && SYMPTOMS_OF_LOW_LEVEL.includes(finding.name)))
     .sort((one, other) => order.indexOf(one.severity) - order.indexOf(other.severity));
 }
 

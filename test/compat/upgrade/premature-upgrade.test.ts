@@ -52,6 +52,8 @@ test.each([
     const checked = await grove(cluster.endpoints(), ...AS_SUPERUSER, 'check');
     expect(checked.code).not.toBe(0);
     expect(checked.out).toContain('level-too-low');
+    expect(checked.out).not.toContain('cut-off');
+    expect((await grove(cluster.endpoints([3]), '--timeout', '1', 'get', '/')).err).toMatch(REMEDIES);
 
     expect(await grove(cluster.endpoints([3, 2, 1]), ...AS_SUPERUSER, 'member', 'raise')).toMatchObject({ code: 0 });
     await cluster.waitReady();

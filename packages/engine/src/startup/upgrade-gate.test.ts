@@ -119,9 +119,11 @@ describe('a rolling upgrade of a cluster that was never raised', () => {
     cluster.assertHealthy();
   });
 
-  test('raises nothing while an old replica runs, even if a majority is upgraded', () => {
+  test('raises nothing until the last old replica is upgraded, even if it crashes and a majority is upgraded', () => {
     const { cluster, first, before } = begin();
     restart(cluster.replica(2));
+    cluster.clock.run(10_000);
+    cluster.replica(1).kill();
     cluster.clock.run(10_000);
     expect(progress(first)).toEqual(before);
     expect(first.logLines.at(-1)).toContain('"olderReplicas":"1"');

@@ -17,8 +17,8 @@ export function levelTooLow(level: number, { featureLevelMin }: EngineOptions): 
   return (
     `the data is at feature level ${Math.max(1, level)}, but this version requires level ${featureLevelMin}. ` +
     'If the other replicas run 0.5.0, run `grove member raise`; this replica then joins them. ' +
-    'Otherwise, stop all replicas, and start them all with this version. ' +
-    'Neither can be undone, so first save a backup or copy the data directories'
+    'If they are older, or have no quorum or no superuser, stop all replicas, and start them all with this version. ' +
+    'Neither can be undone, so first save a backup, or copy the data directories while all replicas are stopped'
   );
 }
 
@@ -32,7 +32,8 @@ export function storedLevel({ log, tree }: Recovered): number | null {
  * The replica neither votes nor appends, so its previous version can still open the data. The gate opens in two cases:
  *
  * - The leader reports that the cluster has reached the level. A raise needs a report from every member, so the gate sends those.
- * - The operator has upgraded the whole cluster: a quorum runs this version, and no member responds with an older one.
+ * - The operator has upgraded the whole cluster: a quorum runs this version, and no member was last seen with an older one.
+ *   The crash of an old replica therefore causes no raise.
  */
 export class UpgradeGate {
   readonly problem: string;
@@ -40,6 +41,7 @@ export class UpgradeGate {
   /** The version of the newest membership that a leader has announced. */
   private version = 0;
   private leader: { readonly id: ReplicaId; readonly term: number } | null = null;
+  private readonly olderReplicas = new Set<ReplicaId>();
   private timer: TimerHandle | null = null;
   private isIdentifying = false;
   private isStopped = false;
@@ -101,7 +103,6 @@ export class UpgradeGate {
 
   private identifyPeers(): void {
     const { peers } = this;
-    const older: ReplicaId[] = [];
     const unreachable: ReplicaId[] = [];
     let left = peers.length;
     this.isIdentifying = left > 0;
@@ -109,10 +110,12 @@ export class UpgradeGate {
     for (const { id } of peers) {
       this.ports.transport.identify(id, (identity) => {
         if (identity === null) unreachable.push(id);
-        else if ((identity.featureLevelMin ?? 0) < this.options.featureLevelMin) older.push(id);
+        else if ((identity.featureLevelMin ?? 0) < this.options.featureLevelMin) this.olderReplicas.add(id);
+        else this.olderReplicas.delete(id);
         left -= 1;
         if (left > 0 || this.isStopped) return;
         this.isIdentifying = false;
+        const older = peers.map((peer) => peer.id).filter((peer) => this.olderReplicas.has(peer));
         const isUpgraded = (voter: ReplicaId): boolean =>
           voter === this.options.replica || (peers.some((peer) => peer.id === voter) && !unreachable.includes(voter));
         if (older.length === 0 && isQuorum(electorateOf(this.config), isUpgraded)) this.open();

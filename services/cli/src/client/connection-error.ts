@@ -64,13 +64,16 @@ async function explain(
   const statuses = await Promise.all(
     endpoints.map((endpoint) =>
       status(endpoint, { timeoutMs: STATUS_TIMEOUT_MS, ...connection }).then(
-        ({ leader, term }) => ({ endpoint, leader, term }),
+        ({ leader, term, featureLevel }) => ({ endpoint, leader, term, featureLevel }),
         () => null,
       ),
     ),
   );
   const mistakes = await pendingMistakes;
   if (mistakes !== null) return new CliError(`${error.name}: ${mistakes}`);
+  // The replica's own message names the remedies for data below the minimum level.
+  const { FEATURE_LEVEL_MIN } = await import('@grove/backup');
+  if (statuses.some((each) => each !== null && each.featureLevel > 0 && each.featureLevel < FEATURE_LEVEL_MIN)) return error;
   const leaderless = statuses.filter((response) => response?.leader === 0).map((response) => response?.endpoint);
   if (leaderless.length === 0 || error.code === ErrorCode.UNIMPLEMENTED) return error;
   const up = `no leader: ${leaderless.join(', ')} ${leaderless.length === 1 ? 'is' : 'are'} up`;
